@@ -37,7 +37,8 @@ test('the inspector reads a log of a hundred thousand transactions, walks throug
   test.slow();
   await page.goto(`${appUrl}inspect`);
   await drop(page, longLog());
-  await expect(page.getByTestId('inspect-verdict')).toContainText('No damage found.', {
+  const verdict = 'The snapshots are missing. The logs are not damaged.';
+  await expect(page.getByTestId('inspect-verdict')).toContainText(verdict, {
     timeout: READ_WITHIN_MS,
   });
   await expect(page.getByTestId('txn-count')).toHaveText('100,000 of 100,000');
