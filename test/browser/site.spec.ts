@@ -89,6 +89,14 @@ siteTest('a link whose # was encoded opens what it names', async ({ page, siteUr
   await expect(page).toHaveURL(siteUrl + room);
 });
 
+test('a link with an encoded # and a doubled slash stays on the site', async ({ page }) => {
+  // Every address gets an answer here, so nothing leaves this machine.
+  await page.route('**/*', (route) => route.fulfill({ status: 404, path: 'dist/site/404.html' }));
+  await page.goto('https://site.test//talks.test/%23room=a');
+  await page.waitForURL(/#room=a$/);
+  expect(page.url()).toBe('https://site.test//talks.test/#room=a');
+});
+
 siteTest('the front page loads nothing of a room', async ({ page, siteUrl }) => {
   const loaded: string[] = [];
   page.on('request', (request) => loaded.push(new URL(request.url()).pathname));
