@@ -4,10 +4,11 @@
  */
 
 import { createHash } from 'node:crypto';
-import { mkdir, realpath, rm } from 'node:fs/promises';
+import { mkdir, realpath, rm, stat } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+
+/** Not TMPDIR: it differs between users, and a socket's path is cut off after about 100 bytes. */
+const SOCKET_PREFIX = process.platform === 'win32' ? '\\\\.\\pipe\\tabkeeper-' : '/tmp/tabkeeper-';
 
 /**
  * Makes missing folders, and claims all until this process ends. Resolves with one that another process has claimed, or
@@ -19,7 +20,7 @@ export async function claimFolders(folders: readonly string[]): Promise<string |
   const sockets = new Map<string, string>();
   for (const folder of folders) {
     await mkdir(folder, { recursive: true });
-    sockets.set(socketOf(await realpath(folder)), folder);
+    sockets.set(await socketOf(folder), folder);
   }
   for (const [socket, folder] of sockets) if (!(await claim(socket))) return folder;
   return null;
@@ -34,9 +35,11 @@ async function claim(socket: string): Promise<boolean> {
   return true;
 }
 
-function socketOf(folder: string): string {
-  const name = `tabkeeper-${createHash('sha256').update(folder).digest('hex').slice(0, 32)}`;
-  return process.platform === 'win32' ? `\\\\.\\pipe\\${name}` : join(tmpdir(), name);
+/** The path alone does not name a folder: containers that share /tmp may each have their own /data. */
+async function socketOf(folder: string): Promise<string> {
+  const { dev, ino } = await stat(folder, { bigint: true });
+  const hash = createHash('sha256').update(`${dev} ${ino} ${await realpath(folder)}`);
+  return SOCKET_PREFIX + hash.digest('hex').slice(0, 32);
 }
 
 function listensOn(path: string): Promise<boolean> {
