@@ -30,7 +30,7 @@ export const isNoAuth = (error: unknown): boolean => hasCode(error, ErrorCode.No
 export const isConnectionLoss = (error: unknown): boolean =>
   hasCode(error, ErrorCode.ConnectionLoss);
 
-function explain(error: unknown): string {
+export function explain(error: unknown): string {
   if (isCancelled(error)) return 'Cancelled. What was done until then stays done.';
   if (!(error instanceof KeeperError))
     return error instanceof Error ? error.message : String(error);

@@ -2,6 +2,7 @@
 
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import { Perms } from '../../wire/dataRecords.ts';
+import { explain } from '../nodes/problemText.ts';
 import { inTurns } from '../work/inTurns.ts';
 import { eachOf, type LongWork, withoutProgress } from '../work/longWork.ts';
 import { type Identity, identityOf, isAccepted, isFillingList, surelyAllows } from './access.ts';
@@ -14,7 +15,7 @@ import { absolute, type Subtree } from './subtreeFile.ts';
 
 type AccessStep = Extract<ImportStep, { kind: 'access' }>;
 
-/** Makes the planned changes. An import that ends early leaves every node with its own access list. */
+/** Makes the planned changes. An import that ends early gives every node its own access list, or says where it could not. */
 export async function carryOut(
   client: ZooKeeper,
   { steps }: Pick<ImportPlan, 'steps'>,
@@ -25,8 +26,21 @@ export async function carryOut(
     await make(client, steps, filling, work);
   } catch (error) {
     await filling.closeAll();
-    throw error;
+    throw withOpenNodes(error, filling.leftOpen, 'Import the file again');
   }
+}
+
+/** Adds to an error which nodes were left with more rights than their own list gives. */
+function withOpenNodes(
+  error: unknown,
+  [first, ...others]: readonly string[],
+  remedy: string,
+): unknown {
+  if (first === undefined) return error;
+  const lists =
+    others.length === 0 ? `list of ${first}` : `lists of ${first} and ${others.length} more`;
+  const text = `The access ${lists} may allow more than intended. ${remedy} to correct that.`;
+  return new Error(`${explain(error)} ${text}`, { cause: error });
 }
 
 async function make(
@@ -36,10 +50,7 @@ async function make(
   work: LongWork,
 ): Promise<void> {
   const access = steps.filter((step) => step.kind === 'access');
-  await inMultis(filling.open(steps), work, async (ops) => {
-    await client.multi(ops);
-    await filling.close(ops);
-  });
+  await inMultis(filling.open(steps), work, (ops) => filling.send(ops));
   const otherCount = steps.length - access.length;
   await eachOf(
     access,
@@ -71,8 +82,13 @@ export async function restoreSubtree(
       missing.push({ kind: 'create', path, node: { ...node, acl } });
     }
   });
-  const steps = [...missing, ...(await halfFilled(client, present, who, work))];
-  await make(client, steps, await Filling.of(client, steps, work), work);
+  const unfinished = await halfFilled(client, present, who, work);
+  const steps = [...missing, ...unfinished];
+  const filling = await Filling.of(client, steps, work);
+  await make(client, steps, filling, work).catch((error: unknown) => {
+    const open = [...unfinished.map(({ path }) => path), ...filling.leftOpen];
+    throw withOpenNodes(error, open, 'Press Undo again');
+  });
 }
 
 /** The nodes that an earlier call has left with more rights than their own list gives. */

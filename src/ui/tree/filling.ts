@@ -6,6 +6,8 @@
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import { parentPath } from '../../tree/paths.ts';
 import { type ACL, Perms } from '../../wire/dataRecords.ts';
+import type { MultiOp } from '../../wire/multiRecords.ts';
+import { isConnectionLoss } from '../nodes/problemText.ts';
 import { inTurns } from '../work/inTurns.ts';
 import { type LongWork, withoutProgress } from '../work/longWork.ts';
 import { fillingList, type Identity, identityOf, surelyAllows } from './access.ts';
@@ -23,6 +25,8 @@ export class Filling {
   readonly #closed: ReadonlyMap<string, ClosedNode>;
   /** Made, and not all of their children yet. */
   readonly #halfFilled = new Set<string>();
+  /** In a request whose reply was lost. They get no list from here, since somebody else may have made them. */
+  #perhapsMade: readonly string[] = [];
 
   private constructor(client: ZooKeeper, who: Identity, closed: ReadonlyMap<string, ClosedNode>) {
     this.#client = client;
@@ -60,10 +64,20 @@ export class Filling {
     }
   }
 
-  /** Call after these nodes were made. Sets the own lists of all nodes that now have their last child. */
-  async close(made: readonly { readonly path: string }[]): Promise<void> {
+  /** The nodes that may have more rights than their own list gives. */
+  get leftOpen(): readonly string[] {
+    return [...this.#halfFilled, ...this.#perhapsMade];
+  }
+
+  /** Sends one `multi`, then sets the own lists of all nodes that now have their last child. */
+  async send(ops: readonly MultiOp[]): Promise<void> {
+    const paths = ops.map(({ path }) => path);
+    await this.#client.multi(ops).catch((error: unknown) => {
+      if (isConnectionLoss(error)) this.#perhapsMade = paths.filter((path) => this.#isFilled(path));
+      throw error;
+    });
     const full: string[] = [];
-    for (const { path } of made) {
+    for (const path of paths) {
       if (this.#isFilled(path)) this.#halfFilled.add(path);
       const parent = parentPath(path);
       if (this.#closed.get(parent)?.lastChild === path) full.push(parent);
@@ -71,7 +85,7 @@ export class Filling {
     await Promise.all(full.map((path) => this.#setOwnList(path)));
   }
 
-  /** Sets the own lists of all nodes that were made. Where that fails, the error before it says why. */
+  /** Sets the own lists of all nodes that were made. Those where that fails stay in {@link leftOpen}. */
   async closeAll(): Promise<void> {
     await Promise.allSettled([...this.#halfFilled].map((path) => this.#setOwnList(path)));
   }

@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import { Op, ZooKeeper } from '../../../src/client/zooKeeper.ts';
 import { Ensemble } from '../../../src/sim/ensemble.ts';
+import { problemOf } from '../../../src/ui/nodes/problemText.ts';
 import { carryOut } from '../../../src/ui/tree/carryOut.ts';
 import { parseImport } from '../../../src/ui/tree/importFile.ts';
 import { readPlace } from '../../../src/ui/tree/importPlace.ts';
@@ -28,7 +29,7 @@ async function servers() {
   const wait = <T>(task: Promise<T>): Promise<T> => simulation.settle(task);
   const addresses = [ensemble.clientAddress(1)];
   const open = (): ZooKeeper => new ZooKeeper(ensemble.clientMachine().boot(), { addresses });
-  return { open, wait };
+  return { ensemble, open, wait };
 }
 
 async function subtreeOf(client: ZooKeeper, path: string): Promise<Subtree> {
@@ -99,7 +100,9 @@ test('while Undo fills such a node, only the user who has signed in gets more ri
       await tab.addAuth('digest', 'anna:pass');
       const cancelling = new AbortController();
       const progress = (): void => cancelling.abort();
-      await expect(undo({ signal: cancelling.signal, progress })).rejects.toThrow('abort');
+      await expect(undo({ signal: cancelling.signal, progress })).rejects.toThrow(
+        'Cancelled. What was done until then stays done. The access list of /p may allow more than intended. Press Undo again to correct that.',
+      );
 
       const [own, extra, ...more] = await listOf(tab, '/p');
       expect([own, more]).toEqual([NO_CHILDREN[0], []]);
@@ -216,6 +219,47 @@ test('an import makes nodes below one that its file closes, and nodes with long 
     })(),
   );
 });
+
+/** A read-only node with children for three requests. */
+const closedFile = (): Promise<string> =>
+  fileOf([['/closed', READ_ONLY], ...MANY.map(([path, acl]) => [`/closed${path}`, acl] as const)]);
+
+test('a cancelled import leaves every node with its own access list', async () => {
+  const { open, wait } = await servers();
+  const tab = open();
+  const plan = await wait(planOf(tab, await closedFile(), '/app'));
+  const cancelling = new AbortController();
+  const work = { signal: cancelling.signal, progress: () => cancelling.abort() };
+  await expect(wait(carryOut(tab, plan, work))).rejects.toThrow('abort');
+  expect(await wait(listOf(tab, '/app/closed'))).toEqual(READ_ONLY);
+});
+
+test.each([
+  ['the request that makes it', '/app/closed'],
+  ['a later request', '/app/closed/1150'],
+])(
+  'an import names the node that it leaves open when the reply to %s is lost, and a second import closes it',
+  async (_request, made) => {
+    const { ensemble, open, wait } = await servers();
+    const [tab, file] = [open(), await closedFile()];
+    const plan = await wait(planOf(tab, file, '/app'));
+    const problem = problemOf(() => carryOut(tab, plan, unwatched));
+    const leader = ensemble.leader() ?? 0;
+    await ensemble.until(() => Boolean(ensemble.memory(leader)?.statOf(made)), `${made} is made`);
+    ensemble.crash(1);
+    expect(await wait(problem)).toMatch(
+      /^The server stopped answering.* The access list of \/app\/closed may allow more than intended\. Import the file again/,
+    );
+
+    ensemble.start(1);
+    await ensemble.untilServing();
+    const later = open();
+    expect(await wait(listOf(later, '/app/closed'))).toHaveLength(2);
+    await wait(carryOut(later, await wait(planOf(later, file, '/app')), unwatched));
+    expect(await wait(listOf(later, '/app/closed'))).toEqual(READ_ONLY);
+    expect(await wait(later.getAllChildrenNumber('/app/closed'))).toBe(MANY.length);
+  },
+);
 
 test('the preview names existing nodes whose access list does not let this tab do what the import needs', async () => {
   const { open, wait } = await servers();
