@@ -1,19 +1,19 @@
 /**
  * Shares probe events between the tabs of a room, so that every page can show all servers. The protocol has priority: a
- * full channel takes no events, and those left out are counted. A page that sends anything invalid is ignored from then
- * on.
+ * full channel takes no events. Rare ones are sent later, and those left out are counted. Each message names the event
+ * before it, so a page notices what was lost with a link. A page that sends anything invalid is ignored from then on.
  */
 
-import { recordFromJson, recordToJson, isTopic } from '../narration/eventCodec.ts';
+import { recordFromJson, isTopic } from '../narration/eventCodec.ts';
 import { BadEvent, isObject } from '../narration/fieldCodec.ts';
 import { isRare, Thinning } from '../narration/thinning.ts';
 import type { ProbeRecord, ProbeTopic } from '../ports/probe.ts';
 import type { EventBatch, RoomEvents } from '../room/admin.ts';
 import { parseJson, type TabId } from '../room/messages.ts';
 import { sid as sidOf } from '../wire/ids.ts';
-import { MAX_STORY_LENGTH } from './peerLink.ts';
+import { eventsAfter, inMessages, type ToldEvent, toldEvents } from './toldEvents.ts';
 
-/** Past events sent to a tab that joins, or starts to watch, later. */
+/** Past events sent to a tab that joins later, or has missed them. */
 const HISTORY_COUNT = 400;
 /** Past events of all servers together, for views opened later. */
 const KEPT_COUNT = 4_000;
@@ -21,11 +21,8 @@ const KEPT_COUNT = 4_000;
  * Events a second sent to each other page. More than anyone can follow, and little next to the protocol's own traffic.
  */
 const MOST_PER_SECOND_COUNT = 2_000;
-/**
- * Length at which a message is sent: half of what the other side accepts. One more record always fits into the other
- * half.
- */
-const FULL_MESSAGE_LENGTH = MAX_STORY_LENGTH / 2;
+/** Shortest time between two requests for lost events. Each answer may be a server's whole history. */
+const ASK_AGAIN_MS = 1_000;
 /** Characters a second accepted from a page. Four times what this code ever sends, so more is a deliberate flood. */
 const HEARD_PER_SECOND_LENGTH = 2 * 1024 * 1024;
 
@@ -49,7 +46,10 @@ interface Listener {
   /** Null until it has asked. */
   wants: ReadonlySet<ProbeTopic> | null;
   untoldCount: number;
+  lastSent: number;
   lastHeard: number;
+  /** When we last asked it for lost events. */
+  askedMs: number;
   heardLength: number;
   heardSinceMs: number;
   closed: boolean;
@@ -60,7 +60,7 @@ export class EventSharing implements RoomEvents {
   readonly #tabs = new Map<TabId, Listener>();
   readonly #listeners = new Set<(batch: EventBatch) => void>();
   /** Past rare events of this tab's server. */
-  readonly #history: ProbeRecord[] = [];
+  readonly #history: ToldEvent[] = [];
   /** Past rare events of all servers, in the order they arrived. */
   #kept: EventBatch[] = [];
   #keptCount = 0;
@@ -107,11 +107,16 @@ export class EventSharing implements RoomEvents {
   /** Adds events of this tab; `missedCount` events before them were lost on the way from its server. */
   own(records: readonly ProbeRecord[], missedCount: number): void {
     const seated = records.filter((record) => Number(record.sid) === this.#world.sid);
-    this.#history.push(...seated.filter(isSeldom));
-    this.#history.splice(0, this.#history.length - HISTORY_COUNT);
+    this.#history.push(...toldEvents(seated.filter(isSeldom)));
     this.#tellOwn(seated, missedCount);
-    for (const [tab, listener] of this.#tabs) {
-      if (listener.wants !== null) this.#send(tab, listener, listener.wants, seated, missedCount);
+    const listening = [...this.#tabs].filter(([, { wants }]) => wants !== null);
+    for (const [tab, listener] of listening) {
+      listener.untoldCount += missedCount;
+      this.#send(tab, listener, seated);
+    }
+    const forgotten = this.#history.splice(0, this.#history.length - HISTORY_COUNT);
+    for (const [, listener] of listening) {
+      listener.untoldCount += eventsAfter(forgotten, listener.lastSent).length;
     }
   }
 
@@ -146,7 +151,7 @@ export class EventSharing implements RoomEvents {
   #read(tab: TabId, listener: Listener, message: unknown): void {
     if (!isObject(message)) throw new BadEvent('no message');
     if (Array.isArray(message['want'])) this.#wantedBy(tab, listener, message);
-    else if (Array.isArray(message['records'])) this.#heard(listener, message);
+    else if (Array.isArray(message['records'])) this.#heard(tab, listener, message);
     else throw new BadEvent('no message there is');
   }
 
@@ -161,22 +166,38 @@ export class EventSharing implements RoomEvents {
     listener.thinning = new Thinning(listener.perSecondCount);
     this.#watchOwn();
     if (answer) this.#want(tab, listener.sid, false);
-    const untold = this.#history.filter((record) => record.sequence > after);
-    this.#send(tab, listener, listener.wants, untold, 0);
+    listener.lastSent = after;
+    this.#send(tab, listener, []);
   }
 
-  #heard(listener: Listener, message: Record<string, unknown>): void {
-    const { records, missed } = message;
-    if (!isCount(missed) || !Array.isArray(records)) throw new BadEvent('no events');
+  #heard(tab: TabId, listener: Listener, message: Record<string, unknown>): void {
+    const { records, missed, after = 0 } = message;
+    if (!isCount(missed) || !isCount(after) || !Array.isArray(records)) {
+      throw new BadEvent('no events');
+    }
     const fresh: ProbeRecord[] = [];
+    let last = listener.lastHeard;
     for (const json of records) {
       const record = recordFromJson(json);
       if (Number(record.sid) !== listener.sid) throw new BadEvent('of another server');
-      if (record.sequence <= listener.lastHeard) continue;
-      listener.lastHeard = record.sequence;
+      if (record.sequence <= last) continue;
+      last = record.sequence;
       fresh.push(record);
     }
-    this.#tell({ sid: sidOf(listener.sid), records: fresh, missedCount: missed });
+    const batch = { sid: sidOf(listener.sid), records: fresh, missedCount: missed };
+    if (after > listener.lastHeard) return this.#heardTooEarly(tab, listener, batch);
+    listener.lastHeard = last;
+    this.#tell(batch);
+  }
+
+  /** Events before this batch were lost. Its rare ones come again with those, in their order. */
+  #heardTooEarly(tab: TabId, listener: Listener, { sid, records, missedCount }: EventBatch): void {
+    const droppedCount = records.filter((record) => !isSeldom(record)).length;
+    this.#tell({ sid, records: [], missedCount: missedCount + droppedCount });
+    const nowMs = this.#world.now();
+    if (nowMs - listener.askedMs < ASK_AGAIN_MS) return;
+    listener.askedMs = nowMs;
+    this.#want(tab, listener.sid, false);
   }
 
   #isFlood(listener: Listener, length: number): boolean {
@@ -197,37 +218,31 @@ export class EventSharing implements RoomEvents {
     this.#world.send(tab, JSON.stringify(wish));
   }
 
-  #send(
-    tab: TabId,
-    listener: Listener,
-    wants: ReadonlySet<ProbeTopic>,
-    records: readonly ProbeRecord[],
-    missedCount: number,
-  ): void {
-    listener.untoldCount += missedCount;
-    let texts: string[] = [];
-    let length = 0;
-    for (const record of records) {
-      if (!isSeldom(record) && !wants.has(record.event.topic)) continue;
-      const text = listener.thinning.keeps(record.event, this.#world.now()) ? textOf(record) : null;
-      if (text === null) {
-        listener.untoldCount++;
-        continue;
-      }
-      texts.push(text);
-      length += text.length;
-      if (length < FULL_MESSAGE_LENGTH) continue;
-      this.#post(tab, listener, texts);
-      texts = [];
-      length = 0;
-    }
-    if (texts.length > 0) this.#post(tab, listener, texts);
+  /** Sends the rare events that the page still lacks, then the new ones that it wants. */
+  #send(tab: TabId, listener: Listener, records: readonly ProbeRecord[]): void {
+    const { wants, thinning, lastSent } = listener;
+    const nowMs = this.#world.now();
+    const wanted = records.filter(({ event }) => isRare(event) || wants?.has(event.topic) === true);
+    const fresh = toldEvents(wanted.filter(({ event }) => thinning.keeps(event, nowMs)));
+    listener.untoldCount += wanted.length - fresh.length;
+    const firstNew = records[0]?.sequence ?? Infinity;
+    const owed = eventsAfter(this.#history, lastSent).filter(
+      ({ record }) => record.sequence < firstNew,
+    );
+    this.#post(tab, listener, [...owed, ...fresh]);
+    const unsent = eventsAfter(fresh, listener.lastSent);
+    listener.untoldCount += unsent.filter(({ record }) => !isSeldom(record)).length;
   }
 
-  #post(tab: TabId, listener: Listener, texts: readonly string[]): void {
-    const message = `{"missed":${listener.untoldCount},"records":[${texts.join(',')}]}`;
-    if (this.#world.send(tab, message)) listener.untoldCount = 0;
-    else listener.untoldCount += texts.length;
+  /** Stops at the first message that the link does not take. */
+  #post(tab: TabId, listener: Listener, events: readonly ToldEvent[]): void {
+    for (const { texts, last } of inMessages(events)) {
+      const { untoldCount, lastSent } = listener;
+      const message = `{"missed":${untoldCount},"after":${lastSent},"records":[${texts.join(',')}]}`;
+      if (!this.#world.send(tab, message)) return;
+      listener.untoldCount = 0;
+      listener.lastSent = last;
+    }
   }
 
   #tell(batch: EventBatch): void {
@@ -251,7 +266,9 @@ export class EventSharing implements RoomEvents {
       perSecondCount: 0,
       wants: null,
       untoldCount: 0,
+      lastSent: 0,
       lastHeard: 0,
+      askedMs: -Infinity,
       heardLength: 0,
       heardSinceMs: this.#world.now(),
       closed: false,
@@ -277,14 +294,3 @@ const isSeldom = ({ event }: ProbeRecord): boolean => isRare(event);
 
 const isCount = (value: unknown): value is number =>
   typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
-
-/** Null if the record is too large to send. */
-function textOf(record: ProbeRecord): string | null {
-  try {
-    const text = JSON.stringify(recordToJson(record));
-    return text.length < FULL_MESSAGE_LENGTH ? text : null;
-  } catch (error) {
-    if (error instanceof BadEvent) return null;
-    throw error;
-  }
-}

@@ -19,7 +19,8 @@ class Pages {
   deliver(from: Page, to: string, text: string): boolean {
     const page = this.pages.find(({ tab }) => tab === to);
     if (page === undefined || page.full.has(from.tab)) return false;
-    page.sharing.received(from.tab, from.sid, text);
+    if (page.lost === null) page.sharing.received(from.tab, from.sid, text);
+    else page.lost.push(text);
     return true;
   }
 }
@@ -28,6 +29,8 @@ class Page {
   readonly tab: string;
   readonly sharing: EventSharing;
   readonly full = new Set<string>();
+  /** While this is a list, messages to this page end there, and their senders do not know. */
+  lost: string[] | null = null;
   readonly closed: string[] = [];
   readonly heard: EventBatch[] = [];
   watched: readonly ProbeTopic[] = [];
@@ -159,14 +162,63 @@ describe('tabs that share their events', () => {
     );
   });
 
-  it('drop events that do not fit, and say how many', () => {
+  it('drop the events of writes that do not fit and say how many, and send rare ones later', () => {
     const { first, second } = two();
+    second.sharing.watch(['txn'], 2_000);
     second.full.add(first.tab);
-    first.happens(warning('one'), warning('two'));
+    first.happens(applied(1), warning('one'), applied(2));
+    first.happens(warning('two'));
     second.full.clear();
     first.happens(warning('three'));
-    expect(second.warningsOf(first)).toEqual(['three']);
+    expect(second.warningsOf(first)).toEqual(['one', 'two', 'three']);
     expect(second.missedOf(first)).toBe(2);
+  });
+
+  it('send the last 400 rare events after a long break, and say how many came before', () => {
+    const { first, second } = two();
+    second.sharing.linkUp(first.tab, first.sid);
+    const texts = Array.from({ length: 450 }, (_, index) => `warning ${index}`);
+    second.full.add(first.tab);
+    for (const text of texts) first.happens(warning(text));
+    second.full.clear();
+    second.sharing.linkUp(first.tab, first.sid);
+    expect(second.warningsOf(first)).toEqual(texts.slice(50));
+    expect(second.missedOf(first)).toBe(50);
+  });
+
+  it('receive what was lost with an old link, even if newer events come first on the new one', () => {
+    const { first, second } = two();
+    second.sharing.watch(['txn'], 2_000);
+    first.happens(warning('looks'));
+    second.lost = [];
+    first.happens(warning('leads'));
+    second.lost = null;
+    first.happens(warning('has a new link'), applied(1));
+    first.sharing.linkUp(second.tab, second.sid);
+    expect(second.warningsOf(first)).toEqual(['looks', 'leads', 'has a new link']);
+    expect(second.missedOf(first)).toBe(1);
+  });
+
+  it('ask for lost events once a second until they come', () => {
+    const { first, second, pages } = two();
+    second.sharing.linkUp(first.tab, first.sid);
+    second.lost = [];
+    first.happens(warning('one'));
+    second.lost = null;
+    first.lost = [];
+    for (const text of ['two', 'three']) first.happens(warning(text));
+    expect(first.lost).toHaveLength(1);
+    first.lost = null;
+    pages.nowMs += 1_000;
+    first.happens(warning('four'));
+    expect(second.warningsOf(first)).toEqual(['one', 'two', 'three', 'four']);
+  });
+
+  it('understand an older tab, whose messages do not name the event before them', () => {
+    const { first, second } = two();
+    const record = { sid: '1', timeMs: 1, wallTimeMs: 1, sequence: 7, event: warning('old') };
+    second.sharing.received(first.tab, first.sid, JSON.stringify({ missed: 0, records: [record] }));
+    expect(second.warningsOf(first)).toEqual(['old']);
   });
 
   it('reduce a flood by whole transactions, the same ones on every server, and count the rest', () => {
@@ -202,6 +254,7 @@ describe('a page that sends invalid events', () => {
     'a record with a wrong field': record(1, { topic: 'peer', type: 'warning', message: 3 }),
     "another server's record": record(2, { topic: 'peer', type: 'warning', message: 'x' }),
     'a negative count': '{"missed":-1,"records":[]}',
+    'events after a negative number': '{"missed":0,"after":-1,"records":[]}',
     'a wish without a place to begin': '{"want":["txn"],"answer":true}',
   };
 
