@@ -25,10 +25,7 @@
 {:else}
   <main class="wait">
     {#await import('./room/CannotJoin.svelte') then { default: CannotJoin }}
-      <CannotJoin
-        missing={page.kind === 'unsupported' ? page.missing : []}
-        reason={page.kind === 'refused' ? page.reason : ''}
-      />
+      <CannotJoin {page} />
     {:catch}
       <NotLoaded what="Why this tab cannot join" />
     {/await}

@@ -14,6 +14,7 @@ export type Page =
       readonly isFirstVisit: boolean;
     }
   | { readonly kind: 'unsupported'; readonly missing: readonly string[] }
+  | { readonly kind: 'keepsNoData' }
   | { readonly kind: 'refused'; readonly reason: string };
 
 export class PageState {

@@ -48,11 +48,8 @@ function show(link: RoomLink, isNewRoom: boolean, makeWorker: () => Worker): voi
   pageState.page = { kind: 'joining', voterCount: link.servers };
   const missing = missingFeatures();
   if (missing.length > 0) pageState.page = { kind: 'unsupported', missing };
-  else if (!mayKeepData()) {
-    const reason =
-      'This browser keeps no data for a page like this one, and a server needs it. Open the page in a tab of its own, and allow site data (cookies) for this address.';
-    pageState.page = { kind: 'refused', reason };
-  } else void enter(link, isNewRoom, makeWorker);
+  else if (!mayKeepData()) pageState.page = { kind: 'keepsNoData' };
+  else void enter(link, isNewRoom, makeWorker);
   mount(App, { target, props: { state: pageState } });
 }
 
