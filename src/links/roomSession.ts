@@ -8,14 +8,13 @@ import type { Port } from '../ports/network.ts';
 import type { Random } from '../ports/random.ts';
 import type { RoomEvent } from '../ports/probe.ts';
 import type { Member as SeatMember } from '../room/admin.ts';
-import { bind, setHeldDisk, removeHeldDisk } from '../room/bindings.ts';
+import { bind, setHeldDisk, removeHeldDisk, unbind } from '../room/bindings.ts';
 import type { ClaimedSeat, ClaimResult, SeatLock, SeatWish } from '../room/claimSeat.ts';
-import { claimSeat } from '../room/claimSeat.ts';
+import { claimSeat, NEWCOMER_WAIT_MS } from '../room/claimSeat.ts';
 import type { RoomMemory } from '../room/memory.ts';
 import { seatSid, type ServerReport, type TabId } from '../room/messages.ts';
 import type { RoomLink } from '../room/roomLink.ts';
 import { PatientMemory } from '../room/patientMemory.ts';
-import type * as Refusals from '../room/refusals.ts';
 import type { Departure, Member, RosterMemory } from '../room/roster.ts';
 import { Roster } from '../room/roster.ts';
 import type { Sealer } from '../room/sealing.ts';
@@ -149,7 +148,7 @@ export class RoomSession {
     this.#memory = new PatientMemory(
       world.memory,
       clock,
-      (error) => void this.#warn(({ notStoredText }) => notStoredText(error)),
+      (error) => void this.roster.warn(({ notStoredText }) => notStoredText(error)),
     );
     this.#signalling = new Signalling(tab, sealer, {
       received: (envelope, via) => this.roster.received(envelope, via),
@@ -249,8 +248,8 @@ export class RoomSession {
     this.#otherBuilds.add(tab);
     // It reads from our answer that it cannot talk to us.
     this.#signalling.send(tab, { type: 'hello' });
-    if (this.#seat === null) return;
-    await this.#warn(({ OTHER_BUILD_TEXT }) => OTHER_BUILD_TEXT);
+    if (this.#seat === null) return this.roster.wake();
+    await this.roster.warn(({ OTHER_BUILD_TEXT }) => OTHER_BUILD_TEXT);
   }
 
   /** Reports what went wrong before this tab had a seat. Call it once there are listeners. */
@@ -259,7 +258,7 @@ export class RoomSession {
     if (this.#server !== null && this.serverProblem !== null)
       this.#signallingEvent('away', this.serverProblem);
     if (lossReason === null) return;
-    await this.#warn(({ lossText }) => lossText(lossReason));
+    await this.roster.warn(({ lossText }) => lossText(lossReason));
   }
 
   async takeSeat(wish: SeatWish): Promise<ClaimResult> {
@@ -362,15 +361,12 @@ export class RoomSession {
     await this.roster.when(() => this.#contact !== null, SERVER_WAIT_MS);
     const contact = this.#contact;
     if (typeof contact === 'number') {
-      await this.roster.when(() => this.#reachedCount() >= contact, ANSWER_WAIT_MS);
+      const hasDisk = Object.keys(this.memory.record.held).length > 0;
+      const waitMs = hasDisk ? ANSWER_WAIT_MS : NEWCOMER_WAIT_MS;
+      const isHeard = (): boolean => this.roster.answeredCount + this.#otherBuilds.size >= contact;
+      await this.roster.when(isHeard, waitMs);
     }
     if (!this.#world.locks.areReal) await this.roster.when(() => false, LOCKLESS_WAIT_MS);
-  }
-
-  #reachedCount(): number {
-    let count = 0;
-    for (const member of this.roster.members.values()) if (member.reach.has('server')) count++;
-    return count;
   }
 
   /** Checks the disk itself, not only the stored record, since a browser may have deleted it. */
@@ -470,16 +466,14 @@ export class RoomSession {
     const rival = by.state.seat.kind === 'holding' && by.state.seat.diskId === boundTo;
     if (rival && seat.diskId < boundTo) return;
     this.#seat = null;
+    // The rival may still lose to a third tab. This one hears no more, and learns who stayed when it starts over.
+    this.roster.sayGoodbye();
+    this.#signalling.close();
+    const theirs = { diskId: boundTo, generation: seat.generation };
     await this.#memory.update((record) =>
-      removeHeldDisk(bind(record, sid, { diskId: boundTo, generation: seat.generation }), sid),
+      removeHeldDisk(rival ? unbind(record, sid) : bind(record, sid, theirs), sid),
     );
     this.#leaveSeat(seat);
-  }
-
-  /** Few rooms have a problem, so the words load when they are needed. */
-  async #warn(text: (texts: typeof Refusals) => string): Promise<void> {
-    const message = text(await import('../room/refusals.ts'));
-    this.#handler.event({ topic: 'room', type: 'problem', message });
   }
 
   #leaveSeat(seat: ClaimedSeat): void {

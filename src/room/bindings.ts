@@ -57,6 +57,12 @@ export function bind(record: RoomRecord, sid: number, binding: Binding): RoomRec
   return { ...record, bindings: { ...record.bindings, [sid]: binding } };
 }
 
+export function unbind(record: RoomRecord, sid: number): RoomRecord {
+  const bindings = { ...record.bindings };
+  delete bindings[sid];
+  return { ...record, bindings };
+}
+
 export function setHeldDisk(record: RoomRecord, sid: number, held: HeldDisk): RoomRecord {
   return { ...record, held: { ...record.held, [sid]: held } };
 }

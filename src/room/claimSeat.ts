@@ -4,7 +4,7 @@
  * page.
  */
 
-import type { Binding } from './bindings.ts';
+import type { Binding, RoomRecord } from './bindings.ts';
 import { bind, setHeldDisk } from './bindings.ts';
 import type { Claim, DenyReason, DiskId, TabId } from './messages.ts';
 import type { RoomMemory } from './memory.ts';
@@ -54,10 +54,14 @@ export type ClaimResult =
   | { readonly kind: 'refused'; readonly reason: string };
 
 /**
- * Time for the other tabs to object. Frozen tabs never answer and loading ones are slow, so silence counts as
- * agreement.
+ * Time for the other tabs to object. Frozen tabs never answer, so silence counts as agreement.
  */
 const VERDICT_TIMEOUT_MS = 700;
+/**
+ * Time that a tab without a disk gives the others to answer. They may be loading too and about to take the same seat,
+ * and a seat that two browsers have taken can be lost to both.
+ */
+export const NEWCOMER_WAIT_MS = 4_000;
 /** Rounds through the possible seats. If others are claiming all that are left, some of them will settle elsewhere. */
 const MAX_ROUND_COUNT = 5;
 const ROUND_PAUSE_MS = 150;
@@ -145,8 +149,9 @@ class Claimer {
     const existing = await this.#world.existingDisk(sid);
     const diskId = existing ?? this.#promisedDisk(sid) ?? this.#world.newDisk();
     const takeover = this.#wish.sid === sid;
-    const known = this.#memory.record.bindings[sid];
-    if (known !== undefined && known.diskId !== diskId && !takeover) return 'bound';
+    const mayHave = ({ bindings }: RoomRecord): boolean =>
+      takeover || (bindings[sid]?.diskId ?? diskId) === diskId;
+    if (!mayHave(this.#memory.record)) return 'bound';
     const occupant = this.#roster.occupantOf(sid);
     if (occupant !== null && !mayTry(occupant, diskId, takeover)) {
       return occupant.state.seat.kind === 'holding' ? 'held' : 'claimed';
@@ -158,18 +163,15 @@ class Claimer {
     this.#roster.setSeat({ kind: 'claiming', sid, diskId });
     const claim = { number: ++this.#number, sid, diskId, fresh, takeover, locked: lock.real };
     const { denied, bound } = await this.#askEverybody(claim);
-    if (denied !== null) {
+    const generation = generationOf(diskId, bound);
+    // A tab that was not asked may have turned up in this seat meanwhile.
+    const take = (record: RoomRecord): RoomRecord =>
+      mayHave(record) ? withSeat(record, sid, { diskId, generation }) : record;
+    if (denied !== null || !mayHave(await this.#memory.update(take))) {
       this.#roster.setSeat({ kind: 'none' });
       lock.release();
-      return denied;
+      return denied ?? 'held';
     }
-    const generation = generationOf(diskId, bound);
-    await this.#memory.update((record) =>
-      setHeldDisk(bind(record, sid, { diskId, generation }), sid, {
-        diskId,
-        accepted: record.held[sid]?.accepted ?? false,
-      }),
-    );
     this.#roster.setSeat({ kind: 'holding', sid, diskId, generation });
     // If the room already knows this empty disk, it was promised and never created.
     const isNewServer = fresh && (bound === null || bound.diskId === diskId);
@@ -204,11 +206,17 @@ class Claimer {
       for (const tab of waiting) if (!this.#roster.members.has(tab)) waiting.delete(tab);
       return denied !== null || waiting.size === 0;
     };
-    await this.#roster.when(settled, VERDICT_TIMEOUT_MS);
+    await this.#roster.when(settled, claim.fresh ? NEWCOMER_WAIT_MS : VERDICT_TIMEOUT_MS);
     this.#roster.endClaim();
     return { denied, bound };
   }
 }
+
+const withSeat = (record: RoomRecord, sid: number, disk: Binding): RoomRecord =>
+  setHeldDisk(bind(record, sid, disk), sid, {
+    diskId: disk.diskId,
+    accepted: record.held[sid]?.accepted ?? false,
+  });
 
 function newest(one: Binding | null, other: Binding | null): Binding | null {
   if (one === null || other === null) return one ?? other;

@@ -38,6 +38,9 @@ export const strangerTexts = {
     `A tab calls itself server ${sid} but does not have that server's data; this server does not talk to it.`,
 };
 
+export const crowdText = (count: number): string =>
+  `More than ${count} tabs are open in this room; one more is not listed.`;
+
 export const notStoredText = (error: unknown): string =>
   `This tab could not store which servers are new in the room (${String(error)}), so it does not talk to them yet. Most often the disk is full: free some disk space. The tab tries again by itself.`;
 

@@ -88,6 +88,8 @@ interface MutableMember extends Member {
   leavingMs: number;
   /** The sequence number of the newest message with its seat. An older message that arrives later is outdated. */
   stateSequence: number;
+  /** It has answered our hello. A tab that came after us does not. */
+  hasAnswered: boolean;
 }
 
 export interface Verdict {
@@ -138,6 +140,12 @@ export class Roster {
 
   get members(): ReadonlyMap<TabId, Member> {
     return this.#members;
+  }
+
+  /** Tabs at the room server that have answered our hello. */
+  get answeredCount(): number {
+    const all = [...this.#members.values()];
+    return all.filter(({ hasAnswered, reach }) => hasAnswered && reach.has('server')).length;
   }
 
   /** The admitted member that is this server, if any. */
@@ -296,7 +304,7 @@ export class Roster {
     if (message.type === 'state') {
       // A new peer may have heard an outdated state of ours; send the current one.
       const isNew = !this.#members.has(from);
-      this.#receivedState(envelope, message.state, via);
+      this.#receivedState(envelope, message, via);
       if (message.answer || isNew) this.#sendState(from, false);
       return;
     }
@@ -345,13 +353,15 @@ export class Roster {
     if (member.state.seat.kind !== 'holding') this.#sendState(member.tab, true);
   }
 
-  #receivedState({ from, sequence }: Envelope, state: MemberState, via: ChannelKind): void {
+  #receivedState(
+    { from, sequence }: Envelope,
+    { state, answer }: Extract<RoomMessage, { type: 'state' }>,
+    via: ChannelKind,
+  ): void {
     let member = this.#members.get(from);
     if (member === undefined) {
       if (this.#members.size >= MAX_MEMBER_COUNT) {
-        this.#handler.problem(
-          `More than ${MAX_MEMBER_COUNT} tabs are open in this room; one more is not listed.`,
-        );
+        void this.warn(({ crowdText }) => crowdText(MAX_MEMBER_COUNT));
         return;
       }
       member = {
@@ -363,11 +373,13 @@ export class Roster {
         earlySignals: [],
         leavingMs: -Infinity,
         stateSequence: sequence,
+        hasAnswered: false,
       };
       this.#members.set(from, member);
     }
     member.reach.add(via);
-    if (sequence < member.stateSequence) return;
+    member.hasAnswered ||= answer;
+    if (sequence < member.stateSequence) return this.wake();
     member.stateSequence = sequence;
     const sameServer = isSameServer(member.state, state);
     member.state = state;
@@ -384,18 +396,25 @@ export class Roster {
   async #admit(member: MutableMember): Promise<void> {
     const { state, stateSequence } = member;
     if (state.servers !== this.#servers) {
-      await this.#tell(({ strangerTexts }) =>
-        strangerTexts.otherRoom(state.servers, this.#servers),
-      );
+      await this.warn(({ strangerTexts }) => strangerTexts.otherRoom(state.servers, this.#servers));
       return;
     }
     const { seat } = state;
     if (seat.kind !== 'holding') return;
     if (!this.#right.allows(member.tab, seat, state.proof)) {
-      await this.#tell(({ strangerTexts }) => strangerTexts.mayNotVote(seat.sid));
+      await this.warn(({ strangerTexts }) => strangerTexts.mayNotVote(seat.sid));
       return;
     }
     const disk: Binding = { diskId: seat.diskId, generation: seat.generation };
+    // A rival for our own seat hears of it at once, before other tabs learn of its disk.
+    const own = this.#seat;
+    if (
+      own.kind === 'holding' &&
+      own.sid === seat.sid &&
+      compareDisk(this.#memory.record, seat.sid, disk) === 'other'
+    ) {
+      return this.#refuse(member, seat.sid, own);
+    }
     const isStored = await this.#memory.update(
       (stored) => {
         const match = compareDisk(stored, seat.sid, disk);
@@ -415,12 +434,16 @@ export class Roster {
       for (const signal of member.earlySignals.splice(0)) this.#handler.link(member, signal);
       return;
     }
-    this.#send(member.tab, { type: 'refused', sid: seat.sid, boundTo: bound.diskId });
-    await this.#tell(({ strangerTexts }) => strangerTexts.otherData(seat.sid));
+    await this.#refuse(member, seat.sid, bound);
+  }
+
+  #refuse({ tab }: Member, sid: number, bound: Binding): Promise<void> {
+    this.#send(tab, { type: 'refused', sid, boundTo: bound.diskId });
+    return this.warn(({ strangerTexts }) => strangerTexts.otherData(sid));
   }
 
   /** Reports a problem. Few rooms have one, so the words load when they are needed. */
-  async #tell(text: (texts: typeof Refusals) => string): Promise<void> {
+  async warn(text: (texts: typeof Refusals) => string): Promise<void> {
     this.#handler.problem(text(await import('./refusals.ts')));
   }
 

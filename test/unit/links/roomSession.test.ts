@@ -8,7 +8,7 @@ const FULL = new DOMException('there is no room', 'QuotaExceededError');
 
 const WISH = { sid: null, observer: false, lastSid: null };
 
-it.each([1_600, 3_000, 5_000])(
+it.each([2_500, 3_000, 5_000])(
   'lets one of two tabs go that have taken the same seat, with messages %i ms late',
   async (lateMs) => {
     const hall = new TestHall();
@@ -22,6 +22,29 @@ it.each([1_600, 3_000, 5_000])(
     expect(tabs.map(({ isUnseated }) => isUnseated).sort()).toEqual([false, true]);
   },
 );
+
+it('gives two tabs a seat each at the first try, with messages 1600 ms late', async () => {
+  const hall = new TestHall();
+  hall.relay.signalMs = 1_600;
+  const tabs = [new TestServer(hall, 1), new TestServer(hall, 2)];
+  for (const { session } of tabs) void session.join(WISH);
+  await hall.run(15_000, 10);
+  expect(tabs.map(({ session }) => session.seat?.sid)).toEqual([1, 2]);
+});
+
+it('takes another seat if it hears of a holder while it waits for objections', async () => {
+  const hall = new TestHall();
+  const holder = await hall.open(1);
+  const late = new TestServer(hall, 2);
+  const hangs = new TestServer(hall, 3);
+  hall.relay.busyUntilMs.set(holder.session.tab, hall.time.nowMs + 300);
+  await hall.run(100);
+  hall.relay.busyUntilMs.set(hangs.session.tab, 60_000);
+  const seated = late.session.takeSeat(WISH);
+  await hall.run(15_000, 10);
+  expect(await seated).toMatchObject({ kind: 'seated', seat: { sid: 2 } });
+  expect(late.session.links.linkTo(holder.session.tab)).toMatchObject({ state: 'up' });
+});
 
 it.each([
   ['closed', 'was leaving', true],

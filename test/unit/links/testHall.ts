@@ -11,6 +11,7 @@ import { PipeNetwork } from '../../../src/links/pipeNetwork.ts';
 import { ANY_SERVER, RoomClient } from '../../../src/links/roomClient.ts';
 import type { Connection, Port } from '../../../src/ports/network.ts';
 import type { RoomEvent } from '../../../src/ports/probe.ts';
+import type { Random } from '../../../src/ports/random.ts';
 import type { ServerReport, TabId } from '../../../src/room/messages.ts';
 import type { RoomLink } from '../../../src/room/roomLink.ts';
 import { Sealer } from '../../../src/room/sealing.ts';
@@ -29,25 +30,30 @@ const REDIAL_MS = 100;
 
 export class TestHall {
   readonly time = new SimTime();
-  readonly random = testRandom(1);
+  readonly random: Random;
   readonly relay = new TestRelay(this.time);
   readonly links = new Map<string, TestLink[]>();
   /** How long the relay needs to connect two members when WebRTC fails; null: WebRTC works. */
   relayMs: number | null = null;
-  readonly link: RoomLink = {
-    room: 'hall',
-    servers: 3,
-    key: this.random.bytes(16),
-    secret: null,
-    sid: null,
-    observer: false,
-    audience: false,
-  };
+  readonly link: RoomLink;
 
-  /** Lets promises resolve between the milliseconds. */
-  async run(durationMs: number): Promise<void> {
-    for (let ms = 0; ms < durationMs; ms++) {
-      this.time.runFor(1);
+  constructor(seed = 1) {
+    this.random = testRandom(seed);
+    this.link = {
+      room: 'hall',
+      servers: 3,
+      key: this.random.bytes(16),
+      secret: null,
+      sid: null,
+      observer: false,
+      audience: false,
+    };
+  }
+
+  /** Lets promises resolve between the steps. */
+  async run(durationMs: number, stepMs = 1): Promise<void> {
+    for (let ms = 0; ms < durationMs; ms += stepMs) {
+      this.time.runFor(stepMs);
       await new Promise(setImmediate);
     }
   }
@@ -80,6 +86,10 @@ class TestRelay {
   readonly #clients = new Map<TabId, RoomServerHandler>();
   /** How long a message takes. */
   signalMs = SIGNAL_MS;
+  /** Tabs connect no earlier than this. */
+  upAtMs = 0;
+  /** Tabs that read nothing before a time, like a busy page. */
+  readonly busyUntilMs = new Map<TabId, number>();
   deliveredCount = 0;
   toClientsCount = 0;
 
@@ -97,7 +107,7 @@ class TestRelay {
 
   connect(tab: TabId, isClient: boolean, handler: RoomServerHandler): RoomServerChannel {
     const here = isClient ? this.#clients : this.#tabs;
-    this.#time.schedule(SIGNAL_MS, () => {
+    this.#time.schedule(Math.max(SIGNAL_MS, this.upAtMs - this.#time.nowMs), () => {
       const peerCount = this.#tabs.size;
       here.set(tab, handler);
       handler.connected(peerCount);
@@ -108,18 +118,21 @@ class TestRelay {
       close: () => this.lose(tab),
       send: (sealed, to) => {
         if (!here.has(tab)) return;
-        const one = to === null ? undefined : (this.#tabs.get(to) ?? this.#clients.get(to));
-        const receivers = to === null ? [...this.#tabs.values()] : one === undefined ? [] : [one];
-        this.#time.schedule(this.signalMs, () => {
-          for (const receiver of receivers) {
-            if (receiver === handler) continue;
-            this.deliveredCount++;
-            if ([...this.#clients.values()].includes(receiver)) this.toClientsCount++;
-            receiver.received(sealed);
-          }
-        });
+        for (const other of to === null ? this.#tabs.keys() : [to]) {
+          if (other !== tab) this.#deliver(sealed, other);
+        }
       },
     };
+  }
+
+  #deliver(sealed: Uint8Array, to: TabId): void {
+    if (!this.#tabs.has(to) && !this.#clients.has(to)) return;
+    const busyMs = (this.busyUntilMs.get(to) ?? 0) - this.#time.nowMs;
+    this.#time.schedule(Math.max(this.signalMs, busyMs), () => {
+      this.deliveredCount++;
+      if (this.#clients.has(to)) this.toClientsCount++;
+      (this.#tabs.get(to) ?? this.#clients.get(to))?.received(sealed);
+    });
   }
 }
 
@@ -137,12 +150,12 @@ export class TestServer {
   /** It has lost its seat to another tab, after which a page starts over. */
   isUnseated = false;
 
-  constructor(hall: TestHall, sid: number) {
+  constructor(hall: TestHall, sid: number, browser = new TestBrowser(hall.link.servers)) {
     const { random, time, link } = hall;
     const tab = newId(random);
     const clock = new SimClock(time);
     this.#clock = clock;
-    const memory = new TestBrowser(link.servers).memory();
+    const memory = browser.memory();
     const noDial = (): Pipe => ({ send: () => {}, close: () => {} });
     this.#network = new PipeNetwork(sid, noDial, clock);
     const listening = (failure: string): void => {
