@@ -11,6 +11,9 @@ const FIRST = /\/(room|page|worker)-[^/]*\.js$/;
 export const smallFirst: Plugin = {
   name: 'small-first',
   apply: 'build',
+  // Comments are for developers, so visitors need not load them.
+  transformIndexHtml: (html, { path }) =>
+    path === '/index.html' ? html.replaceAll(/^ *<!--.*-->\n/gm, '') : html,
   async generateBundle(_options, bundle) {
     for (const chunk of Object.values(bundle)) {
       if (chunk.type !== 'chunk' || !FIRST.test(chunk.fileName)) continue;
