@@ -3,6 +3,7 @@
  * products it uses, and how many cores it keeps busy. A suite of the rest also says how many minutes it takes on two cores
  * and may name scenarios, which take turns when CI has no time for all (`turns.mjs`).
  */
+import { readdirSync } from 'node:fs';
 import { runInClone } from './clone.mjs';
 import { missingPackages } from '../realZooKeeper.mjs';
 import { TYPESCRIPT } from '../typescript.mjs';
@@ -55,8 +56,15 @@ const playwright = (...args) =>
   );
 
 const journey = playwright('--grep', JOURNEY);
-const allSpecs = playwright();
-const otherSpecs = playwright('--grep-invert', JOURNEY);
+const specs = (context) =>
+  playwright(...context.scenarios, ...(context.isWhole ? ['--grep-invert', JOURNEY] : []))(context);
+
+const SPEC_FILES = ['test/browser', 'test/chaos'].flatMap((folder) =>
+  readdirSync(folder)
+    .filter((name) => name.endsWith('.spec.ts'))
+    .sort()
+    .map((name) => `${folder}/${name}`),
+);
 
 /** Left out where the real ZooKeeper is not installed, unless TABKEEPER_INTEROP=required. */
 const whereZooKeeperIs = (step) => (context) => {
@@ -135,7 +143,7 @@ export const steps = {
     group: 'rest',
     run: check('npm', 'run', 'build:site'),
   },
-  clone: { group: 'rest', minutes: 2, cores: ALL_CORES, run: runInClone(unitAgain) },
+  clone: { group: 'rest', minutes: 3, cores: ALL_CORES, run: runInClone(unitAgain) },
   gitInstall: {
     group: 'rest',
     minutes: 1,
@@ -166,10 +174,11 @@ export const steps = {
   },
   browser: {
     group: 'rest',
-    minutes: 22,
+    minutes: 26,
+    scenarios: SPEC_FILES,
     after: ['build', 'buildNode', 'pages', 'site'],
     cores: ALL_CORES,
     needsChromium: true,
-    run: (context) => (context.isWhole ? otherSpecs : allSpecs)(context),
+    run: specs,
   },
 };
