@@ -3,6 +3,7 @@
  * products it uses, and how many cores it keeps busy. A suite of the rest also says how many minutes it takes on two cores
  * and may name scenarios, which take turns when CI has no time for all (`turns.mjs`).
  */
+import { randomInt } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { runInClone } from './clone.mjs';
 import { missingPackages } from '../realZooKeeper.mjs';
@@ -25,12 +26,14 @@ const vitest = (report, ...args) => [
 ];
 
 const unit = suite(readVitest, (report) => vitest(report));
-/** The simulator runs other seeds than the first time, and more. */
-const unitAgain = suite(
-  readVitest,
-  (report) => vitest(report),
-  () => ({ SIM_DAYS_AHEAD: '1', SIM_FRESH_COUNT: '60' }),
-);
+const unitAgain = suite(readVitest, (report) => vitest(report), newSeeds);
+
+/** Seeds that no run has had. They may find an old bug, which is no fault of the change at hand, so `npm test` has none. */
+function newSeeds() {
+  const TEST_SEED = process.env.TEST_SEED ?? String(randomInt(2 ** 31));
+  console.log(`The property tests run with TEST_SEED=${TEST_SEED}.`);
+  return { TEST_SEED, SIM_DAYS_AHEAD: '1', SIM_FRESH_COUNT: '80' };
+}
 
 const components = suite(readVitest, (report) =>
   vitest(report, '--config', 'test/components/vitest.config.ts'),

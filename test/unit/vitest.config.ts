@@ -19,6 +19,7 @@ class LongestFirst extends BaseSequencer {
 export default defineConfig({
   test: {
     include: ['test/unit/**/*.test.ts', 'src/**/*.test.ts'],
+    setupFiles: ['test/unit/seed.ts'],
     sequence: { sequencer: LongestFirst },
     // One module graph a worker, not one a file: loading the sources again for each took longer than the tests.
     isolate: false,

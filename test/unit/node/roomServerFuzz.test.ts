@@ -1,6 +1,6 @@
 /**
  * Attackers send random data to the room server's port while two tabs of a room talk. They may only get their own
- * connections closed. The seed is printed; TABKEEPER_FUZZ_SEED sets it.
+ * connections closed.
  */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,6 +15,7 @@ import { DEFAULT_RELAY_LIMITS } from '../../../src/node/relayLimits.ts';
 import { decodeEnvelope, encodeEnvelope } from '../../../src/room/messages.ts';
 import { Sealer } from '../../../src/room/sealing.ts';
 import { testRandom } from '../room/testWorld.ts';
+import { TEST_SEED } from '../seed.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
@@ -23,13 +24,11 @@ const CASE_COUNT = 200;
 const AT_ONCE = 16;
 const MAX_MESSAGE_BYTES = 4 * 1024;
 const ROOM = `/signal/${'0123456789abcdef'.repeat(2)}`;
-const SEED = Number(process.env['TABKEEPER_FUZZ_SEED'] ?? Math.trunc(Math.random() * 2 ** 31));
 
 let folder: string;
 let server: RoomServer;
 
 beforeEach(async () => {
-  console.log(`room server: TABKEEPER_FUZZ_SEED=${SEED}`);
   folder = mkdtempSync(join(tmpdir(), 'tabkeeper-fuzz-'));
   writeFileSync(join(folder, 'index.html'), '<!doctype html>the app');
   server = await startRoomServer({
@@ -150,10 +149,7 @@ test('random bytes on a connection harm no other connection', async () => {
   const one = await new Tab().opened();
   const two = await new Tab().opened();
   await expectUnharmed(one, two, 'before');
-  const cases = fc.sample(fc.tuple(attack, fc.constantFrom('end', 'reset')), {
-    seed: SEED,
-    numRuns: CASE_COUNT,
-  });
+  const cases = fc.sample(fc.tuple(attack, fc.constantFrom('end', 'reset')), CASE_COUNT);
   const left = cases.values();
   const attacker = async (): Promise<void> => {
     for (const [bytes, how] of left) await carryOut(bytes, how === 'end' ? 'end' : 'reset');
@@ -181,7 +177,7 @@ test('a message that no tab would send ends its sender’s connection, and reach
 });
 
 test('a tab ignores messages that are not sealed with the key, and checks the content of the others', () => {
-  const random = testRandom(SEED);
+  const random = testRandom(TEST_SEED);
   const sealer = new Sealer('room', random.bytes(16), random);
   const others = new Sealer('room', random.bytes(16), random);
   const sealed = sealer.seal(JSON.stringify({ type: 'hello' }));
@@ -201,7 +197,7 @@ test('a tab ignores messages that are not sealed with the key, and checks the co
     fc.property(damaged, (message) => {
       expect(sealer.open(message)).toBeNull();
     }),
-    { seed: SEED, numRuns: CASE_COUNT },
+    { numRuns: CASE_COUNT },
   );
   expect(sealer.open(sealed)).not.toBeNull();
 });
@@ -227,6 +223,6 @@ test('a tab understands a message with the right key exactly, or ignores it', ()
       const read = decodeEnvelope(text);
       if (read !== null) expect(decodeEnvelope(encodeEnvelope(read))).toEqual(read);
     }),
-    { seed: SEED, numRuns: 2_000 },
+    { numRuns: 2_000 },
   );
 });

@@ -12,14 +12,14 @@ const numbersFrom = (first: number, count: number): readonly number[] =>
   Array.from({ length: count }, (_, index) => first + index);
 
 /**
- * The kept seeds are 1 to `SIM_SEED_COUNT`, or without that those of today. The new ones begin at `SIM_FIRST_SEED`. One seed
- * again, with all that happens in it: `npm run sim -- --replay 1234`.
+ * The kept seeds are 1 to `SIM_SEED_COUNT`, or without that those of today. `SIM_FRESH_COUNT` adds new ones, which begin at
+ * `SIM_FIRST_SEED`. One seed again, with all that happens in it: `npm run sim -- --replay 1234`.
  */
 const { SIM_SEED_COUNT, SIM_FIRST_SEED, SIM_FRESH_COUNT } = process.env;
 const KEPT = SIM_SEED_COUNT === undefined ? seedsOfToday(280) : numbersFrom(1, +SIM_SEED_COUNT);
 const NEW = numbersFrom(
   Number(SIM_FIRST_SEED ?? 1_000_000 + Math.floor(Math.random() * 1_000_000_000)),
-  Number(SIM_FRESH_COUNT ?? 20),
+  Number(SIM_FRESH_COUNT ?? 0),
 );
 const SEEDS_PER_TEST = 20;
 
