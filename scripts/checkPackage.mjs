@@ -2,7 +2,7 @@
  * `npm test -- package`: packs the package and uses it as a stranger does, in a folder of its own: installs the tarball,
  * compiles against its types, runs its program and the recipes of docs/testing-with-tabkeeper.md, and lets publint and attw judge it. It also
  * runs what was written against release 365a8b7, and opens what that release has stored (test/package/released).
- * Needs what `npm run build` makes.
+ * With `--languages` it runs the examples for pytest, JUnit and C instead. Needs what `npm run build` makes.
  */
 import { execFile, spawn, spawnSync } from 'node:child_process';
 import {
@@ -321,7 +321,7 @@ async function inTabs() {
   console.log(run(process.execPath, [cli, 'test', '--reporter', 'list']).trim());
 }
 
-const steps = [
+const forJavaScript = [
   ['types', types],
   ['publint and attw', judges],
   ['a client loads the client only', clientsAreSmall],
@@ -329,12 +329,13 @@ const steps = [
   ['recipe: an ensemble in Node', nodeRecipe],
   ['the same as Jest loads it', asInJest],
   ['an ensemble ends with its parent', endsWithItsParent],
-  ['recipes: tests in other languages', otherLanguages],
   ['a program of 365a8b7', releasedProgram],
   ['a data directory of 365a8b7', releasedDirectory],
   ['recipe: tabs by any tool', anyToolRecipe],
   ['tabs: two recipes, tests of 365a8b7, a room it has kept', inTabs],
 ];
+const forOtherLanguages = [['recipes: tests in other languages', otherLanguages]];
+const steps = process.argv.includes('--languages') ? forOtherLanguages : forJavaScript;
 
 try {
   const chromium = await findChromium();

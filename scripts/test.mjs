@@ -73,7 +73,7 @@ let total = outcome({});
 
 async function runStep({ name, after }, isAlone) {
   const started = performance.now();
-  if (isAlone) console.log(`\n== ${name}`);
+  console.log(isAlone ? `\n== ${name}` : `== ${name}: started`);
   const result = await steps[name].run({
     name,
     live: isAlone,

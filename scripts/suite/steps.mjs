@@ -5,6 +5,7 @@
  */
 import { randomInt } from 'node:crypto';
 import { readdirSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { runInClone } from './clone.mjs';
 import { missingPackages } from '../realZooKeeper.mjs';
 import { TYPESCRIPT } from '../typescript.mjs';
@@ -15,6 +16,7 @@ import { readPlaywright, readVitest } from './reports.mjs';
 /** Marks the browser test that `npm test` has of its own. */
 const JOURNEY = '@journey';
 const ALL_CORES = Infinity;
+const ALL_CORES_BUT_ONE = Math.max(1, availableParallelism() - 1);
 
 const vitest = (report, ...args) => [
   'vitest',
@@ -34,6 +36,11 @@ function newSeeds() {
   console.log(`The property tests run with TEST_SEED=${TEST_SEED}.`);
   return { TEST_SEED, SIM_DAYS_AHEAD: '1', SIM_FRESH_COUNT: '80' };
 }
+
+const eslint = check('eslint', 'src', '--max-warnings', '0');
+/** The hook lets TypeScript read all components once. Without it, each component gets a program of its own. */
+const lintSvelte = (context) =>
+  eslint({ ...context, env: { SVELTE_ESLINT_PARSER_EXPERIMENTAL_TS_SYS_HOOK: '1' } });
 
 const components = suite(readVitest, (report) =>
   vitest(report, '--config', 'test/components/vitest.config.ts'),
@@ -89,8 +96,8 @@ const whereNetworksAre = (step) => (context) => {
 };
 
 export const steps = {
-  // For components only, whose types oxlint does not know: ESLint takes a minute for what oxlint does in seconds.
-  lintSvelte: { group: 'quick', run: check('eslint', 'src', '--max-warnings', '0') },
+  // For components only, whose types oxlint does not know: ESLint takes half a minute for what oxlint does in seconds.
+  lintSvelte: { group: 'quick', run: lintSvelte },
   lint: {
     group: 'quick',
     run: check('oxlint', '--config', 'scripts/config/oxlint.json', '--max-warnings', '0'),
@@ -111,12 +118,6 @@ export const steps = {
       ),
     ),
   },
-  package: {
-    group: 'quick',
-    after: ['build', 'buildClient', 'buildNode'],
-    needsChromium: true,
-    run: check('node', 'scripts/checkPackage.mjs'),
-  },
   format: { group: 'quick', run: check('oxfmt', '--check') },
   // Components and all other code, with the quick compiler. It finds no errors in components unless tsconfig.json is at the top.
   types: {
@@ -127,7 +128,6 @@ export const steps = {
     group: 'quick',
     run: check('node', TYPESCRIPT, '--noEmit', '-p', 'scripts/config/tsconfig.core.json'),
   },
-  journey: { group: 'quick', after: ['build'], needsChromium: true, run: journey },
   imports: {
     group: 'quick',
     run: check('depcruise', '--config', 'scripts/config/dependency-cruiser.cjs', 'src'),
@@ -138,7 +138,15 @@ export const steps = {
     after: ['build'],
     run: check('size-limit', '--config', 'scripts/config/size-limit.js'),
   },
-  unit: { group: 'quick', cores: ALL_CORES, run: unit },
+  // These three often wait for servers and browsers, so they run side by side.
+  unit: { group: 'quick', cores: ALL_CORES_BUT_ONE, run: unit },
+  package: {
+    group: 'quick',
+    after: ['build', 'buildClient', 'buildNode'],
+    needsChromium: true,
+    run: check('node', 'scripts/checkPackage.mjs'),
+  },
+  journey: { group: 'quick', after: ['build'], needsChromium: true, run: journey },
 
   pages: { group: 'rest', run: check('vite', 'build', '--mode', 'acceptance') },
   // 48 seconds on two busy cores. The same command publishes the site on GitHub Pages.
@@ -147,6 +155,13 @@ export const steps = {
     run: check('npm', 'run', 'build:site'),
   },
   clone: { group: 'rest', minutes: 3, cores: ALL_CORES, run: runInClone(unitAgain) },
+  languages: {
+    group: 'rest',
+    minutes: 0.5,
+    // Both write the package's declarations.
+    after: ['build', 'buildClient', 'buildNode', 'package'],
+    run: check('node', 'scripts/checkPackage.mjs', '--languages'),
+  },
   gitInstall: {
     group: 'rest',
     minutes: 1,

@@ -8,12 +8,16 @@ const GIB = 1024 * 1024 * 1024;
 const READABLE_BYTES = 2 * GIB - 1;
 const emptySpace = new ArrayBuffer(64 * 1024 * 1024);
 
+/** Shared where it fits, since gigabytes of new memory take seconds. */
+const zeros = (length: number): ArrayBuffer =>
+  length === emptySpace.byteLength ? emptySpace : new ArrayBuffer(length);
+
 /** A file that begins with `head`, and is zero for the rest. */
 function sparseFile(name: string, head: string, size: number): File {
   const slice = (from: number, to: number): { arrayBuffer(): Promise<ArrayBuffer> } => ({
     arrayBuffer: () => {
       if (to - from > READABLE_BYTES) return Promise.reject(new Error('permission problems'));
-      if (from >= head.length) return Promise.resolve(emptySpace.slice(0, to - from));
+      if (from >= head.length) return Promise.resolve(zeros(to - from));
       const piece = new Uint8Array(to - from);
       piece.set(new TextEncoder().encode(head.slice(from, to)));
       return Promise.resolve(piece.buffer);
