@@ -19,7 +19,8 @@ export const smallFirst: Plugin = {
       if (chunk.type !== 'chunk' || !FIRST.test(chunk.fileName)) continue;
       const { code } = await minify(chunk.code, {
         module: true,
-        compress: { passes: 2 },
+        // Comparisons compress better as they are written than with the constant first.
+        compress: { passes: 2, lhs_constants: false },
         ecma: 2020,
       });
       if (code === undefined) throw new Error(`Terser made nothing of ${chunk.fileName}`);
