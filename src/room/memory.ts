@@ -7,7 +7,7 @@ export interface RoomMemory {
   readonly record: RoomRecord;
   /**
    * Applies `change` to the stored record, atomically with respect to other tabs. Resolves when the result is durable.
-   * `change` must be pure; it may get a newer record than {@link record}.
+   * `change` must be pure; it may get a newer record than {@link record}. The result may have later changes too.
    */
   update(change: (record: RoomRecord) => RoomRecord): Promise<RoomRecord>;
 }

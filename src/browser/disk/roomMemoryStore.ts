@@ -8,6 +8,11 @@ import { completed, strictStore } from './diskRecords.ts';
 
 const DATABASE_NAME = 'tabkeeper';
 
+type Change = (record: RoomRecord) => RoomRecord;
+
+/** Changes that are stored in one transaction, and its result. */
+type Batch = readonly [changes: Change[], stored: Promise<RoomRecord>];
+
 export class StoredRoomMemory implements SessionMemory {
   readonly #store: UseStore;
   readonly #room: string;
@@ -17,6 +22,8 @@ export class StoredRoomMemory implements SessionMemory {
   #knowsAnotherKey = false;
   #lossReason: string | null = null;
   #knewRoom = false;
+  /** Takes further changes until its transaction has read the record. */
+  #batch: Batch | null = null;
 
   private constructor(room: string, servers: number, keyMark: string) {
     this.#store = strictStore(DATABASE_NAME, (reason) => (this.#lossReason = reason));
@@ -52,18 +59,33 @@ export class StoredRoomMemory implements SessionMemory {
     return this.#lossReason;
   }
 
-  async update(change: (record: RoomRecord) => RoomRecord): Promise<RoomRecord> {
+  /**
+   * Changes share a transaction while it waits for its turn. All tabs of a browser take turns at one store, and each has a
+   * change for every other tab, so a transaction each would keep new servers waiting for their links.
+   */
+  update(change: Change): Promise<RoomRecord> {
+    const changes = this.#batch?.[0] ?? [];
+    changes.push(change);
+    this.#batch ??= [changes, this.#apply(changes)];
+    return this.#batch[1];
+  }
+
+  async #apply(changes: readonly Change[]): Promise<RoomRecord> {
     let after = this.#record;
+    const closeBatch = (): void => {
+      if (this.#batch?.[0] === changes) this.#batch = null;
+    };
     await this.#store('readwrite', (records) => {
       const reading = records.get(this.#room);
       reading.onsuccess = () => {
+        closeBatch();
         const before = readRecord(reading.result) ?? emptyRoomRecord(this.#servers);
-        after = change(before);
+        after = changes.reduce((record, change) => change(record), before);
         this.#knowsAnotherKey = (readKeyMark(reading.result) ?? this.#keyMark) !== this.#keyMark;
         if (after !== before) records.put({ ...after, keyMark: this.#keyMark }, this.#room);
       };
       return completed(records.transaction);
-    });
+    }).finally(closeBatch);
     this.#record = after;
     return after;
   }
