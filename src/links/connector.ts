@@ -16,6 +16,11 @@ import { TimedState } from './timedState.ts';
 /** Longest time that WebRTC gets. ICE itself may never report a failure (measured). */
 const WEBRTC_TIMEOUT_MS = 3_000;
 /**
+ * Further time that the lower sid gives WebRTC while another link is in use. The higher sid may be moving sockets to it
+ * already, and says so if it gives up.
+ */
+const OPENERS_WORD_MS = 10_000;
+/**
  * Time for ICE to begin after the offer was answered, before tabs of one browser switch to a BroadcastChannel. With a
  * default route WebRTC connects in 200-350 ms, mDNS included. If ICE has not even begun after four times that, there is
  * no network. A late answer only means that a tab is busy.
@@ -57,6 +62,8 @@ export interface LinkUser {
   use(link: NamedLink, relay: NamedLink | null): void;
   /** The link in use, if there is one, is dead. Closes it and calls `lost`. */
   lose(reason: string): void;
+  /** The other end has ended the link in use. Returns to the link before it and calls `upgradeLater`, or else does as `lose`. */
+  ended(reason: string): void;
 }
 
 type State =
@@ -142,7 +149,7 @@ export class Connector {
         return;
       case 'end':
         if (this.#user.active()?.id === signal.link)
-          this.#user.lose('the other tab ended the link');
+          this.#user.ended('the other tab ended the link');
         else if (this.#attempt?.id === signal.link) {
           this.#failed(this.#attempt, 'the other tab gave up');
         } else if (this.#relay.link?.id === signal.link) this.#relay.end();
@@ -171,7 +178,7 @@ export class Connector {
     if (isRelay && attempt !== null) this.#giveWebRtc(attempt);
     else {
       if (link.link.kind === 'webrtc') this.#upgrades.restart();
-      this.#upgradeLater(link);
+      this.upgradeLater(link);
     }
     this.#user.use(link, isRelay ? null : relay);
   }
@@ -196,6 +203,13 @@ export class Connector {
       if (better !== null) this.drop(better);
       this.#retryLater(reason);
     }
+  }
+
+  /** The higher sid tries WebRTC again while the other link stays in use. */
+  upgradeLater({ link }: NamedLink): void {
+    this.#state.become({ kind: 'connected' });
+    if (!this.#opens || link.kind === 'webrtc') return;
+    this.#state.limit(this.#upgrades.next(), () => this.#open());
   }
 
   end(): void {
@@ -283,9 +297,12 @@ export class Connector {
   }
 
   #limitWebRtc(attempt: NamedLink, limitMs: number): void {
-    this.#state.limit(limitMs, () =>
-      this.#failed(attempt, `WebRTC found no way within ${WEBRTC_TIMEOUT_MS / 1000} s`),
-    );
+    const giveUp = (): void =>
+      this.#failed(attempt, `WebRTC found no way within ${WEBRTC_TIMEOUT_MS / 1000} s`);
+    this.#state.limit(limitMs, () => {
+      if (this.#opens || this.#user.active() === null) giveUp();
+      else this.#state.limit(OPENERS_WORD_MS, giveUp);
+    });
   }
 
   #webRtcAnswered(attempt: NamedLink): void {
@@ -306,7 +323,7 @@ export class Connector {
   /** An attempt of this kind is over: tries the other kind of link, or waits for the next attempt. */
   #without(kind: LinkKind, reason: string): void {
     const active = this.#user.active();
-    if (active !== null) this.#upgradeLater(active);
+    if (active !== null) this.upgradeLater(active);
     else if (kind === 'webrtc' && this.#opens && this.#world.sameBrowser()) {
       this.#state.become({ kind: 'down' });
       const attempt = this.#try('broadcast', this.#world.newLinkId(), reason);
@@ -349,13 +366,6 @@ export class Connector {
       if (this.#usesWebRtc) this.#user.lose('the other tab opened a new link');
       this.#try('webrtc', id, 'opening')?.link.signal(data);
     }
-  }
-
-  /** The higher sid tries WebRTC again while the other link stays in use. */
-  #upgradeLater({ link }: NamedLink): void {
-    this.#state.become({ kind: 'connected' });
-    if (!this.#opens || link.kind === 'webrtc') return;
-    this.#state.limit(this.#upgrades.next(), () => this.#open());
   }
 
   /** The other end closes the relay when WebRTC has connected there, which may be a moment before it does here. */

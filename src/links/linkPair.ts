@@ -51,6 +51,8 @@ interface ActiveLink extends NamedLink {
   /** The other end is known to use it too. */
   answered: boolean;
   silent: boolean;
+  /** The link that this one replaced. The other end may still give this one up, so both are kept alive until it is heard here. */
+  fallback: ActiveLink | null;
 }
 
 export class LinkPair {
@@ -72,6 +74,7 @@ export class LinkPair {
       make: (kind, id) => this.#make(kind, id),
       use: (link, relay) => this.#use(link, relay),
       lose: (reason) => this.#lose(reason),
+      ended: (reason) => this.#ended(reason),
     });
   }
 
@@ -107,11 +110,12 @@ export class LinkPair {
 
   /** Called by the Worker's timer. Sends a keep-alive, and checks for silence at the other end. */
   tick(text: string, nowMs: number): void {
-    this.#replaced.closeUnused();
     const active = this.#active;
     if (active === null) return;
+    if (active.fallback === null) this.#replaced.closeUnused();
     this.#moveSockets(active);
     active.link.sendControl(text);
+    active.fallback?.link.sendControl(text);
     const silentMs = this.#silentMs(nowMs);
     const deadAfterMs = active.answered ? SILENT_AFTER_MS : FIRST_WORD_MS;
     if (silentMs >= deadAfterMs) {
@@ -143,6 +147,7 @@ export class LinkPair {
 
   sayGoodbye(): void {
     this.#active?.link.sendControl(GOODBYE);
+    this.#active?.fallback?.link.sendControl(GOODBYE);
   }
 
   /** The other tab is gone, or is no longer this server. Ends every socket on the link with `reason`. */
@@ -176,7 +181,8 @@ export class LinkPair {
       signal: (data) => this.#world.signal({ kind: 'webrtc', link: id, data }),
       hopeless: (why) => this.#connector.hopeless(made, why),
       closed: (why) => {
-        if (this.#isActive(made)) this.#lose(why);
+        if (this.#active?.fallback?.link === made.link) this.#active.fallback = null;
+        if (this.#isActive(made)) this.#ended(why);
         else this.#connector.closed(made, why);
       },
     };
@@ -198,11 +204,24 @@ export class LinkPair {
       lastHeardMs: this.#world.clock.now(),
       answered: this.#opens || link.kind !== 'broadcast',
       silent: false,
+      fallback: this.#active,
     };
     this.#active = active;
     this.#world.changed('up', link.kind, 'connected');
     for (const { port, pipe } of this.#waiting.take()) this.#openOn(link, port, pipe);
     this.#moveSockets(active);
+  }
+
+  /** The link in use has ended. If the other end never used it, both go on with the one before. */
+  #ended(reason: string): void {
+    const active = this.#active;
+    if (active === null || active.fallback === null) return this.#lose(reason);
+    const { fallback, lastHeardMs, silent } = active;
+    this.#replaced.delete(fallback);
+    this.#active = { ...fallback, lastHeardMs, silent };
+    active.link.close();
+    this.#connector.upgradeLater(fallback);
+    this.#world.changed(this.state, fallback.link.kind, reason);
   }
 
   /** The link in use, if there is one, is dead. So are the links it replaced. */
@@ -226,7 +245,9 @@ export class LinkPair {
 
   #heard(on: NamedLink, text: string): void {
     const active = this.#active;
-    if (active?.link !== on.link) return;
+    if (active === null) return;
+    if (active.link === on.link) active.fallback = null;
+    else if (active.fallback?.link !== on.link) return;
     active.answered = true;
     active.lastHeardMs = this.#world.clock.now();
     if (active.silent) {

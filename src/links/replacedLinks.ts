@@ -23,6 +23,11 @@ export class ReplacedLinks {
     this.#links.add(link);
   }
 
+  /** This link is in use again. */
+  delete(link: NamedLink): void {
+    this.#links.delete(link);
+  }
+
   /** Moves the sockets of all replaced links to this one. */
   moveSocketsTo({ id, link }: NamedLink): void {
     for (const old of this.#links) {

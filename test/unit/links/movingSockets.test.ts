@@ -174,6 +174,52 @@ describe('sockets between two tabs', () => {
     }
   });
 
+  describe.for([false, true])('on a busy machine (channels bypass the pages: %s)', (moves) => {
+    /** WebRTC gets 3 s, and each end learns at its own time that it has connected. */
+    async function upgrade(openerMs: number, otherMs: number) {
+      const links = new SimLinks(7, moves);
+      const sockets = new Sockets(links);
+      for (let count = 0; count < 4; count++) sockets.dial();
+      await links.run(5_000);
+      links.webRtcWorks = true;
+      links.connectMs = (opens) => (opens ? openerMs : otherMs);
+      links.near.pair.networkChanged();
+      for (let count = 0; count < 80; count++) {
+        for (const { connection, writes } of sockets.ends) connection.write(writes.next(10));
+        await links.run(100);
+      }
+      await links.run(2_000);
+      return { links, streams: sockets.all.flatMap(({ there, back }) => [there, back]) };
+    }
+
+    const WHOLE = Array(8).fill({ arrivedBytes: 800, isWrong: false, ended: null });
+    const viaOf = ({ near, far }: SimLinks) => [near.pair.via, far.pair.via];
+
+    it.for([2_800, 100])(
+      'stay on the relay if the opener gives WebRTC up, which the other end has had since %i ms',
+      async (otherMs) => {
+        const { links, streams } = await upgrade(3_200, otherMs);
+        expect(streams).toMatchObject(WHOLE);
+        expect(viaOf(links)).toEqual(['relay', 'relay']);
+        links.connectMs = () => 100;
+        await links.run(30_000);
+        expect(streams).toMatchObject(WHOLE);
+        expect(viaOf(links)).toEqual(['webrtc', 'webrtc']);
+        expect(links.relayed.size).toBe(0);
+      },
+    );
+
+    it.for([2_800, 100])(
+      'move to WebRTC if the other end is late, and the opener has had it since %i ms',
+      async (openerMs) => {
+        const { links, streams } = await upgrade(openerMs, 4_000);
+        expect(streams).toMatchObject(WHOLE);
+        expect(viaOf(links)).toEqual(['webrtc', 'webrtc']);
+        expect(links.relayed.size).toBe(0);
+      },
+    );
+  });
+
   it.for(Array.from({ length: SEED_COUNT }, (_, seed) => seed))(
     'carry their bytes in order or break, whatever happens to the links (seed %i)',
     async (seed) => {

@@ -48,6 +48,8 @@ export class SimLinks {
   readonly far: SimTab;
   webRtcWorks = false;
   relayWorks = true;
+  /** Time from the answer until that end's page knows that WebRTC has connected. */
+  connectMs = (_opens: boolean): number => this.random.between(20, 300);
   /** Called when a socket begins to move. */
   moving = (): void => {};
   readonly relayed = new Map<string, RelayEnd[]>();
@@ -305,7 +307,7 @@ class SimWebRtcLink implements PeerLink {
     if (data === OFFER) this.#handler.signal(ANSWER);
     if (data !== ANSWER || !this.#links.webRtcWorks) return;
     for (const end of this.#ends) {
-      this.#links.time.schedule(this.#links.random.between(20, 300), () => end.#connected());
+      this.#links.time.schedule(this.#links.connectMs(end === this), () => end.#connected());
     }
   }
 
