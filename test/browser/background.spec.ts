@@ -32,6 +32,15 @@ const found = (tab: PlainTab, paths: readonly string[]): Promise<string[]> =>
     return wanted.filter((_path, index) => there[index] !== null);
   }, paths);
 
+/** A node's data on the tab's server, once it has caught up with the leader. */
+const read = (tab: PlainTab, path: string): Promise<string> =>
+  tab.evaluate(async (at) => {
+    if (globalThis.tabkeeper === undefined) throw new Error('this tab has no seat yet');
+    const { client } = globalThis.tabkeeper;
+    await client.sync('/');
+    return new TextDecoder().decode((await client.getData(at)).data ?? undefined);
+  }, path);
+
 const seesAs = (tab: PlainTab, sid: number, presence: string): Promise<void> =>
   tab.until(
     `it sees server ${sid} as ${presence}`,
@@ -63,6 +72,20 @@ async function hiddenRoom(browser: PlainChromium, appUrl: string): Promise<Room>
   for (const tab of tabs) expect(await tab.evaluate(() => document.visibilityState)).toBe('hidden');
   return { url, leader, followers: [one, other] };
 }
+
+// One behind the other, as in a person's window. In Playwright all ten would draw every message, on the same two cores.
+test('ten tabs opened at once by one link become three voters and seven observers, and all serve', async ({
+  plainBrowser,
+  appUrl,
+}) => {
+  const url = appUrl + newLink(3);
+  const tabs = await Promise.all(Array.from({ length: 10 }, () => plainBrowser.open(url)));
+  await Promise.all(tabs.map(serves));
+  const sids = (await Promise.all(tabs.map(statusOf))).map(({ sid }) => sid);
+  expect(sids.sort((left, right) => left - right)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
+  await create(tabs[9] as PlainTab, '/of-ten');
+  for (const tab of tabs) expect(await read(tab, '/of-ten')).toBe('/of-ten');
+});
 
 test('hidden tabs keep leading and following, and accept a new tab', async ({
   plainBrowser,
