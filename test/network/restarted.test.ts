@@ -12,8 +12,10 @@ test('a restart of the room server does not disturb a room', () =>
     await room.startWriting();
     await room.moreWritten(20);
     const before = await room.noted();
-    await roomServer.restart();
-    await room.expectNoted(before, ['signalling away', 'signalling connected']);
+    // A tab notes each new reason: the server says that it restarts, and then it cannot be reached.
+    const away = ['signalling away', 'signalling away'];
+    await roomServer.restart(() => room.expectNoted(before, away));
+    await room.expectNoted(before, [...away, 'signalling connected']);
     await room.expectElectionWithin(3_000);
     await room.moreWritten(20);
     await room.expectAllKept();

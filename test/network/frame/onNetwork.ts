@@ -21,7 +21,8 @@ export interface Stage {
 }
 
 export interface ServerHost {
-  restart(): Promise<void>;
+  /** The server stays away until `meanwhile` has resolved. */
+  restart(meanwhile: () => Promise<void>): Promise<void>;
 }
 
 const SERVER_NUMBER = 10;
@@ -43,8 +44,9 @@ export async function onNetwork(test: (stage: Stage) => Promise<void>): Promise<
         let server = await startRoomServer(host, ...options);
         processes.push(server);
         return {
-          restart: async () => {
+          restart: async (meanwhile) => {
             await server.stop();
+            await meanwhile();
             server = await startRoomServer(host, ...options);
             processes.push(server);
           },
