@@ -73,8 +73,7 @@ async function hiddenRoom(browser: PlainChromium, appUrl: string): Promise<Room>
   return { url, leader, followers: [one, other] };
 }
 
-// One behind the other, as in a person's window. In Playwright all ten would draw every message, on the same two cores.
-test('ten tabs opened at once by one link become three voters and seven observers, and all serve', async ({
+test('ten tabs opened at once in one window become three voters and seven observers, and all serve', async ({
   plainBrowser,
   appUrl,
 }) => {

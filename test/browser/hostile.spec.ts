@@ -56,6 +56,17 @@ test('all tabs form the same ensemble again after reloading at once, five times'
   expect(await read(pages[2] as Page, '/kept')).toBe('yes');
 });
 
+test('ten tabs opened at once by one link become three voters and seven observers, and all serve', async ({
+  context,
+  appUrl,
+}) => {
+  const url = appUrl + newLink(3);
+  const pages = await Promise.all(Array.from({ length: 10 }, () => openTab(context, url)));
+  expect(await sidsOf(pages)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
+  await write(pages[9] as Page, '/of-ten', 'x');
+  for (const page of pages) expect(await read(page, '/of-ten')).toBe('x');
+});
+
 test('two tabs ask for the same server: one gets it, and the other gets it once it is free', async ({
   context,
   appUrl,
