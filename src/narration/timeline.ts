@@ -330,9 +330,11 @@ export class Timeline {
     if (why !== null && record.event.type === 'expired') this.#explainTogether(entry, why);
   }
 
-  /** Events with the same source arrive in the right order. */
+  /** Events with the same source arrive in the right order. A view tells the present seats before it hears of the past. */
   #sourceOf({ sid, event }: ProbeRecord): string {
-    return this.isLab ? 'lab' : `${sid} ${event.topic === 'room' ? 'room' : 'server'}`;
+    if (this.isLab) return 'lab';
+    if (event.type === 'seat') return `${sid} seats`;
+    return `${sid} ${event.topic === 'room' ? 'room' : 'server'}`;
   }
 
   /** Sessions that expire together share one explanation, which is updated with each of them. */
@@ -354,7 +356,9 @@ export class Timeline {
     }
   }
 
-  #missedBefore({ sid: of, timeMs }: ProbeRecord): Entry['missed'] {
+  #missedBefore({ sid: of, timeMs, event }: ProbeRecord): Entry['missed'] {
+    // Seats do not come with the server's events, so they neither begin nor end a gap in them.
+    if (event.type === 'seat') return null;
     const sid = Number(of);
     const sinceMs = this.#lastEventMs.get(sid) ?? timeMs;
     this.#lastEventMs.set(sid, timeMs);

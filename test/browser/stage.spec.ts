@@ -212,6 +212,23 @@ test('the page counts the messages that it leaves out when there are too many to
   await writing;
 });
 
+test('a live view that loads after an election tells it in the order in which it happened', async ({
+  context,
+  appUrl,
+}) => {
+  let endWait = () => {};
+  const isOver = new Promise<void>((resolve) => (endWait = resolve));
+  await context.route(/\/views-.*\.js$/, (route) => isOver.then(() => route.continue()));
+  const { leader, others } = await splitByLeader((await openRoom(context, appUrl)).pages);
+  const former = await leaderLeaves(leader, others);
+  const { leader: page } = await splitByLeader(others);
+  await expect(page.getByTestId('stage')).toHaveCount(0);
+  endWait();
+  const { sid, epoch } = await status(page);
+  await expect(page.getByTestId('why-now')).toContainText(`Server ${sid} leads epoch ${epoch}`);
+  await expect(onRing(page, former)).toContainText('Closed');
+});
+
 test('the page shows an election and explains it, down to the votes and the rule', async ({
   context,
   appUrl,

@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { EnsemblePicture } from '../../../src/narration/ensemblePicture.ts';
 import type { MessageRow, Row } from '../../../src/narration/rows.ts';
 import { type Batch, Timeline } from '../../../src/narration/timeline.ts';
-import type { ProbeRecord } from '../../../src/ports/probe.ts';
+import type { ProbeRecord, RoomEvent } from '../../../src/ports/probe.ts';
 import { epoch, sid, zxid } from '../../../src/wire/ids.ts';
 import { PacketType } from '../../../src/wire/quorumPackets.ts';
 import { wholeStory } from './simulatedStory.ts';
@@ -302,6 +302,32 @@ describe('a timeline', () => {
     timeline.add(batchOf([message('sent', 1, 200)], 7));
     expect(timeline.gaps).toEqual([{ sid: 1, fromMs: 100, atMs: 200, count: 7 }]);
     expect([...timeline.missed]).toEqual([[1, 7]]);
+  });
+
+  describe('that hears of the seats before the events of the past', () => {
+    const ofRoom = (timeMs: number, event: RoomEvent): ProbeRecord => ({
+      ...message('sent', 0, timeMs),
+      event,
+    });
+    const seat = ofRoom(900, { topic: 'room', type: 'seat', peer: sid(3), seat: null });
+
+    it('leaves the departure of a server where it happened', () => {
+      const timeline = newTimeline();
+      const left = ofRoom(100, { topic: 'room', type: 'presence', peer: sid(3), state: 'closed' });
+      add(timeline, [seat, left, message('sent', 0, 200)]);
+      expect(timeline.rows.map(({ type, atMs }) => [type, atMs])).toEqual([
+        ['mark', 100],
+        ['message', 200],
+      ]);
+    });
+
+    it('lets a gap reach from one event of the server to its next', () => {
+      const timeline = newTimeline();
+      add(timeline, [message('sent', 0, 100)]);
+      timeline.add(batchOf([], 7));
+      add(timeline, [seat, message('sent', 1, 200)]);
+      expect(timeline.gaps).toEqual([{ sid: 1, fromMs: 100, atMs: 200, count: 7 }]);
+    });
   });
 
   it('marks each write once, and can step by event or by decision', () => {
