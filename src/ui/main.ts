@@ -6,8 +6,8 @@
 import type { LinkFlaw, VoterCount } from '../room/roomLink.ts';
 import './app.css';
 
-/** Matches a room's link. Some programs change its `#` to `%23` when they pass it on. */
-const FRAGMENT = /#.|%23room\b/;
+/** Some programs change the `#` of a room's link to `%23` when they pass it on. */
+const ENCODED_MARK = /%23(?=room(=|%3D))/i;
 
 /** Matches the link of an audience, whose page is no server. */
 const AUDIENCE = /(&|%26|;)audience\b/;
@@ -74,12 +74,14 @@ function notLoaded(error: unknown): void {
   reportError(error);
 }
 
-function show(href: string): Promise<void> {
-  if (!FRAGMENT.test(href)) return showFront([]);
-  return AUDIENCE.test(href) ? showHall() : showRoom();
+function show(): Promise<void> {
+  // A key in the path would be sent again with each reload. The fragment is never sent.
+  if (ENCODED_MARK.test(location.pathname))
+    history.replaceState(null, '', location.href.replace(ENCODED_MARK, '#'));
+  if (location.hash === '') return showFront([]);
+  return AUDIENCE.test(location.hash) ? showHall() : showRoom();
 }
 
-const shown = show(location.href);
-shown.catch(notLoaded);
+show().catch(notLoaded);
 // Pasting another room's link into the address bar changes only the fragment, so the browser does not reload.
 window.addEventListener('hashchange', () => location.reload());

@@ -22,9 +22,6 @@ import { missingFeatures } from './support.ts';
 export function enterLinkedRoom(href: string, makeWorker: () => Worker): readonly LinkFlaw[] {
   const parsed = parseRoomLink(href);
   if (parsed.kind !== 'room') return parsed.kind === 'bad' ? parsed.flaws : [];
-  // A link with `%23` instead of `#` has the key in its path. This moves it into the fragment, which is never sent.
-  if (!location.hash.includes('key='))
-    history.replaceState(null, '', `./${formatRoomLink(parsed.link)}`);
   show(parsed.link, false, makeWorker);
   return [];
 }

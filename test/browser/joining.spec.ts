@@ -132,6 +132,25 @@ test('a link opens the room even if its # was encoded on the way, and the key do
   await expect(page.getByTestId('first-visit')).toHaveCount(0);
 });
 
+for (const [whose, end, shown] of [
+  ['a server', '', 'share'],
+  ['an audience', '&audience', 'audience-state'],
+  ['nobody, as it has a flaw', '&servers=4', 'link-problem'],
+] as const) {
+  test(`on a host that shows the app at any address, the key leaves the path of a link for ${whose}`, async ({
+    page,
+    appUrl,
+  }) => {
+    const link = newLink(1) + end;
+    await page.route(/%23room/, async (route) =>
+      route.fulfill({ response: await route.fetch({ url: appUrl }) }),
+    );
+    await page.goto(appUrl + link.replace('#', '%23'));
+    await expect(page.getByTestId(shown)).toBeVisible();
+    expect(page.url()).toBe(appUrl + link);
+  });
+}
+
 test('a server runs after a stop and a start in direct succession', async ({ context, appUrl }) => {
   const page = await openTab(context, appUrl + newLink(1));
   await serving(page);
