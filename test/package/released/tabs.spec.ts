@@ -34,7 +34,7 @@ test('a room of tabs, by the functions for tests', async ({ openEnsemble }) => {
   const voters: VoterCount = 3;
   const ensemble: TabEnsemble = await openEnsemble(voters);
   expect(ensemble.tabs).toHaveLength(3);
-  expect(ensemble.url).toMatch(/#room=[\w-]+&servers=3&key=[\w-]{22}(&|$)/);
+  expect(ensemble.url).toMatch(/#room=[\w-]+&servers=3&key=[\w-]{22}(&control=[\w-]+)?$/);
   const leader = await ensemble.leader();
   const [one, other] = await ensemble.followers();
   if (one === undefined || other === undefined) throw new Error('three tabs, and not two follow');
@@ -121,12 +121,13 @@ test('one tab, by window.tabkeeper', async ({ context, tabkeeperUrl }) => {
 });
 
 test('the addresses of the room server', async ({ page, tabkeeperUrl }) => {
-  for (const address of ['', 'inspect']) {
+  const titles = { '': /^Tabkeeper/, inspect: /^Inspector · Tabkeeper$/ };
+  for (const [address, title] of Object.entries(titles)) {
     const answer = await page.goto(`${tabkeeperUrl}${address}`);
     expect(answer?.status()).toBe(200);
     const policy = answer?.headers()['content-security-policy'];
     expect(policy).toContain("frame-ancestors 'self' http://127.0.0.1:3000");
-    await expect(page).toHaveTitle(/Tabkeeper/);
+    await expect(page).toHaveTitle(title);
   }
   const opened = page.evaluate((url) => {
     const socket = new WebSocket(`${url.replace('http', 'ws')}signal/${'0'.repeat(32)}`);
