@@ -1,5 +1,5 @@
 import { defineConfig } from '@playwright/test';
-import { chromium } from './test/chromium.ts';
+import { chromium, WITHOUT_ADDRESS_BAR } from './test/chromium.ts';
 
 export default defineConfig({
   testDir: 'test',
@@ -21,7 +21,7 @@ export default defineConfig({
   use: {
     browserName: 'chromium',
     launchOptions: {
-      args: ['--no-sandbox'],
+      args: ['--no-sandbox', WITHOUT_ADDRESS_BAR],
       ...chromium(),
     },
   },

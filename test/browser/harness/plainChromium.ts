@@ -7,6 +7,7 @@ import type { ChildProcess } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { WITHOUT_ADDRESS_BAR } from '../../chromium.ts';
 import { RemoteCalls, RemoteTab, startBrowser } from './remoteBrowser.ts';
 
 /** A tab that is open already. */
@@ -30,7 +31,8 @@ export function startChromium(
     '--no-first-run',
     '--disable-dev-shm-usage',
     `--user-data-dir=${profile}`,
-    ...args,
+    // It also carries Playwright's switches, which a person's browser does not have.
+    ...args.filter((arg) => arg !== WITHOUT_ADDRESS_BAR),
     'about:blank',
   ];
   return startBrowser(executable, all, 'DevTools listening on');

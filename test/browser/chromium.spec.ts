@@ -1,0 +1,15 @@
+/** The Chromium of the tests: Playwright's own, without the pages of its address bar. */
+
+import { chromium, expect, test } from '@playwright/test';
+import { WITHOUT_ADDRESS_BAR } from '../chromium.ts';
+
+const featuresOffBy = (args: readonly string[]): string[] =>
+  args.flatMap((arg) => /^--disable-features=(.*)/.exec(arg)?.[1]?.split(',') ?? []);
+
+test('the tests switch off every feature that Playwright does', async ({ launchOptions }) => {
+  const server = await chromium.launchServer({ ...launchOptions, args: [], host: '127.0.0.1' });
+  const theirs = featuresOffBy(server.process().spawnargs);
+  await server.close();
+  expect(theirs).not.toEqual([]);
+  expect(featuresOffBy([WITHOUT_ADDRESS_BAR])).toEqual(expect.arrayContaining(theirs));
+});
