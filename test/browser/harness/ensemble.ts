@@ -47,6 +47,8 @@ export async function openAtFollower(
   const { leader, others } = await splitByLeader(pages);
   const [page, other] = others as [Page, Page];
   await page.bringToFront();
+  // A tab serves before it has its views, and the ring does not draw messages of the past.
+  await page.getByTestId('ring').waitFor();
   return { leader, page, other };
 }
 
