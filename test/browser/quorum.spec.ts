@@ -101,6 +101,9 @@ test('many tabs that open the link at once observe, hear each write, and follow 
   await Promise.all(hall.map((page) => servesWithout(page, left)));
   const [follower] = await ensemble.followers();
   if (follower === undefined) throw new Error('somebody follows');
+  // After an election that outlasts a client's attempt to connect, its waiting requests fail, as in ZooKeeper.
+  for (const page of [follower, ...hall])
+    await page.waitForFunction(() => globalThis.tabkeeper?.client.state === 'connected');
   await write(follower, '/slide', '12');
   for (const page of hall) await expect.poll(() => read(page, '/slide')).toBe('12');
 });
