@@ -91,7 +91,8 @@ export class Timeline {
   readonly #expiries = new Map<number, Entry>();
   #pairs = new MessagePairs();
   #waiting: Entry[] = [];
-  #fresh: MessageRow[] = [];
+  /** The messages that `takeFresh` has not returned yet. */
+  #fresh = new Set<MessageRow>();
   #haveClocksChanged = false;
   // The following lists are in order of time.
   #entries: Entry[] = [];
@@ -198,8 +199,8 @@ export class Timeline {
   /** Returns the messages that are new since the last call, in order of time. */
   takeFresh(): readonly MessageRow[] {
     this.#place();
-    const fresh = this.#fresh.sort((one, other) => one.atMs - other.atMs);
-    this.#fresh = [];
+    const fresh = [...this.#fresh].sort((one, other) => one.atMs - other.atMs);
+    this.#fresh.clear();
     return fresh;
   }
 
@@ -387,7 +388,7 @@ export class Timeline {
     );
     if (!isWhole) {
       this.#sids.add(end.from).add(end.to);
-      this.#fresh.push(row);
+      this.#fresh.add(row);
     } else if (isOnlyOne && !this.isLab && row.sent !== null && row.received !== null) {
       const changeMs = this.#clocks.note(row.from, row.sent.timeMs, row.to, row.received.timeMs);
       const hasFew = this.#entries.length < FEW_EVENTS_COUNT;
@@ -426,14 +427,19 @@ export class Timeline {
   #updateClocks(entries: readonly Entry[]): void {
     this.#pairs = new MessagePairs();
     const taken = new Set<number>();
+    const wereFresh = this.#fresh;
+    this.#fresh = new Set();
     for (const entry of entries) {
       entry.clockMs = this.#clockMs(entry.record);
-      const end = messageEnd(entry.record);
-      if (end === null) continue;
-      const before = entry.row?.id;
-      const id = before === undefined || taken.has(before) ? this.#nextId++ : before;
-      entry.row = this.#pairs.join(entry.record, end, id, this.#clockMs).row;
-      taken.add(entry.row.id);
+      const [before, end] = [entry.row, messageEnd(entry.record)];
+      if (before?.type !== 'message' || end === null) continue;
+      const id = taken.has(before.id) ? this.#nextId++ : before.id;
+      const { row, isWhole } = this.#pairs.join(entry.record, end, id, this.#clockMs);
+      entry.row = row;
+      taken.add(row.id);
+      // A message is fresh only if both of its ends are, so that it is not drawn twice.
+      if (!wereFresh.has(before)) this.#fresh.delete(row);
+      else if (!isWhole) this.#fresh.add(row);
     }
   }
 
@@ -509,6 +515,8 @@ export class Timeline {
       this.#dropUntil(this.#rows[Math.floor(excessCount / 2)]?.atMs ?? fromMs);
     }
     this.#forgottenCount += rowCount - this.#rows.length;
+    // A hidden page takes no messages.
+    for (const row of this.#fresh) if (row.atMs < fromMs) this.#fresh.delete(row);
   }
 
   #dropUntil(fromMs: number): void {

@@ -164,6 +164,23 @@ describe('with any clocks and any order of arrival,', () => {
     expect(new Set(ids).size).toBe(ids.length);
   });
 
+  it('new messages have their corrected times when the timeline corrects a clock', () => {
+    const timeline = newTimeline();
+    const early = story.filter(({ timeMs }) => timeMs < 3);
+    const late = story.filter(({ timeMs }) => timeMs >= 3);
+    const how = { clockMs: [0, 4_000, -3_000], batchCount: [50, 50, 50], turns: [] };
+    tell(timeline, early, how);
+    const taken = new Set(timeline.takeFresh().map(({ id }) => id));
+    tell(timeline, late, how);
+    const untaken = messages(timeline).filter(({ id }) => !taken.has(id));
+    const fresh = timeline.takeFresh();
+    expect(taken.size).toBeGreaterThan(0);
+    expect(fresh.map(({ id, atMs }) => [id, atMs])).toEqual(
+      untaken.map(({ id, atMs }) => [id, atMs]),
+    );
+    expect(timeline.takeFresh()).toEqual([]);
+  });
+
   it('any moment looks the same as after reading all events from the beginning', () => {
     const timeline = newTimeline();
     tell(timeline, story, { clockMs: [0, 0, 0], batchCount: [70, 90, 110], turns: [2, 2, 1, 0] });
@@ -239,6 +256,12 @@ describe('a timeline', () => {
     expect(other.rows.length).toBeLessThanOrEqual(150);
     add(other, [message('received', 0, 1_000)]);
     expect(other.rows.at(-1)).toMatchObject({ sent: null });
+  });
+
+  it('drops the new messages that nobody takes together with their rows', () => {
+    const timeline = newTimeline(100);
+    for (let index = 0; index < 1_000; index++) add(timeline, [message('sent', index)]);
+    expect(timeline.takeFresh().map(({ id }) => id)).toEqual(timeline.rows.map(({ id }) => id));
   });
 
   it('keeps elections during a flood of writes', () => {
