@@ -112,10 +112,10 @@ export class LinkPair {
   tick(text: string, nowMs: number): void {
     const active = this.#active;
     if (active === null) return;
-    if (active.fallback === null) this.#replaced.closeUnused();
+    if (active.fallback === null) this.#replaced.closeUnusedAndDead();
     this.#moveSockets(active);
     active.link.sendControl(text);
-    active.fallback?.link.sendControl(text);
+    this.#replaced.sendControl(text);
     const silentMs = this.#silentMs(nowMs);
     const deadAfterMs = active.answered ? SILENT_AFTER_MS : FIRST_WORD_MS;
     if (silentMs >= deadAfterMs) {
@@ -246,6 +246,7 @@ export class LinkPair {
   #heard(on: NamedLink, text: string): void {
     const active = this.#active;
     if (active === null) return;
+    this.#replaced.heard(on.link);
     if (active.link === on.link) active.fallback = null;
     else if (active.fallback?.link !== on.link) return;
     active.answered = true;

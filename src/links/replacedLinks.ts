@@ -1,11 +1,17 @@
 /**
- * Links between two tabs that a better one has replaced. Each stays until the sockets on it have moved or ended. The higher
- * sid moves them, once to each link.
+ * Links between two tabs that a better one has replaced. Each stays until the sockets on it have moved or ended, or until it
+ * is dead: a socket needs its old link to move. The higher sid moves them, once to each link.
  */
 
 import type { MovingPipe } from './movingPipe.ts';
 import type { MoveName, PeerLink } from './peerLink.ts';
 import type { Pipe, PipeHandler } from './pipe.ts';
+
+/**
+ * Ticks in which the other tab is heard only elsewhere, before a replaced link counts as dead: four seconds. Time alone would
+ * prove nothing, since the tab may be busy.
+ */
+const MAX_MISSED_COUNT = 8;
 
 /** A link, and its id in signalling. */
 export interface NamedLink {
@@ -14,13 +20,15 @@ export interface NamedLink {
 }
 
 export class ReplacedLinks {
-  readonly #links = new Set<NamedLink>();
+  /** Each link, with the ticks since its last keep-alive in which the other tab was heard elsewhere. */
+  readonly #links = new Map<NamedLink, number>();
   /** The link to which each socket was told to move. */
   readonly #movedTo = new WeakMap<MovingPipe, string>();
   #moveCount = 0;
+  #isHeardElsewhere = false;
 
   add(link: NamedLink): void {
-    this.#links.add(link);
+    this.#links.set(link, 0);
   }
 
   /** This link is in use again. */
@@ -30,7 +38,7 @@ export class ReplacedLinks {
 
   /** Moves the sockets of all replaced links to this one. */
   moveSocketsTo({ id, link }: NamedLink): void {
-    for (const old of this.#links) {
+    for (const old of this.#links.keys()) {
       for (const [number, socket] of old.link.movable) {
         if (this.#movedTo.get(socket) === id || !socket.canMove) continue;
         this.#movedTo.set(socket, id);
@@ -46,17 +54,34 @@ export class ReplacedLinks {
   /** The other end moves a socket of ours. Here its old link may still be one `inUse`. Null: there is no such socket. */
   socketMoved(name: string, way: Pipe, inUse: readonly (NamedLink | null)[]): PipeHandler | null {
     const [id, number] = name.split('/');
-    const old = [...this.#links, ...inUse].find((link) => link?.id === id)?.link;
+    const old = [...this.#links.keys(), ...inUse].find((link) => link?.id === id)?.link;
     const socket = old?.movable.get(Number(number));
     return socket?.canMove === true ? socket.moveTo(name, () => way) : null;
   }
 
-  closeUnused(): void {
-    for (const old of this.#links) if (old.link.pipeCount === 0) this.#close(old);
+  sendControl(text: string): void {
+    for (const { link } of this.#links.keys()) link.sendControl(text);
+  }
+
+  /** A keep-alive has come on this link, which may be any link to the other tab. */
+  heard(on: PeerLink): void {
+    const old = [...this.#links.keys()].find(({ link }) => link === on);
+    if (old === undefined) this.#isHeardElsewhere = true;
+    else this.#links.set(old, 0);
+  }
+
+  /** Call it once in a tick. */
+  closeUnusedAndDead(): void {
+    for (const [old, count] of this.#links) {
+      const missedCount = this.#isHeardElsewhere ? count + 1 : count;
+      if (old.link.pipeCount === 0 || missedCount >= MAX_MISSED_COUNT) this.#close(old);
+      else this.#links.set(old, missedCount);
+    }
+    this.#isHeardElsewhere = false;
   }
 
   close(): void {
-    for (const old of this.#links) this.#close(old);
+    for (const old of this.#links.keys()) this.#close(old);
   }
 
   #close(old: NamedLink): void {

@@ -156,6 +156,9 @@ class TestLink implements PeerLink {
 
   open(_port: string, handler: PipeHandler) {
     this.#sockets.add(handler);
+    this.#tab.atOther(this.#id, (other) =>
+      other.#sockets.add({ message: () => {}, closed: () => {} }),
+    );
     return { send: () => {}, close: () => void this.#sockets.delete(handler) };
   }
 

@@ -195,6 +195,19 @@ describe('sockets between two tabs', () => {
     const WHOLE = Array(8).fill({ arrivedBytes: 800, isWrong: false, ended: null });
     const viaOf = ({ near, far }: SimLinks) => [near.pair.via, far.pair.via];
 
+    it('break within five seconds if the relay fell silent just before WebRTC came', async () => {
+      const links = new SimLinks(7, moves);
+      const sockets = new Sockets(links);
+      for (let count = 0; count < 4; count++) sockets.dial();
+      await links.run(5_000);
+      links.silenceRelay();
+      links.webRtcWorks = true;
+      links.near.pair.networkChanged();
+      await links.run(5_000);
+      expect(viaOf(links)).toEqual(['webrtc', 'webrtc']);
+      expect(sockets.ends.map(({ reads }) => reads.ended?.kind)).toEqual(Array(8).fill('broken'));
+    });
+
     it.for([2_800, 100])(
       'stay on the relay if the opener gives WebRTC up, which the other end has had since %i ms',
       async (otherMs) => {
@@ -232,6 +245,7 @@ describe('sockets between two tabs', () => {
         const event = random.pick([
           () => links.breakWebRtc(),
           () => links.breakRelay(),
+          () => links.silenceRelay(),
           () => sockets.close(),
           () => sockets.write(),
         ]);
@@ -246,6 +260,7 @@ describe('sockets between two tabs', () => {
         }
         if (random.chance(0.01)) links.breakWebRtc();
         if (random.chance(0.01)) links.breakRelay();
+        if (random.chance(0.01)) links.silenceRelay();
         await links.run(random.between(0, 100));
       }
       links.moving = () => {};

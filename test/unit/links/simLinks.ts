@@ -74,6 +74,11 @@ export class SimLinks {
     }
   }
 
+  /** Like a change of network: nothing passes from now on, and no end is told. */
+  silenceRelay(): void {
+    this.relayed.clear();
+  }
+
   /** Lets promises resolve after every event. */
   async run(durationMs: number): Promise<void> {
     const endMs = this.time.nowMs + durationMs;
