@@ -10,6 +10,13 @@ test.describe.configure({ timeout: 240_000 });
 const serves = (tab: PlainTab): Promise<void> =>
   tab.until('it serves', () => globalThis.tabkeeper?.status().serving === true, null);
 
+const isConnected = (tab: PlainTab): Promise<void> =>
+  tab.until(
+    'its client is connected',
+    () => globalThis.tabkeeper?.client.state === 'connected',
+    null,
+  );
+
 const statusOf = (tab: PlainTab) =>
   tab.evaluate(() => {
     if (globalThis.tabkeeper === undefined) throw new Error('this tab has no seat yet');
@@ -82,6 +89,7 @@ test('ten tabs opened at once in one window become three voters and seven observ
   await Promise.all(tabs.map(serves));
   const sids = (await Promise.all(tabs.map(statusOf))).map(({ sid }) => sid);
   expect(sids.sort((left, right) => left - right)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
+  await Promise.all(tabs.map(isConnected));
   await create(tabs[9] as PlainTab, '/of-ten');
   for (const tab of tabs) expect(await read(tab, '/of-ten')).toBe('/of-ten');
 });

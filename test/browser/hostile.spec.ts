@@ -1,7 +1,7 @@
 /** Hasty, unlucky and hostile users: they open links again and again, reload without end, delete data and stop servers. */
 
 import type { BrowserContext, Page } from '@playwright/test';
-import { openRoom, read, splitByLeader, write } from './harness/ensemble.ts';
+import { clientsConnected, openRoom, read, splitByLeader, write } from './harness/ensemble.ts';
 import { newLink, openTab, PATIENCE_MS, seated, sees, serving, status } from './harness/room.ts';
 import { expect, test } from './harness/servers.ts';
 import { switchedServer } from './harness/switchedServer.ts';
@@ -63,6 +63,7 @@ test('ten tabs opened at once by one link become three voters and seven observer
   const url = appUrl + newLink(3);
   const pages = await Promise.all(Array.from({ length: 10 }, () => openTab(context, url)));
   expect(await sidsOf(pages)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
+  await clientsConnected(pages);
   await write(pages[9] as Page, '/of-ten', 'x');
   for (const page of pages) expect(await read(page, '/of-ten')).toBe('x');
 });

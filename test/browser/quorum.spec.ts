@@ -13,6 +13,7 @@ import {
   thaw,
   write,
 } from '../../src/playwright/fixtures.ts';
+import { clientsConnected } from './harness/ensemble.ts';
 import { expect, test } from './harness/servers.ts';
 
 test('three tabs elect a leader and serve', async ({ openEnsemble }) => {
@@ -101,9 +102,7 @@ test('many tabs that open the link at once observe, hear each write, and follow 
   await Promise.all(hall.map((page) => servesWithout(page, left)));
   const [follower] = await ensemble.followers();
   if (follower === undefined) throw new Error('somebody follows');
-  // After an election that outlasts a client's attempt to connect, its waiting requests fail, as in ZooKeeper.
-  for (const page of [follower, ...hall])
-    await page.waitForFunction(() => globalThis.tabkeeper?.client.state === 'connected');
+  await clientsConnected([follower, ...hall]);
   await write(follower, '/slide', '12');
   for (const page of hall) await expect.poll(() => read(page, '/slide')).toBe('12');
 });

@@ -59,3 +59,9 @@ export async function leaderLeaves(leader: Page, others: readonly Page[]): Promi
   for (const page of others) await servesWithout(page, sid);
   return sid;
 }
+
+/** After an election that outlasts a client's attempt to connect, its waiting requests fail, as in ZooKeeper. */
+export async function clientsConnected(pages: readonly Page[]): Promise<void> {
+  for (const page of pages)
+    await page.waitForFunction(() => globalThis.tabkeeper?.client.state === 'connected');
+}
