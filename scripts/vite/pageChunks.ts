@@ -8,13 +8,13 @@ import type { HtmlTagDescriptor, Plugin, Rolldown } from 'vite';
  */
 const ENTRIES = {
   index: ['main.ts'],
-  front: ['landing/showFrontPage.ts'],
+  front: ['home/showFrontPage.ts'],
   demo: [
-    'landing/LiveEnsemble.svelte',
-    'lessons/LessonList.svelte',
-    'challenges/ChallengeList.svelte',
+    'home/LiveEnsemble.svelte',
+    'learn/LessonList.svelte',
+    'learn/challenges/ChallengeList.svelte',
   ],
-  audience: ['hall/showAudience.ts'],
+  audience: ['audience/showAudience.ts'],
   labPage: ['lab/mountLab.ts'],
   inspector: ['inspect/InspectPage.svelte'],
   films: ['film/FilmPage.svelte', 'incident/IncidentView.svelte'],

@@ -35,6 +35,6 @@
     max-width: 42rem;
     margin: 0 auto;
     padding: var(--space-8) var(--space-4);
-    font-size: var(--large);
+    font-size: var(--text-lg);
   }
 </style>

@@ -1,6 +1,6 @@
 /** The entry point of `tabkeeper.html`, a single file with all pages except the room. The fragment selects the page. */
 
-import { pageUrl } from './kit/pageUrl.ts';
+import { pageUrl } from './util/pageUrl.ts';
 
 async function showPage(): Promise<void> {
   if (location.hash === pageUrl('inspect')) {
@@ -9,7 +9,7 @@ async function showPage(): Promise<void> {
     // Any other fragment belongs to the lab, which also stores its runs there.
     await import('./lab/main.ts');
   } else {
-    const { showFrontPage } = await import('./landing/showFrontPage.ts');
+    const { showFrontPage } = await import('./home/showFrontPage.ts');
     showFrontPage({ onopen: null });
   }
 }

@@ -6,7 +6,7 @@
 import { describeLinkFlaw } from '../room/membership/linkProblems.ts';
 import type { LinkFlaw, VoterCount } from '../room/membership/roomLink.ts';
 import './app.css';
-import { watchForNewVersion } from './kit/newVersion.ts';
+import { watchForNewVersion } from './util/newVersion.ts';
 
 /** Some programs change the `#` of a room's link to `%23` when they pass it on. */
 const ENCODED_MARK = /%23(?=room(=|%3D))/i;
@@ -41,14 +41,14 @@ async function showRoom(): Promise<void> {
 }
 
 async function showHall(): Promise<void> {
-  const { showAudience } = await import('./hall/showAudience.ts');
+  const { showAudience } = await import('./audience/showAudience.ts');
   const flaws = await showAudience(location.href);
   if (flaws.length > 0) await showFront(flaws);
 }
 
 /** `flaws`: those of the link that led here. */
 async function showFront(flaws: readonly LinkFlaw[]): Promise<void> {
-  const { showFrontPage } = await import('./landing/showFrontPage.ts');
+  const { showFrontPage } = await import('./home/showFrontPage.ts');
   const leave = showFrontPage({
     problems: flaws.map(describeLinkFlaw),
     onwish: () => void loadRoom().catch(() => undefined),

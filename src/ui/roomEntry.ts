@@ -15,8 +15,8 @@ import {
 } from '../room/membership/roomLink.ts';
 import App from './App.svelte';
 import { openDoor } from './guests/openDoor.ts';
-import { mayKeepData } from './kit/siteData.ts';
-import { applyChosenTheme } from './kit/theme.ts';
+import { mayKeepData } from './util/siteData.ts';
+import { applyChosenTheme } from './util/theme.ts';
 import { pageState } from './pageState.svelte.ts';
 import { missingFeatures } from './support.ts';
 

@@ -8,7 +8,7 @@ import type { Page } from '@playwright/test';
 import { leaderLeaves, openRoom, splitByLeader, write } from './harness/ensemble.ts';
 import { openTab, serving } from './harness/room.ts';
 import { expect, test } from './harness/servers.ts';
-import type { StepName } from '../../src/ui/tour/tourSteps.ts';
+import type { StepName } from '../../src/ui/hints/tourSteps.ts';
 
 const now = (page: Page) => page.getByTestId('tour-now');
 const seen = (page: Page) => page.locator('[data-testid="tour-step"][data-seen="true"]');

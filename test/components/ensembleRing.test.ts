@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } fro
 import { cdp, page } from 'vitest/browser';
 import type { ProbeRecord } from '../../src/core/ports/probe.ts';
 import type { Member } from '../../src/room/membership/admin.ts';
-import EnsembleRing from '../../src/ui/stage/EnsembleRing.svelte';
+import ClusterView from '../../src/ui/cluster/ClusterView.svelte';
 import { epoch, sid, zxid } from '../../src/core/wire/ids.ts';
 import { drawn, show } from './harness/shown.svelte.ts';
 import { electionOfThree } from './harness/simulated.ts';
@@ -34,7 +34,7 @@ async function showRing(members = MEMBERS) {
   const voterCount = members.filter(({ kind }) => kind === 'participant').length;
   const told = await FakeStage.listening(voterCount);
   await told.setMembers(members);
-  const { host } = show(EnsembleRing, { stage: told.stage });
+  const { host } = show(ClusterView, { cluster: told.cluster });
   // The diagram fills the height it is given, as on the room's first screen.
   Object.assign(host.style, { display: 'grid', height: '30rem' });
   await drawn();

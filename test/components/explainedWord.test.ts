@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import ExplainedText from '../../src/ui/kit/ExplainedText.svelte';
+import ExplainedText from '../../src/ui/util/ExplainedText.svelte';
 import { show } from './harness/shown.svelte.ts';
 
 const TEXT = 'A quorum of epoch 2 has it.';

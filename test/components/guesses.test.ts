@@ -7,7 +7,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
 import LabPage from '../../src/ui/lab/LabPage.svelte';
 import type { LabState } from '../../src/ui/lab/labState.svelte.ts';
-import { asking } from '../../src/ui/stage/guessState.svelte.ts';
+import { asking } from '../../src/ui/explain/guessState.svelte.ts';
 import { playedFutures, playedLab } from './harness/playedLab.ts';
 import { show } from './harness/shown.svelte.ts';
 
@@ -25,8 +25,8 @@ async function showAfter(...commands: readonly string[]): Promise<LabState> {
   await lab.do(null);
   lab.show(500);
   for (const command of commands) await lab.do(command);
-  lab.stage.playhead.slower = 10_000;
-  lab.stage.playhead.play();
+  lab.cluster.playhead.slower = 10_000;
+  lab.cluster.playhead.play();
   return lab;
 }
 
@@ -47,16 +47,16 @@ test('the lab answers at once whether clients can write, and does not soon ask a
   await question.getByRole('button', { name: 'Yes' }).click();
   await expect.element(answer).toHaveTextContent('Right. 2 of 3 voters are left');
   await lab.do('crash 2');
-  lab.stage.playhead.play();
-  const atMs = lab.stage.playhead.momentMs ?? 0;
-  await expect.poll(() => lab.stage.playhead.momentMs).toBeGreaterThan(atMs);
+  lab.cluster.playhead.play();
+  const atMs = lab.cluster.playhead.momentMs ?? 0;
+  await expect.poll(() => lab.cluster.playhead.momentMs).toBeGreaterThan(atMs);
   expect(question.query()).toBeNull();
 });
 
 test('the lab asks whether a write is safe when paused between its first save and its commit', async () => {
   const lab = await showAfter('client Alice 3');
   const commit = (): number | undefined =>
-    lab.stage.timeline.rows.findLast(
+    lab.cluster.timeline.rows.findLast(
       (row) => row.type === 'mark' && row.record.event.type === 'committed',
     )?.atMs;
   await expect.poll(commit).toBeDefined();

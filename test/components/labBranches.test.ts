@@ -21,12 +21,12 @@ test('a change in the past starts a new branch, and the user can return to the f
   lab.show(650);
 
   await lab.turnTo(1);
-  await expect.poll(() => lab.stage.playhead.momentMs).toBe(600);
+  await expect.poll(() => lab.cluster.playhead.momentMs).toBe(600);
   expect(lab.seenMs).toBe(700);
   expect(lab.run.commands).toHaveLength(2);
 
   await lab.turnTo(2);
-  await expect.poll(() => lab.stage.playhead.momentMs).toBe(650);
+  await expect.poll(() => lab.cluster.playhead.momentMs).toBe(650);
   expect(lab.branches.current).toBe(2);
   expect(lab.run.commands).toHaveLength(3);
 });

@@ -84,14 +84,14 @@ test('with more servers, playback continues at the chosen speed', async () => {
   await page.getByTestId('speed').selectOptions('real time');
   await lab.restart({ participantCount: 5 });
   await expect.element(page.getByTestId('speed')).toHaveDisplayValue('real time');
-  expect(lab.stage.playhead.slower).toBe(1);
+  expect(lab.cluster.playhead.slower).toBe(1);
 });
 
 test('messages sent over a cut link wait there, and continue when the link is healed', async () => {
   const lab = playedLab();
   show(LabPage, { lab, whatIf: playedFutures() });
   const waiting = (): number => page.getByTestId('message').elements().length;
-  await expect.poll(() => lab.stage.timeline.span?.toMs ?? 0).toBeGreaterThan(600);
+  await expect.poll(() => lab.cluster.timeline.span?.toMs ?? 0).toBeGreaterThan(600);
   lab.show(600);
   await lab.do('hold 1 2');
   await lab.do('hold 1 3');

@@ -1,7 +1,7 @@
 /** A new leader is drawn immediately, and a new zxid with the next scheduled redraw. */
 
 import { expect, test, vi } from 'vitest';
-import { pacedDrawing } from '../../src/ui/work/pacedDrawing.ts';
+import { pacedDrawing } from '../../src/ui/scheduling/pacedDrawing.ts';
 
 const room = (zxid: bigint, state: string) => [{ state, zxid }, [{ sid: 1n, zxid }]];
 

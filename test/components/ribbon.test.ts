@@ -5,10 +5,10 @@
 
 import { expect, test } from 'vitest';
 import { page } from 'vitest/browser';
-import EnsembleRing from '../../src/ui/stage/EnsembleRing.svelte';
-import Ribbon from '../../src/ui/stage/Ribbon.svelte';
-import RibbonTrack from '../../src/ui/stage/RibbonTrack.svelte';
-import Sentence from '../../src/ui/stage/Sentence.svelte';
+import ClusterView from '../../src/ui/cluster/ClusterView.svelte';
+import TimelineBar from '../../src/ui/timeline/TimelineBar.svelte';
+import TimelineTrack from '../../src/ui/timeline/TimelineTrack.svelte';
+import Headline from '../../src/ui/explain/Headline.svelte';
 import { drawn, show } from './harness/shown.svelte.ts';
 import { electionOfThree } from './harness/simulated.ts';
 import { FakeStage } from './harness/fakeStage.ts';
@@ -19,11 +19,11 @@ const live = page.getByTestId('back-to-live');
 
 async function showStage(): Promise<FakeStage> {
   const told = await FakeStage.listening();
-  const { stage } = told;
-  const { host } = show(EnsembleRing, { stage });
+  const { cluster } = told;
+  const { host } = show(ClusterView, { cluster });
   Object.assign(host.style, { display: 'grid', height: '30rem' });
-  show(Sentence, { stage });
-  show(Ribbon, { stage });
+  show(Headline, { cluster });
+  show(TimelineBar, { cluster });
   const records = await electionOfThree();
   told.nowMs = (records.at(-1)?.timeMs ?? 0) + 18_000;
   await told.addEvents(records);
@@ -80,22 +80,22 @@ test('the Next button steps through the decisions, each with its caption, up to 
 });
 
 test('the page replays an election, and stops on request', async () => {
-  const { stage } = await showStage();
+  const { cluster } = await showStage();
   await page.getByTestId('election').click();
   await expect.poll(() => stateOf(3)).toBe('LOOKING');
-  const fromMs = stage.playhead.atMs;
-  await expect.poll(() => stage.playhead.atMs).toBeGreaterThan(fromMs);
+  const fromMs = cluster.playhead.atMs;
+  await expect.poll(() => cluster.playhead.atMs).toBeGreaterThan(fromMs);
   await page.getByRole('button', { name: 'Stop' }).click();
-  const atMs = stage.playhead.atMs;
+  const atMs = cluster.playhead.atMs;
   await drawn();
-  expect(stage.playhead.atMs).toBe(atMs);
+  expect(cluster.playhead.atMs).toBe(atMs);
 });
 
 test('the timeline draws its marks after a jump to a later moment, even without new events', async () => {
-  const { stage, nowMs } = await showStage();
-  const startMs = stage.timeline.span?.fromMs ?? 0;
-  const { host, change } = show(RibbonTrack, {
-    stage,
+  const { cluster, nowMs } = await showStage();
+  const startMs = cluster.timeline.span?.fromMs ?? 0;
+  const { host, change } = show(TimelineTrack, {
+    cluster,
     endMs: startMs,
     stands: false,
     ends: ['', ''] as const,

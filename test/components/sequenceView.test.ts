@@ -4,7 +4,7 @@
 
 import { expect, test } from 'vitest';
 import { page } from 'vitest/browser';
-import SequenceView from '../../src/ui/sequence/SequenceView.svelte';
+import MessagesPanel from '../../src/ui/messages/MessagesPanel.svelte';
 import { drawn, show } from './harness/shown.svelte.ts';
 import { electionOfThree } from './harness/simulated.ts';
 import { FakeStage } from './harness/fakeStage.ts';
@@ -24,7 +24,7 @@ function drawnCount(): number {
 
 test('the sequence only counts messages while it is off screen, and draws them when it appears', async () => {
   const told = await FakeStage.listening();
-  const { host } = show(SequenceView, { stage: told.stage });
+  const { host } = show(MessagesPanel, { cluster: told.cluster });
   Object.assign(host.style, { paddingTop: '300vh', height: 'calc(300vh + 30rem)' });
   await drawn();
   await drawn();
@@ -39,7 +39,7 @@ test('the sequence only counts messages while it is off screen, and draws them w
 
 test('the sequence redraws in the same frame in which it is resized, on or off screen', async () => {
   const told = await FakeStage.listening();
-  const { host } = show(SequenceView, { stage: told.stage });
+  const { host } = show(MessagesPanel, { cluster: told.cluster });
   await told.addEvents(await electionOfThree());
   await expect.poll(drawnCount, TIMEOUT).toBeGreaterThan(1_000);
   for (const [place, width] of [

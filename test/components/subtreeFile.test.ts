@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { readSubtreeFile } from '../../src/ui/tree/readSubtreeFile.ts';
 import { formatSubtree, type Subtree, type SubtreeNode } from '../../src/ui/tree/subtreeFile.ts';
 import { OPEN_ACL_UNSAFE } from '../../src/core/wire/dataRecords.ts';
-import { unwatched } from '../../src/ui/work/longWork.ts';
+import { unwatched } from '../../src/ui/scheduling/longWork.ts';
 
 const CHILD_COUNT = 30_000;
 

@@ -3,14 +3,14 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { Op, type ZooKeeper } from '../../src/client/zooKeeper.ts';
-import { SessionEndings } from '../../src/ui/events/sessionEndings.ts';
+import { SessionEndings } from '../../src/ui/state/sessionEndings.ts';
 import { TreeState } from '../../src/ui/tree/treeState.svelte.ts';
 import TreeView from '../../src/ui/tree/TreeView.svelte';
 import { CreateMode } from '../../src/core/wire/createModes.ts';
 import { CREATOR_ALL_ACL, Perms } from '../../src/core/wire/dataRecords.ts';
 import { sid } from '../../src/core/wire/ids.ts';
 import { show } from './harness/shown.svelte.ts';
-import { unwatched } from '../../src/ui/work/longWork.ts';
+import { unwatched } from '../../src/ui/scheduling/longWork.ts';
 import { type LiveServer, liveServer } from './harness/simulated.ts';
 
 const node = (name: string) => page.getByRole('treeitem', { name, exact: true });

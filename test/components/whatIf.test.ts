@@ -39,7 +39,7 @@ test('the lab counts the outcomes of a hundred alternative runs from the current
   await page.getByTestId('turn').selectOptions('The leader crashes now');
   await expect.element(futures).toHaveTextContent(/server 2 leads next 100/);
 
-  lab.stage.playhead.play();
+  lab.cluster.playhead.play();
   await expect.element(futures).toHaveTextContent('Stop time to see what can come next.');
 });
 
@@ -59,7 +59,7 @@ test('the lab draws the point of no return above the timeline, and a slider reac
     .element(curves)
     .toHaveTextContent(/survives a power cut in all 100 futures. No client has its answer before/);
   await curves.getByRole('slider').fill('1');
-  expect(lab.stage.playhead.momentMs).toBeCloseTo(601, 1);
+  expect(lab.cluster.playhead.momentMs).toBeCloseTo(601, 1);
 });
 
 test('the lab computes the point of no return only for the last of several quick writes', async () => {
@@ -103,6 +103,6 @@ test('the lab shows the outcome of each branch, and returns to the moment where 
     .element(branches.nth(1))
     .toHaveTextContent(/crash 3 at 610.00 ms server 2 leads, \/hello is 42, nobody served for \d+/);
   await branches.nth(0).click();
-  await expect.poll(() => lab.stage.playhead.momentMs).toBe(610);
+  await expect.poll(() => lab.cluster.playhead.momentMs).toBe(610);
   expect(lab.seenMs).toBe(620);
 });

@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import Sentence from '../../src/ui/stage/Sentence.svelte';
-import WhyPanel from '../../src/ui/stage/WhyPanel.svelte';
+import Headline from '../../src/ui/explain/Headline.svelte';
+import EventList from '../../src/ui/explain/EventList.svelte';
 import { lowercaseFirstLetter } from '../../src/events/sentence.ts';
 import type { ProbeRecord } from '../../src/core/ports/probe.ts';
 import { sessionId, sid } from '../../src/core/wire/ids.ts';
@@ -16,24 +16,24 @@ const tabStops = (): HTMLElement[] => sentences().filter(({ tabIndex }) => tabIn
 
 async function showElection(): Promise<FakeStage> {
   const told = await FakeStage.listening();
-  show(Sentence, { stage: told.stage });
-  show(WhyPanel, { stage: told.stage });
+  show(Headline, { cluster: told.cluster });
+  show(EventList, { cluster: told.cluster });
   await told.addEvents(await electionOfThree());
   await expect.poll(() => sentences().length).toBeGreaterThan(5);
   return told;
 }
 
 test('the panel says so when nothing has happened yet', async () => {
-  const { stage } = await FakeStage.listening();
-  show(Sentence, { stage });
-  show(WhyPanel, { stage });
+  const { cluster } = await FakeStage.listening();
+  show(Headline, { cluster });
+  show(EventList, { cluster });
   await expect.element(page.getByTestId('why-now')).toHaveTextContent('Nothing has happened yet');
   expect(sentences()).toEqual([]);
 });
 
 test('the panel lists causes above their effects, and its headline names the decisive event', async () => {
-  const { stage } = await showElection();
-  const told = stage.explanations.map(({ sentence }) => lowercaseFirstLetter(sentence));
+  const { cluster } = await showElection();
+  const told = cluster.explanations.map(({ sentence }) => lowercaseFirstLetter(sentence));
   expect(sentences()).toHaveLength(told.length);
   expect(sentences()[0]?.textContent).toContain(told[0]);
   expect(sentences().at(-1)?.textContent).toContain(told.at(-1));
@@ -106,7 +106,7 @@ test('the panel shows details on request, and can show a single server’s event
   expect(sentences().some(({ className }) => className.includes('detail'))).toBe(true);
   await page.getByLabelText('Details').click();
   await expect.poll(() => sentences().length).toBe(stepCount);
-  expect(told.stage.headline?.sid).toBe(3);
+  expect(told.cluster.headline?.sid).toBe(3);
 });
 
 test('a sentence opens the votes behind it, the rule, and the class in ZooKeeper', async () => {
@@ -156,7 +156,7 @@ test('the list of sentences is a single Tab stop, which remembers the user’s p
   expect(second?.closest('details')?.open).toBe(true);
 
   // A new entry at the end does not move the Tab stop.
-  const [newest] = told.stage.explanations.slice(-1);
+  const [newest] = told.cluster.explanations.slice(-1);
   if (newest === undefined) throw new Error('the panel has no explanation');
   const later = newest.record.timeMs + 1;
   const count = sentences().length;

@@ -9,7 +9,7 @@
   import { fromBase64Url, toBase64Url } from '../../room/membership/encoding.ts';
   import { trimPastedLink } from '../../room/membership/pastedLink.ts';
   import { SECRET_BYTES } from '../../room/membership/roomLink.ts';
-  import { pageUrl } from '../kit/pageUrl.ts';
+  import { pageUrl } from '../util/pageUrl.ts';
 
   /** The phone has the key from the link; this page makes one. */
   const given = fromBase64Url(trimPastedLink(location.hash.slice(1)));
@@ -105,7 +105,7 @@
   }
 
   .answer {
-    font-size: var(--headline);
+    font-size: var(--text-xl);
     font-weight: 700;
   }
 

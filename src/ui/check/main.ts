@@ -1,8 +1,8 @@
 /** The entry point of `check.html`. */
 
 import { mount } from 'svelte';
-import { watchForNewVersion } from '../kit/newVersion.ts';
-import { applyChosenTheme } from '../kit/theme.ts';
+import { watchForNewVersion } from '../util/newVersion.ts';
+import { applyChosenTheme } from '../util/theme.ts';
 import CheckPage from './CheckPage.svelte';
 
 const target = document.querySelector('#app');

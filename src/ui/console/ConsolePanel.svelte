@@ -1,9 +1,9 @@
 <!-- zkCli in the page: a command line with its output, completion by Tab, and a history by the arrow keys. -->
 <script lang="ts">
   import { onDestroy } from 'svelte';
-  import { isComposing } from '../kit/composing.ts';
-  import WorkBar from '../work/WorkBar.svelte';
-  import { WorkState } from '../work/work.svelte.ts';
+  import { isComposing } from '../util/composing.ts';
+  import WorkBar from '../scheduling/WorkBar.svelte';
+  import { WorkState } from '../scheduling/work.svelte.ts';
   import { ConsoleSession } from './console.ts';
   import { pastedLines } from './pastedLines.ts';
   import { type ConsoleServer, roomConsole } from './roomConsole.ts';
@@ -150,12 +150,12 @@
     onkeydown={interrupt}
   >
     {#if shown.droppedCount > 0}
-      <div class="quiet">{shown.droppedCount} earlier lines are not kept.</div>
+      <div class="muted">{shown.droppedCount} earlier lines are not kept.</div>
     {/if}
     {#each shown.blocks as { key, kind, lines } (key)}
       <div class={kind}>{lines.map((line) => `${line}\n`).join('')}</div>
     {:else}
-      <div class="quiet">
+      <div class="muted">
         The commands of zkCli, such as <code>ls /</code> or <code>create -e -s /n- data</code>.
         <code>help</code> lists them. Tab completes commands and paths, and goes on where it has
         nothing to add. <code>4lw stat all</code> asks every server a four-letter word, and
@@ -164,7 +164,7 @@
     {/each}
   </div>
   {#if completions.length > 0}
-    <p class="mono quiet" role="status" data-testid="console-offers">
+    <p class="mono muted" role="status" data-testid="console-offers">
       {completions
         .slice(0, MAX_SHOWN_COMPLETIONS)
         .map((completion) => completion.trim().split(/\s+/).at(-1))
@@ -206,13 +206,13 @@
     padding: var(--space-2);
     overflow: auto;
     border-radius: var(--radius);
-    background: var(--ground);
-    font-size: var(--small);
+    background: var(--bg);
+    font-size: var(--text-sm);
     overflow-wrap: anywhere;
   }
 
   /* Hints of the page, which are not console output. */
-  .output > :not(.quiet) {
+  .output > :not(.muted) {
     white-space: pre-wrap;
   }
 
@@ -221,11 +221,11 @@
   }
 
   .note {
-    color: var(--quiet);
+    color: var(--text-muted);
   }
 
   .failure {
-    color: var(--broken);
+    color: var(--danger);
   }
 
   input {

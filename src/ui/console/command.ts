@@ -4,8 +4,8 @@ import type { WatchedEvent, ZooKeeper } from '../../client/zooKeeper.ts';
 import { findForbiddenCharIndex } from '../../core/tree/paths.ts';
 import type { ACL } from '../../core/wire/dataRecords.ts';
 import { hasCode } from '../../core/wire/errorCodes.ts';
-import { parseAcl } from '../kit/acl.ts';
-import type { LongWork } from '../work/longWork.ts';
+import { parseAcl } from '../util/acl.ts';
+import type { LongWork } from '../scheduling/longWork.ts';
 import { type Arguments, CommandError, type OptionSpec } from './commandLine.ts';
 
 /** What a command runs with. */

@@ -7,10 +7,10 @@ import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
 import { keeperError } from '../../core/wire/errorMeanings.ts';
 import { decodeUtf8 } from '../../core/wire/utf8.ts';
 import { AddWatchMode, WatcherType } from '../../core/wire/watchTypes.ts';
-import { tellDeed } from '../events/deeds.ts';
-import { inTurns } from '../work/inTurns.ts';
-import { batchesOf, type LongWork, withoutProgress } from '../work/longWork.ts';
-import { sortedInTurns } from '../nodes/sortedInTurns.ts';
+import { tellDeed } from '../state/deeds.ts';
+import { inTurns } from '../scheduling/inTurns.ts';
+import { batchesOf, type LongWork, withoutProgress } from '../scheduling/longWork.ts';
+import { sortedInTurns } from '../znodes/sortedInTurns.ts';
 import {
   aclOf,
   checked,

@@ -5,7 +5,7 @@ import type { ACL, Stat } from '../../core/wire/dataRecords.ts';
 import type { KeeperError } from '../../core/wire/errorCodes.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import { type Zxid, zxid, zxidToString } from '../../core/wire/ids.ts';
-import { PERMISSIONS } from '../kit/acl.ts';
+import { PERMISSIONS } from '../util/acl.ts';
 
 const hex = (value: Zxid | bigint): string => zxidToString(zxid(value));
 

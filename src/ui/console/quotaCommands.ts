@@ -14,7 +14,7 @@ import {
 } from '../../core/tree/statsTrack.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import { decodeUtf8 } from '../../core/wire/utf8.ts';
-import type { LongWork } from '../work/longWork.ts';
+import type { LongWork } from '../scheduling/longWork.ts';
 import { pathsBelow } from '../tree/subtree.ts';
 import { checked, type CommandContext, command, javaNumber, nullOn } from './command.ts';
 import { type Arguments, CommandError } from './commandLine.ts';

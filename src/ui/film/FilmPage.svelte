@@ -1,8 +1,8 @@
 <!-- What happened in the ensemble of a test that failed, with the test's own steps as marks in time. -->
 <script lang="ts">
   import { errorMessage } from '../../core/base/errors.ts';
-  import type { FoundFile } from '../kit/droppedFiles.ts';
-  import WhyPanel from '../stage/WhyPanel.svelte';
+  import type { FoundFile } from '../util/droppedFiles.ts';
+  import EventList from '../explain/EventList.svelte';
   import { openFilm } from './filmFiles.ts';
   import { FilmState } from './filmState.ts';
   import FilmStage from './FilmStage.svelte';
@@ -22,7 +22,7 @@
   {@const time = new FilmState(film)}
   <h1>{film.title || file.path}</h1>
   {#if film.missedCount > 0 || film.unreadCount > 0}
-    <p class="quiet">
+    <p class="muted">
       {#if film.missedCount > 0}
         {film.missedCount.toLocaleString('en')} events are missing: a film keeps the newest.
       {/if}
@@ -37,7 +37,7 @@
       name="What happened in the test"
       bar={{ timeTitle: 'Time since the ensemble started' }}
     />
-    <div class="card"><WhyPanel stage={time.stage} /></div>
+    <div class="card"><EventList cluster={time.cluster} /></div>
   </div>
 {:catch error}
   <p class="problem" role="alert" data-testid="inspect-problem">
@@ -47,7 +47,7 @@
 
 <style>
   h1 {
-    font-size: var(--large);
+    font-size: var(--text-lg);
     overflow-wrap: anywhere;
   }
 

@@ -1,20 +1,20 @@
-<!-- A recording on the stage of room and lab: the sentence, the ring, the conversation and the time bar. -->
+<!-- A recording on the cluster of room and lab: the sentence, the ring, the conversation and the time bar. -->
 <script lang="ts">
   import type { ComponentProps } from 'svelte';
   import type { TimeControls } from '../lab/timeControls.ts';
   import TimeBar from '../lab/TimeBar.svelte';
-  import SequenceView from '../sequence/SequenceView.svelte';
+  import MessagesPanel from '../messages/MessagesPanel.svelte';
   import { LOGS_ABSENCE } from './logsAbsence.ts';
-  import EnsembleRing from '../stage/EnsembleRing.svelte';
-  import Sentence from '../stage/Sentence.svelte';
-  import '../stage/stage.css';
-  import WhyServer from '../stage/WhyServer.svelte';
+  import ClusterView from '../cluster/ClusterView.svelte';
+  import Headline from '../explain/Headline.svelte';
+  import '../state/stage.css';
+  import ServerDetails from '../cluster/ServerDetails.svelte';
 
   interface Props {
     time: TimeControls;
     /** What the section is, for screen readers. */
     name: string;
-    linksOf?: ComponentProps<typeof EnsembleRing>['linksOf'];
+    linksOf?: ComponentProps<typeof ClusterView>['linksOf'];
     /** How the time bar speaks of time. */
     bar?: Omit<ComponentProps<typeof TimeBar>, 'time' | 'above'>;
   }
@@ -23,26 +23,26 @@
 
   let askedSid: number | null = $state(null);
 
-  const stage = $derived(time.stage);
+  const cluster = $derived(time.cluster);
 </script>
 
 <section class="film" aria-label={name} data-testid="film">
-  <Sentence {stage} />
+  <Headline {cluster} />
   <div class="card ring">
-    <EnsembleRing
-      {stage}
+    <ClusterView
+      {cluster}
       {linksOf}
-      absences={stage.scene === 'logs' ? LOGS_ABSENCE : undefined}
+      absences={cluster.scene === 'logs' ? LOGS_ABSENCE : undefined}
       onwhy={(sid) => (askedSid = sid)}
     />
   </div>
   <div class="card conversation">
-    {#key stage}<SequenceView {stage} />{/key}
+    {#key cluster}<MessagesPanel {cluster} />{/key}
   </div>
   <div class="time"><TimeBar {time} {...bar} /></div>
 </section>
 {#if askedSid !== null}
-  <WhyServer {stage} sid={askedSid} onclose={() => (askedSid = null)} />
+  <ServerDetails {cluster} sid={askedSid} onclose={() => (askedSid = null)} />
 {/if}
 
 <style>

@@ -1,9 +1,9 @@
 /** Tells a film from other dropped files, and reads it. */
 
 import { type Film, readFilm } from '../../events/film/film.ts';
-import type { FoundFile } from '../kit/droppedFiles.ts';
-import { beginningOf } from '../kit/packedText.ts';
-import { sizeText } from '../kit/sizeText.ts';
+import type { FoundFile } from '../util/droppedFiles.ts';
+import { beginningOf } from '../util/packedText.ts';
+import { sizeText } from '../util/sizeText.ts';
 
 /** More than the longest that a test saves, when it is unpacked. */
 const MAX_FILM_LENGTH = 256 * 1024 * 1024;

@@ -1,6 +1,6 @@
 /** Short texts for the absence of servers that only logs tell about. Pure. */
 
-import type { Absence } from '../kit/memberText.ts';
+import type { Absence } from '../util/memberText.ts';
 
 export const LOGS_ABSENCE: Readonly<Record<Absence, readonly [string, string]>> = {
   absent: ['Not known: no log tells', 'not known'],

@@ -3,7 +3,7 @@
   import type { NodeReport } from '../../inspect/data/nodeReport.ts';
   import type { ZnodeDiff } from '../../inspect/data/treeHistory.ts';
   import { CHANGE_SHAPES } from './changeShapes.ts';
-  import { sizeText } from '../kit/sizeText.ts';
+  import { sizeText } from '../util/sizeText.ts';
   import { dataDiff, isSameAfter } from './dataDiff.ts';
 
   interface Props {
@@ -58,7 +58,7 @@
     </p>
   {/if}
   {#if diff.lines.length === 0}
-    <p class="quiet">
+    <p class="muted">
       {diff.hiddenCount > 0
         ? `Its data are the same${diff.comparedBytes === null ? '' : ' as far as they are compared'}.`
         : 'It has no data on either side.'}
@@ -80,7 +80,7 @@
       {/each}
     </div>
     {#if diff.hiddenCount > 0}
-      <p class="quiet small">{diff.hiddenCount} lines that are the same are left out.</p>
+      <p class="muted small">{diff.hiddenCount} lines that are the same are left out.</p>
     {/if}
   {/if}
   <div class="wide">
@@ -120,7 +120,7 @@
     max-height: 18rem;
     padding: var(--space-2);
     border-radius: var(--radius);
-    background: var(--ground);
+    background: var(--bg);
     overflow: auto;
   }
 
@@ -132,32 +132,32 @@
   }
 
   .lines .added {
-    background: var(--following-ground);
-    color: var(--following);
+    background: var(--follower-soft);
+    color: var(--follower);
   }
 
   .lines .removed {
-    background: var(--broken-ground);
-    color: var(--broken);
+    background: var(--danger-soft);
+    color: var(--danger);
   }
 
   .open {
-    color: var(--leading);
+    color: var(--leader);
     font-weight: 650;
   }
 
   .small {
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   th,
   td {
-    border-bottom: 1px solid var(--line);
+    border-bottom: 1px solid var(--border);
     overflow-wrap: anywhere;
   }
 
   tbody th {
-    color: var(--quiet);
+    color: var(--text-muted);
     font-weight: inherit;
     overflow-wrap: normal;
   }

@@ -20,15 +20,15 @@
   }
 
   .created {
-    color: var(--following);
+    color: var(--follower);
   }
 
   .deleted {
-    color: var(--broken);
+    color: var(--danger);
   }
 
   .changed,
   .replaced {
-    color: var(--leading);
+    color: var(--leader);
   }
 </style>

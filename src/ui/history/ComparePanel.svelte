@@ -119,7 +119,7 @@
               >
                 <ChangeMark kind={row.kind} />
                 <span class="mono path">{row.path}</span>
-                <span class="quiet">{CHANGE_SHAPES[row.kind].word}</span>
+                <span class="muted">{CHANGE_SHAPES[row.kind].word}</span>
               </button>
             </li>
           {/each}
@@ -131,7 +131,7 @@
         {/if}
       </div>
       {#if comparison.chosen === null}
-        <p class="quiet hint">Choose a node to see it before and after.</p>
+        <p class="muted hint">Choose a node to see it before and after.</p>
       {:else}
         <ChangeDetail difference={comparison.chosen} />
       {/if}
@@ -148,7 +148,7 @@
   }
 
   h3 {
-    font-size: var(--body);
+    font-size: var(--text-md);
   }
 
   .ends {

@@ -2,11 +2,11 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import type { Admin, Member, TabServerStatus } from '../../room/membership/admin.ts';
-  import TreeList from '../nodes/TreeList.svelte';
-  import WorkBar from '../work/WorkBar.svelte';
-  import ProblemText from '../kit/ProblemText.svelte';
-  import type { SessionSource } from '../events/roomSessions.ts';
-  import { serverText } from '../events/sessionHolders.ts';
+  import TreeList from '../znodes/TreeList.svelte';
+  import WorkBar from '../scheduling/WorkBar.svelte';
+  import ProblemText from '../util/ProblemText.svelte';
+  import type { SessionSource } from '../state/roomSessions.ts';
+  import { serverText } from '../state/sessionHolders.ts';
   import ComparePanel from './ComparePanel.svelte';
   import { HistoryState } from './historyState.svelte.ts';
   import { commitText, floorText } from './historyText.ts';
@@ -95,7 +95,7 @@
         No transaction is in this server’s log yet. Create a node, and it will stand here.
       </p>
     {/if}
-    <p class="quiet small" data-testid="history-floor">{floorText(report)} {commits ?? ''}</p>
+    <p class="muted small" data-testid="history-floor">{floorText(report)} {commits ?? ''}</p>
     <Scrubber {history} {report} />
     <TalePanel {history} {sessions} {members} />
     {#if comparing && history.history !== null && page !== null}
@@ -116,7 +116,7 @@
             Go to what changes
           </label>
         </header>
-        <p class="quiet small" data-testid="history-counts">
+        <p class="muted small" data-testid="history-counts">
           {(page?.nodeCount ?? 0).toLocaleString('en')} nodes besides the root.
           {#if (page?.markCount ?? 0) > 0}
             This transaction touched {page?.markCount.toLocaleString('en')}.
@@ -159,18 +159,18 @@
   }
 
   h3 {
-    font-size: var(--body);
+    font-size: var(--text-md);
   }
 
   .notice {
     padding: var(--space-2) var(--space-3);
     border-radius: var(--radius);
-    background: var(--broken-ground);
+    background: var(--danger-soft);
     justify-content: space-between;
   }
 
   .small {
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   .sides {

@@ -3,7 +3,7 @@
   import type { Remote } from 'comlink';
   import type { NodeHistory } from '../../inspect/data/nodeHistory.ts';
   import type { TreeHistory } from '../../inspect/data/treeHistory.ts';
-  import { dateAndTime } from '../kit/timeText.ts';
+  import { dateAndTime } from '../util/timeText.ts';
   import ChangeMark from './ChangeMark.svelte';
 
   interface Props {
@@ -40,10 +40,10 @@
 <section aria-labelledby="story" data-testid="story">
   <h3 id="story">Who changed <span class="mono">{path}</span>, and when</h3>
   {#if story === null || story.path !== path}
-    <p class="quiet" role="status">Looking through the log …</p>
+    <p class="muted" role="status">Looking through the log …</p>
   {:else}
     {#if story.lines.length === 0}
-      <p class="quiet">No transaction kept here changed it.</p>
+      <p class="muted">No transaction kept here changed it.</p>
     {/if}
     <ol>
       {#each story.lines as line (line.moment)}
@@ -57,7 +57,7 @@
           >
             <ChangeMark kind={line.kind} />
             <span class="what">{line.text}</span>
-            <span class="who quiet">
+            <span class="who muted">
               <span class="mono">{line.zxid}</span>,
               {line.time === null ? 'at a time unknown' : dateAndTime(line.time)},
               {line.sid === null
@@ -73,7 +73,7 @@
         {(story.lineCount - story.lines.length).toLocaleString('en')} older ones
       </button>
     {/if}
-    <p class="quiet small" data-testid="story-end">
+    <p class="muted small" data-testid="story-end">
       {#if story.before !== null && story.before.czxid !== '0x0'}
         It was there before: created by {story.before.czxid} on {dateAndTime(story.before.ctime)},
         last set by {story.before.mzxid} on {dateAndTime(story.before.mtime)}. The log of that time
@@ -96,7 +96,7 @@
   }
 
   h3 {
-    font-size: var(--body);
+    font-size: var(--text-md);
     overflow-wrap: anywhere;
   }
 
@@ -121,12 +121,12 @@
 
   .who {
     grid-column: 2;
-    font-size: var(--small);
+    font-size: var(--text-sm);
     overflow-wrap: anywhere;
   }
 
   .small {
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   .small:empty {

@@ -1,7 +1,7 @@
 <!-- The selected node of a past tree. Shows its last state if it was just removed, or a note if it did not exist. -->
 <script lang="ts">
   import type { TreeHistoryView } from '../../inspect/data/treeHistory.ts';
-  import NodeView from '../nodes/NodeView.svelte';
+  import NodeView from '../znodes/NodeView.svelte';
 
   interface Props {
     page: TreeHistoryView;
@@ -17,7 +17,7 @@
   {/if}
   <NodeView node={page.node} />
 {:else}
-  <p class="quiet" data-testid="node-missing">
+  <p class="muted" data-testid="node-missing">
     <span class="mono">{path}</span> was not there after {page.zxid}.
   </p>
 {/if}

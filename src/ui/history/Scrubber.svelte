@@ -3,7 +3,7 @@
   import type { HistoryReport } from '../../inspect/data/treeHistory.ts';
   import type { HistoryState } from './historyState.svelte.ts';
   import { parseZxid } from './historyText.ts';
-  import Icon from '../kit/Icon.svelte';
+  import Icon from '../util/Icon.svelte';
 
   interface Props {
     history: HistoryState;
@@ -117,11 +117,11 @@
     </div>
   </div>
   <p class="row ends">
-    <span class="mono quiet">{report.firstZxid ?? ''}</span>
+    <span class="mono muted">{report.firstZxid ?? ''}</span>
     <span class="place" data-testid="history-place">
       <strong>{moment.toLocaleString('en')}</strong> of {count.toLocaleString('en')} transactions
     </span>
-    <span class="mono quiet">{report.lastZxid ?? ''}</span>
+    <span class="mono muted">{report.lastZxid ?? ''}</span>
   </p>
 </div>
 
@@ -153,8 +153,8 @@
     height: 1.4rem;
     overflow: hidden;
     border-radius: var(--radius);
-    color: var(--quiet);
-    font-size: var(--small);
+    color: var(--text-muted);
+    font-size: var(--text-sm);
     line-height: 1.4rem;
     text-align: center;
     white-space: nowrap;
@@ -164,11 +164,11 @@
     flex: 1 1 0;
     min-width: 1px;
     overflow: hidden;
-    background: var(--raised);
+    background: var(--surface-muted);
   }
 
   .strip span:nth-child(even) {
-    background: var(--line);
+    background: var(--border);
     color: var(--text);
   }
 
@@ -176,13 +176,13 @@
     position: absolute;
     inset: 0 0 0 auto;
     min-width: 3px;
-    background: repeating-linear-gradient(-45deg, var(--leading) 0 2px, transparent 2px 6px);
+    background: repeating-linear-gradient(-45deg, var(--leader) 0 2px, transparent 2px 6px);
   }
 
   .ends {
     justify-content: space-between;
     column-gap: var(--space-3);
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   @media (max-width: 40rem) {

@@ -1,10 +1,10 @@
 <!-- A transaction as a sentence, with ZooKeeper's facts about it and the transactions around it. -->
 <script lang="ts">
   import type { Member } from '../../room/membership/admin.ts';
-  import FactList from '../kit/FactList.svelte';
-  import type { SessionSource } from '../events/roomSessions.ts';
-  import { holderText, serverText } from '../events/sessionHolders.ts';
-  import { dateAndTime, preciseTimeOfDay } from '../kit/timeText.ts';
+  import FactList from '../util/FactList.svelte';
+  import type { SessionSource } from '../state/roomSessions.ts';
+  import { holderText, serverText } from '../state/sessionHolders.ts';
+  import { dateAndTime, preciseTimeOfDay } from '../util/timeText.ts';
   import type { HistoryState } from './historyState.svelte.ts';
   import { floorText } from './historyText.ts';
 
@@ -52,7 +52,7 @@
     {/if}
     <FactList {facts} testId="tale" />
     {#if tale.sid !== null}
-      <p class="quiet" data-testid="tale-who">
+      <p class="muted" data-testid="tale-who">
         In all 16 digits its id begins with {tale.sid.toString(16).padStart(2, '0')}: the session
         was begun at {serverText(BigInt(tale.sid), members)}; {holderText(holder, members)}.
       </p>
@@ -87,12 +87,12 @@
   }
 
   .sentence {
-    font-size: var(--large);
+    font-size: var(--text-lg);
     overflow-wrap: anywhere;
   }
 
   .open {
-    color: var(--leading);
+    color: var(--leader);
     font-weight: 650;
   }
 
@@ -105,11 +105,11 @@
   .near {
     grid-template-columns: 8.5rem 7.5rem minmax(0, 1fr);
     gap: var(--space-3);
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   .time {
-    color: var(--quiet);
+    color: var(--text-muted);
   }
 
   .what {

@@ -1,7 +1,7 @@
 /** Compares the data of two nodes line by line, as JSON, text or hex. Pure. */
 
 import { diffArrays } from 'diff/lib/diff/array.js';
-import { hexOf, textOf } from '../nodes/contentViews.ts';
+import { hexOf, textOf } from '../znodes/contentViews.ts';
 
 export interface DiffLine {
   readonly mark: 'same' | 'added' | 'removed';

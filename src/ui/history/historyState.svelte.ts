@@ -5,10 +5,10 @@ import { errorMessage } from '../../core/base/errors.ts';
 import type { HistoryReport, TreeHistory } from '../../inspect/data/treeHistory.ts';
 import type { Admin } from '../../room/membership/admin.ts';
 import { zxidToString } from '../../core/wire/ids.ts';
-import { tellDeed } from '../events/deeds.ts';
-import { OwnWorker } from '../work/ownWorker.ts';
-import { pacedLooks } from '../work/pacedLooks.ts';
-import { isCancelled, WorkState } from '../work/work.svelte.ts';
+import { tellDeed } from '../state/deeds.ts';
+import { OwnWorker } from '../scheduling/ownWorker.ts';
+import { pacedLooks } from '../scheduling/pacedLooks.ts';
+import { isCancelled, WorkState } from '../scheduling/work.svelte.ts';
 import type { HistoryWorker, ReadingStep } from './historyWorker.ts';
 import { PastTree } from './pastTree.svelte.ts';
 

@@ -2,8 +2,8 @@
 
 import type { ChildNamesUpdate } from '../../inspect/data/shownChildren.ts';
 import type { ChangeRow } from '../../inspect/data/treeHistory.ts';
-import { withChanges } from '../nodes/treeChanges.ts';
-import type { RowMark } from '../nodes/treeRows.ts';
+import { withChanges } from '../znodes/treeChanges.ts';
+import type { RowMark } from '../znodes/treeRows.ts';
 
 const MARKS = {
   created: 'added',

@@ -6,7 +6,7 @@
 import { parentPath } from '../../core/tree/paths.ts';
 import { SvelteMap, SvelteSet } from 'svelte/reactivity';
 import type { TreeHistoryView, TreeViewRequest } from '../../inspect/data/treeHistory.ts';
-import { type RowMark, type ShownTree, TreeRows } from '../nodes/treeRows.ts';
+import { type RowMark, type ShownTree, TreeRows } from '../znodes/treeRows.ts';
 import { marksOf, namesAfter } from './momentPages.ts';
 
 const NOTHING_CHANGED: ReadonlySet<string> = new Set();

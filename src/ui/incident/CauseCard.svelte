@@ -1,9 +1,9 @@
 <!-- A cause: a sentence, how certain it is, what shows it and what speaks against it. -->
 <script lang="ts">
   import type { Cause } from '../../inspect/logs/incident.ts';
-  import ExplainedText from '../kit/ExplainedText.svelte';
-  import { pageUrl } from '../kit/pageUrl.ts';
-  import { timeOfDay } from '../kit/timeText.ts';
+  import ExplainedText from '../util/ExplainedText.svelte';
+  import { pageUrl } from '../util/pageUrl.ts';
+  import { timeOfDay } from '../util/timeText.ts';
   import { compressForLink } from '../../lab/packedText.ts';
   import Clues from './Clues.svelte';
   import type { IncidentFilm } from './incidentFilm.ts';
@@ -27,7 +27,7 @@
   );
   const run = $derived(
     labRunOf(cause, {
-      voters: film.stage.timeline.membership.voters,
+      voters: film.cluster.timeline.membership.voters,
       leader: film.leaderAt(cause.span.fromMs),
     }),
   );
@@ -49,7 +49,7 @@
   <summary>
     <span class="certainty">{CERTAINTY[cause.certainty]}</span>
     <strong class:first={isFirst}>{cause.title}</strong>
-    <span class="quiet when">
+    <span class="muted when">
       {whenText}
     </span>
   </summary>
@@ -60,7 +60,7 @@
       class="primary"
       onclick={() => {
         film.show(cause.span.fromMs);
-        film.stage.playhead.play();
+        film.cluster.playhead.play();
       }}
       data-testid="play-cause"
     >
@@ -87,7 +87,7 @@
         What speaks against it ({cause.against.length})
       </button>
     {:else}
-      <span class="quiet">Nothing in these files speaks against it.</span>
+      <span class="muted">Nothing in these files speaks against it.</span>
     {/if}
   </div>
   {#if shown !== null}<Clues {incident} clues={cause[shown]} />{/if}
@@ -96,18 +96,18 @@
 <style>
   .cause {
     padding: var(--space-2) var(--space-3);
-    border: 1px solid var(--line);
-    border-left: 5px solid var(--line);
+    border: 1px solid var(--border);
+    border-left: 5px solid var(--border);
     border-radius: var(--radius);
     background: var(--surface);
   }
 
   .certain {
-    border-left-color: var(--broken);
+    border-left-color: var(--danger);
   }
 
   .likely {
-    border-left-color: var(--leading);
+    border-left-color: var(--leader);
   }
 
   summary {
@@ -116,17 +116,17 @@
 
   .certainty {
     padding: 0 var(--space-2);
-    border: 1px solid var(--line);
+    border: 1px solid var(--border);
     border-radius: 1rem;
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   .first {
-    font-size: var(--large);
+    font-size: var(--text-lg);
   }
 
   .when {
-    font-size: var(--small);
+    font-size: var(--text-sm);
     white-space: nowrap;
   }
 
@@ -135,7 +135,7 @@
   }
 
   .row {
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   .row button {

@@ -1,7 +1,7 @@
 <!-- What speaks for a cause, or against it. Each opens its original line and shows its moment. -->
 <script lang="ts">
   import type { Clue, LogLineLocation } from '../../inspect/logs/incident.ts';
-  import { timeOfDay } from '../kit/timeText.ts';
+  import { timeOfDay } from '../util/timeText.ts';
   import type { IncidentState } from './incidentState.svelte.ts';
   import OriginalLines from './OriginalLines.svelte';
 
@@ -36,7 +36,7 @@
           data-testid="clue"
         >
           <span>
-            {#if clue.atMs !== null}<time class="mono quiet">{timeOfDay(clue.atMs)}</time>{/if}
+            {#if clue.atMs !== null}<time class="mono muted">{timeOfDay(clue.atMs)}</time>{/if}
             {clue.text}
           </span>
         </button>
@@ -60,7 +60,7 @@
     margin: 0;
     padding: 0;
     list-style: none;
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   li {

@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Incident, IncidentFile, ServerClock } from '../../inspect/logs/incident.ts';
   import { counted } from '../../events/sentence.ts';
-  import { dateAndTime, timeOfDay } from '../kit/timeText.ts';
+  import { dateAndTime, timeOfDay } from '../util/timeText.ts';
   import type { IncidentState } from './incidentState.svelte.ts';
   import { ZONES, zoneText } from './zones.ts';
 
@@ -75,7 +75,7 @@
           <tr data-testid="incident-file">
             <th scope="row">
               <code>{file.path}</code>
-              <span class="quiet">{KINDS[file.kind]}</span>
+              <span class="muted">{KINDS[file.kind]}</span>
               {#if file.problem !== null}<span class="problem">{file.problem}</span>{/if}
             </th>
             <td>
@@ -93,7 +93,7 @@
                 }}
               />
             </td>
-            <td class="quiet">{file.serverReason}</td>
+            <td class="muted">{file.serverReason}</td>
             <td>
               {#if file.span !== null}
                 {dateAndTime(file.span.fromMs)} to {timeOfDay(file.span.toMs)}
@@ -121,7 +121,7 @@
           />
           s
         </span>
-        <span class="quiet">{clockText(clock)}</span>
+        <span class="muted">{clockText(clock)}</span>
       </label>
     {/each}
     {#if assumedZone !== null}
@@ -168,14 +168,14 @@
   .clocks {
     gap: var(--space-3) var(--space-6);
     align-items: start;
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   .clocks input {
     width: 7rem;
   }
 
-  label > .quiet {
+  label > .muted {
     display: block;
   }
 </style>

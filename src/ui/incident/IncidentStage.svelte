@@ -1,6 +1,6 @@
 <!-- The replay of an incident, with the log line of the current moment below it. -->
 <script lang="ts">
-  import { preciseTimeOfDay } from '../kit/timeText.ts';
+  import { preciseTimeOfDay } from '../util/timeText.ts';
   import FilmStage from '../film/FilmStage.svelte';
   import { FILM_SPEEDS, type IncidentFilm } from './incidentFilm.ts';
   import type { IncidentState } from './incidentState.svelte.ts';
@@ -35,11 +35,11 @@
     speeds: FILM_SPEEDS,
     timeText: preciseTimeOfDay,
     timeTitle: 'Time of the servers, in your time zone',
-    startText: preciseTimeOfDay(film.stage.timeline.span?.fromMs ?? 0),
+    startText: preciseTimeOfDay(film.cluster.timeline.span?.fromMs ?? 0),
   }}
 />
 {#each renamed as { server, name } (server)}
-  <p class="quiet">{name} has the number {server} on these pictures.</p>
+  <p class="muted">{name} has the number {server} on these pictures.</p>
 {/each}
 {#if place !== null}
   <div class="line">

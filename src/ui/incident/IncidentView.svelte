@@ -4,8 +4,8 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import type { Finding, IncidentInputFile } from '../../inspect/logs/incident.ts';
-  import WorkBar from '../work/WorkBar.svelte';
-  import { sizeText } from '../kit/sizeText.ts';
+  import WorkBar from '../scheduling/WorkBar.svelte';
+  import { sizeText } from '../util/sizeText.ts';
   import CauseCard from './CauseCard.svelte';
   import FilesTable from './FilesTable.svelte';
   import IncidentStage from './IncidentStage.svelte';
@@ -99,7 +99,7 @@
   }
 
   h1 {
-    font-size: var(--large);
+    font-size: var(--text-lg);
     line-height: 1.3;
   }
 

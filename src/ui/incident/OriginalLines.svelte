@@ -2,7 +2,7 @@
 <script lang="ts">
   import { errorMessage } from '../../core/base/errors.ts';
   import type { LogLineLocation, LogExcerpt } from '../../inspect/logs/incident.ts';
-  import ProblemText from '../kit/ProblemText.svelte';
+  import ProblemText from '../util/ProblemText.svelte';
 
   interface Props {
     place: LogLineLocation;
@@ -21,7 +21,7 @@
 </script>
 
 <figure data-testid="original-lines">
-  <figcaption class="row quiet">
+  <figcaption class="row muted">
     <span>{path}, line {place.line}</span>
     <button onclick={() => (aroundCount = aroundCount === FEW ? MANY : FEW)}>
       {aroundCount === FEW ? 'More lines' : 'Fewer lines'}
@@ -46,8 +46,8 @@
     margin: 0;
     padding: var(--space-2) var(--space-3);
     border-left: 3px solid var(--accent);
-    background: var(--ground);
-    font-size: var(--small);
+    background: var(--bg);
+    font-size: var(--text-sm);
   }
 
   figcaption {
@@ -62,7 +62,7 @@
   ol {
     margin: var(--space-1) 0 0;
     padding-inline-start: 4ch;
-    font-family: var(--mono);
+    font-family: var(--font-mono);
     font-size: 0.8rem;
   }
 
@@ -73,11 +73,11 @@
   }
 
   li::marker {
-    color: var(--quiet);
+    color: var(--text-muted);
   }
 
   li[aria-current] {
-    background: var(--raised);
+    background: var(--surface-muted);
     box-shadow: inset 3px 0 0 var(--accent);
   }
 </style>

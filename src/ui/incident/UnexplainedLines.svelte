@@ -1,7 +1,7 @@
 <!-- The warnings and errors that no cause accounts for, grouped and counted. Each opens its first line in the file. -->
 <script lang="ts">
   import type { UnexplainedLines } from '../../inspect/logs/incident.ts';
-  import { timeOfDay } from '../kit/timeText.ts';
+  import { timeOfDay } from '../util/timeText.ts';
   import type { IncidentState } from './incidentState.svelte.ts';
   import OriginalLines from './OriginalLines.svelte';
 
@@ -45,7 +45,7 @@
           <span class="lines">
             <span class="mono">{group.message}</span>
             {#if group.exception !== null}<span class="mono">{group.exception}</span>{/if}
-            <span class="quiet">{whereAndWhen(group)}</span>
+            <span class="muted">{whereAndWhen(group)}</span>
           </span>
         </button>
         {#if selected === group}
@@ -79,7 +79,7 @@
     margin: var(--space-2) 0;
     padding: 0;
     list-style: none;
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   .pick {

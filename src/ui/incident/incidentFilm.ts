@@ -1,4 +1,4 @@
-/** The film of an incident: what the logs tell, on a stage, and the shown moment of it. */
+/** The film of an incident: what the logs tell, on a cluster, and the shown moment of it. */
 
 import { findElectionSpans } from '../../events/elections.ts';
 import { Membership } from '../../events/membership.ts';
@@ -11,9 +11,9 @@ import type {
   LoggedRecord,
 } from '../../inspect/logs/incident.ts';
 import { sid } from '../../core/wire/ids.ts';
-import { StageState } from '../events/stageState.svelte.ts';
+import { ClusterState } from '../state/clusterState.svelte.ts';
 import type { TimeControls } from '../lab/timeControls.ts';
-import type { RingLink, RingServer } from '../stage/ringServers.ts';
+import type { RingLink, RingServer } from '../cluster/ringServers.ts';
 
 /** As factors of slowness: most nights last hours, and the interesting part of them seconds. */
 export const FILM_SPEEDS: readonly number[] = [10, 1, 0.1, 0.01, 0.001];
@@ -26,7 +26,7 @@ interface Following {
 }
 
 export class IncidentFilm implements TimeControls {
-  readonly stage: StageState;
+  readonly cluster: ClusterState;
   readonly seenMs: number;
   readonly harms: readonly { readonly timeMs: number }[];
   readonly #fromMs: number;
@@ -46,20 +46,20 @@ export class IncidentFilm implements TimeControls {
     const lanes = servers.map(({ server }) => server);
     const membership = guessMembership(lanes, film, voterCount ?? lanes.length);
     const endMs = (): number => toMs;
-    this.stage = new StageState(0, membership, endMs, endMs, false);
-    this.stage.playhead.slower = USUAL_SPEED;
-    for (const batch of film) this.stage.tell(batch);
+    this.cluster = new ClusterState(0, membership, endMs, endMs, false);
+    this.cluster.playhead.slower = USUAL_SPEED;
+    for (const batch of film) this.cluster.tell(batch);
     for (const cause of finding.causes) if (cause.kind === 'pause') this.#silence(cause);
     this.show(this.#firstMomentMs);
   }
 
   show(atMs: number): void {
-    this.stage.chosen = null;
-    this.stage.playhead.show(Math.max(this.#fromMs, atMs));
+    this.cluster.chosen = null;
+    this.cluster.playhead.show(Math.max(this.#fromMs, atMs));
   }
 
   frame(elapsedMs: number): void {
-    const { playhead } = this.stage;
+    const { playhead } = this.cluster;
     playhead.frame(elapsedMs);
     if ((playhead.momentMs ?? 0) >= this.seenMs) playhead.pause();
   }
@@ -69,11 +69,11 @@ export class IncidentFilm implements TimeControls {
   }
 
   step(way: 'next' | 'back', by: 'event' | 'decision'): void {
-    this.stage.playhead.step(way, by);
+    this.cluster.playhead.step(way, by);
   }
 
   toggle(): void {
-    const { playhead } = this.stage;
+    const { playhead } = this.cluster;
     if (playhead.isPlaying) playhead.pause();
     else if ((playhead.momentMs ?? 0) >= this.seenMs) playhead.play(this.#fromMs);
     else playhead.play();
@@ -81,27 +81,27 @@ export class IncidentFilm implements TimeControls {
 
   /** To the next start or end of an election, the next cause, or the end. */
   toNextMark(): void {
-    const nowMs = this.stage.nowMs;
+    const nowMs = this.cluster.nowMs;
     const marks = [...this.#electionEnds, ...this.harms.map(({ timeMs }) => timeMs)];
     this.show(Math.min(...marks.filter((atMs) => atMs > nowMs), this.seenMs));
   }
 
   /** The line behind the chosen row of the conversation, or else behind the last event; null if there is none. */
   get place(): LogLineLocation | null {
-    const { chosen, playhead, timeline } = this.stage;
+    const { chosen, playhead, timeline } = this.cluster;
     const record = recordOf(chosen) ?? timeline.around(playhead.atMs).last;
     return record !== null && isLogged(record) ? record.place : null;
   }
 
   /** Who led at that moment; null if nobody did, or nothing tells. */
   leaderAt(atMs: number): number | null {
-    const { servers } = this.stage.timeline.pictureAt(atMs);
+    const { servers } = this.cluster.timeline.pictureAt(atMs);
     return [...servers].find(([, { state }]) => state === 'LEADING')?.[0] ?? null;
   }
 
   /** Who follows whom, and which connection is cut. Of other connections the logs say little, so none is drawn. */
   linksOf(servers: readonly RingServer[]): readonly RingLink[] {
-    const atMs = this.stage.playhead.atMs;
+    const atMs = this.cluster.playhead.atMs;
     const cuts = this.#causes.filter(
       (cause) => cause.kind === 'cutLink' && this.#isOpen(cause, atMs),
     );
@@ -140,11 +140,11 @@ export class IncidentFilm implements TimeControls {
       seatRecord(server, span.fromMs - 1, SILENT),
       seatRecord(server, span.toMs, null),
     ]);
-    this.stage.tell({ sid: sid(0), records, missedCount: 0 });
+    this.cluster.tell({ sid: sid(0), records, missedCount: 0 });
   }
 
   get #electionEnds(): readonly number[] {
-    return findElectionSpans(this.stage.timeline.explained).flatMap(({ fromMs, untilMs }) => [
+    return findElectionSpans(this.cluster.timeline.explained).flatMap(({ fromMs, untilMs }) => [
       fromMs,
       untilMs ?? fromMs,
     ]);
@@ -152,7 +152,7 @@ export class IncidentFilm implements TimeControls {
 
   /** Where the likeliest cause begins. Without one, when the last server had begun to serve. */
   get #firstMomentMs(): number {
-    const { explained } = this.stage.timeline;
+    const { explained } = this.cluster.timeline;
     const lastServing = explained.findLast(({ record: { event } }) => event.type === 'serving');
     return this.harms[0]?.timeMs ?? lastServing?.atMs ?? this.#fromMs;
   }

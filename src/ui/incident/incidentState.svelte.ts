@@ -11,8 +11,8 @@ import type {
   LogExcerpt,
 } from '../../inspect/logs/incident.ts';
 import { counted } from '../../events/sentence.ts';
-import { OwnWorker } from '../work/ownWorker.ts';
-import { isCancelled, WorkState } from '../work/work.svelte.ts';
+import { OwnWorker } from '../scheduling/ownWorker.ts';
+import { isCancelled, WorkState } from '../scheduling/work.svelte.ts';
 import { IncidentFilm } from './incidentFilm.ts';
 import { localZoneMinutes } from './zones.ts';
 

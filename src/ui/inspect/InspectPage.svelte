@@ -5,12 +5,12 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { isFilm } from '../film/filmFiles.ts';
-  import { FRONT_URL } from '../kit/pageUrl.ts';
-  import { toggleTheme } from '../kit/theme.ts';
-  import { type FoundFile, foundInDrop, foundInList, readAll } from '../kit/droppedFiles.ts';
-  import ExplainedText from '../kit/ExplainedText.svelte';
-  import NotLoaded from '../kit/NotLoaded.svelte';
-  import WorkBar from '../work/WorkBar.svelte';
+  import { FRONT_URL } from '../util/pageUrl.ts';
+  import { toggleTheme } from '../util/theme.ts';
+  import { type FoundFile, foundInDrop, foundInList, readAll } from '../util/droppedFiles.ts';
+  import ExplainedText from '../util/ExplainedText.svelte';
+  import NotLoaded from '../util/NotLoaded.svelte';
+  import WorkBar from '../scheduling/WorkBar.svelte';
   import FilesPanel from '../storage/FilesPanel.svelte';
   import TryInLab from '../storage/TryInLab.svelte';
   import { InspectState } from './inspectState.svelte.ts';
@@ -124,7 +124,7 @@
   <header class="row top">
     <div class="row">
       <a href={FRONT_URL} class="brand">Tabkeeper</a>
-      <span class="quiet">Inspector</span>
+      <span class="muted">Inspector</span>
     </div>
     <div class="row">
       <button onclick={() => toggleTheme()}>Light / dark</button>
@@ -211,7 +211,7 @@
           <div class="row">
             <button class="primary" onclick={() => chooser?.click()}>Choose files</button>
           </div>
-          <p class="quiet">
+          <p class="muted">
             <ExplainedText
               text="Data files show you every transaction in a table, and the tree as it was at any zxid. Checksums and digests are verified. Where a log is damaged, you see the exact byte."
             />
@@ -234,7 +234,7 @@
 
   .brand {
     color: inherit;
-    font-size: var(--large);
+    font-size: var(--text-lg);
     font-weight: 700;
     text-decoration: none;
   }
@@ -265,25 +265,25 @@
     padding: var(--space-8);
     border-style: dashed;
     border-width: 2px;
-    font-size: var(--large);
+    font-size: var(--text-lg);
   }
 
   .whole {
     width: 100%;
-    font-size: var(--body);
+    font-size: var(--text-md);
   }
 
   .over {
     border-color: var(--accent);
-    background: var(--raised);
+    background: var(--surface-muted);
   }
 
   h1 {
     font-size: 1.75rem;
   }
 
-  .quiet {
-    font-size: var(--body);
+  .muted {
+    font-size: var(--text-md);
   }
 
   @media (max-width: 60rem) {

@@ -1,14 +1,14 @@
 <!-- The tree after any transaction: a slider through the history, the tree, and the selected node. -->
 <script lang="ts">
   import type { InspectionReport } from '../../inspect/data/inspection.ts';
-  import TreeList from '../nodes/TreeList.svelte';
+  import TreeList from '../znodes/TreeList.svelte';
   import type { InspectState } from './inspectState.svelte.ts';
   import ComparePanel from '../history/ComparePanel.svelte';
   import { floorText } from '../history/historyText.ts';
   import NodeStory from '../history/NodeStory.svelte';
   import PastNode from '../history/PastNode.svelte';
-  import ExplainedText from '../kit/ExplainedText.svelte';
-  import Icon from '../kit/Icon.svelte';
+  import ExplainedText from '../util/ExplainedText.svelte';
+  import Icon from '../util/Icon.svelte';
 
   interface Props {
     inspect: InspectState;
@@ -33,7 +33,7 @@
     <h2 id="moment">
       The tree after <span class="mono" data-testid="moment">{page?.zxid ?? ''}</span>
     </h2>
-    <span class="quiet">
+    <span class="muted">
       {(page?.nodeCount ?? 0).toLocaleString('en')} nodes besides the root, {baseText}
     </span>
   </header>
@@ -67,7 +67,7 @@
     >
       <Icon name="forward" />
     </button>
-    <span class="quiet" data-testid="scrub-place">{moment.toLocaleString('en')} of {count}</span>
+    <span class="muted" data-testid="scrub-place">{moment.toLocaleString('en')} of {count}</span>
   </div>
   {#if page !== null}
     <p class="sentence" data-testid="moment-sentence">
@@ -108,7 +108,7 @@
         here={page?.zxid ?? '0x0'}
       />
     {/if}
-    <p class="quiet">{floorText(inspect.history.report)}</p>
+    <p class="muted">{floorText(inspect.history.report)}</p>
   {/if}
 </section>
 

@@ -25,7 +25,7 @@
 
 <section class="card" aria-labelledby="txn" data-testid="txn-detail">
   <h2 id="txn" class="mono">{detail.row.zxid} {detail.row.type}</h2>
-  <p class="quiet">
+  <p class="muted">
     {detail.row.file}, byte {detail.row.offset}, {detail.row.sizeBytes} bytes
   </p>
   <div class="sides">
@@ -66,7 +66,7 @@
   section {
     display: grid;
     gap: var(--space-2);
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   .sides {
@@ -87,7 +87,7 @@
   }
 
   dt {
-    color: var(--quiet);
+    color: var(--text-muted);
   }
 
   dd {
@@ -107,7 +107,7 @@
   }
 
   .odd {
-    background: var(--raised);
+    background: var(--surface-muted);
   }
 
   .pointed {

@@ -2,9 +2,9 @@
 <script lang="ts">
   import type { InspectionReport } from '../../inspect/data/inspection.ts';
   import type { TxnRow } from '../../inspect/data/txnRow.ts';
-  import { preciseTimeOfDay } from '../kit/timeText.ts';
-  import { listKeys } from '../kit/listKeys.ts';
-  import { pageSize } from '../kit/pageSize.svelte.ts';
+  import { preciseTimeOfDay } from '../util/timeText.ts';
+  import { listKeys } from '../util/listKeys.ts';
+  import { pageSize } from '../util/pageSize.svelte.ts';
   import type { InspectState } from './inspectState.svelte.ts';
 
   interface Props {
@@ -75,7 +75,7 @@
 <section class="card" aria-labelledby="txns">
   <header class="row">
     <h2 id="txns">Transactions</h2>
-    <span class="quiet" data-testid="txn-count">
+    <span class="muted" data-testid="txn-count">
       {inspect.shownCount.toLocaleString('en')} of {report.txnCount.toLocaleString('en')}
     </span>
   </header>
@@ -130,11 +130,11 @@
           onclick={() => void pick(row, inspect.rowsFrom + index)}
         >
           <span role="gridcell" class="mono">{row.zxid}</span>
-          <span role="gridcell" class="mono quiet">{preciseTimeOfDay(row.time)}</span>
+          <span role="gridcell" class="mono muted">{preciseTimeOfDay(row.time)}</span>
           <span role="gridcell" class="type">{row.type}</span>
           <span role="gridcell" class="what">
             <span class="mono">{row.paths.join(' ')}</span>
-            <span class="quiet">{row.summary}</span>
+            <span class="muted">{row.summary}</span>
           </span>
         </div>
       {/each}
@@ -175,7 +175,7 @@
     width: 100%;
     height: 1.75rem;
     padding-inline: var(--space-2);
-    font-size: var(--small);
+    font-size: var(--text-sm);
     white-space: nowrap;
   }
 
@@ -189,7 +189,7 @@
       grid-template-columns: 8rem 6rem minmax(0, 1fr);
     }
 
-    .txn .quiet {
+    .txn .muted {
       display: none;
     }
   }

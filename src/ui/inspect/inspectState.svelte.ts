@@ -8,8 +8,8 @@ import type { InspectionReport, TxnDetail } from '../../inspect/data/inspection.
 import type { HistoryReport, TreeHistory } from '../../inspect/data/treeHistory.ts';
 import type { TxnRow } from '../../inspect/data/txnRow.ts';
 import { PastTree } from '../history/pastTree.svelte.ts';
-import { OwnWorker } from '../work/ownWorker.ts';
-import { isCancelled, WorkState } from '../work/work.svelte.ts';
+import { OwnWorker } from '../scheduling/ownWorker.ts';
+import { isCancelled, WorkState } from '../scheduling/work.svelte.ts';
 import type { LabFile } from '../storage/labFile.ts';
 import type { InspectWorker, OpeningStep } from './inspectWorker.ts';
 

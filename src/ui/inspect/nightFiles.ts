@@ -5,7 +5,7 @@
 
 import { listZip } from '../../inspect/data/zipArchive.ts';
 import { looksLikeLog } from '../../inspect/logs/fileScan.ts';
-import type { FoundFile } from '../kit/droppedFiles.ts';
+import type { FoundFile } from '../util/droppedFiles.ts';
 
 const ARCHIVE = /\.(zip|jar)$/i;
 /** In a zip: names of logs, transaction logs excepted, and of saved answers to four-letter words. */

@@ -1,6 +1,6 @@
 <!-- Buttons for the most common actions: crashing the leader, starting servers, and dividing and healing the network. -->
 <script lang="ts">
-  import { allSids, partition } from '../stage/deedChoices.ts';
+  import { allSids, partition } from '../cluster/deedChoices.ts';
   import type { LabState } from './labState.svelte.ts';
 
   interface Props {
@@ -10,7 +10,7 @@
   const { lab }: Props = $props();
   const id = $props.id();
 
-  const servers = $derived(lab.stage.servers);
+  const servers = $derived(lab.cluster.servers);
   const isAlone = $derived(servers.length === 1);
   const leader = $derived(
     servers.find(
@@ -22,7 +22,7 @@
   );
   const sids = $derived(allSids(servers.length));
   const isWhole = $derived(
-    sids.every((one) => sids.every((other) => lab.stage.picture.cable(one, other) === 'open')),
+    sids.every((one) => sids.every((other) => lab.cluster.picture.cable(one, other) === 'open')),
   );
 
   /** The servers to cut off from the others. */

@@ -4,7 +4,7 @@
   import { buildChallengeRun, getChallengeStartView } from '../../lab/challenges/challenge.ts';
   import { CHALLENGES } from '../../lab/challenges/challenges.ts';
   import { extractEncodedRun } from '../../lab/packedText.ts';
-  import ChallengePanel from '../challenges/ChallengePanel.svelte';
+  import ChallengePanel from '../learn/challenges/ChallengePanel.svelte';
   import type { LabState } from './labState.svelte.ts';
   import { runAsText } from './share/runSharing.ts';
 
@@ -22,7 +22,7 @@
 
   function start(): void {
     if (challenge === null) return;
-    lab.stage.playhead.pause();
+    lab.cluster.playhead.pause();
     void lab.open(buildChallengeRun(challenge), undefined, getChallengeStartView(challenge));
   }
 

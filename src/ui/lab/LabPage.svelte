@@ -6,14 +6,14 @@
   import { onMount } from 'svelte';
   import { prefersReducedMotion } from 'svelte/motion';
   import { MediaQuery } from 'svelte/reactivity';
-  import { challengeIn } from '../challenges/openChallenge.ts';
-  import { FRONT_URL } from '../kit/pageUrl.ts';
-  import { toggleTheme } from '../kit/theme.ts';
-  import LessonDoor from '../lessons/LessonDoor.svelte';
-  import type { OpenLesson } from '../lessons/openLesson.ts';
-  import SequenceView from '../sequence/SequenceView.svelte';
-  import Sentence from '../stage/Sentence.svelte';
-  import '../stage/stage.css';
+  import { challengeIn } from '../learn/challenges/openChallenge.ts';
+  import { FRONT_URL } from '../util/pageUrl.ts';
+  import { toggleTheme } from '../util/theme.ts';
+  import LessonDoor from '../learn/LessonDoor.svelte';
+  import type { OpenLesson } from '../learn/openLesson.ts';
+  import MessagesPanel from '../messages/MessagesPanel.svelte';
+  import Headline from '../explain/Headline.svelte';
+  import '../state/stage.css';
   import type { Run } from '../../lab/runText.ts';
   import Clients from './clients/Clients.svelte';
   import LabRing from './LabRing.svelte';
@@ -52,7 +52,7 @@
   /** There is no room for all choices at the top. The same width as in the style below. */
   const isNarrow = new MediaQuery('(max-width: 42rem)');
 
-  const { stage } = $derived(lab);
+  const { cluster } = $derived(lab);
   let lesson: OpenLesson | null = $state.raw(null);
   /** What the ring says of each server in a lesson. */
   let lessonLines = $state.raw<ReadonlyMap<number, readonly string[]>>(new Map());
@@ -103,12 +103,12 @@
   });
 
   function play(): void {
-    if (!prefersReducedMotion.current) stage.playhead.play();
+    if (!prefersReducedMotion.current) cluster.playhead.play();
   }
 
   async function watch(run: Run): Promise<void> {
     await lab.open(run);
-    stage.playhead.slower = STORY_SPEED;
+    cluster.playhead.slower = STORY_SPEED;
     play();
   }
 </script>
@@ -136,7 +136,7 @@
 <div class="page" class:embedded={isEmbedded}>
   <header class="row top">
     <h1><a href={FRONT_URL}>Tabkeeper</a></h1>
-    <p class="quiet">Lab<span>: the real servers’ code on simulated machines</span></p>
+    <p class="muted">Lab<span>: the real servers’ code on simulated machines</span></p>
     {#if lesson === null}<select
         value={lab.run.setup.participantCount}
         onchange={({ currentTarget }) =>
@@ -165,7 +165,7 @@
       </div>
     {/if}
     {#if lesson === null}
-      <Sentence {stage} {...isOpening && { emptyText: 'Opening the run …' }} />
+      <Headline {cluster} {...isOpening && { emptyText: 'Opening the run …' }} />
     {/if}
     <div class="card ring">
       <LabRing
@@ -190,7 +190,7 @@
       {:else}
         <Clients {lab} />
         <div class="card conversation">
-          {#key stage}<SequenceView {stage} />{/key}
+          {#key cluster}<MessagesPanel {cluster} />{/key}
         </div>
         <div class="card done">
           <RunLines {lab} />
@@ -234,17 +234,17 @@
 
   .top p {
     flex: 1;
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   .top select,
   .done select {
     width: auto;
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   h1 {
-    font-size: var(--large);
+    font-size: var(--text-lg);
     font-weight: 750;
   }
 
@@ -397,7 +397,7 @@
     /* The number of servers is whole on the narrowest phones too. */
     .top > :global(button) {
       padding-inline: var(--space-2);
-      font-size: var(--small);
+      font-size: var(--text-sm);
     }
 
     .top > :global([role='alert']) {
@@ -409,7 +409,7 @@
     }
 
     .top h1 {
-      font-size: var(--body);
+      font-size: var(--text-md);
     }
 
     .top select {

@@ -1,11 +1,11 @@
 <!-- The ring of the lab, with menus of actions for its servers and links. -->
 <script lang="ts">
   import type { ComponentProps } from 'svelte';
-  import EnsembleRing from '../stage/EnsembleRing.svelte';
+  import ClusterView from '../cluster/ClusterView.svelte';
   import Actions from './Actions.svelte';
   import ClientsOnRing from './clients/ClientsOnRing.svelte';
-  import CutLine from '../stage/CutLine.svelte';
-  import DeedMenu from '../stage/DeedMenu.svelte';
+  import CutLine from '../cluster/CutLine.svelte';
+  import DeedMenu from '../cluster/DeedMenu.svelte';
   import {
     brokenLinks,
     type Choice,
@@ -14,15 +14,15 @@
     linkChoices,
     partition,
     serverChoices,
-  } from '../stage/deedChoices.ts';
+  } from '../cluster/deedChoices.ts';
   import type { LabState } from './labState.svelte.ts';
-  import RingHandles from '../stage/RingHandles.svelte';
+  import RingHandles from '../cluster/RingHandles.svelte';
 
   interface Props {
     lab: LabState;
     /** The buttons below the ring. A lesson does without them. */
     hasActions?: boolean;
-    notesOf?: ComponentProps<typeof EnsembleRing>['notesOf'];
+    notesOf?: ComponentProps<typeof ClusterView>['notesOf'];
   }
 
   const { lab, hasActions = true, notesOf = null }: Props = $props();
@@ -39,16 +39,16 @@
 
   let ring: HTMLElement;
   let asked: Asked | null = $state.raw(null);
-  const stage = $derived(lab.stage);
-  const serverCount = $derived(stage.servers.length);
+  const cluster = $derived(lab.cluster);
+  const serverCount = $derived(cluster.servers.length);
   const disks = $derived(disksAfter(lab.done, serverCount));
   /** Links that were broken a moment ago. Their servers connect again at once, so nothing else would show it. */
   const broken = $derived(
-    brokenLinks(lab.done, stage.playhead.atMs - BROKEN_REAL_MS / stage.playhead.slower),
+    brokenLinks(lab.done, cluster.playhead.atMs - BROKEN_REAL_MS / cluster.playhead.slower),
   );
 
   function askServer(sid: number): void {
-    const server = stage.servers.find((each) => each.sid === sid);
+    const server = cluster.servers.find((each) => each.sid === sid);
     const disc = ring.querySelector(`[data-testid=member][data-sid="${sid}"]`);
     if (server === undefined || disc === null) return;
     const choices = serverChoices(server, disks.get(sid) ?? null, serverCount);
@@ -57,7 +57,7 @@
 
   function askLink(ends: readonly [number, number], handle: Element): void {
     const [one, other] = ends;
-    const { picture } = stage;
+    const { picture } = cluster;
     const choices = linkChoices(ends, picture.cable(one, other), picture.cable(other, one));
     const around = handle.getBoundingClientRect();
     const middle = new DOMRect(around.x + around.width / 2, around.y + around.height / 2);
@@ -66,13 +66,13 @@
 </script>
 
 <div class="picture" bind:this={ring}>
-  <EnsembleRing {stage} {notesOf} onwhy={askServer} askText="What happens to it?">
+  <ClusterView {cluster} {notesOf} onwhy={askServer} askText="What happens to it?">
     {#snippet more(places, radius, words)}
-      <RingHandles {places} {radius} picture={stage.picture} {disks} {broken} onlink={askLink} />
+      <RingHandles {places} {radius} picture={cluster.picture} {disks} {broken} onlink={askLink} />
       <ClientsOnRing {lab} {places} {radius} {words} />
       <CutLine {places} {radius} oncut={(one, other) => lab.act(partition(one, other))} />
     {/snippet}
-  </EnsembleRing>
+  </ClusterView>
 </div>
 {#if hasActions}<Actions {lab} />{/if}
 {#if lab.problem !== null}<p class="problem" role="alert">{lab.problem}</p>{/if}

@@ -1,8 +1,8 @@
 <!-- A lesson in the place of the lab's panels, with what it needs of the lab. -->
 <script lang="ts">
   import type { SceneEnd, PlayedScript, Script } from '../../lab/scenes/scenes.ts';
-  import LessonPanel from '../lessons/LessonPanel.svelte';
-  import type { OpenLesson } from '../lessons/openLesson.ts';
+  import LessonPanel from '../learn/LessonPanel.svelte';
+  import type { OpenLesson } from '../learn/openLesson.ts';
   import { askOnce } from './askOnce.ts';
   import { knowledge } from './clients/clientViews.ts';
   import type { LabState } from './labState.svelte.ts';
@@ -22,7 +22,7 @@
   let stop: SceneEnd | null = $state.raw(null);
 
   $effect(() => {
-    onlines(new Map(lab.stage.servers.map(({ sid }) => [sid, linesAt(sid)] as const)));
+    onlines(new Map(lab.cluster.servers.map(({ sid }) => [sid, linesAt(sid)] as const)));
   });
 
   /** What that server has in its notes and on its disk, and who is connected to it. */

@@ -1,6 +1,6 @@
 <!-- What was done by hand, as the lines of the run's text. Each leads to its moment; those after the moment that is shown are pale. -->
 <script lang="ts">
-  import { virtualTimeText } from '../kit/timeText.ts';
+  import { virtualTimeText } from '../util/timeText.ts';
   import type { LabState } from './labState.svelte.ts';
 
   interface Props {
@@ -41,7 +41,7 @@
             onclick={() => lab.show({ timeMs, eventCount, commandCount })}
             title="Show this moment"
           >
-            <span class="quiet">{virtualTimeText(timeMs)}</span> <code>{command}</code>
+            <span class="muted">{virtualTimeText(timeMs)}</span> <code>{command}</code>
           </button>
         </li>
       {/each}
@@ -63,7 +63,7 @@
   header button,
   .all {
     padding: 0.1rem var(--space-2);
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   .lines {
@@ -77,7 +77,7 @@
   ol {
     margin: 0;
     padding: 0;
-    font-size: var(--small);
+    font-size: var(--text-sm);
     list-style: none;
   }
 

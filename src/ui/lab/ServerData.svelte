@@ -14,7 +14,7 @@
   let trees: ServerTreeComparison | null = $state.raw(null);
   let problem: string | null = $state(null);
 
-  const isPlaying = $derived(lab.stage.playhead.isPlaying);
+  const isPlaying = $derived(lab.cluster.playhead.isPlaying);
 
   $effect(() => {
     // What was there before time went on is no answer for the moment at which it stops.
@@ -43,7 +43,7 @@
   {#if problem !== null}
     <p role="alert">{problem}</p>
   {:else if isPlaying}
-    <p class="quiet">Stop time to see it.</p>
+    <p class="muted">Stop time to see it.</p>
   {:else if trees !== null}
     <table>
       <thead>
@@ -58,18 +58,18 @@
             <th scope="row">{path}</th>
             {#each data as text, index (index)}
               <td>
-                {#if text === null}<span class="quiet">not there</span>{:else}{text}{/if}
+                {#if text === null}<span class="muted">not there</span>{:else}{text}{/if}
               </td>
             {/each}
           </tr>
         {:else}
-          <tr><td colspan={trees.sids.length + 1} class="quiet">No nodes yet.</td></tr>
+          <tr><td colspan={trees.sids.length + 1} class="muted">No nodes yet.</td></tr>
         {/each}
       </tbody>
     </table>
-    {#if trees.hiddenCount > 0}<p class="quiet">{trees.hiddenCount} more nodes</p>{/if}
+    {#if trees.hiddenCount > 0}<p class="muted">{trees.hiddenCount} more nodes</p>{/if}
   {:else}
-    <p class="quiet" role="status">Reading …</p>
+    <p class="muted" role="status">Reading …</p>
   {/if}
 </details>
 
@@ -86,7 +86,7 @@
 
   table {
     width: 100%;
-    font-size: var(--small);
+    font-size: var(--text-sm);
     overflow-wrap: anywhere;
   }
 
@@ -96,6 +96,6 @@
   }
 
   .differs {
-    background: var(--looking-ground);
+    background: var(--looking-soft);
   }
 </style>

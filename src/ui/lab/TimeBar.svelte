@@ -1,19 +1,19 @@
 <!-- The controls of recorded time: playing at any speed, pausing, and stepping forwards and backwards. -->
 <script lang="ts">
   import type { ComponentProps } from 'svelte';
-  import { eachFrame } from '../kit/eachFrame.ts';
-  import Icon from '../kit/Icon.svelte';
-  import { LAB_SPEEDS } from '../events/playhead.svelte.ts';
-  import { virtualTimeText } from '../kit/timeText.ts';
-  import RibbonTrack from '../stage/RibbonTrack.svelte';
-  import TimeButtons from '../stage/TimeButtons.svelte';
+  import { eachFrame } from '../util/eachFrame.ts';
+  import Icon from '../util/Icon.svelte';
+  import { LAB_SPEEDS } from '../state/playhead.svelte.ts';
+  import { virtualTimeText } from '../util/timeText.ts';
+  import TimelineTrack from '../timeline/TimelineTrack.svelte';
+  import TimeButtons from '../timeline/TimeButtons.svelte';
   import { timeKeys } from './timeKeys.ts';
   import type { TimeControls } from './timeControls.ts';
 
   interface Props {
     time: TimeControls;
     /** Content above the ribbon, on the same scale of time. */
-    above?: ComponentProps<typeof RibbonTrack>['above'];
+    above?: ComponentProps<typeof TimelineTrack>['above'];
     speeds?: readonly number[];
     timeText?: (atMs: number) => string;
     timeTitle?: string;
@@ -30,7 +30,7 @@
     startText = 'start',
   }: Props = $props();
 
-  const playhead = $derived(time.stage.playhead);
+  const playhead = $derived(time.cluster.playhead);
   const nowText = $derived(timeText(playhead.momentMs ?? 0));
   const isAtEnd = $derived((playhead.momentMs ?? 0) >= time.seenMs);
 
@@ -74,8 +74,8 @@
     {/snippet}
   </TimeButtons>
   <div class="track">
-    <RibbonTrack
-      stage={time.stage}
+    <TimelineTrack
+      cluster={time.cluster}
       endMs={time.seenMs}
       stands={false}
       ends={[startText, '']}
@@ -113,7 +113,7 @@
     display: grid;
     gap: var(--space-1);
     width: 8.5rem;
-    font-size: var(--small);
+    font-size: var(--text-sm);
     text-align: end;
     font-variant-numeric: tabular-nums;
   }

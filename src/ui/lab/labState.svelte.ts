@@ -32,7 +32,7 @@ import { isUserAction } from '../../events/rules.ts';
 import type { Timeline } from '../../events/timeline.ts';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import { sid } from '../../core/wire/ids.ts';
-import { StageState } from '../events/stageState.svelte.ts';
+import { ClusterState } from '../state/clusterState.svelte.ts';
 import { clientsAfter, type ClientView } from './clients/clientViews.ts';
 import { type Letter, Mailbox } from './clients/mailbox.ts';
 import { isBehind } from './placeOrder.ts';
@@ -71,7 +71,7 @@ interface Asked {
 export class LabState {
   /** The run with all actions up to the end of the recording. */
   run: Run = $state.raw(createInitialRun());
-  stage: StageState = $state.raw(this.#newStage(3));
+  cluster: ClusterState = $state.raw(this.#newStage(3));
   /** All versions of the run. */
   branches: Branches = $state.raw(createBranches(createInitialRun()));
   /** Why the last thing could not be done. */
@@ -91,7 +91,9 @@ export class LabState {
   /** The latest moment that anybody has seen: what lies behind it is recorded, and nobody knows it yet. */
   seenMs = $state(0);
   /** How much of the script had been done at the moment that is shown, */
-  readonly #deedCount: number = $derived(this.stage.version >= 0 ? this.position.commandCount : 0);
+  readonly #deedCount: number = $derived(
+    this.cluster.version >= 0 ? this.position.commandCount : 0,
+  );
   /** and what that was. */
   readonly done: readonly TimedCommand[] = $derived(this.run.commands.slice(0, this.#deedCount));
   readonly #newsCount = $derived(this.newsCount);
@@ -124,7 +126,7 @@ export class LabState {
 
   /** The run's place at the shown moment. */
   get position(): RunPosition {
-    return this.placeOf(this.stage.playhead.momentMs ?? 0);
+    return this.placeOf(this.cluster.playhead.momentMs ?? 0);
   }
 
   /** News known at the shown moment. */
@@ -150,10 +152,10 @@ export class LabState {
   open(run: Run, branches: Branches = createBranches(run), view: Aim | null = null): Promise<void> {
     return this.#next(() => {
       const { participantCount } = run.setup;
-      if (participantCount !== this.stage.timeline.membership.voterCount) {
-        const { slower } = this.stage.playhead;
-        this.stage = this.#newStage(participantCount);
-        this.stage.playhead.slower = slower;
+      if (participantCount !== this.cluster.timeline.membership.voterCount) {
+        const { slower } = this.cluster.playhead;
+        this.cluster = this.#newStage(participantCount);
+        this.cluster.playhead.slower = slower;
       }
       this.#wantedMs = (view?.seenMs ?? 0) + MIN_AHEAD_MS;
       this.#wantedView = view;
@@ -167,9 +169,9 @@ export class LabState {
 
   /** Starts from the beginning with another setup. */
   async restart(setup: Partial<RunSetup>): Promise<void> {
-    const { isPlaying } = this.stage.playhead;
+    const { isPlaying } = this.cluster.playhead;
     await this.open(createInitialRun({ ...this.run.setup, ...setup }, this.run.disks));
-    if (isPlaying) this.stage.playhead.play();
+    if (isPlaying) this.cluster.playhead.play();
   }
 
   /** Returns to another branch, at the place where the user left it. */
@@ -201,7 +203,7 @@ export class LabState {
   /** The same for who wants to see what comes of it, unless less motion was asked for. */
   act(command: string): void {
     void this.do(command).then(() => {
-      if (this.problem === null && !prefersReducedMotion.current) this.stage.playhead.play();
+      if (this.problem === null && !prefersReducedMotion.current) this.cluster.playhead.play();
     });
   }
 
@@ -221,7 +223,7 @@ export class LabState {
   show(moment: number | RunPosition): void {
     const atMs = typeof moment === 'number' ? moment : this.#momentOf(moment);
     this.#aimMs = atMs > this.#recorded.timeMs ? atMs : null;
-    this.stage.playhead.show(atMs);
+    this.cluster.playhead.show(atMs);
     this.#see();
   }
 
@@ -233,19 +235,19 @@ export class LabState {
   /** Pauses at the next event or decision in that direction. */
   step(way: 'next' | 'back', by: 'event' | 'decision'): void {
     this.#aimMs = null;
-    this.stage.playhead.step(way, by);
+    this.cluster.playhead.step(way, by);
     this.#see();
   }
 
   toggle(): void {
-    const { playhead } = this.stage;
+    const { playhead } = this.cluster;
     if (playhead.isPlaying) playhead.pause();
     else playhead.play();
   }
 
   /** Pauses at the next start or end of an election, at the next action, or else at the latest seen moment. */
   toNextMark(): void {
-    const { playhead, timeline } = this.stage;
+    const { playhead, timeline } = this.cluster;
     const fromMs = playhead.momentMs ?? 0;
     const { explained } = timeline;
     const marks = [
@@ -261,13 +263,13 @@ export class LabState {
 
   /** Moves on by `elapsedMs` of real time. */
   frame(elapsedMs: number): void {
-    this.stage.playhead.frame(elapsedMs);
+    this.cluster.playhead.frame(elapsedMs);
     this.#see();
   }
 
   /** Converts a moment to a place, which is exact even if many events have the same time. */
   placeOf(momentMs: number): RunPosition {
-    const { last, next } = this.stage.timeline.around(momentMs);
+    const { last, next } = this.cluster.timeline.around(momentMs);
     const [before, after] = [countsOf(last), countsOf(next)];
     // The timeline spreads the events of one instant a little, which does not make them later.
     const isBetween = next === null || momentMs < next.timeMs;
@@ -285,7 +287,7 @@ export class LabState {
   }
 
   #momentOf({ eventCount, commandCount, timeMs }: RunPosition): number {
-    const { timeline } = this.stage;
+    const { timeline } = this.cluster;
     const had = (record: ProbeRecord): boolean => {
       const counts = countsOf(record);
       return (
@@ -302,15 +304,15 @@ export class LabState {
 
   /** Whether the run has later seen moments or later actions than the shown moment. */
   get #isPast(): boolean {
-    const shownMs = this.stage.playhead.momentMs ?? 0;
+    const shownMs = this.cluster.playhead.momentMs ?? 0;
     return shownMs < this.seenMs || this.position.commandCount < this.run.commands.length;
   }
 
   #see(): void {
-    const { momentMs, slower } = this.stage.playhead;
+    const { momentMs, slower } = this.cluster.playhead;
     const shownMs = momentMs ?? 0;
     if (shownMs > this.seenMs) this.seenMs = shownMs;
-    if (this.stage.playhead.isPlaying) this.#aimMs = null;
+    if (this.cluster.playhead.isPlaying) this.#aimMs = null;
     const aheadMs = Math.min(MAX_AHEAD_MS, Math.max(MIN_AHEAD_MS, AHEAD_REAL_MS / slower));
     // Asks for more when half of the recorded time ahead is used up.
     const neededMs = Math.max(shownMs, this.#aimMs ?? 0);
@@ -319,9 +321,9 @@ export class LabState {
     this.#line.postMessage({ type: 'playUntil', untilMs: this.#wantedMs });
   }
 
-  #newStage(voterCount: number): StageState {
+  #newStage(voterCount: number): ClusterState {
     const endMs = (): number => this.#recorded.timeMs;
-    return new StageState(0, Membership.ofCount(voterCount), endMs, endMs);
+    return new ClusterState(0, Membership.ofCount(voterCount), endMs, endMs);
   }
 
   #ask(run: Run, wishOf: (id: number) => LabRequest, branches: Asked['branches']): Promise<void> {
@@ -341,8 +343,8 @@ export class LabState {
   #begin({ id, run: played, position }: Extract<LabReply, { type: 'started' }>): void {
     const disks = this.#asked?.run.disks;
     const run = disks === undefined ? played : { ...played, disks };
-    const { timeline } = this.stage;
-    this.stage.replace(timeline.until(this.#momentOf(position)));
+    const { timeline } = this.cluster;
+    this.cluster.replace(timeline.until(this.#momentOf(position)));
     this.run = run;
     this.#eventTimes.length = Math.min(this.#eventTimes.length, position.eventCount);
     this.#news = this.#news.filter((each) => isBehind(position, each));
@@ -364,7 +366,7 @@ export class LabState {
     if (violations.length > 0 || this.harms.length > 0) this.harms = violations;
     if (broken.length > 0) this.broken = [...this.broken, ...broken];
     this.#recorded = position;
-    this.stage.tell({ sid: sid(0), records, missedCount: 0 });
+    this.cluster.tell({ sid: sid(0), records, missedCount: 0 });
     if (this.#arriving !== null) {
       if (this.#isReady(this.#arriving)) this.#arrive(this.#arriving);
     } else if (this.#aimMs !== null) this.show(this.#aimMs);
@@ -389,14 +391,14 @@ export class LabState {
   #isReady(position: RunPosition): boolean {
     if (position.commandCount > 0 || this.run.disks === undefined) return true;
     return (
-      servingFrom(this.stage.timeline) !== undefined || this.#recorded.timeMs >= this.#wantedMs
+      servingFrom(this.cluster.timeline) !== undefined || this.#recorded.timeMs >= this.#wantedMs
     );
   }
 
   /** Shows the result of an action as soon as its first events have arrived. */
   #arrive(position: RunPosition): void {
     this.#arriving = null;
-    const { playhead, timeline } = this.stage;
+    const { playhead, timeline } = this.cluster;
     const { isPlaying } = playhead;
     const openingMs = position.commandCount === 0 ? openingOf(timeline, this.run) : undefined;
     this.show(openingMs ?? { ...position, commandCount: position.commandCount + 1 });

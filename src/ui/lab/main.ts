@@ -1,6 +1,6 @@
 /** The lab's entry point. Loads the page's code and, after the first picture, the ensemble beside it. */
 
-import { watchForNewVersion } from '../kit/newVersion.ts';
+import { watchForNewVersion } from '../util/newVersion.ts';
 
 /** Resolves when the text in `lab.html` is visible. A hidden page is not drawn. */
 function firstPicture(): Promise<void> {

@@ -8,9 +8,9 @@ import {
 } from '../../lab/challenges/challenge.ts';
 import { CHALLENGES } from '../../lab/challenges/challenges.ts';
 import { extractEncodedRun } from '../../lab/packedText.ts';
-import { challengeIn } from '../challenges/openChallenge.ts';
-import { applyChosenTheme } from '../kit/theme.ts';
-import { hasLesson } from '../lessons/openLesson.ts';
+import { challengeIn } from '../learn/challenges/openChallenge.ts';
+import { applyChosenTheme } from '../util/theme.ts';
+import { hasLesson } from '../learn/openLesson.ts';
 import LabPage from './LabPage.svelte';
 import { LabState } from './labState.svelte.ts';
 import { fileAddressIn } from './share/runSharing.ts';

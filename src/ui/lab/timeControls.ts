@@ -1,9 +1,9 @@
 /** What the time bar and its keys move: a run of the lab, or the film of an incident. */
 
-import type { StageState } from '../events/stageState.svelte.ts';
+import type { ClusterState } from '../state/clusterState.svelte.ts';
 
 export interface TimeControls {
-  readonly stage: StageState;
+  readonly cluster: ClusterState;
   /** The latest moment on the bar. */
   readonly seenMs: number;
   /** The moments at which something went wrong. */

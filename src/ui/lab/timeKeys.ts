@@ -3,7 +3,7 @@
  * start and End to the next mark.
  */
 
-import { isComposing } from '../kit/composing.ts';
+import { isComposing } from '../util/composing.ts';
 import type { TimeControls } from './timeControls.ts';
 
 /** Elements that need these keys themselves. */

@@ -1,6 +1,6 @@
 <!-- Why this tab is in no room, and what to do about it. -->
 <script lang="ts">
-  import { pageUrl } from '../kit/pageUrl.ts';
+  import { pageUrl } from '../util/pageUrl.ts';
   import type { Page } from '../pageState.svelte.ts';
 
   interface Props {

@@ -1,8 +1,8 @@
 <!-- The two views of this server's disk, loaded when they are opened: its files now, and their history. -->
 <script lang="ts">
   import type { Admin, Member, TabServerStatus } from '../../room/membership/admin.ts';
-  import NotLoaded from '../kit/NotLoaded.svelte';
-  import type { SessionSource } from '../events/roomSessions.ts';
+  import NotLoaded from '../util/NotLoaded.svelte';
+  import type { SessionSource } from '../state/roomSessions.ts';
   import { roomViews } from './roomViews.svelte.ts';
   import StorageNote from './StorageNote.svelte';
 

@@ -25,7 +25,7 @@
   <button onclick={() => void turn()} data-testid="door">
     {isClosed ? 'Let newcomers in' : 'Close the room to newcomers'}
   </button>
-  <span class="quiet" role="status">
+  <span class="muted" role="status">
     {isClosed
       ? 'Closed: only servers that were here before can come back.'
       : 'Open: everybody with a link can come in.'}

@@ -1,7 +1,7 @@
 <!-- A list of the room's servers. Shown until the live picture has loaded, or if that fails. -->
 <script lang="ts">
   import type { Member } from '../../room/membership/admin.ts';
-  import { absenceOf, absenceText, linkText } from '../kit/memberText.ts';
+  import { absenceOf, absenceText, linkText } from '../util/memberText.ts';
   import RoleMark from './RoleMark.svelte';
 
   interface Props {
@@ -24,7 +24,7 @@
       >
         <strong>Server {member.sid}</strong>
         <RoleMark {state} without={absenceText(absenceOf(member))} />
-        <span class="quiet">{linkText(member)}</span>
+        <span class="muted">{linkText(member)}</span>
       </li>
     {/each}
   </ul>

@@ -65,7 +65,7 @@
     <h2 id="share-title">
       Open this link in another tab{isForOthers ? ' or on another machine' : ''}
     </h2>
-    <p class="quiet">
+    <p class="muted">
       {isForHall
         ? 'Phones that open it are no servers: they read from the tabs of this room.'
         : 'Each tab that opens it becomes a server of this room.'} The part after the # is never sent
@@ -117,7 +117,7 @@
       </label>
       {#await control then loaded}<Door control={loaded} />{/await}
     {/if}
-    <p role="status" class="quiet">{outcome}</p>
+    <p role="status" class="muted">{outcome}</p>
   </div>
   {#if isForOthers}
     <div class="picture" role="img" aria-label="QR code of the room link">

@@ -1,6 +1,6 @@
 <!-- Warns that the data below may be outdated while this server cannot answer reads. -->
 <script lang="ts">
-  import { timeOfDay } from '../kit/timeText.ts';
+  import { timeOfDay } from '../util/timeText.ts';
 
   interface Props {
     serves: boolean;
@@ -35,7 +35,7 @@
 
 <style>
   p {
-    border-color: var(--quiet);
+    border-color: var(--text-muted);
     border-style: dashed;
   }
 </style>

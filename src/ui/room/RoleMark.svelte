@@ -1,7 +1,7 @@
 <!-- A server's role as a word, a shape and a colour. -->
 <script lang="ts">
   import type { ServerState } from '../../core/wire/serverStates.ts';
-  import { ROLES } from '../kit/memberText.ts';
+  import { ROLES } from '../util/memberText.ts';
 
   interface Props {
     state: ServerState | null;
@@ -31,27 +31,27 @@
   }
 
   .leading {
-    background: var(--leading-ground);
-    color: var(--leading);
+    background: var(--leader-soft);
+    color: var(--leader);
   }
 
   .following {
-    background: var(--following-ground);
-    color: var(--following);
+    background: var(--follower-soft);
+    color: var(--follower);
   }
 
   .observing {
-    background: var(--observing-ground);
-    color: var(--observing);
+    background: var(--observer-soft);
+    color: var(--observer);
   }
 
   .looking {
-    background: var(--looking-ground);
+    background: var(--looking-soft);
     color: var(--looking);
   }
 
   .absent {
-    border: 1px dashed var(--line);
-    color: var(--quiet);
+    border: 1px dashed var(--border);
+    color: var(--text-muted);
   }
 </style>

@@ -3,9 +3,9 @@
   import { onMount } from 'svelte';
   import type { TabServer } from '../../platform/browser/tabServer.ts';
   import { RoomState } from './roomState.svelte.ts';
-  import NotLoaded from '../kit/NotLoaded.svelte';
-  import { isTourHidden, showTour } from '../tour/tourHidden.ts';
-  import { isProjector, setProjector, toggleTheme } from '../kit/theme.ts';
+  import NotLoaded from '../util/NotLoaded.svelte';
+  import { isTourHidden, showTour } from '../hints/tourHidden.ts';
+  import { isProjector, setProjector, toggleTheme } from '../util/theme.ts';
   import Ensemble from './Ensemble.svelte';
   import StandingBanner from './StandingBanner.svelte';
   import WhoAmI from './WhoAmI.svelte';
@@ -131,7 +131,7 @@
       {/if}
     </div>
     {#if views !== null}
-      <views.Stage {server} members={room.members} {dock} />
+      <views.RoomCluster {server} members={room.members} {dock} />
     {:else}
       <Ensemble members={room.members} />
       {#if hasLoadFailed}<NotLoaded what="The live picture" />{/if}
@@ -162,7 +162,7 @@
   }
 
   h1 {
-    font-size: var(--large);
+    font-size: var(--text-lg);
     font-weight: 750;
   }
 

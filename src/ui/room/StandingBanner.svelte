@@ -1,6 +1,6 @@
 <!-- Says why the room does not serve clients, and what would help. -->
 <script lang="ts">
-  import ExplainedText from '../kit/ExplainedText.svelte';
+  import ExplainedText from '../util/ExplainedText.svelte';
   import { adviceFor } from './advice.ts';
   import type { Standing } from './standing.ts';
 
@@ -45,17 +45,17 @@
   .banner {
     margin-bottom: var(--space-4);
     padding: var(--space-3) var(--space-4);
-    border: 2px solid var(--broken);
+    border: 2px solid var(--danger);
     border-radius: var(--radius);
-    background: var(--broken-ground);
-    color: var(--broken);
+    background: var(--danger-soft);
+    color: var(--danger);
   }
 
   @media (max-height: 54rem) {
     .banner {
       margin-bottom: var(--space-2);
       padding-block: var(--space-2);
-      font-size: var(--small);
+      font-size: var(--text-sm);
     }
   }
 </style>

@@ -34,14 +34,14 @@
 </script>
 
 {#if isEmptied}
-  <p class="quiet" data-testid="first-visit">
+  <p class="muted" data-testid="first-visit">
     It began empty: this browser had nothing of this room at {location.origin}. Data stays with the
     address and port where it was written, a private window forgets it, and Safari deletes it after
     seven days without a visit.
   </p>
 {/if}
 {#if promise !== null}
-  <p class="quiet row" data-testid="storage" data-promise={promise}>
+  <p class="muted row" data-testid="storage" data-promise={promise}>
     <span>
       {WORDS[promise]}
       {#if promise !== 'kept' && !isEmptied}
@@ -62,6 +62,6 @@
 <style>
   p {
     flex: 1 1 15rem;
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 </style>

@@ -42,9 +42,9 @@
     padding: var(--space-1) var(--space-2);
     border: 0;
     background: none;
-    color: var(--quiet);
+    color: var(--text-muted);
     /* Small enough to fit on one line with this tab's server at a width of 1366 pixels. */
-    font-size: var(--small);
+    font-size: var(--text-sm);
     white-space: nowrap;
   }
 

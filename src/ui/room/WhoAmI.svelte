@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { TabServerStatus } from '../../room/membership/admin.ts';
   import { zxidToString } from '../../core/wire/ids.ts';
-  import ExplainedText from '../kit/ExplainedText.svelte';
+  import ExplainedText from '../util/ExplainedText.svelte';
   import RoleMark from './RoleMark.svelte';
 
   interface Props {
@@ -22,7 +22,7 @@
 
 <section aria-labelledby="who-am-i" data-testid="who-am-i" translate="no">
   <h2 id="who-am-i">
-    <span class="quiet">This tab is</span>
+    <span class="muted">This tab is</span>
     <span data-testid="my-sid">Server {status.sid}</span>
   </h2>
   <p role="status" data-testid="my-state" data-state={status.state}>
@@ -60,13 +60,13 @@
 
   h2 [data-testid],
   p {
-    font-size: var(--headline);
+    font-size: var(--text-xl);
     line-height: 1.2;
   }
 
-  h2 .quiet,
+  h2 .muted,
   dt {
-    font-size: var(--small);
+    font-size: var(--text-sm);
     font-weight: 400;
     line-height: 1.2;
   }
@@ -76,7 +76,7 @@
   }
 
   dt {
-    color: var(--quiet);
+    color: var(--text-muted);
   }
 
   dd {

@@ -4,9 +4,9 @@
   import type { TabClients } from '../../platform/browser/tabClients.ts';
   import type { TabServer } from '../../platform/browser/tabServer.ts';
   import type { RoomState } from './roomState.svelte.ts';
-  import { RoomSessions } from '../events/roomSessions.ts';
+  import { RoomSessions } from '../state/roomSessions.ts';
   import TreeView from '../tree/TreeView.svelte';
-  import { pacedDrawing } from '../work/pacedDrawing.ts';
+  import { pacedDrawing } from '../scheduling/pacedDrawing.ts';
   import DiskViews from './DiskViews.svelte';
   import LastKnown from './LastKnown.svelte';
   import ConsolePanel from '../console/ConsolePanel.svelte';

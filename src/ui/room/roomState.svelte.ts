@@ -1,7 +1,7 @@
 /** The state of the room page, kept current from the `Admin` port. */
 
 import type { Admin, Member, TabServerStatus } from '../../room/membership/admin.ts';
-import type { pacedDrawing } from '../work/pacedDrawing.ts';
+import type { pacedDrawing } from '../scheduling/pacedDrawing.ts';
 import { type Standing, standingOf } from './standing.ts';
 
 export class RoomState {

@@ -3,8 +3,8 @@
 -->
 <script lang="ts">
   import type { InspectionReport } from '../../inspect/data/inspection.ts';
-  import Icon from '../kit/Icon.svelte';
-  import { sizeText } from '../kit/sizeText.ts';
+  import Icon from '../util/Icon.svelte';
+  import { sizeText } from '../util/sizeText.ts';
 
   interface Props {
     report: InspectionReport;
@@ -87,18 +87,18 @@
   }
 
   .whole {
-    color: var(--following);
+    color: var(--follower);
   }
 
   .damaged,
   .damage {
-    color: var(--broken);
+    color: var(--danger);
     font-weight: 650;
   }
 
   ul {
     margin: 0;
     padding-inline-start: var(--space-4);
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 </style>

@@ -3,12 +3,12 @@
   import type { NamedBytes } from '../../inspect/data/dataFiles.ts';
   import type { Member, TabServerStatus } from '../../room/membership/admin.ts';
   import { zxidToString } from '../../core/wire/ids.ts';
-  import FileButton from '../kit/FileButton.svelte';
-  import { filesOfDrop, filesOfList } from '../kit/droppedFiles.ts';
+  import FileButton from '../util/FileButton.svelte';
+  import { filesOfDrop, filesOfList } from '../util/droppedFiles.ts';
   import FilesPanel from './FilesPanel.svelte';
-  import { sizeText } from '../kit/sizeText.ts';
-  import WorkBar from '../work/WorkBar.svelte';
-  import ProblemText from '../kit/ProblemText.svelte';
+  import { sizeText } from '../util/sizeText.ts';
+  import WorkBar from '../scheduling/WorkBar.svelte';
+  import ProblemText from '../util/ProblemText.svelte';
   import { restoreMeaning } from './restoreMeaning.ts';
   import { RestoreState } from './restoreState.svelte.ts';
   import type { StorageState } from './storageState.svelte.ts';
@@ -113,7 +113,7 @@
       <div class="row">
         <FileButton label="Choose files" multiple testid="restore-files" onchoose={choose} />
       </div>
-      <p class="quiet">You see all changes first. Nothing happens until you agree.</p>
+      <p class="muted">You see all changes first. Nothing happens until you agree.</p>
     </div>
   {/if}
   {#if restore.folders.length > 1}
@@ -165,7 +165,7 @@
           </tbody>
         </table>
         {#if plan.keepsPromise}
-          <p class="quiet">
+          <p class="muted">
             acceptedEpoch stays: it is a promise that this server gave to a leader, and who forgets
             one could follow two leaders.
           </p>
@@ -220,13 +220,13 @@
 
   .drop {
     padding: var(--space-3);
-    border: 2px dashed var(--line);
+    border: 2px dashed var(--border);
     border-radius: var(--radius);
   }
 
   .over {
     border-color: var(--accent);
-    background: var(--raised);
+    background: var(--surface-muted);
   }
 
   label.row input {
@@ -234,13 +234,13 @@
   }
 
   fieldset {
-    border: 1px solid var(--line);
+    border: 1px solid var(--border);
     border-radius: var(--radius);
   }
 
   th,
   td {
-    border-bottom: 1px solid var(--line);
+    border-bottom: 1px solid var(--border);
   }
 
   th,
@@ -262,17 +262,17 @@
     display: grid;
     gap: var(--space-2);
     padding: var(--space-3);
-    border-inline-start: 4px solid var(--leading);
-    background: var(--leading-ground);
+    border-inline-start: 4px solid var(--leader);
+    background: var(--leader-soft);
   }
 
   .meaning[data-kind='spreads'] {
-    border-color: var(--broken);
-    background: var(--broken-ground);
+    border-color: var(--danger);
+    background: var(--danger-soft);
   }
 
   h3 {
     margin: 0;
-    font-size: var(--body);
+    font-size: var(--text-md);
   }
 </style>

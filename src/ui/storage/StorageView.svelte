@@ -2,11 +2,11 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import type { Admin, Member, TabServerStatus } from '../../room/membership/admin.ts';
-  import ExplainedWord from '../kit/ExplainedWord.svelte';
-  import Icon from '../kit/Icon.svelte';
-  import { sizeText } from '../kit/sizeText.ts';
-  import WorkBar from '../work/WorkBar.svelte';
-  import ProblemText from '../kit/ProblemText.svelte';
+  import ExplainedWord from '../util/ExplainedWord.svelte';
+  import Icon from '../util/Icon.svelte';
+  import { sizeText } from '../util/sizeText.ts';
+  import WorkBar from '../scheduling/WorkBar.svelte';
+  import ProblemText from '../util/ProblemText.svelte';
   import RestoreDialog from './RestoreDialog.svelte';
   import TryInLab from './TryInLab.svelte';
   import { StorageState } from './storageState.svelte.ts';
@@ -126,7 +126,7 @@
                   {MARKS[row.kind]}
                 </span>
                 <span class="mono">{row.name}</span>
-                <span class="holds quiet">{row.holds}</span>
+                <span class="holds muted">{row.holds}</span>
               </th>
               <td class="number">
                 {row.kind === 'log' ? row.recordCount.toLocaleString('en') : ''}
@@ -141,7 +141,7 @@
       </table>
     </div>
   {/if}
-  <p class="quiet">
+  <p class="muted">
     A log’s groups are what came to IndexedDB together. An ACK leaves only when its write is there,
     or in the server’s journal: a small file from which it follows within a second. Three
     <ExplainedWord word="snapshot" text="snapshots" /> are kept, with the logs they need.
@@ -180,24 +180,24 @@
   .facts div {
     padding: var(--space-2) var(--space-3);
     border-radius: var(--radius);
-    background: var(--raised);
+    background: var(--surface-muted);
   }
 
   dt {
-    color: var(--quiet);
-    font-size: var(--small);
+    color: var(--text-muted);
+    font-size: var(--text-sm);
   }
 
   dd {
     margin: 0;
-    font-size: var(--large);
+    font-size: var(--text-lg);
     font-weight: 650;
   }
 
   th,
   td {
     padding-block: var(--space-2);
-    border-bottom: 1px solid var(--line);
+    border-bottom: 1px solid var(--border);
   }
 
   tbody th {
@@ -231,7 +231,7 @@
   }
 
   .mark.snapshot {
-    color: var(--leading);
+    color: var(--leader);
   }
 
   .bar {
@@ -239,7 +239,7 @@
     min-width: 2px;
     height: 0.6rem;
     border-radius: 2px;
-    background: var(--quiet);
+    background: var(--text-muted);
   }
 
   .bar.log {
@@ -247,6 +247,6 @@
   }
 
   .bar.snapshot {
-    background: var(--leading);
+    background: var(--leader);
   }
 </style>

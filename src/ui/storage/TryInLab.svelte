@@ -2,10 +2,10 @@
 <script lang="ts">
   import { onDestroy } from 'svelte';
   import { errorMessage } from '../../core/base/errors.ts';
-  import { IS_ONE_FILE, pageUrl } from '../kit/pageUrl.ts';
-  import ProblemText from '../kit/ProblemText.svelte';
-  import { saveFile } from '../kit/saveFile.ts';
-  import { sizeText } from '../kit/sizeText.ts';
+  import { IS_ONE_FILE, pageUrl } from '../util/pageUrl.ts';
+  import ProblemText from '../util/ProblemText.svelte';
+  import { saveFile } from '../util/saveFile.ts';
+  import { sizeText } from '../util/sizeText.ts';
   import type { LabFile } from './labFile.ts';
 
   interface Props {

@@ -4,10 +4,10 @@ import { proxy } from 'comlink';
 import type { NamedBytes } from '../../inspect/data/dataFiles.ts';
 import type { RestorePlan } from '../../inspect/data/restorePlan.ts';
 import type { DirectoryAdmin } from '../../room/membership/admin.ts';
-import type { LongWork } from '../work/longWork.ts';
-import { problemOf } from '../nodes/problemText.ts';
-import { WorkState } from '../work/work.svelte.ts';
-import { OwnWorker } from '../work/ownWorker.ts';
+import type { LongWork } from '../scheduling/longWork.ts';
+import { problemOf } from '../znodes/problemText.ts';
+import { WorkState } from '../scheduling/work.svelte.ts';
+import { OwnWorker } from '../scheduling/ownWorker.ts';
 import type { StorageWorker } from './storageWorker.ts';
 
 export class RestoreState {

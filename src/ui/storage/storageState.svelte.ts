@@ -7,11 +7,11 @@ import type { StoredListing } from '../../platform/browser/disk/storedDirectory.
 import type { NamedBytes } from '../../inspect/data/dataFiles.ts';
 import type { Admin, SnapshotAnswer } from '../../room/membership/admin.ts';
 import { zxidToString } from '../../core/wire/ids.ts';
-import { sizeText } from '../kit/sizeText.ts';
-import { saveFile } from '../kit/saveFile.ts';
-import { isCancelled, WorkState } from '../work/work.svelte.ts';
-import { OwnWorker } from '../work/ownWorker.ts';
-import { pacedLooks } from '../work/pacedLooks.ts';
+import { sizeText } from '../util/sizeText.ts';
+import { saveFile } from '../util/saveFile.ts';
+import { isCancelled, WorkState } from '../scheduling/work.svelte.ts';
+import { OwnWorker } from '../scheduling/ownWorker.ts';
+import { pacedLooks } from '../scheduling/pacedLooks.ts';
 import { committedZxid } from './committedZxid.ts';
 import type { LabFile } from './labFile.ts';
 import type { StorageWorker } from './storageWorker.ts';

@@ -2,15 +2,15 @@
 <script lang="ts">
   import { generateDigest } from '../../core/tree/authenticationProviders.ts';
   import { type ACL, Perms } from '../../core/wire/dataRecords.ts';
-  import Icon from '../kit/Icon.svelte';
-  import { PERMISSIONS } from '../kit/acl.ts';
-  import ProblemText from '../kit/ProblemText.svelte';
+  import Icon from '../util/Icon.svelte';
+  import { PERMISSIONS } from '../util/acl.ts';
+  import ProblemText from '../util/ProblemText.svelte';
   import { userWithoutHash } from './access.ts';
   import { DryRun } from './dryRun.svelte.ts';
-  import { problemOf } from '../nodes/problemText.ts';
+  import { problemOf } from '../znodes/problemText.ts';
   import { pathsBelow, setAccess } from './subtree.ts';
   import type { TreeState } from './treeState.svelte.ts';
-  import WorkBar from '../work/WorkBar.svelte';
+  import WorkBar from '../scheduling/WorkBar.svelte';
 
   interface Props {
     tree: TreeState;
@@ -181,7 +181,7 @@
       all nodes below it too
     </label>
   </div>
-  <p class="quiet">
+  <p class="muted">
     {#each PERMISSIONS as { letter, meaning }, index (letter)}{index > 0 ? ', ' : ''}<strong>
         {letter}
       </strong>
@@ -287,7 +287,7 @@
       grid-template-columns: repeat(6, auto);
       gap: var(--space-1) var(--space-2);
       padding-block: var(--space-2);
-      border-bottom: 1px solid var(--line);
+      border-bottom: 1px solid var(--border);
     }
 
     td {

@@ -1,7 +1,7 @@
 <!-- A dialog to create a node: its path, its data and its kind. -->
 <script lang="ts">
   import { CreateMode, isTTL } from '../../core/wire/createModes.ts';
-  import ProblemText from '../kit/ProblemText.svelte';
+  import ProblemText from '../util/ProblemText.svelte';
   import type { TreeState } from './treeState.svelte.ts';
 
   interface Props {
@@ -92,13 +92,13 @@
         {/each}
       </select>
     </label>
-    <p class="quiet narrow">{KINDS.find((kind) => kind.mode === mode)?.meaning}</p>
+    <p class="muted narrow">{KINDS.find((kind) => kind.mode === mode)?.meaning}</p>
     {#if isTTL(mode)}
       <label>
         Time to live, seconds
         <input type="number" min="1" bind:value={ttlSeconds} data-testid="create-ttl" />
       </label>
-      <p class="quiet narrow">
+      <p class="muted narrow">
         The leader looks once a minute for what has outlived its time. Apache ZooKeeper makes such
         nodes only with <code>extendedTypesEnabled=true</code>, which a room has.
       </p>
@@ -131,7 +131,7 @@
     .narrow {
       display: block;
       margin-top: calc(-1 * var(--space-3));
-      font-size: var(--small);
+      font-size: var(--text-sm);
     }
   }
 </style>

@@ -10,7 +10,7 @@
     viewedAs,
     viewFor,
     writeContent,
-  } from '../nodes/contentViews.ts';
+  } from '../znodes/contentViews.ts';
   import { sameBytes } from './subtreeFile.ts';
   import type { SelectedNode } from './treeState.svelte.ts';
 
@@ -116,7 +116,7 @@
 </script>
 
 <div class="row head">
-  <label for="data" class="quiet">Data</label>
+  <label for="data" class="muted">Data</label>
   <div class="row views" role="group" aria-label="How the data is shown">
     {#each CONTENT_VIEWS as each (each)}
       <button
@@ -161,11 +161,11 @@
   </span>
 </div>
 {#if changed && node.isGone}
-  <p role="status" class="quiet" data-testid="unsavable">
+  <p role="status" class="muted" data-testid="unsavable">
     What you typed cannot be saved while there is no such node, but you can copy it.
   </p>
 {:else if isOvertaken}
-  <p role="status" class="quiet" data-testid="overtaken">
+  <p role="status" class="muted" data-testid="overtaken">
     Somebody has changed this node since you began. Drop your changes to see what is there now.
   </p>
 {/if}
@@ -182,7 +182,7 @@
   .views button {
     padding: var(--space-1) var(--space-3);
     border-radius: 0;
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   .views button[aria-pressed='true'] {
@@ -195,7 +195,7 @@
   }
 
   .problem {
-    font-size: var(--small);
+    font-size: var(--text-sm);
     overflow-wrap: anywhere;
   }
 </style>

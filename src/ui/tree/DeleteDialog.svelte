@@ -1,10 +1,10 @@
 <!-- Deletes a node and everything below it, after showing how many nodes that are. -->
 <script lang="ts">
-  import ProblemText from '../kit/ProblemText.svelte';
+  import ProblemText from '../util/ProblemText.svelte';
   import SentenceLines from './SentenceLines.svelte';
   import type { TreeState } from './treeState.svelte.ts';
-  import { WorkState } from '../work/work.svelte.ts';
-  import WorkBar from '../work/WorkBar.svelte';
+  import { WorkState } from '../scheduling/work.svelte.ts';
+  import WorkBar from '../scheduling/WorkBar.svelte';
 
   interface Props {
     tree: TreeState;

@@ -1,7 +1,7 @@
 <!-- The watches set in this tab: those that still wait, and those that have fired, newest first. -->
 <script lang="ts">
-  import ExplainedWord from '../kit/ExplainedWord.svelte';
-  import { timeOfDay } from '../kit/timeText.ts';
+  import ExplainedWord from '../util/ExplainedWord.svelte';
+  import { timeOfDay } from '../util/timeText.ts';
   import type { TreeState } from './treeState.svelte.ts';
 
   interface Props {
@@ -20,17 +20,17 @@
 <section class="card" aria-labelledby="watches">
   <h2 id="watches">
     <ExplainedWord word="watch" text="Watches" />
-    <span class="quiet">({tree.watches.armed.size} waiting)</span>
+    <span class="muted">({tree.watches.armed.size} waiting)</span>
   </h2>
   {#if tree.watches.endedCount > 0}
-    <p class="quiet ended" role="status" data-testid="ended-watches">{endedText}</p>
+    <p class="muted ended" role="status" data-testid="ended-watches">{endedText}</p>
   {/if}
   {#if tree.watches.armed.size > 0}
     <ul aria-label="Watches that wait" data-testid="armed-watches">
       {#each tree.watches.armed as armed (armed)}
         {@const path = armed.slice(armed.indexOf(' ') + 1)}
         <li>
-          <span class="quiet">{armed.startsWith('data') ? 'data of' : 'children of'}</span>
+          <span class="muted">{armed.startsWith('data') ? 'data of' : 'children of'}</span>
           <button class="mono" onclick={() => void tree.reveal(path)}>{path}</button>
         </li>
       {/each}
@@ -41,12 +41,12 @@
     <ul>
       {#each tree.watches.fired as watch (watch.key)}
         <li>
-          <time class="mono quiet">{timeOfDay(watch.wallTimeMs)}</time>
+          <time class="mono muted">{timeOfDay(watch.wallTimeMs)}</time>
           <strong>{watch.type}</strong>
           <button class="mono" onclick={() => void tree.reveal(watch.path)}>{watch.path}</button>
         </li>
       {:else}
-        <li class="quiet">
+        <li class="muted">
           None has fired. Select a node, choose “Watch data” or “Watch children”, and change it in
           another tab.
         </li>
@@ -63,14 +63,14 @@
   }
 
   .ended {
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   ul {
     margin: 0;
     padding: 0;
     list-style: none;
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   li {

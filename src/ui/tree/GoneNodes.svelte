@@ -1,8 +1,8 @@
 <!-- Deleted ephemeral nodes, each with its session and when and why that ended. -->
 <script lang="ts">
-  import { endingText, type SessionEnding } from '../events/sessionEndings.ts';
-  import ExplainedWord from '../kit/ExplainedWord.svelte';
-  import { timeOfDay } from '../kit/timeText.ts';
+  import { endingText, type SessionEnding } from '../state/sessionEndings.ts';
+  import ExplainedWord from '../util/ExplainedWord.svelte';
+  import { timeOfDay } from '../util/timeText.ts';
 
   interface Props {
     endings: readonly SessionEnding[];
@@ -23,7 +23,7 @@
         <li>
           <details name="gone-nodes">
             <summary>
-              <time class="mono quiet">{timeOfDay(ending.wallTimeMs)}</time>
+              <time class="mono muted">{timeOfDay(ending.wallTimeMs)}</time>
               <span class="mono">{paths[0]}</span>
               {#if paths.length > 1}and {(paths.length - 1).toLocaleString('en')} more{/if}
               <span class="why">Why?</span>
@@ -48,12 +48,12 @@
 
 <style>
   section {
-    font-size: var(--small);
+    font-size: var(--text-sm);
     overflow-wrap: anywhere;
   }
 
   h3 {
-    font-size: var(--body);
+    font-size: var(--text-md);
   }
 
   ul {

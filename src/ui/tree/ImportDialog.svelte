@@ -1,7 +1,7 @@
 <!-- Imports an exported subtree. First reads the file and shows what the import would change. -->
 <script lang="ts">
-  import FileButton from '../kit/FileButton.svelte';
-  import ProblemText from '../kit/ProblemText.svelte';
+  import FileButton from '../util/FileButton.svelte';
+  import ProblemText from '../util/ProblemText.svelte';
   import { carryOut } from './carryOut.ts';
   import { DryRun } from './dryRun.svelte.ts';
   import { readSubtreeFile } from './readSubtreeFile.ts';
@@ -10,7 +10,7 @@
   import SentenceLines from './SentenceLines.svelte';
   import type { Subtree } from './subtreeFile.ts';
   import type { TreeState } from './treeState.svelte.ts';
-  import WorkBar from '../work/WorkBar.svelte';
+  import WorkBar from '../scheduling/WorkBar.svelte';
 
   interface Props {
     tree: TreeState;
@@ -92,7 +92,7 @@
   <div class="row">
     <FileButton label="Choose a file" accept={ACCEPTED} testid="import-file" onchoose={choose} />
     {#if file === null}
-      <span class="quiet">Exported by Tabkeeper, ZooNavigator or zkui.</span>
+      <span class="muted">Exported by Tabkeeper, ZooNavigator or zkui.</span>
     {:else}
       <span data-testid="import-chosen">
         <span class="mono">{file.name}</span>: {file.subtree.nodes.length === 1
@@ -152,7 +152,7 @@
         {/each}
       </ol>
       {#if plan.steps.length > MAX_SHOWN_STEPS}
-        <p class="quiet">… and {plan.steps.length - MAX_SHOWN_STEPS} more</p>
+        <p class="muted">… and {plan.steps.length - MAX_SHOWN_STEPS} more</p>
       {/if}
     </div>
   {/if}
@@ -189,7 +189,7 @@
   }
 
   fieldset {
-    border: 1px solid var(--line);
+    border: 1px solid var(--border);
     border-radius: var(--radius);
   }
 
@@ -201,7 +201,7 @@
     max-height: 10rem;
     margin: var(--space-2) 0 0;
     overflow-y: auto;
-    font-size: var(--small);
+    font-size: var(--text-sm);
     overflow-wrap: anywhere;
   }
 </style>

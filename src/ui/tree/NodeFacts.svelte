@@ -2,9 +2,9 @@
 <script lang="ts">
   import type { Member } from '../../room/membership/admin.ts';
   import type { SessionId } from '../../core/wire/ids.ts';
-  import FactList from '../kit/FactList.svelte';
-  import type { SessionSource } from '../events/roomSessions.ts';
-  import { statFacts } from '../kit/statFacts.ts';
+  import FactList from '../util/FactList.svelte';
+  import type { SessionSource } from '../state/roomSessions.ts';
+  import { statFacts } from '../util/statFacts.ts';
   import OwnerText from './OwnerText.svelte';
   import type { SelectedNode } from './treeState.svelte.ts';
 

@@ -2,23 +2,23 @@
 <script lang="ts">
   import { parentPath } from '../../core/tree/paths.ts';
   import type { Member } from '../../room/membership/admin.ts';
-  import ProblemText from '../kit/ProblemText.svelte';
-  import { saveFile } from '../kit/saveFile.ts';
-  import type { SessionSource } from '../events/roomSessions.ts';
-  import { endingText } from '../events/sessionEndings.ts';
+  import ProblemText from '../util/ProblemText.svelte';
+  import { saveFile } from '../util/saveFile.ts';
+  import type { SessionSource } from '../state/roomSessions.ts';
+  import { endingText } from '../state/sessionEndings.ts';
   import { userWithoutHash } from './access.ts';
   import AccessDialog from './AccessDialog.svelte';
   import DataEditor from './DataEditor.svelte';
   import DeleteDialog from './DeleteDialog.svelte';
   import ImportDialog from './ImportDialog.svelte';
   import NodeFacts from './NodeFacts.svelte';
-  import { problemOf } from '../nodes/problemText.ts';
+  import { problemOf } from '../znodes/problemText.ts';
   import { readSubtree } from './subtree.ts';
   import { absolute, formatSubtree, isServersOwn } from './subtreeFile.ts';
-  import { nameOf } from '../nodes/nodeNames.ts';
+  import { nameOf } from '../znodes/nodeNames.ts';
   import type { TreeState } from './treeState.svelte.ts';
-  import { WorkState } from '../work/work.svelte.ts';
-  import WorkBar from '../work/WorkBar.svelte';
+  import { WorkState } from '../scheduling/work.svelte.ts';
+  import WorkBar from '../scheduling/WorkBar.svelte';
 
   interface Props {
     tree: TreeState;
@@ -116,7 +116,7 @@
   {#if node !== null}
     <DataEditor {node} {disabled} onsave={(data) => tree.save(data)} />
   {:else if tree.problem === null}
-    <p class="quiet">Nothing read yet.</p>
+    <p class="muted">Nothing read yet.</p>
   {/if}
   <div class="row actions">
     <button
@@ -172,13 +172,13 @@
 
   .path {
     overflow-wrap: anywhere;
-    font-size: var(--large);
+    font-size: var(--text-lg);
   }
 
   .notice {
     justify-content: space-between;
     padding: var(--space-2) var(--space-3);
     border-radius: var(--radius);
-    background: var(--raised);
+    background: var(--surface-muted);
   }
 </style>

@@ -2,8 +2,8 @@
 <script lang="ts">
   import type { Member } from '../../room/membership/admin.ts';
   import { type SessionId, sidOfSession, zxid, zxidToString } from '../../core/wire/ids.ts';
-  import ExplainedWord from '../kit/ExplainedWord.svelte';
-  import type { Answer, SessionSource } from '../events/roomSessions.ts';
+  import ExplainedWord from '../util/ExplainedWord.svelte';
+  import type { Answer, SessionSource } from '../state/roomSessions.ts';
 
   interface Props {
     /** The session's id. It must not change while the component is shown. */

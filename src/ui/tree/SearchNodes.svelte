@@ -1,10 +1,10 @@
 <!-- Finds nodes anywhere in the tree by a part of their path that ends in their name. Choosing one selects it. -->
 <script lang="ts">
-  import { problemOf } from '../nodes/problemText.ts';
+  import { problemOf } from '../znodes/problemText.ts';
   import { pathsBelow } from './subtree.ts';
   import type { TreeState } from './treeState.svelte.ts';
-  import { WorkState } from '../work/work.svelte.ts';
-  import WorkBar from '../work/WorkBar.svelte';
+  import { WorkState } from '../scheduling/work.svelte.ts';
+  import WorkBar from '../scheduling/WorkBar.svelte';
 
   interface Props {
     tree: TreeState;
@@ -95,14 +95,14 @@
 </form>
 <WorkBar {work} />
 {#if searched !== null}
-  <p class="quiet" role="status" data-testid="search-count">
+  <p class="muted" role="status" data-testid="search-count">
     {foundCount === 0 ? 'No path' : foundCount === 1 ? '1 path' : `${foundCount} paths`} with “{searched}”{foundCount >
     MAX_SHOWN_COUNT
       ? `, the first ${MAX_SHOWN_COUNT}:`
       : ''}
   </p>
   {#if closedCount > 0}
-    <p class="quiet" data-testid="search-closed">
+    <p class="muted" data-testid="search-closed">
       {closedCount === 1 ? 'One node does' : `${closedCount} nodes do`} not let this tab look below.
     </p>
   {/if}
@@ -125,7 +125,7 @@
     padding: 0;
     overflow-y: auto;
     list-style: none;
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   li button {
@@ -138,6 +138,6 @@
   }
 
   p {
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 </style>

@@ -1,9 +1,9 @@
 <!-- The data tree, with a search and the deleted ephemeral nodes. -->
 <script lang="ts">
-  import type { SessionSource } from '../events/roomSessions.ts';
+  import type { SessionSource } from '../state/roomSessions.ts';
   import GoneNodes from './GoneNodes.svelte';
   import SearchNodes from './SearchNodes.svelte';
-  import TreeList from '../nodes/TreeList.svelte';
+  import TreeList from '../znodes/TreeList.svelte';
   import type { TreeState } from './treeState.svelte.ts';
 
   interface Props {

@@ -3,7 +3,7 @@
   import { type Snippet, untrack } from 'svelte';
   import type { ZooKeeper } from '../../client/zooKeeper.ts';
   import type { Member } from '../../room/membership/admin.ts';
-  import type { SessionSource } from '../events/roomSessions.ts';
+  import type { SessionSource } from '../state/roomSessions.ts';
   import CreateNode from './CreateNode.svelte';
   import FiredWatches from './FiredWatches.svelte';
   import NodePanel from './NodePanel.svelte';

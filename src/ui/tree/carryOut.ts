@@ -2,9 +2,9 @@
 
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import { Perms } from '../../core/wire/dataRecords.ts';
-import { explain } from '../nodes/problemText.ts';
-import { inTurns } from '../work/inTurns.ts';
-import { eachOf, type LongWork, withoutProgress } from '../work/longWork.ts';
+import { explain } from '../znodes/problemText.ts';
+import { inTurns } from '../scheduling/inTurns.ts';
+import { eachOf, type LongWork, withoutProgress } from '../scheduling/longWork.ts';
 import { type Identity, identityOf, isAccepted, isFillingList, surelyAllows } from './access.ts';
 import { Filling } from './filling.ts';
 import type { ImportPlan } from './importPlan.ts';

@@ -3,9 +3,9 @@
  * discards the preview, so that nothing is done which the user has not seen.
  */
 
-import type { LongWork } from '../work/longWork.ts';
-import { problemOf } from '../nodes/problemText.ts';
-import { WorkState } from '../work/work.svelte.ts';
+import type { LongWork } from '../scheduling/longWork.ts';
+import { problemOf } from '../znodes/problemText.ts';
+import { WorkState } from '../scheduling/work.svelte.ts';
 
 export class DryRun<Plan> {
   readonly work = new WorkState();

@@ -7,9 +7,9 @@ import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import { parentPath } from '../../core/tree/paths.ts';
 import { type ACL, Perms } from '../../core/wire/dataRecords.ts';
 import type { MultiOp } from '../../core/wire/multiRecords.ts';
-import { isConnectionLoss } from '../nodes/problemText.ts';
-import { inTurns } from '../work/inTurns.ts';
-import { type LongWork, withoutProgress } from '../work/longWork.ts';
+import { isConnectionLoss } from '../znodes/problemText.ts';
+import { inTurns } from '../scheduling/inTurns.ts';
+import { type LongWork, withoutProgress } from '../scheduling/longWork.ts';
 import { fillingList, type Identity, identityOf, surelyAllows } from './access.ts';
 import type { ImportStep } from './importStep.ts';
 

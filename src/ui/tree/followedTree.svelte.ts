@@ -8,13 +8,13 @@ import type { WatchedEvent, ZooKeeper } from '../../client/zooKeeper.ts';
 import { parentPath } from '../../core/tree/paths.ts';
 import type { Stat } from '../../core/wire/dataRecords.ts';
 import { AddWatchMode, EventType } from '../../core/wire/watchTypes.ts';
-import { frameBudget } from '../work/frameBudget.ts';
+import { frameBudget } from '../scheduling/frameBudget.ts';
 import { ListWatches } from './listWatches.ts';
-import { isNoNode, problemOf } from '../nodes/problemText.ts';
+import { isNoNode, problemOf } from '../znodes/problemText.ts';
 import { SortingLists } from './sortingLists.ts';
-import { ChangeBatch, withChanges } from '../nodes/treeChanges.ts';
-import { nameOf } from '../nodes/nodeNames.ts';
-import { TreeRows } from '../nodes/treeRows.ts';
+import { ChangeBatch, withChanges } from '../znodes/treeChanges.ts';
+import { nameOf } from '../znodes/nodeNames.ts';
+import { TreeRows } from '../znodes/treeRows.ts';
 
 /** Beats of the frame budget between two updates of the tree. Nobody reads faster, and drawing slows the server. */
 const CATCH_UP_BEAT_COUNT = 2;

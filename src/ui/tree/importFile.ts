@@ -1,6 +1,6 @@
 /** Parses all files that can be imported: exports of Tabkeeper, ZooNavigator and zkui. */
 
-import { fileText } from '../kit/fileText.ts';
+import { fileText } from '../util/fileText.ts';
 import { parseSubtree, type Subtree } from './subtreeFile.ts';
 import { isZkui, parseZkui } from './zkuiFile.ts';
 import { parseZooNavigator } from './zooNavigatorFile.ts';

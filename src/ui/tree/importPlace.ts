@@ -2,9 +2,9 @@
 
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import { parentPath } from '../../core/tree/paths.ts';
-import { isNoAuth } from '../nodes/problemText.ts';
-import { inTurns } from '../work/inTurns.ts';
-import { eachOf, type LongWork, withoutProgress } from '../work/longWork.ts';
+import { isNoAuth } from '../znodes/problemText.ts';
+import { inTurns } from '../scheduling/inTurns.ts';
+import { eachOf, type LongWork, withoutProgress } from '../scheduling/longWork.ts';
 import { identityOf } from './access.ts';
 import type { ExistingNode } from './importObstacles.ts';
 import type { ImportMode, ImportPlace } from './importPlan.ts';

@@ -3,8 +3,8 @@
 import { maskDigestIds } from '../../core/tree/acl.ts';
 import { parentPath } from '../../core/tree/paths.ts';
 import { type ACL, OPEN_ACL_UNSAFE, Perms } from '../../core/wire/dataRecords.ts';
-import { inTurns } from '../work/inTurns.ts';
-import { type LongWork, withoutProgress } from '../work/longWork.ts';
+import { inTurns } from '../scheduling/inTurns.ts';
+import { type LongWork, withoutProgress } from '../scheduling/longWork.ts';
 import { type Identity, mayAllow, sameAcl } from './access.ts';
 import { type ExistingNode, obstacleTo } from './importObstacles.ts';
 import type { ImportStep } from './importStep.ts';

@@ -1,7 +1,7 @@
 /** Sends the steps of a change to many nodes, as many in one `multi` as a server handles quickly. */
 
 import type { MultiOp } from '../../core/wire/multiRecords.ts';
-import type { LongWork } from '../work/longWork.ts';
+import type { LongWork } from '../scheduling/longWork.ts';
 import { type ImportStep, opOf, sizeOf } from './importStep.ts';
 
 /** Operations in one `multi`. Few enough not to delay other requests. */

@@ -5,7 +5,7 @@
 import { SvelteSet } from 'svelte/reactivity';
 import type { WatchedEvent, ZooKeeper } from '../../client/zooKeeper.ts';
 import { EventType, eventTypeName } from '../../core/wire/watchTypes.ts';
-import { tellDeed } from '../events/deeds.ts';
+import { tellDeed } from '../state/deeds.ts';
 
 /** Maximum number of fired watches in the list. */
 const MAX_FIRED_COUNT = 50;

@@ -1,9 +1,9 @@
 /** Reads an exported subtree in a Worker and fetches the result in small pieces. */
 
-import { MAX_TEXT_BYTES } from '../kit/fileText.ts';
-import { sizeText } from '../kit/sizeText.ts';
-import { OwnWorker } from '../work/ownWorker.ts';
-import type { LongWork } from '../work/longWork.ts';
+import { MAX_TEXT_BYTES } from '../util/fileText.ts';
+import { sizeText } from '../util/sizeText.ts';
+import { OwnWorker } from '../scheduling/ownWorker.ts';
+import type { LongWork } from '../scheduling/longWork.ts';
 import type { Subtree, SubtreeNode } from './subtreeFile.ts';
 import type { PackedNodes, SubtreeWorker } from './subtreeWorker.ts';
 

@@ -1,7 +1,7 @@
 /** Sorts the children of nodes that were just read. */
 
-import { unwatched } from '../work/longWork.ts';
-import { sortedInTurns } from '../nodes/sortedInTurns.ts';
+import { unwatched } from '../scheduling/longWork.ts';
+import { sortedInTurns } from '../znodes/sortedInTurns.ts';
 
 export class SortingLists {
   readonly #sorting = new Map<string, Promise<void>>();

@@ -4,11 +4,11 @@ import { errorMessage } from '../../core/base/errors.ts';
 import { childPath, parentPath, describeInvalidPath } from '../../core/tree/paths.ts';
 import { aclText } from '../../inspect/data/aclText.ts';
 import { type ACL, OPEN_ACL_UNSAFE } from '../../core/wire/dataRecords.ts';
-import { parseAcl } from '../kit/acl.ts';
-import { TextFile } from '../kit/textFile.ts';
-import { textOf } from '../nodes/contentViews.ts';
-import { inTurns } from '../work/inTurns.ts';
-import type { LongWork } from '../work/longWork.ts';
+import { parseAcl } from '../util/acl.ts';
+import { TextFile } from '../util/textFile.ts';
+import { textOf } from '../znodes/contentViews.ts';
+import { inTurns } from '../scheduling/inTurns.ts';
+import type { LongWork } from '../scheduling/longWork.ts';
 
 export interface SubtreeNode {
   /** Relative to the subtree's root, which is `/`. */

@@ -6,15 +6,15 @@
 import { parentPath } from '../../core/tree/paths.ts';
 import type { CreateOptions, ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Stat } from '../../core/wire/dataRecords.ts';
-import { tellDeed } from '../events/deeds.ts';
-import { frameBudget } from '../work/frameBudget.ts';
+import { tellDeed } from '../state/deeds.ts';
+import { frameBudget } from '../scheduling/frameBudget.ts';
 import { FollowedTree } from './followedTree.svelte.ts';
-import { isConnectionLoss, isNoNode, isNotEmpty, problemOf } from '../nodes/problemText.ts';
-import type { LongWork } from '../work/longWork.ts';
+import { isConnectionLoss, isNoNode, isNotEmpty, problemOf } from '../znodes/problemText.ts';
+import type { LongWork } from '../scheduling/longWork.ts';
 import { OneShotWatches, type PastWatches, type WatchKind } from './oneShotWatches.svelte.ts';
 import { deleteSubtree, readSubtree } from './subtree.ts';
 import type { Subtree } from './subtreeFile.ts';
-import type { TreeRows } from '../nodes/treeRows.ts';
+import type { TreeRows } from '../znodes/treeRows.ts';
 import { OutdatedUndo, type Undo, undoOfDeletion, undoOfSave } from './undo.ts';
 import { lossesOf } from './undoLosses.ts';
 

@@ -2,8 +2,8 @@
 
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Stat } from '../../core/wire/dataRecords.ts';
-import type { LongWork } from '../work/longWork.ts';
-import { isBadVersion, isNoNode } from '../nodes/problemText.ts';
+import type { LongWork } from '../scheduling/longWork.ts';
+import { isBadVersion, isNoNode } from '../znodes/problemText.ts';
 import { restoreSubtree } from './carryOut.ts';
 import type { Subtree } from './subtreeFile.ts';
 

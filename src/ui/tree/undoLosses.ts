@@ -4,9 +4,9 @@ import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import { aclText } from '../../inspect/data/aclText.ts';
 import { parentPath } from '../../core/tree/paths.ts';
 import { type ACL, Perms } from '../../core/wire/dataRecords.ts';
-import { isNoAuth } from '../nodes/problemText.ts';
-import { inTurns } from '../work/inTurns.ts';
-import type { LongWork } from '../work/longWork.ts';
+import { isNoAuth } from '../znodes/problemText.ts';
+import { inTurns } from '../scheduling/inTurns.ts';
+import type { LongWork } from '../scheduling/longWork.ts';
 import { type Identity, identityOf, isAccepted, mayAllow, userWithoutHash } from './access.ts';
 import { absolute, type Subtree } from './subtreeFile.ts';
 

@@ -4,10 +4,10 @@ import { mount } from 'svelte';
 import type { Batch } from '../../../src/events/timeline.ts';
 import { Membership } from '../../../src/events/membership.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
-import SequenceView from '../../../src/ui/sequence/SequenceView.svelte';
+import MessagesPanel from '../../../src/ui/messages/MessagesPanel.svelte';
 import '../../../src/ui/app.css';
-import '../../../src/ui/stage/stage.css';
-import { StageState } from '../../../src/ui/events/stageState.svelte.ts';
+import '../../../src/ui/state/stage.css';
+import { ClusterState } from '../../../src/ui/state/clusterState.svelte.ts';
 import { sid, zxid } from '../../../src/core/wire/ids.ts';
 import { PacketType } from '../../../src/core/wire/quorumPackets.ts';
 
@@ -38,7 +38,7 @@ function* batches(count: number): Generator<Batch> {
 
 /** Returns how long it took to ingest the messages, in milliseconds. */
 export async function showSequence(messageCount: number): Promise<number> {
-  const stage = new StageState(1, Membership.ofCount(SERVER_COUNT), () => 0);
+  const cluster = new ClusterState(1, Membership.ofCount(SERVER_COUNT), () => 0);
   let tookMs = 0;
   const heard = new Promise<void>((resolve) => {
     const listen = (listener: (batch: Batch) => void): (() => void) => {
@@ -49,10 +49,10 @@ export async function showSequence(messageCount: number): Promise<number> {
       resolve();
       return () => undefined;
     };
-    stage.listen(Promise.resolve({ listen, watch: () => undefined }));
+    cluster.listen(Promise.resolve({ listen, watch: () => undefined }));
   });
   await heard;
   document.body.style.height = '40rem';
-  mount(SequenceView, { target: document.body, props: { stage } });
+  mount(MessagesPanel, { target: document.body, props: { cluster } });
   return tookMs;
 }

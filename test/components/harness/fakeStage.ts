@@ -5,25 +5,25 @@ import type { Batch } from '../../../src/events/timeline.ts';
 import { Membership } from '../../../src/events/membership.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import type { Member } from '../../../src/room/membership/admin.ts';
-import { Seats } from '../../../src/ui/stage/seats.ts';
-import { StageState } from '../../../src/ui/events/stageState.svelte.ts';
+import { Seats } from '../../../src/ui/room/seats.ts';
+import { ClusterState } from '../../../src/ui/state/clusterState.svelte.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 import { drawn } from './shown.svelte.ts';
 
 export class FakeStage {
   /** On the events' clock. */
   nowMs = 0;
-  readonly stage: StageState;
+  readonly cluster: ClusterState;
   readonly #seats = new Seats(sid(1));
   #listener: ((batch: Batch) => void) | null = null;
 
   constructor(voterCount: number) {
-    this.stage = new StageState(1, Membership.ofCount(voterCount), () => this.nowMs);
+    this.cluster = new ClusterState(1, Membership.ofCount(voterCount), () => this.nowMs);
   }
 
   static async listening(voterCount = 3): Promise<FakeStage> {
     const told = new FakeStage(voterCount);
-    told.stage.listen(
+    told.cluster.listen(
       Promise.resolve({
         listen: (listener) => {
           told.#listener = listener;
@@ -39,14 +39,14 @@ export class FakeStage {
   /** Sets the room's members and this page's links to them. */
   async setMembers(members: readonly Member[]): Promise<void> {
     const { batch } = this.#seats.changes(members, this.nowMs);
-    if (batch !== null) this.stage.tell(batch);
+    if (batch !== null) this.cluster.tell(batch);
     const links = members.flatMap(({ sid: peer, link }): readonly ProbeRecord[] => {
       if (link === null) return [];
       const event = { topic: 'room', type: 'link', peer, ...link, reason: '' } as const;
       const timeMs = this.nowMs;
       return [{ sid: sid(1), timeMs, wallTimeMs: timeMs, sequence: 1, event }];
     });
-    this.stage.tell({ sid: sid(1), records: links, missedCount: 0 });
+    this.cluster.tell({ sid: sid(1), records: links, missedCount: 0 });
     await drawn();
     flushSync();
   }

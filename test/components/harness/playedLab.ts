@@ -8,7 +8,7 @@ import { LabHost } from '../../../src/lab/labHost.ts';
 import { LabTasks } from '../../../src/lab/labTasks.ts';
 import { type LabLine, LabState } from '../../../src/ui/lab/labState.svelte.ts';
 import { WhatIfState } from '../../../src/ui/lab/whatif/whatIfState.svelte.ts';
-import { OwnWorker } from '../../../src/ui/work/ownWorker.ts';
+import { OwnWorker } from '../../../src/ui/scheduling/ownWorker.ts';
 
 const defer = (task: () => void): void => void setTimeout(task);
 

@@ -3,7 +3,7 @@
  */
 
 import { SvelteSet } from 'svelte/reactivity';
-import { type ShownTree, TreeRows } from '../../../src/ui/nodes/treeRows.ts';
+import { type ShownTree, TreeRows } from '../../../src/ui/znodes/treeRows.ts';
 
 export class WalkedTree implements ShownTree {
   selectedPath = $state('/');

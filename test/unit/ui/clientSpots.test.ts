@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type ClientOnRing, clientSpots } from '../../../src/ui/lab/clients/clientSpots.ts';
-import { type Box, overlap, ringLayout } from '../../../src/ui/stage/ringLayout.ts';
+import { type Box, overlap, ringLayout } from '../../../src/ui/cluster/ringLayout.ts';
 
 const REM = 16;
 const size = { width: 4 * REM, height: 1.5 * REM };

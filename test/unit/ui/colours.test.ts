@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { MESSAGE_KINDS } from '../../../src/events/messages.ts';
-import { ROLES } from '../../../src/ui/kit/memberText.ts';
-import { barMark, MARKS } from '../../../src/ui/events/marks.ts';
+import { ROLES } from '../../../src/ui/util/memberText.ts';
+import { barMark, MARKS } from '../../../src/ui/state/marks.ts';
 
 const sheet = ['app.css', 'stage/stage.css']
   .map((file) => readFileSync(new URL(`../../../src/ui/${file}`, import.meta.url), 'utf8'))

@@ -3,8 +3,8 @@ import { askFourLetterWord } from '../../../src/client/fourLetterWord.ts';
 import { Op, ZooKeeper } from '../../../src/client/zooKeeper.ts';
 import { SimEnsemble } from '../../../src/platform/sim/ensemble.ts';
 import { ConsoleSession } from '../../../src/ui/console/console.ts';
-import { type Deed, onDeed } from '../../../src/ui/events/deeds.ts';
-import type { LongWork } from '../../../src/ui/work/longWork.ts';
+import { type Deed, onDeed } from '../../../src/ui/state/deeds.ts';
+import type { LongWork } from '../../../src/ui/scheduling/longWork.ts';
 
 /** A console with three real servers in virtual time, connected to the first. */
 async function consoleOf() {

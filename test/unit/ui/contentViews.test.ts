@@ -10,7 +10,7 @@ import {
   viewedAs,
   viewFor,
   writeContent,
-} from '../../../src/ui/nodes/contentViews.ts';
+} from '../../../src/ui/znodes/contentViews.ts';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 

@@ -3,7 +3,7 @@
  */
 
 import { expect, test } from 'vitest';
-import { filesOfList } from '../../../src/ui/kit/droppedFiles.ts';
+import { filesOfList } from '../../../src/ui/util/droppedFiles.ts';
 
 const GIB = 1024 * 1024 * 1024;
 /** Chromium refuses to read much more in one piece. */

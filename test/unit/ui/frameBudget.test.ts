@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { FrameBudget, Lateness } from '../../../src/ui/work/frameBudget.ts';
+import { FrameBudget, Lateness } from '../../../src/ui/scheduling/frameBudget.ts';
 
 const IN_TIME_MS = 16;
 const LATE_MS = 100;

@@ -5,10 +5,10 @@
 
 import { expect, test } from 'vitest';
 import { gzipSync } from 'node:zlib';
-import { fileText } from '../../../src/ui/kit/fileText.ts';
+import { fileText } from '../../../src/ui/util/fileText.ts';
 import { planImport } from '../../../src/ui/tree/importPlan.ts';
 import { parseImport } from '../../../src/ui/tree/importFile.ts';
-import { unwatched } from '../../../src/ui/work/longWork.ts';
+import { unwatched } from '../../../src/ui/scheduling/longWork.ts';
 import { formatSubtree, type Subtree } from '../../../src/ui/tree/subtreeFile.ts';
 import { OPEN_ACL_UNSAFE, Perms } from '../../../src/core/wire/dataRecords.ts';
 

@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import type { Member } from '../../../src/room/membership/admin.ts';
-import { linkText } from '../../../src/ui/kit/memberText.ts';
-import { linkWord, type RingLink } from '../../../src/ui/stage/ringServers.ts';
+import { linkText } from '../../../src/ui/util/memberText.ts';
+import { linkWord, type RingLink } from '../../../src/ui/cluster/ringServers.ts';
 
 test.each([
   [{ via: 'webrtc' }, 'direct'],

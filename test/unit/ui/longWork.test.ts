@@ -2,10 +2,10 @@
 
 import { expect, test } from 'vitest';
 import type { TimelineRow } from '../../../src/events/rows.ts';
-import { rowsAsJsonLines } from '../../../src/ui/sequence/exportSequence.ts';
-import { inTurns } from '../../../src/ui/work/inTurns.ts';
+import { rowsAsJsonLines } from '../../../src/ui/messages/exportSequence.ts';
+import { inTurns } from '../../../src/ui/scheduling/inTurns.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
-import { unwatched } from '../../../src/ui/work/longWork.ts';
+import { unwatched } from '../../../src/ui/scheduling/longWork.ts';
 
 const ROW_COUNT = 20_000;
 const rows = Array.from({ length: ROW_COUNT }, (_, id): TimelineRow => {

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Member } from '../../../src/room/membership/admin.ts';
-import { nextLeaders } from '../../../src/ui/hall/nextLeaders.ts';
+import { nextLeaders } from '../../../src/ui/audience/nextLeaders.ts';
 import { sid as sidOf } from '../../../src/core/wire/ids.ts';
 
 const member = (

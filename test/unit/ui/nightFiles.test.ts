@@ -4,7 +4,7 @@ import { gzipSync, strToU8, zipSync } from 'fflate';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { FoundFile } from '../../../src/ui/kit/droppedFiles.ts';
+import type { FoundFile } from '../../../src/ui/util/droppedFiles.ts';
 import { tellsOfANight, withMore } from '../../../src/ui/inspect/nightFiles.ts';
 
 const found = (path: string, ...content: BlobPart[]): FoundFile => ({

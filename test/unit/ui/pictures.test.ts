@@ -11,12 +11,12 @@ import { Membership } from '../../../src/events/membership.ts';
 import { Timeline } from '../../../src/events/timeline.ts';
 import { MESSAGE_KINDS } from '../../../src/events/messages.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
-import type { Palette } from '../../../src/ui/sequence/drawSequence.ts';
-import { rowsAsSvg } from '../../../src/ui/sequence/exportSequence.ts';
-import { filterRows } from '../../../src/ui/sequence/sequenceFilter.ts';
-import { lanesOf, SequenceLayout, type Spacing } from '../../../src/ui/sequence/sequenceLayout.ts';
-import { MARKS } from '../../../src/ui/events/marks.ts';
-import { unwatched } from '../../../src/ui/work/longWork.ts';
+import type { Palette } from '../../../src/ui/messages/drawSequence.ts';
+import { rowsAsSvg } from '../../../src/ui/messages/exportSequence.ts';
+import { filterRows } from '../../../src/ui/messages/sequenceFilter.ts';
+import { lanesOf, SequenceLayout, type Spacing } from '../../../src/ui/messages/sequenceLayout.ts';
+import { MARKS } from '../../../src/ui/state/marks.ts';
+import { unwatched } from '../../../src/ui/scheduling/longWork.ts';
 
 const UPDATE = process.env['UPDATE_PICTURES'] === '1';
 const FOLDER = new URL('../../pictures/', import.meta.url);

@@ -1,7 +1,7 @@
 /** The answers for newcomers quote server counts, which must match the definition of a majority. */
 
 import { expect, test } from 'vitest';
-import { questions, spareCount } from '../../../src/ui/stage/questions.ts';
+import { questions, spareCount } from '../../../src/ui/explain/questions.ts';
 
 /** From the definition: more than half must remain. */
 function mayBeMissing(voterCount: number): number {

@@ -1,7 +1,12 @@
 /** The cluster diagram's labels are readable at any size and with any number of servers. */
 
 import { describe, expect, it } from 'vitest';
-import { type Point, type Ring, ringLayout, type Size } from '../../../src/ui/stage/ringLayout.ts';
+import {
+  type Point,
+  type Ring,
+  ringLayout,
+  type Size,
+} from '../../../src/ui/cluster/ringLayout.ts';
 
 interface Screen {
   readonly area: (count: number) => Size;

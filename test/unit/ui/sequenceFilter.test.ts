@@ -3,7 +3,7 @@ import { Timeline } from '../../../src/events/timeline.ts';
 import { Membership } from '../../../src/events/membership.ts';
 import { MESSAGE_KINDS } from '../../../src/events/messages.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
-import { filterRows } from '../../../src/ui/sequence/sequenceFilter.ts';
+import { filterRows } from '../../../src/ui/messages/sequenceFilter.ts';
 import { epoch, makeZxid, sessionId, sid, type Zxid } from '../../../src/core/wire/ids.ts';
 import { toBytes } from '../../../src/core/wire/jute.ts';
 import { encodeForwardedRequest } from '../../../src/core/wire/learnerPayloads.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { MessageRow } from '../../../src/events/rows.ts';
-import { SequenceLayout } from '../../../src/ui/sequence/sequenceLayout.ts';
-import { Flights, standsAt } from '../../../src/ui/stage/flights.ts';
+import { SequenceLayout } from '../../../src/ui/messages/sequenceLayout.ts';
+import { Flights, standsAt } from '../../../src/ui/cluster/flights.ts';
 import { sid, zxid } from '../../../src/core/wire/ids.ts';
 
 const LINE = 20;

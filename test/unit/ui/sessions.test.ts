@@ -7,9 +7,9 @@ import { describe, expect, test } from 'vitest';
 import type { ProbeEvent, SessionEvent } from '../../../src/core/ports/probe.ts';
 import type { EventBatch, Member } from '../../../src/room/membership/admin.ts';
 import { ScriptedEnsemble } from '../../sim/scriptedEnsemble.ts';
-import { RoomSessions } from '../../../src/ui/events/roomSessions.ts';
-import { endingText, SessionEndings } from '../../../src/ui/events/sessionEndings.ts';
-import { holderText, serverText, SessionHolders } from '../../../src/ui/events/sessionHolders.ts';
+import { RoomSessions } from '../../../src/ui/state/roomSessions.ts';
+import { endingText, SessionEndings } from '../../../src/ui/state/sessionEndings.ts';
+import { holderText, serverText, SessionHolders } from '../../../src/ui/state/sessionHolders.ts';
 import { CreateMode } from '../../../src/core/wire/createModes.ts';
 import { sessionId, sid } from '../../../src/core/wire/ids.ts';
 

@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import fc from 'fast-check';
-import { unwatched } from '../../../src/ui/work/longWork.ts';
-import { sortedInTurns } from '../../../src/ui/nodes/sortedInTurns.ts';
+import { unwatched } from '../../../src/ui/scheduling/longWork.ts';
+import { sortedInTurns } from '../../../src/ui/znodes/sortedInTurns.ts';
 
 test('names end up sorted, whatever their number and order', async () => {
   const names = fc.uniqueArray(fc.string({ minLength: 1, unit: 'binary' }), { maxLength: 50 });

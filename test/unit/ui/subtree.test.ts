@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { Op, ZooKeeper } from '../../../src/client/zooKeeper.ts';
 import { SimEnsemble } from '../../../src/platform/sim/ensemble.ts';
-import { problemOf } from '../../../src/ui/nodes/problemText.ts';
+import { problemOf } from '../../../src/ui/znodes/problemText.ts';
 import { carryOut } from '../../../src/ui/tree/carryOut.ts';
 import { parseImport } from '../../../src/ui/tree/importFile.ts';
 import { readPlace } from '../../../src/ui/tree/importPlace.ts';
@@ -12,7 +12,7 @@ import { deleteSubtree, readSubtree } from '../../../src/ui/tree/subtree.ts';
 import { formatSubtree, type Subtree } from '../../../src/ui/tree/subtreeFile.ts';
 import { undoOfDeletion } from '../../../src/ui/tree/undo.ts';
 import { lossesOf } from '../../../src/ui/tree/undoLosses.ts';
-import { type LongWork, unwatched } from '../../../src/ui/work/longWork.ts';
+import { type LongWork, unwatched } from '../../../src/ui/scheduling/longWork.ts';
 import { type ACL, OPEN_ACL_UNSAFE, Perms } from '../../../src/core/wire/dataRecords.ts';
 
 const anyone = (perms: number): ACL => ({ perms, id: { scheme: 'world', id: 'anyone' } });

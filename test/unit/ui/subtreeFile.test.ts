@@ -9,7 +9,7 @@ import {
   type SubtreeNode,
 } from '../../../src/ui/tree/subtreeFile.ts';
 import { OPEN_ACL_UNSAFE } from '../../../src/core/wire/dataRecords.ts';
-import { unwatched } from '../../../src/ui/work/longWork.ts';
+import { unwatched } from '../../../src/ui/scheduling/longWork.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const node = (

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ProbeEvent, StateCause } from '../../../src/core/ports/probe.ts';
 import type { Member, TabServerStatus } from '../../../src/room/membership/admin.ts';
-import { tourSteps } from '../../../src/ui/tour/tourSteps.ts';
-import { RELOAD_MS, TourWitness } from '../../../src/ui/tour/tourWitness.ts';
+import { tourSteps } from '../../../src/ui/hints/tourSteps.ts';
+import { RELOAD_MS, TourWitness } from '../../../src/ui/hints/tourWitness.ts';
 import { epoch, sid, zxid } from '../../../src/core/wire/ids.ts';
 
 let came: string[];

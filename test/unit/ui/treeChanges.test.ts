@@ -1,7 +1,7 @@
 /** Keeps a list of children up to date from watch events alone. */
 
 import { expect, test } from 'vitest';
-import { ChangeBatch, withChanges } from '../../../src/ui/nodes/treeChanges.ts';
+import { ChangeBatch, withChanges } from '../../../src/ui/znodes/treeChanges.ts';
 
 test('the list stays sorted and free of duplicates as names are added and removed', () => {
   const changed = withChanges(['b', 'd', 'f'], {

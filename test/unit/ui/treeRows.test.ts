@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import fc from 'fast-check';
 import { childPath, parentPath } from '../../../src/core/tree/paths.ts';
-import { TreeRows } from '../../../src/ui/nodes/treeRows.ts';
+import { TreeRows } from '../../../src/ui/znodes/treeRows.ts';
 
 /** What a user sees: every visible path, from the top. */
 function walked(

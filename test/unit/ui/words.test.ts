@@ -1,7 +1,7 @@
 /** Glossary terms are found in any text, and the text is left unchanged. */
 
 import { expect, test } from 'vitest';
-import { explainedParts, MEANINGS, wordOf } from '../../../src/ui/kit/words.ts';
+import { explainedParts, MEANINGS, wordOf } from '../../../src/ui/util/words.ts';
 
 test('a text keeps all its words, and explains each term once', () => {
   const text = 'Epoch 2 needs a quorum. Two quorums of an epoch share a server; sessions go on.';

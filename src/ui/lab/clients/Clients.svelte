@@ -22,7 +22,7 @@
 
   const { clients } = $derived(lab);
   const next = $derived(nextName(clients));
-  const servers = $derived(lab.stage.servers);
+  const servers = $derived(lab.cluster.servers);
   /** The server for a new client. Preferably a follower, since its writes take more steps that can be seen. */
   const host = $derived(
     servers.find(({ state }) => state === 'FOLLOWING') ??
@@ -127,7 +127,7 @@
   .verbs button {
     width: auto;
     padding: 0.1rem var(--space-2);
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   h2 {
@@ -135,7 +135,7 @@
   }
 
   p {
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   .verbs {

@@ -1,9 +1,9 @@
 <!-- The clients on the ring, each beside its server, and their messages where they are at the shown moment. -->
 <script lang="ts">
-  import { MARKS } from '../../events/marks.ts';
-  import { pageSize } from '../../kit/pageSize.svelte.ts';
-  import { cutToWidth, textWidth } from '../../sequence/textWidth.ts';
-  import { along, type Size } from '../../stage/ringLayout.ts';
+  import { MARKS } from '../../state/marks.ts';
+  import { pageSize } from '../../util/pageSize.svelte.ts';
+  import { cutToWidth, textWidth } from '../../messages/textWidth.ts';
+  import { along, type Size } from '../../cluster/ringLayout.ts';
   import type { LabState } from '../labState.svelte.ts';
   import { clientSpots, type ServerSpot } from './clientSpots.ts';
   import { letterSpots } from './letterSpots.ts';
@@ -125,7 +125,7 @@
   }
 
   line {
-    stroke: var(--quiet);
+    stroke: var(--text-muted);
     stroke-dasharray: 2 4;
     stroke-width: 1.5;
   }
@@ -142,7 +142,7 @@
 
   span {
     position: absolute;
-    font-size: var(--small);
+    font-size: var(--text-sm);
     font-weight: 600;
     white-space: nowrap;
     translate: -50% -50%;

@@ -3,7 +3,7 @@
  * covered. Pure.
  */
 
-import { type Box, meets, overlap, type Point, type Size } from '../../stage/ringLayout.ts';
+import { type Box, meets, overlap, type Point, type Size } from '../../cluster/ringLayout.ts';
 
 export interface ServerSpot extends Point {
   readonly sid: number;

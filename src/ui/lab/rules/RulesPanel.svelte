@@ -14,7 +14,7 @@
     buildRuleExampleRun,
   } from '../../../lab/rules/rules.ts';
   import type { Run } from '../../../lab/runText.ts';
-  import ProblemText from '../../kit/ProblemText.svelte';
+  import ProblemText from '../../util/ProblemText.svelte';
   import { startLabWorker } from '../startLabWorker.ts';
   import { ViolationSearch } from './violationSearch.svelte.ts';
 
@@ -183,7 +183,7 @@
     </table>
   {/if}
   {#if rule !== null}
-    <p class="quiet">
+    <p class="muted">
       In ZooKeeper: <code>{rule.zooKeeper}</code>.
       {#if rule.guard !== undefined}Taken out with it: {rule.guard}{/if}
     </p>
@@ -195,7 +195,7 @@
     display: grid;
     gap: var(--space-2);
     padding: var(--space-3);
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   h2 {
@@ -215,7 +215,7 @@
   th,
   td {
     padding: var(--space-1) var(--space-2) var(--space-1) 0;
-    border-top: 1px solid var(--line);
+    border-top: 1px solid var(--border);
     font-weight: 400;
     text-align: start;
     overflow-wrap: anywhere;
@@ -223,7 +223,7 @@
 
   thead th {
     border: 0;
-    color: var(--quiet);
+    color: var(--text-muted);
   }
 
   .moment {

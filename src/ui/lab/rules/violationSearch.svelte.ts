@@ -7,7 +7,7 @@ import type { LabTasks } from '../../../lab/labTasks.ts';
 import type { Rule } from '../../../lab/rules/rules.ts';
 import { generateRuleVariation } from '../../../lab/rules/variations.ts';
 import type { Run } from '../../../lab/runText.ts';
-import type { OwnWorker } from '../../work/ownWorker.ts';
+import type { OwnWorker } from '../../scheduling/ownWorker.ts';
 
 /** At least one candidate in ten causes a violation, so this limit is rarely reached. */
 const MAX_TRIED_COUNT = 200;

@@ -2,9 +2,9 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { errorMessage } from '../../../core/base/errors.ts';
-  import FileButton from '../../kit/FileButton.svelte';
-  import { saveFile } from '../../kit/saveFile.ts';
-  import { sizeText } from '../../kit/sizeText.ts';
+  import FileButton from '../../util/FileButton.svelte';
+  import { saveFile } from '../../util/saveFile.ts';
+  import { sizeText } from '../../util/sizeText.ts';
   import type { Disks } from '../../../lab/labWorld.ts';
   import {
     contentOfRunFile,
@@ -69,7 +69,7 @@
   {#await Promise.all([text, link])}
     <p role="status">Writing the run …</p>
   {:then [written, address]}
-    <p class="quiet">
+    <p class="muted">
       Others see the same servers at the same moment, and can go on from there in their own way.
     </p>
     {#if disks !== undefined}
@@ -109,7 +109,7 @@
   {:catch error}
     <p role="alert">This run could not be written: {String(error)}</p>
   {/await}
-  <p role="status" class="quiet">{told}</p>
+  <p role="status" class="muted">{told}</p>
   <h3>Open another run</h3>
   <textarea
     bind:value={pasted}
@@ -158,10 +158,10 @@
   pre {
     max-height: 12rem;
     overflow: auto;
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   h3 {
-    font-size: var(--body);
+    font-size: var(--text-md);
   }
 </style>

@@ -30,7 +30,7 @@
   let told: string | null = $state(null);
 
   function share(): void {
-    lab.stage.playhead.pause();
+    lab.cluster.playhead.pause();
     text = runAsText(lab.run, lab.position);
   }
 
@@ -44,13 +44,13 @@
         told =
           'This run was made with another version of Tabkeeper, and goes another way here. What its author says about it may not be true.';
       }
-      lab.stage.playhead.pause();
+      lab.cluster.playhead.pause();
       await lab.open(
         run,
         undefined,
         position === null ? null : { position, seenMs: position.timeMs },
       );
-      if (position === null && !prefersReducedMotion.current) lab.stage.playhead.play();
+      if (position === null && !prefersReducedMotion.current) lab.cluster.playhead.play();
     } catch (error) {
       told = errorMessage(error);
     } finally {

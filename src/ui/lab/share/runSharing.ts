@@ -6,8 +6,8 @@ import type { RunPosition } from '../../../lab/playback.ts';
 import { MAX_RUN_FILE_BYTES, MAX_RUN_LENGTH } from '../../../lab/runLimits.ts';
 import type { Run } from '../../../lab/runText.ts';
 import type { SharedRun } from '../../../lab/sharedRun.ts';
-import { fileText } from '../../kit/fileText.ts';
-import { sizeText } from '../../kit/sizeText.ts';
+import { fileText } from '../../util/fileText.ts';
+import { sizeText } from '../../util/sizeText.ts';
 import { askOnce } from '../askOnce.ts';
 
 /** Longest link to offer. Some chat and mail programs cut longer ones. */

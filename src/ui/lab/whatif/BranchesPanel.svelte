@@ -20,7 +20,7 @@
 
 <section aria-label="Branches" data-testid="branches">
   {#if branches.length < 2}
-    <p class="quiet">
+    <p class="muted">
       <strong>What if?</strong> Go back in time and do something else. This run stays, to come back to.
     </p>
   {:else}
@@ -37,7 +37,7 @@
             <span class="name">
               {#if deed === null}The first run{:else}<code>{deed}</code> {atText}{/if}
             </span>
-            <span class="quiet">{outcome ?? '…'}</span>
+            <span class="muted">{outcome ?? '…'}</span>
           </button>
         </li>
       {/each}
@@ -48,7 +48,7 @@
 <style>
   p,
   ul {
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   ul {
@@ -71,12 +71,12 @@
 
   .name::before {
     margin-inline-end: var(--space-2);
-    color: var(--line);
+    color: var(--border);
     content: '●';
   }
 
   [aria-current='true'] {
-    background: var(--raised);
+    background: var(--surface-muted);
   }
 
   [aria-current='true'] .name::before {

@@ -45,7 +45,7 @@
     </select>
     {#if problem === null}
       <span
-        class="quiet"
+        class="muted"
         title="Each is played now, with other dice from this moment on"
         data-testid="future-count"
       >
@@ -54,7 +54,7 @@
     {/if}
   </div>
   {#if problem !== null}
-    <p class="quiet">{problem}</p>
+    <p class="muted">{problem}</p>
   {:else}
     <dl>
       {#each rows as { what, value, isSure } (what)}
@@ -65,7 +65,7 @@
       {/each}
     </dl>
     {#if count < DEFAULT_FUTURE_COUNT}
-      <p class="quiet">Fewer than {DEFAULT_FUTURE_COUNT}, as each plays this long run again.</p>
+      <p class="muted">Fewer than {DEFAULT_FUTURE_COUNT}, as each plays this long run again.</p>
     {/if}
   {/if}
 </section>
@@ -81,19 +81,19 @@
   select {
     min-width: 0;
     padding: var(--space-1);
-    font-size: var(--small);
+    font-size: var(--text-sm);
     font-weight: 650;
   }
 
   span {
-    font-size: var(--small);
+    font-size: var(--text-sm);
     white-space: nowrap;
   }
 
   p,
   dl {
     margin: var(--space-1) 0 0;
-    font-size: var(--small);
+    font-size: var(--text-sm);
   }
 
   dl div {
@@ -109,6 +109,6 @@
   }
 
   .sure dd {
-    color: var(--following);
+    color: var(--follower);
   }
 </style>

@@ -48,7 +48,7 @@
   <ReturnCurves
     curves={whatIf.curves}
     askedMs={asked.timeMs}
-    momentMs={lab.stage.playhead.momentMs ?? 0}
+    momentMs={lab.cluster.playhead.momentMs ?? 0}
     {xOf}
     {width}
     onmove={(atMs) => lab.show(atMs)}

@@ -4,7 +4,7 @@
 -->
 <script lang="ts">
   import type { CurvePoint, DurabilityCurves } from '../../../lab/curves.ts';
-  import { pageSize } from '../../kit/pageSize.svelte.ts';
+  import { pageSize } from '../../util/pageSize.svelte.ts';
   import { returnText } from './futureText.ts';
 
   interface Props {
@@ -95,7 +95,7 @@
     {/if}
     <path class="answered" d={pathOf(answered)} />
     <path class="safe" d={pathOf(safe)} />
-    <text class="quiet" x={lens.left} y={topY - 0.35 * rem}>{curves.futureCount} futures</text>
+    <text class="muted" x={lens.left} y={topY - 0.35 * rem}>{curves.futureCount} futures</text>
     <text class="safe" x={safeX} y={(topY + bottomY) / 2} text-anchor="end">
       safe if the power fails
     </text>
@@ -136,13 +136,13 @@
   }
 
   .lens {
-    stroke: var(--line);
+    stroke: var(--border);
     stroke-width: 1;
-    fill: color-mix(in srgb, var(--raised) 70%, transparent);
+    fill: color-mix(in srgb, var(--surface-muted) 70%, transparent);
   }
 
   .rail {
-    stroke: var(--line);
+    stroke: var(--border);
     stroke-width: 1;
   }
 
@@ -153,7 +153,7 @@
   }
 
   path.safe {
-    stroke: var(--following);
+    stroke: var(--follower);
   }
 
   path.answered {
@@ -168,7 +168,7 @@
 
   text {
     fill: var(--text);
-    stroke: var(--ground);
+    stroke: var(--bg);
     stroke-width: 4;
     font-size: 0.8rem;
     font-weight: 650;
@@ -176,15 +176,15 @@
   }
 
   text.safe {
-    fill: var(--following);
+    fill: var(--follower);
   }
 
   text.answered {
     fill: var(--accent);
   }
 
-  text.quiet {
-    fill: var(--quiet);
+  text.muted {
+    fill: var(--text-muted);
     font-weight: 400;
   }
 

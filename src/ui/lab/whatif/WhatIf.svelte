@@ -4,7 +4,7 @@
   import { firstCommandAfterFork } from '../../../lab/branches.ts';
   import { chooseFutureCount } from '../../../lab/futureCount.ts';
   import type { FutureFault } from '../../../lab/futures.ts';
-  import { virtualTimeText } from '../../kit/timeText.ts';
+  import { virtualTimeText } from '../../util/timeText.ts';
   import type { LabState } from '../labState.svelte.ts';
   import BranchesPanel from './BranchesPanel.svelte';
   import FuturesPanel from './FuturesPanel.svelte';
@@ -23,7 +23,7 @@
 
   let turn: FutureFault = $state('powerCut');
 
-  const stands = $derived(!lab.stage.playhead.isPlaying);
+  const stands = $derived(!lab.cluster.playhead.isPlaying);
   /** Identifies the question. Null while the run is playing, since there is no fixed moment then. */
   const asked = $derived(stands ? JSON.stringify([turn, lab.position]) : null);
   /** The question that the futures of `whatIf` belong to. */

@@ -9,7 +9,7 @@ import type { LabTasks } from '../../../lab/labTasks.ts';
 import type { WriteTiming, WriteTimingQuery } from '../../../lab/noReturn.ts';
 import type { RunOutcome } from '../../../lab/outcome.ts';
 import type { Run } from '../../../lab/runText.ts';
-import type { OwnWorker } from '../../work/ownWorker.ts';
+import type { OwnWorker } from '../../scheduling/ownWorker.ts';
 
 type WhatIfWorker = OwnWorker<LabTasks>;
 

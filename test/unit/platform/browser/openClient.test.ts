@@ -3,7 +3,7 @@ import { InvitePermissionError, openClient } from '../../../../src/platform/brow
 import { Op, type ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { ErrorCode, KeeperError } from '../../../../src/core/wire/errorCodes.ts';
 import { errorText } from '../../../../src/ui/console/printing.ts';
-import { problemOf } from '../../../../src/ui/nodes/problemText.ts';
+import { problemOf } from '../../../../src/ui/znodes/problemText.ts';
 import { writeGetDataResponse } from '../../../../src/core/wire/clientResponses.ts';
 import { toBytes } from '../../../../src/core/wire/jute.ts';
 import { type FakeConnection, type FakeRequest, fakeWorld } from '../../client/fakeServer.ts';

@@ -1,0 +1,21 @@
+/** Shows the page of an audience, for a phone that holds no server. */
+
+import { mount } from 'svelte';
+import { findRoomServer } from '../../platform/browser/roomServerElsewhere.ts';
+import { type LinkFlaw, parseRoomLink } from '../../room/membership/roomLink.ts';
+import { applyChosenTheme } from '../util/theme.ts';
+import AudiencePage from './AudiencePage.svelte';
+import { AudienceState } from './audienceState.svelte.ts';
+
+/** Enters the room of a link. If the link is wrong, returns its flaws instead. */
+export async function showAudience(href: string): Promise<readonly LinkFlaw[]> {
+  const parsed = parseRoomLink(href);
+  if (parsed.kind !== 'room') return parsed.kind === 'bad' ? parsed.flaws : [];
+  const target = document.querySelector('#app');
+  if (target === null) throw new Error('the page has lost its #app');
+  applyChosenTheme();
+  document.title = 'Audience · Tabkeeper';
+  const audience = new AudienceState(parsed.link, await findRoomServer());
+  mount(AudiencePage, { target, props: { audience } });
+  return [];
+}

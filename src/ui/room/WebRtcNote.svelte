@@ -1,0 +1,26 @@
+<!-- Shown while the browser refuses this tab new WebRTC connections. Says what helps. -->
+<script lang="ts">
+  import { onMount } from 'svelte';
+  import { watchWebRtcRefusal } from '../../platform/browser/net/webRtcRefusal.ts';
+  import ProblemText from '../util/ProblemText.svelte';
+
+  let refusal: string | null = $state(null);
+
+  onMount(() => watchWebRtcRefusal((now) => (refusal = now)));
+</script>
+
+{#if refusal !== null}
+  <div class="note">
+    <ProblemText testid="webrtc-refused">
+      This browser opens no more WebRTC connections for this tab ({refusal}). If links are slow or
+      missing, close the tab and open the room’s link again.
+    </ProblemText>
+  </div>
+{/if}
+
+<style>
+  .note {
+    margin-bottom: var(--space-2);
+    font-size: var(--text-sm);
+  }
+</style>

@@ -1,0 +1,246 @@
+/**
+ * The state of the cluster: a timeline of events and the shown moment. All parts of the cluster are drawn from it. The
+ * events can come from a room, a simulation or a recording.
+ */
+
+import { untrack } from 'svelte';
+import type { EnsemblePicture } from '../../events/ensemblePicture.ts';
+import type { Membership } from '../../events/membership.ts';
+import { type Headline, pickHeadline } from '../../events/headline.ts';
+import type { Explanation } from '../../events/reasons.ts';
+import type { MessageRow, TimelineRow } from '../../events/rows.ts';
+import { serverViews, type ServerView } from '../../events/serverViews.ts';
+import { type Batch, Timeline } from '../../events/timeline.ts';
+import type { ProbeTopic } from '../../core/ports/probe.ts';
+import { frameBudget } from '../scheduling/frameBudget.ts';
+import { Playhead } from './playhead.svelte.ts';
+
+/** A stream of probe events. */
+export interface EventSource {
+  listen(listener: (batch: Batch) => void): () => void;
+  /** Asks for these topics too. Events that come with every write are limited to `perSecondCount` for each server. */
+  watch(topics: readonly ProbeTopic[], perSecondCount: number): void;
+}
+
+/** Where the servers are: in a room's tabs, in the lab, or wherever those logs come from. */
+export type Scene = 'room' | 'lab' | 'logs';
+
+export interface FreshMessages {
+  readonly rows: readonly MessageRow[];
+  readonly untoldCount: number;
+}
+
+/** Explanations used for the sentence and the list. Many, since the last election may be long ago. */
+const REASONS_COUNT = 400;
+const DETAILS_COUNT = 200;
+/** Older messages are not shown on their way. */
+const LIVE_MS = 2_000;
+/** Interval for updating the number of missing events, which changes all the time. */
+const MISSED_MS = 1_000;
+/** Interval for updates of an invisible cluster. Screen readers and programs still read it. */
+const HIDDEN_INTERVAL_MS = 1_000;
+const EVERY_MESSAGE: readonly ProbeTopic[] = ['packet', 'txn'];
+const DETAILS: readonly ProbeTopic[] = ['txn', 'request'];
+
+export class ClusterState {
+  /** Replaced when a recording continues differently from some moment on. */
+  timeline: Timeline;
+  readonly playhead: Playhead;
+  /** Grows whenever something must be drawn, a few times a second at most. */
+  version = $state(0);
+  /** Whether the servers also send proposals, ACKs, commits and pings. Only done while the cluster is visible. */
+  everyMessage = $state(true);
+  details = $state(false);
+  missedCount = $state(0);
+  /** Why nothing can be shown, in words. */
+  trouble: string | null = $state(null);
+  /** The row chosen in the conversation. The ring highlights it. */
+  chosen: TimelineRow | null = $state.raw(null);
+
+  /** The number of events up to the shown moment. The values below are computed again only when it changes. */
+  readonly #happenedCount: number = $derived.by(() =>
+    this.version >= 0 && !this.playhead.isLive
+      ? this.timeline.countAt(this.playhead.atMs)
+      : Infinity,
+  );
+  readonly picture: EnsemblePicture = $derived.by(() =>
+    this.#at((atMs) => this.timeline.pictureAt(atMs)),
+  );
+  readonly servers: readonly ServerView[] = $derived.by(() =>
+    serverViews(this.picture, this.timeline),
+  );
+  /** The explanations up to the shown moment, in order of time. Includes details if these are switched on. */
+  readonly explanations: readonly Explanation[] = $derived.by(() =>
+    this.#at((atMs) =>
+      this.timeline.reasonsUntil(atMs, REASONS_COUNT, this.details ? DETAILS_COUNT : 0),
+    ),
+  );
+  /** The event that best explains the state at the shown moment. */
+  readonly headline: Headline | undefined = $derived.by(() =>
+    pickHeadline(
+      this.explanations.filter(({ weight }) => weight !== 'detail'),
+      this.timeline.membership,
+    ),
+  );
+
+  readonly #nowMs: () => number;
+  #source: EventSource | null = null;
+  #isSeen = true;
+  #drawnMs = -Infinity;
+  #hiddenTimer: ReturnType<typeof setTimeout> | undefined;
+  #missedShownMs = -Infinity;
+  #missedTimer: ReturnType<typeof setTimeout> | undefined;
+  #untoldCount = 0;
+  #stops: (() => void)[] = [];
+
+  /**
+   * `self`: this page's server. `nowMs`: the present by the events' clock. `endMs`: the end of a recording. `isLab`:
+   * false for a recording that was read from logs.
+   */
+  constructor(
+    self: number,
+    membership: Membership,
+    nowMs: () => number,
+    endMs?: () => number,
+    isLab = endMs !== undefined,
+  ) {
+    this.timeline = new Timeline({ self, membership, isLab });
+    this.playhead = new Playhead(() => this.timeline, endMs === undefined ? {} : { endMs });
+    this.#nowMs = nowMs;
+  }
+
+  /** Switches to a timeline that differs from some moment on. */
+  replace(timeline: Timeline): void {
+    this.timeline = timeline;
+    this.version++;
+  }
+
+  get scene(): Scene {
+    if (this.playhead.hasPresent) return 'room';
+    return this.timeline.isLab ? 'lab' : 'logs';
+  }
+
+  /** The shown moment by the events' clock. */
+  get nowMs(): number {
+    return this.playhead.momentMs ?? this.#nowMs();
+  }
+
+  get liveMs(): number {
+    return this.#nowMs();
+  }
+
+  /** Starts to listen. Returns a function that stops it. */
+  listen(source: Promise<EventSource>): () => void {
+    let stopped = false;
+    source.then(
+      (loaded) => {
+        if (stopped) return;
+        this.#source = loaded;
+        this.#stops = [
+          loaded.listen((batch) => this.tell(batch)),
+          // On a busy machine fewer events are requested, since fewer can be drawn.
+          frameBudget.onChange(() => this.#watch()),
+        ];
+      },
+      (error: unknown) => {
+        this.trouble = `What the servers tell could not be loaded (${String(error)}). Reload the page.`;
+      },
+    );
+    return () => {
+      stopped = true;
+      clearTimeout(this.#missedTimer);
+      clearTimeout(this.#hiddenTimer);
+      for (const stop of this.#stops) stop();
+      this.#source?.watch([], 0);
+    };
+  }
+
+  /** Adds events. Also called for those that the source does not contain, such as the room's seats. */
+  tell(batch: Batch): void {
+    this.timeline.add(batch);
+    // Each missing message is two missing events.
+    if (this.everyMessage) this.#untoldCount += Math.ceil(batch.missedCount / 2);
+    this.#drawSoon();
+  }
+
+  setEveryMessage(everyMessage: boolean): void {
+    this.everyMessage = everyMessage;
+    this.#watch();
+  }
+
+  /** Events of single writes are requested only while the cluster is visible. */
+  see(isSeen: boolean): void {
+    if (isSeen === this.#isSeen) return;
+    this.#isSeen = isSeen;
+    this.#watch();
+    if (isSeen) frameBudget.draw(this.#draw);
+  }
+
+  /** Sets whether every commit, session and watch gets a sentence too. */
+  setDetails(details: boolean): void {
+    this.details = details;
+    this.#watch();
+  }
+
+  /** Returns the messages since the last call, for showing them on their way. */
+  takeFresh(): FreshMessages {
+    const untoldCount = this.#untoldCount;
+    this.#untoldCount = 0;
+    const liveFromMs = this.#nowMs() - LIVE_MS;
+    return {
+      rows: this.timeline.takeFresh().filter(({ atMs }) => atMs >= liveFromMs),
+      untoldCount,
+    };
+  }
+
+  /**
+   * Computes a value for the shown moment. Svelte runs it again only after new events, or if others have happened by
+   * then.
+   */
+  #at<Value>(ask: (atMs: number) => Value): Value {
+    const isAsked = this.version >= 0 && this.#happenedCount >= 0;
+    return ask(isAsked ? untrack(() => this.playhead.atMs) : Infinity);
+  }
+
+  #watch(): void {
+    const { eventsPerSecondCount } = frameBudget.allowance;
+    const topics = [
+      ...(this.everyMessage && this.#isSeen ? EVERY_MESSAGE : []),
+      ...(this.details ? DETAILS : []),
+    ];
+    this.#source?.watch(topics, eventsPerSecondCount);
+  }
+
+  /** Uses a timer while the page is hidden, since it has no frames then. */
+  #drawSoon(): void {
+    if (this.#isSeen) frameBudget.draw(this.#draw);
+    else {
+      const waitMs = this.#drawnMs + HIDDEN_INTERVAL_MS - performance.now();
+      this.#hiddenTimer ??= setTimeout(this.#draw, Math.max(0, waitMs));
+    }
+  }
+
+  readonly #draw = (): void => {
+    clearTimeout(this.#hiddenTimer);
+    this.#hiddenTimer = undefined;
+    this.#drawnMs = performance.now();
+    this.version++;
+    this.#drawMissed();
+  };
+
+  #drawMissed(): void {
+    let missed = 0;
+    for (const count of this.timeline.missed.values()) missed += count;
+    if (missed === this.missedCount || this.#missedTimer !== undefined) return;
+    const waitMs = this.#missedShownMs + MISSED_MS - performance.now();
+    if (waitMs > 0) {
+      this.#missedTimer = setTimeout(() => {
+        this.#missedTimer = undefined;
+        this.#drawSoon();
+      }, waitMs);
+      return;
+    }
+    this.#missedShownMs = performance.now();
+    this.missedCount = missed;
+  }
+}
