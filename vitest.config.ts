@@ -56,6 +56,9 @@ const components = defineProject({
   // Vite reloads the page if it discovers a dependency during a test.
   optimizeDeps: {
     include: [
+      'bits-ui',
+      'paneforge',
+      'tinykeys',
       'comlink',
       'fflate',
       '@noble/hashes/*',
@@ -65,6 +68,8 @@ const components = defineProject({
       'svelte/reactivity',
       'uqr',
     ],
+    // Each icon is one small module, and there are too many to list.
+    exclude: ['@lucide/svelte'],
   },
   test: {
     name: 'components',

@@ -6,7 +6,7 @@
 import { describeLinkFlaw } from '../room/membership/linkProblems.ts';
 import type { LinkFlaw, VoterCount } from '../room/membership/roomLink.ts';
 import './app.css';
-import { watchForNewVersion } from './util/newVersion.ts';
+import { startPage } from './shell/startPage.ts';
 
 /** Some programs change the `#` of a room's link to `%23` when they pass it on. */
 const ENCODED_MARK = /%23(?=room(=|%3D))/i;
@@ -61,12 +61,6 @@ async function showFront(flaws: readonly LinkFlaw[]): Promise<void> {
   });
 }
 
-function notLoaded(error: unknown): void {
-  document.body.textContent =
-    'A part of Tabkeeper could not be loaded. Reload this page once its address can be reached.';
-  reportError(error);
-}
-
 function show(): Promise<void> {
   // A key in the path would be sent again with each reload. The fragment is never sent.
   if (ENCODED_MARK.test(location.pathname))
@@ -75,7 +69,6 @@ function show(): Promise<void> {
   return AUDIENCE.test(location.hash) ? showHall() : showRoom();
 }
 
-watchForNewVersion();
-show().catch(notLoaded);
+startPage(show);
 // Pasting another room's link into the address bar changes only the fragment, so the browser does not reload.
 window.addEventListener('hashchange', () => location.reload());

@@ -16,7 +16,6 @@ import {
 import App from './App.svelte';
 import { openDoor } from './guests/openDoor.ts';
 import { mayKeepData } from './util/siteData.ts';
-import { applyChosenTheme } from './util/theme.ts';
 import { pageState } from './pageState.svelte.ts';
 import { missingFeatures } from './support.ts';
 
@@ -42,7 +41,6 @@ export function enterNewRoom(link: RoomLink, makeWorker: () => Worker): void {
 function show(link: RoomLink, isNewRoom: boolean, makeWorker: () => Worker): void {
   const target = document.querySelector('#app');
   if (target === null) throw new Error('the page has lost its #app');
-  applyChosenTheme();
   pageState.page = { kind: 'joining', voterCount: link.servers };
   const missing = missingFeatures();
   if (missing.length > 0) pageState.page = { kind: 'unsupported', missing };

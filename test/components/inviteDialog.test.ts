@@ -5,7 +5,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
 import InviteDialog from '../../src/ui/room/InviteDialog.svelte';
-import { setProjector } from '../../src/ui/util/theme.ts';
+import { setProjector } from '../../src/ui/shell/theme.ts';
 import { show } from './harness/shown.svelte.ts';
 
 const ROOM = '#room=rMrJ2xYq&servers=3&key=AAAAAAAAAAAAAAAAAAAAAA';

@@ -6,7 +6,7 @@
   import type { QuestionDraft } from '../../room/audience/asker.ts';
   import type { Member, TabServerStatus } from '../../room/membership/admin.ts';
   import type { RoomSecret } from '../../room/membership/roomLink.ts';
-  import ProblemText from '../util/ProblemText.svelte';
+  import ErrorText from '../design/ErrorText.svelte';
   import AnswerBars from './AnswerBars.svelte';
   import AskForm from './AskForm.svelte';
   import { nextLeaders } from './nextLeaders.ts';
@@ -99,7 +99,7 @@
       {/if}
     </div>
     {#if isWriting}<AskForm onask={ask} />{/if}
-    {#if problem !== ''}<ProblemText>{problem}</ProblemText>{/if}
+    {#if problem !== ''}<ErrorText>{problem}</ErrorText>{/if}
     {#if question !== null}
       <h3>{question.text}</h3>
       <AnswerBars

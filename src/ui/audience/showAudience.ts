@@ -3,7 +3,6 @@
 import { mount } from 'svelte';
 import { findRoomServer } from '../../platform/browser/roomServerElsewhere.ts';
 import { type LinkFlaw, parseRoomLink } from '../../room/membership/roomLink.ts';
-import { applyChosenTheme } from '../util/theme.ts';
 import AudiencePage from './AudiencePage.svelte';
 import { AudienceState } from './audienceState.svelte.ts';
 
@@ -13,7 +12,6 @@ export async function showAudience(href: string): Promise<readonly LinkFlaw[]> {
   if (parsed.kind !== 'room') return parsed.kind === 'bad' ? parsed.flaws : [];
   const target = document.querySelector('#app');
   if (target === null) throw new Error('the page has lost its #app');
-  applyChosenTheme();
   document.title = 'Audience · Tabkeeper';
   const audience = new AudienceState(parsed.link, await findRoomServer());
   mount(AudiencePage, { target, props: { audience } });

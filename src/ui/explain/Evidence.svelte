@@ -4,7 +4,7 @@
   import type { Explanation } from '../../events/reasons.ts';
   import { formatCandidate } from '../../events/sentence.ts';
   import type { ProbeRecord } from '../../core/ports/probe.ts';
-  import ExplainedText from '../util/ExplainedText.svelte';
+  import GlossaryText from '../design/GlossaryText.svelte';
   import { zxidToString } from '../../core/wire/ids.ts';
 
   interface Props {
@@ -45,7 +45,7 @@
   {/if}
   {#if reason.rule !== ''}<p>
       <strong>The rule.</strong>
-      <ExplainedText text={reason.rule} />
+      <GlossaryText text={reason.rule} />
     </p>{/if}
   {#if reason.source !== 'none'}
     <p class="muted">In ZooKeeper: <code data-testid="source">{reason.source}</code></p>

@@ -4,7 +4,7 @@
   import type { Explanation } from '../../events/reasons.ts';
   import { lowercaseFirstLetter } from '../../events/sentence.ts';
   import { sid } from '../../core/wire/ids.ts';
-  import ExplainedText from '../util/ExplainedText.svelte';
+  import GlossaryText from '../design/GlossaryText.svelte';
   import { agoText } from '../util/timeText.ts';
   import { nameOf } from '../state/names.ts';
   import Evidence from './Evidence.svelte';
@@ -72,7 +72,7 @@
           <span class="muted">{emptyText}</span>
         {:else}
           <strong>{name}</strong>
-          <ExplainedText text={lowercaseFirstLetter(shown.sentence)} />
+          <GlossaryText text={lowercaseFirstLetter(shown.sentence)} />
         {/if}
       </span>{/key}
   </p>

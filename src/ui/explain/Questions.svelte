@@ -1,8 +1,8 @@
 <!-- Answers to newcomers' questions with this room's numbers, and explanations of the most important words. -->
 <script lang="ts">
-  import ExplainedText from '../util/ExplainedText.svelte';
-  import ExplainedWord from '../util/ExplainedWord.svelte';
-  import { WORDS } from '../util/words.ts';
+  import GlossaryText from '../design/GlossaryText.svelte';
+  import GlossaryTerm from '../design/GlossaryTerm.svelte';
+  import { TERMS } from '../design/glossary.ts';
   import { questions } from './questions.ts';
 
   interface Props {
@@ -17,13 +17,13 @@
   {#each questions(voterCount) as { question, answer, tryIt } (question)}
     <details name="questions">
       <summary>{question}</summary>
-      <p><ExplainedText text={answer} /></p>
+      <p><GlossaryText text={answer} /></p>
       <p class="muted">{tryIt}</p>
     </details>
   {/each}
   <p>
     In a word:
-    {#each WORDS as word, index (word)}{index > 0 ? ', ' : ''}<ExplainedWord {word} />{/each}
+    {#each TERMS as word, index (word)}{index > 0 ? ', ' : ''}<GlossaryTerm term={word} />{/each}
   </p>
 </section>
 

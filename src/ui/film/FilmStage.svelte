@@ -7,7 +7,6 @@
   import { LOGS_ABSENCE } from './logsAbsence.ts';
   import ClusterView from '../cluster/ClusterView.svelte';
   import Headline from '../explain/Headline.svelte';
-  import '../state/stage.css';
   import ServerDetails from '../cluster/ServerDetails.svelte';
 
   interface Props {

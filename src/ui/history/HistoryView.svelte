@@ -4,7 +4,7 @@
   import type { Admin, Member, TabServerStatus } from '../../room/membership/admin.ts';
   import TreeList from '../znodes/TreeList.svelte';
   import WorkBar from '../scheduling/WorkBar.svelte';
-  import ProblemText from '../util/ProblemText.svelte';
+  import ErrorText from '../design/ErrorText.svelte';
   import type { SessionSource } from '../state/roomSessions.ts';
   import { serverText } from '../state/sessionHolders.ts';
   import ComparePanel from './ComparePanel.svelte';
@@ -63,7 +63,7 @@
 
   <WorkBar work={history.work} percent />
   {#if history.problem !== null}
-    <ProblemText testid="history-problem">{history.problem}</ProblemText>
+    <ErrorText testid="history-problem">{history.problem}</ErrorText>
   {/if}
   {#if status.stopped !== null}
     <p class="row notice" role="status" data-testid="history-stopped">
@@ -85,10 +85,10 @@
     {/if}
   {:else}
     {#each damage as { file, text }, index (index)}
-      <ProblemText testid="history-damage" alert={false}>
+      <ErrorText testid="history-damage" alert={false}>
         <span class="mono">{file}</span>
         {text}
-      </ProblemText>
+      </ErrorText>
     {/each}
     {#if report.txnCount === 0}
       <p data-testid="history-empty">

@@ -1,7 +1,7 @@
 <!-- A transaction as a sentence, with ZooKeeper's facts about it and the transactions around it. -->
 <script lang="ts">
   import type { Member } from '../../room/membership/admin.ts';
-  import FactList from '../util/FactList.svelte';
+  import FactList from '../design/FactList.svelte';
   import type { SessionSource } from '../state/roomSessions.ts';
   import { holderText, serverText } from '../state/sessionHolders.ts';
   import { dateAndTime, preciseTimeOfDay } from '../util/timeText.ts';

@@ -3,7 +3,6 @@
   import type { LinkProblem } from '../../room/membership/linkProblems.ts';
   import type { VoterCount } from '../../room/membership/roomLink.ts';
   import { pageUrl } from '../util/pageUrl.ts';
-  import { toggleTheme } from '../util/theme.ts';
   import RoomForm from './RoomForm.svelte';
 
   interface Props {
@@ -41,7 +40,6 @@
 <div class="page">
   <header class="row">
     <span class="brand">Tabkeeper</span>
-    <button onclick={() => toggleTheme()}>Light / dark</button>
   </header>
 
   <main>

@@ -6,7 +6,6 @@
   import { LabState } from '../lab/labState.svelte.ts';
   import ClusterView from '../cluster/ClusterView.svelte';
   import Headline from '../explain/Headline.svelte';
-  import '../state/stage.css';
 
   const worker = new Worker(new URL('../../lab/labWorker.ts', import.meta.url), { type: 'module' });
   const lab = new LabState(worker);

@@ -1,7 +1,7 @@
 <!-- A cause: a sentence, how certain it is, what shows it and what speaks against it. -->
 <script lang="ts">
   import type { Cause } from '../../inspect/logs/incident.ts';
-  import ExplainedText from '../util/ExplainedText.svelte';
+  import GlossaryText from '../design/GlossaryText.svelte';
   import { pageUrl } from '../util/pageUrl.ts';
   import { timeOfDay } from '../util/timeText.ts';
   import { compressForLink } from '../../lab/packedText.ts';
@@ -53,7 +53,7 @@
       {whenText}
     </span>
   </summary>
-  <p><ExplainedText text={cause.text} /></p>
+  <p><GlossaryText text={cause.text} /></p>
   <p data-testid="remedy"><strong>What to do:</strong> {cause.remedy}</p>
   <div class="row">
     <button

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { errorMessage } from '../../core/base/errors.ts';
   import type { LogLineLocation, LogExcerpt } from '../../inspect/logs/incident.ts';
-  import ProblemText from '../util/ProblemText.svelte';
+  import ErrorText from '../design/ErrorText.svelte';
 
   interface Props {
     place: LogLineLocation;
@@ -36,7 +36,7 @@
       {/each}
     </ol>
   {:catch error}
-    <ProblemText>{errorMessage(error)}</ProblemText>
+    <ErrorText>{errorMessage(error)}</ErrorText>
   {/await}
 </figure>
 

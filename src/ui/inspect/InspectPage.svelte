@@ -6,10 +6,9 @@
   import { onMount } from 'svelte';
   import { isFilm } from '../film/filmFiles.ts';
   import { FRONT_URL } from '../util/pageUrl.ts';
-  import { toggleTheme } from '../util/theme.ts';
   import { type FoundFile, foundInDrop, foundInList, readAll } from '../util/droppedFiles.ts';
-  import ExplainedText from '../util/ExplainedText.svelte';
-  import NotLoaded from '../util/NotLoaded.svelte';
+  import GlossaryText from '../design/GlossaryText.svelte';
+  import LoadError from '../design/LoadError.svelte';
   import WorkBar from '../scheduling/WorkBar.svelte';
   import FilesPanel from '../storage/FilesPanel.svelte';
   import TryInLab from '../storage/TryInLab.svelte';
@@ -127,7 +126,6 @@
       <span class="muted">Inspector</span>
     </div>
     <div class="row">
-      <button onclick={() => toggleTheme()}>Light / dark</button>
       {#if night !== null}<button onclick={() => chooser?.click()}>Add files</button>{/if}
       {#if phase.kind === 'open' || night !== null || film !== null}
         <button onclick={close}>Open another</button>
@@ -142,7 +140,7 @@
       {:then { default: FilmPage }}
         <FilmPage file={film} />
       {:catch}
-        <NotLoaded what="The film" />
+        <LoadError />
       {/await}
     {:else if night !== null}
       {#await import('../incident/IncidentView.svelte')}
@@ -155,7 +153,7 @@
           />
         {/key}
       {:catch}
-        <NotLoaded what="The view of that night" />
+        <LoadError />
       {/await}
     {:else if phase.kind === 'open'}
       <TryInLab take={() => inspect.takeForLab()} />
@@ -212,7 +210,7 @@
             <button class="primary" onclick={() => chooser?.click()}>Choose files</button>
           </div>
           <p class="muted">
-            <ExplainedText
+            <GlossaryText
               text="Data files show you every transaction in a table, and the tree as it was at any zxid. Checksums and digests are verified. Where a log is damaged, you see the exact byte."
             />
           </p>

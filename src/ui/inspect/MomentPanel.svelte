@@ -7,7 +7,7 @@
   import { floorText } from '../history/historyText.ts';
   import NodeStory from '../history/NodeStory.svelte';
   import PastNode from '../history/PastNode.svelte';
-  import ExplainedText from '../util/ExplainedText.svelte';
+  import GlossaryText from '../design/GlossaryText.svelte';
   import Icon from '../util/Icon.svelte';
 
   interface Props {
@@ -76,7 +76,7 @@
   {/if}
   {#if page?.lacksBeginning}
     <p class="problem" role="alert">
-      <ExplainedText
+      <GlossaryText
         text="No snapshot holds what was before the first log, so this tree has only what these logs did."
       />
     </p>

@@ -1,12 +1,7 @@
 /** The entry point of `inspect.html`. */
 
 import { mount } from 'svelte';
-import { watchForNewVersion } from '../util/newVersion.ts';
-import { applyChosenTheme } from '../util/theme.ts';
+import { startPage } from '../shell/startPage.ts';
 import InspectPage from './InspectPage.svelte';
 
-const target = document.querySelector('#app');
-if (target === null) throw new Error('inspect.html has lost its #app');
-watchForNewVersion();
-applyChosenTheme();
-mount(InspectPage, { target });
+startPage(async (target) => void mount(InspectPage, { target }));

@@ -8,12 +8,10 @@
   import { MediaQuery } from 'svelte/reactivity';
   import { challengeIn } from '../learn/challenges/openChallenge.ts';
   import { FRONT_URL } from '../util/pageUrl.ts';
-  import { toggleTheme } from '../util/theme.ts';
   import LessonDoor from '../learn/LessonDoor.svelte';
   import type { OpenLesson } from '../learn/openLesson.ts';
   import MessagesPanel from '../messages/MessagesPanel.svelte';
   import Headline from '../explain/Headline.svelte';
-  import '../state/stage.css';
   import type { Run } from '../../lab/runText.ts';
   import Clients from './clients/Clients.svelte';
   import LabRing from './LabRing.svelte';
@@ -149,7 +147,6 @@
         {/each}
       </select>
       {#if !isNarrow.current}{@render pace()}{/if}{/if}
-    <button onclick={() => toggleTheme()}>Light / dark</button>
     <LessonDoor bind:this={lessons} onopen={(chosen) => (lesson = chosen)} />
     <ShareRun bind:this={sharing} {lab} bind:isOpening />
   </header>
@@ -404,7 +401,7 @@
       grid-column: 1 / -1;
     }
 
-    .top :is(p, button) {
+    .top p {
       display: none;
     }
 

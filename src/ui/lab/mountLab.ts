@@ -9,7 +9,6 @@ import {
 import { CHALLENGES } from '../../lab/challenges/challenges.ts';
 import { extractEncodedRun } from '../../lab/packedText.ts';
 import { challengeIn } from '../learn/challenges/openChallenge.ts';
-import { applyChosenTheme } from '../util/theme.ts';
 import { hasLesson } from '../learn/openLesson.ts';
 import LabPage from './LabPage.svelte';
 import { LabState } from './labState.svelte.ts';
@@ -25,7 +24,6 @@ function challengeOfAddress(): Challenge | null {
 }
 
 export function mountLab(target: Element, worker: Worker): void {
-  applyChosenTheme();
   const challenge = challengeOfAddress();
   const lab =
     challenge === null

@@ -7,7 +7,7 @@
   import { errorMessage } from '../../core/base/errors.ts';
   import { challengeIn } from './challenges/openChallenge.ts';
   import { fileText } from '../util/fileText.ts';
-  import FileButton from '../util/FileButton.svelte';
+  import FileButton from '../design/FileButton.svelte';
   import { hasLesson, lessonIn, type OpenLesson } from './openLesson.ts';
   import ChallengeList from './challenges/ChallengeList.svelte';
   import LessonList from './LessonList.svelte';

@@ -3,8 +3,8 @@
   import { tick, untrack } from 'svelte';
   import type { SceneEnd } from '../../lab/scenes/scenes.ts';
   import { LessonTextError, parseLesson } from '../../lab/lessons/lessonText.ts';
-  import ExplainedText from '../util/ExplainedText.svelte';
-  import ProblemText from '../util/ProblemText.svelte';
+  import GlossaryText from '../design/GlossaryText.svelte';
+  import ErrorText from '../design/ErrorText.svelte';
   import { type LessonStage, LessonState, type PlayScript } from './lessonState.svelte.ts';
   import { lessonAfter, lessonFragment, ownLessonFragment } from './openLesson.ts';
   import { rememberFinished } from './progress.ts';
@@ -83,9 +83,9 @@
     <button onclick={onclose} data-testid="close-lesson">Close</button>
   </header>
   {#if lesson === null}
-    <ProblemText testid="lesson-problem">{unreadable}</ProblemText>
+    <ErrorText testid="lesson-problem">{unreadable}</ErrorText>
   {:else if lesson.problem !== null}
-    <ProblemText testid="lesson-problem">{lesson.problem}</ProblemText>
+    <ErrorText testid="lesson-problem">{lesson.problem}</ErrorText>
     {#if id !== null && lesson.given !== null}
       <div class="choices">{@render again(lesson)}</div>
     {/if}
@@ -103,16 +103,16 @@
       {#if lesson.isOver}
         {#if lesson.score !== null}<ScoreText score={lesson.score} />{/if}
         {#each lesson.lesson.summary as paragraph (paragraph)}<p class="summary">
-            <ExplainedText text={paragraph} />
+            <GlossaryText text={paragraph} />
           </p>{/each}
       {:else if lesson.isOnTheWay}
         <p class="muted">Watch …</p>
       {:else if lesson.given !== null}
         {#each lesson.given.explanation as paragraph (paragraph)}<p>
-            <ExplainedText text={paragraph} />
+            <GlossaryText text={paragraph} />
           </p>{/each}
       {:else if step !== null}
-        {#each step.text as paragraph (paragraph)}<p><ExplainedText text={paragraph} /></p>{/each}
+        {#each step.text as paragraph (paragraph)}<p><GlossaryText text={paragraph} /></p>{/each}
         {#if question !== null}<p class="question">{question.text}</p>{/if}
       {/if}
     </div>

@@ -10,11 +10,11 @@ export function paletteOf(probe: HTMLElement): Palette {
   };
   return {
     text: resolve('text'),
-    quiet: resolve('quiet'),
-    line: resolve('line'),
+    quiet: resolve('text-muted'),
+    line: resolve('border'),
     accent: resolve('accent'),
-    raised: resolve('raised'),
-    ground: resolve('ground'),
+    raised: resolve('surface-muted'),
+    ground: resolve('bg'),
     kinds: {
       vote: resolve('vote'),
       sync: resolve('sync'),

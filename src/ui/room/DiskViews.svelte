@@ -1,7 +1,7 @@
 <!-- The two views of this server's disk, loaded when they are opened: its files now, and their history. -->
 <script lang="ts">
   import type { Admin, Member, TabServerStatus } from '../../room/membership/admin.ts';
-  import NotLoaded from '../util/NotLoaded.svelte';
+  import LoadError from '../design/LoadError.svelte';
   import type { SessionSource } from '../state/roomSessions.ts';
   import { roomViews } from './roomViews.svelte.ts';
   import StorageNote from './StorageNote.svelte';
@@ -48,7 +48,7 @@
   {:then { default: StorageView }}
     <StorageView {server} {status} {members} />
   {:catch}
-    <NotLoaded what="The storage" />
+    <LoadError />
   {/await}
 {/if}
 {#if roomViews.history}
@@ -57,7 +57,7 @@
   {:then { default: HistoryView }}
     <HistoryView {server} {status} {members} {sessions} />
   {:catch}
-    <NotLoaded what="The history" />
+    <LoadError />
   {/await}
 {/if}
 

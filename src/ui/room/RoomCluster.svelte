@@ -21,7 +21,6 @@
   import RoomHandles from '../cluster/RoomHandles.svelte';
   import { Seats } from './seats.ts';
   import Headline from '../explain/Headline.svelte';
-  import '../state/stage.css';
   import { ClusterState } from '../state/clusterState.svelte.ts';
   import WebRtcNote from './WebRtcNote.svelte';
   import EventList from '../explain/EventList.svelte';

@@ -3,9 +3,9 @@
   import { onMount } from 'svelte';
   import type { TabServer } from '../../platform/browser/tabServer.ts';
   import { RoomState } from './roomState.svelte.ts';
-  import NotLoaded from '../util/NotLoaded.svelte';
+  import LoadError from '../design/LoadError.svelte';
   import { isTourHidden, showTour } from '../hints/tourHidden.ts';
-  import { isProjector, setProjector, toggleTheme } from '../util/theme.ts';
+  import { isProjector, setProjector } from '../shell/theme.ts';
   import Ensemble from './Ensemble.svelte';
   import StandingBanner from './StandingBanner.svelte';
   import WhoAmI from './WhoAmI.svelte';
@@ -94,7 +94,6 @@
       >
         Projector
       </button>
-      <button onclick={() => toggleTheme()}>Light / dark</button>
       <button class="primary" onclick={() => (inviting = true)} data-testid="share">Invite</button>
       {#if inviting}
         <InviteDialog
@@ -134,7 +133,7 @@
       <views.RoomCluster {server} members={room.members} {dock} />
     {:else}
       <Ensemble members={room.members} />
-      {#if hasLoadFailed}<NotLoaded what="The live picture" />{/if}
+      {#if hasLoadFailed}<LoadError />{/if}
     {/if}
     <div class="below">
       <div class="dock" bind:this={dock}></div>

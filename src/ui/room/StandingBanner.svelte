@@ -1,6 +1,6 @@
 <!-- Says why the room does not serve clients, and what would help. -->
 <script lang="ts">
-  import ExplainedText from '../util/ExplainedText.svelte';
+  import GlossaryText from '../design/GlossaryText.svelte';
   import { adviceFor } from './advice.ts';
   import type { Standing } from './standing.ts';
 
@@ -23,7 +23,7 @@
   {#if advice !== null}
     <p class="banner">
       <!-- Page translators replace text nodes, so a new text needs new nodes. -->
-      {#key text}<span><strong><ExplainedText text={advice.title} /></strong> {text}</span>{/key}
+      {#key text}<span><strong><GlossaryText text={advice.title} /></strong> {text}</span>{/key}
       {#if advice.action === 'openTab'}
         <a href={shareUrl} target="_blank" rel="noopener">Open another tab</a>
       {:else if advice.action === 'newRoom'}

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { watchWebRtcRefusal } from '../../platform/browser/net/webRtcRefusal.ts';
-  import ProblemText from '../util/ProblemText.svelte';
+  import ErrorText from '../design/ErrorText.svelte';
 
   let refusal: string | null = $state(null);
 
@@ -11,10 +11,10 @@
 
 {#if refusal !== null}
   <div class="note">
-    <ProblemText testid="webrtc-refused">
+    <ErrorText testid="webrtc-refused">
       This browser opens no more WebRTC connections for this tab ({refusal}). If links are slow or
       missing, close the tab and open the room’s link again.
-    </ProblemText>
+    </ErrorText>
   </div>
 {/if}
 

@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { TabServerStatus } from '../../room/membership/admin.ts';
   import { zxidToString } from '../../core/wire/ids.ts';
-  import ExplainedText from '../util/ExplainedText.svelte';
+  import GlossaryText from '../design/GlossaryText.svelte';
   import RoleMark from './RoleMark.svelte';
 
   interface Props {
@@ -34,11 +34,11 @@
       <dd data-testid="my-leader">{leader}</dd>
     </div>
     <div>
-      <dt><ExplainedText text="Epoch" /></dt>
+      <dt><GlossaryText text="Epoch" /></dt>
       <dd class="mono" data-testid="my-epoch">{status.epoch}</dd>
     </div>
     <div>
-      <dt><ExplainedText text="Last zxid" /></dt>
+      <dt><GlossaryText text="Last zxid" /></dt>
       <dd class="mono" data-testid="my-zxid">{zxidToString(status.zxid)}</dd>
     </div>
   </dl>

@@ -12,6 +12,7 @@ import type { MessageRow, TimelineRow } from '../../events/rows.ts';
 import { serverViews, type ServerView } from '../../events/serverViews.ts';
 import { type Batch, Timeline } from '../../events/timeline.ts';
 import type { ProbeTopic } from '../../core/ports/probe.ts';
+import type { Zxid } from '../../core/wire/ids.ts';
 import { frameBudget } from '../scheduling/frameBudget.ts';
 import { Playhead } from './playhead.svelte.ts';
 
@@ -24,6 +25,15 @@ export interface EventSource {
 
 /** Where the servers are: in a room's tabs, in the lab, or wherever those logs come from. */
 export type Scene = 'room' | 'lab' | 'logs';
+
+/** What a lesson or an explanation is talking about. Each view marks the parts that it draws. */
+export interface Highlight {
+  readonly servers?: readonly number[];
+  readonly zxids?: readonly Zxid[];
+  /** Names of the lab's clients. */
+  readonly clients?: readonly string[];
+  readonly paths?: readonly string[];
+}
 
 export interface FreshMessages {
   readonly rows: readonly MessageRow[];
@@ -56,6 +66,7 @@ export class ClusterState {
   trouble: string | null = $state(null);
   /** The row chosen in the conversation. The ring highlights it. */
   chosen: TimelineRow | null = $state.raw(null);
+  highlight: Highlight = $state.raw({});
 
   /** The number of events up to the shown moment. The values below are computed again only when it changes. */
   readonly #happenedCount: number = $derived.by(() =>

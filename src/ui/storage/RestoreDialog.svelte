@@ -3,12 +3,12 @@
   import type { NamedBytes } from '../../inspect/data/dataFiles.ts';
   import type { Member, TabServerStatus } from '../../room/membership/admin.ts';
   import { zxidToString } from '../../core/wire/ids.ts';
-  import FileButton from '../util/FileButton.svelte';
+  import FileButton from '../design/FileButton.svelte';
   import { filesOfDrop, filesOfList } from '../util/droppedFiles.ts';
   import FilesPanel from './FilesPanel.svelte';
   import { sizeText } from '../util/sizeText.ts';
   import WorkBar from '../scheduling/WorkBar.svelte';
-  import ProblemText from '../util/ProblemText.svelte';
+  import ErrorText from '../design/ErrorText.svelte';
   import { restoreMeaning } from './restoreMeaning.ts';
   import { RestoreState } from './restoreState.svelte.ts';
   import type { StorageState } from './storageState.svelte.ts';
@@ -133,12 +133,12 @@
   {/if}
   <WorkBar work={restore.work} countText={sizeText} />
   {#if restore.problem !== null}
-    <ProblemText testid="restore-problem">{restore.problem}</ProblemText>
+    <ErrorText testid="restore-problem">{restore.problem}</ErrorText>
   {/if}
   {#if plan !== null}
     <div role="status" class="plan" data-testid="restore-plan">
       {#if plan.refusal !== null}
-        <ProblemText testid="restore-refusal" alert={false}>{plan.refusal}</ProblemText>
+        <ErrorText testid="restore-refusal" alert={false}>{plan.refusal}</ErrorText>
       {/if}
       {#if foreignSid !== null}
         <p>

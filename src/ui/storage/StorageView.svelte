@@ -2,11 +2,11 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import type { Admin, Member, TabServerStatus } from '../../room/membership/admin.ts';
-  import ExplainedWord from '../util/ExplainedWord.svelte';
+  import GlossaryTerm from '../design/GlossaryTerm.svelte';
   import Icon from '../util/Icon.svelte';
   import { sizeText } from '../util/sizeText.ts';
   import WorkBar from '../scheduling/WorkBar.svelte';
-  import ProblemText from '../util/ProblemText.svelte';
+  import ErrorText from '../design/ErrorText.svelte';
   import RestoreDialog from './RestoreDialog.svelte';
   import TryInLab from './TryInLab.svelte';
   import { StorageState } from './storageState.svelte.ts';
@@ -90,7 +90,7 @@
     {/if}
   </div>
   {#each [storage.problem, storage.listProblem] as problem, index (index)}
-    {#if problem !== null}<ProblemText testid="storage-problem">{problem}</ProblemText>{/if}
+    {#if problem !== null}<ErrorText testid="storage-problem">{problem}</ErrorText>{/if}
   {/each}
 
   <dl class="facts">
@@ -144,7 +144,7 @@
   <p class="muted">
     A log’s groups are what came to IndexedDB together. An ACK leaves only when its write is there,
     or in the server’s journal: a small file from which it follows within a second. Three
-    <ExplainedWord word="snapshot" text="snapshots" /> are kept, with the logs they need.
+    <GlossaryTerm term="snapshot" text="snapshots" /> are kept, with the logs they need.
   </p>
 </section>
 

@@ -3,7 +3,7 @@
   import { onDestroy } from 'svelte';
   import { errorMessage } from '../../core/base/errors.ts';
   import { IS_ONE_FILE, pageUrl } from '../util/pageUrl.ts';
-  import ProblemText from '../util/ProblemText.svelte';
+  import ErrorText from '../design/ErrorText.svelte';
   import { saveFile } from '../util/saveFile.ts';
   import { sizeText } from '../util/sizeText.ts';
   import type { LabFile } from './labFile.ts';
@@ -60,6 +60,6 @@
       <button onclick={() => saveFile('run.zip', taken.content)}>Save for the lab</button>
     {/if}
   {:catch error}
-    <ProblemText testid="not-taken">{errorMessage(error)}</ProblemText>
+    <ErrorText testid="not-taken">{errorMessage(error)}</ErrorText>
   {/await}
 </div>

@@ -4,7 +4,7 @@
   import { type ACL, Perms } from '../../core/wire/dataRecords.ts';
   import Icon from '../util/Icon.svelte';
   import { PERMISSIONS } from '../util/acl.ts';
-  import ProblemText from '../util/ProblemText.svelte';
+  import ErrorText from '../design/ErrorText.svelte';
   import { userWithoutHash } from './access.ts';
   import { DryRun } from './dryRun.svelte.ts';
   import { problemOf } from '../znodes/problemText.ts';
@@ -209,7 +209,7 @@
     </span>
   </form>
   <WorkBar work={dryRun.work} />
-  {#if dryRun.problem !== null}<ProblemText>{dryRun.problem}</ProblemText>{/if}
+  {#if dryRun.problem !== null}<ErrorText>{dryRun.problem}</ErrorText>{/if}
   {#if dryRun.plan !== null}
     <p role="status" data-testid="acl-reach">
       {dryRun.plan.length === 1 ? 'One node gets' : `${dryRun.plan.length} nodes get`} this list; there

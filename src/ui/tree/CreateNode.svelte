@@ -1,7 +1,7 @@
 <!-- A dialog to create a node: its path, its data and its kind. -->
 <script lang="ts">
   import { CreateMode, isTTL } from '../../core/wire/createModes.ts';
-  import ProblemText from '../util/ProblemText.svelte';
+  import ErrorText from '../design/ErrorText.svelte';
   import type { TreeState } from './treeState.svelte.ts';
 
   interface Props {
@@ -103,7 +103,7 @@
         nodes only with <code>extendedTypesEnabled=true</code>, which a room has.
       </p>
     {/if}
-    {#if tree.problem !== null}<ProblemText>{tree.problem}</ProblemText>{/if}
+    {#if tree.problem !== null}<ErrorText>{tree.problem}</ErrorText>{/if}
     <div class="row">
       <button class="primary" disabled={busy} data-testid="create-confirm">Create</button>
       <button type="button" onclick={() => dialog.close()}>Cancel</button>

@@ -1,6 +1,6 @@
 <!-- Deletes a node and everything below it, after showing how many nodes that are. -->
 <script lang="ts">
-  import ProblemText from '../util/ProblemText.svelte';
+  import ErrorText from '../design/ErrorText.svelte';
   import SentenceLines from './SentenceLines.svelte';
   import type { TreeState } from './treeState.svelte.ts';
   import { WorkState } from '../scheduling/work.svelte.ts';
@@ -70,12 +70,12 @@
     {/if}
   </p>
   {#if losses !== null && losses.length > 0}
-    <ProblemText testid="delete-losses">
+    <ErrorText testid="delete-losses">
       Undo could not restore everything: <SentenceLines sentences={losses} />
-    </ProblemText>
+    </ErrorText>
   {/if}
   <WorkBar {work} />
-  {#if tree.problem !== null}<ProblemText>{tree.problem}</ProblemText>{/if}
+  {#if tree.problem !== null}<ErrorText>{tree.problem}</ErrorText>{/if}
   <div class="row">
     <button
       class="danger"

@@ -1,6 +1,6 @@
 <!-- The watches set in this tab: those that still wait, and those that have fired, newest first. -->
 <script lang="ts">
-  import ExplainedWord from '../util/ExplainedWord.svelte';
+  import GlossaryTerm from '../design/GlossaryTerm.svelte';
   import { timeOfDay } from '../util/timeText.ts';
   import type { TreeState } from './treeState.svelte.ts';
 
@@ -19,7 +19,7 @@
 
 <section class="card" aria-labelledby="watches">
   <h2 id="watches">
-    <ExplainedWord word="watch" text="Watches" />
+    <GlossaryTerm term="watch" text="Watches" />
     <span class="muted">({tree.watches.armed.size} waiting)</span>
   </h2>
   {#if tree.watches.endedCount > 0}

@@ -1,7 +1,7 @@
 <!-- Deleted ephemeral nodes, each with its session and when and why that ended. -->
 <script lang="ts">
   import { endingText, type SessionEnding } from '../state/sessionEndings.ts';
-  import ExplainedWord from '../util/ExplainedWord.svelte';
+  import GlossaryTerm from '../design/GlossaryTerm.svelte';
   import { timeOfDay } from '../util/timeText.ts';
 
   interface Props {
@@ -29,7 +29,7 @@
               <span class="why">Why?</span>
             </summary>
             <p>
-              An ephemeral node lives as long as the <ExplainedWord word="session" /> that made it. Here
+              An ephemeral node lives as long as the <GlossaryTerm term="session" /> that made it. Here
               {endingText(ending)}.
             </p>
             {#if paths.length > 1}

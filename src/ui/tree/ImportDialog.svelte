@@ -1,7 +1,7 @@
 <!-- Imports an exported subtree. First reads the file and shows what the import would change. -->
 <script lang="ts">
-  import FileButton from '../util/FileButton.svelte';
-  import ProblemText from '../util/ProblemText.svelte';
+  import FileButton from '../design/FileButton.svelte';
+  import ErrorText from '../design/ErrorText.svelte';
   import { carryOut } from './carryOut.ts';
   import { DryRun } from './dryRun.svelte.ts';
   import { readSubtreeFile } from './readSubtreeFile.ts';
@@ -129,9 +129,9 @@
     </label>
   </fieldset>
   <WorkBar work={dryRun.work} />
-  {#if dryRun.problem !== null}<ProblemText testid="import-problem">
+  {#if dryRun.problem !== null}<ErrorText testid="import-problem">
       {dryRun.problem}
-    </ProblemText>{/if}
+    </ErrorText>{/if}
   {#if plan !== null}
     <div role="status" data-testid="import-plan">
       <p>
@@ -142,9 +142,9 @@
         )}.
       </p>
       {#if plan.obstacles.length > 0}
-        <ProblemText testid="import-obstacles">
+        <ErrorText testid="import-obstacles">
           Nothing of it can be imported as it is: <SentenceLines sentences={plan.obstacles} />
-        </ProblemText>
+        </ErrorText>
       {/if}
       <ol class="mono">
         {#each plan.steps.slice(0, MAX_SHOWN_STEPS) as step (`${step.kind} ${step.path}`)}

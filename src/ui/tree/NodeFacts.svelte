@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Member } from '../../room/membership/admin.ts';
   import type { SessionId } from '../../core/wire/ids.ts';
-  import FactList from '../util/FactList.svelte';
+  import FactList from '../design/FactList.svelte';
   import type { SessionSource } from '../state/roomSessions.ts';
   import { statFacts } from '../util/statFacts.ts';
   import OwnerText from './OwnerText.svelte';

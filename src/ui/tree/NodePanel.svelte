@@ -2,7 +2,7 @@
 <script lang="ts">
   import { parentPath } from '../../core/tree/paths.ts';
   import type { Member } from '../../room/membership/admin.ts';
-  import ProblemText from '../util/ProblemText.svelte';
+  import ErrorText from '../design/ErrorText.svelte';
   import { saveFile } from '../util/saveFile.ts';
   import type { SessionSource } from '../state/roomSessions.ts';
   import { endingText } from '../state/sessionEndings.ts';
@@ -92,7 +92,7 @@
   </header>
 
   {#if tree.problem !== null || exportProblem !== null}
-    <ProblemText testid="problem">{tree.problem ?? exportProblem}</ProblemText>
+    <ErrorText testid="problem">{tree.problem ?? exportProblem}</ErrorText>
   {/if}
   {#if tree.undo !== null}
     <p class="row notice" role="status" data-testid="undo">

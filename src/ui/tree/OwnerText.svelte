@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Member } from '../../room/membership/admin.ts';
   import { type SessionId, sidOfSession, zxid, zxidToString } from '../../core/wire/ids.ts';
-  import ExplainedWord from '../util/ExplainedWord.svelte';
+  import GlossaryTerm from '../design/GlossaryTerm.svelte';
   import type { Answer, SessionSource } from '../state/roomSessions.ts';
 
   interface Props {
@@ -79,7 +79,7 @@
 </script>
 
 <p data-testid="owner">
-  <ExplainedWord word="ephemeral" text="Ephemeral" />: it goes with <ExplainedWord word="session" />
+  <GlossaryTerm term="ephemeral" text="Ephemeral" />: it goes with <GlossaryTerm term="session" />
   <span class="mono">{zxidToString(zxid(owner))}</span>,
   {words.before}{#if words.sid !== undefined}{@const sid = words.sid}<button
       class="link"

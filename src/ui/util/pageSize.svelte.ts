@@ -1,11 +1,22 @@
-/** The size of a rem in pixels, for views that compute positions themselves and must grow with the page's text. */
+/** The size of the window in rem, which media queries cannot see in projector mode. */
+
+const NARROW_REM = 48;
+const SHORT_REM = 40;
 
 class PageSize {
+  /** Pixels per rem. */
   rem = $state(16);
+  /** Too narrow for two panels side by side. */
+  isNarrow = $state(false);
+  /** Too short for the cluster view with the logs below it. */
+  isShort = $state(false);
 
   constructor() {
     const measure = (): void => {
-      this.rem = Number.parseFloat(getComputedStyle(document.documentElement).fontSize);
+      const rem = Number.parseFloat(getComputedStyle(document.documentElement).fontSize);
+      this.rem = rem;
+      this.isNarrow = innerWidth / rem < NARROW_REM;
+      this.isShort = innerHeight / rem < SHORT_REM;
     };
     measure();
     addEventListener('resize', measure);

@@ -1,7 +1,7 @@
 <!-- A node of the past, read-only: its data, its stat and its access list. -->
 <script lang="ts">
   import type { NodeReport } from '../../inspect/data/nodeReport.ts';
-  import FactList from '../util/FactList.svelte';
+  import FactList from '../design/FactList.svelte';
   import { statFacts } from '../util/statFacts.ts';
   import { hexOf, textOf } from './contentViews.ts';
 

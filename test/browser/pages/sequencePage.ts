@@ -6,7 +6,6 @@ import { Membership } from '../../../src/events/membership.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import MessagesPanel from '../../../src/ui/messages/MessagesPanel.svelte';
 import '../../../src/ui/app.css';
-import '../../../src/ui/state/stage.css';
 import { ClusterState } from '../../../src/ui/state/clusterState.svelte.ts';
 import { sid, zxid } from '../../../src/core/wire/ids.ts';
 import { PacketType } from '../../../src/core/wire/quorumPackets.ts';

@@ -3,7 +3,6 @@
 import { type Component, flushSync, mount, unmount } from 'svelte';
 import { onTestFinished } from 'vitest';
 import '../../../src/ui/app.css';
-import '../../../src/ui/state/stage.css';
 
 /** `change` updates the component's props. */
 export function show<Props extends Record<string, unknown>>(

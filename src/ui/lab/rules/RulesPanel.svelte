@@ -14,7 +14,7 @@
     buildRuleExampleRun,
   } from '../../../lab/rules/rules.ts';
   import type { Run } from '../../../lab/runText.ts';
-  import ProblemText from '../../util/ProblemText.svelte';
+  import ErrorText from '../../design/ErrorText.svelte';
   import { startLabWorker } from '../startLabWorker.ts';
   import { ViolationSearch } from './violationSearch.svelte.ts';
 
@@ -158,10 +158,10 @@
     </p>
   {/if}
   {#if harm !== null}
-    <ProblemText testid="harm">
+    <ErrorText testid="harm">
       {describeViolation(harm)}
       <button class="moment" onclick={() => onshow(harm.timeMs)}>Show this moment</button>
-    </ProblemText>
+    </ErrorText>
   {:else if played !== null && isKept && now?.isOver === true}
     <p data-testid="unharmed">With the rule, nobody is harmed.</p>
   {/if}

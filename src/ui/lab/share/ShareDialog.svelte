@@ -2,7 +2,7 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { errorMessage } from '../../../core/base/errors.ts';
-  import FileButton from '../../util/FileButton.svelte';
+  import FileButton from '../../design/FileButton.svelte';
   import { saveFile } from '../../util/saveFile.ts';
   import { sizeText } from '../../util/sizeText.ts';
   import type { Disks } from '../../../lab/labWorld.ts';

@@ -6,7 +6,6 @@
 
 const NOTICE_ID = 'new-version';
 
-/** Each page calls this before it loads anything. */
 export function watchForNewVersion(): void {
   const entry = document.querySelector<HTMLScriptElement>('script[type=module][src]');
   // `tabkeeper.html` contains all its code.

@@ -1,7 +1,7 @@
-<!-- A list of names and values, such as a node's stat, in as many columns as fit. -->
+<!-- A list of names and values, such as a znode’s stat, in as many columns as fit. -->
 <script lang="ts">
-  import ExplainedWord from './ExplainedWord.svelte';
-  import { wordOf } from './words.ts';
+  import GlossaryTerm from './GlossaryTerm.svelte';
+  import { findTerm } from './glossary.ts';
 
   interface Props {
     facts: readonly (readonly [name: string, value: string])[];
@@ -15,12 +15,14 @@
 <div class="facts">
   <dl data-testid={testId}>
     {#each facts as [name, value] (name)}
-      {@const word = wordOf(name)}
+      {@const term = findTerm(name)}
       <div>
         <dt>
-          {#if word === null}{name}{:else}<ExplainedWord {word} text={name} />{/if}
+          {#if term === null}{name}{:else}<GlossaryTerm {term} text={name} />{/if}
         </dt>
-        <dd class="mono" data-testid={testId === null ? null : `${testId}-${name}`}>{value}</dd>
+        <dd class="mono" translate="no" data-testid={testId === null ? null : `${testId}-${name}`}>
+          {value}
+        </dd>
       </div>
     {/each}
   </dl>

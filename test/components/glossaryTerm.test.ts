@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import ExplainedText from '../../src/ui/util/ExplainedText.svelte';
+import GlossaryText from '../../src/ui/design/GlossaryText.svelte';
 import { show } from './harness/shown.svelte.ts';
 
 const TEXT = 'A quorum of epoch 2 has it.';
@@ -10,7 +10,7 @@ const word = page.getByRole('button', { name: 'quorum' });
 const meaning = page.getByRole('note').filter({ hasText: 'More than half' });
 
 test('Enter opens a word’s explanation, and Esc returns focus to the word', async () => {
-  const { host } = show(ExplainedText, { text: TEXT });
+  const { host } = show(GlossaryText, { text: TEXT });
   expect(host.textContent).toBe(TEXT);
   await userEvent.tab();
   await expect.element(word).toHaveFocus();
@@ -23,7 +23,7 @@ test('Enter opens a word’s explanation, and Esc returns focus to the word', as
 });
 
 test('a click opens a word’s explanation beside it, and closes any other', async () => {
-  show(ExplainedText, { text: TEXT });
+  show(GlossaryText, { text: TEXT });
   await word.click();
   await expect.element(meaning).toBeInViewport({ ratio: 1 });
   const gap =

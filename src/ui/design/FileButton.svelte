@@ -7,11 +7,12 @@
     label: string;
     accept?: string;
     multiple?: boolean;
+    class?: string;
     testid: string;
     onchoose: (files: readonly File[]) => void;
   }
 
-  const { label, accept, multiple = false, testid, onchoose }: Props = $props();
+  const { label, accept, multiple = false, class: variant, testid, onchoose }: Props = $props();
 
   let field: HTMLInputElement;
 
@@ -22,7 +23,7 @@
   }
 </script>
 
-<button type="button" onclick={() => field.click()}>{label}</button>
+<button type="button" class={variant} onclick={() => field.click()}>{label}</button>
 <input
   bind:this={field}
   type="file"

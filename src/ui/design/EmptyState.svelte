@@ -1,0 +1,45 @@
+<!-- Fills a panel that has nothing to show, and says why. -->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+
+  interface Props {
+    title: string;
+    testid?: string;
+    children?: Snippet;
+    actions?: Snippet;
+  }
+
+  const { title, testid, children, actions }: Props = $props();
+</script>
+
+<div class="empty" data-testid={testid}>
+  <strong>{title}</strong>
+  {#if children !== undefined}<p class="muted">{@render children()}</p>{/if}
+  {#if actions !== undefined}<div class="row">{@render actions()}</div>{/if}
+</div>
+
+<style>
+  .empty {
+    display: grid;
+    flex: 1;
+    gap: var(--space-1);
+    place-content: center;
+    justify-items: center;
+    padding: var(--space-6);
+    text-align: center;
+  }
+
+  strong {
+    font-size: 1rem;
+  }
+
+  p {
+    max-width: 22rem;
+    text-wrap: pretty;
+  }
+
+  .row {
+    justify-content: center;
+    margin-top: var(--space-2);
+  }
+</style>

@@ -1,0 +1,16 @@
+<!-- An error message. -->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import Notice from './Notice.svelte';
+
+  interface Props {
+    testid?: string;
+    /** Whether screen readers announce it as soon as it appears. */
+    alert?: boolean;
+    children: Snippet;
+  }
+
+  const { testid, alert = true, children }: Props = $props();
+</script>
+
+<Notice tone="danger" role={alert ? 'alert' : null} data-testid={testid} {children} />

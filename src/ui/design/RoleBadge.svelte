@@ -1,0 +1,40 @@
+<!-- A server's role as an icon, a word and a colour. -->
+<script lang="ts">
+  import type { ServerState } from '../../core/wire/serverStates.ts';
+  import { ROLES } from './roles.ts';
+
+  interface Props {
+    state: ServerState | null;
+    /** The text for a server without a role, such as "Closed". */
+    fallback?: string;
+  }
+
+  const { state, fallback = 'Stopped' }: Props = $props();
+</script>
+
+{#if state === null}
+  <span class="badge">{fallback}</span>
+{:else}
+  {@const { icon: Glyph, label, color } = ROLES[state]}
+  <span class="badge" style:color="var({color})" style:background="var({color}-soft)">
+    <Glyph />{label}
+  </span>
+{/if}
+
+<style>
+  .badge {
+    display: inline-flex;
+    gap: 0.3125rem;
+    align-items: center;
+    padding: 0.125rem 0.5625rem;
+    border-radius: 1rem;
+    background: var(--surface-muted);
+    color: var(--text-muted);
+    font-size: var(--text-sm);
+    font-weight: 650;
+    white-space: nowrap;
+    transition:
+      color 0.25s,
+      background 0.25s;
+  }
+</style>

@@ -1,0 +1,135 @@
+<!--
+  Tabs whose panels lie side by side in a scroll-snap strip. The selected tab follows the scroll position, so a swipe,
+  the Tab key or a test that scrolls an element into view all switch tabs.
+-->
+<script lang="ts">
+  import { Tabs } from 'bits-ui';
+  import { SvelteSet } from 'svelte/reactivity';
+  import type { Tab } from './tab.ts';
+
+  interface Props {
+    label: string;
+    tabs: readonly Tab[];
+    /** The id of the selected tab. The first tab stands in for an unknown id. */
+    active?: string | undefined;
+  }
+
+  let { label, tabs, active = $bindable() }: Props = $props();
+  const uid = $props.id();
+
+  let strip: HTMLElement;
+  let stripWidth = $state(0);
+  const shownIds = new SvelteSet<string>();
+
+  const index = $derived(
+    Math.max(
+      0,
+      tabs.findIndex(({ id }) => id === active),
+    ),
+  );
+  const selectedId = $derived(tabs[index]?.id ?? '');
+  const scrolledIndex = (): number =>
+    Math.round(strip.scrollLeft / strip.getBoundingClientRect().width);
+
+  function followScroll(): void {
+    const tab = tabs[scrolledIndex()];
+    if (tab !== undefined) active = tab.id;
+  }
+
+  $effect(() => {
+    shownIds.add(selectedId);
+    // A swipe has already scrolled there, and must not be interrupted.
+    if (stripWidth > 0 && scrolledIndex() !== index) strip.scrollLeft = index * stripWidth;
+    const button = document.getElementById(`${uid}-tab-${selectedId}`);
+    const list = button?.parentElement;
+    if (button && list) list.scrollLeft = button.offsetLeft - list.clientWidth / 2;
+  });
+</script>
+
+<Tabs.Root bind:value={() => selectedId, (id) => (active = id)}>
+  {#snippet child({ props })}
+    <div {...props} class="tabs">
+      <Tabs.List aria-label={label}>
+        {#each tabs as { id, label: name } (id)}
+          <Tabs.Trigger
+            value={id}
+            id="{uid}-tab-{id}"
+            aria-controls="{uid}-panel-{id}"
+            data-testid="tab-{id}"
+          >
+            {name}
+          </Tabs.Trigger>
+        {/each}
+      </Tabs.List>
+      <div class="strip" bind:this={strip} bind:clientWidth={stripWidth} onscroll={followScroll}>
+        {#each tabs as { id, content, isLazy } (id)}
+          <div role="tabpanel" id="{uid}-panel-{id}" aria-labelledby="{uid}-tab-{id}">
+            {#if isLazy !== true || shownIds.has(id)}{@render content(id === selectedId)}{/if}
+          </div>
+        {/each}
+      </div>
+    </div>
+  {/snippet}
+</Tabs.Root>
+
+<style>
+  .tabs {
+    display: flex;
+    flex: 1;
+    flex-direction: column;
+    min-width: 0;
+    min-height: 0;
+  }
+
+  .tabs > :global([role='tablist']) {
+    position: relative;
+    display: flex;
+    flex: none;
+    padding: 0 var(--space-2);
+    overflow-x: auto;
+    box-shadow: inset 0 -1px var(--border);
+    scrollbar-width: none;
+  }
+
+  .tabs > :global([role='tablist'] > button) {
+    flex: none;
+    height: 2.75rem;
+    padding: 0 0.5625rem;
+    border: 0;
+    border-radius: 0;
+    outline-offset: -2px;
+    background: none;
+    box-shadow: none;
+    color: var(--text-muted);
+  }
+
+  .tabs > :global([role='tablist'] > :is(:hover, [aria-selected='true'])) {
+    color: var(--text);
+  }
+
+  .tabs > :global([role='tablist'] > [aria-selected='true']) {
+    box-shadow: inset 0 -2px var(--accent);
+  }
+
+  .strip {
+    display: flex;
+    flex: 1;
+    min-height: 0;
+    overflow: auto hidden;
+    overscroll-behavior-x: contain;
+    scroll-snap-type: x mandatory;
+    scrollbar-width: none;
+  }
+
+  [role='tabpanel'] {
+    position: relative;
+    display: flex;
+    flex: 0 0 100%;
+    flex-direction: column;
+    min-width: 0;
+    overflow: hidden auto;
+    container-type: inline-size;
+    scroll-snap-align: start;
+    scroll-snap-stop: always;
+  }
+</style>

@@ -1,0 +1,5 @@
+import type { LucideProps } from '@lucide/svelte';
+import type { Component } from 'svelte';
+
+/** A Lucide icon. Import each from `@lucide/svelte/icons/<name>`: the package's index makes builds much slower. */
+export type Icon = Component<LucideProps>;

@@ -1,0 +1,182 @@
+<!-- The frame of every page: the header with navigation and settings, and the page's content below it. -->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import type { MenuItem } from '../design/menuItems.ts';
+  import { pageSize } from '../util/pageSize.svelte.ts';
+  import {
+    FRONT_URL,
+    IS_ONE_FILE,
+    NEW_ROOM_HASH,
+    type PageName,
+    pageUrl,
+  } from '../util/pageUrl.ts';
+  import Logo from './Logo.svelte';
+  import SettingsMenu from './SettingsMenu.svelte';
+
+  interface Props {
+    page: PageName | 'room' | null;
+    /** The `h1` for screen readers. Leave it out if the page shows its own. */
+    heading?: string;
+    /** Opens links in a new tab, because leaving the page would stop its server. */
+    keepsOpen?: boolean;
+    /** Fills the window exactly, instead of scrolling like a document. */
+    fillsWindow?: boolean;
+    /** Leaves out the header, for a page inside another site's frame. */
+    isEmbedded?: boolean;
+    /** Shown on the right of the header, and in place of the product name on a narrow screen. */
+    status?: Snippet | undefined;
+    /** The page's buttons in the header. */
+    actions?: Snippet | undefined;
+    /** The page's entries in the settings menu. */
+    menuItems?: readonly MenuItem[];
+    children: Snippet;
+  }
+
+  const {
+    page,
+    heading,
+    keepsOpen = false,
+    fillsWindow = false,
+    isEmbedded = false,
+    status,
+    actions,
+    menuItems = [],
+    children,
+  }: Props = $props();
+
+  const PAGES = [
+    // Tabs opened from a file cannot reliably find each other, so the offline file has no rooms.
+    ...(IS_ONE_FILE ? [] : [{ name: 'room', label: 'Room', href: FRONT_URL + NEW_ROOM_HASH }]),
+    { name: 'learn', label: 'Learn', href: pageUrl('learn') },
+    { name: 'lab', label: 'Lab', href: pageUrl('lab') },
+    { name: 'inspect', label: 'Inspect', href: pageUrl('inspect') },
+    { name: 'docs', label: 'Docs', href: pageUrl('docs') },
+  ];
+
+  const target = $derived(keepsOpen ? ('_blank' as const) : undefined);
+  const isInRoom = (name: string): boolean => keepsOpen && name === page;
+  const navItems: readonly MenuItem[] = $derived([
+    ...PAGES.filter(({ name }) => !isInRoom(name)).map(({ label, href }) => ({
+      label,
+      href,
+      target,
+    })),
+    'separator',
+  ]);
+</script>
+
+<div class={['shell', { fillsWindow }]}>
+  {#if !isEmbedded}
+    <header class={{ narrow: pageSize.isNarrow }}>
+      <a class="brand" href={FRONT_URL} {target} translate="no">
+        <Logo />
+        <span class={{ 'visually-hidden': pageSize.isNarrow && status !== undefined }}>
+          Tabkeeper
+        </span>
+      </a>
+      {#if !pageSize.isNarrow}
+        <nav aria-label="Main">
+          {#each PAGES as { name, label, href } (name)}
+            <a
+              href={isInRoom(name) ? undefined : href}
+              {target}
+              aria-current={name === page ? 'page' : undefined}
+              data-testid="to-{name}"
+            >
+              {label}
+            </a>
+          {/each}
+        </nav>
+      {/if}
+      {@render status?.()}
+      <div class="actions">
+        {@render actions?.()}
+        <SettingsMenu items={pageSize.isNarrow ? [...navItems, ...menuItems] : menuItems} />
+      </div>
+    </header>
+  {/if}
+  <main>
+    {#if heading !== undefined}<h1 class="visually-hidden">{heading}</h1>{/if}
+    {@render children()}
+  </main>
+</div>
+
+<style>
+  .shell,
+  main {
+    display: flex;
+    flex-direction: column;
+  }
+
+  .shell {
+    min-height: 100dvh;
+  }
+
+  .fillsWindow {
+    height: 100dvh;
+    /* A smaller window scrolls, which is better than squeezing every panel. */
+    min-height: 22rem;
+  }
+
+  main {
+    position: relative;
+    flex: 1;
+    min-height: 0;
+  }
+
+  header {
+    display: flex;
+    flex: none;
+    gap: var(--space-2);
+    align-items: center;
+    height: 3.25rem;
+    padding: 0 var(--space-4);
+    border-bottom: 1px solid var(--border);
+    background: var(--surface);
+    white-space: nowrap;
+  }
+
+  a {
+    color: inherit;
+    text-decoration: none;
+  }
+
+  .brand {
+    display: flex;
+    gap: var(--space-2);
+    align-items: center;
+    font-size: 1rem;
+    font-weight: 700;
+    letter-spacing: -0.02em;
+  }
+
+  nav {
+    display: flex;
+    flex: 1;
+    gap: var(--space-1);
+    margin-left: 0.875rem;
+  }
+
+  nav a {
+    padding: 0.375rem 0.6875rem;
+    border-radius: 0.4375rem;
+    color: var(--text-muted);
+    font-weight: 500;
+  }
+
+  nav a:is(:hover, [aria-current]) {
+    background: var(--surface-muted);
+    color: var(--text);
+  }
+
+  .actions {
+    display: flex;
+    gap: var(--space-2);
+    align-items: center;
+    margin-left: auto;
+  }
+
+  .narrow {
+    padding: 0 var(--space-2) 0 var(--space-3);
+  }
+</style>

@@ -1,0 +1,47 @@
+/**
+ * The colour theme and projector mode. The theme is stored for the browser. Projector mode is stored for the tab,
+ * because only the tab on the projector needs to be larger.
+ */
+
+import { mayKeepData } from '../util/siteData.ts';
+
+const THEME_KEY = 'tabkeeper.theme';
+const SIZE_KEY = 'tabkeeper.size';
+const PROJECTOR = 'projector';
+
+export type Theme = 'system' | 'light' | 'dark';
+
+const { dataset } = document.documentElement;
+
+const parseTheme = (text: string | null | undefined): Theme =>
+  text === 'light' || text === 'dark' ? text : 'system';
+
+export const getTheme = (): Theme => parseTheme(dataset['theme']);
+
+export function setTheme(theme: Theme): void {
+  dataset['theme'] = theme;
+  if (!mayKeepData()) return;
+  if (theme === 'system') localStorage.removeItem(THEME_KEY);
+  else localStorage.setItem(THEME_KEY, theme);
+}
+
+export const isProjector = (): boolean => dataset['size'] === PROJECTOR;
+
+/** Enlarges the whole page, so that it can be read from the back of a hall. */
+export function setProjector(isOn: boolean): void {
+  dataset['size'] = isOn ? PROJECTOR : 'desk';
+  if (mayKeepData()) sessionStorage.setItem(SIZE_KEY, dataset['size']);
+  dispatchEvent(new Event('resize'));
+}
+
+/** Applies the stored settings, and follows theme changes made in other tabs. */
+export function applyStoredTheme(): void {
+  if (!mayKeepData()) return;
+  const applyTheme = (): void =>
+    void (dataset['theme'] = parseTheme(localStorage.getItem(THEME_KEY)));
+  applyTheme();
+  addEventListener('storage', ({ key }) => {
+    if (key === THEME_KEY) applyTheme();
+  });
+  if (sessionStorage.getItem(SIZE_KEY) === PROJECTOR) setProjector(true);
+}

@@ -1,0 +1,143 @@
+<!--
+  The layout of every page that shows a cluster: the headline, the cluster view and the logs in one panel, a second
+  panel beside it, and the timeline below. Where space is short, the logs become a tab.
+-->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import SplitView from '../design/SplitView.svelte';
+  import type { Tab } from '../design/tab.ts';
+  import TabStrip from '../design/TabStrip.svelte';
+  import TransactionLogs from '../logs/TransactionLogs.svelte';
+  import type { ClusterState } from '../state/clusterState.svelte.ts';
+  import { pageSize } from '../util/pageSize.svelte.ts';
+
+  interface Props {
+    cluster: ClusterState;
+    /** The `Headline`, and any notice below it. */
+    headline: Snippet;
+    /** The `ClusterView`. Rendered in a positioned flex column that takes the remaining height. */
+    diagram: Snippet;
+    timeline: Snippet;
+    /** The tabs of the side panel. With an `aside`, they are below the cluster view instead. */
+    tabs?: readonly Tab[];
+    activeTab?: string | undefined;
+    /** A panel to the left of the cluster, such as a lesson's text. */
+    aside?: Snippet | undefined;
+    /** False if the events say nothing about transactions. */
+    hasLogs?: boolean;
+  }
+
+  let {
+    cluster,
+    headline,
+    diagram,
+    timeline,
+    tabs = [],
+    activeTab = $bindable(),
+    aside,
+    hasLogs = true,
+  }: Props = $props();
+
+  /** From this many voters on, their rows would leave too little height for the cluster view. */
+  const MANY_VOTERS = 6;
+
+  const areLogsInTab = $derived(
+    aside === undefined
+      ? pageSize.isNarrow ||
+          pageSize.isShort ||
+          cluster.timeline.membership.voterCount >= MANY_VOTERS
+      : tabs.length > 0,
+  );
+  const allTabs: readonly Tab[] = $derived(
+    hasLogs && areLogsInTab
+      ? tabs.toSpliced(1, 0, { id: 'logs', label: 'Logs', content: logs })
+      : tabs,
+  );
+</script>
+
+{#snippet logs()}<TransactionLogs {cluster} />{/snippet}
+
+{#snippet tabStrip()}<TabStrip label="Details" tabs={allTabs} bind:active={activeTab} />{/snippet}
+
+{#snippet clusterPanel()}
+  <section class="panel cluster" aria-label="Cluster" data-testid="stage">
+    {@render headline()}
+    <div class="diagram">{@render diagram()}</div>
+    {#if aside !== undefined && allTabs.length > 0}
+      <div class="below fixed">{@render tabStrip()}</div>
+    {:else if hasLogs && !areLogsInTab}
+      <div class="below">{@render logs()}</div>
+    {/if}
+  </section>
+{/snippet}
+
+{#snippet sidePanel()}
+  <div class="panel side">{@render (aside ?? tabStrip)()}</div>
+{/snippet}
+
+<div class={['workspace', { narrow: pageSize.isNarrow }]}>
+  {#if aside === undefined}
+    <SplitView first={clusterPanel} second={sidePanel} firstPercent={65} />
+  {:else if pageSize.isNarrow}
+    <SplitView first={clusterPanel} second={sidePanel} firstPercent={52} />
+  {:else}
+    <SplitView first={sidePanel} second={clusterPanel} firstPercent={34} />
+  {/if}
+</div>
+<div class="timeline">{@render timeline()}</div>
+
+<style>
+  .workspace {
+    display: flex;
+    flex: 1;
+    min-height: 0;
+    padding: var(--space-3);
+  }
+
+  .cluster {
+    container-type: inline-size;
+  }
+
+  .diagram,
+  .below {
+    position: relative;
+    display: flex;
+    flex-direction: column;
+    min-height: 0;
+  }
+
+  .diagram {
+    flex: 1;
+  }
+
+  .below {
+    flex: none;
+    max-height: 40%;
+    border-top: 1px solid var(--border);
+  }
+
+  .fixed {
+    height: 13rem;
+  }
+
+  .timeline {
+    flex: none;
+    border-top: 1px solid var(--border);
+    background: var(--surface);
+  }
+
+  .narrow {
+    padding: 0;
+  }
+
+  .narrow .cluster {
+    border: 0;
+    border-radius: 0;
+    background: none;
+  }
+
+  .narrow .side {
+    border-width: 1px 0 0;
+    border-radius: 1rem 1rem 0 0;
+  }
+</style>
