@@ -6,7 +6,7 @@
 import { flushSync, mount, unmount } from 'svelte';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
-import StorageNote from '../../src/ui/room/StorageNote.svelte';
+import StorageNote from '../../src/ui/storage/PersistenceNote.svelte';
 
 const note = page.getByTestId('storage');
 const SPACE = 'When space runs short, the browser may delete this server’s data.';

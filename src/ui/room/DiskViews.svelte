@@ -4,7 +4,7 @@
   import LoadError from '../design/LoadError.svelte';
   import type { SessionSource } from '../state/roomSessions.ts';
   import { roomViews } from './roomViews.svelte.ts';
-  import StorageNote from './StorageNote.svelte';
+  import StorageNote from '../storage/PersistenceNote.svelte';
 
   interface Props {
     server: Admin;

@@ -1,0 +1,40 @@
+<!-- A room's Storage tab. The persistence note is always in the page; the rest loads when the tab is first shown. -->
+<script lang="ts">
+  import type { Admin, Member, TabServerStatus } from '../../room/membership/admin.ts';
+  import LoadError from '../design/LoadError.svelte';
+  import PersistenceNote from './PersistenceNote.svelte';
+
+  interface Props {
+    server: Admin;
+    status: TabServerStatus;
+    members: readonly Member[];
+    /** This browser had no data for the room at this origin. */
+    isFirstVisit: boolean;
+    isActive: boolean;
+    /** Opens the `HistoryDialog`. */
+    onhistory: () => void;
+  }
+
+  const { server, status, members, isFirstVisit, isActive, onhistory }: Props = $props();
+
+  let wasShown = $state(false);
+  $effect(() => {
+    if (isActive) wasShown = true;
+  });
+
+  const isAlone = $derived(
+    members.every(({ isSelf, presence }) => isSelf || presence === 'absent'),
+  );
+</script>
+
+<div class="scroll">
+  {#if wasShown}
+    <button onclick={onhistory}>History</button>
+    {#await import('./StorageView.svelte') then { default: StorageView }}
+      <StorageView {server} {status} {members} />
+    {:catch}
+      <LoadError />
+    {/await}
+  {/if}
+  <PersistenceNote isEmptied={isFirstVisit && isAlone} />
+</div>
