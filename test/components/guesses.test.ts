@@ -22,9 +22,9 @@ beforeEach(() => {
 async function showAfter(...commands: readonly string[]): Promise<LabState> {
   const lab = playedLab();
   show(LabPage, { lab, whatIf: playedFutures() });
-  await lab.do(null);
+  await lab.execute(null);
   lab.show(500);
-  for (const command of commands) await lab.do(command);
+  for (const command of commands) await lab.execute(command);
   lab.cluster.playhead.slower = 10_000;
   lab.cluster.playhead.play();
   return lab;
@@ -46,7 +46,7 @@ test('the lab answers at once whether clients can write, and does not soon ask a
   await expect.element(question).toHaveTextContent('Can clients still write?');
   await question.getByRole('button', { name: 'Yes' }).click();
   await expect.element(answer).toHaveTextContent('Right. 2 of 3 voters are left');
-  await lab.do('crash 2');
+  await lab.execute('crash 2');
   lab.cluster.playhead.play();
   const atMs = lab.cluster.playhead.momentMs ?? 0;
   await expect.poll(() => lab.cluster.playhead.momentMs).toBeGreaterThan(atMs);

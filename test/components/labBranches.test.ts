@@ -5,13 +5,13 @@ import { playedLab } from './harness/playedLab.ts';
 
 test('a change in the past starts a new branch, and the user can return to the first run', async () => {
   const lab = playedLab();
-  await lab.do(null);
+  await lab.execute(null);
   lab.show(500);
-  await lab.do('client alice 1');
+  await lab.execute('client alice 1');
   lab.show(700);
   expect(lab.branches.all).toHaveLength(1);
   lab.show(600);
-  await lab.do('crash 3');
+  await lab.execute('crash 3');
   expect(lab.branches.all).toHaveLength(2);
   expect(lab.run.commands.map(({ command }) => command)).toEqual([
     'start 1 2 3',
@@ -20,12 +20,12 @@ test('a change in the past starts a new branch, and the user can return to the f
   ]);
   lab.show(650);
 
-  await lab.turnTo(1);
+  await lab.switchToBranch(1);
   await expect.poll(() => lab.cluster.playhead.momentMs).toBe(600);
   expect(lab.seenMs).toBe(700);
   expect(lab.run.commands).toHaveLength(2);
 
-  await lab.turnTo(2);
+  await lab.switchToBranch(2);
   await expect.poll(() => lab.cluster.playhead.momentMs).toBe(650);
   expect(lab.branches.current).toBe(2);
   expect(lab.run.commands).toHaveLength(3);

@@ -35,7 +35,7 @@ test('a reply that arrived just before a command is shown', async () => {
   if (position === undefined) throw new Error('expected three scene ends');
   const lab = playedLab();
   await lab.open(run, undefined, { position, seenMs: position.timeMs });
-  expect(lab.news.slice(0, lab.newsCount).at(-1)).toMatchObject({
+  expect(lab.clientEvents.slice(0, lab.clientEventCount).at(-1)).toMatchObject({
     event: { type: 'answered', outcome: { kind: 'refused' } },
   });
 });
@@ -93,11 +93,11 @@ test('messages sent over a cut link wait there, and continue when the link is he
   const waiting = (): number => page.getByTestId('message').elements().length;
   await expect.poll(() => lab.cluster.timeline.span?.toMs ?? 0).toBeGreaterThan(600);
   lab.show(600);
-  await lab.do('hold 1 2');
-  await lab.do('hold 1 3');
+  await lab.execute('hold 1 2');
+  await lab.execute('hold 1 3');
   lab.show(700.123);
   await expect.poll(waiting).toBeGreaterThan(0);
-  await lab.do('heal');
+  await lab.execute('heal');
   lab.show(705.123);
   await expect.poll(waiting).toBe(0);
 });

@@ -16,9 +16,9 @@ function showPanel() {
   const onopen = vi.fn((run: Run) => void lab.open(run));
   const propsOf = () => ({
     run: lab.run,
-    news: lab.news,
-    harms: lab.harms,
-    broken: lab.broken,
+    news: lab.clientEvents,
+    harms: lab.violations,
+    broken: lab.invariantViolations,
     seenMs: lab.seenMs,
     onopen,
     onshow: (atMs: number) => lab.show(atMs),

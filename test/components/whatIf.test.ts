@@ -17,11 +17,11 @@ const curves = page.getByTestId('return-curves');
 async function showWrite(afterMs: number): Promise<LabState> {
   const lab = playedLab();
   show(LabPage, { lab, whatIf: playedFutures() });
-  await lab.do(null);
+  await lab.execute(null);
   lab.show(500);
-  await lab.do('client alice 1');
+  await lab.execute('client alice 1');
   lab.show(600);
-  await lab.do('create alice /hello 42');
+  await lab.execute('create alice /hello 42');
   lab.show(600 + afterMs);
   return lab;
 }
@@ -95,7 +95,7 @@ test('the lab shows the outcome of each branch, and returns to the moment where 
   const branches = page.getByTestId('branch');
   expect(branches.elements()).toEqual([]);
   lab.show(610);
-  await lab.do('crash 3');
+  await lab.execute('crash 3');
   await expect
     .element(branches.nth(0))
     .toHaveTextContent('The first run server 3 leads, /hello is 42');

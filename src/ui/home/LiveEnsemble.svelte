@@ -17,13 +17,13 @@
   let crashed: number | null = $state(null);
 
   async function crash(sid: number): Promise<void> {
-    await lab.do(`crash ${sid}`);
+    await lab.execute(`crash ${sid}`);
     crashed = sid;
     playhead.play();
   }
 
   async function restart(sid: number): Promise<void> {
-    await lab.do(`start ${sid}`);
+    await lab.execute(`start ${sid}`);
     crashed = null;
     playhead.play();
   }

@@ -31,7 +31,7 @@
   let parting: HTMLDivElement;
 
   function act(command: string): void {
-    lab.act(command);
+    lab.executeAndPlay(command);
     parting.hidePopover();
   }
 

@@ -197,9 +197,9 @@
         <WhatIf {lab} {whatIf} />
         <RulesPanel
           run={lab.run}
-          news={lab.news}
-          harms={lab.harms}
-          broken={lab.broken}
+          news={lab.clientEvents}
+          harms={lab.violations}
+          broken={lab.invariantViolations}
           seenMs={lab.seenMs}
           onopen={(run) => void watch(run)}
           onshow={(atMs) => lab.show(atMs)}

@@ -41,10 +41,13 @@
   let asked: Asked | null = $state.raw(null);
   const cluster = $derived(lab.cluster);
   const serverCount = $derived(cluster.servers.length);
-  const disks = $derived(disksAfter(lab.done, serverCount));
+  const disks = $derived(disksAfter(lab.executedCommands, serverCount));
   /** Links that were broken a moment ago. Their servers connect again at once, so nothing else would show it. */
   const broken = $derived(
-    brokenLinks(lab.done, cluster.playhead.atMs - BROKEN_REAL_MS / cluster.playhead.slower),
+    brokenLinks(
+      lab.executedCommands,
+      cluster.playhead.atMs - BROKEN_REAL_MS / cluster.playhead.slower,
+    ),
   );
 
   function askServer(sid: number): void {
@@ -70,18 +73,22 @@
     {#snippet more(places, radius, words)}
       <RingHandles {places} {radius} picture={cluster.picture} {disks} {broken} onlink={askLink} />
       <ClientsOnRing {lab} {places} {radius} {words} />
-      <CutLine {places} {radius} oncut={(one, other) => lab.act(partition(one, other))} />
+      <CutLine
+        {places}
+        {radius}
+        oncut={(one, other) => lab.executeAndPlay(partition(one, other))}
+      />
     {/snippet}
   </ClusterView>
 </div>
 {#if hasActions}<Actions {lab} />{/if}
-{#if lab.problem !== null}<p class="problem" role="alert">{lab.problem}</p>{/if}
+{#if lab.error !== null}<p class="problem" role="alert">{lab.error}</p>{/if}
 {#if asked !== null}
   <DeedMenu
     {...asked}
     onchoose={(command) => {
       asked = null;
-      lab.act(command);
+      lab.executeAndPlay(command);
     }}
     onclose={() => (asked = null)}
   />

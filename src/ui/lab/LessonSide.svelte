@@ -4,7 +4,7 @@
   import LessonPanel from '../learn/LessonPanel.svelte';
   import type { OpenLesson } from '../learn/openLesson.ts';
   import { askOnce } from './askOnce.ts';
-  import { knowledge } from './clients/clientViews.ts';
+  import { describeClient } from './clients/clientViews.ts';
   import type { LabState } from './labState.svelte.ts';
 
   interface Props {
@@ -18,7 +18,7 @@
   const { lab, lesson, onlines, onclose }: Props = $props();
 
   const { clients } = $derived(lab);
-  const people = $derived(clients.map(knowledge));
+  const people = $derived(clients.map(describeClient));
   let stop: SceneEnd | null = $state.raw(null);
 
   $effect(() => {

@@ -9,7 +9,7 @@
 
   const { lab }: Props = $props();
 
-  const doneCount = $derived(lab.done.length);
+  const doneCount = $derived(lab.executedCommands.length);
   const laterCount = $derived(lab.run.commands.length - doneCount);
 
   /** A program may have written thousands of lines. All of them on the page would delay each frame. */
@@ -27,7 +27,7 @@
   <header class="row">
     <h2 id="run">What was done</h2>
     {#if laterCount > 0}
-      <button onclick={() => void lab.do(null)} data-testid="forget-later">
+      <button onclick={() => void lab.execute(null)} data-testid="forget-later">
         Forget what comes later
       </button>
     {/if}

@@ -34,11 +34,11 @@ import type { ProbeRecord } from '../../core/ports/probe.ts';
 import { sid } from '../../core/wire/ids.ts';
 import { ClusterState } from '../state/clusterState.svelte.ts';
 import { clientsAfter, type ClientView } from './clients/clientViews.ts';
-import { type Letter, Mailbox } from './clients/mailbox.ts';
-import { isBehind } from './placeOrder.ts';
+import { type ClientMessage, ClientMessageLog } from './clients/clientMessageLog.ts';
+import { hasReached } from './runPosition.ts';
 
 /** The part of a Worker that the page uses. */
-export interface LabLine {
+export interface LabPort {
   postMessage(request: LabRequest): void;
   onmessage: ((event: MessageEvent<LabReply>) => void) | null;
 }
@@ -52,7 +52,7 @@ const AHEAD_REAL_MS = 2_000;
 const START: RunPosition = { eventCount: 0, commandCount: 0, timeMs: 0 };
 
 /** What to show of a run as soon as that is recorded: a place, or a time in milliseconds. */
-export interface Aim {
+export interface RunView {
   readonly position: RunPosition | number;
   /** The latest moment that anybody has seen. */
   readonly seenMs: number;
@@ -75,19 +75,19 @@ export class LabState {
   /** All versions of the run. */
   branches: Branches = $state.raw(createBranches(createInitialRun()));
   /** Why the last thing could not be done. */
-  problem: string | null = $state(null);
+  error: string | null = $state(null);
   /** As far as it is recorded. */
-  broken: readonly ViolationReport[] = $state.raw([]);
+  invariantViolations: readonly ViolationReport[] = $state.raw([]);
   /** What clients did and were told, as far as it is recorded. */
-  get news(): readonly LabClientRecord[] {
+  get clientEvents(): readonly LabClientRecord[] {
     return this.#newsVersion >= 0 ? this.#news : [];
   }
   /** Grows in place, since a client under load makes tens of thousands. The version tells the page. */
   #news: LabClientRecord[] = [];
   #newsVersion = $state(0);
-  readonly #mailbox = new Mailbox();
+  readonly #mailbox = new ClientMessageLog();
   /** The violations that clients have observed in the recorded part of the run. */
-  harms: readonly ClientViolation[] = $state.raw([]);
+  violations: readonly ClientViolation[] = $state.raw([]);
   /** The latest moment that anybody has seen: what lies behind it is recorded, and nobody knows it yet. */
   seenMs = $state(0);
   /** How much of the script had been done at the moment that is shown, */
@@ -95,11 +95,13 @@ export class LabState {
     this.cluster.version >= 0 ? this.position.commandCount : 0,
   );
   /** and what that was. */
-  readonly done: readonly TimedCommand[] = $derived(this.run.commands.slice(0, this.#deedCount));
-  readonly #newsCount = $derived(this.newsCount);
+  readonly executedCommands: readonly TimedCommand[] = $derived(
+    this.run.commands.slice(0, this.#deedCount),
+  );
+  readonly #newsCount = $derived(this.clientEventCount);
   /** What each client knows at the shown moment. */
   readonly clients: readonly ClientView[] = $derived(
-    clientsAfter(this.news.slice(0, this.#newsCount)),
+    clientsAfter(this.clientEvents.slice(0, this.#newsCount)),
   );
   /** When each event happened, the first at 0. */
   #eventTimes: number[] = [];
@@ -108,48 +110,57 @@ export class LabState {
   /** To be shown as soon as it is recorded. */
   #aimMs: number | null = null;
   #wishCount = 0;
-  readonly #line: LabLine;
+  readonly #line: LabPort;
   #asked: Asked | null = null;
   /** The place of an action that has started, until its first events arrive. */
   #arriving: RunPosition | null = null;
   /** The view to show as soon as it is recorded. */
-  #wantedView: Aim | null = null;
+  #wantedView: RunView | null = null;
   /** Settles when the last action is done. Each one starts at the place to which the one before has led. */
   #last: Promise<void> = Promise.resolve();
 
-  constructor(line: LabLine, run: Run = createInitialRun(), view: Aim | null = null) {
+  constructor(line: LabPort, run: Run = createInitialRun(), view: RunView | null = null) {
     this.#line = line;
     line.onmessage = ({ data }) => this.#hear(data);
     this.run = run;
     void this.open(run, undefined, view);
   }
 
+  /** For `TimeControls`. */
+  get harms(): readonly ClientViolation[] {
+    return this.violations;
+  }
+
   /** The run's place at the shown moment. */
   get position(): RunPosition {
-    return this.placeOf(this.cluster.playhead.momentMs ?? 0);
+    return this.positionAt(this.cluster.playhead.momentMs ?? 0);
   }
 
   /** News known at the shown moment. */
-  get newsCount(): number {
-    const { position, news } = this;
+  get clientEventCount(): number {
+    const { position, clientEvents: news } = this;
     let low = 0;
     let high = news.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       const each = news[middle];
-      if (each !== undefined && isBehind(position, each)) low = middle + 1;
+      if (each !== undefined && hasReached(position, each)) low = middle + 1;
       else high = middle;
     }
     return low;
   }
 
   /** Messages between clients and servers that are on their way at the shown moment. */
-  get letters(): readonly Letter[] {
+  get clientMessages(): readonly ClientMessage[] {
     return this.#newsVersion >= 0 ? this.#mailbox.at(this.position) : [];
   }
 
   /** Starts another run and drops the present recording. Later actions wait until `view` is shown. */
-  open(run: Run, branches: Branches = createBranches(run), view: Aim | null = null): Promise<void> {
+  open(
+    run: Run,
+    branches: Branches = createBranches(run),
+    view: RunView | null = null,
+  ): Promise<void> {
     return this.#next(() => {
       const { participantCount } = run.setup;
       if (participantCount !== this.cluster.timeline.membership.voterCount) {
@@ -175,7 +186,7 @@ export class LabState {
   }
 
   /** Returns to another branch, at the place where the user left it. */
-  async turnTo(id: number): Promise<void> {
+  async switchToBranch(id: number): Promise<void> {
     const branch = findBranch(this.branches, id);
     if (branch === null || id === this.branches.current) return;
     await this.open(branch.run, switchBranch(this.branches, id, this.#view), branch.lastView);
@@ -185,7 +196,7 @@ export class LabState {
    * Runs a command at the shown moment, in the form of the run's text: `crash 3`. Everything after that moment is dropped, but
    * remains in a branch of its own. Null only drops it. After an error, `problem` says why.
    */
-  do(command: string | null): Promise<void> {
+  execute(command: string | null): Promise<void> {
     return this.#next(() => {
       const { position } = this;
       const view = this.#view;
@@ -201,19 +212,19 @@ export class LabState {
   }
 
   /** The same for who wants to see what comes of it, unless less motion was asked for. */
-  act(command: string): void {
-    void this.do(command).then(() => {
-      if (this.problem === null && !prefersReducedMotion.current) this.cluster.playhead.play();
+  executeAndPlay(command: string): void {
+    void this.execute(command).then(() => {
+      if (this.error === null && !prefersReducedMotion.current) this.cluster.playhead.play();
     });
   }
 
   #next(ask: () => Promise<void>): Promise<void> {
     this.#last = this.#last.then(ask).then(
       () => {
-        this.problem = null;
+        this.error = null;
       },
       (error: unknown) => {
-        this.problem = errorMessage(error);
+        this.error = errorMessage(error);
       },
     );
     return this.#last;
@@ -268,7 +279,7 @@ export class LabState {
   }
 
   /** Converts a moment to a place, which is exact even if many events have the same time. */
-  placeOf(momentMs: number): RunPosition {
+  positionAt(momentMs: number): RunPosition {
     const { last, next } = this.cluster.timeline.around(momentMs);
     const [before, after] = [countsOf(last), countsOf(next)];
     // The timeline spreads the events of one instant a little, which does not make them later.
@@ -347,10 +358,12 @@ export class LabState {
     this.cluster.replace(timeline.until(this.#momentOf(position)));
     this.run = run;
     this.#eventTimes.length = Math.min(this.#eventTimes.length, position.eventCount);
-    this.#news = this.#news.filter((each) => isBehind(position, each));
+    this.#news = this.#news.filter((each) => hasReached(position, each));
     this.#mailbox.cut(position);
     this.#newsVersion++;
-    this.broken = this.broken.filter(({ timeMs }) => timeMs < position.timeMs);
+    this.invariantViolations = this.invariantViolations.filter(
+      ({ timeMs }) => timeMs < position.timeMs,
+    );
     this.#recorded = position;
     this.#arriving = id === this.#asked?.id ? position : null;
     this.#aimMs = null;
@@ -363,8 +376,8 @@ export class LabState {
     for (const timeMs of eventTimes) this.#eventTimes.push(timeMs);
     this.#mailbox.add(segments);
     if (clientEvents.length > 0 || segments.length > 0) this.#addNews(clientEvents);
-    if (violations.length > 0 || this.harms.length > 0) this.harms = violations;
-    if (broken.length > 0) this.broken = [...this.broken, ...broken];
+    if (violations.length > 0 || this.violations.length > 0) this.violations = violations;
+    if (broken.length > 0) this.invariantViolations = [...this.invariantViolations, ...broken];
     this.#recorded = position;
     this.cluster.tell({ sid: sid(0), records, missedCount: 0 });
     if (this.#arriving !== null) {
@@ -380,7 +393,7 @@ export class LabState {
     this.#newsVersion++;
   }
 
-  #comeBack({ position, seenMs }: Aim): void {
+  #comeBack({ position, seenMs }: RunView): void {
     this.#wantedView = null;
     this.seenMs = seenMs;
     this.show(position);

@@ -6,14 +6,14 @@
 import { expose } from 'comlink';
 import { LabHost } from '../../../src/lab/labHost.ts';
 import { LabTasks } from '../../../src/lab/labTasks.ts';
-import { type LabLine, LabState } from '../../../src/ui/lab/labState.svelte.ts';
+import { type LabPort, LabState } from '../../../src/ui/lab/labState.svelte.ts';
 import { WhatIfState } from '../../../src/ui/lab/whatif/whatIfState.svelte.ts';
 import { OwnWorker } from '../../../src/ui/scheduling/ownWorker.ts';
 
 const defer = (task: () => void): void => void setTimeout(task);
 
 export function playedLab(): LabState {
-  const line: LabLine = {
+  const line: LabPort = {
     postMessage: (request) => defer(() => host.handle(request)),
     onmessage: null,
   };

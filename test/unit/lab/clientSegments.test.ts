@@ -6,7 +6,10 @@ import { decodeSegment } from '../../../src/lab/clientSegments.ts';
 import type { LabSegmentRecord } from '../../../src/lab/labMessages.ts';
 import { Playback } from '../../../src/lab/playback.ts';
 import { letterSpots } from '../../../src/ui/lab/clients/letterSpots.ts';
-import { type Letter, Mailbox } from '../../../src/ui/lab/clients/mailbox.ts';
+import {
+  type ClientMessage,
+  ClientMessageLog,
+} from '../../../src/ui/lab/clients/clientMessageLog.ts';
 
 const setup = { participantCount: 3, observerCount: 0, pace: 'quick', withoutRule: null } as const;
 
@@ -69,14 +72,14 @@ it('Messages of clients are shown exactly where the network has them', () => {
         if (verb === 'thaw') frozen.delete(name);
         playback.playUntil(playback.position.timeMs + forMs);
         const { timeMs } = playback.position;
-        const mailbox = new Mailbox();
+        const mailbox = new ClientMessageLog();
         mailbox.add(mail);
         const shown = mailbox.at(playback.position);
         const carried = network
           .onTheWay()
           .filter(({ port, offsetBytes, endBytes }) => port === 'client' && offsetBytes < endBytes);
-        const isIt = ({ left, dueMs }: Letter, segment: (typeof carried)[number]): boolean =>
-          left.timeMs === segment.leftMs && dueMs === segment.dueMs;
+        const isIt = ({ sent, dueMs }: ClientMessage, segment: (typeof carried)[number]): boolean =>
+          sent.timeMs === segment.leftMs && dueMs === segment.dueMs;
         for (const letter of shown) {
           const isCarried = carried.some((segment) => isIt(letter, segment));
           const to = letter.toServer ? letter.server : letter.client;
@@ -104,7 +107,7 @@ it('A request to a frozen server waits in front of it, and is read when it thaws
   const { playback, mail } = play(7);
   const lettersAt = (timeMs: number) => {
     playback.playUntil(timeMs);
-    const mailbox = new Mailbox();
+    const mailbox = new ClientMessageLog();
     mailbox.add(mail);
     return letterSpots(mailbox.at(playback.position), timeMs).map(
       ({ letter: { client, server, toServer, words }, fraction }) =>
@@ -135,10 +138,10 @@ it('Any earlier moment shows the same messages when it is recorded again from th
     playback.playUntil(400 + step / 3);
     return playback.position;
   });
-  const whole = new Mailbox();
+  const whole = new ClientMessageLog();
   whole.add(mail);
   for (const position of places) {
-    const again = new Mailbox();
+    const again = new ClientMessageLog();
     again.add(mail);
     again.cut(position);
     again.add(mail.filter(({ eventCount }) => eventCount > position.eventCount));

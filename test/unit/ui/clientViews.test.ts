@@ -6,11 +6,11 @@ import type {
 } from '../../../src/lab/labClient.ts';
 import type { LabClientRecord } from '../../../src/lab/labMessages.ts';
 import {
-  belief,
+  clientStatus,
   clientsAfter,
-  knowledge,
+  describeClient,
   nextName,
-  retryOf,
+  retryCommand,
 } from '../../../src/ui/lab/clients/clientViews.ts';
 import { sessionId, zxid } from '../../../src/core/wire/ids.ts';
 
@@ -32,12 +32,14 @@ const only = (all: readonly LabClientRecord[]) => {
 };
 
 test('a client waits for its reply, and does not know the outcome of a write when the reply is lost', () => {
-  expect(belief(only(news('Alice', connected, asked(create))))).toContain('waits for an answer');
+  expect(clientStatus(only(news('Alice', connected, asked(create))))).toContain(
+    'waits for an answer',
+  );
   const unsure = only(
     news('Alice', connected, asked(create), lost(false), answered(create, { kind: 'unknown' })),
   );
-  expect(belief(unsure)).toContain('cannot know whether it was done');
-  expect(retryOf(unsure)).toBe('create Alice "/a b" "" ephemeral');
+  expect(clientStatus(unsure)).toContain('cannot know whether it was done');
+  expect(retryCommand(unsure)).toBe('create Alice "/a b" "" ephemeral');
 });
 
 test('a client believes that it holds the lock until it learns that its session has ended', () => {
@@ -51,7 +53,7 @@ test('an error is shown in everyday words where such a wording exists', () => {
   const request: LabClientRequest = { ...lock, data: 'Bob' };
   const told = (error: string): string => {
     const refused = { kind: 'refused', zxid: zxid(1n), error } as const;
-    return knowledge(only(news('Bob', connected, answered(request, refused))));
+    return describeClient(only(news('Bob', connected, answered(request, refused))));
   };
   expect(told('NodeExists')).toBe(
     'Bob is connected to server 1. Last answer: no, /lock exists already (create /lock Bob).',

@@ -2,7 +2,14 @@
 <script lang="ts">
   import { joinWords } from '../../../faults/words.ts';
   import type { LabState } from '../labState.svelte.ts';
-  import { belief, frozenAfter, loadsAfter, LOCK, nextName, retryOf } from './clientViews.ts';
+  import {
+    clientStatus,
+    frozenClients,
+    clientsUnderLoad,
+    LOCK,
+    nextName,
+    retryCommand,
+  } from './clientViews.ts';
 
   interface Props {
     lab: LabState;
@@ -16,9 +23,9 @@
 
   let path = $state('/hello');
   let value = $state('42');
-  const done = $derived(lab.done.map(({ command }) => command));
-  const loading = $derived(loadsAfter(done));
-  const frozen = $derived(frozenAfter(done));
+  const done = $derived(lab.executedCommands.map(({ command }) => command));
+  const loading = $derived(clientsUnderLoad(done));
+  const frozen = $derived(frozenClients(done));
 
   const { clients } = $derived(lab);
   const next = $derived(nextName(clients));
@@ -29,7 +36,7 @@
       servers.find(({ state }) => state !== null),
   );
 
-  const act = (...words: readonly string[]): void => lab.act(joinWords(words));
+  const act = (...words: readonly string[]): void => lab.executeAndPlay(joinWords(words));
 </script>
 
 <section class="card" aria-labelledby="clients" data-testid="clients">
@@ -52,7 +59,7 @@
   </header>
   {#each clients as client (client.name)}
     {@const { name } = client}
-    {@const retry = retryOf(client)}
+    {@const retry = retryCommand(client)}
     <div class="client" data-testid="client" data-name={name}>
       <p>
         <strong>{name}</strong>
@@ -67,7 +74,7 @@
             </option>{/each}
         </select>
         {#if client.hasLock}<span class="lock">has the lock</span>{/if}
-        <span data-testid="belief">{belief(client)}</span>
+        <span data-testid="belief">{clientStatus(client)}</span>
       </p>
       <div class="row verbs">
         <button onclick={() => act('create', name, path, value)}>create</button>
@@ -106,7 +113,7 @@
           </button>
         {/if}
         {#if retry !== null}
-          <button class="primary" onclick={() => lab.act(retry)}>try again</button>
+          <button class="primary" onclick={() => lab.executeAndPlay(retry)}>try again</button>
         {/if}
       </div>
     </div>

@@ -62,7 +62,7 @@
     );
   });
   const letters = $derived(
-    letterSpots(lab.letters, lab.position.timeMs).flatMap(({ letter, fraction }) => {
+    letterSpots(lab.clientMessages, lab.position.timeMs).flatMap(({ letter, fraction }) => {
       const spot = spots.find(({ name }) => name === letter.client);
       if (spot === undefined || spot.server.sid !== letter.server) return [];
       const [from, to] = letter.toServer ? spot.line.toReversed() : spot.line;

@@ -12,7 +12,7 @@ export interface ClientView {
   readonly server: number | null;
   /** The server that it was connected to last; null: none yet. */
   readonly home: number | null;
-  readonly waitsFor: LabClientRequest | null;
+  readonly pending: LabClientRequest | null;
   readonly last: { readonly request: LabClientRequest; readonly outcome: RequestResult } | null;
   /** The node whose watch has fired since the last answer. */
   readonly firedPath: string | null;
@@ -26,7 +26,7 @@ const fresh = (name: string): ClientView => ({
   name,
   server: null,
   home: null,
-  waitsFor: null,
+  pending: null,
   last: null,
   firedPath: null,
   hasLock: false,
@@ -47,11 +47,11 @@ function after(client: ClientView, news: LabClientRecord['event']): ClientView {
     case 'lost':
       return { ...client, server: null, hasLock: client.hasLock && !news.expired };
     case 'asked':
-      return { ...client, waitsFor: news.request };
+      return { ...client, pending: news.request };
     case 'answered': {
       const { request, outcome } = news;
       const hasLock = request.path === LOCK ? lockAfter(client, request, outcome) : client.hasLock;
-      return { ...client, waitsFor: null, last: { request, outcome }, firedPath: null, hasLock };
+      return { ...client, pending: null, last: { request, outcome }, firedPath: null, hasLock };
     }
     case 'watchFired':
       return { ...client, firedPath: news.path };
@@ -68,16 +68,16 @@ function lockAfter(
 }
 
 /** What the client knows, in a few words. */
-export function belief({ server, waitsFor, last, firedPath }: ClientView): string {
-  if (waitsFor !== null) return `${wishText(waitsFor)}: waits for an answer`;
+export function clientStatus({ server, pending, last, firedPath }: ClientView): string {
+  if (pending !== null) return `${wishText(pending)}: waits for an answer`;
   if (firedPath !== null) return `was told that ${firedPath} has changed`;
   if (last !== null) return answerText(last);
   return server === null ? 'looks for a server' : 'has asked for nothing yet';
 }
 
 /** The same as a sentence, for somebody who meets a client for the first time. */
-export function knowledge({ name, server, waitsFor, last, firedPath }: ClientView): string {
-  if (waitsFor !== null) return `${name} waits for an answer: ${wishText(waitsFor)}.`;
+export function describeClient({ name, server, pending, last, firedPath }: ClientView): string {
+  if (pending !== null) return `${name} waits for an answer: ${wishText(pending)}.`;
   if (firedPath !== null) return `${name} was told that ${firedPath} has changed.`;
   const answer = last === null ? null : toldText(last);
   const position = server === null ? 'looks for a server' : `is connected to server ${server}`;
@@ -125,8 +125,8 @@ function wishText(request: LabClientRequest): string {
 }
 
 /** The command that repeats a write with an unknown result; null without such a write. */
-export function retryOf({ name, waitsFor, last }: ClientView): string | null {
-  if (waitsFor !== null || last === null || last.outcome.kind !== 'unknown') return null;
+export function retryCommand({ name, pending, last }: ClientView): string | null {
+  if (pending !== null || last === null || last.outcome.kind !== 'unknown') return null;
   const { request } = last;
   if (!isWrite(request)) return null;
   const data = request.op === 'create' || request.op === 'set' ? [request.data] : [];
@@ -141,10 +141,10 @@ export const nextName = (clients: readonly ClientView[]): string | null =>
   NAMES.find((name) => clients.every((client) => client.name !== name)) ?? null;
 
 /** The clients with a steady load after these commands. */
-export const loadsAfter = (commands: readonly string[]): readonly string[] =>
+export const clientsUnderLoad = (commands: readonly string[]): readonly string[] =>
   switchedOn(commands, 'load', ['rest', 'leave']);
 
-export const frozenAfter = (commands: readonly string[]): readonly string[] =>
+export const frozenClients = (commands: readonly string[]): readonly string[] =>
   switchedOn(commands, 'freezeClient', ['thawClient']);
 
 function switchedOn(

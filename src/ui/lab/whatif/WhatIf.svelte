@@ -69,7 +69,7 @@
     problem={stands ? whatIf.problem : 'Stop time to see what can come next.'}
     onturn={(next) => (turn = next)}
   />
-  <BranchesPanel branches={rows} onturn={(id) => void lab.turnTo(id)} />
+  <BranchesPanel branches={rows} onturn={(id) => void lab.switchToBranch(id)} />
 </div>
 
 <style>

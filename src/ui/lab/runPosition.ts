@@ -3,7 +3,7 @@
 import type { RunPosition } from '../../lab/playback.ts';
 
 /** Whether something at the second place had happened by the first. */
-export const isBehind = (
+export const hasReached = (
   position: RunPosition,
   { eventCount, commandCount }: RunPosition,
 ): boolean => eventCount <= position.eventCount && commandCount <= position.commandCount;
