@@ -7,7 +7,8 @@
   import { prefersReducedMotion } from 'svelte/motion';
   import type { ServerPicture } from '../../events/ensemblePicture.ts';
   import { frameBudget } from '../scheduling/frameBudget.ts';
-  import type { LAB_ABSENCE } from '../util/memberText.ts';
+  import type { Absence, LAB_ABSENCE } from '../util/memberText.ts';
+  import type { PeerLink } from './types.ts';
   import { OnScreen } from '../util/onScreen.ts';
   import { pageSize } from '../util/pageSize.svelte.ts';
   import { type Drawn, type Flight, Flights } from './flights.ts';
@@ -28,6 +29,8 @@
 
   interface Props {
     cluster: ClusterState;
+    links?: readonly PeerLink[] | undefined;
+    absenceLabels?: Partial<Record<Absence, string>> | undefined;
     /** The link that opens a tab for a free seat; null if seats cannot be taken. */
     seatUrl?: ((sid: number) => string) | null;
     /** Called when the user asks why a server is in its state. */
