@@ -1,9 +1,8 @@
-<!-- This tab's server in large type: its sid, role, leader, epoch and zxid. -->
+<!-- This tab's server and its role, in the header. -->
 <script lang="ts">
-  import type { TabServerStatus } from '../../room/membership/admin.ts';
   import { zxidToString } from '../../core/wire/ids.ts';
-  import GlossaryText from '../design/GlossaryText.svelte';
-  import RoleMark from './RoleMark.svelte';
+  import type { TabServerStatus } from '../../room/membership/admin.ts';
+  import RoleBadge from '../design/RoleBadge.svelte';
 
   interface Props {
     status: TabServerStatus;
@@ -11,83 +10,34 @@
 
   const { status }: Props = $props();
 
-  const leader = $derived(
-    status.leader === null
-      ? 'none'
-      : status.leader === status.sid
-        ? 'this server'
-        : `server ${status.leader}`,
-  );
+  const leader = $derived.by(() => {
+    if (status.leader === null) return 'none';
+    return status.leader === status.sid ? 'this server' : `server ${status.leader}`;
+  });
 </script>
 
-<section aria-labelledby="who-am-i" data-testid="who-am-i" translate="no">
-  <h2 id="who-am-i">
-    <span class="muted">This tab is</span>
-    <span data-testid="my-sid">Server {status.sid}</span>
-  </h2>
-  <p role="status" data-testid="my-state" data-state={status.state}>
-    <RoleMark state={status.stopped === null ? status.state : null} without="Stopped" />
-  </p>
-  <dl>
-    <div>
-      <dt>Leader</dt>
-      <dd data-testid="my-leader">{leader}</dd>
-    </div>
-    <div>
-      <dt><GlossaryText text="Epoch" /></dt>
-      <dd class="mono" data-testid="my-epoch">{status.epoch}</dd>
-    </div>
-    <div>
-      <dt><GlossaryText text="Last zxid" /></dt>
-      <dd class="mono" data-testid="my-zxid">{zxidToString(status.zxid)}</dd>
-    </div>
+<section aria-label="This tab’s server" data-testid="who-am-i">
+  <strong data-testid="my-sid">Server {status.sid}</strong>
+  <span role="status" data-testid="my-state" data-state={status.state}>
+    <RoleBadge state={status.stopped === null ? status.state : null} />
+  </span>
+  <!-- Sighted users get these from the cluster view. -->
+  <dl class="visually-hidden">
+    <dt>Leader</dt>
+    <dd data-testid="my-leader">{leader}</dd>
+    <dt>Epoch</dt>
+    <dd data-testid="my-epoch">{status.epoch}</dd>
+    <dt>Last zxid</dt>
+    <dd data-testid="my-zxid" translate="no">{zxidToString(status.zxid)}</dd>
   </dl>
 </section>
 
 <style>
   section,
-  dl {
+  span {
+    position: relative;
     display: flex;
-    flex-wrap: wrap;
-    gap: var(--space-1) var(--space-4);
+    gap: var(--space-2);
     align-items: center;
-  }
-
-  h2 {
-    display: grid;
-    line-height: 1.2;
-  }
-
-  h2 [data-testid],
-  p {
-    font-size: var(--text-xl);
-    line-height: 1.2;
-  }
-
-  h2 .muted,
-  dt {
-    font-size: var(--text-sm);
-    font-weight: 400;
-    line-height: 1.2;
-  }
-
-  dl {
-    margin: 0;
-  }
-
-  dt {
-    color: var(--text-muted);
-  }
-
-  dd {
-    margin: 0;
-    font-weight: 600;
-  }
-
-  @container (max-width: 96rem) {
-    /* The ensemble shows this too. */
-    dl {
-      display: none;
-    }
   }
 </style>
