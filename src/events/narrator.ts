@@ -7,11 +7,12 @@ import { unreachable } from '../core/base/assert.ts';
 import type { Membership } from './membership.ts';
 import type { ProbeRecord, RoomEvent, SessionEvent, StorageEvent } from '../core/ports/probe.ts';
 import { countWithoutRoot } from '../core/tree/paths.ts';
-import { sessionIdToString, zxidToString } from '../core/wire/ids.ts';
+import { sessionIdToString } from '../core/wire/ids.ts';
 import { commandSentence, describeProcessCommand } from './commandSentences.ts';
 import { electionSentence, peerSentence, zabSentence } from './protocolSentences.ts';
 import { counted, makeSentence, type Sentence, server, voters } from './sentence.ts';
 import { sessionEndText } from './sessionEnd.ts';
+import { zxidText } from './zxidText.ts';
 
 /**
  * Returns the sentence for an event, or null for events that only detailed views show, such as individual packets and
@@ -33,7 +34,7 @@ export function narrate(
       return event.type === 'committed'
         ? makeSentence(
             'detail',
-            `Commits ${zxidToString(event.zxid)}: on disk at ${voters(event.supporters, membership)}.`,
+            `Commits ${zxidText(event.zxid)}: on disk at ${voters(event.supporters, membership)}.`,
             'Leader',
           )
         : null;
@@ -86,13 +87,13 @@ function storageSentence(event: StorageEvent): Sentence | null {
     case 'digestMismatch':
       return makeSentence(
         'turn',
-        `Holds another tree than the proposer after ${zxidToString(event.zxid)}: digest ${event.actual}, not ${event.expected}.`,
+        `Holds another tree than the proposer after ${zxidText(event.zxid)}: digest ${event.actual}, not ${event.expected}.`,
         'DataTree',
       );
     case 'truncated':
       return makeSentence(
         'step',
-        `Cuts its log back to ${zxidToString(event.zxid)}: what came later was never committed.`,
+        `Cuts its log back to ${zxidText(event.zxid)}: what came later was never committed.`,
         'FileTxnLog',
       );
     case 'purged':
@@ -122,7 +123,7 @@ function loadedText(event: Extract<StorageEvent, { type: 'loaded' }>): string {
     return 'Finds nothing on its disk, and begins with an empty tree.';
   }
   const logged = counted(replayedCount, 'logged transaction');
-  return `Reads its disk in ${Math.round(event.tookMs)} ms: ${snapshot ?? 'no snapshot'} and ${logged} make ${counted(countWithoutRoot(nodeCount), 'znode')} besides the root, last zxid ${zxidToString(event.zxid)}.`;
+  return `Reads its disk in ${Math.round(event.tookMs)} ms: ${snapshot ?? 'no snapshot'} and ${logged} make ${counted(countWithoutRoot(nodeCount), 'znode')} besides the root, last zxid ${zxidText(event.zxid)}.`;
 }
 
 function sessionSentence(event: SessionEvent): Sentence | null {

@@ -11,7 +11,7 @@ import type {
   VoteView,
   ZabEvent,
 } from '../core/ports/probe.ts';
-import { type Sid, zxidToString } from '../core/wire/ids.ts';
+import { type Sid } from '../core/wire/ids.ts';
 import {
   counted,
   makeSentence,
@@ -22,6 +22,7 @@ import {
   voteText,
   votesForNobody,
 } from './sentence.ts';
+import { zxidText } from './zxidText.ts';
 
 export function peerSentence(
   event: PeerEvent,
@@ -81,7 +82,7 @@ function stateText(
     case 'epochNotAgreed':
       return `Looks for a leader again: no quorum agreed on its epoch (${cause.reason}).`;
     case 'counterExhausted':
-      return `Steps down: the zxid counter is used up at ${zxidToString(cause.zxid)}, so a new epoch must begin.`;
+      return `Steps down: the zxid counter is used up at ${zxidText(cause.zxid)}, so a new epoch must begin.`;
     case 'reconfigured':
       return `Is ${state} now: the configuration has changed.`;
     default:
@@ -185,7 +186,7 @@ export function explainBetterVote({ vote, oldVote, decidedBy }: VoteComparison):
     case 'peerEpoch':
       return `its epoch ${vote.peerEpoch} is newer than ${oldVote.peerEpoch}`;
     case 'zxid':
-      return `newer data, since ${zxidToString(vote.zxid)} comes after ${zxidToString(oldVote.zxid)}`;
+      return `newer data, since ${zxidText(vote.zxid)} comes after ${zxidText(oldVote.zxid)}`;
     case 'sid':
       return 'equally new data, and the higher server number wins';
     default:
@@ -228,7 +229,7 @@ export function zabSentence(
     case 'synchronizing':
       return makeSentence(
         'step',
-        `Receives ${event.sync} up to ${zxidToString(event.zxid)} from ${server(event.leader)}.`,
+        `Receives ${event.sync} up to ${zxidText(event.zxid)} from ${server(event.leader)}.`,
         'Learner',
       );
     case 'newLeaderAcked':
@@ -248,7 +249,7 @@ export function zabSentence(
     case 'upToDate':
       return makeSentence(
         'turn',
-        `Is up to date with ${server(event.leader)} at ${zxidToString(event.zxid)}.`,
+        `Is up to date with ${server(event.leader)} at ${zxidText(event.zxid)}.`,
         'Learner',
       );
     case 'learnerDropped':
@@ -292,8 +293,8 @@ function syncText(event: Extract<ZabEvent, { type: 'syncChosen' }>): string {
  */
 const sameText = ({ learnerZxid, leaderZxid }: Extract<ZabEvent, { type: 'syncChosen' }>): string =>
   learnerZxid === leaderZxid
-    ? `both are at ${zxidToString(leaderZxid)}`
-    : `it has all that was committed, up to ${zxidToString(learnerZxid)}`;
+    ? `both are at ${zxidText(leaderZxid)}`
+    : `it has all that was committed, up to ${zxidText(learnerZxid)}`;
 
 function diffText({
   proposalCount,

@@ -19,13 +19,12 @@ import {
   sessionIdToString,
   type Sid,
   sidOfSession,
-  zxidToString,
 } from '../core/wire/ids.ts';
 import { classifyMessageEvent } from './messages.ts';
 import { narrate } from './narrator.ts';
 import { describeRule } from './rules.ts';
 import { counted, server, votesForNobody, type Weight } from './sentence.ts';
-import { withShortZxids } from './zxidText.ts';
+import { zxidText } from './zxidText.ts';
 
 export interface ExplanationFact {
   readonly label: string;
@@ -93,8 +92,7 @@ export class Explainer {
     const narrated = narrate(record, membership);
     if (narrated === null) return null;
     const { weight } = narrated;
-    const sentence =
-      withShortZxids(narrated.text) + (isPresence ? this.#remainingVoters(event, membership) : '');
+    const sentence = narrated.text + (isPresence ? this.#remainingVoters(event, membership) : '');
     const { facts, senders } = evidenceOf(record);
     const { rule, source } = describeRule(event, narrated.source);
     const sid = Number(record.sid);
@@ -224,7 +222,7 @@ function peerEvidence(event: PeerEvent, self: Sid): Evidence {
 
 const voteFact = (label: string, vote: VoteView): ExplanationFact => ({
   label,
-  value: `${votesForNobody(vote) ? 'nobody' : `server ${vote.leader}`}, epoch ${vote.peerEpoch}, zxid ${zxidToString(vote.zxid)}`,
+  value: `${votesForNobody(vote) ? 'nobody' : `server ${vote.leader}`}, epoch ${vote.peerEpoch}, zxid ${zxidText(vote.zxid)}`,
 });
 
 const syncFacts = (
@@ -232,18 +230,18 @@ const syncFacts = (
 ): readonly ExplanationFact[] => [
   {
     label: `Server ${event.learner} is at`,
-    value: `${zxidToString(event.learnerZxid)} (epoch ${epochOf(event.learnerZxid)})`,
+    value: `${zxidText(event.learnerZxid)} (epoch ${epochOf(event.learnerZxid)})`,
   },
   {
     label: 'The leader is at',
-    value: `${zxidToString(event.leaderZxid)} (epoch ${epochOf(event.leaderZxid)})`,
+    value: `${zxidText(event.leaderZxid)} (epoch ${epochOf(event.leaderZxid)})`,
   },
   {
     label: 'Its committed log holds',
     value:
       event.maxCommittedLog === 0n
         ? 'nothing'
-        : `${zxidToString(event.minCommittedLog)} to ${zxidToString(event.maxCommittedLog)}`,
+        : `${zxidText(event.minCommittedLog)} to ${zxidText(event.maxCommittedLog)}`,
   },
   { label: 'What decided', value: event.reason },
 ];

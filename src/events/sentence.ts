@@ -5,7 +5,8 @@
 
 import type { VoteView } from '../core/ports/probe.ts';
 import type { Membership } from './membership.ts';
-import { type Sid, zxidToString } from '../core/wire/ids.ts';
+import { type Sid } from '../core/wire/ids.ts';
+import { zxidText } from './zxidText.ts';
 
 /**
  * A sentence's importance. A `turn` changes which server leads or serves, a `step` leads up to such a change, and a
@@ -62,4 +63,4 @@ export const formatCandidate = (view: VoteView): string =>
 export const voteText = (view: VoteView, self: Sid): string =>
   votesForNobody(view)
     ? 'nobody'
-    : `${serverOrItself(view.leader, self)} (epoch ${view.peerEpoch}, zxid ${zxidToString(view.zxid)})`;
+    : `${serverOrItself(view.leader, self)} (epoch ${view.peerEpoch}, zxid ${zxidText(view.zxid)})`;

@@ -1,24 +1,13 @@
-/** Formats zxids for display: `2·6` is the sixth transaction of epoch 2. Pure. */
+/** Formats zxids in hexadecimal, as in ZooKeeper's logs: `0x200000006` is the sixth transaction of epoch 2. Pure. */
 
-import {
-  counterOf,
-  epochOf,
-  zxidFromString,
-  SUSPECT_ZXID,
-  type Zxid,
-  zxidToString,
-} from '../core/wire/ids.ts';
+import { SUSPECT_ZXID, type Zxid, zxidToString } from '../core/wire/ids.ts';
 
-export function zxidText(zxid: Zxid): string {
-  if (zxid === SUSPECT_ZXID) return '-1 (empty disk)';
-  return zxid < 0n ? zxidToString(zxid) : `${epochOf(zxid)}·${counterOf(zxid)}`;
-}
+/** A server that has lost its data advertises -1, which is unreadable in hexadecimal. */
+export const zxidText = (zxid: Zxid): string =>
+  zxid === SUSPECT_ZXID ? 'none (empty disk)' : zxidToString(zxid);
 
-/** Rewrites the hexadecimal zxids in a sentence in short form. Session ids, which look alike, are left unchanged. */
-export const withShortZxids = (text: string): string =>
-  text.replace(/(?<= )(?<!session )0x[0-9a-f]+(?=[ ,.;:)]|$)/g, (hex) =>
-    zxidText(zxidFromString(hex)),
-  );
+/** @deprecated Sentences already contain their zxids in the final form. */
+export const withShortZxids = (text: string): string => text;
 
 /** The zxid in hexadecimal with all 16 digits. */
 export const formatPaddedZxid = (zxid: Zxid): string =>

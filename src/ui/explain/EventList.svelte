@@ -11,9 +11,11 @@
 
   interface Props {
     cluster: ClusterState;
+    /** False while another tab is in front. */
+    isActive?: boolean;
   }
 
-  const { cluster }: Props = $props();
+  const { cluster, isActive = true }: Props = $props();
 
   const MAX_SHOWN_COUNT = 60;
   const ALL = 'all';
@@ -52,7 +54,7 @@
   }
 
   $effect(() => {
-    if (shown.length > 0 && !untrack(() => isAway)) toNewest();
+    if (isActive && shown.length > 0 && !untrack(() => isAway)) toNewest();
   });
 
   function showMoment(reason: Explanation): void {

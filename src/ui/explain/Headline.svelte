@@ -1,5 +1,7 @@
 <!-- One sentence about the present or the shown moment, with its reasons, and a button back to live. -->
 <script lang="ts">
+  import type { Snippet } from 'svelte';
+  import type { HeadlineMessage } from './headlineMessage.ts';
   import { isHeadlineStale } from '../../events/headline.ts';
   import type { Explanation } from '../../events/reasons.ts';
   import { lowercaseFirstLetter } from '../../events/sentence.ts';
@@ -9,16 +11,27 @@
   import { nameOf } from '../state/names.ts';
   import Evidence from './Evidence.svelte';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
-  import GuessQuestion from './GuessQuestion.svelte';
   import AskSwitch from './AskSwitch.svelte';
 
   interface Props {
     cluster: ClusterState;
     /** The text before the first event. */
     emptyText?: string;
+    /** Replaces the description of the cluster. */
+    message?: HeadlineMessage | null | undefined;
+    /** The content of "Why?" while `message` is shown. Without it, a message has no "Why?". */
+    why?: Snippet | undefined;
+    /** Smaller type and less padding. Narrow panels get this without asking. */
+    isCompact?: boolean;
   }
 
-  const { cluster, emptyText = 'Nothing has happened yet.' }: Props = $props();
+  const {
+    cluster,
+    emptyText = 'Nothing has happened yet.',
+    message = null,
+    why,
+    isCompact = false,
+  }: Props = $props();
   const id = $props.id();
 
   let isOpen = $state(false);
@@ -56,7 +69,7 @@
   );
 </script>
 
-<div class="sentence">
+<div class="sentence" style:padding={isCompact ? 0 : '1rem'}>
   {#if ago !== null}
     <button class="primary" onclick={() => cluster.playhead.live()} data-testid="back-to-live">
       {ago}, <strong>back to live</strong>
@@ -65,7 +78,8 @@
   <p aria-live="polite" data-testid="why-now">
     <!-- Page translators replace text nodes, so a new sentence needs new nodes. -->
     {#key `${newLeader?.sid} ${newLeader?.epoch} ${name} ${shown?.sentence}`}<span>
-        {#if newLeader !== null}
+        {#if message !== null}<strong>{message.title}</strong>
+          {message.detail}{:else if newLeader !== null}
           Server {newLeader.sid} leads epoch {newLeader.epoch}. This tab did not hear how it was
           elected.
         {:else if shown === undefined}
@@ -79,7 +93,6 @@
   {#if shown !== undefined}
     <button class="why" popovertarget={id} aria-label="Why? {name}">Why?</button>
   {/if}
-  <GuessQuestion {cluster} />
 </div>
 <div
   {id}
@@ -90,6 +103,7 @@
   ontoggle={({ newState }) => (isOpen = newState === 'open')}
 >
   {#if isOpen}
+    {@render why?.()}
     {#each shown?.reasons ?? [] as reason (reason.id)}
       <p><strong>{nameOf(reason)}</strong> {lowercaseFirstLetter(reason.sentence)}</p>
       <Evidence {reason} />

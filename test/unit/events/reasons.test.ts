@@ -110,7 +110,7 @@ describe('the explanation', () => {
       expect(sentence.includes('both are at')).toBe(learnerZxid === leaderZxid);
     }
     expect(told.map(({ sentence }) => sentence)).toContainEqual(
-      expect.stringContaining('it has all that was committed, up to 1·'),
+      expect.stringContaining('it has all that was committed, up to 0x1'),
     );
   });
 

@@ -5,19 +5,13 @@ import { describeMarkRow, formatMessageLabel } from '../../../src/events/message
 import { Membership } from '../../../src/events/membership.ts';
 import { Timeline } from '../../../src/events/timeline.ts';
 import { explainServerState } from '../../../src/events/explainServerState.ts';
-import { formatPaddedZxid, withShortZxids, zxidText } from '../../../src/events/zxidText.ts';
+import { formatPaddedZxid, zxidText } from '../../../src/events/zxidText.ts';
 import { sid, zxid } from '../../../src/core/wire/ids.ts';
 import { wholeStory } from './simulatedStory.ts';
 
-it('a zxid appears as epoch and count, or in full with sixteen digits', () => {
-  expect(zxidText(zxid(0x200000006n))).toBe('2·6');
+it('a zxid is hexadecimal, optionally padded to sixteen digits', () => {
+  expect(zxidText(zxid(0x200000006n))).toBe('0x200000006');
   expect(formatPaddedZxid(zxid(0x200000006n))).toBe('0x0000000200000006');
-  expect(withShortZxids('Is up to date with server 2 at 0x200000006.')).toBe(
-    'Is up to date with server 2 at 2·6.',
-  );
-  expect(withShortZxids('Expires session 0x200000006: gone, as /a/0x1 is.')).toBe(
-    'Expires session 0x200000006: gone, as /a/0x1 is.',
-  );
 });
 
 it('a write appears as its steps: save, saved, saved by enough', async () => {
@@ -26,16 +20,23 @@ it('a write appears as its steps: save, saved, saved by enough', async () => {
   const told = timeline.rows.map((row) =>
     row.type === 'message' ? formatMessageLabel(row) : (describeMarkRow(row.record)?.text ?? ''),
   );
-  const from = told.indexOf('save 1·2');
-  const enough = told.findIndex((text) => /^1·2 is saved by [23]: that is enough\.$/.test(text));
+  const from = told.indexOf('save 0x100000002');
+  const enough = told.findIndex((text) =>
+    /^0x100000002 is saved by [23]: that is enough\.$/.test(text),
+  );
   expect(from).toBeGreaterThan(0);
   // The leader's own disk counts too.
-  const write = told.slice(from, told.lastIndexOf('1·2 is committed') + 1);
+  const write = told.slice(from, told.lastIndexOf('0x100000002 is committed') + 1);
   expect(write).toEqual(
-    expect.arrayContaining(['save 1·2', 'saved 1·2', 'Has saved 1·2 itself.', '1·2 is committed']),
+    expect.arrayContaining([
+      'save 0x100000002',
+      'saved 0x100000002',
+      'Has saved 0x100000002 itself.',
+      '0x100000002 is committed',
+    ]),
   );
-  expect(enough).toBeLessThan(told.indexOf('1·2 is committed'));
-  expect(enough).toBeGreaterThan(told.indexOf('saved 1·2'));
+  expect(enough).toBeLessThan(told.indexOf('0x100000002 is committed'));
+  expect(enough).toBeGreaterThan(told.indexOf('saved 0x100000002'));
 });
 
 it('the reason why a server leads stays available, also for earlier leaders', async () => {
@@ -52,8 +53,6 @@ it('the reason why a server leads stays available, also for earlier leaders', as
   );
 });
 
-it('the zxid of an empty disk appears as -1, alone and in a sentence', () => {
-  expect(zxidText(zxid(-1n))).toBe('-1 (empty disk)');
-  expect(withShortZxids('It is at 0xffffffffffffffff.')).toBe('It is at -1 (empty disk).');
-  expect(withShortZxids('It is at 0x8000000000000000.')).toBe('It is at 0x8000000000000000.');
+it('the zxid of an empty disk is shown in words', () => {
+  expect(zxidText(zxid(-1n))).toBe('none (empty disk)');
 });
