@@ -1,170 +1,187 @@
-<!--
-  A tree of znodes with one row for each node. Only the visible rows are drawn. The arrow keys work as in any tree.
--->
+<!-- A virtualised tree of znodes that fills its flex column. Follows the ARIA tree pattern for the keyboard. -->
 <script lang="ts">
+  import ChevronRight from '@lucide/svelte/icons/chevron-right';
+  import { untrack } from 'svelte';
   import { parentPath } from '../../core/tree/paths.ts';
   import { listKeys } from '../util/listKeys.ts';
-  import { untrack } from 'svelte';
   import { pageSize } from '../util/pageSize.svelte.ts';
   import type { ShownTree } from './treeRows.ts';
 
   interface Props {
     tree: ShownTree;
-    /** The id of the tree's heading. */
-    labelledby: string;
+    /** The tree's name for screen readers. */
+    label?: string;
+    labelledby?: string;
+    highlightedPaths?: readonly string[] | undefined;
+    testid?: string;
   }
 
-  const { tree, labelledby }: Props = $props();
+  const {
+    tree,
+    label = 'Znodes',
+    labelledby,
+    highlightedPaths = [],
+    testid = 'tree',
+  }: Props = $props();
+  const uid = $props.id();
 
-  /** The row height; the same as in the style below. */
-  const ROW_REMS = 1.875;
-  /** Rows drawn above and below the visible ones. */
-  const EXTRA_ROW_COUNT = 10;
-  /** Delay before anything is read for visible rows, so that rows scrolled past cost no requests. */
+  const ROW_HEIGHT_REM = 1.875;
+  /** Rows rendered above and below the visible ones. */
+  const OVERSCAN_ROWS = 10;
+  /** Rows that scroll past faster than this cost no requests. */
   const SETTLE_MS = 150;
+  const MARK_CLASSES = {
+    added: 'accent',
+    changed: 'accent',
+    removed: 'danger',
+    recreated: 'accent',
+  } as const;
 
   let list: HTMLElement;
   let scrollTop = $state(0);
   let height = $state(400);
+  let scrolledToPath = '/';
 
-  const rowPixels = $derived(ROW_REMS * pageSize.rem);
-  const first = $derived(Math.max(0, Math.floor(scrollTop / rowPixels) - EXTRA_ROW_COUNT));
-  const shown = $derived(
-    tree.rows.slice(first, first + Math.ceil(height / rowPixels) + 2 * EXTRA_ROW_COUNT),
+  const rowHeight = $derived(ROW_HEIGHT_REM * pageSize.rem);
+  const firstIndex = $derived(Math.max(0, Math.floor(scrollTop / rowHeight) - OVERSCAN_ROWS));
+  const rows = $derived(
+    tree.rows.slice(firstIndex, firstIndex + Math.ceil(height / rowHeight) + 2 * OVERSCAN_ROWS),
   );
   const selectedIndex = $derived(tree.rows.indexOf(tree.selectedPath));
+  const selectedRow = $derived(tree.rows.at(selectedIndex));
 
-  const pageRows = $derived(Math.max(1, Math.floor(height / rowPixels) - 1));
-
-  let shownPath = '/';
-
-  // Scrolls to a newly selected node once, so that the user can scroll away from it.
+  // Only once per selection, so that the user can scroll away from it.
   $effect(() => {
-    const { selectedPath } = tree;
-    const index = selectedIndex;
-    if (selectedPath === shownPath || index < 0) return;
-    shownPath = selectedPath;
-    untrack(() => show(index));
+    if (tree.selectedPath === scrolledToPath || selectedIndex < 0) return;
+    scrolledToPath = tree.selectedPath;
+    untrack(() => scrollTo(selectedIndex));
   });
 
+  // A throttle, not a debounce: constant writes must not postpone it forever.
+  let settleTimer: ReturnType<typeof setTimeout> | undefined;
   $effect(() => {
-    const closed = shown.filter(({ expanded }) => !expanded).map(({ path }) => path);
-    const timer = setTimeout(() => tree.look?.(closed), SETTLE_MS);
-    return () => clearTimeout(timer);
+    if (rows.length === 0) return;
+    settleTimer ??= setTimeout(() => {
+      settleTimer = undefined;
+      tree.look?.(rows.filter(({ expanded }) => !expanded).map(({ path }) => path));
+      tree.setVisibleRows?.(rows);
+    }, SETTLE_MS);
   });
+  $effect(() => () => clearTimeout(settleTimer));
 
-  const MARKS = {
-    added: '+ added',
-    changed: '≠ changed',
-    removed: '− removed',
-    recreated: '± recreated',
-  } as const;
+  function onscroll(): void {
+    clearTimeout(settleTimer);
+    settleTimer = undefined;
+    scrollTop = list.scrollTop;
+  }
 
-  /** Unique in the page, which can show two trees. */
-  const idOf = (path: string) => `${labelledby}:${path}`;
-
-  function show(index: number): void {
-    const top = index * rowPixels;
+  function scrollTo(index: number): void {
+    const top = index * rowHeight;
     if (top < list.scrollTop) list.scrollTop = top;
-    else if (top + rowPixels > list.scrollTop + height) list.scrollTop = top + rowPixels - height;
+    else if (top + rowHeight > list.scrollTop + height) list.scrollTop = top + rowHeight - height;
   }
 
   async function go(index: number): Promise<void> {
     const row = tree.rows.at(index);
     if (row === null) return;
-    show(index);
+    scrollTo(index);
     await tree.select(row.path);
   }
 
-  /** The row from which the keys move: the selected node, or its nearest visible ancestor. */
+  /** The selected row, or its nearest visible ancestor. */
   function currentIndex(): number {
     let path = tree.selectedPath;
     while (tree.rows.indexOf(path) < 0) path = parentPath(path);
     return tree.rows.indexOf(path);
   }
 
-  const selected = () => tree.rows.at(selectedIndex);
+  const toggle = (): unknown => selectedRow && tree.toggle(selectedRow.path);
+  const expand = (): unknown => (selectedRow?.expanded === true ? go(selectedIndex + 1) : toggle());
 
-  function open(): unknown {
-    const row = selected();
-    if (row === null) return;
-    return row.expanded ? go(selectedIndex + 1) : tree.toggle(row.path);
+  function collapse(): unknown {
+    if (selectedRow === null) return go(currentIndex());
+    return selectedRow.expanded ? toggle() : go(tree.rows.indexOf(parentPath(selectedRow.path)));
   }
 
-  function close(): unknown {
-    const row = selected();
-    if (row === null) return go(currentIndex());
-    return row.expanded ? tree.toggle(row.path) : go(tree.rows.indexOf(parentPath(row.path)));
-  }
-
-  function toggle(): unknown {
-    const row = selected();
-    return row === null ? undefined : tree.toggle(row.path);
-  }
-
-  /** Moves the focus from a clicked row to the list. Scrolling can remove the row, and the keys would stop working. */
-  const keepFocus = (): void => list.focus({ preventScroll: true });
-
-  const walk = listKeys(
-    { at: currentIndex, count: () => tree.rows.length, go, pageLength: () => pageRows },
-    { ArrowRight: open, ArrowLeft: close, Enter: toggle, Space: toggle },
+  const onkeydown = listKeys(
+    {
+      at: currentIndex,
+      count: () => tree.rows.length,
+      go,
+      pageLength: () => Math.max(1, Math.floor(height / rowHeight) - 1),
+    },
+    { ArrowRight: expand, ArrowLeft: collapse, Enter: toggle, Space: toggle },
   );
 </script>
 
+<!-- The list keeps the focus, since scrolling can remove a focused row. -->
 <div
   bind:this={list}
   bind:clientHeight={height}
-  id="{labelledby}-list"
+  class="scroll"
   role="tree"
   tabindex="0"
+  aria-label={label}
   aria-labelledby={labelledby}
-  aria-activedescendant={selectedIndex >= 0 ? idOf(tree.selectedPath) : undefined}
-  data-testid="tree"
-  onkeydown={walk}
-  onfocusin={keepFocus}
-  onscroll={({ currentTarget }) => {
-    scrollTop = currentTarget.scrollTop;
-  }}
+  aria-activedescendant={rows.some(({ path }) => path === tree.selectedPath)
+    ? `${uid}-${selectedIndex}`
+    : undefined}
+  data-testid={testid}
+  {onkeydown}
+  {onscroll}
+  onfocusin={() => list.focus({ preventScroll: true })}
 >
-  <div class="all" style:height="{tree.rows.length * rowPixels}px">
-    {#each shown as row, index (row.path)}
-      {@const mark = tree.markOf?.(row.path) ?? null}
-      <!-- svelte-ignore a11y_click_events_have_key_events (the tree itself has the keys) -->
+  <div class="rows" style:height="{tree.rows.length * rowHeight}px">
+    {#each rows as { path, name, level, expanded, childCount, ...row }, index (path)}
+      {@const mark = tree.markOf?.(path) ?? null}
+      {@const summary = tree.summaryOf?.(path) ?? null}
+      <!-- svelte-ignore a11y_click_events_have_key_events (the tree handles the keys) -->
       <div
-        id={idOf(row.path)}
-        class="znode pick"
-        class:changed={tree.changed.has(row.path)}
-        class:gone={mark === 'removed'}
+        id="{uid}-{firstIndex + index}"
+        class={[
+          'znode pick',
+          {
+            flash: tree.changed.has(path),
+            highlight: highlightedPaths.includes(path),
+            removed: mark === 'removed',
+          },
+        ]}
         role="treeitem"
         tabindex="-1"
-        aria-level={row.level}
+        aria-level={level}
         aria-setsize={row.setSize}
         aria-posinset={row.positionInSet}
-        aria-selected={row.path === tree.selectedPath}
-        aria-expanded={row.childCount === 0 ? undefined : row.expanded}
+        aria-selected={path === tree.selectedPath}
+        aria-expanded={childCount === 0 ? undefined : expanded}
         data-testid="znode"
-        data-path={row.path}
-        style:top="{(first + index) * rowPixels}px"
-        style:padding-inline-start="{row.level * 1.1 - 0.6}rem"
-        onclick={() => void tree.select(row.path)}
-        ondblclick={() => void tree.toggle(row.path)}
+        data-path={path}
+        style:top="{(firstIndex + index) * rowHeight}px"
+        style:height="{rowHeight}px"
+        style:--depth={level - 1}
+        onclick={() => void tree.select(path)}
+        ondblclick={() => void tree.toggle(path)}
       >
         <button
-          class="twist"
+          class="ghost twist"
           tabindex="-1"
           aria-hidden="true"
           onclick={(event) => {
             event.stopPropagation();
-            void tree.toggle(row.path);
+            void tree.toggle(path);
           }}
+          ondblclick={(event) => event.stopPropagation()}
         >
-          {row.childCount === 0 ? '·' : row.expanded ? '▾' : '▸'}
+          {#if childCount !== 0}<ChevronRight />{/if}
         </button>
-        <span class="mono name">{row.name}</span>
-        {#if row.childCount !== null && row.childCount > 0}<span class="muted">
-            {row.childCount}
-          </span>{/if}
-        {#if mark !== null}<span class="mark {mark}" data-testid="mark">{MARKS[mark]}</span>{/if}
+        <span class="name truncate" translate="no">{name}</span>
+        {#if childCount !== null && childCount > 0}
+          <span class="count muted" title="Children">{childCount.toLocaleString('en')}</span>
+        {/if}
+        {#if summary?.tag !== undefined}<span class="tag">{summary.tag}</span>{/if}
+        {#if mark !== null}
+          <span class={['tag', MARK_CLASSES[mark]]} data-testid="mark">{mark}</span>
+        {/if}
+        <span class="preview mono muted truncate" translate="no">{summary?.preview}</span>
       </div>
     {/each}
   </div>
@@ -172,68 +189,59 @@
 
 <style>
   [role='tree'] {
-    flex: 1;
-    min-height: 14rem;
-    max-height: 28rem;
-    margin-top: var(--space-3);
-    overflow: auto;
-    border-radius: var(--radius);
+    min-height: 5.625rem;
+    padding-inline: var(--space-2);
+    overflow-x: hidden;
+    outline-offset: -2px;
+    /* The rows must not give the list its height, or all of them would be rendered. */
+    contain: size;
   }
 
-  .all {
+  .rows {
     position: relative;
   }
 
   .znode {
     position: absolute;
     display: flex;
-    gap: var(--space-2);
+    gap: 0.375rem;
     align-items: center;
     width: 100%;
-    height: 1.875rem;
-    padding-inline-end: var(--space-2);
-    white-space: nowrap;
+    padding-inline: min(var(--depth) * 1.125rem, 50%) var(--space-3);
+    outline-offset: -0.1875rem;
+    user-select: none;
   }
 
-  .changed .name {
-    font-weight: 700;
-    text-decoration: underline 2px;
+  button.twist {
+    flex: none;
+    width: 1.625rem;
+    min-height: 100%;
+    margin-inline-end: -0.375rem;
+    padding: 0;
+    box-shadow: none;
   }
 
-  .gone .name {
-    text-decoration: line-through;
-  }
-
-  .mark {
-    padding-inline: var(--space-2);
-    border: 1px solid currentcolor;
-    border-radius: 1rem;
-    background: var(--surface);
-    font-size: var(--text-sm);
-    font-weight: 650;
-  }
-
-  .mark.added {
-    color: var(--follower);
-  }
-
-  .mark.changed,
-  .mark.recreated {
-    color: var(--leader);
-  }
-
-  .mark.removed {
-    color: var(--danger);
-  }
-
-  .twist {
-    padding: 0 0.3rem;
-    border: 0;
-    background: none;
+  [aria-expanded='true'] .twist {
+    rotate: 90deg;
   }
 
   .name {
-    overflow: hidden;
-    text-overflow: ellipsis;
+    font-weight: 550;
+  }
+
+  .removed .name {
+    color: var(--danger);
+    text-decoration: line-through;
+  }
+
+  .count {
+    font-size: var(--text-xs);
+  }
+
+  .preview {
+    flex: 1;
+    padding-inline-start: var(--space-2);
+    font-size: 0.75rem;
+    text-align: end;
   }
 </style>

@@ -3,6 +3,7 @@
  * editable text and back, leaves unedited parts unchanged, and explains why bytes or text do not fit.
  */
 
+import { sizeText } from '../util/sizeText.ts';
 import { errorMessage } from '../../core/base/errors.ts';
 import { shownJson, shownText, withoutMark, writtenJson, writtenText } from './shownText.ts';
 
@@ -186,4 +187,17 @@ function joined(chunks: readonly Uint8Array[], sizeBytes: number): Uint8Array {
     at += chunk.length;
   }
   return all;
+}
+
+const PREVIEW_BYTES = 120;
+
+/** The start of a znode's data on one line, or its size if it is binary. */
+export function previewText(data: Uint8Array | null): string {
+  if (data === null) return '';
+  // `stream` drops a character that the cut has split.
+  const text = new TextDecoder().decode(data.subarray(0, PREVIEW_BYTES), {
+    stream: data.length > PREVIEW_BYTES,
+  });
+  const line = text.replaceAll(/\s+/g, ' ').trim();
+  return /[\p{Cc}\uFFFD]/u.test(line) ? `binary, ${sizeText(data.length)}` : line;
 }

@@ -21,6 +21,14 @@ export interface TreeRow {
 /** What a transaction did to a node. */
 export type RowMark = 'added' | 'changed' | 'removed' | 'recreated';
 
+/** What a row shows beside the znode's name. */
+export interface RowSummary {
+  /** The start of the znode's data: see `previewText`. */
+  readonly preview: string;
+  /** Such as "ephemeral". */
+  readonly tag?: string | undefined;
+}
+
 /** A tree for display: the live one of a room, or one of the past. */
 export interface ShownTree {
   readonly rows: TreeRows;
@@ -31,6 +39,9 @@ export interface ShownTree {
   markOf?(path: string): RowMark | null;
   /** Called with the closed nodes that are visible, so that the tree can read which of them have children. */
   look?(paths: readonly string[]): void;
+  summaryOf?(path: string): RowSummary | null;
+  /** Called once scrolling has settled, so that the tree reads only what is rendered. */
+  setVisibleRows?(rows: readonly TreeRow[]): void;
   select(path: string): Promise<void>;
   toggle(path: string): Promise<void>;
 }

@@ -1,0 +1,33 @@
+<!-- A znode's path, with its version and size. -->
+<script lang="ts">
+  import type { Stat } from '../../core/wire/dataRecords.ts';
+  import { sizeText } from '../util/sizeText.ts';
+
+  interface Props {
+    path: string;
+    stat: Stat | undefined;
+    testid?: string;
+  }
+
+  const { path, stat, testid }: Props = $props();
+</script>
+
+<div>
+  <h2 class="mono grow" translate="no" data-testid={testid}>{path}</h2>
+  {#if stat !== undefined}
+    <span class="muted small">version {stat.version} · {sizeText(stat.dataLength)}</span>
+  {/if}
+</div>
+
+<style>
+  div {
+    display: flex;
+    gap: var(--space-3);
+    align-items: baseline;
+  }
+
+  h2 {
+    font-size: var(--text-md);
+    overflow-wrap: anywhere;
+  }
+</style>
