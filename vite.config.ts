@@ -12,7 +12,7 @@ import { stripRuleSwitches } from './scripts/vite/stripRuleSwitches.ts';
 const source = (file: string): string => fileURLToPath(new URL(`src/${file}`, import.meta.url));
 
 /** Each has an address of its own on any static host. */
-const PAGES = ['index.html', 'lab.html', 'inspect.html'];
+const PAGES = ['index.html', 'learn.html', 'lab.html', 'inspect.html'];
 /** Only where there is a room server. */
 const CHECK = 'check.html';
 

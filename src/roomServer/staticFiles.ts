@@ -62,7 +62,7 @@ const HEADERS = {
  * Matches an invite link or a link to a view whose `#` was percent-encoded by a program that
  * forwarded it.
  */
-const ENCODED_LINK = /\/((?:lab|inspect|check)(?:\.html)?|(?=%23room(?:=|%3D)))%23(.*)$/i;
+const ENCODED_LINK = /\/((?:learn|lab|inspect|check)(?:\.html)?|(?=%23room(?:=|%3D)))%23(.*)$/i;
 
 type Headers = Readonly<Record<string, string>>;
 

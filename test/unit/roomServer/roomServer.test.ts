@@ -116,6 +116,7 @@ describe('the files of the app', () => {
     ['/lab%23run=a_b-c', './lab#run=a_b-c'],
     ['/lab.html%23lesson=leader-crashes', './lab.html#lesson=leader-crashes'],
     ['/lab.html%23challenge%3Dsplit', './lab.html#challenge=split'],
+    ['/learn%23lesson%3Dpartition%26step%3D2', './learn#lesson=partition&step=2'],
     ['/inspect%23show=shown/x', './inspect#show=shown/x'],
   ])('redirect %s to the real link', async (path, location) => {
     const { port } = await start();

@@ -1,0 +1,9 @@
+/** Mounts the Learn page. */
+
+import { mount } from 'svelte';
+import LearnPage from './LearnPage.svelte';
+
+export function mountLearn(target: Element): void {
+  target.replaceChildren();
+  mount(LearnPage, { target });
+}
