@@ -68,6 +68,18 @@ const FEW_EVENTS_COUNT = 20_000;
 /** Messages with a longer latency are not drawn in flight. */
 const MAX_FLIGHT_MS = 10_000;
 
+const isDecision = ({ why }: Entry): boolean => why !== null && why.weight !== 'detail';
+
+/** The entries at which each kind of step stops. */
+const STEP_STOPS = {
+  event: ({ row }: Entry): boolean => row !== null,
+  decision: isDecision,
+  decisionOrWrite: (entry: Entry): boolean => {
+    const { type } = entry.record.event;
+    return isDecision(entry) || type === 'proposed' || type === 'committed';
+  },
+};
+
 export class Timeline {
   readonly self: number;
   readonly isLab: boolean;
@@ -308,11 +320,10 @@ export class Timeline {
   }
 
   /** The time of the next event or decision in that direction; null if there is none. */
-  step(atMs: number, way: 'next' | 'back', by: 'event' | 'decision'): number | null {
+  step(atMs: number, way: 'next' | 'back', by: keyof typeof STEP_STOPS): number | null {
     this.#orderPending();
-    const shows = ({ row, why }: Entry): boolean =>
-      by === 'event' ? row !== null : why !== null && why.weight !== 'detail';
-    const among = by === 'event' ? this.#entries : this.#explained;
+    const shows = STEP_STOPS[by];
+    const among = by === 'decision' ? this.#explained : this.#entries;
     const found =
       way === 'next'
         ? firstFrom(among, findIndexAtTime(among, atMs + MIN_EVENT_GAP_MS / 2), 1, shows)

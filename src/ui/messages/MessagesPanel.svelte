@@ -18,6 +18,7 @@
 
   interface Props {
     cluster: ClusterState;
+    isActive?: boolean;
   }
 
   const { cluster }: Props = $props();

@@ -17,7 +17,7 @@ import { type Box, LabelSpace } from './labelSpace.ts';
 import type { Pen, TextStyle } from './pen.ts';
 import { requestText } from './requestFacts.ts';
 import type { Lanes, SequenceLayout } from './sequenceLayout.ts';
-import { cutToWidth, textWidth } from './textWidth.ts';
+import { cutToWidth, textWidth } from '../util/textWidth.ts';
 
 export interface Palette {
   readonly text: string;

@@ -71,9 +71,14 @@ export class Playhead {
     this.#go(atMs);
   }
 
-  step(way: 'next' | 'back', by: 'event' | 'decision'): void {
+  /** The time of the nearest event or decision in that direction. Proposing and committing a write are decisions too. */
+  findStep(way: 'next' | 'back', by: 'event' | 'decision'): number | null {
     const fromMs = this.momentMs ?? this.#timeline.span?.toMs ?? 0;
-    const atMs = this.#timeline.step(fromMs, way, by);
+    return this.#timeline.step(fromMs, way, by === 'event' ? by : 'decisionOrWrite');
+  }
+
+  step(way: 'next' | 'back', by: 'event' | 'decision'): void {
+    const atMs = this.findStep(way, by);
     if (atMs !== null) this.show(atMs);
     else if (way === 'next') this.live();
   }

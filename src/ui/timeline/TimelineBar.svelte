@@ -1,115 +1,264 @@
-<!-- The timeline of a room with its controls. The right end is live, and every stored moment is to the left of it. -->
+<!-- The timeline of every page that shows a cluster: playback buttons, the track, and the time or the "Live" badge. -->
 <script lang="ts">
-  import { findElectionSpans } from '../../events/elections.ts';
-  import { eachFrame } from '../util/eachFrame.ts';
-  import { agoText } from '../util/timeText.ts';
-  import { SPEEDS } from '../state/playhead.svelte.ts';
+  import ChevronLeft from '@lucide/svelte/icons/chevron-left';
+  import ChevronRight from '@lucide/svelte/icons/chevron-right';
+  import Pause from '@lucide/svelte/icons/pause';
+  import Play from '@lucide/svelte/icons/play';
+  import type { ComponentProps } from 'svelte';
+  import IconButton from '../design/IconButton.svelte';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
-  import TimelineTrack from './TimelineTrack.svelte';
-  import TimeButtons from './TimeButtons.svelte';
+  import { LAB_SPEEDS, SPEEDS } from '../state/playhead.svelte.ts';
+  import { eachFrame } from '../util/eachFrame.ts';
+  import { agoText, virtualTimeText } from '../util/timeText.ts';
+  import {
+    LiveControls,
+    RangeControls,
+    type TimeControls,
+    type TimeRange,
+  } from './timeControls.ts';
+  import { handleTimeKey } from './timeKeys.ts';
+  import TimelineTrack, { type TimelineFault } from './TimelineTrack.svelte';
+  import { findNextMark } from './track.ts';
 
   interface Props {
     cluster: ClusterState;
+    /** Controls a recording. A room needs none. */
+    time?: TimeControls | undefined;
+    /** Faults that are not events of the cluster, such as a violated guarantee. */
+    faults?: readonly TimelineFault[];
+    /** The user cannot leave this range, and nothing after it is drawn. An empty range disables the controls. */
+    range?: TimeRange | undefined;
+    /** Slowdown factors. */
+    speeds?: readonly number[] | undefined;
+    timeText?: ((atMs: number) => string) | undefined;
+    /** Content above the track, on the same time scale. */
+    above?: ComponentProps<typeof TimelineTrack>['above'];
   }
 
-  const { cluster }: Props = $props();
+  const {
+    cluster,
+    time,
+    faults = [],
+    range,
+    speeds,
+    timeText = virtualTimeText,
+    above,
+  }: Props = $props();
 
-  // The page's cluster never changes.
-  // svelte-ignore state_referenced_locally
-  const { playhead, timeline } = cluster;
-
-  const endMs = $derived(
-    Math.max(timeline.span?.toMs ?? 0, cluster.version >= 0 ? cluster.liveMs : 0),
-  );
-  const whenText = $derived(
-    playhead.momentMs === null ? 'live' : agoText(cluster.liveMs - playhead.momentMs),
-  );
-  const reachText = $derived.by(() => {
-    const fromMs = cluster.version >= 0 ? timeline.span?.fromMs : undefined;
-    return fromMs === undefined ? 'nothing kept yet' : `kept since ${agoText(endMs - fromMs)}`;
+  const playhead = $derived(cluster.playhead);
+  const controls = $derived.by((): TimeControls => {
+    const base = time ?? new LiveControls(cluster);
+    return range === undefined ? base : new RangeControls(playhead, range, base);
   });
+  const isDisabled = $derived(range !== undefined && range.fromMs >= range.toMs);
+  const isRunning = $derived(playhead.isPlaying || playhead.isLive);
+  const isAtEnd = $derived(
+    playhead.isLive || (controls instanceof RangeControls && playhead.atMs >= controls.seenMs),
+  );
+  const momentText = $derived.by(() => {
+    if (playhead.isLive) return 'Live';
+    return playhead.hasPresent ? agoText(controls.seenMs - playhead.atMs) : timeText(playhead.atMs);
+  });
+  /** Includes the current speed, which a page may have set to any value. */
+  const speedOptions = $derived(
+    [
+      ...new Set([...(speeds ?? (playhead.hasPresent ? SPEEDS : LAB_SPEEDS)), playhead.slower]),
+    ].sort((one, other) => other - one),
+  );
 
   $effect(() =>
-    playhead.isPlaying ? eachFrame((elapsedMs) => playhead.frame(elapsedMs)) : undefined,
+    playhead.isPlaying ? eachFrame((elapsedMs) => controls.frame(elapsedMs)) : undefined,
   );
 
-  function toggle(): void {
-    if (playhead.isPlaying) playhead.pause();
-    else if (playhead.momentMs !== null) playhead.play();
-    // There is nothing to play while live, so this plays the last election.
-    else {
-      const last = findElectionSpans(timeline.explained).at(-1);
-      playhead.play(last?.fromMs ?? timeline.span?.fromMs ?? null);
-    }
+  /** Null means the right end. */
+  function seek(atMs: number | null): void {
+    if (atMs === null && playhead.hasPresent) playhead.live();
+    else controls.show(atMs ?? Math.max(controls.seenMs, range === undefined ? playhead.atMs : 0));
+  }
+
+  function replay(fromMs: number): void {
+    controls.show(fromMs);
+    playhead.play();
+  }
+
+  function onkeydown(event: KeyboardEvent): void {
+    if (isDisabled) return;
+    handleTimeKey(event, controls, () =>
+      seek(findNextMark(cluster.timeline, playhead.atMs, faults)),
+    );
+  }
+
+  function speedText(slowdown: number): string {
+    if (slowdown === 1) return 'Real time';
+    return slowdown > 1
+      ? `1/${slowdown.toLocaleString('en')} speed`
+      : `${Math.round(1 / slowdown).toLocaleString('en')}× speed`;
   }
 </script>
 
-<section class="ribbon" aria-label="Time" data-testid="ribbon">
-  <TimeButtons
-    isPlaying={playhead.isPlaying}
-    playTitle={playhead.isPlaying
-      ? 'Stop here'
-      : playhead.isLive
-        ? 'Play the last election slowly'
-        : 'Go on slowly'}
-    playName="Play slowly"
-    isAtEnd={playhead.isLive}
-    ontoggle={toggle}
-    onstep={(way, by) => playhead.step(way, by)}
-  />
-  <div class="track">
-    <TimelineTrack
-      {cluster}
-      {endMs}
-      stands={!playhead.isLive}
-      ends={[reachText, 'now']}
-      momentText={whenText}
-      onmove={(atMs) => (atMs === null ? playhead.live() : playhead.show(atMs))}
-      onelection={(fromMs) => playhead.play(fromMs)}
-    />
+<svelte:window {onkeydown} />
+
+<section aria-label="Timeline" data-testid="ribbon">
+  <div class={['bar', { live: playhead.isLive }]}>
+    <div class="buttons">
+      <IconButton
+        icon={ChevronLeft}
+        label="Previous step"
+        title="Previous step (Shift+←). Press ← to go back one message."
+        disabled={isDisabled}
+        onclick={() => controls.step('back', 'decision')}
+        data-testid="previous-decision"
+      />
+      <IconButton
+        icon={isRunning ? Pause : Play}
+        label={isRunning ? 'Pause' : 'Play'}
+        title={isRunning ? 'Pause (Space)' : 'Play (Space)'}
+        class="play"
+        disabled={isDisabled}
+        onclick={() => controls.toggle()}
+        data-testid="play"
+      />
+      <IconButton
+        icon={ChevronRight}
+        label="Next step"
+        title="Next step (Shift+→). Press → to go forward one message."
+        disabled={isDisabled || isAtEnd}
+        onclick={() => controls.step('next', 'decision')}
+        data-testid="next-decision"
+      />
+    </div>
+    {#key cluster}
+      <TimelineTrack
+        {cluster}
+        {faults}
+        {isDisabled}
+        {above}
+        endMs={controls.seenMs}
+        valueText={momentText}
+        onseek={seek}
+        onreplay={replay}
+      />
+    {/key}
+    <div class="status">
+      {#if playhead.isLive}
+        <span class="badge">Live</span>
+      {:else}
+        <span class="time mono muted" translate="no" data-testid="time">{momentText}</span>
+        <select bind:value={playhead.slower} aria-label="Speed" data-testid="speed">
+          {#each speedOptions as slowdown (slowdown)}
+            <option value={slowdown}>{speedText(slowdown)}</option>
+          {/each}
+        </select>
+        {#if playhead.hasPresent}
+          <button class="back" onclick={() => playhead.live()} data-testid="back-to-live">
+            Back to live
+          </button>
+        {/if}
+      {/if}
+    </div>
   </div>
-  <select
-    bind:value={playhead.slower}
-    aria-label="Speed"
-    title="How slowly it is played"
-    data-testid="speed"
-  >
-    {#each SPEEDS as times (times)}
-      <option value={times}>{times === 1 ? 'real speed' : `1/${times} speed`}</option>
-    {/each}
-  </select>
-  {#if !playhead.isLive}
-    <button class="primary" onclick={() => playhead.live()}>Back to live</button>
-  {/if}
 </section>
 
 <style>
-  .ribbon {
-    display: flex;
-    gap: var(--space-4);
-    align-items: center;
-    min-width: 0;
+  section {
+    container-type: inline-size;
   }
 
-  .track {
-    flex: 1;
-    min-width: 6rem;
+  .bar {
+    display: flex;
+    gap: 0 0.375rem;
+    align-items: end;
+    padding: 0.375rem var(--space-4) 0.4375rem;
+  }
+
+  .buttons,
+  .status {
+    display: flex;
+    flex: none;
+    gap: 0.375rem;
+    align-items: center;
+    height: 2.5rem;
+  }
+
+  .buttons :global(.play) {
+    --control-height: 2.625rem;
+
+    min-height: 2rem;
+  }
+
+  .status {
+    justify-content: end;
+  }
+
+  .time {
+    min-width: 10ch;
+    font-size: var(--text-xs);
+    text-align: end;
+    white-space: nowrap;
   }
 
   select {
     width: auto;
-    font-size: var(--text-sm);
+    padding-inline: var(--space-2) var(--space-1);
+    font-weight: 550;
+    cursor: pointer;
   }
 
-  @container (max-width: 40rem) {
-    .ribbon {
-      flex-wrap: wrap;
-      gap: var(--space-2);
+  .back {
+    border-color: var(--accent);
+    background: var(--accent-soft);
+    color: var(--accent);
+    white-space: nowrap;
+  }
+
+  .badge {
+    display: flex;
+    gap: 0.3125rem;
+    align-items: center;
+    padding: 0.125rem 0.625rem;
+    border-radius: 1rem;
+    background: var(--follower-soft);
+    color: var(--follower);
+    font-size: var(--text-sm);
+    font-weight: 650;
+  }
+
+  .badge::before {
+    width: 0.5rem;
+    height: 0.5rem;
+    border-radius: 50%;
+    background: currentcolor;
+    content: '';
+  }
+
+  @container (width < 40rem) {
+    .bar {
+      padding-inline: var(--space-3);
     }
 
-    .track {
+    .live .buttons :global(.ghost) {
+      display: none;
+    }
+
+    /* Away from live, the track gets a row of its own. */
+    .bar:not(.live) {
+      flex-wrap: wrap;
+      justify-content: space-between;
+      padding-block: var(--space-1);
+    }
+
+    .bar:not(.live) > :global(.track) {
       order: -1;
       flex-basis: 100%;
+      margin-inline: var(--space-2);
+    }
+
+    .buttons {
+      gap: 0;
+    }
+
+    .status:has(.back) .time {
+      display: none;
     }
   }
 </style>

@@ -7,7 +7,6 @@ import { expect, test } from 'vitest';
 import { page } from 'vitest/browser';
 import ClusterView from '../../src/ui/cluster/ClusterView.svelte';
 import TimelineBar from '../../src/ui/timeline/TimelineBar.svelte';
-import TimelineTrack from '../../src/ui/timeline/TimelineTrack.svelte';
 import Headline from '../../src/ui/explain/Headline.svelte';
 import { drawn, show } from './harness/shown.svelte.ts';
 import { electionOfThree } from './harness/simulated.ts';
@@ -34,8 +33,8 @@ async function showStage(): Promise<FakeStage> {
 test('the page marks a past moment clearly, and one click returns to the present', async () => {
   await showStage();
   expect(live.elements()).toEqual([]);
-  await page.getByRole('slider', { name: 'The moment that is shown' }).fill('0');
-  await expect.element(live).toHaveTextContent('18 s ago, back to live');
+  await page.getByRole('slider', { name: 'Time' }).fill('0');
+  await expect.element(page.getByTestId('time')).toHaveTextContent('18 s ago');
   await expect.poll(() => stateOf(3)).not.toBe('LEADING');
   await live.click();
   await expect.poll(() => stateOf(3)).toBe('LEADING');
@@ -44,7 +43,7 @@ test('the page marks a past moment clearly, and one click returns to the present
 
 test('new events do not change the past moment being viewed', async () => {
   const told = await showStage();
-  await page.getByRole('slider', { name: 'The moment that is shown' }).fill('0.5');
+  await page.getByRole('slider', { name: 'Time' }).fill('0.5');
   const before = [1, 2, 3].map(stateOf);
   const said = page.getByTestId('why-now').element().textContent;
   const last = (await electionOfThree()).at(-1);
@@ -63,7 +62,7 @@ test('new events do not change the past moment being viewed', async () => {
 
 test('the Next button steps through the decisions, each with its caption, up to the present', async () => {
   await showStage();
-  await page.getByRole('slider', { name: 'The moment that is shown' }).fill('0');
+  await page.getByRole('slider', { name: 'Time' }).fill('0');
   const next = page.getByTestId('next-decision');
   const sentences = new Set<string>();
   while (!next.element().hasAttribute('disabled')) {
@@ -85,27 +84,8 @@ test('the page replays an election, and stops on request', async () => {
   await expect.poll(() => stateOf(3)).toBe('LOOKING');
   const fromMs = cluster.playhead.atMs;
   await expect.poll(() => cluster.playhead.atMs).toBeGreaterThan(fromMs);
-  await page.getByRole('button', { name: 'Stop' }).click();
+  await page.getByRole('button', { name: 'Pause' }).click();
   const atMs = cluster.playhead.atMs;
   await drawn();
   expect(cluster.playhead.atMs).toBe(atMs);
-});
-
-test('the timeline draws its marks after a jump to a later moment, even without new events', async () => {
-  const { cluster, nowMs } = await showStage();
-  const startMs = cluster.timeline.span?.fromMs ?? 0;
-  const { host, change } = show(TimelineTrack, {
-    cluster,
-    endMs: startMs,
-    stands: false,
-    ends: ['', ''] as const,
-    momentText: '',
-    onmove: () => undefined,
-    onelection: () => undefined,
-  });
-  await drawn();
-  const elections = () => host.querySelectorAll('[data-testid=election]').length;
-  expect(elections()).toBe(0);
-  change({ endMs: nowMs });
-  await expect.poll(elections).toBe(1);
 });

@@ -1,0 +1,109 @@
+/** Finds the faults and commands in an event stream, and gives each a caption short enough for the timeline. Pure. */
+
+import type { EnsembleCommand, ProcessVerb } from '../core/ports/command.ts';
+import type { ProbeRecord } from '../core/ports/probe.ts';
+import type { Entry } from './causalOrder.ts';
+
+export interface Landmark {
+  readonly atMs: number;
+  readonly label: string;
+  readonly isFault: boolean;
+}
+
+type Caption = Omit<Landmark, 'atMs'>;
+
+const fault = (label: string): Caption => ({ label, isFault: true });
+const action = (label: string): Caption => ({ label, isFault: false });
+
+/** `explained` must be in chronological order. `self` is the viewing page's server, whose view of the others counts. */
+export function findLandmarks(explained: readonly Entry[], self: number): readonly Landmark[] {
+  return explained.flatMap(({ record, atMs }) => {
+    const caption = captionRecord(record, self);
+    return caption === null ? [] : [{ atMs, ...caption }];
+  });
+}
+
+function captionRecord({ event, sid }: ProbeRecord, self: number): Caption | null {
+  if (event.type === 'note') return event.failed ? fault('Test fails') : action('Test step');
+  if (event.type === 'deed') {
+    return event.parsed === undefined ? action('Command') : captionCommand(event.parsed);
+  }
+  if (event.type !== 'presence') return null;
+  if (event.byHand !== undefined) return captionProcess(event.byHand, `${event.peer}`);
+  if (Number(sid) !== self) return null;
+  switch (event.state) {
+    case 'closed':
+      return fault(`Tab ${event.peer} closed`);
+    case 'crashed':
+      return fault(`Server ${event.peer} crashed`);
+    case 'silent':
+      return fault(`Server ${event.peer} silent`);
+    case 'cutOff':
+      return fault(`Server ${event.peer} cut off`);
+    case 'here':
+      return null;
+  }
+}
+
+function captionProcess(verb: ProcessVerb, server: string): Caption {
+  switch (verb) {
+    case 'start':
+      return action(`Server ${server} starts`);
+    case 'thaw':
+      return action(`Server ${server} resumes`);
+    case 'stop':
+      return fault(`Server ${server} shuts down`);
+    case 'crash':
+      return fault(`Server ${server} crashes`);
+    case 'powerOff':
+      return fault(`Server ${server} loses power`);
+    case 'freeze':
+      return fault(`Server ${server} freezes`);
+    case 'wipe':
+      return fault(`Disk ${server} wiped`);
+  }
+}
+
+function captionCommand(command: EnsembleCommand): Caption {
+  if ('servers' in command) return captionProcess(command.verb, command.servers.join(', '));
+  switch (command.verb) {
+    case 'disk':
+      return command.state === 'normal'
+        ? action(`Disk ${command.server} recovers`)
+        : fault(`Disk ${command.server} ${command.state}`);
+    case 'clock':
+      return fault(`Clock ${command.server} jumps`);
+    case 'hold':
+      return fault(`Link ${command.way.from}–${command.way.to} cut`);
+    case 'slow':
+      return fault(`Link ${command.way.from}–${command.way.to} slowed`);
+    case 'release':
+      return action(`Link ${command.way.from}–${command.way.to} healed`);
+    case 'break':
+      return fault(`Link ${command.between.join('–')} reset`);
+    case 'partition':
+      return fault('Partition');
+    case 'heal':
+      return action('Network healed');
+    case 'expire':
+      return fault('Session expired');
+    case 'cut':
+      return fault('Client cut off');
+    case 'freezeClient':
+      return fault(`${command.client} freezes`);
+    case 'thawClient':
+      return action(`${command.client} resumes`);
+    case 'client':
+      return action(`${command.client} connects`);
+    case 'leave':
+      return action(`${command.client} leaves`);
+    case 'load':
+      return action('Load starts');
+    case 'rest':
+      return action('Load stops');
+    case 'reroll':
+      return action('New seed');
+    default:
+      return action(`${command.client}: ${command.verb}`);
+  }
+}

@@ -1,0 +1,74 @@
+/** Selects what the timeline's track shows. The number of marks is bounded, however long the history is. Pure. */
+
+import { type ElectionSpan, findElectionSpans } from '../../events/elections.ts';
+import { findLandmarks, type Landmark } from '../../events/landmarks.ts';
+import type { Commit, Timeline } from '../../events/timeline.ts';
+import { findBurstBoundaries, TimelineScale } from '../../events/timelineScale.ts';
+
+/** Ticks of one kind are at least this fraction of the track apart. */
+const MIN_TICK_DISTANCE = 1 / 200;
+
+export interface Track {
+  readonly scale: TimelineScale;
+  readonly toMs: number;
+  readonly elections: readonly ElectionSpan[];
+  readonly landmarks: readonly Landmark[];
+  readonly writes: readonly Commit[];
+  readonly thinnedUntilMs: number;
+}
+
+/** Returns the track up to `toMs`, or null if there are no events. */
+export function buildTrack(timeline: Timeline, toMs: number): Track | null {
+  const { span, self, thinnedUntilMs } = timeline;
+  if (span === null) return null;
+  const explained = timeline.explained.filter(({ atMs }) => atMs <= toMs);
+  const writes = timeline.commits.filter(({ atMs }) => atMs <= toMs);
+  const times = [...explained, ...findBurstBoundaries(writes)].map(({ atMs }) => atMs);
+  const scale = new TimelineScale([
+    Math.min(span.fromMs, toMs),
+    ...times.sort((one, other) => one - other),
+    toMs,
+  ]);
+
+  /** Of items that would be drawn on top of each other, keeps the newest. */
+  function spaceOut<Item>(items: readonly Item[], timeOf: (item: Item) => number): Item[] {
+    let lastPosition = Infinity;
+    return items
+      .toReversed()
+      .filter((item) => {
+        const position = scale.placeOf(timeOf(item));
+        if (lastPosition - position < MIN_TICK_DISTANCE) return false;
+        lastPosition = position;
+        return true;
+      })
+      .reverse();
+  }
+
+  const landmarks = findLandmarks(explained, self);
+  return {
+    scale,
+    toMs,
+    thinnedUntilMs,
+    elections: spaceOut(findElectionSpans(explained), ({ fromMs }) => fromMs),
+    landmarks: [false, true].flatMap((isFault) =>
+      spaceOut(
+        landmarks.filter((landmark) => landmark.isFault === isFault),
+        ({ atMs }) => atMs,
+      ),
+    ),
+    writes: spaceOut(writes, ({ atMs }) => atMs),
+  };
+}
+
+/** The first start of an election, command or fault after `afterMs`, or null if there is none. */
+export function findNextMark(
+  { explained, self }: Timeline,
+  afterMs: number,
+  faults: readonly { readonly atMs: number }[],
+): number | null {
+  const nextMs = [
+    ...findElectionSpans(explained).map(({ fromMs }) => fromMs),
+    ...[...findLandmarks(explained, self), ...faults].map(({ atMs }) => atMs),
+  ].reduce((first, atMs) => (atMs > afterMs && atMs < first ? atMs : first), Infinity);
+  return nextMs === Infinity ? null : nextMs;
+}
