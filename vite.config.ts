@@ -2,6 +2,7 @@ import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type UserConfig } from 'vite';
 import { linkPreview } from './scripts/vite/linkPreview.ts';
+import { manual } from './scripts/vite/manual.ts';
 import { notFoundPage } from './scripts/vite/notFoundPage.ts';
 import { oneFile } from './scripts/vite/oneFile.ts';
 import { chunksByPage, preloadPage } from './scripts/vite/pageChunks.ts';
@@ -12,7 +13,7 @@ import { stripRuleSwitches } from './scripts/vite/stripRuleSwitches.ts';
 const source = (file: string): string => fileURLToPath(new URL(`src/${file}`, import.meta.url));
 
 /** Each has an address of its own on any static host. */
-const PAGES = ['index.html', 'learn.html', 'lab.html', 'inspect.html'];
+const PAGES = ['index.html', 'learn.html', 'lab.html', 'inspect.html', 'docs.html'];
 /** Only where there is a room server. */
 const CHECK = 'check.html';
 
@@ -22,7 +23,7 @@ const pagesFolder: UserConfig = { root: 'src', publicDir: '../public' };
 /** The app: `vite`, `vite build`. */
 const app: UserConfig = {
   ...pagesFolder,
-  plugins: [svelte({ configFile: false }), preloadPage],
+  plugins: [svelte({ configFile: false }), preloadPage, manual({ hasImages: true })],
   build: {
     outDir: '../dist/app',
     emptyOutDir: true,
@@ -82,7 +83,7 @@ const file: UserConfig = {
   publicDir: false,
   // A page from a file may not start modules as Workers.
   worker: { format: 'iife' },
-  plugins: [svelte({ configFile: false }), ...oneFile],
+  plugins: [svelte({ configFile: false }), manual({ hasImages: false }), ...oneFile],
   build: {
     // Beside the site, which is built first and links to it.
     outDir: '../dist/site',

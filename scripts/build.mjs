@@ -15,13 +15,15 @@ const COMMON_SOURCES = [
   'scripts/vite',
   'scripts/config',
 ];
+/** The Docs page is built from these. */
+const MANUAL = ['docs', 'CHANGELOG.md', 'CONTRIBUTING.md'];
 
 const vite = (...args) => ['vite', 'build', '--logLevel', 'warn', ...args];
 const NODE_CONFIG = ['--config', 'scripts/config/vite.node.config.ts'];
 
 /** `output` is one file that the command writes. `sources` are read in addition to the common ones. */
 export const TARGETS = {
-  app: { command: vite(), output: 'dist/app/index.html' },
+  app: { command: vite(), output: 'dist/app/index.html', sources: MANUAL },
   client: { command: vite('--mode', 'client'), output: 'dist/browser/client.js' },
   node: { command: vite(...NODE_CONFIG), output: 'dist/node/tabkeeper.js' },
   commonjs: {
@@ -42,7 +44,7 @@ export const TARGETS = {
   site: {
     command: ['npm', 'run', 'build:site'],
     output: 'dist/site/tabkeeper.html',
-    sources: ['docs/images'],
+    sources: MANUAL,
   },
 };
 

@@ -1,0 +1,56 @@
+/** The Docs page shows every Markdown file of the manual, with working links. */
+
+import { readdirSync, readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { renderManualPage } from '../../../scripts/vite/manual.ts';
+import { parseDocsHash, SECTIONS } from '../../../src/ui/docs/contents.ts';
+
+const FILES = [
+  ...readdirSync('docs', { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.md'))
+    .map((file) => `docs/${file.replaceAll('\\', '/')}`),
+  'CHANGELOG.md',
+  'CONTRIBUTING.md',
+];
+const pages = new Map(
+  FILES.map((file) => [
+    file.replaceAll(/^docs\/|\.md$/g, '').toLowerCase(),
+    renderManualPage(readFileSync(file, 'utf8'), file, true).html,
+  ]),
+);
+
+function isBroken(hash: string): boolean {
+  const { page, heading } = parseDocsHash(hash);
+  const html = pages.get(page);
+  return html === undefined || (heading !== null && !html.includes(`id="${heading}"`));
+}
+
+test('the table of contents lists every page once', () => {
+  expect(SECTIONS.flatMap((section) => section.pages).toSorted()).toEqual([...pages.keys()].sort());
+});
+
+test('every link between pages leads to a page and a heading that exist', () => {
+  const links = [...pages.values()].flatMap((html) =>
+    Array.from(html.matchAll(/href="(#[^"]*)"/g), ([, hash = '']) => hash),
+  );
+  expect(links.length).toBeGreaterThan(50);
+  expect(links.filter(isBroken)).toEqual([]);
+});
+
+test('every link from the app leads to a page and a heading that exist', () => {
+  const links = readdirSync('src/ui', { recursive: true, encoding: 'utf8' })
+    .filter((file) => /\.(ts|svelte)$/.test(file))
+    .flatMap((file) => [...readFileSync(`src/ui/${file}`, 'utf8').matchAll(/docsUrl\('(.+?)'\)/g)])
+    .map(([, path]) => `#docs/${path}`);
+  expect(links.length).toBeGreaterThan(0);
+  expect(links.filter(isBroken)).toEqual([]);
+});
+
+test('HTML in a page is shown as text, and a link to a source file is not a link', () => {
+  const { html } = renderManualPage('Use <room> in [a test](../test/a.py).', 'docs/a.md', true);
+  expect(html).toBe('<p>Use &#60;room&#62; in a test.</p>\n');
+});
+
+test('the offline file leaves images out', () => {
+  expect(renderManualPage('![A room](images/room.png)', 'docs/a.md', false).html).toBe('<p></p>\n');
+});
