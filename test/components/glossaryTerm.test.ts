@@ -1,4 +1,4 @@
-/** Glossary popovers, opened by keyboard, click or touch. */
+/** A ZooKeeper term in a text opens its definition. */
 
 import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
@@ -6,30 +6,31 @@ import GlossaryText from '../../src/ui/design/GlossaryText.svelte';
 import { show } from './harness/shown.svelte.ts';
 
 const TEXT = 'A quorum of epoch 2 has it.';
-const word = page.getByRole('button', { name: 'quorum' });
-const meaning = page.getByRole('note').filter({ hasText: 'More than half' });
+const term = page.getByRole('button', { name: 'quorum' });
+const definition = page.getByRole('dialog', { name: 'quorum' });
 
-test('Enter opens a word’s explanation, and Esc returns focus to the word', async () => {
+test('Enter opens a definition, and Esc returns the focus to its term', async () => {
   const { host } = show(GlossaryText, { text: TEXT });
   expect(host.textContent).toBe(TEXT);
   await userEvent.tab();
-  await expect.element(word).toHaveFocus();
+  await expect.element(term).toHaveFocus();
   await userEvent.keyboard('{Enter}');
-  await expect.element(meaning).toBeVisible();
-  await expect.element(meaning).toHaveFocus();
+  await expect.element(definition).toHaveTextContent('A majority of the voting servers.');
+  await expect.element(definition).toHaveFocus();
   await userEvent.keyboard('{Escape}');
-  await expect.element(word).toHaveFocus();
+  await expect.element(term).toHaveFocus();
   expect(host.textContent).toBe(TEXT);
 });
 
-test('a click opens a word’s explanation beside it, and closes any other', async () => {
+test('a click opens a definition beside its term, and closes any other', async () => {
   show(GlossaryText, { text: TEXT });
-  await word.click();
-  await expect.element(meaning).toBeInViewport({ ratio: 1 });
+  await term.click();
+  await expect.element(definition).toBeInViewport({ ratio: 1 });
   const gap =
-    meaning.element().getBoundingClientRect().top - word.element().getBoundingClientRect().bottom;
+    definition.element().getBoundingClientRect().top -
+    term.element().getBoundingClientRect().bottom;
   expect(Math.abs(gap)).toBeLessThan(20);
   await page.getByRole('button', { name: 'epoch' }).click();
-  await expect.element(page.getByText('The next leader begins')).toBeVisible();
-  await expect.element(meaning).not.toBeInTheDocument();
+  await expect.element(page.getByText('Each new leader starts')).toBeVisible();
+  await expect.element(definition).not.toBeInTheDocument();
 });

@@ -36,8 +36,7 @@
     <Popover.Trigger>
       {#snippet child({ props })}{@render trigger(props)}{/snippet}
     </Popover.Trigger>
-  {/if}
-  <Popover.Portal>
+  {/if}<!-- No white space here, because the trigger may be inside a sentence. --><Popover.Portal>
     <Popover.Content
       class="floating padded stack"
       style="width: {width}"

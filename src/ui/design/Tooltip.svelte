@@ -16,8 +16,7 @@
   <Tooltip.Root>
     <Tooltip.Trigger>
       {#snippet child({ props })}{@render children(props)}{/snippet}
-    </Tooltip.Trigger>
-    <Tooltip.Portal>
+    </Tooltip.Trigger><Tooltip.Portal>
       <Tooltip.Content class="tooltip" role="tooltip" sideOffset={6} collisionPadding={8}>
         {text}
       </Tooltip.Content>

@@ -68,19 +68,23 @@ export function keepTranslatedTextLive(root: Node): () => void {
     discard(translation);
   }
 
-  const changes = new MutationObserver((records) => {
+  function onChanged(records: readonly MutationRecord[]): void {
     for (const { target } of records) {
       const translation = translations.get(target);
       if (translation !== undefined) discard(translation);
     }
-  });
+  }
+
+  const changes = new MutationObserver(onChanged);
   const structure = new MutationObserver((records) => {
+    onChanged(changes.takeRecords());
     const added = new Set(records.flatMap(({ addedNodes }) => [...addedNodes].filter(isFont)));
     for (const record of records) {
       for (const node of record.removedNodes) onRemoved(node, record, added);
     }
     // Our own changes.
     structure.takeRecords();
+    changes.takeRecords();
   });
   structure.observe(root, { childList: true, subtree: true });
   return () => {
