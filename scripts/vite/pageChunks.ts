@@ -10,7 +10,7 @@ const ENTRIES = {
   index: ['main.ts'],
   front: ['home/showFrontPage.ts'],
   demo: [
-    'home/LiveEnsemble.svelte',
+    'home/LiveCluster.svelte',
     'learn/LessonList.svelte',
     'learn/challenges/ChallengeList.svelte',
   ],

@@ -1,18 +1,28 @@
-/** The entry point of `tabkeeper.html`, a single file with all pages except the room. The fragment selects the page. */
+/** The entry point of `tabkeeper.html`, a single file with every page except the room. The fragment selects the page. */
 
-import { pageUrl } from './util/pageUrl.ts';
+import { startPage } from './shell/startPage.ts';
 
-async function showPage(): Promise<void> {
-  if (location.hash === pageUrl('inspect')) {
-    await import('./inspect/main.ts');
-  } else if (location.hash.length > 1) {
-    // Any other fragment belongs to the lab, which also stores its runs there.
-    await import('./lab/main.ts');
-  } else {
+const PAGES = {
+  home: async () => {
     const { showFrontPage } = await import('./home/showFrontPage.ts');
-    showFrontPage({ onopen: null });
-  }
+    startPage(async (target) => void showFrontPage(target, { onopen: null }));
+  },
+  lab: () => import('./lab/main.ts'),
+  inspect: () => import('./inspect/main.ts'),
+  docs: () => import('./docs/main.ts'),
+};
+
+function pageOf(hash: string): keyof typeof PAGES {
+  if (hash.length <= 1) return 'home';
+  if (hash === '#inspect') return 'inspect';
+  if (/^#docs\b/.test(hash)) return 'docs';
+  // The lab keeps its runs in the fragment.
+  return 'lab';
 }
 
-void showPage();
-window.addEventListener('hashchange', () => location.reload());
+const page = pageOf(location.hash);
+void PAGES[page]();
+// Each page handles changes to its own fragments.
+window.addEventListener('hashchange', () => {
+  if (pageOf(location.hash) !== page) location.reload();
+});

@@ -7,11 +7,14 @@ import { describeLinkFlaw } from '../room/membership/linkProblems.ts';
 import type { LinkFlaw, VoterCount } from '../room/membership/roomLink.ts';
 import './app.css';
 import { startPage } from './shell/startPage.ts';
+import { NEW_ROOM_HASH } from './util/pageUrl.ts';
+
+const DEFAULT_VOTER_COUNT = 3;
 
 /** Some programs change the `#` of a room's link to `%23` when they pass it on. */
-const ENCODED_MARK = /%23(?=room(=|%3D))/i;
+const ENCODED_HASH = /%23(?=room(=|%3D))/i;
 
-/** Matches the link of an audience, whose page is no server. `index.html` repeats this pattern. */
+/** Matches an audience link, whose page runs no server. `index.html` repeats this pattern. */
 const AUDIENCE = /(&|%26|;)audience\b/;
 
 const loadRoom = () => import('./roomEntry.ts');
@@ -20,38 +23,41 @@ const makeWorker = (): Worker =>
   new Worker(new URL('../platform/browser/worker/worker.ts', import.meta.url), { type: 'module' });
 
 /** Starts the server's Worker early. Its code is the largest part of a room, so it loads together with the page's. */
-function workerAhead(): () => Worker {
-  let ahead: Worker | null = 'Worker' in globalThis ? makeWorker() : null;
+function startWorkerEarly(): () => Worker {
+  let early: Worker | null = 'Worker' in globalThis ? makeWorker() : null;
   // Nobody listens for this error yet. The second Worker then fails in the same way, and its error is shown.
-  if (ahead !== null) ahead.onerror = () => (ahead = null);
+  if (early !== null) early.onerror = () => (early = null);
   return () => {
-    const worker = ahead ?? makeWorker();
-    ahead = null;
+    const worker = early ?? makeWorker();
+    early = null;
     return worker;
   };
 }
 
-async function showRoom(): Promise<void> {
-  const takeWorker = workerAhead();
-  const { enterLinkedRoom } = await loadRoom();
+async function showRoom(target: Element): Promise<void> {
+  const takeWorker = startWorkerEarly();
+  const { enterLinkedRoom, enterNewRoom, newRoom } = await loadRoom();
+  if (location.hash === NEW_ROOM_HASH)
+    return enterNewRoom(newRoom(DEFAULT_VOTER_COUNT), takeWorker);
   const flaws = enterLinkedRoom(location.href, takeWorker);
   if (flaws.length === 0) return;
   takeWorker().terminate();
-  await showFront(flaws);
+  await showHome(target, flaws);
 }
 
-async function showHall(): Promise<void> {
+async function showAudiencePage(target: Element): Promise<void> {
   const { showAudience } = await import('./audience/showAudience.ts');
   const flaws = await showAudience(location.href);
-  if (flaws.length > 0) await showFront(flaws);
+  if (flaws.length > 0) await showHome(target, flaws);
 }
 
-/** `flaws`: those of the link that led here. */
-async function showFront(flaws: readonly LinkFlaw[]): Promise<void> {
+/** `flaws` are those of the invite link that led here. */
+async function showHome(target: Element, flaws: readonly LinkFlaw[]): Promise<void> {
   const { showFrontPage } = await import('./home/showFrontPage.ts');
-  const leave = showFrontPage({
+  const leave = showFrontPage(target, {
     problems: flaws.map(describeLinkFlaw),
-    onwish: () => void loadRoom().catch(() => undefined),
+    // Only a head start: `onopen` loads the code again and reports a failure.
+    onintent: () => void loadRoom().catch(() => undefined),
     onopen: async (servers: VoterCount) => {
       const { enterNewRoom, newRoom } = await loadRoom();
       const link = newRoom(servers);
@@ -61,14 +67,12 @@ async function showFront(flaws: readonly LinkFlaw[]): Promise<void> {
   });
 }
 
-function show(): Promise<void> {
-  // A key in the path would be sent again with each reload. The fragment is never sent.
-  if (ENCODED_MARK.test(location.pathname))
-    history.replaceState(null, '', location.href.replace(ENCODED_MARK, '#'));
-  if (location.hash === '') return showFront([]);
-  return AUDIENCE.test(location.hash) ? showHall() : showRoom();
-}
-
-startPage(show);
+startPage((target) => {
+  // A key in the path would be sent to the host with each reload. The fragment is never sent.
+  if (ENCODED_HASH.test(location.pathname))
+    history.replaceState(null, '', location.href.replace(ENCODED_HASH, '#'));
+  if (location.hash === '') return showHome(target, []);
+  return AUDIENCE.test(location.hash) ? showAudiencePage(target) : showRoom(target);
+});
 // Pasting another room's link into the address bar changes only the fragment, so the browser does not reload.
 window.addEventListener('hashchange', () => location.reload());

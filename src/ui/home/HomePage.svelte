@@ -1,219 +1,201 @@
-<!-- The front page for newcomers to ZooKeeper: an explanation, a small live ensemble, and three things to do next. -->
+<!-- The front page: what Tabkeeper is, a live simulated cluster, and where to go next. -->
 <script lang="ts">
+  import ArrowRight from '@lucide/svelte/icons/arrow-right';
   import type { LinkProblem } from '../../room/membership/linkProblems.ts';
   import type { VoterCount } from '../../room/membership/roomLink.ts';
-  import { pageUrl } from '../util/pageUrl.ts';
-  import RoomForm from './RoomForm.svelte';
+  import ErrorText from '../design/ErrorText.svelte';
+  import LoadError from '../design/LoadError.svelte';
+  import AppShell from '../shell/AppShell.svelte';
+  import { docsUrl, IS_ONE_FILE, pageUrl } from '../util/pageUrl.ts';
+  import StartActions from './StartActions.svelte';
 
   interface Props {
-    /** What is wrong with the link by which the page was opened. */
+    /** What is wrong with the invite link that led here. */
     problems?: readonly LinkProblem[];
-    /** Called when the user may soon open a room, so that its code can load early. */
-    onwish?: () => void;
-    /** Opens a room. Rejects if its code cannot be loaded. Null if this page cannot open rooms. */
+    /** Called when the user is likely to open a room, so that its code can load early. */
+    onintent?: () => void;
+    /** Opens a room, and rejects if its code fails to load. Null if this page cannot open rooms. */
     onopen: ((servers: VoterCount) => Promise<void>) | null;
   }
 
-  const { problems = [], onwish = () => {}, onopen }: Props = $props();
+  const { problems = [], onintent = () => {}, onopen }: Props = $props();
 
-  /** Resolves when text and links are visible. The ensemble loads after them. */
-  const afterFirstPicture = new Promise<void>((resolve) => {
-    requestAnimationFrame(() => setTimeout(resolve));
-  });
+  const CARDS = [
+    {
+      title: 'Learn',
+      text: 'Short lessons. Predict what happens, then watch the real code do it.',
+      action: 'Start the course',
+      href: pageUrl('learn'),
+    },
+    {
+      title: 'Lab',
+      text: 'Pause, rewind and fork a simulated cluster. Crash servers and cut the network.',
+      action: 'Open the lab',
+      href: pageUrl('lab'),
+    },
+    {
+      title: 'Inspect',
+      text: 'Drop in logs or data files from a real cluster and see what went wrong.',
+      action: 'Inspect files',
+      href: pageUrl('inspect'),
+    },
+    {
+      title: 'Test',
+      text: 'Run your tests against a cluster that starts without a JVM, and inject faults.',
+      action: 'Read the guide',
+      href: docsUrl('testing-with-tabkeeper'),
+    },
+  ];
 
-  async function loadEnsemble() {
-    await afterFirstPicture;
-    return import('./LiveEnsemble.svelte');
-  }
-
-  async function loadChallenges() {
-    await afterFirstPicture;
-    return import('../learn/challenges/ChallengeList.svelte');
-  }
-
-  async function loadLessons() {
-    await afterFirstPicture;
-    return import('../learn/LessonList.svelte');
+  /** The simulator loads after the text has been painted. */
+  async function loadLiveCluster(): Promise<typeof import('./LiveCluster.svelte')> {
+    await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+    return import('./LiveCluster.svelte');
   }
 </script>
 
-<div class="page">
-  <header class="row">
-    <span class="brand">Tabkeeper</span>
-  </header>
-
-  <main>
-    <section class="what">
-      <h1>Watch servers agree</h1>
-      <p class="lead">
-        Large systems ask ZooKeeper, a small group of servers, who is in charge and what is true.
-        Here such a group runs in your browser: see how it decides, and break it.
-      </p>
-      {#if problems.length > 0}
-        <p class="problem" role="alert" data-testid="link-problem">
-          {problems.map(({ message, remedy }) => `${message} ${remedy}`).join(' ')}
+<AppShell page={null}>
+  <div class="home">
+    {#if problems.length > 0}
+      <ErrorText testid="link-problem">
+        {problems.map(({ message, remedy }) => `${message} ${remedy}`).join(' ')}
+      </ErrorText>
+    {/if}
+    <div class="hero">
+      <div class="pitch">
+        <h1>A real ZooKeeper cluster, running in your browser tabs</h1>
+        <p class="lead muted">
+          Each tab is a server. They elect a leader, replicate your data, and carry on when you
+          close one. Watch every vote, rewind time, and break things.
         </p>
-      {/if}
-    </section>
-
-    <section class="card live" aria-label="A small ensemble">
-      {#await loadEnsemble() then { default: LiveEnsemble }}
-        <LiveEnsemble />
-      {:catch}
-        <p class="muted">The ensemble that runs here could not be loaded.</p>
-      {/await}
-    </section>
-
-    <section class="ways" aria-label="Where to go from here">
-      <div class="card way">
-        <h2>The lab</h2>
-        <p>Crash servers, cut cables, stop time and step back. Nothing can be lost.</p>
-        <a class="button primary" href={pageUrl('lab')} data-testid="to-lab">Open the lab</a>
+        <StartActions {onintent} {onopen} />
       </div>
-      <div class="card way">
-        <h2>A room of your own</h2>
-        {#if onopen === null}
-          <p data-testid="no-rooms">
-            In a room, each tab is a server. Not every browser lets tabs of a file find each other,
-            so a room needs a web address.
-          </p>
-        {:else}
-          <RoomForm {onwish} {onopen} />
-        {/if}
-      </div>
-      <div class="card way">
-        <h2>Your ZooKeeper</h2>
-        <p>
-          Something went wrong last night? Drop the logs of your servers, and see what happened and
-          why. Drop their data, and see every change.
-          <a href={pageUrl('inspect')}>Look into it in the inspector</a>: it reads in this browser,
-          and sends nothing.
-        </p>
-      </div>
-    </section>
+      <section class="panel live" aria-label="A simulated cluster">
+        {#await loadLiveCluster() then { default: LiveCluster }}
+          <LiveCluster />
+        {:catch}
+          <LoadError />
+        {/await}
+      </section>
+    </div>
 
-    <section class="card lessons" aria-labelledby="lessons">
-      <h2 id="lessons">Lessons</h2>
-      <p>Something breaks. Guess what happens next, and watch whether you were right.</p>
-      {#await loadLessons() then { default: LessonList }}
-        <LessonList labUrl={pageUrl('lab')} />
-      {:catch}
-        <p class="muted">The list of lessons could not be loaded.</p>
-      {/await}
-    </section>
+    <div class="cards">
+      {#each CARDS as { title, text, action, href } (title)}
+        <section class="card">
+          <h2>{title}</h2>
+          <p class="muted">{text}</p>
+          <a {href}>{action}<ArrowRight /></a>
+        </section>
+      {/each}
+    </div>
 
-    <section class="card lessons" aria-labelledby="challenges">
-      <h2 id="challenges">Challenges</h2>
-      <p>
-        Bring about what should not happen, with as few faults as you can. The page is the judge.
-      </p>
-      {#await loadChallenges() then { default: ChallengeList }}
-        <ChallengeList labUrl={pageUrl('lab')} />
-      {:catch}
-        <p class="muted">The list of challenges could not be loaded.</p>
-      {/await}
-    </section>
     {#if import.meta.env.MODE === 'site'}
-      <p class="muted file">
-        Take it with you: <a href="./tabkeeper.html" download>tabkeeper.html</a> is one file with lab
-        and inspector. It opens without a network.
+      <p class="muted small">
+        <a href="./tabkeeper.html" download>Download tabkeeper.html</a>: everything but rooms, in
+        one file that works offline.
+      </p>
+    {:else if !IS_ONE_FILE}
+      <p class="muted small">
+        Sharing a room on an unfamiliar network? <a href="./check.html">Check the connection</a>.
       </p>
     {/if}
-  </main>
-</div>
+  </div>
+</AppShell>
 
 <style>
-  .page {
-    max-width: 82rem;
-    margin: 0 auto;
-    padding: var(--space-3) var(--space-4) var(--space-6);
-  }
-
-  header {
-    justify-content: space-between;
-    margin-bottom: var(--space-3);
-  }
-
-  .brand {
-    font-size: var(--text-lg);
-    font-weight: 750;
-  }
-
-  main {
+  .home {
     display: grid;
-    grid-template: 'what live' auto 'ways ways' auto / minmax(0, 5fr) minmax(0, 6fr);
-    gap: var(--space-4) var(--space-8);
-  }
-
-  .what {
-    display: grid;
-    grid-area: what;
-    gap: var(--space-4);
-    align-content: center;
-  }
-
-  h1 {
-    font-size: var(--huge);
-    line-height: 1.1;
-    text-wrap: balance;
-  }
-
-  .lead {
-    max-width: 34rem;
-    font-size: var(--text-lg);
-  }
-
-  .problem {
-    padding: var(--space-3) var(--space-4);
-    border: 2px solid var(--danger);
-    border-radius: var(--radius);
-    background: var(--danger-soft);
-  }
-
-  .live {
-    display: grid;
-    grid-area: live;
-    min-width: 0;
-    height: clamp(23rem, 100svh - 21rem, 34rem);
+    grid-template-columns: minmax(0, 1fr);
+    gap: clamp(1rem, 3.4vh, 2.25rem);
+    width: min(74.5rem, 100% - 2rem);
+    margin: auto;
+    padding: clamp(1.5rem, 4vh, 2.75rem) 0 var(--space-4);
     container-type: inline-size;
   }
 
-  .ways {
+  .hero {
     display: grid;
-    grid-area: ways;
-    grid-template-columns: repeat(auto-fit, minmax(min(18rem, 100%), 1fr));
-    gap: var(--space-4);
+    grid-template-columns: minmax(0, 1fr) minmax(0, 1.12fr);
+    gap: var(--space-6) 2.75rem;
+    align-items: center;
   }
 
-  .lessons {
+  .pitch {
     display: grid;
-    gap: var(--space-3);
+    gap: 1.25rem;
   }
 
-  .lessons,
-  .file {
-    grid-column: 1 / -1;
+  h1 {
+    max-width: 9.4em;
+    font-size: clamp(2.125rem, 4.2cqi, 3.125rem);
+    font-weight: 750;
+    letter-spacing: -0.035em;
+    line-height: 1.06;
   }
 
-  .way {
+  .lead {
+    max-width: 33rem;
+    font-size: clamp(1rem, 1.6cqi, 1.125rem);
+  }
+
+  .live {
+    height: clamp(26.25rem, 48vh, 32rem);
+    box-shadow: var(--shadow);
+    container-type: inline-size;
+  }
+
+  .cards {
     display: grid;
-    gap: var(--space-3);
-    align-content: start;
-    justify-items: start;
+    grid-template-columns: repeat(4, minmax(0, 1fr));
+    gap: 0.875rem;
   }
 
-  .button {
-    padding: var(--space-2) var(--space-4);
-    border-radius: var(--radius);
-    background: var(--accent);
-    color: var(--on-accent);
+  .card {
+    position: relative;
+    display: grid;
+    grid-template-rows: auto 1fr auto;
+    gap: 0.375rem;
+    padding: var(--space-4) 1.125rem;
+    transition: box-shadow 0.15s;
+  }
+
+  .card:hover {
+    box-shadow: var(--shadow);
+  }
+
+  h2 {
+    font-size: 1.0625rem;
+  }
+
+  .card a {
+    display: flex;
+    gap: var(--space-1);
+    align-items: center;
+    margin-top: var(--space-1);
+    font-weight: 550;
     text-decoration: none;
   }
 
-  @media (max-width: 56rem) {
-    main {
-      grid-template: 'what' auto 'live' auto 'ways' auto / minmax(0, 1fr);
-      gap: var(--space-4);
+  /* The whole card is the link. */
+  .card a::after {
+    content: '';
+    position: absolute;
+    inset: 0;
+  }
+
+  @container (width < 54rem) {
+    .hero {
+      grid-template-columns: minmax(0, 1fr);
+    }
+
+    .cards {
+      grid-template-columns: repeat(2, minmax(0, 1fr));
+    }
+  }
+
+  @container (width < 28rem) {
+    .cards {
+      grid-template-columns: minmax(0, 1fr);
     }
   }
 </style>

@@ -1,0 +1,74 @@
+<!-- Three simulated servers and a client that keeps writing, with a button that crashes the leader. -->
+<script lang="ts">
+  import Pause from '@lucide/svelte/icons/pause';
+  import Play from '@lucide/svelte/icons/play';
+  import RotateCw from '@lucide/svelte/icons/rotate-cw';
+  import Zap from '@lucide/svelte/icons/zap';
+  import { onMount } from 'svelte';
+  import { prefersReducedMotion } from 'svelte/motion';
+  import { createInitialRun } from '../../lab/initialRun.ts';
+  import { UNRESOLVED_EVENT_COUNT } from '../../lab/timedCommand.ts';
+  import IconButton from '../design/IconButton.svelte';
+  import Headline from '../explain/Headline.svelte';
+  import LabCluster from '../lab/LabCluster.svelte';
+  import { LabState } from '../lab/labState.svelte.ts';
+  import { eachFrame } from '../util/eachFrame.ts';
+
+  /** Simulated time by which the first election is over. */
+  const ELECTED_MS = 15;
+  const CLIENT_COMMANDS = ['client Alice 1', 'load Alice /counter 10'].map((command) => ({
+    timeMs: ELECTED_MS,
+    eventCount: UNRESOLVED_EVENT_COUNT,
+    command,
+  }));
+
+  const worker = new Worker(new URL('../../lab/labWorker.ts', import.meta.url), { type: 'module' });
+  const initial = createInitialRun();
+  const lab = new LabState(worker, {
+    ...initial,
+    commands: [...initial.commands, ...CLIENT_COMMANDS],
+  });
+
+  const { cluster } = $derived(lab);
+  const { playhead } = $derived(cluster);
+  const leader = $derived(cluster.servers.find(({ state }) => state === 'LEADING'));
+  const crashed = $derived(cluster.servers.find(({ presence }) => presence === 'crashed'));
+
+  $effect(() => (playhead.isPlaying ? eachFrame((elapsedMs) => lab.frame(elapsedMs)) : undefined));
+
+  onMount(() => {
+    if (prefersReducedMotion.current) lab.show(ELECTED_MS);
+    else playhead.play();
+    return () => worker.terminate();
+  });
+</script>
+
+<Headline {cluster} isCompact />
+<LabCluster {lab} controls="menus" />
+<div class="toolbar">
+  {#if crashed === undefined}
+    <button
+      disabled={leader === undefined}
+      onclick={() => leader !== undefined && lab.executeAndPlay(`crash ${leader.sid}`)}
+      data-testid="crash-leader"
+    >
+      <Zap />Crash the leader
+    </button>
+  {:else}
+    <button onclick={() => lab.executeAndPlay(`start ${crashed.sid}`)}>
+      <RotateCw />Restart server {crashed.sid}
+    </button>
+  {/if}
+  <span class="grow muted small">Simulated, in slow motion</span>
+  <IconButton
+    icon={playhead.isPlaying ? Pause : Play}
+    label={playhead.isPlaying ? 'Pause' : 'Play'}
+    onclick={() => lab.toggle()}
+  />
+</div>
+
+<style>
+  .toolbar {
+    padding: var(--space-1) var(--space-3) 0.875rem 1.125rem;
+  }
+</style>
