@@ -1,3 +1,3 @@
 /** Moved to `util`. */
 
-export { textWidth } from '../util/textWidth.ts';
+export { cutToWidth, textWidth } from '../util/textWidth.ts';
