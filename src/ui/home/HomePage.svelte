@@ -7,6 +7,7 @@
   import LoadError from '../design/LoadError.svelte';
   import AppShell from '../shell/AppShell.svelte';
   import { docsUrl, IS_ONE_FILE, pageUrl } from '../util/pageUrl.ts';
+  import RecentRooms from './RecentRooms.svelte';
   import StartActions from './StartActions.svelte';
 
   interface Props {
@@ -78,6 +79,8 @@
         {/await}
       </section>
     </div>
+
+    {#if !IS_ONE_FILE}<RecentRooms />{/if}
 
     <div class="cards">
       {#each CARDS as { title, text, action, href } (title)}

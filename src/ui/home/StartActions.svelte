@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { VoterCount } from '../../room/membership/roomLink.ts';
   import ErrorText from '../design/ErrorText.svelte';
-  import { IS_ONE_FILE, pageUrl } from '../util/pageUrl.ts';
+  import { learnUrl } from '../learn/links.ts';
 
   interface Props {
     onintent: () => void;
@@ -41,10 +41,7 @@
         Open a room
       </button>
     {/if}
-    <a
-      class={['button large', { primary: onopen === null }]}
-      href={IS_ONE_FILE ? '#start' : `${pageUrl('learn')}#start`}
-    >
+    <a class={['button large', { primary: onopen === null }]} href={learnUrl('#start')}>
       Learn it in 10 minutes
     </a>
   </div>
