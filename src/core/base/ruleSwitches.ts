@@ -18,7 +18,13 @@ export const RULE_IDS = [
   'noWayBack',
 ] as const;
 
-export type RuleId = (typeof RULE_IDS)[number];
+/**
+ * Switching off a fix restores what Apache ZooKeeper did without it, for the lessons about real bugs. The number is
+ * the issue in Apache's tracker.
+ */
+export const FIX_IDS = ['fix-1154', 'fix-1549', 'fix-2845', 'fix-4785'] as const;
+
+export type RuleId = (typeof RULE_IDS)[number] | (typeof FIX_IDS)[number];
 
 /** Shared by all servers of one simulated ensemble. Real servers have none. */
 export interface RuleSwitches {

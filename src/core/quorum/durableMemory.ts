@@ -4,6 +4,7 @@
  */
 
 import { assert } from '../base/assert.ts';
+import { isRuleOff } from '../base/ruleSwitches.ts';
 import type { QuorumVerifier } from '../config/quorumVerifier.ts';
 import type { Request } from '../server/request.ts';
 import type { ZKDatabase } from '../storage/zkDatabase.ts';
@@ -44,6 +45,7 @@ export class DurableMemory {
    * history too.
    */
   fastForward(logged: Iterable<Request>): void {
+    if (isRuleOff(this.#scope.world.switches, 'fix-2845')) return;
     for (const { header, txn, digest, txnBytes, zxid } of logged) {
       if (zxid > this.#db.lastAppendedZxid || this.#isStale) return;
       assert(header !== null && txnBytes !== null, 'a logged request must have a transaction');
@@ -67,6 +69,8 @@ export class DurableMemory {
   }
 
   #isDurable(): boolean {
+    // Before ZOOKEEPER-2845, memory was kept even if the log was ahead of it.
+    if (isRuleOff(this.#scope.world.switches, 'fix-2845')) return true;
     const durable = this.#db.lastDurableZxid;
     return durable === SUSPECT_ZXID || durable === this.#db.tree.lastProcessedZxid;
   }

@@ -5,6 +5,7 @@
  */
 
 import { assert } from '../base/assert.ts';
+import { isRuleOff } from '../base/ruleSwitches.ts';
 import { QuorumOracleMaj } from '../config/quorumOracleMaj.ts';
 import type { ElectionOutcome } from '../election/electionPeer.ts';
 import { SyncedLearnerTracker } from '../election/syncedLearnerTracker.ts';
@@ -103,6 +104,10 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
   start(): void {
     this.#peer.setZabState('DISCOVERY');
     this.#zk.loadData();
+    const { db, switches } = this.#peer;
+    // ZooKeeper takes a snapshot here, although no quorum has accepted this history yet.
+    if (isRuleOff(switches, 'fix-1549') && !db.snapshotInProgress)
+      db.takeSnapshot(this.scope.diskCallback(() => {}));
     this.#listen();
     this.#establishment.start();
   }

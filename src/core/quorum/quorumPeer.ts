@@ -4,7 +4,7 @@
  * one has shut down and memory matches the disk. A disk failure stops the server.
  */
 
-import type { RuleSwitches } from '../base/ruleSwitches.ts';
+import { isRuleOff, type RuleSwitches } from '../base/ruleSwitches.ts';
 import type { PeerConfig } from '../config/peerConfig.ts';
 import type { LearnerType } from '../config/quorumServer.ts';
 import type { QuorumVerifier } from '../config/quorumVerifier.ts';
@@ -263,6 +263,7 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
   }
 
   lastLoggedZxid(): Zxid {
+    if (isRuleOff(this.switches, 'fix-2845')) return this.db.tree.lastProcessedZxid;
     return this.db.lastDurableZxid;
   }
 

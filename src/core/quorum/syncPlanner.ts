@@ -81,6 +81,7 @@ export function planSync(input: SyncInput, switches?: RuleSwitches): SyncDecisio
     });
   }
   if (minCommittedLog <= peerLastZxid && peerLastZxid <= maxCommittedLog) {
+    if (isRuleOff(switches, 'fix-1154')) return plan(planUncheckedDiff(input));
     return plan(planFromHistory(input, input.committedLog, 'the committed log in memory'));
   }
   if (peerLastZxid < minCommittedLog && input.txnLogSyncEnabled) {
@@ -196,6 +197,18 @@ function planFromHistory(
     proposals,
     lastQueuedZxid,
     reason: `it has transactions after ${zxidToString(common)} that were never committed`,
+  };
+}
+
+/** Before ZOOKEEPER-1154, nothing checked that the learner's last transaction is in the history. */
+function planUncheckedDiff(input: SyncInput): SyncPlan {
+  const { maxCommittedLog } = committedRange(input);
+  return {
+    sync: 'DIFF',
+    opZxid: maxCommittedLog,
+    proposals: split(input.committedLog, input.peerLastZxid).proposals,
+    lastQueuedZxid: maxCommittedLog,
+    reason: 'its last zxid is within the range of the committed log',
   };
 }
 

@@ -4,6 +4,7 @@
  * before it is on disk. `LearnerSync` handles the individual transactions.
  */
 
+import { isRuleOff } from '../base/ruleSwitches.ts';
 import type { StorageError } from '../storage/storageError.ts';
 import type { SnapshotStreamLoader } from '../storage/zkDatabase.ts';
 import { makeZxid, zxidToString, type Epoch, type Zxid } from '../wire/ids.ts';
@@ -226,7 +227,14 @@ export class Synchronization {
       this.#stream.setReadTimeout(syncLimit * tickTimeMs);
       this.#stream.release();
     };
-    db.flush(writeEpoch);
+    if (isRuleOff(this.#peer.switches, 'fix-4785')) {
+      // ZooKeeper used to write the epoch and acknowledge while another thread logged the history.
+      const acknowledgeThenFlush = this.#scope.diskCallback(() => {
+        acknowledge();
+        db.flush(this.#scope.diskCallback(() => {}));
+      });
+      epochs.setCurrentEpoch(newEpoch, acknowledgeThenFlush);
+    } else db.flush(writeEpoch);
   }
 
   #inFlightPacket(packet: QuorumPacket, sync: LearnerSync): void {

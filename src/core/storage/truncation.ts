@@ -9,10 +9,12 @@
  * before all that: once their logs are gone, a restart would mistake them for lost history.
  */
 
+import { isRuleOff } from '../base/ruleSwitches.ts';
 import { zxidToString, type Zxid } from '../wire/ids.ts';
 import {
   truncateLogStep,
   isStateAtZxid,
+  loadDatabase,
   loadDatabaseUpTo,
   type LoadedState,
   type LoaderContext,
@@ -41,9 +43,17 @@ export function truncateDatabase(
       if (probe.watches('storage')) {
         probe.emit({ topic: 'storage', type: 'truncated', zxid, removed });
       }
-      done(loaded);
+      if (isRuleOff(context.treeOptions.switches, 'fix-1549')) reloadNewest(context, zxid, done);
+      else done(loaded);
     });
   });
+}
+
+/** As `ZKDatabase.truncateLog` does: loads the newest snapshot, even one from after `zxid`. */
+function reloadNewest(context: LoaderContext, zxid: Zxid, done: StorageDone<LoadedState>): void {
+  loadDatabase(context, (loaded) =>
+    done(loaded.ok ? { ok: true, value: { ...loaded.value, zxid } } : loaded),
+  );
 }
 
 function describeFailure({ snapshot, zxid: end }: LoadedState, zxid: Zxid): string {
@@ -55,7 +65,7 @@ function describeFailure({ snapshot, zxid: end }: LoadedState, zxid: Zxid): stri
 }
 
 function planTruncation(
-  { disk }: LoaderContext,
+  { disk, treeOptions }: LoaderContext,
   { directory, beyond }: LoadedState,
   zxid: Zxid,
 ): { readonly steps: readonly DiskStep[]; readonly removed: readonly string[] } {
@@ -71,7 +81,9 @@ function planTruncation(
         else if (ended.value) done({ ok: true, value: undefined });
         else disk.remove(file.name, done);
       });
-  const newer = directory.snapshots.filter((file) => file.zxid > zxid);
+  const newer = isRuleOff(treeOptions.switches, 'fix-1549')
+    ? []
+    : directory.snapshots.filter((file) => file.zxid > zxid);
   const snapshots = newer.map(({ name }) => name);
   const first = newer.map(removeIfPartial);
   if (beyond === null)

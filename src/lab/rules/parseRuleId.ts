@@ -1,12 +1,12 @@
 /** Validates the rule that a run or a lesson names after `without`. */
 
-import { RULE_IDS, type RuleId } from '../../core/base/ruleSwitches.ts';
+import { FIX_IDS, RULE_IDS, type RuleId } from '../../core/base/ruleSwitches.ts';
 import { RunTextError } from '../runTextError.ts';
 
 /** @throws RunTextError if there is no such rule */
 export function parseRuleId(text: string | null): RuleId | null {
   if (text === null) return null;
-  const id = RULE_IDS.find((each) => each === text);
+  const id = [...RULE_IDS, ...FIX_IDS].find((each) => each === text);
   if (id !== undefined) return id;
   throw new RunTextError(
     `There is no rule "${text}" to leave out. The rules are: ${RULE_IDS.join(', ')}.`,

@@ -6,8 +6,8 @@ import { dirname, join } from 'node:path';
 import { build, createBuilder } from 'vite';
 import { afterAll, assert, beforeAll, describe, expect, it } from 'vitest';
 
-/** The property that `isRuleOff` reads, and two rule ids that mean nothing else. All survive minification. */
-const MARKERS = ['disabledRule', 'catchUp', 'noWayBack'];
+/** The property that `isRuleOff` reads, and three rule ids that mean nothing else. All survive minification. */
+const MARKERS = ['disabledRule', 'catchUp', 'noWayBack', 'fix-1549'];
 /** From the code next to a switch point. It shows that a bundle contains a server at all. */
 const SERVER_MARKER = 'client_zxid_ahead';
 
