@@ -1,41 +1,51 @@
-/** Periodic snapshots of the ensemble's state, so that a lookup replays only the events since the nearest one. Pure. */
+/** Periodic snapshots of a state that is computed from events, so that a lookup replays only the events since the nearest one. Pure. */
 
 import type { ProbeRecord } from '../core/ports/probe.ts';
-import { EnsemblePicture } from './ensemblePicture.ts';
 
 /** Number of events between two checkpoints. */
 const INTERVAL_COUNT = 256;
 
-interface PictureEvent {
+interface StoredEvent {
   readonly record: ProbeRecord;
   /** Non-null if events from the same server are missing before this one. */
   readonly missed: unknown;
 }
 
-export class Checkpoints {
-  /** The checkpoints in order, each with the number of events applied to it. The first is always at count 0. */
-  #stored: { readonly count: number; readonly picture: EnsemblePicture }[];
+interface Replayable<State> {
+  copy(): State;
+  read(record: ProbeRecord): void;
+  /** Called before an event if earlier ones from the same server were lost. */
+  missed?(sid: number): void;
+}
 
-  constructor(self: number, isLab: boolean) {
-    this.#stored = [{ count: 0, picture: new EnsemblePicture(self, isLab) }];
+export class Checkpoints<State extends Replayable<State>> {
+  /** The checkpoints in order, each with the number of events applied to it. The first is always at count 0. */
+  #stored: { readonly count: number; readonly state: State }[];
+
+  constructor(initial: State) {
+    this.#stored = [{ count: 0, state: initial }];
   }
 
-  /** Returns the ensemble's state after the first `count` events. */
-  pictureOf(events: readonly PictureEvent[], count: number): EnsemblePicture {
+  get size(): number {
+    return this.#stored.length;
+  }
+
+  /** Returns the state after the first `count` events. */
+  stateAfter(events: readonly StoredEvent[], count: number): State {
     const from = this.#stored.findLast((stored) => stored.count <= count);
     if (from === undefined) throw new Error('The initial checkpoint is missing');
-    const picture = from.picture.copy();
+    const state = from.state.copy();
     for (let at = from.count; at < count; at++) {
       const event = events[at];
       if (event === undefined) break;
-      if (event.missed !== null) picture.missed(Number(event.record.sid));
-      picture.read(event.record);
+      if (event.missed !== null) state.missed?.(Number(event.record.sid));
+      state.read(event.record);
       const readCount = at + 1;
       if (readCount % INTERVAL_COUNT === 0 && readCount > (this.#stored.at(-1)?.count ?? 0)) {
-        this.#stored.push({ count: readCount, picture: picture.copy() });
+        this.#stored.push({ count: readCount, state: state.copy() });
       }
     }
-    return picture;
+    return state;
   }
 
   /** Drops the checkpoints beyond the first `count` events. Call it when the later events change. */
@@ -47,27 +57,29 @@ export class Checkpoints {
    * Adjusts the checkpoints' event counts. Call it before removing the events for which `stays` is false. The
    * checkpoints still include the effects of those events.
    */
-  thin<Event extends PictureEvent>(
+  thin<Event extends StoredEvent>(
     events: readonly Event[],
     stays: (event: Event) => boolean,
   ): void {
     let at = 0;
     let leftCount = 0;
-    this.#stored = this.#stored.map(({ count, picture }) => {
+    const adjusted = this.#stored.map(({ count, state }) => {
       for (; at < count; at++) {
         const event = events[at];
         if (event !== undefined && stays(event)) leftCount++;
       }
-      return { count: leftCount, picture };
+      return { count: leftCount, state };
     });
+    // Of several checkpoints at the same count, only the last can be found again.
+    this.#stored = adjusted.filter(({ count }, index) => count !== adjusted[index + 1]?.count);
   }
 
   /** Makes the state after the first `count` events the initial checkpoint. Call it before removing those events. */
-  forget(events: readonly PictureEvent[], count: number): void {
-    const picture = this.pictureOf(events, count);
+  forget(events: readonly StoredEvent[], count: number): void {
+    const state = this.stateAfter(events, count);
     const later = this.#stored.filter((stored) => stored.count > count);
     this.#stored = [
-      { count: 0, picture },
+      { count: 0, state },
       ...later.map((stored) => ({ ...stored, count: stored.count - count })),
     ];
   }

@@ -12,6 +12,7 @@ import type {
   ProbeTopic,
   SeatView,
   StateCause,
+  TxnSummary,
   VoteView,
 } from '../core/ports/probe.ts';
 import { SERVER_STATES, type ServerState } from '../core/wire/serverStates.ts';
@@ -91,6 +92,9 @@ const ofSession = { sessionId: sessionField };
 const ofTxn = { zxid: zxidField, sessionId: sessionField, txnType: whole };
 const ofRequest = { ...ofSession, connection: whole, xid: whole, op: whole };
 const ofEpoch = { epoch: epochField };
+const recentTxns = maybe(
+  listOf(shape<TxnSummary>({ zxid: zxidField, txnType: whole, path: nullable(text) })),
+);
 
 /** Written for other programs that read films, but never read back: {@link recordFromJson} parses the command text. */
 const writtenOnly: Field<EnsembleCommand | undefined> = {
@@ -163,6 +167,7 @@ const TOPICS: { readonly [Topic in ProbeTopic]: Field<Events<Topic>> } = {
       minCommittedLog: zxidField,
       maxCommittedLog: zxidField,
       proposalCount: whole,
+      recentTxns,
       ...reason,
     },
     synchronizing: {
@@ -174,7 +179,7 @@ const TOPICS: { readonly [Topic in ProbeTopic]: Field<Events<Topic>> } = {
     established: { ...ofEpoch, supporters: sids },
     upToDate: { leader: sidField, ...ofEpoch, zxid: zxidField },
     learnerDropped: { learner: sidField, ...reason },
-    pingCheck: { synced: sids, voterCount: whole },
+    pingCheck: { synced: sids, voterCount: whole, recentTxns },
   }),
   txn: variants('type', {
     proposed: ofTxn,

@@ -9,7 +9,7 @@ import { epochOf, type Sid, sid as sidOf, type Zxid } from '../core/wire/ids.ts'
 import { type Entry, MIN_EVENT_GAP_MS, sortCausally } from './causalOrder.ts';
 import { Checkpoints } from './checkpoints.ts';
 import { ClockOffsets } from './clockOffsets.ts';
-import { changesPicture, type EnsemblePicture } from './ensemblePicture.ts';
+import { changesPicture, EnsemblePicture } from './ensemblePicture.ts';
 import { MessagePairs } from './messagePairs.ts';
 import { type MessageEnd, classifyMessageEvent } from './messages.ts';
 import { Explainer, type Explanation } from './reasons.ts';
@@ -17,6 +17,8 @@ import { findBurstBoundaries } from './timelineScale.ts';
 import { findIndexAtTime, isMark, type MessageRow, type TimelineRow } from './rows.ts';
 import { isRare } from './thinning.ts';
 import { KnownTxns, type TxnFacts } from './txnFacts.ts';
+import { TxnLabels } from './txnLabels.ts';
+import { TxnLogs } from './txnLogs.ts';
 
 /** A batch of events from one server. */
 export interface Batch {
@@ -67,6 +69,8 @@ const SMALL_CLOCK_CHANGE_MS = 0.5;
 const FEW_EVENTS_COUNT = 20_000;
 /** Messages with a longer latency are not drawn in flight. */
 const MAX_FLIGHT_MS = 10_000;
+/** Number of recent epochs whose leader is remembered. */
+const MAX_LEADER_COUNT = 64;
 
 const isDecision = ({ why }: Entry): boolean => why !== null && why.weight !== 'detail';
 
@@ -83,11 +87,13 @@ const STEP_STOPS = {
 export class Timeline {
   readonly self: number;
   readonly isLab: boolean;
+  readonly labels = new TxnLabels();
   readonly #capacityCount: number;
   readonly #initialMembership: Membership;
   readonly #explainer = new Explainer();
   readonly #txns = new KnownTxns();
-  readonly #checkpoints: Checkpoints;
+  readonly #pictures: Checkpoints<EnsemblePicture>;
+  readonly #logs = new Checkpoints(new TxnLogs());
   readonly #clocks: ClockOffsets;
   readonly #sids = new Set<number>();
   /** The number of missing events of each server. */
@@ -128,7 +134,7 @@ export class Timeline {
     this.#initialMembership = membership;
     this.#membership = membership;
     this.#capacityCount = capacityCount;
-    this.#checkpoints = new Checkpoints(self, isLab);
+    this.#pictures = new Checkpoints(new EnsemblePicture(self, isLab));
     this.#clocks = new ClockOffsets(self);
   }
 
@@ -273,7 +279,13 @@ export class Timeline {
   /** Returns the ensemble's state at `atMs`. */
   pictureAt(atMs: number): EnsemblePicture {
     this.#orderPending();
-    return this.#checkpoints.pictureOf(this.#entries, this.countAt(atMs));
+    return this.#pictures.stateAfter(this.#entries, this.countAt(atMs));
+  }
+
+  /** Returns the servers' transaction logs at `atMs`. */
+  logsAt(atMs: number): TxnLogs {
+    this.#orderPending();
+    return this.#logs.stateAfter(this.#entries, this.countAt(atMs));
   }
 
   /** Returns the messages in flight at `atMs`. Messages with an unknown send or receive time are left out. */
@@ -333,6 +345,7 @@ export class Timeline {
 
   #read(record: ProbeRecord): void {
     this.#txns.read(record);
+    this.labels.read(record);
     this.#noteLeader(record);
     this.#noteMembership(record);
     const why = this.#explainer.read(record, this.#membership);
@@ -388,6 +401,9 @@ export class Timeline {
   #noteLeader({ event, sid }: ProbeRecord): void {
     if (event.topic === 'zab' && event.type === 'established') {
       this.#leaders.set(event.epoch, Number(sid));
+      const [oldest] = this.#leaders.keys();
+      if (this.#leaders.size > MAX_LEADER_COUNT && oldest !== undefined)
+        this.#leaders.delete(oldest);
     }
   }
 
@@ -478,7 +494,7 @@ export class Timeline {
   /** Removes and returns all entries at or after `fromMs`. */
   #removeFrom(fromMs: number): readonly Entry[] {
     const later = this.#entries.splice(findIndexAtTime(this.#entries, fromMs));
-    this.#checkpoints.cut(this.#entries.length);
+    for (const checkpoints of [this.#pictures, this.#logs]) checkpoints.cut(this.#entries.length);
     for (const { row, end } of later) {
       if (row?.type !== 'message') continue;
       if (end === 'sent') row.sentMs = null;
@@ -536,23 +552,38 @@ export class Timeline {
       return stays;
     });
     const stays = ({ atMs, record }: Entry): boolean => atMs >= fromMs || isRare(record.event);
-    this.#checkpoints.thin(this.#entries, stays);
+    for (const checkpoints of [this.#pictures, this.#logs]) {
+      // Replays the events that are about to go, in case no view has asked for them.
+      checkpoints.stateAfter(this.#entries, findIndexAtTime(this.#entries, fromMs));
+      checkpoints.thin(this.#entries, stays);
+    }
     this.#entries = this.#entries.filter(stays);
     this.#explained = this.#explained.filter(stays);
     this.#gaps = since(this.#gaps, fromMs);
     const marks = new Set(findBurstBoundaries(this.#commits));
-    this.#commits = this.#commits.filter((commit) => commit.atMs >= fromMs || marks.has(commit));
+    this.#commits = this.#commits
+      .filter((commit) => commit.atMs >= fromMs || marks.has(commit))
+      .slice(-EVENTS_PER_ROW_COUNT * capacity);
     const excessCount = this.#rows.length - capacity;
     if (excessCount > capacity * RARE_FRACTION) {
       this.#dropUntil(this.#rows[Math.floor(excessCount / 2)]?.atMs ?? fromMs);
     }
+    // Some rare events have no row, such as the leader's periodic quorum check.
+    const oldCount = findIndexAtTime(this.#entries, fromMs);
+    if (oldCount > capacity) this.#dropUntil(this.#entries[oldCount >> 1]?.atMs ?? fromMs);
     this.#forgottenCount += rowCount - this.#rows.length;
     // A hidden page never calls `takeFresh`.
     for (const row of this.#fresh) if (row.atMs < fromMs) this.#fresh.delete(row);
   }
 
   #dropUntil(fromMs: number): void {
-    this.#checkpoints.forget(this.#entries, findIndexAtTime(this.#entries, fromMs));
+    const count = findIndexAtTime(this.#entries, fromMs);
+    for (const checkpoints of [this.#pictures, this.#logs])
+      checkpoints.forget(this.#entries, count);
+    for (const row of this.#rows) {
+      if (row.atMs >= fromMs) break;
+      if (row.type === 'message') this.#pairs.forget(row);
+    }
     this.#entries = since(this.#entries, fromMs);
     this.#rows = since(this.#rows, fromMs);
     this.#explained = since(this.#explained, fromMs);

@@ -215,6 +215,14 @@ export interface PacketEvent {
   readonly dataBytes: number;
 }
 
+/** What a committed transaction did. */
+export interface TxnSummary {
+  readonly zxid: Zxid;
+  readonly txnType: number;
+  /** Null if the transaction has no single path, or a very long one. */
+  readonly path: string | null;
+}
+
 /** Discovery, synchronisation, broadcast (`Leader`, `LearnerHandler`, `Learner`). */
 export type ZabEvent = { readonly topic: 'zab' } & (
   | {
@@ -238,6 +246,8 @@ export type ZabEvent = { readonly topic: 'zab' } & (
       readonly proposalCount: number;
       /** The ZooKeeper rule that applied, in words. */
       readonly reason: string;
+      /** The last few committed transactions. Absent in older versions and in text logs. */
+      readonly recentTxns?: readonly TxnSummary[];
     }
   | {
       readonly type: 'synchronizing';
@@ -250,7 +260,13 @@ export type ZabEvent = { readonly topic: 'zab' } & (
   | { readonly type: 'established'; readonly epoch: Epoch; readonly supporters: readonly Sid[] }
   | { readonly type: 'upToDate'; readonly leader: Sid; readonly epoch: Epoch; readonly zxid: Zxid }
   | { readonly type: 'learnerDropped'; readonly learner: Sid; readonly reason: string }
-  | { readonly type: 'pingCheck'; readonly synced: readonly Sid[]; readonly voterCount: number }
+  | {
+      readonly type: 'pingCheck';
+      readonly synced: readonly Sid[];
+      readonly voterCount: number;
+      /** The last few transactions committed since the previous check. Absent if there are none. */
+      readonly recentTxns?: readonly TxnSummary[];
+    }
 );
 
 /**

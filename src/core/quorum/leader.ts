@@ -39,6 +39,7 @@ import type { Role, RoleEndCallback, RolePeer } from './role.ts';
 import { RoleScope } from './roleScope.ts';
 import { SendBatch } from './sendBatch.ts';
 import type { StateSummary } from './stateSummary.ts';
+import { summarizeRecentTxns } from './recentTxns.ts';
 
 /**
  * The highest zxid counter. Reaching it forces an election; it is never proposed (ZOOKEEPER-1277).
@@ -71,6 +72,8 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
   #newLeaderZxid: Zxid = asZxid(0n);
   #broadcast: Broadcast | null = null;
   #tick = 0;
+  /** The last transaction that a `pingCheck` event has covered. */
+  #lastSummarized: Zxid | null = null;
 
   constructor(
     peer: RolePeer,
@@ -283,15 +286,20 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
     });
   }
 
+  #emitPingCheck(synced: readonly Sid[], voterCount: number): void {
+    const event = { topic: 'zab', type: 'pingCheck', synced, voterCount } as const;
+    const recentTxns = summarizeRecentTxns(this.db.committedLog, this.#lastSummarized);
+    this.#lastSummarized = this.db.maxCommittedLog;
+    this.probe.emit(recentTxns.length === 0 ? event : { ...event, recentTxns });
+  }
+
   #checkQuorum(): boolean {
     const tracker = this.newTracker();
     tracker.addAck(this.sid);
     for (const learner of this.#learners) if (learner.synced) tracker.addAck(learner.sid);
     const synced = tracker.supporters();
     const voterCount = this.#peer.quorumVerifier().votingMembers.size;
-    if (this.probe.watches('zab')) {
-      this.probe.emit({ topic: 'zab', type: 'pingCheck', synced, voterCount });
-    }
+    if (this.probe.watches('zab')) this.#emitPingCheck(synced, voterCount);
     if (tracker.hasAllQuorums() || this.#oracleAllowsLeading()) return true;
     this.#end({
       kind: 'steppedDown',

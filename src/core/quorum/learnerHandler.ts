@@ -32,6 +32,7 @@ import {
   type SyncPlan,
   type SyncInput,
 } from './syncPlanner.ts';
+import { summarizeRecentTxns } from './recentTxns.ts';
 
 type Phase =
   | { readonly kind: 'awaitingInfo' }
@@ -340,6 +341,7 @@ export class LearnerHandler implements QuorumStreamOwner {
       maxCommittedLog: db.maxCommittedLog,
       proposalCount: plan.proposals.length,
       reason: plan.reason,
+      recentTxns: summarizeRecentTxns(db.committedLog),
     });
   }
 

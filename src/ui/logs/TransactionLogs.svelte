@@ -1,12 +1,225 @@
-<!-- Each server's transaction log at the shown moment. -->
+<!-- Each server's transaction log at the shown moment: one row per server and one column per zxid. -->
 <script lang="ts">
+  import { counterOf, type Zxid } from '../../core/wire/ids.ts';
+  import { type CellState, chooseColumns, findCell, type LogColumn } from '../../events/logGrid.ts';
+  import { zxidText } from '../../events/zxidText.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
+  import { pageSize } from '../util/pageSize.svelte.ts';
+  import LogCell from './LogCell.svelte';
+  import { chooseRows } from './logRows.ts';
+  import { STATE_TEXTS } from './logText.ts';
 
   interface Props {
     cluster: ClusterState;
   }
 
   const { cluster }: Props = $props();
+
+  /** Column widths, each including the gap after it. */
+  const NAME_REM = 4.625;
+  const COLUMN_REM = 6.25;
+  const NARROW_REM = 2.25;
+  /** If the log grows by more than this at once, nothing flashes. */
+  const MAX_FLASH_COUNT = 3;
+
+  let width = $state(0);
+
+  const rows = $derived(chooseRows(cluster.servers, cluster.txnLogs.logs));
+  const logs = $derived(rows.flatMap(({ log }) => log ?? []));
+  const highlighted = $derived(cluster.highlight.zxids ?? []);
+
+  const isSession = (column: LogColumn): boolean =>
+    column.kind === 'txn' &&
+    !highlighted.includes(column.zxid) &&
+    (cluster.timeline.labels.find(column.zxid)?.session ?? null) !== null;
+
+  /** Session transactions are narrow, unless there is room for everything. */
+  const columns = $derived.by(() => {
+    const availableWidth = width / pageSize.rem - NAME_REM;
+    const widthOf = (column: LogColumn): number => (isSession(column) ? NARROW_REM : COLUMN_REM);
+    const chosen = chooseColumns(logs, { availableWidth, widthOf, pinned: highlighted });
+    const hasRoom = chosen.length * COLUMN_REM <= availableWidth;
+    return chosen.map((column) => ({
+      column,
+      zxid: column.kind === 'txn' ? column.zxid : null,
+      key: column.kind === 'txn' ? column.zxid : `after ${column.after}`,
+      isNarrow: !hasRoom && isSession(column),
+    }));
+  });
+  const grid = $derived(
+    rows.map((row) => ({
+      ...row,
+      cells: columns.map((shown) => ({
+        ...shown,
+        cell: row.log === null ? null : findCell(row.log, shown.column, logs),
+      })),
+    })),
+  );
+
+  const legend = $derived.by((): readonly (readonly [CellState, string])[] => {
+    const states = new Set(grid.flatMap(({ cells }) => cells.map(({ cell }) => cell?.state)));
+    // After a restart of all servers, nobody knows what was committed until there is a leader.
+    const isCommitKnown = logs.some(({ committed, isServing }) => isServing || committed > 0n);
+    return [
+      ['committed', STATE_TEXTS.committed],
+      ['logged', isCommitKnown ? STATE_TEXTS.logged : 'on disk'],
+      ...(['snapshot', 'removed'] as const)
+        .filter((state) => states.has(state))
+        .map((state) => [state, STATE_TEXTS[state]] as const),
+    ];
+  });
+
+  const newestZxid = $derived(columns.at(-1)?.zxid ?? null);
+  let previousZxid: Zxid | null = null;
+  /** The transactions that the last step forward has added. */
+  const newZxids = $derived.by(() => {
+    const [before, newest] = [previousZxid, newestZxid];
+    previousZxid = newest;
+    if (before === null || newest === null) return null;
+    const isSmallStep = newest - before <= MAX_FLASH_COUNT || counterOf(newest) <= MAX_FLASH_COUNT;
+    return isSmallStep ? { after: before } : null;
+  });
+
+  const shortCounter = (zxid: Zxid): string => `…${zxidText(zxid).slice(-2)}`;
 </script>
 
-<p class="padded">Transaction logs of {cluster.servers.length} servers</p>
+<section class="scroll" aria-label="Transaction logs" data-testid="logs">
+  <header bind:clientWidth={width}>
+    <h2>Transaction logs</h2>
+    {#if columns.length > 0}
+      <ul class="muted">
+        {#each legend as [state, text] (state)}
+          <li><i class={state}></i>{text}</li>
+        {/each}
+      </ul>
+    {/if}
+  </header>
+  <table>
+    <thead>
+      <tr>
+        <th scope="col" style:width="{NAME_REM}rem">{columns.length > 0 ? 'zxid' : 'Server'}</th>
+        {#each columns as { key, zxid, isNarrow } (key)}
+          <th scope="col" class="zxid" style:width="{isNarrow ? NARROW_REM : COLUMN_REM}rem">
+            {#if zxid === null}
+              <span class="visually-hidden">Earlier transactions</span>
+            {:else}
+              <span translate="no">{isNarrow ? shortCounter(zxid) : zxidText(zxid)}</span>
+            {/if}
+          </th>
+        {/each}
+        <td></td>
+      </tr>
+    </thead>
+    <tbody>
+      {#each grid as { sid, name, note, isStale, cells } (sid)}
+        <tr class={{ stale: isStale }} data-testid="log-row" data-sid={sid}>
+          <th scope="row" title={note}>{name}</th>
+          {#each cells as { key, column, zxid, isNarrow, cell } (key)}
+            <td>
+              {#if cell !== null}
+                <LogCell
+                  {column}
+                  {isNarrow}
+                  state={cell.state}
+                  count={cell.count}
+                  label={zxid === null ? null : cluster.timeline.labels.find(zxid, cell.writtenMs)}
+                  isNew={zxid !== null && newZxids !== null && zxid > newZxids.after}
+                  isHighlighted={zxid !== null && highlighted.includes(zxid)}
+                />
+              {/if}
+            </td>
+          {/each}
+          <td class="rest muted">{columns.length === 0 ? 'No transactions yet' : ''}</td>
+        </tr>
+      {/each}
+    </tbody>
+  </table>
+</section>
+
+<style>
+  section {
+    flex: 0 1 auto;
+    padding: 0.625rem 1.125rem 0.625rem;
+    overflow-x: hidden;
+  }
+
+  header,
+  ul {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 var(--space-3);
+    align-items: baseline;
+    justify-content: space-between;
+  }
+
+  ul {
+    justify-content: start;
+    margin: 0;
+    padding: 0;
+    font-size: var(--text-sm);
+    list-style: none;
+  }
+
+  i {
+    display: inline-block;
+    width: 0.75rem;
+    height: 0.75rem;
+    margin-inline-end: var(--space-1);
+    border: 1px solid;
+    border-radius: 0.1875rem;
+    vertical-align: -0.0625rem;
+  }
+
+  .committed {
+    background: currentcolor;
+  }
+
+  .logged {
+    border-style: dashed;
+  }
+
+  .snapshot {
+    background: repeating-linear-gradient(-45deg, currentcolor 0 1px, transparent 1px 3px);
+  }
+
+  .removed {
+    background: var(--danger-soft);
+    color: var(--danger);
+  }
+
+  table {
+    margin-top: 0.125rem;
+    table-layout: fixed;
+  }
+
+  th,
+  td {
+    height: 1.9375rem;
+    padding: 0 var(--space-1) 0 0;
+    font-weight: 550;
+    white-space: nowrap;
+  }
+
+  thead :is(th, td) {
+    height: 1.375rem;
+    border: 0;
+  }
+
+  .zxid {
+    font: 400 0.6875rem var(--font-mono);
+    text-align: center;
+  }
+
+  tr > td:last-child {
+    padding: 0;
+  }
+
+  .rest {
+    font-weight: 400;
+  }
+
+  .stale th {
+    color: var(--text-muted);
+    font-weight: 400;
+  }
+</style>

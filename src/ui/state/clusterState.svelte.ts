@@ -11,6 +11,7 @@ import type { Explanation } from '../../events/reasons.ts';
 import type { MessageRow, TimelineRow } from '../../events/rows.ts';
 import { serverViews, type ServerView } from '../../events/serverViews.ts';
 import { type Batch, Timeline } from '../../events/timeline.ts';
+import type { TxnLogs } from '../../events/txnLogs.ts';
 import type { ProbeTopic } from '../../core/ports/probe.ts';
 import type { Zxid } from '../../core/wire/ids.ts';
 import { frameBudget } from '../scheduling/frameBudget.ts';
@@ -80,6 +81,7 @@ export class ClusterState {
   readonly servers: readonly ServerView[] = $derived.by(() =>
     serverViews(this.picture, this.timeline),
   );
+  readonly txnLogs: TxnLogs = $derived.by(() => this.#at((atMs) => this.timeline.logsAt(atMs)));
   /** The explanations up to the shown moment, in order of time. Includes details if these are switched on. */
   readonly explanations: readonly Explanation[] = $derived.by(() =>
     this.#at((atMs) =>

@@ -1,0 +1,114 @@
+/** Lays out the servers' transaction logs as a grid: chooses the columns that fit and fills in the cells. Pure. */
+
+import type { Zxid } from '../core/wire/ids.ts';
+import {
+  countTxns,
+  findPrevious,
+  findRun,
+  lastZxid,
+  NO_ZXID,
+  type Runs,
+  sliceRuns,
+} from './logRuns.ts';
+import type { ServerLog } from './txnLogs.ts';
+
+/** One transaction, or a collapsed stretch of those between two shown columns. */
+export type LogColumn =
+  | { readonly kind: 'txn'; readonly zxid: Zxid }
+  | { readonly kind: 'collapsed'; readonly after: Zxid; readonly before: Zxid };
+
+/** `logged`: on disk, but not committed. `unknown`: older than anything known about this server's log. */
+export type CellState = 'committed' | 'logged' | 'snapshot' | 'removed' | 'unknown';
+
+export interface LogCell {
+  readonly state: CellState;
+  /** The number of transactions in the cell. */
+  readonly count: number;
+  /** See `Run`. */
+  readonly writtenMs: number;
+}
+
+export interface ColumnOptions {
+  readonly availableWidth: number;
+  readonly widthOf: (column: LogColumn) => number;
+  /** Transactions to show even if they are old. */
+  readonly pinned?: readonly Zxid[];
+}
+
+/**
+ * Chooses the columns, oldest first. The newest transaction is always shown. Next come the pinned ones, the end of each
+ * log and of what it lost, and then as many of the newest as fit. Everything between them is collapsed.
+ */
+export function chooseColumns(
+  logs: readonly ServerLog[],
+  { availableWidth, widthOf, pinned = [] }: ColumnOptions,
+): readonly LogColumn[] {
+  const all = logs.flatMap(({ runs, removed }) => [...runs, ...removed]);
+  const [newest, ...ends] = logs
+    .flatMap(({ runs, removed }) => [lastZxid(runs), lastZxid(removed)])
+    .filter((end) => end !== NO_ZXID)
+    .sort(descending);
+  if (newest === undefined) return [];
+  let shown = [newest];
+
+  function tryToShow(zxid: Zxid): boolean {
+    if (shown.includes(zxid)) return true;
+    const more = [...shown, zxid];
+    const width = toColumns(more, all).reduce((sum, column) => sum + widthOf(column), 0);
+    if (width <= availableWidth) shown = more;
+    return shown === more;
+  }
+
+  for (const zxid of pinned) if (findRun(all, zxid) !== undefined) tryToShow(zxid);
+  for (const zxid of ends) tryToShow(zxid);
+  let next = findPrevious(all, newest);
+  while (next !== null && tryToShow(next)) next = findPrevious(all, next);
+  return toColumns(shown, all);
+}
+
+const descending = (one: Zxid, other: Zxid): number => Number(other - one);
+
+/** A single transaction is never collapsed, since that would save no space. */
+function toColumns(zxids: readonly Zxid[], all: Runs): readonly LogColumn[] {
+  const ascending = zxids.toSorted(descending).reverse();
+  return ascending.flatMap((zxid, index): readonly LogColumn[] => {
+    const column = { kind: 'txn', zxid } as const;
+    const after = ascending[index - 1] ?? NO_ZXID;
+    const previous = findPrevious(all, zxid) ?? NO_ZXID;
+    if (previous === after) return [column];
+    return (findPrevious(all, previous) ?? NO_ZXID) === after
+      ? [{ kind: 'txn', zxid: previous }, column]
+      : [{ kind: 'collapsed', after, before: zxid }, column];
+  });
+}
+
+/** The cell of `log` in that column, or null if the server has nothing there. `logs` are those of all servers. */
+export function findCell(
+  log: ServerLog,
+  column: LogColumn,
+  logs: readonly ServerLog[],
+): LogCell | null {
+  const [from, to] =
+    column.kind === 'txn' ? [column.zxid, column.zxid] : [column.after + 1n, column.before - 1n];
+  const present = sliceRuns(log.runs, from, to);
+  const runs = present.length > 0 ? present : sliceRuns(log.removed, from, to);
+  const last = runs.at(-1);
+  if (last === undefined) {
+    const isUnknown = !log.isComplete && to < (log.runs[0]?.first ?? NO_ZXID);
+    return isUnknown ? { state: 'unknown', count: 0, writtenMs: Infinity } : null;
+  }
+  const cell = { count: countTxns(runs), writtenMs: last.writtenMs };
+  if (present.length === 0) return { ...cell, state: 'removed' };
+  if (last.last <= log.snapshot) return { ...cell, state: 'snapshot' };
+  return { ...cell, state: isCommitted(log, last.last, logs) ? 'committed' : 'logged' };
+}
+
+/**
+ * A serving server learns of a commit by a message, so its cell fills only then. A server that is down or electing
+ * does not keep track, so what the other servers know counts.
+ */
+function isCommitted(log: ServerLog, zxid: Zxid, logs: readonly ServerLog[]): boolean {
+  return (log.isServing ? [log] : logs).some(
+    ({ runs, committed }) => zxid <= committed && findRun(runs, zxid) !== undefined,
+  );
+}

@@ -1,0 +1,127 @@
+<!-- One transaction in a server's log, or a collapsed stretch of them. -->
+<script lang="ts">
+  import LogIn from '@lucide/svelte/icons/log-in';
+  import LogOut from '@lucide/svelte/icons/log-out';
+  import { epochOf } from '../../core/wire/ids.ts';
+  import type { CellState, LogColumn } from '../../events/logGrid.ts';
+  import { formatTxnLabel, type TxnLabel } from '../../events/txnLabels.ts';
+  import { zxidText } from '../../events/zxidText.ts';
+  import { epochColor } from '../design/epochColor.ts';
+  import { fitLabel, STATE_TEXTS } from './logText.ts';
+
+  interface Props {
+    column: LogColumn;
+    state: CellState;
+    count: number;
+    label: TxnLabel | null;
+    /** Shows an icon instead of the label. */
+    isNarrow: boolean;
+    isNew: boolean;
+    isHighlighted: boolean;
+  }
+
+  const { column, state, count, label, isNarrow, isNew, isHighlighted }: Props = $props();
+
+  /** The room for a label, in multiples of its font size. */
+  const LABEL_WIDTH_EM = 7.9;
+
+  const zxid = $derived(column.kind === 'txn' ? column.zxid : null);
+  const countText = $derived(count.toLocaleString('en'));
+  const text = $derived.by(() => {
+    if (state === 'unknown') return '?';
+    if (zxid === null) return `… ${countText} more`;
+    return label === null ? 'transaction' : fitLabel(label, LABEL_WIDTH_EM);
+  });
+  const title = $derived.by(() => {
+    if (state === 'unknown') return STATE_TEXTS.unknown;
+    if (zxid === null) return `${countText} more transactions (${STATE_TEXTS[state]})`;
+    const content = label === null ? 'transaction' : formatTxnLabel(label);
+    return `${zxidText(zxid)}: ${content} (${STATE_TEXTS[state]})`;
+  });
+</script>
+
+<div
+  class={['cell', state, { collapsed: zxid === null, flash: isNew, highlight: isHighlighted }]}
+  style:--color={zxid === null ? null : epochColor(epochOf(zxid))}
+  role="img"
+  aria-label={title}
+  {title}
+  translate="no"
+  data-testid="log-cell"
+  data-zxid={zxid === null ? null : zxidText(zxid)}
+  data-state={state}
+>
+  {#if !isNarrow || state === 'unknown'}
+    {text}
+  {:else if label?.session === 'open'}
+    <LogIn />
+  {:else}
+    <LogOut />
+  {/if}
+</div>
+
+<style>
+  .cell {
+    --color: var(--text-muted);
+
+    display: grid;
+    place-items: center;
+    height: 1.625rem;
+    overflow: hidden;
+    border: 0.09375rem solid transparent;
+    border-radius: 0.375rem;
+    color: var(--color);
+    font-size: var(--text-xs);
+    font-weight: 550;
+    white-space: nowrap;
+    cursor: default;
+  }
+
+  .highlight {
+    outline-width: 0.125rem;
+    outline-offset: 0.0625rem;
+  }
+
+  .committed {
+    background: var(--color);
+    color: var(--on-accent);
+  }
+
+  /* Dimmed with a tint instead of opacity, which would make the label unreadable. */
+  :global(.stale) .committed:not(.collapsed) {
+    background: color-mix(in srgb, var(--color) 16%, var(--surface));
+    color: var(--text-muted);
+  }
+
+  .logged {
+    border: 0.09375rem dashed var(--color);
+  }
+
+  :global(.stale) .logged {
+    border-color: color-mix(in srgb, var(--color) 45%, var(--surface));
+    color: var(--text-muted);
+  }
+
+  .snapshot {
+    border-color: var(--color);
+    background: repeating-linear-gradient(
+      -45deg,
+      color-mix(in srgb, var(--color) 20%, var(--surface)) 0 0.1875rem,
+      var(--surface) 0.1875rem 0.375rem
+    );
+    color: var(--text);
+  }
+
+  .removed {
+    border-color: var(--danger);
+    background: var(--danger-soft);
+    color: var(--danger);
+    text-decoration: line-through;
+  }
+
+  .unknown,
+  .collapsed.committed {
+    background: var(--surface-muted);
+    color: var(--text-muted);
+  }
+</style>

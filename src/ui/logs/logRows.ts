@@ -1,0 +1,53 @@
+/** Chooses the rows of the transaction log view: one for each server, or one for many observers. Pure. */
+
+import { lastZxid } from '../../events/logRuns.ts';
+import type { ServerView } from '../../events/serverViews.ts';
+import type { ServerLog } from '../../events/txnLogs.ts';
+
+/** More observers than this share a row. */
+const MAX_OBSERVER_ROW_COUNT = 2;
+
+export interface LogRow {
+  /** Null for the row that observers share. */
+  readonly sid: number | null;
+  readonly name: string;
+  readonly note: string | null;
+  /** Null if nothing is known about it. */
+  readonly log: ServerLog | null;
+  /** The server is down or unreachable, so this is its last known log. */
+  readonly isStale: boolean;
+}
+
+export function chooseRows(
+  servers: readonly ServerView[],
+  logs: ReadonlyMap<number, ServerLog>,
+): readonly LogRow[] {
+  const toRow = ({ sid, presence }: ServerView): LogRow => ({
+    sid,
+    name: `Server ${sid}`,
+    note: presence === 'here' ? null : 'This server is away. The row shows its last known log.',
+    log: logs.get(sid) ?? null,
+    isStale: presence !== 'here',
+  });
+  const observers = servers.filter(({ kind }) => kind === 'observer');
+  if (observers.length <= MAX_OBSERVER_ROW_COUNT) return servers.map(toRow);
+  const others = observers.filter(({ isSelf }) => !isSelf);
+  const [slowest] = others
+    .map(toRow)
+    .filter(({ log }) => log !== null)
+    .sort(
+      (one, other) =>
+        Number(one.isStale) - Number(other.isStale) ||
+        Number(lastZxid(one.log?.runs ?? []) - lastZxid(other.log?.runs ?? [])),
+    );
+  return [
+    ...servers.filter((server) => !others.includes(server)).map(toRow),
+    {
+      sid: null,
+      name: 'Observers',
+      note: `Of ${others.length} observers, the row shows the one that is furthest behind.`,
+      log: slowest?.log ?? null,
+      isStale: slowest?.isStale ?? false,
+    },
+  ];
+}

@@ -1,0 +1,32 @@
+/** The texts of the transaction log view. Pure. */
+
+import type { CellState } from '../../events/logGrid.ts';
+import type { TxnLabel } from '../../events/txnLabels.ts';
+import { textWidth } from '../util/textWidth.ts';
+
+export const STATE_TEXTS: Readonly<Record<CellState, string>> = {
+  committed: 'committed',
+  logged: 'on disk, not committed yet',
+  snapshot: 'from a snapshot',
+  removed: 'removed',
+  unknown: 'not reported to this page',
+};
+
+/**
+ * The longest form of a label that fits in `maxWidth`, given in multiples of the font size. Drops the value and the
+ * parent path first, and then the middle of the name, because sequential znodes differ at the end.
+ */
+export function fitLabel({ action, path, value }: TxnLabel, maxWidth: number): string {
+  if (path === null) return action;
+  const name = path.slice(path.lastIndexOf('/') + 1) || path;
+  const characters = [...name];
+  const shortened = [8, 6, 5, 4, 3, 2, 1].map(
+    (count) => `${characters.slice(0, count).join('')}…${characters.slice(-2).join('')}`,
+  );
+  const withValue = value === null ? [] : [`${path} ${value}`, `${name} ${value}`];
+  return (
+    [...withValue, path, name, ...shortened]
+      .map((rest) => `${action} ${rest}`)
+      .find((text) => textWidth(text, 1) <= maxWidth) ?? action
+  );
+}

@@ -1,0 +1,58 @@
+/** The choice of columns in the transaction log view, and the labels of reused zxids. */
+
+import { expect, it } from 'vitest';
+import { epoch, makeZxid, sessionId, sid, type Zxid } from '../../../src/core/wire/ids.ts';
+import { OpCode } from '../../../src/core/wire/opCodes.ts';
+import { chooseColumns, findCell, type LogColumn } from '../../../src/events/logGrid.ts';
+import { TxnLabels } from '../../../src/events/txnLabels.ts';
+import type { ServerLog } from '../../../src/events/txnLogs.ts';
+
+const nth = (counter: number): Zxid => makeZxid(epoch(1), BigInt(counter));
+
+const logUpTo = (counter: number): ServerLog => ({
+  runs: [{ first: nth(1), last: nth(counter), writtenMs: 0 }],
+  isComplete: true,
+  committed: nth(counter),
+  snapshot: nth(0),
+  removed: [],
+  isServing: true,
+});
+
+const choose = (logs: readonly ServerLog[], availableWidth: number, pinned: Zxid[] = []) =>
+  chooseColumns(logs, { availableWidth, widthOf: () => 1, pinned });
+
+const describeColumn = (column: LogColumn): number | string =>
+  column.kind === 'txn' ? Number(column.zxid - nth(0)) : '…';
+
+it('shows every transaction if all fit', () => {
+  expect(choose([logUpTo(4), logUpTo(2)], 4).map(describeColumn)).toEqual([1, 2, 3, 4]);
+});
+
+it('collapses a long log and counts what it hides', () => {
+  const log = logUpTo(2_403);
+  const columns = choose([log], 4);
+  expect(columns.map(describeColumn)).toEqual(['…', 2_401, 2_402, 2_403]);
+  expect(columns.map((column) => findCell(log, column, [log])?.count)).toEqual([2_400, 1, 1, 1]);
+});
+
+it('keeps the end of a log that is far behind in view', () => {
+  const logs = [logUpTo(5_000), logUpTo(10)];
+  expect(choose(logs, 5).map(describeColumn)).toEqual(['…', 10, '…', 4_999, 5_000]);
+});
+
+it('keeps a highlighted transaction in view', () => {
+  expect(choose([logUpTo(50)], 4, [nth(1)]).map(describeColumn)).toEqual([1, '…', 49, 50]);
+});
+
+it('tells two transactions with the same zxid apart by when they were written', () => {
+  const labels = new TxnLabels();
+  for (const [timeMs, txnType] of [
+    [10, OpCode.create],
+    [20, OpCode.delete],
+  ] as const) {
+    const txn = { zxid: nth(1), sessionId: sessionId(1n), txnType };
+    const event = { topic: 'txn', type: 'proposed', ...txn } as const;
+    labels.read({ sid: sid(1), timeMs, wallTimeMs: timeMs, sequence: 1, event });
+  }
+  expect([15, 25].map((atMs) => labels.find(nth(1), atMs)?.action)).toEqual(['create', 'delete']);
+});
