@@ -1,9 +1,9 @@
-<!-- The page of a tab with a room's link: joining, the room, or why this tab cannot join. -->
+<!-- The page of a tab that was opened with a room's link: joining, the room, or why it cannot join. -->
 <script lang="ts">
   import type { PageState } from './pageState.svelte.ts';
+  import CannotJoin from './room/CannotJoin.svelte';
   import Joining from './room/Joining.svelte';
   import RoomPage from './room/RoomPage.svelte';
-  import CannotJoin from './room/CannotJoin.svelte';
 
   interface Props {
     state: PageState;
@@ -15,7 +15,7 @@
 </script>
 
 {#if page.kind === 'joining'}
-  <main class="wait"><Joining voterCount={page.voterCount} /></main>
+  <Joining voterCount={page.voterCount} />
 {:else if page.kind === 'room'}
   <RoomPage
     server={page.server}
@@ -23,18 +23,5 @@
     isFirstVisit={page.isFirstVisit}
   />
 {:else}
-  <main class="wait">
-    <CannotJoin {page} />
-  </main>
+  <CannotJoin failure={page} />
 {/if}
-
-<style>
-  .wait {
-    display: grid;
-    gap: var(--space-4);
-    max-width: 42rem;
-    margin: 0 auto;
-    padding: var(--space-8) var(--space-4);
-    font-size: var(--text-lg);
-  }
-</style>

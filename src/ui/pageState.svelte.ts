@@ -1,24 +1,28 @@
-/** The state of a tab with a room's link. */
+/** What a tab that was opened with a room's link is showing. */
 
 import type { TabServer } from '../platform/browser/tabServer.ts';
 
-export type Page =
-  /** `voterCount`: 0 until the link is read. */
-  | { readonly kind: 'joining'; readonly voterCount: number }
-  | {
-      readonly kind: 'room';
-      readonly server: TabServer;
-      /** The room server's address; null if the page did not come from one. */
-      readonly signallingUrl: string | null;
-      /** The page was opened by the room's link, and this browser had no data of the room at this address. */
-      readonly isFirstVisit: boolean;
-    }
-  | { readonly kind: 'unsupported'; readonly missing: readonly string[] }
-  | { readonly kind: 'keepsNoData' }
-  | { readonly kind: 'refused'; readonly reason: string };
-
-export class PageState {
-  page: Page = $state.raw({ kind: 'joining', voterCount: 0 });
+export interface JoinedRoom {
+  readonly server: TabServer;
+  /** The room server's address, or null if the site has none. */
+  readonly signallingUrl: string | null;
+  /** The page was opened from a link, and this browser had no data for the room at this origin. */
+  readonly isFirstVisit: boolean;
 }
 
-export const pageState = new PageState();
+export type JoinFailure =
+  | { readonly kind: 'unsupported'; readonly missingFeatures: readonly string[] }
+  | { readonly kind: 'refused'; readonly reason: string };
+
+export type Page =
+  | { readonly kind: 'joining'; readonly voterCount: number }
+  | ({ readonly kind: 'room' } & JoinedRoom)
+  | JoinFailure;
+
+export class PageState {
+  page: Page;
+
+  constructor(voterCount: number) {
+    this.page = $state.raw({ kind: 'joining', voterCount });
+  }
+}

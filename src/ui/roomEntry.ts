@@ -1,4 +1,4 @@
-/** Joins a room and shows it. Also provides `window.tabkeeper` and lets other pages connect. */
+/** Joins a room and mounts its page. Also installs `window.tabkeeper` and accepts other pages as clients. */
 
 import { mount } from 'svelte';
 import { createAutomation } from '../platform/browser/automation.ts';
@@ -14,20 +14,32 @@ import {
   type VoterCount,
 } from '../room/membership/roomLink.ts';
 import App from './App.svelte';
-import { openDoor } from './guests/openDoor.ts';
+import { acceptGuests } from './guests/acceptGuests.ts';
+import { type Page, PageState } from './pageState.svelte.ts';
+import { isServerFrame, reportToParent } from './room/serverFrames.svelte.ts';
+import { rememberRoom } from './util/recentRooms.ts';
 import { mayKeepData } from './util/siteData.ts';
-import { pageState } from './pageState.svelte.ts';
-import { missingFeatures } from './support.ts';
 
-/** Enters the room of a link. If the link is wrong, returns its flaws instead. */
+const REQUIRED_FEATURES: readonly (readonly [name: string, isAvailable: () => boolean])[] = [
+  ['Web Workers', () => 'Worker' in globalThis],
+  ['IndexedDB', () => typeof indexedDB === 'object'],
+  ['WebRTC', () => 'RTCPeerConnection' in globalThis],
+  ['BroadcastChannel', () => 'BroadcastChannel' in globalThis],
+];
+
+const STORAGE_BLOCKED =
+  'This browser does not let this page store data, which a server needs. Open the page in a tab of its own, and allow site data (cookies) for this address.';
+
+/** Joins the link's room. If the link is invalid, returns its flaws instead. */
 export function enterLinkedRoom(href: string, makeWorker: () => Worker): readonly LinkFlaw[] {
   const parsed = parseRoomLink(href);
   if (parsed.kind !== 'room') return parsed.kind === 'bad' ? parsed.flaws : [];
-  show(parsed.link, false, makeWorker);
+  if (isServerFrame()) void runInFrame(parsed.link, makeWorker);
+  else void runInTab(parsed.link, false, makeWorker);
   return [];
 }
 
-/** The link of a new room. */
+/** Generates the link of a new room. */
 export function newRoom(servers: VoterCount): RoomLink {
   return newRoomLink(servers, new CryptoRandom());
 }
@@ -35,42 +47,49 @@ export function newRoom(servers: VoterCount): RoomLink {
 export function enterNewRoom(link: RoomLink, makeWorker: () => Worker): void {
   // With the link in the address bar, a reload or a copied address leads to this room.
   history.replaceState(null, '', formatRoomLink(link));
-  show(link, true, makeWorker);
+  void runInTab(link, true, makeWorker);
 }
 
-function show(link: RoomLink, isNewRoom: boolean, makeWorker: () => Worker): void {
+async function runInTab(
+  link: RoomLink,
+  isNewRoom: boolean,
+  makeWorker: () => Worker,
+): Promise<void> {
   const target = document.querySelector('#app');
-  if (target === null) throw new Error('the page has lost its #app');
-  pageState.page = { kind: 'joining', voterCount: link.servers };
-  const missing = missingFeatures();
-  if (missing.length > 0) pageState.page = { kind: 'unsupported', missing };
-  else if (!mayKeepData()) pageState.page = { kind: 'keepsNoData' };
-  else void enter(link, isNewRoom, makeWorker);
-  mount(App, { target, props: { state: pageState } });
+  if (target === null) throw new Error('The page has no #app element.');
+  const state = new PageState(link.servers);
+  const joining = join(link, isNewRoom, makeWorker);
+  mount(App, { target, props: { state } });
+  const page = await joining;
+  state.page = page;
+  if (page.kind !== 'room') return;
+  acceptGuests(page.server);
+  rememberRoom(page.server.shareUrl, Date.now());
 }
 
-async function enter(link: RoomLink, isNewRoom: boolean, makeWorker: () => Worker): Promise<void> {
+/** A frame renders nothing. Its parent page shows the server like any other. */
+async function runInFrame(link: RoomLink, makeWorker: () => Worker): Promise<void> {
+  const page = await join(link, false, makeWorker);
+  reportToParent(page.kind === 'refused' ? page.reason : null);
+}
+
+async function join(link: RoomLink, isNewRoom: boolean, makeWorker: () => Worker): Promise<Page> {
+  const missingFeatures = REQUIRED_FEATURES.flatMap(([name, has]) => (has() ? [] : [name]));
+  if (missingFeatures.length > 0) return { kind: 'unsupported', missingFeatures };
+  if (!mayKeepData()) return { kind: 'refused', reason: STORAGE_BLOCKED };
   const signallingUrl = await findRoomServer();
   try {
     const server = await joinRoom(link, {
       pageUrl: location.origin + location.pathname,
       signallingUrl,
       makeWorker,
+      sidStorage: isServerFrame() ? null : sessionStorage,
     });
     globalThis.tabkeeper = createAutomation(server, server.clients, globalThis.tabkeeperFilmData);
-    openDoor(server);
-    pageState.page = {
-      kind: 'room',
-      server,
-      signallingUrl,
-      isFirstVisit: !isNewRoom && !server.knewRoom,
-    };
+    return { kind: 'room', server, signallingUrl, isFirstVisit: !isNewRoom && !server.knewRoom };
   } catch (error) {
-    // Our own bugs also go to the browser's console.
-    if (!(error instanceof JoinError)) reportError(error);
-    pageState.page = { kind: 'refused', reason: reasonOf(error) };
+    if (error instanceof JoinError) return { kind: 'refused', reason: error.message };
+    reportError(error);
+    return { kind: 'refused', reason: `This is a bug in Tabkeeper: ${String(error)}` };
   }
 }
-
-const reasonOf = (error: unknown): string =>
-  error instanceof JoinError ? error.message : `This is a fault of Tabkeeper: ${String(error)}`;

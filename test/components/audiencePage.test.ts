@@ -26,8 +26,8 @@ function closeSockets(code: number, reason: string): void {
 }
 
 test.each([
-  ['is out of reach', 1006, '', 'it cannot be reached. Check this phone’s network.'],
-  ['has no place', 1013, 'this room is full', 'it says: this room is full. This page tries again'],
+  ['is unreachable', 1006, '', 'it cannot be reached. Check this phone’s network.'],
+  ['is full', 1013, 'this room is full', 'it says: this room is full. This page keeps trying'],
 ])('a phone says so when the room server %s', async (_what, code, reason, text) => {
   closeSockets(code, reason);
   const parsed = parseRoomLink(LINK);

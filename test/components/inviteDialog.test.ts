@@ -1,67 +1,108 @@
-/**
- * The invite dialog: who the link is for, and whether the whole QR code is visible to an audience.
- */
+/** The Invite dialog: the roles that it offers, their links, and whether an audience can scan the QR code. */
 
-import { afterEach, expect, test } from 'vitest';
+import type { ComponentProps } from 'svelte';
+import { afterEach, expect, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
 import InviteDialog from '../../src/ui/room/InviteDialog.svelte';
 import { setProjector } from '../../src/ui/shell/theme.ts';
 import { show } from './harness/shown.svelte.ts';
 
-const ROOM = '#room=rMrJ2xYq&servers=3&key=AAAAAAAAAAAAAAAAAAAAAA';
-const code = page.getByRole('img', { name: 'QR code of the room link' });
+const SECRET = 'A'.repeat(22);
+const LAN = 'http://192.168.1.7:8080';
+const ROOM = `#room=-${SECRET}&servers=3&key=${SECRET}`;
+const code = page.getByRole('img', { name: 'QR code of the link' });
+const field = page.getByRole('textbox', { name: 'Room link' });
 
-const invite = (origin: string): void => {
-  show(InviteDialog, { url: `${origin}/${ROOM}`, onclose: () => {} });
-};
+function invite(url: string, rest: Partial<ComponentProps<typeof InviteDialog>> = {}): void {
+  const callbacks = { onaudience: () => {}, onclose: () => {} };
+  show(InviteDialog, { url, control: null, isRoomServerAway: false, ...callbacks, ...rest });
+}
 
 afterEach(async () => {
   setProjector(false);
   await page.viewport(1280, 900);
 });
 
+test('each role has its own link and QR code, with only that role’s secrets', async () => {
+  const onaudience = vi.fn<() => void>();
+  invite(`${LAN}/${ROOM}&control=${SECRET}`, { onaudience });
+  const codes = new Set<string>();
+  for (const [name, ending] of [
+    ['Full control', /^&control=[\w-]{22}$/],
+    ['Can join as a server', /^&vote=[\w-]{22}$/],
+    ['Watch only', /^&observer$/],
+    ['Audience', /^&audience$/],
+  ] as const) {
+    expect(onaudience).not.toHaveBeenCalled();
+    await page.getByRole('radio', { name }).click();
+    const { value } = field.element() as HTMLInputElement;
+    expect(value.replace(`${LAN}/${ROOM}`, '')).toMatch(ending);
+    codes.add(code.element().innerHTML);
+  }
+  expect(codes.size).toBe(4);
+  expect(onaudience).toHaveBeenCalledOnce();
+});
+
+test.each([
+  [`${ROOM}&vote=${SECRET}`, 'Can join as a server', 3],
+  [`${ROOM}&observer`, 'Watch only', 2],
+  [`#room=old&servers=3&key=${SECRET}`, 'every server’s page can delete', 3],
+])('the link %s offers no more rights than it has', async (link, first, count) => {
+  invite(`${LAN}/${link}`);
+  await expect.element(page.getByRole('radio', { name: first })).toBeChecked();
+  await expect.element(field).toHaveValue(`${LAN}/${link}`);
+  expect(page.getByRole('radio').elements()).toHaveLength(count);
+});
+
+test('a tab with full control can close the room and open it again', async () => {
+  const control = {
+    isDoorClosed: false,
+    setDoor: (isClosed: boolean) => Promise.resolve(void (control.isDoorClosed = isClosed)),
+  };
+  const setDoor = vi.spyOn(control, 'setDoor');
+  invite(`${LAN}/${ROOM}&control=${SECRET}`, {
+    control: Object.create(control) as typeof control,
+  });
+  const box = page.getByRole('checkbox', { name: 'Close the room to newcomers' });
+  await box.click();
+  await expect.element(box).toBeChecked();
+  await box.click();
+  await expect.element(box).not.toBeChecked();
+  expect(setDoor.mock.calls).toEqual([[true], [false]]);
+});
+
 test.each(['http://127.0.0.1:8080', 'http://localhost:8080', 'http://[::1]:8080'])(
-  'the dialog says at %s that no other machine can open the link, and shows no code',
+  'at %s the dialog says that no other machine can open the link, and shows no code',
   async (origin) => {
-    invite(origin);
+    invite(`${origin}/${ROOM}`);
     await expect.element(page.getByRole('dialog')).toHaveTextContent('only on this machine');
     await expect.element(page.getByRole('dialog')).toHaveTextContent('npm start -- --host');
-    await expect.element(page.getByRole('heading')).not.toHaveTextContent('another machine');
     await expect.element(code).not.toBeInTheDocument();
-    const heading = page.getByRole('heading').element().getBoundingClientRect();
-    const note = page.getByText('For phones and other machines').element().getBoundingClientRect();
-    expect(note.top).toBeGreaterThan(heading.bottom);
-    expect(note.left).toBe(heading.left);
   },
 );
 
-test('the code for an audience differs from the one for voters', async () => {
-  invite('http://192.168.1.7:8080');
-  const before = code.element().innerHTML;
-  await page.getByTestId('invite-observers').click();
-  await expect.poll(() => code.element().innerHTML).not.toBe(before);
+test('without a room server the dialog says that no other browser can open the link', async () => {
+  invite(`${LAN}/${ROOM}`, { isRoomServerAway: true });
+  await expect.element(page.getByRole('dialog')).toHaveTextContent('only in this browser');
+  await expect.element(code).not.toBeInTheDocument();
 });
 
 test.each([
   { width: 1280, height: 720, projector: true, share: 0.75 },
   { width: 1366, height: 650, projector: false, share: 0.75 },
   { width: 1920, height: 1080, projector: true, share: 0.75 },
-  { width: 1024, height: 768, projector: true, share: 0.5 },
+  { width: 1024, height: 768, projector: true, share: 0.75 },
   { width: 844, height: 390, projector: false, share: 0.75 },
-  { width: 390, height: 844, projector: false, share: 0.3 },
+  { width: 390, height: 844, projector: false, share: 0.4 },
 ])(
-  'the whole code fits on the screen: $width x $height, projector: $projector',
+  'the enlarged code fills the screen and fits on it: $width x $height, projector: $projector',
   async ({ width, height, projector, share }) => {
     await page.viewport(width, height);
     setProjector(projector);
-    invite('http://192.168.1.7:8080');
-    await expect.element(code).toBeVisible();
-    const dialog = page.getByRole('dialog').element().getBoundingClientRect();
+    invite(`${LAN}/${ROOM}`);
+    await code.click();
     const { top, bottom, left, right } = code.element().getBoundingClientRect();
-    expect(top).toBeGreaterThanOrEqual(dialog.top);
-    expect(bottom).toBeLessThanOrEqual(dialog.bottom);
-    expect(left).toBeGreaterThanOrEqual(dialog.left);
-    expect(right).toBeLessThanOrEqual(dialog.right);
+    expect(Math.min(top, left, height - bottom, width - right)).toBeGreaterThanOrEqual(0);
     expect(right - left).toBeCloseTo(bottom - top, 0);
     expect(bottom - top).toBeGreaterThan(share * height);
   },

@@ -36,6 +36,11 @@ export interface JoinOptions {
   /** The room server's signalling URL. If it is null, only tabs of this browser can join. */
   readonly signallingUrl: string | null;
   readonly makeWorker: () => Worker;
+  /**
+   * Where the tab keeps its sid across reloads. Null for a server in a frame, which shares `sessionStorage` with the
+   * tab's own server.
+   */
+  readonly sidStorage: Storage | null;
 }
 
 /** @throws JoinError */
@@ -80,7 +85,7 @@ export async function joinRoom(link: RoomLink, options: JoinOptions): Promise<Ta
         incoming: (from, port, pipe) =>
           worker.accept({ port, to: session.seat?.sid ?? 0, from }, pipe),
         ownsDisk: () => server?.ownsDisk() ?? Promise.resolve(false),
-        unseated: () => startOver(link),
+        unseated: () => startOver(link, options.sidStorage),
         events: (tab, sid, text) => server?.eventSharing.received(tab, sid, text),
         control: (member, text) => server?.roomControl.received(member, text),
         linkUp: (tab, sid) => server?.eventSharing.linkUp(tab, sid),
@@ -89,7 +94,10 @@ export async function joinRoom(link: RoomLink, options: JoinOptions): Promise<Ta
     );
     opened = session;
     // The page's timers run in the Worker, so without it the claim would never time out.
-    const seat = await Promise.race([takeSeat(session, link), broken.then(refuse)]);
+    const seat = await Promise.race([
+      takeSeat(session, link, options.sidStorage),
+      broken.then(refuse),
+    ]);
     // A busy browser kills a page that does not handle "pagehide" within half a second, so warn the others early.
     globalThis.addEventListener('beforeunload', () => session.aboutToLeave());
     whenPageGoes(leave);
@@ -147,14 +155,18 @@ async function openSession(
 }
 
 /** @throws JoinError */
-async function takeSeat(session: RoomSession, link: RoomLink): Promise<ClaimedSeat> {
+async function takeSeat(
+  session: RoomSession,
+  link: RoomLink,
+  sidStorage: Storage | null,
+): Promise<ClaimedSeat> {
   const { knownServers, knowsAnotherKey } = session;
   if (knownServers !== link.servers || knowsAnotherKey) {
     return refuse(linkMismatchText(knownServers, link.servers));
   }
-  const result = await session.join(seatRequestOf(link));
+  const result = await session.join(seatRequestOf(link, sidStorage));
   if (result.kind === 'refused') return refuse(result.reason);
-  sessionStorage.setItem(lastSidKey(link), String(result.seat.sid));
+  sidStorage?.setItem(lastSidKey(link), String(result.seat.sid));
   return result.seat;
 }
 
@@ -162,8 +174,8 @@ function refuse(reason: string): never {
   throw new JoinError(reason);
 }
 
-function seatRequestOf(link: RoomLink): SeatRequest {
-  const last = Number(sessionStorage.getItem(lastSidKey(link)));
+function seatRequestOf(link: RoomLink, sidStorage: Storage | null): SeatRequest {
+  const last = Number(sidStorage?.getItem(lastSidKey(link)));
   const lastSid = Number.isSafeInteger(last) && last > 0 ? last : null;
   return { sid: link.sid, observer: link.observer || getRoomRight(link) === 'watch', lastSid };
 }
@@ -176,8 +188,8 @@ function lastSidKey(link: RoomLink): string {
   return `tabkeeper/${link.room}/sid`;
 }
 
-function startOver(link: RoomLink): void {
-  sessionStorage.removeItem(lastSidKey(link));
+function startOver(link: RoomLink, sidStorage: Storage | null): void {
+  sidStorage?.removeItem(lastSidKey(link));
   location.reload();
 }
 

@@ -1,13 +1,14 @@
-<!-- A question typed by hand, with its answers. -->
+<!-- The form for a speaker's own question and its answers. -->
 <script lang="ts">
   import type { QuestionDraft } from '../../room/audience/asker.ts';
   import { MAX_OPTION_COUNT, MAX_TEXT_LENGTH } from '../../room/audience/question.ts';
 
   interface Props {
     onask: (draft: QuestionDraft) => void;
+    oncancel: () => void;
   }
 
-  const { onask }: Props = $props();
+  const { onask, oncancel }: Props = $props();
 
   let text = $state('');
   let lines = $state('Yes\nNo');
@@ -20,8 +21,10 @@
   );
   const problem = $derived.by(() => {
     if (options.length < 2) return 'A question needs at least two answers.';
-    if (options.length > MAX_OPTION_COUNT) return `At most ${MAX_OPTION_COUNT} answers fit.`;
-    if (options.some(({ length }) => length > MAX_TEXT_LENGTH)) return 'One answer is too long.';
+    if (options.length > MAX_OPTION_COUNT)
+      return `A question can have at most ${MAX_OPTION_COUNT} answers.`;
+    if (options.some(({ length }) => length > MAX_TEXT_LENGTH))
+      return `An answer can have at most ${MAX_TEXT_LENGTH} characters.`;
     return new Set(options).size < options.length ? 'Two answers are the same.' : '';
   });
 
@@ -31,30 +34,24 @@
   }
 </script>
 
-<form onsubmit={submit}>
-  <label>
+<form class="stack" onsubmit={submit}>
+  <label class="field">
     Question
-    <input bind:value={text} required pattern=".*\S.*" maxlength={MAX_TEXT_LENGTH} />
+    <input
+      bind:value={text}
+      required
+      pattern=".*\S.*"
+      maxlength={MAX_TEXT_LENGTH}
+      {@attach (input) => input.focus()}
+    />
   </label>
-  <label>
-    Answers, one on each line
-    <textarea bind:value={lines} rows="3"></textarea>
+  <label class="field">
+    Answers, one per line
+    <textarea bind:value={lines} rows="4"></textarea>
   </label>
-  <p class="muted" role="status">{problem}</p>
-  <button class="primary">Ask</button>
+  <div class="row">
+    <button class="primary">Ask</button>
+    <button type="button" class="ghost" onclick={oncancel}>Cancel</button>
+    <span class="muted small" role="status">{problem}</span>
+  </div>
 </form>
-
-<style>
-  form {
-    display: grid;
-    gap: var(--space-2);
-    justify-items: start;
-    max-width: 36rem;
-  }
-
-  label {
-    display: grid;
-    gap: var(--space-1);
-    width: 100%;
-  }
-</style>

@@ -1,6 +1,8 @@
-<!-- The page of a phone in a hall: who leads, whether it is connected, a question to answer, and a number that all share. -->
+<!-- The page on an audience member's phone: the leader, the speaker's question, and a shared counter. -->
 <script lang="ts">
+  import { errorMessage } from '../../core/base/errors.ts';
   import { NO_ANSWER_REASON, UNREACHABLE_REASON } from '../../room/transport/relayConnection.ts';
+  import Logo from '../shell/Logo.svelte';
   import AnswerBars from './AnswerBars.svelte';
   import type { AudienceState } from './audienceState.svelte.ts';
 
@@ -10,87 +12,98 @@
 
   const { audience }: Props = $props();
 
-  const question = $derived(audience.question);
-  const outcome = $derived(question?.outcome ?? null);
-  /** Why the last tap did not arrive; empty if it did. */
-  let tapProblem = $state('');
+  let tapError: string | null = $state(null);
 
+  const { question, server, leader, roomServerProblem } = $derived(audience);
+  const outcome = $derived(question?.outcome ?? null);
   const verdict = $derived.by(() => {
     if (question === null || outcome === null) return '';
-    const answer = outcome.right === null ? null : question.options[outcome.right];
-    if (answer === null || answer === undefined) return 'It was none of these.';
+    const answer = outcome.right === null ? undefined : question.options[outcome.right];
+    if (answer === undefined) return 'None of these was correct.';
     if (audience.chosen === null) return `The answer is: ${answer}.`;
     return audience.chosen === outcome.right
       ? 'You were right!'
-      : `Not this time. It is: ${answer}.`;
+      : `Not this time. The answer is: ${answer}.`;
   });
 
   async function tap(): Promise<void> {
     try {
       await audience.tap();
-      tapProblem = '';
-    } catch {
-      tapProblem = 'That did not reach a server. Try again in a moment.';
+      tapError = null;
+    } catch (error) {
+      tapError = `No server confirmed your tap (${errorMessage(error)}). Try again in a moment.`;
     }
   }
 </script>
 
-<main>
-  <h1>Tabkeeper</h1>
-  <section class="card" aria-label="Connection">
-    <p class="state" role="status" data-testid="audience-state" data-server={audience.server}>
-      {#if audience.server !== null}
-        <span class="dot on" aria-hidden="true">●</span> You read from server {audience.server}
-      {:else if audience.leader === null}
-        <span class="dot" aria-hidden="true">○</span> Looking for a server …
-      {:else}
-        <span class="dot" aria-hidden="true">○</span> Moving to another server …
-      {/if}
-    </p>
-    {#if audience.roomServerProblem !== null && audience.server === null}
-      <p class="muted">
-        The room server connects this page with the speaker’s, but {audience.roomServerProblem}.
-        {#if audience.roomServerProblem === NO_ANSWER_REASON || audience.roomServerProblem === UNREACHABLE_REASON}
-          Check this phone’s network.
-        {/if}
-        This page tries again by itself.
-      </p>
-    {:else if audience.leader !== null && audience.server === null}
-      <p class="muted">A server answers only while more than half of them can reach each other.</p>
-    {:else if audience.leader !== null}
-      <p class="leader" data-testid="audience-leader" data-leader={audience.leader}>
-        <span aria-hidden="true">★</span> Server {audience.leader} leads
-      </p>
-      {#if audience.formerLeader !== null}
-        <p class="muted">
-          Server {audience.formerLeader} led before. The others have elected a new leader, and nothing
-          was lost.
-        </p>
-      {:else}
-        <p class="muted">
-          Each server is a browser tab in this room. They all keep the same data. One of them leads.
-        </p>
-      {/if}
+<!-- Not the app's shell: its links would lead the audience away from the talk. -->
+<header>
+  <Logo />
+  <h1 translate="no">Tabkeeper</h1>
+  <span
+    class={['connection small', { connected: server !== null }]}
+    role="status"
+    data-testid="audience-state"
+    data-server={server}
+  >
+    {#if server !== null}
+      Connected to server {server}
     {:else}
-      <p class="muted">The speaker’s page must be open. This page connects by itself.</p>
+      {leader === null ? 'Connecting…' : 'Reconnecting…'}
+    {/if}
+  </span>
+</header>
+
+<main class="stack">
+  <section aria-label="Connection">
+    {#if server !== null && leader !== null}
+      <h2 data-testid="audience-leader" data-leader={leader}>
+        {audience.formerLeader === null
+          ? `Server ${leader} is the leader.`
+          : `Server ${leader} is the new leader.`}
+      </h2>
+      <p class="muted">
+        {audience.formerLeader === null
+          ? 'Each server is a browser tab. They all keep the same data.'
+          : `It took over from server ${audience.formerLeader}. No acknowledged write was lost.`}
+      </p>
+    {:else}
+      <h2>Looking for a server.</h2>
+      <p class="muted">
+        {#if roomServerProblem !== null}
+          This page needs the room server, but {roomServerProblem}.
+          {#if roomServerProblem === NO_ANSWER_REASON || roomServerProblem === UNREACHABLE_REASON}
+            Check this phone’s network.
+          {/if}
+          This page keeps trying.
+        {:else if leader !== null}
+          Servers answer only while a majority of them can reach each other.
+        {:else}
+          This page connects as soon as the speaker’s room is open.
+        {/if}
+      </p>
     {/if}
   </section>
 
   {#if question !== null}
-    <section class="card" aria-labelledby="question" data-testid="audience-question">
+    <section class="card stack" aria-labelledby="question" data-testid="audience-question">
       <h2 id="question">{question.text}</h2>
       {#if outcome === null}
-        <div class="options" role="group" aria-labelledby="question">
+        <div class="stack" role="group" aria-labelledby="question">
           {#each question.options as option, index (index)}
-            <button aria-pressed={audience.chosen === index} onclick={() => audience.answer(index)}>
+            <button
+              class="large"
+              aria-pressed={audience.chosen === index}
+              onclick={() => audience.answer(index)}
+            >
               {option}
             </button>
           {/each}
         </div>
         <p class="muted" role="status">
           {audience.chosen === null
-            ? 'Nobody sees who answered what.'
-            : 'Your answer counts. You can change it until the speaker ends the question.'}
+            ? 'Answers are anonymous.'
+            : 'You can change your answer until the speaker ends the question.'}
         </p>
       {:else}
         <p class="verdict" role="status" data-testid="verdict">{verdict}</p>
@@ -102,7 +115,7 @@
         />
         {#if question.leaderAfter !== null}
           <p class="muted">
-            The server with the newest data leads. If several have it, the highest number wins.
+            The server with the newest log is elected. In a tie, the highest id wins.
           </p>
         {/if}
       {/if}
@@ -110,76 +123,63 @@
   {/if}
 
   {#if audience.count !== null}
-    <section class="card counter" aria-labelledby="counter">
-      <h2 id="counter">Taps in this room</h2>
-      <p class="number" data-testid="counter">{audience.count}</p>
-      <button class="primary" disabled={audience.server === null} onclick={tap}>Add one</button>
-      <p class="muted" role="status">
-        {tapProblem || 'Every server has the same number, whichever you read from.'}
+    <section class="card stack counter" aria-labelledby="counter">
+      <h2 id="counter" class="muted">Taps in this room</h2>
+      <p class="count" data-testid="counter">{audience.count}</p>
+      <button class="primary large" disabled={server === null} onclick={tap}>Add one</button>
+      <p class={tapError === null ? 'muted' : 'error'} role="status">
+        {tapError ?? 'Each tap is a write that reaches every server.'}
       </p>
     </section>
   {/if}
 </main>
 
 <style>
+  header {
+    display: flex;
+    gap: var(--space-2);
+    align-items: center;
+    height: 3.25rem;
+    padding: 0 var(--space-4);
+    border-bottom: 1px solid var(--border);
+    background: var(--surface);
+  }
+
+  h1 {
+    flex: 1;
+    font-size: 1rem;
+    font-weight: 700;
+    letter-spacing: -0.02em;
+  }
+
+  .connection {
+    padding: 0.125rem 0.5625rem;
+    border-radius: 1rem;
+    background: var(--surface-muted);
+    color: var(--text-muted);
+    font-weight: 650;
+  }
+
+  .connected {
+    background: var(--follower-soft);
+    color: var(--follower);
+  }
+
   main {
-    display: grid;
     gap: var(--space-4);
     max-width: 30rem;
     margin: 0 auto;
     padding: var(--space-4);
-  }
-
-  h1 {
-    font-size: var(--text-md);
-    font-weight: 750;
+    overflow-wrap: anywhere;
   }
 
   h2 {
     font-size: var(--text-lg);
   }
 
-  section {
-    display: grid;
-    gap: var(--space-3);
-  }
-
-  .state {
-    font-size: var(--text-lg);
-    font-weight: 650;
-  }
-
-  .dot {
-    color: var(--text-muted);
-  }
-
-  .dot.on {
-    color: var(--follower);
-  }
-
-  .leader {
-    font-size: var(--text-lg);
-    color: var(--leader);
-  }
-
-  .options {
-    display: grid;
-    gap: var(--space-2);
-  }
-
-  /* Large enough for a thumb. */
-  button {
-    min-height: 3rem;
-    font-size: var(--text-lg);
-  }
-
-  button[aria-pressed='true'] {
-    background: var(--accent);
-    color: var(--on-accent);
-  }
-
   .verdict {
-    font-size: var(--text-xl);
+    color: var(--accent);
+    font-size: 1rem;
     font-weight: 650;
   }
 
@@ -187,9 +187,14 @@
     text-align: center;
   }
 
-  .number {
-    font-size: var(--huge);
-    font-weight: 750;
+  .counter h2 {
+    font-size: inherit;
+  }
+
+  .count {
+    font-size: 3.5rem;
+    font-weight: 700;
     font-variant-numeric: tabular-nums;
+    line-height: 1;
   }
 </style>

@@ -1,4 +1,4 @@
-/** What a phone in a hall shows: its server, who leads, the question and the hall's counter. */
+/** The state of an audience member's page: its server, the leader, the current question and the shared counter. */
 
 import { openRoomClient } from '../../platform/browser/openRoomClient.ts';
 import { whenNetworkChanges } from '../../platform/browser/net/networkChanges.ts';
@@ -7,35 +7,35 @@ import { Answerer } from '../../room/audience/answerer.ts';
 import type { PollQuestion } from '../../room/audience/question.ts';
 import { ANY_SERVER, type RoomClient } from '../../room/session/roomClient.ts';
 import type { RoomLink } from '../../room/membership/roomLink.ts';
-import { PhoneMemory } from './phoneMemory.ts';
+import { AnswerStore } from './answerStore.ts';
 
-/** The longest that a room's servers allow: a phone that sleeps for a moment stays in the count. */
+/** The maximum that a room's servers allow, so that the answer of a phone that sleeps briefly still counts. */
 const SESSION_TIMEOUT_MS = 40_000;
 const MAX_RECONNECT_PAUSE_MS = 300;
 
 export class AudienceState {
-  /** The server that this phone reads from; null while it looks for one. */
+  /** The server that this phone is connected to, or null while it is connecting. */
   server: number | null = $state(null);
-  /** Why the room server cannot be used, as the end of a sentence; null if it can. */
+  /** A clause that says why the room server cannot be used, or null. */
   roomServerProblem: string | null = $state(null);
   leader: number | null = $state(null);
-  /** The leader before this one; null until the first change. */
+  /** The previous leader, or null until the first failover. */
   formerLeader: number | null = $state(null);
   question: PollQuestion | null = $state.raw(null);
   chosen: number | null = $state(null);
   count: number | null = $state(null);
-  readonly #memory: PhoneMemory;
-  readonly #member: RoomClient;
+  readonly #store: AnswerStore;
+  readonly #roomClient: RoomClient;
   #zk: ZooKeeper;
   #answerer: Answerer;
 
   constructor(link: RoomLink, signallingUrl: string | null) {
-    this.#memory = new PhoneMemory(link.room);
-    this.#member = openRoomClient(link, signallingUrl, () => this.#look());
+    this.#store = new AnswerStore(link.room);
+    this.#roomClient = openRoomClient(link, signallingUrl, () => this.#update());
     this.#zk = this.#openClient();
     this.#answerer = this.#openAnswerer();
-    whenNetworkChanges(globalThis, navigator, () => this.#member.networkChanged());
-    globalThis.addEventListener('pagehide', () => this.#member.leave(), { once: true });
+    whenNetworkChanges(globalThis, navigator, () => this.#roomClient.networkChanged());
+    globalThis.addEventListener('pagehide', () => this.#roomClient.leave(), { once: true });
     globalThis.addEventListener('pageshow', ({ persisted }) => {
       // Restored from the back-forward cache. It already left the room, so it joins again.
       if (persisted) location.reload();
@@ -44,7 +44,7 @@ export class AudienceState {
 
   answer(option: number): void {
     this.#answerer.answer(option);
-    this.#memory.remember(this.#answerer.given);
+    this.#store.save(this.#answerer.given);
   }
 
   tap(): Promise<void> {
@@ -52,13 +52,13 @@ export class AudienceState {
   }
 
   #openClient(): ZooKeeper {
-    const zk = new ZooKeeper(this.#member.clientWorld, {
+    const zk = new ZooKeeper(this.#roomClient.clientWorld, {
       addresses: [ANY_SERVER],
       sessionTimeoutMs: SESSION_TIMEOUT_MS,
       maxReconnectPauseMs: MAX_RECONNECT_PAUSE_MS,
     });
     zk.on('state', (state) => {
-      this.#look();
+      this.#update();
       if (state !== 'expired') return;
       this.#answerer.stop();
       this.#zk = this.#openClient();
@@ -68,8 +68,8 @@ export class AudienceState {
   }
 
   #openAnswerer(): Answerer {
-    const { secret, given } = this.#memory;
-    const { clock } = this.#member.clientWorld;
+    const { secret, given } = this.#store;
+    const { clock } = this.#roomClient.clientWorld;
     const answerer: Answerer = new Answerer(this.#zk, clock, secret, given, () => {
       this.question = answerer.question;
       this.chosen = answerer.chosen;
@@ -78,8 +78,8 @@ export class AudienceState {
     return answerer;
   }
 
-  #look(): void {
-    const { server, serverProblem } = this.#member;
+  #update(): void {
+    const { server, serverProblem } = this.#roomClient;
     const isConnected = this.#zk.state === 'connected';
     this.server = isConnected ? (server?.sid ?? null) : null;
     this.roomServerProblem = serverProblem;

@@ -1,11 +1,11 @@
-/** Who may lead once the leader's tab is closed. Pure. */
+/** The candidates for the question of who will lead after the current leader. Pure. */
 
 import type { Member, TabServerStatus } from '../../room/membership/admin.ts';
 import { majorityOf } from '../../events/membership.ts';
 
 export interface NextLeaders {
   readonly sids: readonly number[];
-  /** Why it makes no sense to ask now, in a sentence for the speaker; null: it does. */
+  /** Why the question cannot be asked now, or null. */
   readonly problem: string | null;
 }
 
@@ -17,11 +17,11 @@ export function nextLeaders(
   const sids = voters
     .filter(({ sid, presence }) => presence === 'here' && sid !== leader)
     .map(({ sid }) => Number(sid));
-  if (!serving || leader === null) return { sids, problem: 'No server leads yet.' };
+  if (!serving || leader === null) return { sids, problem: 'There is no leader yet.' };
   if (sids.length >= majorityOf(voters.length)) return { sids, problem: null };
   const problem =
     voters.length === 1
-      ? 'This room has one server, so nobody can lead after it. Open a room of three.'
-      : 'Open another tab of this room first. Without the leader’s tab, too few would be left to elect anybody.';
+      ? 'This room has only one server that can lead. Open a room of three.'
+      : 'Open another tab first. Without the leader, too few servers would be left for an election.';
   return { sids, problem };
 }

@@ -1,4 +1,4 @@
-/** The hall as a room's page shows it: whether it is open, the question, and the answers so far. */
+/** The speaker's side of an audience poll: whether the room has an audience, the question, and the answers so far. */
 
 import type { TabClients } from '../../platform/browser/tabClients.ts';
 import { ZooKeeper } from '../../client/zooKeeper.ts';
@@ -29,8 +29,8 @@ export class SpeakerState {
     this.#secret = secret;
   }
 
-  /** Call it whenever the room has changed. The page's client may be another one then, and another server may lead. */
-  look({ leader, epoch, serving }: TabServerStatus): void {
+  /** Call after each change of the room, which may have replaced the page's client or the leader. */
+  update({ leader, epoch, serving }: TabServerStatus): void {
     const { pageClient, clientWorld } = this.#clients;
     if (pageClient !== this.#pageClient) {
       this.#pageClient = pageClient;
@@ -43,7 +43,7 @@ export class SpeakerState {
     if (serving && leader !== null) void this.#asker?.ledBy(Number(leader), Number(epoch));
   }
 
-  /** Opens the hall to phones. */
+  /** Creates the znodes that the phones read. */
   open(): Promise<void> {
     return this.#openAsker().open();
   }
@@ -62,7 +62,7 @@ export class SpeakerState {
     void this.#zk?.close();
   }
 
-  /** It has a session of its own, since that may read the answers. */
+  /** Uses a separate session, so that the page's client does not gain the right to read the answers. */
   #openAsker(): Asker {
     if (this.#asker !== null) return this.#asker;
     const { clock, random } = this.#clients.clientWorld;

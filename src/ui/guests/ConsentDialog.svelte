@@ -1,61 +1,48 @@
-<!-- Asks whether pages of another origin may be clients of this tab's server. Anything but a clear yes means no. -->
+<!-- Asks whether pages of another origin may be clients of this tab's server. Closing the dialog means no. -->
 <script lang="ts">
   import { onMount } from 'svelte';
+  import Dialog from '../design/Dialog.svelte';
 
   interface Props {
     origin: string;
-    answer: (allowed: boolean) => void;
+    onanswer: (isAllowed: boolean) => void;
   }
 
-  const { origin, answer }: Props = $props();
+  const { origin, onanswer }: Props = $props();
 
-  /** Time before "Let it in" can be clicked. The dialog may appear just as the user clicks on something else. */
+  /** "Allow" is disabled at first, because the dialog may appear just as the user clicks on something else. */
   const CLICK_DELAY_MS = 500;
 
-  let dialog: HTMLDialogElement;
   let isTooEarly = $state(true);
 
   onMount(() => {
-    dialog.showModal();
     const timer = setTimeout(() => (isTooEarly = false), CLICK_DELAY_MS);
     return () => clearTimeout(timer);
   });
 </script>
 
-<dialog
-  bind:this={dialog}
-  aria-labelledby="guest-title"
-  aria-describedby="guest-meaning"
-  oncancel={(event) => {
-    event.preventDefault();
-    answer(false);
-  }}
-  data-testid="guest-question"
+<Dialog
+  title="Let another site use this room’s data?"
+  isSticky
+  testid="guest-question"
+  onclose={() => onanswer(false)}
 >
-  <h2 id="guest-title">Let <span class="mono">{origin}</span> use this room's data?</h2>
-  <div id="guest-meaning" class="meaning">
-    <p>
-      A page of that site asks to be a client of this tab's server. It could read, write and delete
-      everything in the data tree that you can. It does not get the room's link.
-    </p>
-    <p>Your answer counts for this tab, until you close it.</p>
-  </div>
-  <div class="row">
-    <!-- svelte-ignore a11y_autofocus -->
-    <button autofocus onclick={() => answer(false)} data-testid="guest-refuse">Keep it out</button>
-    <button disabled={isTooEarly} onclick={() => answer(true)} data-testid="guest-allow">
-      Let it in
+  <p>
+    A page on <strong class="mono" translate="no">{origin}</strong> wants to connect to this tab’s server.
+    It could read, write and delete every znode that the ACLs allow. It does not get the room’s link.
+  </p>
+  <p class="muted">Your answer applies to this tab, until you close it.</p>
+  {#snippet footer()}
+    <!-- First, so that it gets the focus. -->
+    <button onclick={() => onanswer(false)} data-testid="guest-refuse">Don’t allow</button>
+    <button disabled={isTooEarly} onclick={() => onanswer(true)} data-testid="guest-allow">
+      Allow
     </button>
-  </div>
-</dialog>
+  {/snippet}
+</Dialog>
 
 <style>
-  dialog {
-    max-width: 34rem;
-  }
-
-  .meaning {
-    display: grid;
-    gap: var(--space-2);
+  strong {
+    overflow-wrap: anywhere;
   }
 </style>

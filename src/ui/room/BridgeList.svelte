@@ -1,44 +1,59 @@
-<!-- The programs that open this room to ZooKeeper clients on their machines. -->
+<!-- The bridges through which ZooKeeper clients on other machines use this room. -->
 <script lang="ts">
-  import type { Bridge, ControlAdmin } from '../../room/membership/admin.ts';
+  import Cable from '@lucide/svelte/icons/cable';
+  import { onMount } from 'svelte';
+  import type { TabServer } from '../../platform/browser/tabServer.ts';
+  import type { Bridge } from '../../room/membership/admin.ts';
+  import ErrorText from '../design/ErrorText.svelte';
 
   interface Props {
-    bridges: readonly Bridge[];
-    control: ControlAdmin;
-    maySendAway: boolean;
+    server: TabServer;
   }
 
-  const { bridges, control, maySendAway }: Props = $props();
+  const { server }: Props = $props();
 
-  /** Why a bridge did not go. */
-  let refusal: string | null = $state(null);
+  let bridges: readonly Bridge[] = $state.raw([]);
+  let error: string | null = $state(null);
 
-  async function sendAway(bridge: Bridge): Promise<void> {
-    refusal = await control.sendAway(bridge);
+  async function disconnect(bridge: Bridge): Promise<void> {
+    error = await server.roomControl.sendAway(bridge);
   }
+
+  onMount(() => {
+    const update = (): void => {
+      const current = server.roomControl.bridges;
+      if (current.length > 0 || bridges.length > 0) bridges = current;
+    };
+    update();
+    return server.onChange(update);
+  });
 </script>
 
-<ul class="muted" data-testid="bridges">
-  {#each bridges as bridge (bridge.tab)}
-    <li class="row">
-      ZooKeeper clients on {bridge.host} use this room through a bridge.
-      {#if maySendAway}
-        <button onclick={() => void sendAway(bridge)} data-testid="send-away">Disconnect</button>
-      {/if}
-    </li>
-  {/each}
-</ul>
-{#if refusal !== null}<p class="problem" role="alert">{refusal}</p>{/if}
+{#if bridges.length > 0}
+  <div class="small muted" data-testid="bridges">
+    {#each bridges as bridge (bridge.tab)}
+      <p>
+        <Cable />
+        ZooKeeper clients on <span translate="no">{bridge.host}</span> can use this room through a
+        bridge.
+        {#if server.right === 'control'}
+          <button class="link" onclick={() => disconnect(bridge)} data-testid="disconnect-bridge">
+            Disconnect
+          </button>
+        {/if}
+      </p>
+    {/each}
+    {#if error !== null}<ErrorText>{error}</ErrorText>{/if}
+  </div>
+{/if}
 
 <style>
-  ul {
-    margin: 0;
-    padding: 0;
-    font-size: var(--text-sm);
-    list-style: none;
-  }
-
-  li {
-    justify-content: space-between;
+  div {
+    flex: none;
+    max-height: 4.5rem;
+    padding: 0 var(--space-4) var(--space-2);
+    overflow-y: auto;
+    overflow-wrap: anywhere;
+    text-align: center;
   }
 </style>

@@ -1,41 +1,68 @@
-<!-- Why this tab is in no room, and what to do about it. -->
+<!-- Says why this tab cannot join the room, and offers the ways forward. -->
 <script lang="ts">
-  import { pageUrl } from '../util/pageUrl.ts';
-  import type { Page } from '../pageState.svelte.ts';
+  import type { JoinFailure } from '../pageState.svelte.ts';
+  import AppShell from '../shell/AppShell.svelte';
+  import { FRONT_URL, NEW_ROOM_HASH, pageUrl } from '../util/pageUrl.ts';
 
   interface Props {
-    page: Exclude<Page, { kind: 'joining' | 'room' }>;
+    failure: JoinFailure;
   }
 
-  const { page }: Props = $props();
+  const { failure }: Props = $props();
 
-  const KEEPS_NO_DATA =
-    'This browser keeps no data for a page like this one, and a server needs it. Open the page in a tab of its own, and allow site data (cookies) for this address.';
-
-  /** The room's link without `sid`; null if it had none. */
-  const anySeat = location.hash.includes('&sid=') ? location.hash.replace(/&sid=\d*/, '') : null;
+  const linkWithoutSid = location.hash.includes('&sid=')
+    ? location.hash.replace(/&sid=\d*/, '')
+    : null;
 </script>
 
-{#if page.kind === 'unsupported'}
-  <h1>This browser cannot be a server</h1>
-  <p role="alert" data-testid="unsupported">
-    It has no {page.missing.join(' and no ')}. Chrome, Edge, Firefox and Safari have what a server
-    needs since 2024; a private window or a setting may take it away.
-  </p>
-  <p>
-    <a href={pageUrl('inspect')}>The inspector</a> needs less: it reads the files of a ZooKeeper in this
-    browser.
-  </p>
-{:else}
-  <h1>This tab cannot join</h1>
-  <p role="alert" data-testid="refused">{page.kind === 'refused' ? page.reason : KEEPS_NO_DATA}</p>
-  <p>
-    <button class="primary" onclick={() => location.reload()} data-testid="try-again">
-      Try again
-    </button>
-  </p>
-  {#if anySeat !== null}
-    <p><a href={anySeat}>Take any free seat of this room</a></p>
-  {/if}
-  <p><a href="./">Open a room of your own</a></p>
-{/if}
+<AppShell page="room">
+  <section class="card stack">
+    {#if failure.kind === 'unsupported'}
+      <h1>This browser cannot run a server</h1>
+      <p role="alert" data-testid="unsupported">
+        It does not support {new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(
+          failure.missingFeatures,
+        )}. Use a current Chrome, Edge, Firefox or Safari. A private window or a privacy setting can
+        also turn these features off.
+      </p>
+      <p>
+        <a href={pageUrl('inspect')}>Inspect</a>, which reads ZooKeeper’s files, needs fewer
+        features.
+      </p>
+    {:else}
+      <h1>This tab cannot join the room</h1>
+      <p role="alert" data-testid="refused">{failure.reason}</p>
+      <div class="row">
+        {#if linkWithoutSid !== null}
+          <a class="button primary" href={linkWithoutSid}>Take any free seat</a>
+        {/if}
+        <button
+          class={{ primary: linkWithoutSid === null }}
+          onclick={() => location.reload()}
+          data-testid="try-again"
+        >
+          Try again
+        </button>
+        <a class="button ghost" href={FRONT_URL + NEW_ROOM_HASH}>Open a new room</a>
+      </div>
+    {/if}
+  </section>
+</AppShell>
+
+<style>
+  section {
+    gap: var(--space-4);
+    width: min(34rem, 100% - var(--space-8));
+    margin: 14vh auto var(--space-8);
+    padding: var(--space-6);
+  }
+
+  h1 {
+    font-size: var(--text-lg);
+  }
+
+  p {
+    font-size: var(--text-prose);
+    overflow-wrap: anywhere;
+  }
+</style>

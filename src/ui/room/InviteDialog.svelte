@@ -1,199 +1,175 @@
-<!--
-  The room's link to copy, and as a QR code for phones. If the page may not use the clipboard, the link is selected.
-  Who controls the room also chooses what the link allows, and whether newcomers are let in.
--->
+<!-- Hands out the room's link for a chosen role, to copy or to scan. -->
 <script lang="ts">
-  import { onMount } from 'svelte';
-  import { renderSVG } from 'uqr';
   import type { ControlAdmin } from '../../room/membership/admin.ts';
-  import {
-    toObserverLink,
-    toAudienceLink,
-    invitationUrl,
-    withoutControl,
-  } from '../../room/membership/invitations.ts';
-  import Door from './Door.svelte';
+  import Dialog from '../design/Dialog.svelte';
+  import { docsUrl } from '../util/pageUrl.ts';
+  import { type InviteRole, listInviteRoles } from './inviteRoles.ts';
+  import QrCode from './QrCode.svelte';
 
   interface Props {
+    /** This tab's link, without its seat. */
     url: string;
-    /** Null if this tab does not control the room. */
-    control?: Promise<ControlAdmin> | null;
-    /** Called when somebody wants the link for a hall of phones. */
-    onhall?: () => void;
+    /** Null unless this tab has full control. */
+    control: Pick<ControlAdmin, 'isDoorClosed' | 'setDoor'> | null;
+    isRoomServerAway: boolean;
+    /** Called when the user chooses the audience link. */
+    onaudience: () => void;
     onclose: () => void;
   }
 
-  const { url, control = null, onhall = () => {}, onclose }: Props = $props();
+  const { url, control, isRoomServerAway, onaudience, onclose }: Props = $props();
+  const uid = $props.id();
 
-  /** Addresses that lead to this machine only from itself. */
   const LOOPBACK = /^(localhost|.+\.localhost|127(\.\d+){3}|\[::1\])$/;
 
-  let dialog: HTMLDialogElement;
   let field: HTMLInputElement;
-  /** The result of copying. */
-  let outcome = $state('');
-  let isForObservers = $state(false);
-  let keepsControl = $state(false);
-  let isForHall = $state(false);
+  let chosen: InviteRole | null = $state.raw(null);
+  let copyResult = $state('');
+  let isClosed = $derived(control?.isDoorClosed ?? false);
 
-  const link = $derived.by(() => {
-    if (isForHall) return invitationUrl(url, toAudienceLink);
-    if (isForObservers) return invitationUrl(url, toObserverLink);
-    return keepsControl ? invitationUrl(url, withoutControl) : url;
-  });
-  const isForOthers = $derived(!LOOPBACK.test(new URL(url).hostname));
+  const roles = $derived(listInviteRoles(url));
+  const role = $derived(chosen ?? roles[0]);
+  const link = $derived(role?.url ?? url);
+  const isLocalOnly = $derived(LOOPBACK.test(new URL(url).hostname));
 
-  onMount(() => dialog.showModal());
+  function choose(next: InviteRole): void {
+    chosen = next;
+    copyResult = '';
+    if (next.id === 'audience') onaudience();
+  }
 
   async function copy(): Promise<void> {
     field.select();
+    // Pages without HTTPS have no clipboard.
     if (!('clipboard' in navigator)) {
-      outcome = 'Selected. Press Ctrl+C (on a Mac: Cmd+C) to copy it.';
+      copyResult = 'The link is selected. Press Ctrl+C or ⌘C to copy it.';
       return;
     }
     try {
       await navigator.clipboard.writeText(link);
-      outcome = 'Copied.';
+      copyResult = 'Copied.';
     } catch (error) {
-      outcome = `The browser did not allow copying (${String(error)}). The link is selected: press Ctrl+C.`;
+      copyResult = `The browser blocked copying (${String(error)}). Press Ctrl+C or ⌘C.`;
     }
+  }
+
+  async function setClosed(value: boolean): Promise<void> {
+    isClosed = value;
+    await control?.setDoor(value);
+    isClosed = control?.isDoorClosed ?? false;
   }
 </script>
 
-<dialog bind:this={dialog} class:scannable={isForOthers} aria-labelledby="share-title" {onclose}>
-  <div class="words">
-    <h2 id="share-title">
-      Open this link in another tab{isForOthers ? ' or on another machine' : ''}
-    </h2>
-    <p class="muted">
-      {isForHall
-        ? 'Phones that open it are no servers: they read from the tabs of this room.'
-        : 'Each tab that opens it becomes a server of this room.'} The part after the # is never sent
-      to a server. Anyone with the link can join.
-    </p>
-    <div class="row link">
-      <input
-        bind:this={field}
-        readonly
-        value={link}
-        aria-label="Room link"
-        data-testid="room-link"
-        onfocus={() => field.select()}
-      />
-      <button class="primary" onclick={copy}>Copy</button>
-    </div>
-    <label class="row watches">
-      <input
-        type="checkbox"
-        bind:checked={isForObservers}
-        disabled={isForHall}
-        onchange={() => (outcome = '')}
-        data-testid="invite-observers"
-      />
-      For an audience: tabs opened with this link have no vote, so a phone that falls asleep stops nothing.
-    </label>
-    <label class="row watches">
-      <input
-        type="checkbox"
-        bind:checked={isForHall}
-        onchange={() => {
-          outcome = '';
-          if (isForHall) onhall();
-        }}
-        data-testid="invite-hall"
-      />
-      For a hall of phones: a small page to watch and to answer your questions on. Hundreds can open it.
-    </label>
-    {#if control !== null}
-      <label class="row watches">
+<Dialog title="Invite to this room" isWide {onclose}>
+  <div class="columns">
+    <div class="stack choices">
+      <fieldset>
+        <legend class="visually-hidden">What the link allows</legend>
+        {#each roles as each (each.id)}
+          <label class={['pick', { chosen: each.id === role?.id }]}>
+            <input
+              type="radio"
+              name={uid}
+              checked={each.id === role?.id}
+              onchange={() => choose(each)}
+              data-testid="invite-{each.id}"
+            />
+            <strong>{each.label}</strong>
+            <span class="muted small">{each.description}</span>
+          </label>
+        {/each}
+      </fieldset>
+      <div class="row">
         <input
-          type="checkbox"
-          bind:checked={keepsControl}
-          disabled={isForObservers || isForHall}
-          onchange={() => (outcome = '')}
-          data-testid="invite-without-control"
+          bind:this={field}
+          class="grow mono"
+          readonly
+          value={link}
+          aria-label="Room link"
+          translate="no"
+          data-testid="room-link"
+          onfocus={() => field.select()}
         />
-        Keep control: tabs opened with this link vote, but cannot break, restore or delete anything.
-      </label>
-      {#await control then loaded}<Door control={loaded} />{/await}
-    {/if}
-    <p role="status" class="muted">{outcome}</p>
-  </div>
-  {#if isForOthers}
-    <div class="picture" role="img" aria-label="QR code of the room link">
-      <!-- eslint-disable-next-line svelte/no-at-html-tags -- the QR library's own SVG of our own link -->
-      {@html renderSVG(link, { border: 2 })}
+        <button class="primary" onclick={copy}>Copy</button>
+      </div>
+      <p class="muted small">
+        <strong role="status">{copyResult}</strong>
+        With any of these links, people can read and write znodes that have no ACL.
+        <a href={docsUrl('security#rights')} target="_blank">About rights</a>
+      </p>
+      {#if control !== null}
+        <label class="check small">
+          <input
+            type="checkbox"
+            bind:checked={() => isClosed, setClosed}
+            data-testid="close-room"
+          />
+          Close the room to newcomers. Servers that were here can still return.
+        </label>
+      {/if}
     </div>
-  {:else}
-    <p>
-      <strong>This link works only on this machine.</strong> For phones and other machines, start
-      Tabkeeper with <code>npm start -- --host</code>, open the network address that it prints, and
-      invite from there.
-    </p>
-  {/if}
-  <form method="dialog"><button>Close</button></form>
-</dialog>
+    {#if isRoomServerAway || isLocalOnly}
+      <div class="aside small">
+        {#if isRoomServerAway}
+          <strong>This link works only in this browser.</strong>
+          <p class="muted">Other browsers and phones need a room server to find this tab.</p>
+        {:else}
+          <strong>This link works only on this machine.</strong>
+          <p class="muted">
+            For phones and a QR code, run <code translate="no">npm start -- --host</code> and open the
+            network address that it prints.
+          </p>
+        {/if}
+      </div>
+    {:else}
+      <QrCode text={link} />
+    {/if}
+  </div>
+</Dialog>
 
 <style>
-  .words {
-    display: grid;
-    gap: var(--space-3);
+  .columns {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--space-4) var(--space-6);
+    justify-content: center;
   }
 
-  /* Keeps the command on one line, since a break after a hyphen would change how it reads. */
+  .choices {
+    flex: 1 1 20rem;
+    min-width: 0;
+  }
+
+  label.pick {
+    display: grid;
+    grid-template-columns: auto 1fr;
+    column-gap: 0.625rem;
+    align-items: center;
+    padding: var(--space-2) var(--space-3);
+  }
+
+  label.chosen {
+    background: var(--accent-soft);
+  }
+
+  label span {
+    grid-column: 2;
+  }
+
+  .aside {
+    display: grid;
+    flex: 0 1 16rem;
+    gap: var(--space-1);
+    place-content: center;
+    padding: var(--space-4);
+    border-radius: var(--radius-lg);
+    background: var(--surface-muted);
+    text-align: center;
+    text-wrap: balance;
+  }
+
+  /* A line break after a hyphen would change how the command reads. */
   code {
     white-space: nowrap;
-  }
-
-  .link {
-    flex-wrap: nowrap;
-    margin-top: var(--space-4);
-  }
-
-  .watches {
-    flex-wrap: nowrap;
-    align-items: start;
-    margin-top: var(--space-3);
-  }
-
-  .picture {
-    width: 100%;
-    margin: 0 auto;
-    aspect-ratio: 1;
-    overflow: hidden;
-    border-radius: var(--radius);
-    background: #fff;
-  }
-
-  /* Beside the text the QR code gets the whole height, so that it can be scanned from the back row. */
-  @media (min-aspect-ratio: 1) {
-    .scannable {
-      --code: min(100svh - 2em - 2 * var(--space-6) - 0.5rem, 50vw, 36rem);
-
-      grid-template: 'words code' auto 'close code' 1fr / 1fr var(--code);
-      gap: var(--space-3) var(--space-6);
-      width: min(66rem, calc(100vw - 2rem));
-    }
-
-    .scannable .words {
-      grid-area: words;
-    }
-
-    /* Stays visible while a long text scrolls. */
-    .picture {
-      position: sticky;
-      top: 0;
-      grid-area: code;
-      align-self: start;
-    }
-
-    .scannable form {
-      grid-area: close;
-      align-self: end;
-    }
-  }
-
-  form {
-    text-align: end;
   }
 </style>

@@ -1,65 +1,103 @@
-<!-- The page of a room. The header and the server start first, and the live views load afterwards. -->
+<!-- The page of a room. The server and the header start first, and the live views load afterwards. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import type { TabServer } from '../../platform/browser/tabServer.ts';
   import LoadError from '../design/LoadError.svelte';
+  import type { MenuItem } from '../design/menuItems.ts';
+  import { ROLES } from '../design/roles.ts';
+  import type { JoinedRoom } from '../pageState.svelte.ts';
   import AppShell from '../shell/AppShell.svelte';
-  import Ensemble from './Ensemble.svelte';
-  import InviteDialog from './InviteDialog.svelte';
+  import { forgetRoom } from '../util/recentRooms.ts';
   import type * as LiveViews from './liveViews.ts';
+  import { waitForLoadingTurn } from './loadingQueue.ts';
+  import OwnServer from './OwnServer.svelte';
+  import { showRoleIcon } from './roleIcon.ts';
+  import RoomNotice from './RoomNotice.svelte';
+  import RoomPlaceholder from './RoomPlaceholder.svelte';
   import { RoomState } from './roomState.svelte.ts';
-  import { viewsTurn } from './viewsTurn.ts';
-  import { whenCalm } from './whenCalm.ts';
-  import WhoAmI from './WhoAmI.svelte';
+  import { whenServerSettled } from './serverSettled.ts';
 
-  interface Props {
-    server: TabServer;
-    signallingUrl: string | null;
-    isFirstVisit: boolean;
-  }
+  const { server, signallingUrl, isFirstVisit }: JoinedRoom = $props();
 
-  const { server, isFirstVisit }: Props = $props();
-
+  // The page's server never changes.
   // svelte-ignore state_referenced_locally
   const room = new RoomState(server);
-  let isInviting = $state(false);
+
   let views = $state.raw<typeof LiveViews | null>(null);
   let hasLoadFailed = $state(false);
+  let isInviting = $state(false);
+
+  const role = $derived(room.status.stopped === null ? room.status.state : null);
+  const hints = $derived(views === null ? null : new views.Hints(server));
+  const menuItems: readonly MenuItem[] = $derived(
+    views === null || hints === null ? [] : [hints.menuItem, views.quizMenuItem, 'separator'],
+  );
+  const isDataDeleted = $derived(
+    room.health.kind === 'stopped' && room.health.deletedData !== null,
+  );
 
   async function loadViews(): Promise<void> {
-    const load = () => import('./liveViews.ts');
-    await whenCalm(server);
-    await viewsTurn(Number(room.status.sid), load);
-    views = await load();
+    try {
+      views = await import('./liveViews.ts');
+    } catch (error) {
+      hasLoadFailed = true;
+      console.error(error);
+    }
   }
 
+  function invite(): void {
+    isInviting = true;
+    // The user is waiting now, so this skips the queue.
+    void loadViews();
+  }
+
+  $effect(() => showRoleIcon(server.sid, role));
+  $effect(() => {
+    if (isDataDeleted) forgetRoom(server.shareUrl);
+  });
+
   onMount(() => {
-    loadViews().catch(() => (hasLoadFailed = true));
+    room.frames.restore();
+    void whenServerSettled(server)
+      .then(() => waitForLoadingTurn(server.sid, loadViews))
+      .then(loadViews);
     return room.listen();
   });
 </script>
 
 <svelte:head>
-  <title>{room.status.sid} {room.status.state.toLowerCase()} · Tabkeeper</title>
+  <title>Server {server.sid}: {role === null ? 'Stopped' : ROLES[role].label} · Tabkeeper</title>
 </svelte:head>
 
-<AppShell page="room" heading="Room" keepsOpen fillsWindow>
-  {#snippet status()}<WhoAmI status={room.status} />{/snippet}
+{#snippet notice()}<RoomNotice {room} {signallingUrl} {isFirstVisit} />{/snippet}
+
+<AppShell page="room" heading="Room" keepsOpen fillsWindow {menuItems}>
+  {#snippet status()}<OwnServer status={room.status} />{/snippet}
   {#snippet actions()}
-    <button class="primary" onclick={() => (isInviting = true)} data-testid="share">Invite</button>
+    <!-- Without a quorum, the free seats are the primary action. -->
+    <button class={{ primary: room.message === null }} onclick={invite} data-testid="share">
+      Invite
+    </button>
   {/snippet}
-  <div data-testid="standing" data-standing={room.standing.kind}></div>
-  {#if views !== null}
-    <views.RoomWorkspace {server} {room} {isFirstVisit} />
+  {#if views !== null && hints !== null}
+    <views.RoomWorkspace {room} {hints} {isFirstVisit} {notice} />
   {:else}
-    <Ensemble members={room.members} />
-    {#if hasLoadFailed}<LoadError />{/if}
+    <RoomPlaceholder
+      message={room.message ?? { title: `This tab is server ${server.sid}.` }}
+      health={room.health.kind}
+      voterCount={server.voterCount}
+      members={room.members}
+    >
+      {@render notice()}
+      {#if hasLoadFailed}<LoadError />{/if}
+    </RoomPlaceholder>
   {/if}
 </AppShell>
-{#if isInviting}
-  <InviteDialog
+{#if isInviting && views !== null}
+  <views.InviteDialog
     url={server.shareUrl}
-    control={server.right === 'control' ? server.control() : null}
+    control={server.right === 'control' ? server.roomControl : null}
+    isRoomServerAway={room.roomServerProblem !== null}
+    onaudience={() => (room.isInvitingAudience = true)}
     onclose={() => (isInviting = false)}
   />
 {/if}

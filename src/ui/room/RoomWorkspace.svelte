@@ -1,151 +1,172 @@
-<!-- The live views of a room: the cluster, the side panel's tabs and the timeline. -->
+<!-- The live views of a room: the headline, the cluster, the tabs of the side panel and the timeline. -->
 <script lang="ts">
-  import { onMount } from 'svelte';
-  import type { TabServer } from '../../platform/browser/tabServer.ts';
-  import ConsolePanel from '../console/ConsolePanel.svelte';
-  import { pacedDrawing } from '../scheduling/pacedDrawing.ts';
-  import { RoomSessions } from '../state/roomSessions.ts';
-  import TreeView from '../tree/TreeView.svelte';
-  import Workspace from '../workspace/Workspace.svelte';
-  import DiskViews from './DiskViews.svelte';
-  import type { RoomState } from './roomState.svelte.ts';
-  import type { ControlAdmin, RoomFault } from '../../room/membership/admin.ts';
+  import { onMount, type Snippet, tick, untrack } from 'svelte';
   import { Membership } from '../../events/membership.ts';
-  import ClientCounts from '../cluster/ClientCounts.svelte';
-  import ClusterView from '../cluster/ClusterView.svelte';
-  import FaultList from '../cluster/FaultList.svelte';
-  import RoomHandles from '../cluster/RoomHandles.svelte';
-  import { Seats } from './seats.ts';
-  import Headline from '../explain/Headline.svelte';
-  import { ClusterState } from '../state/clusterState.svelte.ts';
+  import { parseRoomLink } from '../../room/membership/roomLink.ts';
+  import SpeakerPanel from '../audience/SpeakerPanel.svelte';
+  import { SpeakerState } from '../audience/speakerState.svelte.ts';
+  import ConsolePanel from '../console/ConsolePanel.svelte';
+  import ErrorText from '../design/ErrorText.svelte';
+  import type { Tab } from '../design/tab.ts';
   import EventList from '../explain/EventList.svelte';
-  import TimelineBar from '../timeline/TimelineBar.svelte';
-  import ServerDetails from '../cluster/ServerDetails.svelte';
+  import Headline from '../explain/Headline.svelte';
+  import type { Hints } from '../hints/hints.svelte.ts';
+  import HistoryDialog from '../history/HistoryDialog.svelte';
   import MessagesPanel from '../messages/MessagesPanel.svelte';
+  import { pacedDrawing } from '../scheduling/pacedDrawing.ts';
+  import { ClusterState } from '../state/clusterState.svelte.ts';
+  import { RoomSessions } from '../state/roomSessions.ts';
+  import StorageTab from '../storage/StorageTab.svelte';
+  import TimelineBar from '../timeline/TimelineBar.svelte';
+  import DataPanel from '../tree/DataPanel.svelte';
+  import Workspace from '../workspace/Workspace.svelte';
+  import RoomDiagram from './RoomDiagram.svelte';
+  import type { RoomState } from './roomState.svelte.ts';
+  import { Seats } from './seats.ts';
 
   interface Props {
-    server: TabServer;
     room: RoomState;
+    hints: Hints;
     isFirstVisit: boolean;
+    /** Shown below the headline. */
+    notice: Snippet;
   }
 
-  const { server, room, isFirstVisit }: Props = $props();
-  const members = $derived(room.members);
-  // svelte-ignore state_referenced_locally
-  const sessions = new RoomSessions(server.clients);
-  // svelte-ignore state_referenced_locally
-  let client = $state.raw(server.clients.pageClient);
-
-  onMount(() => {
-    room.pace(pacedDrawing);
-    const stops = [sessions.listen(), server.onChange(() => (client = server.clients.pageClient))];
-    return () => {
-      for (const stop of stops) stop();
-    };
-  });
+  const { room, hints, isFirstVisit, notice }: Props = $props();
 
   const nowMs = (): number => performance.timeOrigin + performance.now();
 
-  // The page's server never changes.
+  // The page's room never changes.
   // svelte-ignore state_referenced_locally
-  const { sid } = server.status();
-  // svelte-ignore state_referenced_locally
-  const cluster = new ClusterState(Number(sid), Membership.ofCount(server.voterCount), nowMs);
-  const seats = new Seats(sid);
+  const { server } = room;
+  const cluster = new ClusterState(server.sid, Membership.ofCount(server.voterCount), nowMs);
+  const seats = new Seats(server.status().sid);
+  const sessions = new RoomSessions(server.clients);
+  const link = parseRoomLink(server.shareUrl);
+  /** Only links that may vote have the secret that reads an audience's answers. */
+  const secret = link.kind === 'room' ? link.link.secret : null;
+  const speaker = secret && new SpeakerState(server.clients, server.sid, secret);
 
-  let isVisible = $state(document.visibilityState === 'visible');
-  let askedSid: number | null = $state(null);
-  let control: ControlAdmin | null = $state.raw(null);
-  let faults: readonly RoomFault[] = $state.raw([]);
-  /** Why the last fault was refused. */
-  let refusal: string | null = $state(null);
+  let activeTab: string | undefined = $state();
+  let visibilityState: DocumentVisibilityState | undefined = $state(document.visibilityState);
+  /** The open history dialog, and the znode that it is about. */
+  let history: { readonly path: string | null } | null = $state.raw(null);
 
-  const ringProps = $derived({
-    cluster,
-    // A link for an audience leads to no seat that votes.
-    seatUrl: server.right === 'watch' ? null : (seat: number) => `${server.shareUrl}&sid=${seat}`,
-    onwhy: (of: number) => (askedSid = of),
-  });
-
-  $effect(() => {
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const tell = (): void => {
-      const { batch, soonMs } = seats.changes(members, nowMs());
-      if (batch !== null) cluster.tell(batch);
-      if (soonMs !== null) timer = setTimeout(tell, soonMs);
-    };
-    tell();
-    return () => clearTimeout(timer);
-  });
-
-  $effect(() => cluster.see(isVisible));
-
-  onMount(() => cluster.listen(server.roomEvents()));
-
-  onMount(() => {
-    const look = (): void => {
-      const now = control?.faults ?? [];
-      if (now.length > 0 || faults.length > 0) faults = now;
-    };
-    void server.control().then((loaded) => {
-      control = loaded;
-      look();
-    });
-    return server.onChange(look);
-  });
-</script>
-
-<svelte:document onvisibilitychange={() => (isVisible = document.visibilityState === 'visible')} />
-
-{#snippet data()}
-  <TreeView {client} {members} {sessions} disabled={room.standing.kind !== 'serving'} />
-{/snippet}
-{#snippet messages()}<MessagesPanel {cluster} />{/snippet}
-{#snippet events()}<EventList {cluster} />{/snippet}
-{#snippet commandLine()}<ConsolePanel server={server.clients} />{/snippet}
-{#snippet storage()}
-  <DiskViews {server} status={room.status} {members} {sessions} {isFirstVisit} />
-{/snippet}
-
-<Workspace
-  {cluster}
-  tabs={[
+  const message = $derived(cluster.playhead.isLive ? room.message : null);
+  const hasAudience = $derived(speaker !== null && (speaker.isOpen || room.isInvitingAudience));
+  const openQuestionId = $derived(speaker?.question?.outcome === null && speaker.question.id);
+  const tabs: readonly Tab[] = $derived([
     { id: 'data', label: 'Data', content: data },
     { id: 'messages', label: 'Messages', content: messages },
     { id: 'events', label: 'Events', content: events },
     { id: 'console', label: 'Console', content: commandLine },
     { id: 'storage', label: 'Storage', content: storage },
-  ]}
->
-  {#snippet headline()}<Headline {cluster} />{/snippet}
+    ...(hasAudience ? [{ id: 'audience', label: 'Audience', content: audience }] : []),
+  ]);
+
+  async function showCreateButton(): Promise<void> {
+    activeTab = 'data';
+    await tick();
+    const button = document.querySelector<HTMLElement>('[data-testid=create]');
+    button?.focus();
+    // Browsers draw no focus ring after a click.
+    button?.animate({ boxShadow: ['0 0 0 0.3rem var(--accent)', '0 0 0 0 transparent'] }, 1_600);
+  }
+
+  $effect(() => {
+    const { members } = room;
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const addSeatEvents = (): void => {
+      const { batch, soonMs } = seats.changes(members, nowMs());
+      if (batch !== null) cluster.tell(batch);
+      if (soonMs !== null) timer = setTimeout(addSeatEvents, soonMs);
+    };
+    addSeatEvents();
+    return () => clearTimeout(timer);
+  });
+  $effect(() => cluster.see(visibilityState === 'visible'));
+  $effect(() => speaker?.update(room.status));
+  $effect(() => {
+    const { members, frames } = room;
+    untrack(() => hints.update(members, (sid) => frames.stateOf(sid) === 'running'));
+  });
+  $effect(() => {
+    if (room.isInvitingAudience && speaker !== null) activeTab = 'audience';
+  });
+  $effect(() => {
+    if (openQuestionId !== false) activeTab = 'audience';
+  });
+
+  onMount(() => {
+    room.pace(pacedDrawing);
+    const stops = [cluster.listen(server.roomEvents()), sessions.listen(), hints.listen()];
+    return () => {
+      for (const stop of stops) stop();
+      speaker?.close();
+    };
+  });
+</script>
+
+<svelte:document bind:visibilityState />
+
+{#snippet data()}
+  <DataPanel
+    {server}
+    clients={server.clients}
+    members={room.members}
+    {sessions}
+    isServing={room.health.kind === 'serving'}
+    highlightedPaths={cluster.highlight.paths}
+    onhistory={(path) => (history = { path })}
+  />
+{/snippet}
+{#snippet messages(isActive: boolean)}<MessagesPanel {cluster} {isActive} />{/snippet}
+{#snippet events(isActive: boolean)}<EventList {cluster} {isActive} />{/snippet}
+{#snippet commandLine()}<ConsolePanel server={server.clients} />{/snippet}
+{#snippet storage(isActive: boolean)}
+  <StorageTab
+    {server}
+    status={room.status}
+    members={room.members}
+    {isFirstVisit}
+    {isActive}
+    onhistory={() => (history = { path: null })}
+  />
+{/snippet}
+{#snippet audience()}
+  {#if speaker !== null}
+    <SpeakerPanel
+      {speaker}
+      status={room.status}
+      members={room.members}
+      isInviting={room.isInvitingAudience}
+    />
+  {/if}
+{/snippet}
+{#snippet why()}<p>{message?.why}</p>{/snippet}
+
+<Workspace {cluster} {tabs} bind:activeTab>
+  {#snippet headline()}
+    <div data-testid="standing" data-standing={room.health.kind}>
+      <Headline {cluster} {message} why={message?.why === undefined ? undefined : why} />
+      {@render notice()}
+      {#if cluster.trouble !== null}
+        <div class="padded"><ErrorText>{cluster.trouble}</ErrorText></div>
+      {/if}
+    </div>
+  {/snippet}
   {#snippet diagram()}
-    <ClusterView {...ringProps}>
-      {#snippet more(places, radius)}
-        {#if cluster.playhead.isLive}
-          <RoomHandles
-            {cluster}
-            {places}
-            {radius}
-            {faults}
-            control={server.right === 'control' ? control : null}
-            onrefused={(reason) => (refusal = reason)}
-          />
-          <ClientCounts {members} {places} {radius} />
-        {/if}
-      {/snippet}
-    </ClusterView>
-    {#if control !== null}
-      <FaultList
-        {faults}
-        {control}
-        sid={Number(sid)}
-        mayHeal={server.right === 'control'}
-        {refusal}
-      />
-    {/if}
+    <RoomDiagram {room} {cluster} {hints} onshowcreate={showCreateButton} />
   {/snippet}
   {#snippet timeline()}<TimelineBar {cluster} />{/snippet}
 </Workspace>
-{#if askedSid !== null}
-  <ServerDetails {cluster} sid={askedSid} onclose={() => (askedSid = null)} />
+{#if history !== null}
+  <HistoryDialog
+    {server}
+    status={room.status}
+    members={room.members}
+    {sessions}
+    path={history.path}
+    onclose={() => (history = null)}
+  />
 {/if}

@@ -1,3 +1,6 @@
-/** The room's live views. They load together, after the server has started (`whenCalm.ts`, `viewsTurn.ts`). */
+/** The parts of a room that load after its server has started (`serverSettled.ts`, `loadingQueue.ts`). */
 
+export { quizMenuItem } from '../explain/quizSetting.svelte.ts';
+export { Hints } from '../hints/hints.svelte.ts';
+export { default as InviteDialog } from './InviteDialog.svelte';
 export { default as RoomWorkspace } from './RoomWorkspace.svelte';

@@ -11,7 +11,7 @@ const LOCAL_IPV4 =
 /** Loopback, unique local (fc00::/7) and link-local (fe80::/10). */
 const LOCAL_IPV6 = /^\[(::1\]|f[cd][\da-f]{2}:|fe[89ab][\da-f]:)/;
 
-/** `hostname` as a `URL` has it. Other names count as public, since a page cannot look up their address. */
+/** Takes `URL.hostname`. Other names count as public, because a page cannot resolve them. */
 export const isLocalHost = (hostname: string): boolean =>
   IPV4.test(hostname)
     ? LOCAL_IPV4.test(hostname)

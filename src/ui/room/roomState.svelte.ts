@@ -1,42 +1,59 @@
-/** The state of the room page, kept current from the `Admin` port. */
+/** The state of the room page, kept current from this tab's server. */
 
-import type { Admin, Member, TabServerStatus } from '../../room/membership/admin.ts';
+import type { TabServer } from '../../platform/browser/tabServer.ts';
+import type { Member, TabServerStatus } from '../../room/membership/admin.ts';
 import type { pacedDrawing } from '../scheduling/pacedDrawing.ts';
-import { type Standing, standingOf } from './standing.ts';
+import { describeHealth, type HealthMessage } from './healthMessage.ts';
+import { assessHealth, type RoomHealth } from './roomHealth.ts';
+import { ServerFrames } from './serverFrames.svelte.ts';
 
 export class RoomState {
   status: TabServerStatus;
   members: readonly Member[];
-  readonly standing: Standing = $derived.by(() =>
-    standingOf(this.status, this.members, this.#admin.right !== 'watch'),
+  /** A clause that says why the room server cannot be used, or null. */
+  roomServerProblem: string | null;
+  isRoomServerNoticeDismissed = $state(false);
+  /** The user has chosen the audience link in the Invite dialog. */
+  isInvitingAudience = $state(false);
+  readonly health: RoomHealth = $derived.by(() =>
+    assessHealth(this.status, this.members, this.server.right !== 'watch'),
   );
+  /** Null while the server is serving or an election is under way. */
+  readonly message: HealthMessage | null = $derived.by(() =>
+    describeHealth(this.health, this.status),
+  );
+  readonly server: TabServer;
+  readonly frames: ServerFrames;
 
-  readonly #admin: Admin;
-
-  constructor(admin: Admin) {
-    this.#admin = admin;
-    this.status = $state.raw(admin.status());
-    this.members = $state.raw(admin.members());
+  constructor(server: TabServer) {
+    this.server = server;
+    this.frames = new ServerFrames(server);
+    this.status = $state.raw(server.status());
+    this.members = $state.raw(server.members());
+    this.roomServerProblem = $state(server.roomServerProblem);
   }
 
-  /** Starts to listen. Returns a function that stops it. */
+  /** Returns a function that stops listening. */
   listen(): () => void {
-    return this.#admin.onChange(() => this.#changed());
+    return this.server.onChange(() => {
+      this.roomServerProblem = this.server.roomServerProblem;
+      this.#scheduleUpdate();
+    });
   }
 
-  /** From now on, `paced` decides when a change is drawn. Its code loads with the live views, after the servers. */
+  /** Lets `paced` throttle updates from now on. It is passed in because its code loads with the live views. */
   pace(paced: typeof pacedDrawing): void {
-    this.#changed = paced(
+    this.#scheduleUpdate = paced(
       () => [this.status, this.members],
-      () => [this.#admin.status(), this.#admin.members()],
-      this.#draw,
+      () => [this.server.status(), this.server.members()],
+      this.#update,
     );
   }
 
-  readonly #draw = (): void => {
-    this.status = this.#admin.status();
-    this.members = this.#admin.members();
+  readonly #update = (): void => {
+    this.status = this.server.status();
+    this.members = this.server.members();
   };
 
-  #changed = this.#draw;
+  #scheduleUpdate = this.#update;
 }

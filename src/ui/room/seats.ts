@@ -8,8 +8,8 @@ import type { ProbeRecord, SeatView } from '../../core/ports/probe.ts';
 import type { Member } from '../../room/membership/admin.ts';
 import type { Sid } from '../../core/wire/ids.ts';
 
-/** Shortest pause between two events of a seat in which only the zxids have changed, as they do with every write. */
-const ZXIDS_MS = 500;
+/** Minimum interval between a seat's events if only its zxids change, as they do with every write. */
+const ZXID_INTERVAL_MS = 500;
 
 export class Seats {
   readonly #self: Sid;
@@ -27,11 +27,13 @@ export class Seats {
     const records: ProbeRecord[] = [];
     let soonMs: number | null = null;
     for (const member of members) {
-      const seat = seatOf(member);
+      const seat = toSeatView(member);
       const before = this.#sent.get(member.sid);
       if (before !== undefined && isSame(before.seat, seat)) continue;
       const waitMs =
-        before === undefined || !isAsBefore(before.seat, seat) ? 0 : before.atMs + ZXIDS_MS - nowMs;
+        before === undefined || !isSameExceptZxids(before.seat, seat)
+          ? 0
+          : before.atMs + ZXID_INTERVAL_MS - nowMs;
       if (waitMs > 0) {
         soonMs = Math.max(soonMs ?? 0, waitMs);
         continue;
@@ -54,7 +56,7 @@ export class Seats {
   }
 }
 
-const seatOf = ({
+const toSeatView = ({
   kind,
   disk,
   presence,
@@ -74,7 +76,7 @@ const seatOf = ({
   epoch,
 });
 
-const isAsBefore = (one: SeatView, other: SeatView): boolean =>
+const isSameExceptZxids = (one: SeatView, other: SeatView): boolean =>
   one.kind === other.kind &&
   one.disk === other.disk &&
   one.presence === other.presence &&
@@ -83,4 +85,4 @@ const isAsBefore = (one: SeatView, other: SeatView): boolean =>
   one.epoch === other.epoch;
 
 const isSame = (one: SeatView, other: SeatView): boolean =>
-  isAsBefore(one, other) && one.zxid === other.zxid && one.loggedZxid === other.loggedZxid;
+  isSameExceptZxids(one, other) && one.zxid === other.zxid && one.loggedZxid === other.loggedZxid;

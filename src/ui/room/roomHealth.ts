@@ -1,10 +1,10 @@
-/** Whether the room works, and if not, which remedy would bring a quorum together. Pure. */
+/** Whether this tab's server can serve clients and, if not, what would restore a quorum. Pure. */
 
 import type { Member, TabServerStatus } from '../../room/membership/admin.ts';
 import { majorityOf } from '../../events/membership.ts';
 import { SUSPECT_ZXID, type Sid } from '../../core/wire/ids.ts';
 
-export type QuorumRemedy =
+type QuorumRemedy =
   /** Another tab of this browser would become a voter. */
   | { readonly kind: 'openTab' }
   /** The tabs of these voters are open, but their servers are stopped or frozen. */
@@ -12,17 +12,18 @@ export type QuorumRemedy =
   /** Seats are free, but this tab's link may not vote. */
   | { readonly kind: 'askHost' };
 
-export type Standing =
+/** `kind` is published as `data-standing` (docs/api.md). */
+export type RoomHealth =
   | { readonly kind: 'serving' }
-  | { readonly kind: 'electing'; readonly hereCount: number; readonly quorumCount: number }
+  | { readonly kind: 'electing' }
   | {
       readonly kind: 'lostQuorum';
-      readonly hereCount: number;
+      readonly upCount: number;
       readonly missingCount: number;
       readonly remedy: QuorumRemedy;
     }
   /** Another tab of this browser would not help, since it would not have the data of these servers. */
-  | { readonly kind: 'lostData'; readonly hereCount: number; readonly sids: readonly Sid[] }
+  | { readonly kind: 'lostData'; readonly upCount: number; readonly sids: readonly Sid[] }
   | {
       readonly kind: 'stopped';
       readonly reason: string;
@@ -31,11 +32,11 @@ export type Standing =
     };
 
 /** `mayVote`: whether this tab's link can take a voter's seat. */
-export function standingOf(
+export function assessHealth(
   status: TabServerStatus,
   members: readonly Member[],
   mayVote: boolean,
-): Standing {
+): RoomHealth {
   const voters = members.filter(({ kind }) => kind === 'participant');
   const quorumCount = majorityOf(voters.length);
   if (status.stopped !== null) {
@@ -45,13 +46,13 @@ export function standingOf(
   }
   if (status.serving) return { kind: 'serving' };
   const missing = voters.filter((voter) => !isVoting(voter));
-  const hereCount = voters.length - missing.length;
-  const missingCount = quorumCount - hereCount;
-  if (missingCount <= 0) return { kind: 'electing', hereCount, quorumCount };
+  const upCount = voters.length - missing.length;
+  const missingCount = quorumCount - upCount;
+  if (missingCount <= 0) return { kind: 'electing' };
   const remedy = findRemedy(missing, missingCount, mayVote);
-  if (remedy !== null) return { kind: 'lostQuorum', hereCount, missingCount, remedy };
+  if (remedy !== null) return { kind: 'lostQuorum', upCount, missingCount, remedy };
   const lost = missing.filter((voter) => !isAvailable(voter) && !isStalled(voter));
-  return { kind: 'lostData', hereCount, sids: lost.map(({ sid }) => sid) };
+  return { kind: 'lostData', upCount, sids: lost.map(({ sid }) => sid) };
 }
 
 function findRemedy(

@@ -1,17 +1,17 @@
 /**
- * The note about a missing room server mentions the browser's local network permission only where
+ * The notice about a missing room server mentions the browser's local network permission only where
  * it can apply.
  */
 
 import { expect, test } from 'vitest';
 import { NO_ANSWER_REASON, UNREACHABLE_REASON } from '../../src/room/transport/relayConnection.ts';
-import RoomServerNote from '../../src/ui/room/RoomServerNote.svelte';
+import RoomServerNotice from '../../src/ui/room/RoomServerNotice.svelte';
 import { show } from './harness/shown.svelte.ts';
 
 const PERMISSION = 'Chrome and Edge ask before a public page may connect to your local network';
 
-function noteOf(pageHost: string, serverHost: string, problem = UNREACHABLE_REASON): string {
-  const { host } = show(RoomServerNote, { url: `wss://${serverHost}/signal`, problem, pageHost });
+function showNotice(pageHost: string, serverHost: string, problem = UNREACHABLE_REASON): string {
+  const { host } = show(RoomServerNotice, { url: `wss://${serverHost}/signal`, problem, pageHost });
   return host.textContent.replaceAll(/\s+/g, ' ');
 }
 
@@ -30,11 +30,11 @@ test.each([
   '[fd12:3456::7]',
   '[fe80::7]',
 ])('a public page mentions the permission for a room server at %s', (server) => {
-  expect(noteOf('site.example', server)).toContain(PERMISSION);
+  expect(showNotice('site.example', server)).toContain(PERMISSION);
 });
 
-test('the note mentions the permission while the room server is silent, as it is during the browser’s prompt', () => {
-  expect(noteOf('site.example', '10.0.0.7', NO_ANSWER_REASON)).toContain(PERMISSION);
+test('the notice mentions the permission while the room server is silent, as it is during the browser’s prompt', () => {
+  expect(showNotice('site.example', '10.0.0.7', NO_ANSWER_REASON)).toContain(PERMISSION);
 });
 
 test.each([
@@ -47,15 +47,15 @@ test.each([
   '[2600::7]',
   '[fd::7]',
 ])('a public page does not mention it for a room server at %s', (server) => {
-  expect(noteOf('site.example', server)).not.toContain(PERMISSION);
+  expect(showNotice('site.example', server)).not.toContain(PERMISSION);
 });
 
 test('a page from the local network does not mention it', () => {
-  expect(noteOf('192.168.1.20', '192.168.1.20:8080')).not.toContain(PERMISSION);
-  expect(noteOf('localhost', '10.0.0.7')).not.toContain(PERMISSION);
+  expect(showNotice('192.168.1.20', '192.168.1.20:8080')).not.toContain(PERMISSION);
+  expect(showNotice('localhost', '10.0.0.7')).not.toContain(PERMISSION);
 });
 
-test('the note does not mention it once the room server has answered', () => {
+test('the notice does not mention it once the room server has answered', () => {
   const refusal = 'it says: this room is full';
-  expect(noteOf('site.example', '10.0.0.7', refusal)).not.toContain(PERMISSION);
+  expect(showNotice('site.example', '10.0.0.7', refusal)).not.toContain(PERMISSION);
 });

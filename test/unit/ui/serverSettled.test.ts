@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { whenCalm } from '../../../src/ui/room/whenCalm.ts';
+import { whenServerSettled } from '../../../src/ui/room/serverSettled.ts';
 
 /** A tab's server as the page sees it, and whether its live views have been requested. */
 function openPage({ isAlone }: { isAlone: boolean }) {
@@ -14,7 +14,7 @@ function openPage({ isAlone }: { isAlone: boolean }) {
     },
   };
   const page = { loads: false, listeners };
-  void whenCalm(server).then(() => (page.loads = true));
+  void whenServerSettled(server).then(() => (page.loads = true));
   const serve = () => {
     server.serving = true;
     for (const listener of [...listeners]) listener();

@@ -4,14 +4,14 @@
  */
 
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { viewsTurn } from '../../src/ui/room/viewsTurn.ts';
+import { waitForLoadingTurn } from '../../src/ui/room/loadingQueue.ts';
 
 const tabs: { finish(): void }[] = [];
 
 function openTab(sid: number) {
   const tab = { loads: false, finish: () => {}, fail: (_error: Error) => {} };
   const loading = new Promise<void>((finish, fail) => Object.assign(tab, { finish, fail }));
-  void viewsTurn(sid, () => loading).then(() => (tab.loads = true));
+  void waitForLoadingTurn(sid, () => loading).then(() => (tab.loads = true));
   tabs.push(tab);
   return tab;
 }
@@ -51,8 +51,8 @@ test('the visible tab does not wait for hidden ones', async () => {
   const visibility = vi.spyOn(document, 'visibilityState', 'get').mockReturnValue('hidden');
   openTab(1);
   visibility.mockRestore();
-  const inSight = openTab(2);
-  await expect.poll(() => inSight.loads).toBe(true);
+  const visible = openTab(2);
+  await expect.poll(() => visible.loads).toBe(true);
   expect(await waitingCount()).toBe(0);
 });
 

@@ -1,4 +1,4 @@
-/** What a phone keeps of a room across reloads: the secret behind its answers, and the last answer. */
+/** Keeps a phone's last answer, and the secret that identifies its answers, across reloads. */
 
 import type { GivenAnswer } from '../../room/audience/answerer.ts';
 import { CryptoRandom } from '../../platform/browser/worker/workerWorld.ts';
@@ -7,7 +7,7 @@ import { tryParseJson } from '../../events/fieldCodec.ts';
 import { SECRET_BYTES } from '../../room/membership/roomLink.ts';
 import { mayKeepData } from '../util/siteData.ts';
 
-export class PhoneMemory {
+export class AnswerStore {
   readonly secret: Uint8Array;
   #given: GivenAnswer | null;
   readonly #key: string;
@@ -24,7 +24,7 @@ export class PhoneMemory {
     return this.#given;
   }
 
-  remember(given: GivenAnswer | null): void {
+  save(given: GivenAnswer | null): void {
     this.#given = given;
     if (!mayKeepData()) return;
     localStorage.setItem(this.#key, JSON.stringify({ secret: toBase64Url(this.secret), given }));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Member, TabServerStatus } from '../../../src/room/membership/admin.ts';
-import { adviceFor } from '../../../src/ui/room/advice.ts';
-import { standingOf } from '../../../src/ui/room/standing.ts';
+import { describeHealth } from '../../../src/ui/room/healthMessage.ts';
+import { assessHealth } from '../../../src/ui/room/roomHealth.ts';
 import { epoch, sid, zxid } from '../../../src/core/wire/ids.ts';
 
 const looking: TabServerStatus = {
@@ -35,8 +35,8 @@ function voter(number: number, member: Partial<Member>): Member {
 
 const gone = { presence: 'absent', state: null, zxid: null } as const;
 
-const standing = (...voters: readonly Partial<Member>[]) =>
-  standingOf(
+const assess = (...voters: readonly Partial<Member>[]) =>
+  assessHealth(
     looking,
     voters.map((member, index) => voter(index + 1, member)),
     true,
@@ -44,48 +44,44 @@ const standing = (...voters: readonly Partial<Member>[]) =>
 
 describe('without a leader', () => {
   it('a quorum of present servers elects a leader', () => {
-    expect(standing({}, {}, gone)).toEqual({ kind: 'electing', hereCount: 2, quorumCount: 2 });
+    expect(assess({}, {}, gone)).toEqual({ kind: 'electing' });
   });
 
   it('another tab helps if a missing server’s data is in this browser, or if that server never had any', () => {
     const expected = {
       kind: 'lostQuorum',
-      hereCount: 1,
+      upCount: 1,
       missingCount: 1,
       remedy: { kind: 'openTab' },
     };
-    expect(standing({}, { ...gone, disk: 'here' }, { ...gone, disk: 'elsewhere' })).toEqual(
-      expected,
-    );
-    expect(standing({}, { ...gone, disk: 'none' }, { ...gone, disk: 'elsewhere' })).toEqual(
-      expected,
-    );
+    expect(assess({}, { ...gone, disk: 'here' }, { ...gone, disk: 'elsewhere' })).toEqual(expected);
+    expect(assess({}, { ...gone, disk: 'none' }, { ...gone, disk: 'elsewhere' })).toEqual(expected);
   });
 
   it('another tab does not help if the data of too many servers is in other browsers', () => {
     const away = { ...gone, disk: 'elsewhere' } as const;
-    expect(standing(away, away, away)).toEqual({
+    expect(assess(away, away, away)).toEqual({
       kind: 'lostData',
-      hereCount: 0,
+      upCount: 0,
       sids: [sid(1), sid(2), sid(3)],
     });
-    expect(standing({}, away, away)).toEqual({
+    expect(assess({}, away, away)).toEqual({
       kind: 'lostData',
-      hereCount: 1,
+      upCount: 1,
       sids: [sid(2), sid(3)],
     });
   });
 
   it('a running server that lost its data counts as missing', () => {
     const empty = { disk: 'here', zxid: zxid(-1n) } as const;
-    expect(standing({}, empty, empty)).toEqual({
+    expect(assess({}, empty, empty)).toEqual({
       kind: 'lostData',
-      hereCount: 1,
+      upCount: 1,
       sids: [sid(2), sid(3)],
     });
-    expect(standing({}, empty, { ...gone, disk: 'here' })).toEqual({
+    expect(assess({}, empty, { ...gone, disk: 'here' })).toEqual({
       kind: 'lostQuorum',
-      hereCount: 1,
+      upCount: 1,
       missingCount: 1,
       remedy: { kind: 'openTab' },
     });
@@ -95,18 +91,43 @@ describe('without a leader', () => {
     ['stopped', { state: null, zxid: null }],
     ['frozen in this browser', { presence: 'silent' }],
   ] as const)('a server that is %s must be resumed, since its seat is taken', (_how, stalled) => {
-    const found = standing({}, stalled, { ...gone, disk: 'elsewhere' });
-    expect(found).toMatchObject({ hereCount: 1, remedy: { kind: 'resume', sids: [sid(2)] } });
-    expect(adviceFor(found, null)?.sentences).toContain(
-      'Go to the tab of server 2, which is stopped or frozen, and start it again.',
+    const found = assess({}, stalled, { ...gone, disk: 'elsewhere' });
+    expect(found).toMatchObject({ upCount: 1, remedy: { kind: 'resume', sids: [sid(2)] } });
+    expect(describeHealth(found, looking)?.detail).toBe(
+      'Server 2 is stopped or frozen. Bring it back to reach 2 of 3.',
     );
   });
 
   it('a link that cannot vote is not offered another tab', () => {
     const free = { ...gone, disk: 'none' } as const;
-    const found = standingOf(looking, [voter(1, {}), voter(2, free), voter(3, free)], false);
+    const found = assessHealth(looking, [voter(1, {}), voter(2, free), voter(3, free)], false);
     expect(found).toMatchObject({ remedy: { kind: 'askHost' } });
-    expect(adviceFor(found, null)?.action).toBeNull();
+    expect(describeHealth(found, looking)?.detail).toContain('Ask the person who invited you');
+  });
+});
+
+describe('the headline of a server without a quorum', () => {
+  const free = { ...gone, disk: 'none' } as const;
+
+  it.each([
+    [3, 'Open one more to reach a quorum: 2 of 3.'],
+    [5, 'Open two more to reach a quorum: 3 of 5.'],
+    [7, 'Open three more to reach a quorum: 4 of 7.'],
+  ])('welcomes the user to a new room of %i, and reports no trouble', (count, detail) => {
+    const servers = Array.from({ length: count }, (_, index) => sid(index + 1));
+    const health = assess({}, ...servers.slice(1).map(() => free));
+    expect(describeHealth(health, { ...looking, sid: sid(1), servers })).toEqual({
+      title: 'This tab is server 1.',
+      detail,
+      why: expect.stringContaining('majority') as string,
+    });
+  });
+
+  it('says that the quorum is gone once the server has had a leader', () => {
+    expect(describeHealth(assess({}, gone, gone), { ...looking, epoch: epoch(1) })).toMatchObject({
+      title: 'No quorum.',
+      detail: '1 of 3 servers can vote. Open one more to resume reads and writes.',
+    });
   });
 });
 
@@ -114,7 +135,8 @@ describe('a server whose data was deleted', () => {
   const actionWith = (second: Partial<Member>, third: Partial<Member>) => {
     const self = voter(1, { isSelf: true, disk: 'elsewhere', state: null });
     const members = [self, voter(2, second), voter(3, third)];
-    return adviceFor(standingOf({ ...looking, stopped: 'Failed.' }, members, true), null)?.action;
+    const health = assessHealth({ ...looking, stopped: 'Failed.' }, members, true);
+    return describeHealth(health, looking)?.trouble?.action;
   };
 
   it('can start again if the voters of other browsers are a quorum, present or not', () => {

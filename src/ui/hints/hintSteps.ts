@@ -1,0 +1,149 @@
+/** The hints for a newcomer: their order, their text, and when the room shows that they were followed. Pure. */
+
+import { majorityOf } from '../../events/membership.ts';
+import type { Member } from '../../room/membership/admin.ts';
+
+/** These names are stored in `tabkeeper.tour`. */
+export type StepName = 'company' | 'replicated' | 'succession' | 'return' | 'cutOff';
+
+export interface HintText {
+  readonly title: string;
+  readonly text: string;
+  readonly action?: 'openTab' | 'showCreate' | 'learn';
+}
+
+export interface RoomView {
+  readonly members: readonly Member[];
+  readonly mayInjectFaults: boolean;
+  /** Whether the server runs in a frame of this tab. */
+  readonly isInFrame: (sid: number) => boolean;
+}
+
+export const FINAL_HINT: HintText = {
+  title: 'That’s the basics',
+  text: 'The lessons show why it works, one idea at a time.',
+  action: 'learn',
+};
+
+export function listSteps(voterCount: number, mayInjectFaults: boolean): readonly StepName[] {
+  return [
+    'company',
+    'replicated',
+    ...(voterCount > 1 ? (['succession', 'return'] as const) : []),
+    ...(mayInjectFaults ? (['cutOff'] as const) : []),
+  ];
+}
+
+const isVoter = ({ kind }: Member): boolean => kind === 'participant';
+const isServing = ({ presence, serving }: Member): boolean => presence === 'here' && serving;
+/** A silent or cut-off server may still be running. */
+const isDown = ({ presence, state }: Member): boolean =>
+  presence === 'here' ? state === null : presence !== 'silent' && presence !== 'cutOff';
+
+export const findLeader = (members: readonly Member[]): Member | undefined =>
+  members.find((member) => isServing(member) && member.state === 'LEADING');
+
+/** The voters that have been in the room and are not serving now. */
+const listMissing = (members: readonly Member[]): readonly Member[] =>
+  members.filter((member) => isVoter(member) && member.disk !== 'none' && !isServing(member));
+
+/** How many more servers must start before the room can lose one and keep its quorum. */
+function countNeeded(members: readonly Member[]): number {
+  const voters = members.filter(isVoter);
+  // A single voter cannot be spared, so there an observer will do.
+  const servingCount = (voters.length === 1 ? members : voters).filter(isServing).length;
+  return Math.max(0, majorityOf(voters.length) + 1 - servingCount);
+}
+
+/** The steps that the members show to be done. `previousLeader` is the leader at the last call. */
+export function findDoneSteps(
+  members: readonly Member[],
+  previousLeader: bigint | null,
+  done: readonly string[],
+): readonly StepName[] {
+  if (findLeader(members) === undefined) return [];
+  const isLeaderReplaced = members.some((each) => each.sid === previousLeader && isDown(each));
+  const isEveryoneBack = done.includes('succession') && listMissing(members).length === 0;
+  return [
+    ...(countNeeded(members) === 0 ? (['company'] as const) : []),
+    ...(isLeaderReplaced ? (['succession'] as const) : []),
+    ...(isEveryoneBack ? (['return'] as const) : []),
+  ];
+}
+
+export function describeStep(step: StepName, room: RoomView): HintText {
+  const { members } = room;
+  const hasOneVoter = members.filter(isVoter).length === 1;
+  switch (step) {
+    case 'company':
+      return hasOneVoter
+        ? {
+            title: 'Add a second server',
+            text: 'It joins as an observer and copies the data.',
+            action: 'openTab',
+          }
+        : SPARE_SERVER_HINT;
+    case 'replicated':
+      return {
+        title: 'Create a znode',
+        text: 'Watch it reach the log of every server.',
+        action: 'showCreate',
+      };
+    case 'succession':
+      return countNeeded(members) > 0 ? SPARE_SERVER_HINT : describeClosingLeader(room);
+    case 'return':
+      return describeReturn(listMissing(members)[0]);
+    case 'cutOff':
+      return {
+        title: 'Cut a server off',
+        text: hasOneVoter
+          ? 'Use the observer’s ⋯ menu. The leader keeps serving.'
+          : 'Use its ⋯ menu. Only the majority keeps serving.',
+      };
+  }
+}
+
+const SPARE_SERVER_HINT: HintText = {
+  title: 'Start one more server',
+  text: 'Then the room can lose one and keep its quorum.',
+};
+
+function describeClosingLeader({ members, mayInjectFaults, isInFrame }: RoomView): HintText {
+  const leader = findLeader(members);
+  const sid = Number(leader?.sid);
+  if (isInFrame(sid)) {
+    return {
+      title: 'Close the leader',
+      text: `Choose Close in server ${sid}’s ⋯ menu, and watch the election.`,
+    };
+  }
+  // Closing this tab would also close its frames, and another browser's tab is out of reach.
+  const canCloseTab = leader?.isSelf
+    ? !members.some((member) => isInFrame(Number(member.sid)))
+    : leader?.disk === 'here';
+  if (!canCloseTab && mayInjectFaults) {
+    return {
+      title: 'Crash the leader',
+      text: `Choose Crash in server ${sid}’s ⋯ menu, and watch the election.`,
+    };
+  }
+  return {
+    title: 'Close the leader',
+    text: leader?.isSelf
+      ? 'That is this tab. Close it, and continue in another one.'
+      : `Close the tab of server ${sid}, and watch the election.`,
+  };
+}
+
+function describeReturn(missing: Member | undefined): HintText {
+  if (missing === undefined) {
+    return { title: 'Bring a server back', text: 'Close one, reopen it and watch it catch up.' };
+  }
+  return {
+    title: `Bring server ${missing.sid} back`,
+    text:
+      missing.presence === 'here'
+        ? 'Start it again and watch its log catch up.'
+        : 'Reopen it and watch its log catch up.',
+  };
+}

@@ -1,0 +1,59 @@
+<!-- The QR code of an invite link. A click makes it fill the window, so that the back row can scan it. -->
+<script lang="ts">
+  import { renderSVG } from 'uqr';
+
+  interface Props {
+    text: string;
+  }
+
+  const { text }: Props = $props();
+
+  let isEnlarged = $state(false);
+</script>
+
+<button
+  class={{ isEnlarged }}
+  aria-expanded={isEnlarged}
+  onclick={() => (isEnlarged = !isEnlarged)}
+>
+  <span class="code" role="img" aria-label="QR code of the link">
+    <!-- eslint-disable-next-line svelte/no-at-html-tags -- the library's SVG contains only shapes, never the text -->
+    {@html renderSVG(text, { border: 2 })}
+  </span>
+  <span class="muted small">{isEnlarged ? 'Click to go back' : 'Click to enlarge'}</span>
+</button>
+
+<style>
+  button {
+    flex-direction: column;
+    align-self: start;
+    padding: 0;
+    border: 0;
+    box-shadow: none;
+    font-weight: inherit;
+    cursor: zoom-in;
+  }
+
+  .code {
+    display: grid;
+    width: 16rem;
+    aspect-ratio: 1;
+    overflow: hidden;
+    border-radius: var(--radius);
+  }
+
+  .isEnlarged {
+    position: fixed;
+    inset: 0;
+    z-index: 1;
+    width: 100%;
+    height: 100%;
+    border-radius: 0;
+    outline: none;
+    cursor: zoom-out;
+  }
+
+  .isEnlarged .code {
+    width: min(100vw - 2rem, 100dvh - 3.5rem);
+  }
+</style>

@@ -1,0 +1,115 @@
+<!-- A room's cluster view, with the controls that start and close servers, and the current hint. -->
+<script lang="ts">
+  import AppWindow from '@lucide/svelte/icons/app-window';
+  import X from '@lucide/svelte/icons/x';
+  import type { ServerView } from '../../events/serverViews.ts';
+  import RoomClusterView from '../cluster/RoomClusterView.svelte';
+  import type { SeatAction } from '../cluster/types.ts';
+  import type { MenuItem } from '../design/menuItems.ts';
+  import Quiz from '../explain/Quiz.svelte';
+  import HintCard from '../hints/HintCard.svelte';
+  import type { Hints } from '../hints/hints.svelte.ts';
+  import type { ClusterState } from '../state/clusterState.svelte.ts';
+  import BridgeList from './BridgeList.svelte';
+  import { spellNumber } from './healthMessage.ts';
+  import type { RoomState } from './roomState.svelte.ts';
+  import { isSeatFree } from './serverFrames.svelte.ts';
+
+  interface Props {
+    room: RoomState;
+    cluster: ClusterState;
+    hints: Hints;
+    /** Moves the focus to the button that creates a znode. */
+    onshowcreate: () => void;
+  }
+
+  const { room, cluster, hints, onshowcreate }: Props = $props();
+
+  const { server, frames } = $derived(room);
+  const mayOpenSeats = $derived(server.right !== 'watch' && cluster.playhead.isLive);
+  /** Seats whose tab was closed are left out: their cards offer to reopen them. */
+  const unusedSids = $derived(
+    room.members
+      .filter((member) => isSeatFree(member) && member.presence === 'absent')
+      .map(({ sid }) => Number(sid))
+      .filter((sid) => frames.stateOf(sid) === null),
+  );
+  const hint = $derived(room.message === null ? hints.current : null);
+
+  function seatActionOf(view: ServerView): SeatAction | null {
+    if (!mayOpenSeats || !isSeatFree(view)) return null;
+    const { sid } = view;
+    const frame = frames.stateOf(sid);
+    const isPrimary = room.message !== null;
+    if (frame === 'closed') {
+      return { label: 'Reopen', isPrimary, testid: 'open-frame', onselect: () => frames.open(sid) };
+    }
+    if (frame !== null) return null;
+    const label = view.presence === 'absent' ? 'Open in a new tab' : 'Reopen';
+    return { label, isPrimary, testid: 'open-tab', href: `${server.shareUrl}&sid=${sid}` };
+  }
+
+  function menuItemsOf(view: ServerView): readonly MenuItem[] {
+    if (!mayOpenSeats) return [];
+    const { sid } = view;
+    const frame = frames.stateOf(sid);
+    if (frame === 'starting' || frame === 'running') {
+      const description = 'Like closing its tab';
+      const onselect = (): void => frames.close(sid);
+      return [{ label: 'Close', description, icon: X, testid: 'close-frame', onselect }];
+    }
+    if (!isSeatFree(view)) return [];
+    return frame === 'closed'
+      ? [{ label: 'Open in a new tab', href: `${server.shareUrl}&sid=${sid}`, target: '_blank' }]
+      : [{ label: 'Run in this window', icon: AppWindow, onselect: () => frames.open(sid) }];
+  }
+
+  function openUnusedSeats(): void {
+    for (const sid of unusedSids) frames.open(sid);
+  }
+</script>
+
+{#snippet hintCard()}
+  {#if hint !== null}
+    <HintCard {hint} {hints} roomUrl={server.shareUrl} {onshowcreate} />
+  {/if}
+{/snippet}
+
+<RoomClusterView
+  {cluster}
+  {server}
+  members={room.members}
+  {seatActionOf}
+  {menuItemsOf}
+  corner={hint === null ? undefined : hintCard}
+/>
+{#if mayOpenSeats && unusedSids.length > 0}
+  <p class="muted">
+    <span>Want to see them all at once?</span>
+    <button class="link" onclick={openUnusedSeats} data-testid="run-in-window">
+      {unusedSids.length === 1
+        ? `Run server ${unusedSids[0]} in this window`
+        : `Run the other ${spellNumber(unusedSids.length)} in this window`}
+    </button>
+  </p>
+{/if}
+<BridgeList {server} />
+<Quiz {cluster} />
+
+<style>
+  p {
+    flex: none;
+    padding: var(--space-1) var(--space-4) var(--space-3);
+    text-align: center;
+  }
+
+  @container (max-width: 32rem) {
+    p {
+      padding-bottom: var(--space-1);
+    }
+
+    span {
+      display: none;
+    }
+  }
+</style>

@@ -1,0 +1,72 @@
+<!-- The one notice below a room's headline: the most serious problem, if there is any. -->
+<script lang="ts">
+  import { onMount } from 'svelte';
+  import { watchWebRtcRefusal } from '../../platform/browser/net/webRtcRefusal.ts';
+  import Notice from '../design/Notice.svelte';
+  import { FRONT_URL, NEW_ROOM_HASH } from '../util/pageUrl.ts';
+  import RoomServerNotice from './RoomServerNotice.svelte';
+  import type { RoomState } from './roomState.svelte.ts';
+
+  interface Props {
+    room: RoomState;
+    signallingUrl: string | null;
+    isFirstVisit: boolean;
+  }
+
+  const { room, signallingUrl, isFirstVisit }: Props = $props();
+
+  let webRtcRefusal: string | null = $state(null);
+
+  const trouble = $derived(room.message?.trouble);
+  /** The user may be looking for data that is stored under another origin. */
+  const isUnknownRoom = $derived(
+    isFirstVisit &&
+      room.health.kind === 'lostQuorum' &&
+      room.members.every(({ isSelf, presence }) => isSelf || presence === 'absent'),
+  );
+
+  onMount(() => watchWebRtcRefusal((refusal) => (webRtcRefusal = refusal)));
+</script>
+
+<div>
+  {#if trouble !== undefined}
+    <Notice tone="danger">
+      {trouble.text}
+      {#snippet actions()}
+        {#if trouble.action === 'start'}
+          <button class="small" onclick={() => room.server.start()}>Start it again</button>
+        {:else}
+          <a class="button small" href={FRONT_URL + NEW_ROOM_HASH}>Open a new room</a>
+        {/if}
+      {/snippet}
+    </Notice>
+  {:else if room.frames.failure !== null}
+    <Notice tone="danger" ondismiss={() => (room.frames.failure = null)} data-testid="frame-failed">
+      <strong>Server {room.frames.failure.sid} could not start in this window.</strong>
+      {room.frames.failure.reason}
+    </Notice>
+  {:else if webRtcRefusal !== null}
+    <Notice tone="danger" data-testid="webrtc-refused">
+      The browser allows this tab no more WebRTC connections ({webRtcRefusal}). If peer links are
+      slow or missing, close the tab and open the room’s link again.
+    </Notice>
+  {:else if room.roomServerProblem !== null && !room.isRoomServerNoticeDismissed}
+    <RoomServerNotice
+      url={signallingUrl}
+      problem={room.roomServerProblem}
+      ondismiss={() => (room.isRoomServerNoticeDismissed = true)}
+    />
+  {:else if isUnknownRoom}
+    <Notice data-testid="unknown-room">
+      Expecting data? This browser has none for this room at
+      <span translate="no">{location.origin}</span>. Open the link at the address and port where it
+      was written.
+    </Notice>
+  {/if}
+</div>
+
+<style>
+  div > :global(*) {
+    margin: 0 var(--space-4) var(--space-2);
+  }
+</style>

@@ -1,0 +1,39 @@
+<!-- Shown while the room server cannot be used. Says who can still join, which address was tried, and what to check. -->
+<script lang="ts">
+  import { NOT_ALLOWED } from '../../room/session/webSocketSignalling.ts';
+  import { NO_ANSWER_REASON, UNREACHABLE_REASON } from '../../room/transport/relayConnection.ts';
+  import Notice from '../design/Notice.svelte';
+  import { docsUrl } from '../util/pageUrl.ts';
+  import { isLocalHost } from './localNetwork.ts';
+
+  interface Props {
+    /** The room server's address, or null if this site has none. */
+    url: string | null;
+    /** A clause that says what went wrong. */
+    problem: string;
+    pageHost?: string;
+    ondismiss?: () => void;
+  }
+
+  const { url, problem, pageHost = location.hostname, ondismiss }: Props = $props();
+</script>
+
+<Notice {ondismiss} data-testid="room-server-away">
+  <strong>Only tabs of this browser can join.</strong>
+  {#if url === null}
+    This site has no room server.
+    <a href={docsUrl('hosting')} target="_blank">Host your own</a>
+  {:else}
+    Others need the room server at <code translate="no">{url}</code>, but {problem}. This tab keeps
+    trying.
+    {#if problem === NO_ANSWER_REASON || problem === UNREACHABLE_REASON}
+      A proxy in between must allow WebSockets.
+      {#if isLocalHost(new URL(url).hostname) && !isLocalHost(pageHost)}
+        Chrome and Edge ask before a public page may connect to your local network: allow it when
+        asked, or in this site’s settings. The page must use HTTPS.
+      {/if}
+    {:else if problem.startsWith(NOT_ALLOWED)}
+      An HTTPS page needs an HTTPS room server.
+    {/if}
+  {/if}
+</Notice>

@@ -1,0 +1,108 @@
+import { describe, expect, it } from 'vitest';
+import { sid } from '../../../src/core/wire/ids.ts';
+import type { Member } from '../../../src/room/membership/admin.ts';
+import {
+  describeStep,
+  findDoneSteps,
+  listSteps,
+  type RoomView,
+} from '../../../src/ui/hints/hintSteps.ts';
+
+const down = { state: null, serving: false } as const;
+const leader = { state: 'LEADING' } as const;
+const follower = {};
+const looking = { state: 'LOOKING', serving: false } as const;
+const closed = { ...down, presence: 'closed' } as const;
+const unused = { ...down, presence: 'absent', disk: 'none' } as const;
+
+/** The first member is this tab's server. */
+const room = (...members: readonly Partial<Member>[]): readonly Member[] =>
+  members.map((member, index) => ({
+    sid: sid(index + 1),
+    kind: 'participant',
+    isSelf: index === 0,
+    disk: 'here',
+    presence: 'here',
+    state: 'FOLLOWING',
+    serving: true,
+    zxid: null,
+    loggedZxid: null,
+    epoch: null,
+    clientCount: 0,
+    link: null,
+    ...member,
+  }));
+
+const view = (members: readonly Member[], rest: Partial<RoomView> = {}): RoomView => ({
+  members,
+  mayInjectFaults: true,
+  isInFrame: () => false,
+  ...rest,
+});
+
+it('leaves out the steps that a room or a link does not allow', () => {
+  expect(listSteps(3, true)).toHaveLength(5);
+  expect(listSteps(1, true)).toEqual(['company', 'replicated', 'cutOff']);
+  expect(listSteps(3, false)).not.toContain('cutOff');
+});
+
+describe('starting servers is done', () => {
+  it('when the room can lose one and keep its quorum', () => {
+    expect(findDoneSteps(room(follower, leader, unused), null, [])).toEqual([]);
+    expect(findDoneSteps(room(follower, leader, looking), null, [])).toEqual([]);
+    expect(findDoneSteps(room(follower, leader, follower), null, [])).toEqual(['company']);
+  });
+
+  it('with an observer only if the room has one voter', () => {
+    const observer = { kind: 'observer', state: 'OBSERVING' } as const;
+    expect(findDoneSteps(room(leader), null, [])).toEqual([]);
+    expect(findDoneSteps(room(leader, observer), null, [])).toEqual(['company']);
+    expect(findDoneSteps(room(follower, leader, unused, observer), null, [])).toEqual([]);
+  });
+});
+
+describe('closing the leader is done', () => {
+  it.each([
+    ['closed', closed],
+    ['crashed by a fault', down],
+  ])('when it was %s and has a successor', (_how, former) => {
+    expect(findDoneSteps(room(looking, looking, former), 3n, [])).toEqual([]);
+    expect(findDoneSteps(room(follower, leader, former), 3n, [])).toEqual(['succession']);
+  });
+
+  it('but not when a follower closes, or the leader is only silent', () => {
+    expect(findDoneSteps(room(follower, leader, closed), 2n, [])).toEqual([]);
+    expect(findDoneSteps(room(follower, leader, { presence: 'silent' }), 3n, [])).toEqual([]);
+  });
+});
+
+it('bringing the server back is done when every server that was in the room serves again', () => {
+  const isDone = (...members: readonly Partial<Member>[]): boolean =>
+    findDoneSteps(room(...members), 2n, ['succession']).includes('return');
+  expect(isDone(follower, leader, follower, closed, unused)).toBe(false);
+  expect(isDone(follower, leader, follower, looking, unused)).toBe(false);
+  expect(isDone(follower, leader, follower, follower, unused)).toBe(true);
+});
+
+describe('the hint to close the leader', () => {
+  const hint = (room: RoomView): string => describeStep('succession', room).text;
+
+  it('names its tab or its frame', () => {
+    const members = room(follower, follower, leader);
+    expect(hint(view(members))).toContain('Close the tab of server 3');
+    expect(hint(view(members, { isInFrame: (id) => id === 3 }))).toContain('Choose Close');
+  });
+
+  it('never closes the tab that runs the other servers, or one in another browser', () => {
+    const isInFrame = (id: number): boolean => id > 1;
+    expect(hint(view(room(leader, follower, follower)))).toContain('That is this tab');
+    expect(hint(view(room(leader, follower, follower), { isInFrame }))).toContain('Choose Crash');
+    const remote = { ...leader, disk: 'elsewhere' } as const;
+    expect(hint(view(room(follower, follower, remote)))).toContain('Choose Crash');
+  });
+
+  it('asks for another server first if the room would lose its quorum', () => {
+    const { title } = describeStep('succession', view(room(follower, leader, closed)));
+    expect(title).toBe('Start one more server');
+  });
+});
