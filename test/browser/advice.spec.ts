@@ -8,11 +8,14 @@ import { clearSiteData } from './harness/siteData.ts';
 
 const IN_TIME = { timeout: PATIENCE_MS };
 
-const banner = (page: Page) => page.getByTestId('standing');
+const standing = (page: Page) => page.getByTestId('standing');
 
 async function openAnotherTab(page: Page): Promise<Page> {
   const opened = page.context().waitForEvent('page');
-  await banner(page).getByRole('link', { name: 'Open another tab' }).click();
+  await page
+    .getByRole('link', { name: 'Open in a new tab' })
+    .and(page.locator('[href$="sid=2"]'))
+    .click();
   return opened;
 }
 
@@ -21,16 +24,20 @@ test('after all voters lose their site data, the suggested new room works', asyn
   appUrl,
 }) => {
   const context = await (await newProfile()).launch();
-  const { pages } = await openRoom(context, appUrl);
+  const { pages, url } = await openRoom(context, appUrl);
   const [first] = pages as [Page];
   await clearSiteData(first);
   for (const page of pages) {
-    await expect(banner(page).getByRole('link', { name: 'Open a new room' })).toBeVisible(IN_TIME);
-    await expect(banner(page)).not.toContainText('Reload');
+    await expect(standing(page).getByRole('link', { name: 'Open a new room' })).toBeVisible(
+      IN_TIME,
+    );
+    await expect(standing(page)).not.toContainText('Reload');
   }
+  // The room's key goes with its data.
+  expect(await first.evaluate(() => localStorage.getItem('tabkeeper.rooms'))).toBeNull();
 
-  await banner(first).getByRole('link', { name: 'Open a new room' }).click();
-  await first.getByTestId('open-room').click();
+  await standing(first).getByRole('link', { name: 'Open a new room' }).click();
+  await first.waitForURL((address) => address.hash.startsWith('#room=') && address.href !== url);
   await seated(first);
   for (const page of pages.slice(1)) await page.goto(first.url());
   await serving(first);
@@ -53,14 +60,14 @@ test('a server restarted after its data was deleted does not vote until it has s
   await two.waitForFunction(() => globalThis.tabkeeper?.status().stopped !== null);
   await expect(() => write(victim, '/kept', 'yes')).toPass(IN_TIME);
   await clearSiteData(victim);
-  await expect(banner(victim)).toContainText('it copies the data from the leader', IN_TIME);
+  await expect(standing(victim)).toContainText('it copies the data from the leader', IN_TIME);
 
   await one.evaluate(() => globalThis.tabkeeper?.stop());
   await two.evaluate(() => globalThis.tabkeeper?.start());
   await victim.getByRole('button', { name: 'Start it again' }).click();
   await victim.waitForFunction(() => globalThis.tabkeeper?.status().zxid === '0xffffffffffffffff');
-  await expect(banner(victim)).toContainText(
-    `Go to the tab of server ${await seated(one)}`,
+  await expect(standing(victim)).toContainText(
+    `Server ${await seated(one)} is stopped or frozen`,
     IN_TIME,
   );
   await one.getByRole('button', { name: 'Start it again' }).click();
@@ -92,7 +99,7 @@ test('a newcomer is told whose data is missing when the empty seats are reserved
   await sees(second, 1, 'closed');
 
   const newcomer = await openTab(fresh, url);
-  await expect(banner(newcomer)).toContainText(
+  await expect(standing(newcomer)).toContainText(
     'does not have the data of servers 1 and 3',
     IN_TIME,
   );

@@ -15,7 +15,7 @@ const PHONE = { viewport: { width: 390, height: 844 }, permissions: ['microphone
 /** Returns the invite link for phones from the speaker's page. */
 async function invite(speaker: Page): Promise<string> {
   await speaker.getByTestId('share').click();
-  await speaker.getByTestId('invite-hall').check();
+  await speaker.getByTestId('invite-audience').check();
   const link = await speaker.getByTestId('room-link').inputValue();
   await speaker.getByRole('button', { name: 'Close', exact: true }).click();
   return link;
@@ -56,8 +56,8 @@ test('phones guess the next leader, and are connected after the leader’s tab c
   expect(link).not.toMatch(/control=|vote=/);
   const phones = [await openPhone(browser, link), await openPhone(browser, link)] as const;
   const [one, two] = phones;
-  const hall = speaker.getByTestId('hall');
-  await expect(hall).toContainText('2 phones connected');
+  const panel = speaker.getByTestId('speaker');
+  await expect(panel).toContainText('2 phones connected');
 
   await speaker.getByRole('button', { name: 'Ask something else' }).click();
   await speaker.getByRole('textbox', { name: 'Question' }).fill('Is this a server?');
@@ -65,17 +65,17 @@ test('phones guess the next leader, and are connected after the leader’s tab c
   await expect(one.getByTestId('audience-question')).toContainText('Is this a server?');
   await answer(one, 'Yes');
   await answer(two, 'No');
-  const news = hall.getByTestId('hall-news');
-  await expect(news).toContainText('2 answers');
+  const pollStatus = panel.getByTestId('poll-status');
+  await expect(pollStatus).toContainText('2 answers');
   await speaker.screenshot({ path: testInfo.outputPath('speaker-question.png') });
   await one.screenshot({ path: testInfo.outputPath('phone-question.png') });
   expect(await findViolations(one, 'body')).toEqual([]);
-  expect(await findViolations(speaker, '[data-testid="hall"]')).toEqual([]);
+  expect(await findViolations(speaker, '[data-testid="speaker"]')).toEqual([]);
   // A phone keeps its answer across a reload.
   await one.reload();
   await expect(option(one, 'Yes')).toHaveAttribute('aria-pressed', 'true');
-  await speaker.getByRole('button', { name: 'No is right' }).click();
-  await expect(one.getByTestId('verdict')).toHaveText('Not this time. It is: No.');
+  await speaker.getByRole('button', { name: 'Mark as correct: No' }).click();
+  await expect(one.getByTestId('verdict')).toHaveText('Not this time. The answer is: No.');
   await expect(two.getByTestId('verdict')).toHaveText('You were right!');
   expect(await findViolations(one, 'body')).toEqual([]);
 
@@ -84,15 +84,15 @@ test('phones guess the next leader, and are connected after the leader’s tab c
   const names = await one.getByRole('group').getByRole('button').allTextContents();
   expect(names).toHaveLength(2);
   await Promise.all(phones.map((phone, index) => answer(phone, names[index] ?? '')));
-  await expect(news).toContainText('2 answers');
+  await expect(pollStatus).toContainText('2 answers');
   await closeTab(leader);
   const verdicts = phones.map((phone) => phone.getByTestId('verdict'));
   for (const verdict of verdicts) await expect(verdict).toBeVisible();
   const texts = await Promise.all(verdicts.map((verdict) => verdict.textContent()));
   expect(texts.filter((text) => text === 'You were right!')).toHaveLength(1);
-  await expect(hall.getByTestId('answer-bars')).toContainText('✓');
+  await expect(panel.getByTestId('answer-bars')).toContainText('Correct');
   for (const phone of phones) {
-    await expect(phone.getByTestId('audience-state')).toContainText('You read from server');
+    await expect(phone.getByTestId('audience-state')).toContainText('Connected to server');
   }
   await two.getByRole('button', { name: 'Add one' }).click();
   await expect(one.getByTestId('counter')).toHaveText('1');

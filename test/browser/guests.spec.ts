@@ -117,7 +117,7 @@ test('the user admits a cross-site page once for the lifetime of the tab', async
   const written = writeAs(guest, rooms, '/greeting');
   const question = room.getByRole('dialog');
   await expect(question).toContainText(site.origin);
-  await question.getByRole('button', { name: 'Let it in' }).click();
+  await question.getByRole('button', { name: 'Allow', exact: true }).click();
   expect(await written).toBe('from the guest');
   expect(await readIn(room, '/greeting')).toBe('from the guest');
 
@@ -158,7 +158,7 @@ test('a page that the user rejects gets no data, and the tab does not ask again'
 }) => {
   const tab = await open(guest, `${rooms}/${newLink(1)}`);
   const written = writeAs(guest, rooms, '/greeting');
-  await tab.getByRole('button', { name: 'Keep it out' }).click();
+  await tab.getByRole('button', { name: 'Don’t allow' }).click();
   expect(await written).toBe(
     `KeeperError: NoAuth: the tab does not allow connections from ${site.origin}`,
   );

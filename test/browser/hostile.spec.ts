@@ -105,9 +105,12 @@ test('seven servers keep serving with three of them closed, and stop with four',
   }).toPass({ timeout: PATIENCE_MS });
   const fourth = rest.find((page) => !closing.includes(page));
   await fourth?.close({ runBeforeUnload: true });
-  await expect(kept.getByTestId('standing')).toContainText('Waiting for 1 more server', {
-    timeout: PATIENCE_MS,
-  });
+  await expect(kept.getByTestId('standing')).toContainText(
+    'Open one more to resume reads and writes',
+    {
+      timeout: PATIENCE_MS,
+    },
+  );
   const back = await openTab(context, url);
   await serving(back);
   expect(await read(back, '/four')).toBe('of seven');
@@ -256,7 +259,7 @@ test('the page says that the room is over when only observers are left and the d
   const inTime = { timeout: PATIENCE_MS };
   await expect(standing(observer)).toHaveAttribute('data-standing', 'lostData', inTime);
   await expect(standing(observer)).toContainText(
-    'this browser does not have the data of servers 1, 2 and 3',
+    'This browser does not have the data of servers 1, 2 and 3',
   );
   const taker = await openTab(visitor, `${url}&sid=2`);
   expect(await seated(taker)).toBe(2);
@@ -266,10 +269,10 @@ test('the page says that the room is over when only observers are left and the d
     inTime,
   );
   for (const page of [observer, taker]) {
-    await expect(standing(page)).toContainText('0 servers that can vote are here', inTime);
+    await expect(standing(page)).toContainText('0 of 3 servers can vote', inTime);
   }
   await standing(observer).getByRole('link', { name: 'open a new room' }).click();
-  await expect(observer.getByTestId('open-room')).toBeVisible();
+  await expect(observer.getByTestId('my-sid')).toHaveText('Server 1');
   for (const context of [owner, visitor]) await context.close();
 });
 

@@ -70,9 +70,9 @@ test('two browsers connect behind a proxy with a path prefix, and every URL keep
   await first.getByTestId('share').click();
   await expect(first.getByTestId('room-link')).toHaveValue(url);
   await second.goto(proxy.url);
-  await second.getByRole('link', { name: 'Look into it in the inspector' }).click();
+  await second.getByTestId('to-inspect').click();
   await expect(second).toHaveURL(`${proxy.url}inspect.html`);
-  await expect(second.getByRole('heading').first()).toBeVisible();
+  await expect(second.getByRole('heading', { level: 1 })).toBeAttached();
   expect(proxy.strays).toEqual([]);
   for (const context of contexts) await context.close();
   await proxy.close();
@@ -89,7 +89,11 @@ test('a page that cannot reach its room server says where it looked, and that on
   await expect(note).toContainText('Only tabs of this browser can join');
   await expect(note).toContainText(`${proxy.url.replace('http', 'ws')}signal`);
   await expect(note).toContainText('A proxy in between');
-  await expect(page.getByTestId('standing')).toContainText('at the address and port');
+  // There is one notice at a time.
+  await expect(page.getByTestId('unknown-room')).toHaveCount(0);
+  await page.getByTestId('ring').waitFor();
+  await note.getByRole('button', { name: 'Dismiss' }).click();
+  await expect(page.getByTestId('unknown-room')).toContainText('at the address and port');
   await proxy.close();
 });
 
@@ -214,7 +218,7 @@ test('a tab reports that the browser allows no more WebRTC connections, and stil
   await linked(first, 2, 'broadcast');
   expect((await reasonsIn(second)).join()).toContain('close it and open the room’s link again');
   const note = second.getByTestId('webrtc-refused');
-  await expect(note).toContainText('This browser opens no more WebRTC connections for this tab');
+  await expect(note).toContainText('allows this tab no more WebRTC connections');
   await expect(note).toContainText('Cannot create so many PeerConnections');
   await expect(note).toContainText('close the tab and open the room’s link again');
   await expect(note).toBeInViewport({ ratio: 1 });
@@ -281,8 +285,7 @@ test('the room’s seats are drawn before the server code has loaded', async ({ 
     socket.connectToServer();
   });
   await page.goto(appUrl + newLink(5), { waitUntil: 'commit' });
-  // Excludes the circle on the timeline, which loads later.
-  const seats = page.locator('main svg circle[stroke-dasharray]');
+  const seats = page.getByTestId('empty-seat');
   await expect(seats).toHaveCount(5);
   await expect.poll(() => held.length).toBeGreaterThan(0);
   for (const route of held) await route.continue();

@@ -8,9 +8,12 @@ import { openRoom, read, write } from './harness/ensemble.ts';
 import { openTab, seated, serving } from './harness/room.ts';
 import { expect, test } from './harness/servers.ts';
 
-test('a user opens a room from the front page and copies its link', async ({ context, appUrl }) => {
+test('a user opens a room from the front page, copies its link, and finds it there again', async ({
+  context,
+  appUrl,
+}) => {
   const page = await openTab(context, appUrl);
-  await page.getByRole('radio', { name: /^1 alone/ }).check();
+  await page.getByLabel('Room size').selectOption({ label: '1 server' });
   await page.getByRole('button', { name: 'Open a room' }).click();
   expect((await serving(page)).state).toBe('LEADING');
   await expect(page.getByTestId('my-sid')).toHaveText('Server 1');
@@ -24,16 +27,19 @@ test('a user opens a room from the front page and copies its link', async ({ con
   const link = await page.evaluate(() => navigator.clipboard.readText());
   expect(link).toBe(await page.getByRole('textbox', { name: 'Room link' }).inputValue());
   expect(link).toMatch(/#room=[\w-]+&servers=1&key=[\w-]{22}&control=[\w-]{22}$/);
+
+  const front = await openTab(context, appUrl);
+  await expect(front.locator(`a[href="${link}"]`)).toBeVisible();
 });
 
-test('an invited audience observes, even while voting seats are free', async ({
+test('a tab that is invited to watch observes, even while voting seats are free', async ({
   context,
   appUrl,
 }) => {
   const page = await openTab(context, appUrl);
   await page.getByRole('button', { name: 'Open a room' }).click();
   await page.getByRole('button', { name: 'Invite' }).click();
-  await page.getByTestId('invite-observers').check();
+  await page.getByTestId('invite-watch').check();
   const link = await page.getByRole('textbox', { name: 'Room link' }).inputValue();
   expect(await seated(await openTab(context, link))).toBe(4);
 });
@@ -66,13 +72,13 @@ test('a user creates, edits and deletes a node, and other tabs show it', async (
 test('a watch set by a user fires once, and the page shows it', async ({ context, appUrl }) => {
   const { pages } = await openRoom(context, appUrl);
   const [first, second] = pages as [Page, Page, Page];
-  await createNode(first, '/door', 'shut');
+  await createNode(first, '/light', 'off');
   await first.getByRole('button', { name: 'Watch data' }).click();
   await expect(first.getByRole('button', { name: 'Watching data' })).toBeDisabled();
-  await second.evaluate(() => globalThis.tabkeeper?.client.setData('/door', 'open'));
-  await expect(first.getByTestId('fired-watches')).toContainText('NodeDataChanged /door');
-  await second.evaluate(() => globalThis.tabkeeper?.client.setData('/door', 'shut again'));
-  await expect(first.getByTestId('data')).toHaveValue('shut again');
+  await second.evaluate(() => globalThis.tabkeeper?.client.setData('/light', 'on'));
+  await expect(first.getByTestId('fired-watches')).toContainText('NodeDataChanged /light');
+  await second.evaluate(() => globalThis.tabkeeper?.client.setData('/light', 'off again'));
+  await expect(first.getByTestId('data')).toHaveValue('off again');
   await expect(first.getByTestId('fired-watches').getByRole('listitem')).toHaveCount(1);
 });
 

@@ -157,7 +157,7 @@ test('a bridge connects programs to the tabs, appears on the page, and can be re
     await client.close();
   }
   await expect(page.getByTestId('bridges')).toContainText(`ZooKeeper clients on ${hostname()}`);
-  await page.getByTestId('send-away').click();
+  await page.getByTestId('disconnect-bridge').click();
   await expect(page.getByTestId('bridges')).toBeHidden();
   await bridge.prints('has removed this bridge');
   expect(await bridge.ended).toBe(1);

@@ -103,7 +103,9 @@ test('the last remaining voter stops serving, and its page says what it is waiti
   await kept.waitForFunction(() => globalThis.tabkeeper?.status().serving === false, null, {
     timeout: PATIENCE_MS,
   });
-  await expect(kept.getByTestId('standing')).toContainText('Waiting for 1 more server');
+  await expect(kept.getByTestId('standing')).toContainText(
+    'Open one more to resume reads and writes',
+  );
   await serving(await openTab(context, url));
   await serving(kept);
   await expect(kept.getByTestId('standing')).not.toContainText('No quorum');

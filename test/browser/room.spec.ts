@@ -99,6 +99,6 @@ test('a tab reports that its link names a server that is already running', async
   await seated(await openTab(context, url));
   const second = await openTab(context, `${url}&sid=1`);
   await expect(second.locator('body')).toContainText('Server 1 is running in another tab');
-  await second.getByRole('link', { name: 'Take any free seat of this room' }).click();
+  await second.getByRole('link', { name: 'Take any free seat' }).click();
   expect(await seated(second)).toBe(2);
 });

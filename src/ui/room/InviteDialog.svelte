@@ -94,8 +94,8 @@
       </div>
       <p class="muted small">
         <strong role="status">{copyResult}</strong>
-        With any of these links, people can read and write znodes that have no ACL.
-        <a href={docsUrl('security#rights')} target="_blank">About rights</a>
+        Every link lets people read and write znodes, unless an ACL forbids it.
+        <a href={docsUrl('security#rights')} target="_blank" aria-label="More about rights">More</a>
       </p>
       {#if control !== null}
         <label class="check small">
