@@ -1,80 +1,69 @@
-/** The messages between clients and servers of a run, and which of them are on their way at a moment. Pure. */
+/** Records the messages between clients and servers, and finds those in flight at any position of the run. */
 
 import type { SegmentEvent } from '../../../lab/clientSegments.ts';
 import type { LabSegmentRecord } from '../../../lab/labMessages.ts';
 import type { RunPosition } from '../../../lab/playback.ts';
-import { hasReached } from '../runPosition.ts';
+import { countLeading, hasReached } from '../runPosition.ts';
 
-type Left = Extract<SegmentEvent, { type: 'left' }>;
-
-export interface ClientMessage extends Left {
+export interface ClientMessage extends Extract<SegmentEvent, { type: 'left' }> {
   readonly sent: RunPosition;
-  /** Null: it is under way at the end of what is recorded. */
+  /** Null if the message is still in flight at the end of the recording. */
   delivered: RunPosition | null;
 }
 
 interface Entry {
   readonly message: ClientMessage;
-  /** The oldest message that was under way when this one sent, by its position. */
+  /** Index of the oldest message that was in flight when this one was sent. */
   readonly oldest: number;
 }
 
+const isDelivered = (position: RunPosition, { delivered }: ClientMessage): boolean =>
+  delivered !== null && hasReached(position, delivered);
+
 export class ClientMessageLog {
-  /** In the order in which they sent. */
+  /** In the order of sending. */
   #entries: Entry[] = [];
-  readonly #underWay = new Map<number, ClientMessage>();
+  readonly #inFlight = new Map<number, ClientMessage>();
   #oldest = 0;
 
-  add(mail: readonly LabSegmentRecord[]): void {
-    for (const { event: news, eventCount, commandCount, timeMs } of mail) {
-      const position = { eventCount, commandCount, timeMs };
-      if (news.type === 'left') this.#leave({ ...news, sent: position, delivered: null });
+  add(segments: readonly LabSegmentRecord[]): void {
+    for (const { event, ...position } of segments) {
+      if (event.type === 'left') this.#append({ ...event, sent: position, delivered: null });
       else {
-        const message = this.#underWay.get(news.id);
+        const message = this.#inFlight.get(event.id);
         if (message !== undefined) message.delivered = position;
-        this.#underWay.delete(news.id);
+        this.#inFlight.delete(event.id);
       }
     }
   }
 
-  /** Forgets everything after that place. */
+  /** Forgets everything after `position`. */
   cut(position: RunPosition): void {
     const kept = this.#entries.filter(({ message }) => hasReached(position, message.sent));
     this.#entries = [];
-    this.#underWay.clear();
+    this.#inFlight.clear();
     this.#oldest = 0;
     for (const { message } of kept) {
-      const delivered =
-        message.delivered !== null && hasReached(position, message.delivered)
-          ? message.delivered
-          : null;
-      this.#leave({ ...message, delivered });
+      this.#append(isDelivered(position, message) ? message : { ...message, delivered: null });
     }
   }
 
-  /** Those that are on their way at that place, oldest first. */
+  /** The messages in flight at `position`, oldest first. */
   at(position: RunPosition): readonly ClientMessage[] {
-    let low = 0;
-    let high = this.#entries.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      const sent = this.#entries[middle]?.message.sent;
-      if (sent !== undefined && hasReached(position, sent)) low = middle + 1;
-      else high = middle;
-    }
+    const count = countLeading(this.#entries, ({ message }) => hasReached(position, message.sent));
     return this.#entries
-      .slice(this.#entries[low - 1]?.oldest ?? 0, low)
+      .slice(this.#entries[count - 1]?.oldest ?? 0, count)
       .map(({ message }) => message)
-      .filter(({ delivered }) => delivered === null || !hasReached(position, delivered));
+      .filter((message) => !isDelivered(position, message));
   }
 
-  #leave(message: ClientMessage): void {
+  #append(message: ClientMessage): void {
     for (;;) {
-      const delivered = this.#entries[this.#oldest]?.message.delivered ?? null;
-      if (delivered === null || !hasReached(message.sent, delivered)) break;
+      const oldest = this.#entries[this.#oldest];
+      if (oldest === undefined || !isDelivered(message.sent, oldest.message)) break;
       this.#oldest++;
     }
     this.#entries.push({ message, oldest: this.#oldest });
-    if (message.delivered === null) this.#underWay.set(message.id, message);
+    if (message.delivered === null) this.#inFlight.set(message.id, message);
   }
 }
