@@ -70,7 +70,7 @@ export async function goToPlace({ workerUrl, eventCount }) {
 }
 
 /** Times the first and the last of 100 futures in a new Worker. */
-export async function askFutures({ workerUrl, turn }) {
+export async function askFutures({ workerUrl, fault }) {
   const timed = (timeMs, command) => ({ timeMs, eventCount: Infinity, command });
   const setup = { participantCount: 3, observerCount: 0, seed: 7, pace: 'quick' };
   const run = {
@@ -98,7 +98,7 @@ export async function askFutures({ workerUrl, turn }) {
     };
     const argumentList = [
       { type: 'RAW', value: 1 },
-      { type: 'RAW', value: { run, position, turn, count: 100 } },
+      { type: 'RAW', value: { run, position, fault, count: 100 } },
       { type: 'HANDLER', name: 'proxy', value: port2 },
     ];
     worker.postMessage({ id: 'call', type: 'APPLY', path: ['futures'], argumentList }, [port2]);

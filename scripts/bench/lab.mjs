@@ -69,8 +69,8 @@ async function measureSeeking() {
     places[eventCount] = await page.evaluate(goToPlace, { workerUrl, eventCount });
   }
   const futures = {};
-  for (const turn of ['powerCut', 'leaderCrashes']) {
-    futures[turn] = await page.evaluate(askFutures, { workerUrl, turn });
+  for (const fault of ['powerCut', 'leaderCrashes']) {
+    futures[fault] = await page.evaluate(askFutures, { workerUrl, fault });
   }
   await close();
   return { places, futures };
@@ -156,13 +156,13 @@ printTable(
     ['the same seek again, ms', of(({ playing }) => playing.places[10_000].againMs), ''],
     ['seek to event 100,000, ms', of(({ playing }) => playing.places[100_000].firstMs), '1000'],
     ['the same seek again, ms', of(({ playing }) => playing.places[100_000].againMs), ''],
-    ...['powerCut', 'leaderCrashes'].flatMap((turn) => [
+    ...['powerCut', 'leaderCrashes'].flatMap((fault) => [
       [
-        `100 futures, ${turn}: the first, ms`,
-        of(({ playing }) => playing.futures[turn].firstMs),
+        `100 futures, ${fault}: the first, ms`,
+        of(({ playing }) => playing.futures[fault].firstMs),
         '',
       ],
-      [`100 futures, ${turn}: all, ms`, of(({ playing }) => playing.futures[turn].allMs), '2000'],
+      [`100 futures, ${fault}: all, ms`, of(({ playing }) => playing.futures[fault].allMs), '2000'],
     ]),
     ['frames per second, five servers under load', of(({ drawn }) => drawn.perSecond, 1), '60'],
     ...(process.platform === 'linux'

@@ -28,7 +28,7 @@ export type FutureFault = 'nothing' | 'leaderCrashes' | 'powerCut';
 export interface FuturesQuery {
   readonly run: Run;
   readonly position: RunPosition;
-  readonly turn: FutureFault;
+  readonly fault: FutureFault;
   readonly count: number;
 }
 
@@ -42,9 +42,9 @@ export interface Future {
 }
 
 /** Yields each future, and null between slices of work. */
-export function* simulateFutures(question: FuturesQuery): Generator<Future | null, void> {
-  if (question.turn === 'powerCut') yield* afterPowerCut(question);
-  else for (let index = 0; index < question.count; index++) yield* playFuture(question, index);
+export function* simulateFutures(query: FuturesQuery): Generator<Future | null, void> {
+  if (query.fault === 'powerCut') yield* afterPowerCut(query);
+  else for (let index = 0; index < query.count; index++) yield* playFuture(query, index);
 }
 
 /** Returns the salt that reseeds a future. It depends only on the index, so results are reproducible. */
@@ -66,14 +66,14 @@ function* afterPowerCut({ run, position, count }: FuturesQuery): Generator<Futur
   }
 }
 
-function* playFuture(question: FuturesQuery, index: number): Generator<Future | null, void> {
-  const { run, position, turn } = question;
+function* playFuture(query: FuturesQuery, index: number): Generator<Future | null, void> {
+  const { run, position, fault } = query;
   const { playback, write } = yield* replayTo(run, position);
   const { world } = playback;
   const { ensemble } = world;
   world.reroll(saltOf(index));
   const before = servingLeader(ensemble);
-  if (turn === 'leaderCrashes' && before !== null) {
+  if (fault === 'leaderCrashes' && before !== null) {
     world.inject({ verb: 'crash', servers: [Number(before)] });
   }
   const pauseMs = yield* measureLongestOutageMs(playback, {

@@ -6,40 +6,48 @@
 import { type Future, simulateFutures, type FuturesQuery } from './futures.ts';
 import { type WriteTiming, measureWriteTimings, type WriteTimingQuery } from './noReturn.ts';
 import { type RunOutcome, simulateRunOutcome } from './outcome.ts';
+import type { RunPosition } from './playback.ts';
 import { findViolations } from './rules/findViolations.ts';
 import type { Run } from './runText.ts';
 import { playScenes } from './scenes/scenes.ts';
 import { formatSharedRun, parseSharedRun } from './sharedRun.ts';
-import { compareTreesAtPosition } from './treeComparison.ts';
+import { type ServerTreeComparison, TreeReader } from './treeComparison.ts';
 
 export class LabTasks {
   readonly formatSharedRun = formatSharedRun;
   readonly parseSharedRun = parseSharedRun;
-  readonly treesAt = compareTreesAtPosition;
   readonly playScenes = playScenes;
   readonly findViolations = findViolations;
   readonly #defer: (task: () => void) => void;
   readonly #running = new Set<number>();
+  #trees: TreeReader | null = null;
 
   /** `defer` must run its task after the messages that are already queued, so that a cancellation is seen. */
   constructor(defer: (task: () => void) => void) {
     this.#defer = defer;
   }
 
-  futures(id: number, question: FuturesQuery, report: (future: Future) => void): Promise<void> {
-    return this.#run(id, simulateFutures(question), report);
+  futures(id: number, query: FuturesQuery, report: (future: Future) => void): Promise<void> {
+    return this.#run(id, simulateFutures(query), report);
   }
 
   writeTimings(
     id: number,
-    question: WriteTimingQuery,
+    query: WriteTimingQuery,
     report: (fate: WriteTiming) => void,
   ): Promise<void> {
-    return this.#run(id, measureWriteTimings(question), report);
+    return this.#run(id, measureWriteTimings(query), report);
   }
 
   outcome(id: number, run: Run, report: (outcome: RunOutcome) => void): Promise<void> {
     return this.#run(id, simulateRunOutcome(run), report);
+  }
+
+  /** Pass null for `run` to keep reading the previous one, which saves copying and replaying it. */
+  treesAt(run: Run | null, position: RunPosition): ServerTreeComparison {
+    if (run !== null) this.#trees = new TreeReader(run);
+    if (this.#trees === null) throw new Error('The first call of treesAt needs a run.');
+    return this.#trees.at(position);
   }
 
   /** Cancels a task. Its promise resolves before the next slice would run. */

@@ -27,10 +27,24 @@ const SYSTEM_PATH = '/zookeeper';
 
 const decoder = new TextDecoder();
 
-export function compareTreesAtPosition(run: Run, position: RunPosition): ServerTreeComparison {
-  const playback = new Playback(run, NO_LISTENER);
-  playback.playTo(position);
-  return compareServerTrees(playback.world.ensemble);
+/** Reads the trees at any position of one run. Only moving backwards replays the run from its start. */
+export class TreeReader {
+  readonly #run: Run;
+  #playback: Playback;
+
+  constructor(run: Run) {
+    this.#run = run;
+    this.#playback = new Playback(run, NO_LISTENER);
+  }
+
+  at(position: RunPosition): ServerTreeComparison {
+    const { eventCount, commandCount } = this.#playback.position;
+    if (position.eventCount < eventCount || position.commandCount < commandCount) {
+      this.#playback = new Playback(this.#run, NO_LISTENER);
+    }
+    this.#playback.playTo(position);
+    return compareServerTrees(this.#playback.world.ensemble);
+  }
 }
 
 export function compareServerTrees(ensemble: SimEnsemble): ServerTreeComparison {

@@ -5,11 +5,9 @@
 
 import { beforeEach, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
-import LabPage from '../../src/ui/lab/LabPage.svelte';
 import type { LabState } from '../../src/ui/lab/labState.svelte.ts';
 import { asking } from '../../src/ui/explain/guessState.svelte.ts';
-import { playedFutures, playedLab } from './harness/playedLab.ts';
-import { show } from './harness/shown.svelte.ts';
+import { showLab } from './harness/playedLab.ts';
 
 const question = page.getByTestId('guess');
 const answer = page.getByTestId('guess-answer');
@@ -20,8 +18,7 @@ beforeEach(() => {
 
 /** Shows the lab in slow playback, right after running the commands on serving servers. */
 async function showAfter(...commands: readonly string[]): Promise<LabState> {
-  const lab = playedLab();
-  show(LabPage, { lab, whatIf: playedFutures() });
+  const lab = await showLab();
   await lab.execute(null);
   lab.show(500);
   for (const command of commands) await lab.execute(command);

@@ -2,10 +2,9 @@
 
 import { expect, test } from 'vitest';
 import { page } from 'vitest/browser';
+import { createInitialRun } from '../../src/lab/initialRun.ts';
 import { playScenes, type ScriptScene } from '../../src/lab/scenes/scenes.ts';
-import LabPage from '../../src/ui/lab/LabPage.svelte';
-import { playedFutures, playedLab } from './harness/playedLab.ts';
-import { show } from './harness/shown.svelte.ts';
+import { playedLab, showLab } from './harness/playedLab.ts';
 
 const scene = (...lines: readonly string[]): ScriptScene =>
   lines.map((text) => ({ number: 0, kind: 'do', text }));
@@ -44,8 +43,7 @@ test('a request in flight is shown between its client and the server', async () 
   const { run, ends } = playWithAlice(scene('freeze 1', 'create Alice /hello 42'));
   const position = ends[1]?.position;
   if (position === undefined) throw new Error('expected two scene ends');
-  const lab = playedLab();
-  show(LabPage, { lab, whatIf: playedFutures(), isShared: true });
+  const lab = await showLab();
   await lab.open(run, undefined, { position, seenMs: position.timeMs });
   await expect.element(page.getByTestId('client-mark')).toHaveTextContent('Alice');
   const letters = page.getByTestId('letter');
@@ -59,9 +57,8 @@ test('a request in flight is shown between its client and the server', async () 
 });
 
 test('a single server serves without an election, and can be crashed', async () => {
-  const lab = playedLab();
-  show(LabPage, { lab, whatIf: playedFutures(), isShared: true });
-  await lab.restart({ participantCount: 1 });
+  const lab = await showLab();
+  await lab.open(createInitialRun({ participantCount: 1 }));
   lab.show(1_000);
   await expect.element(page.getByTestId('member')).toHaveTextContent('Running');
   await page.getByTestId('crash-leader').click();
@@ -69,27 +66,24 @@ test('a single server serves without an election, and can be crashed', async () 
 });
 
 test('with more servers, all of them appear in the message sequence', async () => {
-  const lab = playedLab();
-  show(LabPage, { lab, whatIf: playedFutures() });
+  const lab = await showLab();
   await expect.element(page.getByText('Server 3', { exact: true }).first()).toBeVisible();
-  await lab.restart({ participantCount: 5 });
+  await lab.open(createInitialRun({ participantCount: 5 }));
   lab.show(100);
   const lanes = page.getByTestId('sequence');
   await expect.element(lanes).toHaveTextContent('Server 5');
 });
 
 test('with more servers, playback continues at the chosen speed', async () => {
-  const lab = playedLab();
-  show(LabPage, { lab, whatIf: playedFutures() });
+  const lab = await showLab();
   await page.getByTestId('speed').selectOptions('real time');
-  await lab.restart({ participantCount: 5 });
+  await lab.open(createInitialRun({ participantCount: 5 }));
   await expect.element(page.getByTestId('speed')).toHaveDisplayValue('real time');
   expect(lab.cluster.playhead.slower).toBe(1);
 });
 
 test('messages sent over a cut link wait there, and continue when the link is healed', async () => {
-  const lab = playedLab();
-  show(LabPage, { lab, whatIf: playedFutures() });
+  const lab = await showLab();
   const waiting = (): number => page.getByTestId('message').elements().length;
   await expect.poll(() => lab.cluster.timeline.span?.toMs ?? 0).toBeGreaterThan(600);
   lab.show(600);

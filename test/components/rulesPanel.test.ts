@@ -1,85 +1,93 @@
-/** The rules panel describes a violation and compares the clients' replies with and without the rule. */
+/** "Break a rule" plays a run with and without a rule, and reports only what that run has shown. */
 
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { page } from 'vitest/browser';
 import { RULES } from '../../src/lab/rules/rules.ts';
-import type { Run } from '../../src/lab/runText.ts';
-import RulesPanel from '../../src/ui/lab/rules/RulesPanel.svelte';
-import { playedLab } from './harness/playedLab.ts';
-import { show } from './harness/shown.svelte.ts';
+import { parseRun } from '../../src/lab/runText.ts';
+import type { LabState } from '../../src/ui/lab/labState.svelte.ts';
+import { showLab } from './harness/playedLab.ts';
 
-const QUORUM = RULES.find(({ id }) => id === 'quorum');
+const headline = page.getByTestId('why-now');
+const violation = page.getByTestId('violation');
+const noViolation = page.getByTestId('no-violation');
+const firstSign = page.getByTestId('first-sign');
+const replies = page.getByTestId('side-by-side');
 
-/** Shows the panel beside a lab with all rules enabled. */
-function showPanel() {
-  const lab = playedLab();
-  const onopen = vi.fn((run: Run) => void lab.open(run));
-  const propsOf = () => ({
-    run: lab.run,
-    news: lab.clientEvents,
-    harms: lab.violations,
-    broken: lab.invariantViolations,
-    seenMs: lab.seenMs,
-    onopen,
-    onshow: (atMs: number) => lab.show(atMs),
-  });
-  const { change } = show(RulesPanel, propsOf());
-  return { lab, onopen, refresh: () => change(propsOf()), change };
+async function choose(ruleId: string): Promise<LabState> {
+  const lab = await showLab();
+  await page.getByTestId('break-a-rule').click();
+  await page.getByTestId(`rule-${ruleId}`).click();
+  return lab;
 }
 
-test('a rule is explained before it is disabled, and its run is played without it', async () => {
-  const { onopen } = showPanel();
-  expect(page.getByTestId('take-away').elements()).toEqual([]);
-  await page.getByTestId('rule').selectOptions('quorum');
-  await expect.element(page.getByTestId('rule-text')).toHaveTextContent(QUORUM?.text ?? '');
-  await page.getByTestId('take-away').click();
-  expect(onopen.mock.lastCall?.[0].setup.withoutRule).toBe('quorum');
-  await page.getByTestId('put-back').click();
-  expect(onopen.mock.lastCall?.[0].setup.withoutRule).toBeNull();
-});
+async function playToEnd(button: 'rule-on' | 'rule-off'): Promise<void> {
+  await page.getByTestId(button).click();
+  await expect.element(page.getByTestId(button)).toHaveAttribute('aria-pressed', 'true');
+  await page.getByTestId('to-outcome').click();
+}
 
-test('with the rule there is no violation, and the replies are listed', async () => {
-  const { refresh } = showPanel();
-  await page.getByTestId('rule').selectOptions('quorum');
-  await page.getByTestId('put-back').click();
-  const skip = page.getByTestId('to-outcome');
-  await expect.poll(() => (refresh(), skip.elements().length)).toBe(1);
-  await skip.click();
-  const unharmed = page.getByTestId('unharmed');
-  await expect.poll(() => (refresh(), unharmed.elements().length)).toBe(1);
+test('a rule is explained first, and the replies with and without it are compared', async () => {
+  const lab = await choose('quorum');
+  const text = RULES.find(({ id }) => id === 'quorum')?.text ?? 'no such rule';
+  await expect.element(page.getByTestId('rule-text')).toHaveTextContent(text);
+  expect(lab.run.setup.withoutRule).toBeNull();
+
+  await playToEnd('rule-off');
   await expect
-    .element(page.getByTestId('side-by-side'))
-    .toHaveTextContent(/Alice: create \/hello 42\s*no reply/);
+    .element(headline)
+    .toHaveTextContent(/An acknowledged write was lost.*breaks the rule/);
+  await expect.element(replies).toHaveTextContent(/create \/hello 42\s*done\s*not run yet/);
+
+  await playToEnd('rule-on');
+  await expect.element(noViolation).toBeVisible();
+  await expect.element(headline).toHaveTextContent('Every guarantee holds.');
+  await expect.element(replies).toHaveTextContent(/create \/hello 42\s*done\s*no reply/);
 });
 
-test('a violation is shown once playback reaches it, with a button that jumps to it', async () => {
-  const { lab, change } = showPanel();
-  const onshow = vi.fn();
-  const harm = {
-    kind: 'duplicateCreate',
-    client: 'bob',
-    timeMs: 900,
-    path: '/<b>lock</b>',
-    first: { client: 'alice', timeMs: 800 },
-  } as const;
-  change({ run: lab.run, harms: [harm], seenMs: 899, onshow });
-  expect(page.getByTestId('harm').elements()).toEqual([]);
-  change({ seenMs: 900 });
-  await expect
-    .element(page.getByTestId('harm'))
-    .toHaveTextContent(
-      'Alice created /<b>lock</b> at 800 ms. Bob created it too at 900 ms, and both were told that they succeeded.',
-    );
-  await page.getByRole('button', { name: 'Show this moment' }).click();
-  expect(onshow).toHaveBeenCalledWith(900);
+test.each(['rule-on', 'rule-off'] as const)(
+  'a rule that was never tried has no verdict, after %s for another rule',
+  async (button) => {
+    await choose('quorum');
+    await playToEnd(button);
+    await expect.element(button === 'rule-on' ? noViolation : violation).toBeVisible();
+    await page.getByTestId('all-rules').click();
+    await page.getByTestId('rule-flush').click();
+    await expect.element(page.getByTestId('rule-text')).toHaveTextContent('flushing');
+    const verdicts = [violation, noViolation, firstSign, replies];
+    expect(verdicts.flatMap((each) => each.elements())).toEqual([]);
+  },
+);
+
+test('a broken invariant and a violation each appear when playback reaches them', async () => {
+  const lab = await choose('quorum');
+  await page.getByTestId('rule-off').click();
+  await expect.element(page.getByTestId('to-outcome')).toBeVisible();
+  lab.show(405);
+  await expect.poll(() => lab.invariantViolations.length).toBeGreaterThan(0);
+  expect(firstSign.elements()).toEqual([]);
+  lab.show(1_100);
+  await expect.element(firstSign).toHaveTextContent('Server 3 commits');
+  await expect.poll(() => lab.violations.length).toBeGreaterThan(0);
+  expect(violation.elements()).toEqual([]);
+
+  await page.getByTestId('to-outcome').click();
+  await violation.getByRole('button', { name: 'Show this moment' }).click();
+  expect(lab.cluster.playhead.momentMs).toBe(lab.violations[0]?.timeMs);
+  await expect.element(headline).toHaveTextContent('write was lost');
+  lab.show(405);
+  await expect.element(headline).not.toHaveTextContent('write was lost');
 });
 
-test('a broken invariant is shown before a client observes a violation', async () => {
-  const { lab, change } = showPanel();
-  const broken = [{ timeMs: 301, text: 'Server 1 acknowledges what is not on its disk.' }];
-  change({ run: lab.run, broken, seenMs: 300 });
-  const sign = page.getByTestId('first-sign');
-  expect(sign.elements()).toEqual([]);
-  change({ seenMs: 301 });
-  await expect.element(sign).toHaveTextContent('Server 1 acknowledges what is not on its disk.');
+test('markup in a path stays text in a violation', async () => {
+  const lab = await choose('everybody');
+  const commands = '@0 start 1 2 3\n@300 client alice 3\n@400 crash 1\n@410 create alice /<b>x 1';
+  await lab.open(parseRun(`tabkeeper run 1\nensemble 3 without=everybody\n${commands}`));
+  lab.show(3_000);
+  await expect.element(violation).toHaveTextContent('Alice sent a request for /<b>x at 410 ms.');
+});
+
+test('a run without a bug fix says which fix it lacks', async () => {
+  const lab = await showLab();
+  await lab.open(parseRun('tabkeeper run 1\nensemble 3 without=fix-1154\n@0 start 1 2 3'));
+  await expect.element(page.getByTestId('disabled-rule')).toHaveTextContent('ZOOKEEPER-1154');
 });

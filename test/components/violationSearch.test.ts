@@ -28,5 +28,5 @@ test('a run is found only if it causes a violation without the rule and none wit
   );
   const search = new ViolationSearch(() => worker);
   await new Promise((resolve) => search.search(rule, resolve));
-  expect([search.triedCount, search.isSearching, search.hasFailed]).toEqual([5, false, false]);
+  expect([search.triedCount, search.isSearching, search.error]).toEqual([5, false, null]);
 });

@@ -1,96 +1,98 @@
-/** The lab's what-if panels, with a whole ensemble. */
+/** "What if?" on a whole simulated ensemble. */
 
 import { flushSync } from 'svelte';
 import { expect, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
-import { UNRESOLVED_EVENT_COUNT, type TimedCommand } from '../../src/lab/timedCommand.ts';
 import { createInitialRun } from '../../src/lab/initialRun.ts';
-import LabPage from '../../src/ui/lab/LabPage.svelte';
+import { LabTasks } from '../../src/lab/labTasks.ts';
+import { parseRun } from '../../src/lab/runText.ts';
 import type { LabState } from '../../src/ui/lab/labState.svelte.ts';
-import { playedFutures, playedLab } from './harness/playedLab.ts';
-import { show } from './harness/shown.svelte.ts';
+import { showLab } from './harness/playedLab.ts';
 
+const headline = page.getByTestId('why-now');
 const futures = page.getByTestId('futures');
-const curves = page.getByTestId('return-curves');
+const chart = page.getByTestId('durability');
 
-/** Shows three serving servers, paused this long after a write by Alice. */
-async function showWrite(afterMs: number): Promise<LabState> {
-  const lab = playedLab();
-  show(LabPage, { lab, whatIf: playedFutures() });
-  await lab.execute(null);
+const createTasks = (): LabTasks => new LabTasks((task) => void setTimeout(task));
+
+/** Opens "What if?" this long after a write by Alice. */
+async function showWrite(afterMs: number, participantCount = 3): Promise<LabState> {
+  const lab = await showLab();
+  await lab.open(createInitialRun({ participantCount }));
   lab.show(500);
   await lab.execute('client alice 1');
   lab.show(600);
   await lab.execute('create alice /hello 42');
   lab.show(600 + afterMs);
+  await page.getByTestId('what-if').click();
   return lab;
 }
 
-test('the lab counts the outcomes of a hundred alternative runs from the current moment', async () => {
+test('the headline and the panel count the outcomes of 100 runs from the moment shown', async () => {
   const lab = await showWrite(20);
-  await expect.element(futures).toHaveTextContent(/Power fails now, two come back.* 100 futures/);
-  await expect.element(futures).toHaveTextContent(/the newest write is there 100/);
-  await expect.element(futures).toHaveTextContent(/server 3 leads next \d+.*nobody serves for \d+/);
+  await page.getByTestId('fault-powerCut').click();
+  await expect
+    .element(headline)
+    .toHaveTextContent(/only 2 servers restart\?.*The last write is there in all 100 runs/);
+  await expect.element(futures).toHaveTextContent(/Server 3 leads\s*\d+.*Outage: \d+/);
 
   lab.show(600);
-  await expect.element(futures).toHaveTextContent(/the newest write is there 0/);
+  await expect.element(headline).toHaveTextContent('None of the runs has the last write.');
 
   lab.show(620);
-  await page.getByTestId('turn').selectOptions('The leader crashes now');
-  await expect.element(futures).toHaveTextContent(/server 2 leads next 100/);
+  await page.getByTestId('fault-leaderCrashes').click();
+  await expect.element(futures).toHaveTextContent(/Server 2 leads\s*100/);
 
   lab.cluster.playhead.play();
-  await expect.element(futures).toHaveTextContent('Stop time to see what can come next.');
+  await expect.element(futures).toHaveTextContent('Pause to see how this moment could continue.');
+  await expect.element(headline).not.toHaveTextContent('What if');
 });
 
-test('the lab does not compute alternative runs when it opens and plays', async () => {
-  const whatIf = playedFutures();
-  const asks = vi.spyOn(whatIf, 'askFutures');
-  show(LabPage, { lab: playedLab(), whatIf });
+test('a single server keeps an acknowledged write through a power failure', async () => {
+  await showWrite(20, 1);
+  await page.getByTestId('fault-powerCut').click();
+  await expect.element(headline).toHaveTextContent('The last write is there in all 100 runs.');
+  await expect.element(chart).toHaveTextContent('survives a power failure in all 100 runs');
+});
+
+test('nothing is simulated in the background until the user asks', async () => {
+  const startTasks = vi.fn(createTasks);
+  await showLab(startTasks);
   await expect.element(page.getByTestId('crash-leader')).toBeVisible();
-  expect(asks).not.toHaveBeenCalled();
+  expect(startTasks).not.toHaveBeenCalled();
 });
 
-test('the lab draws the point of no return above the timeline, and a slider reaches any instant of the write', async () => {
+test('a chart shows when the last write became safe, and its slider reaches any instant of it', async () => {
   const lab = await showWrite(2);
-  await expect.element(curves).toHaveTextContent('100 futures');
-  await expect.element(curves).toHaveTextContent('moment of no return');
   await expect
-    .element(curves)
-    .toHaveTextContent(/survives a power cut in all 100 futures. No client has its answer before/);
-  await curves.getByRole('slider').fill('1');
+    .element(chart)
+    .toHaveTextContent(
+      /survives a power failure in all 100 runs. The earliest reply arrives after/,
+    );
+  await chart.getByRole('slider').fill('1');
   expect(lab.cluster.playhead.momentMs).toBeCloseTo(601, 1);
+  await chart.getByRole('slider').fill('0');
+  await expect.element(chart).toBeVisible();
 });
 
-test('the lab computes the point of no return only for the last of several quick writes', async () => {
-  const lab = playedLab();
-  const whatIf = playedFutures();
-  const asks = vi.spyOn(whatIf, 'askNoReturn');
-  show(LabPage, { lab, whatIf });
-  const at = (timeMs: number, command: string): TimedCommand => ({
-    timeMs,
-    eventCount: UNRESOLVED_EVENT_COUNT,
-    command,
-  });
-  const { setup, commands } = createInitialRun();
-  const writes = [600, 610, 620].map((timeMs) => at(timeMs, `create alice /at${timeMs} 1`));
-  await lab.open(
-    { setup, commands: [...commands, at(500, 'client alice 1'), ...writes] },
-    undefined,
-    {
-      position: { eventCount: 0, commandCount: 1, timeMs: 0 },
-      seenMs: 700,
-    },
-  );
+test('only the last of several quick writes is simulated', async () => {
+  const tasks = createTasks();
+  const writeTimings = vi.spyOn(tasks, 'writeTimings');
+  const lab = await showLab(() => tasks);
+  const writes = [600, 610, 620].map((timeMs) => `@${timeMs} create alice /at${timeMs} 1`);
+  const lines = ['tabkeeper run 1', 'ensemble 3', '@0 start 1 2 3', '@500 client alice 1'];
+  const run = parseRun([...lines, ...writes].join('\n'));
+  await lab.open(run, undefined, { position: 0, seenMs: 700 });
+  await page.getByTestId('what-if').click();
   for (const shownMs of [605, 615, 625]) {
     lab.show(shownMs);
     flushSync();
   }
-  await expect.poll(() => asks.mock.lastCall?.[0].at).toBe(4);
-  expect(asks).toHaveBeenCalledOnce();
+  await expect.poll(() => writeTimings.mock.lastCall?.[1].at).toBe(4);
+  expect(writeTimings).toHaveBeenCalledOnce();
 });
 
-test('the lab shows the outcome of each branch, and returns to the moment where the user left it', async () => {
+test('each branch shows its outcome, and returns to the moment where the user left it', async () => {
   const lab = await showWrite(20);
   const branches = page.getByTestId('branch');
   expect(branches.elements()).toEqual([]);
@@ -98,10 +100,10 @@ test('the lab shows the outcome of each branch, and returns to the moment where 
   await lab.execute('crash 3');
   await expect
     .element(branches.nth(0))
-    .toHaveTextContent('The first run server 3 leads, /hello is 42');
+    .toHaveTextContent('Original run Server 3 leads. /hello is 42. No outage.');
   await expect
     .element(branches.nth(1))
-    .toHaveTextContent(/crash 3 at 610.00 ms server 2 leads, \/hello is 42, nobody served for \d+/);
+    .toHaveTextContent(/crash 3 at 610.00 ms Server 2 leads. \/hello is 42. Outage: \d+/);
   await branches.nth(0).click();
   await expect.poll(() => lab.cluster.playhead.momentMs).toBe(610);
   expect(lab.seenMs).toBe(620);

@@ -1,4 +1,4 @@
-/** Short descriptions of a run's client requests and their replies, for the rules panel. */
+/** Short descriptions of a run's client requests and their replies. */
 
 import type { LabClientRecord } from '../labMessages.ts';
 import type { RequestResult, LabClientRequest } from '../labClient.ts';
@@ -28,7 +28,7 @@ export function summarizeRequests(
   return [...requests.values()];
 }
 
-function describeRequest(request: LabClientRequest): string {
+export function describeRequest(request: LabClientRequest): string {
   switch (request.op) {
     case 'create':
     case 'set':
@@ -40,8 +40,10 @@ function describeRequest(request: LabClientRequest): string {
   }
 }
 
-function describeReply({ op, path }: LabClientRequest, outcome: RequestResult): string {
-  if (outcome.kind === 'unknown') return 'no reply';
+export function describeReply({ op, path }: LabClientRequest, outcome: RequestResult): string {
+  if (outcome.kind === 'unknown') {
+    return op === 'read' || op === 'sync' ? 'no reply' : 'no reply, outcome unknown';
+  }
   if (outcome.kind === 'done') return op === 'read' ? `“${outcome.text ?? ''}”` : 'done';
   if (outcome.error === 'NoNode') return `${path} does not exist`;
   return outcome.error === 'NodeExists' ? `${path} already exists` : outcome.error;

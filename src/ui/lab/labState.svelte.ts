@@ -21,7 +21,7 @@ import {
 import { createInitialRun } from '../../lab/initialRun.ts';
 import type { LabReply, LabRequest } from '../../lab/labMessages.ts';
 import type { RunPosition } from '../../lab/playback.ts';
-import type { Run, RunSetup } from '../../lab/runText.ts';
+import type { Run } from '../../lab/runText.ts';
 import { ClusterState } from '../state/clusterState.svelte.ts';
 import { clientsAfter } from './clients/clientViews.ts';
 import { type EventBatch, Recording, timeOfPosition } from './recording.svelte.ts';
@@ -128,13 +128,11 @@ export class LabState {
       const untilMs = (view?.seenMs ?? 0) + MIN_AHEAD_MS;
       this.#requestedMs = untilMs;
       this.#pendingView = view;
-      return this.#request({ type: 'open', id: ++this.#requestCount, run, untilMs }, () => branches);
+      return this.#request(
+        { type: 'open', id: ++this.#requestCount, run, untilMs },
+        () => branches,
+      );
     });
-  }
-
-  /** Starts from the beginning with a changed setup. */
-  async restart(setup: Partial<RunSetup>): Promise<void> {
-    await this.open(createInitialRun({ ...this.run.setup, ...setup }, this.run.disks));
   }
 
   /** Returns to another branch, at the moment where the user left it. */
@@ -288,7 +286,8 @@ export class LabState {
     const { playhead, timeline } = this.cluster;
     const isNewRun = position.commandCount === 0;
     // Imported data is shown once a server serves it, if that happens soon.
-    const awaitsData = isNewRun && this.run.disks !== undefined && servingMs(timeline) === undefined;
+    const awaitsData =
+      isNewRun && this.run.disks !== undefined && servingMs(timeline) === undefined;
     if (awaitsData && this.#recording.end.timeMs < this.#requestedMs) return;
     this.#startedAt = null;
     const { isPlaying } = playhead;

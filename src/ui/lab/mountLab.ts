@@ -1,40 +1,57 @@
-/** Shows the lab in a page, with a Worker that is already running. */
+/** Shows the Lab page, and opens the run that its URL names. */
 
 import { mount } from 'svelte';
-import {
-  type Challenge,
-  buildChallengeRun,
-  getChallengeStartView,
-} from '../../lab/challenges/challenge.ts';
-import { CHALLENGES } from '../../lab/challenges/challenges.ts';
-import { extractEncodedRun } from '../../lab/packedText.ts';
-import { challengeIn } from '../learn/challenges/openChallenge.ts';
-import { hasLesson } from '../learn/openLesson.ts';
+import { isLearnFragment, learnUrl } from '../learn/links.ts';
+import { IS_ONE_FILE, pageUrl } from '../util/pageUrl.ts';
+import { mayKeepData } from '../util/siteData.ts';
 import LabPage from './LabPage.svelte';
+import { LabSession } from './labSession.svelte.ts';
 import { LabState } from './labState.svelte.ts';
-import { fileAddressIn } from './share/runSharing.ts';
-import { startLabWorker } from './startLabWorker.ts';
-import { WhatIfState } from './whatif/whatIfState.svelte.ts';
+import { RunStore } from './saved/runStore.ts';
+import { readLinkedRun } from './share/runSharing.ts';
+import { LOAD_ERROR, startLabWorker } from './startLabWorker.ts';
 
-/** The lab begins with the run of the challenge that the address names. Otherwise a first click could go to another run. */
-function challengeOfAddress(): Challenge | null {
-  const id = challengeIn(location.hash);
-  if (id === null || extractEncodedRun(location.hash) !== null) return null;
-  return CHALLENGES.find((each) => each.id === id) ?? null;
+/** Lessons and challenges were once part of the lab, and links to them still lead here. */
+function forwardToLearn(): boolean {
+  if (IS_ONE_FILE || !isLearnFragment(location.hash)) return false;
+  location.replace(learnUrl(location.hash));
+  return true;
+}
+
+function clearFragment(): void {
+  history.replaceState(null, '', IS_ONE_FILE ? pageUrl('lab') : location.href.replace(/#.*/, ''));
 }
 
 export function mountLab(target: Element, worker: Worker): void {
-  const challenge = challengeOfAddress();
-  const lab =
-    challenge === null
-      ? new LabState(worker)
-      : new LabState(worker, buildChallengeRun(challenge), getChallengeStartView(challenge));
-  const whatIf = new WhatIfState(startLabWorker);
-  const isShared =
-    hasLesson(location.hash) ||
-    [extractEncodedRun, fileAddressIn, challengeIn].some((find) => find(location.hash) !== null);
+  if (forwardToLearn()) return;
   const isEmbedded = /[#&]embed\b/.test(location.hash);
-  const openedChallenge = challenge?.id ?? null;
+  // An embedded run belongs to the page around it, and must start the same for every visit.
+  const storages =
+    isEmbedded || !mayKeepData() ? null : { tab: sessionStorage, browser: localStorage };
+  const session = new LabSession(new LabState(worker, null), new RunStore(storages));
+  worker.onerror = ({ message }) => {
+    session.error = message ? `The simulation stopped: ${message}` : LOAD_ERROR;
+  };
+
+  /** Once the run is saved, a reload must continue it instead of opening the link again. */
+  const forgetLink = (): void => {
+    if (storages !== null && !session.isUnsaved) clearFragment();
+  };
+  addEventListener('hashchange', () => {
+    const linked = IS_ONE_FILE || forwardToLearn() ? null : readLinkedRun(location.hash);
+    if (linked !== null) void session.openShared(linked).then(forgetLink);
+  });
+  void session.start(readLinkedRun(location.hash)).then(forgetLink);
+
+  /** Reloads, because a busy Worker handles no other request. */
+  const onabandon = (): void => {
+    session.forgetCurrent();
+    clearFragment();
+    location.reload();
+  };
   target.replaceChildren();
-  mount(LabPage, { target, props: { lab, whatIf, isShared, openedChallenge, isEmbedded } });
+  mount(LabPage, {
+    target,
+    props: { session, startWorker: startLabWorker, isEmbedded, onabandon },
+  });
 }

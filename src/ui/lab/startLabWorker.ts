@@ -3,11 +3,12 @@
 import type { LabTasks } from '../../lab/labTasks.ts';
 import { OwnWorker } from '../scheduling/ownWorker.ts';
 
-const NOT_LOADED =
-  'This part of the lab could not be loaded. Is the network there? The file tabkeeper.html needs none.';
+export type LabWorker = OwnWorker<LabTasks>;
 
-export const startLabWorker = (): OwnWorker<LabTasks> =>
+export const LOAD_ERROR = 'The simulator failed to load. Check your connection, then reload.';
+
+export const startLabWorker = (): LabWorker =>
   new OwnWorker(
     () => new Worker(new URL('../../lab/labWorker.ts', import.meta.url), { type: 'module' }),
-    NOT_LOADED,
+    LOAD_ERROR,
   );

@@ -6,22 +6,26 @@
 import { expose } from 'comlink';
 import { LabHost } from '../../../src/lab/labHost.ts';
 import { LabTasks } from '../../../src/lab/labTasks.ts';
+import type { Run } from '../../../src/lab/runText.ts';
+import LabPage from '../../../src/ui/lab/LabPage.svelte';
+import { LabSession } from '../../../src/ui/lab/labSession.svelte.ts';
 import { type LabPort, LabState } from '../../../src/ui/lab/labState.svelte.ts';
-import { WhatIfState } from '../../../src/ui/lab/whatif/whatIfState.svelte.ts';
+import { RunStore, type Storages } from '../../../src/ui/lab/saved/runStore.ts';
 import { OwnWorker } from '../../../src/ui/scheduling/ownWorker.ts';
+import { show } from './shown.svelte.ts';
 
 const defer = (task: () => void): void => void setTimeout(task);
 
-export function playedLab(): LabState {
-  const line: LabPort = {
+export function playedLab(run?: Run | null): LabState {
+  const port: LabPort = {
     postMessage: (request) => defer(() => host.handle(request)),
     onmessage: null,
   };
   const host = new LabHost(
-    (data) => line.onmessage?.(new MessageEvent('message', { data })),
+    (data) => port.onmessage?.(new MessageEvent('message', { data })),
     defer,
   );
-  return new LabState(line);
+  return new LabState(port, run);
 }
 
 /** Serves `tasks` over a real channel, as a Worker would. */
@@ -33,5 +37,20 @@ export function workerInPage(tasks: Partial<LabTasks>): OwnWorker<LabTasks> {
   );
 }
 
-export const playedFutures = (): WhatIfState =>
-  new WhatIfState(() => workerInPage(new LabTasks(defer)));
+/** A session that has not been started. */
+export const playedSession = (storages: Storages | null = null): LabSession =>
+  new LabSession(playedLab(null), new RunStore(storages));
+
+/** Shows the Lab page. `tasks` does the work of its background Workers. */
+export function showLabPage(session: LabSession, tasks = () => new LabTasks(defer)): void {
+  const startWorker = () => workerInPage(tasks());
+  show(LabPage, { session, startWorker, onabandon: () => {} });
+}
+
+/** Shows the Lab page with a new run of three servers, playing. */
+export async function showLab(tasks?: () => LabTasks): Promise<LabState> {
+  const session = playedSession();
+  showLabPage(session, tasks);
+  await session.start(null);
+  return session.lab;
+}

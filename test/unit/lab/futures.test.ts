@@ -5,8 +5,8 @@ import { listMinimalMajorities } from '../../../src/lab/powerCut.ts';
 import { writing } from './writingRun.ts';
 
 /** The futures from the current moment of this run. */
-function futures({ run, position }: Playback, turn: FutureFault, count = 9): readonly Future[] {
-  return [...simulateFutures({ run, position, turn, count })].filter((future) => future !== null);
+function futures({ run, position }: Playback, fault: FutureFault, count = 9): readonly Future[] {
+  return [...simulateFutures({ run, position, fault, count })].filter((future) => future !== null);
 }
 
 describe('The possible futures of a moment', () => {
@@ -28,9 +28,9 @@ describe('The possible futures of a moment', () => {
   });
 
   it('are the same when they are requested again, in any number', () => {
-    for (const turn of ['nothing', 'leaderCrashes', 'powerCut'] as const) {
-      const asked = futures(writing(1), turn);
-      expect(futures(writing(1), turn, 4)).toEqual(asked.slice(0, 4));
+    for (const fault of ['nothing', 'leaderCrashes', 'powerCut'] as const) {
+      const asked = futures(writing(1), fault);
+      expect(futures(writing(1), fault, 4)).toEqual(asked.slice(0, 4));
     }
   });
 

@@ -3,7 +3,7 @@ import { LabTasks } from '../../../src/lab/labTasks.ts';
 import { WRITE, writing } from './writingRun.ts';
 
 const { run, position } = writing(1);
-const powerCuts = (count: number) => ({ run, position, turn: 'powerCut', count }) as const;
+const powerCuts = (count: number) => ({ run, position, fault: 'powerCut', count }) as const;
 const newTasks = (): LabTasks => new LabTasks((task) => void setImmediate(task));
 
 it('tasks take turns, and report each result as soon as it is ready', async () => {

@@ -3,7 +3,7 @@ import { UNRESOLVED_EVENT_COUNT } from '../../../src/lab/timedCommand.ts';
 import { createInitialRun } from '../../../src/lab/initialRun.ts';
 import { Playback } from '../../../src/lab/playback.ts';
 import type { Pace } from '../../../src/lab/runText.ts';
-import { compareTreesAtPosition } from '../../../src/lab/treeComparison.ts';
+import { TreeReader } from '../../../src/lab/treeComparison.ts';
 
 /** How long the leader's election took, by the servers' own events. */
 function electionMs(pace: Pace, seed: number): number {
@@ -54,5 +54,5 @@ test.each([
     [500, 'start 1 2 3'],
     [3_000, 'client bob 1'],
   ]);
-  expect(compareTreesAtPosition(run, position).rows.map(({ path }) => path)).toEqual(nodes);
+  expect(new TreeReader(run).at(position).rows.map(({ path }) => path)).toEqual(nodes);
 });

@@ -7,7 +7,7 @@ import {
 import { Playback } from '../../../src/lab/playback.ts';
 import { MAX_RUN_LENGTH } from '../../../src/lab/runLimits.ts';
 import { formatSharedRun, parseSharedRun } from '../../../src/lab/sharedRun.ts';
-import { contentOfRunFile, isRunFile } from '../../../src/ui/lab/share/runSharing.ts';
+import { runFromFile, isRunFile } from '../../../src/ui/lab/share/runSharing.ts';
 import { RUN, writing } from './writingRun.ts';
 
 const { position } = writing(0.4);
@@ -85,9 +85,7 @@ test('a file that is far too large is refused before it is read', async () => {
   const file = new Blob(['PK']);
   Object.defineProperty(file, 'size', { value: 1024 ** 3 });
   file.arrayBuffer = () => Promise.reject(new Error('it was read'));
-  await expect(contentOfRunFile(file)).rejects.toThrow(
-    'This file has 1.0 GiB, and a run of the lab has at most 17.0 MiB.',
-  );
+  await expect(runFromFile(file)).rejects.toThrow('it has 1.0 GiB, and the limit is 17.0 MiB.');
 });
 
 test.each(['.', ').', '%20', '%E2%80%9D'])(

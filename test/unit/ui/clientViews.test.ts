@@ -8,13 +8,12 @@ import type { LabClientRecord } from '../../../src/lab/labMessages.ts';
 import {
   clientStatus,
   clientsAfter,
-  describeClient,
   nextName,
   retryCommand,
 } from '../../../src/ui/lab/clients/clientViews.ts';
 import { sessionId, zxid } from '../../../src/core/wire/ids.ts';
 
-const news = (name: string, ...all: readonly LabClientEvent[]): readonly LabClientRecord[] =>
+const events = (name: string, ...all: readonly LabClientEvent[]): readonly LabClientRecord[] =>
   all.map((each) => ({ name, event: each, eventCount: 0, commandCount: 0, timeMs: 0 }));
 const connected = { type: 'connected', server: 1, sessionId: sessionId(1n) } as const;
 const lost = (expired: boolean) => ({ type: 'lost', expired }) as const;
@@ -32,38 +31,34 @@ const only = (all: readonly LabClientRecord[]) => {
 };
 
 test('a client waits for its reply, and does not know the outcome of a write when the reply is lost', () => {
-  expect(clientStatus(only(news('Alice', connected, asked(create))))).toContain(
-    'waits for an answer',
+  expect(clientStatus(only(events('Alice', connected, asked(create))))).toContain(
+    'waiting for a reply',
   );
   const unsure = only(
-    news('Alice', connected, asked(create), lost(false), answered(create, { kind: 'unknown' })),
+    events('Alice', connected, asked(create), lost(false), answered(create, { kind: 'unknown' })),
   );
-  expect(clientStatus(unsure)).toContain('cannot know whether it was done');
+  expect(clientStatus(unsure)).toContain('outcome unknown');
   expect(retryCommand(unsure)).toBe('create Alice "/a b" "" ephemeral');
 });
 
 test('a client believes that it holds the lock until it learns that its session has ended', () => {
-  const holding = news('Alice', connected, asked(lock), answered(lock, done));
+  const holding = events('Alice', connected, asked(lock), answered(lock, done));
   expect(only(holding).hasLock).toBe(true);
-  expect(only([...holding, ...news('Alice', lost(false))]).hasLock).toBe(true);
-  expect(only([...holding, ...news('Alice', lost(true))]).hasLock).toBe(false);
+  expect(only([...holding, ...events('Alice', lost(false))]).hasLock).toBe(true);
+  expect(only([...holding, ...events('Alice', lost(true))]).hasLock).toBe(false);
 });
 
 test('an error is shown in everyday words where such a wording exists', () => {
   const request: LabClientRequest = { ...lock, data: 'Bob' };
-  const told = (error: string): string => {
+  const statusAfter = (error: string): string => {
     const refused = { kind: 'refused', zxid: zxid(1n), error } as const;
-    return describeClient(only(news('Bob', connected, answered(request, refused))));
+    return clientStatus(only(events('Bob', connected, answered(request, refused))));
   };
-  expect(told('NodeExists')).toBe(
-    'Bob is connected to server 1. Last answer: no, /lock exists already (create /lock Bob).',
-  );
-  expect(told('BadVersion')).toContain('refused, BadVersion');
+  expect(statusAfter('NodeExists')).toBe('create /lock Bob: /lock already exists');
+  expect(statusAfter('BadVersion')).toContain('BadVersion');
 });
 
 test('each new client gets an unused name', () => {
   expect(nextName([])).toBe('Alice');
-  expect(nextName(clientsAfter([...news('Alice', connected), ...news('Carol', connected)]))).toBe(
-    'Bob',
-  );
+  expect(nextName(['alice', 'Carol'])).toBe('Bob');
 });

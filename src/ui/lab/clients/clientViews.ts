@@ -1,28 +1,29 @@
-/** The state of each client at one moment, from the run's news about clients. Pure. */
+/** Derives each client's state at one moment from the run's client events, and describes it. Pure. */
 
-import type { RequestResult, LabClientRequest } from '../../../lab/labClient.ts';
-import type { LabClientRecord } from '../../../lab/labMessages.ts';
-import { parseRecordedCommand } from '../../../faults/command.ts';
 import type { EnsembleCommand } from '../../../core/ports/command.ts';
+import { parseRecordedCommand } from '../../../faults/command.ts';
 import { joinWords } from '../../../faults/words.ts';
+import type { LabClientEvent, LabClientRequest, RequestResult } from '../../../lab/labClient.ts';
+import type { LabClientRecord } from '../../../lab/labMessages.ts';
+import { describeReply, describeRequest } from '../../../lab/rules/requests.ts';
 
 export interface ClientView {
   readonly name: string;
-  /** Null while it looks for a server. */
+  /** Null while the client is disconnected. */
   readonly server: number | null;
-  /** The server that it was connected to last; null: none yet. */
+  /** The server of its latest connection, or null if it has never connected. */
   readonly home: number | null;
   readonly pending: LabClientRequest | null;
   readonly last: { readonly request: LabClientRequest; readonly outcome: RequestResult } | null;
-  /** The node whose watch has fired since the last answer. */
+  /** The znode whose watch has fired since the last reply. */
   readonly firedPath: string | null;
-  /** The client believes that it has the lock: it created the node, and does not know of an end of its session. */
+  /** Whether the client believes that it holds the lock. Its session may have expired without its knowledge. */
   readonly hasLock: boolean;
 }
 
 export const LOCK = '/lock';
 
-const fresh = (name: string): ClientView => ({
+export const newClient = (name: string): ClientView => ({
   name,
   server: null,
   home: null,
@@ -32,122 +33,73 @@ const fresh = (name: string): ClientView => ({
   hasLock: false,
 });
 
-export function clientsAfter(all: readonly LabClientRecord[]): readonly ClientView[] {
+export function clientsAfter(records: readonly LabClientRecord[]): readonly ClientView[] {
   const clients = new Map<string, ClientView>();
-  for (const { name, event: news } of all) {
-    clients.set(name, after(clients.get(name) ?? fresh(name), news));
+  for (const { name, event } of records) {
+    clients.set(name, applyEvent(clients.get(name) ?? newClient(name), event));
   }
   return [...clients.values()];
 }
 
-function after(client: ClientView, news: LabClientRecord['event']): ClientView {
-  switch (news.type) {
+function applyEvent(client: ClientView, event: LabClientEvent): ClientView {
+  switch (event.type) {
     case 'connected':
-      return { ...client, server: news.server, home: news.server };
+      return { ...client, server: event.server, home: event.server };
     case 'lost':
-      return { ...client, server: null, hasLock: client.hasLock && !news.expired };
+      return { ...client, server: null, hasLock: client.hasLock && !event.expired };
     case 'asked':
-      return { ...client, pending: news.request };
+      return { ...client, pending: event.request };
     case 'answered': {
-      const { request, outcome } = news;
-      const hasLock = request.path === LOCK ? lockAfter(client, request, outcome) : client.hasLock;
+      const { request, outcome } = event;
+      const hasLock =
+        request.path === LOCK && outcome.kind === 'done'
+          ? request.op === 'create' || (client.hasLock && request.op !== 'delete')
+          : client.hasLock;
       return { ...client, pending: null, last: { request, outcome }, firedPath: null, hasLock };
     }
     case 'watchFired':
-      return { ...client, firedPath: news.path };
+      return { ...client, firedPath: event.path };
   }
 }
 
-function lockAfter(
-  { hasLock }: ClientView,
-  { op }: LabClientRequest,
-  { kind }: RequestResult,
-): boolean {
-  if (kind !== 'done') return hasLock;
-  return op === 'create' || (hasLock && op !== 'delete');
-}
-
-/** What the client knows, in a few words. */
+/** The client's latest request and its result, in a few words. */
 export function clientStatus({ server, pending, last, firedPath }: ClientView): string {
-  if (pending !== null) return `${wishText(pending)}: waits for an answer`;
-  if (firedPath !== null) return `was told that ${firedPath} has changed`;
-  if (last !== null) return answerText(last);
-  return server === null ? 'looks for a server' : 'has asked for nothing yet';
+  if (pending !== null) return `${describeRequest(pending)}: waiting for a reply`;
+  if (firedPath !== null) return `Watch fired: ${firedPath} changed`;
+  if (last === null) return server === null ? 'Looking for a server' : 'No requests yet';
+  return `${describeRequest(last.request)}: ${describeReply(last.request, last.outcome)}`;
 }
 
-/** The same as a sentence, for somebody who meets a client for the first time. */
-export function describeClient({ name, server, pending, last, firedPath }: ClientView): string {
-  if (pending !== null) return `${name} waits for an answer: ${wishText(pending)}.`;
-  if (firedPath !== null) return `${name} was told that ${firedPath} has changed.`;
-  const answer = last === null ? null : toldText(last);
-  const position = server === null ? 'looks for a server' : `is connected to server ${server}`;
-  return answer === null ? `${name} ${position}.` : `${name} ${position}. ${answer}`;
-}
-
-/** ZooKeeper's errors that need no more than everyday words. */
-const REFUSALS: Readonly<Record<string, string>> = {
-  NoNode: 'does not exist',
-  NodeExists: 'exists already',
-};
-
-function toldText({ request, outcome }: NonNullable<ClientView['last']>): string {
-  const asked = wishText(request);
-  if (outcome.kind === 'unknown') return `Last answer: none, the connection was lost (${asked}).`;
-  if (outcome.kind === 'refused') {
-    const reason = REFUSALS[outcome.error];
-    const why =
-      reason === undefined ? `refused, ${outcome.error}` : `no, ${request.path} ${reason}`;
-    return `Last answer: ${why} (${asked}).`;
-  }
-  return `Last answer: ${request.op === 'read' ? (outcome.text ?? '') : 'done'} (${asked}).`;
-}
-
-function answerText({ request, outcome }: NonNullable<ClientView['last']>): string {
-  const asked = wishText(request);
-  switch (outcome.kind) {
-    case 'unknown':
-      return isWrite(request) ? `${asked}: cannot know whether it was done` : `${asked}: no answer`;
-    case 'refused':
-      return `${asked}: refused (${outcome.error})`;
-    case 'done':
-      return request.op === 'read'
-        ? `${request.path} is “${outcome.text ?? ''}”`
-        : `${asked}: done`;
-  }
-}
-
-const isWrite = ({ op }: LabClientRequest): boolean =>
-  op === 'create' || op === 'set' || op === 'delete';
-
-function wishText(request: LabClientRequest): string {
-  const data = request.op === 'create' || request.op === 'set' ? ` ${request.data}` : '';
-  return `${request.op} ${request.path}${data}`;
-}
-
-/** The command that repeats a write with an unknown result; null without such a write. */
+/** The command that repeats the client's last write, if its outcome is unknown. */
 export function retryCommand({ name, pending, last }: ClientView): string | null {
-  if (pending !== null || last === null || last.outcome.kind !== 'unknown') return null;
+  if (pending !== null || last?.outcome.kind !== 'unknown') return null;
   const { request } = last;
-  if (!isWrite(request)) return null;
-  const data = request.op === 'create' || request.op === 'set' ? [request.data] : [];
+  if (request.op === 'read' || request.op === 'sync') return null;
+  const data = 'data' in request ? [request.data] : [];
   const kind = request.op === 'create' && request.kind !== 'persistent' ? [request.kind] : [];
   return joinWords([request.op, name, request.path, ...data, ...kind]);
 }
 
 const NAMES = ['Alice', 'Bob', 'Carol', 'Dave', 'Eve', 'Frank'];
 
-/** The name for a new client; null if there are enough. */
-export const nextName = (clients: readonly ClientView[]): string | null =>
-  NAMES.find((name) => clients.every((client) => client.name !== name)) ?? null;
+/** An unused name for a new client, or null if all are taken. */
+export function nextName(usedNames: readonly string[]): string | null {
+  const used = new Set(usedNames.map((name) => name.toLowerCase()));
+  return NAMES.find((name) => !used.has(name.toLowerCase())) ?? null;
+}
 
-/** The clients with a steady load after these commands. */
+/** Includes clients that have not connected yet, and so have no events. */
+export const addedClients = (commands: readonly string[]): readonly string[] =>
+  findClients(commands, 'client', []);
+
 export const clientsUnderLoad = (commands: readonly string[]): readonly string[] =>
-  switchedOn(commands, 'load', ['rest', 'leave']);
+  findClients(commands, 'load', ['rest', 'leave']);
 
 export const frozenClients = (commands: readonly string[]): readonly string[] =>
-  switchedOn(commands, 'freezeClient', ['thawClient']);
+  findClients(commands, 'freezeClient', ['thawClient']);
 
-function switchedOn(
+/** The clients that got the command `on`, and none of `off` after it. */
+function findClients(
   commands: readonly string[],
   on: EnsembleCommand['verb'],
   off: readonly EnsembleCommand['verb'][],

@@ -3,11 +3,11 @@
  * candidate is played first without the rule, then with it.
  */
 
-import type { LabTasks } from '../../../lab/labTasks.ts';
 import type { Rule } from '../../../lab/rules/rules.ts';
 import { generateRuleVariation } from '../../../lab/rules/variations.ts';
 import type { Run } from '../../../lab/runText.ts';
-import type { OwnWorker } from '../../scheduling/ownWorker.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
+import type { LabWorker } from '../startLabWorker.ts';
 
 /** At least one candidate in ten causes a violation, so this limit is rarely reached. */
 const MAX_TRIED_COUNT = 200;
@@ -15,19 +15,17 @@ const MAX_TRIED_COUNT = 200;
 /** `failed` means that the run could not be played to its end. */
 type Outcome = 'violation' | 'clean' | 'failed';
 
-type SearchWorker = OwnWorker<LabTasks>;
-
 export class ViolationSearch {
-  readonly #start: () => SearchWorker;
-  #worker: SearchWorker | null = $state.raw(null);
+  readonly #start: () => LabWorker;
+  #worker: LabWorker | null = $state.raw(null);
   /** Candidates that were played in this search. */
   triedCount = $state(0);
-  /** The last search has found nothing. */
-  hasFailed = $state(false);
-  /** So that each search goes on where the last one ended. */
+  /** Why the last search ended without a run. */
+  error: string | null = $state(null);
+  /** Numbers the candidates, so that each search continues where the last one ended. */
   #number = 0;
 
-  constructor(start: () => SearchWorker) {
+  constructor(start: () => LabWorker) {
     this.#start = start;
   }
 
@@ -39,25 +37,27 @@ export class ViolationSearch {
   search(rule: Rule, found: (run: Run) => void): void {
     this.stop();
     this.triedCount = 0;
-    this.hasFailed = false;
     const worker = this.#start();
     this.#worker = worker;
-    const finish = (run: Run | null): void => {
+    const finish = (result: Run | string): void => {
       if (this.#worker !== worker) return;
       this.stop();
-      if (run === null) this.hasFailed = true;
-      else found(run);
+      if (typeof result === 'string') this.error = result;
+      else found(result);
     };
-    // Rejects only if the Worker broke or the search was stopped.
-    this.#find(worker, rule).then(finish, () => finish(null));
+    this.#find(worker, rule).then(
+      (run) => finish(run ?? `None of ${MAX_TRIED_COUNT} other runs failed without this rule.`),
+      (error: unknown) => finish(errorMessage(error)),
+    );
   }
 
   stop(): void {
     this.#worker?.end();
     this.#worker = null;
+    this.error = null;
   }
 
-  async #find(worker: SearchWorker, rule: Rule): Promise<Run | null> {
+  async #find(worker: LabWorker, rule: Rule): Promise<Run | null> {
     while (this.triedCount < MAX_TRIED_COUNT) {
       this.triedCount++;
       const run = generateRuleVariation(rule, ++this.#number);
@@ -69,7 +69,7 @@ export class ViolationSearch {
   }
 }
 
-function play(worker: SearchWorker, run: Run): Promise<Outcome> {
+function play(worker: LabWorker, run: Run): Promise<Outcome> {
   const outcome = worker.remote.findViolations(run).then(
     (violations): Outcome => (violations.length > 0 ? 'violation' : 'clean'),
     // Expected at times: without a rule, the servers can fail an assertion.

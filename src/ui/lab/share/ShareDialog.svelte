@@ -1,167 +1,112 @@
-<!-- Shares the run at the shown moment as a link, a text, a file or a frame for a web page, and opens shared runs. -->
+<!-- Shares the run at the moment shown: as a link, an iframe, text or a file. -->
 <script lang="ts">
-  import { onMount } from 'svelte';
+  import Code from '@lucide/svelte/icons/code';
+  import Copy from '@lucide/svelte/icons/copy';
+  import Download from '@lucide/svelte/icons/download';
+  import { untrack } from 'svelte';
   import { errorMessage } from '../../../core/base/errors.ts';
-  import FileButton from '../../design/FileButton.svelte';
+  import { writeRunFile } from '../../../lab/data/runFile.ts';
+  import Dialog from '../../design/Dialog.svelte';
+  import ErrorText from '../../design/ErrorText.svelte';
+  import Notice from '../../design/Notice.svelte';
   import { saveFile } from '../../util/saveFile.ts';
-  import { sizeText } from '../../util/sizeText.ts';
-  import type { Disks } from '../../../lab/labWorld.ts';
-  import {
-    contentOfRunFile,
-    LONGEST_LINK_LENGTH,
-    runAsFile,
-    runAsLink,
-    type RunContent,
-  } from './runSharing.ts';
+  import type { LabState } from '../labState.svelte.ts';
+  import { LONGEST_LINK_LENGTH, runAsLink, runAsText } from './runSharing.ts';
 
   interface Props {
-    /** The run's text, with the shown moment. */
-    text: Promise<string>;
-    /** The data that the run's servers began with, if any. */
-    disks: Disks | undefined;
-    /** The address of the lab without its fragment. */
-    page: string;
-    /** Called with a run that the user wants to open. */
-    onopen: (content: RunContent) => void;
+    lab: LabState;
     onclose: () => void;
   }
 
-  const { text, disks, page, onopen, onclose }: Props = $props();
+  const { lab, onclose }: Props = $props();
 
-  let dialog: HTMLDialogElement;
-  let told = $state('');
-  let pasted = $state('');
+  const { run, position } = untrack(() => ({ run: lab.run, position: lab.position }));
+  const { disks } = run;
+  const sharing = runAsText(run, position).then(async (text) => ({
+    text,
+    link: await runAsLink(text, location.href.replace(/#.*/, '')),
+  }));
+  let status = $state('');
 
-  const link = $derived(text.then((written) => runAsLink(written, page)));
-  const frame = (address: string): string =>
-    `<iframe src="${address}&embed" width="720" height="480" title="A ZooKeeper ensemble"></iframe>`;
+  const embedCode = (link: string): string =>
+    `<iframe src="${link}&embed" width="720" height="480" title="A ZooKeeper ensemble"></iframe>`;
 
-  async function copy(what: string, content: string): Promise<void> {
+  async function copy(content: string, confirmation: string): Promise<void> {
     try {
       await navigator.clipboard.writeText(content);
-      told = `${what} copied.`;
+      status = confirmation;
     } catch (error) {
-      told = `The browser did not allow copying (${String(error)}). Select the text and press Ctrl+C.`;
+      status = `Copying failed (${errorMessage(error)}). Select the text and copy it by hand.`;
     }
   }
 
-  async function openFile(files: readonly File[]): Promise<void> {
-    const [file] = files;
-    if (file === undefined) return;
-    try {
-      onopen(await contentOfRunFile(file));
-    } catch (error) {
-      told = errorMessage(error);
+  function download(text: string): void {
+    if (disks === undefined) saveFile('run.txt', new Blob([text]));
+    else {
+      const chunks = [...writeRunFile({ text, disks })];
+      saveFile('run.zip', new Blob(chunks, { type: 'application/zip' }));
     }
   }
-
-  function save(written: string): void {
-    if (disks === undefined) saveFile('run.txt', new Blob([written]));
-    else saveFile('run.zip', runAsFile({ text: written, disks }));
-  }
-
-  onMount(() => dialog.showModal());
 </script>
 
-<dialog bind:this={dialog} aria-labelledby="share-run" {onclose}>
-  <!-- Takes the focus, since the text field below would open a phone's keyboard over the link. -->
-  <h2 id="share-run" tabindex="-1">Share this moment</h2>
-  {#await Promise.all([text, link])}
-    <p role="status">Writing the run …</p>
-  {:then [written, address]}
-    <p class="muted">
-      Others see the same servers at the same moment, and can go on from there in their own way.
-    </p>
-    {#if disks !== undefined}
-      <p data-testid="has-data">
-        The servers of this run began with data, which no link has room for. Send it as a file.
-      </p>
-    {:else if address.length <= LONGEST_LINK_LENGTH}
-      <div class="row link">
+<Dialog title="Share this moment" {onclose}>
+  <p class="muted">
+    Others see the same run, paused at this moment, and can continue it their way.
+  </p>
+  {#await sharing}
+    <p role="status">Preparing the run…</p>
+  {:then { text, link }}
+    {@const hasLink = disks === undefined && link.length <= LONGEST_LINK_LENGTH}
+    {#if hasLink}
+      <div class="row">
         <input
+          class="grow mono"
           readonly
-          value={address}
+          value={link}
           aria-label="Link to this run"
           data-testid="run-link"
           onfocus={({ currentTarget }) => currentTarget.select()}
         />
-        <button class="primary" onclick={() => copy('Link', address)}>Copy link</button>
+        <button class="primary" onclick={() => copy(link, 'Link copied.')}>Copy link</button>
       </div>
+    {:else if disks === undefined}
+      <Notice data-testid="too-long">This run is too long for a link. Send it as a file.</Notice>
     {:else}
-      <p data-testid="too-long">
-        This run’s link is {sizeText(address.length)} long, and chats cut such links. Send it as a file
-        instead.
-      </p>
+      <Notice data-testid="has-data">
+        This run starts from imported data, which does not fit in a link. Send it as a file.
+      </Notice>
     {/if}
     <div class="row">
-      <button onclick={() => save(written)} data-testid="save-run">Save as file</button>
+      <button class={{ primary: !hasLink }} onclick={() => download(text)} data-testid="save-run">
+        <Download />Download
+      </button>
       {#if disks === undefined}
-        <button onclick={() => copy('Text', written)}>Copy as text</button>
-        {#if address.length <= LONGEST_LINK_LENGTH}
-          <button onclick={() => copy('Frame', frame(address))}>Copy for a web page</button>
-        {/if}
+        <button onclick={() => copy(text, 'Text copied.')}><Copy />Copy as text</button>
       {/if}
+      {#if hasLink}
+        <button onclick={() => copy(embedCode(link), 'Embed code copied.')}>
+          <Code />Copy embed code
+        </button>
+      {/if}
+      <span role="status" class="muted small">{status}</span>
     </div>
     <details>
       <summary>The run as text</summary>
-      <pre data-testid="run-text">{written}</pre>
+      <textarea
+        class="mono"
+        readonly
+        rows="8"
+        value={text}
+        aria-label="The run as text"
+        data-testid="run-text"></textarea>
     </details>
   {:catch error}
-    <p role="alert">This run could not be written: {String(error)}</p>
+    <ErrorText>The run cannot be shared. {errorMessage(error)}</ErrorText>
   {/await}
-  <p role="status" class="muted">{told}</p>
-  <h3>Open another run</h3>
-  <textarea
-    bind:value={pasted}
-    rows="3"
-    aria-label="A run as text"
-    placeholder="Paste a run here"
-    data-testid="paste-run"></textarea>
-  <div class="row">
-    <button
-      disabled={pasted.trim() === ''}
-      onclick={() => onopen({ text: pasted })}
-      data-testid="open-pasted"
-    >
-      Open
-    </button>
-    <FileButton label="Open a file …" accept=".txt,.zip" testid="run-file" onchoose={openFile} />
-  </div>
-  <form method="dialog"><button>Close</button></form>
-</dialog>
+</Dialog>
 
 <style>
-  dialog {
-    gap: var(--space-3);
-    width: min(44rem, 94vw);
-  }
-
-  dialog[open] {
-    display: grid;
-  }
-
-  h2 {
-    outline: 0;
-  }
-
-  .link {
-    flex-wrap: nowrap;
-  }
-
-  input,
   textarea {
-    flex: 1;
-    width: 100%;
-    min-width: 0;
-  }
-
-  pre {
-    max-height: 12rem;
-    overflow: auto;
-    font-size: var(--text-sm);
-  }
-
-  h3 {
-    font-size: var(--text-md);
+    margin-top: var(--space-2);
   }
 </style>

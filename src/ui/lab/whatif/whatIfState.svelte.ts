@@ -1,132 +1,152 @@
-/** The questions about other futures of the run, and the answers so far. */
+/** Runs the "What if?" simulations in a Worker, and collects their results as they arrive. */
 
 import { proxy, type Remote } from 'comlink';
+import { untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
-import type { Branches } from '../../../lab/branches.ts';
-import { type DurabilityCurves, computeDurabilityCurves } from '../../../lab/curves.ts';
-import type { Future, FuturesQuery } from '../../../lab/futures.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
+import { computeDurabilityCurves } from '../../../lab/curves.ts';
+import { chooseFutureCount } from '../../../lab/futureCount.ts';
+import type { Future, FutureFault } from '../../../lab/futures.ts';
 import type { LabTasks } from '../../../lab/labTasks.ts';
-import type { WriteTiming, WriteTimingQuery } from '../../../lab/noReturn.ts';
+import type { WriteTiming } from '../../../lab/noReturn.ts';
 import type { RunOutcome } from '../../../lab/outcome.ts';
 import type { Run } from '../../../lab/runText.ts';
-import type { OwnWorker } from '../../scheduling/ownWorker.ts';
+import { findLastWriteIndex } from '../../../lab/scriptWrites.ts';
+import type { HeadlineMessage } from '../../explain/headlineMessage.ts';
+import type { LabState } from '../labState.svelte.ts';
+import type { LabWorker } from '../startLabWorker.ts';
+import { describeFutures, questionText } from './whatIfText.ts';
 
-type WhatIfWorker = OwnWorker<LabTasks>;
+/** Dragging the timeline passes many moments. Only the one where it stops is simulated. */
+const DEBOUNCE_MS = 250;
 
-/** The parts of an answer. The previous answer's parts stay until the first new one arrives, so that nothing flickers. */
-class Answer<Part> {
-  parts: readonly Part[] = $state.raw([]);
-  /** The question's id; null without a question. */
-  id: number | null = null;
-  #isNew = true;
+type Task<Result> = (
+  tasks: Remote<LabTasks>,
+  id: number,
+  report: (result: Result) => void,
+) => Promise<void>;
 
-  begin(id: number): void {
-    this.id = id;
-    this.#isNew = true;
-  }
-
-  /** Ignores the parts of an earlier question, which may still be in transit. */
-  take(id: number, part: Part): void {
-    if (id !== this.id) return;
-    this.parts = this.#isNew ? [part] : [...this.parts, part];
-    this.#isNew = false;
-  }
-}
-
+/** `simulateContinuations`, `simulateLastWrite` and `simulateBranches` are effects: each returns its clean-up. */
 export class WhatIfState {
-  readonly #start: () => WhatIfWorker;
-  /** Started by the first question. */
-  #worker: WhatIfWorker | null = null;
-  #askedCount = 0;
-  readonly #futures = new Answer<Future>();
-  readonly #fates = new Answer<WriteTiming>();
-  /** The runs whose outcomes were asked for, with the ids of the questions. */
-  #runs: readonly { readonly id: number; readonly run: Run }[] = [];
-  readonly #outcomes = new SvelteMap<Run, RunOutcome>();
-  /** Why the last question has no answer, in words. */
-  problem: string | null = $state(null);
-
-  constructor(start: () => WhatIfWorker) {
-    this.#start = start;
-  }
-
-  get futures(): readonly Future[] {
-    return this.#futures.parts;
-  }
-
-  readonly curves: DurabilityCurves | null = $derived(
-    this.#fates.parts.length === 0 ? null : computeDurabilityCurves(this.#fates.parts),
+  fault: FutureFault = $state('leaderCrashes');
+  /** The continuations of the moment shown that have been simulated so far. */
+  futures: readonly Future[] = $state.raw([]);
+  error: string | null = $state(null);
+  #timings: readonly WriteTiming[] = $state.raw([]);
+  readonly curves = $derived(
+    this.#timings.length === 0 ? null : computeDurabilityCurves(this.#timings),
   );
+  /** How each branch ends. */
+  readonly outcomes = new SvelteMap<Run, RunOutcome>();
 
-  /** Null until it is known. */
-  outcomeOf(run: Run): RunOutcome | null {
-    return this.#outcomes.get(run) ?? null;
+  readonly #lab: LabState;
+  readonly #startWorker: () => LabWorker;
+  #worker: LabWorker | null = null;
+  #taskCount = 0;
+
+  constructor(lab: LabState, startWorker: () => LabWorker) {
+    this.#lab = lab;
+    this.#startWorker = startWorker;
   }
 
-  /** Replaces the previous question about futures. */
-  askFutures(question: FuturesQuery): void {
-    this.#drop(this.#futures.id);
-    this.#futures.begin(
-      this.#ask((tasks, id) =>
-        tasks.futures(
-          id,
-          question,
-          proxy((future: Future) => this.#futures.take(id, future)),
+  /** Identifies the moment to continue from, or is null during playback. A string, so that it compares by value. */
+  readonly #moment = $derived.by(() =>
+    this.#lab.cluster.playhead.isPlaying ? null : JSON.stringify(this.#lab.position),
+  );
+  readonly #writeIndex = $derived.by(() => findLastWriteIndex(this.#lab.run, this.#lab.position));
+
+  get isPaused(): boolean {
+    return this.#moment !== null;
+  }
+
+  /** How many continuations are simulated for the moment shown. */
+  get futureCount(): number {
+    return chooseFutureCount(this.fault, this.#lab.position.eventCount);
+  }
+
+  /** The latest write before the moment shown. */
+  get write(): Run['commands'][number] | null {
+    return this.#lab.run.commands[this.#writeIndex ?? -1] ?? null;
+  }
+
+  get message(): HeadlineMessage | null {
+    if (!this.isPaused || this.error !== null) return null;
+    const { futures, futureCount } = this;
+    return {
+      title: questionText(this.fault, this.#lab.run.setup.participantCount),
+      detail:
+        futures.length < futureCount ? `Simulating ${futureCount} runs…` : describeFutures(futures),
+    };
+  }
+
+  simulateContinuations(): (() => void) | undefined {
+    const { run } = this.#lab;
+    const { fault } = this;
+    if (this.#moment === null) return undefined;
+    const cancel = this.#schedule<Future>(
+      (tasks, id, report) => {
+        const query = { run, position: this.#lab.position, fault, count: this.futureCount };
+        return tasks.futures(id, query, report);
+      },
+      (future) => (this.futures = [...this.futures, future]),
+    );
+    return () => {
+      cancel();
+      this.futures = [];
+    };
+  }
+
+  simulateLastWrite(): (() => void) | undefined {
+    const { run } = this.#lab;
+    const at = this.#writeIndex;
+    if (at === null) return undefined;
+    const cancel = this.#schedule<WriteTiming>(
+      (tasks, id, report) => {
+        const eventCount = Math.min(this.write?.eventCount ?? 0, this.#lab.position.eventCount);
+        const count = chooseFutureCount('nothing', eventCount);
+        return tasks.writeTimings(id, { run, at, count }, report);
+      },
+      (timing) => (this.#timings = [...this.#timings, timing]),
+    );
+    return () => {
+      cancel();
+      this.#timings = [];
+    };
+  }
+
+  simulateBranches(): () => void {
+    const runs = this.#lab.branches.all.map(({ run }) => run);
+    const cancels = untrack(() => {
+      for (const run of this.outcomes.keys()) if (!runs.includes(run)) this.outcomes.delete(run);
+      const unknown = runs.length > 1 ? runs.filter((run) => !this.outcomes.has(run)) : [];
+      return unknown.map((run) =>
+        this.#schedule<RunOutcome>(
+          (tasks, id, report) => tasks.outcome(id, run, report),
+          (outcome) => this.outcomes.set(run, outcome),
         ),
-      ),
-    );
-  }
-
-  askNoReturn(question: WriteTimingQuery): void {
-    this.#drop(this.#fates.id);
-    this.#fates.begin(
-      this.#ask((tasks, id) =>
-        tasks.writeTimings(
-          id,
-          question,
-          proxy((fate: WriteTiming) => this.#fates.take(id, fate)),
-        ),
-      ),
-    );
-  }
-
-  /** Asks for the outcomes of all branches that have none yet, and forgets those of other runs. */
-  askOutcomes({ all }: Branches): void {
-    const isBranch = (run: Run): boolean => all.some((branch) => branch.run === run);
-    for (const { id, run } of this.#runs.filter((asked) => !isBranch(asked.run))) {
-      this.#drop(id);
-      this.#outcomes.delete(run);
-    }
-    this.#runs = all.map(
-      ({ run }) =>
-        this.#runs.find((asked) => asked.run === run) ?? {
-          id: this.#askOutcome(run),
-          run,
-        },
-    );
-  }
-
-  #askOutcome(run: Run): number {
-    return this.#ask((tasks, id) => {
-      const take = (outcome: RunOutcome): void => {
-        if (this.#runs.some((asked) => asked.id === id)) this.#outcomes.set(run, outcome);
-      };
-      return tasks.outcome(id, run, proxy(take));
+      );
     });
+    return () => cancels.forEach((cancel) => cancel());
   }
 
-  /** Returns the id of the new task. */
-  #ask(call: (tasks: Remote<LabTasks>, id: number) => Promise<void>): number {
-    this.problem = null;
-    const id = ++this.#askedCount;
-    this.#worker ??= this.#start();
-    this.#worker.answer(call(this.#worker.remote, id)).catch((error: unknown) => {
-      this.problem = String(error);
+  /** Starts a task after a delay. Returns a function that cancels it and ignores results still in transit. */
+  #schedule<Result>(task: Task<Result>, collect: (result: Result) => void): () => void {
+    const id = ++this.#taskCount;
+    let isCancelled = false;
+    const report = proxy((result: Result) => {
+      if (!isCancelled) collect(result);
     });
-    return id;
-  }
-
-  #drop(id: number | null): void {
-    if (id !== null) void this.#worker?.remote.cancel(id);
+    const timer = setTimeout(() => {
+      this.error = null;
+      this.#worker ??= this.#startWorker();
+      this.#worker.answer(task(this.#worker.remote, id, report)).catch((error: unknown) => {
+        if (!isCancelled) this.error = errorMessage(error);
+      });
+    }, DEBOUNCE_MS);
+    return () => {
+      isCancelled = true;
+      clearTimeout(timer);
+      void this.#worker?.remote.cancel(id);
+    };
   }
 }

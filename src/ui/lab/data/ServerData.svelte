@@ -1,0 +1,161 @@
+<!-- The znodes in each server's memory at the moment shown, side by side, with the differences marked. -->
+<script lang="ts">
+  import { onDestroy, untrack } from 'svelte';
+  import ErrorText from '../../design/ErrorText.svelte';
+  import type { LabState } from '../labState.svelte.ts';
+  import { hasReached } from '../runPosition.ts';
+  import { type LabWorker, startLabWorker } from '../startLabWorker.ts';
+  import { ServerTrees } from './serverTrees.svelte.ts';
+
+  interface Props {
+    lab: LabState;
+    isActive?: boolean;
+    startWorker?: () => LabWorker;
+  }
+
+  const { lab, isActive = true, startWorker = startLabWorker }: Props = $props();
+  const id = $props.id();
+
+  const reader = new ServerTrees(() => startWorker());
+  onDestroy(() => reader.stop());
+
+  /** Without clients or imported data there are no znodes, and no Worker is needed. */
+  const mayHaveData = $derived(lab.run.disks !== undefined || lab.clients.length > 0);
+  /** Changes with each event, unlike the position, which changes with each frame. */
+  const stepCount = $derived(
+    lab.cluster.version >= 0 ? lab.position.eventCount + lab.position.commandCount : 0,
+  );
+
+  $effect(() => {
+    const { run } = lab;
+    if (isActive && mayHaveData && stepCount >= 0) untrack(() => reader.request(run, lab.position));
+  });
+
+  const latest = $derived(mayHaveData ? reader.latest : null);
+  const rows = $derived(latest?.trees.rows ?? []);
+  const sids = $derived(lab.cluster.servers.map(({ sid }) => sid));
+  const isStale = $derived.by(() => {
+    if (latest === null) return mayHaveData;
+    const { run, position, cluster } = lab;
+    if (latest.run !== run || !hasReached(position, latest.position)) return true;
+    return !cluster.playhead.isPlaying && !hasReached(latest.position, position);
+  });
+
+  const differs = (data: readonly (string | null)[]): boolean => new Set(data).size > 1;
+  const differingCount = $derived(rows.filter(({ data }) => differs(data)).length);
+  /** Whether most of the running servers have something else. */
+  const isMinority = (value: string | null, data: readonly (string | null)[]): boolean =>
+    data.filter((each) => each === value).length * 2 <= data.length;
+</script>
+
+<section class="padded stack" aria-labelledby={id} aria-busy={isStale} data-testid="server-data">
+  <div class="row">
+    <h2 class="grow" {id}>Data on each server</h2>
+    {#if differingCount > 0}
+      <span class="tag accent">
+        {differingCount === 1 ? '1 znode differs' : `${differingCount} znodes differ`}
+      </span>
+    {/if}
+  </div>
+  {#if reader.error !== null}
+    <ErrorText>The data cannot be read. {reader.error}</ErrorText>
+  {:else if latest === null || rows.length === 0}
+    <p class="muted">
+      {#if latest === null && mayHaveData}Reading the data…
+      {:else if latest?.trees.sids.length === 0}No server has data in memory right now.
+      {:else}No znodes yet.{/if}
+    </p>
+  {:else}
+    <!-- svelte-ignore a11y_no_noninteractive_tabindex (the keyboard must be able to scroll it) -->
+    <div class="wide" role="group" aria-labelledby={id} tabindex="0">
+      <table style:min-width="{6 + sids.length * 2.75}rem">
+        <thead>
+          <tr>
+            <th scope="col">Znode</th>
+            {#each sids as sid (sid)}
+              <th scope="col">
+                <span class={{ 'visually-hidden': sids.length > 3 }}>Server</span>
+                {sid}
+              </th>
+            {/each}
+          </tr>
+        </thead>
+        <tbody>
+          {#each rows as { path, data } (path)}
+            <tr
+              class={{
+                differs: differs(data),
+                highlight: lab.cluster.highlight.paths?.includes(path),
+              }}
+            >
+              <th scope="row" class="mono truncate" title={path} translate="no">{path}</th>
+              {#each sids as sid (sid)}
+                {@const value = data[latest.trees.sids.indexOf(sid)]}
+                {#if value === undefined}
+                  <td class="muted truncate" title="This server has no data in memory">down</td>
+                {:else}
+                  <td class={['truncate', { minority: isMinority(value, data) }]} title={value}>
+                    {#if value === null}<i>none</i>
+                    {:else}<span class="mono" translate="no">
+                        {value === '' ? '""' : value}
+                      </span>{/if}
+                  </td>
+                {/if}
+              {/each}
+            </tr>
+          {/each}
+        </tbody>
+      </table>
+    </div>
+    {#if latest.trees.hiddenCount > 0}
+      <p class="muted small">Znodes not shown: {latest.trees.hiddenCount.toLocaleString('en')}</p>
+    {/if}
+  {/if}
+</section>
+
+<style>
+  section {
+    gap: var(--space-2);
+  }
+
+  /* The delay keeps the table from flickering when the Worker answers quickly. */
+  [aria-busy='true'] table {
+    opacity: 0.4;
+    transition: opacity 0.15s 0.15s;
+  }
+
+  table {
+    table-layout: fixed;
+  }
+
+  th,
+  td {
+    height: 1.875rem;
+    padding: 0 0.375rem;
+  }
+
+  th:first-child {
+    width: 32%;
+    padding-left: 0;
+  }
+
+  tbody th {
+    font-size: var(--text-sm);
+    font-weight: 600;
+  }
+
+  tbody tr + tr {
+    border-top: 1px solid var(--surface-muted);
+  }
+
+  tr.highlight {
+    outline-offset: -0.125rem;
+  }
+
+  .minority {
+    border-radius: 0.375rem;
+    background: var(--accent-soft);
+    color: var(--accent);
+    font-weight: 650;
+  }
+</style>

@@ -1,0 +1,93 @@
+/** The questions of "What if?", and sentences for their results. Pure. */
+
+import { majorityOf } from '../../../events/membership.ts';
+import type { DurabilityCurves } from '../../../lab/curves.ts';
+import type { Future, FutureFault } from '../../../lab/futures.ts';
+import type { RunOutcome } from '../../../lab/outcome.ts';
+
+const MAX_VALUE_LENGTH = 24;
+
+export function questionText(fault: FutureFault, voterCount: number): string {
+  if (fault === 'nothing') return 'What if nothing else fails?';
+  if (fault === 'leaderCrashes') return 'What if the leader crashes now?';
+  const restartCount = majorityOf(voterCount);
+  return restartCount === voterCount
+    ? 'What if the power fails now?'
+    : `What if the power fails now and only ${restartCount} servers restart?`;
+}
+
+export interface Tally {
+  readonly label: string;
+  readonly count: number;
+}
+
+/** How often each server ends up as the leader, most frequent first. */
+function countLeaders(futures: readonly Future[]): readonly (readonly [number | null, number])[] {
+  const counts = new Map<number | null, number>();
+  for (const { leader } of futures) counts.set(leader, (counts.get(leader) ?? 0) + 1);
+  return [...counts].sort(([, a], [, b]) => b - a);
+}
+
+/** Null if the run has no write. */
+const countSurvivals = (futures: readonly Future[]): number | null =>
+  futures.some(({ hasWrite }) => hasWrite !== null)
+    ? futures.filter(({ hasWrite }) => hasWrite).length
+    : null;
+
+export function tallyFutures(futures: readonly Future[]): readonly Tally[] {
+  const survivalCount = countSurvivals(futures);
+  const leaders = countLeaders(futures).map(([leader, count]) => ({
+    label: leader === null ? 'No leader' : `Server ${leader} leads`,
+    count,
+  }));
+  if (survivalCount === null) return leaders;
+  return [...leaders, { label: 'The last write is there', count: survivalCount }];
+}
+
+/** The most likely leader and the fate of the last write, for the headline. */
+export function describeFutures(futures: readonly Future[]): string {
+  const share = (count: number): string =>
+    count === futures.length ? `all ${count} runs` : `${count} of ${futures.length} runs`;
+  const [leader = null, leaderCount = 0] = countLeaders(futures)[0] ?? [];
+  if (leader === null) return `There is no leader in ${share(leaderCount)}.`;
+  const leads = `Server ${leader} leads in ${share(leaderCount)}.`;
+  const survivalCount = countSurvivals(futures);
+  if (survivalCount === null) return leads;
+  if (survivalCount === 0) return `${leads} None of the runs has the last write.`;
+  return `${leads} The last write is there in ${share(survivalCount)}.`;
+}
+
+export function describeOutage(outagesMs: readonly number[]): string {
+  const [minMs, maxMs] = [Math.min(...outagesMs), Math.max(...outagesMs)];
+  if (maxMs === 0) return 'No outage.';
+  const inSeconds = maxMs >= 1_000;
+  const format = (timeMs: number): string =>
+    inSeconds ? (timeMs / 1_000).toFixed(1) : timeMs.toFixed(maxMs < 100 ? 1 : 0);
+  const [min, max] = [format(minMs), format(maxMs)];
+  return `Outage: ${min === max ? max : `${min} to ${max}`} ${inSeconds ? 's' : 'ms'}.`;
+}
+
+/** How a branch ends: `Server 2 leads. /hello is 42. Outage: 0.4 s.` */
+export function describeOutcome({ leader, node, pauseMs }: RunOutcome): string {
+  const leads = leader === null ? 'No leader.' : `Server ${leader} leads.`;
+  return [leads, ...(node === null ? [] : [describeZnode(node)]), describeOutage([pauseMs])].join(
+    ' ',
+  );
+}
+
+function describeZnode({ path, text }: NonNullable<RunOutcome['node']>): string {
+  if (text === null) return `${path} does not exist.`;
+  if (text === '') return `${path} is empty.`;
+  const isLong = text.length > MAX_VALUE_LENGTH;
+  return `${path} is ${isLong ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : `${text}.`}`;
+}
+
+export function describeCurves({ futureCount, noReturnMs, points }: DurabilityCurves): string {
+  if (noReturnMs === null) {
+    return `In some of ${futureCount} runs, the write never becomes safe from a power failure.`;
+  }
+  const safe = `After ${noReturnMs.toFixed(2)} ms, the write survives a power failure in all ${futureCount} runs.`;
+  const firstReply = points.find(({ answeredCount }) => answeredCount > 0);
+  if (firstReply === undefined) return safe;
+  return `${safe} The earliest reply arrives after ${firstReply.afterMs.toFixed(2)} ms.`;
+}
