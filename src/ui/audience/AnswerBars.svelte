@@ -1,7 +1,5 @@
 <!-- A bar chart of a poll's answers, with the correct one marked. -->
 <script lang="ts">
-  import Check from '@lucide/svelte/icons/check';
-
   interface Props {
     options: readonly string[];
     counts: readonly number[];
@@ -24,7 +22,7 @@
     <li class={{ right: index === right }}>
       <div class="row">
         <span class="name">{option}</span>
-        {#if index === right}<span class="correct small"><Check /> Correct</span>{/if}
+        {#if index === right}<span class="correct small">✓ Correct</span>{/if}
         {#if index === own}<span class="tag accent">your answer</span>{/if}
         <span class="grow"></span>
         {#if onright !== null}

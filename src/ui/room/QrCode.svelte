@@ -53,6 +53,11 @@
     cursor: zoom-out;
   }
 
+  /* The dialog's containment would confine the code to the dialog. */
+  :global([role='dialog']):has(.isEnlarged) {
+    contain: none !important;
+  }
+
   .isEnlarged .code {
     width: min(100vw - 2rem, 100dvh - 3.5rem);
   }
