@@ -96,5 +96,5 @@ test('the console switches between the room’s servers and sends four-letter wo
   await expect(output).toContainText('lop=');
 
   await run('connect example.org:2181');
-  await expect(output).toContainText('is no server of a room');
+  await expect(output).toContainText('is not a server of this room');
 });

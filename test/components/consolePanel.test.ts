@@ -42,7 +42,8 @@ function showConsoleIn(world: ConsoleServer['clientWorld'], address: string): vo
       },
     },
   };
-  show(ConsolePanel, { server });
+  const { host } = show(ConsolePanel, { server });
+  host.style.cssText = 'display: flex; flex-direction: column; height: 28rem';
 }
 
 async function run(command: string): Promise<void> {
@@ -53,7 +54,7 @@ async function run(command: string): Promise<void> {
 
 test('the console says what it is for before the first command', async () => {
   await showConsole();
-  await expect.element(output).toHaveTextContent('The commands of zkCli');
+  await expect.element(output).toHaveTextContent('This is zkCli');
 });
 
 test('the console prints each command and the server’s answer', async () => {
@@ -71,7 +72,7 @@ test('quit empties the console, and the next command opens a new session', async
   await run('create -e /mine');
   await expect.element(output).toHaveTextContent('Created /mine');
   await run('quit');
-  await expect.element(output).toHaveTextContent('The commands of zkCli');
+  await expect.element(output).toHaveTextContent('This is zkCli');
   await run('ls /');
   await expect.element(output).toHaveTextContent(/^\[zk: tab-1:2181\(CONNECTING\) 0\] ls \//);
   await expect.element(output).toHaveTextContent('[zookeeper]');
@@ -154,7 +155,7 @@ test('the console shows the last of very many lines, and counts the ones before 
   await client.create('/many');
   await client.multi(names.map((name) => Op.create(name)));
   await run('ls -R /many');
-  await expect.element(output).toHaveTextContent(/^\d{4} earlier lines are not kept\..*14999$/);
+  await expect.element(output).toHaveTextContent(/^\d{4} earlier lines were dropped\..*14999$/);
   const shown = output.element().textContent.split('\n');
   expect(shown.length).toBeGreaterThan(2_000);
   expect(output.element().childElementCount).toBeLessThan(50);

@@ -1,16 +1,16 @@
-/** The node data editor: what its text, JSON, hex and gzip views show, reject and save. */
+/** The znode data editor: what its text, JSON, hex and gzip views show, reject and save. */
 
 import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import DataEditor from '../../src/ui/tree/DataEditor.svelte';
-import type { SelectedNode } from '../../src/ui/tree/treeState.svelte.ts';
+import type { SelectedZnode } from '../../src/ui/tree/treeState.svelte.ts';
 import { zxid } from '../../src/core/wire/ids.ts';
 import { show } from './harness/shown.svelte.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-function nodeOf(data: Uint8Array | string, mzxid = 1n): SelectedNode {
+function znodeOf(data: Uint8Array | string, mzxid = 1n): SelectedZnode {
   const bytes = typeof data === 'string' ? encoder.encode(data) : data;
   const stat = {
     czxid: zxid(1n),
@@ -25,37 +25,44 @@ function nodeOf(data: Uint8Array | string, mzxid = 1n): SelectedNode {
     numChildren: 0,
     pzxid: zxid(1n),
   };
-  return { path: '/node', data: bytes, stat, isGone: false };
+  return { path: '/node', data: bytes, stat, isDeleted: false };
 }
 
-function showNode(node: SelectedNode) {
+function showZnode(znode: SelectedZnode) {
   const saved: Uint8Array[] = [];
   const onsave = (data: Uint8Array): Promise<boolean> => {
     saved.push(data);
     return Promise.resolve(true);
   };
-  const { change } = show(DataEditor, { node, disabled: false, onsave });
+  const { change } = show(DataEditor, { znode, disabled: false, onsave });
   return { saved, change };
 }
 
 const field = page.getByTestId('data');
 const save = page.getByTestId('save');
+const format = page.getByTestId('data-format');
 const problem = page.getByTestId('data-problem');
 
+async function switchTo(view: string): Promise<void> {
+  await format.click();
+  await page.getByTestId(`view-${view}`).click();
+  await expect.element(page.getByRole('menu')).not.toBeInTheDocument();
+}
+
 test('the editor opens the view that shows most of the bytes', async () => {
-  const { change } = showNode(nodeOf('plain'));
-  await expect.element(page.getByTestId('view-text')).toHaveAttribute('aria-pressed', 'true');
+  const { change } = showZnode(znodeOf('plain'));
+  await expect.element(format).toHaveTextContent('Text');
   await expect.element(field).toHaveValue('plain');
-  change({ node: nodeOf('{"a":[1]}', 2n) });
-  await expect.element(page.getByTestId('view-json')).toHaveAttribute('aria-pressed', 'true');
+  change({ znode: znodeOf('{"a":[1]}', 2n) });
+  await expect.element(format).toHaveTextContent('JSON');
   await expect.element(field).toHaveValue('{\n  "a": [\n    1\n  ]\n}');
-  change({ node: nodeOf(new Uint8Array([0xff, 0x00, 0x41]), 3n) });
-  await expect.element(page.getByTestId('view-hex')).toHaveAttribute('aria-pressed', 'true');
+  change({ znode: znodeOf(new Uint8Array([0xff, 0x00, 0x41]), 3n) });
+  await expect.element(format).toHaveTextContent('Hex');
   await expect.element(field).toHaveValue('ff 00 41');
 });
 
 test('the editor refuses to save invalid JSON, and says why', async () => {
-  const { saved } = showNode(nodeOf('{"a":1}'));
+  const { saved } = showZnode(znodeOf('{"a":1}'));
   await expect.element(field).toHaveValue('{\n  "a": 1\n}');
   await expect.element(save).toBeDisabled();
   await field.fill('{"a":');
@@ -69,8 +76,8 @@ test('the editor refuses to save invalid JSON, and says why', async () => {
 });
 
 test('the editor saves hex as bytes', async () => {
-  const { saved } = showNode(nodeOf('AB'));
-  await page.getByTestId('view-hex').click();
+  const { saved } = showZnode(znodeOf('AB'));
+  await switchTo('hex');
   await expect.element(field).toHaveValue('41 42');
   await field.fill('41 4');
   await expect.element(save).toBeDisabled();
@@ -82,8 +89,8 @@ test('the editor saves hex as bytes', async () => {
 test('the editor decompresses text to show it, and compresses it again to save it', async () => {
   const packing = new Blob(['packed text']).stream().pipeThrough(new CompressionStream('gzip'));
   const packed = new Uint8Array(await new Response(packing).arrayBuffer());
-  const { saved } = showNode(nodeOf(packed));
-  await expect.element(page.getByTestId('view-gzip')).toHaveAttribute('aria-pressed', 'true');
+  const { saved } = showZnode(znodeOf(packed));
+  await expect.element(format).toHaveTextContent('Gzip');
   await expect.element(field).toHaveValue('packed text');
   await field.fill('other text');
   await save.click();
@@ -94,7 +101,7 @@ test('the editor decompresses text to show it, and compresses it again to save i
 });
 
 test('typing a letter into a text with Windows line endings changes only that letter', async () => {
-  const { saved, change } = showNode(nodeOf('first\r\nsecond\r\n'));
+  const { saved, change } = showZnode(znodeOf('first\r\nsecond\r\n'));
   await expect.element(field).toHaveValue('first\nsecond\n');
   await field.click();
   await userEvent.keyboard('{Control>}{End}{/Control}x');
@@ -103,7 +110,7 @@ test('typing a letter into a text with Windows line endings changes only that le
   expect(decoder.decode(saved[0])).toBe('first\r\nsecond\r\nx');
 
   // The user has undone the change by hand, so there is nothing to save.
-  change({ node: nodeOf('first\r\nsecond\r\nx', 2n) });
+  change({ znode: znodeOf('first\r\nsecond\r\nx', 2n) });
   await field.click();
   await userEvent.keyboard('{Control>}{End}{/Control}y');
   await expect.element(save).toBeEnabled();
@@ -111,65 +118,65 @@ test('typing a letter into a text with Windows line endings changes only that le
   await expect.element(save).toBeDisabled();
 });
 
-test('a draft is kept while the node is unchanged, and the user can discard it', async () => {
-  const { change } = showNode(nodeOf('read'));
+test('a draft is kept while the znode is unchanged, and the user can discard it', async () => {
+  const { change } = showZnode(znodeOf('read'));
   await expect.element(field).toHaveValue('read');
   await field.click();
   await userEvent.keyboard('{Control>}a{/Control}typed');
   await expect.element(field).toHaveValue('typed');
-  change({ node: nodeOf('read') });
+  change({ znode: znodeOf('read') });
   await expect.element(field).toHaveValue('typed');
-  await page.getByRole('button', { name: 'Drop my changes' }).click();
+  await page.getByRole('button', { name: 'Discard changes' }).click();
   await expect.element(field).toHaveValue('read');
-  change({ node: nodeOf('by another', 2n) });
+  change({ znode: znodeOf('by another', 2n) });
   await expect.element(field).toHaveValue('by another');
 });
 
-test('a draft survives a change by another user; the editor reports the change, and the button says “Save over it”', async () => {
-  const { saved, change } = showNode(nodeOf('read'));
+test('a draft survives a change by another user; the editor reports the change, and the button says “Save anyway”', async () => {
+  const { saved, change } = showZnode(znodeOf('read'));
   await expect.element(field).toHaveValue('read');
   await field.fill('typed');
-  change({ node: nodeOf('{"by":"another"}', 2n) });
-  await expect.element(page.getByTestId('overtaken')).toBeVisible();
+  change({ znode: znodeOf('{"by":"another"}', 2n) });
+  await expect.element(page.getByTestId('conflict')).toBeVisible();
   await expect.element(field).toHaveValue('typed');
-  await expect.element(save).toHaveTextContent('Save over it');
+  await expect.element(save).toHaveTextContent('Save anyway');
   await save.click();
   await expect.poll(() => saved.length).toBe(1);
-  change({ node: nodeOf('typed', 3n) });
-  await expect.element(page.getByTestId('overtaken')).not.toBeInTheDocument();
+  change({ znode: znodeOf('typed', 3n) });
+  await expect.element(page.getByTestId('conflict')).not.toBeInTheDocument();
   await expect.element(save).toBeDisabled();
 
   await field.fill('typed again');
-  change({ node: nodeOf('by a third', 4n) });
-  await page.getByRole('button', { name: 'Drop my changes' }).click();
+  change({ znode: znodeOf('by a third', 4n) });
+  await page.getByRole('button', { name: 'Discard changes' }).click();
   await expect.element(field).toHaveValue('by a third');
 
   await field.fill('typed');
-  change({ node: nodeOf('by a fourth', 5n) });
+  change({ znode: znodeOf('by a fourth', 5n) });
   await field.fill('by a third');
   await expect.element(field).toHaveValue('by a fourth');
 });
 
 test('a draft carries over to another view, or the editor says why it cannot', async () => {
-  const { saved } = showNode(nodeOf('{"a":1}'));
+  const { saved } = showZnode(znodeOf('{"a":1}'));
   await expect.element(field).toHaveValue('{\n  "a": 1\n}');
   await field.fill('{"a":');
-  await page.getByTestId('view-hex').click();
-  await expect.element(page.getByTestId('view-json')).toHaveAttribute('aria-pressed', 'true');
+  await switchTo('hex');
+  await expect.element(format).toHaveTextContent('JSON');
   await expect.element(field).toHaveValue('{"a":');
-  await page.getByTestId('view-text').click();
+  await switchTo('text');
   await expect.element(field).toHaveValue('{"a":');
-  await page.getByTestId('view-hex').click();
+  await switchTo('hex');
   await expect.element(field).toHaveValue('7b 22 61 22 3a');
-  await page.getByTestId('view-gzip').click();
-  await expect.element(problem).toHaveTextContent('These bytes are not packed with gzip.');
+  await switchTo('gzip');
+  await expect.element(problem).toHaveTextContent('This data is not gzipped.');
   await expect.element(field).toHaveValue('7b 22 61 22 3a');
   await save.click();
   expect(saved.map((bytes) => decoder.decode(bytes))).toEqual(['{"a":']);
 });
 
 test('the editor is read-only while the server is not serving', async () => {
-  const { change } = showNode(nodeOf('read'));
+  const { change } = showZnode(znodeOf('read'));
   await expect.element(field).toHaveValue('read');
   change({ disabled: true });
   await expect.element(field).toBeDisabled();
@@ -177,12 +184,12 @@ test('the editor is read-only while the server is not serving', async () => {
 });
 
 test('the editor shows the beginning of large data, and all of it on request', async () => {
-  const { saved } = showNode(nodeOf('x'.repeat(300_000)));
+  const { saved } = showZnode(znodeOf('x'.repeat(300_000)));
   await expect.element(page.getByTestId('data-part')).toBeVisible();
   await expect.element(field).toHaveValue('x'.repeat(100_000));
   await expect.element(field).toHaveAttribute('readonly');
   await expect.element(save).toBeDisabled();
-  await page.getByRole('button', { name: 'Show all of it' }).click();
+  await page.getByRole('button', { name: 'Show all' }).click();
   await field.fill('short');
   await save.click();
   expect(saved.map((data) => decoder.decode(data))).toEqual(['short']);

@@ -1,11 +1,11 @@
 /** The delete dialog says what Undo could not restore, before it deletes anything. */
 
-import { flushSync, mount, unmount } from 'svelte';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
 import DeleteDialog from '../../src/ui/tree/DeleteDialog.svelte';
 import { TreeState } from '../../src/ui/tree/treeState.svelte.ts';
 import { Perms } from '../../src/core/wire/dataRecords.ts';
+import { show } from './harness/shown.svelte.ts';
 import { liveServer } from './harness/simulated.ts';
 
 test('a deletion that would lock a user out after Undo needs a second click', async () => {
@@ -19,10 +19,8 @@ test('a deletion that would lock a user out after Undo needs a second click', as
   await owner.create('/secret', 'x', { acl });
   const tree = new TreeState(client);
   await tree.select('/secret');
-  const dialog = mount(DeleteDialog, { target: document.body, props: { tree } });
-  onTestFinished(() => unmount(dialog));
-  flushSync();
-  await dialog.open();
+  const onclose = vi.fn<() => void>();
+  show(DeleteDialog, { tree, onclose });
 
   const confirm = page.getByTestId('delete-confirm');
   await confirm.click();
@@ -32,6 +30,6 @@ test('a deletion that would lock a user out after Undo needs a second click', as
   expect(await owner.exists('/secret')).not.toBeNull();
   await expect.element(confirm).toHaveTextContent('Delete anyway');
   await confirm.click();
-  await expect.element(confirm).not.toBeVisible();
+  await expect.poll(() => onclose).toHaveBeenCalledOnce();
   expect(await owner.exists('/secret')).toBeNull();
 });

@@ -6,16 +6,16 @@ import { DryRun } from '../../src/ui/tree/dryRun.svelte.ts';
 test('a dry run does exactly what its preview listed, and nothing without a preview', async () => {
   const dry = new DryRun<readonly string[]>();
   const done: string[] = [];
-  const carryOut = (): Promise<boolean> =>
-    dry.carryOut(
+  const apply = (): Promise<boolean> =>
+    dry.apply(
       'Doing',
       (plan) => plan.length,
       (plan) => Promise.resolve(void done.push(...plan)),
     );
-  expect(await carryOut()).toBe(false);
+  expect(await apply()).toBe(false);
   await dry.preview('Looking', () => Promise.resolve(['/a', '/b']));
   expect(dry.plan).toEqual(['/a', '/b']);
-  expect(await carryOut()).toBe(true);
+  expect(await apply()).toBe(true);
   expect(done).toEqual(['/a', '/b']);
 });
 
@@ -23,7 +23,7 @@ test('a dry run discards a preview that finishes after the input changed', async
   const dry = new DryRun<string>();
   let found: (plan: string) => void = () => undefined;
   const looking = dry.preview('Looking', () => new Promise((resolve) => (found = resolve)));
-  dry.inputChanged();
+  dry.discardPlan();
   found('what nobody wants any more');
   await looking;
   expect(dry.plan).toBeNull();
@@ -37,7 +37,7 @@ test('a dry run reports errors, and keeps no plan from a failed preview', async 
   expect(dry.problem).toBe('the file is gone');
   await dry.preview('Looking', () => Promise.resolve('a plan'));
   expect(dry.problem).toBeNull();
-  const done = await dry.carryOut(
+  const done = await dry.apply(
     'Doing',
     () => 1,
     () => Promise.reject(new Error('no quorum')),

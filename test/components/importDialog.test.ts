@@ -1,16 +1,17 @@
 /**
- * The import dialog does exactly what its preview shows, and reports invalid nodes before it
+ * The import dialog does exactly what its preview shows, and reports invalid znodes before it
  * changes anything.
  */
 
-import { flushSync, mount, unmount } from 'svelte';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import ImportDialog from '../../src/ui/tree/ImportDialog.svelte';
 import { TreeState } from '../../src/ui/tree/treeState.svelte.ts';
 import { CreateMode } from '../../src/core/wire/createModes.ts';
+import { show } from './harness/shown.svelte.ts';
 import { liveServer } from './harness/simulated.ts';
 
+const onclose = vi.fn<() => void>();
 const plan = page.getByTestId('import-plan');
 const apply = page.getByTestId('import-apply');
 const problem = page.getByTestId('import-problem');
@@ -19,13 +20,8 @@ async function showImport() {
   const { client: open } = await liveServer();
   const client = open();
   await client.create('/app', 'data');
-  const dialog = mount(ImportDialog, {
-    target: document.body,
-    props: { tree: new TreeState(client) },
-  });
-  onTestFinished(() => unmount(dialog));
-  flushSync();
-  dialog.open();
+  onclose.mockClear();
+  show(ImportDialog, { tree: new TreeState(client), onclose });
   return client;
 }
 
@@ -36,24 +32,24 @@ test('an import creates the missing ancestors of the target', async () => {
   const client = await showImport();
   await choose('zkui.txt', '/hosts=url=http://host\r\n');
   await page.getByTestId('import-target').fill('/new/place');
-  await page.getByTestId('import-look').click();
+  await page.getByTestId('import-preview').click();
   await expect
     .element(plan)
     .toHaveTextContent(
-      /4 made.*make \/newmake \/new\/placemake \/new\/place\/hostsmake \/new\/place\/hosts\/url/,
+      /To create: 4.*create \/new create \/new\/place create \/new\/place\/hosts create \/new\/place\/hosts\/url/,
     );
   await apply.click();
-  await expect.element(apply).not.toBeVisible();
+  await expect.poll(() => onclose).toHaveBeenCalledOnce();
   const { data } = await client.getData('/new/place/hosts/url');
   expect(new TextDecoder().decode(data ?? undefined)).toBe('http://host');
 });
 
-test('an import names a node that no server accepts, and writes nothing', async () => {
+test('an import names a znode that no server accepts, and writes nothing', async () => {
   const client = await showImport();
   await choose('zkui.txt', `/app=small=x\n/app=large=${'x'.repeat(1_100_000)}\n`);
-  await page.getByTestId('import-look').click();
+  await page.getByTestId('import-preview').click();
   await expect
-    .element(page.getByTestId('import-obstacles'))
+    .element(page.getByTestId('import-blockers'))
     .toHaveTextContent(/\/app\/large is too large/);
   await expect.element(apply).toBeDisabled();
   expect((await client.getChildren('/app')).children).toEqual([]);
@@ -74,16 +70,16 @@ test('a user can choose the same file again, and an import names an unsupported 
   expect(field.files).toHaveLength(0);
 });
 
-test('an import refuses to write below an ephemeral node or among ZooKeeper’s own nodes', async () => {
+test('an import refuses to write below an ephemeral znode or among ZooKeeper’s own znodes', async () => {
   const client = await showImport();
-  await client.create('/mortal', '', { mode: CreateMode.EPHEMERAL });
+  await client.create('/ephemeral', '', { mode: CreateMode.EPHEMERAL });
   await choose('zkui.txt', '/a=b=c');
   for (const [target, why] of [
-    ['/mortal/x', '/mortal is an ephemeral node'],
-    ['/zookeeper/x', 'ZooKeeper keeps its own nodes'],
+    ['/ephemeral/x', '/ephemeral is ephemeral'],
+    ['/zookeeper/x', '/zookeeper is reserved'],
   ] as const) {
     await page.getByTestId('import-target').fill(target);
-    await page.getByTestId('import-look').click();
+    await page.getByTestId('import-preview').click();
     await expect.element(problem).toHaveTextContent(why);
   }
 });

@@ -5,21 +5,21 @@
 
 import { expect, test } from 'vitest';
 import { readSubtreeFile } from '../../src/ui/tree/readSubtreeFile.ts';
-import { formatSubtree, type Subtree, type SubtreeNode } from '../../src/ui/tree/subtreeFile.ts';
+import { formatSubtree, type Subtree, type SubtreeZnode } from '../../src/ui/tree/subtreeFile.ts';
 import { OPEN_ACL_UNSAFE } from '../../src/core/wire/dataRecords.ts';
 import { unwatched } from '../../src/ui/scheduling/longWork.ts';
 
 const CHILD_COUNT = 30_000;
 
 function largeSubtree(): Subtree {
-  const node = (path: string): SubtreeNode => ({
+  const znode = (path: string): SubtreeZnode => ({
     path,
     data: new TextEncoder().encode(`of ${path}`),
     acl: OPEN_ACL_UNSAFE,
     ephemeral: false,
   });
-  const children = Array.from({ length: CHILD_COUNT }, (_, index) => node(`/${100_000 + index}`));
-  return { root: '/many', nodes: [node('/'), ...children] };
+  const children = Array.from({ length: CHILD_COUNT }, (_, index) => znode(`/${100_000 + index}`));
+  return { root: '/many', znodes: [znode('/'), ...children] };
 }
 
 /** Counts how often other code could run during the task. */
@@ -58,13 +58,13 @@ test('a file too large to be read is refused at once, with its size and the limi
   const mebibyte = new Blob([new Uint8Array(1024 * 1024)]);
   const file = new Blob(Array.from({ length: 3 * 1024 }, () => mebibyte));
   await expect(readSubtreeFile(file, unwatched)).rejects.toThrow(
-    'This file has 3.0 GiB, and Import takes at most 512.0 MiB.',
+    'This file is 3.0 GiB, and the limit is 512.0 MiB.',
   );
 });
 
 test('reading rejects a file of another kind with a message, and can be cancelled', async () => {
   const other = new Blob(['{']);
-  await expect(readSubtreeFile(other, unwatched)).rejects.toThrow('The file is no JSON');
+  await expect(readSubtreeFile(other, unwatched)).rejects.toThrow('The file is not valid JSON');
   const file = await formatSubtree(largeSubtree(), unwatched);
   const cancelling = new AbortController();
   const progress = (): void => cancelling.abort();

@@ -16,11 +16,8 @@ const rows = (): HTMLElement[] => [...document.querySelectorAll<HTMLElement>('[r
 const list = (): HTMLElement => page.getByRole('tree').element() as HTMLElement;
 
 function showTree(tree: ShownTree): void {
-  const heading = document.createElement('h2');
-  heading.id = 'heading';
-  heading.textContent = 'Data tree';
-  const { host } = show(TreeList, { tree, labelledby: 'heading' });
-  host.prepend(heading);
+  const { host } = show(TreeList, { tree });
+  host.style.cssText = 'display: flex; flex-direction: column; height: 28rem';
 }
 
 /** The active row, which must be rendered and visible. */
@@ -35,7 +32,7 @@ function activeRow(): HTMLElement {
   return row;
 }
 
-describe('a node with 300,000 children', () => {
+describe('a znode with 300,000 children', () => {
   const children = Array.from({ length: MANY }, (_, at) => `n-${String(at).padStart(6, '0')}`);
 
   test('renders a few dozen rows, and reports the total', async () => {
@@ -88,7 +85,7 @@ test('the keyboard works after a click, even when the clicked row is scrolled ou
   expect(document.activeElement).toBe(list());
 });
 
-describe('a tree of a few nodes', () => {
+describe('a tree of a few znodes', () => {
   const few = new Map([
     ['/', ['app', 'zookeeper']],
     ['/app', ['one', 'two']],
@@ -123,7 +120,7 @@ describe('a tree of a few nodes', () => {
     expect(stops).toEqual([list()]);
   });
 
-  test('selects a node on click, and expands it on a click on the marker before its name', async () => {
+  test('selects a znode on click, and expands it on a click on the marker before its name', async () => {
     const tree = new WalkedTree(few, ['/']);
     showTree(tree);
     await page.getByRole('treeitem', { name: 'zookeeper' }).click();

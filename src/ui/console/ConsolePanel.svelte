@@ -1,13 +1,16 @@
-<!-- zkCli in the page: a command line with its output, completion by Tab, and a history by the arrow keys. -->
+<!-- The room's Console tab: zkCli in a small terminal, with tab completion and history. -->
 <script lang="ts">
+  import ChevronRight from '@lucide/svelte/icons/chevron-right';
+  import CornerDownLeft from '@lucide/svelte/icons/corner-down-left';
   import { onDestroy } from 'svelte';
+  import IconButton from '../design/IconButton.svelte';
   import { isComposing } from '../util/composing.ts';
   import WorkBar from '../scheduling/WorkBar.svelte';
   import { WorkState } from '../scheduling/work.svelte.ts';
   import { ConsoleSession } from './console.ts';
   import { pastedLines } from './pastedLines.ts';
   import { type ConsoleServer, roomConsole } from './roomConsole.ts';
-  import { ShownLines } from './shownLines.svelte.ts';
+  import { Scrollback } from './scrollback.svelte.ts';
 
   interface Props {
     server: ConsoleServer;
@@ -15,23 +18,30 @@
 
   const { server }: Props = $props();
 
-  /** Delay before the progress bar appears. Most commands are done sooner, and it would only flicker. */
+  /** Most commands finish sooner, and a progress bar would only flicker. */
   const PROGRESS_DELAY_MS = 300;
   /** Characters of the command shown beside its progress. */
   const LABEL_LENGTH = 40;
-  /** Maximum number of completions listed. Typing one more letter shortens a longer list. */
   const MAX_SHOWN_COMPLETIONS = 200;
+  const EXAMPLES = [
+    ['ls /', 'List a znode’s children'],
+    ['create /hello world', 'Create a znode'],
+    ['get -w /hello', 'Read it and set a watch'],
+    ['4lw srvr all', 'Ask every server for its status'],
+    ['connect tab-2:2181', 'Switch to another server'],
+    ['help', 'List all commands'],
+  ] as const;
 
-  const shown = new ShownLines();
+  const scrollback = new Scrollback();
   let typed = $state('');
   let completions: readonly string[] = $state.raw([]);
-  /** The history line that the arrow keys have reached. Beyond the last one is the line being typed. */
+  /** The position in the history. Past its end is the line being typed. */
   let historyIndex = Infinity;
-  /** The line that cannot be completed further, or not yet. There Tab moves the focus, as elsewhere in the page. */
+  /** On this line Tab has nothing to complete, so it moves the focus as usual. */
   let lineWithoutCompletion: string | null = null;
   /** The line for which `completions` were last listed. */
   let listedFor: string | null = null;
-  let output: HTMLElement;
+  let log: HTMLElement;
   let input: HTMLInputElement;
 
   const work = new WorkState();
@@ -47,7 +57,7 @@
   });
 
   $effect(() => {
-    if (shown.blocks.length > 0) output.scrollTo({ top: output.scrollHeight });
+    if (scrollback.blocks.length > 0) log.scrollTo({ top: log.scrollHeight });
   });
 
   const labelOf = (line: string): string =>
@@ -56,45 +66,46 @@
   // The page's server never changes.
   // svelte-ignore state_referenced_locally
   const session = new ConsoleSession(roomConsole(server), {
-    print: (text) => shown.add('printed', text),
-    printStderr: (text) => shown.add('note', text),
-    fail: (text) => shown.add('failure', text),
-    typed: (text) => shown.add('typed', text),
-    quit: () => shown.clear(),
+    print: (text) => scrollback.add('stdout', text),
+    printStderr: (text) => scrollback.add('stderr', text),
+    fail: (text) => scrollback.add('error', text),
+    typed: (text) => scrollback.add('command', text),
+    quit: () => scrollback.clear(),
     work: (line, task) => work.run(labelOf(line), null, task),
   });
   onDestroy(() => void session.end());
 
-  async function submit(event: SubmitEvent): Promise<void> {
-    event.preventDefault();
-    const line = typed;
-    typed = '';
-    completions = [];
-    historyIndex = Infinity;
-    await session.run(line);
-  }
-
-  /**
-   * Runs pasted lines as in a terminal. Text before the cursor becomes part of the first line, text after it of the
-   * last.
-   */
-  async function paste(event: ClipboardEvent): Promise<void> {
-    const [start, end] = [input.selectionStart ?? 0, input.selectionEnd ?? 0];
-    const pasted = event.clipboardData?.getData('text/plain') ?? '';
-    const lines = pastedLines(typed.slice(0, start) + pasted + typed.slice(end));
-    if (lines === null) return;
-    event.preventDefault();
+  async function run(lines: readonly string[]): Promise<void> {
     typed = '';
     completions = [];
     historyIndex = Infinity;
     await Promise.all(lines.map((line) => session.run(line)));
   }
 
+  async function submit(event: SubmitEvent): Promise<void> {
+    event.preventDefault();
+    await run([typed]);
+  }
+
+  function focusPrompt(): void {
+    if (document.getSelection()?.isCollapsed !== false) input.focus();
+  }
+
+  /** Runs several pasted lines as a terminal would, together with the text around the cursor. */
+  async function paste(event: ClipboardEvent): Promise<void> {
+    const [start, end] = [input.selectionStart ?? 0, input.selectionEnd ?? 0];
+    const pasted = event.clipboardData?.getData('text/plain') ?? '';
+    const lines = pastedLines(typed.slice(0, start) + pasted + typed.slice(end));
+    if (lines === null) return;
+    event.preventDefault();
+    await run(lines);
+  }
+
   async function complete(): Promise<void> {
     const line = typed;
     lineWithoutCompletion = line;
     const found = await session.complete(line);
-    // Outdated if the user has typed on.
+    // The user has typed more in the meantime.
     if (typed !== line) return;
     // The completions are sorted, so what the first and the last have in common is common to all.
     const [first = typed, last = first] = [found[0], found.at(-1)];
@@ -137,34 +148,49 @@
   }
 </script>
 
-<section class="card" aria-labelledby="console">
-  <h2 id="console">Console</h2>
-  <!-- svelte-ignore a11y_no_noninteractive_tabindex, a11y_no_noninteractive_element_interactions (a region that scrolls must be reachable by keyboard, and Ctrl+C works there too) -->
+<!-- A click on the empty part of the terminal focuses the prompt, which the keyboard reaches anyway. -->
+<!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
+<div class="terminal" onclick={focusPrompt}>
+  <!-- svelte-ignore a11y_no_noninteractive_tabindex, a11y_no_noninteractive_element_interactions (it scrolls, and Ctrl+C works here too) -->
   <div
-    bind:this={output}
-    class="mono output"
+    bind:this={log}
+    class="scroll"
     role="log"
     tabindex="0"
-    aria-labelledby="console"
+    aria-label="Console output"
     data-testid="console-output"
     onkeydown={interrupt}
   >
-    {#if shown.droppedCount > 0}
-      <div class="muted">{shown.droppedCount} earlier lines are not kept.</div>
+    {#if scrollback.droppedCount > 0}
+      <p class="muted">{scrollback.droppedCount} earlier lines were dropped.</p>
     {/if}
-    {#each shown.blocks as { key, kind, lines } (key)}
-      <div class={kind}>{lines.map((line) => `${line}\n`).join('')}</div>
+    {#each scrollback.blocks as { key, kind, lines } (key)}
+      <pre class={kind} translate="no">{lines.map((line) => `${line}\n`).join('')}</pre>
     {:else}
-      <div class="muted">
-        The commands of zkCli, such as <code>ls /</code> or <code>create -e -s /n- data</code>.
-        <code>help</code> lists them. Tab completes commands and paths, and goes on where it has
-        nothing to add. <code>4lw stat all</code> asks every server a four-letter word, and
-        <code>connect tab-2:2181</code> moves to another server.
-      </div>
+      <p class="muted">
+        This is zkCli, ZooKeeper’s command line. Tab completes commands and paths.
+      </p>
+      <dl>
+        {#each EXAMPLES as [command, meaning] (command)}
+          <dt>
+            <button class="link mono" translate="no" onclick={() => (typed = command)}>
+              {command}
+            </button>
+          </dt>
+          <dd class="muted">{meaning}</dd>
+        {/each}
+      </dl>
     {/each}
   </div>
   {#if completions.length > 0}
-    <p class="mono muted" role="status" data-testid="console-offers">
+    <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls, so the keyboard must reach it) -->
+    <p
+      class="completions mono muted"
+      role="status"
+      tabindex="0"
+      translate="no"
+      data-testid="console-offers"
+    >
       {completions
         .slice(0, MAX_SHOWN_COMPLETIONS)
         .map((completion) => completion.trim().split(/\s+/).at(-1))
@@ -174,61 +200,103 @@
       {/if}
     </p>
   {/if}
-  <form class="row" onsubmit={submit}>
-    <label class="visually-hidden" for="console-line">Command</label>
+  {#if showsProgress}<div class="progress">
+      <WorkBar {work} oncancel={() => input.focus()} />
+    </div>{/if}
+  <form onsubmit={submit}>
+    <ChevronRight />
     <input
       bind:this={input}
-      id="console-line"
       class="mono"
       bind:value={typed}
       onkeydown={onKey}
       onpaste={paste}
+      aria-label="Command"
+      placeholder="Type a command"
       autocomplete="off"
       autocapitalize="off"
       spellcheck="false"
+      enterkeyhint="send"
       data-testid="console-line"
     />
-    <button>Run</button>
+    <IconButton type="submit" icon={CornerDownLeft} label="Run" />
   </form>
-  {#if showsProgress}
-    <WorkBar {work} oncancel={() => input.focus()} />
-  {/if}
-</section>
+</div>
 
 <style>
-  section {
-    display: grid;
-    gap: var(--space-2);
+  /* Dark in both themes, like a terminal. */
+  .terminal {
+    display: flex;
+    flex: 1;
+    flex-direction: column;
+    min-height: 0;
+    background: var(--bg);
+    color: var(--text);
+    font-size: var(--text-sm);
+    color-scheme: dark;
   }
 
-  .output {
-    height: 16rem;
-    padding: var(--space-2);
-    overflow: auto;
-    border-radius: var(--radius);
-    background: var(--bg);
-    font-size: var(--text-sm);
+  .scroll {
+    padding: var(--space-3) 0.875rem;
+    outline-offset: -2px;
     overflow-wrap: anywhere;
   }
 
-  /* Hints of the page, which are not console output. */
-  .output > :not(.muted) {
+  pre {
+    font-size: 0.75rem;
+    line-height: 1.55;
     white-space: pre-wrap;
   }
 
-  .typed {
-    font-weight: 700;
+  .command {
+    color: var(--accent);
   }
 
-  .note {
+  pre + .command {
+    margin-top: 0.375rem;
+  }
+
+  .stderr {
     color: var(--text-muted);
   }
 
-  .failure {
-    color: var(--danger);
+  dl {
+    display: grid;
+    grid-template-columns: auto minmax(0, 1fr);
+    gap: var(--space-2) var(--space-4);
+    margin-top: var(--space-3);
+  }
+
+  .completions,
+  .progress {
+    flex: none;
+    max-height: 30%;
+    padding: var(--space-1) 0.875rem;
+    overflow-y: auto;
+    overflow-wrap: anywhere;
+  }
+
+  form {
+    display: flex;
+    align-items: center;
+    padding: 0.375rem var(--space-2) 0.375rem 0.625rem;
+    border-top: 1px solid var(--border);
+  }
+
+  form:has(input:focus) {
+    border-color: var(--accent);
+    background: var(--surface);
+  }
+
+  form > :global(svg) {
+    color: var(--accent);
   }
 
   input {
-    flex: 1;
+    padding-inline: var(--space-1);
+    border: 0;
+    outline: none;
+    background: none;
+    font-size: inherit;
   }
 </style>

@@ -1,4 +1,4 @@
-/** The type of the console's commands, and the parsing of their paths, versions and access lists. */
+/** The type of the console's commands, and the parsing of their paths, versions and ACLs. */
 
 import type { WatchedEvent, ZooKeeper } from '../../client/zooKeeper.ts';
 import { findForbiddenCharIndex } from '../../core/tree/paths.ts';
@@ -49,10 +49,10 @@ export function command(
 }
 
 /** The first word as a path. @throws CommandError if it is not a valid one */
-export const pathOf = ({ rest: [path = ''] }: Arguments): string => checked(path);
+export const pathOf = ({ rest: [path = ''] }: Arguments): string => validatePath(path);
 
-/** @throws CommandError in zkCli's words */
-export function checked(path: string): string {
+/** @throws CommandError with zkCli's message */
+export function validatePath(path: string): string {
   if (path === '') throw new CommandError('Path length must be > 0');
   if (!path.startsWith('/')) throw new CommandError('Path must start with / character');
   if (path !== '/' && path.endsWith('/')) {
@@ -63,7 +63,7 @@ export function checked(path: string): string {
   return path;
 }
 
-/** The first error in a path, in the words of ZooKeeper's `PathUtils.validatePath`. */
+/** The first error in a path, as ZooKeeper's `PathUtils.validatePath` reports it. */
 function causeOf(path: string): string | null {
   const badName = /\/(?:\.{1,2}(?=\/|$)|(?=\/))/.exec(path);
   const badCharacterAt = findForbiddenCharIndex(path);
@@ -105,10 +105,10 @@ export function aclOf(list: string, printStderr: (line: string) => void): readon
   });
 }
 
-/** Resolves with null if `answer` fails with this error code. */
-export async function nullOn<T>(code: number, answer: Promise<T>): Promise<T | null> {
+/** Resolves with null if `request` fails with this error code. */
+export async function nullOn<T>(code: number, request: Promise<T>): Promise<T | null> {
   try {
-    return await answer;
+    return await request;
   } catch (error) {
     if (hasCode(error, code)) return null;
     throw error;

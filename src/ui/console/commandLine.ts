@@ -1,5 +1,5 @@
 /**
- * Splits a line of the console like zkCli: into words, which may be quoted, then into options and other words. Pure.
+ * Splits a line of the console like zkCli: into words, which may be quoted, then into options and other words.
  */
 
 /** A command with wrong arguments. The message is the one that zkCli prints. */
@@ -43,7 +43,7 @@ export interface Choice {
 
 const CLI = 'org.apache.commons.cli.';
 
-/** @throws CommandError in the words of zkCli's own parser */
+/** @throws CommandError with the message of zkCli's parser */
 export function parseArguments(words: readonly string[], spec: OptionSpec): Arguments {
   const options = new Map<string, string>();
   const rest: string[] = [];

@@ -1,4 +1,4 @@
-/** zkCli's commands with its syntax and output, run by the client. Independent of the console's looks. */
+/** zkCli's commands, with its syntax and output. */
 
 import { assert } from '../../core/base/assert.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
@@ -7,26 +7,25 @@ import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
 import { keeperError } from '../../core/wire/errorMeanings.ts';
 import { decodeUtf8 } from '../../core/wire/utf8.ts';
 import { AddWatchMode, WatcherType } from '../../core/wire/watchTypes.ts';
-import { tellDeed } from '../state/deeds.ts';
 import { inTurns } from '../scheduling/inTurns.ts';
 import { batchesOf, type LongWork, withoutProgress } from '../scheduling/longWork.ts';
-import { sortedInTurns } from '../znodes/sortedInTurns.ts';
+import { sortedInTurns } from '../znodes/znodeNames.ts';
 import {
   aclOf,
-  checked,
+  validatePath,
   type Command,
-  type CommandContext,
   command,
+  type CommandContext,
   javaNumber,
-  pathOf,
   nullOn,
+  pathOf,
   versionOf,
 } from './command.ts';
 import { type Arguments, CommandError, parseArguments } from './commandLine.ts';
 import { configCommand, reconfigCommand } from './configCommands.ts';
 import { aclLines, codeText, statLines } from './printing.ts';
 import { delQuotaCommand, listQuotaCommand, setQuotaCommand } from './quotaCommands.ts';
-import { deleteAllCommand, listSubtree, setAclCommand } from './subtreeCommands.ts';
+import { deleteAllCommand, printSubtree, setAclCommand } from './subtreeCommands.ts';
 
 /** ZooKeeper's limit (`EphemeralType.TTL.maxValue`). */
 const MAX_TTL_MS = 0xff_ffff_ffff;
@@ -105,7 +104,7 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map([
   [
     'getEphemerals',
     command('path', { wordCount: 0 }, async ({ client, print, work }, { rest: [path = '/'] }) => {
-      const paths = await client.getEphemerals(checked(path));
+      const paths = await client.getEphemerals(validatePath(path));
       print(await listText(paths, work));
     }),
   ],
@@ -182,7 +181,7 @@ async function ls(context: CommandContext, args: Arguments): Promise<void> {
   const { client, print, watcher, work } = context;
   const path = pathOf(args);
   const watch = args.options.has('w') ? watcher : false;
-  if (args.options.has('R')) return listSubtree(context, path, watch);
+  if (args.options.has('R')) return printSubtree(context, path, watch);
   const { children, stat: found } = await client.getChildren(path, watch);
   print(await listText(children, work));
   if (args.options.has('s')) print(...statLines(found));
@@ -199,9 +198,7 @@ async function listText(names: readonly string[], work: LongWork): Promise<strin
 
 async function get({ client, print, watcher }: CommandContext, args: Arguments): Promise<void> {
   const watch = args.options.has('w') ? watcher : false;
-  const path = pathOf(args);
-  const { data, stat: found } = await client.getData(path, watch);
-  tellDeed({ type: 'read', path });
+  const { data, stat: found } = await client.getData(pathOf(args), watch);
   print(data === null ? 'null' : decodeUtf8(data));
   if (args.options.has('s')) print(...statLines(found));
 }
@@ -240,7 +237,7 @@ async function create({ client, printStderr }: CommandContext, args: Arguments):
     throw new CommandError(`ttl must be positive and cannot be larger than: ${MAX_TTL_MS}`);
   }
   const path = args.rest[0] ?? '';
-  checked(sequential ? `${path}1` : path);
+  validatePath(sequential ? `${path}1` : path);
   const [, data = null, list] = args.rest;
   const acl = list === undefined ? OPEN_ACL_UNSAFE : aclOf(list, printStderr);
   const mode = modeOf({ ephemeral, sequential, container, hasTtl: ttlMs !== null });
@@ -250,7 +247,6 @@ async function create({ client, printStderr }: CommandContext, args: Arguments):
     if (hasCode(error, ErrorCode.InvalidACL)) printStderr(codeText(error));
     throw error;
   });
-  tellDeed({ type: 'created', path: created });
   printStderr(`Created ${created}`);
 }
 

@@ -39,7 +39,7 @@ function clientConfig(text: string): string {
   return `${/^version=(.+)$/m.exec(text)?.[1] ?? ''} ${addresses.join(',')}`;
 }
 
-/** The servers of a room refuse this, since reconfiguration is off as in ZooKeeper's default. */
+/** A room's servers reject this, since reconfiguration is disabled, as it is by default in ZooKeeper. */
 async function reconfig({ client, print }: CommandContext, { options }: Arguments): Promise<void> {
   const valueOf = (name: string): string | null => options.get(name)?.toLowerCase() ?? null;
   const [file, members, joining, leaving] = ['file', 'members', 'add', 'remove'].map(valueOf);
@@ -60,7 +60,7 @@ async function reconfig({ client, print }: CommandContext, { options }: Argument
     );
   }
   if (file !== null) {
-    throw new CommandError('A page cannot read files; give the servers with -members.');
+    throw new CommandError('The console cannot read files. List the servers with -members.');
   }
   const { data, stat } = await client.reconfigure({
     joiningServers: joining ?? null,

@@ -1,24 +1,28 @@
 /**
- * A console like zkCli: it runs lines and prints answers, and has its own ZooKeeper session, a history and completion.
- * Independent of its looks.
+ * Runs command lines as zkCli does, with its own ZooKeeper session, history and completion. Knows noop of the
+ * page.
  */
 
 import { RequestTooLarge } from '../../client/outstanding.ts';
 import type { ClientState, WatchedEvent, ZooKeeper } from '../../client/zooKeeper.ts';
-import { READ_ONLY_COMMANDS } from '../../room/membership/readOnlyCommands.ts';
 import { KeeperError } from '../../core/wire/errorCodes.ts';
-import { tellDeed } from '../state/deeds.ts';
+import { READ_ONLY_COMMANDS } from '../../room/membership/readOnlyCommands.ts';
 import { inTurns } from '../scheduling/inTurns.ts';
 import { type LongWork, unwatched } from '../scheduling/longWork.ts';
-import { sortedInTurns } from '../znodes/sortedInTurns.ts';
 import { isCancelled } from '../scheduling/work.svelte.ts';
+import { sortedInTurns } from '../znodes/znodeNames.ts';
 import type { CommandContext } from './command.ts';
 import { CommandError, wordsOf } from './commandLine.ts';
 import { COMMANDS, runCommand } from './commands.ts';
 import { errorText } from './printing.ts';
-import { askServers, FOUR_LETTER_USAGE, fourLetterPipe, type WordsWorld } from './serverWords.ts';
+import {
+  askServers,
+  FOUR_LETTER_USAGE,
+  fourLetterPipe,
+  type FourLetterWorld,
+} from './fourLetterWords.ts';
 
-export interface ConsoleWorld extends WordsWorld {
+export interface ConsoleWorld extends FourLetterWorld {
   /** The address that a new console connects to. */
   readonly home: string;
   /** Opens a session. @throws CommandError if the address is invalid */
@@ -33,7 +37,7 @@ export interface ConsoleOutput {
   printStderr(line: string): void;
   /** The error of a failed command. */
   fail(line: string): void;
-  /** The console was quit, so all its output must go. */
+  /** Clears the output after `quit`. */
   quit(): void;
   /** Runs a line's task, shows its progress, and can cancel it. */
   work(line: string, task: (work: LongWork) => Promise<void>): Promise<void>;
@@ -76,7 +80,6 @@ export class ConsoleSession {
   #printsWatches = true;
   /** Settles when all lines so far are done. */
   #last: Promise<void> = Promise.resolve();
-  /** The number of cancelled lines. */
   #cancelledCount = 0;
 
   constructor(world: ConsoleWorld, output: ConsoleOutput) {
@@ -92,7 +95,7 @@ export class ConsoleSession {
     return `[zk: ${this.#address}(${name.toUpperCase()}) ${this.history.length}]`;
   }
 
-  /** Ends its session, if there is one. */
+  /** Closes its session, if there is one. */
   async end(): Promise<void> {
     await this.#client?.close();
   }
@@ -109,7 +112,7 @@ export class ConsoleSession {
         : this.#output.printStderr(`Not run: ${line}`),
     );
     // An error rejects this line only; the next one still runs.
-    this.#last = running.then(nothing, nothing);
+    this.#last = running.then(noop, noop);
     return running;
   }
 
@@ -133,7 +136,7 @@ export class ConsoleSession {
       if (isCancelled(error)) {
         this.#cancelledCount += 1;
         this.#output.printStderr(
-          `Cancelled${progressText}. What was sent by then may still be done.`,
+          `Cancelled${progressText}. Requests already sent may still be applied.`,
         );
       } else if (error instanceof RequestTooLarge) this.#output.fail(error.message);
       else if (error instanceof KeeperError) this.#output.fail(errorText(error));
@@ -142,7 +145,7 @@ export class ConsoleSession {
     }
   }
 
-  /** All completions of `line`: commands, or paths of nodes. */
+  /** All completions of `line`: commands, or paths of znodes. */
   async complete(line: string): Promise<readonly string[]> {
     const word = /\S*$/.exec(line)?.[0] ?? '';
     const before = line.slice(0, line.length - word.length);
@@ -163,13 +166,13 @@ export class ConsoleSession {
     try {
       const { children } = await this.#connected().getChildren(parent);
       const base = parent === '/' ? '/' : `${parent}/`;
-      const fitting: string[] = [];
+      const matches: string[] = [];
       await inTurns(children, unwatched, (name) => {
-        if (name.startsWith(prefix)) fitting.push(`${before}${base}${name}`);
+        if (name.startsWith(prefix)) matches.push(`${before}${base}${name}`);
       });
-      return await sortedInTurns(fitting, unwatched);
+      return await sortedInTurns(matches, unwatched);
     } catch (error) {
-      // A node that does not exist has no children to offer.
+      // A znode that does not exist has no children to offer.
       if (error instanceof KeeperError) return [];
       throw error;
     }
@@ -265,7 +268,6 @@ export class ConsoleSession {
 
   /** A single watcher for all commands, so that setting a watch twice still gives one watch, as in zkCli. */
   readonly #watcher = ({ name, path }: WatchedEvent): void => {
-    if (name === 'NodeDataChanged') tellDeed({ type: 'watchFired', path });
     this.#printEvent(`state:SyncConnected type:${name} path:${path}`);
   };
 
@@ -297,7 +299,7 @@ export class ConsoleSession {
   }
 
   async #redo(number: string | undefined, work: LongWork): Promise<void> {
-    // zkCli prints nothing either.
+    // zkCli prints noop either.
     if (number === undefined) return;
     const line = /^\d+$/.test(number) ? this.history[Number(number)] : undefined;
     if (line === undefined || Number(number) >= this.history.length - 1) {
@@ -309,12 +311,12 @@ export class ConsoleSession {
   }
 }
 
-const nothing = (): void => {};
+const noop = (): void => {};
 
 /** Rejects as soon as the task is cancelled, even if it still waits for an answer. */
 function untilAborted(signal: AbortSignal, task: Promise<void>): Promise<void> {
   const aborted = new Promise<never>((_, reject) => {
-    const end = (): void => reject(new DOMException('The command was ended', 'AbortError'));
+    const end = (): void => reject(new DOMException('The command was cancelled', 'AbortError'));
     signal.addEventListener('abort', end, { once: true });
   });
   return Promise.race([task, aborted]);

@@ -1,6 +1,6 @@
-/** Splits pasted text into commands, since an input field would join its lines. Pure. */
+/** Splits pasted text into commands, since an input field would join its lines. */
 
-/** A comment after a command. A `#` in quotes, or without a space behind it as in `#fff`, is part of the command. */
+/** A comment after a command. A `#` in quotes, or without a space after it as in `#fff`, is part of the command. */
 const COMMENT = /^((?:"[^"]*"|'[^']*'|[^"'])*?)(?:^|\s)#(?:\s.*)?$/;
 
 /** The commands without empty lines and comments. Null for a single line, which stays in the field for editing. */

@@ -1,4 +1,4 @@
-/** Stats, access lists and errors as zkCli prints them. Pure. */
+/** Stats, ACLs and errors as zkCli prints them. */
 
 import { UnreadableReply } from '../../client/outstanding.ts';
 import type { ACL, Stat } from '../../core/wire/dataRecords.ts';
@@ -70,7 +70,7 @@ export const aclLines = (acl: readonly ACL[]): readonly string[] =>
   });
 
 /** Errors for which zkCli has its own texts. */
-const WORDS = new Map<number, string>([
+const MESSAGES = new Map<number, string>([
   [ErrorCode.NodeExists, 'Node already exists: '],
   [ErrorCode.NoChildrenForEphemerals, 'Ephemerals cannot have children: '],
   [ErrorCode.NoNode, 'Node does not exist: '],
@@ -96,11 +96,11 @@ const NAMES = new Map<number, string>([
 ]);
 
 export function errorText(error: KeeperError): string {
-  const words = WORDS.get(error.code);
-  return words === undefined ? codeText(error) : `${words}${error.path ?? 'null'}`;
+  const prefix = MESSAGES.get(error.code);
+  return prefix === undefined ? codeText(error) : `${prefix}${error.path ?? 'null'}`;
 }
 
-/** `KeeperErrorCode = NoAuth for /a`. Where that would hide the cause: the error's own words. */
+/** `KeeperErrorCode = NoAuth for /a`, or the error's own message if that form would hide the cause. */
 export function codeText(error: KeeperError): string {
   if (error instanceof UnreadableReply) return error.message;
   const name = NAMES.get(error.code);

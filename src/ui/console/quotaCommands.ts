@@ -1,5 +1,5 @@
 /**
- * The console's commands for quotas. The client stores a quota in two nodes below `/zookeeper/quota`: one for the
+ * The console's commands for quotas. The client stores a quota in two znodes below `/zookeeper/quota`: one for the
  * limits of a subtree, and one in which the servers count its use.
  */
 
@@ -15,8 +15,8 @@ import {
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import { decodeUtf8 } from '../../core/wire/utf8.ts';
 import type { LongWork } from '../scheduling/longWork.ts';
-import { pathsBelow } from '../tree/subtree.ts';
-import { checked, type CommandContext, command, javaNumber, nullOn } from './command.ts';
+import { listSubtree } from '../tree/subtree.ts';
+import { validatePath, type CommandContext, command, javaNumber, nullOn } from './command.ts';
 import { type Arguments, CommandError } from './commandLine.ts';
 
 /** The field in a quota's text for each option letter. */
@@ -60,13 +60,13 @@ async function setQuota(context: CommandContext, args: Arguments): Promise<void>
     throw new CommandError(`cannot set a quota under the path: ${QUOTA_ZOOKEEPER}`);
   }
   const requested = limitsOf(args);
-  if ((await client.exists(checked(path))) === null) {
+  if ((await client.exists(validatePath(path))) === null) {
     throw new CommandError(`${path} does not exist.`);
   }
   if ((await client.exists(QUOTA_ZOOKEEPER)) === null) {
     throw new CommandError('Quotas have no effect below a chroot: connect without one.');
   }
-  checked(`${QUOTA_ZOOKEEPER}${path}`);
+  validatePath(`${QUOTA_ZOOKEEPER}${path}`);
   await checkNoneBelow(client, path, work);
   await checkNoneAbove(client, path);
   await createParents(client, path);
@@ -108,7 +108,7 @@ function limitOf(isCount: boolean, text: string): bigint {
 /** ZooKeeper allows no quota inside a subtree that has one. */
 async function checkNoneBelow(client: ZooKeeper, path: string, work: LongWork): Promise<void> {
   const ownLimits = quotaLimitPath(path);
-  for (const found of await pathsBelow(client, `${QUOTA_ZOOKEEPER}${path}`, work)) {
+  for (const found of await listSubtree(client, `${QUOTA_ZOOKEEPER}${path}`, work)) {
     if (found === ownLimits || !LIMIT_NODE.test(found)) continue;
     const child = found.slice(QUOTA_ZOOKEEPER.length).replace(LIMIT_NODE, '');
     throw new CommandError(`${path} has a child ${child} which has a quota`);
@@ -123,7 +123,7 @@ async function checkNoneAbove(client: ZooKeeper, path: string): Promise<void> {
   }
 }
 
-/** Creates the parents of the quota's two nodes. */
+/** Creates the parents of the quota's two znodes. */
 async function createParents(client: ZooKeeper, path: string): Promise<void> {
   for (const parent of [...ancestorsOf(path), path]) {
     await nullOn(ErrorCode.NodeExists, client.create(`${QUOTA_ZOOKEEPER}${parent}`));
@@ -150,7 +150,7 @@ async function listQuota(
   { rest: [path = ''] }: Arguments,
 ): Promise<void> {
   printStderr(`absolute path is ${quotaLimitPath(path)}`);
-  const limits = await storedTrack(client, checked(quotaLimitPath(path)));
+  const limits = await storedTrack(client, validatePath(quotaLimitPath(path)));
   const used = limits === null ? null : await storedTrack(client, quotaStatPath(path));
   if (limits !== null) print(`Output quota for ${path} ${textOf(limits)}`);
   if (used === null) throw new CommandError(`quota for ${path} does not exist.`);
@@ -161,7 +161,7 @@ async function delQuota(
   { client, print }: CommandContext,
   { options, rest: [path = ''] }: Arguments,
 ): Promise<void> {
-  const limits = await storedTrack(client, checked(quotaLimitPath(path)));
+  const limits = await storedTrack(client, validatePath(quotaLimitPath(path)));
   if (limits === null) {
     print(`Quota does not exist for ${path}`);
     return;
@@ -172,7 +172,7 @@ async function delQuota(
   await client.setData(quotaLimitPath(path), formatStatsTrack(changed));
 }
 
-/** Deletes the quota's nodes, and those parents that have no other child. */
+/** Deletes the quota's znodes, and those parents that have no other child. */
 async function removeQuota(client: ZooKeeper, path: string): Promise<void> {
   const { children } = await client.getChildren(`${QUOTA_ZOOKEEPER}${path}`);
   for (const child of children) await client.delete(`${QUOTA_ZOOKEEPER}${path}/${child}`);
@@ -183,7 +183,7 @@ async function removeQuota(client: ZooKeeper, path: string): Promise<void> {
   }
 }
 
-/** Null if the node does not exist. */
+/** Null if the znode does not exist. */
 async function storedTrack(client: ZooKeeper, path: string): Promise<StatsTrack | null> {
   const found = await nullOn(ErrorCode.NoNode, client.getData(path));
   return found === null ? null : parseStatsTrack(found.data);

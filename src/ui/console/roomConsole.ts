@@ -1,4 +1,4 @@
-/** A console's access to a room: its servers have the names `tab-1`, `tab-2`, and are reached over this tab's links. */
+/** Connects a console to a room, whose servers are named `tab-1`, `tab-2` and so on. */
 
 import { openClient } from '../../platform/browser/openClient.ts';
 import { parseConnectString } from '../../client/connectString.ts';
@@ -6,11 +6,11 @@ import { askFourLetterWord } from '../../client/fourLetterWord.ts';
 import type { World } from '../../core/ports/world.ts';
 import type { Admin } from '../../room/membership/admin.ts';
 import { formatSeatHost, parseSeatAddress } from '../../room/membership/seats.ts';
-import { checked } from './command.ts';
+import { validatePath } from './command.ts';
 import { CommandError } from './commandLine.ts';
 import type { ConsoleWorld } from './console.ts';
 
-/** Short like that of the page's own session, so that a closed tab's ephemeral nodes disappear soon. */
+/** Short like that of the page's own session, so that a closed tab's ephemeral znodes disappear soon. */
 const SESSION_TIMEOUT_MS = 10_000;
 const MAX_RECONNECT_PAUSE_MS = 500;
 
@@ -44,16 +44,16 @@ export function roomConsole(server: ConsoleServer): ConsoleWorld {
 }
 
 function connectString(text: string): ReturnType<typeof parseConnectString> {
-  const parsed = parsedOrRefused(text);
-  checked(parsed.chroot);
-  const stranger = parsed.addresses.find((address) => parseSeatAddress(address) === null);
-  if (stranger === undefined) return parsed;
+  const parsed = parseOrThrow(text);
+  validatePath(parsed.chroot);
+  const unknownAddress = parsed.addresses.find((address) => parseSeatAddress(address) === null);
+  if (unknownAddress === undefined) return parsed;
   throw new CommandError(
-    `"${stranger}" is no server of a room; they are tab-1:2181, tab-2:2181, ...`,
+    `"${unknownAddress}" is not a server of this room. Use tab-1:2181, tab-2:2181 and so on.`,
   );
 }
 
-function parsedOrRefused(text: string): ReturnType<typeof parseConnectString> {
+function parseOrThrow(text: string): ReturnType<typeof parseConnectString> {
   try {
     return parseConnectString(text);
   } catch (error) {

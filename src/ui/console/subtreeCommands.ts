@@ -7,16 +7,16 @@ import { ErrorCode, KeeperError } from '../../core/wire/errorCodes.ts';
 import { keeperError } from '../../core/wire/errorMeanings.ts';
 import { inTurns } from '../scheduling/inTurns.ts';
 import { eachOf, type LongWork, withoutProgress } from '../scheduling/longWork.ts';
+import { deletePaths, listSubtree } from '../tree/subtree.ts';
 import { isNoNode } from '../znodes/problemText.ts';
-import { sortedInTurns } from '../znodes/sortedInTurns.ts';
-import { deletePaths, pathsBelow } from '../tree/subtree.ts';
-import { aclOf, type CommandContext, command, pathOf, versionOf } from './command.ts';
+import { sortedInTurns } from '../znodes/znodeNames.ts';
+import { aclOf, command, type CommandContext, pathOf, versionOf } from './command.ts';
 import { type Arguments, CommandError } from './commandLine.ts';
 import { codeText, statLines } from './printing.ts';
 
-/** Nodes deleted in one `multi`. The same as zkCli's default. */
+/** Znodes deleted in one `multi`. The same as zkCli's default. */
 const DEFAULT_DELETE_BATCH = 1_000;
-/** Nodes listed per round trip. Latency dominates, so one node costs as much as this many. */
+/** Znodes listed per round trip. Latency dominates, so one znode costs as much as this many. */
 const LIST_BATCH = 64;
 
 export const deleteAllCommand = command(
@@ -31,7 +31,7 @@ export const setAclCommand = command(
   setAcl,
 );
 
-export async function listSubtree(
+export async function printSubtree(
   { client, print, work }: CommandContext,
   root: string,
   watch: Watch,
@@ -46,12 +46,10 @@ async function deleteAll(context: CommandContext, args: Arguments): Promise<void
   const batchSize = batchSizeOf(args);
   const root = pathOf(args);
   if (root === '/' || root === '/zookeeper') {
-    throw new CommandError(
-      `${root} holds what the servers need and stays; delete its children one by one.`,
-    );
+    throw new CommandError(`${root} cannot be deleted. Delete its children one by one.`);
   }
   if ((await client.exists(root)) === null) throw keeperError(ErrorCode.NoNode, root);
-  const paths = await pathsBelow(client, root, work);
+  const paths = await listSubtree(client, root, work);
   const progress = (doneCount: number): void => work.progress(doneCount, paths.length);
   progress(0);
   const isComplete = await deletePaths(client, paths, { signal: work.signal, progress }, batchSize);
@@ -70,14 +68,14 @@ async function setAcl(context: CommandContext, args: Arguments): Promise<void> {
   const { client, print, printStderr } = context;
   const path = pathOf(args);
   const acl = aclOf(args.rest[1] ?? '', printStderr);
-  if (args.options.has('R')) return setAclBelow(context, path, acl, versionOf(args));
+  if (args.options.has('R')) return setAclRecursively(context, path, acl, versionOf(args));
   if (acl.length === 0) throw keeperError(ErrorCode.InvalidACL);
   const changed = await client.setACL(path, acl, versionOf(args));
   if (args.options.has('s')) print(...statLines(changed));
 }
 
-/** If a node refuses the list, that is printed and the others still get it. */
-async function setAclBelow(
+/** A failure on one znode is printed, and does not stop the others. */
+async function setAclRecursively(
   { client, print, work }: CommandContext,
   root: string,
   acl: readonly ACL[],
@@ -96,7 +94,7 @@ async function setAclBelow(
   );
 }
 
-/** Visits a subtree in zkCli's order: a node, all its children, then each child's own subtree. */
+/** Visits a subtree in zkCli's order: a znode, all its children, then each child's own subtree. */
 async function visitSubtree(
   client: ZooKeeper,
   root: string,
@@ -111,7 +109,7 @@ async function visitSubtree(
     for (let at = 0; at < paths.length; at += LIST_BATCH) {
       work.signal.throwIfAborted();
       const reading = paths.slice(at, at + LIST_BATCH);
-      // A node that may not be read stops the visit, but only after those before it.
+      // A znode that may not be read stops the visit, but only after those before it.
       const found = await Promise.allSettled(
         reading.map((path) => childrenOf(client, path, watch)),
       );
@@ -126,7 +124,7 @@ async function visitSubtree(
   await visitAll([root]);
 }
 
-/** Empty for a node that was deleted in the meantime. */
+/** Empty for a znode that was deleted in the meantime. */
 async function childrenOf(
   client: ZooKeeper,
   path: string,

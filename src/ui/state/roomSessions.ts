@@ -12,7 +12,7 @@ export type SessionsServer = Pick<Admin, 'members' | 'roomEvents'> & {
   readonly clientWorld: Pick<World, 'clock' | 'network'>;
 };
 
-export type Answer =
+export type HolderReply =
   | { readonly kind: 'held'; readonly sid: bigint }
   /** All servers have answered, and none holds it. */
   | { readonly kind: 'nowhere' }
@@ -31,7 +31,7 @@ export class RoomSessions {
     this.#server = server;
   }
 
-  /** Starts to listen. Returns a function that stops it. */
+  /** Subscribes to the servers' events. Returns a function that unsubscribes. */
   listen(): () => void {
     let stopped = false;
     let stopListening = (): void => {};
@@ -53,31 +53,31 @@ export class RoomSessions {
     return this.#holders.of(session);
   }
 
-  /** The ended sessions that had ephemeral nodes, newest first. */
+  /** The ended sessions that had ephemeral znodes, newest first. */
   get endings(): readonly SessionEnding[] {
     return this.#endings.all;
   }
 
-  /** The ended session of a deleted ephemeral node; undefined if this page does not know it. */
+  /** The ended session of a deleted ephemeral znode; undefined if this page does not know it. */
   endingOf(path: string): SessionEnding | undefined {
     return this.#endings.of(path);
   }
 
   /**
-   * Asks every linked server, and resolves as soon as one of them holds the session. Two observers have no link. An
-   * observer at which the session was opened is asked all the same, since most sessions never move.
+   * Asks every server with a peer link, and resolves as soon as one has the session. Observers have no link to each
+   * other, but the one that opened the session is asked anyway, since most sessions never move.
    */
-  ask(session: bigint): Promise<Answer> {
+  ask(session: bigint): Promise<HolderReply> {
     const openedAt = sidOfSession(session);
-    const present = this.#server.members().filter(({ presence }) => !GONE.includes(presence));
+    const present = this.#server.members().filter(({ presence }) => !ABSENT.includes(presence));
     return new Promise((resolve) => {
-      const answers = present.map(async ({ sid, presence, isSelf, link }) => {
+      const replies = present.map(async ({ sid, presence, isSelf, link }) => {
         const isAsked = presence === 'here' && (isSelf || link !== null || sid === openedAt);
         const holds = isAsked ? await this.#holds(sid, session) : null;
         if (holds === true) resolve({ kind: 'held', sid });
         return holds;
       });
-      void Promise.all(answers).then((all) => {
+      void Promise.all(replies).then((all) => {
         resolve({ kind: all.includes(null) ? 'unknown' : 'nowhere' });
       });
     });
@@ -98,4 +98,4 @@ export class RoomSessions {
   }
 }
 
-const GONE: readonly Member['presence'][] = ['absent', 'closed', 'crashed'];
+const ABSENT: readonly Member['presence'][] = ['absent', 'closed', 'crashed'];

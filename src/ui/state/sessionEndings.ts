@@ -1,4 +1,4 @@
-/** The sessions with ephemeral nodes that have ended while this page listened, and why they ended. */
+/** The sessions that ended while this page was open and had ephemeral znodes. */
 
 import { SvelteMap } from 'svelte/reactivity';
 import { sessionEndText } from '../../events/sessionEnd.ts';
@@ -10,9 +10,9 @@ export interface SessionEnding {
   readonly sessionId: SessionId;
   /** The time of the first server's event. */
   readonly wallTimeMs: number;
-  /** `expired: its client was not heard of for 10 seconds` */
-  readonly why: string;
-  /** Its ephemeral nodes, which were deleted with it. */
+  /** The end of a sentence about the session: see `sessionEndText`. */
+  readonly reason: string;
+  /** Its ephemeral znodes, which were deleted with it. */
   readonly paths: readonly string[];
 }
 
@@ -36,7 +36,7 @@ export class SessionEndings {
     return [...this.#endings.values()].reverse();
   }
 
-  /** The last ended session that had this node. */
+  /** The last ended session that had this znode. */
   of(path: string): SessionEnding | undefined {
     return this.all.find(({ paths }) => paths.includes(path));
   }
@@ -51,9 +51,10 @@ export class SessionEndings {
 function endingOf({ event, wallTimeMs }: ProbeRecord): SessionEnding | null {
   if (event.topic !== 'session' || event.type !== 'closed') return null;
   const { sessionId, ephemerals: paths } = event;
-  return paths.length === 0 ? null : { sessionId, wallTimeMs, why: sessionEndText(event), paths };
+  return paths.length === 0
+    ? null
+    : { sessionId, wallTimeMs, reason: sessionEndText(event), paths };
 }
 
-/** `session 0x300…, begun at server 3, expired: …` */
-export const endingText = ({ sessionId, why }: SessionEnding): string =>
-  `session ${sessionIdToString(sessionId)}, begun at server ${sidOfSession(sessionId)}, ${why}`;
+export const endingText = ({ sessionId, reason }: SessionEnding): string =>
+  `Session ${sessionIdToString(sessionId)}, which started on server ${sidOfSession(sessionId)}, ${reason}.`;

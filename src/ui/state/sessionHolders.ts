@@ -11,7 +11,7 @@ export type Holder =
   | { readonly kind: 'ended' };
 
 /** A server's connection for a session. */
-interface Hold {
+interface Connection {
   readonly sid: bigint;
   readonly connection: number;
 }
@@ -24,13 +24,13 @@ export class SessionHolders {
    * The reported connections of each session, the last reported one at the end. There can be several, if a server has
    * not noticed yet that its client has moved on, or if its events arrive late.
    */
-  readonly #holds = new Map<bigint, readonly Hold[]>();
+  readonly #connections = new Map<bigint, readonly Connection[]>();
   readonly #holders = new SvelteMap<bigint, Holder>();
 
   read({ sid, records }: EventBatch): void {
     for (const { event } of records) {
       if (event.topic === 'session') this.#readSession(sid, event);
-      // A server that looks for a leader serves nobody. This also covers a crash, which it could not report.
+      // A LOOKING server has no clients. This also covers a restart after a crash, which it could not report.
       else if (event.topic === 'peer' && event.type === 'state' && event.state === 'LOOKING') {
         this.#detachAll(sid);
       }
@@ -56,7 +56,7 @@ export class SessionHolders {
         this.#detached(sessionId, { sid, connection: event.connection });
         return;
       case 'closed':
-        this.#holds.delete(sessionId);
+        this.#connections.delete(sessionId);
         this.#set(sessionId, { kind: 'ended' });
         return;
       // One of the events above follows each of these, unless the leader fails before a quorum has agreed.
@@ -67,17 +67,17 @@ export class SessionHolders {
     }
   }
 
-  #attached(session: bigint, hold: Hold): void {
-    const others = this.#holdsOf(session).filter(({ sid }) => sid !== hold.sid);
-    this.#holds.set(session, [...others, hold]);
-    this.#set(session, { kind: 'held', sid: hold.sid });
+  #attached(session: bigint, attachment: Connection): void {
+    const others = this.#connectionsOf(session).filter(({ sid }) => sid !== attachment.sid);
+    this.#connections.set(session, [...others, attachment]);
+    this.#set(session, { kind: 'held', sid: attachment.sid });
   }
 
-  #detached(session: bigint, { sid, connection }: Hold): void {
-    const left = this.#holdsOf(session).filter(
-      (hold) => hold.sid !== sid || hold.connection !== connection,
+  #detached(session: bigint, { sid, connection }: Connection): void {
+    const left = this.#connectionsOf(session).filter(
+      (attachment) => attachment.sid !== sid || attachment.connection !== connection,
     );
-    this.#holds.set(session, left);
+    this.#connections.set(session, left);
     const last = left.at(-1);
     this.#set(
       session,
@@ -86,14 +86,14 @@ export class SessionHolders {
   }
 
   #detachAll(sid: bigint): void {
-    for (const [session, holds] of this.#holds) {
-      const hold = holds.find((each) => each.sid === sid);
-      if (hold !== undefined) this.#detached(session, hold);
+    for (const [session, connections] of this.#connections) {
+      const attachment = connections.find((each) => each.sid === sid);
+      if (attachment !== undefined) this.#detached(session, attachment);
     }
   }
 
-  #holdsOf(session: bigint): readonly Hold[] {
-    return this.#holds.get(session) ?? [];
+  #connectionsOf(session: bigint): readonly Connection[] {
+    return this.#connections.get(session) ?? [];
   }
 
   /** Ignores an equal holder, so that views are not updated for nothing. */
@@ -105,25 +105,23 @@ export class SessionHolders {
     const [oldest] = this.#holders.keys();
     if (oldest === undefined) return;
     this.#holders.delete(oldest);
-    this.#holds.delete(oldest);
+    this.#connections.delete(oldest);
   }
 }
 
 const sidOf = (holder: Holder): bigint | null => (holder.kind === 'ended' ? null : holder.sid);
 
-/** `server 2, in another tab`: the server, and where its tab is. */
+/** `server 2 (another tab)` */
 export function serverText(sid: bigint, members: readonly Member[]): string {
   const member = members.find((each) => each.sid === sid);
   if (member === undefined) return `server ${sid}`;
-  if (member.isSelf) return `server ${sid}, this tab’s`;
-  return member.presence === 'here'
-    ? `server ${sid}, in another tab`
-    : `server ${sid}, not here now`;
+  if (member.isSelf) return `server ${sid} (this tab)`;
+  return member.presence === 'here' ? `server ${sid} (another tab)` : `server ${sid} (offline)`;
 }
 
 export function holderText(holder: Holder | null, members: readonly Member[]): string {
-  if (holder === null) return 'no server here has told who holds it';
+  if (holder === null) return 'its server is unknown';
   if (holder.kind === 'ended') return 'it has ended';
   const server = serverText(holder.sid, members);
-  return holder.kind === 'held' ? `held by ${server}` : `last held by ${server}`;
+  return holder.kind === 'held' ? `connected to ${server}` : `last connected to ${server}`;
 }

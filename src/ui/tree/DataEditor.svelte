@@ -1,93 +1,106 @@
-<!-- Shows and edits a node's data as text, JSON, hex or gzipped text. -->
+<!-- Edits a znode's data as text, JSON, hex or gzipped text. A draft survives changes by other clients. -->
 <script lang="ts">
-  import { untrack } from 'svelte';
+  import ChevronDown from '@lucide/svelte/icons/chevron-down';
+  import { type Snippet, untrack } from 'svelte';
+  import Menu from '../design/Menu.svelte';
   import {
     CONTENT_VIEWS,
     type ContentView,
+    convertContent,
     problemWith,
     type Read,
     readContent,
-    viewedAs,
     viewFor,
     writeContent,
   } from '../znodes/contentViews.ts';
   import { sameBytes } from './subtreeFile.ts';
-  import type { SelectedNode } from './treeState.svelte.ts';
+  import type { SelectedZnode } from './treeState.svelte.ts';
 
   interface Props {
-    node: SelectedNode;
+    znode: SelectedZnode;
     disabled: boolean;
     onsave: (data: Uint8Array) => Promise<boolean>;
+    heading?: Snippet;
+    /** Buttons beside Save. */
+    actions?: Snippet;
   }
 
-  const { node, disabled, onsave }: Props = $props();
+  const { znode, disabled, onsave, heading, actions }: Props = $props();
+  const uid = $props.id();
 
-  /** Longer text is cut at first, since it would block the page for seconds, and with it its links and its session. */
+  /** Laying out more text blocks the page for seconds, which can cost the tab its peer links and its session. */
   const MAX_SHOWN_LENGTH = 100_000;
-  const NAMES = { text: 'Text', json: 'JSON', hex: 'Hex', gzip: 'Gzip' } as const;
+  const VIEW_NAMES = { text: 'Text', json: 'JSON', hex: 'Hex', gzip: 'Gzip' } as const;
 
   let chosen = $state.raw<{ readonly path: string; readonly view: ContentView } | null>(null);
-  /** The node as it was when the draft was started. */
-  let base = $state.raw(untrack(() => node));
-  let read = $state.raw<Read>({ ok: true, text: '' });
-  /** The node whose data is shown in full on request. */
-  let uncutPath: string | null = $state(null);
+  /** The znode as it was when the draft was started. */
+  let base = $state.raw(untrack(() => znode));
+  let content = $state.raw<Read>({ ok: true, text: '' });
   let draft = $state('');
-  /** Why the draft cannot be converted to the chosen view. */
-  let refusal: string | null = $state(null);
-  /** Identifies the node, its version and the view that are shown. */
-  let shown = '';
-  /** The draft from the previous view, converted to the new one. */
+  /** The znode that the user asked to see in full. */
+  let fullPath: string | null = $state(null);
+  let conversionProblem: string | null = $state(null);
+  let isSaving = $state(false);
+  /** Identifies the znode, version and view on screen. */
+  let shownKey = '';
+  /** The draft of the previous view, converted to the new one. */
   let convertedDraft: string | null = null;
-  /** The bytes that this editor saved last. */
-  let saved: Uint8Array | null = null;
+  let lastSaved: Uint8Array | null = null;
 
   const data = $derived(base.data ?? new Uint8Array());
   const view = $derived(chosen?.path === base.path ? chosen.view : viewFor(data));
-  const isPart = $derived(
-    read.ok && read.text.length > MAX_SHOWN_LENGTH && uncutPath !== base.path,
+  const isTruncated = $derived(
+    content.ok && content.text.length > MAX_SHOWN_LENGTH && fullPath !== base.path,
   );
   const problem = $derived.by(() => {
-    if (!read.ok) return read.reason;
-    return isPart ? null : problemWith(view, draft);
+    if (!content.ok) return content.reason;
+    return isTruncated ? null : problemWith(view, draft);
   });
-  const changed = $derived(read.ok && !isPart && draft !== read.text);
-  const isOvertaken = $derived(
-    changed && node.path === base.path && node.stat.mzxid !== base.stat.mzxid,
+  const isDirty = $derived(content.ok && !isTruncated && draft !== content.text);
+  const hasConflict = $derived(
+    isDirty && znode.path === base.path && znode.stat.mzxid !== base.stat.mzxid,
+  );
+  const viewItems = $derived(
+    CONTENT_VIEWS.map((each) => ({
+      label: VIEW_NAMES[each],
+      testid: `view-${each}`,
+      isChecked: each === view,
+      onselect: () => void switchView(each),
+    })),
   );
 
-  // Newly read data replaces the draft, unless the user is editing the same node. Data saved here is no conflict.
+  // New data replaces the draft, unless the user is editing that znode. This editor's own save is not a conflict.
   $effect(() => {
-    const isOwn = saved !== null && sameBytes(saved, node.data);
-    if (changed && node.path === untrack(() => base.path) && !isOwn) return;
-    base = node;
-    saved = null;
+    const isOwnSave = lastSaved !== null && sameBytes(lastSaved, znode.data);
+    const isSameZnode = znode.path === untrack(() => base.path);
+    if (isDirty && isSameZnode && !isOwnSave) return;
+    base = znode;
+    lastSaved = null;
   });
 
   $effect(() => {
-    const identity = `${base.path} ${base.stat.mzxid} ${view}`;
-    if (identity === shown) return;
-    shown = identity;
+    const key = `${base.path} ${base.stat.mzxid} ${view}`;
+    if (key === shownKey) return;
+    shownKey = key;
     const converted = convertedDraft;
-    convertedDraft = null;
-    refusal = null;
+    convertedDraft = conversionProblem = null;
     void readContent(view, data).then((result) => {
-      if (identity !== shown) return;
-      // The draft can fit a view that the node's own data does not fit.
-      read = converted === null || result.ok ? result : { ok: true, text: '' };
-      draft = converted ?? textOf(result);
+      if (key !== shownKey) return;
+      // The draft can be valid in a view in which the stored data is not.
+      content = converted === null || result.ok ? result : { ok: true, text: '' };
+      draft = converted ?? storedText();
     });
   });
 
-  const textOf = (result: Read): string => {
-    if (!result.ok) return '';
-    return uncutPath === base.path ? result.text : result.text.slice(0, MAX_SHOWN_LENGTH);
-  };
+  function storedText(): string {
+    if (!content.ok) return '';
+    return fullPath === base.path ? content.text : content.text.slice(0, MAX_SHOWN_LENGTH);
+  }
 
-  async function choose(next: ContentView): Promise<void> {
-    if (changed && next !== view) {
-      const converted = await viewedAs(next, view, draft, data);
-      refusal = converted.ok ? null : converted.reason;
+  async function switchView(next: ContentView): Promise<void> {
+    if (isDirty && next !== view) {
+      const converted = await convertContent(next, view, draft, data);
+      conversionProblem = converted.ok ? null : converted.reason;
       if (!converted.ok) return;
       convertedDraft = converted.text;
     }
@@ -95,107 +108,111 @@
   }
 
   function discard(): void {
-    draft = textOf(read);
-    base = node;
+    draft = storedText();
+    base = znode;
   }
 
   function showAll(): void {
-    uncutPath = base.path;
-    draft = textOf(read);
+    fullPath = base.path;
+    draft = storedText();
   }
 
   async function save(): Promise<void> {
     const written = await writeContent(view, draft, data);
     if (!written.ok) {
-      read = written;
+      content = written;
       return;
     }
-    saved = written.bytes;
+    lastSaved = written.bytes;
+    isSaving = true;
     await onsave(written.bytes);
+    isSaving = false;
   }
 </script>
 
-<div class="row head">
-  <label for="data" class="muted">Data</label>
-  <div class="row views" role="group" aria-label="How the data is shown">
-    {#each CONTENT_VIEWS as each (each)}
-      <button
-        aria-pressed={each === view}
-        onclick={() => void choose(each)}
-        data-testid="view-{each}"
-      >
-        {NAMES[each]}
-      </button>
-    {/each}
-  </div>
+<div class="head">
+  <div class="grow">{@render heading?.()}</div>
+  <Menu items={viewItems} class="ghost small" testid="data-format">
+    <span class="visually-hidden">Format:</span>
+    {VIEW_NAMES[view]}<ChevronDown />
+  </Menu>
 </div>
 <textarea
-  id="data"
-  rows="5"
   class="mono"
+  rows="2"
+  translate="no"
   spellcheck="false"
+  autocapitalize="off"
+  placeholder="No data"
   bind:value={draft}
-  disabled={disabled || !read.ok}
-  readonly={isPart}
+  oninput={() => (conversionProblem = null)}
+  disabled={disabled || !content.ok}
+  readonly={isTruncated}
+  aria-label="Data"
   aria-invalid={problem !== null}
-  aria-describedby="data-problem"
+  aria-describedby="{uid}-problem"
   data-testid="data"></textarea>
+<div class="notes small">
+  <p id="{uid}-problem" class="error" role="status" data-testid="data-problem">
+    {conversionProblem ?? problem ?? ''}
+  </p>
+  {#if isTruncated}
+    <p class="muted" data-testid="data-part">
+      Only the beginning is shown. <button class="link" onclick={showAll}>Show all</button>
+    </p>
+  {:else if isDirty && !isSaving}
+    <p class="muted" role="status">
+      {#if znode.isDeleted}
+        <span data-testid="unsavable">The znode no longer exists, but you can copy your text.</span>
+      {:else if hasConflict}
+        <span data-testid="conflict">
+          Another client changed this znode while you were editing.
+        </span>
+      {/if}
+      <button class="link" onclick={discard}>Discard changes</button>
+    </p>
+  {/if}
+</div>
 <div class="row">
   <button
     class="primary"
-    disabled={disabled || node.isGone || !changed || problem !== null}
+    disabled={disabled || isSaving || znode.isDeleted || !isDirty || problem !== null}
     onclick={save}
     data-testid="save"
   >
-    {isOvertaken ? 'Save over it' : 'Save'}
+    {#if isSaving}Saving…{:else if hasConflict}Save anyway{:else}Save{/if}
   </button>
-  {#if isPart}
-    <span data-testid="data-part">Only the beginning is shown.</span>
-    <button onclick={showAll}>Show all of it</button>
-  {/if}
-  {#if changed}
-    <button onclick={discard}>Drop my changes</button>
-  {/if}
-  <span id="data-problem" class="problem" role="status" data-testid="data-problem">
-    {refusal ?? problem ?? ''}
-  </span>
+  {@render actions?.()}
 </div>
-{#if changed && node.isGone}
-  <p role="status" class="muted" data-testid="unsavable">
-    What you typed cannot be saved while there is no such node, but you can copy it.
-  </p>
-{:else if isOvertaken}
-  <p role="status" class="muted" data-testid="overtaken">
-    Somebody has changed this node since you began. Drop your changes to see what is there now.
-  </p>
-{/if}
 
 <style>
   .head {
-    justify-content: space-between;
+    display: flex;
+    gap: var(--space-1);
+    align-items: baseline;
+    margin-inline-end: -0.375rem;
   }
 
-  .views {
-    gap: 0;
-  }
-
-  .views button {
-    padding: var(--space-1) var(--space-3);
-    border-radius: 0;
-    font-size: var(--text-sm);
-  }
-
-  .views button[aria-pressed='true'] {
-    background: var(--accent);
-    color: var(--on-accent);
+  .head > :global(button) {
+    gap: 0.125rem;
   }
 
   textarea {
-    resize: vertical;
+    flex: 1 0 auto;
+    resize: none;
   }
 
-  .problem {
-    font-size: var(--text-sm);
+  textarea:disabled {
+    border-style: dashed;
+    color: var(--text-muted);
+  }
+
+  .notes {
+    margin-block: -0.25rem;
     overflow-wrap: anywhere;
+  }
+
+  .row {
+    gap: 0.375rem;
   }
 </style>

@@ -1,10 +1,36 @@
-<!-- The room's Data tab. -->
+<!-- The room's Data tab: a toolbar, the data tree, the selected znode, and the dialogs for all of them. -->
 <script lang="ts">
+  import Columns3 from '@lucide/svelte/icons/columns-3';
+  import Download from '@lucide/svelte/icons/download';
+  import Ghost from '@lucide/svelte/icons/ghost';
+  import KeyRound from '@lucide/svelte/icons/key-round';
+  import Plus from '@lucide/svelte/icons/plus';
+  import Search from '@lucide/svelte/icons/search';
+  import Undo2 from '@lucide/svelte/icons/undo-2';
+  import Upload from '@lucide/svelte/icons/upload';
+  import { untrack } from 'svelte';
   import type { TabClients } from '../../platform/browser/tabClients.ts';
   import type { TabServer } from '../../platform/browser/tabServer.ts';
   import type { Member } from '../../room/membership/admin.ts';
+  import EmptyState from '../design/EmptyState.svelte';
+  import Menu from '../design/Menu.svelte';
+  import type { MenuItem } from '../design/menuItems.ts';
+  import { WorkState } from '../scheduling/work.svelte.ts';
   import type { SessionSource } from '../state/roomSessions.ts';
-  import TreeView from './TreeView.svelte';
+  import TreeList from '../znodes/TreeList.svelte';
+  import AclDialog from './AclDialog.svelte';
+  import CompareDialog from './CompareDialog.svelte';
+  import CreateDialog from './CreateDialog.svelte';
+  import DeletedEphemeralsDialog from './DeletedEphemeralsDialog.svelte';
+  import DeleteDialog from './DeleteDialog.svelte';
+  import ImportDialog from './ImportDialog.svelte';
+  import SearchResults from './SearchResults.svelte';
+  import StaleNotice from './StaleNotice.svelte';
+  import TreeNotices from './TreeNotices.svelte';
+  import { TreeState } from './treeState.svelte.ts';
+  import WatchList from './WatchList.svelte';
+  import ZnodePanel from './ZnodePanel.svelte';
+  import { ZnodeSearch } from './znodeSearch.svelte.ts';
 
   interface Props {
     server: Pick<TabServer, 'onChange'>;
@@ -16,10 +42,212 @@
     onhistory: (path: string) => void;
   }
 
-  const { server, clients, members, sessions, isServing }: Props = $props();
+  type DialogName = 'create' | 'delete' | 'acl' | 'import' | 'compare' | 'ephemerals';
 
+  const { server, clients, members, sessions, isServing, highlightedPaths, onhistory }: Props =
+    $props();
+
+  // When the session expires, the page gets a new client.
   let client = $derived(clients.pageClient);
   $effect(() => server.onChange(() => (client = clients.pageClient)));
+
+  let previous: TreeState | undefined;
+  const tree = $derived.by(() => {
+    const current = client;
+    return untrack(() => (previous = new TreeState(current, previous?.snapshot, sessions)));
+  });
+  $effect(() => {
+    const current = tree;
+    return untrack(() => current.listen());
+  });
+
+  const work = new WorkState();
+  const search = new ZnodeSearch(() => tree.client);
+  $effect(() => () => search.clear());
+
+  let dialog: DialogName | null = $state(null);
+  let hasServed = $state(false);
+  let treeList: TreeList | undefined = $state();
+  $effect(() => {
+    if (isServing) hasServed = true;
+  });
+
+  function open(name: DialogName): void {
+    // These two show the tree's `problem` as their own.
+    if (name === 'create' || name === 'delete') tree.clearProblem();
+    dialog = name;
+  }
+
+  const close = (): void => void (dialog = null);
+
+  const onundo = (): void => void work.run('Undoing', null, (task) => tree.runUndo(task));
+
+  /** The clicked button disappears, so the focus moves to the tree. */
+  function goTo(path: string): void {
+    treeList?.focus();
+    void tree.reveal(path);
+  }
+
+  const isReadOnly = $derived(!isServing || tree.znode?.isDeleted === true);
+  const items: readonly MenuItem[] = $derived([
+    {
+      label: 'Undo',
+      description: tree.undo?.description,
+      icon: Undo2,
+      isDisabled: !isServing || tree.undo === null,
+      onselect: onundo,
+    },
+    'separator',
+    {
+      label: 'Compare on all servers…',
+      icon: Columns3,
+      testid: 'compare',
+      onselect: () => open('compare'),
+    },
+    {
+      label: 'Edit ACL…',
+      icon: KeyRound,
+      isDisabled: isReadOnly,
+      onselect: () => open('acl'),
+    },
+    {
+      label: 'Export this subtree',
+      icon: Download,
+      testid: 'export',
+      isDisabled: isReadOnly,
+      onselect: () => void work.run('Exporting', null, (task) => tree.export(task)),
+    },
+    {
+      label: 'Import…',
+      icon: Upload,
+      testid: 'import',
+      isDisabled: isReadOnly,
+      onselect: () => open('import'),
+    },
+    'separator',
+    {
+      label: 'Deleted ephemeral znodes…',
+      icon: Ghost,
+      testid: 'show-deleted-ephemerals',
+      onselect: () => open('ephemerals'),
+    },
+  ]);
 </script>
 
-<TreeView {client} {members} {sessions} disabled={!isServing} />
+{#if !hasServed}
+  <EmptyState title="No data yet" testid="no-data">
+    ZooKeeper serves reads and writes only while a majority of its servers is up.
+  </EmptyState>
+{/if}
+<div class="data" hidden={!hasServed} data-testid="tree-view">
+  <div class="browser">
+    <div class="toolbar">
+      <form
+        class="grow"
+        role="search"
+        onsubmit={(event) => {
+          event.preventDefault();
+          void search.run();
+        }}
+      >
+        <Search />
+        <input
+          type="search"
+          bind:value={() => search.text, (text) => search.setText(text)}
+          placeholder="Find a znode"
+          aria-label="Find a znode"
+          autocapitalize="off"
+          spellcheck="false"
+          disabled={!isServing}
+          data-testid="search"
+        />
+      </form>
+      <button disabled={!isServing} onclick={() => open('create')} data-testid="create">
+        <Plus />Create a node
+      </button>
+      <Menu label="More actions" {items} testid="data-menu" />
+    </div>
+    {#if hasServed && !isServing}<StaleNotice />{/if}
+    <SearchResults {search} onchoose={(path) => void tree.reveal(path)} />
+    <TreeList bind:this={treeList} {tree} label="Data tree" {highlightedPaths} />
+    <TreeNotices
+      {tree}
+      {sessions}
+      {work}
+      {isServing}
+      hasDialog={dialog !== null}
+      {onundo}
+      ongoto={goTo}
+    />
+    <WatchList watches={tree.watches} onchoose={goTo} />
+  </div>
+  <ZnodePanel
+    {tree}
+    {members}
+    {sessions}
+    {isServing}
+    {onhistory}
+    ondelete={() => open('delete')}
+    onacl={() => open('acl')}
+  />
+</div>
+
+{#if dialog === 'create'}
+  <CreateDialog {tree} onclose={close} />
+{:else if dialog === 'delete'}
+  <DeleteDialog {tree} onclose={close} />
+{:else if dialog === 'acl'}
+  <AclDialog {tree} onclose={close} />
+{:else if dialog === 'import'}
+  <ImportDialog {tree} onclose={close} />
+{:else if dialog === 'compare'}
+  <CompareDialog world={clients.clientWorld} {members} path={tree.shownPath} onclose={close} />
+{:else if dialog === 'ephemerals'}
+  <DeletedEphemeralsDialog endings={sessions.endings} onclose={close} />
+{/if}
+
+<style>
+  .data {
+    position: relative;
+    display: flex;
+    flex: 1;
+    flex-direction: column;
+    min-height: 0;
+    overflow: hidden auto;
+    container: data / size;
+  }
+
+  .browser {
+    display: flex;
+    flex: 1 0 auto;
+    flex-direction: column;
+  }
+
+  /* Too short for two panes: the whole tab scrolls, and the selected znode's heading peeks out below the tree. */
+  @container data (height < 27rem) {
+    .browser {
+      min-height: calc(100% - 2.75rem);
+    }
+  }
+
+  form {
+    position: relative;
+    display: flex;
+    align-items: center;
+  }
+
+  form > :global(svg) {
+    position: absolute;
+    left: 0.625rem;
+    color: var(--text-muted);
+    pointer-events: none;
+  }
+
+  input {
+    padding-inline-start: 2.125rem;
+  }
+
+  button {
+    flex: none;
+  }
+</style>

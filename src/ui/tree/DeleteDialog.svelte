@@ -1,91 +1,91 @@
-<!-- Deletes a node and everything below it, after showing how many nodes that are. -->
+<!-- Deletes the selected znode and its descendants. Says first how many there are and what Undo cannot restore. -->
 <script lang="ts">
+  import { onMount, untrack } from 'svelte';
+  import Dialog from '../design/Dialog.svelte';
   import ErrorText from '../design/ErrorText.svelte';
-  import SentenceLines from './SentenceLines.svelte';
-  import type { TreeState } from './treeState.svelte.ts';
   import { WorkState } from '../scheduling/work.svelte.ts';
   import WorkBar from '../scheduling/WorkBar.svelte';
+  import ErrorList from './ErrorList.svelte';
+  import type { TreeState } from './treeState.svelte.ts';
+  import { findUndoLosses } from './undo.ts';
 
   interface Props {
     tree: TreeState;
+    onclose: () => void;
   }
 
-  const { tree }: Props = $props();
+  const { tree, onclose }: Props = $props();
 
+  const path = untrack(() => tree.shownPath);
+  const isEphemeral = untrack(() => (tree.znode?.stat.ephemeralOwner ?? 0n) !== 0n);
   const work = new WorkState();
-  let dialog: HTMLDialogElement;
-  let path = $state('');
-  let belowCount: number | null = $state(null);
-  let busy = $state(false);
-  /** What Undo could not restore; null until the subtree has been read. */
-  let losses: readonly string[] | null = $state.raw(null);
-  const isEphemeral = $derived(tree.node?.path === path && tree.node.stat.ephemeralOwner !== 0n);
+  let descendantCount: number | null = $state(null);
+  /** What Undo could not restore. Once this is shown, the next click deletes anyway. */
+  let losses: readonly string[] = $state.raw([]);
 
-  export async function open(): Promise<void> {
-    path = tree.shownPath;
-    belowCount = null;
-    losses = null;
-    tree.forgetProblem();
-    dialog.showModal();
-    const count = await tree.countBelow(path);
-    belowCount = count;
-  }
+  const totalCount = $derived((descendantCount ?? 0) + 1);
+  const confirmLabel = $derived.by(() => {
+    if (losses.length > 0) return 'Delete anyway';
+    return totalCount === 1 ? 'Delete' : `Delete ${totalCount.toLocaleString('en')} znodes`;
+  });
 
+  onMount(() => {
+    void tree.attempt(async () => {
+      descendantCount = await tree.client.getAllChildrenNumber(path);
+    });
+    return () => work.cancel();
+  });
+
+  /** Reads the whole subtree first, so that Undo can restore it. */
   async function remove(): Promise<void> {
-    busy = true;
-    if (await readAndRemove()) dialog.close();
-    busy = false;
-  }
-
-  /** Reads all nodes before it deletes them, so that they can be restored. */
-  async function readAndRemove(): Promise<boolean> {
-    const subtree = await work.run('Reading what it holds', (belowCount ?? 0) + 1, (task) =>
-      tree.read(path, task),
-    );
-    if (subtree === null) return false;
-    if (losses === null) {
-      losses = await work.run('Reading access lists', subtree.nodes.length, (task) =>
-        tree.lossesOf(subtree, task),
-      );
-      // The user has to see them first.
-      if (losses === null || losses.length > 0) return false;
+    const subtree = await work.run('Reading the data', totalCount, (task) => tree.read(path, task));
+    if (subtree === null) return;
+    const { length } = subtree.znodes;
+    if (losses.length === 0) {
+      const isChecked = await tree.attempt(async () => {
+        losses = await work.run('Checking ACLs', length, (task) =>
+          findUndoLosses(tree.client, subtree, task),
+        );
+      });
+      if (!isChecked || losses.length > 0) return;
     }
-    return work.run('Deleting', subtree.nodes.length, (task) => tree.remove(subtree, task));
+    if (await work.run('Deleting', length, (task) => tree.remove(subtree, task))) onclose();
   }
 </script>
 
-<dialog bind:this={dialog} aria-labelledby="delete-title" onclose={() => work.cancel()}>
-  <h2 id="delete-title">Delete <span class="mono">{path}</span>?</h2>
+<Dialog title="Delete this znode?" {onclose} isSticky={work.running !== null}>
+  <code translate="no">{path}</code>
   <p data-testid="delete-count">
-    {#if belowCount === null}
-      Counting what is below it …
-    {:else if belowCount === 0 && isEphemeral}
-      It has no children, and belongs to a session: nothing brings it back.
-    {:else if belowCount === 0}
-      It has no children. This page keeps what it held, so that you can undo it.
+    {#if descendantCount === null}
+      {tree.problem === null ? 'Counting its descendants…' : ''}
+    {:else if isEphemeral}
+      It is ephemeral, so you cannot undo this.
+    {:else if descendantCount === 0}
+      It has no children. You can undo this.
+    {:else if descendantCount === 1}
+      This also deletes its only child. You can undo this.
     {:else}
-      With it go {belowCount === 1 ? '1 node' : `${belowCount} nodes`} below it. This page keeps what
-      they held, so that you can undo it. Ephemeral nodes are not brought back, and containers and nodes
-      with a time to live come back as persistent ones, since a server tells nobody which they are.
+      This also deletes the {descendantCount.toLocaleString('en')} znodes under it. You can undo this.
     {/if}
   </p>
-  {#if losses !== null && losses.length > 0}
-    <ErrorText testid="delete-losses">
-      Undo could not restore everything: <SentenceLines sentences={losses} />
-    </ErrorText>
+  {#if totalCount > 1}
+    <p class="muted small">
+      Undo does not restore ephemeral znodes. Container and TTL znodes come back as persistent ones,
+      because clients cannot read a znode’s mode.
+    </p>
   {/if}
+  <ErrorList title="Undo could not restore everything." reasons={losses} testid="delete-losses" />
   <WorkBar {work} />
-  {#if tree.problem !== null}<ErrorText>{tree.problem}</ErrorText>{/if}
-  <div class="row">
+  {#if tree.problem !== null}<ErrorText testid="problem">{tree.problem}</ErrorText>{/if}
+  {#snippet footer()}
+    <button onclick={onclose}>Cancel</button>
     <button
-      class="danger"
-      disabled={busy || belowCount === null}
+      class="primary danger"
+      disabled={work.running !== null || descendantCount === null}
       onclick={remove}
       data-testid="delete-confirm"
     >
-      {belowCount === null || belowCount === 0 ? 'Delete' : `Delete all ${belowCount + 1}`}
-      {losses === null || losses.length === 0 ? '' : 'anyway'}
+      {confirmLabel}
     </button>
-    <button onclick={() => dialog.close()}>Keep it</button>
-  </div>
-</dialog>
+  {/snippet}
+</Dialog>

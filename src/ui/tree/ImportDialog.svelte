@@ -1,207 +1,187 @@
-<!-- Imports an exported subtree. First reads the file and shows what the import would change. -->
+<!-- Imports a subtree from a file, after a preview of what would change. -->
 <script lang="ts">
-  import FileButton from '../design/FileButton.svelte';
+  import { untrack } from 'svelte';
+  import Dialog from '../design/Dialog.svelte';
   import ErrorText from '../design/ErrorText.svelte';
-  import { carryOut } from './carryOut.ts';
+  import FileButton from '../design/FileButton.svelte';
+  import WorkBar from '../scheduling/WorkBar.svelte';
+  import { applyImport } from './applyImport.ts';
   import { DryRun } from './dryRun.svelte.ts';
-  import { readSubtreeFile } from './readSubtreeFile.ts';
-  import { readPlace } from './importPlace.ts';
+  import ErrorList from './ErrorList.svelte';
+  import { readDestination } from './importDestination.ts';
   import { type ImportMode, type ImportPlan, planImport } from './importPlan.ts';
-  import SentenceLines from './SentenceLines.svelte';
+  import type { ImportStep } from './importSteps.ts';
+  import { readSubtreeFile } from './readSubtreeFile.ts';
   import type { Subtree } from './subtreeFile.ts';
   import type { TreeState } from './treeState.svelte.ts';
-  import WorkBar from '../scheduling/WorkBar.svelte';
 
   interface Props {
     tree: TreeState;
+    onclose: () => void;
   }
 
-  const { tree }: Props = $props();
+  const { tree, onclose }: Props = $props();
 
   const ACCEPTED = '.json,.gz,.txt,.properties,application/json,application/gzip,text/plain';
   const MAX_SHOWN_STEPS = 100;
-  const STEP_TEXTS = {
-    create: 'make',
-    change: 'change the data of',
-    access: 'change the access list of',
-    delete: 'delete',
-  } as const;
+  const COMMANDS = { create: 'create', change: 'set', acl: 'setAcl', delete: 'delete' } as const;
 
   const dryRun = new DryRun<ImportPlan>();
-  let dialog: HTMLDialogElement;
-  let target = $state('/');
+  let target = $state(untrack(() => tree.shownPath));
   let mode: ImportMode = $state('merge');
   let file: { readonly name: string; readonly subtree: Subtree } | null = $state.raw(null);
 
-  export function open(): void {
-    target = tree.shownPath;
-    mode = 'merge';
-    file = null;
-    dryRun.problem = null;
-    dryRun.inputChanged();
-    dialog.showModal();
-  }
+  const plan = $derived(dryRun.plan);
+  const isBusy = $derived(dryRun.work.running !== null);
+  const count = (kind: ImportStep['kind']): number =>
+    plan?.steps.filter((step) => step.kind === kind).length ?? 0;
+  const totals = $derived(
+    (
+      [
+        ['To create', count('create')],
+        ['Data changes', count('change')],
+        ['ACL changes', count('acl')],
+        ['To delete', count('delete')],
+        ['Unchanged', plan?.unchangedCount ?? 0],
+        ['Skipped as ephemeral', plan?.ephemeralCount ?? 0],
+        ['Skipped under /zookeeper', plan?.reservedCount ?? 0],
+      ] as const
+    ).filter(([, total]) => total > 0),
+  );
+
+  dryRun.dependOn(() => [target, mode]);
 
   async function choose([chosen]: readonly File[]): Promise<void> {
     if (chosen === undefined) return;
     file = null;
     await dryRun.prepare(async () => {
-      file = await dryRun.work.run(`Reading ${chosen.name}`, null, async (work) => ({
-        name: chosen.name,
-        subtree: await readSubtreeFile(chosen, work),
-      }));
+      const subtree = await dryRun.work.run('Reading the file', null, (work) =>
+        readSubtreeFile(chosen, work),
+      );
+      file = { name: chosen.name, subtree };
     });
   }
 
   async function preview(): Promise<void> {
     if (file === null) return;
-    const { subtree } = file;
-    // The user can change these while the work runs.
-    const [chosenTarget, chosenMode] = [target, mode];
-    await dryRun.preview(`Comparing it with ${chosenTarget}`, async (work) => {
-      const place = await readPlace(tree.client, subtree, chosenTarget, chosenMode, work);
-      return planImport(subtree, place, chosenMode, work);
+    // The user can edit the form while this runs.
+    const input = { subtree: file.subtree, target, mode };
+    await dryRun.preview('Comparing', async (work) => {
+      const found = await readDestination(
+        tree.client,
+        input.subtree,
+        input.target,
+        input.mode,
+        work,
+      );
+      return planImport(input.subtree, found, input.mode, work);
     });
   }
 
   async function apply(): Promise<void> {
-    const done = await dryRun.carryOut(
+    const root = target;
+    const isDone = await dryRun.apply(
       'Importing',
       ({ steps }) => steps.length,
-      (plan, work) => carryOut(tree.client, plan, work),
+      (previewed, work) => applyImport(tree.client, previewed, work),
     );
-    if (!done) return;
-    dialog.close();
-    await tree.reveal(target);
+    if (!isDone) return;
+    void tree.reveal(root);
+    onclose();
   }
-
-  const plan = $derived(dryRun.plan);
-  const leftOutText = ({ ephemeralCount, ownCount }: ImportPlan): string =>
-    [
-      ephemeralCount === 1 ? '; an ephemeral one is left out' : '',
-      ephemeralCount > 1 ? `; ${ephemeralCount} ephemeral ones are left out` : '',
-      ownCount > 0 ? `; ${ownCount} of ZooKeeper’s own are left out` : '',
-    ].join('');
-
-  const countOf = (kind: ImportPlan['steps'][number]['kind']): number =>
-    plan?.steps.filter((step) => step.kind === kind).length ?? 0;
 </script>
 
-<dialog bind:this={dialog} aria-labelledby="import-title" onclose={() => dryRun.work.cancel()}>
-  <h2 id="import-title">Import a subtree</h2>
+<Dialog title="Import znodes" {onclose} isSticky>
   <div class="row">
     <FileButton label="Choose a file" accept={ACCEPTED} testid="import-file" onchoose={choose} />
     {#if file === null}
-      <span class="muted">Exported by Tabkeeper, ZooNavigator or zkui.</span>
+      <span class="muted">An export from Tabkeeper, ZooNavigator or zkui</span>
     {:else}
+      {@const { znodes, root } = file.subtree}
       <span data-testid="import-chosen">
-        <span class="mono">{file.name}</span>: {file.subtree.nodes.length === 1
-          ? '1 node'
-          : `${file.subtree.nodes.length} nodes`} at and below
-        <span class="mono">{file.subtree.root}</span>
+        <code translate="no">{file.name}</code>:
+        {znodes.length === 1 ? '1 znode' : `${znodes.length.toLocaleString('en')} znodes`} from
+        <code translate="no">{root}</code>
       </span>
     {/if}
   </div>
-  <label>
-    Where to
+  <label class="field">
+    Import to
     <input
       class="mono"
       bind:value={target}
-      oninput={() => dryRun.inputChanged()}
+      autocapitalize="off"
       spellcheck="false"
       data-testid="import-target"
     />
   </label>
-  <fieldset>
-    <legend>Nodes that the file does not have</legend>
-    <label class="row">
-      <input type="radio" bind:group={mode} value="merge" onchange={() => dryRun.inputChanged()} /> stay
-      (merge)
+  <div class="field" role="radiogroup" aria-label="Mode">
+    <label class="check">
+      <input type="radio" name="import-mode" bind:group={mode} value="merge" />
+      Merge: keep znodes that are not in the file
     </label>
-    <label class="row">
+    <label class="check">
       <input
         type="radio"
+        name="import-mode"
         bind:group={mode}
         value="replace"
-        onchange={() => dryRun.inputChanged()}
         data-testid="import-replace"
-      /> are deleted (replace)
+      />
+      Replace: delete znodes that are not in the file
     </label>
-  </fieldset>
+  </div>
   <WorkBar work={dryRun.work} />
-  {#if dryRun.problem !== null}<ErrorText testid="import-problem">
-      {dryRun.problem}
-    </ErrorText>{/if}
+  {#if dryRun.problem !== null}<ErrorText testid="import-problem">{dryRun.problem}</ErrorText>{/if}
   {#if plan !== null}
-    <div role="status" data-testid="import-plan">
-      <p>
-        {countOf('create')} made, {countOf('change')} changed, {countOf('access')} with another access
-        list,
-        {countOf('delete')} deleted, {plan.unchangedCount} already as in the file{leftOutText(
-          plan,
-        )}.
-      </p>
-      {#if plan.obstacles.length > 0}
-        <ErrorText testid="import-obstacles">
-          Nothing of it can be imported as it is: <SentenceLines sentences={plan.obstacles} />
-        </ErrorText>
-      {/if}
-      <ol class="mono">
-        {#each plan.steps.slice(0, MAX_SHOWN_STEPS) as step (`${step.kind} ${step.path}`)}
-          <li>{STEP_TEXTS[step.kind]} {step.path}</li>
+    <ErrorList
+      title="Nothing can be imported yet."
+      reasons={plan.blockers}
+      testid="import-blockers"
+    />
+    <div class="stack" data-testid="import-plan">
+      <p class="row" role="status">
+        {#each totals as [name, total] (name)}
+          <span class={['tag', { danger: name === 'To delete' }]}>
+            {name}: {total.toLocaleString('en')}
+          </span>
         {/each}
-      </ol>
+      </p>
+      {#if plan.steps.length > 0}
+        <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls, so the keyboard must reach it) -->
+        <pre tabindex="0" translate="no">{plan.steps
+            .slice(0, MAX_SHOWN_STEPS)
+            .map(({ kind, path }) => `${COMMANDS[kind]} ${path}`)
+            .join('\n')}</pre>
+      {/if}
       {#if plan.steps.length > MAX_SHOWN_STEPS}
         <p class="muted">… and {plan.steps.length - MAX_SHOWN_STEPS} more</p>
       {/if}
     </div>
   {/if}
-  <div class="row">
-    {#if plan === null}
-      <button
-        class="primary"
-        disabled={file === null || dryRun.work.running !== null}
-        onclick={preview}
-        data-testid="import-look"
-      >
-        See what it would change
-      </button>
-    {:else}
-      <button
-        class={countOf('delete') > 0 ? 'danger' : 'primary'}
-        disabled={dryRun.work.running !== null ||
-          plan.steps.length === 0 ||
-          plan.obstacles.length > 0}
-        onclick={apply}
-        data-testid="import-apply"
-      >
-        {plan.steps.length === 0 ? 'Nothing to do' : `Do these ${plan.steps.length}`}
-      </button>
-    {/if}
-    <button onclick={() => dialog.close()}>Close</button>
-  </div>
-</dialog>
+  {#snippet footer()}
+    <button onclick={onclose}>Cancel</button>
+    <button
+      class={['primary', { danger: count('delete') > 0 }]}
+      disabled={isBusy ||
+        file === null ||
+        (plan !== null && (plan.steps.length === 0 || plan.blockers.length > 0))}
+      onclick={plan === null ? preview : apply}
+      data-testid={plan === null ? 'import-preview' : 'import-apply'}
+    >
+      {#if plan === null}Preview{:else if plan.steps.length === 0}Nothing to import{:else}Import{/if}
+    </button>
+  {/snippet}
+</Dialog>
 
 <style>
-  label:not(.row) {
-    display: grid;
-    gap: var(--space-1);
-  }
-
-  fieldset {
-    border: 1px solid var(--border);
-    border-radius: var(--radius);
-  }
-
-  fieldset input {
-    width: auto;
-  }
-
-  ol {
+  pre {
     max-height: 10rem;
-    margin: var(--space-2) 0 0;
+    padding: var(--space-2) var(--space-3);
     overflow-y: auto;
-    font-size: var(--text-sm);
+    border-radius: var(--radius);
+    background: var(--surface-muted);
+    white-space: pre-wrap;
     overflow-wrap: anywhere;
   }
 </style>

@@ -1,12 +1,12 @@
-<!-- An ephemeral node's session, with the server that holds it now. A session can move after it was opened. -->
+<!-- Names the session that owns an ephemeral znode, and the server it is connected to now. Sessions can move. -->
 <script lang="ts">
-  import type { Member } from '../../room/membership/admin.ts';
   import { type SessionId, sidOfSession, zxid, zxidToString } from '../../core/wire/ids.ts';
-  import GlossaryTerm from '../design/GlossaryTerm.svelte';
-  import type { Answer, SessionSource } from '../state/roomSessions.ts';
+  import type { Member } from '../../room/membership/admin.ts';
+  import GlossaryText from '../design/GlossaryText.svelte';
+  import type { HolderReply, SessionSource } from '../state/roomSessions.ts';
 
   interface Props {
-    /** The session's id. It must not change while the component is shown. */
+    /** The session id. Must not change while the component is mounted. */
     owner: bigint;
     members: readonly Member[];
     ownSession: SessionId;
@@ -15,86 +15,75 @@
 
   const { owner, members, ownSession, sessions }: Props = $props();
 
-  const memberOf = (sid: bigint): Member | undefined => members.find((each) => each.sid === sid);
-  const nameOf = (sid: bigint): string =>
-    memberOf(sid)?.isSelf === true ? 'this tab’s server' : `server ${sid}`;
+  const HIGHLIGHT_MS = 1_500;
 
   const openedAt = $derived(sidOfSession(owner));
-  /** The holder according to the servers' events. */
   const reported = $derived(sessions.holderOf(owner));
-  /** The reported holder if it is present. An absent or silent one cannot report that the client has moved on. */
+  /** A server that is closed or frozen cannot report that its client has moved. */
   const confirmed = $derived(
     reported?.kind === 'ended' ||
-      (reported?.kind === 'held' && memberOf(reported.sid)?.presence === 'here')
+      (reported?.kind === 'held' &&
+        members.some(({ sid, presence }) => sid === reported.sid && presence === 'here'))
       ? reported
       : null,
   );
-  /** The servers' answer. They are asked only without a confirmed holder. */
-  let answer: Answer | null = $state.raw(null);
-  const present = $derived(members.map(({ sid, presence }) => `${sid} ${presence}`).join());
+  const presences = $derived(members.map(({ sid, presence }) => `${sid} ${presence}`).join());
+  let reply: HolderReply | null = $state.raw(null);
 
+  // Without a confirmed holder, asks the servers: again after each report, and when one comes or goes.
   $effect(() => {
-    // Runs again after each new report, and when a server has come or gone.
-    const isConfirmed = reported !== null && reported === confirmed;
-    if (isConfirmed || present === '') {
-      answer = null;
+    if ((reported !== null && reported === confirmed) || presences === '') {
+      reply = null;
       return;
     }
-    let isOutdated = false;
-    void sessions.ask(owner).then((answered) => {
-      if (!isOutdated) answer = answered;
+    let isCurrent = true;
+    void sessions.ask(owner).then((result) => {
+      if (isCurrent) reply = result;
     });
-    return () => {
-      isOutdated = true;
-    };
+    return () => (isCurrent = false);
   });
 
-  /** The text before and after the server's name, which is a button. */
-  const words = $derived.by((): { before: string; sid?: bigint; after: string } => {
-    if (reported?.kind === 'ended') return { before: 'which has ended.', after: '' };
-    const holder = confirmed ?? answer;
-    if (holder?.kind === 'held') {
-      const forWhom = owner === ownSession ? ' for this very page' : '';
-      const since = holder.sid === openedAt ? '' : ` and opened at ${nameOf(openedAt)}`;
-      return { before: 'held by ', sid: holder.sid, after: `${forWhom}${since}.` };
+  const status = $derived.by((): { readonly text: string; readonly sid?: bigint } => {
+    const holder = confirmed ?? reply;
+    switch (holder?.kind) {
+      case 'ended':
+        return { text: 'That session has ended.' };
+      case 'nowhere':
+        return { text: 'Its client is disconnected, and can reconnect until the session expires.' };
+      case 'held': {
+        const { sid } = holder;
+        return sid === openedAt
+          ? { sid, text: `It is connected to server ${sid}.` }
+          : { sid, text: `It started on server ${openedAt} and has moved to server ${sid}.` };
+      }
+      case 'unknown':
+      case undefined:
+        return reported === null || reported.kind === 'ended'
+          ? { sid: openedAt, text: `It started on server ${openedAt}.` }
+          : { sid: reported.sid, text: `It was last connected to server ${reported.sid}.` };
     }
-    if (holder?.kind === 'nowhere') {
-      const after = ' Its client may come back to any of them until the session expires.';
-      return { before: 'which no server holds now.', after };
-    }
-    const after = holder === null ? '.' : '. Which server holds it now is not known here.';
-    return reported === null
-      ? { before: 'opened at ', sid: openedAt, after }
-      : { before: 'last held by ', sid: reported.sid, after };
   });
 
-  function show(sid: bigint): void {
-    const shown = document.querySelector<HTMLElement>(`[data-testid='member'][data-sid='${sid}']`);
-    shown?.scrollIntoView({ block: 'center' });
-    shown?.animate?.(
-      [{ outline: '4px solid var(--accent)' }, { outline: '4px solid transparent' }],
-      1_500,
-    );
+  function highlightServer(): void {
+    document
+      .querySelector(`[data-testid='member'][data-sid='${status.sid}']`)
+      ?.animate(
+        { outline: ['0.25rem solid var(--accent)', '0.25rem solid transparent'] },
+        HIGHLIGHT_MS,
+      );
   }
 </script>
 
 <p data-testid="owner">
-  <GlossaryTerm term="ephemeral" text="Ephemeral" />: it goes with <GlossaryTerm term="session" />
-  <span class="mono">{zxidToString(zxid(owner))}</span>,
-  {words.before}{#if words.sid !== undefined}{@const sid = words.sid}<button
-      class="link"
-      onclick={() => show(sid)}
-    >
-      {nameOf(sid)}
-    </button>{/if}{words.after}
+  <GlossaryText
+    text={owner === ownSession
+      ? 'This ephemeral znode belongs to this tab’s session,'
+      : 'This ephemeral znode belongs to session'}
+  />
+  <code translate="no">{zxidToString(zxid(owner))}</code>.
+  {status.text}
+  {#if confirmed === null && reply?.kind === 'unknown'}Its current server is unknown.{/if}
+  {#if status.sid !== undefined}
+    <button class="link" onclick={highlightServer}>Show server {status.sid}</button>
+  {/if}
 </p>
-
-<style>
-  .link {
-    padding: 0;
-    border: 0;
-    background: none;
-    color: var(--accent);
-    text-decoration: underline;
-  }
-</style>

@@ -1,61 +1,67 @@
 /**
- * The two steps of a dialog that changes many nodes: a preview of the changes, and then exactly those. Any new input
- * discards the preview, so that nothing is done which the user has not seen.
+ * The two steps of a bulk change: preview it, then apply exactly what was previewed. A change of the input discards
+ * the preview.
  */
 
 import type { LongWork } from '../scheduling/longWork.ts';
-import { problemOf } from '../znodes/problemText.ts';
 import { WorkState } from '../scheduling/work.svelte.ts';
+import { problemOf } from '../znodes/problemText.ts';
 
 export class DryRun<Plan> {
   readonly work = new WorkState();
-  /** The changes to be made; null until a preview has found them. */
+  /** Null until there is a preview for the current input. */
   plan: Plan | null = $state.raw(null);
-  /** Why the last step failed, in words. */
+  /** Why the last step failed. */
   problem: string | null = $state(null);
-  /** Numbers the inputs, so that the preview of an earlier one is dropped. */
-  #inputCount = 0;
-  #preparedCount = 0;
+  #inputVersion = 0;
+  #prepareCount = 0;
 
-  /** Called after each change of the input. Discards the preview. */
-  inputChanged(): void {
-    this.#inputCount += 1;
+  /** Call while a component initialises. Tracks the state that `readInput` reads, and cancels work on unmount. */
+  dependOn(readInput: () => unknown): void {
+    $effect(() => {
+      readInput();
+      this.discardPlan();
+    });
+    $effect(() => () => this.work.cancel());
+  }
+
+  discardPlan(): void {
+    this.#inputVersion += 1;
     this.plan = null;
   }
 
-  /** Runs a task that the preview needs, such as reading a file. Its error is shown unless a newer task has started. */
+  /** Runs a task that the preview needs, such as reading a file. Only the latest task's error is shown. */
   async prepare(task: () => Promise<void>): Promise<void> {
-    this.inputChanged();
-    const prepared = ++this.#preparedCount;
+    this.discardPlan();
+    const count = ++this.#prepareCount;
     const problem = await problemOf(task);
-    if (prepared === this.#preparedCount) this.problem = problem;
+    if (count === this.#prepareCount) this.problem = problem;
   }
 
-  /** Finds the changes for the present input. */
   async preview(label: string, makePlan: (work: LongWork) => Promise<Plan>): Promise<void> {
-    this.inputChanged();
-    const input = this.#inputCount;
-    let found: Plan | null = null;
+    this.discardPlan();
+    const version = this.#inputVersion;
+    let plan: Plan | null = null;
     const problem = await problemOf(async () => {
-      found = await this.work.run(label, null, makePlan);
+      plan = await this.work.run(label, null, makePlan);
     });
-    if (input !== this.#inputCount) return;
-    this.plan = found;
+    if (version !== this.#inputVersion) return;
+    this.plan = plan;
     this.problem = problem;
   }
 
-  /** Makes the previewed changes. Resolves with whether all succeeded. After a failure a new preview is needed. */
-  async carryOut(
+  /** Resolves with whether the whole plan was applied. After a failure, a new preview is needed. */
+  async apply(
     label: string,
-    countOf: (plan: Plan) => number,
+    countSteps: (plan: Plan) => number,
     task: (plan: Plan, work: LongWork) => Promise<void>,
   ): Promise<boolean> {
     const { plan } = this;
     if (plan === null) return false;
     this.problem = await problemOf(() =>
-      this.work.run(label, countOf(plan), (work) => task(plan, work)),
+      this.work.run(label, countSteps(plan), (work) => task(plan, work)),
     );
-    if (this.problem !== null) this.inputChanged();
+    if (this.problem !== null) this.discardPlan();
     return this.problem === null;
   }
 }

@@ -1,16 +1,16 @@
-/**
- * The watches that the user has set: those that wait, those that have fired, and the number that ended with a session.
- */
+/** The watches that the user has set: pending, fired, and lost with an expired session. */
 
-import { SvelteSet } from 'svelte/reactivity';
 import type { WatchedEvent, ZooKeeper } from '../../client/zooKeeper.ts';
 import { EventType, eventTypeName } from '../../core/wire/watchTypes.ts';
-import { tellDeed } from '../state/deeds.ts';
 
-/** Maximum number of fired watches in the list. */
 const MAX_FIRED_COUNT = 50;
 
 export type WatchKind = 'data' | 'children';
+
+export interface PendingWatch {
+  readonly kind: WatchKind;
+  readonly path: string;
+}
 
 export interface FiredWatch {
   readonly key: number;
@@ -19,53 +19,51 @@ export interface FiredWatch {
   readonly path: string;
 }
 
-/** The part that remains after the session has ended. */
+/** What remains after the session has ended. */
 export interface PastWatches {
   readonly fired: readonly FiredWatch[];
-  /** The number of watches that had not fired when their session ended. They are lost. */
-  readonly endedCount: number;
+  /** Watches that had not fired when their session ended. */
+  readonly lostCount: number;
 }
 
 export class OneShotWatches {
+  pending: readonly PendingWatch[] = $state.raw([]);
+  /** Newest first. */
   fired: readonly FiredWatch[] = $state.raw([]);
-  endedCount = $state(0);
-  /** `data /path` or `children /path`. */
-  readonly armed = new SvelteSet<string>();
-  #firedCount: number;
+  lostCount = $state(0);
 
-  constructor({ fired, endedCount }: PastWatches) {
+  constructor({ fired, lostCount }: PastWatches) {
     this.fired = fired;
-    this.endedCount = endedCount;
-    this.#firedCount = fired[0]?.key ?? 0;
+    this.lostCount = lostCount;
   }
 
   get past(): PastWatches {
-    return { fired: this.fired, endedCount: this.endedCount + this.armed.size };
+    return { fired: this.fired, lostCount: this.lostCount + this.pending.length };
+  }
+
+  has(kind: WatchKind, path: string): boolean {
+    return this.pending.some((watch) => watch.kind === kind && watch.path === path);
   }
 
   async set(client: ZooKeeper, kind: WatchKind, path: string): Promise<void> {
-    const key = `${kind} ${path}`;
-    const fire = (event: WatchedEvent): void => this.#fire(key, event);
-    if (kind === 'data') await client.exists(path, fire);
-    else await client.getChildren(path, fire);
-    this.armed.add(key);
-    if (kind === 'data') tellDeed({ type: 'watchSet', path });
-    this.endedCount = 0;
+    if (this.has(kind, path)) return;
+    const watch = { kind, path };
+    const onevent = (event: WatchedEvent): void => this.#fire(watch, event);
+    await (kind === 'data' ? client.exists(path, onevent) : client.getChildren(path, onevent));
+    this.pending = [...this.pending, watch];
+    this.lostCount = 0;
   }
 
-  #fire(key: string, event: WatchedEvent): void {
-    if (event.type === EventType.None) return;
-    this.armed.delete(key);
-    this.#firedCount += 1;
-    const fired = {
-      key: this.#firedCount,
-      wallTimeMs: Date.now(),
-      type: eventTypeName(event.type),
-      path: event.path,
-    };
+  clearPast(): void {
+    this.fired = [];
+    this.lostCount = 0;
+  }
+
+  #fire(watch: PendingWatch, { type, path }: WatchedEvent): void {
+    if (type === EventType.None) return;
+    this.pending = this.pending.filter((each) => each !== watch);
+    const key = (this.fired[0]?.key ?? 0) + 1;
+    const fired = { key, wallTimeMs: Date.now(), type: eventTypeName(type), path };
     this.fired = [fired, ...this.fired].slice(0, MAX_FIRED_COUNT);
-    if (event.type === EventType.NodeDataChanged) {
-      tellDeed({ type: 'watchFired', path: event.path });
-    }
   }
 }

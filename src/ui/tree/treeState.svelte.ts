@@ -1,266 +1,282 @@
-/**
- * The state of the data tree's view: the selected node, and the user's actions such as saving, deleting and undoing. It
- * reads and writes only through the ZooKeeper client.
- */
+/** The state of the Data tab: the selected znode and the user's actions. It uses only the ZooKeeper client API. */
 
-import { parentPath } from '../../core/tree/paths.ts';
 import type { CreateOptions, ZooKeeper } from '../../client/zooKeeper.ts';
+import { parentPath } from '../../core/tree/paths.ts';
+import { sidOfSession } from '../../core/wire/ids.ts';
 import type { Stat } from '../../core/wire/dataRecords.ts';
-import { tellDeed } from '../state/deeds.ts';
 import { frameBudget } from '../scheduling/frameBudget.ts';
-import { FollowedTree } from './followedTree.svelte.ts';
-import { isConnectionLoss, isNoNode, isNotEmpty, problemOf } from '../znodes/problemText.ts';
 import type { LongWork } from '../scheduling/longWork.ts';
+import type { SessionSource } from '../state/roomSessions.ts';
+import { saveFile } from '../util/saveFile.ts';
+import { isConnectionLoss, isNoNode, isNotEmpty, problemOf } from '../znodes/problemText.ts';
+import type { RowSummary, ShownTree, TreeRow, TreeRows } from '../znodes/treeRows.ts';
+import { nameOf } from '../znodes/znodeNames.ts';
+import { type KnownTree, LiveTree } from './liveTree.svelte.ts';
 import { OneShotWatches, type PastWatches, type WatchKind } from './oneShotWatches.svelte.ts';
+import { findMaskedUser } from './permissions.ts';
 import { deleteSubtree, readSubtree } from './subtree.ts';
-import type { Subtree } from './subtreeFile.ts';
-import type { TreeRows } from '../znodes/treeRows.ts';
-import { OutdatedUndo, type Undo, undoOfDeletion, undoOfSave } from './undo.ts';
-import { lossesOf } from './undoLosses.ts';
+import { absolutePath, formatSubtree, type Subtree } from './subtreeFile.ts';
+import { OutdatedUndoError, type Undo, undoOfDeletion, undoOfSave } from './undo.ts';
 
-export interface SelectedNode {
+export interface SelectedZnode {
   readonly path: string;
   readonly data: Uint8Array | null;
   readonly stat: Stat;
-  /** The node was deleted after this was read. */
-  readonly isGone: boolean;
+  /** The znode was deleted after this was read. */
+  readonly isDeleted: boolean;
 }
 
-/** The part of the state that remains when a new session replaces the old one. */
-export interface TreePlace {
+/** The state that carries over when a new session replaces an expired one. */
+export interface TreeSnapshot {
   readonly selectedPath: string;
-  readonly expanded: readonly string[];
-  /** The selected node as last read. */
-  readonly node: SelectedNode | null;
+  readonly tree: KnownTree;
+  readonly znode: SelectedZnode | null;
   readonly undo: Undo | null;
   readonly watches: PastWatches;
 }
 
-const AT_THE_ROOT: TreePlace = {
+const INITIAL: TreeSnapshot = {
   selectedPath: '/',
-  expanded: ['/'],
-  node: null,
+  tree: { expanded: ['/'], children: new Map(), previews: new Map() },
+  znode: null,
   undo: null,
-  watches: { fired: [], endedCount: 0 },
+  watches: { fired: [], lostCount: 0 },
 };
 
-export class TreeState {
+export class TreeState implements ShownTree {
   selectedPath: string = $state('/');
-  node: SelectedNode | null = $state.raw(null);
-  /** Why the user's last action failed, in words, or else why the tree could not be read. */
+  znode: SelectedZnode | null = $state.raw(null);
+  /** Why the user's last action failed, or else why the tree could not be read. */
   readonly problem: string | null = $derived.by(() => this.#actionProblem ?? this.#readProblem);
-  readonly watches: OneShotWatches;
-  /** For the last action that overwrote or deleted data. */
   undo: Undo | null = $state.raw(null);
+  readonly watches: OneShotWatches;
   readonly client: ZooKeeper;
 
   #actionProblem: string | null = $state(null);
   #readProblem: string | null = $state(null);
-  readonly #followed: FollowedTree;
-  /** Numbers the reads of the selected node. One that waits to be drawn must not replace a newer one. */
+  readonly #live: LiveTree;
+  readonly #sessions: SessionSource | undefined;
+  /** Reads of the selected znode are numbered, so that one that waits for a frame cannot replace a newer one. */
   #readCount = 0;
   #shownRead = 0;
 
-  constructor(client: ZooKeeper, place = AT_THE_ROOT) {
+  constructor(client: ZooKeeper, snapshot = INITIAL, sessions?: SessionSource) {
     this.client = client;
-    this.selectedPath = place.selectedPath;
-    this.node = place.node;
-    this.undo = place.undo;
-    this.watches = new OneShotWatches(place.watches);
-    this.#followed = new FollowedTree(client, place.expanded, {
+    this.#sessions = sessions;
+    this.selectedPath = snapshot.selectedPath;
+    this.znode = snapshot.znode;
+    this.undo = snapshot.undo;
+    this.watches = new OneShotWatches(snapshot.watches);
+    this.#live = new LiveTree(client, snapshot.tree, {
       isSelected: (path) => path === this.selectedPath,
-      caughtUp: (isSelectedChanged) =>
-        this.#update(async () => {
+      onupdate: (isSelectedChanged) =>
+        this.#inBackground(async () => {
           if (isSelectedChanged) await this.#readSelected((show) => frameBudget.draw(show));
         }),
-      failed: (problem) => (this.#readProblem = problem),
+      onproblem: (problem) => (this.#readProblem = problem),
     });
   }
 
   get rows(): TreeRows {
-    return this.#followed.rows;
+    return this.#live.rows;
   }
 
   get changed(): ReadonlySet<string> {
-    return this.#followed.changed;
+    return this.#live.changed;
   }
 
-  /** The node to which all actions apply. After a new selection this is the previous node until the new one is read. */
+  /** The znode that actions apply to. After a new selection it stays the previous one until the new one is read. */
   get shownPath(): string {
-    return this.node?.path ?? this.selectedPath;
+    return this.znode?.path ?? this.selectedPath;
   }
 
-  get place(): TreePlace {
-    const { selectedPath, node, undo, watches } = this;
-    return { selectedPath, expanded: this.#followed.expanded, node, undo, watches: watches.past };
+  get snapshot(): TreeSnapshot {
+    const { selectedPath, znode, undo, watches } = this;
+    return { selectedPath, tree: this.#live.known, znode, undo, watches: watches.past };
   }
 
-  /** Reads the tree each time the client connects. Returns a function that stops it. */
+  /** Reads the tree each time the client connects. Returns a function that unsubscribes. */
   listen(): () => void {
-    const start = (): void =>
-      void this.#update(async () => {
+    const load = (): void =>
+      void this.#inBackground(async () => {
         await this.#dropOutdatedUndo();
-        await this.#followed.start();
+        await this.#live.load();
         await this.#readSelected();
       });
-    const stop = this.client.on('state', (state) => {
-      if (state === 'connected') start();
+    if (this.client.state === 'connected') load();
+    return this.client.on('state', (state) => {
+      if (state === 'connected') load();
     });
-    if (this.client.state === 'connected') start();
-    return stop;
+  }
+
+  summaryOf(path: string): RowSummary | null {
+    const known = this.#live.previews.byPath.get(path);
+    if (known === undefined) return null;
+    const { text: preview, stat } = known;
+    if (stat === null) return { preview, tag: 'no access' };
+    if (stat.ephemeralOwner === 0n) return { preview };
+    const holder = this.#sessions?.holderOf(stat.ephemeralOwner);
+    const sid = holder && 'sid' in holder ? holder.sid : sidOfSession(stat.ephemeralOwner);
+    return { preview, tag: `ephemeral · tab ${sid}` };
+  }
+
+  setVisibleRows(rows: readonly TreeRow[]): void {
+    this.#live.setVisible(rows.map(({ path }) => path));
   }
 
   async toggle(path: string): Promise<void> {
-    await this.#attempt(() => this.#followed.toggle(path));
-  }
-
-  look(paths: readonly string[]): void {
-    this.#followed.look(paths);
+    await this.attempt(() => this.#live.toggle(path));
   }
 
   async select(path: string): Promise<void> {
     this.selectedPath = path;
-    if (await this.#attempt(() => this.#readSelected())) {
-      tellDeed({ type: 'read', path: this.selectedPath });
-    }
+    await this.attempt(() => this.#readSelected());
   }
 
-  /** Clears the last action's error when the user starts a new one. */
-  forgetProblem(): void {
-    this.#actionProblem = null;
-  }
-
-  /** Opens all ancestors of a node and selects it. */
+  /** Expands a znode's ancestors and selects it. */
   async reveal(path: string): Promise<void> {
-    await this.#attempt(async () => {
-      await this.#followed.openAncestors(path);
-      this.selectedPath = path;
-      await this.#readSelected();
-    });
+    await this.attempt(() => this.#live.expandAncestors(path));
+    if (this.#actionProblem === null) await this.select(path);
   }
 
-  /** Creates a node and selects it. Resolves with whether it succeeded. */
+  /** Call after a change of ACLs or credentials, which fires no watch. */
+  async refresh(): Promise<void> {
+    this.#live.refreshPreviews();
+    await this.select(this.selectedPath);
+  }
+
+  /** Runs an action of the user and resolves with whether it succeeded. Its error is the {@link problem}. */
+  async attempt(action: () => Promise<void>): Promise<boolean> {
+    this.#actionProblem = await problemOf(action);
+    return this.#actionProblem === null;
+  }
+
+  clearProblem(): void {
+    this.#actionProblem = this.#readProblem = null;
+  }
+
   async create(path: string, data: Uint8Array, options: CreateOptions): Promise<boolean> {
-    return this.#attempt(async () => {
-      const created = await this.client.create(path, data, options).catch(missingParentError(path));
-      tellDeed({ type: 'created', path: created });
-      await this.reveal(created);
+    let created = path;
+    const isCreated = await this.attempt(async () => {
+      created = await this.client.create(path, data, options).catch((error: unknown) => {
+        // ZooKeeper's error names the new znode, although the parent is what is missing.
+        if (!isNoNode(error)) throw error;
+        throw new Error(`${parentPath(path)} does not exist. Create it first.`, { cause: error });
+      });
     });
+    if (!isCreated) return false;
+    await this.reveal(created);
+    this.#live.flash([created]);
+    return true;
   }
 
-  /** Saves the selected node's data, unless somebody has changed the node since it was read. */
+  /** Saves the selected znode's data, unless its version has changed since it was read. */
   async save(data: Uint8Array): Promise<boolean> {
-    const node = this.node;
-    if (node === null) return false;
-    return this.#attempt(async () => {
-      const saved = await this.client.setData(node.path, data, node.stat.version);
-      this.undo = undoOfSave(node.path, node.data, saved);
+    const { znode } = this;
+    if (znode === null) return false;
+    return this.attempt(async () => {
+      const saved = await this.client.setData(znode.path, data, znode.stat.version);
+      this.undo = undoOfSave(znode.path, znode.data, saved);
       await this.#readSelected();
     });
   }
 
-  /** The number of nodes below a path; null after an error, which {@link problem} describes. */
-  async countBelow(path: string): Promise<number | null> {
-    let count: number | null = null;
-    await this.#attempt(async () => {
-      count = await this.client.getAllChildrenNumber(path);
-    });
-    return count;
+  async watch(kind: WatchKind): Promise<boolean> {
+    return this.attempt(() => this.watches.set(this.client, kind, this.shownPath));
   }
 
-  /** Reads a node and all below it. Null after an error, which {@link problem} describes. */
+  /** Reads a znode and its descendants. Null after an error. */
   async read(path: string, work: LongWork): Promise<Subtree | null> {
     let subtree: Subtree | null = null;
-    await this.#attempt(async () => {
+    await this.attempt(async () => {
       subtree = await readSubtree(this.client, path, work);
-      if (subtree === null) throw new Error(`${path} is gone already.`);
+      if (subtree === null) throw new Error(`${path} no longer exists.`);
     });
     return subtree;
   }
 
-  /** What {@link undo} could not restore after a deletion. Null after an error, which {@link problem} describes. */
-  async lossesOf(subtree: Subtree, work: LongWork): Promise<readonly string[] | null> {
-    let losses: readonly string[] | null = null;
-    await this.#attempt(async () => {
-      losses = await lossesOf(this.client, subtree, work);
+  /** Downloads the selected subtree as a file. */
+  async export(work: LongWork): Promise<void> {
+    const subtree = await this.read(this.shownPath, work);
+    if (subtree === null) return;
+    const { root, znodes } = subtree;
+    await this.attempt(async () => {
+      saveFile(`${root === '/' ? 'tree' : nameOf(root)}.json`, await formatSubtree(subtree, work));
+      const masked = znodes.find(({ acl }) => findMaskedUser(acl) !== null);
+      if (masked === undefined) return;
+      throw new Error(
+        `This file cannot be imported, because the server hid a password hash in the ACL of ${absolutePath(root, masked.path)}. Sign in under “Edit ACL” as a user with admin permission, then export again.`,
+      );
     });
-    return losses;
   }
 
-  /** Deletes the nodes of `subtree`, and makes that undoable even if it fails halfway. */
+  /** Deletes the znodes of `subtree`. That can be undone even if it fails halfway. */
   async remove(subtree: Subtree, work: LongWork): Promise<boolean> {
     const path = subtree.root;
-    return this.#attempt(async () => {
+    return this.attempt(async () => {
       let deletedCount = 0;
       const progress = (count: number): void => work.progress((deletedCount = count));
       try {
         await deleteSubtree(this.client, subtree, { ...work, progress });
       } catch (error) {
         if (deletedCount > 0 || isConnectionLoss(error)) {
-          this.undo = undoOfDeletion(subtree, `A part of ${path} may be deleted.`);
+          this.undo = undoOfDeletion(subtree, `Part of ${path} may have been deleted.`);
         }
         if (!isNotEmpty(error)) throw error;
-        const since = `Nodes were made below ${path} since it was read: delete it again to have them go too.`;
-        throw new Error(since, { cause: error });
+        const message = `New znodes were created under ${path} in the meantime. Delete it again to remove them too.`;
+        throw new Error(message, { cause: error });
       }
       this.undo = undoOfDeletion(subtree);
-      this.#followed.forget(path);
+      this.#live.forget(path);
       if (this.selectedPath === path) this.selectedPath = parentPath(path);
       await this.#readSelected();
     });
   }
 
-  /** Runs {@link undo}. If that fails it can be tried again. */
-  async putBack(work: LongWork): Promise<boolean> {
-    const undo = this.undo;
+  /** Runs {@link undo}, which stays available after an error that the user can fix. */
+  async runUndo(work: LongWork): Promise<boolean> {
+    const { undo } = this;
     if (undo === null) return false;
-    return this.#attempt(async () => {
-      try {
-        await undo.run(this.client, work);
-      } catch (error) {
-        if (error instanceof OutdatedUndo) this.undo = null;
+    return this.attempt(async () => {
+      await undo.run(this.client, work).catch((error: unknown) => {
+        if (error instanceof OutdatedUndoError) this.undo = null;
         throw error;
-      }
+      });
       this.undo = null;
       await this.#readSelected();
     });
   }
 
-  /** Sets one of ZooKeeper's one-shot watches on the shown node. */
-  async watch(kind: WatchKind): Promise<boolean> {
-    return this.#attempt(() => this.watches.set(this.client, kind, this.shownPath));
-  }
-
-  /** Nodes may have changed while there was no connection, and those of an ended session are gone. */
+  /** The znode may have changed while the client was disconnected, or ended with its session. */
   async #dropOutdatedUndo(): Promise<void> {
-    const undo = this.undo;
+    const { undo } = this;
     if (undo === null) return;
     if ((await undo.isOutdated(this.client)) && this.undo === undo) this.undo = null;
   }
 
-  /** `when` decides when the result is shown: at once after an action, or with the next drawing after an update. */
-  async #readSelected(when: (show: () => void) => void = (show) => show()): Promise<void> {
+  /** `schedule` decides when the result is shown: at once after an action, with the next frame after a watch event. */
+  async #readSelected(schedule: (show: () => void) => void = (show) => show()): Promise<void> {
     const path = this.selectedPath;
     const read = ++this.#readCount;
-    const show = (node: SelectedNode): void =>
-      when(() => {
+    const show = (znode: SelectedZnode): void =>
+      schedule(() => {
         if (path !== this.selectedPath || read < this.#shownRead) return;
         this.#shownRead = read;
-        this.node = node;
-        if (!node.isGone) this.#followed.applyStat(path, node.stat);
+        this.znode = znode;
+        if (!znode.isDeleted) this.#live.applyStat(path, znode.stat);
       });
     try {
-      show({ path, ...(await this.client.getData(path)), isGone: false });
+      show({ path, ...(await this.client.getData(path)), isDeleted: false });
     } catch (error) {
       if (!isNoNode(error)) {
-        // The previous node's data must not appear under this path.
-        if (path === this.selectedPath && this.node?.path !== path) this.node = null;
+        // The previous znode's data must not appear under this path.
+        if (path === this.selectedPath && this.znode?.path !== path) this.znode = null;
         throw error;
       }
       if (path !== this.selectedPath || path === '/') return;
-      // Keeps a deleted node on the screen, since the user may be reading or editing it.
-      if (this.node?.path === path) {
-        show({ ...this.node, isGone: true });
+      // A deleted znode stays on screen, since the user may be reading or editing it.
+      if (this.znode?.path === path) {
+        show({ ...this.znode, isDeleted: true });
         return;
       }
       this.selectedPath = parentPath(path);
@@ -268,22 +284,7 @@ export class TreeState {
     }
   }
 
-  /** Runs an action of the user. Its error stays until the next action. */
-  async #attempt(task: () => Promise<void>): Promise<boolean> {
-    this.#actionProblem = await problemOf(task);
-    return this.#actionProblem === null;
-  }
-
-  /** Runs an update that the user has not asked for. */
-  async #update(task: () => Promise<void>): Promise<void> {
+  async #inBackground(task: () => Promise<void>): Promise<void> {
     this.#readProblem = await problemOf(task);
   }
 }
-
-/** Improves the error for a missing parent, in which ZooKeeper names the new node itself. */
-const missingParentError =
-  (path: string) =>
-  (error: unknown): never => {
-    if (!isNoNode(error)) throw error;
-    throw new Error(`There is no ${parentPath(path)} yet: create that first.`, { cause: error });
-  };

@@ -1,13 +1,13 @@
-/** Parses access control lists in the form that ZooKeeper's command line uses. Pure. */
+/** Parses access control lists in the form that ZooKeeper's command line uses. */
 
 import { type ACL, Perms } from '../../core/wire/dataRecords.ts';
 
 export const PERMISSIONS = [
-  { letter: 'c', bit: Perms.CREATE, meaning: 'create children' },
-  { letter: 'd', bit: Perms.DELETE, meaning: 'delete children' },
-  { letter: 'r', bit: Perms.READ, meaning: 'read' },
-  { letter: 'w', bit: Perms.WRITE, meaning: 'write' },
-  { letter: 'a', bit: Perms.ADMIN, meaning: 'change this list' },
+  { letter: 'c', bit: Perms.CREATE, name: 'Create', meaning: 'Create children' },
+  { letter: 'd', bit: Perms.DELETE, name: 'Delete', meaning: 'Delete children' },
+  { letter: 'r', bit: Perms.READ, name: 'Read', meaning: 'Read the data and list the children' },
+  { letter: 'w', bit: Perms.WRITE, name: 'Write', meaning: 'Set the data' },
+  { letter: 'a', bit: Perms.ADMIN, name: 'Admin', meaning: 'Set the ACL' },
 ] as const;
 
 /** The permission bits for `letters`. Unknown letters are passed to `unknown` and left out. */

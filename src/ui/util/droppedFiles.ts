@@ -22,7 +22,7 @@ export interface FoundFile {
   readonly file: File;
 }
 
-/** @throws Error for people that names the file which cannot be read, or which exceeds the size limit. */
+/** @throws Error that names the file that is unreadable or exceeds the size limit */
 export const filesOfDrop = async (transfer: DataTransfer): Promise<NamedBytes[]> =>
   readAll(await foundInDrop(transfer));
 

@@ -9,26 +9,28 @@ const UNKNOWN_CHARACTER = '\ufffd';
 /** Bytes that an error shows before and after the first one that is not UTF-8. */
 const CONTEXT_BYTES = 20;
 
-/** Also unpacks gzip, to at most `maxBytes`. @throws Error for people if the file is not Unicode text */
+/** Decompresses gzip, up to `maxBytes`. @throws Error if the file is not Unicode text */
 export async function fileText(bytes: Uint8Array, maxBytes = MAX_TEXT_BYTES): Promise<string> {
-  return textIn(isPacked(bytes) ? await unpacked(bytes, maxBytes) : bytes);
+  return decodeUnicode(isGzip(bytes) ? await decompress(bytes, maxBytes) : bytes);
 }
 
-const isPacked = ([first, second]: Uint8Array): boolean => first === 0x1f && second === 0x8b;
+const isGzip = ([first, second]: Uint8Array): boolean => first === 0x1f && second === 0x8b;
 
-async function unpacked(bytes: Uint8Array, maxBytes: number): Promise<Uint8Array> {
-  const packed = new Blob([bytes.slice()]).stream();
-  const reader = packed.pipeThrough(new DecompressionStream('gzip')).getReader();
-  const pieces: Uint8Array<ArrayBuffer>[] = [];
+async function decompress(bytes: Uint8Array, maxBytes: number): Promise<Uint8Array> {
+  const compressed = new Blob([bytes.slice()]).stream();
+  const reader = compressed.pipeThrough(new DecompressionStream('gzip')).getReader();
+  const chunks: Uint8Array<ArrayBuffer>[] = [];
   let sizeBytes = 0;
   for (;;) {
     const { done, value } = await next(reader);
-    if (done) return new Uint8Array(await new Blob(pieces).arrayBuffer());
-    pieces.push(value);
+    if (done) return new Uint8Array(await new Blob(chunks).arrayBuffer());
+    chunks.push(value);
     sizeBytes += value.length;
     if (sizeBytes <= maxBytes) continue;
     await reader.cancel();
-    throw new Error(`The file unpacks to more than ${sizeText(maxBytes)}, which is too long here.`);
+    throw new Error(
+      `The file decompresses to more than ${sizeText(maxBytes)}, which is too large.`,
+    );
   }
 }
 
@@ -39,19 +41,21 @@ async function next(
     return await reader.read();
   } catch (error) {
     // The stream has no other source, so every error is about these bytes.
-    throw new Error('The file begins like gzip but is damaged or cut off.', { cause: error });
+    throw new Error('The gzip file is corrupt or truncated.', { cause: error });
   }
 }
 
-function textIn(bytes: Uint8Array): string {
+function decodeUnicode(bytes: Uint8Array): string {
   const wide = utf16Of(bytes);
-  const text = decoded(bytes, wide ?? 'utf-8');
+  const text = tryDecode(bytes, wide ?? 'utf-8');
   if (text !== null) return text;
-  throw new Error(wide === null ? otherEncoding(bytes) : 'The file begins like UTF-16 but is not.');
+  throw new Error(
+    wide === null ? describeEncoding(bytes) : 'The file starts as UTF-16 but is not valid UTF-16.',
+  );
 }
 
 /** Null if the bytes are not text in this encoding. */
-function decoded(bytes: Uint8Array, encoding: string): string | null {
+function tryDecode(bytes: Uint8Array, encoding: string): string | null {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch (error) {
@@ -71,7 +75,7 @@ function utf16Of([first, second]: Uint8Array): keyof typeof UTF_16_MARKS | null 
 }
 
 /** Shows the first word that is not UTF-8 as Windows-1252, so that the user can see whether that is the encoding. */
-function otherEncoding(bytes: Uint8Array): string {
+function describeEncoding(bytes: Uint8Array): string {
   const readable = new TextDecoder('utf-8').decode(bytes).split(UNKNOWN_CHARACTER, 1)[0] ?? '';
   const at = new TextEncoder().encode(readable).length;
   const windows = new TextDecoder('windows-1252');

@@ -1,4 +1,4 @@
-/** A stat as names and values for people. Pure. */
+/** A znode's stat as names and formatted values. */
 
 import type { Stat } from '../../core/wire/dataRecords.ts';
 import { zxid, zxidToString } from '../../core/wire/ids.ts';

@@ -69,6 +69,10 @@
   });
   $effect(() => () => clearTimeout(settleTimer));
 
+  export function focus(): void {
+    list.focus({ preventScroll: true });
+  }
+
   function onscroll(): void {
     clearTimeout(settleTimer);
     settleTimer = undefined;
@@ -129,7 +133,7 @@
   data-testid={testid}
   {onkeydown}
   {onscroll}
-  onfocusin={() => list.focus({ preventScroll: true })}
+  onfocusin={focus}
 >
   <div class="rows" style:height="{tree.rows.length * rowHeight}px">
     {#each rows as { path, name, level, expanded, childCount, ...row }, index (path)}
@@ -148,6 +152,7 @@
         ]}
         role="treeitem"
         tabindex="-1"
+        aria-describedby="{uid}-{firstIndex + index}-tag {uid}-{firstIndex + index}-preview"
         aria-level={level}
         aria-setsize={row.setSize}
         aria-posinset={row.positionInSet}
@@ -177,11 +182,26 @@
         {#if childCount !== null && childCount > 0}
           <span class="count muted" title="Children">{childCount.toLocaleString('en')}</span>
         {/if}
-        {#if summary?.tag !== undefined}<span class="tag">{summary.tag}</span>{/if}
+        <!-- The tag and the preview describe the row, but are not part of its name. -->
+        <span
+          id="{uid}-{firstIndex + index}-tag"
+          class="tag"
+          hidden={summary?.tag === undefined}
+          aria-hidden="true"
+        >
+          {summary?.tag}
+        </span>
         {#if mark !== null}
           <span class={['tag', MARK_CLASSES[mark]]} data-testid="mark">{mark}</span>
         {/if}
-        <span class="preview mono muted truncate" translate="no">{summary?.preview}</span>
+        <span
+          id="{uid}-{firstIndex + index}-preview"
+          class="preview mono muted truncate"
+          translate="no"
+          aria-hidden="true"
+        >
+          {summary?.preview}
+        </span>
       </div>
     {/each}
   </div>

@@ -1,11 +1,17 @@
 /**
- * The views of a node's data for reading and editing: text, JSON, hex, and gzipped text. Each converts bytes to
- * editable text and back, leaves unedited parts unchanged, and explains why bytes or text do not fit.
+ * Converts a znode's data to editable text and back: as text, JSON, hex or gzipped text. Unedited parts keep their
+ * exact bytes.
  */
 
 import { sizeText } from '../util/sizeText.ts';
 import { errorMessage } from '../../core/base/errors.ts';
-import { shownJson, shownText, withoutMark, writtenJson, writtenText } from './shownText.ts';
+import {
+  toEditorJson,
+  toEditorText,
+  stripBom,
+  fromEditorJson,
+  fromEditorText,
+} from './editorText.ts';
 
 export const CONTENT_VIEWS = ['text', 'json', 'hex', 'gzip'] as const;
 export type ContentView = (typeof CONTENT_VIEWS)[number];
@@ -18,9 +24,10 @@ export type Written =
   | { readonly ok: true; readonly bytes: Uint8Array }
   | { readonly ok: false; readonly reason: string };
 
-/** Limit for unpacked data, since a few kilobytes can unpack to gigabytes. */
-const MAX_UNPACKED_BYTES = 16 * 1024 * 1024;
+/** A few kilobytes can decompress to gigabytes. */
+const MAX_DECOMPRESSED_BYTES = 16 * 1024 * 1024;
 const HEX_BYTES_PER_LINE = 16;
+const NOT_TEXT = 'This data is not UTF-8 text. View it as hex.';
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const encoder = new TextEncoder();
@@ -36,19 +43,22 @@ export function viewFor(data: Uint8Array): ContentView {
 export async function readContent(view: ContentView, data: Uint8Array): Promise<Read> {
   switch (view) {
     case 'text':
-      return asText(data, 'These bytes are no text.');
+      return asText(data, NOT_TEXT);
     case 'json': {
       const text = textOf(data);
-      if (text === null) return { ok: false, reason: 'These bytes are no text, so no JSON.' };
-      return { ok: true, text: jsonProblem(text) === null ? shownJson(text) : shownText(text) };
+      if (text === null) return { ok: false, reason: NOT_TEXT };
+      return {
+        ok: true,
+        text: jsonProblem(text) === null ? toEditorJson(text) : toEditorText(text),
+      };
     }
     case 'hex':
       return { ok: true, text: hexOf(data) };
     case 'gzip': {
-      if (!isGzip(data)) return { ok: false, reason: 'These bytes are not packed with gzip.' };
-      const unpacked = await unpack(data);
-      if (typeof unpacked === 'string') return { ok: false, reason: unpacked };
-      return asText(unpacked, 'What is packed in it is no text.');
+      if (!isGzip(data)) return { ok: false, reason: 'This data is not gzipped.' };
+      const decompressed = await decompress(data);
+      if (typeof decompressed === 'string') return { ok: false, reason: decompressed };
+      return asText(decompressed, 'The decompressed data is not UTF-8 text.');
     }
   }
 }
@@ -70,11 +80,11 @@ export async function writeContent(
   if (reason !== null) return { ok: false, reason };
   if (view === 'hex') return { ok: true, bytes: bytesOfHex(text) ?? new Uint8Array() };
   const bytes = encoder.encode(await sourceOf(view, text, before));
-  return { ok: true, bytes: view === 'gzip' ? await pack(bytes) : bytes };
+  return { ok: true, bytes: view === 'gzip' ? await compress(bytes) : bytes };
 }
 
 /** Converts text edited in the view `from` to the view `to`. */
-export async function viewedAs(
+export async function convertContent(
   to: ContentView,
   from: ContentView,
   text: string,
@@ -82,7 +92,7 @@ export async function viewedAs(
 ): Promise<Read> {
   // Unfinished JSON is still valid text.
   if (to === 'text' && from === 'json') {
-    return { ok: true, text: shownText(await sourceOf(from, text, before)) };
+    return { ok: true, text: toEditorText(await sourceOf(from, text, before)) };
   }
   const written = await writeContent(from, text, before);
   return written.ok ? readContent(to, written.bytes) : written;
@@ -90,12 +100,12 @@ export async function viewedAs(
 
 /** The edited text, with its unedited parts as they are in `before`. */
 async function sourceOf(view: ContentView, typed: string, before: Uint8Array): Promise<string> {
-  const unpacked = view === 'gzip' && isGzip(before) ? await unpack(before) : before;
-  const text = typeof unpacked === 'string' ? null : textOf(unpacked);
+  const decompressed = view === 'gzip' && isGzip(before) ? await decompress(before) : before;
+  const text = typeof decompressed === 'string' ? null : textOf(decompressed);
   if (text === null) return typed;
   return view === 'json' && jsonProblem(text) === null
-    ? writtenJson(typed, text)
-    : writtenText(typed, text);
+    ? fromEditorJson(typed, text)
+    : fromEditorText(typed, text);
 }
 
 /** `de ad be ef`, with 16 bytes on each line. */
@@ -108,7 +118,7 @@ export function hexOf(data: Uint8Array): string {
   return lines.join('\n');
 }
 
-const HEX_PROBLEM = 'Hex is pairs of the digits 0-9 and a-f; spaces and line ends are left out.';
+const HEX_PROBLEM = 'Enter pairs of hex digits (0-9, a-f). Whitespace is ignored.';
 
 function bytesOfHex(text: string): Uint8Array | null {
   const digits = text.replace(/\s+/g, '');
@@ -120,7 +130,7 @@ function bytesOfHex(text: string): Uint8Array | null {
 
 function jsonProblem(text: string): string | null {
   try {
-    JSON.parse(withoutMark(text));
+    JSON.parse(stripBom(text));
     return null;
   } catch (error) {
     return errorMessage(error);
@@ -129,10 +139,10 @@ function jsonProblem(text: string): string | null {
 
 function asText(data: Uint8Array, otherwise: string): Read {
   const text = textOf(data);
-  return text === null ? { ok: false, reason: otherwise } : { ok: true, text: shownText(text) };
+  return text === null ? { ok: false, reason: otherwise } : { ok: true, text: toEditorText(text) };
 }
 
-/** Null if the bytes are not UTF-8, which is normal for a node's data. */
+/** Null if the bytes are not UTF-8, which is normal for a znode's data. */
 export function textOf(data: Uint8Array): string | null {
   try {
     return decoder.decode(data);
@@ -144,42 +154,41 @@ export function textOf(data: Uint8Array): string | null {
 
 const isGzip = (data: Uint8Array): boolean => data[0] === 0x1f && data[1] === 0x8b;
 
-/** The unpacked bytes, or the reason for a failure. */
-async function unpack(data: Uint8Array): Promise<Uint8Array | string> {
+/** The decompressed bytes, or why that failed. */
+async function decompress(data: Uint8Array): Promise<Uint8Array | string> {
   const chunks: Uint8Array[] = [];
   let sizeBytes = 0;
-  const reader = through(data, new DecompressionStream('gzip')).getReader();
+  const reader = pipeBytes(data, new DecompressionStream('gzip')).getReader();
   try {
     for (;;) {
       const { done, value } = await reader.read();
-      if (done) return joined(chunks, sizeBytes);
+      if (done) return concat(chunks, sizeBytes);
       sizeBytes += value.length;
-      if (sizeBytes > MAX_UNPACKED_BYTES) {
+      if (sizeBytes > MAX_DECOMPRESSED_BYTES) {
         await reader.cancel();
-        return 'It unpacks to more than 16 MiB, which is not shown.';
+        return 'This data decompresses to more than 16 MiB, which is too large to show.';
       }
       chunks.push(value);
     }
   } catch (error) {
     // The stream has no other source, so every error is about these bytes.
-    const why = errorMessage(error);
-    return `It begins like gzip but is damaged: ${why}`;
+    return `This gzip data is corrupt: ${errorMessage(error)}`;
   }
 }
 
-async function pack(data: Uint8Array): Promise<Uint8Array> {
-  const packed = new Response(through(data, new CompressionStream('gzip')));
-  return new Uint8Array(await packed.arrayBuffer());
+async function compress(data: Uint8Array): Promise<Uint8Array> {
+  const compressed = new Response(pipeBytes(data, new CompressionStream('gzip')));
+  return new Uint8Array(await compressed.arrayBuffer());
 }
 
-function through(
+function pipeBytes(
   data: Uint8Array,
   transform: CompressionStream | DecompressionStream,
 ): ReadableStream<Uint8Array<ArrayBuffer>> {
   return new Blob([data.slice()]).stream().pipeThrough(transform);
 }
 
-function joined(chunks: readonly Uint8Array[], sizeBytes: number): Uint8Array {
+function concat(chunks: readonly Uint8Array[], sizeBytes: number): Uint8Array {
   const all = new Uint8Array(sizeBytes);
   let at = 0;
   for (const chunk of chunks) {

@@ -1,19 +1,18 @@
-/** Errors in words for people. */
+/** Error messages for the user, and tests for ZooKeeper error codes. */
 
 import { errorMessage } from '../../core/base/errors.ts';
 import { InvitePermissionError } from '../../platform/browser/openClient.ts';
 import { UnreadableReply } from '../../client/outstanding.ts';
 import { ErrorCode, hasCode, KeeperError } from '../../core/wire/errorCodes.ts';
-import { nameOf } from './nodeNames.ts';
 import { isCancelled } from '../scheduling/work.svelte.ts';
 
-/** Runs `task`. Resolves with null, or with the error in words. */
+/** Resolves with null if `task` succeeds, or else with the error message. */
 export async function problemOf(task: () => Promise<void>): Promise<string | null> {
   try {
     await task();
     return null;
   } catch (error) {
-    return explain(error);
+    return describeError(error);
   }
 }
 
@@ -21,51 +20,49 @@ export const isNoNode = (error: unknown): boolean => hasCode(error, ErrorCode.No
 
 export const isNotEmpty = (error: unknown): boolean => hasCode(error, ErrorCode.NotEmpty);
 
-/** Somebody else has changed the node. */
 export const isBadVersion = (error: unknown): boolean => hasCode(error, ErrorCode.BadVersion);
 
-/** The access list does not allow it. */
 export const isNoAuth = (error: unknown): boolean => hasCode(error, ErrorCode.NoAuth);
 
 /** The connection was lost, so it is unknown whether the request was executed. */
 export const isConnectionLoss = (error: unknown): boolean =>
   hasCode(error, ErrorCode.ConnectionLoss);
 
-export function explain(error: unknown): string {
-  if (isCancelled(error)) return 'Cancelled. What was done until then stays done.';
+export function describeError(error: unknown): string {
+  if (isCancelled(error)) return 'Cancelled. Changes made so far were kept.';
   if (!(error instanceof KeeperError)) return errorMessage(error);
-  const name = error.path === null ? 'it' : nameOf(error.path);
+  const path = error.path ?? 'the znode';
   switch (error.code) {
     case ErrorCode.ConnectionLoss:
       if (error instanceof UnreadableReply) return sentenceOf(error);
-      return 'The server stopped answering: without a quorum reads and writes are refused. Nobody can say whether the last write happened.';
+      return 'The connection to the server was lost. The last write may or may not have been applied.';
     case ErrorCode.SessionExpired:
-      return 'The session has expired and its ephemeral nodes are gone. This page has opened a new one.';
+      return 'The session expired, and its ephemeral znodes were deleted. This tab has started a new session.';
     case ErrorCode.NoNode:
-      return `There is no ${error.path ?? 'such node'}, or nothing above it.`;
+      return `Cannot find ${path} or its parent.`;
     case ErrorCode.BadArguments:
       return sentenceOf(error);
     case ErrorCode.BadVersion:
-      return `Somebody changed ${name} in the meantime. Look at the new value, then save again.`;
+      return `Another client changed ${path} in the meantime. Check the new value, then save again.`;
     case ErrorCode.NodeExists:
-      return `There is already a node called ${name}.`;
+      return `Cannot create ${path}: it already exists.`;
     case ErrorCode.NotEmpty:
-      return `${name} has children: delete them first.`;
+      return `Cannot delete ${path}: it has children.`;
     case ErrorCode.NoChildrenForEphemerals:
-      return 'An ephemeral node cannot have children.';
+      return 'An ephemeral znode cannot have children.';
     case ErrorCode.Unimplemented:
-      return 'The servers of this room do not do this.';
+      return 'This room’s servers do not support that operation.';
     case ErrorCode.NoAuth:
       if (error instanceof InvitePermissionError) return sentenceOf(error);
-      return `The access list of ${name} does not let this tab do that.`;
+      return `The ACL of ${path} does not let this tab do that.`;
     case ErrorCode.InvalidACL:
-      return 'No server takes this access list: it is empty, or its scheme or id is unknown.';
+      return 'The ACL is invalid: it is empty, or has an unknown scheme or id.';
     default:
       return error.message;
   }
 }
 
-/** The error's message without its name and path. */
+/** The error's message without its code and path. */
 function sentenceOf({ message, path }: KeeperError): string {
   const reason = message.slice(message.indexOf(`${path}: `) + `${path}: `.length);
   return message.includes(`${path}: `)

@@ -1,7 +1,7 @@
 /** Collects the changes from watch events until the page applies them. */
 
 import { parentPath } from '../../core/tree/paths.ts';
-import { nameOf, placeOf } from './nodeNames.ts';
+import { nameOf, lowerBound } from './znodeNames.ts';
 
 export interface ChildChanges {
   readonly added: ReadonlySet<string>;
@@ -9,11 +9,11 @@ export interface ChildChanges {
 }
 
 export interface TreeChanges {
-  /** Nodes to mark as just changed. */
+  /** Znodes whose rows should flash. */
   readonly paths: readonly string[];
   /** Added and removed names, by parent. */
   readonly parents: ReadonlyMap<string, ChildChanges>;
-  /** The selected node must be read again. */
+  /** The selected znode must be read again. */
   readonly selected: boolean;
 }
 
@@ -63,7 +63,7 @@ export function withChanges(
     for (; copied < end; copied++) changed.push(names[copied] ?? '');
   };
   for (const name of [...added, ...removed].sort()) {
-    copyUpTo(placeOf(names, name));
+    copyUpTo(lowerBound(names, name));
     if (names[copied] === name) copied += 1;
     if (added.has(name)) changed.push(name);
   }

@@ -1,9 +1,9 @@
 /**
- * The tree as a flat list of rows. Each row is computed only when it is needed, so a node with hundreds of thousands of
- * children costs no more than one with ten. Pure.
+ * The tree as a flat list of rows. Each row is computed only when it is needed, so a znode with hundreds of thousands of
+ * children costs no more than one with ten.
  */
 
-import { nameOf, placeOf } from './nodeNames.ts';
+import { nameOf, lowerBound } from './znodeNames.ts';
 import { childPath, parentPath } from '../../core/tree/paths.ts';
 
 export interface TreeRow {
@@ -18,7 +18,7 @@ export interface TreeRow {
   readonly setSize: number;
 }
 
-/** What a transaction did to a node. */
+/** What a transaction did to a znode. */
 export type RowMark = 'added' | 'changed' | 'removed' | 'recreated';
 
 /** What a row shows beside the znode's name. */
@@ -29,15 +29,14 @@ export interface RowSummary {
   readonly tag?: string | undefined;
 }
 
-/** A tree for display: the live one of a room, or one of the past. */
+/** What `TreeList` shows: the live tree of a room, or a tree at a past zxid. */
 export interface ShownTree {
   readonly rows: TreeRows;
   readonly selectedPath: string;
-  /** Nodes to highlight, since they have just changed. */
+  /** Znodes that have just changed. Their rows flash. */
   readonly changed: ReadonlySet<string>;
-  /** The mark beside a node. Only trees of the past have these. */
   markOf?(path: string): RowMark | null;
-  /** Called with the closed nodes that are visible, so that the tree can read which of them have children. */
+  /** Called with the closed znodes that are visible, so that the tree can read which of them have children. */
   look?(paths: readonly string[]): void;
   summaryOf?(path: string): RowSummary | null;
   /** Called once scrolling has settled, so that the tree reads only what is rendered. */
@@ -46,32 +45,32 @@ export interface ShownTree {
   toggle(path: string): Promise<void>;
 }
 
-/** A node whose children are shown. */
-interface OpenNode {
+/** A znode whose children are shown. */
+interface ExpandedZnode {
   readonly path: string;
   readonly level: number;
   readonly names: readonly string[];
-  /** Its open children, in order. */
-  readonly open: readonly { readonly at: number; readonly node: OpenNode }[];
+  /** Its expanded children, in order. */
+  readonly expandedChildren: readonly { readonly at: number; readonly znode: ExpandedZnode }[];
   /** Rows below it. */
   readonly rowCount: number;
 }
 
-/** The rows of a tree in which the paths in `expanded` are open. `children` has the sorted names below each path. */
+/** `children` has the sorted child names of each path. */
 export class TreeRows {
   readonly #children: ReadonlyMap<string, readonly string[]>;
-  readonly #root: OpenNode | null;
+  readonly #root: ExpandedZnode | null;
 
   constructor(children: ReadonlyMap<string, readonly string[]>, expanded: ReadonlySet<string>) {
     this.#children = children;
-    const openChildren = new Map<string, string[]>();
+    const expandedByParent = new Map<string, string[]>();
     for (const path of expanded) {
       if (path === '/') continue;
-      const siblings = openChildren.get(parentPath(path));
-      if (siblings === undefined) openChildren.set(parentPath(path), [path]);
+      const siblings = expandedByParent.get(parentPath(path));
+      if (siblings === undefined) expandedByParent.set(parentPath(path), [path]);
       else siblings.push(path);
     }
-    this.#root = expanded.has('/') ? openNode('/', 1, children, openChildren) : null;
+    this.#root = expanded.has('/') ? expandZnode('/', 1, children, expandedByParent) : null;
   }
 
   get length(): number {
@@ -99,37 +98,37 @@ export class TreeRows {
   /** -1 for a path that is not visible. */
   indexOf(path: string): number {
     if (path === '/') return 0;
-    let node = this.#root;
+    let znode = this.#root;
     let index = 1;
     const parts = path.slice(1).split('/');
     for (const [depth, name] of parts.entries()) {
-      if (node === null) return -1;
-      const at = placeOf(node.names, name);
-      if (node.names[at] !== name) return -1;
-      const before = node.open.filter((child) => child.at < at);
-      index += at + before.reduce((sum, child) => sum + child.node.rowCount, 0);
+      if (znode === null) return -1;
+      const at = lowerBound(znode.names, name);
+      if (znode.names[at] !== name) return -1;
+      const before = znode.expandedChildren.filter((child) => child.at < at);
+      index += at + before.reduce((sum, child) => sum + child.znode.rowCount, 0);
       if (depth === parts.length - 1) return index;
-      node = node.open.find((child) => child.at === at)?.node ?? null;
+      znode = znode.expandedChildren.find((child) => child.at === at)?.znode ?? null;
       index += 1;
     }
     return -1;
   }
 
-  /** The row number `offset` below an open node. */
-  #below(node: OpenNode, offset: number): TreeRow | null {
+  /** The row at `offset` among the descendants of an expanded znode. */
+  #below(znode: ExpandedZnode, offset: number): TreeRow | null {
     let rest = offset;
-    for (const child of node.open) {
+    for (const child of znode.expandedChildren) {
       if (rest < child.at) break;
-      if (rest === child.at) return this.#childRow(node, child.at, true);
-      if (rest <= child.at + child.node.rowCount) {
-        return this.#below(child.node, rest - child.at - 1);
+      if (rest === child.at) return this.#childRow(znode, child.at, true);
+      if (rest <= child.at + child.znode.rowCount) {
+        return this.#below(child.znode, rest - child.at - 1);
       }
-      rest -= child.node.rowCount;
+      rest -= child.znode.rowCount;
     }
-    return this.#childRow(node, rest, false);
+    return this.#childRow(znode, rest, false);
   }
 
-  #childRow(parent: OpenNode, at: number, expanded: boolean): TreeRow | null {
+  #childRow(parent: ExpandedZnode, at: number, expanded: boolean): TreeRow | null {
     const name = parent.names[at];
     if (name === undefined) return null;
     const path = childPath(parent.path, name);
@@ -148,22 +147,25 @@ export class TreeRows {
   }
 }
 
-function openNode(
+function expandZnode(
   path: string,
   level: number,
   children: ReadonlyMap<string, readonly string[]>,
-  openChildren: ReadonlyMap<string, readonly string[]>,
-): OpenNode | null {
+  expandedByParent: ReadonlyMap<string, readonly string[]>,
+): ExpandedZnode | null {
   const names = children.get(path);
   if (names === undefined) return null;
-  const open = (openChildren.get(path) ?? [])
+  const expandedChildren = (expandedByParent.get(path) ?? [])
     .flatMap((child) => {
-      const at = placeOf(names, nameOf(child));
+      const at = lowerBound(names, nameOf(child));
       if (names[at] !== nameOf(child)) return [];
-      const node = openNode(child, level + 1, children, openChildren);
-      return node === null ? [] : [{ at, node }];
+      const znode = expandZnode(child, level + 1, children, expandedByParent);
+      return znode === null ? [] : [{ at, znode }];
     })
     .sort((left, right) => left.at - right.at);
-  const rowCount = open.reduce((sum, child) => sum + child.node.rowCount, names.length);
-  return { path, level, names, open, rowCount };
+  const rowCount = expandedChildren.reduce(
+    (sum, child) => sum + child.znode.rowCount,
+    names.length,
+  );
+  return { path, level, names, expandedChildren, rowCount };
 }

@@ -1,9 +1,8 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { askFourLetterWord } from '../../../src/client/fourLetterWord.ts';
 import { Op, ZooKeeper } from '../../../src/client/zooKeeper.ts';
 import { SimEnsemble } from '../../../src/platform/sim/ensemble.ts';
 import { ConsoleSession } from '../../../src/ui/console/console.ts';
-import { type Deed, onDeed } from '../../../src/ui/state/deeds.ts';
 import type { LongWork } from '../../../src/ui/scheduling/longWork.ts';
 
 /** A console with three real servers in virtual time, connected to the first. */
@@ -205,28 +204,8 @@ it('the console completes commands and four-letter words', async () => {
   expect(await completed('get /zoo')).toEqual(['get /zookeeper']);
 });
 
-it('the page counts the nodes that a user creates and reads in the console, and the watches that fire', async () => {
+it('removing watches prints an event for each kind', async () => {
   const { run } = await consoleOf();
-  const deeds: Deed[] = [];
-  onTestFinished(onDeed((deed) => void deeds.push(deed)));
-  await run('create /made');
-  await run('get -w /made');
-  await run('set /made data');
-  // This watch fires for the deletion. Only a watch that reports new data counts.
-  await run('get -w /made');
-  await run('delete /made');
-  expect(deeds).toEqual([
-    { type: 'created', path: '/made' },
-    { type: 'read', path: '/made' },
-    { type: 'watchFired', path: '/made' },
-    { type: 'read', path: '/made' },
-  ]);
-});
-
-it('removing watches prints an event for each kind, and does not count as a fired watch', async () => {
-  const { run } = await consoleOf();
-  const deeds: Deed[] = [];
-  onTestFinished(onDeed((deed) => void deeds.push(deed)));
   for (const line of ['create /app', 'ls -w /app', 'get -w /app', 'addWatch /app']) await run(line);
   const removed = ['Data', 'Child', 'Persistent'].flatMap((kind) => [
     'WATCHER::',
@@ -234,7 +213,6 @@ it('removing watches prints an event for each kind, and does not count as a fire
   ]);
   expect(await run('removewatches /app')).toEqual(removed);
   expect(await run('removewatches /app')).toEqual(['! KeeperErrorCode = No such watcher for /app']);
-  expect(deeds.map(({ type }) => type)).not.toContain('watchFired');
 });
 
 it('the console lists more children than a function call can take as arguments', async () => {

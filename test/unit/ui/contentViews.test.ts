@@ -1,4 +1,4 @@
-/** A node's bytes as text, JSON, hex and gzip, read and written back. */
+/** A znode's bytes as text, JSON, hex and gzip, read and written back. */
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -7,14 +7,14 @@ import {
   type ContentView,
   problemWith,
   readContent,
-  viewedAs,
+  convertContent,
   viewFor,
   writeContent,
 } from '../../../src/ui/znodes/contentViews.ts';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-test('the bytes of a node decide which view opens', () => {
+test('the bytes of a znode decide which view opens', () => {
   expect(viewFor(utf8('plain'))).toBe('text');
   expect(viewFor(utf8(''))).toBe('text');
   expect(viewFor(utf8('12'))).toBe('text');
@@ -155,7 +155,7 @@ test('additions to JSON on one line stay on that line, with the same spacing', a
 
 test('incomplete JSON goes to the text view on one line', async () => {
   const typed = '{\n  "a": "two words",\n  "b": "and more';
-  expect(await viewedAs('text', 'json', typed, utf8('{"a":"two words"}'))).toEqual({
+  expect(await convertContent('text', 'json', typed, utf8('{"a":"two words"}'))).toEqual({
     ok: true,
     text: '{"a":"two words","b":"and more',
   });

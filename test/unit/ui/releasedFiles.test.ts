@@ -18,12 +18,12 @@ const kept = (file: string): string =>
   readFileSync(new URL(`../../package/released/365a8b7/${file}`, import.meta.url), 'utf8');
 
 test('a file from an older release opens with every node’s data and ACL', () => {
-  const { root, nodes } = parseSubtree(kept('subtree.json'));
+  const { root, znodes } = parseSubtree(kept('subtree.json'));
   const tree: readonly KeptNode[] = JSON.parse(kept('directory.json'));
   const wanted = tree.filter(({ path }) => path === '/app' || path.startsWith('/app/'));
   expect(root).toBe('/app');
   expect(wanted.length).toBeGreaterThan(8);
-  const read = nodes.map(({ path, data, acl }) => ({
+  const read = znodes.map(({ path, data, acl }) => ({
     path: path === '/' ? root : `${root}${path}`,
     data: data === null ? null : Buffer.from(data).toString('base64'),
     acl,
@@ -32,7 +32,7 @@ test('a file from an older release opens with every node’s data and ACL', () =
   expect(read).toEqual(
     expect.arrayContaining(wanted.map(({ path, data, acl }) => ({ path, data, acl }))),
   );
-  expect(nodes.filter(({ ephemeral }) => ephemeral).map(({ path }) => path)).toEqual(['/mine']);
+  expect(znodes.filter(({ ephemeral }) => ephemeral).map(({ path }) => path)).toEqual(['/mine']);
 });
 
 test('a link from an older release opens the same room', () => {

@@ -2,18 +2,17 @@
 
 import { expect, test } from 'vitest';
 import { Op, ZooKeeper } from '../../../src/client/zooKeeper.ts';
+import { type ACL, OPEN_ACL_UNSAFE, Perms } from '../../../src/core/wire/dataRecords.ts';
 import { SimEnsemble } from '../../../src/platform/sim/ensemble.ts';
-import { problemOf } from '../../../src/ui/znodes/problemText.ts';
-import { carryOut } from '../../../src/ui/tree/carryOut.ts';
-import { parseImport } from '../../../src/ui/tree/importFile.ts';
-import { readPlace } from '../../../src/ui/tree/importPlace.ts';
+import { type LongWork, unwatched } from '../../../src/ui/scheduling/longWork.ts';
+import { applyImport } from '../../../src/ui/tree/applyImport.ts';
+import { readDestination } from '../../../src/ui/tree/importDestination.ts';
+import { parseImport } from '../../../src/ui/tree/importFormats.ts';
 import { type ImportMode, type ImportPlan, planImport } from '../../../src/ui/tree/importPlan.ts';
 import { deleteSubtree, readSubtree } from '../../../src/ui/tree/subtree.ts';
 import { formatSubtree, type Subtree } from '../../../src/ui/tree/subtreeFile.ts';
-import { undoOfDeletion } from '../../../src/ui/tree/undo.ts';
-import { lossesOf } from '../../../src/ui/tree/undoLosses.ts';
-import { type LongWork, unwatched } from '../../../src/ui/scheduling/longWork.ts';
-import { type ACL, OPEN_ACL_UNSAFE, Perms } from '../../../src/core/wire/dataRecords.ts';
+import { findUndoLosses, undoOfDeletion } from '../../../src/ui/tree/undo.ts';
+import { problemOf } from '../../../src/ui/znodes/problemText.ts';
 
 const anyone = (perms: number): ACL => ({ perms, id: { scheme: 'world', id: 'anyone' } });
 const NO_CHILDREN = [anyone(Perms.ALL & ~Perms.CREATE)];
@@ -38,7 +37,7 @@ async function subtreeOf(client: ZooKeeper, path: string): Promise<Subtree> {
   return subtree;
 }
 
-/** Deletes the node and its descendants, and returns the undo. */
+/** Deletes the znode and its descendants, and returns the undo. */
 async function deleted(client: ZooKeeper, path: string) {
   const subtree = await subtreeOf(client, path);
   await deleteSubtree(client, subtree, unwatched);
@@ -47,7 +46,7 @@ async function deleted(client: ZooKeeper, path: string) {
   return (work: LongWork = unwatched): Promise<void> => undo.run(client, work);
 }
 
-/** Plans an import, to a new path, of this client's export of a node. */
+/** Plans an import, to a new path, of this client's export of a znode. */
 async function planOfCopy(client: ZooKeeper, path: string, target: string): Promise<ImportPlan> {
   const file = await formatSubtree(await subtreeOf(client, path), unwatched);
   return planOf(client, await file.text(), target);
@@ -61,14 +60,14 @@ async function planOf(
   mode: ImportMode = 'merge',
 ): Promise<ImportPlan> {
   const imported = await parseImport(new TextEncoder().encode(text));
-  const place = await readPlace(client, imported, target, mode, unwatched);
+  const place = await readDestination(client, imported, target, mode, unwatched);
   return planImport(imported, place, mode, unwatched);
 }
 
 const listOf = async (client: ZooKeeper, path: string): Promise<readonly ACL[]> =>
   (await client.getACL(path)).acl ?? [];
 
-test('Undo restores the children of a node whose ACL lets nobody create children', async () => {
+test('Undo restores the children of a znode whose ACL lets nobody create children', async () => {
   const { open, wait } = await servers();
   const tab = open();
   await wait(
@@ -88,7 +87,7 @@ test('Undo restores the children of a node whose ACL lets nobody create children
   );
 });
 
-test('while Undo fills such a node, only the signed-in user gets extra rights, and a cancelled Undo can be resumed', async () => {
+test('while Undo fills such a znode, only the signed-in user gets extra rights, and a cancelled Undo can be resumed', async () => {
   const { open, wait } = await servers();
   const [tab, other] = [open(), open()];
   await wait(
@@ -101,7 +100,7 @@ test('while Undo fills such a node, only the signed-in user gets extra rights, a
       const cancelling = new AbortController();
       const progress = (): void => cancelling.abort();
       await expect(undo({ signal: cancelling.signal, progress })).rejects.toThrow(
-        'Cancelled. What was done until then stays done. The access list of /p may allow more than intended. Press Undo again to correct that.',
+        'Cancelled. Changes made so far were kept. The ACL of /p may allow more than intended. Choose Undo again to fix that.',
       );
 
       const [own, extra, ...more] = await listOf(tab, '/p');
@@ -123,16 +122,16 @@ test('a tab that cannot see a password hash locks nobody out: Import refuses, an
       await owner.addAuth('digest', 'al:pw');
       const acl = [{ perms: Perms.ALL, id: { scheme: 'auth', id: '' } }, anyone(Perms.READ)];
       await owner.create('/secret', 'x', { acl });
-      const { obstacles } = await planOfCopy(tab, '/secret', '/copy');
-      expect(obstacles).toEqual([expect.stringContaining('/copy would lock out al')]);
-      const losses = await lossesOf(tab, await subtreeOf(tab, '/secret'), unwatched);
+      const { blockers } = await planOfCopy(tab, '/secret', '/copy');
+      expect(blockers).toEqual([expect.stringContaining('/copy would lock out al')]);
+      const losses = await findUndoLosses(tab, await subtreeOf(tab, '/secret'), unwatched);
       expect(losses).toEqual([expect.stringContaining('/secret would lock out al')]);
 
       const plan = await planOfCopy(owner, '/secret', '/copy');
-      expect(plan.obstacles).toEqual([]);
-      await carryOut(owner, plan, unwatched);
+      expect(plan.blockers).toEqual([]);
+      await applyImport(owner, plan, unwatched);
       await owner.setData('/copy', 'still his');
-      expect(await lossesOf(owner, await subtreeOf(owner, '/secret'), unwatched)).toEqual([]);
+      expect(await findUndoLosses(owner, await subtreeOf(owner, '/secret'), unwatched)).toEqual([]);
       await (
         await deleted(owner, '/secret')
       )();
@@ -141,7 +140,7 @@ test('a tab that cannot see a password hash locks nobody out: Import refuses, an
   );
 });
 
-test('Delete warns if the parent would not let this tab recreate the node', async () => {
+test('Delete warns if the parent would not let this tab recreate the znode', async () => {
   const { open, wait } = await servers();
   const tab = open();
   await wait(
@@ -149,22 +148,22 @@ test('Delete warns if the parent would not let this tab recreate the node', asyn
       await tab.create('/p');
       await tab.create('/p/q');
       await tab.setACL('/p', NO_CHILDREN);
-      const losses = await lossesOf(tab, await subtreeOf(tab, '/p/q'), unwatched);
-      expect(losses).toEqual(['The access list of /p does not let this tab make /p/q again.']);
+      const losses = await findUndoLosses(tab, await subtreeOf(tab, '/p/q'), unwatched);
+      expect(losses).toEqual(['The ACL of /p does not let this tab recreate /p/q.']);
     })(),
   );
 });
 
-test('Undo restores a node from another ensemble without the ACL entries that no server here accepts, and Delete warns about it', async () => {
+test('Undo restores a znode from another ensemble without the ACL entries that no server here accepts, and Delete warns about it', async () => {
   const { open, wait } = await servers();
   const tab = open();
   const kafka = { perms: Perms.ALL, id: { scheme: 'sasl', id: 'kafka' } };
-  const node = { path: '/', data: null, acl: [kafka, anyone(Perms.READ)], ephemeral: false };
-  const subtree = { root: '/brokers', nodes: [node] };
+  const znode = { path: '/', data: null, acl: [kafka, anyone(Perms.READ)], ephemeral: false };
+  const subtree = { root: '/brokers', znodes: [znode] };
   await wait(
     (async () => {
-      expect(await lossesOf(tab, subtree, unwatched)).toEqual([
-        expect.stringContaining('/brokers would lose sasl:kafka:cdrwa'),
+      expect(await findUndoLosses(tab, subtree, unwatched)).toEqual([
+        expect.stringContaining('/brokers would lose the ACL entry sasl:kafka:cdrwa'),
       ]);
       await undoOfDeletion(subtree)?.run(tab, unwatched);
       expect(await listOf(tab, '/brokers')).toEqual([anyone(Perms.READ)]);
@@ -172,17 +171,17 @@ test('Undo restores a node from another ensemble without the ACL entries that no
   );
 });
 
-/** An export with these nodes below its root, which is open to all. */
-const fileOf = async (nodes: readonly (readonly [string, readonly ACL[]])[]): Promise<string> => {
-  const all = [['/', OPEN_ACL_UNSAFE] as const, ...nodes];
+/** An export with these znodes below its root, which is open to all. */
+const fileOf = async (znodes: readonly (readonly [string, readonly ACL[]])[]): Promise<string> => {
+  const all = [['/', OPEN_ACL_UNSAFE] as const, ...znodes];
   const subtree = all.map(([path, acl]) => ({ path, data: null, acl, ephemeral: false }));
-  return (await formatSubtree({ root: '/app', nodes: subtree }, unwatched)).text();
+  return (await formatSubtree({ root: '/app', znodes: subtree }, unwatched)).text();
 };
 
 /** Enough for three requests. */
 const MANY = Array.from({ length: 250 }, (_, at) => [`/${1_000 + at}`, OPEN_ACL_UNSAFE] as const);
 
-test('the preview names nodes whose ACL no server here accepts', async () => {
+test('the preview names znodes whose ACL no server here accepts', async () => {
   const { open, wait } = await servers();
   const tab = open();
   await wait(
@@ -190,17 +189,17 @@ test('the preview names nodes whose ACL no server here accepts', async () => {
       const kafka = { perms: Perms.ALL, id: { scheme: 'sasl', id: 'kafka' } };
       const own = { perms: Perms.ALL, id: { scheme: 'auth', id: '' } };
       const file = await fileOf([...MANY, ['/empty', []], ['/own', [own]], ['/sasl', [kafka]]]);
-      const refusedText = 'in its access list, which the servers of this room do not take.';
-      expect((await planOf(tab, file, '/app')).obstacles).toEqual([
-        '/app/empty has an empty access list, which no server takes.',
-        `/app/own has auth::cdrwa ${refusedText}`,
-        `/app/sasl has sasl:kafka:cdrwa ${refusedText}`,
+      const refusedText = 'which this room’s servers do not accept.';
+      expect((await planOf(tab, file, '/app')).blockers).toEqual([
+        '/app/empty has an empty ACL, which is invalid.',
+        `/app/own has the ACL entry auth::cdrwa, ${refusedText}`,
+        `/app/sasl has the ACL entry sasl:kafka:cdrwa, ${refusedText}`,
       ]);
     })(),
   );
 });
 
-test('an import creates nodes below one that its file restricts, and nodes with long ACLs', async () => {
+test('an import creates znodes below one that its file restricts, and znodes with long ACLs', async () => {
   const { open, wait } = await servers();
   const tab = open();
   const users = Array.from({ length: 250 }, (_, at) => ({
@@ -212,25 +211,25 @@ test('an import creates nodes below one that its file restricts, and nodes with 
       const long = MANY.map(([path], at) => [path, at < 120 ? READ_ONLY : users] as const);
       const file = await fileOf([...long, ['/closed', READ_ONLY], ['/closed/below', users]]);
       const plan = await planOf(tab, file, '/app');
-      expect(plan.obstacles).toEqual([]);
-      await carryOut(tab, plan, unwatched);
+      expect(plan.blockers).toEqual([]);
+      await applyImport(tab, plan, unwatched);
       expect(await tab.getAllChildrenNumber('/app')).toBe(MANY.length + 2);
       expect(await listOf(tab, '/app/closed')).toEqual(READ_ONLY);
     })(),
   );
 });
 
-/** A read-only node with children for three requests. */
+/** A read-only znode with children for three requests. */
 const closedFile = (): Promise<string> =>
   fileOf([['/closed', READ_ONLY], ...MANY.map(([path, acl]) => [`/closed${path}`, acl] as const)]);
 
-test('a cancelled import leaves every node with its own ACL', async () => {
+test('a cancelled import leaves every znode with its own ACL', async () => {
   const { open, wait } = await servers();
   const tab = open();
   const plan = await wait(planOf(tab, await closedFile(), '/app'));
   const cancelling = new AbortController();
   const work = { signal: cancelling.signal, progress: () => cancelling.abort() };
-  await expect(wait(carryOut(tab, plan, work))).rejects.toThrow('abort');
+  await expect(wait(applyImport(tab, plan, work))).rejects.toThrow('abort');
   expect(await wait(listOf(tab, '/app/closed'))).toEqual(READ_ONLY);
 });
 
@@ -238,30 +237,30 @@ test.each([
   ['the request that makes it', '/app/closed'],
   ['a later request', '/app/closed/1150'],
 ])(
-  'an import names the node that it leaves unrestricted when the reply to %s is lost, and a second import restricts it',
+  'an import names the znode that it leaves unrestricted when the reply to %s is lost, and a second import restricts it',
   async (_request, made) => {
     const { ensemble, open, wait } = await servers();
     const [tab, file] = [open(), await closedFile()];
     const plan = await wait(planOf(tab, file, '/app'));
-    const problem = problemOf(() => carryOut(tab, plan, unwatched));
+    const problem = problemOf(() => applyImport(tab, plan, unwatched));
     const leader = ensemble.leader() ?? 0;
     await ensemble.until(() => Boolean(ensemble.memory(leader)?.statOf(made)), `${made} is made`);
     ensemble.crash(1);
     expect(await wait(problem)).toMatch(
-      /^The server stopped answering.* The access list of \/app\/closed may allow more than intended\. Import the file again/,
+      /^The connection to the server was lost.* The ACL of \/app\/closed may allow more than intended\. Import the file again/,
     );
 
     ensemble.start(1);
     await ensemble.untilServing();
     const later = open();
     expect(await wait(listOf(later, '/app/closed'))).toHaveLength(2);
-    await wait(carryOut(later, await wait(planOf(later, file, '/app')), unwatched));
+    await wait(applyImport(later, await wait(planOf(later, file, '/app')), unwatched));
     expect(await wait(listOf(later, '/app/closed'))).toEqual(READ_ONLY);
     expect(await wait(later.getAllChildrenNumber('/app/closed'))).toBe(MANY.length);
   },
 );
 
-test('the preview names existing nodes whose ACL does not allow what the import needs', async () => {
+test('the preview names existing znodes whose ACL does not allow what the import needs', async () => {
   const { open, wait } = await servers();
   const [owner, tab] = [open(), open()];
   await wait(
@@ -271,26 +270,26 @@ test('the preview names existing nodes whose ACL does not allow what the import 
         ['/half/a', OPEN_ACL_UNSAFE],
       ]);
       await owner.create('/closed', null, { acl: READ_ONLY });
-      expect((await planOf(tab, file, '/closed/x/y')).obstacles).toEqual([
-        'The access list of /closed does not let this tab make nodes below it.',
+      expect((await planOf(tab, file, '/closed/x/y')).blockers).toEqual([
+        'The ACL of /closed does not let this tab create children.',
       ]);
       await owner.create('/app');
       await owner.create('/app/half', 'x');
       await owner.create('/app/half/more');
       await owner.setACL('/app/half', READ_ONLY);
-      const refusals = ['change its data', 'change that list', 'make nodes below it'].map(
-        (deed) => `The access list of /app/half does not let this tab ${deed}.`,
+      const refusals = ['set the data', 'set the ACL', 'create children'].map(
+        (action) => `The ACL of /app/half does not let this tab ${action}.`,
       );
-      expect((await planOf(tab, file, '/app')).obstacles).toEqual(refusals);
-      expect((await planOf(tab, file, '/app', 'replace')).obstacles).toEqual([
-        'The access list of /app/half does not let this tab delete nodes below it.',
+      expect((await planOf(tab, file, '/app')).blockers).toEqual(refusals);
+      expect((await planOf(tab, file, '/app', 'replace')).blockers).toEqual([
+        'The ACL of /app/half does not let this tab delete children.',
         ...refusals,
       ]);
     })(),
   );
 });
 
-test('a merge touches only the nodes in the file, so a private sibling does not block it', async () => {
+test('a merge touches only the znodes in the file, so a private sibling does not block it', async () => {
   const { open, wait } = await servers();
   const [owner, tab] = [open(), open()];
   await wait(
@@ -299,13 +298,13 @@ test('a merge touches only the nodes in the file, so a private sibling does not 
       const acl = [{ perms: Perms.ALL, id: { scheme: 'auth', id: '' } }];
       await owner.create('/private', 'x', { acl });
       const plan = await planOf(tab, '/app2=key=value\n', '/');
-      expect(plan.obstacles).toEqual([]);
-      await carryOut(tab, plan, unwatched);
+      expect(plan.blockers).toEqual([]);
+      await applyImport(tab, plan, unwatched);
       const { data } = await tab.getData('/app2/key');
       expect(new TextDecoder().decode(data ?? undefined)).toBe('value');
-      expect((await planOf(tab, '/private=key=value\n', '/')).obstacles).toEqual([]);
-      expect((await planOf(tab, '/=private=value\n', '/')).obstacles).toEqual([
-        'The access list of /private does not let this tab compare it with the file.',
+      expect((await planOf(tab, '/private=key=value\n', '/')).blockers).toEqual([]);
+      expect((await planOf(tab, '/=private=value\n', '/')).blockers).toEqual([
+        'The ACL of /private does not let this tab compare it with the file.',
       ]);
     })(),
   );

@@ -6,17 +6,17 @@ import {
   formatSubtree,
   parseSubtree,
   type Subtree,
-  type SubtreeNode,
+  type SubtreeZnode,
 } from '../../../src/ui/tree/subtreeFile.ts';
 import { OPEN_ACL_UNSAFE } from '../../../src/core/wire/dataRecords.ts';
 import { unwatched } from '../../../src/ui/scheduling/longWork.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
-const node = (
+const znode = (
   path: string,
   data: Uint8Array | null,
-  more: Partial<SubtreeNode> = {},
-): SubtreeNode => ({
+  more: Partial<SubtreeZnode> = {},
+): SubtreeZnode => ({
   path,
   data,
   acl: OPEN_ACL_UNSAFE,
@@ -26,12 +26,12 @@ const node = (
 
 const exported: Subtree = {
   root: '/app',
-  nodes: [
-    node('/', null),
-    node('/a', bytes('text')),
-    node('/b', new Uint8Array([0xff, 0])),
-    node('/a/lock', bytes(''), { ephemeral: true }),
-    node('/a/x', bytes('x'), { acl: [{ perms: 1, id: { scheme: 'digest', id: 'al:b/c=' } }] }),
+  znodes: [
+    znode('/', null),
+    znode('/a', bytes('text')),
+    znode('/b', new Uint8Array([0xff, 0])),
+    znode('/a/lock', bytes(''), { ephemeral: true }),
+    znode('/a/x', bytes('x'), { acl: [{ perms: 1, id: { scheme: 'digest', id: 'al:b/c=' } }] }),
   ],
 };
 
@@ -45,30 +45,30 @@ const plan = (
   mode: ImportMode,
   missing: readonly string[] = [],
 ): Promise<ImportPlan> => {
-  const place = { target, existing: there?.nodes ?? [], missing, above: null, who: [] };
+  const place = { target, existing: there?.znodes ?? [], missing, ancestor: null, identity: [] };
   return planImport(wanted, place, mode, unwatched);
 };
 
-test('a file keeps data, ACLs and ephemeral nodes, and reads back the same', async () => {
+test('a file keeps data, ACLs and ephemeral znodes, and reads back the same', async () => {
   const text = await format(exported);
   // Formatted like ordinary pretty-printed JSON.
   expect(text).toBe(`${JSON.stringify(JSON.parse(text), null, 2)}\n`);
   const read = parseSubtree(text);
   expect(read.root).toBe('/app');
-  expect(read.nodes).toHaveLength(5);
-  for (const each of exported.nodes) expect(read.nodes).toContainEqual(each);
+  expect(read.znodes).toHaveLength(5);
+  for (const each of exported.znodes) expect(read.znodes).toContainEqual(each);
 });
 
 test('the page rejects a file of another kind with a message', async () => {
-  expect(() => parseSubtree('{')).toThrow('no JSON');
-  expect(() => parseSubtree('{}')).toThrow('no exported subtree');
-  const orphan = await format({ root: '/', nodes: [node('/', null), node('/a/b', null)] });
-  expect(() => parseSubtree(orphan)).toThrow('not the node above it');
-  const crooked = await format({ root: '/', nodes: [node('/', null), node('/a//b', null)] });
-  expect(() => parseSubtree(crooked)).toThrow('no path');
+  expect(() => parseSubtree('{')).toThrow('not valid JSON');
+  expect(() => parseSubtree('{}')).toThrow('not a Tabkeeper export');
+  const orphan = await format({ root: '/', znodes: [znode('/', null), znode('/a/b', null)] });
+  expect(() => parseSubtree(orphan)).toThrow('not its parent');
+  const invalid = await format({ root: '/', znodes: [znode('/', null), znode('/a//b', null)] });
+  expect(() => parseSubtree(invalid)).toThrow('invalid path');
 });
 
-test('an import into an empty target creates all nodes except ephemeral ones, parents first', async () => {
+test('an import into an empty target creates all znodes except ephemeral ones, parents first', async () => {
   const { steps, ...counts } = await plan(exported, '/copy', null, 'merge');
   expect(steps.map(({ kind, path }) => `${kind} ${path}`)).toEqual([
     'create /copy',
@@ -81,16 +81,16 @@ test('an import into an empty target creates all nodes except ephemeral ones, pa
 
 const existing: Subtree = {
   root: '/app',
-  nodes: [
-    node('/', null),
-    node('/a', bytes('other')),
-    node('/a/x', bytes('x')),
-    node('/z', null),
-    node('/z/deep', null),
+  znodes: [
+    znode('/', null),
+    znode('/a', bytes('other')),
+    znode('/a/x', bytes('x')),
+    znode('/z', null),
+    znode('/z/deep', null),
   ],
 };
 
-test('a merge leaves nodes alone that are not in the file', async () => {
+test('a merge leaves znodes alone that are not in the file', async () => {
   const { steps, ...counts } = await plan(exported, '/app', existing, 'merge');
   expect(steps.map(({ kind, path }) => `${kind} ${path}`)).toEqual([
     'change /app/a',
@@ -100,7 +100,7 @@ test('a merge leaves nodes alone that are not in the file', async () => {
   expect(counts.unchangedCount).toBe(1);
 });
 
-test('a replacement deletes nodes that are not in the file, leaves first', async () => {
+test('a replacement deletes znodes that are not in the file, leaves first', async () => {
   const { steps } = await plan(exported, '/app', existing, 'replace');
   expect(steps.map(({ kind, path }) => `${kind} ${path}`).slice(0, 2)).toEqual([
     'delete /app/z/deep',
@@ -108,13 +108,13 @@ test('a replacement deletes nodes that are not in the file, leaves first', async
   ]);
 });
 
-test('an import never deletes or creates ZooKeeper’s own nodes', async () => {
+test('an import never deletes or creates ZooKeeper’s own znodes', async () => {
   const root: Subtree = {
     root: '/',
-    nodes: [node('/', null), node('/zookeeper', null), node('/zookeeper/quota', null)],
+    znodes: [znode('/', null), znode('/zookeeper', null), znode('/zookeeper/quota', null)],
   };
-  const file: Subtree = { root: '/', nodes: [node('/', null), node('/zookeeper', bytes('x'))] };
-  expect(await plan(file, '/', root, 'replace')).toMatchObject({ steps: [], ownCount: 1 });
+  const file: Subtree = { root: '/', znodes: [znode('/', null), znode('/zookeeper', bytes('x'))] };
+  expect(await plan(file, '/', root, 'replace')).toMatchObject({ steps: [], reservedCount: 1 });
 });
 
 test('an import first creates the target’s missing ancestors, and lists them', async () => {
@@ -125,24 +125,28 @@ test('an import first creates the target’s missing ancestors, and lists them',
   ]);
 });
 
-test('the preview names a node that no server accepts or that cannot have children', async () => {
+test('the preview names a znode that no server accepts or that cannot have children', async () => {
   const large = (sizeBytes: number): Subtree => ({
     root: '/',
-    nodes: [node('/', null), node('/fits', bytes('x')), node('/large', new Uint8Array(sizeBytes))],
+    znodes: [
+      znode('/', null),
+      znode('/fits', bytes('x')),
+      znode('/large', new Uint8Array(sizeBytes)),
+    ],
   });
-  const { obstacles } = await plan(large(0xfffff), '/app', null, 'merge');
-  expect(obstacles).toEqual([expect.stringMatching(/^\/app\/large is too large: .* 1048575\.$/)]);
+  const { blockers } = await plan(large(0xfffff), '/app', null, 'merge');
+  expect(blockers).toEqual([expect.stringMatching(/^\/app\/large is too large: .* 1048575\.$/)]);
   // The data alone would fit, but it is sent with its path and its ACL.
-  expect((await plan(large(0xfffff - 200), '/app', null, 'merge')).obstacles).toEqual([]);
+  expect((await plan(large(0xfffff - 200), '/app', null, 'merge')).blockers).toEqual([]);
   const there = {
     root: '/app',
-    nodes: [node('/', null), node('/fits', null, { ephemeral: true })],
+    znodes: [znode('/', null), znode('/fits', null, { ephemeral: true })],
   };
   const file = {
     root: '/',
-    nodes: [node('/', null), node('/fits', null), node('/fits/below', null)],
+    znodes: [znode('/', null), znode('/fits', null), znode('/fits/below', null)],
   };
-  expect((await plan(file, '/app', there, 'merge')).obstacles).toEqual([
-    '/app/fits/below cannot be made: the node above it is ephemeral, and those have no children.',
+  expect((await plan(file, '/app', there, 'merge')).blockers).toEqual([
+    '/app/fits/below cannot be created, because its parent is ephemeral.',
   ]);
 });

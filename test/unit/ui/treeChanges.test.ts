@@ -11,7 +11,7 @@ test('the list stays sorted and free of duplicates as names are added and remove
   expect(changed).toEqual(['a', 'd', 'e', 'f', 'g']);
 });
 
-test('the last event wins for a node that is created and deleted in quick succession', () => {
+test('the last event wins for a znode that is created and deleted in quick succession', () => {
   const batch = new ChangeBatch();
   batch.child('/p/x', true);
   batch.child('/p/x', false);

@@ -35,7 +35,7 @@ function childrenOf(all: readonly string[]): Map<string, string[]> {
   return children;
 }
 
-test('the rows match the tree, whichever nodes are open', () => {
+test('the rows match the tree, whichever znodes are open', () => {
   fc.assert(
     fc.property(paths, paths, fc.boolean(), (all, open, rootOpen) => {
       const children = childrenOf(all);

@@ -1,0 +1,597 @@
+/** The data tree of a real server shows other clients' changes, and keeps the user's place when the session is lost. */
+
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { page, userEvent } from 'vitest/browser';
+import { Op, type ZooKeeper } from '../../src/client/zooKeeper.ts';
+import { SessionEndings } from '../../src/ui/state/sessionEndings.ts';
+import { TreeState } from '../../src/ui/tree/treeState.svelte.ts';
+import DataPanel from '../../src/ui/tree/DataPanel.svelte';
+import { CreateMode } from '../../src/core/wire/createModes.ts';
+import { CREATOR_ALL_ACL, Perms } from '../../src/core/wire/dataRecords.ts';
+import { sid } from '../../src/core/wire/ids.ts';
+import { show } from './harness/shown.svelte.ts';
+import { unwatched } from '../../src/ui/scheduling/longWork.ts';
+import { type LiveServer, liveServer } from './harness/simulated.ts';
+
+const znode = (name: string) => page.getByRole('treeitem', { name, exact: true });
+const path = page.getByTestId('node-path');
+const field = page.getByTestId('data');
+const deleted = page.getByTestId('deleted');
+
+async function showTree(isServing = true) {
+  const server = await liveServer();
+  const writer = server.client();
+  await writer.create('/app', 'data');
+  await writer.create('/app/part', 'a part');
+  const client = server.client();
+  const endings = new SessionEndings();
+  const sessions = {
+    holderOf: () => null,
+    ask: () => new Promise<never>(() => {}),
+    get endings() {
+      return endings.all;
+    },
+    endingOf: (path: string) => endings.of(path),
+  };
+  let pageClient = client;
+  let notify = (): void => undefined;
+  const onhistory = vi.fn<(path: string) => void>();
+  const { host, change } = show(DataPanel, {
+    server: {
+      onChange: (listener: () => void) => {
+        notify = listener;
+        return () => undefined;
+      },
+    },
+    clients: {
+      get pageClient() {
+        return pageClient;
+      },
+      clientWorld: server.world,
+    },
+    members: [],
+    sessions,
+    isServing,
+    onhistory,
+  });
+  host.style.cssText = 'display: flex; flex-direction: column; height: 36rem';
+  if (isServing) await expect.element(znode('app')).toBeVisible();
+  const renewSession = (next = server.client()): void => {
+    pageClient = next;
+    notify();
+  };
+  return { server, writer, client, change, renewSession, endings, onhistory };
+}
+
+async function chooseInMenu(testId: string): Promise<void> {
+  await page.getByTestId('data-menu').click();
+  await page.getByTestId(testId).click();
+}
+
+test('the tab says “No data yet” before the first quorum, and marks the data as stale after losing it', async () => {
+  const { client, change, renewSession } = await showTree(false);
+  await expect.element(page.getByTestId('no-data')).toBeVisible();
+  change({ isServing: true });
+  await expect.element(znode('app')).toHaveTextContent('data');
+  await expect.element(page.getByTestId('no-data')).not.toBeInTheDocument();
+
+  change({ isServing: false });
+  // A session that cannot connect.
+  const offline = (await liveServer()).client();
+  await Promise.all([client.close(), offline.close()]);
+  renewSession(offline);
+  await expect.element(page.getByTestId('last-known')).toHaveTextContent(/from \d+ s ago/);
+  await expect.element(znode('app')).toHaveTextContent('data');
+  await expect.element(page.getByTestId('create')).toBeDisabled();
+});
+
+test('rows preview their values, follow changes, and name the owner of an ephemeral znode', async () => {
+  const { writer } = await showTree();
+  await writer.create('/lock', 'held', { mode: CreateMode.EPHEMERAL });
+  await writer.create('/binary', new Uint8Array([0, 255]));
+  await expect.element(znode('lock')).toHaveAccessibleDescription(/^ephemeral · tab \d+ held$/);
+  await expect.element(znode('binary')).toHaveTextContent('binary, 2 B');
+  await writer.setData('/app', '{\n  "replicas": 3\n}');
+  await expect.element(znode('app')).toHaveTextContent('{ "replicas": 3 }');
+});
+
+test('previews read only the rendered rows, and never a large value', async () => {
+  const { writer, client } = await showTree();
+  const getData = vi.spyOn(client, 'getData');
+  const exists = vi.spyOn(client, 'exists');
+  await writer.create('/big', 'x'.repeat(100 * 1024));
+  await writer.multi(Array.from({ length: 1_000 }, (_, at) => Op.create(`/n-${at}`, 'small')));
+  await expect.element(znode('big')).toHaveTextContent('100.0 KiB');
+  await expect.element(znode('n-0')).toHaveTextContent('small');
+  expect(getData.mock.calls.map(([read]) => read)).not.toContain('/big');
+  expect(exists.mock.calls.length).toBeLessThan(60);
+
+  exists.mockClear();
+  await writer.multi(Array.from({ length: 500 }, (_, at) => Op.setData('/n-0', `value ${at}`)));
+  await expect.element(znode('n-0')).toHaveTextContent('value 499');
+  expect(exists.mock.calls.length).toBeLessThan(5);
+});
+
+test('a change flashes its row, or the collapsed znode that hides it', async () => {
+  const { writer } = await showTree();
+  await writer.create('/new', '');
+  await expect.element(znode('new')).toHaveClass('flash');
+  await expect.element(znode('app')).not.toHaveClass('flash');
+  await writer.setData('/app/part', 'changed');
+  await expect.element(znode('app')).toHaveClass('flash');
+});
+
+test('the selected znode shows its ACL, and History reports its path', async () => {
+  const { onhistory } = await showTree();
+  await znode('app').click();
+  await expect.element(field).toHaveValue('data');
+  await page.getByRole('button', { name: 'Stat and ACL' }).click();
+  await expect.element(page.getByTestId('acl')).toHaveTextContent('world:anyone:cdrwa');
+  await expect.element(page.getByTestId('acl')).toBeInViewport();
+  await page.getByRole('button', { name: 'History' }).click();
+  expect(onhistory.mock.calls).toEqual([['/app']]);
+});
+
+test('a small tree is searched as you type, and a large one only on Enter', async () => {
+  const { writer } = await showTree();
+  const count = page.getByTestId('search-count');
+  await page.getByTestId('search').fill('part');
+  await expect.element(count).toHaveTextContent('1 znode matches “part”');
+  await writer.multi(Array.from({ length: 2_000 }, (_, at) => Op.create(`/app/n-${at}`)));
+  await page.getByTestId('search').fill('n-1999');
+  await expect.element(count).toHaveTextContent('Press Enter');
+  await userEvent.keyboard('{Enter}');
+  await expect.element(count, { timeout: 20_000 }).toHaveTextContent('1 znode matches “n-1999”');
+});
+
+test('the tree updates automatically when other clients make changes', async () => {
+  const { writer } = await showTree();
+  await znode('app').click();
+  await expect.element(field).toHaveValue('data');
+  await writer.setData('/app', 'changed');
+  await expect.element(field).toHaveValue('changed');
+  await writer.create('/later', '');
+  await expect.element(znode('later')).toBeVisible();
+  await writer.delete('/later');
+  await expect.element(znode('later')).not.toBeInTheDocument();
+});
+
+test('the selected znode, the open znodes and a draft survive the loss of the session', async () => {
+  const { client, renewSession } = await showTree();
+  await znode('app').dblClick();
+  await znode('part').click();
+  await expect.element(field).toHaveValue('a part');
+  await field.fill('half a sent');
+  await client.close();
+  renewSession();
+  await expect.element(path).toHaveTextContent('/app/part');
+  await expect.element(znode('part')).toHaveAttribute('aria-selected', 'true');
+  await expect.element(field).toHaveValue('half a sent');
+  await page.getByTestId('save').click();
+  await expect.element(page.getByTestId('undo')).toHaveTextContent('Saved /app/part.');
+});
+
+test('the page keeps fired watches after the session is lost, and says how many pending ones ended', async () => {
+  const { writer, client, renewSession } = await showTree();
+  await znode('app').click();
+  await expect.element(field).toHaveValue('data');
+  await page.getByTestId('watch-data').click();
+  await page.getByTestId('watch-children').click();
+  await expect
+    .element(page.getByTestId('armed-watches'))
+    .toHaveTextContent(/Data watch.*Child watch/);
+  await writer.setData('/app', 'changed');
+  const fired = page.getByTestId('fired-watches');
+  await expect.element(fired).toHaveTextContent(/NodeDataChanged/);
+  await client.close();
+  renewSession();
+  const ended = page.getByTestId('ended-watches');
+  await expect.element(ended).toHaveTextContent(/^A watch was lost when its session ended/);
+  await expect.element(fired).toHaveTextContent(/NodeDataChanged/);
+  await page.getByTestId('watch-data').click();
+  await expect.element(ended).not.toBeInTheDocument();
+});
+
+test('the page says that a znode was deleted while the session was lost', async () => {
+  const { writer, client, renewSession } = await showTree();
+  await znode('app').dblClick();
+  await znode('part').click();
+  await expect.element(path).toHaveTextContent('/app/part');
+  await client.close();
+  await writer.delete('/app/part');
+  renewSession();
+  await expect.element(deleted).toBeVisible();
+  await expect.element(path).toHaveTextContent('/app/part');
+  await expect.element(field).toHaveValue('a part');
+});
+
+test('a draft for a znode that another client deletes can be copied, and is not saved elsewhere', async () => {
+  const { writer } = await showTree();
+  await znode('app').dblClick();
+  await znode('part').click();
+  await expect.element(field).toHaveValue('a part');
+  await field.fill('half a');
+  await writer.delete('/app/part');
+  await expect.element(deleted).toHaveTextContent('This znode was deleted.');
+  await field.click();
+  await userEvent.keyboard('{End} sentence');
+  await expect.element(field).toHaveValue('half a sentence');
+  await expect.element(path).toHaveTextContent('/app/part');
+  await expect.element(page.getByTestId('save')).toBeDisabled();
+
+  await writer.create('/app/part', 'made again');
+  await expect.element(deleted).not.toBeInTheDocument();
+  await expect.element(field).toHaveValue('half a sentence');
+  await expect.element(page.getByTestId('save')).toHaveTextContent('Save anyway');
+  await page.getByRole('button', { name: 'Discard changes' }).click();
+  await expect.element(field).toHaveValue('made again');
+});
+
+test('a button leads from a deleted znode to its parent, and the arrow keys continue there', async () => {
+  const { writer } = await showTree();
+  await znode('app').dblClick();
+  await znode('part').click();
+  await expect.element(field).toHaveValue('a part');
+  await writer.delete('/app/part');
+  await page.getByRole('button', { name: 'Go to parent' }).click();
+  await expect.element(path).toHaveTextContent(/^\/app$/);
+  await expect.element(page.getByRole('tree')).toHaveFocus();
+  await expect.element(field).toHaveValue('data');
+
+  await writer.delete('/app');
+  await expect.element(deleted).toBeVisible();
+  await expect.element(znode('app')).not.toBeInTheDocument();
+  (page.getByRole('tree').element() as HTMLElement).focus();
+  await userEvent.keyboard('{ArrowLeft}');
+  await expect.element(path).toHaveTextContent(/^\/$/);
+});
+
+test('deleting a znode selects its parent', async () => {
+  await showTree();
+  await znode('app').dblClick();
+  await znode('part').click();
+  await expect.element(path).toHaveTextContent('/app/part');
+  await page.getByTestId('delete').click();
+  await page.getByTestId('delete-confirm').click();
+  await expect.element(path).toHaveTextContent(/^\/app$/);
+  await expect.element(field).toHaveValue('data');
+  await expect.element(deleted).not.toBeInTheDocument();
+});
+
+test('the heading names the znode whose data is on the page, even while another one loads', async () => {
+  const { client } = await showTree();
+  await znode('app').click();
+  await expect.element(field).toHaveValue('data');
+  const read = client.getData.bind(client);
+  let answer = (): void => undefined;
+  const answered = new Promise<void>((resolve) => {
+    answer = resolve;
+  });
+  client.getData = async (wanted, watch) => {
+    await answered;
+    return read(wanted, watch);
+  };
+  const root = page.getByTestId('znode').first();
+  await root.click();
+  await expect.element(root).toHaveAttribute('aria-selected', 'true');
+  await expect.element(path).toHaveTextContent(/^\/app$/);
+  answer();
+  await expect.element(path).toHaveTextContent(/^\/$/);
+  await expect.element(field).toHaveValue('');
+});
+
+test('a znode known to have no children cannot be expanded', async () => {
+  const { writer } = await showTree();
+  await znode('app').dblClick();
+  await expect.element(znode('part')).not.toHaveAttribute('aria-expanded');
+  await writer.create('/app/part/new', '');
+  await expect.element(znode('part 1')).toHaveAttribute('aria-expanded', 'false');
+});
+
+test('a collapsed znode can be expanded until its last child is deleted', async () => {
+  const { writer } = await showTree();
+  await writer.create('/empty', '');
+  await expect.element(znode('empty')).not.toHaveAttribute('aria-expanded');
+  await expect.element(znode('app')).toHaveAttribute('aria-expanded', 'false');
+  await writer.delete('/app/part');
+  await expect.element(znode('app')).not.toHaveAttribute('aria-expanded');
+});
+
+test('collapsed znodes show what changed while the connection was lost', async () => {
+  const { server, writer } = await showTree();
+  await writer.create('/empty', '');
+  await expect.element(znode('empty')).not.toHaveAttribute('aria-expanded');
+  await expect.element(znode('app')).toHaveAttribute('aria-expanded', 'false');
+  await server.meanwhile(async (other) => {
+    await other.create('/empty/new', '');
+    await other.delete('/app/part');
+  });
+  await expect.element(znode('empty')).toHaveAttribute('aria-expanded', 'false');
+  await expect.element(znode('app')).not.toHaveAttribute('aria-expanded');
+});
+
+test('the tree shows created and deleted znodes even if this tab may not read them', async () => {
+  const { writer } = await showTree();
+  await znode('app').dblClick();
+  await expect.element(znode('part')).toBeVisible();
+  await writer.addAuth('digest', 'anna:pass');
+  for (const path of ['/secret', '/app/secret too']) {
+    await writer.create(path, 'hidden', { acl: CREATOR_ALL_ACL });
+  }
+  await expect.element(znode('secret')).toBeVisible();
+  await expect.element(znode('secret too')).toBeVisible();
+  await writer.delete('/secret');
+  await expect.element(znode('secret')).not.toBeInTheDocument();
+  await expect.element(znode('secret too')).toBeVisible();
+});
+
+test('a search finds znodes by their own name, and leaves out the znodes below them', async () => {
+  const { writer } = await showTree();
+  await writer.create('/app/part/application', '');
+  const results = page.getByTestId('search-results');
+  const found = async (text: string): Promise<readonly string[]> => {
+    await page.getByTestId('search').fill(text);
+    await userEvent.keyboard('{Enter}');
+    await expect.element(page.getByTestId('search-count')).toHaveTextContent(`“${text}”`);
+    await expect.element(page.getByTestId('work')).not.toBeInTheDocument();
+    return [...results.element().querySelectorAll('li')].map((item) => item.textContent.trim());
+  };
+  expect(await found('app')).toEqual(['/app', '/app/part/application']);
+  expect(await found('/app')).toEqual(['/app', '/app/part/application']);
+  expect(await found('app/PART')).toEqual(['/app/part']);
+  expect(await found('app/')).toEqual(['/app/part']);
+});
+
+/** Shows the tree for a new session, once it has read the znodes. */
+async function nextSession(server: LiveServer, before: TreeState): Promise<TreeState> {
+  await before.client.close();
+  const tree = new TreeState(server.client(), {
+    ...before.snapshot,
+    selectedPath: '/',
+    znode: null,
+  });
+  onTestFinished(tree.listen());
+  await expect.poll(() => tree.znode?.path).toBe('/');
+  return tree;
+}
+
+async function saveIn(client: ZooKeeper, path: string): Promise<TreeState> {
+  const tree = new TreeState(client);
+  await tree.select(path);
+  expect(await tree.save(new TextEncoder().encode('saved'))).toBe(true);
+  return tree;
+}
+
+test('a new session offers no undo for a save to an ephemeral znode of the old one', async () => {
+  const server = await liveServer();
+  const client = server.client();
+  await client.create('/node', 'before', { mode: CreateMode.EPHEMERAL });
+  const tree = await nextSession(server, await saveIn(client, '/node'));
+  expect(tree.undo).toBeNull();
+});
+
+test.each<[string, (other: ZooKeeper) => Promise<unknown>]>([
+  ['changed', (other) => other.setData('/node', 'by another')],
+  ['deleted', (other) => other.delete('/node')],
+  [
+    'replaced by one of the same version',
+    (other) =>
+      other.multi([Op.delete('/node'), Op.create('/node', ''), Op.setData('/node', 'by another')]),
+  ],
+])('a new session offers no undo for a save to a znode that was %s since', async (_, spoil) => {
+  const server = await liveServer();
+  const other = server.client();
+  await other.create('/node', 'before');
+  const first = await saveIn(server.client(), '/node');
+  await spoil(other);
+  const tree = await nextSession(server, first);
+  expect([tree.undo, tree.problem]).toEqual([null, null]);
+});
+
+test('an undo does not touch a znode that has replaced the saved one and has the same version', async () => {
+  const server = await liveServer();
+  const other = server.client();
+  await other.create('/node', 'before');
+  const tree = await saveIn(server.client(), '/node');
+  await other.multi([Op.delete('/node'), Op.create('/node', ''), Op.setData('/node', 'theirs')]);
+  expect(await tree.runUndo(unwatched)).toBe(false);
+  const { data } = await other.getData('/node');
+  expect(new TextDecoder().decode(data ?? undefined)).toBe('theirs');
+  expect(tree.undo).toBeNull();
+});
+
+test('a new session offers the undo of a save that needs only a new sign-in', async () => {
+  const server = await liveServer();
+  const client = server.client();
+  await client.addAuth('digest', 'anna:pass');
+  await client.create('/node', 'before', { acl: CREATOR_ALL_ACL });
+  const first = await saveIn(client, '/node');
+  await client.create('/node/child', '');
+  const tree = await nextSession(server, first);
+  expect(await tree.runUndo(unwatched)).toBe(false);
+  await tree.client.addAuth('digest', 'anna:pass');
+  expect(await tree.runUndo(unwatched)).toBe(true);
+  const { data } = await tree.client.getData('/node');
+  expect(new TextDecoder().decode(data ?? undefined)).toBe('before');
+});
+
+test('a new session offers the undo of a deletion, which works once the parent is there again', async () => {
+  const server = await liveServer();
+  const first = new TreeState(server.client());
+  await first.client.multi([Op.create('/parent', ''), Op.create('/parent/node', 'kept')]);
+  const held = await first.read('/parent/node', unwatched);
+  if (held === null) throw new Error('nothing was read');
+  expect(await first.remove(held, unwatched)).toBe(true);
+  await first.client.delete('/parent');
+  const tree = await nextSession(server, first);
+  await tree.client.create('/parent', '');
+  expect(await tree.runUndo(unwatched)).toBe(true);
+  expect(await tree.client.exists('/parent/node')).not.toBeNull();
+});
+
+test('the page withdraws an undo that can no longer work, even in a later session', async () => {
+  const server = await liveServer();
+  const writer = server.client();
+  for (const [path, spoil] of [
+    ['/changed', () => writer.setData('/changed', 'by another')],
+    ['/deleted', () => writer.delete('/deleted')],
+  ] as const) {
+    await writer.create(path, 'before');
+    const first = new TreeState(server.client());
+    await first.select(path);
+    expect(await first.save(new TextEncoder().encode('saved'))).toBe(true);
+    await spoil();
+    const second = new TreeState(server.client(), first.snapshot);
+    expect(second.undo?.description).toBe(`Saved ${path}.`);
+    expect(await second.runUndo(unwatched)).toBe(false);
+    expect(second.problem).toContain('Cannot undo');
+    expect(second.undo).toBeNull();
+  }
+});
+
+test('the page says why it cannot create a znode without naming error codes', async () => {
+  await showTree();
+  await page.getByTestId('create').click();
+  const problems = [
+    ['/none/new', '/none does not exist. Create it first.'],
+    ['none', 'A path must start with /.'],
+  ] as const;
+  for (const [wanted, problem] of problems) {
+    await page.getByTestId('create-path').fill(wanted);
+    await page.getByTestId('create-confirm').click();
+    await expect.element(page.getByRole('dialog').getByRole('alert')).toHaveTextContent(problem);
+  }
+});
+
+test('a user can restore what a cancelled deletion removed, even in a new session and on a second try', async () => {
+  const server = await liveServer();
+  const client = server.client();
+  const names = Array.from({ length: 250 }, (_, index) => `/old/${index}`);
+  await client.create('/old', 'kept');
+  await client.multi(names.map((name) => Op.create(name, `of ${name}`)));
+  const first = new TreeState(client);
+  const cancelling = new AbortController();
+  const cancelAt = (wanted: number) => (count: number) => {
+    if (count >= wanted) cancelling.abort();
+  };
+  const held = await first.read('/old', unwatched);
+  if (held === null) throw new Error('nothing was read');
+  const removed = first.remove(held, { signal: cancelling.signal, progress: cancelAt(100) });
+  expect(await removed).toBe(false);
+  expect(await client.getAllChildrenNumber('/old')).toBe(150);
+  expect(first.undo?.description).toContain('Part of /old');
+
+  const second = new TreeState(server.client(), first.snapshot);
+  expect(await second.runUndo({ ...unwatched, signal: AbortSignal.abort() })).toBe(false);
+  expect(await second.runUndo(unwatched)).toBe(true);
+  expect(second.undo).toBeNull();
+  expect(await client.getAllChildrenNumber('/old')).toBe(250);
+  const { data } = await client.getData('/old/249');
+  expect(new TextDecoder().decode(data ?? undefined)).toBe('of /old/249');
+});
+
+test('a znode that this tab may not read shows the reason and no data, and a search still works', async () => {
+  const { writer } = await showTree();
+  await znode('app').click();
+  await expect.element(field).toHaveValue('data');
+  await writer.addAuth('digest', 'anna:pass');
+  await writer.create('/secret', 'hidden');
+  await expect.element(znode('secret')).toBeVisible();
+  await writer.setACL('/secret', CREATOR_ALL_ACL);
+  await znode('secret').click();
+  await expect.element(page.getByTestId('problem')).toHaveTextContent(/ACL of \/secret/);
+  await expect.element(field).not.toBeInTheDocument();
+
+  await page.getByTestId('search').fill('part');
+  await userEvent.keyboard('{Enter}');
+  await expect
+    .element(page.getByTestId('search-count'))
+    .toHaveTextContent('1 znode matches “part”');
+  await expect
+    .element(page.getByTestId('search-unreadable'))
+    .toHaveTextContent('children of 1 znode');
+});
+
+test('a deletion removes only the znodes it listed, and keeps the ones created since', async () => {
+  const server = await liveServer();
+  const client = server.client();
+  for (const name of ['/old', '/old/gone', '/old/kept', '/old/kept/leaf']) {
+    await client.create(name, `of ${name}`);
+  }
+  const tree = new TreeState(client);
+  expect(await tree.read('/old', { ...unwatched, signal: AbortSignal.abort() })).toBeNull();
+  expect(tree.problem).toContain('Cancelled');
+  const counts: number[] = [];
+  const progress = (count: number): void => void counts.push(count);
+  const held = await tree.read('/old', { ...unwatched, progress });
+  expect(counts.at(-1)).toBe(4);
+  if (held === null) throw new Error('nothing was read');
+  await client.delete('/old/gone');
+  expect(await tree.remove(held, unwatched)).toBe(true);
+  expect(await client.exists('/old')).toBeNull();
+
+  expect(await tree.runUndo(unwatched)).toBe(true);
+  await client.delete('/old/gone');
+  await client.create('/old/new', 'since');
+  expect(await tree.remove(held, unwatched)).toBe(false);
+  expect(tree.problem).toContain('New znodes were created under /old');
+  // One znode was deleted and one is new. The group is still deleted either completely or not at
+  // all.
+  expect((await client.getChildren('/old')).children).toEqual(['kept', 'new']);
+});
+
+test('the page says which session a deleted ephemeral znode belonged to and why it ended, even later', async () => {
+  const { server, writer, endings } = await showTree();
+  const owner = server.client();
+  for (const name of ['/mine', '/too']) {
+    await owner.create(name, 'x', { mode: CreateMode.EPHEMERAL });
+  }
+  await znode('mine').click();
+  await expect.element(path).toHaveTextContent('/mine');
+  const { sessionId } = owner;
+  await owner.close();
+  const event = {
+    topic: 'session',
+    type: 'closed',
+    sessionId,
+    expired: false,
+    timeoutMs: 20_000,
+    ephemerals: ['/mine', '/too'],
+  } as const;
+  const from = sid(1);
+  const record = { sid: from, timeMs: 0, wallTimeMs: 0, sequence: 0, event };
+  endings.read({ sid: from, records: [record], missedCount: 0 });
+  await expect
+    .element(deleted)
+    .toHaveTextContent(/deleted with its session\. .* was closed by its/);
+
+  await writer.create('/later', '');
+  await znode('app').click();
+  await chooseInMenu('show-deleted-ephemerals');
+  const gone = page.getByTestId('deleted-ephemerals');
+  await expect.element(gone).toHaveTextContent('started on server 1, was closed by its client');
+  await expect.element(gone).toHaveTextContent('/mine, /too');
+});
+
+test('an export says that it lacks a password hash, and a user who signs in can see it', async () => {
+  const { writer } = await showTree();
+  await writer.addAuth('digest', 'al:pw');
+  const acl = [
+    { perms: Perms.ALL, id: { scheme: 'auth', id: '' } },
+    { perms: Perms.READ, id: { scheme: 'world', id: 'anyone' } },
+  ];
+  await writer.create('/secret', 'x', { acl });
+  await znode('secret').click();
+  await expect.element(field).toHaveValue('x');
+  await chooseInMenu('export');
+  await expect
+    .element(page.getByTestId('problem'))
+    .toHaveTextContent(/cannot be imported, .* ACL of \/secret/);
+
+  await page.getByTestId('access').click();
+  const id = page.getByLabelText('Id', { exact: true }).first();
+  await expect.element(id).toHaveValue('al:x');
+  await page.getByTestId('acl-credential').fill('al:pw');
+  await page.getByTestId('acl-sign-in').click();
+  await expect.element(id).toHaveValue('al:E2WgW72KiEUG4R7vIVBkt6SPXyA=');
+});
