@@ -191,9 +191,11 @@ function pauseCause(group: readonly Verdict[], log: MergedLog): Cause | null {
   const [first] = group;
   const silence = first?.silence;
   if (first === undefined || silence === null || silence === undefined) return null;
-  const { lane, fromMs, toMs, place } = silence;
+  const { lane, toMs, place } = silence;
   const overdue = overdueAfter(silence, log);
   const timeouts = group.map(({ timeout }) => timeout);
+  // An idle server logs nothing either, so the pause may have started long after its last line.
+  const fromMs = Math.max(silence.fromMs, lastHeard(timeouts, log));
   // A partitioned server times out too, whereas a paused one finds its connections already closed.
   const isProven =
     overdue.some((each) => each.event.type !== 'sessionExpired' && !isTimeout(each)) &&
@@ -201,22 +203,22 @@ function pauseCause(group: readonly Verdict[], log: MergedLog): Cause | null {
   return {
     kind: 'pause',
     certainty: isProven ? 'certain' : 'likely',
-    title: `${lane.name} was paused for ${formatClueSeconds(toMs - Math.max(fromMs, lastHeard(timeouts, log)))}.`,
+    title: `${lane.name} was paused for ${formatClueSeconds(toMs - fromMs)}.`,
     text: `The other servers timed out and continued without it. It noticed only when it resumed, and then handled all overdue work at once. ${LOOKS_ALIKE}`,
     remedy: PAUSE_REMEDY,
     servers: [lane.server],
     span: { fromMs, toMs },
     evidence: [
       ...sampleEvenly(timeouts).map(({ occurrence, by }) =>
-        createLineClue(`${by.name} times out waiting for it.`, occurrence),
+        createLineClue(`${by.name} timed out waiting for it.`, occurrence),
       ),
       {
-        text: 'Its first line after the silence. It had not noticed anything until then.',
+        text: `${lane.name} resumed. This is its first line after the pause.`,
         atMs: toMs,
         server: lane.server,
         place,
       },
-      ...sampleEvenly(overdue).map((each) => createLineClue(overdueText(each), each)),
+      ...sampleEvenly(overdue).map((each) => createLineClue(overdueText(each, log), each)),
     ],
     against: [],
   };
@@ -250,7 +252,7 @@ function ownPauses(log: MergedLog, known: readonly Cause[]): readonly Cause[] {
         span: { fromMs, toMs },
         evidence: [
           { text: 'Its first line after the silence.', atMs: toMs, server: lane.server, place },
-          ...sampleEvenly(overdue).map((each) => createLineClue(overdueText(each), each)),
+          ...sampleEvenly(overdue).map((each) => createLineClue(overdueText(each, log), each)),
         ],
         against: [createGeneralClue('No other server’s log confirms it.')],
       },
@@ -283,14 +285,18 @@ function isOverdue({ event }: Occurrence, silentMs: number): boolean {
   }
 }
 
-function overdueText({ event }: Occurrence): string {
+function overdueText(occurrence: Occurrence, log: MergedLog): string {
+  const { event } = occurrence;
+  const peer = log.peerOf(occurrence);
   switch (event.type) {
     case 'sessionExpired':
-      return 'It expires a session long after its timeout.';
+      return 'It expired a session long after its timeout.';
     case 'flushWasSlow':
       return `One flush appears to take ${formatClueSeconds(event.tookMs)}, because it includes the pause.`;
     default:
-      return 'It notices only now that the connection is gone.';
+      return peer === null
+        ? 'It noticed a lost connection late.'
+        : `It noticed late that it had lost server ${peer}.`;
   }
 }
 
