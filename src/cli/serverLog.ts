@@ -24,6 +24,18 @@ const LOGGED_TOPICS: ReadonlySet<ProbeTopic> = new Set([
 /** A server that keeps rejoining its leader repeats the lines of these topics. */
 const REPEATED_TOPICS: ReadonlySet<ProbeTopic> = new Set(['peer', 'election', 'zab', 'storage']);
 
+/** Where log lines go, and the clock that limits repeated ones. */
+export interface LogOutput {
+  readonly clock: Pick<Clock, 'now' | 'after'>;
+  /** Adds the timestamp and writes the line. */
+  write(line: string): void;
+}
+
+const STANDARD_OUTPUT: LogOutput = {
+  clock: nodeClock,
+  write: (line) => console.log(`${new Date().toISOString()} ${line}`),
+};
+
 /**
  * Writes a line such as `2026-03-04T01:00:00.000Z INFO [myid:1] QuorumPeer: text`. A null `myid` omits the server tag.
  */
@@ -32,28 +44,33 @@ export function log(
   text: string,
   source = 'tabkeeper',
   myid: Sid | null = null,
+  output = STANDARD_OUTPUT,
 ): void {
   const server = myid === null ? '' : ` [myid:${myid}]`;
   const line = text.replace(/\s*\n\s*/g, ' | ');
-  console.log(`${new Date().toISOString()} ${level}${server} ${source}: ${line}`);
+  output.write(`${level}${server} ${source}: ${line}`);
 }
 
 /** Logs the startup lines. They include the timing settings, which explain any timeouts later in the log. */
-export function logStart({ sid, tickTimeMs, initLimit, syncLimit }: PeerConfig): void {
+export function logStart(
+  { sid, tickTimeMs, initLimit, syncLimit }: PeerConfig,
+  output = STANDARD_OUTPUT,
+): void {
   const lines = [
     sid === null ? 'Starting a standalone server' : `Starting server ${sid}`,
     `tickTime set to ${tickTimeMs} ms`,
     ...(syncLimit === 0 ? [] : [`initLimit set to ${initLimit}`, `syncLimit set to ${syncLimit}`]),
   ];
-  for (const line of lines) log('INFO', line, 'tabkeeper', sid);
+  for (const line of lines) log('INFO', line, 'tabkeeper', sid, output);
 }
 
 export class LogProbe implements Probe {
   readonly #sid: Sid;
   readonly #stopped: (cause: StopCause) => void;
-  readonly #duplicateMyids = new DuplicateMyidDetector(nodeClock);
-  readonly #refusals = new RefusalLog(nodeClock);
-  readonly #repeated = new RepeatedLines(nodeClock, (message) => this.#write(message));
+  readonly #output: LogOutput;
+  readonly #duplicateMyids: DuplicateMyidDetector;
+  readonly #refusals: RefusalLog;
+  readonly #repeated: RepeatedLines;
   /** The servers that cannot be reached, and why. They are retried every few seconds. */
   readonly #notReached = new Map<Sid, string>();
   /** Each server's last vote. Votes are resent until the election ends. */
@@ -62,9 +79,13 @@ export class LogProbe implements Probe {
   #isLeavingRole = false;
 
   /** `stopped` is called when the server has stopped for good. */
-  constructor(sid: Sid, stopped: (cause: StopCause) => void) {
+  constructor(sid: Sid, stopped: (cause: StopCause) => void, output = STANDARD_OUTPUT) {
     this.#sid = sid;
     this.#stopped = stopped;
+    this.#output = output;
+    this.#duplicateMyids = new DuplicateMyidDetector(output.clock);
+    this.#refusals = new RefusalLog(output.clock);
+    this.#repeated = new RepeatedLines(output.clock, (message) => this.#write(message));
   }
 
   watches(topic: ProbeTopic): boolean {
@@ -93,7 +114,7 @@ export class LogProbe implements Probe {
   }
 
   #write({ level, text, source }: LogMessage): void {
-    log(level, text, source, this.#sid);
+    log(level, text, source, this.#sid, this.#output);
   }
 
   /** Whether the event is already in the log, and nothing has changed since. */

@@ -4,7 +4,7 @@
 
 import { expect, test } from './harness/servers.ts';
 
-test('the connection check shows that two browsers can link directly', async ({
+test('the connection check shows that two browsers can connect directly', async ({
   context,
   browser,
   appUrl,
@@ -12,7 +12,7 @@ test('the connection check shows that two browsers can link directly', async ({
   const page = await context.newPage();
   await page.goto(`${appUrl}check`);
   const answer = page.getByTestId('answer');
-  await expect(answer).toHaveAttribute('data-meeting', 'alone');
+  await expect(answer).toHaveAttribute('data-state', 'alone');
   // A phone could not reach this address, so the page shows no link.
   await expect(page.getByText('A phone cannot open this address.')).toBeVisible();
   const phones = await browser.newContext({ permissions: ['microphone'] });
@@ -21,10 +21,10 @@ test('the connection check shows that two browsers can link directly', async ({
   await page.goto(`${appUrl}check#${key}`);
   await page.reload();
   await phone.goto(`${appUrl}check#${key}`);
-  await expect(answer).toHaveAttribute('data-meeting', 'direct');
-  await expect(phone.getByTestId('answer')).toHaveText('Yes. Browsers link directly here.');
+  await expect(answer).toHaveAttribute('data-state', 'direct');
+  await expect(phone.getByTestId('answer')).toHaveText('Yes. Browsers connect directly.');
   await phone.close();
-  await expect(answer).toHaveAttribute('data-meeting', 'alone');
+  await expect(answer).toHaveAttribute('data-state', 'alone');
   await phones.close();
 });
 
@@ -50,6 +50,6 @@ test('a page that cannot reach its room server says what works without one', asy
 }) => {
   await page.routeWebSocket(/./, (socket) => void socket.close());
   await page.goto(`${appUrl}check`);
-  await expect(page.getByTestId('answer')).toHaveAttribute('data-meeting', 'noServer');
+  await expect(page.getByTestId('answer')).toHaveAttribute('data-state', 'noServer');
   await expect(page.getByTestId('remedies').getByRole('link')).toHaveAttribute('href', /lab/);
 });

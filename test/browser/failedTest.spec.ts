@@ -36,11 +36,11 @@ test('a test that times out saves a film of its steps, which the inspector plays
   await page.goto(new URL('inspect', appUrl).href);
   await page.getByTestId('inspect-files').setInputFiles(film);
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('one of three is a quorum');
-  const sentence = page.getByTestId('film').locator('.sentence');
-  await expect(sentence).toContainText('The test fails');
+  const sentence = page.getByTestId('why-now');
+  await expect(sentence).toContainText(/The test fail/);
   await expect(page.locator('[data-testid=member][data-presence=closed]')).toHaveCount(2);
-  await page.getByRole('button', { name: 'To the decision before' }).click();
-  await expect(sentence).not.toContainText('The test fails');
+  await page.getByTestId('previous-decision').click();
+  await expect(sentence).not.toContainText(/The test fail/);
 });
 
 test('the film of a failed test contains node data only with filmData', async () => {

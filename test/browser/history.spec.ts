@@ -30,32 +30,37 @@ const czxidOf = (page: Page, path: string): Promise<string> =>
     return `0x${stat?.czxid.toString(16) ?? ''}`;
   }, path);
 
+async function clickHistory(page: Page): Promise<void> {
+  await page.getByTestId('tab-storage').click();
+  await page.getByTestId('open-history').click();
+}
+
 /** Opens the history, which starts at the latest committed transaction. */
 async function openHistory(page: Page): Promise<void> {
   await page.bringToFront();
-  await page.getByRole('button', { name: 'History', exact: true }).click();
-  await expect(page.getByTestId('tale-sentence')).not.toContainText('Before the first');
+  await clickHistory(page);
+  await expect(page.getByTestId('txn-sentence')).not.toContainText('Before the first');
 }
 
 const view = (page: Page) => page.getByTestId('history-view');
-const sentence = (page: Page) => page.getByTestId('tale-sentence');
-const node = (page: Page, name: string) =>
+const sentence = (page: Page) => page.getByTestId('txn-sentence');
+const znode = (page: Page, name: string) =>
   view(page).getByTestId('znode').filter({ hasText: name });
 
-const moment = (page: Page) => page.getByTestId('history-moment');
+const currentZxid = (page: Page) => page.getByTestId('history-current');
 
 async function goTo(page: Page, zxid: string): Promise<void> {
   await page.getByTestId('history-zxid').fill(zxid);
   await page.getByTestId('history-zxid').press('Enter');
-  await expect(moment(page)).toHaveText(zxid);
+  await expect(currentZxid(page)).toHaveText(zxid);
 }
 
 /** Steps forward, past any session opens and closes, to the transaction with that description. */
-async function stepUntil(page: Page, said: string): Promise<void> {
-  while (!(await sentence(page).innerText()).includes(said)) {
-    const before = await moment(page).innerText();
+async function stepUntil(page: Page, text: string): Promise<void> {
+  while (!(await sentence(page).innerText()).includes(text)) {
+    const before = await currentZxid(page).innerText();
     await page.getByTestId('history-forward').click();
-    await expect(moment(page)).not.toHaveText(before);
+    await expect(currentZxid(page)).not.toHaveText(before);
   }
 }
 
@@ -110,33 +115,33 @@ test('the history shows who changed a node, what it held before, and how two mom
   await openHistory(page);
 
   // The session that set it, and the time.
-  await node(page, 'color').click();
+  await znode(page, 'color').click();
   await expect(view(page).getByTestId('node-at-data')).toHaveText('green');
-  const story = page.getByTestId('story-line');
-  await expect(story).toHaveCount(2);
-  await expect(story.first()).toContainText(`begun at server ${leaderSid}, in another tab`);
-  await expect(story.last()).toContainText('this tab’s');
+  const changes = page.getByTestId('znode-change');
+  await expect(changes).toHaveCount(2);
+  await expect(changes.first()).toContainText(`opened on server ${leaderSid}`);
+  await expect(changes.last()).toContainText('this tab');
 
   // Go back to its creation, then step forward again.
-  await story.last().click();
+  await changes.last().click();
   await expect(sentence(page)).toContainText('created /color with “blue”');
   await expect(view(page).getByTestId('node-at-data')).toHaveText('blue');
-  const zxid = await moment(page).innerText();
+  const zxid = await currentZxid(page).innerText();
   await stepUntil(page, 'changed /color from “blue” to “green” (version 0 → 1)');
-  await expect(node(page, 'gone')).toHaveCount(0);
+  await expect(znode(page, 'gone')).toHaveCount(0);
   await stepUntil(page, 'created /gone');
-  await expect(node(page, 'gone').getByTestId('mark')).toHaveText('+ added');
+  await expect(znode(page, 'gone').getByTestId('mark')).toHaveText('added');
   await stepUntil(page, 'deleted /gone, which held “soon”');
-  await expect(node(page, 'gone').getByTestId('mark')).toHaveText('− removed');
+  await expect(znode(page, 'gone').getByTestId('mark')).toHaveText('removed');
   await expect(page.getByTestId('node-gone')).toBeVisible();
-  const end = await moment(page).innerText();
+  const end = await currentZxid(page).innerText();
   await page.getByTestId('history-scrub').press('ArrowLeft');
-  await expect(moment(page)).not.toHaveText(end);
+  await expect(currentZxid(page)).not.toHaveText(end);
   await expect(page.getByTestId('node-gone')).toHaveCount(0);
 
   // Compare that moment with the end.
   await goTo(page, zxid);
-  await page.getByTestId('history-compare').click();
+  await page.getByTestId('tab-compare').click();
   await page.getByTestId('compare-from-here').click();
   await goTo(page, end);
   await page.getByTestId('compare-to-here').click();
@@ -153,18 +158,19 @@ test('the history shows who changed a node, what it held before, and how two mom
   await expect(page.getByTestId('difference')).toContainText('green');
   await page.getByTestId('compare-path').fill('/nothing');
   await page.getByTestId('compare-run').click();
-  await expect(page.getByTestId('compare-counts')).toContainText('no node differs');
+  await expect(page.getByTestId('compare-counts')).toContainText('No differences');
   await expectNoViolations(page);
 
   // Stay at this moment, then follow new writes.
   await goTo(page, zxid);
-  const place = page.getByTestId('history-place');
+  const place = page.getByTestId('history-position');
   const before = await place.innerText();
   await write(leader, '/later', 'news');
   await expect(place).not.toHaveText(before);
-  await expect(moment(page)).toHaveText(zxid);
+  await expect(currentZxid(page)).toHaveText(zxid);
   await page.getByTestId('history-follow').click();
-  await node(page, 'later').click();
+  await page.getByTestId('tab-past-data').click();
+  await znode(page, 'later').click();
   await expect(view(page).getByTestId('node-at-data')).toHaveText('news');
   await set(leader, '/later', 'newer news');
   await expect(view(page).getByTestId('node-at-data')).toHaveText('newer news');
@@ -184,17 +190,31 @@ test('a user reaches both ends of the history, a zxid and the tree using only th
   await scrub.focus();
   await page.keyboard.press('Home');
   await expect(sentence(page)).toContainText('Before the first transaction');
-  await expect(sentence(page)).toContainText('the very first transaction of the ensemble');
+  await expect(page.getByTestId('history-range')).toContainText('the ensemble’s first transaction');
   await page.keyboard.press('End');
-  await expect(page.getByTestId('history-place')).toHaveText(/^(\d+) of \1 transactions$/);
-  await expect(scrub).toHaveAttribute('aria-valuetext', /^transaction (\d+) of \1, zxid 0x/);
-  await expect(node(page, 'a')).not.toHaveCount(0);
+  await expect(page.getByTestId('history-position')).toHaveText(/^(\d+) of \1$/);
+  await expect(scrub).toHaveAttribute('aria-valuetext', /^Transaction (\d+) of \1, zxid 0x/);
+  await expect(znode(page, 'a')).not.toHaveCount(0);
   await view(page).getByRole('tree').focus();
   await page.keyboard.press('Home');
-  await expect(page.getByTestId('story')).toContainText('Who changed /,');
+  await expect(page.getByTestId('znode-history')).toContainText(/^Changes to \/\s/);
   await page.getByTestId('history-zxid').fill('not hex');
   await page.getByTestId('history-zxid').press('Enter');
-  await expect(view(page).getByRole('alert')).toContainText('sixteen hexadecimal digits');
+  await expect(view(page).getByRole('alert')).toContainText('16 hexadecimal digits');
+});
+
+test('the History button of a znode opens its changes, and keeps it selected', async ({
+  context,
+  appUrl,
+}) => {
+  const { pages } = await openRoom(context, appUrl, 1);
+  const [page] = pages as [Page];
+  await write(page, '/first', 'x');
+  await write(page, '/second', 'y');
+  await page.getByTestId('tree').getByTestId('znode').filter({ hasText: 'first' }).click();
+  await page.getByRole('button', { name: 'History', exact: true }).click();
+  await expect(sentence(page)).toContainText('created /second');
+  await expect(page.getByTestId('znode-change')).toContainText('Created /first');
 });
 
 test('a stopped server still shows its history', async ({ context, appUrl }) => {
@@ -204,10 +224,10 @@ test('a stopped server still shows its history', async ({ context, appUrl }) => 
   await openHistory(page);
   await page.evaluate(() => globalThis.tabkeeper?.stop());
   await expect(page.getByTestId('history-stopped')).toBeVisible();
-  await expect(page.getByTestId('history-floor')).toContainText('follows no leader now');
+  await expect(page.getByTestId('history-range')).toContainText('has no leader');
   await expectNoViolations(page);
-  await page.getByTestId('history-first').click();
-  await expect(node(page, 'kept')).toHaveCount(0);
+  await page.getByTestId('history-scrub').fill('0');
+  await expect(znode(page, 'kept')).toHaveCount(0);
   await page.getByTestId('history-stopped').getByRole('button').click();
   await expect.poll(async () => (await status(page)).serving).toBe(true);
   await expect(page.getByTestId('history-stopped')).toHaveCount(0);
@@ -216,9 +236,9 @@ test('a stopped server still shows its history', async ({ context, appUrl }) => 
 test('the history reports that a server has no transactions', async ({ context, appUrl }) => {
   const page = await context.newPage();
   await page.goto(appUrl + newLink(3));
-  await page.getByRole('button', { name: 'History', exact: true }).click();
+  await clickHistory(page);
   await expect(page.getByTestId('history-empty')).toContainText('No transaction');
-  await expect(page.getByTestId('history-compare')).toBeDisabled();
+  await expect(page.getByTestId('tab-compare')).toHaveCount(0);
   await expectNoViolations(page);
 });
 
@@ -232,10 +252,10 @@ test('the history reports where a log is corrupt, and shows everything before it
   await write(page, '/hit', 'this text will not be the same');
   await page.evaluate(() => globalThis.tabkeeper?.stop());
   expect(await page.evaluate(damageLog, 'this text will not')).toBe(true);
-  await page.getByRole('button', { name: 'History', exact: true }).click();
+  await clickHistory(page);
   await expect(page.getByTestId('history-damage')).toContainText(/log\..*byte \d+/);
-  await expect(node(page, 'kept')).toHaveCount(1);
-  await expect(node(page, 'hit')).toHaveCount(0);
+  await expect(znode(page, 'kept')).toHaveCount(1);
+  await expect(znode(page, 'hit')).toHaveCount(0);
   await expectNoViolations(page);
 });
 
@@ -246,24 +266,28 @@ test('the history still begins with the first transaction after a snapshot', asy
   const { pages } = await openRoom(context, appUrl, 1);
   const [page] = pages as [Page];
   await write(page, '/old', 'x');
-  await page.getByRole('button', { name: 'Storage' }).click();
+  await page.getByTestId('tab-storage').click();
+  await page.getByTestId('storage-menu').click();
   await page.getByTestId('take-snapshot').click();
-  await expect(page.getByTestId('storage-outcome')).toContainText('is written');
+  await expect(page.getByTestId('storage-outcome')).toContainText('Wrote snapshot.');
   await openHistory(page);
-  await expect(page.getByTestId('history-floor')).toContainText('the very first transaction');
-  await page.getByTestId('history-first').click();
-  await expect(node(page, 'old')).toHaveCount(0);
+  await expect(page.getByTestId('history-range')).toContainText('the ensemble’s first transaction');
+  await page.getByTestId('history-scrub').fill('0');
+  await expect(znode(page, 'old')).toHaveCount(0);
 });
 
 for (const [size, viewport] of Object.entries({
-  desk: { width: 1360, height: 1100 },
+  desk: { width: 1366, height: 768 },
   phone: { width: 390, height: 844 },
   projector: { width: 1920, height: 1080 },
 })) {
   test(`screenshots of the history, ${size}`, async ({ context, appUrl }, testInfo) => {
     const { leader, page } = await openAtFollower(context, appUrl);
     await page.setViewportSize(viewport);
-    if (size === 'projector') await page.getByRole('button', { name: 'Projector' }).click();
+    if (size === 'projector') {
+      await page.getByRole('button', { name: 'Settings' }).click();
+      await page.getByRole('menuitemcheckbox', { name: /Projector/ }).click();
+    }
     await write(page, '/config', '');
     await write(page, '/config/color', 'blue');
     await write(leader, '/config/limits', '{"connections": 60, "rate": 10}');
@@ -274,12 +298,12 @@ for (const [size, viewport] of Object.entries({
     await remove(leader, '/workers/anna');
     await set(leader, '/config/color', 'green');
     await openHistory(page);
-    await node(page, 'config').click();
+    await znode(page, 'config').click();
     await view(page).getByRole('tree').press('ArrowRight');
-    await node(page, 'color').click();
-    await page.getByTestId('story-line').first().click();
+    await znode(page, 'color').click();
+    await page.getByTestId('znode-change').first().click();
     await expect(sentence(page)).toContainText('to “green”');
-    await page.getByTestId('history-compare').click();
+    await page.getByTestId('tab-compare').click();
     await page.getByTestId('compare-from').fill(limits);
     await page.getByTestId('compare-run').click();
     await page.locator('[data-testid="compare-row"][data-path="/config/limits"]').click();
@@ -298,7 +322,7 @@ for (const [size, viewport] of Object.entries({
     }
     if (size !== 'desk') return;
     await page.emulateMedia({ colorScheme: 'light' });
-    await page.getByTestId('history-compare').click();
+    await page.getByTestId('tab-past-data').click();
     if (writesPicture) mkdirSync(dirname(PICTURE), { recursive: true });
     const picture = await view(page).screenshot(writesPicture ? { path: PICTURE } : {});
     expect(picture.byteLength).toBeGreaterThan(10_000);

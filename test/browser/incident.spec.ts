@@ -29,17 +29,17 @@ async function drop(page: Page, incident: string): Promise<Locator> {
   await uploadFolder(page, join(INCIDENT_LOGS, incident));
   const finding = page.getByTestId('finding');
   await expect(finding).toBeVisible();
-  await expect(page.getByTestId('film')).toBeVisible();
+  await expect(page.getByTestId('stage')).toBeVisible();
   return finding;
 }
 
 async function expectAccessible(page: Page): Promise<void> {
   const { violations } = await new AxeBuilder({ page }).analyze();
   expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
-  const beyond = await page.evaluate(
+  const overflow = await page.evaluate(
     () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
   );
-  expect(beyond, 'the page fits its width').toBe(0);
+  expect(overflow, 'the page fits its width').toBe(0);
 }
 
 test('the inspector finds the cause of an incident in the logs, with the lines that show it, and none in healthy logs', async ({
@@ -54,7 +54,6 @@ test('the inspector finds the cause of an incident in the logs, with the lines t
   const cause = slowDisk.getByTestId('cause').first();
   await expect(cause).toHaveAttribute('data-kind', 'slowDisk');
   await expect(cause).toContainText('server 1');
-  await cause.getByTestId('evidence').click();
   await cause.getByTestId('clue').first().click();
   await expect(cause.getByTestId('original-lines')).toContainText('fsync-ing the write ahead log');
   await expect(page.getByTestId('line-now')).toContainText('fsync-ing the write ahead log');
@@ -69,23 +68,23 @@ test('the inspector finds the cause of an incident in the logs, with the lines t
   );
   await lab.close();
 
-  await page.getByRole('button', { name: 'Open another' }).click();
+  await page.getByTestId('close-files').click();
   await page.setViewportSize(PHONE);
   const paused = await drop(page, 'paused-process');
   await expect(paused.getByTestId('cause').first()).toHaveAttribute('data-kind', 'pause');
   const server = (sid: number): Locator => page.locator(`[data-testid=member][data-sid="${sid}"]`);
   await expect(server(3)).toHaveAttribute('data-presence', 'silent');
-  await page.getByTestId('play-cause').click();
+  await page.getByTestId('play-cause').first().click();
   await expect(server(2)).toHaveAttribute('data-state', 'LEADING');
   await expectAccessible(page);
 
-  await page.getByRole('button', { name: 'Open another' }).click();
+  await page.getByTestId('close-files').click();
   const healthy = await drop(page, 'healthy');
-  await expect(healthy.getByRole('heading')).toHaveAttribute('data-outcome', 'nothingWrong');
+  await expect(healthy).toHaveAttribute('data-outcome', 'nothingWrong');
   await expect(healthy.getByTestId('cause')).toHaveCount(0);
 
   await uploadFolder(page, DATA);
-  await page.getByTestId('look-into-data').click();
+  await page.getByTestId('open-data').click();
   await expect(page.getByTestId('inspect-verdict')).toContainText('No damage found.');
 });
 
@@ -99,21 +98,23 @@ test('a user can correct which server a log is from and its clock, and cancel a 
   const cause = finding.getByTestId('cause').first();
   await expect(cause).toContainText('server 1');
   const [log] = readdirSync(join(INCIDENT_LOGS, 'slow-disk'));
-  await page.getByLabel(`The server that ${log} is of`, { exact: true }).fill('7');
+  await page.getByLabel(`Server id of ${log}`, { exact: true }).fill('7');
   await page.keyboard.press('Tab');
   await expect(cause).toContainText('server 7');
-  const clock = page.getByLabel('Add to the clock of server 7');
+  const clock = page.getByLabel('Server 7: seconds to add to its clock');
   await clock.fill('3600');
   await page.keyboard.press('Tab');
-  await expect(page.locator('label', { has: clock })).toContainText('as you said');
+  await expect(page.getByTestId('incident-clock').filter({ has: clock })).toContainText(
+    'Set by you',
+  );
 
   const line = '2026-01-01 00:00:00,000 [myid:1] - INFO  [main:QuorumPeer@1] - LOOKING\n';
   const long = testInfo.outputPath('long.log');
   writeFileSync(long, line.repeat(3_000_000));
-  await page.getByRole('button', { name: 'Open another' }).click();
+  await page.getByTestId('close-files').click();
   await page.getByTestId('inspect-files').setInputFiles(long);
   await page.getByRole('button', { name: 'Cancel' }).click();
-  await expect(page.getByText('Reading was cancelled. Nothing of it is kept.')).toBeVisible();
+  await expect(page.getByTestId('inspect-cancelled')).toBeVisible();
 });
 
 test('unexplained warnings are listed and counted, and prevent an all-clear', async ({
@@ -138,7 +139,7 @@ test('unexplained warnings are listed and counted, and prevent an all-clear', as
     .setInputFiles({ name: 'zk1.log', mimeType: 'text/plain', buffer: Buffer.from(log) });
 
   const finding = page.getByTestId('finding');
-  await expect(finding.getByRole('heading')).toHaveAttribute('data-outcome', 'cannotTell');
+  await expect(finding).toHaveAttribute('data-outcome', 'cannotTell');
   const groups = finding.getByTestId('unexplained-group');
   await expect(groups).toContainText(['1 × ERROR', '3 × WARN']);
   await expect(groups.first()).toContainText('<b>unexpected</b> state');

@@ -9,7 +9,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from './harness/servers.ts';
 
-const CUT = 'test/golden/disk/trunc-only/before/version-2';
+const DATA_DIRECTORY = 'test/golden/disk/trunc-only/before/version-2';
 
 interface Upload {
   readonly name: string;
@@ -35,11 +35,9 @@ test('the inspector reads, verifies and steps through an Apache ZooKeeper data d
   page,
   appUrl,
 }) => {
-  await inspect(page, appUrl, filesOf(CUT));
+  await inspect(page, appUrl, filesOf(DATA_DIRECTORY));
   await expect(page.getByTestId('inspect-verdict')).toContainText('No damage found.');
-  await expect(page.getByTestId('inspect-verdict')).toContainText(
-    'digests in the transactions fit',
-  );
+  await expect(page.getByTestId('inspect-verdict')).toContainText('digests match the tree');
 
   await page.getByTestId('txn-type').selectOption('create');
   const row = page.getByTestId('txn').first();
@@ -47,30 +45,30 @@ test('the inspector reads, verifies and steps through an Apache ZooKeeper data d
   await expect(page.getByTestId('txn-detail')).toContainText('parentCVersion');
 
   const zxid = (await row.getAttribute('data-zxid')) ?? '';
-  await expect(page.getByTestId('moment')).toHaveText(zxid);
+  await expect(page.getByTestId('history-current')).toHaveText(zxid);
   await expect(page.getByTestId('node-at').getByRole('heading')).toHaveText(/^\/./);
   const treeRows = page.getByTestId('znode');
   const after = await treeRows.count();
-  await page.getByTestId('scrub').fill('0');
-  await expect(page.getByTestId('moment')).not.toHaveText(zxid);
+  await page.getByTestId('history-scrub').fill('0');
+  await expect(page.getByTestId('history-current')).not.toHaveText(zxid);
   await expect.poll(() => treeRows.count()).toBeLessThan(after);
 });
 
-test('the inspector shows who created a node, and what differs between two zxids', async ({
+test('the inspector shows who created a znode, and what differs between two zxids', async ({
   page,
   appUrl,
 }) => {
-  await inspect(page, appUrl, filesOf(CUT));
+  await inspect(page, appUrl, filesOf(DATA_DIRECTORY));
   await page.getByTestId('txn-type').selectOption('create');
   await page.getByTestId('txn').first().click();
-  const made = await page.getByTestId('moment').innerText();
-  const line = page.getByTestId('story-line').last();
-  await expect(line).toContainText('created /');
-  await expect(line).toContainText(/by session 0x[0-9a-f]+, begun at server \d+/);
-  await page.getByTestId('scrub').fill('0');
-  await expect(page.getByTestId('moment')).not.toHaveText(made);
+  const createdAt = await page.getByTestId('history-current').innerText();
+  const line = page.getByTestId('znode-change').last();
+  await expect(line).toContainText('Created /');
+  await expect(line).toContainText(/session 0x[0-9a-f]+, opened on server \d+/);
+  await page.getByTestId('history-scrub').fill('0');
+  await expect(page.getByTestId('history-current')).not.toHaveText(createdAt);
 
-  await page.getByTestId('inspect-compare').click();
+  await page.getByTestId('tab-compare').click();
   await page.getByTestId('compare-from-here').click();
   await page.getByTestId('compare-run').click();
   await expect(page.getByTestId('compare-row').first()).toHaveAttribute('data-kind', 'created');
@@ -81,7 +79,7 @@ test('the inspector shows who created a node, and what differs between two zxids
 test('the inspector asks which server to open when a zip has two', async ({ page, appUrl }) => {
   const entries = Object.fromEntries(
     ['server.1', 'server.2'].flatMap((server) =>
-      filesOf(CUT).map(({ name, buffer }) => [
+      filesOf(DATA_DIRECTORY).map(({ name, buffer }) => [
         `${server}/version-2/${name}`,
         new Uint8Array(buffer),
       ]),
@@ -93,7 +91,7 @@ test('the inspector asks which server to open when a zip has two', async ({ page
 });
 
 test('the inspector reports which byte is corrupt', async ({ page, appUrl }) => {
-  const files = filesOf(CUT).map((file) => {
+  const files = filesOf(DATA_DIRECTORY).map((file) => {
     if (!file.name.startsWith('log.')) return file;
     const buffer = Buffer.from(file.buffer);
     buffer[60] = (buffer[60] ?? 0) ^ 1;
@@ -123,4 +121,31 @@ test('the inspector refuses a zip that would unpack to more than a tab can hold'
   await expect(page.getByTestId('inspect-problem')).toContainText(
     'bomb.zip cannot be unpacked. “version-2/log.100000001” would unpack to 2147483647 bytes',
   );
+});
+
+test('the samples open without any files, and are labelled as simulated', async ({
+  page,
+  appUrl,
+}) => {
+  await page.goto(`${appUrl}inspect`);
+  await page.getByTestId('sample-incident').click();
+  await expect(page.getByTestId('cause').getByRole('heading').first()).toHaveText(
+    /^Server 3 was paused/,
+  );
+  await expect(page.getByTestId('sample-note')).toContainText('simulation');
+
+  // The user's own files replace a sample instead of joining it.
+  await page.getByTestId('inspect-files').setInputFiles([...filesOf(DATA_DIRECTORY)]);
+  await expect(page.getByTestId('inspect-verdict')).toBeVisible();
+  await expect(page.getByTestId('sample-note')).toHaveCount(0);
+
+  await page.getByTestId('close-files').click();
+  await page.getByTestId('sample-directory').click();
+  await expect(page.getByTestId('sample-note')).toContainText('simulation');
+  await expect(page.getByTestId('node-at-data')).toContainText('poolSize=0');
+  await page.getByTestId('znode-change').nth(1).click();
+  await expect(page.getByTestId('node-at-data')).toContainText('poolSize=20');
+  const zxid = await page.getByTestId('history-current').innerText();
+  const selected = page.getByTestId('txn').and(page.locator('[aria-selected=true]'));
+  await expect(selected).toHaveAttribute('data-zxid', zxid.trim());
 });

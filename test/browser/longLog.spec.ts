@@ -28,12 +28,12 @@ async function drop(page: Page, buffer: Buffer): Promise<void> {
   await page.getByTestId('inspect-files').setInputFiles([file]);
 }
 
-const isUnderWay = (page: Page) =>
+const expectProgress = (page: Page) =>
   expect
     .poll(() => page.getByRole('progressbar').evaluate((bar: HTMLProgressElement) => bar.value))
     .toBeGreaterThan(0);
 
-test('the inspector reads a log of 100,000 transactions, steps through it and compares moments', async ({
+test('the inspector reads a log of 100,000 transactions, steps through it and compares zxids', async ({
   page,
   appUrl,
 }) => {
@@ -45,39 +45,39 @@ test('the inspector reads a log of 100,000 transactions, steps through it and co
     timeout: READ_WITHIN_MS,
   });
   await expect(page.getByTestId('txn-count')).toHaveText('100,000 of 100,000');
-  await expect(page.getByTestId('moment')).toHaveText(zxidText(TXN_COUNT));
+  await expect(page.getByTestId('history-current')).toHaveText(zxidText(TXN_COUNT));
 
   // Jump to the middle, then step each way.
-  const moment = page.getByTestId('moment');
-  await page.getByTestId('scrub').fill('50001');
+  const moment = page.getByTestId('history-current');
+  await page.getByTestId('history-scrub').fill('50001');
   await expect(moment).toHaveText(zxidText(50_001));
-  await expect(page.getByTestId('moment-sentence')).toContainText(
+  await expect(page.getByTestId('txn-sentence')).toContainText(
     'changed /all/n024999 from “blue” to “green” (version 0 → 1)',
   );
   await expect(page.getByTestId('node-at-data')).toHaveText('green');
-  await page.getByTestId('scrub-back').click();
+  await page.getByTestId('history-back').click();
   await expect(moment).toHaveText(zxidText(50_000));
-  await expect(page.getByTestId('moment-sentence')).toContainText('created /all/n024999');
+  await expect(page.getByTestId('txn-sentence')).toContainText('created /all/n024999');
   await expect(page.getByTestId('node-at-data')).toHaveText('blue');
-  await page.getByTestId('scrub-back').press('Enter');
-  await page.getByTestId('scrub').press('Home');
-  await expect(page.getByTestId('moment-sentence')).toHaveText('Before the first transaction.');
+  await page.getByTestId('history-back').press('Enter');
+  await page.getByTestId('history-scrub').press('Home');
+  await expect(page.getByTestId('txn-sentence')).toHaveText('Before the first transaction.');
 
   // The history of one node, then the differences over the whole log.
   await page.getByTestId('txn-filter').fill('n024999');
   await expect(page.getByTestId('txn-count')).toHaveText('2 of 100,000');
   await page.getByTestId('txn').first().click();
   await expect(moment).toHaveText(zxidText(50_000));
-  await expect(page.getByTestId('story-line')).toHaveCount(2);
-  await page.getByTestId('inspect-compare').click();
+  await expect(page.getByTestId('znode-change')).toHaveCount(2);
+  await page.getByTestId('tab-compare').click();
   await page.getByTestId('compare-from').fill(zxidText(1));
   await page.getByTestId('compare-to').fill(zxidText(TXN_COUNT));
   await page.getByTestId('compare-run').click();
   await expect(page.getByTestId('compare-counts')).toContainText('99,999 transactions');
-  await expect(page.getByTestId('compare-counts')).toContainText('+ 50,000 created');
+  await expect(page.getByTestId('compare-counts')).toContainText('50,000 created');
   await page.getByTestId('compare-path').fill('n02499');
   await page.getByTestId('compare-run').click();
-  await expect(page.getByTestId('compare-counts')).toContainText('+ 10 created');
+  await expect(page.getByTestId('compare-counts')).toContainText('10 created');
 });
 
 test('the inspector shows its progress while it reads a long log, and can be stopped', async ({
@@ -89,7 +89,7 @@ test('the inspector shows its progress while it reads a long log, and can be sto
   await holdAnswers(page, 'inspectWorker', 1);
   await drop(page, logOf(Array.from({ length: 2_000 }, (_, index) => create(`/n${index}`))));
   await expect(page.getByTestId('work')).toContainText('Checking every transaction');
-  await isUnderWay(page);
+  await expectProgress(page);
   await page.getByRole('button', { name: 'Cancel' }).click();
   await expect(page.getByTestId('inspect-cancelled')).toBeVisible();
   await expect(page.getByTestId('work')).toHaveCount(0);
@@ -106,13 +106,13 @@ test('the inspector reports data that is too long to compare in full, and whethe
   const long = 'the same line\n'.repeat(6_000);
   await page.goto(`${appUrl}inspect`);
   await drop(page, logOf([create('/long', long), set('/long', `${long}and one more`, 1)]));
-  await page.getByTestId('inspect-compare').click();
+  await page.getByTestId('tab-compare').click();
   await page.getByTestId('compare-from').fill(zxidText(1));
   await page.getByTestId('compare-to').fill(zxidText(2));
   await page.getByTestId('compare-run').click();
   await page.getByTestId('compare-row').click();
   await expect(page.getByTestId('compared-bytes')).toContainText('Only the first 64.0 KiB');
-  await expect(page.getByTestId('compared-bytes')).toContainText('What comes behind differs too.');
+  await expect(page.getByTestId('compared-bytes')).toContainText('The rest differs.');
 });
 
 test('a user can cancel reading a room’s history of thousands of transactions, reload it and step through it', async ({
@@ -134,18 +134,19 @@ test('a user can cancel reading a room’s history of thousands of transactions,
   }, ROOM_WRITES_COUNT);
 
   await holdAnswers(page, 'historyWorker', 0);
-  await page.getByRole('button', { name: 'History', exact: true }).click();
+  await page.getByTestId('tab-storage').click();
+  await page.getByTestId('open-history').click();
   await expect(page.getByTestId('work')).toContainText('Reading the log');
-  await isUnderWay(page);
+  await expectProgress(page);
   await page.getByTestId('work').getByRole('button', { name: 'Cancel' }).click();
   await expect(page.getByTestId('history-cancelled')).toBeVisible();
   await stopHolding(page);
-  await page.getByRole('button', { name: 'Read it again' }).click();
+  await page.getByRole('button', { name: 'Try again' }).click();
 
-  await expect(page.getByTestId('history-place')).toHaveText(/^3,0\d\d of 3,0\d\d transactions$/);
+  await expect(page.getByTestId('history-position')).toHaveText(/^3,0\d\d of 3,0\d\d$/);
   await page.getByTestId('history-scrub').fill('1500');
-  await expect(page.getByTestId('history-place')).toHaveText(/^1,500 of /);
-  await expect(page.getByTestId('tale-sentence')).toContainText('created /all/n');
+  await expect(page.getByTestId('history-position')).toHaveText(/^1,500 of /);
+  await expect(page.getByTestId('txn-sentence')).toContainText('created /all/n');
   await page.getByTestId('history-back').click();
-  await expect(page.getByTestId('history-place')).toHaveText(/^1,499 of /);
+  await expect(page.getByTestId('history-position')).toHaveText(/^1,499 of /);
 });

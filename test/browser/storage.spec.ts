@@ -28,8 +28,13 @@ const upload = (name: string, bytes: Uint8Array): Upload => ({
 
 async function openStorage(page: Page): Promise<void> {
   await page.bringToFront();
-  await page.getByRole('button', { name: 'Storage' }).click();
+  await page.getByTestId('tab-storage').click();
   await expect(page.getByTestId('stored-file').first()).toBeVisible();
+}
+
+async function selectAction(page: Page, testid: string): Promise<void> {
+  await page.getByTestId('storage-menu').click();
+  await page.getByTestId(testid).click();
 }
 
 async function downloadZip(page: Page): Promise<Uint8Array> {
@@ -37,19 +42,20 @@ async function downloadZip(page: Page): Promise<Uint8Array> {
   await page.getByTestId('download-zip').click();
   const download = await downloading;
   expect(download.suggestedFilename()).toMatch(/^server-\d+-0x[0-9a-f]+\.zip$/);
-  await expect(page.getByTestId('storage-outcome')).toContainText('a dataDir of Apache ZooKeeper');
+  await expect(page.getByTestId('storage-outcome')).toContainText('a dataDir for Apache ZooKeeper');
   return new Uint8Array(readFileSync(await download.path()));
 }
 
 async function planRestore(page: Page, file: Upload | string): Promise<void> {
-  await page.getByTestId('restore').click();
+  await selectAction(page, 'restore');
   await page.getByTestId('restore-files').setInputFiles(file);
 }
 
 /** Confirms the restore plan and waits until the server is serving again. */
 async function confirmRestore(page: Page): Promise<void> {
   await page.getByTestId('restore-apply').click();
-  await expect(page.getByTestId('storage-outcome')).toContainText('The directory is restored');
+  await expect(page.getByRole('dialog')).toHaveCount(0);
+  await expect(page.getByTestId('storage-outcome')).toContainText('Restored the data directory');
   await serving(page);
 }
 
@@ -74,7 +80,7 @@ test('the storage view lists this server’s files, and adds a new snapshot', as
   const files = page.getByTestId('stored-file');
   // The log's first transaction depends on when this server joined the quorum.
   await expect(files.filter({ hasText: /log\.[0-9a-f]{9}/ }).first()).toContainText(
-    /transactions? from 0x[0-9a-f]{9} on/,
+    /Transactions starting at 0x[0-9a-f]{9}/,
   );
   await expect(files.filter({ hasText: 'currentEpoch' })).toContainText(/[1-9]/);
   await expect(files.filter({ hasText: 'acceptedEpoch' })).toContainText(/[1-9]/);
@@ -82,10 +88,8 @@ test('the storage view lists this server’s files, and adds a new snapshot', as
   const before = await snapshots.count();
   expect(before).toBeGreaterThan(0);
 
-  await page.getByTestId('take-snapshot').click();
-  await expect(page.getByTestId('storage-outcome')).toContainText(
-    /snapshot\.[0-9a-f]{9} is written/,
-  );
+  await selectAction(page, 'take-snapshot');
+  await expect(page.getByTestId('storage-outcome')).toContainText(/Wrote snapshot\.[0-9a-f]{9}/);
   await expect(snapshots).toHaveCount(before + 1);
   await expectNoViolations(page, '[data-testid="storage-view"]');
 });
@@ -113,14 +117,14 @@ test('the downloaded zip is a complete data directory, and restoring it brings b
   await planRestore(page, upload('home.zip', archive));
   // The page learns of a new zxid a moment after the write.
   const loss = `to ${inspection.report.lastZxid}: every write since is lost.`;
-  await expect(page.getByTestId('restore-meaning')).toContainText(loss);
-  await expectNoViolations(page, 'dialog[open]');
+  await expect(page.getByTestId('restore-effect')).toContainText(loss);
+  await expectNoViolations(page, '[role=dialog]');
   await confirmRestore(page);
   expect(await read(page, '/kept')).toBe('yes');
   expect(await read(page, '/later')).toBeNull();
 
   await page.getByTestId('undo-restore').click();
-  await expect(page.getByRole('dialog')).toContainText('Put the replaced files back');
+  await expect(page.getByRole('dialog')).toContainText('Undo the restore');
   await confirmRestore(page);
   expect(await read(page, '/later')).toBe('lost');
 });
@@ -136,10 +140,10 @@ test('the page says that the leader will undo a restore in an ensemble, and the 
   const archive = await downloadZip(page);
   await write(page, '/after', 'y');
   await planRestore(page, upload('old.zip', archive));
-  const meaning = page.getByTestId('restore-meaning');
-  await expect(meaning).toHaveAttribute('data-kind', 'undone');
-  await expect(meaning).toContainText('the leader brings it to its own');
-  await expect(meaning).toContainText('To take the whole ensemble back');
+  const effect = page.getByTestId('restore-effect');
+  await expect(effect).toHaveAttribute('data-kind', 'overwritten');
+  await expect(effect).toContainText('The leader will bring this server up to date');
+  await expect(effect).toContainText('To roll back the whole ensemble');
   await confirmRestore(page);
   await expect.poll(() => read(page, '/after')).toBe('y');
 });
@@ -157,7 +161,7 @@ test('a user can leave a restored server stopped, and start it manually', async 
   await page.getByTestId('restore-start').uncheck();
   await page.getByTestId('restore-apply').click();
   await expect(page.getByTestId('storage-outcome')).toContainText(
-    'left stopped until you start it',
+    'stays stopped until you start it',
   );
   await page.getByTestId('start-server').click();
   await serving(page);
@@ -190,8 +194,8 @@ test('the storage view restores everything that the inspector opens, such as nes
   const [page] = pages as [Page];
   await write(page, '/kept', 'yes');
   await openStorage(page);
-  await page.getByTestId('take-snapshot').click();
-  await expect(page.getByTestId('storage-outcome')).toContainText('is written');
+  await selectAction(page, 'take-snapshot');
+  await expect(page.getByTestId('storage-outcome')).toContainText('Wrote snapshot.');
   const packed = [...unzip(await downloadZip(page))].map(({ path, bytes }) =>
     path.includes('snapshot.') ? [`${path}.gz`, gzipSync(bytes)] : [path, bytes],
   );
@@ -232,7 +236,7 @@ test('the storage view rejects corrupt, malicious and unrelated files with a mes
   await expect(page.getByTestId('restore-problem')).toContainText('It is not a zip archive');
   await chooser.setInputFiles(upload('other.zip', zipSync({ 'a.txt': new Uint8Array(4) })));
   await expect(page.getByTestId('restore-problem')).toContainText('no log.* and no snapshot.*');
-  await page.getByRole('button', { name: 'Close' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
   expect(await read(page, '/kept')).toBe('yes');
 });
 
@@ -243,7 +247,9 @@ test('a server without a quorum says why it takes no snapshot', async ({ context
   await second.close({ runBeforeUnload: true });
   await third.close({ runBeforeUnload: true });
   await expect.poll(async () => (await status(page)).serving).toBe(false);
+  await page.getByTestId('storage-menu').click();
   await expect(page.getByTestId('take-snapshot')).toBeDisabled();
+  await page.keyboard.press('Escape');
   // Its files can still be downloaded.
   expect([...unzip(await downloadZip(page))].length).toBeGreaterThan(3);
 });
@@ -258,11 +264,11 @@ for (const [size, viewport] of Object.entries({
     await page.setViewportSize(viewport);
     for (let index = 0; index < 30; index++) await write(page, `/n${index}`, 'x'.repeat(200));
     await openStorage(page);
-    await page.getByTestId('take-snapshot').click();
-    await expect(page.getByTestId('storage-outcome')).toContainText('is written');
+    await selectAction(page, 'take-snapshot');
+    await expect(page.getByTestId('storage-outcome')).toContainText('Wrote snapshot.');
     const archive = await downloadZip(page);
     await planRestore(page, upload('home.zip', archive));
-    await expect(page.getByTestId('restore-meaning')).toBeVisible();
+    await expect(page.getByTestId('restore-effect')).toBeVisible();
     for (const colorScheme of ['light', 'dark'] as const) {
       await page.emulateMedia({ colorScheme });
       const dialog = await page.screenshot({
@@ -270,7 +276,7 @@ for (const [size, viewport] of Object.entries({
       });
       expect(dialog.byteLength).toBeGreaterThan(10_000);
     }
-    await page.getByRole('button', { name: 'Close' }).click();
+    await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
     for (const colorScheme of ['light', 'dark'] as const) {
       await page.emulateMedia({ colorScheme });
       const view = await page

@@ -5,7 +5,7 @@
 
 import { expect, onTestFinished, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import { InspectState } from '../../src/ui/inspect/inspectState.svelte.ts';
+import { DirectoryState } from '../../src/ui/inspect/directoryState.svelte.ts';
 import TxnTable from '../../src/ui/inspect/TxnTable.svelte';
 import log from '../golden/tree/log.100000001?url';
 import { show } from './harness/shown.svelte.ts';
@@ -14,26 +14,26 @@ const rows = (): HTMLElement[] => [...document.querySelectorAll<HTMLElement>('[d
 const table = (): HTMLElement => page.getByTestId('txns').element() as HTMLElement;
 const count = page.getByTestId('txn-count');
 
-function inspector(): InspectState {
-  const inspect = new InspectState(
+function newDirectory(): DirectoryState {
+  const directory = new DirectoryState(
     () =>
       new Worker(new URL('../../src/ui/inspect/inspectWorker.ts', import.meta.url), {
         type: 'module',
       }),
   );
-  onTestFinished(() => inspect.close());
-  return inspect;
+  onTestFinished(() => directory.close());
+  return directory;
 }
 
 async function showLog() {
   const bytes = new Uint8Array(await (await fetch(log)).arrayBuffer());
-  const inspect = inspector();
-  await inspect.read(Promise.resolve([{ path: 'log.100000001', bytes }]));
-  const { phase } = inspect;
+  const directory = newDirectory();
+  await directory.read(Promise.resolve([{ path: 'log.100000001', bytes }]));
+  const { phase } = directory;
   if (phase.kind !== 'open') throw new Error(JSON.stringify(phase));
-  show(TxnTable, { inspect, report: phase.report });
+  show(TxnTable, { directory, report: phase.report });
   await expect.poll(() => rows().length).toBeGreaterThan(0);
-  return { inspect, total: phase.report.txnCount, types: phase.report.types };
+  return { directory, total: phase.report.txnCount, types: phase.report.types };
 }
 
 test('the table counts the transactions, and renders only the visible rows', async () => {
@@ -60,11 +60,11 @@ test('the table filters transactions by type and by text', async () => {
 });
 
 test('the arrow keys move through the table, and the page shows the selected row', async () => {
-  const { inspect } = await showLog();
+  const { directory } = await showLog();
   table().focus();
   const press = async (key: string, index: number): Promise<void> => {
     await userEvent.keyboard(`{${key}}`);
-    await expect.poll(() => inspect.detail?.row.index).toBe(index);
+    await expect.poll(() => directory.detail?.row.index).toBe(index);
     await expect.poll(() => table().getAttribute('aria-activedescendant')).toBe(`txn:${index}`);
   };
   await press('ArrowDown', 0);
@@ -74,11 +74,11 @@ test('the arrow keys move through the table, and the page shows the selected row
 });
 
 test('the keyboard continues from the selected row, even out of view, and reaches both ends', async () => {
-  const { inspect, total } = await showLog();
+  const { directory, total } = await showLog();
   table().focus();
   const press = async (key: string, index: number): Promise<void> => {
     await userEvent.keyboard(`{${key}}`);
-    await expect.poll(() => inspect.detail?.row.index).toBe(index);
+    await expect.poll(() => directory.detail?.row.index).toBe(index);
   };
   await press('End', total - 1);
   await expect.poll(() => rows().at(-1)?.getAttribute('aria-selected')).toBe('true');
@@ -90,21 +90,21 @@ test('the keyboard continues from the selected row, even out of view, and reache
   await press('Home', 0);
   await expect.poll(() => rows()[0]?.getAttribute('aria-selected')).toBe('true');
   await userEvent.keyboard('{PageDown}');
-  await expect.poll(() => inspect.detail?.row.index).toBeGreaterThan(5);
+  await expect.poll(() => directory.detail?.row.index).toBeGreaterThan(5);
 });
 
 test('the keyboard works after a click, even when the clicked row is scrolled out of view', async () => {
-  const { inspect, total } = await showLog();
+  const { directory, total } = await showLog();
   await page.getByTestId('txn').nth(1).click();
   expect(document.activeElement).toBe(table());
   await userEvent.keyboard('{End}');
-  await expect.poll(() => inspect.detail?.row.index).toBe(total - 1);
+  await expect.poll(() => directory.detail?.row.index).toBe(total - 1);
   await userEvent.keyboard('{ArrowUp}');
-  await expect.poll(() => inspect.detail?.row.index).toBe(total - 2);
+  await expect.poll(() => directory.detail?.row.index).toBe(total - 2);
 });
 
 test('the inspector reports a file that the browser cannot read', async () => {
-  const inspect = inspector();
-  await inspect.read(Promise.reject(new DOMException('The file could not be read.')));
-  expect(inspect.phase).toEqual({ kind: 'failed', reason: 'The file could not be read.' });
+  const directory = newDirectory();
+  await directory.read(Promise.reject(new DOMException('The file could not be read.')));
+  expect(directory.phase).toEqual({ kind: 'failed', reason: 'The file could not be read.' });
 });

@@ -1,5 +1,8 @@
-<!-- Tells with one phone whether this network lets browsers meet, and what helps if it does not. -->
+<!-- Uses one phone to test whether browsers can connect on this network, and says what to do if they cannot. -->
 <script lang="ts">
+  import CircleCheck from '@lucide/svelte/icons/circle-check';
+  import CircleX from '@lucide/svelte/icons/circle-x';
+  import Smartphone from '@lucide/svelte/icons/smartphone';
   import { renderSVG } from 'uqr';
   import {
     type ConnectivityState,
@@ -9,111 +12,161 @@
   import { fromBase64Url, toBase64Url } from '../../room/membership/encoding.ts';
   import { trimPastedLink } from '../../room/membership/pastedLink.ts';
   import { SECRET_BYTES } from '../../room/membership/roomLink.ts';
-  import { pageUrl } from '../util/pageUrl.ts';
+  import AppShell from '../shell/AppShell.svelte';
+  import { FRONT_URL, NEW_ROOM_HASH, pageUrl } from '../util/pageUrl.ts';
 
-  /** The phone has the key from the link; this page makes one. */
-  const given = fromBase64Url(trimPastedLink(location.hash.slice(1)));
-  const isPhone = given?.length === SECRET_BYTES;
-  const key = isPhone ? given : crypto.getRandomValues(new Uint8Array(SECRET_BYTES));
+  // The first page generates a key, and the phone reads it from the link.
+  const keyInUrl = fromBase64Url(trimPastedLink(location.hash.slice(1)));
+  const isPhone = keyInUrl?.length === SECRET_BYTES;
+  const key = isPhone ? keyInUrl : crypto.getRandomValues(new Uint8Array(SECRET_BYTES));
   const link = `${location.origin}${location.pathname}#${toBase64Url(key)}`;
-  const isOnlyHere = ['localhost', '127.0.0.1', '[::1]'].includes(location.hostname);
+  const isLoopback = ['localhost', '127.0.0.1', '[::1]'].includes(location.hostname);
 
-  let meeting: ConnectivityState = $state('alone');
+  const ICONS = { waiting: Smartphone, success: CircleCheck, failure: CircleX };
+  const RESULTS: Readonly<Record<ConnectivityState, readonly [keyof typeof ICONS, string]>> = {
+    alone: ['waiting', isPhone ? 'Looking for the other device…' : 'Waiting for the phone…'],
+    trying: ['waiting', 'Found the other device. Trying a direct connection…'],
+    direct: ['success', 'Yes. Browsers connect directly.'],
+    relayed: ['success', 'Yes, through the room server.'],
+    noServer: ['failure', 'No. This page cannot reach the room server.'],
+    noWebRtc: ['failure', 'No. This browser has no WebRTC.'],
+    otherWithout: ['failure', 'No. The other browser has no WebRTC.'],
+  };
+
+  let connectivity: ConnectivityState = $state('alone');
+  const [tone, answer] = $derived(RESULTS[connectivity]);
+  const Icon = $derived(ICONS[tone]);
 
   $effect(() => {
     const url = deriveSignallingUrl(location);
-    return url === null ? undefined : startConnectivityCheck(url, key, (now) => (meeting = now));
+    if (url === null) return undefined;
+    return startConnectivityCheck(url, key, (next) => (connectivity = next));
   });
-
-  const ANSWERS: Readonly<Record<ConnectivityState, string>> = {
-    alone: isPhone ? 'Looking for the other page …' : 'Waiting for the phone …',
-    noServer: 'This page does not reach the room server.',
-    trying: 'They have found each other. Trying a direct link …',
-    direct: 'Yes. Browsers link directly here.',
-    relayed: 'Yes, through the room server. This network keeps devices apart, or is slow.',
-    noWebRtc: 'No. This browser has no WebRTC.',
-    otherWithout: 'No. The other browser has no WebRTC.',
-  };
 </script>
 
-{#snippet withoutServer()}
+{#snippet alternatives()}
   <ul data-testid="remedies">
-    <li>a phone’s hotspot, for you and a few others</li>
-    <li>several tabs of one browser: they need no network</li>
-    <li>the <a href={pageUrl('lab')}>lab</a>, which simulates all servers in one page</li>
+    <li>Use a phone’s hotspot, which is enough for a few people.</li>
+    <li>Use several tabs of one browser, which need no network.</li>
+    <li>Use the <a href={pageUrl('lab')}>lab</a>, which simulates all servers in one page.</li>
   </ul>
 {/snippet}
 
-<main>
-  <h1>Will it work here?</h1>
-  <p class="answer" role="status" data-testid="answer" data-meeting={meeting}>{ANSWERS[meeting]}</p>
-  {#if meeting === 'relayed'}
-    <p>
-      Rooms work, and the server passes on what the tabs send each other. For a full hall, a TURN
-      server or a hotspot takes that load off it.
-    </p>
-  {/if}
-  {#if meeting === 'direct' || meeting === 'relayed'}
-    <p>
-      {#if isPhone}
-        You can close this page.
-      {:else}
-        <a href="./">Open a room</a>, and invite the others.
+<AppShell page={null}>
+  <div class="page stack">
+    <h1>Will a room work on this network?</h1>
+    <div class="card stack">
+      <p class="answer {tone}" role="status" data-testid="answer" data-state={connectivity}>
+        <Icon />{answer}
+      </p>
+      {#if tone === 'success'}
+        {#if connectivity === 'relayed'}
+          <p>
+            This network isolates devices or is slow, so the room server relays their traffic. For a
+            large audience, a TURN server or a hotspot takes that load off it.
+          </p>
+        {/if}
+        {#if isPhone}
+          <p class="muted">You can close this page.</p>
+        {:else}
+          <p><a class="button primary" href={FRONT_URL + NEW_ROOM_HASH}>Open a room</a></p>
+        {/if}
+      {:else if connectivity === 'noServer'}
+        <p>
+          The room server has stopped, or something blocks WebSockets. Restart it, or try another
+          network. If neither helps:
+        </p>
+        {@render alternatives()}
+      {:else if tone === 'failure'}
+        <p>
+          Without WebRTC, a browser can join an audience but cannot run a server. Privacy settings
+          and extensions can turn it off. Turn it back on, or use another browser.
+        </p>
+      {:else if !isPhone && connectivity === 'alone'}
+        {#if isLoopback}
+          <p>
+            <b>A phone cannot open this address.</b> Start Tabkeeper with
+            <code translate="no">npm start -- --host</code>, and open this page at the network
+            address that it prints.
+          </p>
+        {:else}
+          <p>Scan this code with a phone on the network that your audience will use.</p>
+          <div class="qr" role="img" aria-label="QR code of the link below">
+            <!-- eslint-disable-next-line svelte/no-at-html-tags -- the QR library's SVG of our own link -->
+            {@html renderSVG(link, { border: 2 })}
+          </div>
+          <a class="url mono" href={link} translate="no">{link}</a>
+          <details>
+            <summary>The page does not load on the phone within ten seconds</summary>
+            <p>
+              This network keeps other devices from reaching your computer. If the phone can open
+              other sites, run the room server on the internet. Otherwise:
+            </p>
+            {@render alternatives()}
+          </details>
+        {/if}
       {/if}
-    </p>
-  {:else if !isPhone && meeting === 'alone'}
-    {#if isOnlyHere}
-      <p>
-        <strong>A phone cannot open this address.</strong> Start Tabkeeper with
-        <code>npm start -- --host</code>, and open this page at the network address that it prints.
-      </p>
-    {:else}
-      <p>Scan this with a phone in the network that your audience will use.</p>
-      <div class="picture" role="img" aria-label="QR code of this check">
-        <!-- eslint-disable-next-line svelte/no-at-html-tags -- the QR library's own SVG of our own link -->
-        {@html renderSVG(link, { border: 2 })}
-      </div>
-      <p><a href={link}>{link}</a></p>
-      <h2>The phone’s page does not load within ten seconds?</h2>
-      <p>
-        Then this network keeps devices from your machine. If the phone can open other web pages, a
-        room server on the internet helps. If not, one of these does:
-      </p>
-      {@render withoutServer()}
-    {/if}
-  {:else if meeting === 'noWebRtc' || meeting === 'otherWithout'}
-    <p>
-      Its tabs can belong to an audience, but they cannot be servers. Some privacy settings and
-      extensions turn WebRTC off: turn it on, or use another browser.
-    </p>
-  {:else if meeting === 'noServer'}
-    <p>
-      It has stopped, or something on the way lets no WebSockets through. Start it again, or try
-      another network. If neither helps, one of these does:
-    </p>
-    {@render withoutServer()}
-  {/if}
-</main>
+    </div>
+  </div>
+</AppShell>
 
 <style>
-  main {
-    display: grid;
-    gap: var(--space-4);
-    max-width: 42rem;
-    margin: 0 auto;
-    padding: var(--space-6) var(--space-4);
+  .page {
+    gap: var(--space-6);
+    width: min(38rem, 100%);
+    margin-inline: auto;
+    padding: clamp(1.5rem, 8vh, 4rem) var(--space-4);
+    font-size: var(--text-prose);
+  }
+
+  h1 {
+    font-size: 1.75rem;
+    font-weight: 750;
+    line-height: 1.2;
+    letter-spacing: -0.025em;
+    text-align: center;
+  }
+
+  .card {
+    padding: var(--space-6);
   }
 
   .answer {
-    font-size: var(--text-xl);
-    font-weight: 700;
+    display: flex;
+    gap: var(--space-2);
+    align-items: center;
+    font-size: var(--text-lg);
+    font-weight: 650;
   }
 
-  .picture {
-    width: min(18rem, 100%);
+  .success {
+    color: var(--follower);
   }
 
-  a {
+  .failure {
+    color: var(--danger);
+  }
+
+  .qr {
+    justify-self: center;
+    width: min(15rem, 100%);
+    overflow: hidden;
+    border-radius: var(--radius);
+    line-height: 0;
+  }
+
+  .url {
+    font-size: var(--text-sm);
+    text-align: center;
     overflow-wrap: anywhere;
+  }
+
+  details p {
+    margin-block: var(--space-2);
+  }
+
+  ul {
+    margin: 0;
+    padding-inline-start: var(--space-6);
   }
 </style>

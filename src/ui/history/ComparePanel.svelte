@@ -1,195 +1,192 @@
-<!-- The differences between two zxids: every created, deleted or changed node, and each one before and after. -->
+<!-- Compares the tree at two zxids: lists the znodes that differ, and shows the diff of the selected one. -->
 <script lang="ts">
+  import Crosshair from '@lucide/svelte/icons/crosshair';
   import type { Remote } from 'comlink';
+  import { formatCount } from '../../inspect/data/formatCount.ts';
   import type { HistoryReport, TreeHistory } from '../../inspect/data/treeHistory.ts';
-  import ChangeDetail from './ChangeDetail.svelte';
+  import EmptyState from '../design/EmptyState.svelte';
+  import ErrorText from '../design/ErrorText.svelte';
+  import IconButton from '../design/IconButton.svelte';
   import ChangeMark from './ChangeMark.svelte';
-  import { CHANGE_SHAPES } from './changeShapes.ts';
   import { Comparison } from './comparison.svelte.ts';
-  import { floorZxid, parseZxid } from './historyText.ts';
+  import { CHANGE_LABELS, INVALID_ZXID_MESSAGE, parseZxid, startZxid } from './historyText.ts';
+  import ZnodeDiff from './ZnodeDiff.svelte';
 
   interface Props {
     history: Remote<TreeHistory>;
     report: HistoryReport;
-    /** The zxid of the shown moment, which a button copies into the form. */
-    here: string;
+    /** The zxid of the current position. */
+    zxid: string;
   }
 
-  const { history, report, here }: Props = $props();
+  const { history, report, zxid }: Props = $props();
+
+  const ENDS = [
+    { end: 'from', label: 'From', hint: 'Compare from the current transaction' },
+    { end: 'to', label: 'To', hint: 'Compare to the current transaction' },
+  ] as const;
 
   const comparison = new Comparison();
-
-  // Initial values for the user to change: from the shown moment to the end, or everything if that is the end.
-  // svelte-ignore state_referenced_locally
-  let from = $state(here === report.lastZxid ? floorZxid(report) : here);
-  // svelte-ignore state_referenced_locally
-  let to = $state(report.lastZxid ?? here);
-  let text = $state('');
-  let problem: string | null = $state(null);
+  // svelte-ignore state_referenced_locally (initial values, which the user edits)
+  const form = $state({
+    from: zxid === report.lastZxid ? startZxid(report) : zxid,
+    to: report.lastZxid ?? zxid,
+    path: '',
+  });
+  let isInvalid = $state(false);
 
   const result = $derived(comparison.result);
-
-  const countsText = $derived(
+  const counts = $derived(
     (result?.counts ?? [])
       .filter(({ count }) => count > 0)
-      .map(({ kind, count }) => {
-        const { shape, word } = CHANGE_SHAPES[kind];
-        return `${shape} ${count.toLocaleString('en')} ${word}`;
-      })
-      .join(', ') || 'no node differs',
+      .map(({ kind, count }) => `${count.toLocaleString('en')} ${CHANGE_LABELS[kind]}`),
   );
-
-  async function compare(): Promise<void> {
-    const one = parseZxid(from);
-    const other = parseZxid(to);
-    problem =
-      one === null || other === null
-        ? 'Two zxids are needed, each up to sixteen hexadecimal digits.'
-        : null;
-    if (one !== null && other !== null) await comparison.compare(history, one, other, text);
-  }
 
   function submit(event: SubmitEvent): void {
     event.preventDefault();
-    void compare();
+    const [from, to] = [parseZxid(form.from), parseZxid(form.to)];
+    isInvalid = from === null || to === null;
+    if (from !== null && to !== null) void comparison.compare(history, from, to, form.path);
   }
 </script>
 
-<section class="compare" aria-labelledby="compare" data-testid="compare">
-  <h3 id="compare">What changed between two zxids</h3>
-  {#snippet zxidField(
-    name: 'from' | 'to',
-    word: string,
-    value: string,
-    use: (zxid: string) => void,
-  )}
-    <label for="compare-{name}">{word}</label>
+<form class="row padded" onsubmit={submit}>
+  {#each ENDS as { end, label, hint } (end)}
+    <div class="end">
+      <label class="field small">
+        {label}
+        <input
+          class="mono"
+          bind:value={form[end]}
+          spellcheck="false"
+          autocomplete="off"
+          data-testid="compare-{end}"
+        />
+      </label>
+      <IconButton
+        icon={Crosshair}
+        label={hint}
+        onclick={() => (form[end] = zxid)}
+        data-testid="compare-{end}-here"
+      />
+    </div>
+  {/each}
+  <label class="field small path">
+    Path contains
     <input
-      id="compare-{name}"
       class="mono"
-      {value}
-      oninput={(event) => use(event.currentTarget.value)}
-      spellcheck="false"
-      autocomplete="off"
-      data-testid="compare-{name}"
-    />
-    <button type="button" onclick={() => use(here)} data-testid="compare-{name}-here">
-      {name === 'from' ? 'From here' : 'To here'}
-    </button>
-  {/snippet}
-  <form class="ends" onsubmit={submit}>
-    {@render zxidField('from', 'After', from, (zxid) => (from = zxid))}
-    {@render zxidField('to', 'up to', to, (zxid) => (to = zxid))}
-    <label for="compare-path">Path</label>
-    <input
-      id="compare-path"
-      class="mono"
-      bind:value={text}
-      placeholder="part of it"
+      bind:value={form.path}
       spellcheck="false"
       autocomplete="off"
       data-testid="compare-path"
     />
-    <button class="primary" data-testid="compare-run">Compare</button>
-  </form>
-  {#if problem !== null}<p class="problem" role="alert">{problem}</p>{/if}
-  <div role="status">
-    {#if result !== null}
-      <p data-testid="compare-counts">
-        After <span class="mono">{result.fromZxid}</span> up to
-        <span class="mono">{result.toZxid}</span>, {(result.to - result.from).toLocaleString('en')}
-        {result.to - result.from === 1 ? 'transaction' : 'transactions'}:
-        <strong>{countsText}</strong>
-      </p>
+  </label>
+  <button class="primary" data-testid="compare-run">Compare</button>
+</form>
+<div class="summary" role="status">
+  {#if isInvalid}
+    <ErrorText alert={false}>{INVALID_ZXID_MESSAGE}</ErrorText>
+  {:else if result !== null}
+    <p data-testid="compare-counts">
+      <b>{counts.join(', ') || 'No differences'}</b>
+      <span class="muted">
+        in {formatCount(result.to - result.from, 'transaction')} between {result.fromZxid} and {result.toZxid}
+      </span>
+    </p>
+  {/if}
+</div>
+{#if result === null}
+  <EmptyState title="What changed between two zxids?">
+    Compare them to list every znode that was created, changed or deleted.
+  </EmptyState>
+{:else if comparison.rows.length > 0}
+  <div class="result">
+    <ul aria-label="Znodes that differ">
+      {#each comparison.rows as { path, kind } (path)}
+        <li>
+          <button
+            class="pick"
+            aria-current={comparison.selected?.path === path ? 'true' : undefined}
+            onclick={() => void comparison.select(history, path)}
+            data-testid="compare-row"
+            data-path={path}
+            data-kind={kind}
+          >
+            <span class="mono" translate="no">{path}</span>
+            <ChangeMark {kind} />
+          </button>
+        </li>
+      {/each}
+      {#if result.rowCount > comparison.rows.length}
+        <li>
+          <button class="ghost small" onclick={() => void comparison.loadMore(history)}>
+            Show more ({(result.rowCount - comparison.rows.length).toLocaleString('en')})
+          </button>
+        </li>
+      {/if}
+    </ul>
+    {#if comparison.selected === null}
+      <p class="muted padded">Select a znode to see it before and after.</p>
+    {:else}
+      <ZnodeDiff diff={comparison.selected} />
     {/if}
   </div>
-  {#if comparison.rows.length > 0}
-    <div class="sides">
-      <div>
-        <ul aria-label="Nodes that differ">
-          {#each comparison.rows as row (row.path)}
-            <li>
-              <button
-                class="pick"
-                aria-current={comparison.chosen?.path === row.path ? 'true' : undefined}
-                onclick={() => void comparison.choose(history, row.path)}
-                data-testid="compare-row"
-                data-path={row.path}
-                data-kind={row.kind}
-              >
-                <ChangeMark kind={row.kind} />
-                <span class="mono path">{row.path}</span>
-                <span class="muted">{CHANGE_SHAPES[row.kind].word}</span>
-              </button>
-            </li>
-          {/each}
-        </ul>
-        {#if result !== null && result.rowCount > comparison.rows.length}
-          <button onclick={() => void comparison.more(history)}>
-            {(result.rowCount - comparison.rows.length).toLocaleString('en')} more
-          </button>
-        {/if}
-      </div>
-      {#if comparison.chosen === null}
-        <p class="muted hint">Choose a node to see it before and after.</p>
-      {:else}
-        <ChangeDetail difference={comparison.chosen} />
-      {/if}
-    </div>
-  {/if}
-</section>
+{/if}
 
 <style>
-  .compare {
-    display: grid;
-    gap: var(--space-3);
-    min-width: 0;
-    container-type: inline-size;
+  form,
+  .end {
+    display: flex;
+    align-items: end;
   }
 
-  h3 {
-    font-size: var(--text-md);
+  .end {
+    flex: 1 1 9.5rem;
   }
 
-  .ends {
-    display: grid;
-    grid-template-columns: repeat(2, auto minmax(8rem, 12rem) auto);
-    gap: var(--space-2);
-    align-items: center;
-    justify-content: start;
+  .end label,
+  .path {
+    flex: 1 1 7rem;
   }
 
-  .sides {
+  input {
+    font-size: inherit;
+  }
+
+  .summary {
+    padding: 0 var(--space-4) var(--space-3);
+  }
+
+  .result {
     display: grid;
-    grid-template-columns: minmax(0, 2fr) minmax(0, 3fr);
-    gap: var(--space-4);
+    flex: 1;
+    grid-template: minmax(0, 1fr) / minmax(0, 5fr) minmax(0, 6fr);
+    min-height: 12rem;
+    border-top: 1px solid var(--border);
   }
 
   ul {
-    max-height: 24rem;
     margin: 0;
-    padding: 0;
+    padding: var(--space-2);
     overflow: auto;
+    border-right: 1px solid var(--border);
     list-style: none;
   }
 
-  li button {
-    grid-template-columns: 1.25rem minmax(0, 1fr) auto;
+  button.pick {
+    grid-template-columns: minmax(0, 1fr) auto;
     gap: var(--space-2);
-  }
-
-  .path {
     overflow-wrap: anywhere;
   }
 
-  @container (width < 44rem) {
-    .sides {
-      grid-template-columns: minmax(0, 1fr);
+  @container (width < 32rem) {
+    .result {
+      flex: none;
+      grid-template: fit-content(12rem) auto / minmax(0, 1fr);
     }
 
-    .ends {
-      grid-template-columns: auto minmax(0, 1fr) auto;
-      justify-content: stretch;
+    ul {
+      border-right: 0;
     }
   }
 </style>

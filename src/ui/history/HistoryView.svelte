@@ -1,181 +1,206 @@
-<!-- The history in this server's log: every transaction, the tree after each, and who changed what. -->
+<!-- A running server's transaction log: the tree after any transaction, who changed what, and comparisons. -->
 <script lang="ts">
   import { onMount } from 'svelte';
   import type { Admin, Member, TabServerStatus } from '../../room/membership/admin.ts';
-  import TreeList from '../znodes/TreeList.svelte';
-  import WorkBar from '../scheduling/WorkBar.svelte';
+  import EmptyState from '../design/EmptyState.svelte';
   import ErrorText from '../design/ErrorText.svelte';
+  import FactList from '../design/FactList.svelte';
+  import Notice from '../design/Notice.svelte';
+  import TabStrip from '../design/TabStrip.svelte';
+  import WorkBar from '../scheduling/WorkBar.svelte';
   import type { SessionSource } from '../state/roomSessions.ts';
-  import { serverText } from '../state/sessionHolders.ts';
+  import { holderText, serverText } from '../state/sessionHolders.ts';
+  import { preciseTimeOfDay } from '../util/timeText.ts';
   import ComparePanel from './ComparePanel.svelte';
+  import HistoryBar from './HistoryBar.svelte';
   import { HistoryState } from './historyState.svelte.ts';
-  import { commitText, floorText } from './historyText.ts';
-  import NodeStory from './NodeStory.svelte';
-  import PastNode from './PastNode.svelte';
-  import Scrubber from './Scrubber.svelte';
-  import TalePanel from './TalePanel.svelte';
+  import { describeCommits, describeStart } from './historyText.ts';
+  import PastTreeView from './PastTreeView.svelte';
+  import TxnHeadline from './TxnHeadline.svelte';
 
   interface Props {
     server: Admin;
     status: TabServerStatus;
     members: readonly Member[];
     sessions: SessionSource;
+    /** The znode to select first. */
+    path: string | null;
   }
 
-  const { server, status, members, sessions }: Props = $props();
+  const { server, status, members, sessions, path }: Props = $props();
 
-  // The page's server never changes.
-  // svelte-ignore state_referenced_locally
-  const history = new HistoryState(
+  // svelte-ignore state_referenced_locally (the page's server never changes)
+  const log = new HistoryState(
     server,
     () => new Worker(new URL('./historyWorker.ts', import.meta.url), { type: 'module' }),
   );
-  let comparing = $state(false);
-
-  const { tree } = history;
-  const report = $derived(history.report);
-  const page = $derived(tree.page);
-  const damage = $derived((report?.findings ?? []).filter(({ weight }) => weight === 'damage'));
-  const commits = $derived(
-    report === null ? null : commitText(report.txnCount, history.committed, report.lastZxid),
-  );
+  const { history, report, committedCount } = $derived(log);
+  const page = $derived(log.tree.page);
+  const onzxid = (zxid: string): void => void log.seekZxid(zxid);
 
   onMount(() => {
-    void history.open();
-    return () => history.close();
+    if (path !== null) log.tree.pin(path);
+    void log.open();
+    return () => log.close();
   });
 </script>
 
-<section class="card" aria-labelledby="history-title" data-testid="history-view">
-  <header class="row">
-    <h2 id="history-title">History of server {status.sid}</h2>
-    {#if report !== null}
-      <button
-        aria-pressed={comparing}
-        onclick={() => (comparing = !comparing)}
-        disabled={report.txnCount === 0}
-        data-testid="history-compare"
-      >
-        Compare two zxids
-      </button>
+{#snippet start()}
+  <button class="small" onclick={() => server.directory.start()}>Start the server</button>
+{/snippet}
+
+{#snippet retry()}<button onclick={() => void log.open()}>Try again</button>{/snippet}
+
+{#snippet dataTab()}
+  {#if history !== null && report !== null}
+    <PastTreeView
+      tree={log.tree}
+      {history}
+      {report}
+      serverName={(sid) => serverText(BigInt(sid), members)}
+      {onzxid}
+    />
+  {/if}
+{/snippet}
+
+{#snippet logTab()}
+  <div class="stack padded">
+    <ol aria-label="Nearby transactions">
+      {#each page?.around ?? [] as { moment, zxid, time, sentence } (moment)}
+        <li>
+          <button
+            class="pick small"
+            aria-current={moment === page?.moment ? 'step' : undefined}
+            onclick={() => void log.seek(moment)}
+          >
+            <span class="mono" translate="no">{zxid}</span>
+            <span class="mono muted">{time === null ? '' : preciseTimeOfDay(time)}</span>
+            <span class="sentence">{sentence}</span>
+          </button>
+        </li>
+      {/each}
+    </ol>
+    {#if page?.txn}
+      {@const { type, session, cxid, file, offset, sid } = page.txn}
+      <FactList
+        facts={[
+          ['type', type],
+          ['session', session],
+          ['cxid', String(cxid)],
+          ['location', `${file}, byte ${offset}`],
+        ]}
+      />
+      {#if sid !== null}
+        <p class="muted small">
+          The session was opened on {serverText(BigInt(sid), members)}; the first byte of its id
+          says so. Status: {holderText(sessions.holderOf(BigInt(session)), members)}.
+        </p>
+      {/if}
     {/if}
-  </header>
-
-  <WorkBar work={history.work} percent />
-  {#if history.problem !== null}
-    <ErrorText testid="history-problem">{history.problem}</ErrorText>
-  {/if}
-  {#if status.stopped !== null}
-    <p class="row notice" role="status" data-testid="history-stopped">
-      <span>
-        This server has stopped: nothing is added to its history, which can still be looked at.
-      </span>
-      <button onclick={() => server.directory.start()}>Start the server</button>
-    </p>
-  {/if}
-
-  {#if report === null}
-    {#if history.cancelled}
-      <p role="status" data-testid="history-cancelled">
-        Reading was cancelled. Of a log that is not read to its end nothing is shown.
+    {#if report !== null}
+      <p class="muted small" data-testid="history-range">
+        {describeStart(report)}
+        {describeCommits(report, committedCount)}
       </p>
     {/if}
-    {#if history.work.running === null && (history.cancelled || history.problem !== null)}
-      <div class="row"><button onclick={() => void history.open()}>Read it again</button></div>
-    {/if}
-  {:else}
-    {#each damage as { file, text }, index (index)}
+  </div>
+{/snippet}
+
+{#snippet compareTab()}
+  {#if history !== null && report !== null && page !== null}
+    <ComparePanel {history} {report} zxid={page.zxid} />
+  {/if}
+{/snippet}
+
+<div class="view" data-testid="history-view">
+  <WorkBar work={log.work} percent />
+  {#if log.error !== null}<ErrorText testid="history-problem">{log.error}</ErrorText>{/if}
+  {#if status.stopped !== null}
+    <Notice actions={start} data-testid="history-stopped">This server is stopped.</Notice>
+  {/if}
+  {#each report?.findings ?? [] as { weight, file, text }, index (index)}
+    {#if weight === 'damage'}
       <ErrorText testid="history-damage" alert={false}>
-        <span class="mono">{file}</span>
+        <b class="mono" translate="no">{file}</b>
         {text}
       </ErrorText>
-    {/each}
-    {#if report.txnCount === 0}
-      <p data-testid="history-empty">
-        No transaction is in this server’s log yet. Create a node, and it will stand here.
-      </p>
     {/if}
-    <p class="muted small" data-testid="history-floor">{floorText(report)} {commits ?? ''}</p>
-    <Scrubber {history} {report} />
-    <TalePanel {history} {sessions} {members} />
-    {#if comparing && history.history !== null && page !== null}
-      <ComparePanel history={history.history} {report} here={page.zxid} />
-    {/if}
-    <div class="sides">
-      <div class="side">
-        <header class="row">
-          <h3 id="past">
-            The tree after <span class="mono" data-testid="history-moment">{page?.zxid ?? ''}</span>
-          </h3>
-          <label class="row">
-            <input
-              type="checkbox"
-              bind:checked={tree.followsChanges}
-              data-testid="follow-changes"
-            />
-            Go to what changes
-          </label>
-        </header>
-        <p class="muted small" data-testid="history-counts">
-          {(page?.nodeCount ?? 0).toLocaleString('en')} nodes besides the root.
-          {#if (page?.markCount ?? 0) > 0}
-            This transaction touched {page?.markCount.toLocaleString('en')}.
-          {/if}
-        </p>
-        <TreeList {tree} labelledby="past" />
-      </div>
-      <div class="side">
-        {#if page !== null}<PastNode {page} path={tree.selectedPath} />{/if}
-        {#if history.history !== null}
-          <NodeStory
-            history={history.history}
-            path={tree.selectedPath}
-            txnCount={report.txnCount}
-            zxid={page?.zxid ?? null}
-            serverText={(sid) => serverText(BigInt(sid), members)}
-            ongo={(wanted) => void history.goToZxid(wanted)}
-          />
+  {/each}
+
+  {#if log.wasCancelled}
+    <EmptyState title="Reading was cancelled" testid="history-cancelled" actions={retry} />
+  {:else if report === null}
+    {#if log.error !== null}<EmptyState title="The log could not be read" actions={retry} />{/if}
+  {:else if report.txnCount === 0 && report.floor.kind !== 'snapshot'}
+    <EmptyState title="No transactions yet" testid="history-empty">
+      Create a znode, and it appears here.
+    </EmptyState>
+  {:else}
+    <HistoryBar
+      {page}
+      txnCount={report.txnCount}
+      epochs={report.epochs}
+      {committedCount}
+      onseek={(position) => void log.seek(position)}
+      {onzxid}
+    >
+      <button
+        aria-pressed={log.isLive}
+        title="Move to each new transaction as it is committed"
+        onclick={() => void log.setLive(!log.isLive)}
+        data-testid="history-follow"
+      >
+        Live
+      </button>
+    </HistoryBar>
+    {#if page !== null}
+      <TxnHeadline {page}>
+        {#if committedCount !== null && page.moment > committedCount}
+          <span class="tag" data-testid="txn-uncommitted">on disk, not committed yet</span>
         {/if}
-      </div>
+      </TxnHeadline>
+    {/if}
+    <div class="panel">
+      <TabStrip
+        label="History"
+        tabs={[
+          { id: 'past-data', label: 'Data', content: dataTab },
+          { id: 'past-log', label: 'Log', content: logTab },
+          { id: 'compare', label: 'Compare', content: compareTab, isLazy: true },
+        ]}
+      />
     </div>
   {/if}
-</section>
+</div>
 
 <style>
-  section,
-  .side {
-    display: grid;
-    gap: var(--space-3);
-    align-content: start;
-    min-width: 0;
+  .view {
+    display: flex;
+    flex-direction: column;
+    gap: var(--space-2);
+    /* The dialog keeps its size while the content changes. */
+    height: clamp(26rem, 100dvh - 7.25rem, 48rem);
   }
 
-  section {
-    gap: var(--space-4);
+  .panel {
+    flex: 1;
   }
 
-  header {
-    justify-content: space-between;
+  ol {
+    margin: 0 calc(-1 * var(--space-2));
+    padding: 0;
+    list-style: none;
   }
 
-  h3 {
-    font-size: var(--text-md);
+  button.pick {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 var(--space-3);
+    align-items: baseline;
   }
 
-  .notice {
-    padding: var(--space-2) var(--space-3);
-    border-radius: var(--radius);
-    background: var(--danger-soft);
-    justify-content: space-between;
-  }
-
-  .small {
-    font-size: var(--text-sm);
-  }
-
-  .sides {
-    display: grid;
-    grid-template-columns: repeat(auto-fit, minmax(min(24rem, 100%), 1fr));
-    gap: var(--space-4);
+  .sentence {
+    flex: 1 1 16rem;
+    overflow-wrap: anywhere;
   }
 </style>

@@ -1,4 +1,4 @@
-/** The comparison of two moments: a list of their differences, and the selected one in detail. */
+/** A comparison of the tree at two zxids: the znodes that differ, and the diff of the selected one. */
 
 import type { Remote } from 'comlink';
 import type { ChangeKind } from '../../inspect/data/nodeChange.ts';
@@ -6,8 +6,8 @@ import type { ChangeRow, ZnodeDiff, TreeHistory } from '../../inspect/data/treeH
 
 const PAGE_ROW_COUNT = 100;
 
-/** The compared moments in order of time, and the number of differences. */
-export interface Compared {
+/** `from` and `to` are positions in the log, in ascending order. */
+interface ComparisonResult {
   readonly from: number;
   readonly to: number;
   readonly fromZxid: string;
@@ -17,44 +17,44 @@ export interface Compared {
 }
 
 export class Comparison {
-  result: Compared | null = $state.raw(null);
+  result: ComparisonResult | null = $state.raw(null);
   rows: readonly ChangeRow[] = $state.raw([]);
-  chosen: ZnodeDiff | null = $state.raw(null);
-  /** The number of the newest comparison. Answers for older ones are dropped. */
-  #latest = 0;
+  selected: ZnodeDiff | null = $state.raw(null);
+  /** Counts comparisons, so that late replies to an earlier one are dropped. */
+  #generation = 0;
 
-  /** Zxids as `0x...`, in any order; `text` is part of a path. */
+  /** The zxids may be in either order. Only paths that contain `pathFilter` are compared. */
   async compare(
     history: Remote<TreeHistory>,
     one: string,
     other: string,
-    text: string,
+    pathFilter: string,
   ): Promise<void> {
-    const number = ++this.#latest;
-    const moments = await Promise.all([history.momentOf(one), history.momentOf(other)]);
-    const from = Math.min(...moments);
-    const to = Math.max(...moments);
-    const counts = await history.compare(from, to, text);
+    const generation = ++this.#generation;
+    const positions = await Promise.all([history.momentOf(one), history.momentOf(other)]);
+    const from = Math.min(...positions);
+    const to = Math.max(...positions);
+    const counts = await history.compare(from, to, pathFilter);
     const rows = await history.compared(0, PAGE_ROW_COUNT);
     const [fromZxid, toZxid] = await Promise.all([history.zxidAt(from), history.zxidAt(to)]);
-    if (number !== this.#latest) return;
+    if (generation !== this.#generation) return;
     const rowCount = counts.reduce((sum, { count }) => sum + count, 0);
     this.result = { from, to, fromZxid, toZxid, counts, rowCount };
     this.rows = rows;
-    this.chosen = null;
+    this.selected = null;
   }
 
-  async more(history: Remote<TreeHistory>): Promise<void> {
-    const number = this.#latest;
+  async loadMore(history: Remote<TreeHistory>): Promise<void> {
+    const generation = this.#generation;
     const next = await history.compared(this.rows.length, PAGE_ROW_COUNT);
-    if (number === this.#latest) this.rows = [...this.rows, ...next];
+    if (generation === this.#generation) this.rows = [...this.rows, ...next];
   }
 
-  async choose(history: Remote<TreeHistory>, path: string): Promise<void> {
+  async select(history: Remote<TreeHistory>, path: string): Promise<void> {
     const { result } = this;
     if (result === null) return;
-    const number = this.#latest;
+    const generation = this.#generation;
     const difference = await history.difference(result.from, result.to, path);
-    if (number === this.#latest) this.chosen = difference;
+    if (generation === this.#generation) this.selected = difference;
   }
 }

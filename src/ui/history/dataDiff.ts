@@ -1,4 +1,4 @@
-/** Compares the data of two nodes line by line, as JSON, text or hex. Pure. */
+/** Compares the data of two znodes line by line, as JSON, text or hex. Pure. */
 
 import { diffArrays } from 'diff/lib/diff/array.js';
 import { hexOf, textOf } from '../znodes/contentViews.ts';
@@ -18,7 +18,7 @@ export interface DataDiff {
   readonly comparedBytes: number | null;
 }
 
-/** Most lines that may come and go. Data that differ in more are shown as completely replaced. */
+/** Data with more added and removed lines than this is shown as completely replaced. */
 const MAX_EDIT_COUNT = 600;
 /** Equal lines shown around each difference. */
 const CONTEXT_LINES = 3;
@@ -26,7 +26,7 @@ const MAX_SHOWN_BYTES = 64 * 1024;
 
 const NO_BYTES = new Uint8Array(0);
 
-/** Null means no data or no node. */
+/** Null means no data or no znode. */
 export function dataDiff(before: Uint8Array | null, after: Uint8Array | null): DataDiff {
   const left = (before ?? NO_BYTES).subarray(0, MAX_SHOWN_BYTES);
   const right = (after ?? NO_BYTES).subarray(0, MAX_SHOWN_BYTES);
@@ -42,7 +42,7 @@ export function dataDiff(before: Uint8Array | null, after: Uint8Array | null): D
   };
 }
 
-/** Whether the data of two nodes is equal from `offset` on. */
+/** Whether the data of two znodes is equal from `offset` on. */
 export function isSameAfter({ before, after }: Sides, offset: number): boolean {
   const left = (before?.data ?? NO_BYTES).subarray(offset);
   const right = (after?.data ?? NO_BYTES).subarray(offset);
@@ -58,8 +58,8 @@ function kindOf(left: Uint8Array, right: Uint8Array): DataDiff['as'] {
   const texts = [textOf(left), textOf(right)];
   if (texts.includes(null)) return 'hex';
   const isJson = texts.some((text) => prettyJson(text ?? '') !== null);
-  const allRead = texts.every((text) => text === '' || prettyJson(text ?? '') !== null);
-  return isJson && allRead ? 'json' : 'text';
+  const isAllJson = texts.every((text) => text === '' || prettyJson(text ?? '') !== null);
+  return isJson && isAllJson ? 'json' : 'text';
 }
 
 function linesOf(data: Uint8Array, as: DataDiff['as']): readonly string[] {
@@ -70,8 +70,8 @@ function linesOf(data: Uint8Array, as: DataDiff['as']): readonly string[] {
 }
 
 /**
- * Formats JSON without commas at line ends. With them, a line would count as changed when one is added after it. Null
- * for anything but an object or a list, since text suits the rest as well.
+ * Formats JSON without commas at line ends. With them, a line would count as changed when one is added after it. Returns
+ * null for anything but an object or an array.
  */
 function prettyJson(text: string): string | null {
   if (!/^\s*[[{]/.test(text)) return null;

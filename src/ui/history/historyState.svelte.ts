@@ -1,11 +1,10 @@
-/** The state of the history view. It holds a server's history in a Worker and the shown moment, and follows the log. */
+/** The state of the history dialog: a server's log, held in a Worker and kept up to date, and the current position in it. */
 
 import { proxy, type Remote } from 'comlink';
 import { errorMessage } from '../../core/base/errors.ts';
 import type { HistoryReport, TreeHistory } from '../../inspect/data/treeHistory.ts';
 import type { Admin } from '../../room/membership/admin.ts';
 import { zxidToString } from '../../core/wire/ids.ts';
-import { tellDeed } from '../state/deeds.ts';
 import { OwnWorker } from '../scheduling/ownWorker.ts';
 import { pacedLooks } from '../scheduling/pacedLooks.ts';
 import { isCancelled, WorkState } from '../scheduling/work.svelte.ts';
@@ -20,18 +19,17 @@ export class HistoryState {
   report: HistoryReport | null = $state.raw(null);
   history: Remote<TreeHistory> | null = $state.raw(null);
   /** The number of committed transactions; null without a leader to confirm it. */
-  committed: number | null = $state(null);
+  committedCount: number | null = $state(null);
   /** Whether the view moves on to each newly committed transaction. */
-  following = $state(true);
-  problem: string | null = $state(null);
-  /** The user has cancelled the reading. */
-  cancelled = $state(false);
+  isLive = $state(true);
+  error: string | null = $state(null);
+  wasCancelled = $state(false);
   readonly work = new WorkState();
   readonly tree = new PastTree((error) => this.#fail(error));
   readonly #server: Admin;
   readonly #makeWorker: () => Worker;
   #worker: OwnWorker<HistoryWorker> | null = null;
-  #stops: (() => void)[] = [];
+  #cleanups: (() => void)[] = [];
 
   constructor(server: Admin, makeWorker: () => Worker) {
     this.#server = server;
@@ -52,11 +50,11 @@ export class HistoryState {
         const { databaseName } = this.#server.directory;
         return worker.answer(worker.remote.open(databaseName, proxy(report)), signal);
       });
-      await this.#use(worker, report);
-      this.following = true;
+      await this.#useHistory(worker, report);
+      this.isLive = true;
       await this.#followCommits();
-      this.#stops = [
-        pacedLooks(() => this.#look(worker), true),
+      this.#cleanups = [
+        pacedLooks(() => this.#refresh(worker), true),
         this.#server.onChange(() => void this.#followCommits()),
       ];
     } catch (error) {
@@ -66,63 +64,58 @@ export class HistoryState {
 
   close(): void {
     this.work.cancel();
-    for (const stop of this.#stops.splice(0)) stop();
+    for (const stop of this.#cleanups.splice(0)) stop();
     this.#worker?.end();
     this.#worker = null;
     this.history = null;
     this.report = null;
-    this.problem = null;
-    this.cancelled = false;
+    this.error = null;
+    this.wasCancelled = false;
   }
 
-  /** Shows this moment and stops following. */
-  async goTo(moment: number): Promise<void> {
-    this.following = false;
-    await this.tree.show(this.#within(moment));
-    if (moment < this.#newest) tellDeed({ type: 'lookedBack' });
+  /** Shows the tree after `position` transactions, and leaves live mode. */
+  async seek(position: number): Promise<void> {
+    this.isLive = false;
+    await this.tree.show(Math.min(Math.max(0, position), this.report?.txnCount ?? 0));
   }
 
   /** Shows the transaction with this zxid, or the last one before it. */
-  async goToZxid(zxid: string): Promise<void> {
+  async seekZxid(zxid: string): Promise<void> {
     const { history } = this;
-    if (history !== null) await this.goTo(await history.momentOf(zxid));
+    if (history !== null) await this.seek(await history.momentOf(zxid));
   }
 
-  async follow(following: boolean): Promise<void> {
-    this.following = following;
-    if (following) await this.tree.show(this.#newest);
+  async setLive(isLive: boolean): Promise<void> {
+    this.isLive = isLive;
+    if (isLive) await this.tree.show(this.#livePosition);
   }
 
-  get #newest(): number {
-    return this.committed ?? this.report?.txnCount ?? 0;
+  get #livePosition(): number {
+    return this.committedCount ?? this.report?.txnCount ?? 0;
   }
 
-  #within(moment: number): number {
-    return Math.min(Math.max(0, moment), this.report?.txnCount ?? 0);
-  }
-
-  /** Reads what was written since. If the log was replaced, shows the moment with the same zxid in the new one. */
-  async #look(worker: OwnWorker<HistoryWorker>): Promise<void> {
+  /** Reads what was written since. If the log was replaced, moves to the same zxid in the new one. */
+  async #refresh(worker: OwnWorker<HistoryWorker>): Promise<void> {
     try {
       const { report, isReplaced } = await worker.answer(worker.remote.refresh());
       if (isReplaced) {
         const zxid = this.tree.page?.zxid ?? '0x0';
-        await this.#use(worker, report);
-        if (!this.following) await this.goToZxid(zxid);
+        await this.#useHistory(worker, report);
+        if (!this.isLive) await this.seekZxid(zxid);
       } else if (report.lastZxid !== this.report?.lastZxid) {
         this.report = report;
         // The transactions listed after the shown one may have changed.
-        if (!this.following) await this.tree.show(this.tree.moment);
+        if (!this.isLive) await this.tree.show(this.tree.position);
       }
-      this.problem = null;
+      this.error = null;
       await this.#followCommits();
     } catch (error) {
-      // Often a server was just changing its files. The next look then succeeds.
-      if (this.#worker === worker) this.problem = errorMessage(error);
+      // Usually the server was changing its files, and the next poll succeeds.
+      if (this.#worker === worker) this.error = errorMessage(error);
     }
   }
 
-  async #use(worker: OwnWorker<HistoryWorker>, report: HistoryReport): Promise<void> {
+  async #useHistory(worker: OwnWorker<HistoryWorker>, report: HistoryReport): Promise<void> {
     const history = await worker.answer(worker.remote.history());
     this.report = report;
     this.history = history;
@@ -135,15 +128,15 @@ export class HistoryState {
     const { serving, zxid } = this.#server.status();
     const committed = serving ? await history.momentOf(zxidToString(zxid)) : null;
     if (history !== this.history) return;
-    this.committed = committed;
-    if (this.following && this.tree.page?.moment !== this.#newest) {
-      await this.tree.show(this.#newest);
+    this.committedCount = committed;
+    if (this.isLive && this.tree.page?.moment !== this.#livePosition) {
+      await this.tree.show(this.#livePosition);
     }
   }
 
   #fail(error: unknown): void {
     this.close();
-    if (isCancelled(error)) this.cancelled = true;
-    else this.problem = errorMessage(error);
+    if (isCancelled(error)) this.wasCancelled = true;
+    else this.error = errorMessage(error);
   }
 }

@@ -1,47 +1,47 @@
-/** Sentences about a history as a whole. Pure. */
+/** Text for the history views, and the parsing of zxids that users type. Pure. */
 
 import { formatCount } from '../../inspect/data/formatCount.ts';
+import type { ChangeKind } from '../../inspect/data/nodeChange.ts';
 import type { HistoryReport } from '../../inspect/data/treeHistory.ts';
 
-/** Says with which tree the history starts, and which older transactions cannot be shown. */
-export function floorText({ floor, firstZxid, olderCount }: HistoryReport): string {
-  const sentences = [startText(floor, firstZxid)];
-  if (olderCount > 0) {
-    sentences.push(
-      `${formatCount(olderCount, 'older transaction')} still in the logs cannot be shown: nothing shows what tree they began with.`,
-    );
-  }
-  return sentences.join(' ');
+export const CHANGE_LABELS: Readonly<Record<ChangeKind, string>> = {
+  created: 'created',
+  deleted: 'deleted',
+  replaced: 'recreated',
+  changed: 'changed',
+  children: 'children changed',
+};
+
+export const INVALID_ZXID_MESSAGE = 'A zxid has up to 16 hexadecimal digits, such as 0x100000003.';
+
+/** Says where the history starts, and which older transactions it lacks. */
+export function describeStart({ floor, firstZxid, olderCount }: HistoryReport): string {
+  const start =
+    floor.kind === 'beginning'
+      ? 'The history goes back to the ensemble’s first transaction.'
+      : floor.kind === 'snapshot'
+        ? `The history starts with ${floor.file}, the tree at ${floor.zxid}. Earlier logs were purged, or the leader sent this server a snapshot (SNAP).`
+        : `No snapshot covers the time before ${firstZxid ?? 'these logs'}, so older znodes are missing from the tree.`;
+  if (olderCount === 0) return start;
+  return `${start} It leaves out ${formatCount(olderCount, 'older transaction')}, whose starting tree is unknown.`;
 }
 
-function startText(floor: HistoryReport['floor'], firstZxid: string | null): string {
-  switch (floor.kind) {
-    case 'beginning':
-      return 'It goes back to the very first transaction of the ensemble.';
-    case 'snapshot':
-      return `It begins with ${floor.file}: the tree after ${floor.zxid}, all at once. The transactions before are not kept here: their logs were purged, or the leader sent this server the whole tree (SNAP).`;
-    case 'lost':
-      return `No snapshot holds what was before ${firstZxid ?? 'its logs'}, so every tree here lacks it.`;
-  }
-}
-
-/** The zxid of the tree with which the history starts. */
-export const floorZxid = ({ floor }: HistoryReport): string =>
+/** The zxid of the tree that the history starts with. */
+export const startZxid = ({ floor }: HistoryReport): string =>
   floor.kind === 'snapshot' ? floor.zxid : '0x0';
 
-/** Says whether the newest transactions are committed; null if there are none. */
-export function commitText(
-  txnCount: number,
-  committed: number | null,
-  lastZxid: string | null,
+/** Says whether the newest transactions are committed. `committedCount` is null while the server has no leader. */
+export function describeCommits(
+  { txnCount, lastZxid }: Pick<HistoryReport, 'txnCount' | 'lastZxid'>,
+  committedCount: number | null,
 ): string | null {
   if (txnCount === 0 || lastZxid === null) return null;
-  if (committed === null) {
-    return 'This server follows no leader now, so nobody can tell whether the newest transactions are committed: what a majority never had may yet be cut off.';
+  if (committedCount === null) {
+    return 'This server has no leader, so its newest transactions may be uncommitted and can still be truncated.';
   }
-  const uncommitted = txnCount - committed;
-  if (uncommitted <= 0) return `Everything up to ${lastZxid} is committed.`;
-  return `The last ${formatCount(uncommitted, 'transaction')} in the log ${uncommitted === 1 ? 'is' : 'are'} proposed, but not committed yet as far as this server knows.`;
+  const pendingCount = txnCount - committedCount;
+  if (pendingCount <= 0) return `Everything up to ${lastZxid} is committed.`;
+  return `This server is waiting for the commit of ${formatCount(pendingCount, 'transaction')}.`;
 }
 
 /** Accepts `0x100000003`, `100000003` or `0X1_0000_0003`, and returns the first form. Null for other text. */

@@ -1,4 +1,4 @@
-/** The history view's Worker. It reads a server's directory while the server runs, and holds its history. */
+/** The history view's Worker. It reads a running server's directory and holds its history. */
 
 import { expose, proxy, type ProxyMarked } from 'comlink';
 import { StoredDirectory } from '../../platform/browser/disk/storedDirectory.ts';
@@ -10,11 +10,11 @@ import {
 } from '../../inspect/data/treeHistory.ts';
 
 export type ReadingStep = 'reading' | 'applying';
-export type StepProgress = (step: ReadingStep, doneCount: number, totalCount: number) => void;
+type StepProgress = (step: ReadingStep, doneCount: number, totalCount: number) => void;
 
-export interface Refreshed {
+interface RefreshResult {
   readonly report: HistoryReport;
-  /** The log was replaced and does not continue the known history, so all moments have changed. */
+  /** The log was replaced and does not continue the known history, so earlier positions are invalid. */
   readonly isReplaced: boolean;
 }
 
@@ -22,7 +22,7 @@ export class HistoryWorker {
   #directory: StoredDirectory | null = null;
   #history: TreeHistory | null = null;
 
-  /** @throws Error for people if the directory cannot be read */
+  /** @throws Error if the directory cannot be read */
   async open(databaseName: string, progress: StepProgress): Promise<HistoryReport> {
     this.#directory = new StoredDirectory(databaseName);
     const files = await this.#read((done, total) => progress('reading', done, total));
@@ -36,7 +36,7 @@ export class HistoryWorker {
   }
 
   /** Reads what was written since the last time. */
-  async refresh(): Promise<Refreshed> {
+  async refresh(): Promise<RefreshResult> {
     const files = await this.#read();
     const isReplaced = !this.#opened.extend(files);
     if (isReplaced) this.#history = new TreeHistory(files);

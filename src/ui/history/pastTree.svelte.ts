@@ -1,78 +1,100 @@
 /**
- * The tree at a past moment, from a history in a Worker. It holds the children of open nodes only, and at each step
- * fetches only their changes.
+ * The tree at one position of a transaction log that a Worker holds. It keeps only the children of expanded znodes, and
+ * fetches only their changes at each step.
  */
 
 import { parentPath } from '../../core/tree/paths.ts';
 import { SvelteMap, SvelteSet } from 'svelte/reactivity';
-import type { TreeHistoryView, TreeViewRequest } from '../../inspect/data/treeHistory.ts';
-import { type RowMark, type ShownTree, TreeRows } from '../znodes/treeRows.ts';
-import { marksOf, namesAfter } from './momentPages.ts';
+import type { ChildNamesUpdate } from '../../inspect/data/shownChildren.ts';
+import type {
+  ChangeRow,
+  TreeHistoryView,
+  TreeViewRequest,
+} from '../../inspect/data/treeHistory.ts';
+import { withChanges } from '../znodes/treeChanges.ts';
+import { type RowMark, type ShownTree, type TreeRow, TreeRows } from '../znodes/treeRows.ts';
+
+const MARKS: Readonly<Record<ChangeRow['kind'], RowMark>> = {
+  created: 'added',
+  deleted: 'removed',
+  replaced: 'recreated',
+  changed: 'changed',
+  children: 'changed',
+};
 
 const NOTHING_CHANGED: ReadonlySet<string> = new Set();
-/** Maximum number of nodes that are made visible because a transaction has changed them. */
+/** How many of the znodes that a transaction changed are revealed. */
 const MAX_REVEALED_COUNT = 20;
 
-/** The source of a history's pages. */
-export interface PastPages<P extends TreeHistoryView> {
-  page(wish: TreeViewRequest): Promise<P>;
+interface PageSource<P extends TreeHistoryView> {
+  page(request: TreeViewRequest): Promise<P>;
 }
 
 export class PastTree<P extends TreeHistoryView = TreeHistoryView> implements ShownTree {
   page: P | null = $state.raw(null);
   selectedPath = $state('/');
-  /** Whether each step selects the first node that its transaction changed. */
+  /** Whether each step selects the first znode that its transaction changed. */
   followsChanges = $state(true);
   readonly changed = NOTHING_CHANGED;
   readonly #children = new SvelteMap<string, readonly string[]>();
   readonly #expanded = new SvelteSet<string>(['/']);
   readonly rows: TreeRows = $derived.by(() => new TreeRows(this.#children, this.#expanded));
-  readonly #marks: ReadonlyMap<string, RowMark> = $derived(marksOf(this.page?.marks ?? []));
+  readonly #marks: ReadonlyMap<string, RowMark> = $derived(
+    new Map(this.page?.marks.map(({ path, kind }) => [path, MARKS[kind]])),
+  );
 
-  #history: PastPages<P> | null = null;
-  /** The closed nodes that are visible. Each page says which of them have children. */
-  #visibleClosed: readonly string[] = [];
-  /** The ones that the last request contained. */
-  #requestedClosed: readonly string[] = [];
-  #moment = 0;
+  #history: PageSource<P> | null = null;
+  /** The collapsed znodes on screen. Each page says which of them have children. */
+  #visibleCollapsed: readonly string[] = [];
+  /** Those that the last request asked about. */
+  #requestedCollapsed: readonly string[] = [];
+  #position = 0;
   #isRequesting = false;
   /** Something has changed since the running request was sent. */
   #isOutdated = false;
-  /** Counts the histories, so that answers of an earlier one are dropped. */
+  /** Counts the histories, so that replies from an earlier one are dropped. */
   #generation = 0;
-  readonly #failed: (error: unknown) => void;
+  readonly #onerror: (error: unknown) => void;
 
-  constructor(failed: (error: unknown) => void) {
-    this.#failed = failed;
+  constructor(onerror: (error: unknown) => void) {
+    this.#onerror = onerror;
   }
 
   /** Switches to another history and drops everything from the one before. */
-  use(history: PastPages<P>): void {
+  use(history: PageSource<P>): void {
     this.#history = history;
     this.#generation += 1;
-    // The previous history's Worker may have ended without an answer.
+    // The previous history's Worker may have ended without replying.
     this.#isRequesting = false;
     this.#children.clear();
-    this.#requestedClosed = [];
+    this.#requestedCollapsed = [];
     this.page = null;
   }
 
-  get moment(): number {
-    return this.#moment;
+  get position(): number {
+    return this.#position;
   }
 
   markOf(path: string): RowMark | null {
     return this.#marks.get(path) ?? null;
   }
 
-  show(moment: number): Promise<void> {
-    this.#moment = moment;
+  show(position: number): Promise<void> {
+    this.#position = position;
     return this.#refresh();
   }
 
-  look(paths: readonly string[]): void {
-    this.#visibleClosed = paths;
-    if (paths.some((path) => !this.#requestedClosed.includes(path))) void this.#refresh();
+  /** Selects a znode and keeps it selected while the position changes. Call it before the first `show`. */
+  pin(path: string): void {
+    this.followsChanges = false;
+    this.#expandAncestors(path);
+    this.selectedPath = path;
+  }
+
+  setVisibleRows(rows: readonly TreeRow[]): void {
+    const paths = rows.map(({ path }) => path).filter((path) => !this.#expanded.has(path));
+    this.#visibleCollapsed = paths;
+    if (paths.some((path) => !this.#requestedCollapsed.includes(path))) void this.#refresh();
   }
 
   async select(path: string): Promise<void> {
@@ -86,20 +108,20 @@ export class PastTree<P extends TreeHistoryView = TreeHistoryView> implements Sh
     await this.#refresh();
   }
 
-  /** Opens all ancestors of a node and selects it. */
+  /** Expands all ancestors of a znode and selects it. */
   async reveal(path: string): Promise<void> {
-    this.#openAncestors(path);
+    this.#expandAncestors(path);
     await this.select(path);
   }
 
-  #openAncestors(path: string): void {
+  #expandAncestors(path: string): void {
     for (let above = path; above !== '/';) {
       above = parentPath(above);
       this.#expanded.add(above);
     }
   }
 
-  /** While a request runs, only the newest one waits; a dragged slider skips the moments between. */
+  /** Sends one request at a time, so dragging the slider skips the positions in between. */
   async #refresh(): Promise<void> {
     this.#isOutdated = true;
     if (this.#isRequesting) return;
@@ -111,7 +133,7 @@ export class PastTree<P extends TreeHistoryView = TreeHistoryView> implements Sh
         await this.#requestPage(generation);
       }
     } catch (error) {
-      if (generation === this.#generation) this.#failed(error);
+      if (generation === this.#generation) this.#onerror(error);
     } finally {
       if (generation === this.#generation) this.#isRequesting = false;
     }
@@ -120,15 +142,15 @@ export class PastTree<P extends TreeHistoryView = TreeHistoryView> implements Sh
   async #requestPage(generation: number): Promise<void> {
     const history = this.#history;
     if (history === null) return;
-    const moment = this.#moment;
+    const moment = this.#position;
     const open = [...this.#expanded];
-    this.#requestedClosed = this.#visibleClosed;
+    this.#requestedCollapsed = this.#visibleCollapsed;
     const page = await history.page({
       moment,
       since: this.page?.moment ?? 0,
       known: open.filter((path) => this.#children.has(path)),
       unknown: open.filter((path) => !this.#children.has(path)),
-      closed: this.#visibleClosed.filter((path) => !this.#expanded.has(path)),
+      closed: this.#visibleCollapsed.filter((path) => !this.#expanded.has(path)),
       selected: this.selectedPath,
     });
     if (generation !== this.#generation) return;
@@ -138,13 +160,13 @@ export class PastTree<P extends TreeHistoryView = TreeHistoryView> implements Sh
   }
 
   #apply(page: P): void {
-    // Pages contain no changes of closed nodes, so their children are read again when they are opened.
+    // Pages contain no changes for collapsed znodes, so their children are read again when they are expanded.
     for (const path of [...this.#children.keys()]) {
       if (!page.children.some(([updated]) => updated === path)) this.#children.delete(path);
     }
     for (const [path, update] of page.children) {
       if (update === null) this.#children.delete(path);
-      else this.#children.set(path, namesAfter(this.#children.get(path) ?? [], update));
+      else this.#children.set(path, applyUpdate(this.#children.get(path) ?? [], update));
     }
     this.page = page;
   }
@@ -152,8 +174,14 @@ export class PastTree<P extends TreeHistoryView = TreeHistoryView> implements Sh
   #revealChanges({ marks }: TreeHistoryView): void {
     const [first] = marks;
     if (first === undefined) return;
-    for (const { path } of marks.slice(0, MAX_REVEALED_COUNT)) this.#openAncestors(path);
+    for (const { path } of marks.slice(0, MAX_REVEALED_COUNT)) this.#expandAncestors(path);
     this.selectedPath = first.path;
     this.#isOutdated = true;
   }
+}
+
+function applyUpdate(names: readonly string[], update: ChildNamesUpdate): readonly string[] {
+  if (update.kind === 'all') return update.names;
+  if (update.added.length + update.removed.length === 0) return names;
+  return withChanges(names, { added: new Set(update.added), removed: new Set(update.removed) });
 }

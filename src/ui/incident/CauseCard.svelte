@@ -1,144 +1,133 @@
-<!-- A cause: a sentence, how certain it is, what shows it and what speaks against it. -->
+<!-- One cause of an incident: what happened, how certain that is, what to do, and the evidence for and against. -->
 <script lang="ts">
+  import FlaskConical from '@lucide/svelte/icons/flask-conical';
+  import Play from '@lucide/svelte/icons/play';
   import type { Cause } from '../../inspect/logs/incident.ts';
+  import { compressForLink } from '../../lab/packedText.ts';
   import GlossaryText from '../design/GlossaryText.svelte';
   import { pageUrl } from '../util/pageUrl.ts';
   import { timeOfDay } from '../util/timeText.ts';
-  import { compressForLink } from '../../lab/packedText.ts';
-  import Clues from './Clues.svelte';
-  import type { IncidentFilm } from './incidentFilm.ts';
+  import EvidenceList from './EvidenceList.svelte';
+  import type { IncidentReplay } from './incidentReplay.ts';
   import type { IncidentState } from './incidentState.svelte.ts';
-  import { labRunOf } from './labRun.ts';
+  import { buildLabRun } from './labRun.ts';
 
   interface Props {
-    incident: IncidentState;
-    film: IncidentFilm;
+    analysis: IncidentState;
+    replay: IncidentReplay;
     cause: Cause;
-    /** The likeliest one, which tells more from the start. */
+    /** The most likely cause is always expanded. */
     isFirst: boolean;
   }
 
-  const { incident, film, cause, isFirst }: Props = $props();
+  const { analysis, replay, cause, isFirst }: Props = $props();
 
-  const CERTAINTY = { certain: 'Certain', likely: 'Likely', possible: 'Possible' } as const;
+  const CERTAINTY = {
+    certain: 'Certain cause',
+    likely: 'Likely cause',
+    possible: 'Possible cause',
+  } as const;
 
-  const whenText = $derived(
-    [...new Set([cause.span.fromMs, cause.span.toMs].map(timeOfDay))].join(' to '),
-  );
-  const run = $derived(
-    labRunOf(cause, {
-      voters: film.cluster.timeline.membership.voters,
-      leader: film.leaderAt(cause.span.fromMs),
+  const period = $derived([...new Set([cause.span.fromMs, cause.span.toMs].map(timeOfDay))]);
+  const labRun = $derived(
+    buildLabRun(cause, {
+      voters: replay.cluster.timeline.membership.voters,
+      leader: replay.leaderAt(cause.span.fromMs),
     }),
   );
-  /** Which clues are open. */
-  let shown: 'evidence' | 'against' | null = $state(null);
 
-  const toggle = (clues: 'evidence' | 'against'): void => {
-    shown = shown === clues ? null : clues;
-  };
-
-  const labUrl = $derived(
-    run === null
-      ? null
-      : compressForLink(run).then((letters) => `${pageUrl('lab')}#run=${letters}`),
-  );
+  function play(): void {
+    replay.show(cause.span.fromMs);
+    replay.cluster.playhead.play();
+  }
 </script>
 
-<details class="cause {cause.certainty}" open={isFirst} data-testid="cause" data-kind={cause.kind}>
-  <summary>
-    <span class="certainty">{CERTAINTY[cause.certainty]}</span>
-    <strong class:first={isFirst}>{cause.title}</strong>
-    <span class="muted when">
-      {whenText}
-    </span>
-  </summary>
+{#snippet certainty()}
+  <span class={['tag', { danger: cause.certainty !== 'possible' }]}>
+    {CERTAINTY[cause.certainty]}
+  </span>
+{/snippet}
+
+{#snippet body()}
   <p><GlossaryText text={cause.text} /></p>
-  <p data-testid="remedy"><strong>What to do:</strong> {cause.remedy}</p>
   <div class="row">
-    <button
-      class="primary"
-      onclick={() => {
-        film.show(cause.span.fromMs);
-        film.cluster.playhead.play();
-      }}
-      data-testid="play-cause"
-    >
-      Play it
+    <button class={{ primary: isFirst }} onclick={play} data-testid="play-cause">
+      <Play />Replay
     </button>
-    {#if labUrl !== null}
-      {#await labUrl then url}
-        <a href={url} target="_blank" rel="noopener" data-testid="try-in-lab">Try it in the lab</a>
+    {#if labRun !== null}
+      {#await compressForLink(labRun) then run}
+        <a
+          class="button"
+          href="{pageUrl('lab')}#run={run}"
+          target="_blank"
+          rel="noopener"
+          data-testid="try-in-lab"
+        >
+          <FlaskConical />Try in the lab
+        </a>
       {/await}
     {/if}
-    <button
-      aria-expanded={shown === 'evidence'}
-      onclick={() => toggle('evidence')}
-      data-testid="evidence"
-    >
-      What shows it ({cause.evidence.length})
-    </button>
-    {#if cause.against.length > 0}
-      <button
-        aria-expanded={shown === 'against'}
-        onclick={() => toggle('against')}
-        data-testid="against"
-      >
-        What speaks against it ({cause.against.length})
-      </button>
-    {:else}
-      <span class="muted">Nothing in these files speaks against it.</span>
-    {/if}
   </div>
-  {#if shown !== null}<Clues {incident} clues={cause[shown]} />{/if}
-</details>
+  <div data-testid="remedy">
+    <h3>What to do</h3>
+    <p>{cause.remedy}</p>
+  </div>
+  <div data-testid="evidence">
+    <h3>Evidence</h3>
+    <EvidenceList {analysis} {replay} clues={cause.evidence} />
+  </div>
+  {#if cause.against.length > 0}
+    <div data-testid="against">
+      <h3>Evidence against</h3>
+      <EvidenceList {analysis} {replay} clues={cause.against} />
+    </div>
+  {:else}
+    <p class="muted small">Nothing in these files contradicts this.</p>
+  {/if}
+{/snippet}
+
+{#if isFirst}
+  <div class="stack" data-testid="cause" data-kind={cause.kind}>
+    <div>
+      <p class="row muted small">{@render certainty()}{period.join(' to ')}</p>
+      <h2>{cause.title}</h2>
+    </div>
+    {@render body()}
+  </div>
+{:else}
+  <details data-testid="cause" data-kind={cause.kind}>
+    <summary>
+      {cause.title}
+      {@render certainty()}
+      <span class="muted small">{period.join(' to ')}</span>
+    </summary>
+    <div class="stack">{@render body()}</div>
+  </details>
+{/if}
 
 <style>
-  .cause {
-    padding: var(--space-2) var(--space-3);
-    border: 1px solid var(--border);
-    border-left: 5px solid var(--border);
-    border-radius: var(--radius);
-    background: var(--surface);
-  }
-
-  .certain {
-    border-left-color: var(--danger);
-  }
-
-  .likely {
-    border-left-color: var(--leader);
-  }
-
-  summary {
-    cursor: pointer;
-  }
-
-  .certainty {
-    padding: 0 var(--space-2);
-    border: 1px solid var(--border);
-    border-radius: 1rem;
-    font-size: var(--text-sm);
-  }
-
-  .first {
+  h2 {
+    margin-top: var(--space-1);
     font-size: var(--text-lg);
+    line-height: 1.3;
+    letter-spacing: -0.01em;
   }
 
-  .when {
-    font-size: var(--text-sm);
-    white-space: nowrap;
+  h2,
+  p {
+    overflow-wrap: anywhere;
   }
 
-  .cause > :not(summary) {
+  h3 {
+    margin-bottom: 0.125rem;
+  }
+
+  details {
+    padding-top: var(--space-3);
+    border-top: 1px solid var(--border);
+  }
+
+  details > .stack {
     margin-top: var(--space-2);
-  }
-
-  .row {
-    font-size: var(--text-sm);
-  }
-
-  .row button {
-    padding: var(--space-1) var(--space-3);
   }
 </style>

@@ -1,109 +1,177 @@
-<!--
-  An incident as the servers' files show it: the causes, the unexplained lines, the replay and the files.
--->
+<!-- An incident reconstructed from server logs: the diagnosis beside a replay of the cluster. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import type { Finding, IncidentInputFile } from '../../inspect/logs/incident.ts';
+  import type { IncidentInputFile } from '../../inspect/logs/incident.ts';
+  import ClusterView from '../cluster/ClusterView.svelte';
+  import EmptyState from '../design/EmptyState.svelte';
+  import ErrorText from '../design/ErrorText.svelte';
+  import Popover from '../design/Popover.svelte';
+  import type { Tab } from '../design/tab.ts';
+  import TabStrip from '../design/TabStrip.svelte';
+  import EventList from '../explain/EventList.svelte';
+  import Headline from '../explain/Headline.svelte';
+  import MessagesPanel from '../messages/MessagesPanel.svelte';
   import WorkBar from '../scheduling/WorkBar.svelte';
+  import TimelineBar from '../timeline/TimelineBar.svelte';
   import { sizeText } from '../util/sizeText.ts';
-  import CauseCard from './CauseCard.svelte';
-  import FilesTable from './FilesTable.svelte';
-  import IncidentStage from './IncidentStage.svelte';
-  import UnexplainedLines from './UnexplainedLines.svelte';
+  import { preciseTimeOfDay } from '../util/timeText.ts';
+  import Workspace from '../workspace/Workspace.svelte';
+  import Diagnosis from './Diagnosis.svelte';
+  import IncidentFiles from './IncidentFiles.svelte';
+  import { REPLAY_SPEEDS } from './incidentReplay.ts';
   import { IncidentState } from './incidentState.svelte.ts';
+  import OriginalLines from './OriginalLines.svelte';
 
   interface Props {
     files: readonly IncidentInputFile[];
-    /** Called with the paths of transaction logs and snapshots, to look into them instead. */
-    onlook: (dataPaths: readonly string[]) => void;
+    /** Introduces a sample. */
+    note: string | null;
+    /** Opens the transaction logs and snapshots with these paths instead. */
+    onopendata: (paths: readonly string[]) => void;
   }
 
-  const { files, onlook }: Props = $props();
+  const { files, note, onopendata }: Props = $props();
 
-  const incident = new IncidentState(
+  /** Logs show less than a live cluster does, so the labels claim less. */
+  const ABSENCE_LABELS = {
+    absent: 'Unknown',
+    here: 'Unknown',
+    elsewhere: 'Unknown',
+    closed: 'Stopped',
+    crashed: 'Log ends',
+    silent: 'Not responding',
+    cutOff: 'Cut off',
+  };
+
+  const analysis = new IncidentState(
     () =>
       new Worker(new URL('../../inspect/logs/incidentWorker.ts', import.meta.url), {
         type: 'module',
       }),
   );
-  const opened = $derived(incident.opened);
-  /** Causes listed below the likeliest one, each in a line. */
-  const moreCauses = $derived(Math.min(3, (opened?.incident.finding.causes.length ?? 1) - 1));
+  const result = $derived(analysis.result);
+
+  const DIAGNOSIS_TAB: Tab = { id: 'diagnosis', label: 'Diagnosis', content: diagnosisTab };
+  const FILES_TAB: Tab = { id: 'files', label: 'Files', content: filesTab };
 
   onMount(() => {
-    void incident.read(files);
-    return () => incident.close();
+    void analysis.read(files);
+    return () => analysis.close();
   });
 </script>
 
-{#snippet toCollect({ outcome, collect }: Finding)}
-  {#if collect.length > 0}
-    <details open={outcome === 'cannotTell'} data-testid="collect">
-      <summary>What to collect next time, for a clearer answer</summary>
-      <ul>
-        {#each collect as advice (advice)}<li>{advice}</li>{/each}
-      </ul>
-    </details>
+{#snippet diagnosisTab()}
+  {#if result !== null}<Diagnosis {analysis} {...result} {note} />{/if}
+{/snippet}
+
+{#snippet eventsTab(isActive: boolean)}
+  {#if result !== null}
+    {#key result}<EventList cluster={result.replay.cluster} {isActive} />{/key}
   {/if}
 {/snippet}
 
-<div class="incident" style:--above-film={`${15.5 + 3.1 * moreCauses}rem`}>
-  {#if incident.problem !== null}
-    <p class="card problem" role="alert" data-testid="incident-problem">{incident.problem}</p>
-  {:else if incident.isCancelled}
-    <p class="card" role="status">Reading was cancelled. Nothing of it is kept.</p>
-  {/if}
-  <WorkBar work={incident.work} countText={sizeText} />
-  {#if opened !== null}
-    {@const { finding } = opened.incident}
-    <section class="finding" aria-labelledby="finding" data-testid="finding">
-      <!-- The likeliest cause says the same below, and larger. -->
-      <h1
-        id="finding"
-        class:visually-hidden={finding.summary === finding.causes[0]?.title}
-        data-outcome={finding.outcome}
-      >
-        {finding.summary}
-      </h1>
-      {#each finding.causes as cause, index (cause)}
-        <CauseCard {incident} film={opened.film} {cause} isFirst={index === 0} />
-      {/each}
-      {#if finding.unexplained.length > 0}
-        <UnexplainedLines
-          {incident}
-          groups={finding.unexplained}
-          isOpen={finding.outcome === 'cannotTell'}
-        />
-      {/if}
-      {#if finding.outcome === 'cannotTell'}{@render toCollect(finding)}{/if}
-    </section>
-    {#if opened.incident.span !== null}
-      {#key opened.film}<IncidentStage {incident} film={opened.film} />{/key}
+{#snippet messagesTab(isActive: boolean)}
+  {#if result !== null}<MessagesPanel cluster={result.replay.cluster} {isActive} />{/if}
+{/snippet}
+
+{#snippet filesTab()}
+  {#if result !== null}<IncidentFiles {analysis} incident={result.incident} {onopendata} />{/if}
+{/snippet}
+
+<h1 class="visually-hidden">Incident</h1>
+{#if result === null}
+  <div class="centered">
+    <WorkBar work={analysis.work} countText={sizeText} />
+    {#if analysis.error !== null}
+      <ErrorText testid="incident-problem">{analysis.error}</ErrorText>
+    {:else if analysis.wasCancelled}
+      <EmptyState title="Reading was cancelled" testid="inspect-cancelled" />
     {/if}
-    {#if finding.outcome === 'found'}{@render toCollect(finding)}{/if}
-    <FilesTable state={incident} incident={opened.incident} {onlook} />
-  {/if}
-</div>
+  </div>
+{:else if result.incident.span === null}
+  <div class="panel alone"><TabStrip label="Details" tabs={[DIAGNOSIS_TAB, FILES_TAB]} /></div>
+{:else}
+  {@const { replay } = result}
+  {@const { cluster } = replay}
+  <Workspace
+    {cluster}
+    hasLogs={false}
+    tabs={[
+      DIAGNOSIS_TAB,
+      { id: 'events', label: 'Events', content: eventsTab, isLazy: true },
+      { id: 'messages', label: 'Messages', content: messagesTab, isLazy: true },
+      FILES_TAB,
+    ]}
+  >
+    {#snippet headline()}{#key cluster}<Headline {cluster} />{/key}{/snippet}
+    {#snippet diagram()}
+      {@const location = replay.currentLine}
+      {#key cluster}
+        <ClusterView {cluster} links={replay.links} absenceLabels={ABSENCE_LABELS} />
+      {/key}
+      <div class="line small">
+        {#if location === null}
+          <span class="muted">No log line yet</span>
+        {:else}
+          <Popover label="Log lines" side="top" width="44rem">
+            {#snippet trigger(props)}
+              <button
+                {...props}
+                class="ghost"
+                title="Show this line in its file"
+                data-testid="line-now"
+              >
+                <span class="tag" translate="no">
+                  {analysis.fileName(location)}:{location.line}
+                </span>
+                <span class="mono truncate" translate="no">{location.text}</span>
+              </button>
+            {/snippet}
+            <OriginalLines {analysis} {location} />
+          </Popover>
+        {/if}
+      </div>
+    {/snippet}
+    {#snippet timeline()}
+      <TimelineBar
+        {cluster}
+        time={replay}
+        faults={replay.faults}
+        speeds={REPLAY_SPEEDS}
+        timeText={preciseTimeOfDay}
+      />
+    {/snippet}
+  </Workspace>
+{/if}
 
 <style>
-  .incident,
-  .finding {
-    display: grid;
+  .centered {
+    width: min(34rem, 100%);
+    margin: auto;
+    padding: var(--space-4);
+  }
+
+  .alone {
+    flex: 1;
+    width: min(48rem, 100% - var(--space-6));
+    margin: var(--space-3) auto;
+  }
+
+  .line {
+    display: flex;
+    flex: none;
+    align-items: center;
+    justify-content: center;
+    height: 2.5rem;
+    padding-inline: var(--space-2);
+    border-top: 1px solid var(--border);
+  }
+
+  .line button {
+    flex: 1;
     gap: var(--space-2);
+    justify-content: start;
     min-width: 0;
-  }
-
-  .incident {
-    gap: var(--space-4);
-    container-type: inline-size;
-  }
-
-  h1 {
-    font-size: var(--text-lg);
-    line-height: 1.3;
-  }
-
-  summary {
-    cursor: pointer;
+    font-weight: inherit;
   }
 </style>

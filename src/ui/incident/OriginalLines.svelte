@@ -1,40 +1,45 @@
-<!-- A line as it stands in its file, with those around it. -->
+<!-- A log line as it appears in its file, with the lines around it. -->
 <script lang="ts">
   import { errorMessage } from '../../core/base/errors.ts';
-  import type { LogLineLocation, LogExcerpt } from '../../inspect/logs/incident.ts';
+  import type { LogLineLocation } from '../../inspect/logs/incident.ts';
   import ErrorText from '../design/ErrorText.svelte';
+  import type { IncidentState } from './incidentState.svelte.ts';
 
   interface Props {
-    place: LogLineLocation;
-    /** The file's path. */
-    path: string;
-    linesAround: (place: LogLineLocation, before: number, after: number) => Promise<LogExcerpt>;
+    analysis: IncidentState;
+    location: LogLineLocation;
   }
 
-  const { place, path, linesAround }: Props = $props();
+  const { analysis, location }: Props = $props();
 
-  const FEW = 2;
-  const MANY = 25;
+  const FEW_LINES = 2;
+  const MANY_LINES = 25;
 
-  let aroundCount = $state(FEW);
-  const reading = $derived(linesAround(place, aroundCount, aroundCount));
+  let isExpanded = $state(false);
+  const excerpt = $derived(analysis.linesAround(location, isExpanded ? MANY_LINES : FEW_LINES));
 </script>
 
-<figure data-testid="original-lines">
+{#snippet numbered(from: number, lines: readonly string[])}
+  <ol class="mono" translate="no">
+    {#each lines as line, index (index)}
+      <li aria-current={from + index === location.line ? 'true' : undefined}>
+        <span class="muted">{from + index}</span><span>{line}</span>
+      </li>
+    {/each}
+  </ol>
+{/snippet}
+
+<figure class="small" data-testid="original-lines">
   <figcaption class="row muted">
-    <span>{path}, line {place.line}</span>
-    <button onclick={() => (aroundCount = aroundCount === FEW ? MANY : FEW)}>
-      {aroundCount === FEW ? 'More lines' : 'Fewer lines'}
+    <span class="grow">{analysis.filePath(location)}, line {location.line}</span>
+    <button class="link" onclick={() => (isExpanded = !isExpanded)}>
+      {isExpanded ? 'Fewer lines' : 'More lines'}
     </button>
   </figcaption>
-  {#await reading}
-    <ol start={place.line}><li aria-current="true">{place.text}</li></ol>
+  {#await excerpt}
+    {@render numbered(location.line, [location.text])}
   {:then { from, lines }}
-    <ol start={from}>
-      {#each lines as line, index (index)}
-        <li aria-current={from + index === place.line ? 'true' : undefined}>{line}</li>
-      {/each}
-    </ol>
+    {@render numbered(from, lines)}
   {:catch error}
     <ErrorText>{errorMessage(error)}</ErrorText>
   {/await}
@@ -42,42 +47,36 @@
 
 <style>
   figure {
-    min-width: 0;
-    margin: 0;
-    padding: var(--space-2) var(--space-3);
-    border-left: 3px solid var(--accent);
-    background: var(--bg);
-    font-size: var(--text-sm);
+    overflow: hidden;
+    border: 1px solid var(--border);
+    border-radius: var(--radius);
+    overflow-wrap: anywhere;
   }
 
   figcaption {
-    justify-content: space-between;
-    overflow-wrap: anywhere;
-  }
-
-  figcaption button {
-    padding: 0 var(--space-2);
+    padding: var(--space-1) var(--space-2);
+    background: var(--surface-muted);
   }
 
   ol {
-    margin: var(--space-1) 0 0;
-    padding-inline-start: 4ch;
-    font-family: var(--font-mono);
-    font-size: 0.8rem;
+    margin: 0;
+    padding: 0;
+    list-style: none;
   }
 
   li {
-    padding: 0 var(--space-1);
-    overflow-wrap: anywhere;
+    display: grid;
+    grid-template-columns: auto minmax(0, 1fr);
+    gap: var(--space-2);
+    padding: 0.125rem var(--space-2);
+  }
+
+  li span {
+    min-width: 3ch;
     white-space: pre-wrap;
   }
 
-  li::marker {
-    color: var(--text-muted);
-  }
-
-  li[aria-current] {
-    background: var(--surface-muted);
-    box-shadow: inset 3px 0 0 var(--accent);
+  [aria-current] {
+    background: var(--accent-soft);
   }
 </style>

@@ -1,4 +1,4 @@
-/** The state of the incident view: the files in their Worker, what they tell, and what the person has corrected. */
+/** The analysis of an incident: the files in their Worker, the result, and the user's corrections. */
 
 import { proxy } from 'comlink';
 import { errorMessage } from '../../core/base/errors.ts';
@@ -13,20 +13,19 @@ import type {
 import { counted } from '../../events/sentence.ts';
 import { OwnWorker } from '../scheduling/ownWorker.ts';
 import { isCancelled, WorkState } from '../scheduling/work.svelte.ts';
-import { IncidentFilm } from './incidentFilm.ts';
-import { localZoneMinutes } from './zones.ts';
+import { IncidentReplay } from './incidentReplay.ts';
+import { localZoneMinutes } from './timeZones.ts';
 
-interface Opened {
+interface AnalysisResult {
   readonly incident: Incident;
-  readonly film: IncidentFilm;
+  readonly replay: IncidentReplay;
 }
 
 export class IncidentState {
   /** Null until everything is read. */
-  opened: Opened | null = $state.raw(null);
-  /** Why nothing can be shown, in words for people. */
-  problem: string | null = $state(null);
-  isCancelled = $state(false);
+  result: AnalysisResult | null = $state.raw(null);
+  error: string | null = $state(null);
+  wasCancelled = $state(false);
   readonly work = new WorkState();
   #corrections: Corrections = {
     servers: {},
@@ -46,33 +45,37 @@ export class IncidentState {
 
   async read(files: readonly IncidentInputFile[]): Promise<void> {
     const totalBytes = files.reduce((sum, { content }) => sum + content.size, 0);
-    await this.#attempt(`Reading ${counted(files.length, 'file')}`, totalBytes, (progress) =>
+    await this.#analyse(`Reading ${counted(files.length, 'file')}`, totalBytes, (progress) =>
       this.#worker.remote.read([...files], proxy(progress)),
     );
   }
 
-  /** Reads everything again with what the person knows better. */
-  async correct(better: Partial<Corrections>): Promise<void> {
+  /** Analyses the files again with these corrections added. */
+  async correct(changes: Partial<Corrections>): Promise<void> {
     const { servers, offsetsMs, zoneMinutes } = this.#corrections;
     this.#corrections = {
-      servers: { ...servers, ...better.servers },
-      offsetsMs: { ...offsetsMs, ...better.offsetsMs },
-      zoneMinutes: better.zoneMinutes ?? zoneMinutes,
+      servers: { ...servers, ...changes.servers },
+      offsetsMs: { ...offsetsMs, ...changes.offsetsMs },
+      zoneMinutes: changes.zoneMinutes ?? zoneMinutes,
     };
-    await this.#attempt('Putting it in order again', null, () =>
+    await this.#analyse('Analysing again', null, () =>
       this.#worker.remote.correct(this.#corrections),
     );
   }
 
-  linesAround(
-    place: LogLineLocation,
-    beforeCount: number,
-    afterCount: number,
-  ): Promise<LogExcerpt> {
-    return this.#worker.answer(this.#worker.remote.linesAround(place, beforeCount, afterCount));
+  linesAround(location: LogLineLocation, count: number): Promise<LogExcerpt> {
+    return this.#worker.answer(this.#worker.remote.linesAround(location, count, count));
   }
 
-  async #attempt(
+  filePath({ file }: LogLineLocation): string {
+    return this.result?.incident.files[file]?.path ?? '';
+  }
+
+  fileName(location: LogLineLocation): string {
+    return this.filePath(location).replace(/.*\//, '');
+  }
+
+  async #analyse(
     label: string,
     totalCount: number | null,
     task: (progress: (doneBytes: number, totalBytes: number) => void) => Promise<Incident>,
@@ -81,11 +84,11 @@ export class IncidentState {
       const incident = await this.work.run(label, totalCount, ({ signal, progress }) =>
         this.#worker.answer(task(progress), signal),
       );
-      this.opened = { incident, film: new IncidentFilm(incident) };
+      this.result = { incident, replay: new IncidentReplay(incident) };
     } catch (error) {
-      this.opened = null;
-      this.isCancelled = isCancelled(error);
-      if (!this.isCancelled) this.problem = errorMessage(error);
+      this.result = null;
+      this.wasCancelled = isCancelled(error);
+      if (!this.wasCancelled) this.error = errorMessage(error);
     }
   }
 }

@@ -1,51 +1,48 @@
-/**
- * The same ensemble in the lab, with the same fault: a run's text in which a client writes, the right server leads, and
- * then it happens. Pure.
- */
+/** Builds a lab run that reproduces an incident: the same number of voters, the same leader and the same fault. Pure. */
 
 import type { Cause } from '../../inspect/logs/incident.ts';
 import { majorityOf } from '../../events/membership.ts';
 
-export interface Constellation {
-  /** The numbers of the voters. */
+interface EnsembleShape {
+  /** The ids of the voters. */
   readonly voters: readonly number[];
-  /** Who led before it happened, if that is known. */
+  /** The leader before the fault, if known. */
   readonly leader: number | null;
 }
 
-/** By then everybody serves. */
+/** All servers are serving by this time. */
 const FAULT_MS = 3_000;
-/** Long enough that the others give a server up. */
-const LASTS_MS = 4_000;
+/** Long enough for the other servers to time out. */
+const FAULT_DURATION_MS = 4_000;
 
 /** Null if the lab has no such fault. */
-export function labRunOf(
+export function buildLabRun(
   { kind, servers }: Pick<Cause, 'kind' | 'servers'>,
-  { voters, leader }: Constellation,
+  { voters, leader }: EnsembleShape,
 ): string | null {
-  // The lab counts its servers from 1.
-  const inLab = (server: number): number => voters.indexOf(server) + 1;
-  const concerned = servers.map(inLab).filter((server) => server > 0);
-  const fault = faultOf(kind, concerned, voters.length);
+  // The lab numbers its servers from 1.
+  const toLabId = (server: number): number => voters.indexOf(server) + 1;
+  const affected = servers.map(toLabId).filter((server) => server > 0);
+  const fault = faultCommands(kind, affected, voters.length);
   if (fault === null) return null;
-  const opening = openingOf(voters.length, leader === null ? 0 : inLab(leader));
-  const client = concerned.find((server) => server !== inLab(leader ?? 0)) ?? 1;
+  const start = startCommands(voters.length, leader === null ? 0 : toLabId(leader));
+  const client = affected.find((server) => server !== toLabId(leader ?? 0)) ?? 1;
   return [
     'tabkeeper run 1',
     `ensemble ${voters.length} seed=7`,
-    ...opening,
+    ...start,
     `@${FAULT_MS - 1_000} client Alice ${client}`,
     `@${FAULT_MS - 900} create Alice /lock held ephemeral`,
     `@${FAULT_MS - 800} load Alice /load 100`,
-    // Where the lab stands when it opens: just before it happens.
+    // The lab opens just before the fault.
     `@${FAULT_MS - 1} #${Number.MAX_SAFE_INTEGER} here`,
     ...fault,
     '',
   ].join('\n');
 }
 
-/** With equal data the highest number leads, so a lower leader starts with lower ones only. */
-function openingOf(voterCount: number, leader: number): readonly string[] {
+/** With equal logs the highest id wins, so servers with ids above the leader's start later. */
+function startCommands(voterCount: number, leader: number): readonly string[] {
   const all = Array.from({ length: voterCount }, (_, index) => index + 1);
   const quorum = majorityOf(voterCount);
   if (leader < quorum || leader === voterCount) return [`@0 start ${all.join(' ')}`];
@@ -55,13 +52,13 @@ function openingOf(voterCount: number, leader: number): readonly string[] {
   ];
 }
 
-function faultOf(
+function faultCommands(
   kind: Cause['kind'],
   [one, other, ...more]: readonly number[],
   voterCount: number,
 ): readonly string[] | null {
   if (one === undefined) return null;
-  const until = FAULT_MS + LASTS_MS;
+  const until = FAULT_MS + FAULT_DURATION_MS;
   switch (kind) {
     case 'slowDisk':
       return [`@${FAULT_MS} disk ${one} slow`, `@${until} disk ${one} normal`];
@@ -87,7 +84,7 @@ function faultOf(
     case 'expiredSession':
       return [`@${FAULT_MS} leave Alice`];
     case 'twoOwners':
-      return [`@${FAULT_MS} freeze Alice`, `@${until + LASTS_MS} thaw Alice`];
+      return [`@${FAULT_MS} freeze Alice`, `@${until + FAULT_DURATION_MS} thaw Alice`];
     default:
       return null;
   }

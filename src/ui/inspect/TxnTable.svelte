@@ -1,196 +1,194 @@
-<!-- A table of all transactions in the logs. Only the visible rows are fetched and drawn. -->
+<!-- A filterable table of all transactions. Only the rows on screen are fetched and rendered. -->
 <script lang="ts">
+  import { untrack } from 'svelte';
+  import { zxidFromString } from '../../core/wire/ids.ts';
   import type { InspectionReport } from '../../inspect/data/inspection.ts';
   import type { TxnRow } from '../../inspect/data/txnRow.ts';
-  import { preciseTimeOfDay } from '../util/timeText.ts';
+  import Zxid from '../design/Zxid.svelte';
   import { listKeys } from '../util/listKeys.ts';
   import { pageSize } from '../util/pageSize.svelte.ts';
-  import type { InspectState } from './inspectState.svelte.ts';
+  import { preciseTimeOfDay } from '../util/timeText.ts';
+  import type { DirectoryState } from './directoryState.svelte.ts';
 
   interface Props {
-    inspect: InspectState;
+    directory: DirectoryState;
     report: InspectionReport;
   }
 
-  const { inspect, report }: Props = $props();
+  const { directory, report }: Props = $props();
 
-  /** The row height; the same as in the style below. */
-  const ROW_REMS = 1.75;
+  const ROW_REM = 1.875;
 
   let list: HTMLElement;
   let height = $state(400);
   let text = $state('');
   let type = $state('');
+  /** The selected transaction's index among the filtered rows, or -1 if unknown. */
+  let selectedRow = -1;
 
-  /** The index of the picked transaction in the filtered list; -1 if unknown. */
-  let pickedAt = $state(-1);
+  const rowPixels = $derived(ROW_REM * pageSize.rem);
+  const visibleCount = $derived(Math.ceil(height / rowPixels));
+  const selectedIndex = $derived(directory.detail?.row.index ?? -1);
 
-  const rowPixels = $derived(ROW_REMS * pageSize.rem);
-  const rowsOnScreen = $derived(Math.ceil(height / rowPixels));
-  const picked = $derived(inspect.detail?.row.index ?? -1);
-
-  function refilter(): void {
-    list.scrollTop = 0;
-    pickedAt = -1;
-    void inspect.filter(text, type === '' ? null : [type]);
-  }
-
-  /** Uses `currentTarget`, since a scroll event can arrive after the table was removed. */
-  function scrolled({ currentTarget }: { currentTarget: Element }): void {
-    const from = Math.floor(currentTarget.scrollTop / rowPixels);
-    const to = from + rowsOnScreen;
-    const areFetched = inspect.rowsFrom <= from && to <= inspect.rowsFrom + inspect.rows.length;
-    if (!areFetched) void inspect.showRows(from, rowsOnScreen);
-  }
-
-  async function pick(row: TxnRow, at: number): Promise<void> {
-    pickedAt = at;
-    await inspect.pick(row);
-  }
-
-  async function go(at: number): Promise<void> {
-    const isFetched = inspect.rowsFrom <= at && at < inspect.rowsFrom + inspect.rows.length;
-    if (!isFetched) await inspect.showRows(at, rowsOnScreen);
-    const row = inspect.rows[at - inspect.rowsFrom];
-    if (row === undefined) return;
-    const top = at * rowPixels;
-    if (top < list.scrollTop) list.scrollTop = top;
-    else if (top + rowPixels > list.scrollTop + height) list.scrollTop = top + rowPixels - height;
-    await pick(row, at);
-  }
-
-  /** Moves the focus from a clicked row to the list. Scrolling can remove the row, and the keys would stop working. */
-  const keepFocus = (): void => list.focus({ preventScroll: true });
-
-  const walk = listKeys({
-    at: () => pickedAt,
-    count: () => inspect.shownCount,
-    go,
-    pageLength: () => rowsOnScreen - 1,
+  // Follows the slider, and keeps the selected row in view when the details below take up space.
+  $effect(() => {
+    if (selectedIndex < 0 || height === 0) return;
+    untrack(() => {
+      if (directory.matchCount === report.txnCount) selectedRow = selectedIndex;
+      if (selectedRow >= 0) scrollToRow(selectedRow);
+    });
   });
 
-  const place = (row: TxnRow): string => `${row.file}, byte ${row.offset}`;
+  $effect(() => {
+    const count = visibleCount;
+    untrack(() => void directory.loadRows(Math.floor(list.scrollTop / rowPixels), count));
+  });
+
+  function applyFilter(): void {
+    list.scrollTop = 0;
+    selectedRow = -1;
+    void directory.filter(text, type === '' ? null : [type], visibleCount);
+  }
+
+  function scrollToRow(at: number): void {
+    const top = at * rowPixels;
+    list.scrollTop = Math.min(top, Math.max(list.scrollTop, top + rowPixels - height));
+  }
+
+  async function select(row: TxnRow, at: number): Promise<void> {
+    selectedRow = at;
+    await directory.select(row);
+  }
+
+  async function moveTo(at: number): Promise<void> {
+    await directory.loadRows(at, visibleCount);
+    const row = directory.rows[at - directory.firstRow];
+    if (row === undefined) return;
+    scrollToRow(at);
+    await select(row, at);
+  }
+
+  const onkeydown = listKeys({
+    at: () => selectedRow,
+    count: () => directory.matchCount,
+    go: moveTo,
+    pageLength: () => visibleCount - 1,
+  });
 </script>
 
-<section class="card" aria-labelledby="txns">
-  <header class="row">
-    <h2 id="txns">Transactions</h2>
-    <span class="muted" data-testid="txn-count">
-      {inspect.shownCount.toLocaleString('en')} of {report.txnCount.toLocaleString('en')}
-    </span>
-  </header>
-  <div class="row filters">
-    <label>
-      <span class="visually-hidden">Filter by path, session or zxid</span>
-      <input
-        bind:value={text}
-        oninput={refilter}
-        placeholder="path, session or zxid"
-        data-testid="txn-filter"
-      />
-    </label>
-    <label>
-      <span class="visually-hidden">Type of transaction</span>
-      <select bind:value={type} onchange={refilter} data-testid="txn-type">
-        <option value="">all types</option>
-        {#each report.types as each (each.type)}
-          <option value={each.type}>{each.type} ({each.count.toLocaleString('en')})</option>
-        {/each}
-      </select>
-    </label>
-  </div>
-  <div
-    bind:this={list}
-    bind:clientHeight={height}
-    class="list"
-    role="grid"
-    tabindex="0"
-    aria-labelledby="txns"
-    aria-rowcount={inspect.shownCount}
-    aria-activedescendant={picked >= 0 ? `txn:${picked}` : undefined}
-    data-testid="txns"
-    onscroll={scrolled}
-    onkeydown={walk}
-    onfocusin={keepFocus}
+<div class="toolbar">
+  <input
+    type="search"
+    bind:value={text}
+    oninput={applyFilter}
+    placeholder="Path, session or zxid"
+    aria-label="Filter by path, session or zxid"
+    data-testid="txn-filter"
+  />
+  <select
+    bind:value={type}
+    onchange={applyFilter}
+    aria-label="Transaction type"
+    data-testid="txn-type"
   >
-    <div class="all" style:height="{inspect.shownCount * rowPixels}px">
-      {#each inspect.rows as row, index (row.index)}
-        <!-- svelte-ignore a11y_click_events_have_key_events (the grid itself has the keys) -->
-        <div
-          id="txn:{row.index}"
-          class="txn pick"
-          role="row"
-          tabindex="-1"
-          aria-rowindex={inspect.rowsFrom + index + 1}
-          aria-selected={row.index === picked}
-          data-testid="txn"
-          data-zxid={row.zxid}
-          title={place(row)}
-          style:top="{(inspect.rowsFrom + index) * rowPixels}px"
-          onclick={() => void pick(row, inspect.rowsFrom + index)}
-        >
-          <span role="gridcell" class="mono">{row.zxid}</span>
-          <span role="gridcell" class="mono muted">{preciseTimeOfDay(row.time)}</span>
-          <span role="gridcell" class="type">{row.type}</span>
-          <span role="gridcell" class="what">
-            <span class="mono">{row.paths.join(' ')}</span>
-            <span class="muted">{row.summary}</span>
-          </span>
-        </div>
-      {/each}
-    </div>
+    <option value="">All types</option>
+    {#each report.types as option (option.type)}
+      <option value={option.type}>{option.type} ({option.count.toLocaleString('en')})</option>
+    {/each}
+  </select>
+  <span class="count muted small" data-testid="txn-count">
+    {directory.matchCount.toLocaleString('en')} of {report.txnCount.toLocaleString('en')}
+  </span>
+</div>
+<!-- The focus stays on the grid, because scrolling may remove a clicked row. -->
+<div
+  bind:this={list}
+  bind:clientHeight={height}
+  class="scroll"
+  role="grid"
+  tabindex="0"
+  aria-label="Transactions"
+  aria-rowcount={directory.matchCount}
+  aria-activedescendant={directory.rows.some(({ index }) => index === selectedIndex)
+    ? `txn:${selectedIndex}`
+    : undefined}
+  data-testid="txns"
+  onscroll={({ currentTarget }) =>
+    void directory.loadRows(Math.floor(currentTarget.scrollTop / rowPixels), visibleCount)}
+  onfocusin={() => list.focus({ preventScroll: true })}
+  {onkeydown}
+>
+  <div style:height="{directory.matchCount * rowPixels}px" translate="no">
+    {#each directory.rows as row, index (row.index)}
+      {@const at = directory.firstRow + index}
+      <!-- svelte-ignore a11y_click_events_have_key_events (the grid handles the keys) -->
+      <div
+        id="txn:{row.index}"
+        class="txn pick small"
+        role="row"
+        tabindex="-1"
+        aria-rowindex={at + 1}
+        aria-selected={row.index === selectedIndex}
+        data-testid="txn"
+        data-zxid={row.zxid}
+        style:top="{at * rowPixels}px"
+        style:height="{rowPixels}px"
+        onclick={() => void select(row, at)}
+      >
+        <span role="gridcell"><Zxid value={zxidFromString(row.zxid)} /></span>
+        <span role="gridcell" class="time mono muted">{preciseTimeOfDay(row.time)}</span>
+        <span role="gridcell" class="type truncate">{row.type}</span>
+        <span role="gridcell" class="truncate">
+          <span class="mono">{row.paths.join(' ')}</span>
+          <span class="muted">{row.summary}</span>
+        </span>
+      </div>
+    {/each}
   </div>
-</section>
+</div>
 
 <style>
-  section {
-    display: grid;
-    gap: var(--space-3);
+  select {
+    width: 9rem;
+    flex: none;
   }
 
-  header {
-    justify-content: space-between;
+  .count {
+    flex: none;
+    padding-inline: var(--space-1);
+    font-variant-numeric: tabular-nums;
   }
 
-  .filters label {
-    flex: 1 1 10rem;
-  }
-
-  .list {
-    height: 26rem;
-    overflow: auto;
-    border-radius: var(--radius);
-  }
-
-  .all {
-    position: relative;
+  .scroll {
+    outline-offset: -2px;
   }
 
   .txn {
     position: absolute;
+    inset-inline: var(--space-2);
     display: grid;
-    grid-template-columns: 9rem 7.5rem 8rem minmax(0, 1fr);
+    grid-template-columns: minmax(5rem, max-content) max-content 6rem minmax(0, 1fr);
     gap: var(--space-3);
     align-items: center;
-    width: 100%;
-    height: 1.75rem;
     padding-inline: var(--space-2);
-    font-size: var(--text-sm);
-    white-space: nowrap;
   }
 
-  .what {
-    overflow: hidden;
-    text-overflow: ellipsis;
+  .type {
+    font-weight: 550;
   }
 
-  @media (max-width: 40rem) {
+  @container (width < 32rem) {
     .txn {
-      grid-template-columns: 8rem 6rem minmax(0, 1fr);
+      grid-template-columns: max-content 5.75rem minmax(0, 1fr);
+      gap: var(--space-2);
     }
 
-    .txn .muted {
+    .time {
       display: none;
+    }
+
+    select {
+      width: 7rem;
     }
   }
 </style>

@@ -1,4 +1,4 @@
-/** The inspector's Worker. It unpacks the files and holds the open directory, so that the page stays responsive. */
+/** The Inspect page's Worker. It unpacks the files and holds the open directory, so that the page stays responsive. */
 
 import { expose, proxy, type ProxyMarked } from 'comlink';
 import { type FileSet, groupFilesByServer, type NamedBytes } from '../../inspect/data/dataFiles.ts';
@@ -20,15 +20,15 @@ import { MAX_HELD_BYTES, unpackDirectory } from '../../inspect/data/unpackedFile
 import { toFileEntries, majorityZxid } from '../../lab/data/truncateDataDirectory.ts';
 import { identifyEnsemble } from '../../lab/data/importedEnsemble.ts';
 import { checkDataSize, importData } from '../../lab/data/importData.ts';
-import { type LabFile, labFile } from '../storage/labFile.ts';
+import { type LabFile, toLabFile } from '../storage/labFile.ts';
 
 /** The steps of opening a directory. Each takes about as long as the others. */
 export type OpeningStep = 'reading' | 'verifying' | 'applying';
-export type OpeningProgress = (step: OpeningStep, doneCount: number, totalCount: number) => void;
+type OpeningProgress = (step: OpeningStep, doneCount: number, totalCount: number) => void;
 
-export interface Opened {
+interface Reports {
   readonly report: InspectionReport;
-  readonly history: HistoryReport;
+  readonly historyReport: HistoryReport;
 }
 
 interface OpenDirectory {
@@ -41,32 +41,32 @@ export class InspectWorker {
   #sets: readonly FileSet[] = [];
   #opened: OpenDirectory | null = null;
 
-  /** Returns the folder of each server found. @throws Error for people if a file cannot be unpacked */
-  receive(files: readonly NamedBytes[]): readonly string[] {
+  /** Returns the folder of each server found. @throws Error if a file cannot be unpacked */
+  unpack(files: readonly NamedBytes[]): readonly string[] {
     this.#opened = null;
     this.#sets = groupFilesByServer(unpackDirectory(files, MAX_HELD_BYTES));
     return this.#sets.map(({ folder }) => folder);
   }
 
-  open(index: number, progress: OpeningProgress): Opened {
+  open(index: number, progress: OpeningProgress): Reports {
     const set = this.#sets[index];
     if (set === undefined || [...set.logs, ...set.snapshots, ...set.old].length === 0) {
       throw new Error(
-        'There is no log.* and no snapshot.* file in it. Drop files of a version-2 folder, or a zip of one.',
+        'Found no server log, no log.* and no snapshot.* file. Drop text logs, a version-2 folder, or a zip of them.',
       );
     }
     const inspection = new Inspection(set, progress);
     const history = new TreeHistory(set, (done, total) => progress('applying', done, total));
     this.#opened = { inspection, history, tree: new InspectedTree(inspection, history) };
-    return { report: inspection.report, history: history.report() };
+    return { report: inspection.report, historyReport: history.report() };
   }
 
-  /** The data of all servers found, for the lab. @throws Error for people, with what to do */
-  takeForLab(): LabFile | null {
+  /** The data of all servers found, for the lab. @throws Error with a message for the user */
+  copyForLab(): LabFile | null {
     checkDataSize(this.#sets.map((set) => toFileEntries(selectStartupFiles(set))));
     const { servers, participantCount } = identifyEnsemble(this.#sets);
     const until = majorityZxid(servers.map(({ files }) => files));
-    return labFile(importData(servers, participantCount, until));
+    return toLabFile(importData(servers, participantCount, until));
   }
 
   filter(filter: TxnFilter): number {
@@ -81,11 +81,11 @@ export class InspectWorker {
     return this.#open.inspection.detail(index);
   }
 
-  page(wish: TreeViewRequest): InspectedTreeView {
-    return this.#open.tree.page(wish);
+  page(request: TreeViewRequest): InspectedTreeView {
+    return this.#open.tree.page(request);
   }
 
-  momentOf(zxid: string): number {
+  positionOf(zxid: string): number {
     return this.#open.inspection.momentOf(zxid);
   }
 

@@ -1,67 +1,71 @@
-<!-- Says whether the browser may delete this server's data, with a button to prevent it, and why the disk is empty. -->
+<!-- Says whether the browser may delete this server's data, and offers to request persistent storage. -->
 <script lang="ts">
+  import { onMount } from 'svelte';
   import {
-    requestPersistentStorage,
     evictsUnvisitedSites,
-    type StoragePersistence,
     queryStoragePersistence,
+    requestPersistentStorage,
+    type StoragePersistence,
   } from '../../platform/browser/disk/storagePersistence.ts';
 
   interface Props {
-    /** Neither this browser nor any present server had data of the room. */
-    isEmptied: boolean;
+    /** Neither this browser nor any connected server had data for the room. */
+    startedEmpty: boolean;
   }
 
-  const { isEmptied }: Props = $props();
+  const { startedEmpty }: Props = $props();
 
-  const WORDS = {
-    kept: 'The browser has promised to keep this server’s disk.',
-    mayBeDropped: 'When space runs short, the browser may delete this server’s data.',
-    unknown: 'This browser does not say how long it keeps this server’s disk.',
-  } as const;
+  const TEXTS: Readonly<Record<StoragePersistence, string>> = {
+    kept: 'Storage is persistent: the browser keeps this data until you clear it.',
+    mayBeDropped: 'The browser may delete this data when it runs out of space.',
+    unknown: 'This browser does not say how long it keeps this data.',
+  };
 
-  let promise: StoragePersistence | null = $state(null);
-  let hasAsked = $state(false);
+  let persistence: StoragePersistence | null = $state(null);
+  let wasRequested = $state(false);
 
-  $effect(() => {
-    void queryStoragePersistence().then((known) => (promise = known));
+  onMount(async () => {
+    persistence = await queryStoragePersistence();
   });
 
-  async function ask(): Promise<void> {
-    promise = await requestPersistentStorage();
-    hasAsked = true;
+  async function request(): Promise<void> {
+    persistence = await requestPersistentStorage();
+    wasRequested = true;
   }
 </script>
 
-{#if isEmptied}
-  <p class="muted" data-testid="first-visit">
-    It began empty: this browser had nothing of this room at {location.origin}. Data stays with the
-    address and port where it was written, a private window forgets it, and Safari deletes it after
-    seven days without a visit.
-  </p>
-{/if}
-{#if promise !== null}
-  <p class="muted row" data-testid="storage" data-promise={promise}>
-    <span>
-      {WORDS[promise]}
-      {#if promise !== 'kept' && !isEmptied}
-        A private window forgets it when closed.
+<div class="note padded muted small">
+  {#if startedEmpty}
+    <p data-testid="first-visit">
+      This server started empty: the browser had no data for this room at
+      <span translate="no">{location.origin}</span>. Each host and port has its own storage.
+    </p>
+  {/if}
+  {#if persistence !== null}
+    <p data-testid="storage" data-promise={persistence}>
+      {TEXTS[persistence]}
+      {#if persistence !== 'kept'}
+        Closing a private window deletes it.
         {#if evictsUnvisitedSites()}Safari also deletes it after seven days without a visit.{/if}
       {/if}
-    </span>
-    {#if promise === 'mayBeDropped'}
-      {#if hasAsked}
-        <span>The browser was asked, and did not promise.</span>
-      {:else}
-        <button onclick={ask}>Ask the browser to keep it</button>
+      {#if persistence === 'mayBeDropped'}
+        {#if wasRequested}
+          <span role="status">The browser declined to make it persistent.</span>
+        {:else}
+          <button class="link" onclick={request}>Request persistent storage</button>
+        {/if}
       {/if}
-    {/if}
-  </p>
-{/if}
+    </p>
+  {/if}
+</div>
 
 <style>
-  p {
-    flex: 1 1 15rem;
-    font-size: var(--text-sm);
+  .note {
+    display: grid;
+    flex: none;
+    gap: var(--space-2);
+    max-height: 35%;
+    overflow: auto;
+    border-top: 1px solid var(--border);
   }
 </style>

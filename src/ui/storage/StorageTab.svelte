@@ -29,12 +29,11 @@
 
 <div class="scroll">
   {#if wasShown}
-    <button onclick={onhistory}>History</button>
     {#await import('./StorageView.svelte') then { default: StorageView }}
-      <StorageView {server} {status} {members} />
+      <StorageView {server} {status} {members} {isActive} {onhistory} />
     {:catch}
       <LoadError />
     {/await}
   {/if}
-  <PersistenceNote isEmptied={isFirstVisit && isAlone} />
 </div>
+<PersistenceNote startedEmpty={isFirstVisit && isAlone} />

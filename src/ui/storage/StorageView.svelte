@@ -1,252 +1,210 @@
-<!-- The files on this server's disk, with buttons to take a snapshot, to download a zip and to restore. -->
+<!-- The files in this server's data directory, and the actions on them. -->
 <script lang="ts">
-  import { onMount } from 'svelte';
+  import ArchiveRestore from '@lucide/svelte/icons/archive-restore';
+  import Camera from '@lucide/svelte/icons/camera';
+  import Download from '@lucide/svelte/icons/download';
+  import File from '@lucide/svelte/icons/file';
+  import FlaskConical from '@lucide/svelte/icons/flask-conical';
+  import Hash from '@lucide/svelte/icons/hash';
+  import History from '@lucide/svelte/icons/history';
+  import ScrollText from '@lucide/svelte/icons/scroll-text';
+  import { onDestroy, untrack } from 'svelte';
   import type { Admin, Member, TabServerStatus } from '../../room/membership/admin.ts';
-  import GlossaryTerm from '../design/GlossaryTerm.svelte';
-  import Icon from '../util/Icon.svelte';
-  import { sizeText } from '../util/sizeText.ts';
-  import WorkBar from '../scheduling/WorkBar.svelte';
+  import EmptyState from '../design/EmptyState.svelte';
   import ErrorText from '../design/ErrorText.svelte';
+  import Menu from '../design/Menu.svelte';
+  import type { MenuItem } from '../design/menuItems.ts';
+  import Notice from '../design/Notice.svelte';
+  import WorkBar from '../scheduling/WorkBar.svelte';
+  import { sizeText } from '../util/sizeText.ts';
   import RestoreDialog from './RestoreDialog.svelte';
-  import TryInLab from './TryInLab.svelte';
   import { StorageState } from './storageState.svelte.ts';
-  import { storedRows, totalBytesOf } from './storedFiles.ts';
+  import { describeFiles, sumBytes } from './storedFiles.ts';
+  import TryInLabDialog from './TryInLabDialog.svelte';
 
   interface Props {
     server: Admin;
     status: TabServerStatus;
     members: readonly Member[];
+    isActive: boolean;
+    onhistory: () => void;
   }
 
-  const { server, status, members }: Props = $props();
+  const { server, status, members, isActive, onhistory }: Props = $props();
 
-  const MARKS = { log: '▤', snapshot: '◆', epoch: '#', other: '?' } as const;
-  const KINDS = { log: 'log', snapshot: 'snapshot', epoch: 'epoch', other: 'other file' } as const;
+  const ICONS = { log: ScrollText, snapshot: Camera, epoch: Hash, other: File };
 
-  // The page's server never changes.
-  // svelte-ignore state_referenced_locally
+  // svelte-ignore state_referenced_locally (the page's server never changes)
   const storage = new StorageState(
     server,
     () => new Worker(new URL('./storageWorker.ts', import.meta.url), { type: 'module' }),
   );
-  let restore: RestoreDialog;
+  let dialog: 'restore' | 'undo' | 'lab' | null = $state(null);
 
-  const rows = $derived(storage.listing === null ? [] : storedRows(storage.listing));
-  const busy = $derived(storage.work.running !== null);
-  const groupCount = $derived(
-    rows.reduce((sum, { kind, recordCount }) => sum + (kind === 'log' ? recordCount : 0), 0),
-  );
-  const facts = $derived([
-    ['On disk', sizeText(totalBytesOf(rows))],
-    ['Log groups', groupCount.toLocaleString('en')],
-    ['acceptedEpoch', storage.listing?.acceptedEpoch ?? 'none'],
-    ['currentEpoch', storage.listing?.currentEpoch ?? 'none'],
-    ['This site may use', storage.space === null ? 'not said' : sizeText(storage.space.quotaBytes)],
+  const files = $derived(storage.listing === null ? [] : describeFiles(storage.listing));
+  const isBusy = $derived(storage.work.running !== null);
+  const items: readonly MenuItem[] = $derived([
+    {
+      label: 'Take a snapshot',
+      description: status.serving ? undefined : 'Only while the server is serving',
+      icon: Camera,
+      isDisabled: isBusy || !status.serving,
+      testid: 'take-snapshot',
+      onselect: () => void storage.takeSnapshot(),
+    },
+    {
+      label: 'Restore…',
+      icon: ArchiveRestore,
+      isDisabled: isBusy,
+      testid: 'restore',
+      onselect: () => (dialog = 'restore'),
+    },
+    {
+      label: 'Try in the lab…',
+      icon: FlaskConical,
+      testid: 'try-in-lab',
+      onselect: () => (dialog = 'lab'),
+    },
   ]);
 
-  onMount(() => storage.watch());
+  $effect(() => (isActive ? untrack(() => storage.poll()) : undefined));
+  onDestroy(() => storage.close());
 </script>
 
-<section class="card" aria-labelledby="storage-title" data-testid="storage-view">
-  <header class="row">
-    <h2 id="storage-title">Storage of server {status.sid}</h2>
-    <div class="row">
-      <button
-        disabled={busy || !status.serving}
-        onclick={() => void storage.takeSnapshot()}
-        data-testid="take-snapshot"
-      >
-        Take a snapshot
-      </button>
-      <button disabled={busy} onclick={() => void storage.download()} data-testid="download-zip">
-        Download as zip
-      </button>
-      <button disabled={busy} onclick={() => restore.open()} data-testid="restore">
-        Restore …
-      </button>
-      {#if status.stopped !== null}
-        <button class="primary" onclick={() => server.directory.start()} data-testid="start-server">
-          Start the server
-        </button>
-      {/if}
-    </div>
-  </header>
+{#snippet undo()}
+  <button class="small" onclick={() => (dialog = 'undo')} data-testid="undo-restore">Undo…</button>
+{/snippet}
 
-  <TryInLab take={() => storage.takeForLab()} />
-  <WorkBar work={storage.work} countText={sizeText} />
-  <div role="status" class="said">
-    {#if storage.outcome !== null}
-      <p class="marked" data-testid="storage-outcome">
-        <Icon name="check" /><span>{storage.outcome}</span>
-      </p>
+{#snippet start()}
+  <button class="small" onclick={() => server.directory.start()} data-testid="start-server">
+    Start the server
+  </button>
+{/snippet}
+
+<div data-testid="storage-view">
+  <div class="toolbar">
+    <h2 class="grow">Server {status.sid}’s disk</h2>
+    <button onclick={onhistory} data-testid="open-history"><History />History</button>
+    <button disabled={isBusy} onclick={() => void storage.download()} data-testid="download-zip">
+      <Download /><span class="optional">Download</span>
+    </button>
+    <Menu label="More storage actions" {items} testid="storage-menu" />
+  </div>
+  <div class="stack content">
+    <WorkBar work={storage.work} countText={sizeText} />
+    {#if storage.message !== null}
+      <Notice data-testid="storage-outcome" ondismiss={() => (storage.message = null)}>
+        {storage.message}
+      </Notice>
     {/if}
-    {#if storage.replaced !== null}
-      <p class="row">
-        <span>This tab still has the files that were here before.</span>
-        <button onclick={() => restore.openReplaced(storage.replaced)} data-testid="undo-restore">
-          Put them back …
-        </button>
+    {#if storage.replacedFiles !== null}
+      <Notice actions={undo}>
+        The files from before the restore are kept until this tab closes.
+      </Notice>
+    {/if}
+    {#if status.stopped !== null}<Notice actions={start}>This server is stopped.</Notice>{/if}
+    {#each [storage.error, storage.listingError] as error, index (index)}
+      {#if error !== null}<ErrorText testid="storage-problem">{error}</ErrorText>{/if}
+    {/each}
+
+    {#if files.length > 0}
+      <ul aria-label="Files">
+        {#each files as { name, kind, description, sizeBytes, recordCount } (name)}
+          {@const Icon = ICONS[kind]}
+          <li data-testid="stored-file" data-name={name} data-kind={kind}>
+            <span class="glyph {kind}"><Icon /></span>
+            <span class="grow">
+              <b class="mono" translate="no">{name}</b>
+              <span class="muted small">{description}</span>
+            </span>
+            <span class="size muted small">
+              <span>{sizeText(sizeBytes)}</span>
+              {#if kind === 'log'}
+                <span title="Transactions are written to IndexedDB in batches">
+                  {recordCount === 1 ? '1 batch' : `${recordCount.toLocaleString('en')} batches`}
+                </span>
+              {/if}
+            </span>
+          </li>
+        {/each}
+      </ul>
+      <p class="muted small">
+        {sizeText(sumBytes(files))} in IndexedDB, in Apache ZooKeeper’s file format.
+        {#if storage.quotaBytes !== null}This site may use {sizeText(storage.quotaBytes)}.{/if}
+        The server keeps three snapshots and the logs they need.
       </p>
+    {:else if storage.listing !== null}
+      <EmptyState title="No files yet">The server creates them when it first starts.</EmptyState>
     {/if}
   </div>
-  {#each [storage.problem, storage.listProblem] as problem, index (index)}
-    {#if problem !== null}<ErrorText testid="storage-problem">{problem}</ErrorText>{/if}
-  {/each}
+</div>
 
-  <dl class="facts">
-    {#each facts as [name, value] (name)}
-      <div>
-        <dt>{name}</dt>
-        <dd>{value}</dd>
-      </div>
-    {/each}
-  </dl>
-
-  {#if storage.listing === null}
-    <p role="status">Looking at this server’s files …</p>
-  {:else if rows.length === 0}
-    <p>Nothing lies here yet: this server has never loaded its data.</p>
-  {:else}
-    <!-- svelte-ignore a11y_no_noninteractive_tabindex (a region that scrolls must be reachable by keyboard) -->
-    <div class="wide" role="region" aria-label="Files" tabindex="0">
-      <table>
-        <thead>
-          <tr>
-            <th scope="col">File</th>
-            <th scope="col" class="number">Groups</th>
-            <th scope="col" class="number">Size</th>
-            <th scope="col" class="part"><span class="visually-hidden">Part of the whole</span></th>
-          </tr>
-        </thead>
-        <tbody>
-          {#each rows as row (row.name)}
-            <tr data-testid="stored-file" data-name={row.name} data-kind={row.kind}>
-              <th scope="row">
-                <span class="mark {row.kind}" role="img" aria-label={KINDS[row.kind]}>
-                  {MARKS[row.kind]}
-                </span>
-                <span class="mono">{row.name}</span>
-                <span class="holds muted">{row.holds}</span>
-              </th>
-              <td class="number">
-                {row.kind === 'log' ? row.recordCount.toLocaleString('en') : ''}
-              </td>
-              <td class="number">{sizeText(row.sizeBytes)}</td>
-              <td class="part" aria-label="{Math.round(row.share * 100)} %">
-                <span class="bar {row.kind}" style:width="{row.share * 100}%"></span>
-              </td>
-            </tr>
-          {/each}
-        </tbody>
-      </table>
-    </div>
-  {/if}
-  <p class="muted">
-    A log’s groups are what came to IndexedDB together. An ACK leaves only when its write is there,
-    or in the server’s journal: a small file from which it follows within a second. Three
-    <GlossaryTerm term="snapshot" text="snapshots" /> are kept, with the logs they need.
-  </p>
-</section>
-
-<RestoreDialog bind:this={restore} {storage} {status} {members} />
+{#if dialog === 'lab'}
+  <TryInLabDialog copy={() => storage.copyForLab()} onclose={() => (dialog = null)} />
+{:else if dialog !== null}
+  <RestoreDialog
+    {storage}
+    {status}
+    {members}
+    undoFiles={dialog === 'undo' ? storage.replacedFiles : null}
+    onclose={() => (dialog = null)}
+  />
+{/if}
 
 <style>
-  section {
-    display: grid;
-    gap: var(--space-3);
-    min-width: 0;
+  .toolbar {
+    padding-inline-start: var(--space-4);
   }
 
-  header {
-    justify-content: space-between;
+  .content {
+    padding: 0 var(--space-4) var(--space-4);
   }
 
-  .said:empty {
-    display: none;
-  }
-
-  .said {
-    display: grid;
-    gap: var(--space-2);
-  }
-
-  .facts {
-    display: grid;
-    grid-template-columns: repeat(auto-fit, minmax(8rem, 1fr));
-    gap: var(--space-3);
+  ul {
     margin: 0;
+    padding: 0;
+    list-style: none;
   }
 
-  .facts div {
-    padding: var(--space-2) var(--space-3);
-    border-radius: var(--radius);
-    background: var(--surface-muted);
-  }
-
-  dt {
-    color: var(--text-muted);
-    font-size: var(--text-sm);
-  }
-
-  dd {
-    margin: 0;
-    font-size: var(--text-lg);
-    font-weight: 650;
-  }
-
-  th,
-  td {
+  li {
+    display: flex;
+    gap: var(--space-3);
+    align-items: center;
     padding-block: var(--space-2);
     border-bottom: 1px solid var(--border);
   }
 
-  tbody th {
-    font-weight: inherit;
+  li > span {
+    display: grid;
+    overflow-wrap: anywhere;
   }
 
-  .holds {
-    display: block;
-    padding-inline-start: 1.25rem;
+  .glyph {
+    flex: none;
+    place-content: center;
+    width: 2rem;
+    height: 2rem;
+    border-radius: var(--radius);
+    background: var(--surface-muted);
+    color: var(--text-muted);
   }
 
-  .part {
-    width: 30%;
-    min-width: 3rem;
-    padding-inline-end: 0;
-  }
-
-  @media (max-width: 40rem) {
-    .part {
-      display: none;
-    }
-  }
-
-  .mark {
-    display: inline-block;
-    width: 1.25rem;
-  }
-
-  .mark.log {
+  .log,
+  .snapshot {
+    background: var(--accent-soft);
     color: var(--accent);
   }
 
-  .mark.snapshot {
-    color: var(--leader);
+  .size {
+    text-align: end;
+    white-space: nowrap;
+    font-variant-numeric: tabular-nums;
   }
 
-  .bar {
-    display: block;
-    min-width: 2px;
-    height: 0.6rem;
-    border-radius: 2px;
-    background: var(--text-muted);
-  }
-
-  .bar.log {
-    background: var(--accent);
-  }
-
-  .bar.snapshot {
-    background: var(--leader);
+  @container (width < 24rem) {
+    .optional {
+      position: absolute;
+      clip-path: inset(50%);
+    }
   }
 </style>

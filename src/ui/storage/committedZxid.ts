@@ -1,13 +1,10 @@
-/** How far the servers of a room have certainly come. Pure. */
+/** Finds the zxid up to which a room's data is copied for the lab. Pure. */
 
 import { MAX_ZXID } from '../../lab/data/truncateDataDirectory.ts';
 import type { Member } from '../../room/membership/admin.ts';
 import type { Zxid } from '../../core/wire/ids.ts';
 
-/**
- * The last transaction that is known to be committed. While no server serves, nothing is: then it is the last one that any
- * server has.
- */
+/** The last zxid known to be committed. While no server is serving, it is the last zxid that any server has logged. */
 export function committedZxid(members: readonly Member[]): Zxid {
   const serving = members.filter((member) => member.serving);
   const known = serving.length > 0 ? serving.map(({ zxid }) => zxid) : members.map(newestOf);

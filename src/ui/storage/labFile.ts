@@ -1,4 +1,4 @@
-/** The data of an ensemble as a file for the lab, and what the page says about it. */
+/** The data of an ensemble as a zip file that the lab can open. */
 
 import type { ImportedData } from '../../lab/data/importData.ts';
 
@@ -6,8 +6,8 @@ export interface LabFile extends Omit<ImportedData, 'pieces'> {
   readonly content: Blob;
 }
 
-export function labFile(taken: ImportedData | null): LabFile | null {
-  if (taken === null) return null;
-  const { pieces, ...rest } = taken;
+export function toLabFile(data: ImportedData | null): LabFile | null {
+  if (data === null) return null;
+  const { pieces, ...rest } = data;
   return { ...rest, content: new Blob([...pieces], { type: 'application/zip' }) };
 }

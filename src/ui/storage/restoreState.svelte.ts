@@ -1,107 +1,94 @@
-/** The state of a restore: the files are unpacked and checked, and only then do they replace the present ones. */
+/** One restore: unpacks and checks the files in a Worker, then replaces the server's directory with them. */
 
 import { proxy } from 'comlink';
 import type { NamedBytes } from '../../inspect/data/dataFiles.ts';
 import type { RestorePlan } from '../../inspect/data/restorePlan.ts';
-import type { DirectoryAdmin } from '../../room/membership/admin.ts';
-import type { LongWork } from '../scheduling/longWork.ts';
-import { problemOf } from '../znodes/problemText.ts';
-import { WorkState } from '../scheduling/work.svelte.ts';
 import { OwnWorker } from '../scheduling/ownWorker.ts';
+import { WorkState } from '../scheduling/work.svelte.ts';
+import { problemOf } from '../znodes/problemText.ts';
+import type { StorageState } from './storageState.svelte.ts';
 import type { StorageWorker } from './storageWorker.ts';
 
 export class RestoreState {
-  /** The directories found. If there are several, the user must choose one. */
+  /** The directories to choose from, if the files contain several. */
   folders: readonly string[] = $state.raw([]);
   plan: RestorePlan | null = $state.raw(null);
-  problem: string | null = $state(null);
+  error: string | null = $state(null);
   readonly work = new WorkState();
-  readonly #makeWorker: () => Worker;
+  readonly #storage: StorageState;
   #worker: OwnWorker<StorageWorker> | null = null;
-  #replacing = false;
+  #isReplacing = false;
 
-  constructor(makeWorker: () => Worker) {
-    this.#makeWorker = makeWorker;
+  constructor(storage: StorageState) {
+    this.#storage = storage;
   }
 
-  /** Cancels and resets everything. If files are being replaced, this only starts to undo that and keeps the state. */
+  /** Cancels any work. A Worker that is replacing files keeps running until it has rolled back. */
   close(): void {
     this.work.cancel();
-    if (this.#replacing) return;
-    this.#worker?.end();
+    if (!this.#isReplacing) this.#worker?.end();
     this.#worker = null;
     this.folders = [];
     this.plan = null;
-    this.problem = null;
+    this.error = null;
   }
 
-  /** Reads and checks files. `acceptedEpoch`: the server's own, which a restore must not lower. */
-  async take(
-    read: () => Promise<readonly NamedBytes[]>,
-    acceptedEpoch: string | null,
-  ): Promise<void> {
+  async load(files: Promise<readonly NamedBytes[]>): Promise<void> {
     this.close();
-    const worker = new OwnWorker<StorageWorker>(this.#makeWorker);
+    const worker = new OwnWorker<StorageWorker>(this.#storage.makeWorker);
     this.#worker = worker;
-    await this.#attempt(async () => {
+    await this.#attempt(worker, async () => {
       const folders = await this.work.run('Unpacking', null, async ({ signal, progress }) =>
-        worker.answer(worker.remote.receive([...(await read())], proxy(progress)), signal),
+        worker.answer(worker.remote.unpack([...(await files)], proxy(progress)), signal),
       );
       if (folders.length > 1) this.folders = folders;
-      else await this.#check(worker, 0, acceptedEpoch);
+      else await this.#makePlan(worker, 0);
     });
   }
 
-  async choose(index: number, acceptedEpoch: string | null): Promise<void> {
+  async selectFolder(index: number): Promise<void> {
     const worker = this.#worker;
     if (worker === null) return;
     this.plan = null;
-    await this.#attempt(() => this.#check(worker, index, acceptedEpoch));
+    await this.#attempt(worker, () => this.#makePlan(worker, index));
   }
 
-  /** Resolves with the replaced files, or with null if nothing was replaced. */
-  async carryOut(
-    directory: DirectoryAdmin,
-    thenStart: boolean,
-  ): Promise<readonly NamedBytes[] | null> {
+  /** Stops the server and replaces its files. Resolves to whether they were replaced. */
+  async apply(shouldStart: boolean): Promise<boolean> {
     const worker = this.#worker;
-    if (worker === null) return null;
+    if (worker === null) return false;
+    const { directory } = this.#storage.server;
     const replaced: (readonly NamedBytes[])[] = [];
-    this.#replacing = true;
-    await this.#attempt(() =>
-      this.work.run('Replacing the files', null, (work) =>
+    this.#isReplacing = true;
+    await this.#attempt(worker, () =>
+      this.work.run('Replacing the files', null, ({ signal, progress }) =>
         directory.whileStopped(async (owner) => {
-          replaced.push(await replace(worker, directory, owner, work));
-        }, thenStart),
+          signal.throwIfAborted();
+          // Terminating the Worker would leave it no chance to roll back.
+          signal.addEventListener('abort', () => void worker.remote.cancel());
+          const { databaseName, diskId } = directory;
+          const restoring = worker.remote.restore(databaseName, diskId, owner, proxy(progress));
+          replaced.push(await worker.answer(restoring));
+        }, shouldStart),
       ),
     );
-    this.#replacing = false;
-    return replaced[0] ?? null;
+    this.#isReplacing = false;
+    if (worker !== this.#worker) worker.end();
+    const [files] = replaced;
+    if (files !== undefined) this.#storage.recordRestore(files, shouldStart);
+    return files !== undefined;
   }
 
-  async #check(
-    worker: OwnWorker<StorageWorker>,
-    index: number,
-    acceptedEpoch: string | null,
-  ): Promise<void> {
-    this.plan = await this.work.run('Checking every file', null, ({ signal }) =>
+  async #makePlan(worker: OwnWorker<StorageWorker>, index: number): Promise<void> {
+    const acceptedEpoch = this.#storage.listing?.acceptedEpoch ?? null;
+    this.plan = await this.work.run('Checking the files', null, ({ signal }) =>
       worker.answer(worker.remote.plan(index, acceptedEpoch), signal),
     );
   }
 
-  async #attempt(task: () => Promise<void>): Promise<void> {
-    this.problem = await problemOf(task);
+  async #attempt(worker: OwnWorker<StorageWorker>, task: () => Promise<void>): Promise<void> {
+    this.error = null;
+    const error = await problemOf(task);
+    if (worker === this.#worker) this.error = error;
   }
-}
-
-/** Cancels by a message instead of ending the Worker, so that the Worker can undo its changes and report the result. */
-async function replace(
-  worker: OwnWorker<StorageWorker>,
-  { databaseName, diskId }: DirectoryAdmin,
-  owner: string,
-  { signal, progress }: LongWork,
-): Promise<readonly NamedBytes[]> {
-  signal.throwIfAborted();
-  signal.addEventListener('abort', () => void worker.remote.cancel());
-  return worker.answer(worker.remote.restore(databaseName, diskId, owner, proxy(progress)));
 }

@@ -1,7 +1,4 @@
-/**
- * The storage view's Worker. It reads, checks, packs and replaces data directories without delaying page and server, and takes
- * them into the lab.
- */
+/** The Storage tab's Worker. It lists, zips, copies and restores data directories off the page's and the server's threads. */
 
 import { expose } from 'comlink';
 import {
@@ -24,12 +21,12 @@ import { listNeededFiles } from '../../lab/data/truncateDataDirectory.ts';
 import { checkDataSize, type ServerFiles, importData } from '../../lab/data/importData.ts';
 import type { FileEntry } from '../../core/ports/disk.ts';
 import { type Epoch, epoch, type Zxid } from '../../core/wire/ids.ts';
-import { type LabFile, labFile } from './labFile.ts';
+import { type LabFile, toLabFile } from './labFile.ts';
 
 /** Largest unpacked directory. A restore needs about twice this memory. */
 const MAX_DIRECTORY_BYTES = 512 * 1024 * 1024;
 
-export type CountProgress = (doneCount: number, totalCount: number) => void;
+type CountProgress = (doneCount: number, totalCount: number) => void;
 
 export class StorageWorker {
   #sets: readonly FileSet[] = [];
@@ -40,8 +37,8 @@ export class StorageWorker {
     return new StoredDirectory(databaseName).list();
   }
 
-  /** Packs the directory into a zip that Apache ZooKeeper can use. */
-  async pack(databaseName: string, sid: number, progress: CountProgress): Promise<Blob> {
+  /** Zips the directory in the layout that Apache ZooKeeper expects. */
+  async zip(databaseName: string, sid: number, progress: CountProgress): Promise<Blob> {
     const read = await new StoredDirectory(databaseName).read((done, total) =>
       progress(done, 2 * total),
     );
@@ -52,10 +49,11 @@ export class StorageWorker {
   }
 
   /**
-   * Copies these servers' directories for the lab, up to the transaction `until`. Null: one has only later data by now.
-   * @throws Error for people, with what to do
+   * Copies these servers' directories for the lab, up to the zxid `until`. Returns null if a server no longer has the
+   * files for that zxid.
+   * @throws Error with a message for the user if the data is too large
    */
-  async takeForLab(
+  async copyForLab(
     databases: readonly { readonly sid: number; readonly databaseName: string }[],
     participantCount: number,
     until: Zxid,
@@ -76,11 +74,11 @@ export class StorageWorker {
       const files = await directory.read(undefined, (name) => names.includes(name));
       servers.push({ sid, files });
     }
-    return labFile(importData(servers, participantCount, until));
+    return toLabFile(importData(servers, participantCount, until));
   }
 
-  /** Returns the folder of each server found. @throws Error for people if a file cannot be unpacked */
-  receive(files: readonly NamedBytes[], progress: CountProgress): readonly string[] {
+  /** Returns the folder of each server found. @throws Error if a file cannot be unpacked */
+  unpack(files: readonly NamedBytes[], progress: CountProgress): readonly string[] {
     this.#prepared = null;
     this.#sets = groupFilesByServer(unpackDirectory(files, MAX_DIRECTORY_BYTES, progress));
     return this.#sets.map(({ folder }) => folder);
@@ -93,7 +91,7 @@ export class StorageWorker {
       const [old] = set?.old ?? [];
       if (old !== undefined) throw new Error(`${old.name}: ${LEGACY_FORMAT_MESSAGE}`);
       throw new Error(
-        'There is no log.* and no snapshot.* file in it. Take the zip of a data directory, or the files of its version-2 folder.',
+        'Found no log.* and no snapshot.* file. Choose a zip of a data directory, or the files in its version-2 folder.',
       );
     }
     const prepared = await prepareRestore(set, epochOrNull(acceptedEpoch), new WorkerClock());
@@ -119,7 +117,7 @@ export class StorageWorker {
     return before;
   }
 
-  /** Cancels and undoes a running restore. */
+  /** Cancels a running restore and rolls it back. */
   cancel(): void {
     this.#abort.abort();
   }

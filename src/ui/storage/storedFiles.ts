@@ -1,71 +1,55 @@
-/** The files of a data directory, described for people. Pure. */
+/** Describes the files of a data directory from their names. Pure. */
 
 import type { StoredListing } from '../../platform/browser/disk/storedDirectory.ts';
 
-export interface StoredRow {
+export interface StoredFile {
   readonly name: string;
   readonly kind: 'log' | 'snapshot' | 'epoch' | 'other';
   readonly sizeBytes: number;
   readonly recordCount: number;
-  /** The content, as far as the file's name tells it. */
-  readonly holds: string;
-  /** The file's part of the directory's size, from 0 to 1. */
-  readonly share: number;
+  readonly description: string;
 }
 
-const HEX_DIGITS = 16;
-const DATA_NAME = /^(log|snapshot)\.([0-9a-f]{1,16})$/i;
+const ZXID_DIGITS = 16;
+const DATA_FILE_NAME = /^(log|snapshot)\.([0-9a-f]{1,16})$/i;
+const RANK = { log: 3, snapshot: 2, epoch: 1, other: 0 } as const;
 
-/** Newest first: snapshots, then logs, then the rest. */
-export function storedRows({
-  files,
-  acceptedEpoch,
-  currentEpoch,
-}: StoredListing): readonly StoredRow[] {
-  const totalBytes = Math.max(1, totalBytesOf(files));
-  return files
+/** Lists logs, then snapshots, then the rest, each with the newest first. */
+export const describeFiles = (listing: StoredListing): readonly StoredFile[] =>
+  listing.files
     .map((file) => ({
       ...file,
       kind: kindOf(file.name),
-      holds: holdsOf(file.name, { acceptedEpoch, currentEpoch }),
-      share: file.sizeBytes / totalBytes,
+      description: describe(file.name, listing),
     }))
     .sort((left, right) => (sortKey(left.name) < sortKey(right.name) ? 1 : -1));
-}
 
-export const totalBytesOf = (files: readonly { readonly sizeBytes: number }[]): number =>
+export const sumBytes = (files: readonly { readonly sizeBytes: number }[]): number =>
   files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
 
-function kindOf(name: string): StoredRow['kind'] {
+function kindOf(name: string): StoredFile['kind'] {
   if (name.startsWith('acceptedEpoch') || name.startsWith('currentEpoch')) return 'epoch';
-  const kind = DATA_NAME.exec(name)?.[1]?.toLowerCase();
+  const kind = DATA_FILE_NAME.exec(name)?.[1]?.toLowerCase();
   return kind === 'log' || kind === 'snapshot' ? kind : 'other';
 }
 
-function holdsOf(
-  name: string,
-  epochs: Readonly<Record<'acceptedEpoch' | 'currentEpoch', string | null>>,
-): string {
-  const zxid = DATA_NAME.exec(name)?.[2];
+function describe(name: string, { acceptedEpoch, currentEpoch }: StoredListing): string {
+  const zxid = DATA_FILE_NAME.exec(name)?.[2];
   switch (kindOf(name)) {
     case 'log':
-      return `transactions from 0x${zxid} on`;
+      return `Transactions starting at 0x${zxid}`;
     case 'snapshot':
-      return zxid === '0' ? 'the tree before the first transaction' : `the tree at 0x${zxid}`;
+      return zxid === '0' ? 'The tree before the first transaction' : `The tree at 0x${zxid}`;
     case 'epoch':
-      if (name === 'acceptedEpoch')
-        return `${epochs.acceptedEpoch ?? '?'}: the newest epoch it has agreed to`;
-      if (name === 'currentEpoch')
-        return `${epochs.currentEpoch ?? '?'}: the newest epoch it has in full`;
-      return 'half of a change that was never finished';
+      if (name === 'acceptedEpoch') return `Last accepted epoch: ${acceptedEpoch ?? '?'}`;
+      if (name === 'currentEpoch') return `Last synchronized epoch: ${currentEpoch ?? '?'}`;
+      return 'Temporary file from an unfinished write';
     case 'other':
-      return 'no file of ZooKeeper’s';
+      return 'Not a ZooKeeper file';
   }
 }
 
-const RANK = { snapshot: 3, log: 2, epoch: 1, other: 0 } as const;
-
 function sortKey(name: string): string {
-  const zxid = DATA_NAME.exec(name)?.[2] ?? '';
-  return `${RANK[kindOf(name)]} ${zxid.padStart(HEX_DIGITS, '0')} ${name}`;
+  const zxid = DATA_FILE_NAME.exec(name)?.[2] ?? '';
+  return `${RANK[kindOf(name)]} ${zxid.padStart(ZXID_DIGITS, '0')} ${name}`;
 }

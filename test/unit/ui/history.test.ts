@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import type { HistoryReport } from '../../../src/inspect/data/treeHistory.ts';
 import { dataDiff, isSameAfter } from '../../../src/ui/history/dataDiff.ts';
-import { commitText, floorText, parseZxid } from '../../../src/ui/history/historyText.ts';
+import { describeCommits, describeStart, parseZxid } from '../../../src/ui/history/historyText.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const lines = (before: string | null, after: string | null): string[] =>
@@ -85,18 +85,24 @@ describe('the history view', () => {
   };
 
   test('says which older transactions it lacks', () => {
-    expect(floorText(report)).toContain('the very first transaction');
+    expect(describeStart(report)).toContain('the ensemble’s first transaction');
     const floor = { kind: 'snapshot', file: 'snapshot.9', zxid: '0x9' } as const;
-    expect(floorText({ ...report, floor })).toContain('The transactions before are not kept here');
-    expect(floorText({ ...report, floor, olderCount: 3 })).toContain('3 older transactions');
-    expect(floorText({ ...report, floor: { kind: 'lost' } })).toContain('every tree here lacks it');
+    expect(describeStart({ ...report, floor })).toContain('Earlier logs were purged');
+    expect(describeStart({ ...report, floor, olderCount: 3 })).toContain('3 older transactions');
+    expect(describeStart({ ...report, floor: { kind: 'lost' } })).toContain(
+      'older znodes are missing',
+    );
   });
 
   test('says what is not committed yet, and that this is unknown without a leader', () => {
-    expect(commitText(5, 5, '0x5')).toBe('Everything up to 0x5 is committed.');
-    expect(commitText(5, 4, '0x5')).toContain('The last 1 transaction in the log is proposed');
-    expect(commitText(5, null, '0x5')).toContain('follows no leader now');
-    expect(commitText(0, 0, null)).toBeNull();
+    expect(describeCommits({ txnCount: 5, lastZxid: '0x5' }, 5)).toBe(
+      'Everything up to 0x5 is committed.',
+    );
+    expect(describeCommits({ txnCount: 5, lastZxid: '0x5' }, 4)).toContain(
+      'the commit of 1 transaction.',
+    );
+    expect(describeCommits({ txnCount: 5, lastZxid: '0x5' }, null)).toContain('has no leader');
+    expect(describeCommits({ txnCount: 0, lastZxid: null }, 0)).toBeNull();
   });
 
   test('accepts a zxid as people write it', () => {

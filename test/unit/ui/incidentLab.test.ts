@@ -7,13 +7,13 @@ import type { CauseKind } from '../../../src/inspect/logs/incident.ts';
 import { Playback } from '../../../src/lab/playback.ts';
 import { parseSharedRun } from '../../../src/lab/sharedRun.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
-import { labRunOf } from '../../../src/ui/incident/labRun.ts';
+import { buildLabRun } from '../../../src/ui/incident/labRun.ts';
 
 const VOTERS = [1, 2, 3];
 const END_MS = 12_000;
 
 function played(kind: CauseKind, servers: readonly number[], leader: number, voters = VOTERS) {
-  const text = labRunOf({ kind, servers }, { voters, leader });
+  const text = buildLabRun({ kind, servers }, { voters, leader });
   if (text === null) return null;
   const { run, position } = parseSharedRun(text);
   const records: ProbeRecord[] = [];

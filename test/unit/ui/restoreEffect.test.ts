@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { Member, TabServerStatus } from '../../../src/room/membership/admin.ts';
-import { restoreMeaning } from '../../../src/ui/storage/restoreMeaning.ts';
+import { predictRestoreEffect, type RestoreEffect } from '../../../src/ui/storage/restoreEffect.ts';
 import { epoch, makeZxid, sid, type Zxid } from '../../../src/core/wire/ids.ts';
 
 const at = (inEpoch: number, counter: number): Zxid => makeZxid(epoch(inEpoch), BigInt(counter));
@@ -41,39 +41,43 @@ const restored = (inEpoch: number, counter: number) => ({
   currentEpoch: epoch(inEpoch),
 });
 
-const text = ({ sentences }: { sentences: readonly string[] }): string => sentences.join(' ');
+const text = ({ summary, details }: RestoreEffect): string => [summary, ...details].join(' ');
 
 test('restoring the only server loses everything written since', () => {
-  const meaning = restoreMeaning(restored(1, 4), status(1), [member(1)]);
-  expect(meaning.kind).toBe('lasting');
-  expect(text(meaning)).toContain('from 0x200000009 to 0x100000004: every write since is lost');
+  const effect = predictRestoreEffect(restored(1, 4), status(1), [member(1)]);
+  expect(effect.kind).toBe('permanent');
+  expect(text(effect)).toContain('from 0x200000009 to 0x100000004: every write since is lost');
 });
 
 test('the leader undoes the restore of an older history, and only all servers together can go back', () => {
-  const meaning = restoreMeaning(restored(1, 4), status(3), [member(1), member(2), member(3)]);
-  expect(meaning.kind).toBe('undone');
-  expect(text(meaning)).toContain('To take the whole ensemble back');
+  const effect = predictRestoreEffect(restored(1, 4), status(3), [member(1), member(2), member(3)]);
+  expect(effect.kind).toBe('overwritten');
+  expect(text(effect)).toContain('To roll back the whole ensemble');
 });
 
 test('the leader undoes the restore of the same history, since there is nothing to replicate', () => {
-  expect(restoreMeaning(restored(2, 9), status(3), [member(1), member(2)]).kind).toBe('undone');
+  expect(predictRestoreEffect(restored(2, 9), status(3), [member(1), member(2)]).kind).toBe(
+    'overwritten',
+  );
 });
 
 test('the other servers follow a restored history that is newer, by epoch and then by zxid', () => {
   const members = [member(1), member(2), member(3)];
-  const newer = restoreMeaning(restored(3, 1), status(3), members);
-  expect(newer.kind).toBe('spreads');
-  expect(text(newer)).toContain('the others give up their own');
+  const newer = predictRestoreEffect(restored(3, 1), status(3), members);
+  expect(newer.kind).toBe('replicated');
+  expect(text(newer)).toContain('the others will adopt its data');
   const higherZxidOfOlderEpoch = { zxid: at(2, 50), currentEpoch: epoch(1) };
-  expect(restoreMeaning(higherZxidOfOlderEpoch, status(3), members).kind).toBe('undone');
+  expect(predictRestoreEffect(higherZxidOfOlderEpoch, status(3), members).kind).toBe('overwritten');
 });
 
 test('the page cannot predict the effect of a restore when no other server is present', () => {
   const gone = member(2, { presence: 'absent', state: null, serving: false, zxid: null });
-  expect(restoreMeaning(restored(1, 4), status(3), [member(1), gone]).kind).toBe('open');
+  expect(predictRestoreEffect(restored(1, 4), status(3), [member(1), gone]).kind).toBe('unknown');
 });
 
 test('an observer always takes its leader’s history', () => {
   const observer = member(1, { kind: 'observer' });
-  expect(restoreMeaning(restored(9, 1), status(3), [observer, member(2)]).kind).toBe('undone');
+  expect(predictRestoreEffect(restored(9, 1), status(3), [observer, member(2)]).kind).toBe(
+    'overwritten',
+  );
 });

@@ -1,4 +1,4 @@
-/** Time zones as minutes east of UTC, for logs that name none. */
+/** Time zones as minutes east of UTC, for logs that state none. */
 
 export const localZoneMinutes = (): number => -new Date().getTimezoneOffset();
 
@@ -10,5 +10,8 @@ export function zoneText(minutes: number): string {
   return `UTC${minutes < 0 ? '-' : '+'}${hours}${rest === 0 ? '' : `:${rest}`}`;
 }
 
-/** Those of whole hours, from the west to the east. */
-export const ZONES: readonly number[] = Array.from({ length: 27 }, (_, index) => (index - 12) * 60);
+/** From UTC-12 to UTC+14. */
+export const WHOLE_HOUR_ZONES: readonly number[] = Array.from(
+  { length: 27 },
+  (_, index) => (index - 12) * 60,
+);

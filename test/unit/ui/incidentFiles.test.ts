@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { FoundFile } from '../../../src/ui/util/droppedFiles.ts';
-import { tellsOfANight, withMore } from '../../../src/ui/inspect/nightFiles.ts';
+import { containsServerLogs, mergeFiles } from '../../../src/ui/inspect/incidentFiles.ts';
 
 const found = (path: string, ...content: BlobPart[]): FoundFile => ({
   path,
@@ -22,20 +22,20 @@ const zipped = (name: string): FoundFile =>
   found('logs.zip', new Uint8Array(zipSync({ [name]: new Uint8Array([1]) })));
 
 test('the inspector recognises server logs, even when compressed or mixed with data files', async () => {
-  expect(await tellsOfANight(LOGS)).toBe(true);
-  expect(await tellsOfANight([...DATA, ...LOGS])).toBe(true);
-  expect(await tellsOfANight([zipped('server.1/zookeeper.log.2')])).toBe(true);
+  expect(await containsServerLogs(LOGS)).toBe(true);
+  expect(await containsServerLogs([...DATA, ...LOGS])).toBe(true);
+  expect(await containsServerLogs([zipped('server.1/zookeeper.log.2')])).toBe(true);
 });
 
 test('the inspector does not mistake a data directory for server logs, even with its configuration', async () => {
   expect(DATA.length).toBeGreaterThan(0);
-  expect(await tellsOfANight([...DATA, CONFIGURATION])).toBe(false);
-  expect(await tellsOfANight([zipped('version-2/log.100000001')])).toBe(false);
+  expect(await containsServerLogs([...DATA, CONFIGURATION])).toBe(false);
+  expect(await containsServerLogs([zipped('version-2/log.100000001')])).toBe(false);
 });
 
 test('two servers may have logs with the same name, and the same file counts once', () => {
   const [one, other] = [found('zookeeper.log', 'of one'), found('zookeeper.log', 'of the other')];
-  expect(withMore([one], [other, found('zookeeper.log', 'of one')])).toEqual([one, other]);
+  expect(mergeFiles([one], [other, found('zookeeper.log', 'of one')])).toEqual([one, other]);
 });
 
 test.each([
@@ -46,5 +46,5 @@ test.each([
     new Blob(['\n', '01:00:00.000 INFO LOOKING\n'].map((text) => gzipSync(strToU8(text)).slice())),
   ],
 ])('the inspector recognises a log in %s', async (_, content) => {
-  expect(await tellsOfANight([found('saved', content)])).toBe(true);
+  expect(await containsServerLogs([found('saved', content)])).toBe(true);
 });

@@ -1,0 +1,76 @@
+<!-- A film in the shared workspace. It opens where the test failed, or else at the end. -->
+<script lang="ts">
+  import { sid } from '../../core/wire/ids.ts';
+  import type { Film } from '../../events/film/film.ts';
+  import { formatCount } from '../../inspect/data/formatCount.ts';
+  import ClusterView from '../cluster/ClusterView.svelte';
+  import EventList from '../explain/EventList.svelte';
+  import Headline from '../explain/Headline.svelte';
+  import MessagesPanel from '../messages/MessagesPanel.svelte';
+  import { ClusterState } from '../state/clusterState.svelte.ts';
+  import { RecordingControls } from '../timeline/timeControls.ts';
+  import TimelineBar from '../timeline/TimelineBar.svelte';
+  import Workspace from '../workspace/Workspace.svelte';
+
+  interface Props {
+    film: Film;
+    title: string;
+  }
+
+  const { film, title }: Props = $props();
+
+  // svelte-ignore state_referenced_locally (another film gets a new player)
+  const { records, membership, self, missedCount, unreadCount } = film;
+  const endMs = records.at(-1)?.timeMs ?? 0;
+  const cluster = new ClusterState(
+    self,
+    membership,
+    () => endMs,
+    () => endMs,
+  );
+  const time = new RecordingControls(cluster.playhead, 0, endMs);
+  const faults = records
+    .filter(({ event }) => event.type === 'note' && event.failed)
+    .map(({ timeMs }) => ({ atMs: timeMs, label: 'Test failed' }));
+
+  cluster.tell({ sid: sid(0), records, missedCount });
+  time.show(faults.at(-1)?.atMs ?? endMs);
+</script>
+
+{#snippet events(isActive: boolean)}<EventList {cluster} {isActive} />{/snippet}
+{#snippet messages(isActive: boolean)}<MessagesPanel {cluster} {isActive} />{/snippet}
+
+<Workspace
+  {cluster}
+  tabs={[
+    { id: 'events', label: 'Events', content: events },
+    { id: 'messages', label: 'Messages', content: messages },
+  ]}
+>
+  {#snippet headline()}
+    <div class="title row small">
+      <span class="tag accent">Film</span>
+      <h1>{title}</h1>
+      <span class="muted">
+        {#if missedCount > 0}The recorder dropped {formatCount(missedCount, 'event')}.{/if}
+        {#if unreadCount > 0}Skipped {formatCount(unreadCount, 'unreadable line')}.{/if}
+      </span>
+    </div>
+    <Headline {cluster} />
+  {/snippet}
+  {#snippet diagram()}<ClusterView {cluster} />{/snippet}
+  {#snippet timeline()}<TimelineBar {cluster} {time} {faults} />{/snippet}
+</Workspace>
+
+<style>
+  .title {
+    padding: var(--space-2) var(--space-4);
+    border-bottom: 1px solid var(--border);
+  }
+
+  h1 {
+    flex: 1 1 12rem;
+    font-size: inherit;
+    overflow-wrap: anywhere;
+  }
+</style>
