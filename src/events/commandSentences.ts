@@ -1,24 +1,32 @@
-/** Describes the commands issued by a user or a test. Each sentence is written to follow the word "You". Pure. */
+/** Describes the commands issued by a user or a test. Pure. */
 
-import type { EnsembleCommand, DirectedLink } from '../core/ports/command.ts';
+import type { DirectedLink, DiskCondition, EnsembleCommand } from '../core/ports/command.ts';
 import type { PresenceVerb, RoomEvent } from '../core/ports/probe.ts';
-import { makeSentence, type Sentence } from './sentence.ts';
+import type { Sid } from '../core/wire/ids.ts';
+import { makeSentence, type Sentence, serverList } from './sentence.ts';
 
-const PROCESS_TEXTS: Readonly<Record<PresenceVerb, (server: string) => string>> = {
-  start: (server) => `Start ${server}.`,
-  stop: (server) => `Shut down ${server}.`,
-  crash: (server) => `Crash ${server}. Its process dies and its connections break.`,
-  powerOff: (server) => `Pull the plug of ${server}. What it had not flushed to disk is lost.`,
-  freeze: (server) => `Freeze ${server}. It does nothing, and nobody is told.`,
-  thaw: (server) => `Wake ${server}. It continues where it was.`,
+const PROCESS_TEXTS: Readonly<Record<PresenceVerb, (sid: Sid) => string>> = {
+  start: (sid) => `You started server ${sid}.`,
+  stop: (sid) => `You shut down server ${sid}.`,
+  crash: (sid) => `You crashed server ${sid}. Its connections closed at once.`,
+  powerOff: (sid) => `You cut the power to server ${sid}. Anything not flushed to disk was lost.`,
+  freeze: (sid) => `You froze server ${sid}. Its connections stayed open.`,
+  thaw: (sid) => `You unfroze server ${sid}.`,
 };
 
-export const describeProcessCommand = (verb: PresenceVerb, server: string): Sentence =>
-  makeSentence('turn', PROCESS_TEXTS[verb](server), 'none');
+const DISK_TEXTS: Readonly<Record<DiskCondition, (sid: number) => string>> = {
+  slow: (sid) => `You slowed down the disk of server ${sid}.`,
+  full: (sid) => `You filled up the disk of server ${sid}.`,
+  normal: (sid) => `You set the disk of server ${sid} back to normal.`,
+};
+
+export const processSentence = (verb: PresenceVerb, sid: Sid): Sentence =>
+  makeSentence('turn', PROCESS_TEXTS[verb](sid), 'none');
 
 /** Returns null for process commands, which are described by each server's `presence` event. */
 export function commandSentence(event: Extract<RoomEvent, { type: 'deed' }>): Sentence | null {
-  const text = event.parsed === undefined ? `Run “${event.command}”.` : commandText(event.parsed);
+  const { parsed, command } = event;
+  const text = parsed === undefined ? `You ran “${command}”.` : commandText(parsed);
   return text === null ? null : makeSentence('step', text, 'none');
 }
 
@@ -32,52 +40,61 @@ function commandText(command: EnsembleCommand): string | null {
     case 'thaw':
       return null;
     case 'wipe':
-      return `Wipe the disk of server ${command.servers.join(' ')}.`;
+      return `You wiped the disk of ${serverList(command.servers)}.`;
     case 'disk':
-      return `Make the disk of server ${command.server} ${command.state}.`;
+      return DISK_TEXTS[command.state](command.server);
     case 'clock':
       return command.jumpMs < 0
-        ? `Set the clock of server ${command.server} back by ${-command.jumpMs} ms. Timeouts are not affected.`
-        : `Set the clock of server ${command.server} ahead by ${command.jumpMs} ms. Timeouts are not affected.`;
+        ? `You set the clock of server ${command.server} back by ${-command.jumpMs} ms. Timeouts do not use that clock.`
+        : `You set the clock of server ${command.server} ahead by ${command.jumpMs} ms. Timeouts do not use that clock.`;
     case 'hold':
-      return `Hold the link ${wayText(command.way)}. What is sent waits.`;
+      return `You held back all messages ${direction(command.way)}.`;
     case 'release':
-      return `Release the link ${wayText(command.way)}. What waited arrives now.`;
+      return `You released the messages ${direction(command.way)}.`;
     case 'slow':
-      return `Slow the link ${wayText(command.way)}: each message takes ${command.latencyMs} ms.`;
+      return `You delayed each message ${direction(command.way)} by ${command.latencyMs} ms.`;
     case 'break':
-      return `Break the connections between servers ${command.between.join(' and ')}. They can connect again.`;
+      return `You broke the connections between ${serverList(command.between)}. They are free to reconnect.`;
     case 'partition':
-      return `Partition the network: ${command.groups.map((group) => group.join(' ')).join(' | ')}. Nothing passes between the groups.`;
+      return partitionText(command.groups);
     case 'heal':
-      return 'Heal the network. What was held back arrives now.';
+      return 'You healed the network.';
     case 'expire':
-      return `Expire the session of ${command.client}.`;
+      return `You expired the session of ${command.client}.`;
     case 'cut':
-      return `Cut ${command.client} off. It reaches no server until the network heals.`;
+      return `You cut ${command.client} off from all servers.`;
     case 'reroll':
-      return 'Reseed the random generator. Random events turn out differently from here on.';
+      return 'You reseeded the random generator.';
     case 'client':
-      return `Connect ${command.client} to server ${command.server}.`;
+      return `You connected ${command.client} to server ${command.server}.`;
     case 'leave':
-      return `Remove ${command.client} without closing the session.`;
+      return `You removed ${command.client} without closing the session.`;
     case 'freezeClient':
-      return PROCESS_TEXTS.freeze(command.client);
+      return `You froze ${command.client}.`;
     case 'thawClient':
-      return PROCESS_TEXTS.thaw(command.client);
+      return `You unfroze ${command.client}.`;
     case 'load':
-      return `Have ${command.client} write to ${command.path} every ${command.everyMs} ms.`;
+      return `You told ${command.client} to write to ${command.path} every ${command.everyMs} ms.`;
     case 'rest':
-      return `Let ${command.client} rest.`;
+      return `You told ${command.client} to stop writing.`;
     case 'create':
     case 'set':
     case 'delete':
     case 'read':
     case 'watch':
     case 'sync':
-      return `Have ${command.client} ${command.verb} ${command.path}.`;
+      return `You told ${command.client} to ${command.verb} ${command.path}.`;
   }
 }
 
-const wayText = ({ from, to, both }: DirectedLink): string =>
-  both ? `between servers ${from} and ${to}` : `from server ${from} to ${to}`;
+/** Servers that no group lists form one more group. */
+function partitionText(groups: readonly (readonly number[])[]): string {
+  const [first = [], second] = groups;
+  if (second === undefined) return `You cut ${serverList(first)} off from the other servers.`;
+  return groups.length === 2
+    ? `You cut ${serverList(first)} off from ${serverList(second)}.`
+    : `You partitioned the network: ${groups.map(serverList).join(' | ')}.`;
+}
+
+const direction = ({ from, to, both }: DirectedLink): string =>
+  both ? `between servers ${from} and ${to}` : `from server ${from} to server ${to}`;

@@ -1,11 +1,9 @@
 /** Picks the event that best explains the ensemble's current state, ignoring events that later ones supersede. Pure. */
 
-import type { ProbeEvent, ProbeRecord, VoteView } from '../core/ports/probe.ts';
+import type { ProbeEvent, ProbeRecord } from '../core/ports/probe.ts';
 import type { Membership } from './membership.ts';
 import type { Epoch, Sid } from '../core/wire/ids.ts';
-import { type VoteComparison, explainBetterVote } from './protocolSentences.ts';
 import type { Explanation } from './reasons.ts';
-import { votesForNobody } from './sentence.ts';
 
 export interface Headline {
   /** Describes what server `sid` does, starting with the verb. */
@@ -29,13 +27,11 @@ export function pickHeadline(
     return decides;
   });
   if (deciding === undefined) return undefined;
-  return (
-    victory(explanations, deciding) ?? {
-      sentence: finishedSync(explanations, deciding) ?? deciding.sentence,
-      sid: deciding.sid,
-      reasons: [deciding],
-    }
-  );
+  return {
+    sentence: finishedSync(explanations, deciding) ?? deciding.sentence,
+    sid: deciding.sid,
+    reasons: [deciding],
+  };
 }
 
 /** Whether the headline is stale: the leader or the epoch has changed, but the events that report it are missing. */
@@ -57,43 +53,6 @@ function finishedSync(explanations: readonly Explanation[], deciding: Explanatio
     .slice(explanations.indexOf(deciding))
     .some(({ record }) => record.sid === event.learner && record.event.type === 'upToDate');
   return isFinished ? `Has brought server ${event.learner} up to date (${event.sync}).` : null;
-}
-
-/** Explains why a new leader beat the runner-up. Returns undefined if there was no other candidate. */
-function victory(
-  explanations: readonly Explanation[],
-  deciding: Explanation,
-): Headline | undefined {
-  const { event } = deciding.record;
-  if (event.type !== 'established') return undefined;
-  let overRunnerUp: { readonly by: VoteComparison; readonly explanation: Explanation } | undefined;
-  for (const explanation of explanations) {
-    if (explanation === deciding) break;
-    const earlier = explanation.record.event;
-    // Votes from before another leader was established belong to an older election.
-    if (earlier.type === 'established') overRunnerUp = undefined;
-    if (earlier.type !== 'voteChanged' || Number(earlier.vote.leader) !== deciding.sid) continue;
-    const { vote, oldVote, decidedBy } = earlier;
-    const isRival = !votesForNobody(oldVote) && oldVote.leader !== vote.leader;
-    if (decidedBy === 'round' || !isRival) continue;
-    if (overRunnerUp === undefined || isBetter(oldVote, overRunnerUp.by.oldVote)) {
-      overRunnerUp = { by: { vote, oldVote, decidedBy }, explanation };
-    }
-  }
-  if (overRunnerUp === undefined) return undefined;
-  const { by, explanation } = overRunnerUp;
-  return {
-    sentence: `Leads epoch ${event.epoch}, elected over server ${by.oldVote.leader}: ${explainBetterVote(by)}.`,
-    sid: deciding.sid,
-    reasons: [explanation, deciding],
-  };
-}
-
-/** ZooKeeper's total order of votes. */
-function isBetter(vote: VoteView, other: VoteView): boolean {
-  if (vote.peerEpoch !== other.peerEpoch) return vote.peerEpoch > other.peerEpoch;
-  if (vote.zxid !== other.zxid) return vote.zxid > other.zxid;
-  return vote.leader > other.leader;
 }
 
 /**

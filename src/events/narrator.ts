@@ -1,57 +1,44 @@
-/**
- * Describes probe events in sentences: what a server does, with the relevant numbers. Pure. It uses only the probe's
- * types, never the server's internals.
- */
+/** Describes probe events in sentences. It uses only the probe's types, never the server's internals. Pure. */
 
 import { unreachable } from '../core/base/assert.ts';
-import type { Membership } from './membership.ts';
 import type { ProbeRecord, RoomEvent, SessionEvent, StorageEvent } from '../core/ports/probe.ts';
 import { countWithoutRoot } from '../core/tree/paths.ts';
-import { sessionIdToString } from '../core/wire/ids.ts';
-import { commandSentence, describeProcessCommand } from './commandSentences.ts';
+import { sessionIdToString, type Sid } from '../core/wire/ids.ts';
+import { commandSentence, processSentence } from './commandSentences.ts';
 import { electionSentence, peerSentence, zabSentence } from './protocolSentences.ts';
-import { counted, makeSentence, type Sentence, server, voters } from './sentence.ts';
+import { counted, makeSentence, reporterName, type Sentence, serverList } from './sentence.ts';
 import { sessionEndText } from './sessionEnd.ts';
 import { zxidText } from './zxidText.ts';
 
-/**
- * Returns the sentence for an event, or null for events that only detailed views show, such as individual packets and
- * requests. Pass null for `membership` if it is unknown.
- */
-export function narrate(
-  record: ProbeRecord,
-  membership: Membership | null = null,
-): Sentence | null {
-  const { event, sid } = record;
+/** Returns the sentence for an event, or null for events without one, such as individual packets and requests. */
+export function narrate({ event, sid }: ProbeRecord): Sentence | null {
   switch (event.topic) {
     case 'peer':
-      return peerSentence(event, sid, membership);
+      return peerSentence(event, sid);
     case 'election':
-      return electionSentence(event, sid, membership);
+      return electionSentence(event, sid);
     case 'zab':
-      return zabSentence(event, sid, membership);
+      return zabSentence(event, sid);
     case 'txn':
-      return event.type === 'committed'
-        ? makeSentence(
-            'detail',
-            `Commits ${zxidText(event.zxid)}: on disk at ${voters(event.supporters, membership)}.`,
-            'Leader',
-          )
-        : null;
+      if (event.type !== 'committed') return null;
+      return makeSentence(
+        'detail',
+        `Server ${sid} committed ${zxidText(event.zxid)} after ${serverList(event.supporters)} had logged it.`,
+        'Leader',
+      );
     case 'storage':
-      return storageSentence(event);
+      return storageSentence(event, sid);
     case 'session':
-      return sessionSentence(event);
+      return sessionSentence(event, sid);
     case 'room':
-      return roomSentence(event);
+      return roomSentence(event, sid);
     case 'request':
-      return event.type === 'watchFired'
-        ? makeSentence(
-            'detail',
-            `Tells session ${sessionIdToString(event.sessionId)} that its watch on ${event.path} has fired.`,
-            'WatchManager',
-          )
-        : null;
+      if (event.type !== 'watchFired') return null;
+      return makeSentence(
+        'detail',
+        `Server ${sid} fired a watch on ${event.path} for session ${sessionIdToString(event.sessionId)}.`,
+        'WatchManager',
+      );
     case 'connection':
     case 'packet':
       return null;
@@ -60,54 +47,64 @@ export function narrate(
   }
 }
 
-function storageSentence(event: StorageEvent): Sentence | null {
+function storageSentence(event: StorageEvent, self: Sid): Sentence | null {
   switch (event.type) {
     case 'loaded':
-      return makeSentence('step', loadedText(event), 'ZKDatabase');
+      return makeSentence('step', loadedText(event, self), 'ZKDatabase');
     case 'tailCut':
       return makeSentence(
         'step',
-        `Cuts ${event.file} to ${event.sizeBytes} bytes: ${event.reason}.`,
+        `Server ${self} truncated ${event.file} to ${event.sizeBytes} bytes: ${event.reason}.`,
         'FileTxnLog',
       );
     case 'snapshotTaken':
       return makeSentence(
         'detail',
-        `Writes ${event.file}: ${event.sizeBytes} bytes in ${Math.round(event.tookMs)} ms.`,
+        `Server ${self} wrote ${event.file} (${event.sizeBytes} bytes) in ${Math.round(event.tookMs)} ms.`,
         'FileSnap',
       );
     case 'snapshotRejected':
-      return makeSentence('step', `Passes over ${event.file}: ${event.reason}.`, 'FileSnap');
+      return makeSentence(
+        'step',
+        `Server ${self} skipped ${event.file}: ${event.reason}.`,
+        'FileSnap',
+      );
     case 'snapshotInstalled':
       return makeSentence(
         'detail',
-        `Makes ${event.file} (${event.sizeBytes} bytes) its whole history, in place of ${counted(event.superseded.length, 'older file')}.`,
+        `Server ${self} installed ${event.file} (${event.sizeBytes} bytes) in place of ${counted(event.superseded.length, 'older file')}.`,
         'FileSnap',
       );
     case 'digestMismatch':
       return makeSentence(
         'turn',
-        `Holds another tree than the proposer after ${zxidText(event.zxid)}: digest ${event.actual}, not ${event.expected}.`,
+        `Server ${self}’s data differed from the leader’s after ${zxidText(event.zxid)}: its digest was ${event.actual}, not ${event.expected}.`,
         'DataTree',
       );
     case 'truncated':
       return makeSentence(
         'step',
-        `Cuts its log back to ${zxidText(event.zxid)}: what came later was never committed.`,
+        `Server ${self} dropped the uncommitted transactions after ${zxidText(event.zxid)} from its log.`,
         'FileTxnLog',
       );
     case 'purged':
       return makeSentence(
         'detail',
-        `Removes ${counted(event.removed.length, 'old file')}.`,
+        `Server ${self} purged ${counted(event.removed.length, 'old file')}.`,
         'PurgeTxnLog',
       );
     case 'epochWritten':
-      return makeSentence('detail', `Writes ${event.file} ${event.epoch}.`, 'QuorumPeer');
+      return makeSentence(
+        'detail',
+        `Server ${self} wrote ${event.epoch} to its ${event.file} file.`,
+        'QuorumPeer',
+      );
     case 'failed':
       return makeSentence(
         'turn',
-        `Finds its disk failing (${event.kind})${event.file === '' ? '' : ` at ${event.file}`}: ${event.message}`,
+        event.file === ''
+          ? `Server ${self} had a disk error (${event.kind}): ${event.message}`
+          : `Server ${self} had a disk error (${event.kind}) in ${event.file}: ${event.message}`,
         'FileTxnSnapLog',
       );
     case 'snapshotStarted':
@@ -117,49 +114,47 @@ function storageSentence(event: StorageEvent): Sentence | null {
   }
 }
 
-function loadedText(event: Extract<StorageEvent, { type: 'loaded' }>): string {
-  const { snapshot, replayedCount, nodeCount } = event;
+function loadedText(event: Extract<StorageEvent, { type: 'loaded' }>, self: Sid): string {
+  const { snapshot, replayedCount, nodeCount, zxid } = event;
   if (snapshot === null && replayedCount === 0) {
-    return 'Finds nothing on its disk, and begins with an empty tree.';
+    return `Server ${self} found no snapshot or log, and began with an empty tree.`;
   }
-  const logged = counted(replayedCount, 'logged transaction');
-  return `Reads its disk in ${Math.round(event.tookMs)} ms: ${snapshot ?? 'no snapshot'} and ${logged} make ${counted(countWithoutRoot(nodeCount), 'znode')} besides the root, last zxid ${zxidText(event.zxid)}.`;
+  const replayed = counted(replayedCount, 'transaction');
+  const znodes = counted(countWithoutRoot(nodeCount), 'znode');
+  return snapshot === null
+    ? `Server ${self} replayed ${replayed} up to ${zxidText(zxid)}, restoring ${znodes}.`
+    : `Server ${self} loaded ${snapshot} and replayed ${replayed} up to ${zxidText(zxid)}, restoring ${znodes}.`;
 }
 
-function sessionSentence(event: SessionEvent): Sentence | null {
+function sessionSentence(event: SessionEvent, self: Sid): Sentence | null {
   const source = 'SessionTrackerImpl';
-  const session = `session ${sessionIdToString(event.sessionId)}`;
+  const detail = (text: string): Sentence => makeSentence('detail', text, source);
+  const id = sessionIdToString(event.sessionId);
   switch (event.type) {
     case 'opened':
-      return makeSentence(
-        'detail',
-        `Opens ${session} with a timeout of ${event.timeoutMs} ms.`,
-        source,
-      );
+      return detail(`Server ${self} opened session ${id} with a timeout of ${event.timeoutMs} ms.`);
     case 'reattached':
-      return makeSentence(
-        'detail',
+      return detail(
         event.valid
-          ? `Takes ${session} up again on a new connection.`
-          : `Tells a client that its ${session} is gone.`,
-        source,
+          ? `Server ${self} resumed session ${id} on a new connection.`
+          : `Server ${self} told a client that session ${id} had expired.`,
       );
     case 'expired':
       return makeSentence(
         'step',
-        `Expires ${session}: its client was not heard of for ${event.timeoutMs} ms.`,
+        `Server ${self} expired session ${id} after ${event.timeoutMs} ms without a heartbeat.`,
         source,
       );
     case 'closed':
-      return makeSentence(
-        'detail',
-        `Ends ${session}, which ${sessionEndText(event)}${event.ephemerals.length > 0 ? `. With it go ${event.ephemerals.join(', ')}` : ''}.`,
-        source,
+      return detail(
+        event.ephemerals.length === 0
+          ? `Server ${self} removed session ${id}, which ${sessionEndText(event)}.`
+          : `Server ${self} removed session ${id}, which ${sessionEndText(event)}. That deleted ${event.ephemerals.join(', ')}.`,
       );
     case 'moved':
-      return makeSentence('detail', `Gives ${session} away: ${event.reason}.`, source);
+      return detail(`Server ${self} released session ${id}: ${event.reason}.`);
     case 'disconnected':
-      return makeSentence('detail', `Loses the connection of ${session}: ${event.reason}.`, source);
+      return detail(`Server ${self} lost the connection of session ${id}: ${event.reason}.`);
     case 'closing':
       return null;
     default:
@@ -167,33 +162,38 @@ function sessionSentence(event: SessionEvent): Sentence | null {
   }
 }
 
-function roomSentence(event: RoomEvent): Sentence | null {
-  const source = 'room';
+function roomSentence(event: RoomEvent, self: Sid): Sentence | null {
+  const name = reporterName(self);
   switch (event.type) {
-    case 'link':
-      return linkSentence(event);
+    case 'link': {
+      const text = linkText(event, name);
+      return text === null ? null : makeSentence('detail', text, 'room');
+    }
     case 'presence':
-      if (event.byHand !== undefined)
-        return describeProcessCommand(event.byHand, server(event.peer));
-      return makeSentence('step', `${PRESENCE[event.state](server(event.peer))}.`, source);
+      if (event.byHand !== undefined) return processSentence(event.byHand, event.peer);
+      return makeSentence('step', presenceText(event, name), 'room');
     case 'signalling':
       return event.server === 'connected'
         ? makeSentence(
             'detail',
-            'Reaches the room server: tabs on other machines can join.',
-            source,
+            `${name} connected to the room server, which lets tabs on other machines join.`,
+            'room',
           )
         : makeSentence(
             'step',
-            `Misses the room server (${event.reason}): only tabs of this browser can join.`,
-            source,
+            `${name} could not reach the room server (${event.reason}). Without it, only tabs of this browser can join.`,
+            'room',
           );
     case 'problem':
-      return makeSentence('turn', `Warns: ${event.message}`, source);
+      return makeSentence('turn', `${name} warned: ${event.message}`, 'room');
     case 'deed':
       return commandSentence(event);
     case 'note':
-      return makeSentence('turn', `${event.failed ? 'Fails' : 'Goes on'}: ${event.text}`, 'none');
+      return makeSentence(
+        'turn',
+        event.failed ? `The test failed: ${event.text}` : `Test step: ${event.text}`,
+        'none',
+      );
     case 'seat':
     case 'cable':
       return null;
@@ -202,35 +202,42 @@ function roomSentence(event: RoomEvent): Sentence | null {
   }
 }
 
-const PRESENCE = {
-  here: (peer: string) => `Finds ${peer} here`,
-  closed: (peer: string) => `Sees ${peer} go: it was closed`,
-  crashed: (peer: string) => `Sees ${peer} go: it crashed`,
-  silent: (peer: string) => `Hears nothing of ${peer} any more`,
-  cutOff: (peer: string) => `Is cut off from ${peer}`,
-} as const;
-
-function wayOf({ via, relayed }: Extract<RoomEvent, { type: 'link' }>): string {
-  if (relayed === true) return 'through the room server';
-  return via === 'webrtc' ? 'over WebRTC' : 'over a BroadcastChannel of this browser';
+function presenceText(
+  { peer, state }: Extract<RoomEvent, { type: 'presence' }>,
+  name: string,
+): string {
+  switch (state) {
+    case 'here':
+      return `${name} made contact with server ${peer}.`;
+    case 'closed':
+      return `Server ${peer} was closed.`;
+    case 'crashed':
+      return `Server ${peer} crashed.`;
+    case 'silent':
+      return `${name} stopped hearing from server ${peer}.`;
+    case 'cutOff':
+      return `${name} was cut off from server ${peer}.`;
+    default:
+      return unreachable(state);
+  }
 }
 
-function linkSentence(event: Extract<RoomEvent, { type: 'link' }>): Sentence | null {
-  const peer = server(event.peer);
-  switch (event.state) {
+function linkText(event: Extract<RoomEvent, { type: 'link' }>, name: string): string | null {
+  const { peer, state, reason } = event;
+  switch (state) {
     case 'connecting':
       return null;
     case 'up':
-      return makeSentence('detail', `Is linked to ${peer} ${wayOf(event)}.`, 'room');
+      if (event.relayed === true)
+        return `${name} linked to server ${peer} through the room server.`;
+      return event.via === 'webrtc'
+        ? `${name} linked to server ${peer} over WebRTC.`
+        : `${name} linked to server ${peer} over a BroadcastChannel.`;
     case 'silent':
-      return makeSentence(
-        'detail',
-        `Hears nothing over its link to ${peer}: ${event.reason}.`,
-        'room',
-      );
+      return `${name}’s link to server ${peer} went silent: ${reason}.`;
     case 'down':
-      return makeSentence('detail', `Loses its link to ${peer}: ${event.reason}.`, 'room');
+      return `${name} lost its link to server ${peer}: ${reason}.`;
     default:
-      return unreachable(event.state);
+      return unreachable(state);
   }
 }

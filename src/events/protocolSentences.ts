@@ -1,152 +1,128 @@
-/**
- * Sentences about the protocol itself: server states, elections, new epochs and the synchronization of learners. Pure.
- */
+/** Sentences about the protocol: server states, elections, new epochs and the synchronization of learners. Pure. */
 
 import { unreachable } from '../core/base/assert.ts';
-import { majorityOf, type Membership } from './membership.ts';
-import type {
-  ElectionEvent,
-  PeerEvent,
-  StateCause,
-  VoteView,
-  ZabEvent,
-} from '../core/ports/probe.ts';
-import { type Sid } from '../core/wire/ids.ts';
+import type { ElectionEvent, PeerEvent, ZabEvent } from '../core/ports/probe.ts';
+import type { Sid } from '../core/wire/ids.ts';
+import { majorityOf } from './membership.ts';
 import {
   counted,
+  lowercaseFirstLetter,
   makeSentence,
+  reporterName,
   type Sentence,
-  server,
-  serverOrItself,
-  voters,
-  voteText,
+  serverList,
   votesForNobody,
+  voteText,
 } from './sentence.ts';
 import { zxidText } from './zxidText.ts';
 
-export function peerSentence(
-  event: PeerEvent,
-  self: Sid,
-  membership: Membership | null,
-): Sentence | null {
+export function peerSentence(event: PeerEvent, self: Sid): Sentence | null {
   switch (event.type) {
     case 'state':
-      return makeSentence(
-        'turn',
-        stateText(event.state, event.cause, self, membership),
-        'QuorumPeer',
-      );
+      return makeSentence('turn', stateText(event, self), 'QuorumPeer');
     case 'zabState':
       return null;
     case 'serving':
-      return makeSentence('turn', servingText(event), 'ZooKeeperServer');
+      return makeSentence('turn', servingText(event, self), 'ZooKeeperServer');
     case 'stopped':
-      return makeSentence('turn', `Has stopped: ${event.reason}.`, 'QuorumPeer');
+      return makeSentence('turn', `Server ${self} stopped: ${event.reason}.`, 'QuorumPeer');
     case 'warning':
-      return makeSentence('step', `Warns: ${event.message}.`, 'QuorumPeer');
+      return makeSentence('step', `Server ${self} warned: ${event.message}.`, 'QuorumPeer');
     case 'logged':
-      return makeSentence(event.weight, event.text, 'text log');
+      return makeSentence(
+        event.weight,
+        `${reporterName(self)} ${lowercaseFirstLetter(event.text)}`,
+        'text log',
+      );
     default:
       return unreachable(event);
   }
 }
 
-function servingText(event: PeerEvent & { readonly type: 'serving' }): string {
-  if (!event.serving) return `Serves no clients: ${event.reason}.`;
+function servingText(event: Extract<PeerEvent, { type: 'serving' }>, self: Sid): string {
+  if (!event.serving) return `Server ${self} stopped serving clients: ${event.reason}.`;
   return event.withoutClientPort === true
-    ? `Is ready: ${event.reason}. No client can connect, since it has no client port.`
-    : `Serves clients now: ${event.reason}.`;
+    ? `Server ${self} became ready, but has no client port for clients to connect to.`
+    : `Server ${self} started serving clients.`;
 }
 
-function stateText(
-  state: string,
-  cause: StateCause,
-  self: Sid,
-  membership: Membership | null,
-): string {
+function stateText({ state, cause }: Extract<PeerEvent, { type: 'state' }>, self: Sid): string {
   switch (cause.kind) {
     case 'started':
-      return 'Starts, and looks for a leader.';
+      return `Server ${self} started and began looking for a leader.`;
     case 'elected':
-      return cause.vote.leader === self
-        ? `Leads: elected by ${voters(cause.supporters, membership)}.`
-        : `Follows ${server(cause.vote.leader)}, elected by ${voters(cause.supporters, membership)}.`;
+      if (cause.vote.leader !== self) {
+        return state === 'OBSERVING'
+          ? `Server ${self} began observing server ${cause.vote.leader}.`
+          : `Server ${self} became a follower of server ${cause.vote.leader}.`;
+      }
+      // A text log names only some of the supporters.
+      return cause.supporters.length < 2
+        ? `Server ${self} won the election.`
+        : `Server ${self} won the election with the votes of ${serverList(cause.supporters)}.`;
     case 'joined':
-      return `Joins ${server(cause.vote.leader)}, which leads already: so say ${voters(cause.supporters, membership)}.`;
+      return cause.vote.leader === self
+        ? `Server ${self} took the lead, because a quorum had already chosen it.`
+        : `Server ${self} joined server ${cause.vote.leader}, which was already the leader.`;
     case 'leaderLost':
-      return `Looks for a new leader: it has lost ${server(cause.leader)} (${cause.reason}).`;
+      return `Server ${self} lost its leader, server ${cause.leader}: ${cause.reason}.`;
     case 'olderEpoch':
-      return `Does not follow ${server(cause.leader)}, which leads epoch ${cause.epoch}: it has already accepted epoch ${cause.acceptedEpoch}, so it waits for the next leader.`;
+      return `Server ${self} refused to follow server ${cause.leader} in epoch ${cause.epoch}, because it had already accepted epoch ${cause.acceptedEpoch}.`;
     case 'steppedDown':
-      return `Steps down: only ${voters(cause.synced, cause)} in sync, and a quorum takes ${majorityOf(cause.voterCount)}.`;
+      return `Server ${self} stepped down. It was in sync with ${cause.synced.length} of ${cause.voterCount} voters, counting itself, and a quorum needs ${majorityOf(cause.voterCount)}.`;
     case 'epochNotAgreed':
-      return `Looks for a leader again: no quorum agreed on its epoch (${cause.reason}).`;
+      return `Server ${self} failed to establish a new epoch: ${cause.reason}.`;
     case 'counterExhausted':
-      return `Steps down: the zxid counter is used up at ${zxidText(cause.zxid)}, so a new epoch must begin.`;
+      return `Server ${self} stepped down to force a new epoch, because the zxid counter ran out at ${zxidText(cause.zxid)}.`;
     case 'reconfigured':
-      return `Is ${state} now: the configuration has changed.`;
+      return `Server ${self} changed to ${state} after a reconfiguration.`;
     default:
       return unreachable(cause);
   }
 }
 
-export function electionSentence(
-  event: ElectionEvent,
-  self: Sid,
-  membership: Membership | null,
-): Sentence | null {
-  const source = 'FastLeaderElection';
+export function electionSentence(event: ElectionEvent, self: Sid): Sentence | null {
+  const step = (text: string): Sentence => makeSentence('step', text, 'FastLeaderElection');
+  const detail = (text: string, source = 'FastLeaderElection'): Sentence =>
+    makeSentence('detail', text, source);
   switch (event.type) {
-    case 'roundStarted': {
-      const choice = votesForNobody(event.vote)
-        ? 'votes for nobody, since it observes'
-        : `votes for ${voteText(event.vote, self)}`;
-      return makeSentence('step', `Opens election round ${event.round} and ${choice}.`, source);
-    }
+    case 'roundStarted':
+      return step(
+        votesForNobody(event.vote)
+          ? `Server ${self} has no vote, and asked the voters who leads.`
+          : `Server ${self} voted for itself in round ${event.round} (epoch ${event.vote.peerEpoch}, zxid ${zxidText(event.vote.zxid)}).`,
+      );
     case 'roundAdopted':
-      return makeSentence(
-        'step',
-        `Joins election round ${event.round}, in which ${server(event.from)} is already: the votes of round ${event.oldRound} are void.`,
-        source,
+      return step(
+        `Server ${self} moved from round ${event.oldRound} to round ${event.round} after hearing from server ${event.from}.`,
       );
     case 'voteChanged':
-      return makeSentence('step', changeText(event, self), source);
+      return step(voteChangeText(event, self));
     case 'quorumOfVotes':
-      return makeSentence(
-        'step',
-        `Sees ${voters(event.supporters, membership)} agree on ${server(event.vote.leader)}, and ${waitText(event.finalizeWaitMs)}.`,
-        source,
+      return step(
+        event.finalizeWaitMs === 0
+          ? `Server ${self} saw a quorum vote for server ${event.vote.leader}. Every reachable server had voted, so it did not wait.`
+          : `Server ${self} saw a quorum vote for server ${event.vote.leader}, and began a ${event.finalizeWaitMs} ms wait for a better vote.`,
       );
     case 'decided':
-      return makeSentence(
-        'step',
-        `Ends its election after ${Math.round(event.tookMs)} ms: ${event.vote.leader === self ? 'it' : server(event.vote.leader)} will lead.`,
-        source,
+      return step(
+        `Server ${self} settled on server ${event.vote.leader} after ${Math.round(event.tookMs)} ms.`,
       );
     case 'timedOut':
-      return makeSentence(
-        'detail',
+      return detail(
         event.action === 'resend'
-          ? `Hears no votes: sends its own again, next time after ${event.nextWaitMs} ms.`
-          : `Hears no votes and has its own undelivered: dials every server again, next time after ${event.nextWaitMs} ms.`,
-        source,
+          ? `Server ${self} received no votes and resent its own. The next retry is in ${event.nextWaitMs} ms.`
+          : `Server ${self} could not deliver its vote and tried to reconnect. The next retry is in ${event.nextWaitMs} ms.`,
       );
     case 'ignored':
-      return makeSentence(
-        'detail',
-        `Ignores a vote of ${server(event.from)}: ${event.reason}.`,
-        source,
-      );
+      return detail(`Server ${self} ignored a vote from server ${event.from}: ${event.reason}.`);
     case 'notificationReceived':
-      return makeSentence(
-        'detail',
-        `Hears ${server(event.peer)} (${event.state}, round ${event.round}) vote for ${voteText(event.vote, self)}.`,
-        source,
+      return detail(
+        `Server ${self} received a vote for ${voteText(event.vote)} from server ${event.peer} (${event.state}, round ${event.round}).`,
       );
     case 'notReached':
-      return makeSentence(
-        'detail',
-        `Cannot reach ${server(event.peer)} at ${event.address}: ${event.reason}.`,
+      return detail(
+        `Server ${self} could not reach server ${event.peer} at ${event.address}: ${event.reason}.`,
         'QuorumCnxManager',
       );
     case 'notificationSent':
@@ -156,106 +132,70 @@ export function electionSentence(
   }
 }
 
-const waitText = (finalizeWaitMs: number): string =>
-  finalizeWaitMs === 0
-    ? 'stops waiting: every reachable server has voted'
-    : `waits ${finalizeWaitMs} ms for a better vote`;
-
-function changeText(
+function voteChangeText(
   { vote, oldVote, decidedBy }: Extract<ElectionEvent, { type: 'voteChanged' }>,
   self: Sid,
 ): string {
-  const winner = serverOrItself(vote.leader, self);
-  if (votesForNobody(oldVote)) return `Hears votes for ${winner}.`;
-  if (decidedBy === 'round') {
-    return `Votes for ${winner}: a newer round of the election has begun, and the votes of the old one are void.`;
-  }
-  return `Votes for ${winner} instead of ${serverOrItself(oldVote.leader, self)}: ${explainBetterVote({ vote, oldVote, decidedBy })}.`;
-}
-
-export interface VoteComparison {
-  readonly vote: VoteView;
-  readonly oldVote: VoteView;
-  /** The first field in which the two votes differ. */
-  readonly decidedBy: 'peerEpoch' | 'zxid' | 'sid';
-}
-
-/** The reason why the new vote is better than the old one. */
-export function explainBetterVote({ vote, oldVote, decidedBy }: VoteComparison): string {
+  if (votesForNobody(oldVote)) return `Server ${self} heard a vote for server ${vote.leader}.`;
   switch (decidedBy) {
+    case 'round':
+      return `Server ${self} voted for server ${vote.leader} in the new round.`;
     case 'peerEpoch':
-      return `its epoch ${vote.peerEpoch} is newer than ${oldVote.peerEpoch}`;
+      return `Server ${self} switched its vote to server ${vote.leader}, which had a later epoch (${vote.peerEpoch} against ${oldVote.peerEpoch}).`;
     case 'zxid':
-      return `newer data, since ${zxidText(vote.zxid)} comes after ${zxidText(oldVote.zxid)}`;
+      return `Server ${self} switched its vote to server ${vote.leader}, which had a newer log (${zxidText(vote.zxid)} against ${zxidText(oldVote.zxid)}).`;
     case 'sid':
-      return 'equally new data, and the higher server number wins';
+      return `Server ${self} switched its vote to server ${vote.leader}. The logs were tied, so the higher id won.`;
     default:
       return unreachable(decidedBy);
   }
 }
 
-export function zabSentence(
-  event: ZabEvent,
-  self: Sid,
-  membership: Membership | null,
-): Sentence | null {
+export function zabSentence(event: ZabEvent, self: Sid): Sentence | null {
+  const step = (text: string, source: string): Sentence => makeSentence('step', text, source);
   switch (event.type) {
     case 'learnerRegistered':
-      return makeSentence(
-        'step',
-        `Meets ${event.learnerType === 'observer' ? 'observer' : 'server'} ${event.learner}, which accepted epoch ${event.acceptedEpoch} last.`,
+      return step(
+        event.learnerType === 'observer'
+          ? `Observer ${event.learner} connected to server ${self} and reported epoch ${event.acceptedEpoch}.`
+          : `Server ${event.learner} connected to server ${self} and reported epoch ${event.acceptedEpoch}.`,
         'LearnerHandler',
       );
     case 'epochProposed':
-      return makeSentence(
-        'step',
-        `Proposes epoch ${event.epoch}, newer than any that ${voters(event.supporters, membership)} accepted before.`,
-        'Leader',
-      );
+      return step(`Server ${self} proposed epoch ${event.epoch}.`, 'Leader');
     case 'epochAccepted':
-      return makeSentence(
-        'step',
-        `Saves epoch ${event.epoch} to disk, then confirms it.`,
-        'Learner',
-      );
+      return step(`Server ${self} accepted epoch ${event.epoch} and saved it to disk.`, 'Learner');
     case 'epochAcked':
-      return makeSentence(
-        'step',
-        `Opens epoch ${event.epoch}: accepted by ${voters(event.supporters, membership)}.`,
-        'Leader',
-      );
+      return step(`Server ${self} saw a quorum accept epoch ${event.epoch}.`, 'Leader');
     case 'syncChosen':
-      return makeSentence('step', syncText(event), 'LearnerHandler');
+      return step(syncText(event, self), 'LearnerHandler');
     case 'synchronizing':
-      return makeSentence(
-        'step',
-        `Receives ${event.sync} up to ${zxidText(event.zxid)} from ${server(event.leader)}.`,
+      return step(
+        `Server ${self} received ${event.sync} ${zxidText(event.zxid)} from server ${event.leader}.`,
         'Learner',
       );
     case 'newLeaderAcked':
-      return makeSentence(
-        'step',
+      return step(
         event.learner === self
-          ? `Has saved its own history: ${nowHaveIt(event.supporters, membership)}.`
-          : `Hears that ${server(event.learner)} has saved the leader’s history: ${nowHaveIt(event.supporters, membership)}.`,
+          ? `Server ${self} counted its own acknowledgement of NEWLEADER.`
+          : `Server ${event.learner} confirmed to server ${self} that it had stored the leader’s history.`,
         'Leader',
       );
     case 'established':
       return makeSentence(
         'turn',
-        `Leads epoch ${event.epoch}: its history is on disk at ${voters(event.supporters, membership)}, a quorum.`,
+        `Server ${self} became the leader of epoch ${event.epoch}, with a quorum in sync.`,
         'Leader',
       );
     case 'upToDate':
       return makeSentence(
         'turn',
-        `Is up to date with ${server(event.leader)} at ${zxidText(event.zxid)}.`,
+        `Server ${self} caught up with server ${event.leader} at ${zxidText(event.zxid)}.`,
         'Learner',
       );
     case 'learnerDropped':
-      return makeSentence(
-        'step',
-        `Gives up on ${server(event.learner)}: ${event.reason}.`,
+      return step(
+        `Server ${self} disconnected from server ${event.learner}: ${event.reason}.`,
         'LearnerHandler',
       );
     case 'pingCheck':
@@ -265,45 +205,21 @@ export function zabSentence(
   }
 }
 
-const nowHaveIt = (sids: readonly Sid[], membership: Membership | null): string =>
-  `${voters(sids, membership)} now ${sids.length === 1 ? 'has' : 'have'} it`;
-
-/** Describes how the learner is synchronized, and why. */
-function syncText(event: Extract<ZabEvent, { type: 'syncChosen' }>): string {
-  const learner = server(event.learner);
-  switch (event.sync) {
+function syncText(event: Extract<ZabEvent, { type: 'syncChosen' }>, self: Sid): string {
+  const { learner, sync, proposalCount, reason } = event;
+  const missing = counted(proposalCount, 'missing transaction');
+  switch (sync) {
     case 'DIFF':
-      return event.proposalCount === 0
-        ? `Finds that ${learner} is missing nothing (empty DIFF): ${sameText(event)}.`
-        : `Brings ${learner} up to date with what it lacks (DIFF): ${diffText(event)}.`;
+      return proposalCount === 0
+        ? `Server ${self} had no transactions to send to server ${learner} (empty DIFF).`
+        : `Server ${self} sent ${missing} to server ${learner} (DIFF).`;
     case 'SNAP':
-      return `Brings ${learner} up to date with a whole snapshot (SNAP): ${event.reason}.`;
+      return `Server ${self} sent server ${learner} a full snapshot (SNAP): ${reason}.`;
     case 'TRUNC':
-      return `Has ${learner} cut its log back (TRUNC): ${event.reason}.`;
+      return `Server ${learner} had transactions that were never committed. Server ${self} told it to drop them (TRUNC).`;
     case 'TRUNC+DIFF':
-      return `Has ${learner} cut its log back and sends it ${counted(event.proposalCount, 'transaction')} (TRUNC, DIFF): ${event.reason}.`;
+      return `Server ${learner} had transactions that were never committed. Server ${self} told it to drop them (TRUNC) and sent ${missing} (DIFF).`;
     default:
-      return unreachable(event.sync);
+      return unreachable(sync);
   }
-}
-
-/**
- * Explains an empty DIFF. The zxids can differ although no transaction is missing, because a new epoch raises the
- * leader's zxid.
- */
-const sameText = ({ learnerZxid, leaderZxid }: Extract<ZabEvent, { type: 'syncChosen' }>): string =>
-  learnerZxid === leaderZxid
-    ? `both are at ${zxidText(leaderZxid)}`
-    : `it has all that was committed, up to ${zxidText(learnerZxid)}`;
-
-function diffText({
-  proposalCount,
-  learnerZxid,
-  minCommittedLog,
-}: Extract<ZabEvent, { type: 'syncChosen' }>): string {
-  const missing = counted(proposalCount, 'transaction');
-  if (learnerZxid < minCommittedLog) return `${missing}, the older ones from the log on disk`;
-  return proposalCount === 1
-    ? `${missing}, still in the committed log`
-    : `${missing}, all still in the committed log`;
 }

@@ -13,17 +13,11 @@ import type {
   ZabEvent,
 } from '../core/ports/probe.ts';
 import type { Membership } from './membership.ts';
-import {
-  epochOf,
-  type SessionId,
-  sessionIdToString,
-  type Sid,
-  sidOfSession,
-} from '../core/wire/ids.ts';
+import { type SessionId, sessionIdToString, type Sid, sidOfSession } from '../core/wire/ids.ts';
 import { classifyMessageEvent } from './messages.ts';
 import { narrate } from './narrator.ts';
 import { describeRule } from './rules.ts';
-import { counted, server, votesForNobody, type Weight } from './sentence.ts';
+import { idList, voteText, type Weight } from './sentence.ts';
 import { zxidText } from './zxidText.ts';
 
 export interface ExplanationFact {
@@ -33,9 +27,10 @@ export interface ExplanationFact {
 
 export interface Explanation {
   readonly id: number;
+  /** The server that reported the event. */
   readonly sid: number;
   readonly weight: Weight;
-  /** Describes what server `sid` does, starting with the verb. */
+  /** A whole sentence in the past tense. */
   readonly sentence: string;
   readonly facts: readonly ExplanationFact[];
   /** The messages that caused the event, as this server received them, oldest first. */
@@ -89,7 +84,7 @@ export class Explainer {
     const isPresence = event.topic === 'room' && event.type === 'presence';
     if (isPresence) this.#notePresence(event, record.timeMs);
     if (isPresence && this.#isKnown(event, record.sid)) return null;
-    const narrated = narrate(record, membership);
+    const narrated = narrate(record);
     if (narrated === null) return null;
     const { weight } = narrated;
     const sentence = narrated.text + (isPresence ? this.#remainingVoters(event, membership) : '');
@@ -134,8 +129,8 @@ export class Explainer {
     const leftCount = membership.countVoters(present);
     const { voterCount, quorumSize } = membership;
     return membership.isQuorum(present)
-      ? ` ${leftCount} of ${voterCount} voters are left, and ${quorumSize} are enough.`
-      : ` ${leftCount} of ${voterCount} voters ${leftCount === 1 ? 'is' : 'are'} left, and a quorum takes ${quorumSize}.`;
+      ? ` ${leftCount} of ${voterCount} servers remained, still a quorum.`
+      : ` ${leftCount} of ${voterCount} servers remained, and a quorum needs ${quorumSize}.`;
   }
 }
 
@@ -165,16 +160,13 @@ function electionEvidence(event: ElectionEvent, self: Sid): Evidence {
   switch (event.type) {
     case 'voteChanged':
       return {
-        facts: [
-          voteFact('The vote it had', event.oldVote),
-          voteFact('The better vote', event.vote),
-        ],
+        facts: [voteFact('Old vote', event.oldVote), voteFact('New vote', event.vote)],
         senders: [event.from],
       };
     case 'quorumOfVotes':
     case 'decided':
       return {
-        facts: [voteFact('The vote', event.vote)],
+        facts: [voteFact('Vote', event.vote), ...supporterFacts(event.supporters)],
         senders: event.supporters.filter((sid) => sid !== self),
       };
     default:
@@ -189,7 +181,7 @@ function zabEvidence(event: ZabEvent): Evidence {
     case 'epochProposed':
     case 'epochAcked':
     case 'established':
-      return { facts: [], senders: event.supporters };
+      return { facts: supporterFacts(event.supporters), senders: event.supporters };
     default:
       return NO_EVIDENCE;
   }
@@ -203,8 +195,8 @@ function peerEvidence(event: PeerEvent, self: Sid): Evidence {
       return {
         facts: [
           {
-            label: 'In sync means',
-            value: `connected, and heard from within ${cause.syncLimitTicks} ticks of ${cause.tickTimeMs} ms`,
+            label: 'Timeout',
+            value: `${cause.syncLimitTicks} ticks (syncLimit) of ${cause.tickTimeMs} ms`,
           },
         ],
         senders: [],
@@ -212,7 +204,7 @@ function peerEvidence(event: PeerEvent, self: Sid): Evidence {
     case 'elected':
     case 'joined':
       return {
-        facts: [voteFact('The vote', cause.vote)],
+        facts: [voteFact('Vote', cause.vote), ...supporterFacts(cause.supporters)],
         senders: cause.supporters.filter((sid) => sid !== self),
       };
     default:
@@ -222,28 +214,32 @@ function peerEvidence(event: PeerEvent, self: Sid): Evidence {
 
 const voteFact = (label: string, vote: VoteView): ExplanationFact => ({
   label,
-  value: `${votesForNobody(vote) ? 'nobody' : `server ${vote.leader}`}, epoch ${vote.peerEpoch}, zxid ${zxidText(vote.zxid)}`,
+  value: voteText(vote),
 });
+
+/** Text logs do not always name the supporters. */
+const supporterFacts = (sids: readonly Sid[]): readonly ExplanationFact[] =>
+  sids.length === 0 ? [] : [{ label: 'Servers in favour', value: idList(sids) }];
 
 const syncFacts = (
   event: Extract<ZabEvent, { type: 'syncChosen' }>,
 ): readonly ExplanationFact[] => [
   {
-    label: `Server ${event.learner} is at`,
-    value: `${zxidText(event.learnerZxid)} (epoch ${epochOf(event.learnerZxid)})`,
+    label: `Server ${event.learner}’s last zxid`,
+    value: zxidText(event.learnerZxid),
   },
   {
-    label: 'The leader is at',
-    value: `${zxidText(event.leaderZxid)} (epoch ${epochOf(event.leaderZxid)})`,
+    label: 'Leader’s last zxid',
+    value: zxidText(event.leaderZxid),
   },
   {
-    label: 'Its committed log holds',
+    label: 'Leader’s cached log',
     value:
       event.maxCommittedLog === 0n
-        ? 'nothing'
+        ? 'empty'
         : `${zxidText(event.minCommittedLog)} to ${zxidText(event.maxCommittedLog)}`,
   },
-  { label: 'What decided', value: event.reason },
+  { label: 'Reason', value: event.reason },
 ];
 
 type Expired = Extract<SessionEvent, { type: 'expired' }>;
@@ -277,10 +273,8 @@ class Expiries {
     const named = sessions.slice(0, NAMED_COUNT).map(sessionIdToString).join(', ');
     return {
       ...last.first,
-      sentence: `Expires ${counted(sessions.length, 'session')} begun at ${server(origin)}: their clients were not heard of for ${timeoutMs} ms.`,
-      facts: [
-        { label: 'The sessions', value: sessions.length > NAMED_COUNT ? `${named}, …` : named },
-      ],
+      sentence: `Server ${explanation.sid} expired ${sessions.length} sessions opened at server ${origin}, after ${timeoutMs} ms without a heartbeat.`,
+      facts: [{ label: 'Sessions', value: sessions.length > NAMED_COUNT ? `${named}, …` : named }],
     };
   }
 }

@@ -11,161 +11,161 @@ export interface RuleDescription {
 /** Keys are `topic/type`. State events append `/cause`, and special cases append a suffix such as `/observer`. */
 const RULES: Readonly<Record<string, RuleDescription>> = {
   'election/roundStarted': {
-    rule: 'A server that looks for a leader opens a new round and votes for itself with the last zxid on its disk.',
+    rule: 'A server without a leader starts a new round and votes for itself, quoting its epoch and the last zxid in its log.',
     source: 'FastLeaderElection.lookForLeader',
   },
   'election/roundStarted/observer': {
-    rule: 'An observer has no vote. It asks the voters, and follows the leader that they name.',
+    rule: 'An observer has no vote. It asks the voters and connects to the leader they name.',
     source: 'FastLeaderElection.getInitId',
   },
   'election/roundAdopted': {
-    rule: 'A server that hears of a newer round joins it. The votes of its old round no longer count.',
+    rule: 'A server that hears of a later round joins it and discards the votes it has collected.',
     source: 'FastLeaderElection.lookForLeader',
   },
   'election/voteChanged': {
-    rule: 'The server with the most complete history leads. A vote is better if its epoch is newer; with the same epoch, if its zxid, the last transaction, is larger; with the same zxid, if its server’s id is larger.',
+    rule: 'The server with the newest log should lead. Votes are compared by epoch, then by zxid, then by server id, and the higher value wins.',
     source: 'FastLeaderElection.totalOrderPredicate',
   },
   'election/voteChanged/round': {
-    rule: 'In a new round a server votes for itself again, unless the vote that it has just heard is better.',
+    rule: 'On joining a new round, a server votes for itself again, unless the vote it just received is better.',
     source: 'FastLeaderElection.lookForLeader',
   },
   'election/voteChanged/observer': {
-    rule: 'An observer has no vote. Of the votes that it hears, it remembers the best one.',
+    rule: 'An observer has no vote. It only keeps track of the best vote it has heard.',
     source: 'FastLeaderElection.totalOrderPredicate',
   },
   'election/quorumOfVotes': {
-    rule: 'When more than half of the voters have the same vote, a better one may still be on its way. So a server waits until no vote has come for 200 ms (finalizeWait).',
+    rule: 'When a quorum agrees, a better vote may still be in flight. The server waits until no vote has arrived for 200 ms (finalizeWait).',
     source: 'FastLeaderElection.finalizeWait',
   },
   'election/quorumOfVotes/early': {
-    rule: 'Tabkeeper stops waiting when every reachable voter has the same vote, since no better one can come. ZooKeeper always waits until no vote has come for 200 ms (finalizeWait).',
+    rule: 'Tabkeeper skips the wait once every reachable voter agrees. ZooKeeper always waits until no vote has arrived for 200 ms (finalizeWait).',
     source: 'FastLeaderElection.finalizeWait',
   },
   'election/decided': {
-    rule: 'An election ends when more than half of the voters have the same vote and the wait for a better one is over. It also ends when they say that there is a leader already.',
+    rule: 'A server leaves the election when a quorum agrees and no better vote arrives, or when a quorum reports an existing leader.',
     source: 'FastLeaderElection.lookForLeader',
   },
   'election/timedOut': {
-    rule: 'A server that hears nothing asks again. The pause doubles each time, up to a limit.',
+    rule: 'A server that receives no votes retries. The delay doubles each time, up to a limit.',
     source: 'FastLeaderElection.lookForLeader',
   },
   'peer/state/elected': {
-    rule: 'The server that more than half of the voters vote for leads. The other voters follow it, and servers without a vote observe.',
+    rule: 'The candidate with a quorum of votes leads. The other voters follow it, and observers observe it.',
     source: 'FastLeaderElection.setPeerState',
   },
   'peer/state/joined': {
-    rule: 'A server that comes late joins the leader that is there, once a quorum and the leader itself say that it leads.',
+    rule: 'A late server joins the existing leader once a quorum names it and the leader confirms that it leads.',
     source: 'FastLeaderElection.checkLeader',
   },
   'peer/state/leaderLost': {
-    rule: 'A server that has lost its leader looks for a new one.',
+    rule: 'A server that loses its connection to the leader starts an election.',
     source: 'QuorumPeer.run',
   },
   'peer/state/olderEpoch': {
-    rule: 'A server that has accepted an epoch never follows the leader of an older one.',
+    rule: 'A server never follows a leader whose epoch is older than one it has accepted.',
     source: 'Learner.registerWithLeader',
   },
   'peer/state/steppedDown': {
-    rule: 'Without a quorum a leader can commit nothing. If fewer than a quorum answer it within syncLimit ticks, it steps down and looks for a leader.',
+    rule: 'A leader cannot commit without a quorum. It steps down if too few followers have answered within syncLimit ticks.',
     source: 'Leader.lead',
   },
   'peer/state/epochNotAgreed': {
-    rule: 'An elected leader must get a quorum to accept its epoch, and then to take over its history, within initLimit ticks each.',
+    rule: 'The winner of an election needs a quorum to accept its epoch and then to sync with it. Each step must finish within initLimit ticks.',
     source: 'Leader.lead',
   },
   'peer/state/started': {
-    rule: 'A server that starts is LOOKING.',
+    rule: 'Every server starts in the LOOKING state, whatever its role was before.',
     source: 'QuorumPeer.startLeaderElection',
   },
   'peer/state/counterExhausted': {
-    rule: 'The counter in a zxid has 32 bits. When it is full, a new epoch must begin.',
+    rule: 'The counter in a zxid has 32 bits. When it runs out, the leader forces an election, which starts a new epoch.',
     source: 'Leader.propose',
   },
   'peer/state/reconfigured': {
-    rule: 'Once a new configuration is committed, it says which servers vote.',
+    rule: 'A committed configuration decides which servers vote.',
     source: 'QuorumPeer.processReconfig',
   },
   'peer/stopped': {
-    rule: 'A server stops when it is told to, or when it can no longer keep its promises. The others go on as long as they are a quorum.',
+    rule: 'A server stops on request or after an unrecoverable error. The others continue if they still form a quorum.',
     source: 'QuorumPeer.shutdown',
   },
   'peer/serving': {
-    rule: 'Only a leader with a quorum, and the servers in sync with it, answer clients.',
+    rule: 'Only a leader with a quorum, and the servers in sync with it, serve clients.',
     source: 'NIOServerCnxn.readConnectRequest',
   },
   'zab/learnerRegistered': {
-    rule: 'A learner first says who it is and which epoch it accepted last.',
+    rule: 'A follower or observer first sends its id and the last epoch it accepted (FOLLOWERINFO, OBSERVERINFO).',
     source: 'LearnerHandler.run',
   },
   'zab/epochProposed': {
-    rule: 'The new epoch is one more than the newest that any server of a quorum has accepted.',
+    rule: 'The new epoch is one higher than the highest that any server in the quorum has accepted.',
     source: 'Leader.getEpochToPropose',
   },
   'zab/epochAccepted': {
-    rule: 'A learner saves acceptedEpoch to disk before it confirms the epoch. So it never accepts an older leader afterwards, not even after a restart.',
+    rule: 'A server writes acceptedEpoch to disk before it acknowledges the epoch, so it rejects older leaders even after a restart.',
     source: 'Learner.registerWithLeader',
   },
   'zab/epochAcked': {
-    rule: 'A leader goes on only when a quorum has accepted its epoch, and no server in it has more history than the leader.',
+    rule: 'The leader continues only if a quorum accepts its epoch and none of those servers has a newer log.',
     source: 'Leader.waitForEpochAck',
   },
   'zab/syncChosen': {
-    rule: 'A learner gets only the transactions that it lacks, as long as the leader’s log goes back to it (DIFF). What was never committed is cut off its log (TRUNC). If the log does not go back to it, or is larger than snapshotSizeFactor of a snapshot, it gets the whole tree (SNAP).',
+    rule: 'The leader sends only the missing transactions if it still has them (DIFF), and has uncommitted ones dropped (TRUNC). If its log does not reach back far enough, or that part is too large (snapshotSizeFactor), it sends a snapshot (SNAP).',
     source: 'LearnerHandler.syncFollower',
   },
   'zab/synchronizing': {
-    rule: 'A learner copies the leader’s history before it serves clients.',
+    rule: 'A follower or observer syncs with the leader before it serves clients.',
     source: 'Learner.syncWithLeader',
   },
   'zab/newLeaderAcked': {
-    rule: 'A server acknowledges NEWLEADER once it has saved the leader’s history. The leader counts itself too.',
+    rule: 'A server acknowledges NEWLEADER once the leader’s history is on its disk. The leader counts itself too.',
     source: 'Leader.waitForNewLeaderAck',
   },
   'zab/established': {
-    rule: 'A leader leads when a quorum has its history on disk.',
+    rule: 'A new leader takes over once a quorum has its history on disk. That commits everything in its log.',
     source: 'Leader.waitForNewLeaderAck',
   },
   'zab/upToDate': {
-    rule: 'After UPTODATE a learner serves clients.',
+    rule: 'UPTODATE tells a follower or observer that it may serve clients.',
     source: 'Learner.syncWithLeader',
   },
   'zab/learnerDropped': {
-    rule: 'A learner that answers too late, breaks the protocol or loses its connection must connect again.',
+    rule: 'The leader drops a server that times out, violates the protocol or loses its connection. That server must reconnect and sync again.',
     source: 'LearnerHandler.run',
   },
   'txn/committed': {
-    rule: 'A transaction is committed when more than half of the voters have it on disk, and all before it are committed.',
+    rule: 'The leader commits a transaction once a quorum has logged it and all earlier transactions are committed.',
     source: 'Leader.tryToCommit',
   },
   'session/expired': {
-    rule: 'Sessions expire in buckets of a tick: a client must send something within its timeout, or the leader ends its session.',
+    rule: 'The leader expires a session whose client has sent nothing for the session timeout. It checks once per tick.',
     source: 'SessionTrackerImpl.run',
   },
   'session/closed': {
-    rule: 'When a session ends, its ephemeral nodes go in the same transaction.',
+    rule: 'The transaction that closes a session also deletes its ephemeral znodes.',
     source: 'DataTree.killSession',
   },
   'storage/failed': {
-    rule: 'A server that cannot write or read its disk stops serving. It never acknowledges what it could not write.',
+    rule: 'A server stops when its disk fails. It never acknowledges a transaction that it could not write.',
     source: 'SyncRequestProcessor.run',
   },
   'storage/digestMismatch': {
-    rule: 'After each transaction, every server’s tree must have the same digest (a checksum) as the leader’s tree had.',
+    rule: 'After each transaction, a server compares the digest (a checksum) of its data tree with the leader’s.',
     source: 'DataTree.compareDigest',
   },
   'storage/truncated': {
-    rule: 'What the leader never committed is cut off the log before anything new is added.',
+    rule: 'Transactions that the new leader does not have were never committed. They are removed before anything is appended.',
     source: 'FileTxnLog.truncate',
   },
   'storage/loaded': {
-    rule: 'A server starts from its newest valid snapshot and replays the log after it.',
+    rule: 'A server loads its newest valid snapshot, then replays the transactions logged after it.',
     source: 'FileTxnSnapLog.restore',
   },
 };
 
 const ROOM: RuleDescription = {
-  rule: 'Not ZooKeeper’s: tabs find and lose each other by their links, Web Locks and goodbyes.',
+  rule: 'This is not part of ZooKeeper. Tabs detect each other through their peer links and Web Locks.',
   source: 'none',
 };
 

@@ -1,11 +1,7 @@
-/**
- * The `Sentence` type, and helpers that format numbers and servers. Each sentence says what a server does and starts
- * with the verb, so it can stand alone in that server's log or follow its name elsewhere. Pure.
- */
+/** The `Sentence` type, and helpers that format the servers, votes and numbers in a sentence. Pure. */
 
 import type { VoteView } from '../core/ports/probe.ts';
-import type { Membership } from './membership.ts';
-import { type Sid } from '../core/wire/ids.ts';
+import type { Sid } from '../core/wire/ids.ts';
 import { zxidText } from './zxidText.ts';
 
 /**
@@ -15,6 +11,7 @@ import { zxidText } from './zxidText.ts';
 export type Weight = 'turn' | 'step' | 'detail';
 
 export interface Sentence {
+  /** Names its subject and is in the past tense, so it stays true wherever and whenever it is shown. */
   readonly text: string;
   readonly weight: Weight;
   /** The ZooKeeper class that implements this behaviour, for further reading. */
@@ -26,28 +23,31 @@ export function makeSentence(weight: Weight, text: string, source: string): Sent
   return { weight, text: text.endsWith('..') ? text.slice(0, -1) : text, source };
 }
 
-/** Lowercases the first letter so that the sentence can follow a name, as in `Server 1 votes for server 3`. */
 export const lowercaseFirstLetter = (text: string): string =>
   text.charAt(0).toLowerCase() + text.slice(1);
 
-export const server = (sid: Sid): string => `server ${sid}`;
+/** The server that reported an event, for the start of a sentence. Sid 0 is a tab without a seat. */
+export const reporterName = (sid: number | Sid): string =>
+  Number(sid) === 0 ? 'This tab' : `Server ${sid}`;
 
-export const serverOrItself = (sid: Sid, self: Sid): string =>
-  sid === self ? 'itself' : server(sid);
+const CONJUNCTION = new Intl.ListFormat('en-GB');
 
-const list = (sids: readonly Sid[]): string =>
-  [...sids].sort((a, b) => (a < b ? -1 : 1)).join(', ');
+/** `1, 2 and 3` */
+export const idList = (sids: readonly (number | Sid)[]): string =>
+  CONJUNCTION.format(
+    sids
+      .map(Number)
+      .sort((a, b) => a - b)
+      .map(String),
+  );
 
-/** Formats a set of servers as `2 of 3 voters (1, 3)`, or as `servers 1, 3` if the number of voters is unknown. */
-export function voters(
-  sids: readonly Sid[],
-  membership: Pick<Membership, 'voterCount'> | null,
-): string {
-  if (membership?.voterCount === 1) return `the only voter (${list(sids)})`;
-  if (membership !== null)
-    return `${sids.length} of ${membership.voterCount} voters (${list(sids)})`;
-  return `${sids.length === 1 ? 'server' : 'servers'} ${list(sids)}`;
-}
+/** `server 1`, or `servers 1, 2 and 3`. */
+export const serverList = (sids: readonly (number | Sid)[]): string =>
+  sids.length === 1 ? `server ${idList(sids)}` : `servers ${idList(sids)}`;
+
+/** The same for the start of a sentence. */
+export const serverListTitle = (sids: readonly (number | Sid)[]): string =>
+  sids.length === 1 ? `Server ${idList(sids)}` : `Servers ${idList(sids)}`;
 
 export const counted = (count: number, one: string, many = `${one}s`): string =>
   `${count} ${count === 1 ? one : many}`;
@@ -59,8 +59,8 @@ export const votesForNobody = ({ leader }: VoteView): boolean => leader < 0n;
 export const formatCandidate = (view: VoteView): string =>
   votesForNobody(view) ? 'nobody' : `${view.leader}`;
 
-/** Formats a vote as its candidate, epoch and zxid. The server `self` is called "itself". */
-export const voteText = (view: VoteView, self: Sid): string =>
+/** `server 3 (epoch 1, zxid 0x100000002)`, or `nobody`. */
+export const voteText = (view: VoteView): string =>
   votesForNobody(view)
     ? 'nobody'
-    : `${serverOrItself(view.leader, self)} (epoch ${view.peerEpoch}, zxid ${zxidText(view.zxid)})`;
+    : `server ${view.leader} (epoch ${view.peerEpoch}, zxid ${zxidText(view.zxid)})`;

@@ -9,10 +9,11 @@ export interface SessionEnd {
   readonly timeoutMs?: number | null;
 }
 
-/** Returns a phrase such as `expired: its client was not heard of for 10 seconds`. */
+/** Returns a phrase such as `expired after 10 seconds without a heartbeat`. */
 export function sessionEndText({ expired, timeoutMs = null }: SessionEnd): string {
-  if (expired === undefined) return 'is over';
+  if (expired === undefined) return 'ended';
   if (!expired) return 'was closed by its client';
-  const silence = timeoutMs === null ? 'in time' : `for ${counted(timeoutMs / 1_000, 'second')}`;
-  return `expired: its client was not heard of ${silence}`;
+  return timeoutMs === null
+    ? 'expired because its client stopped sending heartbeats'
+    : `expired after ${counted(timeoutMs / 1_000, 'second')} without a heartbeat`;
 }

@@ -1,13 +1,15 @@
-<!-- The story as a list of sentences, with causes before their effects. Each can show its evidence and its moment. -->
+<!-- The Events tab: what has happened up to the shown moment, newest last. Each event opens its evidence. -->
 <script lang="ts">
+  import ArrowDown from '@lucide/svelte/icons/arrow-down';
   import { untrack } from 'svelte';
-  import { lowercaseFirstLetter } from '../../events/sentence.ts';
   import type { Explanation } from '../../events/reasons.ts';
-  import { listKeys } from '../util/listKeys.ts';
-  import { preciseTimeOfDay } from '../util/timeText.ts';
-  import { nameOf } from '../state/names.ts';
-  import Evidence from './Evidence.svelte';
+  import { subjectOf } from '../../events/serverHistory.ts';
+  import EmptyState from '../design/EmptyState.svelte';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
+  import { listKeys } from '../util/listKeys.ts';
+  import { preciseTimeOfDay, virtualTimeText } from '../util/timeText.ts';
+  import CommonQuestions from './CommonQuestions.svelte';
+  import EventRow from './EventRow.svelte';
 
   interface Props {
     cluster: ClusterState;
@@ -17,165 +19,146 @@
 
   const { cluster, isActive = true }: Props = $props();
 
-  const MAX_SHOWN_COUNT = 60;
+  const MAX_ROW_COUNT = 100;
   const ALL = 'all';
-  /** Distance from the end at which the list no longer follows new sentences. */
-  const AWAY_PIXELS = 40;
+  /** Within this distance of the end, the list keeps scrolling to new events. */
+  const FOLLOW_PIXELS = 40;
 
-  /** The chosen server's sid, or `ALL`. */
-  let chosenServer = $state(ALL);
-  const shown = $derived(
-    cluster.explanations
-      .filter(({ sid }) => chosenServer === ALL || String(sid) === chosenServer)
-      .slice(-MAX_SHOWN_COUNT),
+  /** A sid, or `ALL`. */
+  let filter = $state(ALL);
+  const matching = $derived(
+    cluster.explanations.filter(
+      (each) => filter === ALL || [each.sid, subjectOf(each)].includes(Number(filter)),
+    ),
   );
-  /** The sentence that had the focus last. The Tab key returns to it. */
+  const shown = $derived(matching.slice(-MAX_ROW_COUNT));
   let focusedId: number | null = $state(null);
-  const stop = $derived(shown.some(({ id }) => id === focusedId) ? focusedId : shown.at(-1)?.id);
-  let list: HTMLOListElement;
-  /** The user has scrolled up, so the list does not scroll to new sentences. */
-  let isAway = $state(false);
+  const tabStopId = $derived(
+    shown.some(({ id }) => id === focusedId) ? focusedId : shown.at(-1)?.id,
+  );
 
-  let lastTop = 0;
+  let log: HTMLElement;
+  let isFollowing = $state(true);
+  let lastScrollTop = 0;
 
-  function toNewest(): void {
-    list.scrollTo({ top: list.scrollHeight });
-    // The scroll event comes later, perhaps only after the user has scrolled up again.
-    lastTop = list.scrollTop;
+  function scrollToNewest(): void {
+    log.scrollTo({ top: log.scrollHeight });
+    // The scroll event arrives later, possibly after the user has scrolled up again.
+    lastScrollTop = log.scrollTop;
   }
 
-  /**
-   * Only scrolling up counts as leaving the end, since a list that has just grown is also away from it for a moment.
-   */
-  function scrolled({ scrollHeight, scrollTop, clientHeight }: HTMLElement): void {
-    if (scrollHeight - scrollTop - clientHeight <= AWAY_PIXELS) isAway = false;
-    else if (scrollTop < lastTop) isAway = true;
-    lastTop = scrollTop;
+  /** Only scrolling up stops the following. A list that has just grown is also away from its end for a moment. */
+  function onscroll(): void {
+    const { scrollHeight, scrollTop, clientHeight } = log;
+    if (scrollHeight - scrollTop - clientHeight <= FOLLOW_PIXELS) isFollowing = true;
+    else if (scrollTop < lastScrollTop) isFollowing = false;
+    lastScrollTop = scrollTop;
   }
 
   $effect(() => {
-    if (isActive && shown.length > 0 && !untrack(() => isAway)) toNewest();
+    if (isActive && shown.length > 0 && untrack(() => isFollowing)) scrollToNewest();
   });
 
-  function showMoment(reason: Explanation): void {
-    const entry = cluster.timeline.explained.find(({ why }) => why === reason);
+  const summaries = (): readonly HTMLElement[] => [...log.querySelectorAll('summary')];
+
+  const onkeydown = listKeys({
+    at: () => summaries().findIndex((summary) => summary === document.activeElement),
+    count: () => summaries().length,
+    go: (index) => summaries()[index]?.focus(),
+  });
+
+  const timeOf = ({ record }: Explanation): string =>
+    cluster.scene === 'lab' ? virtualTimeText(record.timeMs) : preciseTimeOfDay(record.wallTimeMs);
+
+  function jumpTo(reason: Explanation): void {
+    const entry = cluster.timeline.explained.findLast(({ why }) => why === reason);
     if (entry !== undefined) cluster.playhead.show(entry.atMs);
   }
-
-  const sentences = () => [...list.querySelectorAll('summary')];
-
-  const walk = listKeys({
-    at: () => sentences().findIndex((sentence) => sentence === document.activeElement),
-    count: () => sentences().length,
-    go: (index) => sentences()[index]?.focus(),
-  });
 </script>
 
-<section aria-labelledby="why">
-  <header class="row">
-    <h2 id="why">What happens, and why</h2>
-    <div class="row">
-      <label class="row">
-        <input
-          type="checkbox"
-          checked={cluster.details}
-          onchange={(event) => cluster.setDetails(event.currentTarget.checked)}
-          data-testid="details"
-        />
-        Details
-      </label>
-      <select bind:value={chosenServer} aria-label="Whose story" data-testid="whose">
-        <option value={ALL}>All servers</option>
-        {#each cluster.servers as { sid, isSelf } (sid)}
-          <option value={String(sid)}>Server {sid}{isSelf ? ' (this tab)' : ''}</option>
-        {/each}
-      </select>
-    </div>
-  </header>
-  {#if isAway}
-    <button class="newest" onclick={toNewest}>Back to the newest</button>
-  {/if}
-  <ol
-    bind:this={list}
-    aria-label="What happened, newest last. Walk with the arrow keys, open with Enter."
-    data-testid="reasons"
-    onscroll={({ currentTarget }) => scrolled(currentTarget)}
-  >
-    {#each shown as reason (reason.id)}
-      <li>
-        <details data-testid="reason">
-          <summary
-            class={reason.weight}
-            tabindex={reason.id === stop ? 0 : -1}
-            onkeydown={walk}
-            onfocus={() => (focusedId = reason.id)}
-          >
-            <time class="mono muted">{preciseTimeOfDay(reason.record.wallTimeMs)}</time>
-            <strong>{nameOf(reason)}</strong>
-            {lowercaseFirstLetter(reason.sentence)}
-          </summary>
-          <button class="moment" onclick={() => showMoment(reason)}>Show this moment</button>
-          <Evidence {reason} />
-        </details>
-      </li>
-    {:else}
-      <li class="muted">Nothing has happened yet.</li>
+<div class="toolbar">
+  <select bind:value={filter} aria-label="Filter events by server" data-testid="whose">
+    <option value={ALL}>All servers</option>
+    {#each cluster.servers as { sid, isSelf } (sid)}
+      <option value={String(sid)}>{isSelf ? `Server ${sid} (this tab)` : `Server ${sid}`}</option>
     {/each}
-  </ol>
-</section>
+  </select>
+  <label class="check grow" title="Also list commits, sessions, watches and retries">
+    <input
+      type="checkbox"
+      checked={cluster.details}
+      onchange={(event) => cluster.setDetails(event.currentTarget.checked)}
+      data-testid="details"
+    />
+    Details
+  </label>
+  <CommonQuestions voterCount={cluster.timeline.membership.voterCount} />
+</div>
+
+<div class="events">
+  <!-- The headline announces changes. Reading out every event as well would drown it out. -->
+  <div bind:this={log} class="scroll" role="log" aria-live="off" aria-label="Events" {onscroll}>
+    {#if matching.length > shown.length}
+      <p class="note muted small">To see earlier events, go back on the timeline.</p>
+    {/if}
+    <ol data-testid="reasons">
+      {#each shown as reason (reason.id)}
+        <EventRow
+          {reason}
+          time={timeOf(reason)}
+          tabindex={reason.id === tabStopId ? 0 : -1}
+          {onkeydown}
+          onfocus={() => (focusedId = reason.id)}
+          onjump={() => jumpTo(reason)}
+        />
+      {/each}
+    </ol>
+    {#if shown.length === 0}
+      <EmptyState title="No events yet">Elections, syncs and faults will appear here.</EmptyState>
+    {/if}
+  </div>
+  {#if !isFollowing}
+    <button class="newest small" onclick={scrollToNewest}><ArrowDown /> Newest</button>
+  {/if}
+</div>
+{#if cluster.missedCount > 0}
+  <p class="note muted small" data-testid="missed">
+    Events not recorded: {cluster.missedCount.toLocaleString('en')}. The servers are not affected.
+  </p>
+{/if}
 
 <style>
-  section {
-    position: relative;
-    display: flex;
-    flex-direction: column;
-    gap: var(--space-2);
-    min-width: 0;
-  }
-
-  header {
-    justify-content: space-between;
-  }
-
-  label,
   select {
     width: auto;
-    font-size: var(--text-sm);
+    margin-right: var(--space-1);
+  }
+
+  .events {
+    position: relative;
+    display: flex;
+    flex: 1;
+    flex-direction: column;
+    min-height: 0;
+    container-type: inline-size;
+    border-top: 1px solid var(--border);
   }
 
   ol {
     margin: 0;
-    padding: 0;
+    padding: var(--space-2);
     list-style: none;
   }
 
-  ol {
-    /* As high as the content beside it, however long the list is. */
-    flex: 1 1 20rem;
-    height: 20rem;
-    overflow-y: auto;
-    font-size: var(--text-sm);
+  .note {
+    padding: var(--space-2) var(--space-4);
   }
 
   .newest {
     position: absolute;
-    bottom: var(--space-2);
+    bottom: var(--space-3);
     left: 50%;
     translate: -50%;
-    box-shadow: 0 2px 10px rgb(0 0 0 / 25%);
-  }
-
-  summary {
-    min-height: 2rem;
-    padding: var(--space-1) 0;
-    cursor: pointer;
-  }
-
-  .moment {
-    margin: 0 0 var(--space-2) var(--space-4);
-  }
-
-  .detail {
-    color: var(--text-muted);
+    border-radius: 1rem;
+    box-shadow: var(--shadow-lg);
   }
 </style>

@@ -1,11 +1,11 @@
-<!-- The evidence for a sentence: its numbers, the messages behind it, and ZooKeeper's rule with its class. -->
+<!-- The evidence for an event: ZooKeeper's rule, the numbers, the messages that caused it, and the Java class. -->
 <script lang="ts">
+  import type { ProbeRecord } from '../../core/ports/probe.ts';
   import { isMessage, messageName } from '../../events/messages.ts';
   import type { Explanation } from '../../events/reasons.ts';
-  import { formatCandidate } from '../../events/sentence.ts';
-  import type { ProbeRecord } from '../../core/ports/probe.ts';
+  import { voteText } from '../../events/sentence.ts';
+  import { zxidText } from '../../events/zxidText.ts';
   import GlossaryText from '../design/GlossaryText.svelte';
-  import { zxidToString } from '../../core/wire/ids.ts';
 
   interface Props {
     reason: Explanation;
@@ -13,74 +13,66 @@
 
   const { reason }: Props = $props();
 
+  const hasSource = $derived(reason.source !== 'none');
+
   function messageText({ event }: ProbeRecord): string {
     if (!isMessage(event)) return '';
-    if (event.topic === 'packet') {
-      return `${messageName(event)} of server ${event.peer}, zxid ${zxidToString(event.zxid)}`;
-    }
-    const { vote, round, peer, state } = event;
-    return `Server ${peer}, ${state}, round ${round}: votes for ${formatCandidate(vote)}, epoch ${vote.peerEpoch}, zxid ${zxidToString(vote.zxid)}`;
+    return event.topic === 'packet'
+      ? `${messageName(event)} ${zxidText(event.zxid)} from server ${event.peer}`
+      : `Server ${event.peer} (${event.state}, round ${event.round}) voted for ${voteText(event.vote)}`;
   }
 </script>
 
-<div class="evidence">
-  {#if reason.facts.length > 0}
+{#if reason.rule !== '' || reason.facts.length > 0 || hasSource}
+  <div class="evidence small">
+    {#if reason.rule !== ''}<p><GlossaryText text={reason.rule} /></p>{/if}
     <dl>
-      {#each reason.facts as fact (fact.label)}
-        <dt>{fact.label}</dt>
-        <dd class="mono">{fact.value}</dd>
+      {#each reason.facts as { label, value } (label)}
+        <dt>{label}</dt>
+        <dd translate="no">{value}</dd>
       {/each}
+      {#if reason.messages.length > 0 || reason.lacksPackets}
+        <dt>Messages</dt>
+        {#each reason.messages as message (message)}
+          <dd translate="no">{messageText(message)}</dd>
+        {:else}
+          <dd>Not recorded</dd>
+        {/each}
+      {/if}
+      {#if hasSource}
+        <dt>In ZooKeeper</dt>
+        <dd><code translate="no" data-testid="source">{reason.source}</code></dd>
+      {/if}
     </dl>
-  {/if}
-  {#if reason.messages.length > 0}
-    <p>Based on what it was told:</p>
-    <ul>
-      {#each reason.messages as message (message)}
-        <li class="mono">{messageText(message)}</li>
-      {/each}
-    </ul>
-  {/if}
-  {#if reason.lacksPackets}
-    <p class="muted">The messages it is based on are kept while “Every message” is ticked.</p>
-  {/if}
-  {#if reason.rule !== ''}<p>
-      <strong>The rule.</strong>
-      <GlossaryText text={reason.rule} />
-    </p>{/if}
-  {#if reason.source !== 'none'}
-    <p class="muted">In ZooKeeper: <code data-testid="source">{reason.source}</code></p>
-  {/if}
-</div>
+  </div>
+{/if}
 
 <style>
-  ul {
-    margin: 0;
-    padding: 0;
-    list-style: none;
-  }
-
   .evidence {
     display: grid;
     gap: var(--space-2);
-    margin: 0 0 var(--space-2) var(--space-4);
-    padding: var(--space-3);
-    border-left: 3px solid var(--accent);
-    background: var(--bg);
+    padding: var(--space-2) var(--space-3);
+    border-radius: var(--radius);
+    background: var(--surface-muted);
     overflow-wrap: anywhere;
   }
 
   dl {
     display: grid;
-    grid-template-columns: auto minmax(0, 1fr);
+    grid-template-columns: fit-content(40%) minmax(0, 1fr);
     gap: var(--space-1) var(--space-3);
-    margin: 0;
+  }
+
+  dl:not(:has(dt)) {
+    display: none;
   }
 
   dt {
     color: var(--text-muted);
+    overflow-wrap: normal;
   }
 
   dd {
-    margin: 0;
+    grid-column: 2;
   }
 </style>

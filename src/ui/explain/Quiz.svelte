@@ -12,7 +12,7 @@
 </script>
 
 {#if quizSetting.isOn}
-  {#await import('./GuessQuestion.svelte') then { default: QuizCard }}
+  {#await import('./QuizCard.svelte') then { default: QuizCard }}
     <QuizCard {cluster} />
   {:catch}
     <LoadError />

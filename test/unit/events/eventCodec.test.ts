@@ -47,7 +47,7 @@ describe('a probe record as text', () => {
     };
     const record = { sid: sid(1), timeMs: 1, wallTimeMs: 1, sequence: 1, event } as ProbeRecord;
     expect(throughText(record)).toEqual(record);
-    expect(narrate(record)?.text).toContain('which is over');
+    expect(narrate(record)?.text).toContain('which ended');
   });
 
   it('keeps a vote for nobody, which has the lowest possible number', () => {
@@ -171,6 +171,6 @@ describe('a command in an event', () => {
   it('keeps only its text if this version does not know the verb', () => {
     const record = read({ command: 'melt 3', parsed: { verb: 'melt' } });
     expect(record.event).toEqual({ topic: 'room', type: 'deed', command: 'melt 3' });
-    expect(narrate(record)?.text).toBe('Run “melt 3”.');
+    expect(narrate(record)?.text).toBe('You ran “melt 3”.');
   });
 });

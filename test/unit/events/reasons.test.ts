@@ -11,16 +11,16 @@ function explained(records: readonly ProbeRecord[]): Explanation[] {
   return records.flatMap((record) => explainer.read(record, Membership.ofCount(3)) ?? []);
 }
 
-let story: readonly Explanation[] = [];
+let run: readonly Explanation[] = [];
 beforeAll(async () => {
-  story = explained(await wholeStory());
+  run = explained(await wholeStory());
 });
 
 const of = (sid: number, start: string): Explanation => {
-  const found = story.find((each) => each.sid === sid && each.sentence.startsWith(start));
+  const found = run.find(({ sentence }) => sentence.startsWith(`Server ${sid} ${start}`));
   if (found === undefined) {
     throw new Error(
-      `server ${sid} never: ${start}\n${story.map((each) => each.sentence).join('\n')}`,
+      `server ${sid} never: ${start}\n${run.map((each) => each.sentence).join('\n')}`,
     );
   }
   return found;
@@ -28,19 +28,19 @@ const of = (sid: number, start: string): Explanation => {
 
 describe('the explanation', () => {
   it('of a better vote names the deciding number and the message that brought the vote', () => {
-    const wins = of(1, 'Votes for server 3 instead of');
-    expect(wins.sentence).toMatch(
-      /^Votes for server 3 instead of (itself|server 2): equally new data, and the higher server number wins\.$/,
+    const wins = of(1, 'switched its vote to server 3');
+    expect(wins.sentence).toBe(
+      'Server 1 switched its vote to server 3. The logs were tied, so the higher id won.',
     );
-    expect(wins.facts.map(({ label }) => label)).toEqual(['The vote it had', 'The better vote']);
+    expect(wins.facts.map(({ label }) => label)).toEqual(['Old vote', 'New vote']);
     expect(wins.messages.map(({ event }) => event)).toMatchObject([
       { type: 'notificationReceived', peer: 3n },
     ]);
     expect(wins.source).toBe('FastLeaderElection.totalOrderPredicate');
-    expect(wins.rule).toContain('epoch is newer');
+    expect(wins.rule).toContain('by epoch, then by zxid, then by server id');
   });
 
-  it('of a better vote names the zxid before the server number', async () => {
+  it('of a better vote names the epoch before the server id', async () => {
     const ensemble = new ScriptedEnsemble({ seed: 11, participantCount: 3 });
     const records = recorded(ensemble);
     ensemble.start(1, 2);
@@ -50,17 +50,17 @@ describe('the explanation', () => {
     ensemble.start(1, 3);
     await ensemble.untilServing(1, 3);
     expect(explained(records).map(({ sentence }) => sentence)).toContainEqual(
-      expect.stringMatching(
-        /^Votes for server 1 instead of itself: its epoch 1 is newer than 0\.$/,
-      ),
+      'Server 3 switched its vote to server 1, which had a later epoch (1 against 0).',
     );
   });
 
   it('of a quorum of votes names the voters and the wait for a better vote', () => {
-    expect(of(1, 'Sees 2 of 3').sentence).toMatch(
-      /^Sees 2 of 3 voters \(1, [23]\) agree on server 3, and waits \d+ ms for a better vote\.$/,
+    const quorum = of(1, 'saw a quorum vote for server 3');
+    expect(quorum.sentence).toContain('began a 200 ms wait for a better vote.');
+    expect(quorum.facts.at(-1)?.value).toMatch(/^1 and [23]$/);
+    expect(of(3, 'won the election').sentence).toMatch(
+      /with the votes of servers [12, ]+ and 3\.$/,
     );
-    expect(of(3, 'Leads: ').sentence).toMatch(/^Leads: elected by [23] of 3 voters \([^)]*3\)\.$/);
   });
 
   it('gives a rule that fits its sentence, also for a server that does not wait or has no vote', async () => {
@@ -70,30 +70,28 @@ describe('the explanation', () => {
     await ensemble.untilServing();
     ensemble.crash(3);
     await ensemble.untilServing(1, 2, 4);
-    const told = explained(records);
+    const all = explained(records);
     const ruleFor = (words: string): string | undefined =>
-      told.find(({ sentence }) => sentence.includes(words))?.rule;
-    expect(ruleFor('agree on server 3, and waits')).toMatch(
-      /^When more than half .* a server waits/,
+      all.find(({ sentence }) => sentence.includes(words))?.rule;
+    expect(ruleFor('ms wait for a better vote')).toMatch(
+      /^When a quorum agrees.* The server waits/,
     );
-    expect(ruleFor('and stops waiting')).toMatch(
-      /^Tabkeeper stops waiting .* ZooKeeper always waits/,
+    expect(ruleFor('so it did not wait')).toMatch(
+      /^Tabkeeper skips the wait .* ZooKeeper always waits/,
     );
-    expect(ruleFor('votes for nobody, since it observes')).toMatch(/^An observer has no vote/);
-    expect(ruleFor('Hears votes for')).toMatch(/^An observer has no vote/);
+    expect(ruleFor('has no vote, and asked')).toMatch(/^An observer has no vote/);
+    expect(ruleFor('heard a vote for')).toMatch(/^An observer has no vote/);
   });
 
   it('of a synchronisation says how far the learner was behind', () => {
-    const chosen = of(3, 'Brings server 1 up to date');
-    expect(chosen.sentence).toBe(
-      'Brings server 1 up to date with what it lacks (DIFF): 12 transactions, all still in the committed log.',
-    );
+    const chosen = of(3, 'sent 12');
+    expect(chosen.sentence).toBe('Server 3 sent 12 missing transactions to server 1 (DIFF).');
     expect(chosen.facts).toHaveLength(4);
     expect(chosen.source).toBe('LearnerHandler.syncFollower');
     expect(chosen.messages.map(({ event }) => event.topic)).toEqual(['packet']);
   });
 
-  it('of an empty DIFF names a common zxid only if leader and learner are both there', async () => {
+  it('of an empty DIFF gives both zxids, which differ after a new epoch has started', async () => {
     const ensemble = new ScriptedEnsemble({ seed: 5, participantCount: 3 });
     const records = recorded(ensemble);
     ensemble.startAll();
@@ -103,15 +101,11 @@ describe('the explanation', () => {
     await ensemble.untilServing(1, 2);
     ensemble.start(3);
     await ensemble.untilServing();
-    const told = explained(records).filter(({ sentence }) => sentence.includes('empty DIFF'));
-    for (const { sentence, record } of told) {
-      if (record.event.type !== 'syncChosen') throw new Error(`${sentence} is of something else`);
-      const { learnerZxid, leaderZxid } = record.event;
-      expect(sentence.includes('both are at')).toBe(learnerZxid === leaderZxid);
-    }
-    expect(told.map(({ sentence }) => sentence)).toContainEqual(
-      expect.stringContaining('it has all that was committed, up to 0x1'),
-    );
+    const all = explained(records).filter(({ sentence }) => sentence.includes('empty DIFF'));
+    expect(all.at(-1)?.facts.slice(0, 2)).toEqual([
+      { label: 'Server 3’s last zxid', value: '0x100000001' },
+      { label: 'Leader’s last zxid', value: '0x200000000' },
+    ]);
   });
 
   it('of a full disk is one sentence with one full stop', () => {
@@ -121,18 +115,16 @@ describe('the explanation', () => {
     const stopped = { topic: 'peer', type: 'stopped', cause, reason: message } as const;
     const at = { sid: sid(1), timeMs: 0, wallTimeMs: 0, sequence: 0 };
     expect(explained([event, stopped].map((each) => ({ ...at, event: each })))).toMatchObject([
-      { sentence: 'Finds its disk failing (full): There is no room left.' },
-      { sentence: 'Has stopped: There is no room left.' },
+      { sentence: 'Server 1 had a disk error (full): There is no room left.' },
+      { sentence: 'Server 1 stopped: There is no room left.' },
     ]);
   });
 
   it('of a decision about history cites packets, never a vote when the packets are missing', async () => {
     const votesOnly = (await wholeStory()).filter(({ event }) => event.topic !== 'packet');
-    const chosen = explained(votesOnly).find(({ sentence }) =>
-      sentence.startsWith('Finds that server'),
-    );
+    const chosen = explained(votesOnly).find(({ sentence }) => sentence.includes('empty DIFF'));
     expect(chosen).toMatchObject({ messages: [], lacksPackets: true });
-    expect(of(3, 'Brings server 1 up to date').lacksPackets).toBe(false);
+    expect(of(3, 'sent 12').lacksPackets).toBe(false);
   });
 
   it('of a leader that steps down counts the voters in sync', async () => {
@@ -150,7 +142,7 @@ describe('the explanation', () => {
       'the leader steps down',
     );
     expect(explained(records).map(({ sentence }) => sentence)).toContainEqual(
-      `Steps down: only 1 of 3 voters (${leader}) in sync, and a quorum takes 2.`,
+      `Server ${leader} stepped down. It was in sync with 1 of 3 voters, counting itself, and a quorum needs 2.`,
     );
   });
 
@@ -167,29 +159,50 @@ describe('the explanation', () => {
         timeoutMs: 10_000,
       },
     });
-    const told = explained([
+    const all = explained([
       expired(3n, 1n, 20_000),
       expired(2n, 1n, 20_001),
       expired(3n, 2n, 22_000),
       expired(3n, 3n, 60_000),
     ]);
-    const rows = new Map(told.map((each) => [each.id, each]));
+    const rows = new Map(all.map((each) => [each.id, each]));
     expect([...rows.values()].map(({ sentence }) => sentence)).toEqual([
-      'Expires 2 sessions begun at server 3: their clients were not heard of for 10000 ms.',
-      'Expires session 0x200000000000001: its client was not heard of for 10000 ms.',
-      'Expires session 0x300000000000003: its client was not heard of for 10000 ms.',
+      'Server 1 expired 2 sessions opened at server 3, after 10000 ms without a heartbeat.',
+      'Server 1 expired session 0x200000000000001 after 10000 ms without a heartbeat.',
+      'Server 1 expired session 0x300000000000003 after 10000 ms without a heartbeat.',
     ]);
     expect([...rows.values()][0]?.facts).toEqual([
-      { label: 'The sessions', value: '0x300000000000001, 0x300000000000002' },
+      { label: 'Sessions', value: '0x300000000000001, 0x300000000000002' },
     ]);
   });
 
-  it('always begins with a verb, so that it can follow the server’s name', () => {
-    for (const { sentence } of story) expect(sentence).toMatch(/^([A-Z][a-z]*s|Cannot)\b.*\.$/);
+  it('of a closed tab is given once, and counts only the voters that were present', async () => {
+    const closed = (by: number, peer: number): ProbeRecord => ({
+      sid: sid(by),
+      timeMs: 1e6,
+      wallTimeMs: 1e6,
+      sequence: 1e6,
+      event: { topic: 'room', type: 'presence', peer: sid(peer), state: 'closed' },
+    });
+    const departures = (records: readonly ProbeRecord[]): readonly string[] =>
+      explained(records)
+        .map(({ sentence }) => sentence)
+        .filter((sentence) => sentence.includes('was closed.'));
+    const records = await wholeStory();
+    expect(departures([...records, closed(3, 2), closed(1, 2)])).toEqual([
+      'Server 2 was closed. 2 of 3 servers remained, still a quorum.',
+    ]);
+    expect(departures([...records.filter((each) => each.sid !== sid(1)), closed(3, 2)])).toEqual([
+      'Server 2 was closed. 1 of 3 servers remained, and a quorum needs 2.',
+    ]);
+  });
+
+  it('is a whole sentence that names its server', () => {
+    for (const { sentence } of run) expect(sentence).toMatch(/^Server \d\b.*\.$/);
   });
 
   it('of every important event has a rule and the class that implements it', () => {
-    const turns = story.filter(({ weight }) => weight === 'turn');
+    const turns = run.filter(({ weight }) => weight === 'turn');
     expect(turns.length).toBeGreaterThan(8);
     for (const { rule, source, sentence } of turns) {
       expect(rule, sentence).not.toBe('');

@@ -4,7 +4,6 @@ import { expect, it } from 'vitest';
 import { describeMarkRow, formatMessageLabel } from '../../../src/events/messageLabels.ts';
 import { Membership } from '../../../src/events/membership.ts';
 import { Timeline } from '../../../src/events/timeline.ts';
-import { explainServerState } from '../../../src/events/explainServerState.ts';
 import { formatPaddedZxid, zxidText } from '../../../src/events/zxidText.ts';
 import { sid, zxid } from '../../../src/core/wire/ids.ts';
 import { wholeStory } from './simulatedStory.ts';
@@ -37,20 +36,6 @@ it('a write appears as its steps: save, saved, saved by enough', async () => {
   );
   expect(enough).toBeLessThan(told.indexOf('0x100000002 is committed'));
   expect(enough).toBeGreaterThan(told.indexOf('saved 0x100000002'));
-});
-
-it('the reason why a server leads stays available, also for earlier leaders', async () => {
-  const timeline = new Timeline({ self: 1, membership: Membership.ofCount(3) });
-  timeline.add({ sid: sid(1), records: await wholeStory(), missedCount: 0 });
-  const [first = 0] = timeline.explained
-    .filter(({ record }) => record.event.type === 'established')
-    .map(({ atMs }) => atMs);
-  const roleOf = (atMs: number, server: number): string | undefined =>
-    explainServerState(timeline.reasonsUntil(atMs), server)[0]?.why.sentence;
-  expect(roleOf(first, 3)).toMatch(/^Leads epoch 1: its history is on disk/);
-  expect([roleOf(Infinity, 1), roleOf(Infinity, 2)]).toContainEqual(
-    expect.stringMatching(/^Leads epoch 2/),
-  );
 });
 
 it('the zxid of an empty disk is shown in words', () => {

@@ -163,7 +163,7 @@ describe('a deleted ephemeral node', () => {
       return ending === undefined ? '' : endingText(ending);
     };
     expect(textOf('/too')).toMatch(
-      /^session 0x2[0-9a-f]+, begun at server 2, expired: its client was not heard of for 4 seconds$/,
+      /^session 0x2[0-9a-f]+, begun at server 2, expired after 4 seconds without a heartbeat$/,
     );
     expect(endings.of('/too')?.paths).toEqual(['/silent', '/too']);
     expect(textOf('/left')).toMatch(/begun at server 3, was closed by its client$/);

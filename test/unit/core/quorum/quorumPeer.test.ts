@@ -47,7 +47,7 @@ describe('a member of an ensemble', () => {
     expect(texts).toHaveLength(3);
     for (const text of texts) {
       expect(text).toMatch(
-        /^Is ready: it is in sync as \w+\. No client can connect, since it has no client port\.$/,
+        /^Server \d became ready, but has no client port for clients to connect to\.$/,
       );
     }
   });

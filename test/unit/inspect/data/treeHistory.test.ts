@@ -239,7 +239,7 @@ describe('the description of a transaction', () => {
     );
     expect(history.nodeHistory('/a', 1).lines[0]).toMatchObject({
       kind: 'deleted',
-      text: 'deleted /a, which held “me”. A session begun at server 2 expired: its client was not heard of in time. Its ephemeral nodes were deleted: /a; /b.',
+      text: 'deleted /a, which held “me”. A session begun at server 2 expired because its client stopped sending heartbeats. Its ephemeral nodes were deleted: /a; /b.',
       zxid: '0x100000003',
       time: 1_000,
     });

@@ -28,25 +28,23 @@ async function stageOf(recording: string): Promise<Stage> {
 }
 
 const turnsIn = (timeline: Timeline): readonly string[] =>
-  timeline.explained.flatMap(({ why }) =>
-    why?.weight === 'turn' ? `${why.sid} ${why.sentence}` : [],
-  );
+  timeline.explained.flatMap(({ why }) => (why?.weight === 'turn' ? why.sentence : []));
 
 test('the replay shows overlapping restarts until a quorum is back', async () => {
   const { timeline } = await stageOf('overlapping-restarts');
   const turns = turnsIn(timeline);
-  const gone = turns.findIndex((turn) => turn.startsWith('1 Has stopped'));
+  const gone = turns.findIndex((turn) => turn.startsWith('Server 1 stopped:'));
   expect(turns.slice(gone, gone + 10)).toEqual([
-    '1 Has stopped: its log is silent until it starts again.',
-    '2 Has stopped: its log is silent until it starts again.',
-    '3 Serves no clients: it steps down (Not sufficient followers synced, only synced with sids: [ [3] ]).',
-    '1 Starts.',
-    '2 Starts.',
-    '1 Starts, and looks for a leader.',
-    '1 Follows server 3, elected by 1 of 3 voters (1).',
-    '3 Leads: elected by 2 of 3 voters (1, 3).',
-    '3 Leads epoch 2: its history is on disk at 2 of 3 voters (1, 3), a quorum.',
-    '3 Serves clients now: a quorum follows it.',
+    'Server 1 stopped: its log is silent until it starts again.',
+    'Server 2 stopped: its log is silent until it starts again.',
+    'Server 3 stopped serving clients: it steps down (Not sufficient followers synced, only synced with sids: [ [3] ]).',
+    'Server 1 starts.',
+    'Server 2 starts.',
+    'Server 1 started and began looking for a leader.',
+    'Server 1 became a follower of server 3.',
+    'Server 3 won the election with the votes of servers 1 and 3.',
+    'Server 3 became the leader of epoch 2, with a quorum in sync.',
+    'Server 3 started serving clients.',
   ]);
   const end = timeline.pictureAt(timeline.span?.toMs ?? 0);
   expect([...end.servers].map(([sid, { state, epoch }]) => [sid, state, epoch]).sort()).toEqual([
@@ -58,7 +56,9 @@ test('the replay shows overlapping restarts until a quorum is back', async () =>
 
 test('the replay includes a pause, although no log line mentions it', async () => {
   const { timeline } = await stageOf('paused-process');
-  expect(turnsIn(timeline)).toContain('3 Logs nothing for a while. Server 3 was paused for 12 s.');
+  expect(turnsIn(timeline)).toContain(
+    'Server 3 logs nothing for a while. Server 3 was paused for 12 s.',
+  );
 });
 
 test('each event links to its log line and the lines around it', async () => {

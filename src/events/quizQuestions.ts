@@ -7,11 +7,13 @@ import { completeGroups } from '../faults/faultState.ts';
 import type { ProbeEvent, ProbeRecord } from '../core/ports/probe.ts';
 import type { SessionId } from '../core/wire/ids.ts';
 import type { Entry } from './causalOrder.ts';
+import { leaderIn } from './candidates.ts';
 import { findElectionSpans } from './elections.ts';
 import type { Membership } from './membership.ts';
+import { serverListTitle } from './sentence.ts';
 
 export interface QuizQuestion {
-  readonly kind: 'leader' | 'next' | 'safe' | 'sync' | 'serves' | 'ephemerals' | 'sides';
+  readonly kind: 'leader' | 'next' | 'logged' | 'sync' | 'serves' | 'ephemerals' | 'sides';
   readonly fromMs: number;
   /** The time at which the answer becomes visible. For a question about the displayed moment, that is immediately. */
   readonly untilMs: number;
@@ -25,12 +27,13 @@ export interface QuizQuestion {
 }
 
 /** The answer that no server will lead. */
-export const NO_LEADER_CHOICE = 'nobody';
+export const NO_LEADER_CHOICE = 'Nobody';
 
 type EventOf<Type extends ProbeEvent['type']> = Extract<ProbeEvent, { type: Type }>;
 
 const YES = 'Yes';
 const NO = 'No';
+const NO_SIDE = 'No side';
 
 /** The input from which questions are generated. */
 export interface QuizInput {
@@ -67,23 +70,23 @@ function leaders(explained: readonly Entry[]): readonly QuizQuestion[] {
       ({ atMs, record: { event, sid } }) =>
         atMs >= fromMs && Number(sid) === leader && isState(event, 'LEADING'),
     );
-    const question = 'Who will lead?';
-    const because = `Server ${leader} leads.`;
+    const question = 'Which server will win the election?';
+    const because = `Server ${leader} won.`;
     const seenMs = won?.atMs ?? untilMs;
     const right = String(leader);
     return [{ kind: 'leader', fromMs, untilMs: seenMs, question, choices: null, right, because }];
   });
 }
 
-const DIFF = 'the missing writes';
-const TRUNC = 'a cut first';
-const SNAP = 'a whole copy';
+const DIFF = 'Send what is missing';
+const TRUNC = 'Truncate its log';
+const SNAP = 'Send a snapshot';
 
 /** Asks how a returning server is synchronized with the leader. */
 function syncs(explained: readonly Entry[]): readonly QuizQuestion[] {
-  return explained.flatMap(({ record: { event }, atMs }, index) => {
+  return explained.flatMap(({ record: { event }, atMs, why }, index) => {
     if (event.type !== 'syncChosen' || event.learnerZxid === event.leaderZxid) return [];
-    const { learner, sync, reason } = event;
+    const { learner, sync } = event;
     const cameBack = explained
       .slice(0, index)
       .findLast(({ record }) => record.sid === learner && isState(record.event, 'LOOKING'));
@@ -94,10 +97,10 @@ function syncs(explained: readonly Entry[]): readonly QuizQuestion[] {
         kind: 'sync',
         fromMs: cameBack.atMs,
         untilMs: atMs,
-        question: `Server ${learner} is back. What will the leader send it?`,
+        question: `Server ${learner} is back. How will the leader sync it?`,
         choices: [DIFF, TRUNC, SNAP],
         right,
-        because: `It gets ${right} (${sync}): ${reason}.`,
+        because: why?.sentence ?? '',
       },
     ];
   });
@@ -122,28 +125,26 @@ function sides(explained: readonly Entry[], membership: Membership): readonly Qu
         kind: 'sides',
         fromMs,
         untilMs: seen.atMs,
-        question: 'Which side goes on?',
-        choices: [...groups.map(sideText), 'none'],
-        right: side === undefined ? 'none' : sideText(side),
+        question: 'Which side will keep accepting writes?',
+        choices: [...groups.map(serverListTitle), NO_SIDE],
+        right: side === undefined ? NO_SIDE : serverListTitle(side),
         because:
           side === undefined
-            ? `No side has ${quorum} of ${membership.voterCount} voters.`
-            : `Only that side has ${quorum} of ${membership.voterCount} voters.`,
+            ? `No side has a quorum, ${quorum} of ${membership.voterCount} servers.`
+            : `Only one side has a quorum, ${quorum} of ${membership.voterCount} servers.`,
       },
     ];
   });
 }
 
-const sideText = (group: readonly number[]): string => group.join(' ');
-
 /** Asks whether clients can still write after a follower has left or the quorum is lost. */
 function quorumLosses({ explained, membership, hereBefore }: QuizInput): readonly QuizQuestion[] {
   const here = new PresentVoters(membership, hereBefore);
-  const guesses: QuizQuestion[] = [];
+  const questions: QuizQuestion[] = [];
   const quorum = membership.quorumSize;
   let leader: number | null = null;
   for (const [index, { record, atMs: fromMs }] of explained.entries()) {
-    leader = leaderIn(record) ?? leader;
+    leader = leaderIn({ record }) ?? leader;
     const before = here.count;
     const gone = here.read(record);
     if (gone === null) continue;
@@ -155,17 +156,17 @@ function quorumLosses({ explained, membership, hereBefore }: QuizInput): readonl
       .slice(index + 1)
       .find(({ record: { event: later } }) => later.type === 'presence' || changesService(later));
     if (next !== undefined && hasQuorum && changesService(next.record.event)) continue;
-    guesses.push({
+    questions.push({
       kind: 'serves',
       fromMs,
       untilMs: next?.atMs ?? Infinity,
-      question: `Server ${gone} is away. Can clients still write?`,
+      question: `Server ${gone} is unavailable. Can clients still write?`,
       choices: [YES, NO],
       right: hasQuorum ? YES : NO,
-      because: `${left} of ${membership.voterCount} voters are left, and a write needs ${quorum}.`,
+      because: `That leaves ${left} of ${membership.voterCount} servers, and a write needs ${quorum}.`,
     });
   }
-  return guesses;
+  return questions;
 }
 
 /**
@@ -175,46 +176,37 @@ function quorumLosses({ explained, membership, hereBefore }: QuizInput): readonl
 function successors({ explained, membership, hereBefore }: QuizInput): readonly QuizQuestion[] {
   const here = new PresentVoters(membership, hereBefore);
   const quorum = membership.quorumSize;
-  const guesses: QuizQuestion[] = [];
+  const questions: QuizQuestion[] = [];
   let leader: number | null = null;
   const settle = (untilMs: number, right: string, because: string): void => {
-    const last = guesses.at(-1);
-    if (last?.right === null) guesses.splice(-1, 1, { ...last, untilMs, right, because });
+    const last = questions.at(-1);
+    if (last?.right === null) questions.splice(-1, 1, { ...last, untilMs, right, because });
   };
   for (const { record, atMs: fromMs } of explained) {
     const gone = here.read(record);
     if (gone !== null && gone === leader && here.count < quorum) {
-      const left = here.count === 1 ? '1 voter is' : `${here.count} voters are`;
-      settle(fromMs, NO_LEADER_CHOICE, `Nobody leads: ${left} left, and it takes ${quorum}.`);
+      const because = `That leaves ${here.count} of ${membership.voterCount} servers, and an election needs ${quorum}.`;
+      settle(fromMs, NO_LEADER_CHOICE, because);
     }
-    const next = leaderIn(record);
+    const next = leaderIn({ record });
     if (next === null || next === leader) continue;
-    settle(fromMs, String(next), `Server ${next} leads.`);
+    settle(fromMs, String(next), `Server ${next} won.`);
     if (leader !== null) {
-      const question = `Server ${next} leads now. Who will lead if it goes too?`;
+      const question = `Server ${next} is the leader now. Who will take over if it fails too?`;
       const open = { fromMs, untilMs: Infinity, question, right: null, because: '' };
-      guesses.push({ kind: 'next', choices: null, ...open });
+      questions.push({ kind: 'next', choices: null, ...open });
     }
     leader = next;
   }
-  return guesses;
-}
-
-/**
- * Returns the leader that this event identifies, or null. `upToDate` counts too, because a page that joined late has
- * missed the leader's `established` event.
- */
-function leaderIn({ event, sid }: ProbeRecord): number | null {
-  if (event.type === 'established') return Number(sid);
-  return event.type === 'upToDate' ? Number(event.leader) : null;
+  return questions;
 }
 
 const changesService = (event: ProbeEvent): boolean =>
   isState(event, 'LOOKING') || (event.type === 'serving' && !event.serving);
 
-const AT_ONCE = 'goes at once';
-const LATER = 'goes later';
-const STAYS = 'stays';
+const AT_ONCE = 'Deleted at once';
+const LATER = 'Deleted later';
+const STAYS = 'It stays';
 
 /** Asks what happens to an ephemeral znode when its client is disconnected. */
 function ephemerals(explained: readonly Entry[]): readonly QuizQuestion[] {
@@ -242,12 +234,12 @@ function ephemerals(explained: readonly Entry[]): readonly QuizQuestion[] {
         kind: 'ephemerals',
         fromMs,
         untilMs: next.atMs,
-        question: `The client that made ${path} is cut off. The node …`,
+        question: `The client that owns the ephemeral znode ${path} was disconnected. What will happen to the znode?`,
         choices: [AT_ONCE, LATER, STAYS],
         right: comesBack ? STAYS : LATER,
         because: comesBack
-          ? 'The client came back before its session expired.'
-          : 'It lasts until the session expires, since the client could still come back.',
+          ? 'The client reconnected before its session expired.'
+          : 'It stays until the session expires, because the client might still reconnect.',
       },
     ];
   });

@@ -9,7 +9,7 @@ import {
   buildPlaybackQuestions,
   type QuizInput,
   buildLiveQuestions,
-} from '../../../src/events/guesses.ts';
+} from '../../../src/events/quizQuestions.ts';
 import { Timeline } from '../../../src/events/timeline.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
@@ -42,34 +42,41 @@ const short = ({ kind, question, right }: QuizQuestion): string =>
 
 describe('a run asks the user', () => {
   it('who will lead after the leader has gone', () => {
-    expect(asked('@500 crash 3').map(short)).toEqual(['leader: Who will lead? 2']);
+    expect(asked('@500 crash 3').map(short)).toEqual([
+      'leader: Which server will win the election? 2',
+    ]);
   });
 
   it('whether clients can write while servers are away', () => {
     expect(asked('@500 crash 1', '@700 crash 2').map(short)).toEqual([
-      'serves: Server 1 is away. Can clients still write? Yes',
-      'serves: Server 2 is away. Can clients still write? No',
+      'serves: Server 1 is unavailable. Can clients still write? Yes',
+      'serves: Server 2 is unavailable. Can clients still write? No',
     ]);
   });
 
   it('nothing about servers that never were there', () => {
-    const guesses = buildPlaybackQuestions(happened(['@500 crash 1'], '@0 start 1 2'));
-    expect(guesses.filter(afterStart).map(short)).toEqual([
-      'serves: Server 1 is away. Can clients still write? No',
+    const questions = buildPlaybackQuestions(happened(['@500 crash 1'], '@0 start 1 2'));
+    expect(questions.filter(afterStart).map(short)).toEqual([
+      'serves: Server 1 is unavailable. Can clients still write? No',
     ]);
   });
 
   it.each([
-    ['the missing writes', ['@520 create Alice /b 1', '@600 start 1']],
+    ['Send what is missing', ['@520 create Alice /b 1', '@600 start 1']],
     ['nothing', ['@600 start 1']],
   ])('what a returning server receives: %s', (right, then) => {
-    const guesses = asked('@400 client Alice 2', '@450 create Alice /a 1', '@500 crash 1', ...then);
-    const sync = guesses.find(({ kind }) => kind === 'sync');
+    const questions = asked(
+      '@400 client Alice 2',
+      '@450 create Alice /a 1',
+      '@500 crash 1',
+      ...then,
+    );
+    const sync = questions.find(({ kind }) => kind === 'sync');
     expect(sync?.right ?? 'nothing').toBe(right);
   });
 
   it('whether a write that only one server has is removed', () => {
-    const guesses = asked(
+    const questions = asked(
       '@400 client Alice 3',
       '@430 create Alice /old 1',
       '@450 partition 3 | 1 2',
@@ -78,47 +85,58 @@ describe('a run asks the user', () => {
       '@5000 heal',
       '@7000 start 3',
     );
-    expect(guesses.find(({ kind }) => kind === 'sync')?.right).toBe('a cut first');
+    expect(questions.find(({ kind }) => kind === 'sync')?.right).toBe('Truncate its log');
   });
 
   it('which side of a partition continues', () => {
     const [first] = asked('@500 partition 3 | 1 2');
-    expect(first).toMatchObject({ kind: 'sides', choices: ['3', '1 2', 'none'], right: '1 2' });
+    expect(first).toMatchObject({
+      kind: 'sides',
+      choices: ['Server 3', 'Servers 1 and 2', 'No side'],
+      right: 'Servers 1 and 2',
+    });
     const [none] = asked('@500 partition 3 | 1 | 2');
-    expect(none).toMatchObject({ kind: 'sides', right: 'none' });
+    expect(none).toMatchObject({ kind: 'sides', right: 'No side' });
     const [unnamed] = asked('@500 partition 3 | 1');
-    expect(unnamed).toMatchObject({ choices: ['3', '1', '2', 'none'], right: 'none' });
+    expect(unnamed).toMatchObject({
+      choices: ['Server 3', 'Server 1', 'Server 2', 'No side'],
+      right: 'No side',
+    });
   });
 
-  it('what happens to an ephemeral node when its client is cut off', () => {
-    const guesses = asked(
+  it('what happens to an ephemeral znode when its client is cut off', () => {
+    const questions = asked(
       '@400 client Alice 1',
       '@450 create Alice /lock 1 ephemeral',
       '@500 cut Alice',
     );
-    expect(guesses).toMatchObject([
-      { question: 'The client that made /lock is cut off. The node …', right: 'goes later' },
+    expect(questions).toMatchObject([
+      {
+        question:
+          'The client that owns the ephemeral znode /lock was disconnected. What will happen to the znode?',
+        right: 'Deleted later',
+      },
     ]);
   });
 });
 
 describe('a room asks the user who will lead after its new leader', () => {
-  const question = 'next: Server 2 leads now. Who will lead if it goes too?';
+  const question = 'next: Server 2 is the leader now. Who will take over if it fails too?';
 
   it('and knows no answer while that one stays', () => {
     expect(askedLive('@500 crash 3').map(short)).toEqual([`${question} not known yet`]);
   });
 
   it('and the answer is the server that then leads', () => {
-    const guesses = askedLive('@500 crash 3', '@900 start 3', '@1300 crash 2');
-    expect(guesses.map(short)).toContain(`${question} 3`);
+    const questions = askedLive('@500 crash 3', '@900 start 3', '@1300 crash 2');
+    expect(questions.map(short)).toContain(`${question} 3`);
   });
 
   it('and the answer is nobody if too few are left', () => {
-    const guess = askedLive('@500 crash 3', '@900 crash 2').find(({ kind }) => kind === 'next');
-    expect(guess).toMatchObject({
-      right: 'nobody',
-      because: 'Nobody leads: 1 voter is left, and it takes 2.',
+    const next = askedLive('@500 crash 3', '@900 crash 2').find(({ kind }) => kind === 'next');
+    expect(next).toMatchObject({
+      right: 'Nobody',
+      because: 'That leaves 1 of 3 servers, and an election needs 2.',
     });
   });
 });

@@ -1,0 +1,187 @@
+/** Writes the headline. It describes the state of the cluster at one moment, whichever event came last. Pure. */
+
+import { compareCandidates, findElection } from './candidates.ts';
+import { type Caption, type CaptionText, pastEvent } from './caption.ts';
+import { leaderCaption, reasonsOf, sidsOf } from './leaderCaption.ts';
+import { serverList, serverListTitle } from './sentence.ts';
+import { classify, describeVoters, type Moment, type Voter } from './situation.ts';
+
+/** While `isPaused`, the caption also mentions steps that pass too quickly to read during playback. */
+export function describeCluster(moment: Moment, isPaused: boolean): Caption {
+  const voters = describeVoters(moment);
+  const situation = classify(moment, voters);
+  switch (situation.kind) {
+    case 'starting':
+      return startingCaption(situation.starting, voters, moment);
+    case 'leading':
+      return leaderCaption(situation, moment, isPaused);
+    case 'elected':
+      return electedCaption(situation.leader, moment);
+    case 'isolated':
+      return isolatedCaption(situation.leader, situation.others, moment);
+    case 'leaderAway':
+      return leaderAwayCaption(situation.leader, situation.followers);
+    case 'electing':
+      return electingCaption(situation.voting, voters, moment, isPaused);
+    case 'noQuorum':
+      return noQuorumCaption(situation.up, voters, moment);
+  }
+}
+
+const present = (title: string, detail = ''): CaptionText => ({
+  title,
+  detail,
+  claims: [title, detail],
+});
+
+function startingCaption(
+  starting: readonly Voter[],
+  voters: readonly Voter[],
+  moment: Moment,
+): Caption {
+  const nothing = { why: '', reasons: [] };
+  // A standalone server never has a role.
+  const serving = voters.find(({ picture }) => picture?.serving === true);
+  if (serving !== undefined) {
+    return { ...present(`Server ${serving.sid} is serving clients.`), ...nothing };
+  }
+  if (starting.length > 0) return { ...present('The cluster is starting.'), ...nothing };
+  const title =
+    moment.explanations.length === 0 ? 'Nothing has happened yet.' : 'No server has a role yet.';
+  return { ...present(title), ...nothing };
+}
+
+function electedCaption(leader: Voter, { explanations, membership }: Moment): Caption {
+  const title = `Server ${leader.sid} won the election.`;
+  const election = findElection(explanations, leader.sid, null);
+  return {
+    ...present(title, 'It serves clients once a quorum has synced with it.'),
+    summary: pastEvent(title),
+    why: `Winning the vote is not enough. ${membership.quorumSize} of the ${membership.voterCount} servers must accept the new epoch and store the winner’s log before it can commit anything.`,
+    comparison: election,
+    reasons: election?.reasons ?? reasonsOf([leader]),
+  };
+}
+
+function isolatedCaption(leader: Voter, others: readonly Voter[], moment: Moment): Caption {
+  const { quorumSize, voterCount } = moment.membership;
+  const title = `Server ${leader.sid} has lost its quorum.`;
+  const voting = others.filter(({ state }) => state === 'LOOKING');
+  const detail =
+    voting.length >= quorumSize
+      ? `It cannot commit writes, and ${serverList(sidsOf(voting))} are voting.`
+      : 'It cannot commit writes, and will step down unless its followers return.';
+  return {
+    ...present(title, detail),
+    summary: pastEvent(`Server ${leader.sid} lost its quorum.`),
+    why: `A write needs ${quorumSize} of the ${voterCount} servers. A leader pings its followers regularly, and steps down when too few have answered in time (syncLimit).`,
+    reasons: reasonsOf([leader, ...others]),
+  };
+}
+
+function leaderAwayCaption(leader: Voter, followers: readonly Voter[]): Caption {
+  const { sid, health, history } = leader;
+  const reasons = reasonsOf([leader]);
+  if (health === 'unknown') {
+    const names = serverListTitle(sidsOf(followers));
+    return {
+      ...present(
+        followers.length === 1
+          ? `${names} follows server ${sid}.`
+          : `${names} follow server ${sid}.`,
+        `Nothing is recorded about server ${sid} at this moment.`,
+      ),
+      why: `The recording does not show whether server ${sid} is still running.`,
+      reasons: reasonsOf(followers),
+    };
+  }
+  if (health === 'down' && history.command !== 'powerOff') {
+    const title = departureText(leader);
+    return {
+      ...present(title, 'Its followers have not noticed yet.'),
+      summary: pastEvent(title),
+      why: 'When a process ends, its connections close. Followers start an election as soon as they lose their connection to the leader.',
+      reasons,
+    };
+  }
+  const silence =
+    health === 'frozen' ? `Server ${sid} is frozen.` : `Server ${sid} is not responding.`;
+  return {
+    ...present(
+      health === 'down' ? departureText(leader) : silence,
+      'Its followers will notice when their timeout expires.',
+    ),
+    why: 'A silent leader looks the same as a slow one. Its followers wait for a timeout (syncLimit) before they start an election, and no write can commit in the meantime.',
+    reasons,
+  };
+}
+
+/** Says in the past tense how a leader was lost. */
+function departureText({ sid, health, presence, history }: Voter): string {
+  if (health === 'frozen' || health === 'unreachable') return `Server ${sid} stopped responding.`;
+  if (health !== 'down') return `Server ${sid} lost its followers.`;
+  if (history.command === 'powerOff') return `Server ${sid} lost power.`;
+  return presence === 'crashed' ? `Server ${sid} crashed.` : `Server ${sid} shut down.`;
+}
+
+function electingCaption(
+  voting: readonly Voter[],
+  voters: readonly Voter[],
+  moment: Moment,
+  isPaused: boolean,
+): Caption {
+  const sids = sidsOf(voting);
+  const { quorumSize, voterCount } = moment.membership;
+  // Logs may leave out the very server that leads.
+  const isCertain = voters.every(({ health }) => health !== 'unknown');
+  const title = isCertain ? 'No leader.' : 'No leader is known.';
+  const former = voters.find(
+    ({ sid, health }) =>
+      health !== 'running' &&
+      health !== 'unknown' &&
+      voting.some(({ history }) => history.leader === sid),
+  );
+  const favourite = voting.find(({ picture }) => (picture?.finalizeWait ?? null) !== null);
+  const candidate = isPaused ? favourite?.picture?.vote?.leader : undefined;
+  const names = serverListTitle(sids);
+  const votingText = sids.length === 1 ? `${names} is voting.` : `${names} are voting.`;
+  return {
+    title,
+    detail:
+      candidate === undefined
+        ? votingText
+        : `A quorum votes for server ${candidate}, and waits in case a better vote arrives.`,
+    claims: [title, ...sids.map((sid) => `Server ${sid} is voting.`)],
+    summary: pastEvent(former === undefined ? 'An election has started.' : departureText(former)),
+    why: `Each server votes for itself, then switches to any better candidate it hears of. The election ends when ${quorumSize} of the ${voterCount} servers agree.`,
+    comparison: compareCandidates(moment.explanations, sids),
+    reasons: reasonsOf(voting),
+  };
+}
+
+function noQuorumCaption(up: readonly Voter[], voters: readonly Voter[], moment: Moment): Caption {
+  const { quorumSize, voterCount } = moment.membership;
+  const explanation = {
+    why: `ZooKeeper works only while a majority of its servers, ${quorumSize} of ${voterCount}, can reach each other. A minority stops serving clients, because the other servers might be accepting writes without it.`,
+    reasons: reasonsOf(voters),
+  };
+  // The servers that this page cannot reach may have a quorum of their own.
+  if (voters.some(({ health }) => health === 'unreachable')) {
+    const detail = `Only ${up.length} of ${voterCount} servers can be reached, and a quorum needs ${quorumSize}.`;
+    if (up.length < quorumSize)
+      return { ...present('No quorum in reach.', detail), ...explanation };
+  }
+  return { ...present('No quorum.', shortfallText(up, moment)), ...explanation };
+}
+
+function shortfallText(up: readonly Voter[], { membership }: Moment): string {
+  const { quorumSize, voterCount } = membership;
+  if (up.length === 0) return 'No voting server is running.';
+  if (up.length >= quorumSize) {
+    return `The network is split, and no side has ${quorumSize} of the ${voterCount} servers.`;
+  }
+  const names = serverList(sidsOf(up));
+  return up.length === 1
+    ? `Only ${names} is running, and a quorum needs ${quorumSize} of ${voterCount}.`
+    : `Only ${names} are running, and a quorum needs ${quorumSize} of ${voterCount}.`;
+}
