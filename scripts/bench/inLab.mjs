@@ -69,8 +69,8 @@ export async function goToPlace({ workerUrl, eventCount }) {
   return { firstMs, againMs };
 }
 
-/** Times the first and the last of 100 futures in a new Worker. */
-export async function askFutures({ workerUrl, fault }) {
+/** Times the first and the last of 100 continuations in a new Worker. */
+export async function askContinuations({ workerUrl, fault }) {
   const timed = (timeMs, command) => ({ timeMs, eventCount: Infinity, command });
   const setup = { participantCount: 3, observerCount: 0, seed: 7, pace: 'quick' };
   const run = {
@@ -101,7 +101,9 @@ export async function askFutures({ workerUrl, fault }) {
       { type: 'RAW', value: { run, position, fault, count: 100 } },
       { type: 'HANDLER', name: 'proxy', value: port2 },
     ];
-    worker.postMessage({ id: 'call', type: 'APPLY', path: ['futures'], argumentList }, [port2]);
+    worker.postMessage({ id: 'call', type: 'APPLY', path: ['continuations'], argumentList }, [
+      port2,
+    ]);
   });
   worker.terminate();
   return { firstMs, allMs: performance.now() - startMs };

@@ -1,12 +1,12 @@
 /**
  * `npm run bench -- lab [rounds]`: measures the lab in Chromium: startup, seeking within a run, computing 100
- * futures, the frame rate under load, and memory after an hour of virtual time.
+ * continuations, the frame rate under load, and memory after an hour of virtual time.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
 import { gzipSync } from 'node:zlib';
 import { watchFrames } from './inPage.mjs';
-import { askFutures, goToPlace, loadServers, noteMotion } from './inLab.mjs';
+import { askContinuations, goToPlace, loadServers, noteMotion } from './inLab.mjs';
 import { countFromCommandLine, TIMEOUT_MS, startServer } from './roomTabs.mjs';
 import { printTable, spread } from './table.mjs';
 
@@ -60,7 +60,7 @@ async function measureStartup() {
   return { paintedMs, movesMs, crashedMs, workerMs: workerAskedMs() - startMs };
 }
 
-/** Measures seeking and futures in fresh Workers. */
+/** Measures seeking and continuations in fresh Workers. */
 async function measureSeeking() {
   const { page, close } = await openLab();
   await page.getByTestId('play').click();
@@ -68,12 +68,12 @@ async function measureSeeking() {
   for (const eventCount of [10_000, 100_000]) {
     places[eventCount] = await page.evaluate(goToPlace, { workerUrl, eventCount });
   }
-  const futures = {};
+  const continuations = {};
   for (const fault of ['powerCut', 'leaderCrashes']) {
-    futures[fault] = await page.evaluate(askFutures, { workerUrl, fault });
+    continuations[fault] = await page.evaluate(askContinuations, { workerUrl, fault });
   }
   await close();
-  return { places, futures };
+  return { places, continuations };
 }
 
 async function measureDrawing() {
@@ -158,11 +158,15 @@ printTable(
     ['the same seek again, ms', of(({ playing }) => playing.places[100_000].againMs), ''],
     ...['powerCut', 'leaderCrashes'].flatMap((fault) => [
       [
-        `100 futures, ${fault}: the first, ms`,
-        of(({ playing }) => playing.futures[fault].firstMs),
+        `100 continuations, ${fault}: the first, ms`,
+        of(({ playing }) => playing.continuations[fault].firstMs),
         '',
       ],
-      [`100 futures, ${fault}: all, ms`, of(({ playing }) => playing.futures[fault].allMs), '2000'],
+      [
+        `100 continuations, ${fault}: all, ms`,
+        of(({ playing }) => playing.continuations[fault].allMs),
+        '2000',
+      ],
     ]),
     ['frames per second, five servers under load', of(({ drawn }) => drawn.perSecond, 1), '60'],
     ...(process.platform === 'linux'

@@ -3,8 +3,12 @@
  * time, so a new task never waits for an old one to finish. The caller chooses the task ids.
  */
 
-import { type Future, simulateFutures, type FuturesQuery } from './futures.ts';
-import { type WriteTiming, measureWriteTimings, type WriteTimingQuery } from './noReturn.ts';
+import {
+  type Continuation,
+  simulateContinuations,
+  type ContinuationQuery,
+} from './continuations.ts';
+import { type WriteTiming, measureWriteTimings, type WriteTimingQuery } from './writeTimings.ts';
 import { type RunOutcome, simulateRunOutcome } from './outcome.ts';
 import type { RunPosition } from './playback.ts';
 import { findViolations } from './rules/findViolations.ts';
@@ -27,8 +31,12 @@ export class LabTasks {
     this.#defer = defer;
   }
 
-  futures(id: number, query: FuturesQuery, report: (future: Future) => void): Promise<void> {
-    return this.#run(id, simulateFutures(query), report);
+  continuations(
+    id: number,
+    query: ContinuationQuery,
+    report: (continuation: Continuation) => void,
+  ): Promise<void> {
+    return this.#run(id, simulateContinuations(query), report);
   }
 
   writeTimings(

@@ -1,9 +1,9 @@
 /** Summarises how a run ends, so that branches can be compared. */
 
-import { FUTURE_DURATION_MS } from './futures.ts';
+import { CONTINUATION_DURATION_MS } from './continuations.ts';
 import type { LabClientEvent, RequestResult as Answer } from './labClient.ts';
 import type { LabListener, LabWorld } from './labWorld.ts';
-import { measureLongestOutageMs } from './pauses.ts';
+import { measureLongestOutageMs } from './outages.ts';
 import { Playback } from './playback.ts';
 import type { Run } from './runText.ts';
 import { findLastWriteIndex, parseWriteTarget } from './scriptWrites.ts';
@@ -17,7 +17,7 @@ export interface RunOutcome {
   /** The final leader, or null. */
   readonly leader: number | null;
   /** The longest time without a leader, after the first election. */
-  readonly pauseMs: number;
+  readonly outageMs: number;
   /**
    * The most recently written znode, as read by a client. Null if there was no write, no server replies, or a sequential
    * create got no reply, so that its path is unknown.
@@ -36,9 +36,9 @@ export function* simulateRunOutcome(run: Run): Generator<RunOutcome | null, void
   const reader = new Reader();
   const playback = new Playback(run, reader);
   const { world } = playback;
-  const pauseMs = yield* measureLongestOutageMs(playback, {
+  const outageMs = yield* measureLongestOutageMs(playback, {
     commandCount: run.commands.length,
-    endMs: (run.commands.at(-1)?.timeMs ?? 0) + FUTURE_DURATION_MS[run.setup.pace],
+    endMs: (run.commands.at(-1)?.timeMs ?? 0) + CONTINUATION_DURATION_MS[run.setup.pace],
     from: 'served',
   });
   const sid = servingLeader(world.ensemble);
@@ -46,7 +46,7 @@ export function* simulateRunOutcome(run: Run): Generator<RunOutcome | null, void
   const write = run.commands[findLastWriteIndex(run, playback.position) ?? -1];
   const path = write === undefined ? null : reader.writtenPath(write.command);
   const node = leader === null || path === null ? null : reader.read(world, leader, path);
-  yield { leader, pauseMs, node };
+  yield { leader, outageMs, node };
 }
 
 /** An extra client that connects after the run has ended. */

@@ -15,7 +15,7 @@ interface Recovery {
   /** Null if no leader was elected. */
   readonly leader: Sid | null;
   /** How long the election took. */
-  readonly pauseMs: number;
+  readonly outageMs: number;
 }
 
 /** Starts the survivors from these disks on a healthy network. The same salt gives the same election. */
@@ -30,7 +30,7 @@ export function restartFromDisks(
   world.reroll(salt);
   world.inject({ verb: 'start', servers: survivors });
   time.runUntil(() => servingLeader(ensemble) !== null, ELECTION_TIMEOUT_MS);
-  return { ensemble, leader: servingLeader(ensemble), pauseMs: time.nowMs };
+  return { ensemble, leader: servingLeader(ensemble), outageMs: time.nowMs };
 }
 
 /** Returns every majority of the smallest possible size. */

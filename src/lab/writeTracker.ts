@@ -10,7 +10,7 @@ import type { LabListener } from './labWorld.ts';
 import type { Run } from './runText.ts';
 import { parseWriteTarget } from './scriptWrites.ts';
 
-/** Identifies a write by session and request id. Unlike the zxid, these are the same in every simulated future. */
+/** Identifies a write by session and request id. Unlike the zxid, these are the same in every simulated continuation. */
 export interface WriteId {
   readonly session: SessionId;
   readonly request: number;

@@ -10,7 +10,7 @@ import type { LabState } from '../../src/ui/lab/labState.svelte.ts';
 import { showLab } from './harness/playedLab.ts';
 
 const headline = page.getByTestId('why-now');
-const futures = page.getByTestId('futures');
+const continuations = page.getByTestId('continuations');
 const chart = page.getByTestId('durability');
 
 const createTasks = (): LabTasks => new LabTasks((task) => void setTimeout(task));
@@ -34,17 +34,19 @@ test('the headline and the panel count the outcomes of 100 runs from the moment 
   await expect
     .element(headline)
     .toHaveTextContent(/only 2 servers restart\?.*The last write is there in all 100 runs/);
-  await expect.element(futures).toHaveTextContent(/Server 3 leads\s*\d+.*Outage: \d+/);
+  await expect.element(continuations).toHaveTextContent(/Server 3 leads\s*\d+.*Outage: \d+/);
 
   lab.show(600);
   await expect.element(headline).toHaveTextContent('None of the runs has the last write.');
 
   lab.show(620);
   await page.getByTestId('fault-leaderCrashes').click();
-  await expect.element(futures).toHaveTextContent(/Server 2 leads\s*100/);
+  await expect.element(continuations).toHaveTextContent(/Server 2 leads\s*100/);
 
   lab.cluster.playhead.play();
-  await expect.element(futures).toHaveTextContent('Pause to see how this moment could continue.');
+  await expect
+    .element(continuations)
+    .toHaveTextContent('Pause to see how this moment could continue.');
   await expect.element(headline).not.toHaveTextContent('What if');
 });
 
@@ -67,7 +69,7 @@ test('a chart shows when the last write became safe, and its slider reaches any 
   await expect
     .element(chart)
     .toHaveTextContent(
-      /survives a power failure in all 100 runs. The earliest reply arrives after/,
+      /survives a power failure in all 100 runs. No run acknowledges it before it is safe/,
     );
   await chart.getByRole('slider').fill('1');
   expect(lab.cluster.playhead.momentMs).toBeCloseTo(601, 1);

@@ -9,6 +9,6 @@ export function parseRuleId(text: string | null): RuleId | null {
   const id = [...RULE_IDS, ...FIX_IDS].find((each) => each === text);
   if (id !== undefined) return id;
   throw new RunTextError(
-    `There is no rule "${text}" to leave out. The rules are: ${RULE_IDS.join(', ')}.`,
+    `There is no rule "${text}" to turn off. The rules are: ${RULE_IDS.join(', ')}.`,
   );
 }

@@ -26,16 +26,16 @@ export interface Rule {
 export const RULES: readonly Rule[] = [
   {
     id: 'quorum',
-    name: 'A majority has saved it',
+    name: 'A commit needs a majority',
     text: 'A write is committed once a majority of the servers has it on disk. It then survives the failure of any one server.',
     zooKeeper: 'Leader.tryToCommit',
     voters: 3,
     script: [
       [0, 'start 1 2 3'],
-      [300, 'client alice 3'],
+      [300, 'client Alice 3'],
       [400, 'partition 1 2 | 3'],
-      [410, 'create alice /hello 42'],
-      [2_000, 'read alice /hello'],
+      [410, 'create Alice /hello 42'],
+      [2_000, 'read Alice /hello'],
     ],
   },
   {
@@ -46,9 +46,9 @@ export const RULES: readonly Rule[] = [
     voters: 3,
     script: [
       [0, 'start 1 2 3'],
-      [300, 'client alice 3'],
+      [300, 'client Alice 3'],
       [400, 'crash 1'],
-      [410, 'create alice /hello 42'],
+      [410, 'create Alice /hello 42'],
     ],
   },
   {
@@ -60,46 +60,46 @@ export const RULES: readonly Rule[] = [
     script: [
       [0, 'start 1 2 3 4'],
       [300, 'partition 1 2 | 3 4'],
-      [1_900, 'client alice 4'],
-      [1_910, 'client bob 1'],
-      [1_950, 'create alice /lock alice ephemeral'],
-      [1_960, 'create bob /lock bob ephemeral'],
+      [1_900, 'client Alice 4'],
+      [1_910, 'client Bob 1'],
+      [1_950, 'create Alice /lock Alice ephemeral'],
+      [1_960, 'create Bob /lock Bob ephemeral'],
     ],
   },
   {
     id: 'history',
-    name: 'The longest history leads',
-    text: 'The server with the most recent history wins the election, so the new leader has every acknowledged write.',
+    name: 'The newest log wins the election',
+    text: 'Servers vote for the candidate with the most recent history, so the new leader has every acknowledged write.',
     zooKeeper: 'FastLeaderElection.totalOrderPredicate',
     guard:
       'A new leader rejects a follower whose history is more recent than its own (Leader.waitForEpochAck).',
     voters: 3,
     script: [
       [0, 'start 1 2 3'],
-      [300, 'client alice 3'],
+      [300, 'client Alice 3'],
       [400, 'crash 1'],
-      [410, 'create alice /hello 42'],
+      [410, 'create Alice /hello 42'],
       [500, 'crash 3'],
       [510, 'start 1'],
-      [1_500, 'read alice /hello'],
+      [1_500, 'read Alice /hello'],
     ],
   },
   {
     id: 'observers',
-    name: 'Observers do not count',
+    name: 'Observers do not vote',
     text: 'Observers receive every write but do not vote. A leader with only observers left must step down, because the other voters may have elected a new leader.',
     zooKeeper: 'SyncedLearnerTracker.addAck',
     voters: 3,
     observers: 2,
     script: [
       [0, 'start 1 2 3 4 5'],
-      [300, 'client alice 4'],
+      [300, 'client Alice 4'],
       [400, 'partition 1 2 | 3 4 5'],
       [410, 'crash 1 2'],
       [420, 'start 1 2'],
-      [900, 'client bob 1'],
-      [950, 'create bob /hello 42'],
-      [3_000, 'read alice /hello'],
+      [900, 'client Bob 1'],
+      [950, 'create Bob /hello 42'],
+      [3_000, 'read Alice /hello'],
     ],
   },
   {
@@ -110,15 +110,15 @@ export const RULES: readonly Rule[] = [
     voters: 3,
     script: [
       [0, 'start 1 2 3'],
-      [300, 'client alice 3'],
+      [300, 'client Alice 3'],
       [400, 'disk 1 slow'],
       [400, 'disk 2 slow'],
       [400, 'disk 3 slow'],
-      [410, 'create alice /hello 42'],
+      [410, 'create Alice /hello 42'],
       [420, 'powerOff 1 2 3'],
       [500, 'start 1 2 3'],
-      [1_900, 'client bob 1'],
-      [2_000, 'read bob /hello'],
+      [1_900, 'client Bob 1'],
+      [2_000, 'read Bob /hello'],
     ],
   },
   {
@@ -129,18 +129,18 @@ export const RULES: readonly Rule[] = [
     voters: 3,
     script: [
       [0, 'start 1 2 3'],
-      [300, 'client alice 3'],
-      [310, 'client bob 1'],
+      [300, 'client Alice 3'],
+      [310, 'client Bob 1'],
       [400, 'crash 1'],
-      [410, 'create alice /hello 42'],
+      [410, 'create Alice /hello 42'],
       [500, 'start 1'],
-      [900, 'client bob 1'],
-      [2_500, 'read bob /hello'],
+      [900, 'client Bob 1'],
+      [2_500, 'read Bob /hello'],
     ],
   },
   {
     id: 'epoch',
-    name: 'Nobody follows an old leader',
+    name: 'Never follow an old leader',
     text: 'Each new leader has a higher epoch number than the last. A server that has accepted epoch 2 never follows a leader of epoch 1.',
     zooKeeper: 'Learner.registerWithLeader',
     guard:
@@ -148,28 +148,28 @@ export const RULES: readonly Rule[] = [
     voters: 3,
     script: [
       [0, 'start 1 2 3'],
-      [300, 'client bob 3'],
+      [300, 'client Bob 3'],
       [400, 'freeze 3'],
-      [1_800, 'client alice 1'],
-      [1_850, 'create alice /lock alice ephemeral'],
+      [1_800, 'client Alice 1'],
+      [1_850, 'create Alice /lock Alice ephemeral'],
       [1_900, 'crash 2'],
       [1_901, 'thaw 3'],
-      [2_300, 'create bob /lock bob ephemeral'],
+      [2_300, 'create Bob /lock Bob ephemeral'],
     ],
   },
   {
     id: 'ephemerals',
-    name: 'A lock ends with its session',
+    name: 'Ephemeral znodes end with their session',
     text: 'A client that is silent for too long loses its session and its ephemeral znodes. A lock is therefore released when its owner disappears.',
     zooKeeper: 'PrepRequestProcessor.pRequest2Txn (closeSession)',
     voters: 3,
     script: [
       [0, 'start 1 2 3'],
-      [300, 'client alice 1'],
-      [320, 'create alice /lock alice ephemeral'],
-      [400, 'leave alice'],
-      [5_000, 'client bob 2'],
-      [5_050, 'create bob /lock bob ephemeral'],
+      [300, 'client Alice 1'],
+      [320, 'create Alice /lock Alice ephemeral'],
+      [400, 'leave Alice'],
+      [5_000, 'client Bob 2'],
+      [5_050, 'create Bob /lock Bob ephemeral'],
     ],
   },
   {
@@ -180,14 +180,14 @@ export const RULES: readonly Rule[] = [
     voters: 3,
     script: [
       [0, 'start 1 2 3'],
-      [300, 'client alice 1'],
+      [300, 'client Alice 1'],
       [400, 'partition 1 2 | 3'],
       [410, 'crash 1 2'],
       [420, 'start 1 2'],
-      [900, 'client alice 1'],
-      [950, 'create alice /hello 42'],
-      [1_000, 'client alice 3'],
-      [1_200, 'read alice /hello'],
+      [900, 'client Alice 1'],
+      [950, 'create Alice /hello 42'],
+      [1_000, 'client Alice 3'],
+      [1_200, 'read Alice /hello'],
     ],
   },
 ];
@@ -218,13 +218,15 @@ export const getRunEndMs = ({ commands }: Pick<Run, 'commands'>): number =>
   (commands.at(-1)?.timeMs ?? 0) + SETTLE_MS;
 
 /**
- * Finds the rule whose example run has the same voter count and commands, ignoring their times. Returns null if there
- * is none.
+ * Finds the rule whose example run has the same voter count and commands, ignoring their times and case. Returns
+ * null if there is none.
  */
 export function findRuleForRun({ setup, commands }: Run): Rule | null {
   const matches = ({ voters, script }: Rule): boolean =>
     voters === setup.participantCount &&
     script.length === commands.length &&
-    script.every(([, command], at) => command === commands[at]?.command);
+    script.every(
+      ([, command], at) => command.toLowerCase() === commands[at]?.command.toLowerCase(),
+    );
   return RULES.find(matches) ?? null;
 }

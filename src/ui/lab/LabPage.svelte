@@ -1,18 +1,23 @@
 <!-- The Lab page: a simulated cluster with control over time, its clients and data, and two tools for experiments. -->
 <script lang="ts">
+  import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import GitBranch from '@lucide/svelte/icons/git-branch';
   import ShieldOff from '@lucide/svelte/icons/shield-off';
   import { untrack } from 'svelte';
   import { errorMessage } from '../../core/base/errors.ts';
   import EmptyState from '../design/EmptyState.svelte';
+  import Menu from '../design/Menu.svelte';
+  import type { MenuItem } from '../design/menuItems.ts';
   import { quizMenuItem } from '../explain/quizSetting.svelte.ts';
   import { openLessonFile } from '../learn/lessonFile.ts';
   import AppShell from '../shell/AppShell.svelte';
   import { pageSize } from '../util/pageSize.svelte.ts';
   import type { LabSession } from './labSession.svelte.ts';
   import LabWorkspace, { type Tool, TOOL_LABELS } from './LabWorkspace.svelte';
-  import RunActions from './RunActions.svelte';
+  import { runMenuItems } from './runMenu.ts';
+  import OpenDialog from './share/OpenDialog.svelte';
   import { isRunFile, runFromFile } from './share/runSharing.ts';
+  import ShareDialog from './share/ShareDialog.svelte';
   import type { LabWorker } from './startLabWorker.ts';
 
   interface Props {
@@ -30,6 +35,25 @@
   /** The tool that has a tab in the side panel. */
   let tool: Tool | null = $state(null);
   let activeTab: string | undefined = $state();
+  let dialog: 'open' | 'share' | null = $state(null);
+
+  function showDialog(name: typeof dialog): void {
+    lab.cluster.playhead.pause();
+    dialog = name;
+  }
+
+  const runItems = $derived(runMenuItems(session, () => showDialog('open')));
+  /** A narrow header has room only for the two tools. */
+  const menuItems: readonly MenuItem[] = $derived(
+    pageSize.isNarrow && session.hasRun
+      ? [
+          ...runItems,
+          { label: 'Share…', testid: 'share-run', onselect: () => showDialog('share') },
+          'separator',
+          quizMenuItem,
+        ]
+      : [quizMenuItem],
+  );
 
   function toggleTool(next: Tool): void {
     const isClosing = activeTab === next;
@@ -65,7 +89,7 @@
 
 {#snippet toolButton(name: Tool, Glyph: typeof GitBranch)}
   <button
-    class={{ small: pageSize.isNarrow }}
+    class={['tool', { small: pageSize.isNarrow }]}
     aria-pressed={activeTab === name}
     onclick={() => toggleTool(name)}
     data-testid={name}
@@ -74,17 +98,20 @@
   </button>
 {/snippet}
 
-<AppShell page="lab" heading="Lab" fillsWindow {isEmbedded} menuItems={[quizMenuItem]}>
+<AppShell page="lab" heading="Lab" fillsWindow {isEmbedded} {menuItems}>
   {#snippet status()}
     <span class="status muted small" title="The real server code runs on simulated machines.">
-      {#if session.isUnsaved}Simulation, not saved in this browser{:else}Simulation{/if}
+      Simulation
     </span>
   {/snippet}
   {#snippet actions()}
     {#if session.hasRun}
       {@render toolButton('what-if', GitBranch)}
       {@render toolButton('break-a-rule', ShieldOff)}
-      <RunActions {session} />
+      {#if !pageSize.isNarrow}
+        <Menu class="ghost" items={runItems} testid="run-menu">New or open<ChevronDown /></Menu>
+        <button onclick={() => showDialog('share')} data-testid="share-run">Share</button>
+      {/if}
     {/if}
   {/snippet}
   {#if session.hasRun}
@@ -100,11 +127,20 @@
   {/if}
 </AppShell>
 
+{#if dialog === 'open'}
+  <OpenDialog {session} onclose={() => (dialog = null)} />
+{:else if dialog === 'share'}
+  <ShareDialog {lab} onclose={() => (dialog = null)} />
+{/if}
+
 <style>
   .status {
     overflow: hidden;
-    margin-right: var(--space-1);
     text-overflow: ellipsis;
+  }
+
+  .tool.small {
+    padding-inline: var(--space-2);
   }
 
   /* Most runs open before this appears. */

@@ -92,6 +92,11 @@
         <button class="link" onclick={() => session.restore(undoable)}>Undo</button>
       </Notice>
     {/if}
+    {#if session.isUnsaved && !isEmbedded}
+      <p class="muted small" data-testid="unsaved">
+        This browser cannot store the run, so a reload will lose it. Use Share to keep a copy.
+      </p>
+    {/if}
     {#if experiment.warning !== null && message?.tone !== 'danger'}
       <p><span class="tag danger" data-testid="disabled-rule">{experiment.warning}</span></p>
     {/if}

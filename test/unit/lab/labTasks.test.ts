@@ -10,22 +10,29 @@ it('tasks take turns, and report each result as soon as it is ready', async () =
   const tasks = newTasks();
   const reported: string[] = [];
   await Promise.all([
-    tasks.futures(1, powerCuts(3), () => reported.push('future')),
+    tasks.continuations(1, powerCuts(3), () => reported.push('continuation')),
     tasks.writeTimings(2, { run, at: WRITE, count: 2 }, () => reported.push('fate')),
     tasks.outcome(3, run, () => reported.push('outcome')),
   ]);
-  expect(reported.toSorted()).toEqual(['fate', 'fate', 'future', 'future', 'future', 'outcome']);
-  expect(reported.indexOf('fate')).toBeLessThan(reported.lastIndexOf('future'));
+  expect(reported.toSorted()).toEqual([
+    'fate',
+    'fate',
+    'continuation',
+    'continuation',
+    'continuation',
+    'outcome',
+  ]);
+  expect(reported.indexOf('fate')).toBeLessThan(reported.lastIndexOf('continuation'));
 });
 
 it('a cancelled task reports nothing more, and the others continue', async () => {
   const tasks = newTasks();
   const counts = { cancelled: 0, other: 0 };
   await Promise.all([
-    tasks.futures(1, powerCuts(100), () => {
+    tasks.continuations(1, powerCuts(100), () => {
       if (++counts.cancelled === 2) tasks.cancel(1);
     }),
-    tasks.futures(2, powerCuts(4), () => counts.other++),
+    tasks.continuations(2, powerCuts(4), () => counts.other++),
   ]);
   expect(counts).toEqual({ cancelled: 2, other: 4 });
 });
@@ -34,7 +41,7 @@ it('an error rejects only its own task', async () => {
   const tasks = newTasks();
   let count = 0;
   const failing = tasks.writeTimings(1, { run, at: 99, count: 1 }, () => count++);
-  const other = tasks.futures(2, powerCuts(1), () => count++);
+  const other = tasks.continuations(2, powerCuts(1), () => count++);
   await expect(failing).rejects.toThrow('the run has no command 99');
   await other;
   expect(count).toBe(1);

@@ -1,4 +1,4 @@
-/** A run for tests of its futures: three servers are serving, and Alice sends a write to server 1, a follower. */
+/** A run for tests of its continuations: three servers are serving, and Alice sends a write to server 1, a follower. */
 
 import { Playback } from '../../../src/lab/playback.ts';
 import type { Run, RunSetup } from '../../../src/lab/runText.ts';

@@ -36,9 +36,10 @@
   const frozen = $derived(frozenClients(commands));
   const newName = $derived(nextName(names));
   const { servers } = $derived(lab.cluster);
-  /** A follower is best, because a write through it shows every step. A standalone server has no role. */
+  const followers = $derived(servers.filter(({ state }) => state === 'FOLLOWING'));
+  /** The followers take turns, because a write through a follower shows every step. A standalone server has no role. */
   const newServer = $derived(
-    servers.find(({ state }) => state === 'FOLLOWING') ??
+    followers[names.length % followers.length] ??
       servers.find(({ presence }) => presence === 'here'),
   );
 

@@ -33,7 +33,7 @@ export interface EncodedRun {
 /** Returns null if the run's initial data is too large to store. */
 export function encodeSavedRun({ run, branches, view, savedAtMs }: SavedRun): EncodedRun | null {
   const files = [...(run.disks ?? [])].flatMap(([server, disk]) =>
-    [...disk].map(([name, bytes]) => ({ server, name, bytes })),
+    [...disk].map(([name, bytes]) => ({ server: Number(server), name, bytes })),
   );
   if (files.reduce((sum, { bytes }) => sum + bytes.length, 0) > MAX_STORED_DATA_BYTES) return null;
   return {

@@ -3,7 +3,7 @@
   how many its client has the reply. The slider below moves through those milliseconds.
 -->
 <script lang="ts">
-  import type { CurvePoint, DurabilityCurves } from '../../../lab/curves.ts';
+  import type { CurvePoint, DurabilityCurves } from '../../../lab/durabilityCurves.ts';
   import { describeCurves } from './whatIfText.ts';
 
   interface Props {
@@ -20,7 +20,7 @@
 
   const endMs = $derived(Math.max(curves.points.at(-1)?.afterMs ?? 0, 0.1) * MARGIN_FACTOR);
   const x = (afterMs: number): string => ((afterMs / endMs) * 100).toFixed(2);
-  const y = (count: number): string => (100 - (count / curves.futureCount) * 100).toFixed(2);
+  const y = (count: number): string => (100 - (count / curves.continuationCount) * 100).toFixed(2);
 
   function stepPath(key: Exclude<keyof CurvePoint, 'afterMs'>): string {
     const steps = curves.points.map((point) => `H${x(point.afterMs)}V${y(point[key])}`);
@@ -34,7 +34,7 @@
     <span class="key replied">Client has the reply</span>
   </p>
   <div class="plot small muted">
-    <div class="axis" aria-hidden="true"><span>{curves.futureCount}</span><span>0</span></div>
+    <div class="axis" aria-hidden="true"><span>{curves.continuationCount}</span><span>0</span></div>
     <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
       <path class="grid" d="M0 0H100M0 100H100" />
       <path class="replied" d={stepPath('answeredCount')} />
@@ -46,7 +46,7 @@
       min="0"
       max={endMs}
       step="0.01"
-      value={shownMs}
+      value={Math.min(shownMs, endMs)}
       oninput={({ currentTarget }) => onshow(currentTarget.valueAsNumber)}
       aria-label="Time since the request"
       aria-valuetext="{shownMs.toFixed(2)} ms"

@@ -1,13 +1,13 @@
 <!-- The "What if?" tab: how the moment shown could continue, when the last write became safe, and the run's branches. -->
 <script lang="ts">
   import { firstCommandAfterFork } from '../../../lab/branches.ts';
-  import type { FutureFault } from '../../../lab/futures.ts';
+  import type { ContinuationFault } from '../../../lab/continuations.ts';
   import ErrorText from '../../design/ErrorText.svelte';
   import { virtualTimeText } from '../../util/timeText.ts';
   import type { LabState } from '../labState.svelte.ts';
   import DurabilityChart from './DurabilityChart.svelte';
   import type { WhatIfState } from './whatIfState.svelte.ts';
-  import { describeOutage, describeOutcome, tallyFutures } from './whatIfText.ts';
+  import { describeOutage, describeOutcome, tallyContinuations } from './whatIfText.ts';
 
   interface Props {
     lab: LabState;
@@ -19,7 +19,7 @@
 
   /** Keeps the slider just after the write's command. Before it, the chart would be about another write. */
   const AFTER_REQUEST_MS = 0.01;
-  const FAULTS: readonly (readonly [FutureFault, string])[] = [
+  const FAULTS: readonly (readonly [ContinuationFault, string])[] = [
     ['leaderCrashes', 'Leader crashes'],
     ['powerCut', 'Power fails'],
     ['nothing', 'Nothing fails'],
@@ -29,16 +29,16 @@
   $effect(() => (isActive ? whatIf.simulateLastWrite() : undefined));
   $effect(() => (isActive ? whatIf.simulateBranches() : undefined));
 
-  const { futures, write, curves } = $derived(whatIf);
+  const { continuations, write, curves } = $derived(whatIf);
 
-  function ask(fault: FutureFault): void {
+  function ask(fault: ContinuationFault): void {
     lab.cluster.playhead.pause();
     whatIf.fault = fault;
   }
 </script>
 
 <div class="scroll">
-  <section class="padded stack futures" data-testid="futures">
+  <section class="padded stack continuations" data-testid="continuations">
     <h2>What could happen next</h2>
     <div class="segmented">
       {#each FAULTS as [fault, label] (fault)}
@@ -58,19 +58,21 @@
         <button class="link" onclick={() => ask(whatIf.fault)}>Pause</button> to see how this moment could
         continue.
       </p>
-    {:else if futures.length === 0}
+    {:else if continuations.length === 0}
       <p class="muted">Simulating…</p>
     {:else}
       <div class="tallies">
-        {#each tallyFutures(futures) as { label, count } (label)}
+        {#each tallyContinuations(continuations) as { label, count } (label)}
           <span>{label}</span>
-          <span class="bar"><span style:width="{(count / whatIf.futureCount) * 100}%"></span></span>
+          <span class="bar">
+            <span style:width="{(count / whatIf.continuationCount) * 100}%"></span>
+          </span>
           <strong>{count}</strong>
         {/each}
       </div>
       <p class="muted small">
-        {describeOutage(futures.map(({ pauseMs }) => pauseMs))}
-        Based on {futures.length} runs from this moment, each with its own random timing.
+        {describeOutage(continuations.map(({ outageMs }) => outageMs))}
+        Based on {continuations.length} runs from this moment, each with its own random timing.
       </p>
     {/if}
   </section>
@@ -141,7 +143,7 @@
   }
 
   /* Keeps the chart below from moving while its slider changes these results. */
-  .futures {
+  .continuations {
     min-height: 13.5rem;
   }
 

@@ -4,18 +4,18 @@ import { proxy, type Remote } from 'comlink';
 import { untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
 import { errorMessage } from '../../../core/base/errors.ts';
-import { computeDurabilityCurves } from '../../../lab/curves.ts';
-import { chooseFutureCount } from '../../../lab/futureCount.ts';
-import type { Future, FutureFault } from '../../../lab/futures.ts';
+import { computeDurabilityCurves } from '../../../lab/durabilityCurves.ts';
+import { chooseContinuationCount } from '../../../lab/continuationCount.ts';
+import type { Continuation, ContinuationFault } from '../../../lab/continuations.ts';
 import type { LabTasks } from '../../../lab/labTasks.ts';
-import type { WriteTiming } from '../../../lab/noReturn.ts';
+import type { WriteTiming } from '../../../lab/writeTimings.ts';
 import type { RunOutcome } from '../../../lab/outcome.ts';
 import type { Run } from '../../../lab/runText.ts';
 import { findLastWriteIndex } from '../../../lab/scriptWrites.ts';
 import type { HeadlineMessage } from '../../explain/headlineMessage.ts';
 import type { LabState } from '../labState.svelte.ts';
 import type { LabWorker } from '../startLabWorker.ts';
-import { describeFutures, questionText } from './whatIfText.ts';
+import { describeContinuations, questionText } from './whatIfText.ts';
 
 /** Dragging the timeline passes many moments. Only the one where it stops is simulated. */
 const DEBOUNCE_MS = 250;
@@ -28,9 +28,9 @@ type Task<Result> = (
 
 /** `simulateContinuations`, `simulateLastWrite` and `simulateBranches` are effects: each returns its clean-up. */
 export class WhatIfState {
-  fault: FutureFault = $state('leaderCrashes');
+  fault: ContinuationFault = $state('leaderCrashes');
   /** The continuations of the moment shown that have been simulated so far. */
-  futures: readonly Future[] = $state.raw([]);
+  continuations: readonly Continuation[] = $state.raw([]);
   error: string | null = $state(null);
   #timings: readonly WriteTiming[] = $state.raw([]);
   readonly curves = $derived(
@@ -60,8 +60,8 @@ export class WhatIfState {
   }
 
   /** How many continuations are simulated for the moment shown. */
-  get futureCount(): number {
-    return chooseFutureCount(this.fault, this.#lab.position.eventCount);
+  get continuationCount(): number {
+    return chooseContinuationCount(this.fault, this.#lab.position.eventCount);
   }
 
   /** The latest write before the moment shown. */
@@ -71,11 +71,13 @@ export class WhatIfState {
 
   get message(): HeadlineMessage | null {
     if (!this.isPaused || this.error !== null) return null;
-    const { futures, futureCount } = this;
+    const { continuations, continuationCount } = this;
     return {
       title: questionText(this.fault, this.#lab.run.setup.participantCount),
       detail:
-        futures.length < futureCount ? `Simulating ${futureCount} runs…` : describeFutures(futures),
+        continuations.length < continuationCount
+          ? `Simulating ${continuationCount} runs…`
+          : describeContinuations(continuations),
     };
   }
 
@@ -83,16 +85,16 @@ export class WhatIfState {
     const { run } = this.#lab;
     const { fault } = this;
     if (this.#moment === null) return undefined;
-    const cancel = this.#schedule<Future>(
+    const cancel = this.#schedule<Continuation>(
       (tasks, id, report) => {
-        const query = { run, position: this.#lab.position, fault, count: this.futureCount };
-        return tasks.futures(id, query, report);
+        const query = { run, position: this.#lab.position, fault, count: this.continuationCount };
+        return tasks.continuations(id, query, report);
       },
-      (future) => (this.futures = [...this.futures, future]),
+      (continuation) => (this.continuations = [...this.continuations, continuation]),
     );
     return () => {
       cancel();
-      this.futures = [];
+      this.continuations = [];
     };
   }
 
@@ -103,7 +105,7 @@ export class WhatIfState {
     const cancel = this.#schedule<WriteTiming>(
       (tasks, id, report) => {
         const eventCount = Math.min(this.write?.eventCount ?? 0, this.#lab.position.eventCount);
-        const count = chooseFutureCount('nothing', eventCount);
+        const count = chooseContinuationCount('nothing', eventCount);
         return tasks.writeTimings(id, { run, at, count }, report);
       },
       (timing) => (this.#timings = [...this.#timings, timing]),

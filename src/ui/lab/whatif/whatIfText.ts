@@ -1,13 +1,13 @@
 /** The questions of "What if?", and sentences for their results. Pure. */
 
 import { majorityOf } from '../../../events/membership.ts';
-import type { DurabilityCurves } from '../../../lab/curves.ts';
-import type { Future, FutureFault } from '../../../lab/futures.ts';
+import type { DurabilityCurves } from '../../../lab/durabilityCurves.ts';
+import type { Continuation, ContinuationFault } from '../../../lab/continuations.ts';
 import type { RunOutcome } from '../../../lab/outcome.ts';
 
 const MAX_VALUE_LENGTH = 24;
 
-export function questionText(fault: FutureFault, voterCount: number): string {
+export function questionText(fault: ContinuationFault, voterCount: number): string {
   if (fault === 'nothing') return 'What if nothing else fails?';
   if (fault === 'leaderCrashes') return 'What if the leader crashes now?';
   const restartCount = majorityOf(voterCount);
@@ -22,21 +22,23 @@ export interface Tally {
 }
 
 /** How often each server ends up as the leader, most frequent first. */
-function countLeaders(futures: readonly Future[]): readonly (readonly [number | null, number])[] {
+function countLeaders(
+  continuations: readonly Continuation[],
+): readonly (readonly [number | null, number])[] {
   const counts = new Map<number | null, number>();
-  for (const { leader } of futures) counts.set(leader, (counts.get(leader) ?? 0) + 1);
+  for (const { leader } of continuations) counts.set(leader, (counts.get(leader) ?? 0) + 1);
   return [...counts].sort(([, a], [, b]) => b - a);
 }
 
 /** Null if the run has no write. */
-const countSurvivals = (futures: readonly Future[]): number | null =>
-  futures.some(({ hasWrite }) => hasWrite !== null)
-    ? futures.filter(({ hasWrite }) => hasWrite).length
+const countSurvivals = (continuations: readonly Continuation[]): number | null =>
+  continuations.some(({ hasWrite }) => hasWrite !== null)
+    ? continuations.filter(({ hasWrite }) => hasWrite).length
     : null;
 
-export function tallyFutures(futures: readonly Future[]): readonly Tally[] {
-  const survivalCount = countSurvivals(futures);
-  const leaders = countLeaders(futures).map(([leader, count]) => ({
+export function tallyContinuations(continuations: readonly Continuation[]): readonly Tally[] {
+  const survivalCount = countSurvivals(continuations);
+  const leaders = countLeaders(continuations).map(([leader, count]) => ({
     label: leader === null ? 'No leader' : `Server ${leader} leads`,
     count,
   }));
@@ -45,13 +47,15 @@ export function tallyFutures(futures: readonly Future[]): readonly Tally[] {
 }
 
 /** The most likely leader and the fate of the last write, for the headline. */
-export function describeFutures(futures: readonly Future[]): string {
+export function describeContinuations(continuations: readonly Continuation[]): string {
   const share = (count: number): string =>
-    count === futures.length ? `all ${count} runs` : `${count} of ${futures.length} runs`;
-  const [leader = null, leaderCount = 0] = countLeaders(futures)[0] ?? [];
+    count === continuations.length
+      ? `all ${count} runs`
+      : `${count} of ${continuations.length} runs`;
+  const [leader = null, leaderCount = 0] = countLeaders(continuations)[0] ?? [];
   if (leader === null) return `There is no leader in ${share(leaderCount)}.`;
   const leads = `Server ${leader} leads in ${share(leaderCount)}.`;
-  const survivalCount = countSurvivals(futures);
+  const survivalCount = countSurvivals(continuations);
   if (survivalCount === null) return leads;
   if (survivalCount === 0) return `${leads} None of the runs has the last write.`;
   return `${leads} The last write is there in ${share(survivalCount)}.`;
@@ -68,9 +72,9 @@ export function describeOutage(outagesMs: readonly number[]): string {
 }
 
 /** How a branch ends: `Server 2 leads. /hello is 42. Outage: 0.4 s.` */
-export function describeOutcome({ leader, node, pauseMs }: RunOutcome): string {
+export function describeOutcome({ leader, node, outageMs }: RunOutcome): string {
   const leads = leader === null ? 'No leader.' : `Server ${leader} leads.`;
-  return [leads, ...(node === null ? [] : [describeZnode(node)]), describeOutage([pauseMs])].join(
+  return [leads, ...(node === null ? [] : [describeZnode(node)]), describeOutage([outageMs])].join(
     ' ',
   );
 }
@@ -82,12 +86,15 @@ function describeZnode({ path, text }: NonNullable<RunOutcome['node']>): string 
   return `${path} is ${isLong ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : `${text}.`}`;
 }
 
-export function describeCurves({ futureCount, noReturnMs, points }: DurabilityCurves): string {
-  if (noReturnMs === null) {
-    return `In some of ${futureCount} runs, the write never becomes safe from a power failure.`;
-  }
-  const safe = `After ${noReturnMs.toFixed(2)} ms, the write survives a power failure in all ${futureCount} runs.`;
-  const firstReply = points.find(({ answeredCount }) => answeredCount > 0);
-  if (firstReply === undefined) return safe;
-  return `${safe} The earliest reply arrives after ${firstReply.afterMs.toFixed(2)} ms.`;
+export function describeCurves(curves: DurabilityCurves): string {
+  const { continuationCount, durableAfterMs, earlyReplyCount } = curves;
+  const durability =
+    durableAfterMs === null
+      ? `In some of ${continuationCount} runs, the write never becomes safe from a power failure.`
+      : `After ${durableAfterMs.toFixed(2)} ms, the write survives a power failure in all ${continuationCount} runs.`;
+  const replies =
+    earlyReplyCount === 0
+      ? 'No run acknowledges it before it is safe.'
+      : `In ${earlyReplyCount} of them, it is acknowledged while it can still be lost.`;
+  return `${durability} ${replies}`;
 }

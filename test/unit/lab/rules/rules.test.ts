@@ -101,6 +101,6 @@ it('a run that names an unknown rule is refused', () => {
     () => {},
   );
   host.handle({ type: 'open', id: 1, run: parseRun(text), untilMs: 0 });
-  const message = expect.stringContaining('There is no rule "gravity" to leave out.');
+  const message = expect.stringContaining('There is no rule "gravity" to turn off.');
   expect(replies).toEqual([{ type: 'refused', id: 1, message }]);
 });

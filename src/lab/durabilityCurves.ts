@@ -1,24 +1,26 @@
 /**
- * Computes two curves over time: the number of simulated futures in which a write is durable, and the number in which
+ * Computes two curves over time: the number of simulated continuations in which a write is durable, and the number in which
  * it has been acknowledged. Pure.
  */
 
-import type { WriteTiming } from './noReturn.ts';
+import type { WriteTiming } from './writeTimings.ts';
 
 export interface CurvePoint {
   readonly afterMs: number;
-  /** The number of futures in which the write survives a power cut at that time. */
+  /** The number of continuations in which the write survives a power cut at that time. */
   readonly safeCount: number;
   readonly answeredCount: number;
 }
 
 export interface DurabilityCurves {
-  /** The total number of futures. */
-  readonly futureCount: number;
+  /** The total number of continuations. */
+  readonly continuationCount: number;
   /** One point for each time at which a count changes, starting at the request. */
   readonly points: readonly CurvePoint[];
-  /** The time from which the write is durable in every future. Null if some future loses it. */
-  readonly noReturnMs: number | null;
+  /** The time from which the write is durable in every continuation. Null if some continuation loses it. */
+  readonly durableAfterMs: number | null;
+  /** The number of continuations in which the reply comes before the write is durable. */
+  readonly earlyReplyCount: number;
 }
 
 export function computeDurabilityCurves(timings: readonly WriteTiming[]): DurabilityCurves {
@@ -26,13 +28,17 @@ export function computeDurabilityCurves(timings: readonly WriteTiming[]): Durabi
   const answered = timesOf(timings.map(({ answeredAfterMs }) => answeredAfterMs));
   const times = [...new Set([0, ...safe, ...answered])].sort(ascending);
   return {
-    futureCount: timings.length,
+    continuationCount: timings.length,
     points: times.map((afterMs) => ({
       afterMs,
       safeCount: countUntil(safe, afterMs),
       answeredCount: countUntil(answered, afterMs),
     })),
-    noReturnMs: safe.length === timings.length ? (safe.at(-1) ?? null) : null,
+    durableAfterMs: safe.length === timings.length ? (safe.at(-1) ?? null) : null,
+    earlyReplyCount: timings.filter(
+      ({ safeAfterMs, answeredAfterMs }) =>
+        (answeredAfterMs ?? Infinity) < (safeAfterMs ?? Infinity),
+    ).length,
   };
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { computeDurabilityCurves } from '../../../src/lab/curves.ts';
+import { computeDurabilityCurves } from '../../../src/lab/durabilityCurves.ts';
 import { WriteTracker, hasWrite } from '../../../src/lab/writeTracker.ts';
-import { type WriteTiming, measureWriteTimings } from '../../../src/lab/noReturn.ts';
+import { type WriteTiming, measureWriteTimings } from '../../../src/lab/writeTimings.ts';
 import { Playback } from '../../../src/lab/playback.ts';
 import { listMinimalMajorities } from '../../../src/lab/powerCut.ts';
 import type { Run } from '../../../src/lab/runText.ts';
@@ -28,29 +28,29 @@ function survives(afterMs: number, survivors: readonly number[], salt: string): 
 }
 
 describe('The point of no return', () => {
-  it('comes before the client’s answer in every future', () => {
+  it('comes before the client’s answer in every continuation', () => {
     const all = timings(RUN, WRITE, 60);
     for (const { safeAfterMs, answeredAfterMs } of all) {
       expect(safeAfterMs).not.toBeNull();
       expect(answeredAfterMs).toBeGreaterThan(safeAfterMs ?? Infinity);
     }
-    const { points, futureCount, noReturnMs } = computeDurabilityCurves(all);
-    expect(futureCount).toBe(60);
+    const { points, continuationCount, durableAfterMs } = computeDurabilityCurves(all);
+    expect(continuationCount).toBe(60);
     for (const { safeCount, answeredCount } of points) {
       expect(safeCount).toBeGreaterThanOrEqual(answeredCount);
     }
     expect(points[0]).toEqual({ afterMs: 0, safeCount: 0, answeredCount: 0 });
     expect(points.at(-1)).toMatchObject({ safeCount: 60, answeredCount: 60 });
-    expect(points.find(({ safeCount }) => safeCount === 60)?.afterMs).toBe(noReturnMs);
-    expect(noReturnMs).toBeGreaterThan(1);
-    expect(noReturnMs).toBeLessThan(3);
+    expect(points.find(({ safeCount }) => safeCount === 60)?.afterMs).toBe(durableAfterMs);
+    expect(durableAfterMs).toBeGreaterThan(1);
+    expect(durableAfterMs).toBeLessThan(3);
   });
 
   it('matches the result of separate power cuts', () => {
     const found = timings(RUN, WRITE, 6);
     found.forEach(({ safeAfterMs }, index) => {
       const survivors = listMinimalMajorities(3)[index % 3] ?? [];
-      const salt = `dice${Math.floor(index / 3)}`;
+      const salt = `seed${Math.floor(index / 3)}`;
       const ms = safeAfterMs ?? NaN;
       expect(survives(ms - 0.001, survivors, salt)).toBe(false);
       expect(survives(ms, survivors, salt)).toBe(true);
@@ -63,7 +63,7 @@ describe('The point of no return', () => {
     for (const run of [cutOff, refused]) {
       const all = timings(run, run.commands.length - 1, 3);
       expect(all).toEqual(Array(3).fill({ safeAfterMs: null, answeredAfterMs: null }));
-      expect(computeDurabilityCurves(all).noReturnMs).toBeNull();
+      expect(computeDurabilityCurves(all).durableAfterMs).toBeNull();
     }
   });
 

@@ -1,6 +1,6 @@
 /**
- * Simulates futures: continuations of a run from one position, each with a different seed. The simulator's state cannot
- * be copied, so each future replays the run and then reseeds. Futures after a power cut depend only on the disks, and
+ * Simulates continuations of a run from one position, each with a different seed. The simulator's state cannot
+ * be copied, so each continuation replays the run and then reseeds. Continuations after a power cut depend only on the disks, and
  * share one replay.
  */
 
@@ -8,65 +8,77 @@ import type { SimEnsemble } from '../platform/sim/ensemble.ts';
 import type { Sid } from '../core/wire/ids.ts';
 import { WriteTracker, hasWrite } from './writeTracker.ts';
 import { NO_LISTENER } from './labWorld.ts';
-import { measureLongestOutageMs } from './pauses.ts';
+import { measureLongestOutageMs } from './outages.ts';
 import { type RunPosition, Playback } from './playback.ts';
 import { restartFromDisks, listMinimalMajorities } from './powerCut.ts';
 import type { Pace, Run } from './runText.ts';
 import { findLastWriteIndex } from './scriptWrites.ts';
 import { servingLeader } from './servingLeader.ts';
 
-/** How long to simulate each future. This covers every timeout between servers and the election that follows. */
-export const FUTURE_DURATION_MS: Readonly<Record<Pace, number>> = { quick: 5_000, real: 60_000 };
+/** How long to simulate each continuation. This covers every timeout between servers and the election that follows. */
+export const CONTINUATION_DURATION_MS: Readonly<Record<Pace, number>> = {
+  quick: 5_000,
+  real: 60_000,
+};
 /** Number of events per slice of work, small enough that a new query waits only a few milliseconds. */
 const SLICE_COUNT = 2_000;
 
 /**
- * The fault injected at the start of each future. With `powerCut`, all servers lose power and only a majority restarts.
+ * The fault injected at the start of each continuation. With `powerCut`, all servers lose power and only a majority restarts.
  */
-export type FutureFault = 'nothing' | 'leaderCrashes' | 'powerCut';
+export type ContinuationFault = 'nothing' | 'leaderCrashes' | 'powerCut';
 
-export interface FuturesQuery {
+export interface ContinuationQuery {
   readonly run: Run;
   readonly position: RunPosition;
-  readonly fault: FutureFault;
+  readonly fault: ContinuationFault;
   readonly count: number;
 }
 
-export interface Future {
+export interface Continuation {
   /** The final leader, or null. */
   readonly leader: number | null;
   /** The longest time without a leader. */
-  readonly pauseMs: number;
+  readonly outageMs: number;
   /** Whether the final leader has the latest write. Null if the run has no write. */
   readonly hasWrite: boolean | null;
 }
 
-/** Yields each future, and null between slices of work. */
-export function* simulateFutures(query: FuturesQuery): Generator<Future | null, void> {
+/** Yields each continuation, and null between slices of work. */
+export function* simulateContinuations(
+  query: ContinuationQuery,
+): Generator<Continuation | null, void> {
   if (query.fault === 'powerCut') yield* afterPowerCut(query);
-  else for (let index = 0; index < query.count; index++) yield* playFuture(query, index);
+  else for (let index = 0; index < query.count; index++) yield* playContinuation(query, index);
 }
 
-/** Returns the salt that reseeds a future. It depends only on the index, so results are reproducible. */
-const saltOf = (index: number): string => `future${index}`;
+/** Returns the salt that reseeds a continuation. It depends only on the index, so results are reproducible. */
+const saltOf = (index: number): string => `continuation${index}`;
 
-function* afterPowerCut({ run, position, count }: FuturesQuery): Generator<Future | null, void> {
+function* afterPowerCut({
+  run,
+  position,
+  count,
+}: ContinuationQuery): Generator<Continuation | null, void> {
   const { playback, write } = yield* replayTo(run, position);
   const disks = playback.world.durableDisks();
   const groups = listMinimalMajorities(run.setup.participantCount);
   for (let index = 0; index < count; index++) {
     const survivors = groups[index % groups.length] ?? [];
-    const { ensemble, leader, pauseMs } = restartFromDisks(
+    const { ensemble, leader, outageMs } = restartFromDisks(
       run.setup,
       disks,
       survivors,
       saltOf(index),
     );
-    yield { leader: numberOf(leader), pauseMs, hasWrite: leaderHasWrite(ensemble, leader, write) };
+    yield { leader: numberOf(leader), outageMs, hasWrite: leaderHasWrite(ensemble, leader, write) };
   }
 }
 
-function* playFuture(query: FuturesQuery, index: number): Generator<Future | null, void> {
+function* playContinuation(
+  query: ContinuationQuery,
+  index: number,
+): Generator<Continuation | null, void> {
   const { run, position, fault } = query;
   const { playback, write } = yield* replayTo(run, position);
   const { world } = playback;
@@ -76,13 +88,13 @@ function* playFuture(query: FuturesQuery, index: number): Generator<Future | nul
   if (fault === 'leaderCrashes' && before !== null) {
     world.inject({ verb: 'crash', servers: [Number(before)] });
   }
-  const pauseMs = yield* measureLongestOutageMs(playback, {
+  const outageMs = yield* measureLongestOutageMs(playback, {
     commandCount: position.commandCount,
-    endMs: position.timeMs + FUTURE_DURATION_MS[run.setup.pace],
+    endMs: position.timeMs + CONTINUATION_DURATION_MS[run.setup.pace],
     from: 'now',
   });
   const leader = servingLeader(ensemble);
-  yield { leader: numberOf(leader), pauseMs, hasWrite: leaderHasWrite(ensemble, leader, write) };
+  yield { leader: numberOf(leader), outageMs, hasWrite: leaderHasWrite(ensemble, leader, write) };
 }
 
 const numberOf = (sid: Sid | null): number | null => (sid === null ? null : Number(sid));

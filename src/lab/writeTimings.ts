@@ -1,11 +1,11 @@
 /**
- * Finds a write's point of no return: the time from which it survives even if all servers lose power and only a
+ * Finds when a write becomes durable: the time from which it survives even if all servers lose power and only a
  * majority restarts. ZooKeeper guarantees that the client's acknowledgement never comes earlier.
  */
 
 import type { Sid } from '../core/wire/ids.ts';
 import { WriteTracker, hasWrite, type WriteId } from './writeTracker.ts';
-import { playTo } from './futures.ts';
+import { playTo } from './continuations.ts';
 import type { Disks, LabWorld } from './labWorld.ts';
 import { Playback } from './playback.ts';
 import { restartFromDisks, listMinimalMajorities } from './powerCut.ts';
@@ -41,7 +41,7 @@ export function* measureWriteTimings({
   const groupCount = Math.min(groups.length, GROUPS_PER_SEED_COUNT);
   for (let index = 0, trace: WriteTrace | null = null; index < count; index++) {
     if (trace === null || index % groupCount === 0) {
-      trace = yield* traceWrite(run, at, `dice${Math.floor(index / groupCount)}`);
+      trace = yield* traceWrite(run, at, `seed${Math.floor(index / groupCount)}`);
     }
     const survivors = groups[index % groups.length] ?? [];
     yield {
