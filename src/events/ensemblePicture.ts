@@ -4,7 +4,9 @@
  */
 
 import type {
+  ConnectionEvent,
   ElectionEvent,
+  PacketEvent,
   PeerEvent,
   ProbeRecord,
   RoomEvent,
@@ -15,6 +17,8 @@ import type {
   ZabEvent,
   ZabState,
 } from '../core/ports/probe.ts';
+import type { Port } from '../core/ports/network.ts';
+import { PacketType } from '../core/wire/quorumPackets.ts';
 import type { ServerState } from '../core/wire/serverStates.ts';
 import type { Epoch, Zxid } from '../core/wire/ids.ts';
 
@@ -48,6 +52,8 @@ export interface WritePicture {
   readonly zxid: Zxid;
   readonly leader: number;
   readonly savedBy: readonly number[];
+  /** The servers whose ACK the leader has received. Its own flush counts as one. */
+  readonly ackedBy: readonly number[];
   readonly isCommitted: boolean;
 }
 
@@ -57,6 +63,19 @@ export interface LinkPicture {
   /** True if the link is relayed through the room server. `via` is then null. */
   readonly relayed?: boolean;
   readonly reason: string;
+}
+
+/** The last role of a server that is no longer running. */
+export interface LastRole {
+  readonly state: ServerState;
+  readonly epoch: Epoch | null;
+}
+
+/** A connection between two servers, as the one that opened it reports it. */
+interface PeerConnection {
+  readonly id: number;
+  readonly opener: number;
+  readonly state: 'open' | 'closed';
 }
 
 const unknown = (): ServerPicture => ({
@@ -85,12 +104,15 @@ export class EnsemblePicture {
   readonly gone = new Map<number, 'closed' | 'crashed'>();
   /** Each seat's state according to the room. */
   readonly seats = new Map<number, SeatView>();
+  readonly lastRoles = new Map<number, LastRole>();
   write: WritePicture | null = null;
   readonly #self: number;
   readonly #isLab: boolean;
   readonly #links = new Map<string, LinkPicture>();
   /** Keyed by direction, as `from>to`. */
   readonly #cables = new Map<string, Cable>();
+  /** The latest one by `connectionKey`. Replaced on each change, so that copies can share it. */
+  #connections: ReadonlyMap<string, PeerConnection> = new Map();
 
   /**
    * `self` is the id of the viewing page's own server. Set `isLab` for a simulation, where all events are available and
@@ -111,6 +133,8 @@ export class EnsemblePicture {
     for (const [sid, seat] of this.seats) copy.seats.set(sid, seat);
     for (const [key, link] of this.#links) copy.#links.set(key, link);
     for (const [key, cable] of this.#cables) copy.#cables.set(key, cable);
+    for (const [sid, role] of this.lastRoles) copy.lastRoles.set(sid, role);
+    copy.#connections = this.#connections;
     copy.write = this.write;
     return copy;
   }
@@ -137,6 +161,12 @@ export class EnsemblePicture {
         readTxn(this.#server(sid), event);
         this.write = writeAfter(this.write, sid, event);
         return;
+      case 'packet':
+        this.write = writeAfterPacket(this.write, sid, event);
+        return;
+      case 'connection':
+        this.#readConnection(sid, event);
+        return;
       case 'storage':
         readStorage(this.#server(sid), event);
         return;
@@ -159,6 +189,11 @@ export class EnsemblePicture {
   link(one: number, other: number): LinkPicture | null {
     if (this.#isLab) return this.#cablesBetween(one, other);
     return this.#links.get(linkKey(one, other)) ?? null;
+  }
+
+  /** Returns the state of the last connection that `opener` made to that port of `peer`, or null if none is known. */
+  connection(port: Port, opener: number, peer: number): PeerConnection['state'] | null {
+    return this.#connections.get(connectionKey(port, opener, peer))?.state ?? null;
   }
 
   /** Returns the state of one direction of a link in the lab. */
@@ -197,9 +232,27 @@ export class EnsemblePicture {
 
   /** Discards the server's state, including the copy that the room last reported. */
   #stop(sid: number): void {
-    this.servers.delete(sid);
+    this.#remove(sid);
     const seat = this.seats.get(sid);
     if (seat !== undefined) this.seats.set(sid, { ...seat, state: null, serving: false });
+  }
+
+  #remove(sid: number): void {
+    const known = [this.servers.get(sid), this.seats.get(sid)].find((each) => each?.state);
+    if (known?.state) this.lastRoles.set(sid, { state: known.state, epoch: known.epoch });
+    this.servers.delete(sid);
+    this.#connections = new Map([...this.#connections].filter(([, { opener }]) => opener !== sid));
+  }
+
+  #readConnection(opener: number, event: ConnectionEvent): void {
+    if (event.peer === undefined) return;
+    const key = connectionKey(event.port, opener, Number(event.peer));
+    const id = event.connection;
+    const isOpened = event.type === 'opened' && event.direction === 'dialled';
+    const isClosed = event.type === 'closed' && this.#connections.get(key)?.id === id;
+    if (!isOpened && !isClosed) return;
+    const state = isOpened ? 'open' : 'closed';
+    this.#connections = new Map(this.#connections).set(key, { id, opener, state });
   }
 
   /** A former leader that has not reported a new state is probably cut off, so it no longer counts as leading. */
@@ -260,14 +313,15 @@ export class EnsemblePicture {
     if (by !== this.#self) return;
     const seat = this.seats.get(peer);
     const isGone = state === 'closed' || state === 'crashed';
+    if (isGone) {
+      this.#remove(peer);
+      this.gone.set(peer, state);
+    }
     if (seat !== undefined) {
       this.seats.set(peer, { ...seat, presence: state, state: isGone ? null : seat.state });
     }
     const server = this.servers.get(peer);
     if (server !== undefined) server.isOutOfReach = state === 'silent' || state === 'cutOff';
-    if (!isGone) return;
-    this.servers.delete(peer);
-    this.gone.set(peer, state);
   }
 }
 
@@ -280,10 +334,15 @@ export function changesPicture({ event }: ProbeRecord): boolean {
       return event.type !== 'appended' && event.type !== 'acked';
     case 'room':
       return event.type !== 'signalling' && event.type !== 'problem';
+    case 'connection':
+      return event.port !== 'client' && event.peer !== undefined;
     default:
-      return event.topic !== 'request' && event.topic !== 'connection';
+      return event.topic !== 'request';
   }
 }
+
+const connectionKey = (port: Port, opener: number, peer: number): string =>
+  `${port} ${opener}>${peer}`;
 
 const linkKey = (one: number, other: number): string =>
   `${Math.min(one, other)}-${Math.max(one, other)}`;
@@ -381,12 +440,25 @@ function readTxn(server: ServerPicture, event: TxnEvent): void {
 
 function writeAfter(write: WritePicture | null, sid: number, event: TxnEvent): WritePicture | null {
   const { zxid } = event;
-  if (event.type === 'proposed') return { zxid, leader: sid, savedBy: [], isCommitted: false };
+  if (event.type === 'proposed') {
+    return { zxid, leader: sid, savedBy: [], ackedBy: [], isCommitted: false };
+  }
   if (write === null || zxid < write.zxid) return write;
   if (event.type === 'flushed' && !write.savedBy.includes(sid)) {
-    return { ...write, savedBy: [...write.savedBy, sid] };
+    const ackedBy = sid === write.leader ? [...write.ackedBy, sid] : write.ackedBy;
+    return { ...write, savedBy: [...write.savedBy, sid], ackedBy };
   }
   return event.type === 'committed' ? { ...write, isCommitted: true } : write;
+}
+
+function writeAfterPacket(
+  write: WritePicture | null,
+  sid: number,
+  { type, packetType, zxid, peer }: PacketEvent,
+): WritePicture | null {
+  const isAck = type === 'received' && packetType === PacketType.ACK;
+  if (!isAck || write?.leader !== sid || zxid !== write.zxid) return write;
+  return { ...write, ackedBy: [...write.ackedBy, Number(peer)] };
 }
 
 function readStorage(server: ServerPicture, event: StorageEvent): void {

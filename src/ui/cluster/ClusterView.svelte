@@ -1,322 +1,290 @@
 <!--
-  The servers on a ring with their states and votes, their links, and the messages on their way. The markup is a list,
-  so that screen readers get the same content.
+  The diagram of a cluster at the shown moment: servers, peer links, clients and messages. Rooms, the lab, lessons, films
+  and incidents all use it. It fills the flex column that it is given.
 -->
 <script lang="ts">
-  import { onDestroy, type Snippet, untrack } from 'svelte';
-  import { prefersReducedMotion } from 'svelte/motion';
-  import type { ServerPicture } from '../../events/ensemblePicture.ts';
-  import { frameBudget } from '../scheduling/frameBudget.ts';
-  import type { Absence, LAB_ABSENCE } from '../util/memberText.ts';
-  import type { PeerLink } from './types.ts';
-  import { OnScreen } from '../util/onScreen.ts';
-  import { pageSize } from '../util/pageSize.svelte.ts';
-  import { type Drawn, type Flight, Flights } from './flights.ts';
-  import MessagesInAir from './MessagesInAir.svelte';
-  import { pausedFlights } from './pausedFlights.ts';
-  import RingLinks from './RingLinks.svelte';
-  import { ringLayout, type Size, type Spot } from './ringLayout.ts';
-  import RingServer from './RingServer.svelte';
-  import { millisecondsText } from '../util/timeText.ts';
-  import {
-    linkToSelf,
-    type RingLink,
-    ringLinks,
-    ringServer,
-    type RingServer as RingServerData,
-  } from './ringServers.ts';
+  import type { Snippet } from 'svelte';
+  import type { MessageRow } from '../../events/rows.ts';
+  import type { ServerView } from '../../events/serverViews.ts';
+  import type { MenuItem } from '../design/menuItems.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
+  import ClientPills from './ClientPills.svelte';
+  import { Diagram } from './diagram.svelte.ts';
+  import FinalizeWait from './FinalizeWait.svelte';
+  import Legend from './Legend.svelte';
+  import LinkDetails from './LinkDetails.svelte';
+  import LiveMessages from './LiveMessages.svelte';
+  import PartitionDialog from './PartitionDialog.svelte';
+  import PartitionGesture from './PartitionGesture.svelte';
+  import PausedMessages from './PausedMessages.svelte';
+  import PeerLinks from './PeerLinks.svelte';
+  import SeatButton from './SeatButton.svelte';
+  import ServerCard from './ServerCard.svelte';
+  import ServerDetails from './ServerDetails.svelte';
+  import ServerMenu from './ServerMenu.svelte';
+  import type * as View from './types.ts';
 
   interface Props {
     cluster: ClusterState;
-    links?: readonly PeerLink[] | undefined;
-    absenceLabels?: Partial<Record<Absence, string>> | undefined;
-    /** The link that opens a tab for a free seat; null if seats cannot be taken. */
-    seatUrl?: ((sid: number) => string) | null;
-    /** Called when the user asks why a server is in its state. */
-    onwhy?: ((sid: number) => void) | null;
-    /** The lines between the servers (default: the links of the room or the lab). */
-    linksOf?: ((servers: readonly RingServerData[]) => readonly RingLink[]) | undefined;
-    /** The tooltip of a server's disc. */
-    askText?: string;
-    /** What to say of a server instead of its epoch and its newest change. */
-    notesOf?: ((sid: number) => readonly string[]) | null;
-    /** What to say of servers that are not there (default: as in a room or the lab). */
-    absences?: typeof LAB_ABSENCE | undefined;
-    /** Content on the ring above the links. `words`: the size of a server's text, in rem. */
-    more?: Snippet<
-      [places: readonly (Spot & { readonly sid: number })[], radius: number, words: Size]
-    >;
+    faults?: readonly View.ShownFault[];
+    /** Enables the fault menus and the partition gesture. */
+    controls?: View.FaultControls | null;
+    clients?: readonly View.ClientMark[];
+    seatActionOf?: View.SeatActionOf | undefined;
+    /** Entries at the top of a server's menu. */
+    menuItemsOf?: ((server: ServerView) => readonly MenuItem[]) | undefined;
+    /** A word or two for the title bar of a server that is not this tab. */
+    tagOf?: ((server: ServerView) => string | null) | undefined;
+    /** Replaces a server's state line, unless the result is empty. */
+    linesOf?: ((sid: number) => readonly string[]) | undefined;
+    /** Replaces the links that the events report. */
+    links?: readonly View.PeerLink[] | undefined;
+    absenceLabels?: View.AbsenceLabels | undefined;
+    /** Shown in the top left corner. The diagram keeps clear of it. */
+    corner?: Snippet | undefined;
+    /** A row below the diagram, which also gets the legend. `partition` opens the dialog for that server. */
+    footer?: Snippet<[partition: (sid: number) => void]> | undefined;
   }
 
-  const {
-    cluster,
-    seatUrl = null,
-    onwhy = null,
-    linksOf,
-    askText = 'Why?',
-    notesOf = null,
-    absences,
-    more,
-  }: Props = $props();
+  const { cluster, faults = [], controls = null, clients = [], ...page }: Props = $props();
 
-  /** The part of a wait drawn with reduced motion, for as long as it lasts. */
-  const STATIC_WAIT = 0.5;
-  /** Update interval of the note below the ring, which counts the messages of the last second. */
-  const NOTE_MS = 1_000;
+  type Selection =
+    | { readonly type: 'server' | 'partition'; readonly sid: number }
+    | { readonly type: 'link'; readonly low: number; readonly high: number };
 
-  /** Smallest disc with space for a readable number and the mark beside it. */
-  const MIN_RADIUS_REM = 1.1;
+  /** Fewer omitted messages a second than this are not worth a note. */
+  const MIN_OMITTED_COUNT = 5;
 
-  let flights = new Flights();
-  const onScreen = new OnScreen(() => frameBudget.draw(draw));
+  const diagram = new Diagram(() => {
+    const { links, absenceLabels, linesOf } = page;
+    return { cluster, faults, clients, links, absenceLabels, linesOf };
+  });
+  let selection = $state.raw<Selection | null>(null);
+  let countText = $state('');
 
-  let width = $state(600);
-  let height = $state(400);
-  /** The moment at which the waits are drawn. */
-  let nowMs = $state(0);
-  let inAir: readonly Flight[] = $state.raw([]);
-  let inAirMs = $state(0);
-  let drawn = $state.raw(flights.drawn);
-  let notedMs = -Infinity;
-  let short = $state(false);
-
-  const rem = $derived(pageSize.rem);
-  const narrow = $derived(width < 36 * rem);
-  const largestRadius = $derived((narrow ? 2 : 4) * rem);
-  /**
-   * The space for one server's text in rem, from the largest to the smallest. With many servers only the discs fit.
-   * Their text is then available to screen readers, and by pointing at a disc.
-   */
-  const wordSizes = $derived(
-    narrow
-      ? [
-          { lineCount: 3, width: 5.75, height: 3.4 },
-          { lineCount: 1, width: 4.75, height: 1.2 },
-        ]
-      : [
-          { lineCount: 3, width: 13, height: 4.2 },
-          { lineCount: 3, width: 10, height: 5.4 },
-          { lineCount: 1, width: 7, height: 1.5 },
-        ],
+  const { layout, space } = $derived(diagram);
+  const isLive = $derived(cluster.playhead.isLive);
+  const selected = $derived(
+    diagram.servers.find(
+      ({ server }) => selection?.type === 'server' && server.sid === selection.sid,
+    ),
   );
-  /**
-   * The layout depends only on this, not on the servers themselves, since it is slow and they change with every write.
-   */
-  const count = $derived(cluster.servers.length);
-  const layout = $derived.by(() => {
-    const area = { width, height };
-    for (const words of wordSizes) {
-      const room = { width: words.width * rem, height: words.height * rem };
-      const ring = ringLayout(count, area, room, largestRadius, MIN_RADIUS_REM * rem);
-      if (ring !== null) return { ...ring, words };
-    }
-    const words = { lineCount: 0, width: 0, height: 0 };
-    const ring = ringLayout(count, area, words, largestRadius);
-    return { ...(ring ?? { spots: [], radius: 0 }), words };
-  });
-  const radius = $derived(layout.radius);
+  /** The servers that can receive a fault. */
+  const targets = $derived(
+    cluster.servers
+      .filter((server) => controls !== null && controls.processOf(server) !== 'unavailable')
+      .map(({ sid }) => sid),
+  );
 
-  const servers = $derived.by(() => {
-    const { scene, timeline } = cluster;
-    const isOneLine = layout.words.lineCount < 3;
-    return cluster.servers.flatMap((server, index) => {
-      const spot = layout.spots[index];
-      if (spot === undefined) return [];
-      return [
-        ringServer(server, spot, {
-          voters: timeline.membership.voters,
-          isOneLine,
-          isNarrow: narrow,
-          scene,
-          notesOf,
-          absences,
-        }),
-      ];
-    });
-  });
-  const links = $derived(linksOf?.(servers) ?? ringLinks(servers, cluster.picture));
+  const close = (): void => void (selection = null);
+  const askPartition = (sid: number): void => void (selection = { type: 'partition', sid });
 
-  function waitLeft(seen: ServerPicture | null): number {
-    const wait = seen?.finalizeWait ?? null;
-    if (wait === null) return 0;
-    const left = Math.max(0, Math.min(1, 1 - (nowMs - wait.sinceMs) / wait.waitMs));
-    return prefersReducedMotion.current && left > 0 ? STATIC_WAIT : left;
+  function selectLink(a: number, b: number): void {
+    selection = { type: 'link', low: Math.min(a, b), high: Math.max(a, b) };
   }
 
-  function isWaiting(): boolean {
-    for (const server of cluster.picture.servers.values()) if (waitLeft(server) > 0) return true;
-    return false;
+  function selectMessage(row: MessageRow): void {
+    cluster.chosen = row;
+    if (row.sentMs !== null) cluster.playhead.show(row.sentMs);
   }
 
-  function draw(): void {
-    if (!cluster.playhead.isLive) {
-      flights = new Flights();
-      cluster.takeFresh();
-      const { timeline, picture, playhead, chosen } = cluster;
-      inAir = pausedFlights(timeline, picture, playhead.momentMs ?? 0, chosen);
-      drawWait();
-      return;
-    }
-    const atMs = performance.now();
-    const { rows, untoldCount } = cluster.takeFresh();
-    const { allowance, isShort } = frameBudget;
-    // An invisible ring draws no messages, and does not count them as left out.
-    inAir = [
-      ...flights.frame(onScreen.seen ? rows : [], onScreen.seen ? untoldCount : 0, atMs, allowance),
-    ];
-    inAirMs = atMs;
-    if (inAir.length > 0 || flights.drawn.allCount > 0) frameBudget.draw(draw);
-    if (!onScreen.due(atMs)) return;
-    note(flights.drawn, isShort, atMs);
-    drawWait();
+  function actionOf(server: ServerView, isRunning: boolean): View.SeatAction | null {
+    if (isRunning) return null;
+    const process = controls?.processOf(server);
+    if (process !== 'down' && process !== 'frozen') return page.seatActionOf?.(server) ?? null;
+    const [verb, label] =
+      process === 'down' ? (['start', 'Start'] as const) : (['thaw', 'Resume'] as const);
+    return {
+      label,
+      testid: verb,
+      onselect: () => controls?.inject({ verb, servers: [server.sid] }),
+    };
   }
-
-  function note(next: Drawn, isShort: boolean, atMs: number): void {
-    const same =
-      isFlood(next) === isFlood(drawn) &&
-      next.allCount > 0 === drawn.allCount > 0 &&
-      isShort === short;
-    if (same && atMs - notedMs < NOTE_MS) return;
-    notedMs = atMs;
-    drawn = next;
-    short = isShort;
-  }
-
-  /** The real duration of the drawn messages. */
-  const tookText = $derived.by(() => {
-    const times = inAir.flatMap(({ row: { sentMs, receivedMs } }) =>
-      sentMs === null || receivedMs === null ? [] : [receivedMs - sentMs],
-    );
-    if (times.length === 0) return '';
-    const [least, most] = [Math.min(...times), Math.max(...times)].map(millisecondsText);
-    return ` They really took ${least === most ? least : `${least} to ${most}`} ms.`;
-  });
-
-  const isFlood = ({ shownCount, allCount }: Drawn): boolean => allCount > shownCount;
-
-  let waitFrame = 0;
-
-  /** Draws waits with every frame, since they are short. Stops while the moment is paused. */
-  function drawWait(): void {
-    const hasMoved = cluster.nowMs !== nowMs;
-    nowMs = cluster.nowMs;
-    cancelAnimationFrame(waitFrame);
-    if (hasMoved && isWaiting()) waitFrame = requestAnimationFrame(drawWait);
-  }
-
-  $effect(() => {
-    if (cluster.version >= 0 && cluster.playhead.atMs >= 0) untrack(draw);
-  });
-
-  onDestroy(() => cancelAnimationFrame(waitFrame));
 </script>
 
-<div class="frame" {@attach onScreen.attach}>
+{#snippet serverMenu(server: ServerView, hasText: boolean)}
+  <ServerMenu
+    {server}
+    {faults}
+    {controls}
+    {hasText}
+    pageItems={page.menuItemsOf?.(server) ?? []}
+    onpartition={targets.length > 1 ? () => askPartition(server.sid) : null}
+  />
+{/snippet}
+
+<!-- A dot has no room for its button and menu, so its details have them. -->
+{#snippet dotActions()}
+  {#if selected !== undefined}
+    {@const action = actionOf(selected.server, selected.status.isRunning)}
+    {@render serverMenu(selected.server, true)}
+    {#if action !== null}<SeatButton {action} />{/if}
+  {/if}
+{/snippet}
+
+<div
+  class="frame"
+  bind:clientWidth={diagram.width}
+  bind:clientHeight={diagram.height}
+  data-testid="ring"
+>
   <div
-    class="ring"
-    bind:clientWidth={width}
-    bind:clientHeight={height}
-    style:min-height={narrow
-      ? `${Math.min(14 + 2 * count, 28 + count / 2)}rem`
-      : 'min(12rem, 28svh)'}
-    data-testid="ring"
-    translate="no"
+    class="corner"
+    bind:offsetWidth={diagram.cornerWidth}
+    bind:offsetHeight={diagram.cornerHeight}
   >
-    <RingLinks {links} {width} {height} {radius} />
-    {@render more?.(servers, radius, layout.words)}
-    <MessagesInAir
-      {inAir}
-      nowMs={inAirMs}
-      places={servers}
-      radius={radius + 4}
-      {width}
-      {rem}
-      chosen={cluster.chosen}
-      onchoose={(row) => {
-        cluster.chosen = row;
-        if (row.sentMs !== null) cluster.playhead.show(row.sentMs);
-      }}
-    />
-    <ul
-      aria-label="Servers"
-      data-testid="members"
-      style:--radius="{radius}px"
-      style:--words-width="{layout.words.width}rem"
-      style:--words-height="{layout.words.height}rem"
-    >
-      {#each servers as server (server.sid)}
-        <RingServer
-          {server}
-          link={linkToSelf(server, links)}
-          {radius}
-          lineCount={layout.words.lineCount}
-          middle={{ x: width / 2, y: height / 2 }}
-          left={waitLeft(server.picture)}
-          isNarrow={narrow}
-          isSmall={radius < 2.5 * rem}
-          url={seatUrl !== null && server.presence === 'absent' && server.disk !== 'elsewhere'
-            ? seatUrl(server.sid)
-            : null}
-          {onwhy}
-          {askText}
-        />
+    {@render page.corner?.()}
+  </div>
+  <div
+    class="canvas"
+    style:width="{layout.area.width}rem"
+    style:height="{layout.area.height}rem"
+    style:scale={layout.scale === 1 ? null : layout.scale}
+  >
+    <ClientPills {clients} {layout} highlighted={cluster.highlight.clients ?? []} />
+    <ul aria-label="Servers" data-testid="members">
+      {#each diagram.servers as { server, status, lines } (server.sid)}
+        {@const box = layout.servers.find(({ sid }) => sid === server.sid)}
+        {@const wait = server.picture?.finalizeWait ?? null}
+        {#if box !== undefined}
+          <ServerCard
+            {server}
+            {status}
+            {box}
+            {lines}
+            action={actionOf(server, status.isRunning)}
+            tag={page.tagOf?.(server) ?? null}
+            isHighlighted={cluster.highlight.servers?.includes(server.sid) ?? false}
+            onselect={() => (selection = { type: 'server', sid: server.sid })}
+          >
+            {#snippet menu()}{@render serverMenu(server, false)}{/snippet}
+            {#if wait !== null}<FinalizeWait {cluster} {wait} />{/if}
+          </ServerCard>
+        {/if}
       {/each}
     </ul>
-  </div>
-  <p class="muted note" class:recorded={cluster.scene !== 'room'} data-testid="drawn">
-    {#if !cluster.playhead.isLive}
-      Each message stands where it was at this moment.
-    {:else if isFlood(drawn)}
-      {drawn.shownCount} of {drawn.allCount} messages of the last second are drawn.
-      {#if short}
-        They are fewer, and move less smoothly, since this machine is busy: the servers come first.
-      {/if}
-    {:else if drawn.allCount > 0}
-      Messages are drawn slowly, one after the other.{tookText}
-    {:else if cluster.everyMessage}
-      No messages at this moment.
+    <PeerLinks links={diagram.links} tags={diagram.linkTags} onselect={selectLink} />
+    {#if isLive}
+      <LiveMessages
+        {cluster}
+        servers={layout.servers}
+        {space}
+        onselect={selectMessage}
+        oncount={({ shownCount, allCount }) =>
+          (countText =
+            allCount - shownCount >= MIN_OMITTED_COUNT
+              ? `Showing ${shownCount} of ${allCount} messages a second`
+              : '')}
+      />
     {:else}
-      You see votes, and how a new leader starts. Tick “Every message” for the rest.
+      <PausedMessages {cluster} {layout} {clients} {space} onselect={selectMessage} />
     {/if}
-  </p>
+    {#if controls !== null && targets.length > 1}
+      <PartitionGesture
+        area={layout.area}
+        servers={layout.servers.filter(({ sid }) => targets.includes(sid))}
+        onpartition={(groups) => controls.inject({ verb: 'partition', groups })}
+      />
+    {/if}
+  </div>
 </div>
+{#if page.footer !== undefined}
+  <div class="footer">
+    <div class="row grow">{@render page.footer(askPartition)}</div>
+    <span class="count muted" data-testid="drawn">{isLive ? countText : ''}</span>
+    <Legend canInjectFaults={controls !== null} {isLive} />
+  </div>
+{/if}
+
+{#if selected !== undefined}
+  {@const { sid } = selected.server}
+  <ServerDetails
+    {cluster}
+    server={selected.server}
+    status={selected.status}
+    clients={clients
+      .filter((each) => each.server === sid && each.isConnected)
+      .map(({ label }) => label)}
+    onlink={(peer) => selectLink(sid, peer)}
+    onclose={close}
+    footer={layout.servers.some((box) => box.sid === sid && box.shape === 'dot')
+      ? dotActions
+      : undefined}
+  />
+{:else if selection?.type === 'link'}
+  {@const { low, high } = selection}
+  <LinkDetails
+    {cluster}
+    {low}
+    {high}
+    directionOf={diagram.directionOf}
+    {controls}
+    onclose={close}
+  />
+{:else if selection?.type === 'partition' && controls !== null}
+  <PartitionDialog sids={targets} first={selection.sid} inject={controls.inject} onclose={close} />
+{/if}
 
 <style>
   .frame {
-    display: flex;
-    flex: 1;
-    flex-direction: column;
-    min-width: 0;
-  }
-
-  .ring {
     position: relative;
     flex: 1;
-    /* Movement in it causes no layout or painting elsewhere. */
+    min-height: 8rem;
     contain: strict;
+    container-type: size;
   }
 
-  .note {
-    margin-top: var(--space-2);
-    font-size: var(--text-sm);
+  .corner {
+    position: absolute;
+    z-index: 1;
+    width: 15rem;
+    padding-left: var(--space-4);
   }
 
-  /* The lab and the film of an incident show the speed of time themselves. */
-  .recorded {
-    display: none;
-  }
-
-  /* On a low screen the sentence above needs the space. */
-  @media (max-height: 48rem) {
-    :global(:root[data-size='projector']) .note {
-      display: none;
+  @container (width < 32rem) {
+    .corner {
+      width: 100%;
+      padding-right: var(--space-4);
     }
   }
 
+  .canvas {
+    position: absolute;
+    isolation: isolate;
+    transform-origin: 0 0;
+    /* A finger that moves sideways draws a partition, and one that moves up or down scrolls. */
+    touch-action: pan-y pinch-zoom;
+    user-select: none;
+  }
+
+  /* Above the links, although it comes first for the keyboard. */
   ul {
+    position: absolute;
+    z-index: 1;
+    inset: 0;
     margin: 0;
     padding: 0;
     list-style: none;
+    pointer-events: none;
+  }
+
+  ul > :global(li) {
+    pointer-events: auto;
+  }
+
+  .footer {
+    display: flex;
+    flex: none;
+    gap: var(--space-2);
+    align-items: center;
+    min-height: 2.5rem;
+    padding: 0 var(--space-2) var(--space-2) var(--space-4);
+  }
+
+  .count {
+    max-width: 35%;
+    font-size: var(--text-xs);
+    font-variant-numeric: tabular-nums;
+    text-align: end;
   }
 </style>

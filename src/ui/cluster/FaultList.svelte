@@ -1,59 +1,78 @@
-<!-- What is broken in the room, who did it, and when it ends. This tab's own server can be mended here at any time. -->
+<!-- The active faults, one line each, followed by the buttons that heal them. -->
 <script lang="ts">
-  import { onMount } from 'svelte';
-  import { formatRoomFault } from '../../room/session/faultText.ts';
-  import type { ControlAdmin, RoomFault } from '../../room/membership/admin.ts';
+  import type { Snippet } from 'svelte';
+  import { summarizeFaults } from './faults.ts';
+  import type { ShownFault } from './types.ts';
 
   interface Props {
-    faults: readonly RoomFault[];
-    control: ControlAdmin;
-    /** This tab's server. */
-    sid: number;
-    mayHeal: boolean;
-    refusal: string | null;
+    faults: readonly ShownFault[];
+    children: Snippet;
   }
 
-  const { faults, control, sid, mayHeal, refusal }: Props = $props();
+  const { faults, children }: Props = $props();
 
+  const lines = $derived(summarizeFaults(faults));
+  const hasCountdown = $derived(lines.some(({ endsAtMs }) => endsAtMs !== undefined));
   let nowMs = $state(Date.now());
 
-  onMount(() => {
+  $effect(() => {
+    if (!hasCountdown) return;
+    nowMs = Date.now();
     const timer = setInterval(() => (nowMs = Date.now()), 1_000);
     return () => clearInterval(timer);
   });
 </script>
 
-{#if refusal !== null}<p class="problem" role="alert" data-testid="fault-refused">{refusal}</p>{/if}
-{#if faults.length > 0}
-  <div class="row faults" data-testid="faults">
-    <ul>
-      {#each faults as fault (`${fault.server} ${fault.part}`)}
-        <li>{formatRoomFault(fault, nowMs)}</li>
+{#if lines.length > 0}
+  <div data-testid="faults">
+    <!-- svelte-ignore a11y_no_noninteractive_tabindex (a long list scrolls) -->
+    <ul aria-label="Active faults" tabindex={lines.length > 1 ? 0 : null}>
+      {#each lines as { text, by, endsAtMs } (text)}
+        <li>
+          {text}
+          {#if by !== undefined && endsAtMs !== undefined}
+            <span class="muted">
+              by server {by} · {Math.max(0, Math.ceil((endsAtMs - nowMs) / 1_000))} s left
+            </span>
+          {/if}
+        </li>
       {/each}
     </ul>
-    {#if faults.some(({ server }) => server === sid)}
-      <button onclick={() => control.endOwnFaults()} data-testid="mend-own">
-        Mend this server
-      </button>
-    {/if}
-    {#if mayHeal}
-      <button onclick={() => void control.fault('heal')} data-testid="heal">Heal all</button>
-    {/if}
+    {@render children()}
   </div>
 {/if}
 
 <style>
-  .faults {
-    justify-content: space-between;
-    max-height: 7rem;
-    overflow-y: auto;
+  div {
+    display: flex;
+    gap: var(--space-2);
+    align-items: center;
+    min-width: 0;
+    padding: 0.1875rem 0.1875rem 0.1875rem 0.625rem;
+    border-radius: 0.625rem;
+    background: var(--danger-soft);
     color: var(--danger);
     font-size: var(--text-sm);
   }
 
   ul {
+    max-height: 3.75rem;
     margin: 0;
-    padding: 0;
+    padding: 0 var(--space-1) 0 0;
+    overflow-y: auto;
+    font-weight: 550;
     list-style: none;
+  }
+
+  span {
+    margin-left: var(--space-1);
+    font-size: var(--text-xs);
+    font-variant-numeric: tabular-nums;
+    font-weight: 400;
+    white-space: nowrap;
+  }
+
+  div > :global(button) {
+    flex: none;
   }
 </style>

@@ -1,144 +1,83 @@
-<!-- Explains the marks of all kinds of messages and all states of a link. -->
+<!-- A popover that explains the diagram's gestures, lines and dots. -->
 <script lang="ts">
-  import { MESSAGE_KINDS } from '../../events/messages.ts';
-  import KindMark from '../state/KindMark.svelte';
-  import { MARKS } from '../state/marks.ts';
+  import CircleHelp from '@lucide/svelte/icons/circle-question-mark';
+  import type { MessageKind } from '../../events/messages.ts';
+  import IconButton from '../design/IconButton.svelte';
+  import Popover from '../design/Popover.svelte';
 
-  const LINKS = [
-    { name: 'webrtc', says: 'direct, from tab to tab (WebRTC)' },
-    { name: 'broadcast', says: 'within this browser (BroadcastChannel)' },
-    { name: 'relay', says: 'sealed, through the room server' },
-    { name: 'connecting', says: 'connecting' },
-    { name: 'silent', says: 'silent: nothing has come over it for a while' },
-    { name: 'cut', says: 'cut' },
-  ] as const;
+  interface Props {
+    canInjectFaults: boolean;
+    isLive: boolean;
+  }
+
+  const { canInjectFaults, isLive }: Props = $props();
+
+  const LINES = [
+    ['solid var(--wire)', 'Connected'],
+    ['dotted var(--wire)', 'Not connected'],
+    ['dashed var(--wire)', 'Silent'],
+    ['dashed var(--danger)', 'Cut'],
+  ];
+  const KINDS: Readonly<Record<MessageKind, string>> = {
+    vote: 'Vote',
+    sync: 'Synchronization',
+    request: 'Request',
+    proposal: 'PROPOSAL',
+    ack: 'ACK',
+    commit: 'COMMIT',
+    ping: 'PING',
+  };
 </script>
 
-<details data-testid="legend">
-  <summary>
-    <span class="ask">What do the marks mean?</span>
-    {#each MESSAGE_KINDS as kind (kind)}
-      <span class="kind"><KindMark {kind} /> {MARKS[kind].word}</span>
+<Popover label="Legend" side="top" align="end" width="19rem" testid="legend">
+  {#snippet trigger(props)}
+    <IconButton {...props} icon={CircleHelp} label="Legend" class="ghost small" />
+  {/snippet}
+  <p class="small">
+    Click a server, a link or a message to see what it is doing.
+    {#if canInjectFaults}Drag a line between servers to partition the network.{/if}
+  </p>
+  <ul aria-label="Links">
+    {#each LINES as [border, name] (name)}
+      <li><span style:border-top="2px {border}"></span>{name}</li>
     {/each}
-  </summary>
-  <dl>
-    {#each MESSAGE_KINDS as kind (kind)}
-      <dt><KindMark {kind} /> {MARKS[kind].word}</dt>
-      <dd>{MARKS[kind].meaning}</dd>
+  </ul>
+  <ul aria-label="Messages">
+    {#each Object.entries(KINDS) as [kind, name] (kind)}
+      <li><span class="dot" style:background="var(--{kind})"></span>{name}</li>
     {/each}
-    {#each LINKS as { name, says } (name)}
-      <dt class="link {name}">
-        <svg viewBox="0 0 40 12" aria-hidden="true">
-          {#if name === 'broadcast'}
-            <path d="M0 4h40M0 8h40" />
-          {:else}
-            <path d="M0 6h40" />
-          {/if}
-          {#if name === 'relay'}<text x="20" y="10">relay</text>{/if}
-          {#if name === 'cut'}<path class="cross" d="M15 1l10 10m0-10l-10 10" />{/if}
-        </svg>
-        link
-      </dt>
-      <dd>{says}</dd>
-    {/each}
-  </dl>
-</details>
+  </ul>
+  {#if isLive}
+    <p class="muted small">
+      Live messages are slowed down so that you can see them. The Messages tab has their real times.
+    </p>
+  {/if}
+</Popover>
 
 <style>
-  details {
+  ul {
+    display: grid;
+    grid-template-columns: 1fr 1fr;
+    gap: var(--space-1);
+    margin: 0;
+    padding: 0;
     font-size: var(--text-sm);
   }
 
-  summary {
+  li {
     display: flex;
-    flex-wrap: wrap;
-    gap: var(--space-1) var(--space-2);
-    align-items: center;
-    min-height: 2rem;
-    cursor: pointer;
-  }
-
-  .ask {
-    color: var(--accent);
-    text-decoration: underline;
-  }
-
-  .kind,
-  dt {
-    display: inline-flex;
-    gap: var(--space-1);
+    gap: var(--space-2);
     align-items: center;
   }
 
-  dl {
-    display: grid;
-    grid-template-columns: auto minmax(0, 1fr);
-    gap: var(--space-1) var(--space-4);
-    margin: var(--space-2) 0 0;
+  span {
+    width: 1.25rem;
   }
 
-  /* There the picture has only the height of the screen, so the list lies over it. */
-  @media (min-width: 70rem) {
-    details {
-      position: relative;
-    }
-
-    dl {
-      position: absolute;
-      z-index: 3;
-      width: max-content;
-      padding: var(--space-3) var(--space-4);
-      border: 1px solid var(--border);
-      border-radius: var(--radius);
-      background: var(--surface);
-      bottom: 100%;
-    }
-  }
-
-  dt {
-    font-weight: 600;
-  }
-
-  dd {
-    margin: 0;
-  }
-
-  .link svg {
-    width: 2.5em;
-    height: 0.75em;
-  }
-
-  .link path {
-    fill: none;
-    stroke: var(--text-muted);
-    stroke-width: 2;
-  }
-
-  .link text {
-    fill: var(--text-muted);
-    stroke: var(--surface);
-    stroke-width: 4;
-    paint-order: stroke;
-    font-size: 11px;
-    text-anchor: middle;
-  }
-
-  .connecting path {
-    stroke-dasharray: 2 6;
-  }
-
-  .silent path {
-    stroke: var(--danger);
-    stroke-dasharray: 10 7;
-  }
-
-  .cut path {
-    stroke: var(--border);
-    stroke-dasharray: 3 9;
-  }
-
-  .link .cross {
-    stroke: var(--danger);
-    stroke-dasharray: none;
+  .dot {
+    width: 0.65rem;
+    height: 0.65rem;
+    margin-inline: 0.3rem;
+    border-radius: 50%;
   }
 </style>

@@ -1,12 +1,17 @@
 <!-- The cluster view of a room, connected to the room's faults and audience. -->
 <script lang="ts">
-  import type { Snippet } from 'svelte';
+  import { onMount, type Snippet } from 'svelte';
   import type { ServerView } from '../../events/serverViews.ts';
-  import type { Admin, Member } from '../../room/membership/admin.ts';
+  import { formatFault } from '../../faults/fault.ts';
+  import type { Admin, ControlAdmin, Member, RoomFault } from '../../room/membership/admin.ts';
+  import ErrorText from '../design/ErrorText.svelte';
   import type { MenuItem } from '../design/menuItems.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import ClusterView from './ClusterView.svelte';
-  import type { SeatActionOf } from './types.ts';
+  import FaultList from './FaultList.svelte';
+  import { hasFault } from './faults.ts';
+  import { isPresent } from './peerLinks.ts';
+  import type { ClientMark, FaultControls, ProcessStatus, SeatActionOf } from './types.ts';
 
   interface Props {
     cluster: ClusterState;
@@ -15,11 +20,86 @@
     seatActionOf?: SeatActionOf | undefined;
     /** Entries at the top of a server's menu. */
     menuItemsOf?: ((server: ServerView) => readonly MenuItem[]) | undefined;
+    /** A word or two for the title bar of a server that is not this tab. */
+    tagOf?: ((server: ServerView) => string | null) | undefined;
     corner?: Snippet | undefined;
   }
 
-  const { cluster, corner }: Props = $props();
+  const { cluster, server, members, seatActionOf, menuItemsOf, tagOf, corner }: Props = $props();
+
+  let control = $state.raw<ControlAdmin | null>(null);
+  let faults: readonly RoomFault[] = $state.raw([]);
+  /** Why the last fault was refused. */
+  let refusal: string | null = $state(null);
+
+  // Faults, clients and buttons belong to the present, so a past moment shows none of them.
+  const isLive = $derived(cluster.playhead.isLive);
+  const hasOwnFault = $derived(faults.some((fault) => fault.server === cluster.timeline.self));
+  const controls: FaultControls | null = $derived.by(() => {
+    const admin = control;
+    if (admin === null || server.right !== 'control') return null;
+    return {
+      inject: (fault) => void admin.fault(formatFault(fault)).then((reason) => (refusal = reason)),
+      processOf,
+      clientsOf: (sid) => admin.sessionsAt(sid),
+    };
+  });
+  const clients = $derived(members.filter(({ clientCount }) => clientCount > 0).map(audienceOf));
+
+  function processOf(view: ServerView): ProcessStatus {
+    if (hasFault(faults, view.sid, 'sleep')) return 'frozen';
+    if (hasFault(faults, view.sid, 'life')) return 'down';
+    if (!isPresent(view)) return 'unavailable';
+    return view.presence === 'here' && view.state === null ? 'down' : 'running';
+  }
+
+  function audienceOf({ sid, clientCount }: Member): ClientMark {
+    return {
+      id: String(sid),
+      label: clientCount === 1 ? '1 client' : `${clientCount} clients`,
+      server: Number(sid),
+      isConnected: true,
+      status: null,
+      isFailed: false,
+      messages: [],
+    };
+  }
+
+  onMount(() => {
+    const update = (): void => {
+      const active = control?.faults ?? [];
+      if (active.length > 0 || faults.length > 0) faults = active;
+    };
+    void server.control().then((loaded) => {
+      control = loaded;
+      update();
+    });
+    return server.onChange(update);
+  });
 </script>
 
-{@render corner?.()}
-<ClusterView {cluster} />
+<ClusterView
+  {cluster}
+  {corner}
+  {...isLive && { faults, controls, clients, seatActionOf, menuItemsOf, tagOf }}
+>
+  {#snippet footer()}
+    {#if refusal !== null}
+      <ErrorText testid="fault-refused">
+        {refusal}
+        <button class="link" onclick={() => (refusal = null)}>Dismiss</button>
+      </ErrorText>
+    {/if}
+    <FaultList {faults}>
+      {#if controls !== null}
+        <button class="small" onclick={() => controls.inject({ verb: 'heal' })} data-testid="heal">
+          Heal
+        </button>
+      {:else if hasOwnFault}
+        <button class="small" onclick={() => control?.endOwnFaults()} data-testid="heal-own">
+          Heal this server
+        </button>
+      {/if}
+    </FaultList>
+  {/snippet}
+</ClusterView>

@@ -1,52 +1,116 @@
-<!-- Explains a server's state at the shown moment. -->
+<!-- Explains a server at the shown moment: a plain summary first, then its numbers and how it got there. -->
 <script lang="ts">
-  import { onMount } from 'svelte';
-  import { lowercaseFirstLetter } from '../../events/sentence.ts';
+  import { type Snippet, untrack } from 'svelte';
   import { explainServerState } from '../../events/explainServerState.ts';
+  import { lowercaseFirstLetter } from '../../events/sentence.ts';
+  import type { ServerView } from '../../events/serverViews.ts';
+  import Dialog from '../design/Dialog.svelte';
+  import RoleBadge from '../design/RoleBadge.svelte';
+  import Zxid from '../design/Zxid.svelte';
   import Evidence from '../explain/Evidence.svelte';
-  import { nameOf } from '../state/names.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
+  import { nameOf } from '../state/names.ts';
+  import { isPresent } from './peerLinks.ts';
+  import type { ServerStatus } from './serverStatus.ts';
 
   interface Props {
     cluster: ClusterState;
-    sid: number;
+    server: ServerView;
+    status: ServerStatus;
+    /** The labels of its clients. */
+    clients: readonly string[];
+    onlink: (peer: number) => void;
     onclose: () => void;
+    footer?: Snippet | undefined;
   }
 
-  const { cluster, sid, onclose }: Props = $props();
+  const { cluster, server, status, clients, onlink, onclose, footer }: Props = $props();
 
-  let dialog: HTMLDialogElement;
-  // Computed once, so that the answers do not change while the user reads them.
-  // svelte-ignore state_referenced_locally
-  const answers = explainServerState(cluster.explanations, sid);
-
-  onMount(() => dialog.showModal());
+  const sid = $derived(server.sid);
+  const summary = $derived(status.summary);
+  const isRunning = $derived(status.isRunning);
+  // They change only with the summary, not while the user is reading. For a stopped server they would be outdated.
+  const answers = $derived(
+    isRunning && summary !== '' ? untrack(() => explainServerState(cluster.explanations, sid)) : [],
+  );
+  const peers = $derived(
+    cluster.servers.filter(
+      (peer) =>
+        peer.sid !== sid &&
+        isPresent(peer) &&
+        (peer.kind === 'participant' || server.kind === 'participant'),
+    ),
+  );
 </script>
 
-<dialog bind:this={dialog} aria-labelledby="why-server" {onclose} data-testid="why-server">
-  <h2 id="why-server">Server {sid}</h2>
+<Dialog title="Server {sid}" {onclose} {footer} testid="why-server">
+  <p class="summary">{summary}</p>
+  <dl>
+    <dt>State</dt>
+    <dd class="row">
+      <RoleBadge state={status.role} fallback={status.label} />
+      {#if status.zxid === undefined}<span class="muted">{status.line}</span>{/if}
+      {#if status.fault !== null}<span class="tag danger">{status.fault}</span>{/if}
+    </dd>
+    {#if isRunning && server.saved !== null}
+      <dt>Last logged</dt>
+      <dd><Zxid value={server.saved} /></dd>
+    {/if}
+    {#if isRunning && server.applied !== null}
+      <dt>Last applied</dt>
+      <dd><Zxid value={server.applied} /></dd>
+    {/if}
+    {#if clients.length > 0}
+      <dt>Clients</dt>
+      <dd>{clients.join(', ')}</dd>
+    {/if}
+    {#if isPresent(server) && peers.length > 0}
+      <dt>Peer links</dt>
+      <dd class="row">
+        {#each peers as peer (peer.sid)}
+          <button class="small" onclick={() => onlink(peer.sid)}>Server {peer.sid}</button>
+        {/each}
+      </dd>
+    {/if}
+  </dl>
   {#each answers as { question, why } (question)}
     <details name="why-server">
-      <summary>
-        <span class="muted">{question}</span><br />
-        <strong>{nameOf(why)}</strong>
-        {lowercaseFirstLetter(why.sentence)}
-      </summary>
-      <Evidence reason={why} />
+      <summary>{question}</summary>
+      <div class="stack">
+        <p>{nameOf(why)} {lowercaseFirstLetter(why.sentence)}</p>
+        <Evidence reason={why} />
+      </div>
     </details>
-  {:else}
-    <p class="muted">Nothing is known of this server yet.</p>
   {/each}
-  <form method="dialog"><button>Close</button></form>
-</dialog>
+</Dialog>
 
 <style>
-  summary {
-    padding: var(--space-2) 0;
-    cursor: pointer;
+  .summary {
+    font-size: var(--text-prose);
   }
 
-  form {
-    text-align: end;
+  dl {
+    display: grid;
+    grid-template-columns: auto minmax(0, 1fr);
+    gap: var(--space-2) var(--space-4);
+    align-items: center;
+    margin: 0;
+  }
+
+  dt {
+    color: var(--text-muted);
+  }
+
+  dd {
+    margin: 0;
+  }
+
+  details {
+    padding-top: var(--space-3);
+    border-top: 1px solid var(--border);
+  }
+
+  details > div {
+    margin-top: var(--space-2);
   }
 </style>

@@ -1,33 +1,27 @@
-/** Chooses the messages that are shown on their way, and counts the others. Pure. */
+/** Chooses which live messages are animated and when each starts, and counts the rest. Pure. */
 
-import type { Allowance } from '../scheduling/frameBudget.ts';
 import type { MessageKind } from '../../events/messages.ts';
 import type { MessageRow } from '../../events/rows.ts';
+import type { Allowance } from '../scheduling/frameBudget.ts';
 
-/** How long a message is shown on its way, which really takes a fraction of a millisecond. */
+/** How long a message is shown. It really takes a fraction of a millisecond. */
 export const FLIGHT_MS = 600;
-const NOTE_WINDOW_MS = 1_000;
+const COUNT_WINDOW_MS = 1_000;
+/** A message that would have to wait longer than this for its cause is not shown. */
+const MAX_WAIT_MS = 4 * FLIGHT_MS;
 
 export interface Flight {
   readonly row: MessageRow;
-  /** Messages that arrive in one batch start one after another, in the order in which they were sent. */
+  /** Messages of one batch start in the order in which they were sent. */
   readonly startMs: number;
-  /** For messages without an animation: how long they stay at each of a few positions. Null for the others. */
-  readonly standsMs: number | null;
-  /** The position on the way at a paused moment, from 0 to 1. */
-  readonly fraction?: number;
+  /** On a busy machine, how long it stays at each of a few positions. Null if the browser animates it. */
+  readonly stepMs: number | null;
 }
 
-/** The limits for drawing messages. */
-type FlightAllowance = Pick<Allowance, 'flightCount' | 'beatMs' | 'flightStepMs'>;
-
-export interface Drawn {
+export interface MessageCounts {
   readonly shownCount: number;
   readonly allCount: number;
 }
-
-/** Longest wait for the message that caused this one. After a longer one it would look wrong, so it is not shown. */
-const MAX_WAIT_MS = 4 * FLIGHT_MS;
 
 /** The order of the messages of a write. */
 const ORDER: Readonly<Partial<Record<MessageKind, number>>> = {
@@ -37,15 +31,16 @@ const ORDER: Readonly<Partial<Record<MessageKind, number>>> = {
   commit: 3,
 };
 
-/**
- * Part of an election or of a new leader's start. These messages are few, and are what one wants to see, so they do not wait
- * for room among the others.
- */
+/** Votes and synchronization are few and matter most, so they have their own limit. */
 const isRare = ({ kind }: MessageRow): boolean => kind === 'vote' || kind === 'sync';
 
-/** All of them if there is room. Otherwise `share` of them, spread evenly, so that they do not all move in one group. */
-function thinned(rows: readonly MessageRow[], room: number, share: number): readonly MessageRow[] {
-  const count = rows.length <= room ? rows.length : Math.max(0, Math.min(room, share));
+/** All rows if they fit. Otherwise at most `share` of them, evenly spread, so that they do not move as one clump. */
+function sample(
+  rows: readonly MessageRow[],
+  freeCount: number,
+  share: number,
+): readonly MessageRow[] {
+  const count = rows.length <= freeCount ? rows.length : Math.max(0, Math.min(freeCount, share));
   return Array.from(
     { length: count },
     (_, index) => rows[Math.floor((index * rows.length) / count)],
@@ -57,79 +52,76 @@ const zxidOf = ({ sent, received }: MessageRow): bigint | null => {
   return event?.topic === 'packet' ? event.zxid : null;
 };
 
-/** Whether the sender of `row` had received `cause` before, as far as known, and both belong to the same exchange. */
+/** Whether both belong to the same exchange, and the sender of `row` had received `cause` first, as far as is known. */
 function isCause(cause: MessageRow, row: MessageRow): boolean {
   if (cause.to !== row.from || cause.atMs >= row.atMs) return false;
   const { receivedMs } = cause;
   if (receivedMs !== null && row.sentMs !== null && receivedMs > row.sentMs) return false;
   const [first, second] = [ORDER[cause.kind], ORDER[row.kind]];
-  // Votes, and the synchronization with a new leader.
+  // Votes, and synchronization with a new leader.
   if (first === undefined || second === undefined) {
     return first === second && cause.kind !== 'ping' && row.kind !== 'ping';
   }
   return first < second && (first === 0 || zxidOf(cause) === zxidOf(row));
 }
 
-/** The position of a message without an animation, from 0 to 1. Null for other messages, and before the start. */
-export function standsAt({ startMs, standsMs }: Flight, nowMs: number): number | null {
-  if (standsMs === null || nowMs < startMs) return null;
-  const placeCount = Math.ceil(FLIGHT_MS / standsMs);
-  const place = Math.min(placeCount - 1, Math.round((nowMs - startMs) / standsMs));
-  return (place + 0.5) / placeCount;
+/** The position of a message that moves in steps, from 0 to 1. Null before its start, and for animated messages. */
+export function steppedFraction({ startMs, stepMs }: Flight, nowMs: number): number | null {
+  if (stepMs === null || nowMs < startMs) return null;
+  const stepCount = Math.ceil(FLIGHT_MS / stepMs);
+  const step = Math.min(stepCount - 1, Math.round((nowMs - startMs) / stepMs));
+  return (step + 0.5) / stepCount;
 }
 
 export class Flights {
   #flights: Flight[] = [];
-  /** The numbers of shown and of all messages, for each frame of the last second. */
-  #counts: { readonly atMs: number; readonly shownCount: number; readonly allCount: number }[] = [];
+  /** One entry for each recent call of `advance` that had messages. */
+  #counts: (MessageCounts & { readonly atMs: number })[] = [];
 
-  /** Returns the messages to show. `fresh` are the new ones, and `untoldCount` is the number of missing ones. */
-  frame(
+  /** Adds new messages and returns all current flights. `missedCount` messages were sent but not reported. */
+  advance(
     fresh: readonly MessageRow[],
-    untoldCount: number,
+    missedCount: number,
     nowMs: number,
-    { flightCount, beatMs, flightStepMs }: FlightAllowance,
+    { flightCount, beatMs, flightStepMs }: Omit<Allowance, 'eventsPerSecondCount'>,
   ): readonly Flight[] {
     this.#flights = this.#flights.filter(({ startMs }) => nowMs - startMs < FLIGHT_MS);
     const share = Math.ceil((flightCount * beatMs) / FLIGHT_MS);
-    const inAir = this.#flights.map(({ row }) => row);
-    const rare = thinned(fresh.filter(isRare), flightCount - inAir.filter(isRare).length, share);
+    const active = this.#flights.map(({ row }) => row);
+    const rare = sample(fresh.filter(isRare), flightCount - active.filter(isRare).length, share);
     const common = fresh.filter((row) => !isRare(row));
     const chosen = new Set([
       ...rare,
-      ...thinned(common, flightCount - inAir.length - rare.length, share),
+      ...sample(common, flightCount - active.length - rare.length, share),
     ]);
     const firstMs = fresh.reduce((least, { atMs }) => Math.min(least, atMs), Infinity);
+    const isAnimated = flightStepMs < beatMs;
     let shownCount = 0;
     for (const row of fresh) {
       if (!chosen.has(row)) continue;
-      const moves = flightStepMs < beatMs;
-      const sentMs = nowMs + (moves ? Math.min(row.atMs - firstMs, beatMs) : 0);
-      const startMs = Math.max(sentMs, this.#causeLandsMs(row));
+      const sentMs = nowMs + (isAnimated ? Math.min(row.atMs - firstMs, beatMs) : 0);
+      const startMs = Math.max(sentMs, this.#causeArrivalMs(row));
       if (startMs - nowMs > MAX_WAIT_MS) continue;
-      this.#flights.push({ row, startMs, standsMs: moves ? null : beatMs });
+      this.#flights.push({ row, startMs, stepMs: isAnimated ? null : beatMs });
       shownCount++;
     }
-    const allCount = fresh.length + untoldCount;
+    const allCount = fresh.length + missedCount;
     if (allCount > 0) this.#counts.push({ atMs: nowMs, shownCount, allCount });
-    this.#counts = this.#counts.filter(({ atMs }) => nowMs - atMs < NOTE_WINDOW_MS);
+    this.#counts = this.#counts.filter(({ atMs }) => nowMs - atMs < COUNT_WINDOW_MS);
     return this.#flights;
   }
 
-  /**
-   * The arrival of the message that caused this one. All are shown much slower than they were, so `row` must wait for
-   * it.
-   */
-  #causeLandsMs(row: MessageRow): number {
-    let landsMs = -Infinity;
+  /** Flights are far slower than the real messages, so a reply must wait until its cause is seen to arrive. */
+  #causeArrivalMs(row: MessageRow): number {
+    let arrivalMs = -Infinity;
     for (const flight of this.#flights) {
-      if (isCause(flight.row, row)) landsMs = Math.max(landsMs, flight.startMs + FLIGHT_MS);
+      if (isCause(flight.row, row)) arrivalMs = Math.max(arrivalMs, flight.startMs + FLIGHT_MS);
     }
-    return landsMs;
+    return arrivalMs;
   }
 
-  /** The numbers for the last second. */
-  get drawn(): Drawn {
+  /** The totals of the last second. */
+  get counts(): MessageCounts {
     let shownCount = 0;
     let allCount = 0;
     for (const each of this.#counts) {

@@ -1,42 +1,47 @@
-/** Where messages are on their way while time stands still. Pure. */
+/** Finds the messages in flight at a moment of the timeline, and how far each has travelled. Pure. */
 
 import type { EnsemblePicture } from '../../events/ensemblePicture.ts';
 import type { MessageRow, TimelineRow } from '../../events/rows.ts';
 import type { Timeline } from '../../events/timeline.ts';
-import type { Flight } from './flights.ts';
 
-/** The range of positions, from 0 to 1. Keeps messages off the discs. */
-const FIRST = 0.12;
-const LAST = 0.88;
-/** Where the first message waits for a held link, and how far the next ones stand behind it. There is room for few. */
-const CUT = 0.4;
-const QUEUE_STEP = 0.07;
+export interface PausedFlight {
+  readonly row: MessageRow;
+  /** From 0 at the sender to 1 at the receiver. */
+  readonly fraction: number;
+  /** Whether it waits on a link that is cut. */
+  readonly isQueued: boolean;
+}
 
-/** `picture` is that of the moment. */
+/** On a link that is cut, messages queue up before its middle. There is room for only a few. */
+const QUEUE_HEAD = 0.32;
+const QUEUE_STEP = 0.08;
+
+/** `picture` must be the state at `atMs`. The selected message comes first, so that it gets the best place. */
 export function pausedFlights(
   timeline: Timeline,
   picture: EnsemblePicture,
-  momentMs: number,
-  chosen: TimelineRow | null,
-): readonly Flight[] {
-  const rows = new Set([
-    ...timeline.waitingAt(momentMs, picture),
-    ...timeline.inAirAt(momentMs),
-    // A message with an unknown receipt is shown only when it is chosen.
-    ...(chosen?.type === 'message' && chosen.atMs === momentMs ? [chosen] : []),
-  ]);
-  const waitingCounts = new Map<string, number>();
-  return [...rows].flatMap((row) => {
-    const way = `${row.from}>${row.to}`;
-    const isWaiting = row !== chosen && picture.cable(row.from, row.to) === 'held';
-    const aheadCount = waitingCounts.get(way) ?? 0;
-    if (isWaiting) waitingCounts.set(way, aheadCount + 1);
-    const fraction = isWaiting ? CUT - aheadCount * QUEUE_STEP : flownPart(row, momentMs);
-    return fraction < FIRST ? [] : [{ row, startMs: 0, standsMs: null, fraction }];
-  });
+  atMs: number,
+  selected: TimelineRow | null,
+): readonly PausedFlight[] {
+  const inFlight = [...timeline.waitingAt(atMs, picture), ...timeline.inAirAt(atMs)];
+  // A message whose arrival is unknown is shown only while it is selected.
+  const showsSelected =
+    selected?.type === 'message' && (selected.atMs === atMs || inFlight.includes(selected));
+  const queueLengths = new Map<string, number>();
+  return [...new Set(showsSelected ? [selected, ...inFlight] : inFlight)].flatMap(
+    (row): PausedFlight[] => {
+      const isQueued = row !== selected && picture.cable(row.from, row.to) === 'held';
+      if (!isQueued) return [{ row, fraction: travelled(row, atMs), isQueued }];
+      const direction = `${row.from}>${row.to}`;
+      const aheadCount = queueLengths.get(direction) ?? 0;
+      queueLengths.set(direction, aheadCount + 1);
+      const fraction = QUEUE_HEAD - aheadCount * QUEUE_STEP;
+      return fraction < 0 ? [] : [{ row, fraction, isQueued }];
+    },
+  );
 }
 
-function flownPart({ sentMs, receivedMs }: MessageRow, momentMs: number): number {
-  if (sentMs === null || receivedMs === null) return (FIRST + LAST) / 2;
-  return FIRST + (LAST - FIRST) * ((momentMs - sentMs) / (receivedMs - sentMs));
+function travelled({ sentMs, receivedMs }: MessageRow, atMs: number): number {
+  if (sentMs === null || receivedMs === null) return 0.5;
+  return Math.max(0, (atMs - sentMs) / (receivedMs - sentMs));
 }

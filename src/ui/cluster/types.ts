@@ -1,6 +1,8 @@
 /** What a page can pass to the cluster view. */
 
+import type { Fault } from '../../core/ports/command.ts';
 import type { ServerView } from '../../events/serverViews.ts';
+import type { RoomFault } from '../../room/membership/admin.ts';
 
 /** The button on a server that is not running: a link that opens a new tab, or a callback. */
 export type SeatAction = {
@@ -16,4 +18,47 @@ export interface PeerLink {
   readonly from: number;
   readonly to: number;
   readonly state: 'connecting' | 'up' | 'silent' | 'down';
+}
+
+/** Why a server has no role. `elsewhere`: the seat is empty, and its data is in another browser. */
+export type Absence = ServerView['presence'] | 'elsewhere';
+
+export type AbsenceLabels = Partial<Record<Absence, string>>;
+
+/** A message on the line between a client and its server. */
+export interface ClientMessageMark {
+  readonly id: number;
+  readonly label: string;
+  readonly isToServer: boolean;
+  readonly isPing: boolean;
+  /** How far it has travelled, from 0 to 1. */
+  readonly fraction: number;
+}
+
+/** A pill beside a server: one named client, or a number of anonymous ones. */
+export interface ClientMark {
+  readonly id: string;
+  readonly label: string;
+  /** The server that it is, or last was, connected to. */
+  readonly server: number;
+  readonly isConnected: boolean;
+  /** A named client's state in a few words, possibly empty. Null for a number of clients. */
+  readonly status: string | null;
+  readonly isFailed: boolean;
+  readonly messages: readonly ClientMessageMark[];
+}
+
+/** An active fault. Only those of a room have an author and an end. */
+export type ShownFault = Pick<RoomFault, 'server' | 'part' | 'state' | 'text'> &
+  Partial<Pick<RoomFault, 'by' | 'endsAtMs'>>;
+
+/** `unavailable`: nothing is there to receive a command, as with a closed tab. */
+export type ProcessStatus = 'running' | 'frozen' | 'down' | 'unavailable';
+
+/** Connects the menus and gestures to a room or a lab run. */
+export interface FaultControls {
+  readonly inject: (fault: Fault) => void;
+  processOf(server: ServerView): ProcessStatus;
+  /** The names or session ids of the clients that are connected to a server. */
+  clientsOf(sid: number): Promise<readonly string[]>;
 }

@@ -1,16 +1,94 @@
 <!-- The cluster view of a lab run, connected to the run's faults and clients. -->
 <script lang="ts">
-  import LabRing from './LabRing.svelte';
+  import Scissors from '@lucide/svelte/icons/scissors';
+  import Zap from '@lucide/svelte/icons/zap';
+  import { formatFault } from '../../faults/fault.ts';
+  import ClusterView from '../cluster/ClusterView.svelte';
+  import FaultList from '../cluster/FaultList.svelte';
+  import type { FaultControls } from '../cluster/types.ts';
+  import ErrorText from '../design/ErrorText.svelte';
+  import { activeFaults, clientMarks, parseCommands, recentResets } from './labClusterModel.ts';
   import type { LabState } from './labState.svelte.ts';
 
   interface Props {
     lab: LabState;
     /** `all`: also a row of buttons and the active faults. `menus`: menus and gestures only. `none`: no faults. */
     controls?: 'all' | 'menus' | 'none';
+    /** Replaces a server's state line, unless the result is empty. */
     linesOf?: ((sid: number) => readonly string[]) | undefined;
   }
 
   const { lab, controls = 'all', linesOf }: Props = $props();
+
+  /** How long a link that was reset stays marked during playback, in real time. */
+  const RESET_MARK_MS = 1_500;
+
+  const { cluster } = $derived(lab);
+  const { playhead, servers } = $derived(cluster);
+  const commands = $derived(parseCommands(lab.executedCommands));
+  const active = $derived(
+    activeFaults(
+      commands,
+      servers.map(({ sid }) => sid),
+    ),
+  );
+  const resets = $derived(recentResets(commands, playhead.atMs - RESET_MARK_MS / playhead.slower));
+  const hasResets = $derived(resets.length > 0);
+  const faults = $derived(hasResets ? [...active, ...resets] : active);
+  /** Faults of servers show on their cards, and `heal` does not end them. */
+  const networkFaults = $derived(active.filter(({ part }) => /^(from|session) /.test(part)));
+  const clients = $derived(clientMarks(lab.clients, commands, lab.clientMessages, playhead.atMs));
+
+  const faultControls: FaultControls = {
+    inject: (fault) => lab.executeAndPlay(formatFault(fault)),
+    processOf: ({ presence }) => {
+      if (presence === 'silent') return 'frozen';
+      return presence === 'here' ? 'running' : 'down';
+    },
+    clientsOf: (sid) =>
+      Promise.resolve(lab.clients.filter(({ server }) => server === sid).map(({ name }) => name)),
+  };
+  const { inject, processOf } = faultControls;
+
+  const isStandalone = $derived(servers.length === 1);
+  /** A leader that is cut off does not know at once that it was replaced, so there can be two. */
+  const leader = $derived(
+    servers
+      .filter(({ state, picture }) => (state === 'LEADING' || isStandalone) && picture?.serving)
+      .toSorted((a, b) => Number(b.epoch ?? 0) - Number(a.epoch ?? 0))[0],
+  );
+  const down = $derived(servers.filter((each) => processOf(each) === 'down').map(({ sid }) => sid));
 </script>
 
-<LabRing {lab} hasActions={controls === 'all'} notesOf={linesOf ?? null} />
+{#snippet footer(partition: (sid: number) => void)}
+  <button
+    disabled={leader === undefined}
+    onclick={() => leader && inject({ verb: 'crash', servers: [leader.sid] })}
+    data-testid={leader === undefined ? null : 'crash-leader'}
+  >
+    <Zap />{isStandalone ? 'Crash the server' : 'Crash the leader'}
+  </button>
+  {#if !isStandalone && networkFaults.length === 0}
+    <button onclick={() => partition(leader?.sid ?? 1)} data-testid="partition">
+      <Scissors />Partition…
+    </button>
+  {/if}
+  {#if down.length > 1}
+    <button onclick={() => inject({ verb: 'start', servers: down })} data-testid="start-all">
+      Start all
+    </button>
+  {/if}
+  <FaultList faults={networkFaults}>
+    <button class="small" onclick={() => inject({ verb: 'heal' })} data-testid="heal">Heal</button>
+  </FaultList>
+  {#if lab.error !== null}<ErrorText>{lab.error}</ErrorText>{/if}
+{/snippet}
+
+<ClusterView
+  {cluster}
+  {faults}
+  {clients}
+  {linesOf}
+  controls={controls === 'none' ? null : faultControls}
+  footer={controls === 'all' ? footer : undefined}
+/>

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { decodeSegment } from '../../../src/lab/clientSegments.ts';
 import type { LabSegmentRecord } from '../../../src/lab/labMessages.ts';
 import { Playback } from '../../../src/lab/playback.ts';
-import { letterSpots } from '../../../src/ui/lab/clients/letterSpots.ts';
+import { messageMarks } from '../../../src/ui/lab/labClusterModel.ts';
 import {
   type ClientMessage,
   ClientMessageLog,
@@ -109,9 +109,9 @@ it('A request to a frozen server waits in front of it, and is read when it thaws
     playback.playUntil(timeMs);
     const mailbox = new ClientMessageLog();
     mailbox.add(mail);
-    return letterSpots(mailbox.at(playback.position), timeMs).map(
-      ({ letter: { client, server, toServer, words }, fraction }) =>
-        `${client} ${toServer ? '>' : '<'} ${server}: ${words}, ${fraction.toFixed(2)}`,
+    return messageMarks(mailbox.at(playback.position), timeMs).map(
+      ({ label, isToServer, fraction }) =>
+        `${isToServer ? 'request' : 'reply'} ${label} at ${fraction}`,
     );
   };
   playback.do('start 1 2 3');
@@ -121,7 +121,7 @@ it('A request to a frozen server waits in front of it, and is read when it thaws
   playback.do('freeze 1');
   playback.do('create Alice /hello 42');
   playback.do('read Alice /hello');
-  expect(lettersAt(500)).toEqual(['Alice > 1: create /hello, read /hello, 0.85']);
+  expect(lettersAt(500)).toEqual(['request create /hello, read /hello at 1']);
   playback.do('thaw 1');
   expect(lettersAt(500.01)).toEqual([]);
 });

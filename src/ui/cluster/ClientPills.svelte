@@ -1,0 +1,117 @@
+<!-- The clients, each as a pill with a line to its server. -->
+<script lang="ts">
+  import { angleOf, boxAt, boxStyle, distance, pointAt } from './geometry.ts';
+  import type { Layout } from './layout.ts';
+  import type { ClientMark } from './types.ts';
+
+  interface Props {
+    clients: readonly ClientMark[];
+    layout: Layout;
+    highlighted: readonly string[];
+  }
+
+  const { clients, layout, highlighted }: Props = $props();
+</script>
+
+{#each clients as { id, label, server: sid, isConnected, status, isFailed } (id)}
+  {@const box = layout.clients.boxes.get(id)}
+  {@const server = layout.servers.find((each) => each.sid === sid)}
+  {@const { shape } = layout.clients}
+  {#if box !== undefined && server !== undefined}
+    {@const size = { width: distance(box, server), height: 0 }}
+    <span
+      class={['line', { broken: !isConnected }]}
+      style={boxStyle(boxAt(pointAt([box, server], 0.5), size))}
+      style:rotate="{angleOf([box, server])}rad"
+    ></span>
+  {/if}
+  <div
+    class={box === undefined ? 'visually-hidden' : 'slot'}
+    style={box === undefined ? null : boxStyle(box)}
+  >
+    <p
+      class={[shape, { failed: isFailed, highlight: highlighted.includes(id) }]}
+      title={status === null ? `Clients without a seat that use server ${sid}` : status}
+      data-testid={status === null ? 'client-count' : 'client-mark'}
+      data-name={status === null ? null : id}
+      data-sid={sid}
+    >
+      <b class="truncate" translate={status === null ? null : 'no'}>{label}</b>
+      {#if status}
+        <span class={shape === 'name' ? 'visually-hidden' : 'status truncate'}>{status}</span>
+      {/if}
+    </p>
+    <span class="visually-hidden">
+      {isConnected ? `connected to server ${sid}` : 'not connected'}
+    </span>
+  </div>
+{/each}
+
+<style>
+  .line {
+    position: absolute;
+    border-top: 0.08rem solid var(--wire);
+    pointer-events: none;
+  }
+
+  .broken {
+    border-top-style: dashed;
+  }
+
+  .slot {
+    position: absolute;
+    z-index: 1;
+    display: flex;
+    align-items: center;
+    justify-content: center;
+    pointer-events: none;
+  }
+
+  p {
+    display: flex;
+    align-items: center;
+    min-width: 0;
+    min-height: 1.625rem;
+    margin: 0;
+    padding: 0 0.625rem;
+    border: 1px solid var(--border);
+    border-radius: 0.8125rem;
+    background: var(--surface);
+    box-shadow: var(--shadow);
+    font-size: 0.78rem;
+    pointer-events: auto;
+  }
+
+  b {
+    flex: none;
+    max-width: 100%;
+    font-weight: 600;
+  }
+
+  .status {
+    max-width: 100%;
+    color: var(--text-muted);
+  }
+
+  .wide .status::before {
+    content: '·';
+    margin: 0 0.25rem;
+  }
+
+  .stacked:has(.status) {
+    flex-direction: column;
+    padding: 0.125rem 0.375rem;
+    font-size: var(--text-xs);
+    line-height: 1rem;
+  }
+
+  .failed {
+    border-color: var(--danger);
+    background: var(--danger-soft);
+    color: var(--danger);
+  }
+
+  .failed .status {
+    color: inherit;
+  }
+</style>

@@ -1,0 +1,151 @@
+<!--
+  The messages of a live cluster, slowed down so that they can be seen. The browser animates them without help from the
+  page. On a busy machine there are fewer, and they move only when the page draws anyway.
+-->
+<script lang="ts">
+  import { onDestroy, untrack } from 'svelte';
+  import type { Attachment } from 'svelte/attachments';
+  import { prefersReducedMotion } from 'svelte/motion';
+  import { formatMessageLabel } from '../../events/messageLabels.ts';
+  import type { MessageRow } from '../../events/rows.ts';
+  import { frameBudget } from '../scheduling/frameBudget.ts';
+  import type { ClusterState } from '../state/clusterState.svelte.ts';
+  import { OnScreen } from '../util/onScreen.ts';
+  import {
+    type Flight,
+    FLIGHT_MS,
+    Flights,
+    type MessageCounts,
+    steppedFraction,
+  } from './flights.ts';
+  import { pointAt } from './geometry.ts';
+  import { type MovingPill, planFlight, type Space } from './labelLayout.ts';
+  import type { ServerBox } from './layout.ts';
+  import MessagePill from './MessagePill.svelte';
+  import { pillLabels } from './messageText.ts';
+
+  interface Props {
+    cluster: ClusterState;
+    servers: readonly ServerBox[];
+    space: Space;
+    onselect: (row: MessageRow) => void;
+    /** Reports how many messages of the last second were drawn. */
+    oncount: (counts: MessageCounts) => void;
+  }
+
+  const { cluster, servers, space, onselect, oncount }: Props = $props();
+
+  /** More labels than this cannot be read while they move. */
+  const MAX_LABEL_COUNT = 12;
+  const COUNT_INTERVAL_MS = 1_000;
+
+  const flights = new Flights();
+  const onScreen = new OnScreen(() => frameBudget.draw(draw));
+  let pills: ReadonlyMap<Flight, MovingPill | null> = $state.raw(new Map());
+  let nowMs = $state(0);
+  let countedMs = -Infinity;
+  let isDestroyed = false;
+
+  function draw(): void {
+    if (isDestroyed) return;
+    nowMs = performance.now();
+    const { rows, untoldCount } = cluster.takeFresh();
+    // Off screen, messages are neither drawn nor counted as left out.
+    const [fresh, missedCount] = onScreen.seen ? [rows, untoldCount] : [[], 0];
+    const active = flights.advance(fresh, missedCount, nowMs, frameBudget.allowance);
+    pills = plan(active);
+    const { counts } = flights;
+    if (active.length > 0 || counts.allCount > 0) frameBudget.draw(draw);
+    if (counts.allCount > 0 && nowMs - countedMs < COUNT_INTERVAL_MS) return;
+    countedMs = counts.allCount > 0 ? nowMs : -Infinity;
+    oncount(counts);
+  }
+
+  /** A flight keeps the pill that it started with. */
+  function plan(active: readonly Flight[]): ReadonlyMap<Flight, MovingPill | null> {
+    const labelled: MovingPill[] = [];
+    return new Map(
+      active.map((flight) => {
+        const known = pills.get(flight);
+        const pill = known === undefined ? planNew(flight, labelled) : known;
+        if (pill !== null && pill.label !== null) labelled.push(pill);
+        return [flight, pill];
+      }),
+    );
+  }
+
+  function planNew(flight: Flight, labelled: readonly MovingPill[]): MovingPill | null {
+    const { row, startMs, stepMs } = flight;
+    const from = servers.find(({ sid }) => sid === row.from);
+    const to = servers.find(({ sid }) => sid === row.to);
+    if (from === undefined || to === undefined) return null;
+    const hasLabel = row.kind !== 'ping' && labelled.length < MAX_LABEL_COUNT;
+    const route = { from, to, labels: hasLabel ? pillLabels(row) : [] };
+    // Without smooth motion a pill is not where its plan says, so it must not share a link with another label.
+    const isSmooth = stepMs === null && !prefersReducedMotion.current;
+    const others = isSmooth
+      ? labelled
+      : labelled
+          .filter((other) => Math.abs(other.startMs - startMs) < FLIGHT_MS)
+          .map((other) => ({ ...other, startMs }));
+    return planFlight(route, startMs, FLIGHT_MS, others, space);
+  }
+
+  /** The position of a pill that the browser does not animate. Null before its start, and for animated pills. */
+  function fractionOf(flight: Flight): number | null {
+    if (flight.stepMs === null && !prefersReducedMotion.current) return null;
+    if (nowMs < flight.startMs) return null;
+    return prefersReducedMotion.current ? 0.5 : steppedFraction(flight, nowMs);
+  }
+
+  const animate =
+    (flight: Flight): Attachment<HTMLElement> =>
+    (element) =>
+      untrack(() => {
+        const path = pills.get(flight)?.path;
+        if (path === undefined || flight.stepMs !== null || prefersReducedMotion.current) return;
+        // If pills move in steps, all of them step together, so that nothing is painted in between.
+        const { flightStepMs: stepMs } = frameBudget.allowance;
+        const easing =
+          stepMs > 0 ? `steps(${Math.round(FLIGHT_MS / stepMs)}, jump-none)` : 'linear';
+        const translate = path.map(({ x, y }) => `${x}rem ${y}rem`);
+        const animation = element.animate({ translate }, { duration: FLIGHT_MS, easing });
+        const delayMs = Math.max(0, flight.startMs - performance.now());
+        const startMs = Number(document.timeline.currentTime) + delayMs;
+        animation.startTime = stepMs > 0 ? Math.ceil(startMs / stepMs) * stepMs : startMs;
+      });
+
+  $effect(() => {
+    if (cluster.version >= 0) untrack(draw);
+  });
+
+  onDestroy(() => (isDestroyed = true));
+</script>
+
+<div aria-hidden="true" {@attach onScreen.attach}>
+  {#each pills.keys() as flight (flight)}
+    {@const pill = pills.get(flight) ?? null}
+    {@const fraction = fractionOf(flight)}
+    {#if pill !== null}
+      <MessagePill
+        pill={fraction === null ? pill : { ...pill, ...pointAt(pill.path, fraction) }}
+        kind={flight.row.kind}
+        isAnimated={fraction === null}
+        title={formatMessageLabel(flight.row)}
+        data-testid="message"
+        onclick={() => onselect(flight.row)}
+        {@attach animate(flight)}
+      />
+    {/if}
+  {/each}
+</div>
+
+<style>
+  div {
+    position: absolute;
+    inset: 0;
+    /* Movement in here causes no layout or painting elsewhere. */
+    contain: strict;
+    pointer-events: none;
+  }
+</style>

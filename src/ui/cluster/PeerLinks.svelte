@@ -1,0 +1,123 @@
+<!-- The lines between servers. Each is a button that opens the link's details. -->
+<script lang="ts">
+  import { angleOf, boxAt, boxStyle, distance, pathBetween, pointAt } from './geometry.ts';
+  import type { Pill } from './labelLayout.ts';
+  import type { DrawnLink } from './peerLinks.ts';
+
+  interface Props {
+    links: readonly DrawnLink[];
+    /** The tags of faulty and relayed links. */
+    tags: ReadonlyMap<DrawnLink, Pill>;
+    onselect: (from: number, to: number) => void;
+  }
+
+  const { links, tags, onselect }: Props = $props();
+
+  const TARGET_HEIGHT = 1.5;
+</script>
+
+{#each links as link (`${link.from.sid}-${link.to.sid}`)}
+  {@const { from, to, state, fault } = link}
+  {@const path = pathBetween(from, to)}
+  {@const tag = tags.get(link)}
+  {#if path !== null}
+    {@const box = boxAt(pointAt(path, 0.5), { width: distance(...path), height: TARGET_HEIGHT })}
+    {@const style = `${boxStyle(box)};rotate:${angleOf(path)}rad`}
+    {#if state === null}
+      <span class={['line', 'missing', { faulty: fault !== null }]} {style}></span>
+    {:else}
+      <button
+        class={['line', state, { faulty: fault !== null, leader: link.hasLeader }]}
+        class:slow={fault === 'slow'}
+        {style}
+        aria-label="Link between servers {from.sid} and {to.sid}: {fault ?? state}"
+        aria-haspopup="dialog"
+        onclick={() => onselect(from.sid, to.sid)}
+        data-testid="link"
+        data-state={state}
+        data-ends="{from.sid}-{to.sid}"
+      ></button>
+    {/if}
+  {/if}
+  {#if tag !== undefined}
+    <span class={['tag', { danger: fault !== null }]} style={boxStyle(tag)} aria-hidden="true">
+      {tag.label}
+    </span>
+  {/if}
+{/each}
+
+<style>
+  .line {
+    --color: var(--wire);
+    --thickness: 0.1rem;
+    --dash: 1rem;
+    --gap: 0rem;
+
+    position: absolute;
+    min-height: 0;
+    padding: 0;
+    border: 0;
+    border-radius: 1rem;
+    background: none;
+    box-shadow: none;
+  }
+
+  .line::before {
+    content: '';
+    position: absolute;
+    inset: calc(50% - var(--thickness) / 2) 0 auto;
+    height: var(--thickness);
+    background: repeating-linear-gradient(
+      90deg,
+      var(--color) 0 var(--dash),
+      transparent var(--dash) calc(var(--dash) + var(--gap))
+    );
+  }
+
+  .leader {
+    --thickness: 0.15rem;
+  }
+
+  .missing {
+    --dash: 0.1875rem;
+    --gap: 0.375rem;
+
+    pointer-events: none;
+  }
+
+  .connecting {
+    --dash: 0.1875rem;
+    --gap: 0.1875rem;
+  }
+
+  .silent {
+    --dash: 0.75rem;
+    --gap: 0.375rem;
+  }
+
+  .faulty {
+    --color: var(--danger);
+    --thickness: 0.1rem;
+    --dash: 0.375rem;
+    --gap: 0.375rem;
+  }
+
+  .slow {
+    --gap: 0rem;
+  }
+
+  button:hover {
+    --color: var(--accent);
+    --thickness: 0.2rem;
+  }
+
+  .tag {
+    position: absolute;
+    z-index: 1;
+    display: grid;
+    place-content: center;
+    padding: 0;
+    border-radius: 1rem;
+    pointer-events: none;
+  }
+</style>

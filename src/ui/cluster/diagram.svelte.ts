@@ -1,0 +1,124 @@
+/** Derives everything that the cluster view draws from the cluster's state and the available space. */
+
+import { untrack } from 'svelte';
+import { textWidth } from '../util/textWidth.ts';
+import type { ClusterState } from '../state/clusterState.svelte.ts';
+import { pageSize } from '../util/pageSize.svelte.ts';
+import { directionIn, type DirectionOf } from './faults.ts';
+import type { Box, Size } from './geometry.ts';
+import { type Pill, placePill, type Space } from './labelLayout.ts';
+import { layOut, type Layout, type LayoutInput } from './layout.ts';
+import { type DrawnLink, drawnLinks } from './peerLinks.ts';
+import { serverStatus } from './serverStatus.ts';
+import type { AbsenceLabels, ClientMark, PeerLink, ShownFault } from './types.ts';
+
+interface DiagramInput {
+  readonly cluster: ClusterState;
+  readonly faults: readonly ShownFault[];
+  readonly clients: readonly ClientMark[];
+  readonly links: readonly PeerLink[] | undefined;
+  readonly absenceLabels: AbsenceLabels | undefined;
+  readonly linesOf: ((sid: number) => readonly string[]) | undefined;
+}
+
+const MAX_LINE_COUNT = 3;
+const CLIENT_FONT_SIZE = 0.78;
+const CLIENT_PADDING = 1.4;
+const MAX_CLIENT_WIDTH = 7;
+
+export class Diagram {
+  /** Measured sizes, in pixels. */
+  width = $state(0);
+  height = $state(0);
+  cornerWidth = $state(0);
+  cornerHeight = $state(0);
+
+  readonly #getInput: () => DiagramInput;
+  readonly #input = $derived.by(() => this.#getInput());
+
+  constructor(getInput: () => DiagramInput) {
+    this.#getInput = getInput;
+  }
+
+  /** A recording reports held links as events, and a room as faults. */
+  readonly directionOf: DirectionOf = (from, to) => {
+    const recorded = this.#input.cluster.picture.cable(from, to);
+    return recorded === 'open' ? directionIn(this.#input.faults, from, to) : recorded;
+  };
+
+  readonly #context = $derived.by(() => {
+    const { cluster, faults, links, absenceLabels } = this.#input;
+    const { scene, picture, servers, timeline } = cluster;
+    const { voters } = timeline.membership;
+    const { directionOf } = this;
+    return { scene, picture, servers, voters, faults, links, absenceLabels, directionOf };
+  });
+
+  readonly servers = $derived(
+    this.#context.servers.map((server) => ({
+      server,
+      status: serverStatus(server, this.#context),
+      lines: this.#input.linesOf?.(server.sid).slice(0, MAX_LINE_COUNT) ?? [],
+    })),
+  );
+
+  readonly #layoutInput: LayoutInput = $derived.by(() => {
+    const inRem = (width: number, height: number): Size => ({
+      width: width / pageSize.rem,
+      height: height / pageSize.rem,
+    });
+    const { voters, servers } = this.#context;
+    const lineCounts = this.servers.map(
+      ({ lines, status }) => lines.length + (status.fault === null ? 0 : 1),
+    );
+    return {
+      area: inRem(this.width, this.height),
+      corner: this.cornerHeight === 0 ? inRem(0, 0) : inRem(this.cornerWidth, this.cornerHeight),
+      voters,
+      observers: servers.map(({ sid }) => sid).filter((sid) => !voters.includes(sid)),
+      lineCount: Math.max(1, ...lineCounts),
+      clients: this.#input.clients.map(({ id, label, server, status }) => ({
+        id,
+        server,
+        width: Math.min(textWidth(label, CLIENT_FONT_SIZE) + CLIENT_PADDING, MAX_CLIENT_WIDTH),
+        hasStatus: status !== null,
+      })),
+    };
+  });
+
+  /** Servers change with every write, but the layout is slow, so it depends only on this text. */
+  readonly #layoutKey = $derived(JSON.stringify(this.#layoutInput));
+  readonly layout: Layout = $derived.by(() => {
+    void this.#layoutKey;
+    return layOut(untrack(() => this.#layoutInput));
+  });
+
+  readonly links = $derived(drawnLinks(this.layout.servers, this.#context));
+
+  readonly #boxes: readonly Box[] = $derived([
+    this.layout.corner,
+    ...this.layout.servers,
+    ...this.layout.clients.boxes.values(),
+  ]);
+
+  /** The tags in the middle of faulty and relayed links. */
+  readonly linkTags: ReadonlyMap<DrawnLink, Pill> = $derived.by(() => {
+    const obstacles = [...this.#boxes];
+    const tags = this.links.flatMap((link) => {
+      const text = link.fault ?? (link.isRelayed ? 'relay' : null);
+      if (text === null) return [];
+      const route = { from: link.from, to: link.to, labels: [text] };
+      const pill = placePill(route, 0.5, { area: this.layout.area, obstacles });
+      if (pill === null || pill.label === null) return [];
+      obstacles.push(pill);
+      return [[link, pill] as const];
+    });
+    return new Map(tags);
+  });
+
+  /** Where messages may go. */
+  readonly space: Space = $derived({
+    area: this.layout.area,
+    obstacles: [...this.#boxes, ...this.linkTags.values()],
+  });
+}

@@ -1,0 +1,110 @@
+/** Reads a list of active faults: the state of links and disks, and one line of text for each fault. Pure. */
+
+import type { ShownFault } from './types.ts';
+
+export type Direction = 'open' | 'slow' | 'held';
+
+/** Returns the state of the traffic from one server to another. */
+export type DirectionOf = (from: number, to: number) => Direction;
+
+export interface FaultLine extends Pick<ShownFault, 'by' | 'endsAtMs'> {
+  readonly text: string;
+}
+
+const LIST = new Intl.ListFormat('en-GB');
+
+/** Such as "server 3" or "servers 1 and 2". */
+export const serversText = (sids: readonly number[]): string =>
+  `${sids.length === 1 ? 'server' : 'servers'} ${LIST.format(sids.map(String))}`;
+
+export function directionIn(faults: readonly ShownFault[], from: number, to: number): Direction {
+  const found = faults.filter(({ server, part }) => server === to && part === `from ${from}`);
+  if (found.length === 0) return 'open';
+  return found.some(({ state }) => state === 'held') ? 'held' : 'slow';
+}
+
+export function diskFaultOf(
+  faults: readonly ShownFault[],
+  sid: number,
+): 'slow' | 'full' | 'empty' | null {
+  const own = faults.filter(({ server }) => server === sid);
+  if (own.some(({ state }) => state === 'empty')) return 'empty';
+  const state = own.find(({ part }) => part === 'disk')?.state;
+  return state === 'slow' || state === 'full' ? state : null;
+}
+
+export const hasFault = (
+  faults: readonly ShownFault[],
+  sid: number,
+  part: ShownFault['part'],
+): boolean => faults.some((fault) => fault.server === sid && fault.part === part);
+
+/** The other end of a fault of a link, or null for other faults. */
+function peerOf({ part }: ShownFault): number | null {
+  const peer = /^(?:from|link) (\d+)$/.exec(part)?.[1];
+  return peer === undefined ? null : Number(peer);
+}
+
+/** Every affected server reports its own part of a fault. This merges the parts into one line for each fault. */
+export function summarizeFaults(faults: readonly ShownFault[]): readonly FaultLine[] {
+  const isCut = (a: number, b: number): boolean =>
+    directionIn(faults, a, b) === 'held' && directionIn(faults, b, a) === 'held';
+  const cutPeers = new Map<number, Set<number>>();
+  const lines = new Map<string, ShownFault>();
+  let firstCut: ShownFault | null = null;
+  for (const fault of faults) {
+    const peer = peerOf(fault);
+    if (peer !== null && fault.state === 'held' && isCut(fault.server, peer)) {
+      cutPeers.set(fault.server, (cutPeers.get(fault.server) ?? new Set<number>()).add(peer));
+      firstCut ??= fault;
+    } else lines.set(describe(fault, faults), fault);
+  }
+  const cuts = describeCuts(cutPeers).map((text) => ({ ...firstCut, text }));
+  return [...cuts, ...[...lines].map(([text, fault]) => ({ ...fault, text }))];
+}
+
+/** Both ends of a link, and all servers that refuse a client, get the same text. */
+function describe(fault: ShownFault, all: readonly ShownFault[]): string {
+  const { server, part, state, text } = fault;
+  const peer = peerOf(fault);
+  if (peer === null) {
+    const isShared = all.some((other) => other.server !== server && other.text === text);
+    return part.startsWith('session ') && isShared
+      ? `Client ${part.slice('session '.length)} is cut off from the servers`
+      : `Server ${server} ${text}`;
+  }
+  const ends = serversText([Math.min(server, peer), Math.max(server, peer)]);
+  if (state === 'broken') return `The connections between ${ends} were reset`;
+  if (state === 'held') return `Messages from server ${peer} do not reach server ${server}`;
+  return directionIn(all, server, peer) === 'slow'
+    ? `The link between ${ends} is slow`
+    : `Messages from server ${peer} to server ${server} are delayed`;
+}
+
+function describeCuts(cutPeers: ReadonlyMap<number, ReadonlySet<number>>): readonly string[] {
+  const sorted = (sids: Iterable<number>): number[] => [...sids].sort((a, b) => a - b);
+  // Servers that have lost the same peers are on the same side.
+  const sides = new Map<string, { readonly sids: number[]; readonly peers: readonly number[] }>();
+  for (const sid of sorted(cutPeers.keys())) {
+    const peers = sorted(cutPeers.get(sid) ?? []);
+    const side = sides.get(peers.join()) ?? { sids: [], peers };
+    side.sids.push(sid);
+    sides.set(peers.join(), side);
+  }
+  const groups = [...sides.values()].sort((a, b) => a.sids.length - b.sids.length);
+  const isPartition = groups.every(
+    ({ sids, peers }) => sids.length + peers.length === cutPeers.size,
+  );
+  if (isPartition && groups.length > 2) {
+    return [`The network is partitioned: ${groups.map(({ sids }) => sids.join(', ')).join(' | ')}`];
+  }
+  const described = new Set<number>();
+  return groups.flatMap(({ sids, peers }) => {
+    const rest = peers.filter((peer) => !described.has(peer));
+    for (const sid of sids) described.add(sid);
+    if (rest.length === 0) return [];
+    return sids.length === 1
+      ? `Server ${sids.join()} is cut off from ${serversText(rest)}`
+      : `Servers ${LIST.format(sids.map(String))} are cut off from ${serversText(rest)}`;
+  });
+}

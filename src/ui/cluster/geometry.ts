@@ -1,0 +1,84 @@
+/** Points, boxes and line segments of the cluster view. Lengths are in rem. Pure. */
+
+export interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+export interface Size {
+  readonly width: number;
+  readonly height: number;
+}
+
+/** `x` and `y` are the centre. */
+export interface Box extends Point, Size {}
+
+export type Segment = readonly [from: Point, to: Point];
+
+/** Keeps rounding errors from turning boxes that touch into boxes that overlap. */
+const EPSILON = 1e-6;
+
+export const NO_SIZE: Size = { width: 0, height: 0 };
+
+export const distance = (a: Point, b: Point): number => Math.hypot(b.x - a.x, b.y - a.y);
+
+export const angleOf = ([from, to]: Segment): number => Math.atan2(to.y - from.y, to.x - from.x);
+
+export const pointAt = ([from, to]: Segment, fraction: number): Point => ({
+  x: from.x + (to.x - from.x) * fraction,
+  y: from.y + (to.y - from.y) * fraction,
+});
+
+export const boxAt = ({ x, y }: Point, { width, height }: Size): Box => ({ x, y, width, height });
+
+/** A box of another size touches `box` exactly when its centre is inside the result. */
+export const inflate = (box: Box, { width, height }: Size): Box =>
+  boxAt(box, { width: box.width + width, height: box.height + height });
+
+export const overlaps = (a: Box, b: Box, gap = 0): boolean =>
+  Math.abs(a.x - b.x) < (a.width + b.width) / 2 + gap - EPSILON &&
+  Math.abs(a.y - b.y) < (a.height + b.height) / 2 + gap - EPSILON;
+
+export const isInside = ({ x, y, width, height }: Box, area: Size, margin = 0): boolean =>
+  Math.min(x, area.width - x) >= width / 2 + margin - EPSILON &&
+  Math.min(y, area.height - y) >= height / 2 + margin - EPSILON;
+
+/** Whether the segment passes through the box. */
+export function crosses([from, to]: Segment, box: Box): boolean {
+  const [dx, dy] = [to.x - from.x, to.y - from.y];
+  const bounds = boxAt(pointAt([from, to], 0.5), { width: Math.abs(dx), height: Math.abs(dy) });
+  const offset = Math.abs(dx * (box.y - from.y) - dy * (box.x - from.x));
+  const reach = (Math.abs(dx) * box.height + Math.abs(dy) * box.width) / 2;
+  return overlaps(bounds, box) && offset <= reach;
+}
+
+/**
+ * The path along which something of this size can travel from one box to the other without touching either. Null if
+ * they are too close.
+ */
+export function pathBetween(from: Box, to: Box, size: Size = NO_SIZE): Segment | null {
+  const exitOf = (box: Box): number =>
+    Math.min(
+      (box.width + size.width) / 2 / Math.abs(to.x - from.x),
+      (box.height + size.height) / 2 / Math.abs(to.y - from.y),
+    );
+  const [start, end] = [exitOf(from), 1 - exitOf(to)];
+  return start < end ? [pointAt([from, to], start), pointAt([from, to], end)] : null;
+}
+
+export const pairsOf = <Item>(items: readonly Item[]): readonly (readonly [Item, Item])[] =>
+  items.flatMap((first, index) => items.slice(index + 1).map((second) => [first, second] as const));
+
+/** Splits the points by the infinite line through the segment, so that a short stroke is enough. */
+export function splitByLine<Item extends Point>(
+  [from, to]: Segment,
+  points: readonly Item[],
+): readonly [readonly Item[], readonly Item[]] {
+  const isLeft = ({ x, y }: Point): boolean =>
+    (to.x - from.x) * (y - from.y) < (to.y - from.y) * (x - from.x);
+  return [points.filter(isLeft), points.filter((point) => !isLeft(point))];
+}
+
+/** Inline CSS that gives an absolutely positioned element this box. */
+export const boxStyle = ({ x, y, width, height }: Box): string =>
+  `left:${x - width / 2}rem;top:${y - height / 2}rem;width:${width}rem;height:${height}rem`;

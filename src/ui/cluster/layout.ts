@@ -1,0 +1,222 @@
+/**
+ * Places the servers on a polygon, in the largest shape that fits. Observers move to rows below it when there are too
+ * many. Lengths are in rem. Pure.
+ */
+
+import { type ClientLayout, type ClientSlot, placeClients } from './clientLayout.ts';
+import {
+  type Box,
+  boxAt,
+  crosses,
+  isInside,
+  overlaps,
+  pairsOf,
+  type Point,
+  type Size,
+} from './geometry.ts';
+
+/** A `card` shows everything, a `chip` a name and one line, and a `dot` only an icon and the id. */
+export type Shape = 'card' | 'chip' | 'dot';
+
+export interface ServerBox extends Box {
+  readonly sid: number;
+  readonly shape: Shape;
+  /** False for the observers in the rows below the polygon. */
+  readonly isOnPolygon: boolean;
+}
+
+export interface LayoutInput {
+  readonly area: Size;
+  readonly voters: readonly number[];
+  readonly observers: readonly number[];
+  /** The number of state lines on a card. */
+  readonly lineCount: number;
+  readonly clients: readonly ClientSlot[];
+  /** The size of what the page shows in the top left corner. */
+  readonly corner: Size;
+}
+
+interface ServerLayout {
+  /** The factor by which the drawing is enlarged. All other values are from before that. */
+  readonly scale: number;
+  readonly area: Size;
+  readonly corner: Box;
+  readonly servers: readonly ServerBox[];
+}
+
+export interface Layout extends ServerLayout {
+  readonly clients: ClientLayout;
+}
+
+interface Plan {
+  readonly shape: Shape;
+  /** The shape of the observers in their rows, or null to put them on the polygon. */
+  readonly rowShape: Shape | null;
+  readonly scales: readonly number[];
+}
+
+export const MAX_CARD_COUNT = 5;
+const MAX_POLYGON_COUNT = 9;
+const MAX_ROW_CHIP_COUNT = 8;
+/** The minimum distance between two servers on the polygon. */
+const GAPS: Readonly<Record<Shape, number>> = { card: 1, chip: 0.5, dot: 0.25 };
+const ROW_GAP = 0.25;
+const MIN_MARGIN = 0.5;
+/** Larger areas than this enlarge the drawing, up to `MAX_SCALE`. */
+const NATURAL_AREA: Size = { width: 56, height: 30 };
+const MAX_SCALE = 1.3;
+/** For areas in which not even dots fit at their natural size. */
+const EMERGENCY_SCALES = [0.9, 0.8, 0.7, 0.6, 0.5, 0.4];
+
+function sizeOf(shape: Shape, lineCount: number): Size {
+  if (shape === 'card') return { width: 11.5, height: 5.125 + 1.125 * lineCount };
+  return shape === 'chip' ? { width: 8.25, height: 2.875 } : { width: 2.625, height: 1.5 };
+}
+
+export function layOut(input: LayoutInput): Layout {
+  let fallback: ServerLayout | null = null;
+  for (const plan of plansFor(input)) {
+    // Clients are a reason to shrink cards to chips, but not to dots.
+    if (fallback !== null && plan.shape === 'dot') break;
+    const layout = firstFit(input, plan);
+    if (layout === null) continue;
+    const clients = placeClients(input.clients, layout);
+    if (clients.isComplete) return { ...layout, clients };
+    fallback ??= layout;
+  }
+  if (fallback !== null) return { ...fallback, clients: placeClients(input.clients, fallback) };
+  // The area is collapsed or not measured yet. Screen readers and tests still need the servers.
+  const { width, height } = input.area;
+  return layOut({ ...input, area: { width: 2 * width + 20, height: 2 * height + 15 } });
+}
+
+function plansFor({ area, voters, observers }: LayoutInput): readonly Plan[] {
+  const count = voters.length + observers.length;
+  const growth = Math.min(area.width / NATURAL_AREA.width, area.height / NATURAL_AREA.height);
+  const scales = growth > 1 ? [Math.min(growth, MAX_SCALE), 1] : [1];
+  const plans: readonly (Plan | false)[] = [
+    count <= MAX_CARD_COUNT && { shape: 'card', rowShape: null, scales: [...scales, 0.95, 0.9] },
+    count <= MAX_POLYGON_COUNT && { shape: 'chip', rowShape: null, scales },
+    observers.length <= MAX_ROW_CHIP_COUNT && { shape: 'chip', rowShape: 'chip', scales },
+    { shape: 'chip', rowShape: 'dot', scales },
+    { shape: 'dot', rowShape: 'dot', scales: [1, ...EMERGENCY_SCALES] },
+  ];
+  return plans.filter((plan) => plan !== false);
+}
+
+function firstFit(input: LayoutInput, plan: Plan): ServerLayout | null {
+  for (const scale of plan.scales) {
+    const area = { width: input.area.width / scale, height: input.area.height / scale };
+    const [width, height] = [input.corner.width / scale, input.corner.height / scale];
+    const corner = { x: width / 2, y: height / 2, width, height };
+    // The whole area, then the parts beside and below the corner.
+    const origins = [
+      { x: 0, y: 0 },
+      { x: width, y: 0 },
+      { x: 0, y: height },
+    ];
+    for (const origin of origins) {
+      for (const hasEvenRows of [false, true]) {
+        const servers = arrange(input, plan, area, origin, hasEvenRows);
+        const layout = { scale, area, corner, servers };
+        if (fits(layout, plan.shape)) return layout;
+      }
+    }
+  }
+  return null;
+}
+
+function arrange(
+  { voters, observers, lineCount }: LayoutInput,
+  { shape, rowShape }: Plan,
+  area: Size,
+  origin: Point,
+  hasEvenRows: boolean,
+): readonly ServerBox[] {
+  const [width, height] = [area.width - origin.x, area.height - origin.y];
+  const centreX = origin.x + width / 2;
+  const rows = rowShape === null ? [] : arrangeRows(observers, rowShape, centreX, width, area);
+  const first = rows[0];
+  const free = first === undefined ? height : first.y - first.height / 2 - origin.y;
+  const sids = rowShape === null ? [...voters, ...observers] : voters;
+  const size = sizeOf(shape, lineCount);
+  // Margins grow with the area, and the polygon stops growing once its links have room for labels.
+  const isSmall = sids.length <= 3;
+  const spanX = Math.min(
+    width - size.width - 2 * (MIN_MARGIN + 0.08 * Math.max(0, width - 26)),
+    isSmall ? 30 : 36,
+  );
+  const spanY = Math.min(
+    free - size.height - 2 * (MIN_MARGIN + 0.1 * Math.max(0, free - 17)),
+    isSmall ? 16 : 22,
+  );
+  const minOffset = (size.width + GAPS[shape]) / 2;
+  const polygon = sids.map((sid, index): ServerBox => {
+    const { x, y } = vertex(index, sids.length, hasEvenRows);
+    const offset = x === 0 ? 0 : Math.sign(x) * Math.max(Math.abs(x) * spanX, minOffset);
+    const centre = { x: centreX + offset, y: origin.y + free / 2 + y * Math.max(0, spanY) };
+    return { ...boxAt(centre, size), sid, shape, isOnPolygon: true };
+  });
+  return [...polygon, ...rows];
+}
+
+/**
+ * A vertex of a polygon with a flat base, clockwise from the top, stretched to the range from -0.5 to 0.5. Even rows
+ * need less height than a regular polygon does.
+ */
+function vertex(index: number, count: number, hasEvenRows: boolean): Point {
+  if (count <= 2) return { x: count === 1 ? 0 : index - 0.5, y: 0 };
+  const angles = Array.from(
+    { length: count },
+    (_, each) => (2 * Math.PI * (each - (count % 2 === 0 ? 0.5 : 0))) / count,
+  );
+  const heightOf = (angle: number): number =>
+    hasEvenRows ? Math.acos(Math.cos(angle)) : -Math.cos(angle);
+  const [top, bottom] = [Math.min(...angles.map(heightOf)), Math.max(...angles.map(heightOf))];
+  const angle = angles[index] ?? 0;
+  return {
+    x: Math.sin(angle) / (2 * Math.max(...angles.map(Math.sin))),
+    y: (heightOf(angle) - top) / (bottom - top) - 0.5,
+  };
+}
+
+/** Centred rows of equal length at the bottom of the area. */
+function arrangeRows(
+  sids: readonly number[],
+  shape: Shape,
+  centreX: number,
+  width: number,
+  area: Size,
+): readonly ServerBox[] {
+  const size = sizeOf(shape, 1);
+  const [stepX, stepY] = [size.width + ROW_GAP, size.height + ROW_GAP];
+  const maxColumnCount = Math.max(1, Math.floor((width - 2 * MIN_MARGIN + ROW_GAP) / stepX));
+  const rowCount = Math.ceil(sids.length / maxColumnCount);
+  const columnCount = Math.ceil(sids.length / rowCount);
+  return sids.map((sid, index) => {
+    const row = Math.floor(index / columnCount);
+    const length = Math.min(columnCount, sids.length - row * columnCount);
+    const x = centreX + ((index % columnCount) - (length - 1) / 2) * stepX;
+    const y = area.height - ROW_GAP - size.height / 2 - (rowCount - 1 - row) * stepY;
+    return { ...boxAt({ x, y }, size), sid, shape, isOnPolygon: false };
+  });
+}
+
+function fits({ area, corner, servers }: ServerLayout, shape: Shape): boolean {
+  const polygon = servers.filter(({ isOnPolygon }) => isOnPolygon);
+  const links = pairsOf(polygon);
+  const isClear = (box: ServerBox): boolean =>
+    isInside(box, area, ROW_GAP) &&
+    (corner.width === 0 || !overlaps(box, corner, ROW_GAP)) &&
+    polygon.every(
+      (other) => other === box || !overlaps(box, other, box.isOnPolygon ? GAPS[shape] : ROW_GAP),
+    );
+  // With few servers every link is drawn, so none may pass behind a third server.
+  const covers = (box: Box): boolean =>
+    links.some((link) => link[0] !== box && link[1] !== box && crosses(link, box));
+  return (
+    servers.every(isClear) &&
+    (corner.width === 0 || !covers(corner)) &&
+    ((shape !== 'card' && polygon.length > 3) || !polygon.some(covers))
+  );
+}

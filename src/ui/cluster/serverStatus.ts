@@ -1,0 +1,199 @@
+/** What the cluster view says about a server at the shown moment: its badge, its state line and a summary. Pure. */
+
+import type { ServerState } from '../../core/wire/serverStates.ts';
+import { counterOf, epochOf, SUSPECT_ZXID, type Zxid } from '../../core/wire/ids.ts';
+import { type EnsemblePicture, tally } from '../../events/ensemblePicture.ts';
+import { votesForNobody } from '../../events/sentence.ts';
+import type { ServerView } from '../../events/serverViews.ts';
+import type { Scene } from '../state/clusterState.svelte.ts';
+import { type DirectionOf, diskFaultOf, hasFault } from './faults.ts';
+import type { Absence, AbsenceLabels, ShownFault } from './types.ts';
+
+export interface StatusContext {
+  readonly scene: Scene;
+  readonly picture: EnsemblePicture;
+  readonly servers: readonly ServerView[];
+  readonly voters: readonly number[];
+  readonly faults: readonly ShownFault[];
+  readonly directionOf: DirectionOf;
+  readonly absenceLabels?: AbsenceLabels | undefined;
+}
+
+export interface ServerStatus {
+  /** Null unless the server is running and reachable. */
+  readonly role: ServerState | null;
+  /** The badge's text if there is no role. */
+  readonly label: string;
+  readonly isRunning: boolean;
+  readonly line: string;
+  /** Shown after `line`. */
+  readonly zxid?: Zxid;
+  /** A fault of the disk or the clock, which takes the place of `line`. */
+  readonly fault: string | null;
+  /** One or two plain sentences. */
+  readonly summary: string;
+}
+
+type Texts = Pick<ServerStatus, 'line' | 'zxid' | 'summary'>;
+
+const LABELS: Readonly<Record<Absence, string>> = {
+  absent: 'Empty seat',
+  here: 'Stopped',
+  closed: 'Closed',
+  crashed: 'Crashed',
+  silent: 'No answer',
+  cutOff: 'Unreachable',
+  elsewhere: 'Reserved',
+};
+
+/** The lab's servers are not tabs, and it knows why one is silent. */
+const LAB_LABELS: AbsenceLabels = { absent: 'Stopped', closed: 'Stopped', silent: 'Frozen' };
+
+const FORMER_ROLES: Readonly<Record<ServerState, string>> = {
+  LEADING: 'was the leader',
+  FOLLOWING: 'was a follower',
+  OBSERVING: 'was an observer',
+  LOOKING: 'was looking for a leader',
+};
+
+export function serverStatus(server: ServerView, context: StatusContext): ServerStatus {
+  const { sid, state, presence } = server;
+  const { scene, faults, absenceLabels } = context;
+  const disk = diskFaultOf(faults, sid);
+  const clockFault = hasFault(faults, sid, 'clock') ? 'wrong clock' : null;
+  const fault = disk === null ? clockFault : `${disk} disk`;
+  const isFrozen = hasFault(faults, sid, 'sleep') || (scene === 'lab' && presence === 'silent');
+  if (state !== null && !isFrozen) {
+    return { role: state, label: '', isRunning: true, fault, ...roleTexts(server, state, context) };
+  }
+  if (!isFrozen && presence === 'here' && (scene === 'lab' || isServing(server, context))) {
+    const texts = isServing(server, context)
+      ? { line: 'standalone', summary: `Server ${sid} runs alone and serves clients.` }
+      : { line: 'starting', summary: `Server ${sid} is starting.` };
+    return { role: null, label: 'Running', isRunning: true, fault, ...texts };
+  }
+  const absence = presence === 'absent' && server.disk === 'elsewhere' ? 'elsewhere' : presence;
+  const labels = { ...LABELS, ...(scene === 'lab' && LAB_LABELS), ...absenceLabels };
+  return {
+    role: null,
+    label: isFrozen ? 'Frozen' : labels[absence],
+    isRunning: false,
+    fault,
+    line: absence === 'elsewhere' ? 'for another browser' : formerRole(server, context),
+    summary: isFrozen
+      ? `Server ${sid} is frozen. It answers nobody, but its connections stay open.`
+      : absenceSummary(sid, absence, scene),
+  };
+}
+
+function absenceSummary(sid: number, absence: Absence, scene: Scene): string {
+  if (absence === 'crashed') return `Server ${sid} has crashed. It does not vote or serve clients.`;
+  if (absence === 'silent' || absence === 'cutOff') {
+    return `Server ${sid} does not answer. It may be paused, offline or cut off from the network.`;
+  }
+  if (scene === 'logs' && absence !== 'closed') {
+    return `The logs do not say what server ${sid} is doing at this moment.`;
+  }
+  if (scene !== 'room' || absence === 'here') {
+    return `Server ${sid} is stopped. It does not vote or serve clients.`;
+  }
+  if (absence === 'closed') {
+    return `The tab of server ${sid} is closed. It does not vote or serve clients until it is reopened.`;
+  }
+  return absence === 'elsewhere'
+    ? `Server ${sid} is not running. Its data is in another browser, so only that browser can start it.`
+    : `No tab is running server ${sid}. It still counts towards the size of the quorum.`;
+}
+
+function formerRole({ sid, state, lastState, epoch }: ServerView, context: StatusContext): string {
+  const current = state ?? lastState;
+  const last = current === null ? context.picture.lastRoles.get(sid) : { state: current, epoch };
+  if (last === undefined) return '';
+  return last.state === 'LEADING' && last.epoch !== null
+    ? `was the leader of epoch ${last.epoch}`
+    : FORMER_ROLES[last.state];
+}
+
+const isServing = ({ sid, picture: own }: ServerView, { picture }: StatusContext): boolean =>
+  own?.serving === true || picture.seats.get(sid)?.serving === true;
+
+function roleTexts(server: ServerView, state: ServerState, context: StatusContext): Texts {
+  if (state === 'LOOKING') return lookingTexts(server, context);
+  return state === 'LEADING' ? leaderTexts(server, context) : learnerTexts(server, context);
+}
+
+function withEpoch({ epoch }: ServerView, detail = ''): string {
+  return [epoch === null ? '' : `epoch ${epoch}`, detail].filter(Boolean).join(' · ');
+}
+
+function lookingTexts(server: ServerView, { voters, scene }: StatusContext): Texts {
+  const { sid, kind, picture, saved } = server;
+  const vote = picture?.vote ?? null;
+  // Observers and servers with an empty disk send notifications too, but nobody counts them.
+  const isCounted = vote !== null && !votesForNobody(vote) && vote.zxid !== SUSPECT_ZXID;
+  if (picture === null || kind === 'observer' || !isCounted) {
+    const summary = `Server ${sid} is looking for a leader. It does not serve clients until it has one.`;
+    if (saved !== null) return { line: 'last zxid', zxid: saved, summary };
+    return { line: scene === 'logs' ? '' : 'waiting for a leader', summary };
+  }
+  const candidate = Number(vote.leader) === sid ? 'itself' : `server ${vote.leader}`;
+  // Each server counts the votes that it has received itself, so the numbers can differ.
+  const count = tally(picture, voters);
+  return {
+    line: `votes for ${candidate}${count > 1 ? ` · ${count}/${voters.length}` : ''}`,
+    summary: `Server ${sid} is looking for a leader and votes for ${candidate}. It has seen ${count} of ${voters.length} servers vote that way, and a leader needs ${quorumOf(voters)}.`,
+  };
+}
+
+const quorumOf = (voters: readonly number[]): number => Math.floor(voters.length / 2) + 1;
+
+function leaderTexts(server: ServerView, context: StatusContext): Texts {
+  const { sid, applied, epoch } = server;
+  const { scene, picture, voters } = context;
+  if (scene !== 'logs' && !isServing(server, context)) {
+    return {
+      line: 'waiting for followers',
+      summary: `Server ${sid} has won the election. It will serve clients once a quorum has synchronized with it.`,
+    };
+  }
+  const { write } = picture;
+  const isPending =
+    write?.leader === sid &&
+    !write.isCommitted &&
+    epochOf(write.zxid) === epoch &&
+    write.zxid > (applied ?? 0n);
+  const ackCount = voters.filter((voter) => write?.ackedBy.includes(voter)).length;
+  const needed = quorumOf(voters);
+  return {
+    line: withEpoch(server, isPending ? `${Math.min(ackCount, needed)} of ${needed} ACKs` : ''),
+    summary: `Server ${sid} is the leader. It orders all writes, and commits each one once ${needed} of ${voters.length} servers have logged it.`,
+  };
+}
+
+function learnerTexts(server: ServerView, context: StatusContext): Texts {
+  const { sid, state, epoch } = server;
+  const { scene, servers, directionOf } = context;
+  if (scene !== 'logs' && !isServing(server, context)) {
+    return {
+      line: 'syncing with the leader',
+      summary: `Server ${sid} is synchronizing with the leader. It does not serve clients yet.`,
+    };
+  }
+  const leader = servers.find((each) => each.state === 'LEADING' && each.epoch === epoch);
+  const isComparable = leader !== undefined && scene !== 'logs';
+  const isCut = isComparable && directionOf(leader.sid, sid) === 'held';
+  const lag = isComparable ? lagText(server.applied, leader.applied) : '';
+  return {
+    line: withEpoch(server, isCut ? 'cut off' : lag),
+    summary:
+      state === 'OBSERVING'
+        ? `Server ${sid} is an observer. It receives committed writes and serves clients, but does not vote.`
+        : `Server ${sid} is a follower. It answers reads from its own copy of the data and forwards writes to the leader.`,
+  };
+}
+
+function lagText(own: Zxid | null, leaders: Zxid | null): string {
+  if (leaders === null || (own !== null && own >= leaders)) return 'in sync';
+  if (own === null || epochOf(own) !== epochOf(leaders)) return 'behind';
+  return `${(counterOf(leaders) - counterOf(own)).toLocaleString('en')} behind`;
+}

@@ -1,0 +1,103 @@
+/** Converts the commands and clients of a lab run into the faults and client pills of the cluster view. Pure. */
+
+import type { EnsembleCommand } from '../../core/ports/command.ts';
+import { isFault, parseRecordedCommand } from '../../faults/command.ts';
+import { applyFault, initialFaultState } from '../../faults/faultState.ts';
+import type { TimedCommand } from '../../lab/timedCommand.ts';
+import { describeBreak, describeFault } from '../../room/session/faultText.ts';
+import type { ClientMark, ClientMessageMark, ShownFault } from '../cluster/types.ts';
+import type { ClientMessage } from './clients/clientMessageLog.ts';
+import type { ClientView } from './clients/clientViews.ts';
+
+/** The distance between messages that wait at a frozen receiver, as a fraction of the line. */
+const QUEUE_STEP = 0.25;
+
+export interface ParsedCommand {
+  readonly timeMs: number;
+  readonly command: EnsembleCommand;
+}
+
+export const parseCommands = (commands: readonly TimedCommand[]): readonly ParsedCommand[] =>
+  commands.flatMap(({ timeMs, command: line }) => {
+    const command = parseRecordedCommand(line);
+    return command === null ? [] : [{ timeMs, command }];
+  });
+
+export function activeFaults(
+  commands: readonly ParsedCommand[],
+  sids: readonly number[],
+): readonly ShownFault[] {
+  let state = initialFaultState(sids);
+  for (const { command } of commands) if (isFault(command)) state = applyFault(state, command);
+  return state.active.map((fault) => ({ server: fault.server, ...describeFault(fault) }));
+}
+
+/** The links that were reset since `sinceMs`. Servers reconnect at once, so nothing else would show it. */
+export const recentResets = (
+  commands: readonly ParsedCommand[],
+  sinceMs: number,
+): readonly ShownFault[] =>
+  commands.flatMap(({ timeMs, command }) =>
+    command.verb === 'break' && timeMs >= sinceMs
+      ? [{ server: command.between[0], ...describeBreak(command.between[1]) }]
+      : [],
+  );
+
+export function clientMarks(
+  clients: readonly ClientView[],
+  commands: readonly ParsedCommand[],
+  messages: readonly ClientMessage[],
+  nowMs: number,
+): readonly ClientMark[] {
+  return clients.flatMap((client) => {
+    const { name, home, server } = client;
+    if (home === null) return [];
+    const own = messages.filter((message) => message.client === name && message.server === home);
+    return {
+      id: name,
+      label: name,
+      server: home,
+      isConnected: server !== null,
+      ...statusOf(client, commands),
+      messages: messageMarks(own, nowMs),
+    };
+  });
+}
+
+function statusOf(
+  { name, server, pending, last, firedPath, hasLock }: ClientView,
+  commands: readonly ParsedCommand[],
+): Pick<ClientMark, 'status' | 'isFailed'> {
+  const lastOf = (...verbs: readonly EnsembleCommand['verb'][]): string | undefined =>
+    commands.findLast(
+      ({ command }) =>
+        verbs.includes(command.verb) && 'client' in command && command.client === name,
+    )?.command.verb;
+  const ok = (status: string) => ({ status, isFailed: false });
+  const failed = (status: string) => ({ status, isFailed: true });
+  if (lastOf('leave', 'client') === 'leave') return ok('closed');
+  if (lastOf('freezeClient', 'thawClient') === 'freezeClient') return failed('frozen');
+  if (pending === null && last?.outcome.kind === 'unknown') return failed('ConnectionLoss');
+  if (server === null) return failed('disconnected');
+  if (pending !== null) return ok(`${pending.op} ${pending.path}…`);
+  if (hasLock) return ok('has the lock');
+  if (firedPath !== null) return ok('watch fired');
+  if (last?.outcome.kind === 'refused') return ok(last.outcome.error);
+  const isRead = last?.outcome.kind === 'done' && last.request.op === 'read';
+  return ok(isRead && last.outcome.kind === 'done' ? `read “${last.outcome.text ?? ''}”` : '');
+}
+
+/** A message that is overdue waits at the end of the line, behind the earlier ones. There is room for only a few. */
+export function messageMarks(
+  messages: readonly ClientMessage[],
+  nowMs: number,
+): readonly ClientMessageMark[] {
+  const queued = { toServer: 0, toClient: 0 };
+  return messages.flatMap(({ id, words, toServer, isPing, sent, dueMs }) => {
+    const fraction =
+      nowMs < dueMs
+        ? Math.max(0, (nowMs - sent.timeMs) / (dueMs - sent.timeMs))
+        : 1 - QUEUE_STEP * queued[toServer ? 'toServer' : 'toClient']++;
+    return fraction < 0 ? [] : [{ id, label: words, isToServer: toServer, isPing, fraction }];
+  });
+}
