@@ -2,7 +2,7 @@
 <script lang="ts">
   import Dialog from '../design/Dialog.svelte';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
-  import { linkFaults } from './faultMenus.ts';
+  import { linkFaults } from './linkFaults.ts';
   import type { DirectionOf } from './faults.ts';
   import { describeConnections, describeTransport } from './peerLinks.ts';
   import type { FaultControls } from './types.ts';

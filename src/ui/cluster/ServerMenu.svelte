@@ -3,7 +3,7 @@
   import type { ServerView } from '../../events/serverViews.ts';
   import Menu from '../design/Menu.svelte';
   import type { MenuItem } from '../design/menuItems.ts';
-  import { serverMenu } from './faultMenus.ts';
+  import { serverMenu } from './serverFaults.ts';
   import type { FaultControls, ShownFault } from './types.ts';
 
   interface Props {

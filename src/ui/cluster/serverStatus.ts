@@ -134,7 +134,7 @@ function lookingTexts(server: ServerView, { voters, scene }: StatusContext): Tex
   if (picture === null || kind === 'observer' || !isCounted) {
     const summary = `Server ${sid} is looking for a leader. It does not serve clients until it has one.`;
     if (saved !== null) return { line: 'last zxid', zxid: saved, summary };
-    return { line: scene === 'logs' ? '' : 'waiting for a leader', summary };
+    return { line: scene === 'logs' ? '' : 'empty log', summary };
   }
   const candidate = Number(vote.leader) === sid ? 'itself' : `server ${vote.leader}`;
   // Each server counts the votes that it has received itself, so the numbers can differ.
@@ -148,7 +148,7 @@ function lookingTexts(server: ServerView, { voters, scene }: StatusContext): Tex
 const quorumOf = (voters: readonly number[]): number => Math.floor(voters.length / 2) + 1;
 
 function leaderTexts(server: ServerView, context: StatusContext): Texts {
-  const { sid, applied, epoch } = server;
+  const { sid, saved, applied, epoch } = server;
   const { scene, picture, voters } = context;
   if (scene !== 'logs' && !isServing(server, context)) {
     return {
@@ -164,8 +164,11 @@ function leaderTexts(server: ServerView, context: StatusContext): Texts {
     write.zxid > (applied ?? 0n);
   const ackCount = voters.filter((voter) => write?.ackedBy.includes(voter)).length;
   const needed = quorumOf(voters);
+  // Without the events of single writes, only the two zxids show that a write is waiting.
+  const isAhead = scene !== 'logs' && (saved ?? 0n) > (applied ?? 0n) && write?.zxid !== saved;
+  const acks = `${Math.min(ackCount, needed)} of ${needed} ACKs`;
   return {
-    line: withEpoch(server, isPending ? `${Math.min(ackCount, needed)} of ${needed} ACKs` : ''),
+    line: withEpoch(server, isPending ? acks : isAhead ? 'awaiting ACKs' : ''),
     summary: `Server ${sid} is the leader. It orders all writes, and commits each one once ${needed} of ${voters.length} servers have logged it.`,
   };
 }

@@ -1,4 +1,4 @@
-/** The faults that can be injected into a server or a link in its current state. */
+/** The faults that can be injected into a server in its current state. */
 
 import Clock from '@lucide/svelte/icons/clock';
 import Eraser from '@lucide/svelte/icons/eraser';
@@ -13,11 +13,9 @@ import Users from '@lucide/svelte/icons/users';
 import Zap from '@lucide/svelte/icons/zap';
 import type { Fault, ProcessVerb } from '../../core/ports/command.ts';
 import type { MenuAction, MenuItem } from '../design/menuItems.ts';
-import { type DirectionOf, diskFaultOf } from './faults.ts';
+import { diskFaultOf } from './faults.ts';
 import type { ProcessStatus, ShownFault } from './types.ts';
 
-/** Slow enough to stand out from the other links. */
-const SLOW_LINK_MS = 20;
 const CLOCK_JUMP_MS = 3_600_000;
 
 const PROCESS_ITEMS = {
@@ -82,50 +80,4 @@ export function serverMenu(input: ServerMenuInput): readonly MenuItem[] {
     clients.length > 0 && { label: 'Clients', icon: Users, items: clientItems },
   ];
   return items.filter((item) => item !== false);
-}
-
-export interface LinkFaultChoice {
-  readonly label: string;
-  readonly description: string;
-  readonly fault: Fault;
-}
-
-export function linkFaults(
-  a: number,
-  b: number,
-  directionOf: DirectionOf,
-): readonly LinkFaultChoice[] {
-  const directions = [directionOf(a, b), directionOf(b, a)];
-  const way = { from: a, to: b, both: true };
-  const cutOneWay = (from: number, to: number): LinkFaultChoice | false =>
-    directionOf(from, to) !== 'held' && {
-      label: `Cut ${from} → ${to}`,
-      description: `Holds only the messages from server ${from} to server ${to}`,
-      fault: { verb: 'hold', way: { from, to, both: false } },
-    };
-  const choices: readonly (LinkFaultChoice | false)[] = [
-    directions.some((each) => each !== 'open') && {
-      label: 'Heal',
-      description: 'Delivers the queued messages',
-      fault: { verb: 'release', way },
-    },
-    directions.some((each) => each !== 'held') && {
-      label: 'Cut',
-      description: 'Holds all messages until the link is healed',
-      fault: { verb: 'hold', way },
-    },
-    cutOneWay(a, b),
-    cutOneWay(b, a),
-    {
-      label: 'Slow down',
-      description: `Delays each message by ${SLOW_LINK_MS} ms`,
-      fault: { verb: 'slow', way, latencyMs: SLOW_LINK_MS },
-    },
-    {
-      label: 'Reset',
-      description: 'Breaks the connections. The servers can reconnect at once',
-      fault: { verb: 'break', between: [a, b] },
-    },
-  ];
-  return choices.filter((choice) => choice !== false);
 }
