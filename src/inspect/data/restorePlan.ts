@@ -3,6 +3,7 @@
  * startup code to see whether it accepts them. Nothing is written.
  */
 
+import { countWithoutRoot } from '../../core/tree/paths.ts';
 import type { Clock } from '../../core/ports/clock.ts';
 import { EpochFiles } from '../../core/storage/epochFiles.ts';
 import type { StorageResult } from '../../core/storage/storageError.ts';
@@ -19,6 +20,7 @@ import { MemoryDisk } from '../../core/storage/memoryDisk.ts';
 export interface RestoredServerState {
   /** The last transaction. */
   readonly zxid: Zxid;
+  /** Without the root. */
   readonly nodeCount: number;
   readonly sessionCount: number;
   readonly currentEpoch: Epoch;
@@ -146,8 +148,7 @@ function stateOf(
 ): RestoredServerState {
   return {
     zxid,
-    // `nodeCount` includes the root twice, as "" and "/".
-    nodeCount: tree.nodeCount - 1,
+    nodeCount: countWithoutRoot(tree.nodeCount),
     sessionCount: sessionsWithTimeouts.size,
     currentEpoch,
     acceptedEpoch,

@@ -12,6 +12,7 @@ import {
   type PreparedRestore,
   prepareRestore,
 } from '../../../../src/inspect/data/restorePlan.ts';
+import { Inspection } from '../../../../src/inspect/data/inspection.ts';
 import type { Clock } from '../../../../src/core/ports/clock.ts';
 import { type Epoch, epoch, zxidToString } from '../../../../src/core/wire/ids.ts';
 import {
@@ -165,4 +166,13 @@ test('a restore drops the space that Apache ZooKeeper preallocated, but no trans
   const { plan } = await prepare(padded);
   const { plan: whole } = await prepare(files);
   expect(plan.started).toEqual(whole.started);
+});
+
+test('the plan counts znodes as the inspector does, without the root', async () => {
+  const files = namedFiles(cut);
+  const [set] = groupFilesByServer(files);
+  if (set === undefined) throw new Error('no files');
+  const inspection = new Inspection(set);
+  const { plan } = await prepare(files);
+  expect(plan.started?.nodeCount).toBe(inspection.treeAt(inspection.report.lastZxid).nodeCount);
 });
