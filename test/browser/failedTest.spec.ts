@@ -37,10 +37,10 @@ test('a test that times out saves a film of its steps, which the inspector plays
   await page.getByTestId('inspect-files').setInputFiles(film);
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('one of three is a quorum');
   const sentence = page.getByTestId('why-now');
-  await expect(sentence).toContainText(/The test fail/);
+  await expect(sentence).toContainText('The test failed');
   await expect(page.locator('[data-testid=member][data-presence=closed]')).toHaveCount(2);
   await page.getByTestId('previous-decision').click();
-  await expect(sentence).not.toContainText(/The test fail/);
+  await expect(sentence).not.toContainText('The test failed');
 });
 
 test('the film of a failed test contains node data only with filmData', async () => {

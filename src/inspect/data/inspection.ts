@@ -300,5 +300,5 @@ function describeSnapshot(file: LoadedFile): string {
     found.digest !== null && found.digest.zxid > file.zxid
       ? `, written while transactions up to ${zxidToString(found.digest.zxid)} were applied`
       : '';
-  return `${formatCount(countWithoutRoot(found.tree.nodeCount), 'node')} besides the root, ${formatCount(found.sessions.size, 'session')}${fuzzy}`;
+  return `${formatCount(countWithoutRoot(found.tree.nodeCount), 'znode')}, ${formatCount(found.sessions.size, 'session')}${fuzzy}`;
 }

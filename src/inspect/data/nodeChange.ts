@@ -58,9 +58,9 @@ export function changeText(
   }
 }
 
-/** Formats data as quoted text, as `nothing` if it is empty, or as a byte count if it is binary. */
+/** Formats data as quoted text, as `no data` if it is empty, or as a byte count if it is binary. */
 function dataText(data: Uint8Array | null): string {
-  if (data === null || data.length === 0) return 'nothing';
+  if (data === null || data.length === 0) return 'no data';
   const text = decodeUtf8(data);
   if (text.includes(REPLACEMENT_CHARACTER)) return formatCount(data.length, 'byte');
   const line = text.replace(/\s+/g, ' ');

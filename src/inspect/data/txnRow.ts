@@ -81,7 +81,7 @@ function summaryOf(txn: Txn): string {
     case OpCode.createSession:
       return `timeout ${txn.timeOut} ms`;
     case OpCode.closeSession:
-      return `${formatCount(txn.paths2Delete?.length ?? 0, 'ephemeral node')} deleted`;
+      return `${formatCount(txn.paths2Delete?.length ?? 0, 'ephemeral znode')} deleted`;
     case OpCode.error:
       return `refused: ${keeperError(txn.err).message}`;
     case OpCode.multi:

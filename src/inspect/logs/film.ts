@@ -149,7 +149,7 @@ class ServerReplay {
     this.#leader = null;
     this.#ended = null;
     this.#heard.clear();
-    this.#emit(logged('turn', 'Starts.'), atMs, place);
+    this.#emit(logged('turn', 'Started.'), atMs, place);
   }
 
   #eventsOf(event: LogEvent, thread: string): readonly ProbeEvent[] {
@@ -172,9 +172,9 @@ class ServerReplay {
       case 'failure':
         return event.isFatal
           ? [{ topic: 'peer', type: 'stopped', cause: 'told', reason: event.reason }]
-          : [logged('step', `Reports a failure: ${event.reason}.`)];
+          : [logged('step', `Reported a failure: ${event.reason}.`)];
       case 'clientRefused':
-        return [logged('detail', 'Refuses a client, because it is not serving.')];
+        return [logged('detail', 'Refused a client, because it was not serving.')];
       case 'stopped':
         return [{ topic: 'peer', type: 'stopped', cause: 'told', reason: event.reason }];
       case 'state':
@@ -188,14 +188,14 @@ class ServerReplay {
         return [
           logged(
             'detail',
-            `Loses its election connection to server ${event.peer}: ${event.reason}.`,
+            `Lost its election connection to server ${event.peer}: ${event.reason}.`,
           ),
         ];
       case 'sameId':
-        return [logged('step', 'Is contacted by a server with its own id.')];
+        return [logged('step', 'Was contacted by a server with its own id.')];
       case 'unknownPeer':
         return [
-          logged('step', `Ignores server ${event.peer}, which is not in its list of members.`),
+          logged('step', `Ignored server ${event.peer}, which is not in its list of members.`),
         ];
       case 'leaderReached':
       case 'learnerCame':
@@ -210,16 +210,16 @@ class ServerReplay {
         this.#ended = { by: event.type, reason: event.reason };
         return [];
       case 'learnerLate':
-        return [logged('step', 'Gives up on a learner that did not answer within syncLimit.')];
+        return [logged('step', 'Gave up on a learner that did not answer within syncLimit.')];
       case 'learnerLost':
         return [this.#learnerLost(event.reason, thread)];
       case 'flushWasSlow':
-        return [logged('step', `Has waited ${event.tookMs} ms for its disk.`)];
+        return [logged('step', `Waited ${event.tookMs} ms for its disk.`)];
       case 'pauseSeen':
         return [
           logged(
             'turn',
-            `Was paused for ${event.tookMs} ms${event.isCollector ? ': Java collected garbage' : ''}.`,
+            `Was paused for ${event.tookMs} ms${event.isCollector ? ' by garbage collection' : ''}.`,
           ),
         ];
       case 'diskFailed': {
@@ -230,8 +230,8 @@ class ServerReplay {
         return [logged('turn', `Ran out of memory: ${event.message}.`)];
       case 'snapshotTaken':
         return event.tookMs < SLOW_SNAPSHOT_MS
-          ? [logged('detail', `Has written a snapshot in ${event.tookMs} ms.`)]
-          : [logged('step', `Has written a snapshot, which took ${event.tookMs} ms.`)];
+          ? [logged('detail', `Wrote a snapshot in ${event.tookMs} ms.`)]
+          : [logged('step', `Wrote a snapshot, which took ${event.tookMs} ms.`)];
       default:
         return this.#client(event);
     }
@@ -251,7 +251,7 @@ class ServerReplay {
         return [
           logged(
             'detail',
-            `Has heard no new vote. Asks again, and waits up to ${event.waitMs} ms.`,
+            `Heard no new vote, and asked again with a timeout of ${event.waitMs} ms.`,
           ),
         ];
       case 'vote':
@@ -322,7 +322,7 @@ class ServerReplay {
     const vote =
       state === 'LEADING' ? (this.#ownVote ?? leading) : (mostVoted(this.#heard) ?? this.#ownVote);
     if (vote === null || vote === undefined) {
-      return [logged('turn', `Is ${state} now. Its log does not say whom it voted for.`)];
+      return [logged('turn', `Became ${state}. Its log does not say whom it voted for.`)];
     }
     this.#leader = vote.leader;
     const supporters = [...this.#heard]
@@ -349,10 +349,10 @@ class ServerReplay {
   ): readonly ProbeEvent[] {
     switch (event.type) {
       case 'leaderReached':
-        return [logged('detail', `Reaches its leader at ${event.address}.`)];
+        return [logged('detail', `Connected to its leader at ${event.address}.`)];
       case 'learnerCame':
         this.#learners.set(thread, event.learner);
-        return [logged('detail', `Meets server ${event.learner}, which follows.`)];
+        return [logged('detail', `Accepted a connection from server ${event.learner}.`)];
       case 'syncPlanned':
         this.#planned = event.learner;
         return [];
@@ -362,14 +362,14 @@ class ServerReplay {
         return [
           logged(
             'step',
-            `Sends ${to} ${SYNC_DESCRIPTIONS[event.sync]}, up to ${zxidToString(event.zxid)}.`,
+            `Sent ${to} ${SYNC_DESCRIPTIONS[event.sync]}, up to ${zxidToString(event.zxid)}.`,
           ),
         ];
       }
       case 'syncReceived': {
         const { sync, zxid } = event;
         if (this.#leader === null || zxid === null) {
-          return [logged('step', `Gets ${SYNC_DESCRIPTIONS[sync]} from its leader.`)];
+          return [logged('step', `Received ${SYNC_DESCRIPTIONS[sync]} from its leader.`)];
         }
         this.#synced = zxid;
         return [{ topic: 'zab', type: 'synchronizing', leader: this.#leader, sync, zxid }];
@@ -401,7 +401,7 @@ class ServerReplay {
   #learnerLost(reason: string, thread: string): ProbeEvent {
     const learner = thread.startsWith('LearnerHandler-') ? this.#learners.get(thread) : undefined;
     return learner === undefined
-      ? logged('step', `Loses a learner: ${reason}.`)
+      ? logged('step', `Lost a learner: ${reason}.`)
       : { topic: 'zab', type: 'learnerDropped', learner, reason };
   }
 
@@ -428,7 +428,7 @@ class ServerReplay {
         return [
           logged(
             'detail',
-            `Hears from session ${sessionIdToString(sessionId)} on a new connection.`,
+            `Heard from session ${sessionIdToString(sessionId)} on a new connection.`,
           ),
         ];
       }
@@ -446,14 +446,14 @@ class ServerReplay {
         return [
           logged(
             'step',
-            `Refuses a connection${event.client === null ? '' : ` from ${event.client}`}: there are ${event.limit} already.`,
+            `Refused a connection${event.client === null ? '' : ` from ${event.client}`}: the limit is ${event.limit}.`,
           ),
         ];
       case 'tooLarge':
         return [
           logged(
             'step',
-            `Rejects an oversized request of ${event.sizeBytes} bytes${event.client === null ? '' : ` from ${event.client}`}.`,
+            `Rejected an oversized request of ${event.sizeBytes} bytes${event.client === null ? '' : ` from ${event.client}`}.`,
           ),
         ];
     }
@@ -469,7 +469,7 @@ class ServerReplay {
     }
     const host = sidOfSession(sessionId);
     if (host !== this.#self && this.#ensemble.myids.has(Number(host))) return [];
-    return [logged('detail', `Opens session ${sessionIdToString(sessionId)}.`)];
+    return [logged('detail', `Opened session ${sessionIdToString(sessionId)}.`)];
   }
 }
 

@@ -52,6 +52,7 @@
 
   @container (width < 22rem) {
     dl {
+      grid-template-columns: minmax(0, 1fr);
       gap: 0;
     }
 

@@ -29,12 +29,13 @@
     () => endMs,
   );
   const time = new RecordingControls(cluster.playhead, 0, endMs);
-  const faults = records
-    .filter(({ event }) => event.type === 'note' && event.failed)
-    .map(({ timeMs }) => ({ atMs: timeMs, label: 'Test failed' }));
+  const failures = records.flatMap(({ timeMs, event }) =>
+    event.type === 'note' && event.failed ? [{ timeMs, text: event.text }] : [],
+  );
+  const failure = $derived(failures.findLast(({ timeMs }) => timeMs <= cluster.playhead.atMs));
 
   cluster.tell({ sid: sid(0), records, missedCount });
-  time.show(faults.at(-1)?.atMs ?? endMs);
+  time.show(failures.at(-1)?.timeMs ?? endMs);
 </script>
 
 {#snippet events(isActive: boolean)}<EventList {cluster} {isActive} />{/snippet}
@@ -56,10 +57,13 @@
         {#if unreadCount > 0}Skipped {formatCount(unreadCount, 'unreadable line')}.{/if}
       </span>
     </div>
-    <Headline {cluster} />
+    <Headline
+      {cluster}
+      message={failure && { title: 'The test failed.', detail: failure.text, tone: 'danger' }}
+    />
   {/snippet}
   {#snippet diagram()}<ClusterView {cluster} />{/snippet}
-  {#snippet timeline()}<TimelineBar {cluster} {time} {faults} />{/snippet}
+  {#snippet timeline()}<TimelineBar {cluster} {time} />{/snippet}
 </Workspace>
 
 <style>

@@ -126,6 +126,7 @@
     flex: 1 1 18rem;
     gap: var(--space-1);
     align-items: center;
+    padding-inline-end: var(--space-2);
   }
 
   .position {

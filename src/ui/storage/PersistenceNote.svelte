@@ -64,8 +64,6 @@
     display: grid;
     flex: none;
     gap: var(--space-2);
-    max-height: 35%;
-    overflow: auto;
     border-top: 1px solid var(--border);
   }
 </style>

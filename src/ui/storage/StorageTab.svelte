@@ -27,7 +27,7 @@
   );
 </script>
 
-<div class="scroll">
+<div class="grow">
   {#if wasShown}
     {#await import('./StorageView.svelte') then { default: StorageView }}
       <StorageView {server} {status} {members} {isActive} {onhistory} />
@@ -37,3 +37,10 @@
   {/if}
 </div>
 <PersistenceNote startedEmpty={isFirstVisit && isAlone} />
+
+<style>
+  /* Pushes the note to the bottom, and lets the panel scroll when the list is long. */
+  .grow {
+    flex: 1 0 auto;
+  }
+</style>

@@ -83,10 +83,10 @@
 
 <div data-testid="storage-view">
   <div class="toolbar">
-    <h2 class="grow">Server {status.sid}’s disk</h2>
+    <h2 class="grow">Files</h2>
     <button onclick={onhistory} data-testid="open-history"><History />History</button>
     <button disabled={isBusy} onclick={() => void storage.download()} data-testid="download-zip">
-      <Download /><span class="optional">Download</span>
+      <Download />Download
     </button>
     <Menu label="More storage actions" {items} testid="storage-menu" />
   </div>
@@ -199,12 +199,5 @@
     text-align: end;
     white-space: nowrap;
     font-variant-numeric: tabular-nums;
-  }
-
-  @container (width < 24rem) {
-    .optional {
-      position: absolute;
-      clip-path: inset(50%);
-    }
   }
 </style>
