@@ -1,15 +1,13 @@
 <!-- Explains a server at the shown moment: a plain summary first, then its numbers and how it got there. -->
 <script lang="ts">
   import { type Snippet, untrack } from 'svelte';
-  import { explainServerState } from '../../events/explainServerState.ts';
-  import { lowercaseFirstLetter } from '../../events/sentence.ts';
+  import { explainServerState, type StateAnswer } from '../../events/explainServerState.ts';
   import type { ServerView } from '../../events/serverViews.ts';
   import Dialog from '../design/Dialog.svelte';
   import RoleBadge from '../design/RoleBadge.svelte';
   import Zxid from '../design/Zxid.svelte';
   import Evidence from '../explain/Evidence.svelte';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
-  import { nameOf } from '../state/names.ts';
   import { isPresent } from './peerLinks.ts';
   import type { ServerStatus } from './serverStatus.ts';
 
@@ -29,10 +27,8 @@
   const sid = $derived(server.sid);
   const summary = $derived(status.summary);
   const isRunning = $derived(status.isRunning);
-  // They change only with the summary, not while the user is reading. For a stopped server they would be outdated.
-  const answers = $derived(
-    isRunning && summary !== '' ? untrack(() => explainServerState(cluster.explanations, sid)) : [],
-  );
+  // They change only with the summary, not while the user is reading.
+  const answers = $derived(summary === '' ? [] : untrack(currentAnswers));
   const peers = $derived(
     cluster.servers.filter(
       (peer) =>
@@ -41,6 +37,13 @@
         (peer.kind === 'participant' || server.kind === 'participant'),
     ),
   );
+
+  /** A process can die without an event, so only its departure is certain to hold for a server that is not running. */
+  function currentAnswers(): readonly StateAnswer[] {
+    return explainServerState(cluster.explanations, sid).filter(
+      ({ why }) => isRunning || ['presence', 'stopped'].includes(why.record.event.type),
+    );
+  }
 </script>
 
 <Dialog title="Server {sid}" {onclose} {footer} testid="why-server">
@@ -77,7 +80,7 @@
     <details name="why-server">
       <summary>{question}</summary>
       <div class="stack">
-        <p>{nameOf(why)} {lowercaseFirstLetter(why.sentence)}</p>
+        <p>{why.sentence}</p>
         <Evidence reason={why} />
       </div>
     </details>
