@@ -15,6 +15,13 @@ async function findViolations(page: Page, part = 'body'): Promise<string[]> {
   return violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`);
 }
 
+async function checkAndCloseDialog(page: Page, name: string): Promise<void> {
+  await expect(page.getByRole('dialog').locator(':focus')).toBeAttached();
+  expect(await findViolations(page, '[role=dialog]'), name).toEqual([]);
+  await page.keyboard.press('Escape');
+  await expect(page.getByRole('dialog')).toHaveCount(0);
+}
+
 test('the tree, its dialogs and a used console have no accessibility violations', async ({
   context,
   appUrl,
@@ -33,15 +40,15 @@ test('the tree, its dialogs and a used console have no accessibility violations'
   await expect(page.getByTestId('console-output')).toContainText('4lw');
   expect(await findViolations(page)).toEqual([]);
 
-  for (const opener of ['Create a node', 'Access list', 'Import', 'Delete', 'Invite']) {
-    // A page that is delayed long enough gets a new session, and starts at the root again.
-    await page.getByRole('treeitem', { name: 'app' }).click();
-    await expect(page.getByTestId('data')).toHaveValue('data');
+  for (const opener of ['Create a node', 'Edit ACL', 'Delete', 'Invite']) {
     await page.getByRole('button', { name: opener, exact: true }).click();
-    await expect(page.getByRole('dialog')).toBeVisible();
-    expect(await findViolations(page, 'dialog[open]'), opener).toEqual([]);
-    await page.keyboard.press('Escape');
-    await expect(page.getByRole('dialog')).toHaveCount(0);
+    await checkAndCloseDialog(page, opener);
+  }
+  for (const item of ['Import', 'Compare on all servers', 'Deleted ephemeral znodes']) {
+    await page.getByTestId('data-menu').click();
+    await page.getByRole('menuitem', { name: item }).click();
+    await checkAndCloseDialog(page, item);
+    await expect(page.getByTestId('data-menu')).toBeFocused();
   }
 });
 
@@ -50,7 +57,7 @@ test('a room without a quorum, a stopped server, the front page and the inspecto
   appUrl,
 }) => {
   const page = await openTab(context, appUrl + newLink(3));
-  await expect(page.getByTestId('standing')).toContainText('No quorum.');
+  await expect(page.getByTestId('standing')).toHaveAttribute('data-standing', 'lostQuorum');
   expect(await findViolations(page)).toEqual([]);
 
   await page.evaluate(() => globalThis.tabkeeper?.stop());
@@ -71,12 +78,8 @@ test('a room without a quorum, a stopped server, the front page and the inspecto
 
 /** Chromium's two messages: the site has used its quota, or the whole disk is full. */
 const FULL = [
-  ['a share of the disk that is used up', 'QuotaExceededError', ''],
-  [
-    'a disk that is full',
-    'UnknownError',
-    'IO error: 000003.log: FILE_ERROR_NO_SPACE (3::Append::8)',
-  ],
+  ['an exhausted storage quota', 'QuotaExceededError', ''],
+  ['a full disk', 'UnknownError', 'IO error: 000003.log: FILE_ERROR_NO_SPACE (3::Append::8)'],
 ] as const;
 
 for (const [what, name, message] of FULL) {
@@ -89,9 +92,9 @@ for (const [what, name, message] of FULL) {
     const [page] = pages as [Page];
     await page.bringToFront();
     await write(page, '/kept', 'yes');
-    const told = (word: string): Promise<void> =>
+    const setDisk = (word: string): Promise<void> =>
       page.evaluate((text) => new BroadcastChannel('disk').postMessage(text), word);
-    await told('full');
+    await setDisk('full');
     await page.evaluate(() => {
       // This request gets no reply, because the server stops first.
       globalThis.tabkeeper?.client.create('/lost').catch(() => undefined);
@@ -101,9 +104,9 @@ for (const [what, name, message] of FULL) {
     await expect(standing).toContainText('The browser has no room left for this server');
     await expect(page.getByTestId('my-state')).toHaveText(/Stopped/);
     expect(await findViolations(page)).toEqual([]);
-    await told('free');
+    await setDisk('free');
     await page.getByRole('button', { name: 'Start it again' }).click();
-    await expect(page.getByTestId('my-state')).toHaveText(/Leading/);
+    await expect(page.getByTestId('my-state')).toHaveText(/Leader/);
     await expect.poll(() => read(page, '/kept')).toBe('yes');
   });
 }
@@ -134,7 +137,7 @@ function installFullDisk([name, message]: readonly [string, string]): void {
   };
 }
 
-test('a user creates, finds, changes and deletes a node using only the keyboard', async ({
+test('a user creates, finds, changes and deletes a znode using only the keyboard', async ({
   context,
   appUrl,
 }) => {
@@ -143,7 +146,7 @@ test('a user creates, finds, changes and deletes a node using only the keyboard'
   await page.bringToFront();
   await page.getByRole('button', { name: 'Create a node' }).focus();
   await page.keyboard.press('Enter');
-  await page.getByTestId('create-path').focus();
+  await expect(page.getByTestId('create-path')).toBeFocused();
   await page.keyboard.press('ControlOrMeta+a');
   await page.keyboard.type('/keys');
   await page.keyboard.press('Enter');
@@ -157,12 +160,14 @@ test('a user creates, finds, changes and deletes a node using only the keyboard'
 
   await page.getByTestId('data').focus();
   await page.keyboard.type('typed');
+  await expect(page.getByTestId('save')).toBeEnabled();
   await page.getByTestId('save').focus();
   await page.keyboard.press('Enter');
   await expect.poll(() => read(page, '/keys')).toBe('typed');
 
   await page.getByTestId('delete').focus();
   await page.keyboard.press('Enter');
+  await expect(page.getByTestId('delete-confirm')).toBeEnabled();
   await page.getByTestId('delete-confirm').focus();
   await page.keyboard.press('Enter');
   await expect(page.getByRole('treeitem', { name: 'keys' })).toHaveCount(0);
@@ -179,7 +184,8 @@ test('the list of reasons is a single Tab stop, and the arrow keys move through 
   const sentences = page.getByTestId('reason').locator('summary');
   const focused = sentences.and(page.locator(':focus'));
 
-  await page.getByTestId('whose').focus();
+  await page.getByTestId('tab-events').click();
+  await page.getByRole('tabpanel', { name: 'Events' }).locator('.toolbar button').last().focus();
   await page.keyboard.press('Tab');
   await expect(focused).toHaveCount(1);
   await page.keyboard.press('End');
@@ -198,7 +204,7 @@ test('the page fits the width of a phone, a laptop and a projector', async ({
   appUrl,
 }) => {
   const page = await openTab(context, appUrl + newLink(3));
-  await expect(page.getByTestId('standing')).toContainText('No quorum.');
+  await expect(page.getByTestId('standing')).toHaveAttribute('data-standing', 'lostQuorum');
   await expect(page.getByTestId('console-line')).toBeVisible();
   for (const [width, height, projector] of [
     [390, 844, false],
@@ -206,12 +212,15 @@ test('the page fits the width of a phone, a laptop and a projector', async ({
     [1920, 1080, true],
   ] as const) {
     await page.setViewportSize({ width, height });
-    if (projector) await page.getByRole('button', { name: 'Projector' }).click();
-    const beyond = () =>
+    if (projector) {
+      await page.getByTestId('settings').click();
+      await page.getByRole('menuitemcheckbox', { name: 'Projector mode' }).click();
+    }
+    const overflow = () =>
       page.evaluate(
         () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
       );
-    await expect.poll(beyond).toBe(0);
+    await expect.poll(overflow).toBe(0);
   }
 });
 
@@ -223,7 +232,7 @@ test('the page names the browser features that are missing to run a server', asy
     Object.defineProperty(globalThis, 'indexedDB', { value: undefined });
   });
   const page = await openTab(context, appUrl + newLink(3));
-  await expect(page.getByTestId('unsupported')).toContainText('It has no IndexedDB.');
+  await expect(page.getByTestId('unsupported')).toContainText('IndexedDB');
   expect(await findViolations(page)).toEqual([]);
-  await expect(page.getByRole('link', { name: 'The inspector' })).toBeVisible();
+  await expect(page.getByRole('main').getByRole('link', { name: 'Inspect' })).toBeVisible();
 });

@@ -150,7 +150,7 @@
 
 <!-- A click on the empty part of the terminal focuses the prompt, which the keyboard reaches anyway. -->
 <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
-<div class="terminal" onclick={focusPrompt}>
+<div class="terminal always-dark" onclick={focusPrompt}>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex, a11y_no_noninteractive_element_interactions (it scrolls, and Ctrl+C works here too) -->
   <div
     bind:this={log}
@@ -224,7 +224,6 @@
 </div>
 
 <style>
-  /* Dark in both themes, like a terminal. */
   .terminal {
     display: flex;
     flex: 1;
@@ -233,7 +232,6 @@
     background: var(--bg);
     color: var(--text);
     font-size: var(--text-sm);
-    color-scheme: dark;
   }
 
   .scroll {

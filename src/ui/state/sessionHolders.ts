@@ -120,8 +120,8 @@ export function serverText(sid: bigint, members: readonly Member[]): string {
 }
 
 export function holderText(holder: Holder | null, members: readonly Member[]): string {
-  if (holder === null) return 'its server is unknown';
-  if (holder.kind === 'ended') return 'it has ended';
+  if (holder === null) return 'unknown';
+  if (holder.kind === 'ended') return 'ended';
   const server = serverText(holder.sid, members);
   return holder.kind === 'held' ? `connected to ${server}` : `last connected to ${server}`;
 }

@@ -1,5 +1,6 @@
 <!-- The notices below the data tree: an error, a long task's progress, a deleted znode, or an offer to undo. -->
 <script lang="ts">
+  import { untrack } from 'svelte';
   import { parentPath } from '../../core/tree/paths.ts';
   import Notice from '../design/Notice.svelte';
   import type { WorkState } from '../scheduling/work.svelte.ts';
@@ -24,6 +25,9 @@
 
   /** It remains in the menu. */
   let dismissedUndo: Undo | null = $state.raw(null);
+
+  /** The offer also ends when the user moves on to another znode. */
+  const offeredAt = $derived(tree.undo && untrack(() => tree.selectedPath));
 
   const deleted = $derived(tree.znode?.isDeleted === true ? tree.znode : null);
   const ending = $derived(
@@ -54,7 +58,7 @@
       {/snippet}
     </Notice>
   {/if}
-  {#if tree.undo !== null && tree.undo !== dismissedUndo}
+  {#if tree.undo !== null && tree.undo !== dismissedUndo && tree.selectedPath === offeredAt}
     <Notice ondismiss={() => (dismissedUndo = tree.undo)} data-testid="undo">
       {tree.undo.description}
       {#snippet actions()}

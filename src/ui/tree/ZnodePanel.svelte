@@ -56,11 +56,16 @@
     return () => (isCurrent = false);
   });
 
+  // A newly selected znode starts with its path in view.
+  $effect(() => {
+    if (path !== '') pane.scrollTop = 0;
+  });
+
   async function toggleDetails(): Promise<void> {
     isExpanded = !isExpanded;
     await tick();
+    pane.scrollTop = 0;
     if (isExpanded) details.scrollIntoView({ block: 'nearest' });
-    else pane.scrollTop = 0;
   }
 </script>
 
@@ -145,15 +150,18 @@
   }
 
   .isExpanded {
+    --editor-height: 9.25rem;
+
+    flex: 0 1 auto;
     height: auto;
-    max-height: calc(100% - 9rem);
+    min-height: 13.25rem;
   }
 
   @container data (height < 27rem) {
     section,
     .isExpanded {
+      flex: none;
       height: auto;
-      max-height: none;
     }
   }
 

@@ -44,6 +44,7 @@ export class LiveTree {
   readonly #listWatches: ChildListWatches;
   #isWatching = false;
   #isUpdateScheduled = false;
+  #lastUpdateMs = -Infinity;
 
   constructor(client: ZooKeeper, known: KnownTree, listener: LiveTreeListener) {
     this.#client = client;
@@ -165,16 +166,17 @@ export class LiveTree {
   #scheduleUpdate(): void {
     if (this.#isUpdateScheduled) return;
     this.#isUpdateScheduled = true;
-    setTimeout(
-      () => frameBudget.draw(() => void this.#update()),
-      BEATS_PER_UPDATE * frameBudget.allowance.beatMs,
-    );
+    // A single write shows with the next beat, together with its message and its log cells.
+    const dueMs = this.#lastUpdateMs + BEATS_PER_UPDATE * frameBudget.allowance.beatMs;
+    const delayMs = Math.max(0, dueMs - performance.now());
+    setTimeout(() => frameBudget.draw(() => void this.#update()), delayMs);
   }
 
   async #update(): Promise<void> {
     // Changes can only be applied to sorted lists.
     if (this.#sorts.isBusy) await this.#sorts.waitForAll();
     this.#isUpdateScheduled = false;
+    this.#lastUpdateMs = performance.now();
     const { paths, parents, selected } = this.#changes.take();
     this.flash(paths);
     for (const [parent, changes] of parents) {

@@ -11,18 +11,11 @@
     tree: ShownTree;
     /** The tree's name for screen readers. */
     label?: string;
-    labelledby?: string;
     highlightedPaths?: readonly string[] | undefined;
     testid?: string;
   }
 
-  const {
-    tree,
-    label = 'Znodes',
-    labelledby,
-    highlightedPaths = [],
-    testid = 'tree',
-  }: Props = $props();
+  const { tree, label = 'Znodes', highlightedPaths = [], testid = 'tree' }: Props = $props();
   const uid = $props.id();
 
   const ROW_HEIGHT_REM = 1.875;
@@ -63,7 +56,6 @@
     if (rows.length === 0) return;
     settleTimer ??= setTimeout(() => {
       settleTimer = undefined;
-      tree.look?.(rows.filter(({ expanded }) => !expanded).map(({ path }) => path));
       tree.setVisibleRows?.(rows);
     }, SETTLE_MS);
   });
@@ -126,7 +118,6 @@
   role="tree"
   tabindex="0"
   aria-label={label}
-  aria-labelledby={labelledby}
   aria-activedescendant={rows.some(({ path }) => path === tree.selectedPath)
     ? `${uid}-${selectedIndex}`
     : undefined}

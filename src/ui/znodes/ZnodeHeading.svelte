@@ -13,7 +13,7 @@
 </script>
 
 <div>
-  <h2 class="mono grow" translate="no" data-testid={testid}>{path}</h2>
+  <h2 class="mono" translate="no" data-testid={testid}>{path}</h2>
   {#if stat !== undefined}
     <span class="muted small">version {stat.version} · {sizeText(stat.dataLength)}</span>
   {/if}
@@ -22,11 +22,13 @@
 <style>
   div {
     display: flex;
-    gap: var(--space-3);
+    flex-wrap: wrap;
+    column-gap: var(--space-3);
     align-items: baseline;
   }
 
   h2 {
+    flex: auto;
     font-size: var(--text-md);
     overflow-wrap: anywhere;
   }

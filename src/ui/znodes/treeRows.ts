@@ -36,8 +36,6 @@ export interface ShownTree {
   /** Znodes that have just changed. Their rows flash. */
   readonly changed: ReadonlySet<string>;
   markOf?(path: string): RowMark | null;
-  /** Called with the closed znodes that are visible, so that the tree can read which of them have children. */
-  look?(paths: readonly string[]): void;
   summaryOf?(path: string): RowSummary | null;
   /** Called once scrolling has settled, so that the tree reads only what is rendered. */
   setVisibleRows?(rows: readonly TreeRow[]): void;
