@@ -1,80 +1,103 @@
-/** Short labels for the message sequence, such as `saved 2·6`. Pure. */
+/** The texts of the message sequence: each message's real name, and one plain sentence about what it means. Pure. */
 
-import type { ProbeRecord } from '../core/ports/probe.ts';
-import type { Membership } from './membership.ts';
-import { epochOf } from '../core/wire/ids.ts';
-import { PacketType } from '../core/wire/quorumPackets.ts';
-import { isMessage, type MessageEvent, messageName } from './messages.ts';
-import type { MessageRow } from './rows.ts';
+import type { PacketEvent, ProbeRecord } from '../core/ports/probe.ts';
+import { counterOf, epochOf } from '../core/wire/ids.ts';
+import { PacketType, packetTypeName } from '../core/wire/quorumPackets.ts';
+import { isMessage, type MessageEvent } from './messages.ts';
 import { narrate } from './narrator.ts';
-import { formatCandidate, makeSentence, type Sentence } from './sentence.ts';
-import { withShortZxids, zxidText } from './zxidText.ts';
+import { requestText } from './requestFacts.ts';
+import type { MessageRow } from './rows.ts';
+import { formatCandidate, makeSentence, type Sentence, votesForNobody } from './sentence.ts';
+import { zxidText } from './zxidText.ts';
 
+export function findMessageEvent({ sent, received }: MessageRow): MessageEvent | null {
+  const event = (sent ?? received)?.event;
+  return event !== undefined && isMessage(event) ? event : null;
+}
+
+/** `PROPOSAL 0x100000006`, `REQUEST create /app` or `Vote for 3`. */
 export function formatMessageLabel(row: MessageRow): string {
-  const event = (row.sent ?? row.received)?.event;
-  return event !== undefined && isMessage(event) ? wordsOf(event) : row.kind;
-}
-
-/** The sentence for a mark on a server's lane. */
-export function describeMarkRow(
-  record: ProbeRecord,
-  membership: Membership | null = null,
-): Sentence | null {
-  const { event } = record;
-  if (event.topic !== 'txn') {
-    const sentence = narrate(record);
-    return sentence === null ? null : { ...sentence, text: withShortZxids(sentence.text) };
-  }
-  if (event.type === 'flushed')
-    return makeSentence('detail', `Has saved ${zxidText(event.zxid)} itself.`, 'Leader');
-  if (event.type !== 'committed') return null;
-  const count = `${event.supporters.length}${membership === null ? '' : ` of ${membership.voterCount}`}`;
-  return makeSentence(
-    'step',
-    `${zxidText(event.zxid)} is saved by ${count}: that is enough.`,
-    'Leader',
-  );
-}
-
-function wordsOf(event: MessageEvent): string {
+  const event = findMessageEvent(row);
+  if (event === null) return row.kind;
   if (event.topic === 'election') {
-    const leader = formatCandidate(event.vote);
-    if (event.state === 'LOOKING') return `vote for ${leader}`;
-    return event.state === 'LEADING' ? 'I lead' : `${leader} leads`;
+    const candidate = formatCandidate(event.vote);
+    return event.state === 'LOOKING' ? `Vote for ${candidate}` : `Leader is ${candidate}`;
   }
-  const { packetType, zxid } = event;
+  const name = packetTypeName(event.packetType);
+  if (event.packetType === PacketType.REQUEST && event.data !== null) {
+    return `${name} ${requestText(event.data)}`.trimEnd();
+  }
+  const hasTxn = event.zxid > 0n && counterOf(event.zxid) > 0n && row.kind !== 'ping';
+  return hasTxn ? `${name} ${zxidText(event.zxid)}` : name;
+}
+
+/** What the message means, for someone who does not know the protocol. */
+export function explainMessage(row: MessageRow): string {
+  const event = findMessageEvent(row);
+  const { from, to } = row;
+  if (event === null) return `Server ${from} sends a message to server ${to}.`;
+  if (event.topic === 'packet') return explainPacket(event, from, to);
+  if (votesForNobody(event.vote)) return `Server ${from} asks server ${to} who the leader is.`;
+  return event.state === 'LOOKING'
+    ? `Server ${from} tells server ${to} that it votes for server ${event.vote.leader}.`
+    : `Server ${from} tells server ${to} that server ${event.vote.leader} has already been elected.`;
+}
+
+function explainPacket({ packetType, zxid }: PacketEvent, from: number, to: number): string {
+  const txn = zxidText(zxid);
   switch (packetType) {
     case PacketType.REQUEST:
-      return 'please decide this';
-    case PacketType.REVALIDATE:
-      return 'does this session still live?';
+      return `Server ${from} forwards a client’s request to server ${to}, because only the leader puts requests in order.`;
     case PacketType.PROPOSAL:
-      return `save ${zxidText(zxid)}`;
+      return `Server ${from} asks server ${to} to write transaction ${txn} to its log.`;
     case PacketType.ACK:
-      return (zxid & 0xffffffffn) === 0n ? 'I have your history' : `saved ${zxidText(zxid)}`;
+      return counterOf(zxid) === 0n
+        ? `Server ${from} confirms that it has the leader’s history.`
+        : `Server ${from} confirms that transaction ${txn} is on its disk.`;
     case PacketType.COMMIT:
+      return `Server ${from} tells server ${to} that transaction ${txn} is committed and can be applied.`;
     case PacketType.INFORM:
-      return `${zxidText(zxid)} is committed`;
+      return `Server ${from} sends the committed transaction ${txn} to observer ${to}.`;
+    case PacketType.COMMITANDACTIVATE:
+    case PacketType.INFORMANDACTIVATE:
+      return `Server ${from} tells server ${to} that the new configuration in ${txn} is committed and takes effect.`;
     case PacketType.PING:
-      return 'still there?';
+      return `Server ${from} sends server ${to} a heartbeat. A follower’s heartbeat also lists its active sessions.`;
+    case PacketType.REVALIDATE:
+      return `Servers ${from} and ${to} check whether a reconnecting client’s session is still valid.`;
+    case PacketType.SYNC:
+      return `Server ${from} answers a client’s sync: server ${to} has now been sent all earlier commits.`;
     case PacketType.FOLLOWERINFO:
+      return `Server ${from} asks to follow server ${to}. The last epoch that it accepted is ${epochOf(zxid)}.`;
     case PacketType.OBSERVERINFO:
-      return `my last epoch was ${epochOf(zxid)}`;
+      return `Server ${from} asks to observe server ${to}. The last epoch that it accepted is ${epochOf(zxid)}.`;
     case PacketType.LEADERINFO:
-      return `now epoch ${epochOf(zxid)}`;
+      return `Server ${from} tells server ${to} that its epoch is ${epochOf(zxid)}.`;
     case PacketType.ACKEPOCH:
-      return `agreed, I am at ${zxidText(zxid)}`;
+      return `Server ${from} accepts the epoch and reports its last zxid, ${txn}.`;
     case PacketType.DIFF:
-      return `here is what you lack, up to ${zxidText(zxid)}`;
+      return `Server ${from} will send server ${to} any transactions that it lacks, up to ${txn}.`;
     case PacketType.TRUNC:
-      return `cut your log back to ${zxidText(zxid)}`;
+      return `Server ${from} tells server ${to} to drop every transaction after ${txn}.`;
     case PacketType.SNAP:
-      return `here is the whole tree, up to ${zxidText(zxid)}`;
+      return `Server ${from} sends server ${to} a snapshot of the whole data tree as of ${txn}.`;
     case PacketType.NEWLEADER:
-      return 'that is my history';
+      return `Server ${from} has sent its whole history and asks server ${to} to confirm it.`;
     case PacketType.UPTODATE:
-      return 'you are up to date';
+      return `Server ${from} tells server ${to} that it is in sync and can serve clients.`;
     default:
-      return messageName(event);
+      return `Server ${from} sends server ${to} a packet of an unknown type.`;
   }
+}
+
+/** The sentence for an event on a server's lane. */
+export function describeMarkRow(record: ProbeRecord): Sentence | null {
+  const { event, sid } = record;
+  if (event.topic !== 'txn') return narrate(record);
+  const txn = zxidText(event.zxid);
+  if (event.type === 'flushed') {
+    return makeSentence('detail', `Server ${sid} wrote ${txn} to its own log.`, 'Leader');
+  }
+  if (event.type !== 'committed') return null;
+  return makeSentence('step', `A quorum has ${txn}, so server ${sid} committed it.`, 'Leader');
 }

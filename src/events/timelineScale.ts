@@ -26,16 +26,20 @@ export class TimelineScale {
   /** The position of each time, from 0 to 1. */
   readonly #positions: readonly number[];
 
-  /** `times` must be in ascending order. The scale runs from the first time to the last. */
-  constructor(times: readonly number[]) {
+  /**
+   * `times` must be in ascending order. The scale runs from the first time to the last. `weightAt` stretches
+   * or shrinks the part that starts at a time.
+   */
+  constructor(times: readonly number[], weightAt: (timeMs: number) => number = () => 1) {
     this.#times = downsample(times);
     const positions = [0];
     for (let at = 1; at < this.#times.length; at++) {
       const quietMs = (this.#times[at] ?? 0) - (this.#times[at - 1] ?? 0);
-      positions.push((positions[at - 1] ?? 0) + Math.log2(1 + quietMs / MIN_DISTANCE_MS));
+      const length = weightAt(this.#times[at - 1] ?? 0) * Math.log2(1 + quietMs / MIN_DISTANCE_MS);
+      positions.push((positions[at - 1] ?? 0) + length);
     }
-    const length = positions.at(-1) ?? 0;
-    this.#positions = positions.map((position) => (length === 0 ? 0 : position / length));
+    const total = positions.at(-1) ?? 0;
+    this.#positions = positions.map((position) => (total === 0 ? 0 : position / total));
   }
 
   /** Returns the position of a time on the bar, from 0 at the left end to 1 at the right. */

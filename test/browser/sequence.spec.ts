@@ -13,9 +13,10 @@ const MESSAGE_COUNT = 100_000;
 /** 30 frames a second, which leaves room for other load on the machine. */
 const SMOOTH_FRAME_MS = 34;
 
-async function savedBy(page: Page, button: string): Promise<string> {
+async function savedBy(page: Page, item: string): Promise<string> {
   const saving = page.waitForEvent('download');
-  await page.getByRole('button', { name: button }).click();
+  await page.getByRole('button', { name: 'Save messages' }).click();
+  await page.getByRole('menuitem', { name: item }).click();
   return readFile(await (await saving).path(), 'utf8');
 }
 
@@ -57,13 +58,13 @@ test('the sequence shows an election and the start of a new leader, explains eve
   appUrl,
 }) => {
   const { leader, page, other } = await openAtFollower(context, appUrl);
-  await page.getByRole('button', { name: 'Sequence' }).click();
+  await page.getByTestId('tab-messages').click();
   await expect(page.getByLabel('Every message')).toBeChecked();
   // A tab that joins later sees how the current leader started.
   await expect(async () => {
     const { sid, leader: led } = await status(page);
-    const told = linesOf(await savedBy(page, 'Save as JSON lines'));
-    const packets = sentTo(told, led ?? 0, sid).slice(0, 4);
+    const saved = linesOf(await savedBy(page, 'Save as JSON Lines'));
+    const packets = sentTo(saved, led ?? 0, sid).slice(0, 4);
     expect(packets.map((type) => (type === SNAP ? DIFF : type))).toEqual(FROM_LEADER);
   }).toPass();
   const former = await leaderLeaves(leader, [page, other]);
@@ -73,7 +74,7 @@ test('the sequence shows an election and the start of a new leader, explains eve
 
   let lines: Line[] = [];
   await expect(async () => {
-    lines = linesOf(await savedBy(page, 'Save as JSON lines'));
+    lines = linesOf(await savedBy(page, 'Save as JSON Lines'));
     const fromFollower = sentTo(lines, follower, next ?? 0);
     const fromLeader = sentTo(lines, next ?? 0, follower);
     expect(fromFollower.slice(0, 3)).toEqual(FROM_FOLLOWER);
@@ -91,7 +92,7 @@ test('the sequence shows an election and the start of a new leader, explains eve
     'ACKEPOCH',
     'NEWLEADER',
     'UPTODATE',
-    `vote for ${next}`,
+    `Vote for ${next}`,
   ]) {
     expect(svg).toContain(word);
   }
@@ -102,7 +103,7 @@ test('the sequence shows an election and the start of a new leader, explains eve
   const detail = await chooseMessage(page, 'PROPOSAL');
   await expect(detail.getByRole('row', { name: /type PROPOSAL/ })).toContainText('00 00 00 02');
   await expect(detail.getByRole('row', { name: /path/ })).toContainText('/written');
-  await expect(rows.getByRole('option')).toContainText('from server');
+  await expect(rows.getByRole('option', { selected: true })).toContainText('from server');
   const { violations } = await new AxeBuilder({ page })
     .include('[data-testid="sequence"]')
     .analyze();
@@ -113,10 +114,7 @@ test('the sequence shows an election and the start of a new leader, explains eve
   await expect(page.getByTestId('sequence-count')).toHaveText(/^0 of /);
   await page.getByTestId('sequence-session').fill('');
   await page.getByTestId('sequence-path').fill('');
-  await page.getByLabel('to scale').check();
-  const box = await rows.boundingBox();
-  if (box === null) throw new Error('the sequence view is missing');
-  await rows.click({ position: { x: box.width / 2, y: box.height - 20 } });
+  await expect(rows.getByRole('option').first()).toBeVisible();
 });
 
 test('a user finds a write by its znode, session, message types and servers, and clicks its arrow', async ({
@@ -125,7 +123,7 @@ test('a user finds a write by its znode, session, message types and servers, and
 }) => {
   const { page, leader } = await openAtFollower(context, appUrl);
   const [{ sid }, { sid: leaderSid }] = [await status(page), await status(leader)];
-  await page.getByRole('button', { name: 'Sequence' }).click();
+  await page.getByTestId('tab-messages').click();
   await expect(page.getByTestId('sequence-rows')).toBeVisible();
   await write(page, '/found', 'x');
   const session = await page.evaluate(
@@ -139,23 +137,27 @@ test('a user finds a write by its znode, session, message types and servers, and
   await page.getByTestId('sequence-session').fill(session);
   await expect.poll(shown).toBeGreaterThanOrEqual(4);
 
-  const kinds = page.getByRole('group', { name: 'Kinds' });
-  for (const kind of ['vote', 'sync', 'proposal', 'ack', 'commit', 'what happens in a server']) {
+  const moreFilters = page.getByRole('button', { name: 'More filters' });
+  await moreFilters.click();
+  const kinds = page.getByRole('group', { name: 'Show' });
+  for (const kind of ['Votes', 'Leader sync', 'Proposals', 'ACKs', 'Commits', 'Server events']) {
     await kinds.getByRole('checkbox', { name: kind }).uncheck();
   }
   await expect.poll(shown).toBe(1);
-  const rows = page.getByTestId('sequence-rows');
-  const box = await rows.boundingBox();
-  if (box === null) throw new Error('the sequence view is missing');
-  await rows.click({ position: { x: box.width / 2, y: 20 } });
+  await page.keyboard.press('Escape');
+  await page.getByTestId('sequence-rows').getByRole('option').click();
   const detail = page.getByTestId('message-detail');
-  await expect(detail).toContainText(`REQUEST create /found, server ${sid} to server ${leaderSid}`);
+  await expect(detail).toContainText('REQUEST create /found');
+  await expect(detail).toContainText(
+    `Server ${sid} forwards a client’s request to server ${leaderSid}`,
+  );
   await expect(detail.getByRole('row', { name: /session/ })).toContainText(session);
   await expect(detail.getByRole('row', { name: /operation/ })).toContainText('create');
 
+  await moreFilters.click();
   const servers = page.getByRole('group', { name: 'Servers' });
   await servers.getByRole('checkbox', { name: String(leaderSid) }).uncheck();
-  await expect(rows).toContainText('Nothing that is kept passes these filters.');
+  await expect(page.getByTestId('sequence')).toContainText('No messages match');
 });
 
 test('the sequence scrolls smoothly with 100,000 messages', async ({
@@ -165,10 +167,8 @@ test('the sequence scrolls smoothly with 100,000 messages', async ({
   await page.goto(pagesUrl);
   await page.waitForFunction(() => 'showSequence' in globalThis);
   const tookMs = await page.evaluate((count) => globalThis.showSequence(count), MESSAGE_COUNT);
-  await expect(page.getByTestId('sequence-count')).toHaveText(
-    `${MESSAGE_COUNT} of ${MESSAGE_COUNT} kept events`,
-  );
-  const took = `taken in within ${tookMs.toFixed(0)} ms`;
+  await expect(page.getByTestId('sequence-count')).toHaveText('100,000 of 100,000 rows');
+  const took = `ingested in ${tookMs.toFixed(0)} ms`;
   testInfo.annotations.push({ type: 'figures', description: took });
   console.log(took);
   const medianMs = await scrollSmoothly(page.getByTestId('sequence-rows'), testInfo);

@@ -21,11 +21,11 @@ test('a phone shows every line of a message in full', async () => {
   const [first] = messages;
   if (first === undefined) return;
   await page.viewport(390, 844);
-  const { host, change } = show(MessageDetail, { row: first });
+  const { host, change } = show(MessageDetail, { row: first, onclose: () => undefined });
   host.style.width = `${PHONE_PIXELS}px`;
   for (const row of messages) {
     change({ row });
-    const table = host.querySelector('table');
-    expect(table?.offsetWidth, host.textContent).toBeLessThanOrEqual(PHONE_PIXELS);
+    const detail = host.querySelector('section');
+    expect(detail?.scrollWidth, host.textContent).toBeLessThanOrEqual(PHONE_PIXELS);
   }
 });

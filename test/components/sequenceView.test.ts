@@ -1,66 +1,62 @@
-/**
- * The sequence view draws its canvas only while on screen, but always keeps its text up to date.
- */
+/** The Messages tab. */
 
 import { expect, test } from 'vitest';
-import { page } from 'vitest/browser';
+import { page, userEvent } from 'vitest/browser';
+import { describeMarkRow } from '../../src/events/messageLabels.ts';
 import MessagesPanel from '../../src/ui/messages/MessagesPanel.svelte';
+import { FakeStage } from './harness/fakeStage.ts';
 import { drawn, show } from './harness/shown.svelte.ts';
 import { electionOfThree } from './harness/simulated.ts';
-import { FakeStage } from './harness/fakeStage.ts';
 
 const TIMEOUT = { timeout: 20_000 };
 
-/** The number of non-empty pixels in the canvas. */
-function drawnCount(): number {
-  const canvas = document.querySelector('canvas');
-  const context = canvas?.getContext('2d');
-  if (!canvas || !context || canvas.width === 0) return 0;
-  const { data } = context.getImageData(0, 0, canvas.width, canvas.height);
-  let count = 0;
-  for (let at = 3; at < data.length; at += 4) if (data[at] !== 0) count++;
-  return count;
+const options = (): readonly HTMLElement[] => [
+  ...document.querySelectorAll<HTMLElement>('[data-testid=sequence-rows] [role=option]'),
+];
+
+async function showElection(width: string, height: string, isActive = true) {
+  const fake = await FakeStage.listening();
+  const { host, change } = show(MessagesPanel, { cluster: fake.cluster, isActive });
+  Object.assign(host.style, { display: 'flex', width, height });
+  await fake.addEvents(await electionOfThree());
+  await expect.element(page.getByTestId('sequence-count'), TIMEOUT).toHaveTextContent(/^[1-9]/);
+  await drawn();
+  return { cluster: fake.cluster, host, change };
 }
 
-test('the sequence only counts messages while it is off screen, and draws them when it appears', async () => {
-  const told = await FakeStage.listening();
-  const { host } = show(MessagesPanel, { cluster: told.cluster });
-  Object.assign(host.style, { paddingTop: '300vh', height: 'calc(300vh + 30rem)' });
-  await drawn();
-  await drawn();
-  await told.addEvents(await electionOfThree());
-  const count = page.getByTestId('sequence-count');
-  await expect.poll(() => count.element().textContent, TIMEOUT).toMatch(/^\s*[1-9]\d* of/);
-  await drawn();
-  expect(drawnCount()).toBe(0);
-  count.element().scrollIntoView();
-  await expect.poll(drawnCount, TIMEOUT).toBeGreaterThan(1_000);
+test('an inactive tab only counts messages, and shows the newest when it is opened', async () => {
+  const { change } = await showElection('29rem', '20rem', false);
+  expect(options()).toEqual([]);
+  change({ isActive: true });
+  await expect.poll(() => options().length).toBeGreaterThan(3);
+  const last = options().at(-1);
+  expect(last?.ariaPosInSet).toBe(last?.ariaSetSize);
+  expect(options().length).toBeLessThan(Number(last?.ariaSetSize));
 });
 
-test('the sequence redraws in the same frame in which it is resized, on or off screen', async () => {
-  const told = await FakeStage.listening();
-  const { host } = show(MessagesPanel, { cluster: told.cluster });
-  await told.addEvents(await electionOfThree());
-  await expect.poll(drawnCount, TIMEOUT).toBeGreaterThan(1_000);
-  for (const [place, width] of [
-    ['0', '700px'],
-    ['300vh', '500px'],
-  ] as const) {
-    host.style.paddingTop = place;
-    await drawn();
-    await new Promise(requestAnimationFrame);
-    host.style.width = width;
-    await frameEnds();
-    const canvas = document.querySelector('canvas');
-    expect(canvas?.width).toBe(Math.round((canvas?.clientWidth ?? 0) * devicePixelRatio));
+test.each(['29rem', '20rem'])('no sentence or name is cut off at a width of %s', async (width) => {
+  const { cluster, host } = await showElection(width, '400rem');
+  const sentences = cluster.timeline.rows.flatMap((row) =>
+    row.type === 'mark' && !row.isDetail ? (describeMarkRow(row.record)?.text ?? []) : [],
+  );
+  expect(sentences.length).toBeGreaterThan(10);
+  for (const sentence of sentences) expect(host.textContent).toContain(sentence);
+  for (const option of options()) {
+    const text = option.querySelector<HTMLElement>('p, .label');
+    const [inner, outer] = [text?.getBoundingClientRect(), option.getBoundingClientRect()];
+    expect(text?.scrollWidth, option.textContent).toBe(text?.clientWidth);
+    expect(inner?.left).toBeGreaterThanOrEqual(outer.left);
+    expect(inner?.right).toBeLessThanOrEqual(outer.right);
+    expect(inner?.bottom).toBeLessThanOrEqual(outer.bottom);
   }
 });
 
-/** Messages posted during a frame arrive after it is fully drawn. */
-function frameEnds(): Promise<void> {
-  return new Promise((resolve) => {
-    const { port1, port2 } = new MessageChannel();
-    port1.onmessage = () => resolve();
-    port2.postMessage(null);
-  });
-}
+test('selecting a message explains it and moves the page to its moment', async () => {
+  const { cluster } = await showElection('29rem', '400rem');
+  await page.getByText('LEADERINFO').first().click();
+  await expect.element(page.getByTestId('message-detail')).toHaveTextContent('its epoch is 1');
+  expect(cluster.playhead.atMs).toBe(cluster.chosen?.atMs);
+  const before = cluster.playhead.atMs;
+  await userEvent.keyboard('{ArrowDown}');
+  expect(cluster.playhead.atMs).toBeGreaterThan(before);
+});

@@ -1,91 +1,159 @@
-/**
- * The timeline: all views show the same moment, a past moment is clearly marked, and one click
- * returns to the present.
- */
+/** The timeline: moving through a room's past and through recordings, by pointer and by keyboard. */
 
 import { expect, test } from 'vitest';
-import { page } from 'vitest/browser';
-import ClusterView from '../../src/ui/cluster/ClusterView.svelte';
+import { page, userEvent } from 'vitest/browser';
+import type { ProbeEvent, ProbeRecord } from '../../src/core/ports/probe.ts';
+import { sid } from '../../src/core/wire/ids.ts';
+import { findElectionSpans } from '../../src/events/elections.ts';
+import { Membership } from '../../src/events/membership.ts';
+import { ClusterState } from '../../src/ui/state/clusterState.svelte.ts';
+import { RecordingControls } from '../../src/ui/timeline/timeControls.ts';
 import TimelineBar from '../../src/ui/timeline/TimelineBar.svelte';
-import Headline from '../../src/ui/explain/Headline.svelte';
+import { FakeStage } from './harness/fakeStage.ts';
 import { drawn, show } from './harness/shown.svelte.ts';
 import { electionOfThree } from './harness/simulated.ts';
-import { FakeStage } from './harness/fakeStage.ts';
 
-const stateOf = (sid: number): string | undefined =>
-  document.querySelector<HTMLElement>(`[data-testid=member][data-sid="${sid}"]`)?.dataset['state'];
-const live = page.getByTestId('back-to-live');
+const backToLive = page.getByTestId('back-to-live');
+const slider = page.getByRole('slider', { name: 'Time' });
+const play = page.getByTestId('play');
+const roles = ({ servers }: ClusterState) => servers.map(({ state }) => state);
 
-async function showStage(): Promise<FakeStage> {
-  const told = await FakeStage.listening();
-  const { cluster } = told;
-  const { host } = show(ClusterView, { cluster });
-  Object.assign(host.style, { display: 'grid', height: '30rem' });
-  show(Headline, { cluster });
-  show(TimelineBar, { cluster });
+const recordAt = (timeMs: number, event: ProbeEvent, server = 0): ProbeRecord => ({
+  sid: sid(server),
+  timeMs,
+  wallTimeMs: timeMs,
+  sequence: 0,
+  event,
+});
+
+async function showRoom(): Promise<FakeStage> {
+  const fake = await FakeStage.listening();
+  show(TimelineBar, { cluster: fake.cluster });
   const records = await electionOfThree();
-  told.nowMs = (records.at(-1)?.timeMs ?? 0) + 18_000;
-  await told.addEvents(records);
-  await expect.poll(() => stateOf(3)).toBe('LEADING');
-  return told;
+  fake.nowMs = (records.at(-1)?.timeMs ?? 0) + 18_000;
+  await fake.addEvents(records);
+  await expect.element(page.getByTestId('election')).toHaveTextContent('Server 3 elected');
+  return fake;
 }
 
-test('the page marks a past moment clearly, and one click returns to the present', async () => {
-  await showStage();
-  expect(live.elements()).toEqual([]);
-  await page.getByRole('slider', { name: 'Time' }).fill('0');
+const END_MS = 9_000;
+
+/** An election, then a crash at each of the given times. */
+async function createRecording(...crashTimesMs: readonly number[]) {
+  const endMs = (): number => END_MS;
+  const cluster = new ClusterState(0, Membership.ofCount(3), endMs, endMs);
+  const crash = { topic: 'room', type: 'presence', state: 'crashed', byHand: 'crash' } as const;
+  const crashes = crashTimesMs.map((timeMs) => recordAt(timeMs, { ...crash, peer: sid(1) }));
+  cluster.tell({
+    sid: sid(0),
+    records: [...(await electionOfThree()), ...crashes],
+    missedCount: 0,
+  });
+  return { cluster, time: new RecordingControls(cluster.playhead, 0, END_MS) };
+}
+
+test('a past moment is marked, and one click returns to the present', async () => {
+  const { cluster } = await showRoom();
+  expect(backToLive.elements()).toEqual([]);
+  await slider.fill('0');
   await expect.element(page.getByTestId('time')).toHaveTextContent('18 s ago');
-  await expect.poll(() => stateOf(3)).not.toBe('LEADING');
-  await live.click();
-  await expect.poll(() => stateOf(3)).toBe('LEADING');
-  expect(live.elements()).toEqual([]);
+  expect(roles(cluster)).not.toContain('LEADING');
+  await backToLive.click();
+  expect(roles(cluster)).toContain('LEADING');
+  expect(backToLive.elements()).toEqual([]);
 });
 
-test('new events do not change the past moment being viewed', async () => {
-  const told = await showStage();
-  await page.getByRole('slider', { name: 'Time' }).fill('0.5');
-  const before = [1, 2, 3].map(stateOf);
-  const said = page.getByTestId('why-now').element().textContent;
-  const last = (await electionOfThree()).at(-1);
-  if (last === undefined) throw new Error('no events were recorded');
-  await told.addEvents([
-    {
-      ...last,
-      timeMs: told.nowMs,
-      sequence: last.sequence + 1,
-      event: { topic: 'peer', type: 'stopped', cause: 'told', reason: 'it was told to' },
-    },
-  ]);
-  expect([1, 2, 3].map(stateOf)).toEqual(before);
-  expect(page.getByTestId('why-now').element().textContent).toBe(said);
+test('new events do not change a paused room, and Play returns to live', async () => {
+  const fake = await showRoom();
+  await play.click();
+  const stopped = { topic: 'peer', type: 'stopped', cause: 'told', reason: '' } as const;
+  await fake.addEvents([recordAt(fake.nowMs, stopped, 3)]);
+  expect(roles(fake.cluster)).toContain('LEADING');
+  await play.click();
+  await expect.poll(() => roles(fake.cluster)).not.toContain('LEADING');
+  expect(fake.cluster.playhead.isLive).toBe(true);
 });
 
-test('the Next button steps through the decisions, each with its caption, up to the present', async () => {
-  await showStage();
-  await page.getByRole('slider', { name: 'Time' }).fill('0');
-  const next = page.getByTestId('next-decision');
-  const sentences = new Set<string>();
-  while (!next.element().hasAttribute('disabled')) {
-    await next.click();
+test('the Next button stops at every decision, up to the present', async () => {
+  const { cluster } = await showRoom();
+  await slider.fill('0');
+  const next = page.getByTestId('next-decision').element();
+  const visited = [cluster.playhead.atMs];
+  while (next instanceof HTMLButtonElement && !next.disabled) {
+    next.click();
     await drawn();
-    sentences.add(page.getByTestId('why-now').element().textContent.replace(/\s+/g, ' ').trim());
+    visited.push(cluster.playhead.atMs);
   }
-  expect([...sentences]).toContainEqual(
-    expect.stringMatching(
-      /votes for server 3 instead of .*: equally new data, and the higher server number wins/,
-    ),
-  );
-  expect(live.elements()).toEqual([]);
+  const decisions = cluster.timeline.explained.filter(({ why }) => why?.weight !== 'detail');
+  expect(decisions.length).toBeGreaterThan(10);
+  expect(visited).toEqual(expect.arrayContaining(decisions.map(({ atMs }) => atMs)));
+  expect(cluster.playhead.isLive).toBe(true);
 });
 
-test('the page replays an election, and stops on request', async () => {
-  const { cluster } = await showStage();
+test('an election can be replayed and paused', async () => {
+  const { cluster } = await showRoom();
   await page.getByTestId('election').click();
-  await expect.poll(() => stateOf(3)).toBe('LOOKING');
+  await expect.poll(() => roles(cluster)[2]).toBe('LOOKING');
   const fromMs = cluster.playhead.atMs;
   await expect.poll(() => cluster.playhead.atMs).toBeGreaterThan(fromMs);
   await page.getByRole('button', { name: 'Pause' }).click();
-  const atMs = cluster.playhead.atMs;
+  const { atMs } = cluster.playhead;
   await drawn();
   expect(cluster.playhead.atMs).toBe(atMs);
+});
+
+test('End goes to the next election or command, even beyond the part seen so far', async () => {
+  const { cluster, time } = await createRecording(5_000, 7_000);
+  // Like the lab, which has simulated further than its timeline reaches.
+  const unseen = Object.defineProperty(
+    new RecordingControls(cluster.playhead, 0, END_MS),
+    'seenMs',
+    { value: 1_000 },
+  );
+  show(TimelineBar, { cluster, time: unseen });
+  time.toStart();
+  const stops: number[] = [];
+  for (let count = 0; count < 4; count++) {
+    await userEvent.keyboard('{End}');
+    stops.push(cluster.playhead.atMs);
+  }
+  const [election] = findElectionSpans(cluster.timeline.explained);
+  expect(stops).toEqual([election?.fromMs, 5_000, 7_000, 7_000]);
+});
+
+test('a range hides later marks, and neither keys nor playback leave it', async () => {
+  const props = await createRecording(5_000);
+  const { playhead } = props.cluster;
+  const { host, change } = show(TimelineBar, { ...props, range: { fromMs: 2_000, toMs: 3_000 } });
+  await expect.element(page.getByTestId('election')).toBeVisible();
+  expect(host.textContent).not.toContain('crashes');
+  const stops: number[] = [];
+  for (const key of ['{End}', '{ArrowRight}', '{Home}', '{ArrowLeft}']) {
+    await userEvent.keyboard(key);
+    stops.push(playhead.atMs);
+  }
+  expect(stops).toEqual([3_000, 3_000, 2_000, 2_000]);
+  playhead.slower = 0.001;
+  await play.click();
+  await expect.poll(() => [playhead.atMs, playhead.isPlaying]).toEqual([3_000, false]);
+
+  change({ range: { fromMs: 2_000, toMs: 6_000 } });
+  await expect.element(page.getByText('Server 1 crashes')).toBeVisible();
+});
+
+test.each([1366, 390])('captions never overlap in a window %i pixels wide', async (width) => {
+  await page.viewport(width, 768);
+  const crashTimesMs = Array.from({ length: 40 }, (_, index) => 1_000 + 100 * index);
+  const { host } = show(TimelineBar, await createRecording(...crashTimesMs));
+  const boxes = () =>
+    [...host.querySelectorAll('.caption')].map((each) => each.getBoundingClientRect());
+  await expect.poll(() => boxes().length).toBeGreaterThan(1);
+  await document.fonts.ready;
+  let right = 0;
+  for (const box of boxes()) {
+    expect(box.left).toBeGreaterThanOrEqual(right);
+    right = box.right;
+  }
+  expect(right).toBeLessThanOrEqual(width);
+  expect(host.scrollWidth).toBeLessThanOrEqual(width);
 });

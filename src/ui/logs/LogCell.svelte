@@ -23,7 +23,7 @@
   const { column, state, count, label, isNarrow, isNew, isHighlighted }: Props = $props();
 
   /** The room for a label, in multiples of its font size. */
-  const LABEL_WIDTH_EM = 7.9;
+  const LABEL_WIDTH_EM = 7.7;
 
   const zxid = $derived(column.kind === 'txn' ? column.zxid : null);
   const countText = $derived(count.toLocaleString('en'));

@@ -1,24 +1,31 @@
-<!-- The chosen row of the sequence: a message's fields with their bytes, or a sentence about an event. -->
+<!-- The selected row of the message sequence: what it means, then its real name, then its fields and bytes. -->
 <script lang="ts">
-  import { getFlightTimes, type TimelineRow } from '../../events/rows.ts';
-  import { isMessage } from '../../events/messages.ts';
-  import { describeMarkRow, formatMessageLabel } from '../../events/messageLabels.ts';
+  import X from '@lucide/svelte/icons/x';
+  import {
+    describeMarkRow,
+    explainMessage,
+    findMessageEvent,
+    formatMessageLabel,
+  } from '../../events/messageLabels.ts';
+  import type { MessageRow, TimelineRow } from '../../events/rows.ts';
+  import IconButton from '../design/IconButton.svelte';
   import { preciseTimeOfDay } from '../util/timeText.ts';
-  import { labelOf } from './drawSequence.ts';
   import { parseMessage } from './messageFields.ts';
 
   interface Props {
     row: TimelineRow;
+    onclose: () => void;
   }
 
-  const { row }: Props = $props();
+  const { row, onclose }: Props = $props();
 
   const MAX_SHOWN_BYTES = 64;
 
-  const event = $derived(row.type === 'message' ? (row.sent ?? row.received)?.event : undefined);
-  const content = $derived(event !== undefined && isMessage(event) ? parseMessage(event) : null);
+  const event = $derived(row.type === 'message' ? findMessageEvent(row) : null);
+  const content = $derived(event === null ? null : parseMessage(event));
+  const record = $derived(row.type === 'mark' ? row.record : (row.sent ?? row.received));
 
-  function hexOf(bytes: Uint8Array, start: number, end: number): string {
+  function formatHex(bytes: Uint8Array, start: number, end: number): string {
     const shown = Array.from(
       bytes.subarray(start, Math.min(end, start + MAX_SHOWN_BYTES)),
       (byte) => byte.toString(16).padStart(2, '0'),
@@ -26,107 +33,93 @@
     return end - start > MAX_SHOWN_BYTES ? `${shown} …` : shown;
   }
 
-  function timing(message: Extract<TimelineRow, { type: 'message' }>): string {
-    const { sentMs, receivedMs } = getFlightTimes(message);
-    if (message.sent === null) return 'its sending was not told';
-    if (receivedMs === null) return 'its receipt was not told';
-    return `${(receivedMs - sentMs).toFixed(2)} ms on its way`;
+  function describeLatency({ sentMs, receivedMs }: MessageRow): string {
+    if (sentMs === null) return 'sending not reported';
+    if (receivedMs === null) return 'arrival not reported';
+    return `took ${(receivedMs - sentMs).toFixed(2)} ms`;
   }
 </script>
 
-<section aria-labelledby="chosen" data-testid="message-detail">
-  {#if row.type === 'mark'}
-    <h3 id="chosen">Server {row.sid}</h3>
-    <p>{describeMarkRow(row.record)?.text ?? ''}</p>
-    <p class="muted mono">{preciseTimeOfDay(row.record.wallTimeMs)}</p>
-  {:else}
-    <h3 id="chosen">{labelOf(row)}, server {row.from} to server {row.to}</h3>
-    <p>“{formatMessageLabel(row)}”</p>
-    <p class="muted">
-      {preciseTimeOfDay((row.sent ?? row.received)?.wallTimeMs ?? 0)}, {timing(row)}
-    </p>
-    {#if content !== null}
-      <div class="wide">
-        <table>
-          <thead>
-            <tr>
-              <th scope="col">byte</th><th scope="col">hex</th><th scope="col">field</th><th
-                scope="col"
-              >
-                says
-              </th>
-            </tr>
-          </thead>
-          <tbody>
-            {#each content.fields as field, index (index)}
-              <tr>
-                <td class="mono muted">{field.start}</td>
-                <td class="mono hex">{hexOf(content.bytes, field.start, field.end)}</td>
-                <th scope="row" style:padding-inline-start="{field.depth}rem">{field.name}</th>
-                <td class="mono says">{field.text}</td>
-              </tr>
-            {/each}
-          </tbody>
-        </table>
-      </div>
-      {#if content.missingText !== null}<p class="muted">{content.missingText}</p>{/if}
+<!-- It scrolls, so the keyboard must be able to reach it. -->
+<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+<section aria-label="Selected message" tabindex="0" data-testid="message-detail">
+  <header>
+    <strong class="grow">
+      {row.type === 'mark' ? describeMarkRow(row.record)?.text : explainMessage(row)}
+    </strong>
+    <IconButton icon={X} label="Close" class="ghost small" onclick={onclose} />
+  </header>
+  <p class="row small muted">
+    {#if row.type === 'message'}
+      <b style:color="var(--{row.kind})" translate="no">{formatMessageLabel(row)}</b>
     {/if}
+    <span>{preciseTimeOfDay(record?.wallTimeMs ?? 0)}</span>
+    {#if row.type === 'message'}<span>{describeLatency(row)}</span>{/if}
+  </p>
+  {#if content !== null}
+    <table>
+      <thead>
+        <tr><th scope="col">Field</th><th scope="col">Value</th><th scope="col">Bytes</th></tr>
+      </thead>
+      <tbody translate="no">
+        {#each content.fields as { name, text, start, end, depth }, index (index)}
+          <tr>
+            <th scope="row" style:padding-inline-start="{depth * 0.5}rem">{name}</th>
+            <td class="mono">{text}</td>
+            <td class="mono muted" title="Offset {start}">
+              {formatHex(content.bytes, start, end)}
+            </td>
+          </tr>
+        {/each}
+      </tbody>
+    </table>
+    {#if content.missingText !== null}<p class="small muted">{content.missingText}</p>{/if}
   {/if}
 </section>
 
 <style>
   section {
     display: grid;
-    gap: var(--space-2);
-    align-content: start;
-    min-width: 0;
-    font-size: var(--text-sm);
+    flex: none;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--space-1);
+    max-height: 45%;
+    padding: 0.625rem var(--space-3);
+    overflow-y: auto;
+    border-top: 1px solid var(--border);
+    outline-offset: -2px;
+    overflow-wrap: anywhere;
   }
 
-  h3 {
-    font-size: var(--text-md);
+  header {
+    display: flex;
+    gap: var(--space-2);
+    align-items: start;
+  }
+
+  strong {
+    font-weight: 550;
+  }
+
+  .row {
+    row-gap: 0;
+  }
+
+  table {
+    table-layout: fixed;
   }
 
   th,
   td {
-    padding-inline-end: var(--space-2);
-    border-bottom: 1px solid var(--border);
-    vertical-align: top;
+    padding: 0.1875rem var(--space-2) 0.1875rem 0;
+    vertical-align: baseline;
   }
 
-  th {
-    font-weight: 600;
+  thead th:last-child {
+    width: 40%;
   }
 
-  /* At least four bytes on each line. */
-  .hex {
-    min-width: 6.2rem;
-    max-width: 15rem;
-  }
-
-  td {
-    overflow-wrap: anywhere;
-  }
-
-  /* Wide enough for a zxid. */
-  .says {
-    min-width: 7rem;
-  }
-
-  @media (max-width: 40rem) {
-    th:first-child:not([scope='row']),
-    td:first-child {
-      display: none;
-    }
-
-    th,
-    td {
-      padding-inline-end: var(--space-1);
-    }
-
-    .says {
-      min-width: 5.9rem;
-      padding-inline: 0;
-    }
+  tbody th {
+    font-weight: 400;
   }
 </style>

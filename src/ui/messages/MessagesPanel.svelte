@@ -1,19 +1,21 @@
-<!--
-  The messages between servers in order of time, at the same moment as the ring. The chosen one opens below. “Sequence”
-  adds ZooKeeper's own names, filters and exports.
--->
+<!-- The Messages tab: the message sequence with its filters and exports, and the details of the selected row. -->
 <script lang="ts">
-  import { onMount, untrack } from 'svelte';
-  import { OnScreen } from '../util/onScreen.ts';
-  import { saveFile } from '../util/saveFile.ts';
-  import type { ClusterState } from '../state/clusterState.svelte.ts';
+  import ListFilter from '@lucide/svelte/icons/list-filter';
+  import { onDestroy, untrack } from 'svelte';
+  import { errorMessage } from '../../core/base/errors.ts';
+  import IconButton from '../design/IconButton.svelte';
+  import Menu from '../design/Menu.svelte';
+  import Popover from '../design/Popover.svelte';
   import type { LongWork } from '../scheduling/longWork.ts';
+  import { Throttle } from '../scheduling/throttle.ts';
   import { isCancelled, WorkState } from '../scheduling/work.svelte.ts';
   import WorkBar from '../scheduling/WorkBar.svelte';
-  import { rowsAsJsonLines } from './exportSequence.ts';
+  import type { ClusterState } from '../state/clusterState.svelte.ts';
+  import { saveFile } from '../util/saveFile.ts';
+  import { MAX_SVG_ROW_COUNT, rowsAsJsonLines, rowsAsSvg } from './exportSequence.ts';
   import MessageDetail from './MessageDetail.svelte';
-  import SequenceFilters from './SequenceFilters.svelte';
-  import SequencePicture from './SequencePicture.svelte';
+  import SequenceList from './SequenceList.svelte';
+  import SequenceOptions from './SequenceOptions.svelte';
   import { SequenceState } from './sequenceState.svelte.ts';
 
   interface Props {
@@ -21,167 +23,158 @@
     isActive?: boolean;
   }
 
-  const { cluster }: Props = $props();
+  const { cluster, isActive = true }: Props = $props();
 
-  /** Interval for showing events that came during the filter's pause and were followed by no others. */
-  const CATCH_UP_MS = 500;
+  const ACTIVE_PAUSE_MS = 300;
+  /** An inactive tab only keeps its count current. */
+  const INACTIVE_PAUSE_MS = 2_000;
 
-  // The page's cluster never changes.
-  // svelte-ignore state_referenced_locally
-  const sequence = new SequenceState(cluster);
-  let picture: SequencePicture;
+  const sequence = $derived(new SequenceState(cluster));
+  const work = new WorkState();
+  const refresh = new Throttle(() => sequence.refresh());
+  let colorProbe: HTMLElement;
   /** The result of the last export. */
   let outcome = $state('');
-  let isWhole = $state(false);
-  const work = new WorkState();
-  const onScreen = new OnScreen(() => refresh());
 
-  function refresh(): void {
-    if (onScreen.due(performance.now())) sequence.refresh(false);
+  const formatCount = (count: number): string => count.toLocaleString('en');
+
+  /** An image file cannot refer to the page's design tokens. */
+  function resolveColor(token: string): string {
+    colorProbe.style.color = `var(--${token})`;
+    return getComputedStyle(colorProbe).color;
   }
 
-  const exportSvg = (): Promise<void> =>
-    save('Drawing it', null, async (task) => {
-      const { file, isWhole } = await picture.asSvg(task);
-      saveFile('sequence.svg', file);
-      return isWhole ? 'Saved as SVG.' : 'Saved as SVG: from here on as far as one picture goes.';
-    });
+  async function saveSvg(task: LongWork): Promise<string> {
+    const { count, pastCount, shownSids: sids, remPerMs } = sequence;
+    const from = Math.max(
+      0,
+      Math.min(count, pastCount + MAX_SVG_ROW_COUNT / 2) - MAX_SVG_ROW_COUNT,
+    );
+    const rows = sequence.rows.slice(from, Math.min(count, from + MAX_SVG_ROW_COUNT));
+    saveFile(
+      'sequence.svg',
+      await rowsAsSvg(rows, { sids, remPerMs, colorOf: resolveColor }, task),
+    );
+    return rows.length === count
+      ? 'Saved sequence.svg.'
+      : `Saved the ${formatCount(rows.length)} rows around the shown moment as sequence.svg.`;
+  }
 
-  const exportLines = (): Promise<void> =>
-    save('Writing the events', sequence.rows.length, async (task) => {
-      const { file, count } = await rowsAsJsonLines(sequence.rows, task);
-      saveFile('events.jsonl', file);
-      return `Saved ${count} events, one a line: a message is two, its sending and its receipt.`;
-    });
+  async function saveEvents(task: LongWork): Promise<string> {
+    const { file, count } = await rowsAsJsonLines(sequence.rows.slice(0, sequence.count), task);
+    saveFile('events.jsonl', file);
+    return `Saved ${formatCount(count)} events. A message has one for sending and one for receiving.`;
+  }
 
-  /** `task` resolves with a sentence about the result. */
-  async function save(
-    label: string,
-    totalCount: number | null,
-    task: (task: LongWork) => Promise<string>,
-  ): Promise<void> {
+  async function save(task: (work: LongWork) => Promise<string>): Promise<void> {
     outcome = '';
     try {
-      outcome = await work.run(label, totalCount, task);
+      outcome = await work.run('Saving', null, task);
     } catch (error) {
-      if (!isCancelled(error)) throw error;
-      outcome = 'Cancelled. Nothing was saved.';
+      outcome = isCancelled(error) ? 'Cancelled.' : `Could not save: ${errorMessage(error)}`;
     }
   }
 
   $effect(() => {
-    if (cluster.version >= 0) untrack(refresh);
-  });
-  $effect(() => {
-    if (sequence.filter.kinds.size >= 0) untrack(() => sequence.refresh(true));
+    if (cluster.version >= 0) refresh.request(isActive ? ACTIVE_PAUSE_MS : INACTIVE_PAUSE_MS);
   });
 
-  onMount(() => {
-    const timer = setInterval(refresh, CATCH_UP_MS);
-    return () => {
-      clearInterval(timer);
-      work.cancel();
-    };
+  $effect(() => {
+    void [sequence.filter, isActive];
+    untrack(() => refresh.run());
+  });
+
+  onDestroy(() => {
+    refresh.cancel();
+    work.cancel();
   });
 </script>
 
-<section
-  class:whole-sequence={isWhole}
-  aria-labelledby="sequence"
-  data-testid="sequence"
-  {@attach onScreen.attach}
->
-  <header class="row">
-    <h2 id="sequence">Who says what</h2>
-    <span class="muted" data-testid="sequence-count">
-      {sequence.rows.length} of {sequence.keptCount} kept events
-    </span>
-    <label class="row">
-      <input
-        type="checkbox"
-        checked={cluster.everyMessage}
-        onchange={(event) => cluster.setEveryMessage(event.currentTarget.checked)}
-        data-testid="every-message"
-      />
-      Every message
-    </label>
-    <button
-      aria-pressed={isWhole}
-      title="Names, filters, and all of it to save"
-      onclick={() => {
-        isWhole = !isWhole;
-        sequence.names = isWhole;
-      }}
-    >
-      Sequence
-    </button>
-  </header>
-  {#if isWhole}
-    <SequenceFilters {sequence} onrespace={() => void picture.showChosen()} />
-    <div class="row">
-      <button disabled={work.running !== null} onclick={exportSvg}>Save as SVG</button>
-      <button disabled={work.running !== null} onclick={exportLines}>Save as JSON lines</button>
-      <span role="status" class="told">{outcome}</span>
-    </div>
-    <p class="muted told">
-      Times are milliseconds since the first row. Of a dashed arrow the receipt was not told to this
-      tab, of a dotted one the sending.
-    </p>
+<section aria-label="Message sequence" data-testid="sequence">
+  <div class="toolbar">
+    <input
+      class="path"
+      bind:value={sequence.path}
+      placeholder="Filter by znode"
+      aria-label="Filter by znode"
+      spellcheck="false"
+      data-testid="sequence-path"
+    />
+    <input
+      class="session"
+      bind:value={sequence.session}
+      placeholder="Session id"
+      aria-label="Filter by session id"
+      spellcheck="false"
+      data-testid="sequence-session"
+    />
+    <Popover label="More filters" align="end" width="19rem">
+      {#snippet trigger(props)}
+        <IconButton icon={ListFilter} label="More filters" {...props} />
+      {/snippet}
+      <SequenceOptions {sequence} />
+    </Popover>
+    <Menu
+      label="Save messages"
+      items={[
+        { label: 'Save as SVG', onselect: () => void save(saveSvg) },
+        { label: 'Save as JSON Lines', onselect: () => void save(saveEvents) },
+      ]}
+    />
+  </div>
+  {#key sequence}<SequenceList {sequence} {isActive} />{/key}
+  {#if cluster.chosen !== null}
+    <MessageDetail row={cluster.chosen} onclose={() => (cluster.chosen = null)} />
+  {/if}
+  <footer class="small muted">
     <WorkBar {work} />
-  {/if}
-  <SequencePicture bind:this={picture} {sequence} />
-  {#if sequence.chosen !== null}
-    <div class="chosen">
-      <button onclick={() => (cluster.chosen = null)}>Close</button>
-      <MessageDetail row={sequence.chosen} />
+    <p role="status">{outcome}</p>
+    {#if cluster.missedCount > 0}
+      <p data-testid="missed">
+        To stay fast, the servers did not report {formatCount(cluster.missedCount)} events.
+      </p>
+    {/if}
+    <div class="row">
+      <span class="grow" data-testid="sequence-count">
+        {formatCount(sequence.count)} of {formatCount(sequence.totalCount)} rows
+      </span>
+      {#if cluster.scene === 'room'}
+        <label class="check" title="Also report the messages of each write, and pings">
+          <input
+            type="checkbox"
+            checked={cluster.everyMessage}
+            onchange={(event) => cluster.setEveryMessage(event.currentTarget.checked)}
+            data-testid="every-message"
+          />
+          Every message
+        </label>
+      {/if}
     </div>
-  {/if}
+  </footer>
+  <span bind:this={colorProbe} hidden></span>
 </section>
 
 <style>
   section {
     display: flex;
+    flex: 1;
     flex-direction: column;
-    gap: var(--space-2);
     min-width: 0;
-    height: 100%;
-    /* Filters and a chosen message can need more height than there is. */
+    min-height: 0;
     overflow-y: auto;
   }
 
-  header {
-    white-space: nowrap;
+  .path {
+    flex: 3;
   }
 
-  header span,
-  label,
-  .told {
-    font-size: var(--text-sm);
+  .session {
+    flex: 2;
   }
 
-  label {
-    flex-wrap: nowrap;
-  }
-
-  header span {
-    flex: 1 1 0;
-    min-width: 0;
-    overflow: hidden;
-    text-overflow: ellipsis;
-  }
-
-  .chosen {
-    position: relative;
+  footer {
     flex: none;
-    max-height: 45%;
-    overflow-y: auto;
-    padding-top: var(--space-2);
-    border-top: 2px solid var(--accent);
-  }
-
-  .chosen > button {
-    position: absolute;
-    top: var(--space-1);
-    right: 0;
+    padding: 0.375rem var(--space-3);
+    border-top: 1px solid var(--border);
   }
 </style>

@@ -18,8 +18,8 @@ export interface MessageContent {
 /** A packet's type, its zxid and the length of its payload. */
 const PACKET_HEAD_BYTES = 16;
 const NULL_IDS_BYTES = 4;
-/** A notification without its configuration. */
-const NOTIFICATION_BYTES = 44;
+/** A notification up to the length of its configuration. */
+const NOTIFICATION_BYTES = 40;
 
 export function parseMessage(event: MessageEvent): MessageContent {
   return event.topic === 'packet' ? packetContent(event) : notificationContent(event);
@@ -47,18 +47,16 @@ function notificationContent(event: Extract<MessageEvent, { topic: 'election' }>
     config: null,
   }).subarray(0, NOTIFICATION_BYTES);
   const fields = new Fields();
-  fields.add('state of the sender', state, 4);
-  fields.add('votes for server', String(vote.leader), 8);
-  fields.add('its last zxid', zxidToString(vote.zxid), 8);
+  fields.add('sender’s state', state, 4);
+  fields.add('candidate', String(vote.leader), 8);
+  fields.add('candidate’s zxid', zxidToString(vote.zxid), 8);
   fields.add('round (electionEpoch)', String(round), 8);
-  fields.add('its epoch (peerEpoch)', String(vote.peerEpoch), 8);
-  fields.add('version of the message', '2', 4);
-  fields.add('length of the configuration', 'not told', 4);
+  fields.add('epoch (peerEpoch)', String(vote.peerEpoch), 8);
+  fields.add('version', '2', 4);
   return {
-    fields: fields.list.slice(0, -1),
-    bytes: bytes.subarray(0, NOTIFICATION_BYTES - 4),
-    missingText:
-      'After these bytes the sender puts its configuration, which is not told to other tabs.',
+    fields: fields.list,
+    bytes: bytes,
+    missingText: 'The sender’s configuration follows these bytes. It is not recorded.',
   };
 }
 
@@ -71,13 +69,13 @@ function packetContent(event: Extract<MessageEvent, { topic: 'packet' }>): Messa
   const fields = new Fields();
   fields.add('type', packetTypeName(packetType), 4);
   fields.add('zxid', zxidToString(zxid), 8);
-  fields.add('length of the payload', data === null ? 'none' : String(dataBytes), 4);
+  fields.add('payload length', data === null ? 'none' : String(dataBytes), 4);
   const cut = data !== null && dataBytes > data.length;
   return {
     fields: data === null ? fields.list : [...fields.list, ...payloadFields(packetType, data)],
     bytes,
     missingText: cut
-      ? `Of ${dataBytes} bytes of payload the first ${data.length} were told.`
+      ? `Only the first ${data.length} of ${dataBytes} payload bytes were recorded.`
       : null,
   };
 }
@@ -101,14 +99,14 @@ function payloadFields(type: number, data: Uint8Array): readonly ByteField[] {
       return [
         one('server', String(view.getBigInt64(0)), 0, 8),
         one('protocol version', `0x${view.getInt32(8).toString(16)}`, 8, 4),
-        one('version of its configuration', String(view.getBigInt64(12)), 12, 8),
+        one('config version', String(view.getBigInt64(12)), 12, 8),
       ];
     case PacketType.LEADERINFO:
       return data.length < 4
         ? []
         : [one('protocol version', `0x${view.getInt32(0).toString(16)}`, 0, 4)];
     case PacketType.ACKEPOCH:
-      return data.length < 4 ? [] : [one('its currentEpoch', String(view.getInt32(0)), 0, 4)];
+      return data.length < 4 ? [] : [one('currentEpoch', String(view.getInt32(0)), 0, 4)];
     case PacketType.REQUEST:
       return requestFields(data).map(later);
     default:

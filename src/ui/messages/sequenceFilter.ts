@@ -5,7 +5,7 @@ import type { MessageRow, TimelineRow } from '../../events/rows.ts';
 import type { Timeline } from '../../events/timeline.ts';
 import { decodeProposalFacts, type TxnFacts } from '../../events/txnFacts.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
-import { requestFacts } from './requestFacts.ts';
+import { requestFacts } from '../../events/requestFacts.ts';
 
 export interface SequenceFilter {
   readonly kinds: ReadonlySet<MessageKind>;
@@ -33,7 +33,7 @@ export function filterRows(timeline: Timeline, filter: SequenceFilter): readonly
       return (
         filter.marks &&
         (filter.details || !row.isDetail) &&
-        filter.sids.has(row.sid) &&
+        (row.sid === 0 || filter.sids.has(row.sid)) &&
         (!byTxn || markFits(row.record.event, filter))
       );
     }

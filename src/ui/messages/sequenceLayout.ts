@@ -1,118 +1,156 @@
-/**
- * The positions of the sequence's rows. Each server has a lane, and time runs downwards, either to scale or with one
- * line for each row. Only the positions of visible rows are computed. Pure.
- */
+/** The geometry of the message sequence, shared by the view and the SVG export. All lengths are in rem. Pure. */
 
-import { getFlightTimes, findIndexAtTime, type TimelineRow } from '../../events/rows.ts';
+import { describeMarkRow } from '../../events/messageLabels.ts';
+import type { MarkRow, TimelineRow } from '../../events/rows.ts';
+import { textWidth } from '../util/textWidth.ts';
 
-export type Spacing = 'order' | 'time';
+export const FONT_REM = 0.72;
+export const LINE_REM = 1;
+export const MESSAGE_REM = 1.875;
+/** The padding and margin of a note, above and below together. */
+export const NOTE_PADDING_REM = 0.75;
+/** The margin at both sides of the sequence, and the padding inside a note. */
+export const INSET_REM = 0.5;
 
-export interface Lanes {
+/** A pause of at least this length gets a line of its own, such as "2 s later". */
+const MIN_PAUSE_MS = 1_000;
+const PAUSE_REM = 1.75;
+/** Browsers limit the height of an element to some millions of pixels. */
+const MAX_SCALED_REM = 200_000;
+
+/** Breaks text into lines at spaces, and inside a word only if it is too long for a line. */
+export function wrapText(text: string, maxRem: number): readonly string[] {
+  const fits = (line: string): boolean => textWidth(line, FONT_REM, true) <= maxRem;
+  const lines: string[] = [];
+  for (const word of text.split(' ')) {
+    const last = lines.at(-1);
+    if (last !== undefined && fits(`${last} ${word}`)) lines[lines.length - 1] = `${last} ${word}`;
+    else if (fits(word)) lines.push(word);
+    else {
+      let line = '';
+      for (const character of word) {
+        if (line !== '' && !fits(line + character)) {
+          lines.push(line);
+          line = '';
+        }
+        line += character;
+      }
+      lines.push(line);
+    }
+  }
+  return lines;
+}
+
+/** The horizontal positions for one width and one set of servers. */
+export class Lanes {
   readonly sids: readonly number[];
-  /** The middle of the lane. */
-  x(sid: number): number;
+  readonly width: number;
+  readonly #noteLines = new WeakMap<MarkRow, readonly string[]>();
+
+  constructor(sids: readonly number[], width: number) {
+    this.sids = sids;
+    this.width = width;
+  }
+
+  get spacing(): number {
+    return this.width / Math.max(1, this.sids.length);
+  }
+
+  /** The centre of a server's lane, or of the whole sequence for an event that belongs to no server. */
+  x(sid: number): number {
+    const index = this.sids.indexOf(sid);
+    return index < 0 ? this.width / 2 : (index + 0.5) * this.spacing;
+  }
+
+  /** The left edge of a box that is centred on `x` as far as the margins allow. */
+  centre(x: number, boxWidth: number): number {
+    return Math.max(INSET_REM, Math.min(x - boxWidth / 2, this.width - INSET_REM - boxWidth));
+  }
+
+  noteLines(row: MarkRow): readonly string[] {
+    const known = this.#noteLines.get(row);
+    if (known !== undefined) return known;
+    const lines = wrapText(describeMarkRow(row.record)?.text ?? '', this.width - 4 * INSET_REM);
+    this.#noteLines.set(row, lines);
+    return lines;
+  }
 }
 
-/** `left`: the width of the times. */
-export function lanesOf(sids: readonly number[], width: number, left: number): Lanes {
-  const step = (width - left) / Math.max(1, sids.length);
-  const places = new Map(sids.map((sid, index) => [sid, left + step * (index + 0.5)]));
-  return { sids, x: (sid) => places.get(sid) ?? left };
+export interface PlacedRow {
+  readonly row: TimelineRow;
+  readonly index: number;
+  /** The empty space above the row. */
+  readonly gap: number;
+  readonly top: number;
+  readonly height: number;
+  /** `2 s later`, after a long pause. */
+  readonly pauseText: string | null;
 }
 
-export interface Ends {
-  readonly y: number;
-  /** The end of an arrow; equal to `y` for a mark. */
-  readonly endY: number;
-}
-
-/** Browsers limit the height of an element to about this. */
-const MAX_HEIGHT = 8_000_000;
-/**
- * The height of an arrow as a part of its line. A message takes almost no time, but a flat arrow would be hard to see.
- */
-const SLOPE = 0.45;
-/** Rows above the screen whose arrows may still reach it. In a healthy room no message takes longer. */
-const LOOK_BACK_COUNT = 200;
-
+/** The vertical positions. Rows never overlap: with a time scale, the time between two rows is added as a gap. */
 export class SequenceLayout {
   readonly #rows: readonly TimelineRow[];
-  readonly #spacing: Spacing;
-  readonly #line: number;
-  readonly #pixelsPerMs: number;
-  readonly #startMs: number;
+  readonly #lanes: Lanes;
+  /** Where each row ends, after a leading 0. */
+  readonly #ends: Float64Array;
 
-  /** `line`: the height of a row in order. `pixelsPerMs`: the scale of time. */
-  constructor(rows: readonly TimelineRow[], spacing: Spacing, line: number, pixelsPerMs: number) {
+  constructor(rows: readonly TimelineRow[], lanes: Lanes, remPerMs = 0) {
     this.#rows = rows;
-    this.#spacing = spacing;
-    this.#line = line;
-    this.#startMs = rows[0]?.atMs ?? 0;
-    const spanMs = (rows.at(-1)?.atMs ?? 0) - this.#startMs;
-    this.#pixelsPerMs = Math.min(pixelsPerMs, MAX_HEIGHT / Math.max(1, spanMs));
-  }
-
-  get height(): number {
-    const last = this.#rows.length - 1;
-    if (last < 0) return 0;
-    const { endY } = this.ends(last);
-    return endY + this.#line;
-  }
-
-  /** The scale in use, which can be smaller than the requested one. */
-  get pixelsPerMs(): number {
-    return this.#pixelsPerMs;
-  }
-
-  ends(index: number): Ends {
-    const row = this.#rows[index];
-    if (row === undefined) return { y: 0, endY: 0 };
-    if (this.#spacing === 'order') {
-      const y = (index + 0.5) * this.#line;
-      return { y, endY: row.type === 'message' ? y + SLOPE * this.#line : y };
+    this.#lanes = lanes;
+    this.#ends = new Float64Array(rows.length + 1);
+    const spanMs = (rows.at(-1)?.atMs ?? 0) - (rows[0]?.atMs ?? 0);
+    const scale = Math.min(remPerMs, MAX_SCALED_REM / Math.max(1, spanMs));
+    let y = 0;
+    for (const [index, row] of rows.entries()) {
+      const pauseMs = this.#pauseMs(index);
+      y += Math.max(pauseMs * scale, pauseMs >= MIN_PAUSE_MS ? PAUSE_REM : 0) + this.#heightOf(row);
+      this.#ends[index + 1] = y;
     }
-    if (row.type === 'mark') {
-      const y = this.#atTime(row.atMs);
-      return { y, endY: y };
+  }
+
+  /** The height of the first `count` rows. */
+  heightOf(count: number): number {
+    return this.#ends[Math.max(0, Math.min(count, this.#rows.length))] ?? 0;
+  }
+
+  /** The index of the row at `y`, or the number of rows if `y` is below them all. */
+  indexAt(y: number): number {
+    let low = 0;
+    let high = this.#rows.length;
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (this.heightOf(middle + 1) <= y) low = middle + 1;
+      else high = middle;
     }
-    const { sentMs, receivedMs } = getFlightTimes(row);
-    return { y: this.#atTime(sentMs), endY: this.#atTime(receivedMs ?? sentMs) };
+    return low;
   }
 
-  /** The rows that can be visible. `to` is the one after the last. */
-  visible(top: number, height: number): { readonly from: number; readonly to: number } {
-    const from = Math.max(
-      0,
-      this.#firstAt(top) - (this.#spacing === 'order' ? 1 : LOOK_BACK_COUNT),
-    );
-    const to = Math.min(this.#rows.length, this.#firstAt(top + height) + 1);
-    return { from, to };
+  /** The rows from index `from` up to, but not including, `to`. */
+  place(from: number, to: number): readonly PlacedRow[] {
+    return this.#rows.slice(from, to).map((row, offset) => {
+      const index = from + offset;
+      const height = this.#heightOf(row);
+      const top = this.heightOf(index + 1) - height;
+      const pauseMs = this.#pauseMs(index);
+      const pauseText = pauseMs >= MIN_PAUSE_MS ? formatPause(pauseMs) : null;
+      return { row, index, gap: top - this.heightOf(index), top, height, pauseText };
+    });
   }
 
-  /** The index of the row nearest to `y`, or -1. */
-  nearest(y: number): number {
-    const at = this.#firstAt(y);
-    let best = -1;
-    let distance = this.#line;
-    for (let index = Math.max(0, at - 20); index < Math.min(this.#rows.length, at + 20); index++) {
-      const { y: startY, endY } = this.ends(index);
-      const rowDistance = y < startY ? startY - y : y > endY ? y - endY : 0;
-      if (rowDistance < distance) {
-        distance = rowDistance;
-        best = index;
-      }
-    }
-    return best;
+  #pauseMs(index: number): number {
+    const [before, row] = [this.#rows[index - 1], this.#rows[index]];
+    return before === undefined || row === undefined ? 0 : Math.max(0, row.atMs - before.atMs);
   }
 
-  #atTime(timeMs: number): number {
-    return this.#line * 0.5 + Math.max(0, timeMs - this.#startMs) * this.#pixelsPerMs;
+  #heightOf(row: TimelineRow): number {
+    if (row.type === 'message') return MESSAGE_REM;
+    return this.#lanes.noteLines(row).length * LINE_REM + NOTE_PADDING_REM;
   }
+}
 
-  #firstAt(y: number): number {
-    if (this.#spacing === 'order') {
-      return Math.max(0, Math.min(this.#rows.length, Math.floor(y / this.#line)));
-    }
-    return findIndexAtTime(this.#rows, this.#startMs + (y - this.#line * 0.5) / this.#pixelsPerMs);
-  }
+function formatPause(pauseMs: number): string {
+  const seconds = Math.round(pauseMs / 1_000);
+  if (seconds < 120) return `${seconds} s later`;
+  const minutes = Math.round(seconds / 60);
+  return minutes < 120 ? `${minutes} min later` : `${Math.round(minutes / 60)} h later`;
 }

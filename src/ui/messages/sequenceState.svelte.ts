@@ -1,82 +1,84 @@
-/** The state of the sequence: the filtered rows, their spacing and the chosen one. The events come from the cluster. */
+/** The state of the Messages tab: its filters, the rows that pass them, and the selected row. */
 
-import type { TimelineRow } from '../../events/rows.ts';
 import { MESSAGE_KINDS, type MessageKind } from '../../events/messages.ts';
-import { frameBudget } from '../scheduling/frameBudget.ts';
+import { findIndexAtTime, type TimelineRow } from '../../events/rows.ts';
+import { MIN_EVENT_GAP_MS } from '../../events/causalOrder.ts';
 import type { ClusterState } from '../state/clusterState.svelte.ts';
 import { filterRows, type SequenceFilter, setOf, toggled } from './sequenceFilter.ts';
-import type { Spacing } from './sequenceLayout.ts';
 
-/** Shortest pause between two runs of the filter over all rows, in beats of the frame budget. */
-const REFILTER_BEAT_COUNT = 2.5;
-/** Largest part of the time that filtering may take. */
-const REFILTER_FRACTION = 1 / 50;
+/** Further servers start out hidden, since their lanes would be too narrow. */
+const MAX_LANE_COUNT = 9;
 
 export class SequenceState {
   readonly cluster: ClusterState;
   rows: readonly TimelineRow[] = $state.raw([]);
-  /** The number of rows before filtering. */
-  keptCount = $state(0);
   /** Every server that occurs in the events. */
   sids: readonly number[] = $state.raw([]);
 
-  spacing: Spacing = $state('order');
-  /** For the spacing to scale: the logarithm to base 2 of the pixels for each millisecond. */
-  zoom = $state(2);
   session = $state('');
   path = $state('');
   /** Whether events inside the servers are shown. */
-  marks = $state(true);
-  details = $state(false);
-  /** Whether messages have ZooKeeper's names instead of everyday words. */
-  names = $state(false);
+  showsEvents = $state(true);
+  showsMinorEvents = $state(false);
+  /** The time scale, or 0 for even spacing. */
+  remPerMs = $state(0);
   hiddenKinds: ReadonlySet<MessageKind> = $state.raw(setOf<MessageKind>(['ping']));
-  hiddenSids: ReadonlySet<number> = $state.raw(setOf<number>([]));
+  /** The servers that the user has switched from their default. */
+  #toggledSids: ReadonlySet<number> = $state.raw(setOf<number>([]));
+  #allRows: readonly TimelineRow[] = $state.raw([]);
 
-  readonly shownSids = $derived(this.sids.filter((sid) => !this.hiddenSids.has(sid)));
-  /** The index of the chosen row; -1 if there is none or it is filtered out. */
-  readonly chosenAt = $derived.by(() => {
-    const { chosen } = this;
-    return chosen === null ? -1 : this.rows.findIndex(({ id }) => id === chosen.id);
-  });
+  readonly shownSids = $derived(
+    this.sids.filter((sid, index) => {
+      const isShownByDefault = index < MAX_LANE_COUNT || sid === this.cluster.timeline.self;
+      return isShownByDefault !== this.#toggledSids.has(sid);
+    }),
+  );
   readonly filter: SequenceFilter = $derived({
     kinds: setOf(MESSAGE_KINDS.filter((kind) => !this.hiddenKinds.has(kind))),
-    marks: this.marks,
-    details: this.details,
+    marks: this.showsEvents,
+    details: this.showsMinorEvents,
     sids: setOf(this.shownSids),
     session: this.session.trim(),
     path: this.path.trim(),
   });
 
-  #nextMs = -Infinity;
+  /** The lab simulates ahead of its timeline. Those rows must not give away what happens next. */
+  readonly #endMs = $derived.by(() => {
+    const { playhead, timeControls } = this.cluster;
+    return playhead.hasPresent ? Infinity : (timeControls?.seenMs ?? Infinity);
+  });
+  /** The number of `rows` to list. */
+  readonly count = $derived(countUntil(this.rows, this.#endMs));
+  /** The same without filters. */
+  readonly totalCount = $derived(countUntil(this.#allRows, this.#endMs));
+  /** The number of `rows` up to the shown moment. */
+  readonly pastCount = $derived.by(() => countUntil(this.rows, this.cluster.playhead.atMs));
+  /** -1 if no row is selected or it is filtered out. */
+  readonly selectedIndex = $derived.by(() => {
+    const { chosen } = this.cluster;
+    return chosen === null ? -1 : this.rows.findLastIndex(({ id }) => id === chosen.id);
+  });
 
   constructor(cluster: ClusterState) {
     this.cluster = cluster;
   }
 
-  get chosen(): TimelineRow | null {
-    return this.cluster.chosen;
+  /** Selects a row and moves the whole page to its moment. */
+  select(index: number): void {
+    const { cluster } = this;
+    const row = this.rows[index];
+    if (row === undefined) return;
+    (cluster.timeControls ?? cluster.playhead).show(row.atMs);
+    cluster.chosen = row;
   }
 
-  /** Chooses a row, and moves the whole cluster to its moment. */
-  choose(row: TimelineRow): void {
-    this.cluster.chosen = row;
-    this.cluster.playhead.show(row.atMs);
-  }
-
-  /** Filters the rows again. Without `now`, this can be left to a later call to save time. */
-  refresh(now: boolean): void {
-    const nowMs = performance.now();
-    if (!now && nowMs < this.#nextMs) return;
-    const known = this.cluster.timeline.sids.filter((sid) => sid > 0);
-    if (known.length !== this.sids.length) this.sids = known;
-    this.rows = filterRows(this.cluster.timeline, this.filter);
-    this.keptCount = this.cluster.timeline.rows.length;
-    const doneMs = performance.now();
-    this.#nextMs = Math.max(
-      nowMs + REFILTER_BEAT_COUNT * frameBudget.allowance.beatMs,
-      doneMs + (doneMs - nowMs) / REFILTER_FRACTION,
-    );
+  /** Reads the timeline again. */
+  refresh(): void {
+    const { timeline } = this.cluster;
+    const sids = timeline.sids.filter((sid) => sid > 0);
+    if (sids.join() !== this.sids.join()) this.sids = sids;
+    this.rows = filterRows(timeline, this.filter);
+    this.#allRows = timeline.rows.slice();
   }
 
   toggleKind(kind: MessageKind): void {
@@ -84,6 +86,9 @@ export class SequenceState {
   }
 
   toggleSid(sid: number): void {
-    this.hiddenSids = toggled(this.hiddenSids, sid);
+    this.#toggledSids = toggled(this.#toggledSids, sid);
   }
 }
+
+const countUntil = (rows: readonly TimelineRow[], atMs: number): number =>
+  findIndexAtTime(rows, atMs + MIN_EVENT_GAP_MS / 2);

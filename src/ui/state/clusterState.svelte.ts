@@ -68,6 +68,8 @@ export class ClusterState {
   /** The row chosen in the conversation. The ring highlights it. */
   chosen: TimelineRow | null = $state.raw(null);
   highlight: Highlight = $state.raw({});
+  /** Set by the page's timeline. Other views move through time with it, and so respect its limits. */
+  timeControls: { readonly seenMs: number; show(atMs: number): void } | null = $state.raw(null);
 
   /** The number of events up to the shown moment. The values below are computed again only when it changes. */
   readonly #happenedCount: number = $derived.by(() =>

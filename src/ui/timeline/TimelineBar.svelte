@@ -45,7 +45,11 @@
     above,
   }: Props = $props();
 
+  /** Whether the page was live when a drag started. The layout stays until it ends, so that the track keeps its width. */
+  let wasLive: boolean | null = $state(null);
+
   const playhead = $derived(cluster.playhead);
+  const hasLiveLayout = $derived(wasLive ?? playhead.isLive);
   const controls = $derived.by((): TimeControls => {
     const base = time ?? new LiveControls(cluster);
     return range === undefined ? base : new RangeControls(playhead, range, base);
@@ -69,6 +73,12 @@
   $effect(() =>
     playhead.isPlaying ? eachFrame((elapsedMs) => controls.frame(elapsedMs)) : undefined,
   );
+
+  $effect(() => {
+    const shown = cluster;
+    shown.timeControls = controls;
+    return () => void (shown.timeControls = null);
+  });
 
   /** Null means the right end. */
   function seek(atMs: number | null): void {
@@ -96,10 +106,18 @@
   }
 </script>
 
-<svelte:window {onkeydown} />
+<svelte:window
+  {onkeydown}
+  onpointerdown={({ target }) => {
+    if (target instanceof Element && target.matches('[data-testid=moment]'))
+      wasLive = playhead.isLive;
+  }}
+  onpointerup={() => (wasLive = null)}
+  onpointercancel={() => (wasLive = null)}
+/>
 
 <section aria-label="Timeline" data-testid="ribbon">
-  <div class={['bar', { live: playhead.isLive }]}>
+  <div class={['bar', { live: hasLiveLayout }]}>
     <div class="buttons">
       <IconButton
         icon={ChevronLeft}
@@ -140,8 +158,8 @@
       />
     {/key}
     <div class="status">
-      {#if playhead.isLive}
-        <span class="badge">Live</span>
+      {#if hasLiveLayout}
+        <span class={['badge', { past: !playhead.isLive }]}>Live</span>
       {:else}
         <span class="time mono muted" translate="no" data-testid="time">{momentText}</span>
         <select bind:value={playhead.slower} aria-label="Speed" data-testid="speed">
@@ -186,6 +204,12 @@
     min-height: 2rem;
   }
 
+  .buttons :global(.play svg) {
+    width: 0.875rem;
+    fill: currentcolor;
+    stroke-width: 1;
+  }
+
   .status {
     justify-content: end;
   }
@@ -221,6 +245,10 @@
     color: var(--follower);
     font-size: var(--text-sm);
     font-weight: 650;
+  }
+
+  .past {
+    visibility: hidden;
   }
 
   .badge::before {

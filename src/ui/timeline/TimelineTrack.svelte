@@ -8,9 +8,10 @@
 </script>
 
 <script lang="ts">
-  import { type Snippet, untrack } from 'svelte';
+  import { onDestroy, type Snippet, untrack } from 'svelte';
   import { epochOf } from '../../core/wire/ids.ts';
   import { epochColor } from '../design/epochColor.ts';
+  import { Throttle } from '../scheduling/throttle.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import Slider from './Slider.svelte';
   import type { SliderMark } from './sliderMarks.ts';
@@ -32,15 +33,11 @@
   const { cluster, endMs, faults, valueText, isDisabled, onseek, onreplay, above }: Props =
     $props();
 
-  /** The pause after building the track, as a multiple of the time that took. Long histories are redrawn less often. */
-  const PAUSE_FACTOR = 100;
-  const MAX_PAUSE_MS = 2_000;
   /** A room's track changes slowly. */
   const LIVE_PAUSE_MS = 500;
 
   let width = $state(0);
   let track: Track | null = $state.raw(null);
-  let nextBuildMs = 0;
 
   const playhead = $derived(cluster.playhead);
   /** While the user looks at a room's past, new events do not move the marks under the pointer. */
@@ -48,24 +45,19 @@
     () => playhead.hasPresent && track !== null && playhead.atMs <= track.toMs,
   );
 
-  function build(): void {
-    const startMs = performance.now();
-    track = buildTrack(cluster.timeline, endMs);
-    const pauseMs = Math.min(MAX_PAUSE_MS, PAUSE_FACTOR * (performance.now() - startMs));
-    nextBuildMs = startMs + Math.max(pauseMs, playhead.hasPresent ? LIVE_PAUSE_MS : 0);
-  }
+  const rebuild = new Throttle(() => (track = buildTrack(cluster.timeline, endMs)));
 
   $effect(() => {
-    if (isFrozen || cluster.version < 0) return;
+    if (isFrozen || cluster.version < 0) return rebuild.cancel();
     const toMs = endMs;
-    return untrack(() => {
-      const waitMs = nextBuildMs - performance.now();
+    untrack(() => {
       // A shorter range cannot wait, because the old track would reveal what comes later.
-      if (waitMs <= 0 || track === null || toMs < track.toMs) return build();
-      const timer = setTimeout(build, waitMs);
-      return () => clearTimeout(timer);
+      if (track === null || toMs < track.toMs) rebuild.run();
+      else rebuild.request(playhead.hasPresent ? LIVE_PAUSE_MS : 0);
     });
   });
+
+  onDestroy(() => rebuild.cancel());
 
   const positionOf = (atMs: number): number => track?.scale.placeOf(atMs) ?? 1;
 

@@ -1,12 +1,16 @@
 /** Selects what the timeline's track shows. The number of marks is bounded, however long the history is. Pure. */
 
+import { MIN_EVENT_GAP_MS } from '../../events/causalOrder.ts';
 import { type ElectionSpan, findElectionSpans } from '../../events/elections.ts';
 import { findLandmarks, type Landmark } from '../../events/landmarks.ts';
+import { findIndexAtTime } from '../../events/rows.ts';
 import type { Commit, Timeline } from '../../events/timeline.ts';
 import { findBurstBoundaries, TimelineScale } from '../../events/timelineScale.ts';
 
 /** Ticks of one kind are at least this fraction of the track apart. */
 const MIN_TICK_DISTANCE = 1 / 200;
+/** An election has so many events that it would otherwise fill most of the track. */
+const ELECTION_WEIGHT = 0.25;
 
 export interface Track {
   readonly scale: TimelineScale;
@@ -24,11 +28,15 @@ export function buildTrack(timeline: Timeline, toMs: number): Track | null {
   const explained = timeline.explained.filter(({ atMs }) => atMs <= toMs);
   const writes = timeline.commits.filter(({ atMs }) => atMs <= toMs);
   const times = [...explained, ...findBurstBoundaries(writes)].map(({ atMs }) => atMs);
-  const scale = new TimelineScale([
-    Math.min(span.fromMs, toMs),
-    ...times.sort((one, other) => one - other),
-    toMs,
-  ]);
+  const elections = findElectionSpans(explained);
+  const electionStarts = elections.map(({ fromMs }) => ({ atMs: fromMs }));
+  const scale = new TimelineScale(
+    [Math.min(span.fromMs, toMs), ...times.sort((one, other) => one - other), toMs],
+    (atMs) => {
+      const election = elections[findIndexAtTime(electionStarts, atMs + MIN_EVENT_GAP_MS / 2) - 1];
+      return election !== undefined && atMs < (election.untilMs ?? Infinity) ? ELECTION_WEIGHT : 1;
+    },
+  );
 
   /** Of items that would be drawn on top of each other, keeps the newest. */
   function spaceOut<Item>(items: readonly Item[], timeOf: (item: Item) => number): Item[] {
@@ -49,7 +57,7 @@ export function buildTrack(timeline: Timeline, toMs: number): Track | null {
     scale,
     toMs,
     thinnedUntilMs,
-    elections: spaceOut(findElectionSpans(explained), ({ fromMs }) => fromMs),
+    elections: spaceOut(elections, ({ fromMs }) => fromMs),
     landmarks: [false, true].flatMap((isFault) =>
       spaceOut(
         landmarks.filter((landmark) => landmark.isFault === isFault),

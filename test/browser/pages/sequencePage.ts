@@ -51,7 +51,7 @@ export async function showSequence(messageCount: number): Promise<number> {
     cluster.listen(Promise.resolve({ listen, watch: () => undefined }));
   });
   await heard;
-  document.body.style.height = '40rem';
+  Object.assign(document.body.style, { display: 'flex', height: '40rem' });
   mount(MessagesPanel, { target: document.body, props: { cluster } });
   return tookMs;
 }

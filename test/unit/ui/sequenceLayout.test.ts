@@ -1,13 +1,19 @@
-import { describe, expect, it } from 'vitest';
+/** The positions of the rows in the message sequence. */
+
+import { expect, it } from 'vitest';
 import type { MessageRow } from '../../../src/events/rows.ts';
-import { SequenceLayout } from '../../../src/ui/messages/sequenceLayout.ts';
+import {
+  Lanes,
+  MESSAGE_REM,
+  SequenceLayout,
+  wrapText,
+} from '../../../src/ui/messages/sequenceLayout.ts';
 
-const LINE = 20;
-const ROW_COUNT = 100_000;
+const LANES = new Lanes([1, 2, 3], 30);
 
-const row = (id: number, atMs = id): MessageRow => ({
+const rowAt = (atMs: number): MessageRow => ({
   type: 'message',
-  id,
+  id: atMs,
   atMs,
   kind: 'ack',
   from: 1,
@@ -18,29 +24,28 @@ const row = (id: number, atMs = id): MessageRow => ({
   sentMs: null,
   receivedMs: null,
 });
-const rows = Array.from({ length: ROW_COUNT }, (_, index) => row(index));
 
-describe('the layout of a sequence', () => {
-  it.each(['order', 'time'] as const)('requests only the visible rows: %s', (spacing) => {
-    const layout = new SequenceLayout(rows, spacing, LINE, LINE);
-    const top = layout.height / 2;
-    const { from, to } = layout.visible(top, 600);
-    expect(to - from).toBeLessThan(300);
-    for (const index of [from - 1, to]) {
-      const { y } = layout.ends(index);
-      expect(y < top || y > top + 600).toBe(true);
-    }
-  });
+it.each([0, 1])('finds the row at any height among 100,000, at %i rem per ms', (remPerMs) => {
+  const rows = Array.from({ length: 100_000 }, (_, index) => rowAt(index));
+  const layout = new SequenceLayout(rows, LANES, remPerMs);
+  const placed = layout.place(77_777, 77_780);
+  expect(placed.map(({ top }) => layout.indexAt(top + 0.1))).toEqual([77_777, 77_778, 77_779]);
+  expect(placed.map(({ gap }) => gap)).toEqual([remPerMs, remPerMs, remPerMs]);
+});
 
-  it('finds the row under a pointer, or none', () => {
-    const layout = new SequenceLayout(rows, 'order', LINE, 1);
-    expect(layout.nearest(layout.ends(777).y)).toBe(777);
-    const apart = new SequenceLayout([row(1, 0), row(2, 10_000)], 'time', LINE, 1);
-    expect(apart.nearest(5_000)).toBe(-1);
-  });
+it('says how long a pause was', () => {
+  const layout = new SequenceLayout([0, 5, 3_005].map(rowAt), LANES);
+  expect(layout.place(0, 3).map(({ pauseText }) => pauseText)).toEqual([null, null, '3 s later']);
+  expect(layout.heightOf(2)).toBe(2 * MESSAGE_REM);
+});
 
-  it('is never taller than a browser can show', () => {
-    const days = new SequenceLayout([row(1, 0), row(2, 86_400_000)], 'time', LINE, 64);
-    expect(days.height).toBeLessThan(8_100_000);
-  });
+it('is never taller than a browser can show', () => {
+  const layout = new SequenceLayout([0, 86_400_000].map(rowAt), LANES, 1);
+  expect(layout.heightOf(2) * 24).toBeLessThan(8_000_000);
+});
+
+it('wraps a word that is longer than a line, and loses none of it', () => {
+  const lines = wrapText(`create /${'x'.repeat(100)}`, 10);
+  expect(lines.length).toBeGreaterThan(3);
+  expect(lines.join('')).toBe(`create/${'x'.repeat(100)}`);
 });

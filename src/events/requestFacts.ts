@@ -1,10 +1,10 @@
-/** The content of a REQUEST to the leader: its session, its operation and its nodes. Pure. */
+/** Decodes a REQUEST that a learner forwards to the leader: its session, its operation and its znodes. Pure. */
 
-import type { TxnFacts } from '../../events/txnFacts.ts';
-import { JuteError, JuteReader } from '../../core/wire/jute.ts';
-import { decodeForwardedRequest, type ForwardedRequest } from '../../core/wire/learnerPayloads.ts';
-import { readMultiRequest } from '../../core/wire/multiRecords.ts';
-import { OpCode, opName } from '../../core/wire/opCodes.ts';
+import type { TxnFacts } from './txnFacts.ts';
+import { JuteError, JuteReader } from '../core/wire/jute.ts';
+import { decodeForwardedRequest, type ForwardedRequest } from '../core/wire/learnerPayloads.ts';
+import { readMultiRequest } from '../core/wire/multiRecords.ts';
+import { OpCode, opName } from '../core/wire/opCodes.ts';
 
 /** Requests whose payload starts with the only path. */
 const ABOUT_ONE_PATH: ReadonlySet<number> = new Set<number>([
@@ -18,9 +18,9 @@ const ABOUT_ONE_PATH: ReadonlySet<number> = new Set<number>([
   OpCode.sync,
 ]);
 
-/** Null if the data was cut short or is not a request. */
+/** Null if the data was truncated or is not a request. */
 export const requestFacts = (data: Uint8Array): TxnFacts | null =>
-  unlessCut(() => {
+  unlessTruncated(() => {
     const request = decodeForwardedRequest(data);
     const paths =
       request.type === OpCode.multi
@@ -31,16 +31,16 @@ export const requestFacts = (data: Uint8Array): TxnFacts | null =>
 
 /** `create /color`, or only the known part of that. */
 export function requestText(data: Uint8Array): string {
-  const request = unlessCut(() => decodeForwardedRequest(data));
+  const request = unlessTruncated(() => decodeForwardedRequest(data));
   if (request === null) return '';
-  const paths = unlessCut(() => pathsOf(request)) ?? [];
+  const paths = unlessTruncated(() => pathsOf(request)) ?? [];
   return [opName(request.type), ...paths].join(' ');
 }
 
 const pathsOf = ({ type, payload }: ForwardedRequest): readonly string[] =>
   ABOUT_ONE_PATH.has(type) ? [new JuteReader(payload).string() ?? ''] : [];
 
-function unlessCut<Value>(read: () => Value): Value | null {
+function unlessTruncated<Value>(read: () => Value): Value | null {
   try {
     return read();
   } catch (error) {

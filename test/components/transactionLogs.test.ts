@@ -1,0 +1,78 @@
+/** The transaction log view, fed with the seats of a room. */
+
+import { expect, test } from 'vitest';
+import type { ProbeRecord, SeatView } from '../../src/core/ports/probe.ts';
+import { epoch, makeZxid, sid } from '../../src/core/wire/ids.ts';
+import TransactionLogs from '../../src/ui/logs/TransactionLogs.svelte';
+import { FakeStage } from './harness/fakeStage.ts';
+import { show } from './harness/shown.svelte.ts';
+
+const nth = (counter: number) => makeZxid(epoch(1), BigInt(counter));
+
+function seatAt(
+  timeMs: number,
+  server: number,
+  logged: number,
+  rest: Partial<SeatView> = {},
+): ProbeRecord {
+  const seat: SeatView = {
+    kind: server <= 3 ? 'participant' : 'observer',
+    disk: 'here',
+    presence: 'here',
+    state: 'FOLLOWING',
+    serving: true,
+    zxid: nth(logged),
+    loggedZxid: nth(logged),
+    epoch: epoch(1),
+    ...rest,
+  };
+  const event = { topic: 'room', type: 'seat', peer: sid(server), seat } as const;
+  return { sid: sid(1), timeMs, wallTimeMs: timeMs, sequence: 0, event };
+}
+
+const select = (selector: string): readonly HTMLElement[] => [
+  ...document.querySelectorAll<HTMLElement>(selector),
+];
+const statesOf = (server: number) =>
+  select(`[data-sid="${server}"] [data-testid=log-cell]`).map(({ dataset }) => dataset['state']);
+
+async function showLogs(width = '50rem') {
+  const fake = await FakeStage.listening();
+  const { host } = show(TransactionLogs, { cluster: fake.cluster });
+  host.style.width = width;
+  return { fake, host };
+}
+
+test('the logs show who lags and what is uncommitted, now and in the past, at a steady height', async () => {
+  const { fake, host } = await showLogs();
+  const emptyHeight = host.offsetHeight;
+  await fake.addEvents([1, 2, 3].map((server) => seatAt(1, server, 1)));
+  await fake.addEvents([seatAt(9, 1, 3, { zxid: nth(2) }), seatAt(9, 2, 2)]);
+  await expect.poll(() => statesOf(1)).toEqual(['committed', 'committed', 'logged']);
+  expect(statesOf(3)).toEqual(['committed']);
+  expect(select('[data-sid="1"] .flash')).toHaveLength(2);
+  expect(host.offsetHeight).toBe(emptyHeight);
+
+  fake.cluster.playhead.show(5);
+  await expect.poll(() => statesOf(1)).toEqual(['committed']);
+});
+
+test('a long log fits a phone, and keeps a highlighted transaction in view', async () => {
+  const { fake, host } = await showLogs('390px');
+  await fake.addEvents([1, 2, 3].map((server) => seatAt(1, server, 2_402)));
+  await expect.poll(() => host.textContent).toMatch(/… 2,40\d more/);
+  host.style.width = '50rem';
+  fake.cluster.highlight = { zxids: [nth(7)] };
+  await expect.poll(() => select('.highlight[data-zxid="0x100000007"]')).toHaveLength(3);
+  host.style.width = '390px';
+  await expect
+    .poll(() => Math.max(...select('td').map((cell) => cell.getBoundingClientRect().right)))
+    .toBeLessThanOrEqual(390);
+});
+
+test('many observers share the row of the one that is furthest behind', async () => {
+  const { fake } = await showLogs();
+  await fake.addEvents([1, 2, 3, 4, 5, 6, 7].map((id) => seatAt(1, id, id === 6 ? 2 : 4)));
+  await expect.poll(() => select('[data-testid=log-row]')).toHaveLength(4);
+  expect(select('[data-testid=log-row]:last-child [data-testid=log-cell]')).toHaveLength(2);
+});
