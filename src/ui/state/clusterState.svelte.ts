@@ -6,7 +6,6 @@
 import { untrack } from 'svelte';
 import type { EnsemblePicture } from '../../events/ensemblePicture.ts';
 import type { Membership } from '../../events/membership.ts';
-import { type Headline, pickHeadline } from '../../events/headline.ts';
 import type { Explanation } from '../../events/reasons.ts';
 import type { MessageRow, TimelineRow } from '../../events/rows.ts';
 import { serverViews, type ServerView } from '../../events/serverViews.ts';
@@ -88,13 +87,6 @@ export class ClusterState {
   readonly explanations: readonly Explanation[] = $derived.by(() =>
     this.#at((atMs) =>
       this.timeline.reasonsUntil(atMs, REASONS_COUNT, this.details ? DETAILS_COUNT : 0),
-    ),
-  );
-  /** The event that best explains the state at the shown moment. */
-  readonly headline: Headline | undefined = $derived.by(() =>
-    pickHeadline(
-      this.explanations.filter(({ weight }) => weight !== 'detail'),
-      this.timeline.membership,
     ),
   );
 
