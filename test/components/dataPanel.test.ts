@@ -595,3 +595,17 @@ test('an export says that it lacks a password hash, and a user who signs in can 
   await page.getByTestId('acl-sign-in').click();
   await expect.element(id).toHaveValue('al:E2WgW72KiEUG4R7vIVBkt6SPXyA=');
 });
+
+test('a watch that fires before its reply is handled is not listed as pending', async () => {
+  const client = (await liveServer()).client();
+  const exists = client.exists.bind(client);
+  const tree = new TreeState(client);
+  client.exists = async (watched, watcher) => {
+    const stat = await exists(watched, watcher);
+    await client.setData(watched, 'changed');
+    return stat;
+  };
+  await tree.watch('data');
+  expect(tree.watches.fired).toHaveLength(1);
+  expect(tree.watches.pending).toEqual([]);
+});

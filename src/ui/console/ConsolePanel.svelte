@@ -7,8 +7,8 @@
   import { isComposing } from '../util/composing.ts';
   import WorkBar from '../scheduling/WorkBar.svelte';
   import { WorkState } from '../scheduling/work.svelte.ts';
+  import { pastedLines } from './commandLine.ts';
   import { ConsoleSession } from './console.ts';
-  import { pastedLines } from './pastedLines.ts';
   import { type ConsoleServer, roomConsole } from './roomConsole.ts';
   import { Scrollback } from './scrollback.svelte.ts';
 

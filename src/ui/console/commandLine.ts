@@ -1,6 +1,4 @@
-/**
- * Splits a line of the console like zkCli: into words, which may be quoted, then into options and other words.
- */
+/** Parses the console's input: pasted text into lines, and a line into words and options, as zkCli does. */
 
 /** A command with wrong arguments. The message is the one that zkCli prints. */
 export class CommandError extends Error {
@@ -139,4 +137,19 @@ function checkRequired(options: ReadonlyMap<string, string>, { choice }: OptionS
   if ([...choice.letters.keys()].some((letter) => options.has(letter))) return;
   const all = [...choice.letters].map(([letter, text]) => `-${letter} ${text}`).join(', ');
   throw new CommandError(`${CLI}MissingOptionException: Missing required option: [${all}]`);
+}
+
+/** A comment after a command. A `#` in quotes, or without a space after it as in `#fff`, is part of the command. */
+const COMMENT = /^((?:"[^"]*"|'[^']*'|[^"'])*?)(?:^|\s)#(?:\s.*)?$/;
+
+/** The commands without empty lines and comments. Null for a single line, which stays in the field for editing. */
+export function pastedLines(text: string): readonly string[] | null {
+  const lines = text.split(/\r\n|\r|\n/).filter((line) => line.trim() !== '');
+  if (lines.length < 2) return null;
+  return lines.map(withoutComment).filter((line) => line !== '');
+}
+
+function withoutComment(line: string): string {
+  if (line.trimStart().startsWith('#')) return '';
+  return (COMMENT.exec(line)?.[1] ?? line).trim();
 }

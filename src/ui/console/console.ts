@@ -1,5 +1,5 @@
 /**
- * Runs command lines as zkCli does, with its own ZooKeeper session, history and completion. Knows noop of the
+ * Runs command lines as zkCli does, with its own ZooKeeper session, history and completion. Knows nothing of the
  * page.
  */
 
@@ -299,7 +299,7 @@ export class ConsoleSession {
   }
 
   async #redo(number: string | undefined, work: LongWork): Promise<void> {
-    // zkCli prints noop either.
+    // zkCli prints nothing either.
     if (number === undefined) return;
     const line = /^\d+$/.test(number) ? this.history[Number(number)] : undefined;
     if (line === undefined || Number(number) >= this.history.length - 1) {

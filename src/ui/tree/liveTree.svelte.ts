@@ -11,7 +11,7 @@ import { ChangeBatch, withChanges } from '../znodes/treeChanges.ts';
 import { TreeRows } from '../znodes/treeRows.ts';
 import { nameOf } from '../znodes/znodeNames.ts';
 import { ChildListWatches, PendingSorts } from './childLists.ts';
-import { type Preview, Previews } from './previews.svelte.ts';
+import { type Preview, Previews } from './previews.ts';
 
 /** Beats of the frame budget between two updates. Rendering more often would slow the server in this tab. */
 const BEATS_PER_UPDATE = 2;

@@ -48,9 +48,15 @@ export class OneShotWatches {
   async set(client: ZooKeeper, kind: WatchKind, path: string): Promise<void> {
     if (this.has(kind, path)) return;
     const watch = { kind, path };
-    const onevent = (event: WatchedEvent): void => this.#fire(watch, event);
+    let hasFired = false;
+    const onevent = (event: WatchedEvent): void => {
+      if (event.type === EventType.None) return;
+      hasFired = true;
+      this.#fire(watch, event);
+    };
     await (kind === 'data' ? client.exists(path, onevent) : client.getChildren(path, onevent));
-    this.pending = [...this.pending, watch];
+    // The event can arrive together with the reply.
+    if (!hasFired) this.pending = [...this.pending, watch];
     this.lostCount = 0;
   }
 
@@ -60,7 +66,6 @@ export class OneShotWatches {
   }
 
   #fire(watch: PendingWatch, { type, path }: WatchedEvent): void {
-    if (type === EventType.None) return;
     this.pending = this.pending.filter((each) => each !== watch);
     const key = (this.fired[0]?.key ?? 0) + 1;
     const fired = { key, wallTimeMs: Date.now(), type: eventTypeName(type), path };

@@ -1,5 +1,5 @@
 /**
- * Reads the files of a drop or a file dialog, including those in folders, with their paths. Nothing is sent anywhere.
+ * Reads the files of a drop or a file dialog, including those in folders, with their paths. Nothing is uploaded.
  * The zeros at the end of logs are left out, since a server reserves 64 MiB for each. The total size is limited.
  */
 
@@ -13,7 +13,7 @@ import {
 import { MAX_HELD_BYTES } from '../../inspect/data/unpackedFiles.ts';
 import { sizeText } from './sizeText.ts';
 
-/** Bytes read in one piece. Browsers refuse much more than 2 GiB, with an error that blames permissions. */
+/** Bytes read at a time. Browsers refuse much more than 2 GiB, with an error that blames permissions. */
 const CHUNK_BYTES = 64 * 1024 * 1024;
 
 /** A file that is not read yet. */
@@ -50,13 +50,13 @@ async function walk(entry: FileSystemEntry): Promise<FoundFile[]> {
   if (!isDirectory(entry)) return [];
   const reader = entry.createReader();
   const found: FoundFile[] = [];
-  // The browser returns a folder's entries in portions. An empty one is the end.
+  // The browser returns a folder's entries in batchs. An empty one is the end.
   for (;;) {
-    const portion = await new Promise<FileSystemEntry[]>((resolve, reject) =>
+    const batch = await new Promise<FileSystemEntry[]>((resolve, reject) =>
       reader.readEntries(resolve, reject),
     );
-    if (portion.length === 0) return found;
-    found.push(...(await Promise.all(portion.map(walk))).flat());
+    if (batch.length === 0) return found;
+    found.push(...(await Promise.all(batch.map(walk))).flat());
   }
 }
 
@@ -65,7 +65,7 @@ const isDirectory = (entry: FileSystemEntry): entry is FileSystemDirectoryEntry 
   entry.isDirectory;
 
 /**
- * Reads one file after another, so that one too many is refused before it takes memory.
+ * Reads one file after another, so that a file over the limit is rejected before it uses memory.
  * @throws as {@link filesOfDrop}
  */
 export async function readAll(
@@ -75,18 +75,21 @@ export async function readAll(
   const files: NamedBytes[] = [];
   let heldBytes = 0;
   for (const { path, file } of found) {
-    const usedBytes = await named(path, isLog(path) ? usedLength(file) : file.size);
+    const usedBytes = await withPathInError(path, isLog(path) ? usedLength(file) : file.size);
     heldBytes += usedBytes;
-    if (heldBytes > maxBytes) throw tooMuch(path, usedBytes, maxBytes);
-    files.push({ path, bytes: await named(path, read(file, usedBytes)), sizeBytes: file.size });
+    if (heldBytes > maxBytes) throw sizeLimitError(path, usedBytes, maxBytes);
+    files.push({
+      path,
+      bytes: await withPathInError(path, read(file, usedBytes)),
+      sizeBytes: file.size,
+    });
   }
   return files;
 }
 
-function tooMuch(path: string, usedBytes: number, maxBytes: number): Error {
+function sizeLimitError(path: string, usedBytes: number, maxBytes: number): Error {
   return new Error(
-    `${path} has ${sizeText(usedBytes)}, and with it there is more than this page can hold (${sizeText(maxBytes)}). ` +
-      'Take fewer files: a snapshot and the logs from it on are enough.',
+    `${path} (${sizeText(usedBytes)}) takes the total over the limit of ${sizeText(maxBytes)}. Choose fewer files: one snapshot and the logs after it are enough.`,
   );
 }
 
@@ -94,7 +97,7 @@ function tooMuch(path: string, usedBytes: number, maxBytes: number): Error {
 async function usedLength(file: Blob): Promise<number> {
   for (let end = file.size; end > 0; end -= CHUNK_BYTES) {
     const start = Math.max(0, end - CHUNK_BYTES);
-    const usedBytes = lengthWithoutZeros(await piece(file, start, end));
+    const usedBytes = lengthWithoutZeros(await readChunk(file, start, end));
     if (usedBytes > 0) return Math.max(start + usedBytes, Math.min(file.size, SMALLEST_LOG_BYTES));
   }
   return Math.min(file.size, SMALLEST_LOG_BYTES);
@@ -103,16 +106,19 @@ async function usedLength(file: Blob): Promise<number> {
 async function read(file: Blob, length: number): Promise<Uint8Array> {
   const bytes = new Uint8Array(length);
   for (let at = 0; at < length; at += CHUNK_BYTES) {
-    bytes.set(await piece(file, at, Math.min(length, at + CHUNK_BYTES)), at);
+    bytes.set(await readChunk(file, at, Math.min(length, at + CHUNK_BYTES)), at);
   }
   return bytes;
 }
 
-const piece = async (file: Blob, from: number, to: number): Promise<Uint8Array> =>
+const readChunk = async (file: Blob, from: number, to: number): Promise<Uint8Array> =>
   new Uint8Array(await file.slice(from, to).arrayBuffer());
 
 /** Adds the path to a read error, since browsers do not name the file. */
-async function named<Value>(path: string, reading: Value | Promise<Value>): Promise<Value> {
+async function withPathInError<Value>(
+  path: string,
+  reading: Value | Promise<Value>,
+): Promise<Value> {
   try {
     return await reading;
   } catch (error) {

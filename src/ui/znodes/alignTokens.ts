@@ -1,5 +1,5 @@
 /**
- * Aligns the tokens of an edited text with the original's, by patience diff. An exact diff is too slow for long
+ * Aligns the tokens of an edited text with the original's, anchored on unique tokens. An exact diff is too slow for long
  * texts.
  */
 

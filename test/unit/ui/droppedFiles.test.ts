@@ -45,7 +45,7 @@ test('the inspector keeps a snapshot’s trailing zeros', async () => {
 test('the inspector rejects files whose total is too large before reading them, and lists their names and sizes', async () => {
   const files = ['log.1', 'log.2', 'log.3'].map((name) => sparseFile(name, 'x'.repeat(600), 5_000));
   await expect(filesOfList(files, 1_500)).rejects.toThrow(
-    /^log\.3 has 600 B, and with it there is more than this page can hold \(1\.5 KiB\)\. Take fewer/,
+    /^log\.3 \(600 B\) takes the total over the limit of 1\.5 KiB\. Choose fewer/,
   );
 });
 

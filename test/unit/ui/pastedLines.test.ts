@@ -1,7 +1,7 @@
 /** Commands copied from a page, a mail or an editor, and pasted into the console. */
 
 import { expect, test } from 'vitest';
-import { pastedLines } from '../../../src/ui/console/pastedLines.ts';
+import { pastedLines } from '../../../src/ui/console/commandLine.ts';
 
 test('each pasted line is a command, whatever its line ending', () => {
   for (const lineEnd of ['\n', '\r\n', '\r']) {
