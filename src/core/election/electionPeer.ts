@@ -8,7 +8,7 @@ import type { LearnerType } from '../config/quorumServer.ts';
 import type { QuorumVerifier } from '../config/quorumVerifier.ts';
 import type { ServerState } from '../wire/serverStates.ts';
 import type { Epoch, Sid, Zxid } from '../wire/ids.ts';
-import type { Vote } from './vote.ts';
+import type { LeaderProposal, Vote } from './vote.ts';
 
 export interface ElectionPeer {
   readonly sid: Sid;
@@ -82,4 +82,13 @@ export interface LeaderElection {
   shutdown(): void;
   /** The round of the running or last election (`getLogicalClock`). */
   readonly logicalClock: bigint;
+  readonly tally: TallyView;
+}
+
+/** The votes of the running or last election, for display. */
+export interface TallyView {
+  readonly logicalClock: bigint;
+  readonly proposal: LeaderProposal;
+  readonly recvset: ReadonlyMap<Sid, Vote>;
+  readonly outOfElection: ReadonlyMap<Sid, Vote>;
 }

@@ -12,7 +12,7 @@ import type { World } from '../ports/world.ts';
 import type { Notification } from '../wire/electionMessages.ts';
 import type { Sid } from '../wire/ids.ts';
 import type { ElectionChannel, MessageReceiver } from './electionChannel.ts';
-import type { ElectionOutcome, ElectionPeer, LeaderElection } from './electionPeer.ts';
+import type { ElectionOutcome, ElectionPeer, LeaderElection, TallyView } from './electionPeer.ts';
 import { Electorate } from './electorate.ts';
 import { Messenger, type ReceivedNotification } from './messenger.ts';
 import { Tally, type ConfirmedLeader } from './tally.ts';
@@ -86,6 +86,10 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     this.#messenger = new Messenger(world.probe, peer, channel);
     this.#electorate = new Electorate(peer);
     this.#tally = new Tally(peer.sid, this.#electorate, peer.switches);
+  }
+
+  get tally(): TallyView {
+    return this.#tally;
   }
 
   get logicalClock(): bigint {

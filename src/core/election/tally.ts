@@ -50,6 +50,14 @@ export class Tally {
     return this.#logicalClock;
   }
 
+  get recvset(): ReadonlyMap<Sid, Vote> {
+    return this.#recvset;
+  }
+
+  get outOfElection(): ReadonlyMap<Sid, Vote> {
+    return this.#outOfElection;
+  }
+
   /** This server's vote in this round. */
   get vote(): Vote {
     return ownVote(this.proposal, this.#logicalClock);

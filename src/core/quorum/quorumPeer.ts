@@ -9,7 +9,7 @@ import type { PeerConfig } from '../config/peerConfig.ts';
 import type { LearnerType } from '../config/quorumServer.ts';
 import type { QuorumVerifier } from '../config/quorumVerifier.ts';
 import { createElectionAlgorithm } from '../election/createElectionAlgorithm.ts';
-import type { ElectionOutcome, ElectionPeer, LeaderElection } from '../election/electionPeer.ts';
+import type { ElectionOutcome, ElectionPeer, LeaderElection, TallyView } from '../election/electionPeer.ts';
 import { voteView, type Vote } from '../election/vote.ts';
 import type { StateCause, StopCause, ZabState } from '../ports/probe.ts';
 import type { ServerState } from '../wire/serverStates.ts';
@@ -260,6 +260,15 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
 
   get #isStopping(): boolean {
     return this.#lifecycle.kind === 'stopping' || this.#lifecycle.kind === 'stopped';
+  }
+
+  /** Whether the database and the epoch files can be read. */
+  get isLoaded(): boolean {
+    return this.#epochsAreLoaded && this.db.initialized;
+  }
+
+  get tally(): TallyView {
+    return this.#election.tally;
   }
 
   lastLoggedZxid(): Zxid {

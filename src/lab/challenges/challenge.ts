@@ -8,8 +8,9 @@ export interface Challenge {
   readonly id: string;
   readonly name: string;
   readonly task: string;
-  /** The explanation that is shown after the challenge is solved. */
-  readonly lesson: string;
+  readonly hint: string;
+  /** Shown once the challenge is solved. */
+  readonly explanation: string;
   /** A run with more faults is not a solution. */
   readonly faultLimit: number;
   /** The fault count of the best known solution. */

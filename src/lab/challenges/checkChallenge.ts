@@ -102,7 +102,7 @@ function* positions(playback: Playback, { commands }: Run): Generator<RunPositio
 }
 
 function statusOf(
-  { faultLimit, lesson }: Challenge,
+  { faultLimit, explanation }: Challenge,
   faultCount: number,
   missing: string | null,
 ): Omit<ChallengeStatus, keyof RunPosition> {
@@ -110,5 +110,5 @@ function statusOf(
     const text = `${faultCount} faults used, but the limit is ${faultLimit}.`;
     return { faultCount, isSolved: false, text };
   }
-  return { faultCount, isSolved: missing === null, text: missing ?? lesson };
+  return { faultCount, isSolved: missing === null, text: missing ?? explanation };
 }

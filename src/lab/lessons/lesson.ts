@@ -4,27 +4,34 @@ import type { ScriptScene, SceneLine } from '../scenes/scenes.ts';
 
 export interface Lesson {
   readonly title: string;
-  readonly minutes: number;
-  /** A one-sentence description. */
-  readonly about: string;
-  /** The setup line, such as `ensemble 3 seed=7`. */
-  readonly ensemble: SceneLine;
+  /** One sentence. */
+  readonly description: string;
   readonly steps: readonly LessonStep[];
   /** The closing paragraphs. */
   readonly summary: readonly string[];
 }
 
-/** One step of a lesson. It plays a scene, then pauses to show text and an optional question. */
+/** The views below the cluster diagram. */
+export type LessonView = 'data' | 'logs';
+
+/** One step of a lesson. It plays a scene, and shows text and an optional question. */
 export interface LessonStep {
+  /** An `ensemble` or `replay` line, if the step starts another run. The first step always has an `ensemble` line. */
+  readonly restart: SceneLine | null;
   readonly scene: ScriptScene;
-  /** The paragraphs shown after the scene. */
   readonly text: readonly string[];
   readonly question: LessonQuestion | null;
+  /** The words of the `+ highlight` line. Null highlights whatever the text mentions. */
+  readonly highlight: readonly string[] | null;
+  /** Classes and methods in Apache ZooKeeper, such as `Leader.tryToCommit`. */
+  readonly javaNames: readonly string[];
+  readonly variables: readonly string[];
+  readonly views: readonly LessonView[];
 }
 
 export interface LessonQuestion {
   readonly text: string;
-  /** The id of the lesson that teaches the answer. Null if the question is part of a lesson and is not scored. */
+  /** The id of the lesson that teaches the answer. Null if the question is not scored. */
   readonly taughtBy: string | null;
   readonly answers: readonly LessonAnswer[];
 }
@@ -38,6 +45,6 @@ export interface LessonAnswer {
   readonly ensemble: SceneLine | null;
   /** The ZooKeeper rule that is disabled for the whole run, or null. */
   readonly withoutRule: string | null;
-  /** Paragraphs shown after the scene. */
+  /** The reason why the answer is right or wrong. */
   readonly explanation: readonly string[];
 }

@@ -3,123 +3,30 @@
  */
 
 import type { SceneLine } from '../scenes/scenes.ts';
-import { normalizeSpacing } from '../spacing.ts';
-import type { LessonAnswer, Lesson, LessonQuestion, LessonStep } from './lesson.ts';
+import type { Lesson, LessonAnswer, LessonQuestion, LessonStep, LessonView } from './lesson.ts';
+import { LessonTextError, type Line, readLessonSource } from './lessonLines.ts';
 
-const FORMAT = 1;
-const FIRST_LINE = 'tabkeeper lesson';
-const MAX_LENGTH = 256 * 1024;
-
-/** An error in a lesson's text. The message is for its author and names the line. */
-export class LessonTextError extends Error {
-  override readonly name = 'LessonTextError';
-
-  constructor(line: number, message: string) {
-    super(`Line ${line}: ${message}`);
-  }
-}
-
-export interface LessonHeader {
-  readonly title: string;
-  readonly minutes: number;
-  readonly about: string;
-}
-
-interface Line {
-  readonly number: number;
-  readonly isIndented: boolean;
-  /** The marker at the start of the line. Empty for plain text. */
-  readonly marker: string;
-  readonly text: string;
-}
-
-/** A marker must be followed by a space, so that a sentence can start with `-5` or `*all*`. */
-const LINE = /^(?:([#>!?@\-*=])(?: |$))?(.*)$/;
-const HEAD = /^(\d+) minutes?\.\s*(.*)$/;
+const VIEWS: readonly LessonView[] = ['data', 'logs'];
 
 /** @throws LessonTextError */
-export function parseLesson(text: string): Lesson {
-  const lines = linesOf(text);
-  const { title, minutes, about } = headIn(lines);
-  const [ensemble, ...rest] = lines.filter(hasText).slice(HEAD_COUNT);
+export function parseLesson(source: string): Lesson {
+  const { title, description, body, headerEnd } = readLessonSource(source);
+  const [ensemble, next] = body.filter(({ text }) => text !== '');
   if (ensemble?.marker !== '>' || !ensemble.text.startsWith('ensemble ')) {
     throw new LessonTextError(
-      ensemble?.number ?? lines.length,
+      ensemble?.number ?? headerEnd + 1,
       'expected the number of servers, as in "> ensemble 3 seed=7".',
     );
   }
-  const from = lines.findIndex(({ number }) => number === ensemble.number) + 1;
-  if (rest.length === 0)
+  if (next === undefined) {
     throw new LessonTextError(
       ensemble.number,
       'the lesson has no steps. Add them after this line.',
     );
-  const { steps, summary } = new StepReader().read(lines.slice(from));
-  return { title, minutes, about, ensemble: sceneLine(ensemble, 'do'), steps, summary };
-}
-
-/** Parses only the header, for the list of lessons. @throws LessonTextError */
-export const parseLessonHeader = (text: string): LessonHeader => headIn(linesOf(text));
-
-/** Number of header lines: the format line, the title and the duration. */
-const HEAD_COUNT = 3;
-
-const hasText = ({ text }: Line): boolean => text !== '';
-
-function headIn(lines: readonly Line[]): LessonHeader {
-  const [first, title, minutes] = lines.filter(hasText);
-  const firstNumber = first?.number ?? 1;
-  checkFormat(first?.text ?? '', firstNumber);
-  if (title?.marker !== '#') {
-    throw new LessonTextError(
-      title?.number ?? firstNumber + 1,
-      'expected a title, as in "# The leader crashes".',
-    );
   }
-  const [, count = '', about = ''] = HEAD.exec(minutes?.text ?? '') ?? [];
-  if (minutes?.marker !== '#' || about === '') {
-    throw new LessonTextError(
-      minutes?.number ?? title.number + 1,
-      'expected a duration and a description, as in "# 3 minutes. Who leads next, and why."',
-    );
-  }
-  return { title: title.text, minutes: Number(count), about };
-}
-
-function checkFormat(line: string, number: number): void {
-  const version = line.startsWith(`${FIRST_LINE} `) ? Number(line.slice(FIRST_LINE.length)) : NaN;
-  if (version === FORMAT) return;
-  throw new LessonTextError(
-    number,
-    version > FORMAT
-      ? `this lesson was written for a newer Tabkeeper (format ${version}, this one reads ${FORMAT}).`
-      : `this is not a lesson: it should begin with "${FIRST_LINE} ${FORMAT}".`,
-  );
-}
-
-function linesOf(text: string): readonly Line[] {
-  if (text.length > MAX_LENGTH) {
-    throw new LessonTextError(
-      1,
-      `the lesson has ${text.length} characters; the limit is ${MAX_LENGTH}.`,
-    );
-  }
-  const lines = text.replace(/^\uFEFF/, '').split(/\r\n|\n|\r/);
-  // A lesson copied from a document may be indented as a whole.
-  const margin = lines
-    .filter((line) => !/^\s*(\/\/|$)/.test(line))
-    .reduce((least, line) => Math.min(least, indentOf(line)), Infinity);
-  return lines
-    .map((line, index) => lineOf(line, index + 1, margin))
-    .filter(({ text: said }) => !said.startsWith('//'));
-}
-
-/** Returns the width of the line's indentation, or -1 for a blank line. */
-const indentOf = (line: string): number => line.search(/\S/);
-
-function lineOf(line: string, number: number, margin: number): Line {
-  const [, marker = '', text = ''] = LINE.exec(normalizeSpacing(line)) ?? [];
-  return { number, isIndented: indentOf(line) > margin, marker, text };
+  // The setup line may be indented, since no answer precedes it.
+  const lines = body.map((line) => (line === ensemble ? { ...line, isIndented: false } : line));
+  return { title, description, ...new StepReader().read(lines) };
 }
 
 /** A mutable answer, used during parsing. */
@@ -138,9 +45,14 @@ interface DraftQuestion extends LessonQuestion {
 }
 
 interface DraftStep extends LessonStep {
+  restart: SceneLine | null;
   readonly scene: SceneLine[];
   readonly text: string[];
   question: DraftQuestion | null;
+  highlight: readonly string[] | null;
+  javaNames: readonly string[];
+  variables: readonly string[];
+  views: readonly LessonView[];
 }
 
 class StepReader {
@@ -173,17 +85,46 @@ class StepReader {
         number,
         'the summary (the lines that begin with "=") must come last.',
       );
-    } else if (marker === '>' || marker === '!') {
-      if (this.#step.text.length > 0 || this.#step.question !== null) this.#nextStep();
-      this.#step.scene.push(sceneLineOf(line));
-    } else if (marker === '?') this.#addQuestion(line);
-    else if (marker === '@') this.#nameLesson(line);
+    } else if (marker === '>' || marker === '!') this.#addSceneLine(line);
+    else if (marker === '+') this.#addOption(line);
+    else if (marker === '?') this.#addQuestion(line);
+    else if (marker === '@') this.#setTaughtBy(line);
     else if (marker === '-' || marker === '*') this.#addAnswer(line);
     else if (marker === '=') this.#appendText(this.#summary, text);
     else if (marker === '#') throw new LessonTextError(number, 'the lesson already has a title.');
     else {
       if (this.#step.question !== null) this.#nextStep();
       this.#appendText(this.#summary.length > 0 ? this.#summary : this.#step.text, text);
+    }
+  }
+
+  #addSceneLine(line: Line): void {
+    if (this.#step.text.length > 0 || this.#step.question !== null) this.#nextStep();
+    const [verb, ...settings] = line.text.split(' ');
+    if (line.marker === '!' || (verb !== 'ensemble' && verb !== 'replay')) {
+      this.#step.scene.push(parseSceneLine(line));
+    } else if (this.#step.restart !== null || this.#step.scene.length > 0) {
+      throw new LessonTextError(line.number, `"> ${verb}" must be the first command of a step.`);
+    } else if (verb === 'replay' && settings.some((word) => !word.includes('='))) {
+      throw new LessonTextError(line.number, 'expected settings, as in "> replay without=quorum".');
+    } else this.#step.restart = parseSceneLine(line);
+  }
+
+  #addOption({ number, text }: Line): void {
+    const [option, ...words] = text.split(' ');
+    const step = this.#step;
+    if (option === 'highlight') step.highlight = words;
+    else if (option === 'java') step.javaNames = words;
+    else if (option === 'variables') {
+      step.variables = words;
+      if (words.length > 0) step.scene.push({ number, kind: 'variables', text: words.join(' ') });
+    } else if (option === 'show' && words.every((word) => VIEWS.some((view) => view === word))) {
+      step.views = VIEWS.filter((view) => words.includes(view));
+    } else {
+      throw new LessonTextError(
+        number,
+        'expected "+ highlight", "+ java", "+ variables", or "+ show" followed by "data", "logs" or both.',
+      );
     }
   }
 
@@ -196,7 +137,7 @@ class StepReader {
     const [verb, rule = ''] = text.split(' ');
     if (marker === '>' && verb === 'without') answer.withoutRule = rule;
     else if (marker === '>' && verb === 'ensemble') this.#changeEnsemble(answer, line);
-    else if (marker === '>' || marker === '!') answer.scene.push(sceneLineOf(line));
+    else if (marker === '>' || marker === '!') answer.scene.push(parseSceneLine(line));
     else this.#appendText(answer.explanation, marker === '' ? text : `${marker} ${text}`);
   }
 
@@ -207,7 +148,7 @@ class StepReader {
         '"> ensemble" must be the first command of an answer, and may appear only once.',
       );
     }
-    answer.ensemble = sceneLineOf(line);
+    answer.ensemble = parseSceneLine(line);
   }
 
   #addQuestion({ number, text }: Line): void {
@@ -216,7 +157,7 @@ class StepReader {
     this.#paragraphs = null;
   }
 
-  #nameLesson({ number, text }: Line): void {
+  #setTaughtBy({ number, text }: Line): void {
     const { question } = this.#step;
     if (question === null) {
       throw new LessonTextError(
@@ -270,7 +211,16 @@ class StepReader {
   }
 
   #newStep(): DraftStep {
-    const step: DraftStep = { scene: [], text: [], question: null };
+    const step: DraftStep = {
+      restart: null,
+      scene: [],
+      text: [],
+      question: null,
+      highlight: null,
+      javaNames: [],
+      variables: [],
+      views: this.#steps.at(-1)?.views ?? VIEWS,
+    };
     this.#steps.push(step);
     return step;
   }
@@ -280,15 +230,15 @@ class StepReader {
  * Converts a command (`>`) or an assertion (`!`) to a scene line. An assertion that starts with `always` must hold with
  * any seed.
  */
-function sceneLineOf(line: Line): SceneLine {
-  if (line.marker === '>') return sceneLine(line, 'do');
+function parseSceneLine(line: Line): SceneLine {
+  if (line.marker === '>') return toSceneLine(line, 'do');
   const [first, ...rest] = line.text.split(' ');
   return first === 'always'
-    ? sceneLine({ ...line, text: rest.join(' ') }, 'always')
-    : sceneLine(line, 'here');
+    ? toSceneLine({ ...line, text: rest.join(' ') }, 'always')
+    : toSceneLine(line, 'here');
 }
 
-const sceneLine = ({ number, text }: Line, kind: SceneLine['kind']): SceneLine => ({
+const toSceneLine = ({ number, text }: Line, kind: SceneLine['kind']): SceneLine => ({
   number,
   kind,
   text,

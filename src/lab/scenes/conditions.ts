@@ -5,14 +5,16 @@
 
 import type { SimEnsemble } from '../../platform/sim/ensemble.ts';
 import { type Sid, sid as sidOf } from '../../core/wire/ids.ts';
+import { packetTypeName } from '../../core/wire/quorumPackets.ts';
 import type { LabWorld } from '../labWorld.ts';
 import type { RequestResult } from '../labClient.ts';
 import { readZnodeText } from '../znodeText.ts';
 import { RunTextError } from '../runTextError.ts';
 import { servingLeader } from '../servingLeader.ts';
 import { splitWords } from '../../faults/words.ts';
-import { readLoggedZnodes } from './loggedZnodes.ts';
+import { findLastWrite, readLoggedWrites } from './loggedWrites.ts';
 import type { SceneObserver } from './sceneObserver.ts';
+import { findVariable } from './variables.ts';
 
 export interface ConditionContext {
   readonly lab: LabWorld;
@@ -21,18 +23,18 @@ export interface ConditionContext {
   readonly passedMs: number;
 }
 
-export type Condition = (moment: ConditionContext) => boolean;
+export type Condition = (context: ConditionContext) => boolean;
 
 /**
  * A condition's pattern and its predicate. Upper-case words in the pattern are placeholders, whose values are passed to
  * the predicate in order.
  */
-type Form = readonly [
+type ConditionForm = readonly [
   form: string,
-  is: (moment: ConditionContext, ...words: readonly string[]) => boolean,
+  holds: (context: ConditionContext, ...words: readonly string[]) => boolean,
 ];
 
-const FORMS: readonly Form[] = [
+const FORMS: readonly ConditionForm[] = [
   ['somebody leads', ({ lab }) => servingLeader(lab.ensemble) !== null],
   ['nobody leads', ({ lab }) => servingLeader(lab.ensemble) === null],
   [
@@ -40,58 +42,58 @@ const FORMS: readonly Form[] = [
     ({ lab: { ensemble } }) =>
       ensemble.sids.every((sid) => isActive(ensemble, sid) && ensemble.serving(sid)),
   ],
-  ['server SERVER leads', ({ lab }, server) => servingLeader(lab.ensemble) === sidIn(server)],
-  ['server SERVER believes it leads', ({ lab }, server) => stateOf(lab, server) === 'LEADING'],
+  ['server SERVER leads', ({ lab }, server) => servingLeader(lab.ensemble) === parseSid(server)],
+  ['server SERVER believes it leads', ({ lab }, server) => getState(lab, server) === 'LEADING'],
   [
     'server SERVER follows',
     ({ lab }, server) =>
-      stateOf(lab, server) === 'FOLLOWING' && lab.ensemble.serving(sidIn(server)),
+      getState(lab, server) === 'FOLLOWING' && lab.ensemble.serving(parseSid(server)),
   ],
   [
     'server SERVER elects',
     ({ lab, observer }, server) =>
-      stateOf(lab, server) === 'LOOKING' && observer.isElecting(sidIn(server)),
+      getState(lab, server) === 'LOOKING' && observer.isElecting(parseSid(server)),
   ],
   [
     'server SERVER is in epoch COUNT',
-    ({ lab }, server, epoch) => lab.ensemble.status(sidIn(server))?.epoch === BigInt(epoch ?? 0),
+    ({ lab }, server, epoch) => lab.ensemble.status(parseSid(server))?.epoch === BigInt(epoch ?? 0),
   ],
-  ['server SERVER is down', ({ lab }, server) => lab.ensemble.status(sidIn(server)) === null],
+  ['server SERVER is down', ({ lab }, server) => lab.ensemble.status(parseSid(server)) === null],
   [
     'server SERVER has no PATH',
-    ({ lab }, server, path = '') => readZnodeText(lab.ensemble, sidIn(server), path) === null,
+    ({ lab }, server, path = '') => readZnodeText(lab.ensemble, parseSid(server), path) === null,
   ],
   [
     'server SERVER has PATH DATA',
-    ({ lab }, server, path = '', data) => readZnodeText(lab.ensemble, sidIn(server), path) === data,
+    ({ lab }, server, path = '', data) => readZnodeText(lab.ensemble, parseSid(server), path) === data,
   ],
   [
     'server SERVER has saved PATH DATA',
     ({ lab }, server, path = '', data) =>
-      readLoggedZnodes(lab.ensemble, sidIn(server)).get(path) === data,
+      hasSaved(lab.ensemble, parseSid(server), path, data),
   ],
   [
     'COUNT servers have PATH DATA',
     ({ lab }, count, path = '', data) =>
-      countOf(lab, (ensemble, sid) => readZnodeText(ensemble, sid, path) === data) ===
+      countServers(lab, (ensemble, sid) => readZnodeText(ensemble, sid, path) === data) ===
       Number(count),
   ],
   [
     'COUNT servers have saved PATH DATA',
     ({ lab }, count, path = '', data) =>
-      countOf(lab, (ensemble, sid) => readLoggedZnodes(ensemble, sid).get(path) === data) ===
+      countServers(lab, (ensemble, sid) => hasSaved(ensemble, sid, path, data)) ===
       Number(count),
   ],
   [
     'server SERVER proposes',
     ({ observer }, server) =>
-      observer.records.some(({ sid, event }) => sid === sidIn(server) && event.type === 'proposed'),
+      observer.records.some(({ sid, event }) => sid === parseSid(server) && event.type === 'proposed'),
   ],
   [
     'server SERVER commits',
     ({ observer }, server) =>
       observer.records.some(
-        ({ sid, event }) => sid === sidIn(server) && event.type === 'committed',
+        ({ sid, event }) => sid === parseSid(server) && event.type === 'committed',
       ),
   ],
   [
@@ -99,23 +101,60 @@ const FORMS: readonly Form[] = [
     ({ observer }, server, kind) =>
       observer.records.some(
         ({ event }) =>
-          event.type === 'syncChosen' && event.learner === sidIn(server) && event.sync === kind,
+          event.type === 'syncChosen' && event.learner === parseSid(server) && event.sync === kind,
       ),
   ],
   [
-    'CLIENT is at server SERVER',
-    ({ observer }, name = '', server) => observer.clientOf(name).server === Number(server),
+    'server SERVER sends PACKET',
+    ({ observer }, server, name) => hasPacket(observer, server, 'sent', name),
   ],
-  ['CLIENT has a server', ({ observer }, name = '') => observer.clientOf(name).server !== null],
-  ['CLIENT has no server', ({ observer }, name = '') => observer.clientOf(name).server === null],
-  ['CLIENT waits', ({ observer }, name = '') => observer.clientOf(name).openCount > 0],
+  [
+    'server SERVER receives PACKET',
+    ({ observer }, server, name) => hasPacket(observer, server, 'received', name),
+  ],
+  [
+    'server SERVER reports EVENT',
+    ({ observer }, server, type) =>
+      observer.records.some(({ sid, event }) => sid === parseSid(server) && event.type === type),
+  ],
+  [
+    'VARIABLE of server SERVER is VALUE',
+    ({ lab, observer }, name = '', server, value) => {
+      const read = findVariable(name);
+      const peer = lab.ensemble.loadedPeer(parseSid(server));
+      return peer !== null && read(peer, observer.getEventsInState(peer.sid)) === value;
+    },
+  ],
+  [
+    'CLIENT is at server SERVER',
+    ({ observer }, name = '', server) => observer.getClient(name).server === Number(server),
+  ],
+  ['CLIENT has a server', ({ observer }, name = '') => observer.getClient(name).server !== null],
+  ['CLIENT has no server', ({ observer }, name = '') => observer.getClient(name).server === null],
+  ['CLIENT waits', ({ observer }, name = '') => observer.getClient(name).pendingCount > 0],
   [
     'CLIENT is told ANSWER',
-    ({ observer }, name = '', answer) => answerText(observer.clientOf(name).outcome) === answer,
+    ({ observer }, name = '', answer) => formatResult(observer.getClient(name).outcome) === answer,
   ],
   [
     'CLIENT hears of PATH',
-    ({ observer }, name = '', path = '') => observer.clientOf(name).firedWatches.includes(path),
+    ({ observer }, name = '', path = '') => observer.getClient(name).firedWatches.includes(path),
+  ],
+  [
+    'CLIENT has expired',
+    ({ observer }, name = '') => {
+      const { sessionId } = observer.getClient(name);
+      return sessionId !== null && observer.closedSessions.has(sessionId);
+    },
+  ],
+  [
+    'CLIENT believes it owns PATH',
+    ({ observer }, name = '', path) => observer.getClient(name).ownedPath === path,
+  ],
+  [
+    'the work of CLIENT is RESULT',
+    ({ observer }, name, result) =>
+      observer.resource?.uses.findLast(({ client }) => client === name)?.result === result,
   ],
   ['it took less than MS ms', ({ passedMs }, ms) => passedMs < Number(ms)],
   ['it took more than MS ms', ({ passedMs }, ms) => passedMs > Number(ms)],
@@ -129,24 +168,24 @@ export const CONDITION_FORMS: readonly string[] = FORMS.map(([form]) => form);
  */
 export function parseCondition(text: string, serverCount: number): Condition {
   const words = splitWords(text) ?? [];
-  const facts: Condition[] = [];
+  const parts: Condition[] = [];
   for (let from = 0; from <= words.length;) {
     const and = words.indexOf('and', from);
     const end = and === -1 ? words.length : and;
-    facts.push(parseSingleCondition(words.slice(from, end), serverCount));
+    parts.push(parseSingleCondition(words.slice(from, end), serverCount));
     from = end + 1;
   }
-  return (moment) => facts.every((is) => is(moment));
+  return (context) => parts.every((holds) => holds(context));
 }
 
 function parseSingleCondition(words: readonly string[], serverCount: number): Condition {
   if (words[0] === 'not') {
-    const is = parseSingleCondition(words.slice(1), serverCount);
-    return (moment) => !is(moment);
+    const holds = parseSingleCondition(words.slice(1), serverCount);
+    return (context) => !holds(context);
   }
-  for (const [form, is] of FORMS) {
+  for (const [form, holds] of FORMS) {
     const found = matchForm(form.split(' '), words, serverCount);
-    if (found !== null) return (moment) => is(moment, ...found);
+    if (found !== null) return (context) => holds(context, ...found);
   }
   throw new RunTextError(
     `unknown condition "${words.join(' ')}". The conditions are: ${CONDITION_FORMS.join('; ')}.`,
@@ -177,16 +216,33 @@ function matchForm(
   return found;
 }
 
-const sidIn = (word = ''): Sid => sidOf(Number(word));
+const parseSid = (word = ''): Sid => sidOf(Number(word));
 
 /** Returns the server's state, or null if it is down or frozen. */
-const stateOf = ({ ensemble }: LabWorld, server = ''): string | null =>
-  isActive(ensemble, sidIn(server)) ? (ensemble.status(sidIn(server))?.state ?? null) : null;
+const getState = ({ ensemble }: LabWorld, server = ''): string | null =>
+  isActive(ensemble, parseSid(server)) ? (ensemble.status(parseSid(server))?.state ?? null) : null;
 
 const isActive = (ensemble: SimEnsemble, sid: Sid): boolean =>
   ensemble.machine(sid).world?.clock.running === true;
 
-const countOf = (
+const hasSaved = (ensemble: SimEnsemble, sid: Sid, path: string, data = ''): boolean =>
+  findLastWrite(readLoggedWrites(ensemble, sid), path)?.data === data;
+
+const hasPacket = (
+  { records }: SceneObserver,
+  server: string | undefined,
+  direction: 'sent' | 'received',
+  name: string | undefined,
+): boolean =>
+  records.some(
+    ({ sid, event }) =>
+      sid === parseSid(server) &&
+      event.topic === 'packet' &&
+      event.type === direction &&
+      packetTypeName(event.packetType) === name,
+  );
+
+const countServers = (
   { ensemble }: LabWorld,
   has: (ensemble: SimEnsemble, sid: Sid) => boolean,
 ): number => ensemble.sids.filter((sid) => has(ensemble, sid)).length;
@@ -194,7 +250,7 @@ const countOf = (
 /**
  * Formats a result for `CLIENT is told ANSWER`: the data read, the path created, `done`, the error name, or `unknown`.
  */
-function answerText(outcome: RequestResult | null): string | null {
+function formatResult(outcome: RequestResult | null): string | null {
   if (outcome?.kind === 'done') return outcome.text ?? 'done';
   return outcome?.kind === 'refused' ? outcome.error : (outcome?.kind ?? null);
 }

@@ -1,25 +1,57 @@
-/** Collects the server events and client state that the conditions of a scene refer to. */
+/** Collects the server events and the client state that a scene's conditions and snapshots are based on. */
 
-import type { ProbeRecord } from '../../core/ports/probe.ts';
-import type { Sid } from '../../core/wire/ids.ts';
-import type { LabClientEvent, RequestResult } from '../labClient.ts';
+import type { ProbeEvent, ProbeRecord } from '../../core/ports/probe.ts';
+import type { SessionId, Sid, Zxid } from '../../core/wire/ids.ts';
+import { PacketType } from '../../core/wire/quorumPackets.ts';
+import type { LabClientEvent, LabClientRequest, RequestResult } from '../labClient.ts';
 import type { LabListener } from '../labWorld.ts';
+import type { Resource } from './resource.ts';
 
 export interface ObservedClient {
   /** The server that the client is connected to, or null while it is disconnected. */
   readonly server: number | null;
-  readonly openCount: number;
+  readonly sessionId: SessionId | null;
+  readonly hasCrashed: boolean;
+  readonly pendingCount: number;
+  readonly request: LabClientRequest | null;
   /** The latest result, or null if none has arrived since the last request was sent. */
   readonly outcome: RequestResult | null;
+  readonly watches: readonly string[];
   /** Paths whose watches have fired in this scene. */
   readonly firedWatches: readonly string[];
+  /** A notification that arrived after the latest request. */
+  readonly notifiedPath: string | null;
+  /** The ephemeral znode that the client believes it owns. */
+  readonly ownedPath: string | null;
+  /** The zxid that created the client's latest ephemeral znode. */
+  readonly token: Zxid | null;
 }
 
-const NEW_CLIENT: ObservedClient = { server: null, openCount: 0, outcome: null, firedWatches: [] };
+const NEW_CLIENT: ObservedClient = {
+  server: null,
+  sessionId: null,
+  hasCrashed: false,
+  pendingCount: 0,
+  request: null,
+  outcome: null,
+  watches: [],
+  firedWatches: [],
+  notifiedPath: null,
+  ownedPath: null,
+  token: null,
+};
 
 export class SceneObserver implements LabListener {
-  readonly #clients = new Map<string, ObservedClient>();
-  readonly #electing = new Set<Sid>();
+  readonly clients = new Map<string, ObservedClient>();
+  readonly closedSessions = new Set<SessionId>();
+  resource: Resource | null = null;
+  /** The zxid of the latest proposal. */
+  newestZxid: Zxid | null = null;
+  /** Counts all events except heartbeats. */
+  activityCount = 0;
+  /** Counts the events that may have changed a disk. */
+  diskChangeCount = 0;
+  readonly #eventsInState = new Map<Sid, ProbeEvent[]>();
   #records: ProbeRecord[] = [];
 
   /** The events of this scene. */
@@ -29,12 +61,18 @@ export class SceneObserver implements LabListener {
 
   beginScene(): void {
     this.#records = [];
-    for (const [name, seen] of this.#clients)
-      this.#clients.set(name, { ...seen, firedWatches: [] });
+    for (const [name, client] of this.clients) {
+      this.clients.set(name, { ...client, firedWatches: [] });
+    }
   }
 
-  clientOf(name: string): ObservedClient {
-    return this.#clients.get(name) ?? NEW_CLIENT;
+  getClient(name: string): ObservedClient {
+    return this.clients.get(name) ?? NEW_CLIENT;
+  }
+
+  /** The server's events, starting with its latest change of state. */
+  getEventsInState(sid: Sid): readonly ProbeEvent[] {
+    return this.#eventsInState.get(sid) ?? [];
   }
 
   /**
@@ -42,33 +80,88 @@ export class SceneObserver implements LabListener {
    * previous role slightly earlier.
    */
   isElecting(sid: Sid): boolean {
-    return this.#electing.has(sid);
+    const [event] = this.getEventsInState(sid);
+    return event?.type === 'state' && event.state === 'LOOKING';
   }
 
   record(record: ProbeRecord): void {
-    this.#records.push(record);
     const { sid, event } = record;
-    if (event.type !== 'state') return;
-    if (event.state === 'LOOKING') this.#electing.add(sid);
-    else this.#electing.delete(sid);
+    if (isHeartbeat(event)) return;
+    this.#records.push(record);
+    this.activityCount++;
+    if (event.topic === 'storage' || event.topic === 'room' || event.type === 'flushed') {
+      this.diskChangeCount++;
+    }
+    if (event.type === 'state') this.#eventsInState.set(sid, []);
+    this.#eventsInState.get(sid)?.push(event);
+    if (event.type === 'deed' && event.parsed?.verb === 'leave') {
+      const { client: name } = event.parsed;
+      this.clients.set(name, { ...this.getClient(name), ownedPath: null, hasCrashed: true });
+    }
+    if (event.type === 'proposed') this.newestZxid = event.zxid;
+    if (event.topic === 'session' && event.type === 'closed') {
+      this.closedSessions.add(event.sessionId);
+    }
   }
 
   client(name: string, event: LabClientEvent): void {
-    this.#clients.set(name, nextClientState(this.clientOf(name), event));
+    this.activityCount++;
+    this.clients.set(name, applyClientEvent(this.getClient(name), event));
   }
 }
 
-function nextClientState(seen: ObservedClient, event: LabClientEvent): ObservedClient {
+function isHeartbeat(event: ProbeEvent): boolean {
+  if (event.topic === 'packet') return event.packetType === PacketType.PING;
+  // Client pings have a negative xid.
+  return event.type === 'pingCheck' || ('xid' in event && event.xid < 0);
+}
+
+function applyClientEvent(client: ObservedClient, event: LabClientEvent): ObservedClient {
   switch (event.type) {
     case 'connected':
-      return { ...seen, server: event.server };
+      return { ...client, server: event.server, sessionId: event.sessionId, hasCrashed: false };
     case 'lost':
-      return { ...seen, server: null };
+      // Unlike the real client, the lab's client does not restore its watches.
+      return {
+        ...client,
+        server: null,
+        watches: [],
+        ownedPath: event.expired ? null : client.ownedPath,
+      };
     case 'asked':
-      return { ...seen, openCount: seen.openCount + 1, outcome: null };
+      return {
+        ...client,
+        pendingCount: client.pendingCount + 1,
+        request: event.request,
+        outcome: null,
+        notifiedPath: null,
+      };
     case 'answered':
-      return { ...seen, openCount: seen.openCount - 1, outcome: event.outcome };
+      return {
+        ...applyReply(client, event.request, event.outcome),
+        pendingCount: client.pendingCount - 1,
+        request: event.request,
+        outcome: event.outcome,
+      };
     case 'watchFired':
-      return { ...seen, firedWatches: [...seen.firedWatches, event.path] };
+      return {
+        ...client,
+        watches: client.watches.filter((path) => path !== event.path),
+        firedWatches: [...client.firedWatches, event.path],
+        notifiedPath: event.path,
+      };
   }
+}
+
+function applyReply(
+  client: ObservedClient,
+  request: LabClientRequest,
+  outcome: RequestResult,
+): ObservedClient {
+  if (outcome.kind !== 'done') return client;
+  const { op, path } = request;
+  if (op === 'read' && request.watch) return { ...client, watches: [...client.watches, path] };
+  if (op === 'delete' && path === client.ownedPath) return { ...client, ownedPath: null };
+  const isEphemeral = op === 'create' && request.kind === 'ephemeral';
+  return isEphemeral ? { ...client, ownedPath: path, token: outcome.zxid } : client;
 }

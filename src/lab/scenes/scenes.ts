@@ -1,24 +1,27 @@
 /**
  * Plays a script of scenes, which mix commands with waits such as `until server 3 leads`. The result is an ordinary run
- * with timed commands, and the position where each scene ends.
+ * with timed commands, and a record of each scene.
  */
 
+import type { Zxid } from '../../core/wire/ids.ts';
 import { type RunPosition, Playback } from '../playback.ts';
 import { type Pace, parseSetup, type Run, type RunSetup } from '../runText.ts';
-import { RunTextError } from '../runTextError.ts';
-import { type ServerTreeComparison, compareServerTrees } from '../treeComparison.ts';
+import { RunTextError, unknownClientMessage } from '../runTextError.ts';
 import { parseCondition } from './conditions.ts';
-import { type LoggedZnodes, readLoggedZnodes } from './loggedZnodes.ts';
+import { useResource } from './resource.ts';
 import { SceneObserver } from './sceneObserver.ts';
+import { type SceneSnapshot, SnapshotRecorder } from './snapshots.ts';
+import { findVariable } from './variables.ts';
 
 /** A line of a script, with its line number. */
 export interface SceneLine {
   readonly number: number;
   /**
-   * A `do` line is a lab command, a delay such as `wait 50`, or `until` followed by a condition. A `here` line asserts
-   * a condition for the script's own seed. An `always` line asserts it for every seed.
+   * A `do` line is an action. A `here` line asserts a condition for the script's own seed, and an `always` line for
+   * every seed. An `unchecked` line is an assertion in a replay: it only takes the same time as in the original run. A
+   * `variables` line lists names that must exist.
    */
-  readonly kind: 'do' | 'here' | 'always';
+  readonly kind: 'do' | 'here' | 'always' | 'unchecked' | 'variables';
   readonly text: string;
 }
 
@@ -27,26 +30,20 @@ export type ScriptScene = readonly SceneLine[];
 export interface Script {
   /** The setup line, in the same form as in a run: `ensemble 3 seed=7`. */
   readonly ensemble: SceneLine;
-  /** The ZooKeeper rule that is disabled, or null. */
-  readonly withoutRule: string | null;
   readonly scenes: readonly ScriptScene[];
 }
 
 export interface PlayedScript {
   readonly run: Run;
-  /** The state at the end of each scene. */
-  readonly ends: readonly SceneEnd[];
+  readonly scenes: readonly PlayedScene[];
 }
 
-export interface SceneEnd {
-  readonly position: RunPosition;
-  /** What each server has in memory. */
-  readonly trees: ServerTreeComparison;
-  /**
-   * For each server, the znodes that are on disk but not in memory, because the write is uncommitted or the server is
-   * down.
-   */
-  readonly onlyOnDisk: ReadonlyMap<number, LoggedZnodes>;
+export interface PlayedScene {
+  readonly end: RunPosition;
+  /** One for the start, one for each moment at which something other than a heartbeat happened, and one for the end. */
+  readonly snapshots: readonly SceneSnapshot[];
+  /** The latest proposal of the run so far. */
+  readonly newestZxid: Zxid | null;
 }
 
 /**
@@ -58,21 +55,24 @@ const SCENE_TAIL_MS = 0.01;
 /** Timeout for `until`. Failed elections back off to at most a minute, so a longer wait would not help. */
 const UNTIL_TIMEOUT_MS: Readonly<Record<Pace, number>> = { quick: 60_000, real: 600_000 };
 
+/** A scene with more activity than this gets only one more snapshot, at its end. */
+const MAX_SNAPSHOTS_COUNT = 1_000;
+
 /**
- * `seedOffset` is added to the script's seed. Unless it is 0, only `always` conditions are checked.
+ * `seedOffset` is added to the script's seed. Unless it is 0, only `always` conditions are checked and no snapshots are
+ * taken.
  * @throws RunTextError that names the line
  */
-export function playScenes(script: Script, seedOffset = 0): PlayedScript {
-  const { ensemble, withoutRule, scenes } = script;
-  const setup = inLine(ensemble, () => parseSetup(ensemble.text));
-  const seed = setup.seed + seedOffset;
-  const player = new ScenePlayer({ ...setup, seed, withoutRule }, seedOffset === 0);
-  const ends = scenes.map((scene) => player.play(scene));
-  return { run: player.run, ends };
+export function playScenes({ ensemble, scenes }: Script, seedOffset = 0): PlayedScript {
+  const player = withLineNumber(ensemble, () => {
+    const setup = parseSetup(ensemble.text);
+    return new ScenePlayer({ ...setup, seed: setup.seed + seedOffset }, seedOffset === 0);
+  });
+  const played = scenes.map((scene) => player.play(scene));
+  return { run: player.run, scenes: played };
 }
 
-/** Adds the line number to any RunTextError. */
-function inLine<Value>({ number }: SceneLine, read: () => Value): Value {
+function withLineNumber<Value>({ number }: SceneLine, read: () => Value): Value {
   try {
     return read();
   } catch (error) {
@@ -85,83 +85,121 @@ class ScenePlayer {
   readonly #observer = new SceneObserver();
   readonly #playback: Playback;
   readonly #setup: RunSetup;
-  readonly #checksHere: boolean;
-  #sceneMs = 0;
+  readonly #isOwnSeed: boolean;
+  readonly #recorder: SnapshotRecorder;
+  #snapshots: SceneSnapshot[] = [];
+  /** The observer's activity count at the latest snapshot. */
+  #activityCount = 0;
+  #sceneStartMs = 0;
 
-  constructor(setup: RunSetup, checksHere: boolean) {
+  constructor(setup: RunSetup, isOwnSeed: boolean) {
     this.#setup = setup;
-    this.#checksHere = checksHere;
+    this.#isOwnSeed = isOwnSeed;
     this.#playback = new Playback({ setup, commands: [] }, this.#observer);
+    this.#recorder = new SnapshotRecorder(this.#playback.world.ensemble, this.#observer);
   }
 
   get run(): Run {
     return this.#playback.run;
   }
 
-  play(scene: ScriptScene): SceneEnd {
+  play(scene: ScriptScene): PlayedScene {
+    this.#snapshots = this.#snapshots.slice(-1);
     // Advance the time, so that the previous scene's end does not include this scene's commands.
-    if (this.#playback.position.commandCount > 0) this.#endInstant();
+    if (this.#playback.position.commandCount > 0) this.#finishInstant();
     this.#observer.beginScene();
-    this.#sceneMs = this.#nowMs;
-    for (const line of scene) inLine(line, () => this.#follow(line));
-    this.#endInstant();
-    const { ensemble } = this.#playback.world;
-    const onlyOnDisk = ensemble.sids.map((sid): [number, LoggedZnodes] => [
-      Number(sid),
-      readLoggedZnodes(ensemble, sid, ensemble.memory(sid)?.lastProcessedZxid),
-    ]);
-    return {
-      position: this.#playback.position,
-      trees: compareServerTrees(ensemble),
-      onlyOnDisk: new Map(onlyOnDisk),
-    };
+    this.#recorder.beginScene();
+    this.#sceneStartMs = this.#nowMs;
+    for (const line of scene) withLineNumber(line, () => this.#playLine(line));
+    this.#finishInstant();
+    this.#takeSnapshot();
+    const { newestZxid } = this.#observer;
+    return { end: this.#playback.position, snapshots: this.#snapshots, newestZxid };
   }
 
-  #follow({ kind, text }: SceneLine): void {
-    if (kind === 'do') this.#do(text);
-    else if (kind === 'always' || this.#checksHere) this.#check(text);
+  #playLine({ kind, text }: SceneLine): void {
+    if (kind === 'do') this.#execute(text);
+    else if (kind === 'variables') for (const name of text.split(' ')) findVariable(name);
+    else if (kind === 'always' || (kind === 'here' && this.#isOwnSeed)) this.#check(text);
+    else if (this.#isOwnSeed) this.#finishInstant();
+    this.#snapshotIfActive();
   }
 
-  #do(text: string): void {
-    const [verb, ...rest] = text.split(' ');
-    if (verb === 'until') this.#until(rest.join(' '));
-    else if (verb === 'wait') this.#wait(Number(rest.join(' ')));
-    else this.#playback.do(text);
+  #execute(text: string): void {
+    const [verb = '', ...words] = text.split(' ');
+    const rest = words.join(' ');
+    if (verb === 'until') this.#until(rest);
+    else if (verb === 'wait') this.#wait(Number(rest));
+    else if (verb === 'job' || verb === 'file' || verb === 'fencedFile') {
+      if (rest === '') throw new RunTextError(`expected a name after "${verb}".`);
+      this.#observer.resource = { kind: verb, name: rest, uses: [] };
+      this.#takeSnapshot();
+    } else if (verb === 'work') this.#work(rest);
+    else if (text !== 'checkpoint') this.#playback.do(text);
+  }
+
+  #work(name: string): void {
+    const { resource, clients } = this.#observer;
+    const client = clients.get(name);
+    if (client === undefined) throw new RunTextError(unknownClientMessage(name));
+    if (resource === null) {
+      throw new RunTextError('there is nothing to work on. Add a "job" or a "file" first.');
+    }
+    this.#observer.resource = useResource(resource, name, client.token);
+    this.#takeSnapshot();
+  }
+
+  #takeSnapshot(): void {
+    if (!this.#isOwnSeed) return;
+    this.#activityCount = this.#observer.activityCount;
+    if (this.#snapshots.at(-1)?.timeMs === this.#nowMs) this.#snapshots.pop();
+    this.#snapshots.push(this.#recorder.take(this.#nowMs));
+  }
+
+  #snapshotIfActive(): void {
+    const hasChanged = this.#activityCount !== this.#observer.activityCount;
+    if (hasChanged && this.#snapshots.length < MAX_SNAPSHOTS_COUNT) this.#takeSnapshot();
   }
 
   /** Plays the remaining events of this instant, which belong to the scene. */
-  #endInstant(): void {
+  #finishInstant(): void {
     const { time } = this.#playback.world;
     while (time.nextEventMs() <= time.nowMs) time.step();
     time.advanceTo(Math.min(time.nowMs + SCENE_TAIL_MS, (time.nowMs + time.nextEventMs()) / 2));
   }
 
   #check(text: string): void {
-    this.#endInstant();
-    if (this.#holds(text)()) return;
+    this.#finishInstant();
+    if (this.#compile(text)()) return;
     throw new RunTextError(`this condition does not hold in the run: ${text}.`);
   }
 
   #until(text: string): void {
-    const { time } = this.#playback.world;
-    const longestMs = UNTIL_TIMEOUT_MS[this.#setup.pace];
-    if (time.runUntil(this.#holds(text), longestMs)) return;
-    throw new RunTextError(`this does not happen within ${longestMs / 1_000} s: ${text}.`);
+    const timeoutMs = UNTIL_TIMEOUT_MS[this.#setup.pace];
+    const holds = this.#compile(text);
+    const isDone = (): boolean => {
+      this.#snapshotIfActive();
+      return holds();
+    };
+    if (this.#playback.world.time.runUntil(isDone, timeoutMs)) return;
+    throw new RunTextError(`this does not happen within ${timeoutMs / 1_000} s: ${text}.`);
   }
 
   #wait(durationMs: number): void {
     if (!(durationMs > 0 && durationMs <= UNTIL_TIMEOUT_MS[this.#setup.pace])) {
       throw new RunTextError('write how many milliseconds to wait, as in "wait 50".');
     }
-    this.#playback.playUntil(this.#nowMs + durationMs);
+    const endMs = this.#nowMs + durationMs;
+    while (!this.#playback.playUntil(endMs, 1)) this.#snapshotIfActive();
   }
 
   /** Returns a function that evaluates the condition at the current time. */
-  #holds(text: string): () => boolean {
+  #compile(text: string): () => boolean {
     const { participantCount, observerCount } = this.#setup;
-    const is = parseCondition(text, participantCount + observerCount);
+    const holds = parseCondition(text, participantCount + observerCount);
     const { world: lab } = this.#playback;
-    return () => is({ lab, observer: this.#observer, passedMs: this.#nowMs - this.#sceneMs });
+    return () =>
+      holds({ lab, observer: this.#observer, passedMs: this.#nowMs - this.#sceneStartMs });
   }
 
   get #nowMs(): number {

@@ -198,6 +198,13 @@ export class SimEnsemble {
     return db.initialized ? db.tree : null;
   }
 
+  /** The running server, for reading its state. Null if it is down or still loading. */
+  loadedPeer(sid: Sid | number): QuorumPeer | null {
+    const server = this.#servers.get(sidOf(sid));
+    if (server?.kind !== 'up' || !(server.peer instanceof QuorumPeer)) return null;
+    return server.peer.isLoaded ? server.peer : null;
+  }
+
   /** Why the server exited by itself, or null if it did not. */
   exitReason(sid: Sid | number): string | null {
     const server = this.#servers.get(sidOf(sid));

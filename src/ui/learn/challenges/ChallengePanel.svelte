@@ -1,152 +1,165 @@
-<!-- A challenge above the lab: what to bring about, how it stands at the moment that was seen last, and the link that answers it. -->
+<!-- A challenge's task, hint and status, and the link with which a student hands in a solution. -->
 <script lang="ts">
-  import { onMount, untrack } from 'svelte';
+  import ChevronRight from '@lucide/svelte/icons/chevron-right';
+  import RotateCcw from '@lucide/svelte/icons/rotate-ccw';
+  import { onDestroy } from 'svelte';
+  import { errorMessage } from '../../../core/base/errors.ts';
   import type { Challenge } from '../../../lab/challenges/challenge.ts';
+  import type { Chapter } from '../../../lab/lessons/course.ts';
   import { compressForLink } from '../../../lab/packedText.ts';
-  import type { Run } from '../../../lab/runText.ts';
-  import { faultsText } from './faultsText.ts';
-  import { JudgeLine } from './judgeLine.svelte.ts';
-  import { challengeFragment } from './openChallenge.ts';
-  import { rememberSolved } from './solved.ts';
+  import ErrorText from '../../design/ErrorText.svelte';
+  import type { LabState } from '../../lab/labState.svelte.ts';
+  import { runAsText } from '../../lab/share/runSharing.ts';
+  import CopyDialog from '../CopyDialog.svelte';
+  import { findNext } from '../course.ts';
+  import CoursePanel from '../CoursePanel.svelte';
+  import LessonText from '../lesson/LessonText.svelte';
+  import { challengeFragment } from '../links.ts';
+  import { formatFaults, progress } from '../progress.svelte.ts';
+  import { ChallengeChecker } from './challengeChecker.svelte.ts';
 
   interface Props {
     challenge: Challenge;
-    run: Run;
-    /** The latest moment that the visitor has seen. What comes later is not given away. */
-    seenMs: number;
-    /** The run as a text, with the moment that is shown. */
-    writeRun: () => Promise<string>;
+    chapter: Chapter;
+    lab: LabState;
+    /** Why the answer in the link could not be opened. */
+    linkError: string | null;
+    hasMenu: boolean;
     onrestart: () => void;
-    onclose: () => void;
   }
 
-  const { challenge, run, seenMs, writeRun, onrestart, onclose }: Props = $props();
+  const { challenge, chapter, lab, linkError, hasMenu, onrestart }: Props = $props();
 
-  const judge = new JudgeLine();
-  onMount(() => () => judge.close());
-  $effect(() => judge.ask(challenge, run));
+  const checker = new ChallengeChecker();
+  onDestroy(() => checker.close());
+  $effect(() => checker.check(challenge, lab.run));
 
-  const standing = $derived(
-    judge.standings.findLast(({ timeMs }) => timeMs <= seenMs) ?? judge.standings[0],
+  let answerLink: string | null = $state(null);
+  let copyError: string | null = $state(null);
+
+  const fragment = $derived(challengeFragment(challenge.id));
+  const status = $derived(checker.getStatus(lab.seenMs));
+  const faultCount = $derived(status?.faultCount ?? 0);
+  const isSolved = $derived(status?.isSolved === true);
+  const score = $derived(progress.getScore(challenge.id));
+  const next = $derived(findNext(chapter, fragment));
+  const error = $derived(
+    checker.hasFailed
+      ? 'Your run could not be checked. Reload the page to try again.'
+      : (copyError ?? linkError),
   );
-  const isSolved = $derived(standing?.isSolved === true);
-  $effect(() => {
-    if (standing?.isSolved === true) rememberSolved(challenge.id, standing.faultCount);
-  });
 
-  let link = $state('');
-  let told = $state('');
   $effect(() => {
-    void run;
-    untrack(() => {
-      link = '';
-      told = '';
-    });
+    if (isSolved) progress.solveChallenge(challenge.id, faultCount);
   });
 
   async function copyAnswer(): Promise<void> {
-    const page = location.href.replace(/#.*/, '');
-    link = `${page}${challengeFragment(challenge.id)}&run=${await compressForLink(await writeRun())}`;
     try {
-      await navigator.clipboard.writeText(link);
-      told = 'Copied.';
-    } catch {
-      // The browser may forbid it. The link stands there to be copied by hand.
-      told = 'Select the link and copy it.';
+      const run = await compressForLink(await runAsText(lab.run, lab.position));
+      answerLink = new URL(`${fragment}&run=${run}`, location.href).href;
+      copyError = null;
+    } catch (cause) {
+      copyError = errorMessage(cause);
     }
   }
 </script>
 
-<section class="card" class:solved={isSolved} aria-labelledby="challenge" data-testid="challenge">
-  <div class="words">
-    <h2 id="challenge">{challenge.task}</h2>
+<CoursePanel
+  chapterTitle={chapter.title}
+  position="Challenge {chapter.challenges.indexOf(challenge) + 1} of {chapter.challenges.length}"
+  {hasMenu}
+  aria-label="Challenge"
+  data-testid="challenge"
+>
+  <h1>{challenge.name}</h1>
+  <LessonText paragraphs={[challenge.task]} />
+  {#if error !== null}<ErrorText>{error}</ErrorText>{/if}
+  <div class={['status', { isSolved }]}>
     <p role="status" data-testid="standing">
-      {#if judge.hasFailed}
-        The judge could not be loaded. Reload the page to try again.
-      {:else if isSolved}
-        <strong>Solved with {faultsText(standing?.faultCount ?? 0)}.</strong>
-        {standing?.text}
-      {:else}
-        {standing?.text ?? ''}
-      {/if}
+      {#if isSolved}<strong>Solved with {formatFaults(faultCount)}.</strong>{/if}
+      {status?.text ?? 'Checking…'}
     </p>
-  </div>
-  <p class="count" data-testid="faults">
-    <strong>{standing?.faultCount ?? 0}</strong> of at most {faultsText(challenge.faultLimit)}
-    <span class="muted">best known: {challenge.bestFaultCount}</span>
-  </p>
-  <div class="row buttons">
     {#if isSolved}
-      <button class="primary" onclick={() => void copyAnswer()} data-testid="copy-answer">
-        Copy your answer
-      </button>
+      <button onclick={() => void copyAnswer()} data-testid="copy-answer">Copy your answer</button>
     {/if}
-    <button onclick={onrestart} data-testid="restart-challenge">Start again</button>
-    <button onclick={onclose}>Close</button>
   </div>
-  {#if link !== ''}
-    <p class="row link">
-      <input
-        readonly
-        value={link}
-        aria-label="Link to your answer"
-        data-testid="answer-link"
-        onfocus={({ currentTarget }) => currentTarget.select()}
-      />
-      <span role="status">{told}</span>
-    </p>
-  {/if}
-</section>
+  <dl data-testid="faults">
+    <div>
+      <dt>Faults used</dt>
+      <dd class={{ error: faultCount > challenge.faultLimit }}>
+        {faultCount} of {challenge.faultLimit}
+      </dd>
+    </div>
+    <div>
+      <dt>Best known</dt>
+      <dd>{challenge.bestFaultCount}</dd>
+    </div>
+    <div>
+      <dt>Your best</dt>
+      <dd>{score ?? '–'}</dd>
+    </div>
+  </dl>
+  <p class="small muted">
+    Each server’s ⋯ menu has its faults, and the Clients tab sends requests. Repairs and requests are
+    free.
+  </p>
+  <details>
+    <summary>Hint</summary>
+    <LessonText paragraphs={[challenge.hint]} />
+  </details>
+
+  {#snippet footer()}
+    <button class="ghost" onclick={onrestart} data-testid="restart-challenge">
+      <RotateCcw /> Start again
+    </button>
+    <a
+      class={['button', { primary: isSolved }]}
+      href={next?.href ?? '#learn'}
+      title={next?.title}
+      data-testid="next-challenge"
+    >
+      {next === null ? 'Course overview' : 'Next'}
+      <ChevronRight />
+    </a>
+  {/snippet}
+</CoursePanel>
+
+{#if answerLink !== null}
+  <CopyDialog
+    title="Link to your answer"
+    text={answerLink}
+    testid="answer-link"
+    onclose={() => (answerLink = null)}
+  />
+{/if}
 
 <style>
-  section {
+  .status {
     display: grid;
-    grid-template-columns: minmax(0, 1fr) auto auto;
-    gap: var(--space-1) var(--space-4);
-    align-items: center;
-    padding: var(--space-2) var(--space-4);
-    border-inline-start: 0.3rem solid var(--accent);
+    gap: var(--space-2);
+    justify-items: start;
+    padding: 0.75em 1em;
+    border-radius: 0.625rem;
+    background: var(--surface-muted);
   }
 
-  .solved {
-    border-color: var(--follower);
+  .isSolved {
     background: var(--follower-soft);
   }
 
-  h2 {
-    text-wrap: pretty;
+  dl {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--space-2) var(--space-8);
   }
 
-  p {
+  dt {
+    color: var(--text-muted);
     font-size: var(--text-sm);
   }
 
-  .count span {
-    display: block;
-  }
-
-  .buttons button {
-    padding: var(--space-1) var(--space-3);
-    font-size: var(--text-sm);
-  }
-
-  .link {
-    flex-wrap: nowrap;
-    grid-column: 1 / -1;
-  }
-
-  input {
-    flex: 1;
-    min-width: 0;
-  }
-
-  @container (max-width: 58rem) {
-    section {
-      grid-template-columns: minmax(0, 1fr) auto;
-    }
-
-    .words {
-      grid-column: 1 / -1;
-    }
+  dd {
+    font-size: 1.2em;
+    font-weight: 650;
   }
 </style>

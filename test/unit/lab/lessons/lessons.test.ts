@@ -1,119 +1,120 @@
 /** Everything that a lesson claims is true in its run: with the seed on the page, and with other seeds where it says "always". */
 
-import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import type { LessonStep } from '../../../../src/lab/lessons/lesson.ts';
+import { buildStepScenes, listScripts } from '../../../../src/lab/lessons/lessonScripts.ts';
+import { findMentions, resolveHighlight } from '../../../../src/lab/lessons/mentions.ts';
 import { Playback } from '../../../../src/lab/playback.ts';
-import * as scenes from '../../../../src/lab/scenes/scenes.ts';
-import { buildAnswerScript } from '../../../../src/lab/lessons/answerScript.ts';
-import type { Lesson, LessonStep } from '../../../../src/lab/lessons/lesson.ts';
-import { parseLesson } from '../../../../src/lab/lessons/lessonText.ts';
+import {
+  type PlayedScript,
+  playScenes,
+  type SceneLine,
+  type Script,
+  type ScriptScene,
+} from '../../../../src/lab/scenes/scenes.ts';
 import { dailySeeds } from '../../platform/sim/dailySeeds.ts';
+import { LESSONS } from './readCourse.ts';
 
-const TEXTS = new URL('../../../../src/lab/lessons/texts/', import.meta.url);
 const SEED_OFFSETS = dailySeeds(100);
-const WITHOUT_DOUBT = /\b(always|never)\b/i;
+const ABSOLUTE_WORDS = /\b(always|never)\b/i;
+const MAX_SENTENCES_COUNT = 3;
 
-const LESSONS = readdirSync(TEXTS).map((file): [string, Lesson] => [
-  file,
-  parseLesson(readFileSync(new URL(file, TEXTS), 'utf8')),
-]);
+const playedScripts = new Map<Script, PlayedScript>();
 
-/** The lesson with all answers right, then with each answer that demonstrates something. */
-function scriptsOf(lesson: Lesson): readonly scenes.Script[] {
-  const { ensemble, steps } = lesson;
-  const tried = steps.flatMap(({ question }, at) =>
-    (question?.answers ?? []).flatMap((answer) => buildAnswerScript(lesson, at, answer) ?? []),
-  );
-  return [{ ensemble, withoutRule: null, scenes: steps.map(({ scene }) => scene) }, ...tried];
+function play(script: Script): PlayedScript {
+  const played = playedScripts.get(script) ?? playScenes(script);
+  playedScripts.set(script, played);
+  return played;
 }
 
-/** Everything that the reader sees at that step, with the checks behind it. */
-const partsOf = ({
-  scene,
-  text,
-  question,
-}: LessonStep): readonly [scenes.ScriptScene, string][] => [
+/** Each text of the step, with the lines that back it. */
+const listClaims = ({ scene, text, question }: LessonStep): readonly [ScriptScene, string][] => [
   [scene, text.join(' ')],
-  ...(question?.answers ?? []).map((answer): [scenes.ScriptScene, string] => [
+  ...(question?.answers ?? []).map((answer): [ScriptScene, string] => [
     [...scene, ...answer.scene],
     answer.explanation.join(' '),
   ]),
 ];
 
-/** The servers whose picture does not show their real state at a stop. Pictures follow the servers' events. */
-function wrongPictures(script: scenes.Script): readonly string[] {
-  const { run, ends } = scenes.playScenes(script);
-  const said = new Map<number, string>();
+/** The page draws the state that a server last reported, which can lag behind its real state. */
+function findMisdrawnServers({ run, scenes }: PlayedScript): readonly string[] {
+  const reported = new Map<number, string>();
   const playback = new Playback(run, {
     record: ({ sid, event }) => {
-      if (event.type === 'state') said.set(Number(sid), event.state);
+      if (event.type === 'state') reported.set(Number(sid), event.state);
     },
     client: () => {},
   });
-  return ends.flatMap(({ position }, index) => {
-    playback.playTo(position);
+  return scenes.flatMap(({ end }, index) => {
+    playback.playTo(end);
     const { ensemble } = playback.world;
     return ensemble.sids.flatMap((sid) => {
       const state = ensemble.status(sid)?.state;
-      const shown = said.get(Number(sid));
+      const shown = reported.get(Number(sid));
       return state === undefined || state === shown
         ? []
-        : [`step ${index + 1}: server ${sid} is ${state}, and is shown as ${shown}`];
+        : [`scene ${index + 1}: server ${sid} is ${state}, but is shown as ${shown}`];
     });
   });
 }
 
-const isAlways = ({ kind }: scenes.SceneLine): boolean => kind === 'always';
+const isAlways = ({ kind }: SceneLine): boolean => kind === 'always';
 
-describe.each(LESSONS)('%s', (_file, lesson) => {
-  it('makes only true claims about its run', () => {
-    for (const script of scriptsOf(lesson)) scenes.playScenes(script);
+describe.each(LESSONS)('$id', ({ lesson }) => {
+  const stepScenes = buildStepScenes(lesson);
+  const runs = new Set(stepScenes.map(({ script }) => script));
+  const scripts = listScripts(lesson);
+
+  it('makes only true claims about its runs', () => {
+    for (const script of scripts) expect(() => playScenes(script)).not.toThrow();
   });
 
-  it('demonstrates each wrong answer with a scene', () => {
-    const withoutScene = lesson.steps.flatMap(({ question }) =>
-      (question?.answers ?? [])
-        .filter(({ isRight, scene }) => !isRight && !scene.some(({ kind }) => kind === 'do'))
-        .map(({ text }) => text),
-    );
-    expect(withoutScene).toEqual([]);
+  it('gives a reason for each answer, and simulates each wrong one', () => {
+    for (const { text, isRight, scene, explanation } of lesson.steps.flatMap(
+      ({ question }) => question?.answers ?? [],
+    )) {
+      expect(explanation, text).not.toEqual([]);
+      expect(isRight || scene.some(({ kind }) => kind === 'do'), text).toBe(true);
+    }
+  });
+
+  it('has at most three sentences in a step', () => {
+    for (const text of lesson.steps.map((step) => step.text.join(' '))) {
+      expect(text.split(/[.?!] /).length, text).toBeLessThanOrEqual(MAX_SENTENCES_COUNT);
+    }
   });
 
   it('pauses only when the picture shows the real state of the servers', () => {
-    const [main] = scriptsOf(lesson);
-    expect(main && wrongPictures(main)).toEqual([]);
+    expect([...runs].map(play).flatMap(findMisdrawnServers)).toEqual([]);
+  });
+
+  it('mentions and highlights only servers and znodes that are drawn', () => {
+    for (const [index, { script, sceneIndex }] of stepScenes.entries()) {
+      const { text = [], highlight = null, views = [] } = lesson.steps[index] ?? {};
+      const { servers = [], znodes = [] } = play(script).scenes[sceneIndex]?.snapshots.at(-1) ?? {};
+      const paths = views.includes('data') ? znodes.map(({ path }) => path) : [];
+      const label = text.join(' ');
+      for (const named of [findMentions(label, []), resolveHighlight(highlight ?? [], [], null)]) {
+        expect(Math.max(0, ...named.servers), label).toBeLessThanOrEqual(servers.length);
+        expect(paths, label).toEqual(expect.arrayContaining([...named.paths]));
+        if (named.zxids.length > 0 && lesson.steps[index]?.variables.length === 0) {
+          expect(views, label).toContain('logs');
+        }
+      }
+    }
   });
 
   it('says "always" only if other seeds give the same result', () => {
-    const [main, ...tried] = scriptsOf(lesson);
-    const claims = [main, ...tried.filter((script) => script.scenes.at(-1)?.some(isAlways))];
+    const claims = scripts.filter(
+      (script, index) => index < runs.size || script.scenes.at(-1)?.some(isAlways),
+    );
     for (const seedOffset of SEED_OFFSETS) {
-      for (const script of claims) if (script !== undefined) scenes.playScenes(script, seedOffset);
+      for (const script of claims) {
+        if (script.scenes.flat().some(isAlways)) playScenes(script, seedOffset);
+      }
     }
-    for (const [scene, text] of lesson.steps.flatMap(partsOf)) {
-      if (WITHOUT_DOUBT.test(text)) expect(scene.some(isAlways), text).toBe(true);
+    for (const [scene, text] of lesson.steps.flatMap(listClaims)) {
+      if (ABSOLUTE_WORDS.test(text)) expect(scene.some(isAlways), text).toBe(true);
     }
   });
-});
-
-it('A scored question names an existing lesson', () => {
-  const ids = LESSONS.map(([file]) => file.replace(/^\d+-|\.txt$/g, ''));
-  const named = LESSONS.flatMap(([, { steps }]) =>
-    steps.flatMap(({ question }) => question?.taughtBy ?? []),
-  );
-  expect(named).toHaveLength(10);
-  expect(ids).toEqual(expect.arrayContaining(named));
-});
-
-it('The position of an answer does not reveal whether it is right', () => {
-  const questions = LESSONS.flatMap(([, { steps }]) =>
-    steps.flatMap(({ question }) => question ?? []),
-  );
-  const isLast = questions.filter(({ answers }) => answers.at(-1)?.isRight);
-  expect(isLast.length / questions.length).toBeLessThan(0.5);
-  const counted = questions.filter(({ taughtBy }) => taughtBy !== null);
-  for (const position of [0, 1, 2]) {
-    const isHere = counted.filter(({ answers }) => answers[position]?.isRight);
-    expect(isHere.length).toBeGreaterThanOrEqual(3);
-  }
 });

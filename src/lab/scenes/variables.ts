@@ -1,0 +1,56 @@
+/** The server variables that a lesson can show and assert, by their names in Apache ZooKeeper's source. */
+
+import type { Vote } from '../../core/election/vote.ts';
+import type { ProbeEvent } from '../../core/ports/probe.ts';
+import type { QuorumPeer } from '../../core/quorum/quorumPeer.ts';
+import { type Sid, zxidToString } from '../../core/wire/ids.ts';
+import { RunTextError } from '../runTextError.ts';
+
+/**
+ * Reads a variable from a running server, or from the events that it has emitted since it last changed state. Returns
+ * null if the variable has no value on this server.
+ */
+type VariableReader = (peer: QuorumPeer, events: readonly ProbeEvent[]) => string | null;
+
+/** `1→3 2→3` means that servers 1 and 2 vote for server 3. */
+function formatVotes(votes: ReadonlyMap<Sid, Vote>): string {
+  const sorted = [...votes].toSorted(([one], [other]) => Number(one) - Number(other));
+  return sorted.map(([voter, { id }]) => `${voter}→${id}`).join(' ') || 'empty';
+}
+
+/** Non-voters propose `Long.MIN_VALUE`. */
+const formatProposed = (value: bigint | number, text = String(value)): string =>
+  value < -1 ? 'MIN_VALUE' : text;
+
+const VARIABLES: Readonly<Record<string, VariableReader>> = {
+  state: (peer) => peer.serverState(),
+  zabState: (peer) => peer.zabState(),
+  logicalclock: ({ tally }) => String(tally.logicalClock),
+  proposedLeader: ({ tally }) => formatProposed(tally.proposal.id),
+  proposedZxid: ({ tally: { proposal } }) =>
+    formatProposed(proposal.zxid, zxidToString(proposal.zxid)),
+  proposedEpoch: ({ tally }) => formatProposed(tally.proposal.peerEpoch),
+  recvset: ({ tally }) => formatVotes(tally.recvset),
+  outofelection: ({ tally }) => formatVotes(tally.outOfElection),
+  acceptedEpoch: ({ epochs }) => String(epochs.acceptedEpoch),
+  currentEpoch: ({ epochs }) => String(epochs.currentEpoch),
+  lastLoggedZxid: (peer) => zxidToString(peer.lastLoggedZxid()),
+  lastProcessedZxid: ({ db }) => zxidToString(db.tree.lastProcessedZxid),
+  minCommittedLog: ({ db }) => zxidToString(db.minCommittedLog),
+  maxCommittedLog: ({ db }) => zxidToString(db.maxCommittedLog),
+  peerLastZxid: (_peer, events) => {
+    const event = events.findLast((each) => each.type === 'syncChosen');
+    return event === undefined ? null : zxidToString(event.learnerZxid);
+  },
+};
+
+export const VARIABLE_NAMES: readonly string[] = Object.keys(VARIABLES);
+
+/** @throws RunTextError if there is no such variable */
+export function findVariable(name: string): VariableReader {
+  const read = Object.hasOwn(VARIABLES, name) ? VARIABLES[name] : undefined;
+  if (read !== undefined) return read;
+  throw new RunTextError(
+    `unknown variable "${name}". The variables are: ${VARIABLE_NAMES.join(', ')}.`,
+  );
+}

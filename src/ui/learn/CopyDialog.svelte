@@ -1,0 +1,35 @@
+<!-- Copies a link or a piece of code, and shows it so that it can be copied by hand if the browser refuses. -->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import Dialog from '../design/Dialog.svelte';
+
+  interface Props {
+    title: string;
+    text: string;
+    testid: string;
+    onclose: () => void;
+    children?: Snippet | undefined;
+  }
+
+  const { title, text, testid, onclose, children }: Props = $props();
+
+  // The clipboard is missing on plain HTTP, which this turns into a rejection.
+  const copying = $derived(Promise.resolve(text).then((all) => navigator.clipboard.writeText(all)));
+</script>
+
+<Dialog {title} {onclose}>
+  <textarea
+    class="mono"
+    readonly
+    rows="4"
+    value={text}
+    aria-label={title}
+    translate="no"
+    data-testid={testid}
+    onfocus={({ currentTarget }) => currentTarget.select()}
+  ></textarea>
+  <p role="status">
+    {#await copying then}Copied to the clipboard.{:catch}Select the text and copy it.{/await}
+  </p>
+  {@render children?.()}
+</Dialog>

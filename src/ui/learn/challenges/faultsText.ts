@@ -1,1 +1,0 @@
-export const faultsText = (count: number): string => `${count} ${count === 1 ? 'fault' : 'faults'}`;

@@ -1,0 +1,144 @@
+<!-- A lesson: its text beside the cluster, with the data and the logs that the text talks about. -->
+<script lang="ts">
+  import { onDestroy, untrack } from 'svelte';
+  import { innerHeight } from 'svelte/reactivity/window';
+  import type { Lesson } from '../../../lab/lessons/lesson.ts';
+  import Headline from '../../explain/Headline.svelte';
+  import LabCluster from '../../lab/LabCluster.svelte';
+  import { startLabWorker } from '../../lab/startLabWorker.ts';
+  import TransactionLogs from '../../logs/TransactionLogs.svelte';
+  import AppShell from '../../shell/AppShell.svelte';
+  import TimelineBar from '../../timeline/TimelineBar.svelte';
+  import { pageSize } from '../../util/pageSize.svelte.ts';
+  import Workspace from '../../workspace/Workspace.svelte';
+  import type { LessonInChapter } from '../course.ts';
+  import OpenInLab from '../OpenInLab.svelte';
+  import { progress } from '../progress.svelte.ts';
+  import { startLab } from '../startLab.ts';
+  import LessonPanel from './LessonPanel.svelte';
+  import { LessonState } from './lessonState.svelte.ts';
+  import StateBoard from './StateBoard.svelte';
+
+  interface Props {
+    lesson: Lesson;
+    /** Null for a lesson from a file or a link. */
+    entry: LessonInChapter | null;
+    /** The fragment of the lesson's first step. */
+    fragment: string;
+    stepIndex: number;
+    isEmbedded: boolean;
+  }
+
+  const { lesson, entry, fragment, stepIndex, isEmbedded }: Props = $props();
+
+  /** The window height that the logs need below the cluster: a base, plus a row for each voter. */
+  const LOGS_BASE_REM = 40;
+  const LOG_ROW_REM = 1.5;
+
+  const lab = startLab();
+  const tasks = startLabWorker();
+  onDestroy(() => tasks.end());
+
+  // Another lesson gets another page.
+  const reader = untrack(() => {
+    const state = new LessonState(
+      lesson,
+      lab,
+      (script) => tasks.answer(tasks.remote.playScenes(script)),
+      stepIndex,
+    );
+    if (entry === null) void state.checkScripts();
+    return state;
+  });
+
+  const cluster = $derived(lab.cluster);
+  const stepFragment = $derived(
+    reader.stepIndex === 0 ? fragment : `${fragment}&step=${reader.stepIndex + 1}`,
+  );
+  const hasLogs = $derived(reader.step?.views.includes('logs') === true);
+  const areLogsInPanel = $derived(
+    pageSize.isNarrow ||
+      (innerHeight.current ?? 0) / pageSize.rem <
+        LOGS_BASE_REM + LOG_ROW_REM * lab.run.setup.participantCount,
+  );
+  const message = $derived.by(() => {
+    if (reader.scene !== null) return null;
+    return { title: reader.error === null ? 'Starting the servers…' : 'This run cannot be played.' };
+  });
+
+  $effect(() => history.replaceState(null, '', isEmbedded ? `${stepFragment}&embed` : stepFragment));
+
+  $effect(() => {
+    if (reader.isOver && entry !== null && !isEmbedded) progress.finishLesson(entry.id);
+  });
+</script>
+
+<svelte:head><title>{lesson.title} · Tabkeeper</title></svelte:head>
+
+{#snippet board()}
+  {#if reader.snapshot !== null && reader.step !== undefined}
+    <StateBoard snapshot={reader.snapshot} step={reader.step} highlight={cluster.highlight} />
+  {/if}
+{/snippet}
+
+<AppShell page="learn" fillsWindow {isEmbedded}>
+  {#snippet actions()}<OpenInLab {lab} isDisabled={reader.scene === null} />{/snippet}
+  <Workspace {cluster} hasLogs={hasLogs && !areLogsInPanel}>
+    {#snippet aside()}
+      <LessonPanel {lesson} {entry} {reader} {stepFragment} {isEmbedded}>
+        {#if pageSize.isNarrow}{@render board()}{/if}
+        {#if hasLogs && areLogsInPanel}<div class="logs"><TransactionLogs {cluster} /></div>{/if}
+      </LessonPanel>
+    {/snippet}
+    {#snippet headline()}<Headline {cluster} {message} />{/snippet}
+    {#snippet diagram()}
+      <div class={['picture', { loading: reader.scene === null }]}>
+        {#if reader.scene !== null && lab.run.setup.withoutRule !== null}
+          <span class="tag danger" data-testid="rule-off">
+            Safeguard switched off: <span translate="no">{lab.run.setup.withoutRule}</span>
+          </span>
+        {/if}
+        <LabCluster {lab} controls="none" />
+      </div>
+      {#if !pageSize.isNarrow}{@render board()}{/if}
+    {/snippet}
+    {#snippet timeline()}
+      <TimelineBar
+        {cluster}
+        time={reader.controls}
+        range={reader.scene ?? { fromMs: 0, toMs: 0 }}
+      />
+    {/snippet}
+  </Workspace>
+</AppShell>
+
+<style>
+  .picture,
+  .logs {
+    position: relative;
+    display: flex;
+    flex-direction: column;
+    min-height: 0;
+  }
+
+  .picture {
+    flex: 1;
+    transition: opacity 0.2s;
+  }
+
+  .loading {
+    visibility: hidden;
+    opacity: 0;
+  }
+
+  .tag {
+    position: absolute;
+    top: 0;
+    left: var(--space-4);
+    z-index: 1;
+  }
+
+  .logs {
+    border-top: 1px solid var(--border);
+  }
+</style>

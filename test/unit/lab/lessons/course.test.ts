@@ -1,0 +1,75 @@
+import { expect, it } from 'vitest';
+import { CHALLENGES } from '../../../../src/lab/challenges/challenges.ts';
+import { buildCourse } from '../../../../src/lab/lessons/course.ts';
+import { parseLesson } from '../../../../src/lab/lessons/lessonText.ts';
+import {
+  estimateLessonMs,
+  MAX_ANIMATION_MS,
+  paceAnimation,
+} from '../../../../src/lab/lessons/timing.ts';
+import { CHAPTERS, LESSONS } from './readCourse.ts';
+
+const IDS = LESSONS.map(({ id }) => id);
+const QUESTIONS = LESSONS.flatMap(({ lesson }) =>
+  lesson.steps.flatMap(({ question }) => question ?? []),
+);
+
+it('takes at most ten minutes to finish the Basics, and says so', () => {
+  const { title, minutes, lessons = [] } = CHAPTERS[0] ?? {};
+  const totalMs = lessons.reduce((sum, { lesson }) => sum + estimateLessonMs(lesson), 0);
+  expect(totalMs).toBeLessThanOrEqual(600_000);
+  expect([title, minutes]).toEqual(['Basics', 10]);
+});
+
+it('counts 200 words a minute, 4 s a click and each animation', () => {
+  const words = Array.from({ length: 94 }, () => 'word').join(' ');
+  const head = 'tabkeeper lesson 2\n# Title\n# Not shown.\n> ensemble 1\n> start 1';
+  const lesson = parseLesson(`${head}\n${words}\n> crash 1\n? Who?\n* Me\n  Of course.\n- You`);
+  expect(estimateLessonMs(lesson)).toBe(30_000 + 3 * 4_000 + MAX_ANIMATION_MS);
+});
+
+it('plays any scene forwards within the time that the estimate allows', () => {
+  const busy = Array.from({ length: 500 }, (_, index) => 100 + index);
+  const timeAt = paceAnimation([...busy, 60_000]);
+  expect(timeAt(0)).toBe(100);
+  // The idle minute at the end gets no more time than one busy millisecond.
+  expect(timeAt(MAX_ANIMATION_MS / 2)).toBeCloseTo(350);
+  expect(timeAt(MAX_ANIMATION_MS + 1)).toBeNull();
+  expect(paceAnimation([5, 5])(0)).toBeNull();
+});
+
+it('has a lesson for every released id, and no id twice', () => {
+  const released =
+    'leader-crashes when-done half-sent four-servers partition stale-read was-it-written signs-of-life ' +
+    'one-call two-owners slow-disk restarts empty-disks catching-up ten-questions';
+  expect(IDS).toEqual(expect.arrayContaining(released.split(' ')));
+  expect(new Set(IDS).size).toBe(IDS.length);
+});
+
+it('lists every challenge in exactly one chapter', () => {
+  const listed = CHAPTERS.flatMap(({ challenges }) => challenges.map(({ id }) => id));
+  expect(listed.toSorted()).toEqual(CHALLENGES.map(({ id }) => id).toSorted());
+});
+
+it('names an existing lesson for each scored question', () => {
+  const named = QUESTIONS.flatMap(({ taughtBy }) => taughtBy ?? []);
+  expect(named.length).toBeGreaterThanOrEqual(10);
+  expect(IDS).toEqual(expect.arrayContaining(named));
+});
+
+it('does not reveal the right answer by its position', () => {
+  for (const position of [0, -1]) {
+    const rightHere = QUESTIONS.filter(({ answers }) => answers.at(position)?.isRight);
+    expect(rightHere.length / QUESTIONS.length).toBeLessThan(0.5);
+  }
+  const scored = QUESTIONS.filter(({ taughtBy }) => taughtBy !== null);
+  for (const position of [0, 1, 2]) {
+    const rightHere = scored.filter(({ answers }) => answers[position]?.isRight);
+    expect(rightHere.length).toBeGreaterThanOrEqual(3);
+  }
+});
+
+it('names the file of a built-in lesson that has a mistake', () => {
+  const chapters = { 'a/chapter.json': { title: 'A', description: '', challenges: [] } };
+  expect(() => buildCourse(chapters, { 'a/01-bad.txt': 'Hello' })).toThrow('a/01-bad.txt: Line 1');
+});
