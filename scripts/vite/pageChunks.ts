@@ -9,11 +9,7 @@ import type { HtmlTagDescriptor, Plugin, Rolldown } from 'vite';
 const ENTRIES = {
   index: ['main.ts'],
   front: ['home/showFrontPage.ts'],
-  demo: [
-    'home/LiveCluster.svelte',
-    'learn/LessonList.svelte',
-    'learn/challenges/ChallengeList.svelte',
-  ],
+  demo: ['home/LiveCluster.svelte'],
   audience: ['audience/showAudience.ts'],
   labPage: ['lab/mountLab.ts'],
   learnPage: ['learn/mountLearn.ts'],

@@ -1,5 +1,6 @@
 /** The entry point of `tabkeeper.html`, a single file with every page except the room. The fragment selects the page. */
 
+import { isLearnFragment } from './learn/links.ts';
 import { startPage } from './shell/startPage.ts';
 
 const PAGES = {
@@ -7,6 +8,7 @@ const PAGES = {
     const { showFrontPage } = await import('./home/showFrontPage.ts');
     startPage(async (target) => void showFrontPage(target, { onopen: null }));
   },
+  learn: () => import('./learn/main.ts'),
   lab: () => import('./lab/main.ts'),
   inspect: () => import('./inspect/main.ts'),
   docs: () => import('./docs/main.ts'),
@@ -16,6 +18,7 @@ function pageOf(hash: string): keyof typeof PAGES {
   if (hash.length <= 1) return 'home';
   if (hash === '#inspect') return 'inspect';
   if (/^#docs\b/.test(hash)) return 'docs';
+  if (isLearnFragment(hash)) return 'learn';
   // The lab keeps its runs in the fragment.
   return 'lab';
 }

@@ -92,7 +92,7 @@ class Talk {
     }
     await expect(this.page.getByRole('heading', { name: title })).toBeVisible();
     await expect(this.page.getByTestId('lesson-words')).toBeVisible();
-    this.lessonMinutes += listed.lesson.minutes;
+    this.lessonMinutes += listed.minutes;
     this.#lesson = listed.lesson;
   }
 

@@ -13,7 +13,6 @@ const scene = (...lines: readonly string[]): ScriptScene =>
 const playWithAlice = (...scenes: readonly ScriptScene[]) =>
   playScenes({
     ensemble: { number: 0, kind: 'do', text: 'ensemble 3 seed=10' },
-    withoutRule: null,
     scenes: [
       scene(
         'start 1 2 3',
@@ -26,11 +25,11 @@ const playWithAlice = (...scenes: readonly ScriptScene[]) =>
   });
 
 test('a reply that arrived just before a command is shown', async () => {
-  const { run, ends } = playWithAlice(
+  const { run, scenes } = playWithAlice(
     scene('read Alice /none', 'until not Alice waits'),
     scene('freeze Alice'),
   );
-  const position = ends[1]?.position;
+  const position = scenes[1]?.end;
   if (position === undefined) throw new Error('expected three scene ends');
   const lab = playedLab();
   await lab.open(run, undefined, { position, seenMs: position.timeMs });
@@ -40,8 +39,8 @@ test('a reply that arrived just before a command is shown', async () => {
 });
 
 test('a request in flight is shown between its client and the server', async () => {
-  const { run, ends } = playWithAlice(scene('freeze 1', 'create Alice /hello 42'));
-  const position = ends[1]?.position;
+  const { run, scenes } = playWithAlice(scene('freeze 1', 'create Alice /hello 42'));
+  const position = scenes[1]?.end;
   if (position === undefined) throw new Error('expected two scene ends');
   const lab = await showLab();
   await lab.open(run, undefined, { position, seenMs: position.timeMs });

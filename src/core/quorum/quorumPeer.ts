@@ -9,7 +9,12 @@ import type { PeerConfig } from '../config/peerConfig.ts';
 import type { LearnerType } from '../config/quorumServer.ts';
 import type { QuorumVerifier } from '../config/quorumVerifier.ts';
 import { createElectionAlgorithm } from '../election/createElectionAlgorithm.ts';
-import type { ElectionOutcome, ElectionPeer, LeaderElection, TallyView } from '../election/electionPeer.ts';
+import type {
+  ElectionOutcome,
+  ElectionPeer,
+  LeaderElection,
+  TallyView,
+} from '../election/electionPeer.ts';
 import { voteView, type Vote } from '../election/vote.ts';
 import type { StateCause, StopCause, ZabState } from '../ports/probe.ts';
 import type { ServerState } from '../wire/serverStates.ts';

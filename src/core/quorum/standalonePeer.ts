@@ -29,7 +29,7 @@ export class StandalonePeer implements RunningPeer, ServerListener {
   readonly #world: World;
   readonly #cnxnFactory: ServerCnxnFactory | null;
   readonly #scope: RoleScope;
-  readonly #db: ZKDatabase;
+  readonly db: ZKDatabase;
   readonly #server: StandaloneServer;
   readonly #stoppedCallbacks: (() => void)[] = [];
   #lifecycle: Lifecycle = 'loading';
@@ -41,11 +41,11 @@ export class StandalonePeer implements RunningPeer, ServerListener {
     this.#scope = new RoleScope(world, (error) => {
       this.diskFailed(error);
     });
-    this.#db = new ZKDatabase(world, buildDatabaseOptions(config), (error) => {
+    this.db = new ZKDatabase(world, buildDatabaseOptions(config), (error) => {
       this.diskFailed(error);
     });
     const options = buildServerOptions(config, config.sid ?? NO_SID);
-    this.#server = new StandaloneServer(this.#scope.world, this.#db, options, this, cnxnFactory);
+    this.#server = new StandaloneServer(this.#scope.world, this.db, options, this, cnxnFactory);
   }
 
   start(): void {
@@ -54,7 +54,7 @@ export class StandalonePeer implements RunningPeer, ServerListener {
         if (this.#lifecycle !== 'loading') return;
         this.#lifecycle = 'serving';
         this.#emitServing(true, 'it runs standalone');
-        new DatadirCleanupManager(this.#scope, this.#db, this.#config).start();
+        new DatadirCleanupManager(this.#scope, this.db, this.#config).start();
         this.#cnxnFactory?.start((reason) => {
           this.#halt('clientPort', `clients cannot connect: ${reason}`);
         });
@@ -63,7 +63,7 @@ export class StandalonePeer implements RunningPeer, ServerListener {
   }
 
   takeSnapshot(answer: (answer: SnapshotRequestResult) => void): CancelSnapshot {
-    return takeSnapshotNow(this.#db, this.#lifecycle === 'serving', this.#world.clock, answer);
+    return takeSnapshotNow(this.db, this.#lifecycle === 'serving', this.#world.clock, answer);
   }
 
   expireSession(id: SessionId): boolean {
@@ -109,14 +109,14 @@ export class StandalonePeer implements RunningPeer, ServerListener {
   status(): PeerStatus {
     const sid = this.#config.sid ?? NO_SID;
     const serving = this.#lifecycle === 'serving';
-    const zxid = this.#db.initialized ? this.#db.tree.lastProcessedZxid : asZxid(0n);
+    const zxid = this.db.initialized ? this.db.tree.lastProcessedZxid : asZxid(0n);
     return {
       sid,
       state: serving ? 'LEADING' : 'LOOKING',
       leader: serving ? sid : null,
       epoch: epochOf(zxid),
       zxid,
-      loggedZxid: this.#db.initialized ? this.#db.lastDurableZxid : asZxid(0n),
+      loggedZxid: this.db.initialized ? this.db.lastDurableZxid : asZxid(0n),
       serving,
       servers: [...(this.#config.quorumVerifier?.allMembers.values() ?? [])],
     };

@@ -65,12 +65,12 @@ const FORMS: readonly ConditionForm[] = [
   ],
   [
     'server SERVER has PATH DATA',
-    ({ lab }, server, path = '', data) => readZnodeText(lab.ensemble, parseSid(server), path) === data,
+    ({ lab }, server, path = '', data) =>
+      readZnodeText(lab.ensemble, parseSid(server), path) === data,
   ],
   [
     'server SERVER has saved PATH DATA',
-    ({ lab }, server, path = '', data) =>
-      hasSaved(lab.ensemble, parseSid(server), path, data),
+    ({ lab }, server, path = '', data) => hasSaved(lab.ensemble, parseSid(server), path, data),
   ],
   [
     'COUNT servers have PATH DATA',
@@ -81,13 +81,14 @@ const FORMS: readonly ConditionForm[] = [
   [
     'COUNT servers have saved PATH DATA',
     ({ lab }, count, path = '', data) =>
-      countServers(lab, (ensemble, sid) => hasSaved(ensemble, sid, path, data)) ===
-      Number(count),
+      countServers(lab, (ensemble, sid) => hasSaved(ensemble, sid, path, data)) === Number(count),
   ],
   [
     'server SERVER proposes',
     ({ observer }, server) =>
-      observer.records.some(({ sid, event }) => sid === parseSid(server) && event.type === 'proposed'),
+      observer.records.some(
+        ({ sid, event }) => sid === parseSid(server) && event.type === 'proposed',
+      ),
   ],
   [
     'server SERVER commits',

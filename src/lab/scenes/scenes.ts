@@ -141,10 +141,10 @@ class ScenePlayer {
   #work(name: string): void {
     const { resource, clients } = this.#observer;
     const client = clients.get(name);
-    if (client === undefined) throw new RunTextError(unknownClientMessage(name));
     if (resource === null) {
       throw new RunTextError('there is nothing to work on. Add a "job" or a "file" first.');
     }
+    if (client === undefined) throw new RunTextError(unknownClientMessage(name));
     this.#observer.resource = useResource(resource, name, client.token);
     this.#takeSnapshot();
   }

@@ -17,6 +17,7 @@ import type { Address } from '../../core/ports/network.ts';
 import { QuorumPeer } from '../../core/quorum/quorumPeer.ts';
 import { startPeer } from '../../core/quorum/quorumPeerMain.ts';
 import type { PeerOptions, PeerStatus, RunningPeer } from '../../core/quorum/runningPeer.ts';
+import { StandalonePeer } from '../../core/quorum/standalonePeer.ts';
 import { type SessionId, type Sid, sid as sidOf } from '../../core/wire/ids.ts';
 import type { ViolationListener } from './invariantChecks.ts';
 import { Invariants } from './invariants.ts';
@@ -193,12 +194,12 @@ export class SimEnsemble {
   /** The server's in-memory tree, or null if it is not loaded. Do not modify it. */
   memory(sid: Sid | number): DataTree | null {
     const server = this.#servers.get(sidOf(sid));
-    if (server?.kind !== 'up' || !(server.peer instanceof QuorumPeer)) return null;
-    const { db } = server.peer;
-    return db.initialized ? db.tree : null;
+    const peer = server?.kind === 'up' ? server.peer : null;
+    if (!(peer instanceof QuorumPeer || peer instanceof StandalonePeer)) return null;
+    return peer.db.initialized ? peer.db.tree : null;
   }
 
-  /** The running server, for reading its state. Null if it is down or still loading. */
+  /** The running server, for reading its state. Null if it is down, still loading or standalone. */
   loadedPeer(sid: Sid | number): QuorumPeer | null {
     const server = this.#servers.get(sidOf(sid));
     if (server?.kind !== 'up' || !(server.peer instanceof QuorumPeer)) return null;

@@ -8,6 +8,7 @@ import type { Run } from '../../../src/lab/runText.ts';
 import { playScenes } from '../../../src/lab/scenes/scenes.ts';
 import { parseSharedRun } from '../../../src/lab/sharedRun.ts';
 import { compareServerTrees } from '../../../src/lab/treeComparison.ts';
+import { listScripts } from '../../../src/lab/lessons/lessonScripts.ts';
 import { parseLesson } from '../../../src/lab/lessons/lessonText.ts';
 
 const RELEASED = new URL('../../package/released/11b265f/data/', import.meta.url);
@@ -33,8 +34,9 @@ test('a run in format 2 starts with its data, and copies it to the server that h
 });
 
 test('a lesson reaches every fact that it states', () => {
-  const { ensemble, steps } = parseLesson(read('lesson.txt').toString());
-  const scenes = steps.map(({ scene }) => scene);
-  const { ends } = playScenes({ ensemble, withoutRule: null, scenes });
-  expect(ends.at(-1)?.trees.sids).toEqual([2, 3]);
+  const lesson = parseLesson(read('lesson.txt').toString());
+  const [main, wrongAnswer] = listScripts(lesson).map((script) => playScenes(script));
+  const servers = main?.scenes.at(-1)?.snapshots.at(-1)?.servers ?? [];
+  expect(servers.filter(({ isDown }) => !isDown).map(({ sid }) => sid)).toEqual([2, 3]);
+  expect(wrongAnswer?.run.setup.withoutRule).toBe('everybody');
 });

@@ -14,7 +14,7 @@
   import ServerData from '../../lab/data/ServerData.svelte';
   import LabCluster from '../../lab/LabCluster.svelte';
   import ScriptPanel from '../../lab/ScriptPanel.svelte';
-  import { runFromLetters } from '../../lab/share/runSharing.ts';
+  import { runFromLink } from '../../lab/share/runSharing.ts';
   import MessagesPanel from '../../messages/MessagesPanel.svelte';
   import AppShell from '../../shell/AppShell.svelte';
   import TimelineBar from '../../timeline/TimelineBar.svelte';
@@ -45,9 +45,10 @@
   async function openAnswer(encoded: string): Promise<void> {
     isOpening = true;
     try {
-      const { run, position, isAsWritten } = await runFromLetters(encoded);
+      const { run, position, isAsWritten } = await runFromLink(encoded);
       if (!isAsWritten) {
-        linkError = 'This answer was made with another version of Tabkeeper, and plays differently.';
+        linkError =
+          'This answer was made with another version of Tabkeeper, and plays differently.';
       }
       await lab.open(run, undefined, position && { position, seenMs: position.timeMs });
     } catch (error) {
@@ -77,8 +78,10 @@
 
 <svelte:head><title>{challenge.name} · Tabkeeper</title></svelte:head>
 
-{#snippet clients()}<ClientsPanel {lab} />{/snippet}
-{#snippet data(isActive: boolean)}<ServerData {lab} {isActive} />{/snippet}
+{#snippet clients()}<div class="scroll"><ClientsPanel {lab} /></div>{/snippet}
+{#snippet data(isActive: boolean)}<div class="scroll">
+    <ServerData {lab} {isActive} />
+  </div>{/snippet}
 {#snippet messages(isActive: boolean)}<MessagesPanel {cluster} {isActive} />{/snippet}
 {#snippet script()}<ScriptPanel {lab} />{/snippet}
 

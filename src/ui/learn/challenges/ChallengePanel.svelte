@@ -100,8 +100,8 @@
     </div>
   </dl>
   <p class="small muted">
-    Each server’s ⋯ menu has its faults, and the Clients tab sends requests. Repairs and requests are
-    free.
+    Each server’s ⋯ menu has its faults, and the Clients tab sends requests. Repairs and requests
+    are free.
   </p>
   <details>
     <summary>Hint</summary>

@@ -35,7 +35,7 @@
   const LOGS_BASE_REM = 40;
   const LOG_ROW_REM = 1.5;
 
-  const lab = startLab();
+  const lab = startLab(null);
   const tasks = startLabWorker();
   onDestroy(() => tasks.end());
 
@@ -63,10 +63,14 @@
   );
   const message = $derived.by(() => {
     if (reader.scene !== null) return null;
-    return { title: reader.error === null ? 'Starting the servers…' : 'This run cannot be played.' };
+    return {
+      title: reader.error === null ? 'Starting the servers…' : 'This run cannot be played.',
+    };
   });
 
-  $effect(() => history.replaceState(null, '', isEmbedded ? `${stepFragment}&embed` : stepFragment));
+  $effect(() =>
+    history.replaceState(null, '', isEmbedded ? `${stepFragment}&embed` : stepFragment),
+  );
 
   $effect(() => {
     if (reader.isOver && entry !== null && !isEmbedded) progress.finishLesson(entry.id);

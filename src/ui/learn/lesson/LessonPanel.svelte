@@ -117,7 +117,11 @@
       />
     {/if}
   {/if}
-  {#if reader.isOver}<LessonEnd {lesson} entry={isEmbedded ? null : entry} score={reader.score} />{/if}
+  {#if reader.isOver}<LessonEnd
+      {lesson}
+      entry={isEmbedded ? null : entry}
+      score={reader.score}
+    />{/if}
   <div class="views">{@render children()}</div>
 
   {#snippet footer()}

@@ -77,7 +77,9 @@
             {#if use.result === 'lost'}
               <del>{describeUse(resource, use)}</del> <span class="tag danger">lost</span>
             {:else}{describeUse(resource, use)}{/if}
-            {#if resource.kind === 'fencedFile' && use.token !== null}<Zxid value={use.token} />{/if}
+            {#if resource.kind === 'fencedFile' && use.token !== null}<Zxid
+                value={use.token}
+              />{/if}
           </p>
         {:else}
           <p class="muted">{resource.kind === 'job' ? 'Not run yet' : 'Not written yet'}</p>

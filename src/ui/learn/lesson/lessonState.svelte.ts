@@ -186,7 +186,11 @@ export class LessonState {
     this.#highlight(scene);
     if (!animate) return;
     const busyMs = scene.snapshots.map(({ timeMs }) => timeMs);
-    const timeAt = paceAnimation([fromMs, ...busyMs.filter((ms) => ms > fromMs && ms < toMs), toMs]);
+    const timeAt = paceAnimation([
+      fromMs,
+      ...busyMs.filter((ms) => ms > fromMs && ms < toMs),
+      toMs,
+    ]);
     let totalMs = 0;
     this.#advance = (elapsedMs) => timeAt((totalMs += Math.min(elapsedMs, MAX_FRAME_MS)));
     playhead.play(fromMs);

@@ -22,11 +22,11 @@ describe.each(CHALLENGES)('$name', (challenge) => {
   const { best = '', nearMisses = [] } = SOLUTIONS[challenge.id] ?? {};
 
   it('is solved with the fewest faults known', () => {
-    const { bestFaultCount, faultLimit, lesson } = challenge;
+    const { bestFaultCount, faultLimit, explanation } = challenge;
     expect(judged(challenge, best)).toMatchObject({
       isSolved: true,
       faultCount: bestFaultCount,
-      text: lesson,
+      text: explanation,
     });
     expect(bestFaultCount).toBeLessThanOrEqual(faultLimit);
   });

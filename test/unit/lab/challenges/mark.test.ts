@@ -41,7 +41,7 @@ test('a rejected link gets a specific reason', async () => {
   ]);
   expect(reasons.map(({ reason }) => reason)).toEqual([
     expect.stringContaining('This link is incomplete or damaged'),
-    'This is an answer to another challenge, not to “Three are left”.',
+    'This is an answer to another challenge, not to “Three left, but no quorum”.',
     'This is an answer to another challenge, not to “One cut”.',
     'This run uses seed 8, but the challenge uses seed 7.',
     expect.stringContaining('disables a ZooKeeper rule (majority)'),

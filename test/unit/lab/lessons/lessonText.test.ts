@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
-import { parseLessonHeader, parseLesson } from '../../../../src/lab/lessons/lessonText.ts';
+import { buildStepScenes } from '../../../../src/lab/lessons/lessonScripts.ts';
+import { findMentions } from '../../../../src/lab/lessons/mentions.ts';
+import { parseLesson } from '../../../../src/lab/lessons/lessonText.ts';
 
-const HEAD = ['tabkeeper lesson 1', '# One server', '# 1 minute. What one server can do.', ''];
+const HEAD = ['tabkeeper lesson 2', '# One server', '# What one server can do.', ''];
 
 const lesson = (...lines: readonly string[]): string =>
   [...HEAD, '> ensemble 1 seed=2', ...lines].join('\n');
@@ -35,14 +37,15 @@ it('A lesson’s text gives its commands, explanations and questions', () => {
     '',
     '= One is not enough.',
   );
-  const line = (number: number, kind: string, said: string) => ({ number, kind, text: said });
+  const line = (number: number, kind: string, content: string) => ({ number, kind, text: content });
+  const options = { highlight: null, javaNames: [], variables: [], views: ['data', 'logs'] };
   expect(parseLesson(text)).toEqual({
     title: 'One server',
-    minutes: 1,
-    about: 'What one server can do.',
-    ensemble: line(5, 'do', 'ensemble 1 seed=2'),
+    description: 'What one server can do.',
     steps: [
       {
+        ...options,
+        restart: line(5, 'do', 'ensemble 1 seed=2'),
         scene: [
           line(6, 'do', 'start 1'),
           line(7, 'do', 'until somebody leads'),
@@ -81,25 +84,67 @@ it('A lesson’s text gives its commands, explanations and questions', () => {
           ],
         },
       },
-      { scene: [line(28, 'do', 'crash 1')], text: ['Now nobody leads.'], question: null },
+      {
+        ...options,
+        restart: null,
+        scene: [line(28, 'do', 'crash 1')],
+        text: ['Now nobody leads.'],
+        question: null,
+      },
     ],
     summary: ['One is not enough.'],
   });
 });
 
-it('The list of lessons reads only the head of each lesson', () => {
-  expect(parseLessonHeader(HEAD.join('\r\n'))).toEqual({
-    title: 'One server',
-    minutes: 1,
-    about: 'What one server can do.',
+it('A lesson in format 1 loses its stated minutes, and keeps a line that starts with + as text', () => {
+  const text = 'tabkeeper lesson 1\r\n# Old\r\n# 3 minutes. Still works.\r\n> ensemble 1\r\n+ one';
+  expect(parseLesson(text)).toMatchObject({
+    description: 'Still works.',
+    steps: [{ text: ['+ one'] }],
+  });
+});
+
+it('Options apply to their own step, except that the views stay until they are changed', () => {
+  const first = ['+ java Leader.lead', '+ variables recvset', '+ highlight 1 /a', '+ show logs'];
+  expect(parseLesson(lesson(...first, 'One.', '> start 1', 'Two.')).steps).toMatchObject([
+    { javaNames: ['Leader.lead'], variables: ['recvset'], highlight: ['1', '/a'], views: ['logs'] },
+    { javaNames: [], variables: [], highlight: null, views: ['logs'] },
+  ]);
+});
+
+it('A replay repeats the run up to its checkpoint, with another setup and without its assertions', () => {
+  const first = ['> start 1', '! server 1 leads', '> checkpoint', '> crash 1', 'One.'];
+  const second = ['> replay without=flush seed=3', '> stop 1', 'Two.'];
+  const third = ['> replay without=', '> wait 1', 'Three.'];
+  const scenes = buildStepScenes(parseLesson(lesson(...first, ...second, ...third)));
+  expect(scenes.map(({ script, sceneIndex }) => [script.ensemble.text, sceneIndex])).toEqual([
+    ['ensemble 1 seed=2', 0],
+    ['ensemble 1 without=flush seed=3', 1],
+    ['ensemble 1 seed=3', 1],
+  ]);
+  expect(scenes[2]?.script.scenes.flat().map(({ kind, text }) => `${kind} ${text}`)).toEqual([
+    'do start 1',
+    'unchecked server 1 leads',
+    'do checkpoint',
+    'do wait 1',
+  ]);
+});
+
+it('Finds the servers, clients, znodes and zxids that a text mentions', () => {
+  const text = 'Servers 1, 2 and 4 log Alice’s 42 and/or 0x100000002 in /a/b. Server 3 has /c.';
+  expect(findMentions(text, ['Alice', 'Bob'])).toEqual({
+    servers: [1, 2, 4, 3],
+    clients: ['Alice'],
+    paths: ['/a/b', '/c'],
+    zxids: [0x1_0000_0002n],
   });
 });
 
 it.each([
   ['Once upon a time', 'Line 1: this is not a lesson'],
-  ['tabkeeper lesson 2', 'Line 1: this lesson was written for a newer Tabkeeper'],
+  ['tabkeeper lesson 3', 'Line 1: this lesson was written for a newer Tabkeeper'],
   ['tabkeeper lesson 1\nOne server', 'Line 2: expected a title'],
-  ['tabkeeper lesson 1\n# One server\n# soon', 'Line 3: expected a duration'],
+  ['tabkeeper lesson 1\n# One server\nSoon', 'Line 3: expected a description'],
   [[...HEAD, '> start 1'].join('\n'), 'Line 5: expected the number of servers'],
   [lesson('- An answer'), 'Line 6: an answer needs a question'],
   [
@@ -113,6 +158,9 @@ it.each([
     'Line 9: "> ensemble" must be the first command',
   ],
   [lesson('= The end.', '> start 1'), 'Line 7: the summary'],
+  [lesson('+ colour red'), 'Line 6: expected "+ highlight"'],
+  [lesson('> start 1', '> replay'), 'Line 7: "> replay" must be the first command'],
+  [lesson('Text', '> replay quorum'), 'Line 7: expected settings'],
   [lesson('# Another title'), 'Line 6: the lesson already has a title'],
 ])('An error names the line with the mistake: %j', (text, problem) => {
   expect(() => parseLesson(text)).toThrow(problem);
@@ -140,7 +188,7 @@ it.each([
 });
 
 it('An error in a lesson’s head names its line, counting comments and blank lines', () => {
-  expect(() => parseLessonHeader('// Mine.\n\ntabkeeper lesson 1\nNo title')).toThrow(
+  expect(() => parseLesson('// Mine.\n\ntabkeeper lesson 1\nNo title')).toThrow(
     /^Line 4: expected a title/,
   );
 });

@@ -51,7 +51,8 @@ function findMisdrawnServers({ run, scenes }: PlayedScript): readonly string[] {
     return ensemble.sids.flatMap((sid) => {
       const state = ensemble.status(sid)?.state;
       const shown = reported.get(Number(sid));
-      return state === undefined || state === shown
+      // A standalone server has no role to report.
+      return state === undefined || state === shown || ensemble.sids.length === 1
         ? []
         : [`scene ${index + 1}: server ${sid} is ${state}, but is shown as ${shown}`];
     });
@@ -66,7 +67,7 @@ describe.each(LESSONS)('$id', ({ lesson }) => {
   const scripts = listScripts(lesson);
 
   it('makes only true claims about its runs', () => {
-    for (const script of scripts) expect(() => playScenes(script)).not.toThrow();
+    for (const script of scripts) expect(() => play(script)).not.toThrow();
   });
 
   it('gives a reason for each answer, and simulates each wrong one', () => {
