@@ -134,7 +134,7 @@ it('a user sends four-letter words to one server, to several, to all, or as with
   ]) {
     expect(await run(pipe)).toEqual(['imok']);
   }
-  expect(await run('4lw foob')).toEqual([`! ${first} says nothing to foob`]);
+  expect(await run('4lw foob')).toEqual([`! ${first} did not reply to foob`]);
   expect(await run('4lw mntr')).toEqual([
     'mntr is not executed because it is not in the whitelist.',
   ]);
@@ -262,7 +262,7 @@ it('a user can cancel deleteall midway, and it reports how far it got', async ()
     if (done === 2 && total !== undefined) cancel();
   });
   expect(await run('deleteall -b 1 /app')).toEqual([
-    '! Cancelled at 2 of 4. What was sent by then may still be done.',
+    '! Cancelled at 2 of 4. Requests already sent may still be applied.',
   ]);
   expect(await run('getAllChildrenNumber /app')).toEqual(['1']);
 });
@@ -278,7 +278,7 @@ it('a user can stop a command that waits for a server, and the commands queued b
   cancel();
   await Promise.all(lines);
   expect(said.filter((line) => line.startsWith('! '))).toEqual([
-    '! Cancelled. What was sent by then may still be done.',
+    '! Cancelled. Requests already sent may still be applied.',
     '! Not run: quit',
   ]);
   expect(await run('history')).toContain('1 - create /late');

@@ -65,7 +65,7 @@ test('a small file that decompresses to a huge text is rejected during decompres
 
 test('Import refuses other files, and lists the kinds it accepts', async () => {
   for (const text of ['', 'a,b\n1,2\n', 'just words', '<xml/>']) {
-    await expect(parseImport(utf8(text))).rejects.toThrow(/Tabkeeper or ZooNavigator .* zkui/);
+    await expect(parseImport(utf8(text))).rejects.toThrow(/Tabkeeper or ZooNavigator, .* zkui/);
   }
   await expect(parseImport(utf8('{'))).rejects.toThrow('The file is not valid JSON');
   await expect(parseImport(utf8('{"a":1}'))).rejects.toThrow('not a Tabkeeper export');

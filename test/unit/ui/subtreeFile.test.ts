@@ -95,7 +95,7 @@ test('a merge leaves znodes alone that are not in the file', async () => {
   expect(steps.map(({ kind, path }) => `${kind} ${path}`)).toEqual([
     'change /app/a',
     'create /app/b',
-    'access /app/a/x',
+    'acl /app/a/x',
   ]);
   expect(counts.unchangedCount).toBe(1);
 });
