@@ -97,6 +97,7 @@ const PUBLIC_MODULES = {
     'serverHistory',
     'serverViews',
     'sessionEnd',
+    'situation',
     'thinning',
     'timeline',
     'timelineScale',

@@ -26,4 +26,7 @@ export interface Caption extends CaptionText {
   readonly reasons: readonly Explanation[];
 }
 
+/** The claim that a server is in the LEADING state. */
+export const leadsClaim = (sid: number): string => `Server ${sid} leads.`;
+
 export const pastEvent = (title: string): CaptionText => ({ title, detail: '', claims: [] });

@@ -1,7 +1,7 @@
 /** Writes the headline. It describes the state of the cluster at one moment, whichever event came last. Pure. */
 
 import { compareCandidates, findElection } from './candidates.ts';
-import { type Caption, type CaptionText, pastEvent } from './caption.ts';
+import { type Caption, type CaptionText, leadsClaim, pastEvent } from './caption.ts';
 import { leaderCaption, reasonsOf, sidsOf } from './leaderCaption.ts';
 import { serverList, serverListTitle } from './sentence.ts';
 import { classify, describeVoters, type Moment, type Voter } from './situation.ts';
@@ -55,8 +55,10 @@ function electedCaption(leader: Voter, { explanations, membership }: Moment): Ca
   const title = `Server ${leader.sid} won the election.`;
   const election = findElection(explanations, leader.sid, null);
   return {
-    ...present(title, 'It serves clients once a quorum has synced with it.'),
-    summary: pastEvent(title),
+    title,
+    detail: 'It serves clients once a quorum has synced with it.',
+    claims: [title, leadsClaim(leader.sid)],
+    summary: { title, detail: '', claims: [leadsClaim(leader.sid)] },
     why: `Winning the vote is not enough. ${membership.quorumSize} of the ${membership.voterCount} servers must accept the new epoch and store the winner’s log before it can commit anything.`,
     comparison: election,
     reasons: election?.reasons ?? reasonsOf([leader]),
@@ -100,7 +102,7 @@ function leaderAwayCaption(leader: Voter, followers: readonly Voter[]): Caption 
     return {
       ...present(title, 'Its followers have not noticed yet.'),
       summary: pastEvent(title),
-      why: 'When a process ends, its connections close. Followers start an election as soon as they lose their connection to the leader.',
+      why: 'Followers start an election as soon as their connection to the leader closes. If it stays open, they wait for a timeout (syncLimit).',
       reasons,
     };
   }
@@ -121,7 +123,8 @@ function departureText({ sid, health, presence, history }: Voter): string {
   if (health === 'frozen' || health === 'unreachable') return `Server ${sid} stopped responding.`;
   if (health !== 'down') return `Server ${sid} lost its followers.`;
   if (history.command === 'powerOff') return `Server ${sid} lost power.`;
-  return presence === 'crashed' ? `Server ${sid} crashed.` : `Server ${sid} shut down.`;
+  if (presence === 'crashed') return `Server ${sid} crashed.`;
+  return presence === 'closed' ? `Server ${sid} shut down.` : `Server ${sid} stopped.`;
 }
 
 function electingCaption(
@@ -152,7 +155,9 @@ function electingCaption(
         ? votingText
         : `A quorum votes for server ${candidate}, and waits in case a better vote arrives.`,
     claims: [title, ...sids.map((sid) => `Server ${sid} is voting.`)],
-    summary: pastEvent(former === undefined ? 'An election has started.' : departureText(former)),
+    summary: pastEvent(
+      former === undefined ? 'The servers started an election.' : departureText(former),
+    ),
     why: `Each server votes for itself, then switches to any better candidate it hears of. The election ends when ${quorumSize} of the ${voterCount} servers agree.`,
     comparison: compareCandidates(moment.explanations, sids),
     reasons: reasonsOf(voting),

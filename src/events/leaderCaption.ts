@@ -2,7 +2,7 @@
 
 import { epochOf } from '../core/wire/ids.ts';
 import { type Election, findElection } from './candidates.ts';
-import type { Caption } from './caption.ts';
+import { type Caption, leadsClaim } from './caption.ts';
 import { serverList, serverListTitle } from './sentence.ts';
 import type { Leading, Moment, Voter } from './situation.ts';
 import { zxidText } from './zxidText.ts';
@@ -27,7 +27,7 @@ export function leaderCaption(situation: Leading, moment: Moment, isPaused: bool
   const { leader, followers } = situation;
   const election = findElection(moment.explanations, leader.sid, leader.epoch);
   const title = `Server ${leader.sid} is the leader.`;
-  const claims = [title];
+  const claims = [title, leadsClaim(leader.sid)];
   const isFresh = election !== null && isUnchangedSince(election, situation);
   const remark =
     divergence(situation) ??
@@ -39,7 +39,7 @@ export function leaderCaption(situation: Leading, moment: Moment, isPaused: bool
     return {
       title,
       detail,
-      claims: [title, detail],
+      claims: [...claims, detail],
       summary: summary === undefined ? undefined : { title, detail: summary, claims },
       why,
       reasons: reasonsOf(about),
@@ -57,7 +57,7 @@ export function leaderCaption(situation: Leading, moment: Moment, isPaused: bool
     return { title: newTitle, detail: victory, claims, ...explanation };
   }
   const detail = followersText(followers, moment);
-  return { title, detail, claims: [title, detail], ...explanation };
+  return { title, detail, claims: [...claims, detail], ...explanation };
 }
 
 /** Whether exactly the servers that elected the leader follow it, and none of them has had to rejoin. */
@@ -178,7 +178,9 @@ function absentees({ missing }: Leading, { membership }: Moment): Remark | null 
 function absenceText({ sid, health, presence }: Voter): string {
   if (health === 'frozen') return `Server ${sid} is frozen.`;
   if (health === 'down') {
-    return presence === 'absent' ? `Server ${sid} is not running.` : `Server ${sid} is down.`;
+    return presence === 'closed' || presence === 'crashed'
+      ? `Server ${sid} is down.`
+      : `Server ${sid} is not running.`;
   }
   return health === 'unreachable' && presence === 'silent'
     ? `Server ${sid} is not responding.`

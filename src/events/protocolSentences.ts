@@ -6,7 +6,6 @@ import type { Sid } from '../core/wire/ids.ts';
 import { majorityOf } from './membership.ts';
 import {
   counted,
-  lowercaseFirstLetter,
   makeSentence,
   reporterName,
   type Sentence,
@@ -31,7 +30,7 @@ export function peerSentence(event: PeerEvent, self: Sid): Sentence | null {
     case 'logged':
       return makeSentence(
         event.weight,
-        `${reporterName(self)} ${lowercaseFirstLetter(event.text)}`,
+        `${reporterName(self)} ${event.text.charAt(0).toLowerCase()}${event.text.slice(1)}`,
         'text log',
       );
     default:
@@ -106,7 +105,9 @@ export function electionSentence(event: ElectionEvent, self: Sid): Sentence | nu
       );
     case 'decided':
       return step(
-        `Server ${self} settled on server ${event.vote.leader} after ${Math.round(event.tookMs)} ms.`,
+        event.vote.leader === self
+          ? `Server ${self} settled on itself as the leader after ${Math.round(event.tookMs)} ms.`
+          : `Server ${self} settled on server ${event.vote.leader} as the leader after ${Math.round(event.tookMs)} ms.`,
       );
     case 'timedOut':
       return detail(

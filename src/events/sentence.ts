@@ -23,9 +23,6 @@ export function makeSentence(weight: Weight, text: string, source: string): Sent
   return { weight, text: text.endsWith('..') ? text.slice(0, -1) : text, source };
 }
 
-export const lowercaseFirstLetter = (text: string): string =>
-  text.charAt(0).toLowerCase() + text.slice(1);
-
 /** The server that reported an event, for the start of a sentence. Sid 0 is a tab without a seat. */
 export const reporterName = (sid: number | Sid): string =>
   Number(sid) === 0 ? 'This tab' : `Server ${sid}`;

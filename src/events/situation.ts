@@ -6,6 +6,13 @@ import type { Explanation } from './reasons.ts';
 import { emptyHistory, readHistories, type ServerHistory } from './serverHistory.ts';
 import type { ServerView } from './serverViews.ts';
 
+/** The fields of a room's `RoomFault` that say which server or link is affected. */
+export interface InjectedFault {
+  readonly server: number;
+  readonly part: string;
+  readonly state: string;
+}
+
 /** Everything that is known about one moment. */
 export interface Moment {
   /** In the lab every server is visible. A room sees only the servers in reach, and logs may leave servers out. */
@@ -15,6 +22,8 @@ export interface Moment {
   readonly servers: readonly ServerView[];
   /** The latest explanations, in chronological order. */
   readonly explanations: readonly Explanation[];
+  /** A room's active faults. Unlike the lab's, they are not among the events. */
+  readonly faults: readonly InjectedFault[];
 }
 
 /** `unreachable`: this page has lost contact with it. `unknown`: the recording says nothing about it. */
@@ -56,6 +65,12 @@ export function describeVoters(moment: Moment): readonly Voter[] {
     .filter(({ sid }) => moment.membership.isVoter(sid))
     .map((server) => {
       const history = histories.get(server.sid) ?? emptyHistory();
+      const injected = injectedHealth(server.sid, moment);
+      if (injected !== null) {
+        const lastState = server.state ?? server.lastState;
+        const away = { state: null, lastState, picture: null, isSynced: false };
+        return { ...server, ...away, history, health: injected };
+      }
       const seat = moment.picture.seats.get(server.sid);
       const isServing =
         server.picture?.serving === true || (seat?.serving === true && seat.state === server.state);
@@ -64,11 +79,23 @@ export function describeVoters(moment: Moment): readonly Voter[] {
     });
 }
 
+function injectedHealth(sid: number, { faults }: Moment): Health | null {
+  const parts = faults.filter(({ server }) => server === sid).map(({ part }) => part);
+  if (parts.includes('life')) return 'down';
+  return parts.includes('sleep') ? 'frozen' : null;
+}
+
+const isHeld = (from: number, to: number, { faults }: Moment): boolean =>
+  faults.some(
+    ({ server, part, state }) => server === to && part === `from ${from}` && state === 'held',
+  );
+
 function healthOf(server: ServerView, history: ServerHistory, { scene }: Moment): Health {
   if (server.state !== null) return 'running';
   switch (server.presence) {
     case 'here':
-      if (history.hasStopped) return 'down';
+      // In a room, a tab stays present after its server has been killed.
+      if (history.hasStopped || scene === 'room') return 'down';
       return scene === 'logs' ? 'unknown' : 'starting';
     case 'closed':
     case 'crashed':
@@ -92,6 +119,8 @@ export function classify(moment: Moment, voters: readonly Voter[]): Situation {
   const reachOf = (server: Voter): readonly Voter[] =>
     voters.filter((other) => {
       if (other === server || other.health === 'unknown') return true;
+      if (isHeld(server.sid, other.sid, moment) || isHeld(other.sid, server.sid, moment))
+        return false;
       const link = picture.link(server.sid, other.sid)?.state;
       // A server that this page has lost may still have a link to another one.
       if (other.health === 'unreachable') return !server.isSelf && link === 'up';
@@ -111,7 +140,10 @@ export function classify(moment: Moment, voters: readonly Voter[]): Situation {
   const up = voters.filter(isUp);
   const running = up.filter(({ health }) => health === 'running');
   const hasLeft = ({ health, presence, history }: Voter): boolean =>
-    health === 'frozen' || (health === 'down' && (presence !== 'absent' || history.hasStopped));
+    health === 'frozen' ||
+    presence === 'closed' ||
+    presence === 'crashed' ||
+    (health === 'down' && history.reason !== null);
   if (running.length === 0 && (up.length > 0 || !voters.some(hasLeft))) {
     return { kind: 'starting', starting: up };
   }

@@ -1,16 +1,14 @@
-/**
- * A room asks its user to predict what happens next, and checks the answer against the outcome. The
- * questions can be turned off.
- */
+/** A room's quiz is off until the user turns it on. It then asks for a prediction and checks it against the outcome. */
 
 import { leaderLeaves, openAtFollower, splitByLeader } from './harness/ensemble.ts';
 import { serving } from './harness/room.ts';
 import { expect, test } from './harness/servers.ts';
 
-test('after its leader’s tab is closed, a room asks who will lead next, and says who was right when that happens', async ({
+test('a room with the quiz turned on asks who will lead next, and gives the verdict when that happens', async ({
   context,
   appUrl,
 }) => {
+  await context.addInitScript(() => localStorage.setItem('tabkeeper.questions', 'on'));
   const { leader, page, other } = await openAtFollower(context, appUrl);
   await leaderLeaves(leader, [page, other]);
   const {
@@ -19,39 +17,33 @@ test('after its leader’s tab is closed, a room asks who will lead next, and sa
   } = await splitByLeader([page, other]);
   if (last === undefined) throw new Error('there is no other tab');
   await last.bringToFront();
-  const question = last.getByTestId('guess');
-  await expect(question).toHaveText(/Server \d leads now\. Who will lead if it goes too\?/);
+  const question = last.getByTestId('quiz');
+  await expect(question).toContainText('Who will take over if it fails too?');
   const { sid } = await serving(last);
   await question.getByRole('button', { name: `Server ${sid}` }).click();
   await expect(question).toBeHidden();
-  await expect(last.getByTestId('guess-answer')).toBeHidden();
+  await expect(last.getByTestId('quiz-verdict')).toBeHidden();
   await next.close({ runBeforeUnload: true });
-  await expect(last.getByTestId('guess-answer')).toHaveText(
-    'No. Nobody leads: 1 voter is left, and it takes 2.',
+  await expect(last.getByTestId('quiz-verdict')).toHaveText(
+    'Not quite. That leaves 1 of 3 servers, and an election needs 2.',
   );
 });
 
-test('a room asks nothing while its questions are turned off, even after a reload', async ({
+test('a room asks nothing until the quiz is turned on, which survives a reload', async ({
   context,
   appUrl,
 }) => {
   const { leader, page, other } = await openAtFollower(context, appUrl);
-  const why = page.getByRole('button', { name: /^Why\?/ });
-  const asksMe = page.getByTestId('ask-me');
-  await why.click();
-  await asksMe.uncheck();
+  await leaderLeaves(leader, [page, other]);
+  await expect(page.getByTestId('why-now')).toContainText('is the new leader');
+  await expect(page.getByTestId('quiz')).toBeHidden();
+
+  const setting = page.getByTestId('ask-me');
+  await page.getByTestId('settings').click();
+  await expect(setting).not.toBeChecked();
+  await setting.click();
   await page.reload();
   await serving(page);
-  const former = await leaderLeaves(leader, [page, other]);
-  const next = `[data-testid=member][data-state=LEADING]:not([data-sid="${former}"])`;
-  await expect(page.getByTestId('ring').locator(next)).toBeVisible();
-  await why.click();
-  await expect(asksMe).not.toBeChecked();
-  // The cluster diagram has shown the new leader for a while, so a question would have appeared by
-  // now.
-  await expect(page.getByTestId('guess')).toBeHidden();
-  await asksMe.check();
-  await page.reload();
-  await why.click();
-  await expect(asksMe).toBeChecked();
+  await page.getByTestId('settings').click();
+  await expect(setting).toBeChecked();
 });

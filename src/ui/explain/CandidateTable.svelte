@@ -37,10 +37,10 @@
   <tbody>
     {#each candidates as vote (vote.leader)}
       {@const isWinner = vote.leader === winner.leader}
-      <tr class={{ winner: isWinner }}>
+      <tr>
         <th scope="row">Server {vote.leader}</th>
         {#each COLUMNS as [field] (field)}
-          <td>
+          <td class={{ deciding: isWinner && field === decidedBy }}>
             {#if field === 'zxid'}
               <Zxid value={vote.zxid} />
             {:else}
@@ -59,6 +59,7 @@
     padding-top: var(--space-2);
     caption-side: bottom;
     text-align: start;
+    text-wrap: pretty;
   }
 
   th,
@@ -71,7 +72,8 @@
     white-space: nowrap;
   }
 
-  .winner {
-    background: var(--surface-muted);
+  .deciding {
+    border-radius: 0.375rem;
+    background: var(--accent-soft);
   }
 </style>

@@ -53,6 +53,7 @@
     padding: 0.3125rem var(--space-2);
     font-weight: 400;
     overflow-wrap: anywhere;
+    text-wrap: pretty;
     outline-offset: -2px;
   }
 

@@ -1,6 +1,7 @@
 <!-- Describes the cluster at the shown moment in one or two sentences, with a button that explains them. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import type { InjectedFault } from '../../events/situation.ts';
   import LoadError from '../design/LoadError.svelte';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import type { HeadlineMessage } from './headlineMessage.ts';
@@ -8,6 +9,8 @@
 
   interface Props {
     cluster: ClusterState;
+    /** A room's active faults. */
+    faults?: readonly InjectedFault[];
     /** Replaces the description of the cluster. */
     message?: HeadlineMessage | null | undefined;
     /** The content of "Why?" while `message` is shown. Without it, a message has no "Why?". */
@@ -16,12 +19,13 @@
     isCompact?: boolean;
   }
 
-  const { cluster, message = null, why, isCompact = false }: Props = $props();
+  const { cluster, faults = [], message = null, why, isCompact = false }: Props = $props();
 
-  const headline = new HeadlineState(
-    () => cluster,
-    () => message !== null,
-  );
+  const headline = new HeadlineState({
+    cluster: () => cluster,
+    faults: () => faults,
+    isHidden: () => message !== null,
+  });
   const shown = $derived(message ?? headline.caption);
   const hasWhy = $derived(message === null ? headline.caption.why !== '' : why !== undefined);
 

@@ -20,7 +20,7 @@
   const comparison = $derived(caption.comparison ?? null);
 </script>
 
-<Popover label="Why?" bind:isOpen {anchor} width="28rem" testid="why-popover">
+<Popover label="Why?" bind:isOpen {anchor} align="end" width="28rem" testid="why-popover">
   {#if content !== undefined}
     {@render content()}
   {:else}

@@ -3,11 +3,20 @@
 import { untrack } from 'svelte';
 import type { Caption } from '../../events/caption.ts';
 import { describeCluster } from '../../events/describeCluster.ts';
+import type { InjectedFault } from '../../events/situation.ts';
 import type { ClusterState } from '../state/clusterState.svelte.ts';
 import { CaptionPacer } from './captionPacer.ts';
 
+interface Inputs {
+  readonly cluster: () => ClusterState;
+  /** The faults that are active at the live moment. */
+  readonly faults: () => readonly InjectedFault[];
+  /** Whether the page shows its own message instead. */
+  readonly isHidden: () => boolean;
+}
+
 export class HeadlineState {
-  readonly #getCluster: () => ClusterState;
+  readonly #inputs: Inputs;
   readonly #pacer = new CaptionPacer();
   /** Null while paused, when the present is shown directly. */
   #paced: Caption | null = $state.raw(null);
@@ -15,25 +24,28 @@ export class HeadlineState {
   #lastCluster: ClusterState | null = null;
 
   readonly #isPaused: boolean = $derived.by(() => {
-    const { isLive, isPlaying } = this.#getCluster().playhead;
+    const { isLive, isPlaying } = this.#inputs.cluster().playhead;
     return !isLive && !isPlaying;
   });
 
   readonly #present: Caption = $derived.by(() => {
-    const { scene, timeline, picture, servers, explanations } = this.#getCluster();
+    const { scene, timeline, picture, servers, explanations, playhead } = this.#inputs.cluster();
+    const faults = playhead.isLive ? this.#inputs.faults() : [];
     const { membership } = timeline;
-    return describeCluster({ scene, membership, picture, servers, explanations }, this.#isPaused);
+    return describeCluster(
+      { scene, membership, picture, servers, explanations, faults },
+      this.#isPaused,
+    );
   });
 
-  /** `isHidden`: the page shows its own message instead. */
-  constructor(getCluster: () => ClusterState, isHidden: () => boolean) {
-    this.#getCluster = getCluster;
+  constructor(inputs: Inputs) {
+    this.#inputs = inputs;
     $effect.pre(() => {
-      const cluster = getCluster();
+      const cluster = inputs.cluster();
       const present = this.#present;
       // A summary of what just happened is wrong at an earlier moment, or in another run.
       const momentMs = untrack(() => cluster.playhead.atMs);
-      if (isHidden() || momentMs < this.#lastMomentMs || cluster !== this.#lastCluster) {
+      if (inputs.isHidden() || momentMs < this.#lastMomentMs || cluster !== this.#lastCluster) {
         this.#pacer.reset();
       }
       this.#lastMomentMs = momentMs;

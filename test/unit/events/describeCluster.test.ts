@@ -191,11 +191,15 @@ describe('where only a part of the cluster is visible', () => {
     later(id, { topic: 'peer', type: 'state', state: 'LOOKING', cause: { kind: 'started' } });
   const election = recordRun([], { untilMs: 400 }).filter(({ event }) => event.topic !== 'room');
 
-  function headlineOf(scene: 'room' | 'logs', records: readonly ProbeRecord[]): string {
+  function headlineOf(
+    scene: 'room' | 'logs',
+    records: readonly ProbeRecord[],
+    faults: Moment['faults'] = [],
+  ): string {
     const self = scene === 'room' ? 1 : 0;
     const timeline = new Timeline({ self, membership: Membership.ofCount(3) });
     timeline.add({ sid: sid(self), records, missedCount: 0 });
-    return textOf(describeCluster(momentAt(timeline, Infinity, scene), false));
+    return textOf(describeCluster({ ...momentAt(timeline, Infinity, scene), faults }, false));
   }
 
   it('nothing is claimed before the first event', () => {
@@ -210,6 +214,31 @@ describe('where only a part of the cluster is visible', () => {
     expect(headlineOf('room', [...election, silent(2), silent(3), looking(1)])).toBe(
       'No quorum in reach. Only 1 of 3 servers can be reached, and a quorum needs 2.',
     );
+  });
+
+  it('a tab whose server was killed does not count towards a quorum', () => {
+    const killed = [2, 3].flatMap((id) => [seat(id, { state: 'FOLLOWING' }), seat(id, {})]);
+    expect(headlineOf('room', [...election, ...killed, looking(1)])).toMatch(
+      /^No quorum\. Only server 1/,
+    );
+  });
+
+  it('faults injected into a room count, although no event reports them', () => {
+    const withFaults = (faults: Moment['faults']): string => headlineOf('room', election, faults);
+    expect(withFaults([{ server: 3, part: 'sleep', state: 'broken' }])).toBe(
+      'Server 3 is frozen. Its followers will notice when their timeout expires.',
+    );
+    expect(withFaults([{ server: 3, part: 'life', state: 'broken' }])).toMatch(
+      /^Server 3 stopped\./,
+    );
+    const cut = (from: number, state: string): Moment['faults'][number] => ({
+      server: 3,
+      part: `from ${from}`,
+      state,
+    });
+    expect(withFaults([cut(1, 'held')])).toContain('Server 1 is cut off.');
+    expect(withFaults([cut(1, 'held'), cut(2, 'held')])).toMatch(/^Server 3 has lost its quorum/);
+    expect(withFaults([cut(1, 'slow'), cut(2, 'slow')])).toBe(withFaults([]));
   });
 
   it('observers do not change the headline', () => {

@@ -43,6 +43,7 @@ export function momentAt(timeline: Timeline, atMs: number, scene: Moment['scene'
     scene,
     membership: timeline.membership,
     picture,
+    faults: [],
     servers: serverViews(picture, timeline),
     explanations: timeline.reasonsUntil(atMs),
   };

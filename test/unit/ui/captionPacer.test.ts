@@ -70,7 +70,7 @@ it.each([1, 2, 3, 4, 5, 6])('paces fault run %i at any speed', (seed) => {
   for (const slower of [0.1, 1, 100]) {
     const frames = watch(run, slower);
     for (const { shown, leaders } of frames) {
-      const named = /^Server (\d) is the (new )?leader/.exec(shown.title)?.[1];
+      const named = /^Server (\d) (is the (new )?leader|won)/.exec(shown.title)?.[1];
       if (named !== undefined) expect(leaders, shown.title).toContain(Number(named));
       if (/^No (leader|quorum)/.test(shown.title)) expect(leaders, shown.title).toEqual([]);
     }
