@@ -16,7 +16,11 @@
 
   /** Simulated time by which the first election is over. */
   const ELECTED_MS = 15;
-  const CLIENT_COMMANDS = ['client Alice 1', 'load Alice /counter 10'].map((command) => ({
+  const CLIENT_COMMANDS = [
+    'client Alice 1',
+    'create Alice /counter 0',
+    'load Alice /counter 10',
+  ].map((command) => ({
     timeMs: ELECTED_MS,
     eventCount: UNRESOLVED_EVENT_COUNT,
     command,

@@ -3,7 +3,7 @@
  * `true`, which also works in builds of real servers, as `npm run chaos -- --mutant` needs.
  */
 
-import type { RuleId } from '../../../src/core/base/ruleSwitches.ts';
+import type { RULE_IDS, RuleId } from '../../../src/core/base/ruleSwitches.ts';
 import type { Edit, Mutant } from './mutant.ts';
 
 /** `switches` is the first argument of the `isRuleOff` call in `file`. */
@@ -13,7 +13,7 @@ const turnOff = (rule: RuleId, file: string, switches: string): Edit => ({
   to: 'true',
 });
 
-export const RULE_MUTANTS: Readonly<Record<RuleId, Mutant>> = {
+export const RULE_MUTANTS: Readonly<Record<(typeof RULE_IDS)[number], Mutant>> = {
   quorum: {
     name: 'a write is committed without a quorum',
     ...turnOff('quorum', 'core/quorum/broadcast.ts', 'this.#switches'),
