@@ -12,9 +12,9 @@ export function noteMotion() {
   let first = null;
   requestAnimationFrame(function look(nowMs) {
     const text = document.querySelector('[data-testid=time]')?.textContent ?? null;
-    const hasRing = document.querySelector('[data-testid=member]') !== null;
-    if (hasRing) first ??= text;
-    if (hasRing && text !== first) motion.movesMs = nowMs;
+    const hasCluster = document.querySelector('[data-testid=member]') !== null;
+    if (hasCluster) first ??= text;
+    if (hasCluster && text !== first) motion.movesMs = nowMs;
     else requestAnimationFrame(look);
   });
 }
@@ -36,7 +36,7 @@ export function loadServers() {
 }
 
 /** Times two seeks to event `eventCount` in a new Worker, in a run with 200 writes a second. */
-export async function goToPlace({ workerUrl, eventCount }) {
+export async function measureSeek({ workerUrl, eventCount }) {
   const timed = (timeMs, command) => ({ timeMs, eventCount: Infinity, command });
   const writes = Array.from({ length: 9_000 }, (_, index) =>
     timed(400 + index * 5, `create load /n${index} ${index}`),

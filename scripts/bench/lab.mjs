@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
 import { gzipSync } from 'node:zlib';
 import { watchFrames } from './inPage.mjs';
-import { askContinuations, goToPlace, loadServers, noteMotion } from './inLab.mjs';
+import { askContinuations, measureSeek, loadServers, noteMotion } from './inLab.mjs';
 import { countFromCommandLine, TIMEOUT_MS, startServer } from './roomTabs.mjs';
 import { printTable, spread } from './table.mjs';
 
@@ -64,21 +64,22 @@ async function measureStartup() {
 async function measureSeeking() {
   const { page, close } = await openLab();
   await page.getByTestId('play').click();
-  const places = {};
+  const seeks = {};
   for (const eventCount of [10_000, 100_000]) {
-    places[eventCount] = await page.evaluate(goToPlace, { workerUrl, eventCount });
+    seeks[eventCount] = await page.evaluate(measureSeek, { workerUrl, eventCount });
   }
   const continuations = {};
   for (const fault of ['powerCut', 'leaderCrashes']) {
     continuations[fault] = await page.evaluate(askContinuations, { workerUrl, fault });
   }
   await close();
-  return { places, continuations };
+  return { seeks, continuations };
 }
 
 async function measureDrawing() {
   const { page, close } = await openLab(loadServers);
-  await page.getByTestId('servers').selectOption('5');
+  await page.getByTestId('run-menu').click();
+  await page.getByTestId('servers-5').click();
   await page.getByTestId('speed').selectOption('1');
   await page.locator('[data-testid=member][data-sid="5"]').waitFor();
   // A new ensemble may start paused.
@@ -88,7 +89,7 @@ async function measureDrawing() {
   const drawn = await page.evaluate(watchFrames, FRAMES_MS);
   const speed = await page.getByTestId('speed').inputValue();
   // The frame rate is meaningful only at real-time playback.
-  if (speed !== '1' || (await play.getAttribute('aria-label')) !== 'Stop') {
+  if (speed !== '1' || (await play.getAttribute('aria-label')) !== 'Pause') {
     throw new Error(`playback was not at real time (1/${speed})`);
   }
   await close();
@@ -152,10 +153,10 @@ printTable(
     ['opened to Worker requested, ms', of(({ opening }) => opening.workerMs), ''],
     ['opened to first animation, ms', of(({ opening }) => opening.movesMs), '1000'],
     ['opened to leader crashed, ms', of(({ opening }) => opening.crashedMs), '10000'],
-    ['seek to event 10,000, ms', of(({ playing }) => playing.places[10_000].firstMs), '100'],
-    ['the same seek again, ms', of(({ playing }) => playing.places[10_000].againMs), ''],
-    ['seek to event 100,000, ms', of(({ playing }) => playing.places[100_000].firstMs), '1000'],
-    ['the same seek again, ms', of(({ playing }) => playing.places[100_000].againMs), ''],
+    ['seek to event 10,000, ms', of(({ playing }) => playing.seeks[10_000].firstMs), '100'],
+    ['the same seek again, ms', of(({ playing }) => playing.seeks[10_000].againMs), ''],
+    ['seek to event 100,000, ms', of(({ playing }) => playing.seeks[100_000].firstMs), '1000'],
+    ['the same seek again, ms', of(({ playing }) => playing.seeks[100_000].againMs), ''],
     ...['powerCut', 'leaderCrashes'].flatMap((fault) => [
       [
         `100 continuations, ${fault}: the first, ms`,

@@ -1,22 +1,14 @@
-/**
- * The lab: watching an election, crashing the leader, going back in time and injecting other
- * faults.
- */
+/** The lab: watching an election, injecting faults, writing, moving through time, and keeping the run. */
 
 import { AxeBuilder } from '@axe-core/playwright';
 import type { Locator, Page } from '@playwright/test';
+import { executed, isolateLeader, leader, openServing, showOpenDialog } from './harness/lab.ts';
 import { expect, test } from './harness/servers.ts';
 
 const member = (page: Page, sid: number): Locator =>
   page.locator(`[data-testid=member][data-sid="${sid}"]`);
-const leader = (page: Page): Locator => page.locator('[data-testid=member][data-state=LEADING]');
-/** The commands up to the current moment. */
-const done = (page: Page): Locator => page.getByTestId('run').locator('li:not(.later) code');
-
-async function openServing(page: Page, appUrl: string): Promise<void> {
-  await page.goto(`${appUrl}lab`);
-  await expect(page.getByTestId('crash-leader')).toBeVisible();
-}
+const link = (page: Page, ends: string): Locator =>
+  page.locator(`[data-testid=link][data-ends="${ends}"]`);
 
 test('the lab opens with an election; a user crashes the leader, and steps back to when it led', async ({
   page,
@@ -27,70 +19,86 @@ test('the lab opens with an election; a user crashes the leader, and steps back 
   await expect(leader(page)).toHaveAttribute('data-sid', '3');
   await page.getByTestId('crash-leader').click();
   await expect(member(page, 3)).toHaveAttribute('data-presence', 'crashed');
-  await expect(page.getByTestId('why-now')).toContainText('You crash server 3.');
-  await expect(done(page)).toHaveText(['start 1 2 3', 'crash 3']);
+  await expect(executed(page)).toHaveText(['start 1 2 3', 'crash 3']);
   await expect(leader(page)).toHaveAttribute('data-sid', '2');
 
   await page.getByTestId('run').getByText('crash 3').click();
+  await expect(page.getByTestId('why-now')).toContainText('Server 3 crashed.');
   await page.keyboard.press('Shift+ArrowLeft');
   await page.keyboard.press('Shift+ArrowLeft');
   await expect(leader(page)).toHaveAttribute('data-sid', '3');
-  await expect(done(page)).toHaveText(['start 1 2 3']);
+  await expect(executed(page)).toHaveText(['start 1 2 3']);
 });
 
 interface ManualCommand {
-  readonly on: string;
   readonly command: string;
-  /** What the cluster diagram shows after the command. Stepping back removes it. */
+  readonly choose: (page: Page) => Promise<void>;
+  /** What the cluster view shows after the command. Going back removes it. */
   readonly shows: string;
 }
 
+const onServer = (label: string, command: string, shows: string): ManualCommand => ({
+  command,
+  shows,
+  choose: async (page) => {
+    await member(page, 1).getByTestId('server-menu').click();
+    await page.getByRole('menu').locator('[role^=menuitem]', { hasText: label }).click();
+    if (label === 'Partition') await page.getByTestId('partition-confirm').click();
+  },
+});
+
+const onLink = (label: string, command: string, shows: string): ManualCommand => ({
+  command,
+  shows,
+  choose: async (page) => {
+    await link(page, '1-2').press('Enter');
+    await page.getByRole('dialog').getByRole('button', { name: label, exact: true }).click();
+  },
+});
+
 const presence = (state: string): string =>
   `[data-testid=member][data-sid="1"][data-presence=${state}]`;
-const SERVER = '[data-testid=member][data-sid="1"] button';
-const LINK = '[data-testid=link-handle][data-ends="1-2"]';
-const linkIs = (state: string): string => `${LINK}[aria-label$=": ${state}"]`;
 const diskIs = (state: string): string => `[data-testid=disk]:text-is("${state} disk")`;
+const listed = (text: string): string => `[data-testid=faults]:has-text("${text}")`;
 
 const COMMAND_SEQUENCES: readonly (readonly ManualCommand[])[] = [
   [
-    { on: SERVER, command: 'crash 1', shows: presence('crashed') },
-    { on: SERVER, command: 'start 1', shows: presence('here') },
-    { on: SERVER, command: 'powerOff 1', shows: presence('crashed') },
+    onServer('Crash', 'crash 1', presence('crashed')),
+    onServer('Start', 'start 1', presence('here')),
+    onServer('Power off', 'powerOff 1', presence('crashed')),
   ],
   [
-    { on: SERVER, command: 'freeze 1', shows: presence('silent') },
-    { on: SERVER, command: 'thaw 1', shows: presence('here') },
-    { on: SERVER, command: 'stop 1', shows: presence('closed') },
+    onServer('Freeze', 'freeze 1', presence('silent')),
+    onServer('Resume', 'thaw 1', presence('here')),
+    onServer('Shut down', 'stop 1', presence('closed')),
   ],
   [
-    { on: SERVER, command: 'disk 1 slow', shows: diskIs('slow') },
-    { on: SERVER, command: 'disk 1 full', shows: diskIs('full') },
-    { on: SERVER, command: 'wipe 1', shows: diskIs('empty') },
+    onServer('Slow disk', 'disk 1 slow', diskIs('slow')),
+    onServer('Full disk', 'disk 1 full', diskIs('full')),
+    onServer('Wipe', 'wipe 1', diskIs('empty')),
   ],
   [
-    { on: LINK, command: 'hold 1 > 2', shows: linkIs('cut 1 → 2') },
-    { on: LINK, command: 'hold 1 2', shows: linkIs('cut') },
-    { on: LINK, command: 'release 1 2', shows: `${LINK}[aria-label$="1 and 2"]` },
-    { on: LINK, command: 'slow 1 2 20', shows: linkIs('slow') },
-    { on: LINK, command: 'break 1 2', shows: linkIs('broken') },
+    onLink('Cut 1 → 2', 'hold 1 > 2', listed('do not reach server 2')),
+    onLink('Cut', 'hold 1 2', '[data-testid=link][aria-label$="1 and 2: cut"]'),
+    onLink('Heal', 'release 1 2', '[data-testid=partition]'),
+    onLink('Slow down', 'slow 1 2 20', listed('is slow')),
+    onLink('Reset', 'break 1 2', '[data-testid=link][aria-label$="1 and 2: reset"]'),
   ],
-  [{ on: SERVER, command: 'partition 1 | 2 3', shows: linkIs('cut') }],
+  [onServer('Partition', 'partition 1 | 2 3', '[data-testid=link][aria-label$="1 and 2: cut"]')],
 ];
 
-for (const story of COMMAND_SEQUENCES) {
-  const commands = story.map(({ command }) => command);
+for (const sequence of COMMAND_SEQUENCES) {
+  const commands = sequence.map(({ command }) => command);
   test(`manual commands: ${commands.join(', ')}`, async ({ page, appUrl }) => {
     await openServing(page, appUrl);
-    for (const [index, { on, command, shows }] of story.entries()) {
-      await page.locator(on).click();
-      await page.locator(`[data-command="${command}"]`).click();
-      await expect(done(page)).toHaveText(['start 1 2 3', ...commands.slice(0, index + 1)]);
+    for (const [index, { choose, shows }] of sequence.entries()) {
+      await choose(page);
+      await expect(executed(page)).toHaveText(['start 1 2 3', ...commands.slice(0, index + 1)]);
       await expect(page.locator(shows)).toBeVisible();
     }
-    for (const [index, { shows }] of [...story.entries()].reverse()) {
+    for (const [index, { shows }] of [...sequence.entries()].reverse()) {
       await page.getByTestId('run').locator('button').nth(index).click();
-      await expect(done(page)).toHaveText(['start 1 2 3', ...commands.slice(0, index)]);
+      await expect(executed(page)).toHaveText(['start 1 2 3', ...commands.slice(0, index)]);
       await expect(page.locator(shows)).toHaveCount(0);
     }
   });
@@ -98,56 +106,62 @@ for (const story of COMMAND_SEQUENCES) {
 
 test('buttons partition the network and heal it', async ({ page, appUrl }) => {
   await openServing(page, appUrl);
-  await page.getByTestId('part').click();
-  await page.getByTestId('part-now').click();
-  await expect(done(page)).toHaveText(['start 1 2 3', 'partition 3 | 1 2']);
+  await isolateLeader(page);
+  await expect(executed(page)).toHaveText(['start 1 2 3', 'partition 3 | 1 2']);
   await expect(leader(page)).toHaveAttribute('data-sid', '2');
   await page.getByTestId('heal').click();
   await expect(member(page, 3)).toHaveAttribute('data-state', 'FOLLOWING');
 });
 
-test('a line drawn across the cluster diagram by mouse or touch partitions the network', async ({
+async function centerOf(element: Locator): Promise<{ x: number; y: number }> {
+  const box = await element.boundingBox();
+  if (box === null) throw new Error('the element is not on the page');
+  return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
+}
+
+/** A line through the middles of the two links of a server, a little longer at both ends. */
+async function lineAround(page: Page, links: readonly [string, string]) {
+  const [from, to] = [await centerOf(link(page, links[0])), await centerOf(link(page, links[1]))];
+  return [-0.2, 0.1, 0.5, 0.9, 1.2].map((part) => ({
+    x: from.x + part * (to.x - from.x),
+    y: from.y + part * (to.y - from.y),
+  }));
+}
+
+test('a line drawn across the cluster view by mouse or touch partitions the network', async ({
   page,
   appUrl,
 }) => {
   await openServing(page, appUrl);
-  const boxOf = async (place: Locator) => {
-    const box = await place.boundingBox();
-    if (box === null) throw new Error('the element is not on the page');
-    return { ...box, middle: { x: box.x + box.width / 2, y: box.y + box.height / 2 } };
-  };
-  // Draw sideways and up from the link between the lower servers, which isolates one of them.
-  const { middle: link } = await boxOf(page.locator('[data-testid=link-handle][data-ends="2-3"]'));
-  const { middle: beyond } = await boxOf(
-    page.locator('[data-testid=link-handle][data-ends="1-3"]'),
-  );
-  await page.mouse.move(link.x, link.y);
-  await page.mouse.down();
-  await page.mouse.move(beyond.x, beyond.y, { steps: 3 });
-  await expect(page.getByTestId('cut-sides')).toHaveText(/^(3 ✂ 1 2|1 2 ✂ 3)$/);
+  for (const [index, { x, y }] of (await lineAround(page, ['2-3', '1-3'])).entries()) {
+    await page.mouse.move(x, y);
+    if (index === 0) await page.mouse.down();
+  }
+  await expect(page.getByTestId('cut-sides')).toContainText('server 3');
   await page.mouse.up();
-  await expect(done(page).last()).toHaveText(/^partition (3 \| 1 2|1 2 \| 3)$/);
-  await expect(page.getByTestId('deeds')).toHaveCount(0);
+  await expect(executed(page).last()).toHaveText(/^partition (3 \| 1 2|1 2 \| 3)$/);
+  await expect(page.getByRole('dialog')).toHaveCount(0);
   await page.getByTestId('heal').click();
-  await expect(done(page).last()).toHaveText('heal');
+  await expect(executed(page).last()).toHaveText('heal');
 
   await page.setViewportSize({ width: 390, height: 844 });
-  const ring = await boxOf(page.getByTestId('ring'));
-  const finger = await page.context().newCDPSession(page);
-  await finger.send('Emulation.setTouchEmulationEnabled', { enabled: true });
-  const touch = (type: 'touchStart' | 'touchMove' | 'touchEnd', part = 0): Promise<unknown> =>
-    finger.send('Input.dispatchTouchEvent', {
-      type,
-      touchPoints: type === 'touchEnd' ? [] : [{ x: ring.x + part * ring.width, y: ring.middle.y }],
-    });
-  await touch('touchStart', 0.1);
-  for (const part of [0.2, 0.4, 0.6, 0.8]) await touch('touchMove', part);
-  await expect(page.getByTestId('cut-sides')).toHaveText(/✂/);
-  await touch('touchEnd');
-  await expect(done(page).last()).toHaveText(/^partition (1 \| 2 3|2 3 \| 1)$/);
+  await expect(page.getByTestId('tab-logs')).toBeVisible();
+  await member(page, 1).click({ trial: true });
+  const touch = await page.context().newCDPSession(page);
+  await touch.send('Emulation.setTouchEmulationEnabled', { enabled: true });
+  for (const [index, point] of (await lineAround(page, ['1-2', '1-3'])).entries()) {
+    const type = index === 0 ? 'touchStart' : 'touchMove';
+    await touch.send('Input.dispatchTouchEvent', { type, touchPoints: [point] });
+  }
+  await expect(page.getByTestId('cut-sides')).toContainText('server 1');
+  await touch.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
+  await expect(executed(page).last()).toHaveText(/^partition (1 \| 2 3|2 3 \| 1)$/);
 });
 
-test('a user moves through time using only the keyboard', async ({ page, appUrl }) => {
+test('a user moves through time and injects a fault using only the keyboard', async ({
+  page,
+  appUrl,
+}) => {
   await openServing(page, appUrl);
   const time = page.getByTestId('time');
   await page.keyboard.press('Space');
@@ -162,54 +176,55 @@ test('a user moves through time using only the keyboard', async ({ page, appUrl 
   };
   await pressUntilTimeChanges('ArrowLeft');
   await pressUntilTimeChanges('ArrowRight');
-  const toLastMark = async (): Promise<number> => {
-    let count = 0;
-    for (; await page.getByTestId('next-mark').isEnabled(); count++) {
-      await page.keyboard.press('End');
-    }
-    return count;
-  };
-  await toLastMark();
-  const latest = (await time.textContent()) ?? '';
   await page.keyboard.press('Home');
   await expect(time).toHaveText(/^0\.0\d ms$/);
-  expect(await toLastMark()).toBeGreaterThan(1);
-  await expect(time).toHaveText(latest);
-  await page.keyboard.press('Home');
-  await page.keyboard.press('Shift+ArrowRight');
-  await expect(page.getByTestId('why-now')).toContainText('finds nothing on its disk');
+  await page.keyboard.press('End');
+  await expect(time).not.toHaveText(/^0\.0\d ms$/);
+  await expect(leader(page)).toHaveCount(0);
+  await page.keyboard.press('End');
+  await expect(leader(page)).toHaveCount(1);
 
-  await member(page, 1).getByRole('button').focus();
-  await page.keyboard.press('Enter');
+  const menu = member(page, 1).getByTestId('server-menu');
+  await menu.press('Enter');
+  await expect(page.getByTestId('fault-crash')).toBeFocused();
   await page.keyboard.press('ArrowDown');
   await page.keyboard.press('Enter');
-  await expect(done(page).last()).toHaveText('powerOff 1');
-  await expect(member(page, 1).getByRole('button')).toBeFocused();
+  await expect(executed(page).last()).toHaveText('stop 1');
+  await expect(menu).toBeFocused();
 });
 
 test('playback speed ranges from 1/10,000 to 1,000 times real time', async ({ page, appUrl }) => {
   await openServing(page, appUrl);
   const speeds = page.getByTestId('speed').locator('option');
   await expect(speeds.first()).toHaveText('1/10,000 speed');
-  await expect(speeds.last()).toHaveText('1,000 × faster');
-  await page.getByTestId('speed').selectOption({ label: '1,000 × faster' });
+  await expect(speeds.last()).toHaveText('1,000× speed');
+  await page.getByTestId('speed').selectOption({ label: '1,000× speed' });
   await expect(page.getByTestId('time')).toHaveText(/ min/);
 });
 
-test('a phone shows the caption, the cluster diagram and the time together, and can crash the leader', async ({
-  page,
-  appUrl,
-}) => {
-  await page.setViewportSize({ width: 390, height: 844 });
-  await openServing(page, appUrl);
-  for (const part of ['why-now', 'ring', 'crash-leader', 'play', 'moment']) {
-    await expect(page.getByTestId(part)).toBeInViewport({ ratio: 1 });
-  }
-  const isWide = await page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
-  expect(isWide).toBe(false);
-  await page.getByTestId('crash-leader').click();
-  await expect(leader(page)).toHaveAttribute('data-sid', '2');
-});
+for (const viewport of [
+  { width: 1366, height: 768 },
+  { width: 390, height: 844 },
+]) {
+  test(`everything a newcomer needs fits a window of ${viewport.width}x${viewport.height}`, async ({
+    page,
+    appUrl,
+  }) => {
+    await page.setViewportSize(viewport);
+    await openServing(page, appUrl);
+    const parts = ['why-now', 'members', 'crash-leader', 'add-client', 'what-if', 'break-a-rule'];
+    for (const part of [...parts, 'play', 'moment']) {
+      await expect(page.getByTestId(part)).toBeInViewport({ ratio: 1 });
+    }
+    const overflow = await page.evaluate(() => {
+      const { scrollWidth, scrollHeight } = document.documentElement;
+      return [scrollWidth - innerWidth, scrollHeight - innerHeight];
+    });
+    expect(overflow).toEqual([0, 0]);
+    await page.getByTestId('crash-leader').click();
+    await expect(member(page, 3)).toHaveAttribute('data-presence', 'crashed');
+  });
+}
 
 test('the lab opens paused, with a leader elected, for users who prefer reduced motion', async ({
   page,
@@ -224,151 +239,67 @@ test('the lab opens paused, with a leader elected, for users who prefer reduced 
 });
 
 for (const colorScheme of ['light', 'dark'] as const) {
-  test(`the lab has no accessibility violations (${colorScheme})`, async ({ page, appUrl }) => {
+  test(`a client writes to every server, and the page has no accessibility violations (${colorScheme})`, async ({
+    page,
+    appUrl,
+  }) => {
     await page.emulateMedia({ colorScheme });
     await openServing(page, appUrl);
-    await page.keyboard.press('Space');
+    await page.getByTestId('add-client').click();
+    await page.getByRole('button', { name: 'Create', exact: true }).click();
+    await expect(page.getByTestId('client-status')).toHaveText('create /hello 42: done');
+    const hello = page.getByTestId('server-data').getByRole('row', { name: '/hello' });
+    await expect(hello).toHaveText(/\/hello\s*42\s*42\s*42/);
+    await page.getByTestId('what-if').click();
+    await expect(page.getByTestId('durability')).toBeVisible();
     const { violations } = await new AxeBuilder({ page }).analyze();
     expect(violations.map(({ id, nodes }) => [id, nodes[0]?.html])).toEqual([]);
   });
 }
 
-test('the lab shows a client write, wait and read, and a step back undoes it', async ({
+test('a run survives a reload, and can be brought back after a new one replaced it', async ({
+  context,
   page,
   appUrl,
 }) => {
   await openServing(page, appUrl);
-  await page.getByTestId('add-client').click();
-  const alice = page.getByTestId('client').and(page.locator('[data-name=Alice]'));
-  await alice.getByRole('button', { name: 'create' }).click();
-  await expect(alice).toContainText('create /hello 42: waits for an answer');
-  await expect(alice).toContainText('create /hello 42: done');
-  await alice.getByRole('button', { name: 'read' }).click();
-  await expect(alice).toContainText('/hello is “42”');
+  await page.getByTestId('crash-leader').click();
+  await expect(leader(page)).toHaveAttribute('data-sid', '2');
   await page.getByTestId('play').click();
-  const data = page.getByTestId('server-data');
-  await data.getByText('What each server has').click();
-  await expect(data.getByRole('row', { name: '/hello' })).toHaveText(/\/hello\s*42\s*42\s*42/);
-  await page.getByTestId('run').getByText('client Alice').click();
-  await expect(page.getByTestId('clients')).not.toContainText('/hello');
+  const time = (await page.getByTestId('time').textContent()) ?? '';
+  const expectRun = async (tab: Page): Promise<void> => {
+    await expect(executed(tab)).toHaveText(['start 1 2 3', 'crash 3']);
+    await expect(tab.getByTestId('time')).toHaveText(time);
+  };
+  await page.reload();
+  await expectRun(page);
+
+  await page.getByTestId('run-menu').click();
+  await page.getByTestId('servers-5').click();
+  await expect(page.getByTestId('member')).toHaveCount(5);
+  await page.getByRole('button', { name: 'Undo' }).click();
+  await expectRun(page);
+
+  const other = await context.newPage();
+  await other.goto(`${appUrl}lab`);
+  await showOpenDialog(other);
+  await other.getByTestId('recent-run').click();
+  await expectRun(other);
 });
 
-interface Request {
-  readonly button: string;
-  readonly command: string;
-  /** What the clients panel shows after the request. Stepping back removes it. */
-  readonly seen: (clients: Locator) => Locator;
-}
-
-const showsText =
-  (text: string | RegExp): Request['seen'] =>
-  (clients) =>
-    clients.getByText(text);
-const offered =
-  (name: string): Request['seen'] =>
-  (clients) =>
-    clients.getByRole('button', { name, exact: true });
-
-const REQUESTS: readonly Request[] = [
-  {
-    button: 'create',
-    command: 'create Alice /hello 42',
-    seen: showsText('create /hello 42: done'),
-  },
-  { button: 'set', command: 'set Alice /hello 42', seen: showsText('set /hello 42: done') },
-  { button: 'sync', command: 'sync Alice /hello', seen: showsText('sync /hello: done') },
-  { button: 'read', command: 'read Alice /hello', seen: showsText('/hello is “42”') },
-  {
-    button: 'lock',
-    command: 'create Alice /lock Alice ephemeral',
-    seen: showsText('has the lock'),
-  },
-  { button: 'unlock', command: 'delete Alice /lock', seen: showsText('delete /lock: done') },
-  { button: 'load', command: 'load Alice /load 5', seen: showsText(/^set \/load \d/) },
-  { button: 'rest', command: 'rest Alice', seen: offered('load') },
-  { button: 'freeze', command: 'freeze Alice', seen: offered('wake') },
-];
-
-test('each request to a client adds a line to the run and shows its effect, and a step back undoes it', async ({
+test('the lab works where the browser forbids storage, and says what a reload will lose', async ({
   page,
   appUrl,
 }) => {
+  await page.addInitScript(() => {
+    const get = (): never => {
+      throw new DOMException('Access is denied.', 'SecurityError');
+    };
+    Object.defineProperties(globalThis, { localStorage: { get }, sessionStorage: { get } });
+  });
   await openServing(page, appUrl);
-  await page.getByTestId('add-client').click();
-  const clients = page.getByTestId('clients');
-  await expect(clients).toContainText('has asked for nothing yet');
-  for (const { button, command, seen } of REQUESTS) {
-    await offered(button)(clients).click();
-    await expect(done(page).last()).toHaveText(command);
-    await expect(seen(clients)).toBeVisible();
-  }
-  const lines = page.getByTestId('run').locator('button');
-  for (const [index, { command, seen }] of [...REQUESTS.entries()].reverse()) {
-    // The earlier lines start the servers and add Alice.
-    await lines.nth(index + 1).click();
-    await expect(done(page).last()).not.toHaveText(command);
-    await expect(seen(clients)).toHaveCount(0);
-  }
-});
-
-test('a client is notified that a node has changed, and can retry a write that got no reply', async ({
-  page,
-  appUrl,
-}) => {
-  // With reduced motion, playback pauses after each command.
-  await page.emulateMedia({ reducedMotion: 'reduce' });
-  await openServing(page, appUrl);
-  const play = page.getByTestId('play');
-  const client = (name: string): Locator =>
-    page.getByTestId('client').and(page.locator(`[data-name=${name}]`));
-  const ask = (name: string, button: string): Promise<void> =>
-    offered(button)(client(name)).click();
-  for (const name of ['Alice', 'Bob']) {
-    await page.getByTestId('add-client').click();
-    await play.click();
-    await expect(client(name)).toContainText('has asked for nothing yet');
-    await play.click();
-  }
-  await ask('Alice', 'create');
-  await play.click();
-  await expect(client('Alice')).toContainText('create /hello 42: done');
-  await ask('Alice', 'watch');
-  await expect(client('Alice')).toContainText('/hello is “42”');
-  await ask('Bob', 'set');
-  await expect(client('Alice')).toContainText('was told that /hello has changed');
-  await play.click();
-
-  const sid = await client('Alice').getByRole('combobox').inputValue();
-  await ask('Alice', 'set');
-  await member(page, Number(sid)).getByRole('button').click();
-  await page.locator(`[data-command="crash ${sid}"]`).click();
-  await play.click();
-  await expect(client('Alice')).toContainText('set /hello 42: cannot know whether it was done');
-  await ask('Alice', 'try again');
-  await expect(done(page).last()).toHaveText('set Alice /hello 42');
-});
-
-test('the lab marks the data that one server lacks', async ({ page, appUrl }) => {
-  await page.goto(`${appUrl}lab`);
-  await page.getByTestId('share-run').click();
-  await page.getByTestId('paste-run').fill(`tabkeeper run 1
-ensemble 3 seed=7
-@0 start 1 2 3
-@300 client Alice 1
-@400 hold 3 > 2
-@410 create Alice /hello 42
-@450 release 3 > 2
-@500 read Alice /hello`);
-  await page.getByTestId('open-pasted').click();
-  const data = page.getByTestId('server-data');
-  await data.getByText('What each server has').click();
-  const hello = data.getByRole('row', { name: '/hello' });
-  await page.getByTestId('run').getByText('release 3 > 2').click();
-  await expect(hello).toHaveText(/\/hello\s*42\s*not there\s*42/);
-  await expect(hello).toHaveClass(/differs/);
-  await page.getByTestId('run').getByText('read Alice /hello').click();
-  await expect(hello).toHaveText(/\/hello\s*42\s*42\s*42/);
-  await expect(hello).not.toHaveClass(/differs/);
+  await page.getByTestId('crash-leader').click();
+  await expect(page.getByTestId('unsaved')).toBeVisible();
 });
 
 test('the page says that the lab is loading, or that it failed to load', async ({
@@ -382,7 +313,7 @@ test('the page says that the lab is loading, or that it failed to load', async (
     await route.abort();
   });
   await page.goto(`${appUrl}lab`, { waitUntil: 'commit' });
-  await expect(page.getByText('A ZooKeeper ensemble opens here')).toBeVisible();
+  await expect(page.getByText('Loading the lab')).toBeVisible();
   refuse();
-  await expect(page.getByText('The lab could not be loaded.')).toBeVisible();
+  await expect(page.getByRole('alert')).toContainText('failed to load');
 });

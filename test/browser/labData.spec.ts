@@ -3,13 +3,14 @@
  * inspector.
  */
 
-import type { Locator, Page } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { openRoom, write } from './harness/ensemble.ts';
+import { showOpenDialog } from './harness/lab.ts';
 import { expect, test } from './harness/servers.ts';
 
-const APACHES = 'test/golden/disk/trunc-only/before/version-2';
+const APACHE_DATA = 'test/golden/disk/trunc-only/before/version-2';
 
 /** Opens the lab in a new tab and waits for a leader. */
 async function openLab(from: Page): Promise<Page> {
@@ -21,24 +22,21 @@ async function openLab(from: Page): Promise<Page> {
   return lab;
 }
 
-async function dataIn(lab: Page, path: string): Promise<Locator> {
-  const data = lab.getByTestId('server-data');
-  await data.getByText('What each server has').click();
-  return data.getByRole('row', { name: path });
-}
-
 test('the lab opens with the data of a room', async ({ context, appUrl }) => {
   const { pages } = await openRoom(context, appUrl);
   const [page] = pages as [Page];
   await write(page, '/from-the-room', 'here');
   await page.bringToFront();
-  await page.getByRole('button', { name: 'Storage' }).click();
+  await page.getByTestId('tab-storage').click();
+  await page.getByTestId('storage-menu').click();
   await page.getByTestId('try-in-lab').click();
   await expect(page.getByTestId('taken-data')).toContainText('the data of servers 1, 2, and 3');
   const lab = await openLab(page);
-  await expect(await dataIn(lab, '/from-the-room')).toHaveText(
-    /\/from-the-room\s*here\s*here\s*here/,
-  );
+  const row = lab.getByTestId('server-data').getByRole('row', { name: '/from-the-room' });
+  await expect(row).toHaveText(/\/from-the-room\s*here\s*here\s*here/);
+  await page.close();
+  await lab.reload();
+  await expect(row).toContainText('here');
 });
 
 test('the lab’s servers start from an Apache ZooKeeper data directory or from a file', async ({
@@ -46,12 +44,10 @@ test('the lab’s servers start from an Apache ZooKeeper data directory or from 
   appUrl,
 }, testInfo) => {
   await page.goto(`${appUrl}inspect`);
-  const files = readdirSync(APACHES).map((name) => join(APACHES, name));
+  const files = readdirSync(APACHE_DATA).map((name) => join(APACHE_DATA, name));
   await page.getByTestId('inspect-files').setInputFiles(files);
   await page.getByTestId('try-in-lab').click();
-  await expect(page.getByTestId('taken-data')).toContainText(
-    'Missing: the data of servers 2 and 3',
-  );
+  await expect(page.getByTestId('taken-data')).toContainText('servers 2 and 3 without data');
   const lab = await openLab(page);
   await lab.getByTestId('share-run').click();
   await expect(lab.getByTestId('has-data')).toBeVisible();
@@ -61,9 +57,10 @@ test('the lab’s servers start from an Apache ZooKeeper data directory or from 
   await (await downloading).saveAs(file);
   await page.close();
 
-  await lab.goto(`${appUrl}lab`);
-  await lab.getByTestId('share-run').click();
-  await lab.getByTestId('run-file').setInputFiles(file);
-  await expect(lab.getByTestId('run')).toContainText('start 2 3');
-  await expect(lab.getByTestId('crash-leader')).toBeVisible();
+  const other = await lab.context().newPage();
+  await other.goto(`${appUrl}lab`);
+  await showOpenDialog(other);
+  await other.getByTestId('run-file').setInputFiles(file);
+  await expect(other.getByTestId('run')).toContainText('start 2 3');
+  await expect(other.getByTestId('crash-leader')).toBeVisible();
 });

@@ -3,6 +3,8 @@
 import type { Page } from '@playwright/test';
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { compressForLink } from '../../src/lab/packedText.ts';
+import { executed, leader, openServing, pasteRun, showOpenDialog } from './harness/lab.ts';
 import { expect, test } from './harness/servers.ts';
 
 /** The text of the cluster diagram and the caption, which identifies the moment shown. */
@@ -17,14 +19,6 @@ async function linkOf(page: Page): Promise<string> {
   await page.keyboard.press('Escape');
   return link;
 }
-
-async function paste(page: Page, ...lines: readonly string[]): Promise<void> {
-  await page.getByTestId('share-run').click();
-  await page.getByTestId('paste-run').fill(lines.join('\n'));
-  await page.getByTestId('open-pasted').click();
-}
-
-const leader = (page: Page) => page.locator('[data-testid=member][data-state=LEADING]');
 
 test('a link opens the same moment in another browser profile, and the run continues from there', async ({
   page,
@@ -44,6 +38,34 @@ test('a link opens the same moment in another browser profile, and the run conti
   await expect.poll(() => shown(other)).not.toBe(await shown(page));
 });
 
+test('a link shows only its own run, and a reload keeps what was added to it', async ({
+  page,
+  appUrl,
+}) => {
+  await page.addInitScript(() => {
+    const counts = new Set<number>();
+    new MutationObserver(() => {
+      counts.add(document.querySelectorAll('[data-testid=member]').length);
+      Object.assign(globalThis, { serverCounts: [...counts] });
+    }).observe(document, { childList: true, subtree: true });
+  });
+  const text = 'tabkeeper run 1\nensemble 5 seed=3\n@0 start 1 2 3 4 5';
+  await page.goto(`${appUrl}lab#run=${await compressForLink(text)}`);
+  await page.getByTestId('crash-leader').click();
+  await expect(executed(page)).toHaveCount(2);
+  expect(await page.evaluate('serverCounts')).toEqual([0, 5]);
+  await page.reload();
+  await expect(executed(page)).toHaveText(['start 1 2 3 4 5', /^crash/]);
+});
+
+test('an old link to a lesson or a challenge leads to the Learn page', async ({ page, appUrl }) => {
+  await page.goto(`${appUrl}lab#challenge=any&embed`);
+  await expect(page).toHaveURL(/learn(\.html)?#challenge=any&embed$/);
+  await openServing(page, appUrl);
+  await page.evaluate(() => (location.hash = '#lesson=any'));
+  await expect(page).toHaveURL(/learn(\.html)?#lesson=any$/);
+});
+
 test('the lab explains a broken link, a run from a newer version and a file that is too large', async ({
   page,
   appUrl,
@@ -51,13 +73,12 @@ test('the lab explains a broken link, a run from a newer version and a file that
   await page.goto(`${appUrl}lab#run=abc`);
   await expect(page.getByRole('alert')).toContainText('This link is incomplete or damaged');
 
-  await paste(page, 'tabkeeper run 3', 'ensemble 3');
-  await expect(page.getByRole('alert')).toContainText('written by a newer Tabkeeper');
+  await pasteRun(page, 'tabkeeper run 3', 'ensemble 3');
+  await expect(page.getByRole('dialog')).toContainText('written by a newer Tabkeeper');
 
-  await page.getByTestId('share-run').click();
   const file = { name: 'film.txt', mimeType: 'text/plain', buffer: Buffer.alloc(2 * 1024 * 1024) };
   await page.getByTestId('run-file').setInputFiles(file);
-  await expect(page.getByRole('dialog')).toContainText('has 2.0 MiB, and a run of the lab has');
+  await expect(page.getByRole('dialog')).toContainText('it has 2.0 MiB, and the limit is 1.0 MiB');
 });
 
 test('the lab reports that a run from another version plays out differently here', async ({
@@ -65,14 +86,14 @@ test('the lab reports that a run from another version plays out differently here
   appUrl,
 }) => {
   await page.goto(`${appUrl}lab`);
-  await paste(
+  await pasteRun(
     page,
     'tabkeeper run 1',
     'ensemble 3 seed=7',
     '@0 #0 start 1 2 3',
     '@1 #9 here 00000000',
   );
-  await expect(page.getByRole('alert')).toContainText('made with another version of Tabkeeper');
+  await expect(page.getByRole('alert')).toContainText('recorded with another version of Tabkeeper');
 });
 
 test('the lab offers a file when a run is too long for a link', async ({ page, appUrl }) => {
@@ -81,7 +102,7 @@ test('the lab offers a file when a run is too long for a link', async ({ page, a
     { length: 300 },
     (_, index) => `@${400 + index} create Alice /n${index} ${randomBytes(24).toString('hex')}`,
   );
-  await paste(
+  await pasteRun(
     page,
     'tabkeeper run 1',
     'ensemble 3',
@@ -99,24 +120,24 @@ test('the lab offers a file when a run is too long for a link', async ({ page, a
   expect(text).toContain(writes.at(-1)?.replace(/^\S+ /, ''));
 });
 
-test('a phone shows a link’s error in full, and the keyboard does not cover a share link', async ({
+test('a phone shows a link’s error in full, and can share from its menu', async ({
   page,
   appUrl,
 }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await page.goto(`${appUrl}lab#run=abc`);
-  const said = await page.getByRole('alert').boundingBox();
-  expect(said?.width).toBeGreaterThan(300);
+  await expect(page.getByRole('alert')).toBeInViewport({ ratio: 1 });
+  expect((await page.getByRole('alert').boundingBox())?.width).toBeGreaterThan(300);
 
+  await page.getByTestId('settings').click();
   await page.getByTestId('share-run').click();
-  await expect(page.getByTestId('run-link')).toBeVisible();
-  await expect(page.getByTestId('paste-run')).not.toBeFocused();
+  await expect(page.getByTestId('run-link')).toBeInViewport({ ratio: 1 });
 });
 
 test('a run saved on Windows opens unchanged', async ({ page, appUrl }) => {
   await page.goto(`${appUrl}lab`);
   const text = '\ufefftabkeeper run 1\r\nensemble 5 seed=3\r\n\r\n@0 start 1 2 3 4 5\r\n';
-  await page.getByTestId('share-run').click();
+  await showOpenDialog(page);
   const buffer = Buffer.from(text, 'utf16le');
   await page
     .getByTestId('run-file')
@@ -152,6 +173,6 @@ test('an embedded lab shows only the cluster diagram and the time, and links to 
     await expect(page.getByTestId(part)).toBeHidden();
   }
   const opening = context.waitForEvent('page');
-  await page.getByRole('link', { name: 'Open it in the lab' }).click();
+  await page.getByRole('link', { name: 'in the lab' }).click();
   await expect((await opening).getByTestId('clients')).toBeVisible();
 });

@@ -7,7 +7,7 @@ import { formatSharedRun } from '../../src/lab/sharedRun.ts';
 import { expect, test } from './harness/servers.ts';
 
 const RUN_COUNT = 20;
-const NOBODY = { record: () => {}, client: () => {} };
+const IGNORE_EVENTS = { record: () => {}, client: () => {} };
 /** A little time passes between commands. */
 const COMMANDS = [
   'client alice 1',
@@ -36,11 +36,11 @@ function runOf(seed: number): Shown {
     withoutRule: null,
   };
   const run: Run = { setup, commands: [] };
-  const playback = new Playback(run, NOBODY);
+  const playback = new Playback(run, IGNORE_EVENTS);
   playback.do('start 1 2 3');
-  COMMANDS.forEach((deed, index) => {
+  COMMANDS.forEach((command, index) => {
     playback.playUntil(playback.position.timeMs + 1 + ((seed * (index + 3) * 37) % 400));
-    playback.do(deed);
+    playback.do(command);
   });
   playback.playUntil(playback.position.timeMs + 1_000);
   return [playback.run, playback.position];

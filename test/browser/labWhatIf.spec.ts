@@ -1,65 +1,56 @@
-/** The lab's what-if questions. */
+/** "What if?" in the built lab. */
 
-import type { Page } from '@playwright/test';
+import { isolateLeader, leader, openServing, pasteRun } from './harness/lab.ts';
 import { expect, test } from './harness/servers.ts';
 
-/** Opens the lab paused, with a leader elected. */
-async function openPaused(page: Page, appUrl: string): Promise<void> {
-  await page.goto(`${appUrl}lab`);
-  await expect(page.locator('[data-testid=member][data-state=LEADING]')).toBeVisible();
-  await expect(page.getByTestId('why-now')).toContainText('leads epoch 1');
-  await page.keyboard.press('Space');
-}
-
-test('a hundred alternative runs show the next leader after a leader crash or a power cut', async ({
+test('100 runs show the next leader after a leader crash or a power failure', async ({
   page,
   appUrl,
 }) => {
-  await openPaused(page, appUrl);
-  const futures = page.getByTestId('futures');
-  await expect(futures).toContainText('100 futures');
-  await expect(futures).toContainText(/server 3 leads next\s*66/);
-  await page.getByTestId('turn').selectOption({ label: 'The leader crashes now' });
-  await expect(futures).toContainText(/server 2 leads next\s*100/);
-  await expect(futures).toContainText(/nobody serves for\s*[\d.]+ to [\d.]+ ms/);
+  await openServing(page, appUrl);
+  await page.getByTestId('what-if').click();
+  await expect(page.getByTestId('why-now')).toContainText(
+    'What if the leader crashes now? Server 2 leads in all 100 runs.',
+  );
+  await expect(page.getByTestId('continuations')).toContainText(/Outage: [\d.]+ to [\d.]+ ms/);
+  await page.getByTestId('what-if-powerCut').click();
+  await expect(page.getByTestId('why-now')).toContainText('Server 3 leads in 66 of 100 runs.');
 });
 
-test('the lab marks a write’s point of no return on the timeline', async ({ page, appUrl }) => {
+test('a chart shows when a write became safe, and its slider moves through the write', async ({
+  page,
+  appUrl,
+}) => {
   await page.goto(`${appUrl}lab`);
-  // A run with a write.
-  await page.getByTestId('rule').selectOption('everybody');
-  await page.getByTestId('put-back').click();
-  await page.getByTestId('to-outcome').click();
-  const curves = page.getByTestId('return-curves');
-  await expect(curves).toContainText('100 futures');
-  await expect(curves).toContainText('the write survives a power cut in all 100 futures');
-  const time = page.getByTestId('time');
-  const before = await time.textContent();
-  await curves.getByRole('slider').fill('1');
-  await expect(time).not.toHaveText(before ?? '');
-  await expect(page.getByTestId('futures')).toContainText('the newest write is there');
+  const write = ['@0 start 1 2 3', '@300 client Alice 3', '@410 create Alice /hello 42'];
+  await pasteRun(page, 'tabkeeper run 1', 'ensemble 3', ...write);
+  await page.getByTestId('run').getByText('create Alice').click();
+  await page.getByTestId('what-if').click();
+  const chart = page.getByTestId('durability');
+  await expect(chart).toContainText('the write survives a power failure in all 100 runs');
+  await chart.getByRole('slider').fill('1');
+  await expect(page.getByTestId('time')).toHaveText('411.00 ms');
+  await expect(page.getByTestId('continuations')).toContainText('The last write is there');
 });
 
 test('a user who changes the past can return to the first run and see how both ended', async ({
   page,
   appUrl,
 }) => {
-  await page.goto(`${appUrl}lab`);
+  await openServing(page, appUrl);
   await page.getByTestId('crash-leader').click();
+  await expect(leader(page)).toHaveAttribute('data-sid', '2');
   const run = page.getByTestId('run');
-  await expect(
-    page.locator('[data-testid=member][data-state=LEADING][data-sid="2"]'),
-  ).toBeVisible();
   await run.getByText('crash 3').click();
   await page.keyboard.press('Shift+ArrowLeft');
   await page.keyboard.press('Shift+ArrowLeft');
-  await page.getByTestId('part').click();
-  await page.getByTestId('part-now').click();
+  await isolateLeader(page);
   await expect(run).toContainText('partition');
   await expect(run).not.toContainText('crash 3');
+  await page.getByTestId('what-if').click();
   const branches = page.getByTestId('branch');
   await expect(branches).toHaveCount(2);
-  await expect(branches.first()).toContainText('server 2 leads');
+  await expect(branches.first()).toContainText('Server 2 leads');
   await branches.first().click();
   await expect(run).toContainText('crash 3');
   await expect(run).not.toContainText('partition');

@@ -2,10 +2,12 @@
 
 import { expect, test } from 'vitest';
 import { page } from 'vitest/browser';
-import { RULES } from '../../src/lab/rules/rules.ts';
+import { buildRuleExampleRun, RULES } from '../../src/lab/rules/rules.ts';
 import { parseRun } from '../../src/lab/runText.ts';
 import type { LabState } from '../../src/ui/lab/labState.svelte.ts';
 import { showLab } from './harness/playedLab.ts';
+
+const QUORUM = RULES.find(({ id }) => id === 'quorum');
 
 const headline = page.getByTestId('why-now');
 const violation = page.getByTestId('violation');
@@ -28,8 +30,7 @@ async function playToEnd(button: 'rule-on' | 'rule-off'): Promise<void> {
 
 test('a rule is explained first, and the replies with and without it are compared', async () => {
   const lab = await choose('quorum');
-  const text = RULES.find(({ id }) => id === 'quorum')?.text ?? 'no such rule';
-  await expect.element(page.getByTestId('rule-text')).toHaveTextContent(text);
+  await expect.element(page.getByTestId('rule-text')).toHaveTextContent(QUORUM?.text ?? '?');
   expect(lab.run.setup.withoutRule).toBeNull();
 
   await playToEnd('rule-off');
@@ -60,9 +61,8 @@ test.each(['rule-on', 'rule-off'] as const)(
 
 test('a broken invariant and a violation each appear when playback reaches them', async () => {
   const lab = await choose('quorum');
-  await page.getByTestId('rule-off').click();
-  await expect.element(page.getByTestId('to-outcome')).toBeVisible();
-  lab.show(405);
+  if (QUORUM === undefined) throw new Error('there is no rule "quorum"');
+  await lab.open(buildRuleExampleRun(QUORUM, false), undefined, { position: 290, seenMs: 290 });
   await expect.poll(() => lab.invariantViolations.length).toBeGreaterThan(0);
   expect(firstSign.elements()).toEqual([]);
   lab.show(1_100);

@@ -30,7 +30,7 @@ async function showWrite(afterMs: number, participantCount = 3): Promise<LabStat
 
 test('the headline and the panel count the outcomes of 100 runs from the moment shown', async () => {
   const lab = await showWrite(20);
-  await page.getByTestId('fault-powerCut').click();
+  await page.getByTestId('what-if-powerCut').click();
   await expect
     .element(headline)
     .toHaveTextContent(/only 2 servers restart\?.*The last write is there in all 100 runs/);
@@ -40,7 +40,7 @@ test('the headline and the panel count the outcomes of 100 runs from the moment 
   await expect.element(headline).toHaveTextContent('None of the runs has the last write.');
 
   lab.show(620);
-  await page.getByTestId('fault-leaderCrashes').click();
+  await page.getByTestId('what-if-leaderCrashes').click();
   await expect.element(continuations).toHaveTextContent(/Server 2 leads\s*100/);
 
   lab.cluster.playhead.play();
@@ -52,7 +52,7 @@ test('the headline and the panel count the outcomes of 100 runs from the moment 
 
 test('a single server keeps an acknowledged write through a power failure', async () => {
   await showWrite(20, 1);
-  await page.getByTestId('fault-powerCut').click();
+  await page.getByTestId('what-if-powerCut').click();
   await expect.element(headline).toHaveTextContent('The last write is there in all 100 runs.');
   await expect.element(chart).toHaveTextContent('survives a power failure in all 100 runs');
 });

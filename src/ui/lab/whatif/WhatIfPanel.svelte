@@ -45,7 +45,7 @@
         <button
           aria-pressed={whatIf.fault === fault}
           onclick={() => ask(fault)}
-          data-testid="fault-{fault}"
+          data-testid="what-if-{fault}"
         >
           {label}
         </button>

@@ -1,0 +1,33 @@
+/** Locators and steps that the lab's specs share. */
+
+import { expect, type Locator, type Page } from '@playwright/test';
+
+export const leader = (page: Page): Locator =>
+  page.locator('[data-testid=member][data-state=LEADING]');
+
+/** The script's commands up to the moment shown. */
+export const executed = (page: Page): Locator =>
+  page.getByTestId('run').locator('li:not(.later) code');
+
+/** Opens the lab and waits until its leader serves. */
+export async function openServing(page: Page, appUrl: string): Promise<void> {
+  await page.goto(`${appUrl}lab`);
+  await expect(page.getByTestId('crash-leader')).toBeVisible();
+}
+
+export async function showOpenDialog(page: Page): Promise<void> {
+  await page.getByTestId('run-menu').click();
+  await page.getByTestId('open-run').click();
+}
+
+export async function pasteRun(page: Page, ...lines: readonly string[]): Promise<void> {
+  await showOpenDialog(page);
+  await page.getByTestId('paste-run').fill(lines.join('\n'));
+  await page.getByTestId('open-pasted').click();
+}
+
+/** Cuts the leader off from the other servers. */
+export async function isolateLeader(page: Page): Promise<void> {
+  await page.getByTestId('partition').click();
+  await page.getByTestId('partition-confirm').click();
+}
