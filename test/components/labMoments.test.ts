@@ -45,28 +45,28 @@ test('a request in flight is shown between its client and the server', async () 
   const lab = await showLab();
   await lab.open(run, undefined, { position, seenMs: position.timeMs });
   await expect.element(page.getByTestId('client-mark')).toHaveTextContent('Alice');
-  const letters = page.getByTestId('letter');
+  const request = page.getByTestId('client-message');
   lab.show(position.timeMs + 0.05);
-  await expect.poll(() => letters.elements().length).toBe(1);
-  await expect.element(page.getByText('create /hello', { exact: true })).toBeVisible();
-  const leavesAt = letters.elements()[0]?.getAttribute('transform');
+  await expect.element(request).toHaveAttribute('title', 'create /hello');
+  const sentStyle = request.element().getAttribute('style');
   // The server is frozen, so the request is still there after its arrival time.
   lab.show(position.timeMs + 50);
-  await expect.poll(() => letters.elements()[0]?.getAttribute('transform')).not.toBe(leavesAt);
+  await expect.poll(() => request.element().getAttribute('style')).not.toBe(sentStyle);
 });
 
 test('a single server serves without an election, and can be crashed', async () => {
   const lab = await showLab();
   await lab.open(createInitialRun({ participantCount: 1 }));
   lab.show(1_000);
-  await expect.element(page.getByTestId('member')).toHaveTextContent('Running');
+  await expect.element(page.getByTestId('member')).toHaveTextContent('standalone');
   await page.getByTestId('crash-leader').click();
   await expect.element(page.getByTestId('member')).toHaveTextContent('Crashed');
 });
 
 test('with more servers, all of them appear in the message sequence', async () => {
   const lab = await showLab();
-  await expect.element(page.getByText('Server 3', { exact: true }).first()).toBeVisible();
+  await page.getByTestId('tab-messages').click();
+  await expect.element(page.getByTestId('sequence')).toHaveTextContent('Server 3');
   await lab.open(createInitialRun({ participantCount: 5 }));
   lab.show(100);
   const lanes = page.getByTestId('sequence');
@@ -75,9 +75,9 @@ test('with more servers, all of them appear in the message sequence', async () =
 
 test('with more servers, playback continues at the chosen speed', async () => {
   const lab = await showLab();
-  await page.getByTestId('speed').selectOptions('real time');
+  await page.getByTestId('speed').selectOptions('Real time');
   await lab.open(createInitialRun({ participantCount: 5 }));
-  await expect.element(page.getByTestId('speed')).toHaveDisplayValue('real time');
+  await expect.element(page.getByTestId('speed')).toHaveDisplayValue('Real time');
   expect(lab.cluster.playhead.slower).toBe(1);
 });
 

@@ -4,6 +4,7 @@
   import GitBranch from '@lucide/svelte/icons/git-branch';
   import ShieldOff from '@lucide/svelte/icons/shield-off';
   import { untrack } from 'svelte';
+  import { innerWidth } from 'svelte/reactivity/window';
   import { errorMessage } from '../../core/base/errors.ts';
   import EmptyState from '../design/EmptyState.svelte';
   import Menu from '../design/Menu.svelte';
@@ -31,6 +32,10 @@
 
   const { session, startWorker, isEmbedded = false, onabandon }: Props = $props();
 
+  /** The width that the header needs for all its buttons. */
+  const FULL_HEADER_REM = 66;
+
+  const isCompact = $derived((innerWidth.current ?? 0) / pageSize.rem < FULL_HEADER_REM);
   const { lab } = $derived(session);
   /** The tool that has a tab in the side panel. */
   let tool: Tool | null = $state(null);
@@ -43,9 +48,9 @@
   }
 
   const runItems = $derived(runMenuItems(session, () => showDialog('open')));
-  /** A narrow header has room only for the two tools. */
+  /** A compact header has room only for the two tools. */
   const menuItems: readonly MenuItem[] = $derived(
-    pageSize.isNarrow && session.hasRun
+    isCompact && session.hasRun
       ? [
           ...runItems,
           { label: 'Share…', testid: 'share-run', onselect: () => showDialog('share') },
@@ -89,12 +94,12 @@
 
 {#snippet toolButton(name: Tool, Glyph: typeof GitBranch)}
   <button
-    class={['tool', { small: pageSize.isNarrow }]}
+    class={['tool', { small: isCompact }]}
     aria-pressed={activeTab === name}
     onclick={() => toggleTool(name)}
     data-testid={name}
   >
-    {#if !pageSize.isNarrow}<Glyph />{/if}{TOOL_LABELS[name]}
+    {#if !isCompact}<Glyph />{/if}{TOOL_LABELS[name]}
   </button>
 {/snippet}
 
@@ -108,7 +113,7 @@
     {#if session.hasRun}
       {@render toolButton('what-if', GitBranch)}
       {@render toolButton('break-a-rule', ShieldOff)}
-      {#if !pageSize.isNarrow}
+      {#if !isCompact}
         <Menu class="ghost" items={runItems} testid="run-menu">New or open<ChevronDown /></Menu>
         <button onclick={() => showDialog('share')} data-testid="share-run">Share</button>
       {/if}

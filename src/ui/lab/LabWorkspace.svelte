@@ -65,7 +65,7 @@
 
 {#snippet dataTab(isActive: boolean)}
   <div class="scroll">
-    <ClientsPanel {lab} />
+    <ClientsPanel {lab} isPrimary />
     <hr />
     <ServerData {lab} {isActive} {startWorker} />
   </div>

@@ -19,9 +19,11 @@
 
   interface Props {
     lab: LabState;
+    /** Makes adding the first client the page's main action. */
+    isPrimary?: boolean;
   }
 
-  const { lab }: Props = $props();
+  const { lab, isPrimary = false }: Props = $props();
   const id = $props.id();
 
   const LOAD_PATH = '/load';
@@ -100,6 +102,7 @@
     <h2 class="grow" {id}>Clients</h2>
     {#if newName !== null}
       <button
+        class={{ primary: isPrimary && names.length === 0 }}
         disabled={newServer === undefined}
         onclick={() => send('client', newName, String(newServer?.sid))}
         data-testid="add-client"
@@ -109,7 +112,7 @@
     {/if}
   </div>
   {#if names.length === 0}
-    <p class="muted">Add a client, then create a znode and watch it reach every server.</p>
+    <p class="muted">Write a znode with a client, and watch it replicate.</p>
   {:else}
     <div class="fields">
       <label class="field small muted">

@@ -33,6 +33,7 @@
 
   const latest = $derived(mayHaveData ? reader.latest : null);
   const rows = $derived(latest?.trees.rows ?? []);
+  const runningSids = $derived(latest?.trees.sids ?? []);
   const sids = $derived(lab.cluster.servers.map(({ sid }) => sid));
   const isStale = $derived.by(() => {
     if (latest === null) return mayHaveData;
@@ -41,9 +42,14 @@
     return !cluster.playhead.isPlaying && !hasReached(latest.position, position);
   });
 
+  const emptyText = $derived.by(() => {
+    if (latest === null) return mayHaveData ? 'Reading the data…' : 'No znodes yet';
+    return runningSids.length === 0 ? 'No server has data in memory right now' : 'No znodes yet';
+  });
+
   const differs = (data: readonly (string | null)[]): boolean => new Set(data).size > 1;
   const differingCount = $derived(rows.filter(({ data }) => differs(data)).length);
-  /** Whether most of the running servers have something else. */
+  /** Whether at least half of the running servers have something else. */
   const isMinority = (value: string | null, data: readonly (string | null)[]): boolean =>
     data.filter((each) => each === value).length * 2 <= data.length;
 </script>
@@ -59,12 +65,6 @@
   </div>
   {#if reader.error !== null}
     <ErrorText>The data cannot be read. {reader.error}</ErrorText>
-  {:else if latest === null || rows.length === 0}
-    <p class="muted">
-      {#if latest === null && mayHaveData}Reading the data…
-      {:else if latest?.trees.sids.length === 0}No server has data in memory right now.
-      {:else}No znodes yet.{/if}
-    </p>
   {:else}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex (the keyboard must be able to scroll it) -->
     <div class="wide" role="group" aria-labelledby={id} tabindex="0">
@@ -90,7 +90,7 @@
             >
               <th scope="row" class="mono truncate" title={path} translate="no">{path}</th>
               {#each sids as sid (sid)}
-                {@const value = data[latest.trees.sids.indexOf(sid)]}
+                {@const value = data[runningSids.indexOf(sid)]}
                 {#if value === undefined}
                   <td class="muted truncate" title="This server has no data in memory">down</td>
                 {:else}
@@ -103,11 +103,13 @@
                 {/if}
               {/each}
             </tr>
+          {:else}
+            <tr><td class="empty muted" colspan={sids.length + 1}>{emptyText}</td></tr>
           {/each}
         </tbody>
       </table>
     </div>
-    {#if latest.trees.hiddenCount > 0}
+    {#if latest !== null && latest.trees.hiddenCount > 0}
       <p class="muted small">Znodes not shown: {latest.trees.hiddenCount.toLocaleString('en')}</p>
     {/if}
   {/if}
@@ -137,6 +139,11 @@
   th:first-child {
     width: 32%;
     padding-left: 0;
+  }
+
+  .empty {
+    height: 4rem;
+    text-align: center;
   }
 
   tbody th {
