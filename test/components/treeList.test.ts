@@ -85,6 +85,14 @@ test('the keyboard works after a click, even when the clicked row is scrolled ou
   expect(document.activeElement).toBe(list());
 });
 
+test('the selected row stays in view when the list gets shorter', async () => {
+  const children = Array.from({ length: 100 }, (_, at) => `n-${String(at).padStart(2, '0')}`);
+  showTree(new WalkedTree(new Map([['/', children]]), ['/']));
+  await page.getByRole('treeitem', { name: 'n-11' }).click();
+  list().style.maxHeight = '8rem';
+  await expect.poll(() => activeRow().dataset['path']).toBe('/n-11');
+});
+
 describe('a tree of a few znodes', () => {
   const few = new Map([
     ['/', ['app', 'zookeeper']],

@@ -192,13 +192,20 @@
   }
 
   @container (width < 28rem) {
-    .editor :global(.row) {
+    .editor > :global(.row) {
       gap: 0.375rem;
       font-size: var(--text-sm);
     }
 
     .editor :global(.row > button:not(.square, .ghost)) {
       padding-inline: var(--space-2);
+    }
+  }
+
+  @container (width < 24rem) {
+    .editor > :global(.row) {
+      gap: var(--space-1);
+      font-size: var(--text-xs);
     }
   }
 </style>

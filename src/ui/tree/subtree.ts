@@ -140,8 +140,11 @@ export async function deleteSubtree(
 
 /** Deletes all of these znodes or none. Ignores those that no longer exist, such as ephemeral ones. */
 async function deleteExisting(client: ZooKeeper, ops: readonly MultiOp[]): Promise<void> {
+  const [first] = ops;
+  if (first === undefined) return;
   try {
-    if (ops.length > 0) await client.multi(ops);
+    // A plain request for one znode, so that the transaction log shows a delete and not a multi.
+    await (ops.length === 1 ? client.delete(first.path) : client.multi(ops));
   } catch (error) {
     const left = ops.filter(({ path }) => !(error instanceof KeeperError && error.path === path));
     if (!isNoNode(error) || left.length === ops.length) throw error;

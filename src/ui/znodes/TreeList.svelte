@@ -50,6 +50,17 @@
     untrack(() => scrollTo(selectedIndex));
   });
 
+  // When something below the tree takes its space, a selected row that was in view stays in view.
+  let previousHeight = 0;
+  $effect(() => {
+    const oldHeight = previousHeight;
+    previousHeight = height;
+    untrack(() => {
+      const offset = selectedIndex * rowHeight - list.scrollTop;
+      if (height > 0 && offset >= 0 && offset < oldHeight) scrollTo(selectedIndex);
+    });
+  });
+
   // A throttle, not a debounce: constant writes must not postpone it forever.
   let settleTimer: ReturnType<typeof setTimeout> | undefined;
   $effect(() => {
