@@ -15,8 +15,8 @@ test('the room replaces a frozen leader, which comes back when it thaws', async 
   if (witness === undefined) throw new Error('no tab is a follower');
 
   await room.freeze(sid);
-  await expect(witness.getByTestId('faults')).toContainText(`Server ${sid} is frozen, by server`);
-  await expect(leader.getByTestId('mend-own')).toBeVisible();
+  await expect(witness.getByTestId('faults')).toContainText(`Server ${sid} is frozen by server`);
+  await expect(leader.getByTestId('heal')).toBeVisible();
   await expect.poll(async () => (await status(witness)).leader).not.toBe(sid);
   await serving(witness);
   await expect(room.fault(`stop ${sid}`)).rejects.toThrow('thaw it first');
@@ -33,20 +33,37 @@ test('a user cuts one direction of a link in the diagram, and the audience can o
   const room = await openEnsemble();
   const [opener] = room.tabs;
   if (opener === undefined) throw new Error('no tab is open');
-  await opener.locator('[data-testid=link-handle][data-ends="1-2"]').click();
-  await opener.getByRole('menuitem', { name: 'Cut 1 → 2' }).click();
-  await expect(opener.getByTestId('faults')).toContainText('Server 2 hears nothing from server 1');
+  const oneWay = 'Messages from server 1 do not reach server 2';
+  await opener.bringToFront();
+  await opener.locator('[data-testid=link][data-ends="1-2"]').click();
+  await opener.getByRole('button', { name: 'Cut 1 → 2' }).click();
+  await expect(opener.getByTestId('faults')).toContainText(oneWay);
 
   const edited = room.url.replace(/&control=[\w-]+/, '');
   const watcher = await openTab(context, edited);
   expect(await seated(watcher)).toBe(4);
-  await expect(watcher.getByTestId('faults')).toContainText('hears nothing from server 1');
-  await expect(watcher.getByTestId('server-handle')).toHaveCount(0);
-  await expect(watcher.getByTestId('link-handle')).toHaveCount(0);
+  await expect(watcher.getByTestId('faults')).toContainText(oneWay);
+  await expect(watcher.getByTestId('server-menu')).toHaveCount(0);
+  await expect(watcher.getByTestId('heal')).toHaveCount(0);
+  await watcher.locator('[data-testid=link][data-ends="1-2"]').click();
+  await expect(watcher.getByTestId('link-details').getByRole('button')).toHaveAccessibleName(
+    'Close',
+  );
+  await watcher.keyboard.press('Escape');
   const order = watcher.evaluate(() => globalThis.tabkeeper?.fault('heal'));
   await expect(order).rejects.toThrow('does not let it control the room');
 
   await room.heal();
+  await expect(watcher.getByTestId('faults')).toHaveCount(0);
+
+  // All four servers report their part of it.
+  await room.fault('partition 4 | 1 2 3');
+  await expect(watcher.getByTestId('faults').getByRole('listitem')).toHaveText([
+    /^\s*Server 4 is cut off from servers 1, 2 and 3/,
+  ]);
+  await watcher.getByTestId('heal-own').click();
+  await expect(watcher.getByTestId('heal-own')).toHaveCount(0);
+  await opener.getByTestId('heal').click();
   await expect(watcher.getByTestId('faults')).toHaveCount(0);
 });
 
@@ -61,9 +78,9 @@ test('a powered-off server is silent, and a server with a wiped disk gets all da
   await write(leader, '/before', 'kept');
 
   await room.powerOff(sid);
-  await expect(leader.getByTestId('faults')).toContainText(`Server ${sid} has no power, by server`);
+  await expect(leader.getByTestId('faults')).toContainText(`Server ${sid} has no power by server`);
   await sees(leader, sid, 'silent');
-  await victim.getByTestId('mend-own').click();
+  await victim.getByTestId('start').click();
   await keepsData(victim);
 
   await room.wipe(sid);
@@ -97,8 +114,9 @@ test('a server’s clock can jump, and broken connections are re-established', a
   await room.heal();
 
   await room.break(first, second);
-  const told = follower.getByTestId('faults');
-  await expect(told).toContainText(`Server ${second} lost its connections with server ${first}`);
+  await expect(follower.getByTestId('faults')).toContainText(
+    `The connections between servers ${Math.min(first, second)} and ${Math.max(first, second)} were reset`,
+  );
   await room.waitForQuorum();
 });
 
@@ -117,11 +135,14 @@ test('an expired session and a client cut off from the servers both lose their e
   let session = '';
   // Until it reconnects, the tab's client still holds the expired session.
   await expect(async () => void (session = await ownerOf(follower, '/second'))).toPass();
+  const { sid } = await status(follower);
+  await leader.getByRole('button', { name: `Actions for server ${sid}` }).click();
+  await leader.getByRole('menuitem', { name: 'Clients' }).click();
   await leader
-    .locator(`[data-testid=server-handle][data-sid="${(await status(follower)).sid}"]`)
+    .getByRole('group', { name: session })
+    .getByRole('menuitem', { name: 'Cut off' })
     .click();
-  await leader.getByRole('menuitem', { name: `Cut off ${session}` }).click();
-  await expect(leader.getByTestId('faults')).toContainText(`the client of session ${session}`);
+  await expect(leader.getByTestId('faults')).toContainText(`Client ${session} is cut off`);
   await expect.poll(() => read(leader, '/second'), { timeout: 30_000 }).toBeNull();
   expect((await status(follower)).serving).toBe(true);
 });

@@ -6,7 +6,7 @@
   import { onDestroy, untrack } from 'svelte';
   import type { Attachment } from 'svelte/attachments';
   import { prefersReducedMotion } from 'svelte/motion';
-  import { formatMessageLabel } from '../../events/messageLabels.ts';
+  import { explainMessage } from '../../events/messageLabels.ts';
   import type { MessageRow } from '../../events/rows.ts';
   import { frameBudget } from '../scheduling/frameBudget.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
@@ -19,10 +19,9 @@
     steppedFraction,
   } from './flights.ts';
   import { pointAt } from './geometry.ts';
-  import { type MovingPill, planFlight, type Space } from './labelLayout.ts';
+  import { type MovingPill, pillLabels, planFlight, type Space } from './labelLayout.ts';
   import type { ServerBox } from './layout.ts';
   import MessagePill from './MessagePill.svelte';
-  import { pillLabels } from './messageText.ts';
 
   interface Props {
     cluster: ClusterState;
@@ -131,7 +130,7 @@
         pill={fraction === null ? pill : { ...pill, ...pointAt(pill.path, fraction) }}
         kind={flight.row.kind}
         isAnimated={fraction === null}
-        title={formatMessageLabel(flight.row)}
+        title={explainMessage(flight.row)}
         data-testid="message"
         onclick={() => onselect(flight.row)}
         {@attach animate(flight)}

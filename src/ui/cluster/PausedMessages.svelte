@@ -1,13 +1,12 @@
 <!-- The messages between servers, and to and from clients, each where it is at the shown moment. -->
 <script lang="ts">
-  import { formatMessageLabel } from '../../events/messageLabels.ts';
+  import { explainMessage } from '../../events/messageLabels.ts';
   import type { MessageRow } from '../../events/rows.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import type { Box } from './geometry.ts';
-  import { type Pill, placePill, type Space } from './labelLayout.ts';
+  import { type Pill, pillLabels, placePill, type Space } from './labelLayout.ts';
   import type { Layout } from './layout.ts';
   import MessagePill from './MessagePill.svelte';
-  import { pillLabels } from './messageText.ts';
   import { pausedFlights } from './pausedFlights.ts';
   import type { ClientMark } from './types.ts';
 
@@ -70,7 +69,7 @@
         {pill}
         kind={row.kind}
         isSelected={row.id === cluster.chosen?.id}
-        title={formatMessageLabel(row)}
+        title={explainMessage(row)}
         data-testid="message"
         onclick={() => onselect(row)}
       />

@@ -6,6 +6,7 @@ import {
   crosses,
   distance,
   inflate,
+  intersect,
   isInside,
   overlaps,
   pairsOf,
@@ -72,6 +73,13 @@ function placeAll(
 ): ClientLayout {
   const polygon = servers.filter(({ isOnPolygon }) => isOnPolygon);
   const links = pairsOf(polygon);
+  const middle = {
+    x: polygon.reduce((sum, { x }) => sum + x, 0) / polygon.length,
+    y: polygon.reduce((sum, { y }) => sum + y, 0) / polygon.length,
+  };
+  // Inside the polygon a client would look like a part of the cluster.
+  const isOutside = (box: Box): boolean =>
+    polygon.length < 3 || links.some((link) => intersect(link, [middle, box]));
   const taken: Box[] = corner.width === 0 ? [...servers] : [corner, ...servers];
   const lines: Segment[] = [];
   const boxes = new Map<string, Box>();
@@ -85,6 +93,7 @@ function placeAll(
             !overlaps(each, other, GAP) && (other === server || !crosses([each, server], other)),
         ) &&
         !links.some((link) => crosses(link, inflate(each, LINK_CLEARANCE))) &&
+        isOutside(each) &&
         !lines.some((line) => crosses(line, each)),
     );
     if (box === undefined) {

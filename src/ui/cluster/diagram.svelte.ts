@@ -80,7 +80,10 @@ export class Diagram {
       clients: this.#input.clients.map(({ id, label, server, status }) => ({
         id,
         server,
-        width: Math.min(textWidth(label, CLIENT_FONT_SIZE) + CLIENT_PADDING, MAX_CLIENT_WIDTH),
+        width: Math.min(
+          textWidth(label, CLIENT_FONT_SIZE, true) + CLIENT_PADDING,
+          MAX_CLIENT_WIDTH,
+        ),
         hasStatus: status !== null,
       })),
     };

@@ -69,13 +69,18 @@ export function pathBetween(from: Box, to: Box, size: Size = NO_SIZE): Segment |
 export const pairsOf = <Item>(items: readonly Item[]): readonly (readonly [Item, Item])[] =>
   items.flatMap((first, index) => items.slice(index + 1).map((second) => [first, second] as const));
 
+const isLeftOf = ([from, to]: Segment, { x, y }: Point): boolean =>
+  (to.x - from.x) * (y - from.y) < (to.y - from.y) * (x - from.x);
+
+export const intersect = (a: Segment, b: Segment): boolean =>
+  isLeftOf(a, b[0]) !== isLeftOf(a, b[1]) && isLeftOf(b, a[0]) !== isLeftOf(b, a[1]);
+
 /** Splits the points by the infinite line through the segment, so that a short stroke is enough. */
 export function splitByLine<Item extends Point>(
-  [from, to]: Segment,
+  line: Segment,
   points: readonly Item[],
 ): readonly [readonly Item[], readonly Item[]] {
-  const isLeft = ({ x, y }: Point): boolean =>
-    (to.x - from.x) * (y - from.y) < (to.y - from.y) * (x - from.x);
+  const isLeft = (point: Point): boolean => isLeftOf(line, point);
   return [points.filter(isLeft), points.filter((point) => !isLeft(point))];
 }
 

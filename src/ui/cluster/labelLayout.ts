@@ -3,6 +3,8 @@
  * dot if none does. Lengths are in rem. Pure.
  */
 
+import { formatMessageLabel } from '../../events/messageLabels.ts';
+import type { MessageRow } from '../../events/rows.ts';
 import { textWidth } from '../util/textWidth.ts';
 import {
   angleOf,
@@ -57,6 +59,12 @@ const MIN_TRAVEL = 0.75;
 const SIDESTEPS = [1, -1].flatMap((side) => Array.from({ length: 14 }, (_, i) => side * i * 0.2));
 /** The number of moments at which two moving pills are checked for a collision. */
 const COLLISION_SAMPLE_COUNT = 24;
+
+/** A message's whole label, then only its name. A vote has no shorter form, since its content is what matters. */
+export function pillLabels(row: MessageRow): readonly string[] {
+  const label = formatMessageLabel(row);
+  return row.kind === 'vote' ? [label] : [label, ...label.split(' ', 1)];
+}
 
 const sizeOf = (label: string | null): Size =>
   label === null

@@ -7,6 +7,7 @@
   import FaultList from '../cluster/FaultList.svelte';
   import type { FaultControls } from '../cluster/types.ts';
   import ErrorText from '../design/ErrorText.svelte';
+  import { pageSize } from '../util/pageSize.svelte.ts';
   import { activeFaults, clientMarks, parseCommands, recentResets } from './labClusterModel.ts';
   import type { LabState } from './labState.svelte.ts';
 
@@ -61,7 +62,9 @@
 </script>
 
 {#snippet footer(partition: (sid: number) => void)}
+  {@const small = pageSize.isNarrow}
   <button
+    class={{ small }}
     disabled={leader === undefined}
     onclick={() => leader && inject({ verb: 'crash', servers: [leader.sid] })}
     data-testid={leader === undefined ? null : 'crash-leader'}
@@ -69,12 +72,16 @@
     <Zap />{isStandalone ? 'Crash the server' : 'Crash the leader'}
   </button>
   {#if !isStandalone && networkFaults.length === 0}
-    <button onclick={() => partition(leader?.sid ?? 1)} data-testid="partition">
+    <button class={{ small }} onclick={() => partition(leader?.sid ?? 1)} data-testid="partition">
       <Scissors />Partition…
     </button>
   {/if}
   {#if down.length > 1}
-    <button onclick={() => inject({ verb: 'start', servers: down })} data-testid="start-all">
+    <button
+      class={{ small }}
+      onclick={() => inject({ verb: 'start', servers: down })}
+      data-testid="start-all"
+    >
       Start all
     </button>
   {/if}

@@ -79,12 +79,12 @@ function statusOf(
   if (lastOf('freezeClient', 'thawClient') === 'freezeClient') return failed('frozen');
   if (pending === null && last?.outcome.kind === 'unknown') return failed('ConnectionLoss');
   if (server === null) return failed('disconnected');
-  if (pending !== null) return ok(`${pending.op} ${pending.path}…`);
+  if (pending !== null) return ok('waiting');
   if (hasLock) return ok('has the lock');
   if (firedPath !== null) return ok('watch fired');
   if (last?.outcome.kind === 'refused') return ok(last.outcome.error);
-  const isRead = last?.outcome.kind === 'done' && last.request.op === 'read';
-  return ok(isRead && last.outcome.kind === 'done' ? `read “${last.outcome.text ?? ''}”` : '');
+  if (last?.outcome.kind !== 'done' || last.request.op !== 'read') return ok('');
+  return ok(`read “${last.outcome.text ?? ''}”`);
 }
 
 /** A message that is overdue waits at the end of the line, behind the earlier ones. There is room for only a few. */

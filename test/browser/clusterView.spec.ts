@@ -13,36 +13,33 @@ import {
 import { newLink, openTab, serving, status } from './harness/room.ts';
 import { expect, test } from './harness/servers.ts';
 
-const onRing = (page: Page, sid: number) =>
+const card = (page: Page, sid: number) =>
   page.getByTestId('ring').locator(`[data-testid="member"][data-sid="${sid}"]`);
 
-/**
- * Formats a zxid as the page does, as epoch and counter. The first zxid of an epoch is not a
- * transaction.
- */
-function changeText(zxid: string): string {
-  const value = BigInt(zxid);
-  const count = value & 0xffffffffn;
-  return count === 0n ? '' : `newest change ${value >> 32n}·${count}`;
-}
-
-/** Checks that the diagram shows the epoch and last zxid that the server itself reports. */
-async function ringShows(page: Page, server: Page): Promise<void> {
+/** Checks that a server's details show the epoch and the last zxid that the server itself reports. */
+async function expectProgress(page: Page, server: Page): Promise<void> {
+  await page.bringToFront();
+  await card(page, (await status(server)).sid)
+    .getByTestId('explain-server')
+    .click();
   await expect(async () => {
-    const { sid, epoch, zxid } = await status(server);
-    const words = (await onRing(page, sid).textContent())?.replace(/\s+/g, ' ');
-    expect(words).toContain(`epoch ${epoch}`);
-    expect(words).toContain(changeText(zxid));
+    const { epoch, zxid } = await status(server);
+    const text = await page.getByTestId('why-server').textContent();
+    expect(text).toContain(`epoch ${epoch}`);
+    // The first zxid of an epoch is not a transaction.
+    const isTransaction = (BigInt(zxid) & 0xffffffffn) !== 0n;
+    expect(text).toMatch(isTransaction ? new RegExp(`Last applied\\s*${zxid}`) : /State/);
   }).toPass();
+  await page.keyboard.press('Escape');
 }
 
 /** Checks every frame, because a leader without acknowledgements soon steps down. */
-const seesSavedOnly = (page: Page, sid: number) =>
+const seesPendingWrite = (page: Page, sid: number) =>
   page.waitForFunction(
     (wanted) =>
       document
         .querySelector(`[data-testid="ring"] [data-testid="member"][data-sid="${wanted}"]`)
-        ?.textContent?.includes('saved, not committed'),
+        ?.textContent?.includes('ACKs'),
     sid,
   );
 
@@ -53,7 +50,7 @@ async function watchMessages(page: Page): Promise<() => Promise<string[]>> {
     Object.assign(globalThis, { seenKinds: seen });
     const look = (): void => {
       for (const mark of document.querySelectorAll('[data-testid="message"]')) {
-        seen.add((mark as SVGElement).dataset['kind'] ?? '');
+        seen.add((mark as HTMLElement).dataset['kind'] ?? '');
       }
       requestAnimationFrame(look);
     };
@@ -73,19 +70,19 @@ test('every tab shows the whole ensemble: the leader, the epoch, the zxids and a
   const { sid } = await status(leader);
   for (const page of [leader, ...others]) {
     await page.bringToFront();
-    await expect(onRing(page, sid)).toHaveAttribute('data-state', 'LEADING');
-    await ringShows(page, leader);
+    await expect(card(page, sid)).toHaveAttribute('data-state', 'LEADING');
+    await expectProgress(page, leader);
     for (const other of others) {
       const follower = await status(other);
-      await expect(onRing(page, follower.sid)).toHaveAttribute('data-state', 'FOLLOWING');
+      await expect(card(page, follower.sid)).toHaveAttribute('data-state', 'FOLLOWING');
     }
     // The link between the two others is known only from their own events.
     await expect(page.getByTestId('link').and(page.locator('[data-state="up"]'))).toHaveCount(3);
-    await expect(onRing(page, sid)).toContainText(/Leading,\s+epoch 1/);
+    await expect(card(page, sid)).toContainText(/Leader\s+epoch 1/);
   }
 });
 
-test('the first screen shows this tab’s role, the latest event, the whole cluster diagram, the messages and the time', async ({
+test('the first screen shows this tab’s role, the headline, the whole cluster, the data tree and the timeline', async ({
   context,
   appUrl,
 }) => {
@@ -95,11 +92,14 @@ test('the first screen shows this tab’s role, the latest event, the whole clus
     [1920, 1080, true],
   ] as const) {
     await page.setViewportSize({ width, height });
-    if (projector) await page.getByRole('button', { name: 'Projector' }).click();
+    if (projector) {
+      await page.getByTestId('settings').click();
+      await page.getByRole('menuitemcheckbox', { name: 'Projector mode' }).click();
+    }
     await expect(page.getByTestId('member')).toHaveCount(3);
     const needed =
-      '[data-testid=my-state], [data-testid=member] *, [data-testid=why-now], [data-testid=sequence-rows], [data-testid=ribbon]';
-    await expect(page.getByTestId('sequence-rows')).toBeVisible();
+      '[data-testid=my-state], [data-testid=member] *, [data-testid=why-now], [data-testid=tree], [data-testid=ribbon]';
+    await expect(page.getByTestId('tree')).toBeVisible();
     await expect(page.getByTestId('moment')).toBeAttached();
     const below = () =>
       page.evaluate((selector) => {
@@ -115,9 +115,8 @@ test('the first screen shows this tab’s role, the latest event, the whole clus
 
 test('a click on a free seat opens a tab that takes it', async ({ context, appUrl }) => {
   const page = await openTab(context, appUrl + newLink(3));
-  await expect(onRing(page, 3)).toContainText('Free');
   const opening = context.waitForEvent('page');
-  await onRing(page, 3).getByRole('link', { name: 'Open a tab as server 3' }).click();
+  await card(page, 3).getByRole('link', { name: 'Open in a new tab' }).click();
   expect((await serving(await opening)).sid).toBe(3);
 });
 
@@ -127,7 +126,7 @@ test('the cluster diagram shows a new server looking for a leader from its first
 }) => {
   const url = appUrl + newLink(3);
   const first = await openTab(context, url);
-  await expect(onRing(first, 2)).toContainText('Free');
+  await expect(card(first, 2)).toHaveAttribute('data-presence', 'absent');
   const states = await first.evaluateHandle(() => {
     const seen = new Set<string | undefined>();
     const look = (): void => {
@@ -143,7 +142,7 @@ test('the cluster diagram shows a new server looking for a leader from its first
   await first.bringToFront();
   await second.goto(url);
   await serving(second);
-  await expect(onRing(first, 2)).toHaveAttribute('data-state', 'LEADING');
+  await expect(card(first, 2)).toHaveAttribute('data-state', 'LEADING');
   expect(await states.evaluate((seen) => [...seen])).toContain('LOOKING');
 });
 
@@ -156,8 +155,8 @@ test('an observer shows the progress of other observers, though it has no link t
   await Promise.all(observers.map(serving));
   for (const path of ['/one', '/two']) {
     await write(pages[0] ?? observers[0], path, 'x');
-    await ringShows(observers[0], observers[1]);
-    await ringShows(observers[1], observers[0]);
+    await expectProgress(observers[0], observers[1]);
+    await expectProgress(observers[1], observers[0]);
   }
 });
 
@@ -172,8 +171,8 @@ test('the cluster diagram shows that a log is ahead of the last commit, even if 
   await serving(observer);
   // A tab starts serving before its views load, and the leader steps down within seconds of the
   // write.
-  for (const page of [leader, observer]) await expect(onRing(page, sid)).toBeVisible();
-  const seen = [leader, observer].map((page) => seesSavedOnly(page, sid));
+  for (const page of [leader, observer]) await expect(card(page, sid)).toBeVisible();
+  const seen = [leader, observer].map((page) => seesPendingWrite(page, sid));
   for (const page of others) await freeze(page);
   // No server is left to acknowledge it.
   await leader.evaluate(() => void globalThis.tabkeeper?.client.setData('/', 'x').catch(() => {}));
@@ -181,10 +180,7 @@ test('the cluster diagram shows that a log is ahead of the last commit, even if 
   for (const page of others) await thaw(page);
 });
 
-test('the cluster diagram shows messages in flight, with a symbol for each type, once a user turns them on', async ({
-  context,
-  appUrl,
-}) => {
+test('the cluster diagram shows messages in flight, of every type', async ({ context, appUrl }) => {
   const { leader, page } = await openAtFollower(context, appUrl);
   const kinds = await watchMessages(page);
   await page.getByLabel('Every message').check();
@@ -210,9 +206,7 @@ test('the page counts the messages that it leaves out when there are too many to
       await Promise.all(Array.from({ length: 50 }, () => client.setData('/', 'x')));
     }
   });
-  await expect(page.getByTestId('drawn')).toHaveText(
-    /^\d+ of \d+ messages of the last second are drawn\./,
-  );
+  await expect(page.getByTestId('drawn')).toHaveText(/^Showing \d+ of \d+ messages a second/);
   await writing;
 });
 
@@ -226,11 +220,13 @@ test('a live view that loads after an election reports it in chronological order
   const { leader, others } = await splitByLeader((await openRoom(context, appUrl)).pages);
   const former = await leaderLeaves(leader, others);
   const { leader: page } = await splitByLeader(others);
-  await expect(page.getByTestId('stage')).toHaveCount(0);
+  await expect(page.getByTestId('ring')).toHaveCount(0);
   endWait();
-  const { sid, epoch } = await status(page);
-  await expect(page.getByTestId('why-now')).toContainText(`Server ${sid} leads epoch ${epoch}`);
-  await expect(onRing(page, former)).toContainText('Closed');
+  const { sid } = await status(page);
+  await expect(page.getByTestId('why-now')).toContainText(
+    new RegExp(`Server ${sid} is the (new )?leader`),
+  );
+  await expect(card(page, former)).toContainText('Closed');
 });
 
 test('the page shows an election and explains it, down to the votes and the rule', async ({
@@ -241,27 +237,30 @@ test('the page shows an election and explains it, down to the votes and the rule
   const kinds = await watchMessages(page);
   const former = await leaderLeaves(leader, [page, other]);
   const next = Math.max((await status(page)).sid, (await status(other)).sid);
-  await expect(onRing(page, former)).toContainText('Closed');
-  await expect(onRing(page, next)).toHaveAttribute('data-state', 'LEADING');
+  await expect(card(page, former)).toContainText('Closed');
+  await expect(card(page, next)).toHaveAttribute('data-state', 'LEADING');
   await expect.poll(kinds).toContain('vote');
 
   const reason = page
     .getByTestId('reason')
     .filter({
-      hasText:
-        /votes for server \d instead of .*: equally new data, and the higher server number wins/,
+      hasText: /switched its vote to server \d\. The logs were tied, so the higher id won/,
     })
     .last();
   await reason.locator('summary').click();
-  await expect(reason.getByText('The better vote')).toBeVisible();
-  await expect(reason.getByText(`votes for ${next}, epoch 1`).first()).toBeVisible();
+  await expect(
+    reason
+      .getByRole('definition')
+      .filter({ hasText: /epoch 1/ })
+      .first(),
+  ).toBeVisible();
   await expect(reason.getByTestId('source')).toHaveText('FastLeaderElection.totalOrderPredicate');
   // A new leader's sync packets are shown even without “Every message”.
   const synced = page
     .getByTestId('reason')
-    .filter({ hasText: new RegExp(`Server ${next} finds that server \\d is missing nothing`) });
+    .filter({ hasText: new RegExp(`Server ${next} had no transactions to send to server \\d`) });
   await synced.first().locator('summary').click();
-  await expect(synced.first()).toContainText(/ACKEPOCH of server \d, zxid 0x[0-9a-f]+/);
+  await expect(synced.first()).toContainText(/ACKEPOCH.*0x[0-9a-f]+/);
   // The events of the closed server stay.
   await expect(
     page
@@ -282,20 +281,12 @@ test('a leader that loses its followers steps down, and says how many servers we
   await other.close({ runBeforeUnload: true });
   const reason = leader
     .getByTestId('reason')
-    .filter({ hasText: `steps down: only 1 of 3 voters (${sid}) in sync, and a quorum takes 2.` })
+    .filter({ hasText: `Server ${sid} stepped down. It was in sync with 1 of 3 voters` })
     .first();
   await reason.locator('summary').click();
-  await expect(reason.getByText('The rule.')).toBeVisible();
-  await expect(onRing(leader, sid)).toContainText('heard 1 of 3');
-  await expect(leader.getByTestId('standing')).toContainText('No quorum.');
-});
-
-test('the cluster diagram has a legend for its symbols', async ({ context, appUrl }) => {
-  const page = await openTab(context, appUrl + newLink(3));
-  await page.getByText('What do the marks mean?').click();
-  const legend = page.getByTestId('legend');
-  await expect(legend).toContainText('a quorum has it on disk: apply it');
-  await expect(legend).toContainText('silent: nothing has come over it for a while');
+  await expect(reason.getByTestId('source')).toBeVisible();
+  await expect(card(leader, sid)).toContainText('votes for itself');
+  await expect(leader.getByTestId('standing')).toHaveAttribute('data-standing', 'lostQuorum');
 });
 
 test('tabs exchange events over a BroadcastChannel too', async ({ context, appUrl }) => {
@@ -313,10 +304,13 @@ test('tabs exchange events over a BroadcastChannel too', async ({ context, appUr
   await page.bringToFront();
   for (const each of pages) {
     const { sid, state } = await status(each);
-    await expect(onRing(page, sid)).toHaveAttribute('data-state', state);
-    await ringShows(page, each);
+    await expect(card(page, sid)).toHaveAttribute('data-state', state);
+    await expectProgress(page, each);
   }
-  await expect(page.getByRole('img', { name: 'link 1 to 2: this browser' })).toBeVisible();
+  await page.getByRole('button', { name: 'Link between servers 1 and 2' }).click();
+  const details = page.getByTestId('link-details');
+  await expect(details).toContainText('A BroadcastChannel carries this link');
+  await expect(details).toContainText(/Election connection\s+open\s+Server 2 opened it/);
   await expect(page.getByTestId('reason').filter({ hasText: 'Server 2' }).first()).toBeAttached();
 });
 
@@ -347,40 +341,42 @@ test('the page replays any past moment slowly, with the old leader, and marks it
   await leaderLeaves(leader, others);
   await page.bringToFront();
   const successor = Math.max(...(await Promise.all(others.map(status))).map(({ sid }) => sid));
-  await expect(onRing(page, successor)).toHaveAttribute('data-state', 'LEADING');
+  await expect(card(page, successor)).toHaveAttribute('data-state', 'LEADING');
   await page.getByTestId('election').last().click();
-  await page.getByRole('button', { name: 'Stop' }).click();
+  await page.getByRole('button', { name: 'Pause' }).click();
   const live = page.getByTestId('back-to-live');
-  await expect(live).toContainText(/ago, back to live/);
+  await expect(live).toBeVisible();
   const states = new Set<string | null>();
   const next = page.getByTestId('next-decision');
   while (await next.isEnabled()) {
-    states.add(await onRing(page, successor).getAttribute('data-state'));
+    states.add(await card(page, successor).getAttribute('data-state'));
     await next.click();
   }
   expect([...states]).toEqual(expect.arrayContaining(['LOOKING', 'LEADING']));
   await expect(live).toBeHidden();
   // The old leader led before the election, and the page marks that as past.
   await page.getByTestId('election').last().click();
-  await page.getByRole('button', { name: 'Stop' }).click();
-  while ((await onRing(page, gone).getAttribute('data-state')) !== 'LEADING') {
-    await page.getByRole('button', { name: 'One event back' }).click();
+  await page.getByRole('button', { name: 'Pause' }).click();
+  while ((await card(page, gone).getAttribute('data-state')) !== 'LEADING') {
+    await page.getByTestId('previous-decision').click();
   }
   await expect(live).toBeVisible();
   await live.click();
-  await expect(onRing(page, gone)).toHaveAttribute('data-presence', 'closed');
-  await expect(page.getByTestId('why-now')).toContainText('leads epoch 2, elected over');
+  await expect(card(page, gone)).toHaveAttribute('data-presence', 'closed');
+  await expect(page.getByTestId('why-now')).toContainText(
+    new RegExp(`Server ${successor} is the (new )?leader`),
+  );
 });
 
-test('a frozen leader loses its star to the next leader, and shows its last known state', async ({
+test('a frozen leader is replaced by the next leader, and shows its last known state', async ({
   context,
   appUrl,
 }) => {
   const { leader, page } = await openAtFollower(context, appUrl);
   const { sid } = await status(leader);
   await freeze(leader);
-  await expect(onRing(page, sid)).toHaveAttribute('data-state', 'ABSENT');
-  await expect(onRing(page, sid)).toContainText(/Not answering.*last known: leading/s);
+  await expect(card(page, sid)).toHaveAttribute('data-state', 'ABSENT');
+  await expect(card(page, sid)).toContainText(/No answer.*was the leader of epoch 1/s);
   const stars = page.getByTestId('ring').locator('[data-state="LEADING"]');
   await expect(stars).toHaveCount(1);
   await thaw(leader);
@@ -392,7 +388,7 @@ test('the page says how old its data is when there is no quorum', async ({ conte
   await expect(page.getByTestId('last-known')).toHaveCount(0);
   await leader.close({ runBeforeUnload: true });
   await other.close({ runBeforeUnload: true });
-  await expect(page.getByTestId('last-known')).toContainText(/Last known values, \d+ s old/);
+  await expect(page.getByTestId('last-known')).toContainText(/Last known data, from \d+ s ago/);
 });
 
 test('a part of the page that fails to load reports it, and the rest keeps working', async ({
@@ -403,7 +399,7 @@ test('a part of the page that fails to load reports it, and the rest keeps worki
   const { pages } = await openRoom(context, appUrl, 1);
   const [page] = pages;
   if (page === undefined) throw new Error('nobody there');
-  await expect(page.getByRole('alert')).toContainText('could not be loaded');
+  await expect(page.getByRole('alert')).toContainText('failed to load');
   await expect(page.getByTestId('members')).toBeVisible();
   expect((await status(page)).serving).toBe(true);
 });
