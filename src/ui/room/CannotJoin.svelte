@@ -43,7 +43,7 @@
         >
           Try again
         </button>
-        <a class="button ghost" href={FRONT_URL + NEW_ROOM_HASH}>Open a new room</a>
+        <a class="button" href={FRONT_URL + NEW_ROOM_HASH}>Open a new room</a>
       </div>
     {/if}
   </section>
