@@ -75,13 +75,12 @@ test('every view of the page opens in Firefox', async ({ firefox, appUrl }) => {
       [testId, text] as const,
     );
 
+  await press('Messages');
+  await shows('sequence', 'rows');
   await press('Storage');
   await shows('storage-view', 'log.100000001');
-  await press('Storage');
   await press('History');
   await shows('history-view', '/seen');
-  await press('Sequence');
-  await shows('sequence', 'kept events');
   await tab.until(
     'the tree shows the node',
     () => document.querySelector('[data-path="/seen"]') !== null,

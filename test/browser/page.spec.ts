@@ -105,14 +105,14 @@ test('the page explains why a node could not be created', async ({ context, appU
   const [page] = pages as [Page];
   await createNode(page, '/twice', '');
   await page.getByRole('button', { name: 'Create a node' }).click();
-  await page.getByLabel('Path').fill('/twice');
+  await page.getByRole('dialog').getByLabel('Path').fill('/twice');
   await page.getByRole('button', { name: 'Create', exact: true }).click();
   const dialog = page.getByRole('dialog');
-  await expect(dialog).toContainText('There is already a node called twice.');
+  await expect(dialog).toContainText('Cannot create /twice: it already exists.');
   // The tree in the background reloads after every write, and the error must stay.
   await write(page, '/elsewhere', '');
   await expect(page.locator('[data-path="/elsewhere"]')).toBeVisible();
-  await expect(dialog).toContainText('There is already a node called twice.');
+  await expect(dialog).toContainText('Cannot create /twice: it already exists.');
 });
 
 test('the page says whether the browser keeps the server’s data, and can ask the browser to keep it', async ({
@@ -135,26 +135,20 @@ test('every tab says which server was elected and why', async ({ context, appUrl
   const leader = all[0]?.leader ?? 0;
   for (const page of pages) {
     await page.bringToFront();
-    await expect(page.getByTestId('reasons')).toContainText(`Server ${leader} leads: elected by`);
-    // The last of the three tabs may have joined a leader that was already elected.
-    await expect(page.getByTestId('why-now')).toHaveText(
-      new RegExp(
-        `Server ${leader} (leads epoch|brings server|has brought server|finds that server)`,
-      ),
+    await expect(page.getByTestId('why-now')).toContainText(
+      new RegExp(`Server ${leader} is the (new )?leader`),
     );
+    await page.getByTestId('tab-events').click();
+    await expect(page.getByTestId('reasons')).toContainText(`Server ${leader} won the election`);
+    await expect(page.getByTestId('members').getByTestId('member')).toHaveCount(3);
   }
-  await expect(pages[0]?.getByTestId('members').getByRole('listitem') ?? page404()).toHaveCount(3);
 });
-
-const page404 = (): never => {
-  throw new Error('the room has no first page');
-};
 
 async function createNode(page: Page, path: string, data: string): Promise<void> {
   // The tab must be in the foreground. Background tabs render only once a second.
   await page.bringToFront();
   await page.getByRole('button', { name: 'Create a node' }).click();
-  await page.getByLabel('Path').fill(path);
+  await page.getByRole('dialog').getByLabel('Path').fill(path);
   await page.getByRole('dialog').getByLabel('Data').fill(data);
   await page.getByRole('button', { name: 'Create', exact: true }).click();
   await expect(page.getByRole('dialog')).toBeHidden();

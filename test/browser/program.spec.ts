@@ -115,21 +115,21 @@ test('the page can inject faults into a process, as into a tab', async ({ contex
   const [page] = tabs as [Page];
   await sees(page, 3, 'here');
   await page.bringToFront();
+  const card = page.locator('[data-testid=member][data-sid="3"]');
   const choose = async (what: string): Promise<void> => {
-    await page.locator('[data-testid=server-handle][data-sid="3"]').click();
+    await card.getByTestId('server-menu').click();
     await page.getByRole('menuitem', { name: what }).click();
   };
-  const onRing = page.getByTestId('ring').locator('[data-testid=member][data-sid="3"]');
 
   await choose('Crash');
-  await expect(page.getByTestId('faults')).toContainText('Server 3 was crashed, by server');
+  await expect(page.getByTestId('faults')).toContainText('Server 3 was crashed by server');
   await program.prints(/Server 3 was crashed, by server \d/);
-  await expect(onRing).toContainText('Not running');
+  await expect(card).toContainText('Crashed');
   await write(page, '/meanwhile', 'written');
 
-  await choose('Start again');
+  await choose('Start');
   await expect(page.getByTestId('faults')).toHaveCount(0);
-  await expect(onRing).toContainText(/Following|Leading/);
+  await expect(card).toContainText(/Follower|Leader/);
   await program.prints(/All faults of server 3 are over[^]+Serving clients/);
 
   await page.evaluate(() => globalThis.tabkeeper?.fault('freeze 3'));

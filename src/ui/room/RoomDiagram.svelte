@@ -36,6 +36,8 @@
   );
   const hint = $derived(room.message === null ? hints.current : null);
 
+  const isInFrame = (sid: number): boolean => (frames.stateOf(sid) ?? 'closed') !== 'closed';
+
   function seatActionOf(view: ServerView): SeatAction | null {
     if (!mayOpenSeats || !isSeatFree(view)) return null;
     const { sid } = view;
@@ -53,7 +55,7 @@
     if (!mayOpenSeats) return [];
     const { sid } = view;
     const frame = frames.stateOf(sid);
-    if (frame === 'starting' || frame === 'running') {
+    if (isInFrame(sid)) {
       const description = 'Like closing its tab';
       const onselect = (): void => frames.close(sid);
       return [{ label: 'Close', description, icon: X, testid: 'close-frame', onselect }];
@@ -81,6 +83,7 @@
   members={room.members}
   {seatActionOf}
   {menuItemsOf}
+  tagOf={({ sid }) => (isInFrame(sid) ? 'this window' : null)}
   corner={hint === null ? undefined : hintCard}
 />
 {#if mayOpenSeats && unusedSids.length > 0}

@@ -148,7 +148,12 @@
 <Workspace {cluster} {tabs} bind:activeTab>
   {#snippet headline()}
     <div data-testid="standing" data-standing={room.health.kind}>
-      <Headline {cluster} {message} why={message?.why === undefined ? undefined : why} />
+      <Headline
+        {cluster}
+        faults={room.faults}
+        {message}
+        why={message?.why === undefined ? undefined : why}
+      />
       {@render notice()}
       {#if cluster.trouble !== null}
         <div class="padded"><ErrorText>{cluster.trouble}</ErrorText></div>

@@ -1,7 +1,7 @@
 /** The state of the room page, kept current from this tab's server. */
 
 import type { TabServer } from '../../platform/browser/tabServer.ts';
-import type { Member, TabServerStatus } from '../../room/membership/admin.ts';
+import type { Member, RoomFault, TabServerStatus } from '../../room/membership/admin.ts';
 import type { pacedDrawing } from '../scheduling/pacedDrawing.ts';
 import { describeHealth, type HealthMessage } from './healthMessage.ts';
 import { assessHealth, type RoomHealth } from './roomHealth.ts';
@@ -12,6 +12,7 @@ export class RoomState {
   members: readonly Member[];
   /** A clause that says why the room server cannot be used, or null. */
   roomServerProblem: string | null;
+  faults: readonly RoomFault[] = $state.raw([]);
   isRoomServerNoticeDismissed = $state(false);
   /** The user has chosen the audience link in the Invite dialog. */
   isInvitingAudience = $state(false);
@@ -37,6 +38,8 @@ export class RoomState {
   listen(): () => void {
     return this.server.onChange(() => {
       this.roomServerProblem = this.server.roomServerProblem;
+      const { faults } = this.server.roomControl;
+      if (faults.length > 0 || this.faults.length > 0) this.faults = faults;
       this.#scheduleUpdate();
     });
   }
