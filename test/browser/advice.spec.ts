@@ -103,7 +103,7 @@ test('a newcomer is told whose data is missing when the empty seats are reserved
     'does not have the data of servers 1 and 3',
     IN_TIME,
   );
-  await expect(newcomer.locator('[data-testid=member][data-sid="3"]')).toContainText(/kept/i);
+  await expect(newcomer.locator('[data-testid=member][data-sid="3"]')).toContainText('Reserved');
   await openTab(away, url);
   await serving(newcomer);
   expect(await read(newcomer, '/kept')).toBe('yes');
@@ -121,8 +121,9 @@ test('the tab offered to an observer becomes a voter, and observers do not count
   await observer.waitForFunction(() =>
     globalThis.tabkeeper?.events.some(({ event }) => event.type === 'voteChanged'),
   );
-  await expect(observer.locator('[data-testid=member][data-sid="1"]')).toContainText(
-    'heard 1 of 3',
+  await expect(observer.locator('[data-testid=member][data-sid="1"]')).toHaveText(
+    // The card adds a count from the second vote on.
+    /votes for itself(?! · \d)/,
   );
   await expect(observer.locator('[data-testid=member][data-sid="4"]')).toContainText('Looking');
   expect(await seated(await openAnotherTab(observer))).toBe(2);

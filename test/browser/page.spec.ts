@@ -124,9 +124,26 @@ test('the page says whether the browser keeps the server’s data, and can ask t
   const note = page.getByTestId('storage');
   await expect(note).toHaveAttribute('data-promise', /^(kept|mayBeDropped)$/);
   if ((await note.getAttribute('data-promise')) === 'kept') return;
-  await note.getByRole('button', { name: 'Ask the browser to keep it' }).click();
+  await note.getByRole('button', { name: 'Request persistent storage' }).click();
   // Chromium decides without a prompt, based on how much the site is used.
-  await expect(note).toContainText(/has promised to keep|did not promise/);
+  await expect(
+    page.locator('[data-promise=kept]').or(note.getByText('The browser declined')),
+  ).toBeVisible();
+});
+
+test('a server that a fault has crashed is started in one way, which also ends the fault', async ({
+  context,
+  appUrl,
+}) => {
+  const { pages } = await openRoom(context, appUrl, 1);
+  const [page] = pages as [Page];
+  await page.evaluate(() => globalThis.tabkeeper?.fault('crash 1'));
+  await expect(page.getByTestId('faults')).toBeVisible();
+  await expect(page.getByTestId('standing')).toContainText('This server has stopped.');
+  await expect(page.getByRole('button', { name: 'Start it again' })).toHaveCount(0);
+  await page.getByTestId('start').click();
+  await serving(page);
+  await expect(page.getByTestId('faults')).toHaveCount(0);
 });
 
 test('every tab says which server was elected and why', async ({ context, appUrl }) => {

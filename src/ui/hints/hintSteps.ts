@@ -97,8 +97,8 @@ export function describeStep(step: StepName, room: RoomView): HintText {
       return {
         title: 'Cut a server off',
         text: hasOneVoter
-          ? 'Use the observer’s ⋯ menu. The leader keeps serving.'
-          : 'Use its ⋯ menu. Only the majority keeps serving.',
+          ? 'Choose Partition… in the observer’s ⋯ menu. The leader keeps serving.'
+          : 'Choose Partition… in its ⋯ menu. Only the majority keeps serving.',
       };
   }
 }

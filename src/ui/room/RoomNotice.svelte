@@ -17,7 +17,7 @@
 
   let webRtcRefusal: string | null = $state(null);
 
-  const trouble = $derived(room.message?.trouble);
+  const trouble = $derived(room.isStoppedByFault ? undefined : room.message?.trouble);
   /** The user may be looking for data that is stored under another origin. */
   const isUnknownRoom = $derived(
     isFirstVisit &&

@@ -32,7 +32,7 @@
     views === null || hints === null ? [] : [hints.menuItem, views.quizMenuItem, 'separator'],
   );
   const isDataDeleted = $derived(
-    room.health.kind === 'stopped' && room.health.deletedData !== null,
+    room.health.kind === 'stopped' && room.health.deletedData !== null && !room.isStoppedByFault,
   );
 
   async function loadViews(): Promise<void> {

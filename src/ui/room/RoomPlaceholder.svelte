@@ -39,7 +39,10 @@
       <p class="headline" role="status"><strong>{message.title}</strong> {message.detail}</p>
       {@render children()}
     </div>
-    <ul class={{ many: voterCount > 3 }} data-testid={health && 'members'}>
+    <ul
+      class={{ many: voterCount > 3, aboveLogs: health === 'serving' }}
+      data-testid={health && 'members'}
+    >
       {#each seats as { x, y }, index (index)}
         {@const member = members[index]}
         {@const state = member?.presence === 'here' ? member.state : null}
@@ -89,9 +92,13 @@
     align-self: center;
     width: min(100% - var(--space-6), 41.5rem);
     max-height: 22rem;
-    margin: var(--space-3) 0;
+    margin: auto 0;
     padding: 0;
     list-style: none;
+  }
+
+  .aboveLogs {
+    margin-top: var(--space-3);
   }
 
   li {

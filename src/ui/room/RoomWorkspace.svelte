@@ -53,6 +53,8 @@
   let history: { readonly path: string | null } | null = $state.raw(null);
 
   const message = $derived(cluster.playhead.isLive ? room.message : null);
+  /** A new room has nothing to show before its first leader. */
+  const hasLogs = $derived(room.members.some(({ epoch }) => epoch !== null && epoch > 0n));
   const hasAudience = $derived(speaker !== null && (speaker.isOpen || room.isInvitingAudience));
   const openQuestionId = $derived(speaker?.question?.outcome === null && speaker.question.id);
   const tabs: readonly Tab[] = $derived([
@@ -145,7 +147,7 @@
 {/snippet}
 {#snippet why()}<p>{message?.why}</p>{/snippet}
 
-<Workspace {cluster} {tabs} bind:activeTab>
+<Workspace {cluster} {tabs} {hasLogs} bind:activeTab>
   {#snippet headline()}
     <div data-testid="standing" data-standing={room.health.kind}>
       <Headline

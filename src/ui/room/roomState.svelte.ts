@@ -23,6 +23,10 @@ export class RoomState {
   readonly message: HealthMessage | null = $derived.by(() =>
     describeHealth(this.health, this.status),
   );
+  /** The fault list then says what happened, and ending the fault restarts the server. */
+  readonly isStoppedByFault: boolean = $derived.by(() =>
+    this.faults.some(({ server, part }) => server === this.server.sid && part === 'life'),
+  );
   readonly server: TabServer;
   readonly frames: ServerFrames;
 
