@@ -169,6 +169,7 @@
         {cluster}
         servers={layout.servers}
         {space}
+        directionOf={diagram.directionOf}
         onselect={selectMessage}
         oncount={({ shownCount, allCount }) =>
           (countText =

@@ -64,8 +64,14 @@
     list-style: none;
   }
 
+  li {
+    display: flex;
+    flex-wrap: wrap;
+    column-gap: var(--space-2);
+    align-items: baseline;
+  }
+
   span {
-    margin-left: var(--space-1);
     font-size: var(--text-xs);
     font-variant-numeric: tabular-nums;
     font-weight: 400;

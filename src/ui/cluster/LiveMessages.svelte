@@ -18,6 +18,7 @@
     type MessageCounts,
     steppedFraction,
   } from './flights.ts';
+  import type { DirectionOf } from './faults.ts';
   import { pointAt } from './geometry.ts';
   import { type MovingPill, pillLabels, planFlight, type Space } from './labelLayout.ts';
   import type { ServerBox } from './layout.ts';
@@ -27,12 +28,13 @@
     cluster: ClusterState;
     servers: readonly ServerBox[];
     space: Space;
+    directionOf: DirectionOf;
     onselect: (row: MessageRow) => void;
     /** Reports how many messages of the last second were drawn. */
     oncount: (counts: MessageCounts) => void;
   }
 
-  const { cluster, servers, space, onselect, oncount }: Props = $props();
+  const { cluster, servers, space, directionOf, onselect, oncount }: Props = $props();
 
   /** More labels than this cannot be read while they move. */
   const MAX_LABEL_COUNT = 12;
@@ -42,6 +44,8 @@
   const onScreen = new OnScreen(() => frameBudget.draw(draw));
   let pills: ReadonlyMap<Flight, MovingPill | null> = $state.raw(new Map());
   let nowMs = $state(0);
+  /** The layout that `pills` were planned for. */
+  let plannedFor: readonly ServerBox[] = [];
   let countedMs = -Infinity;
   let isDestroyed = false;
 
@@ -60,12 +64,14 @@
     oncount(counts);
   }
 
-  /** A flight keeps the pill that it started with. */
+  /** A flight keeps the pill that it started with, unless the servers have moved. */
   function plan(active: readonly Flight[]): ReadonlyMap<Flight, MovingPill | null> {
     const labelled: MovingPill[] = [];
+    const hasMoved = plannedFor !== servers;
+    plannedFor = servers;
     return new Map(
       active.map((flight) => {
-        const known = pills.get(flight);
+        const known = hasMoved ? undefined : pills.get(flight);
         const pill = known === undefined ? planNew(flight, labelled) : known;
         if (pill !== null && pill.label !== null) labelled.push(pill);
         return [flight, pill];
@@ -79,7 +85,8 @@
     const to = servers.find(({ sid }) => sid === row.to);
     if (from === undefined || to === undefined) return null;
     const hasLabel = row.kind !== 'ping' && labelled.length < MAX_LABEL_COUNT;
-    const route = { from, to, labels: hasLabel ? pillLabels(row) : [] };
+    const isCut = row.receivedMs === null && directionOf(row.from, row.to) === 'held';
+    const route = { from, to, isCut, labels: hasLabel ? pillLabels(row) : [] };
     // Without smooth motion a pill is not where its plan says, so it must not share a link with another label.
     const isSmooth = stepMs === null && !prefersReducedMotion.current;
     const others = isSmooth
@@ -109,20 +116,20 @@
           stepMs > 0 ? `steps(${Math.round(FLIGHT_MS / stepMs)}, jump-none)` : 'linear';
         const translate = path.map(({ x, y }) => `${x}rem ${y}rem`);
         const animation = element.animate({ translate }, { duration: FLIGHT_MS, easing });
-        const delayMs = Math.max(0, flight.startMs - performance.now());
+        const delayMs = flight.startMs - performance.now();
         const startMs = Number(document.timeline.currentTime) + delayMs;
         animation.startTime = stepMs > 0 ? Math.ceil(startMs / stepMs) * stepMs : startMs;
       });
 
   $effect(() => {
-    if (cluster.version >= 0) untrack(draw);
+    if (cluster.version >= 0 && servers.length > 0) untrack(draw);
   });
 
   onDestroy(() => (isDestroyed = true));
 </script>
 
 <div aria-hidden="true" {@attach onScreen.attach}>
-  {#each pills.keys() as flight (flight)}
+  {#each pills.keys() as flight (pills.get(flight) ?? flight)}
     {@const pill = pills.get(flight) ?? null}
     {@const fraction = fractionOf(flight)}
     {#if pill !== null}

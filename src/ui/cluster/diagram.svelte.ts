@@ -6,9 +6,9 @@ import type { ClusterState } from '../state/clusterState.svelte.ts';
 import { pageSize } from '../util/pageSize.svelte.ts';
 import { directionIn, type DirectionOf } from './faults.ts';
 import type { Box, Size } from './geometry.ts';
-import { type Pill, placePill, type Space } from './labelLayout.ts';
+import type { Space } from './labelLayout.ts';
 import { layOut, type Layout, type LayoutInput } from './layout.ts';
-import { type DrawnLink, drawnLinks } from './peerLinks.ts';
+import { drawnLinks, placeLinkTags } from './peerLinks.ts';
 import { serverStatus } from './serverStatus.ts';
 import type { AbsenceLabels, ClientMark, PeerLink, ShownFault } from './types.ts';
 
@@ -104,20 +104,7 @@ export class Diagram {
     ...this.layout.clients.boxes.values(),
   ]);
 
-  /** The tags in the middle of faulty and relayed links. */
-  readonly linkTags: ReadonlyMap<DrawnLink, Pill> = $derived.by(() => {
-    const obstacles = [...this.#boxes];
-    const tags = this.links.flatMap((link) => {
-      const text = link.fault ?? (link.isRelayed ? 'relay' : null);
-      if (text === null) return [];
-      const route = { from: link.from, to: link.to, labels: [text] };
-      const pill = placePill(route, 0.5, { area: this.layout.area, obstacles });
-      if (pill === null || pill.label === null) return [];
-      obstacles.push(pill);
-      return [[link, pill] as const];
-    });
-    return new Map(tags);
-  });
+  readonly linkTags = $derived(placeLinkTags(this.links, this.layout.area, this.#boxes));
 
   /** Where messages may go. */
   readonly space: Space = $derived({

@@ -26,6 +26,8 @@ export interface Route {
   readonly to: Box;
   /** Longest first. */
   readonly labels: readonly string[];
+  /** On a link that is cut, a flight ends before the middle. */
+  readonly isCut?: boolean;
 }
 
 export interface Space {
@@ -53,6 +55,7 @@ const LABEL_EXTRA_WIDTH = 1.75;
 const LABEL_HEIGHT = 1.3;
 const DOT: Size = { width: 0.65, height: 0.65 };
 const GAP = 0.1;
+const CUT_FRACTION = 0.35;
 /** A label needs this much travel to be seen moving. */
 const MIN_TRAVEL = 0.75;
 /** How far a pill may step aside from its link to pass another, to its right first. */
@@ -105,8 +108,9 @@ export function planFlight(
 ): MovingPill | null {
   const angle = angleOf([route.from, route.to]);
   for (const label of [...route.labels, null]) {
-    const path = pathOf(route, label);
-    if (path === null) continue;
+    const whole = pathOf(route, label);
+    if (whole === null) continue;
+    const path: Segment = route.isCut === true ? [whole[0], pointAt(whole, CUT_FRACTION)] : whole;
     const size = sizeOf(label);
     const pill = { ...boxAt(path[0], size), label, angle, path, startMs };
     // Dots pass behind whatever is in their way.

@@ -4,7 +4,8 @@ import type { EnsemblePicture, LinkPicture } from '../../events/ensemblePicture.
 import type { ServerView } from '../../events/serverViews.ts';
 import type { Scene } from '../state/clusterState.svelte.ts';
 import { type DirectionOf, hasFault } from './faults.ts';
-import { pairsOf } from './geometry.ts';
+import { type Box, pairsOf, type Size } from './geometry.ts';
+import { type Pill, placePill } from './labelLayout.ts';
 import { MAX_CARD_COUNT, type ServerBox } from './layout.ts';
 import type { PeerLink, ShownFault } from './types.ts';
 
@@ -62,6 +63,23 @@ export function drawnLinks(
   if (hasCards || polygon.length <= 3) return all;
   const showsFaults = all.filter(({ fault }) => fault !== null).length < polygon.length;
   return all.filter(({ hasLeader, fault }) => hasLeader || (showsFaults && fault !== null));
+}
+
+/** Places a tag in the middle of each faulty or relayed link that has room for one. */
+export function placeLinkTags(
+  links: readonly DrawnLink[],
+  area: Size,
+  boxes: readonly Box[],
+): ReadonlyMap<DrawnLink, Pill> {
+  const tags = new Map<DrawnLink, Pill>();
+  for (const link of links) {
+    const text = link.fault ?? (link.isRelayed ? 'relay' : null);
+    if (text === null) continue;
+    const route = { from: link.from, to: link.to, labels: [text] };
+    const pill = placePill(route, 0.5, { area, obstacles: [...boxes, ...tags.values()] });
+    if (pill !== null && pill.label !== null) tags.set(link, pill);
+  }
+  return tags;
 }
 
 /** Says what carries a link. */

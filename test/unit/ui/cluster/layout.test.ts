@@ -175,6 +175,16 @@ describe('messages', () => {
     }
   });
 
+  it('do not get past the middle of a link that is cut', () => {
+    const { servers, area } = layoutOf(LAPTOP, 2);
+    const ends = pairsOf(servers).map(
+      ([from, to]) =>
+        planFlight({ from, to, labels: [], isCut: true }, 0, 600, [], { area, obstacles: servers })
+          ?.path[1].x,
+    );
+    expect(ends[0]).toBeLessThan(area.width / 2);
+  });
+
   it('cover no server, client or other message while paused', () => {
     forAllLayouts((layout, area, messages) => {
       const obstacles = boxesOf(layout);
