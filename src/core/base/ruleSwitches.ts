@@ -22,7 +22,7 @@ export const RULE_IDS = [
  * Switching off a fix restores what Apache ZooKeeper did without it, for the lessons about real bugs. The number is
  * the issue in Apache's tracker.
  */
-export const FIX_IDS = ['fix-1154', 'fix-1549', 'fix-2845', 'fix-4785'] as const;
+export const FIX_IDS = ['fix-1154', 'fix-1549', 'fix-2845', 'fix-2959', 'fix-4785'] as const;
 
 export type RuleId = (typeof RULE_IDS)[number] | (typeof FIX_IDS)[number];
 

@@ -27,6 +27,8 @@ export class QuorumMaj implements QuorumVerifier {
   }
 
   containsQuorum(acks: ReadonlySet<Sid>, switches?: RuleSwitches): boolean {
+    // ZooKeeper compares only the size, and relies on its callers to leave observers out.
+    if (isRuleOff(switches, 'fix-2959')) return acks.size * 2 > this.votingMembers.size;
     const counted = isRuleOff(switches, 'observers') ? this.allMembers : this.votingMembers;
     let count = 0;
     for (const sid of acks) if (counted.has(sid)) count++;

@@ -293,6 +293,8 @@ export class Establishment {
   }
 
   #isVoter(sid: Sid): boolean {
+    // Before ZOOKEEPER-2959, every learner counted towards the two epoch quorums.
+    if (isRuleOff(this.#peer.switches, 'fix-2959')) return true;
     return this.#peer.quorumVerifier().votingMembers.has(sid);
   }
 }

@@ -18,6 +18,15 @@ function formatVotes(votes: ReadonlyMap<Sid, Vote>): string {
   return sorted.map(([voter, { id }]) => `${voter}→${id}`).join(' ') || 'empty';
 }
 
+const formatSet = (sids: Iterable<Sid>): string =>
+  [...new Set(sids)].toSorted((one, other) => Number(one - other)).join(' ') || 'empty';
+
+/** Reads a variable of `Leader`, which exists only on the leader. */
+const onLeader =
+  (read: VariableReader): VariableReader =>
+  (peer, events) =>
+    peer.serverState() === 'LEADING' ? read(peer, events) : null;
+
 /** Non-voters propose `Long.MIN_VALUE`. */
 const formatProposed = (value: bigint | number, text = String(value)): string =>
   value < -1 ? 'MIN_VALUE' : text;
@@ -38,6 +47,30 @@ const VARIABLES: Readonly<Record<string, VariableReader>> = {
   lastProcessedZxid: ({ db }) => zxidToString(db.tree.lastProcessedZxid),
   minCommittedLog: ({ db }) => zxidToString(db.minCommittedLog),
   maxCommittedLog: ({ db }) => zxidToString(db.maxCommittedLog),
+  senderWorkerMap: (peer) =>
+    formatSet(
+      [...peer.quorumVerifier().allMembers.keys()].filter((sid) => peer.connectedToPeer(sid)),
+    ),
+  connectingFollowers: onLeader((peer, events) => {
+    const voters = events.flatMap((event) =>
+      event.type === 'learnerRegistered' && event.learnerType === 'participant'
+        ? [event.learner]
+        : [],
+    );
+    const complete = events.find((event) => event.type === 'epochProposed');
+    return formatSet(complete?.supporters ?? [peer.sid, ...voters]);
+  }),
+  electingFollowers: onLeader((_peer, events) => {
+    const complete = events.find((event) => event.type === 'epochAcked');
+    return complete === undefined ? 'no quorum yet' : formatSet(complete.supporters);
+  }),
+  outstandingProposals: onLeader((_peer, events) => {
+    const committed = events.findLast((event) => event.type === 'committed')?.zxid ?? 0n;
+    const outstanding = events.flatMap((event) =>
+      event.type === 'proposed' && event.zxid > committed ? [zxidToString(event.zxid)] : [],
+    );
+    return outstanding.join(' ') || 'empty';
+  }),
   peerLastZxid: (_peer, events) => {
     const event = events.findLast((each) => each.type === 'syncChosen');
     return event === undefined ? null : zxidToString(event.learnerZxid);
