@@ -124,12 +124,12 @@ describe('the holder of a session, according to the servers’ events,', () => {
 
   test('is named together with the tab that runs it', () => {
     const members = [member(1), member(2), member(3, { presence: 'closed' })];
-    expect(serverText(1n, members)).toBe('server 1, this tab’s');
-    expect(serverText(2n, members)).toBe('server 2, in another tab');
-    expect(serverText(3n, members)).toBe('server 3, not here now');
+    expect(serverText(1n, members)).toBe('server 1 (this tab)');
+    expect(serverText(2n, members)).toBe('server 2 (another tab)');
+    expect(serverText(3n, members)).toBe('server 3 (offline)');
     expect(serverText(9n, members)).toBe('server 9');
-    expect(holderText({ kind: 'held', sid: 1n }, members)).toBe('held by server 1, this tab’s');
-    expect(holderText(null, members)).toContain('no server here has told');
+    expect(holderText({ kind: 'held', sid: 1n }, members)).toBe('connected to server 1 (this tab)');
+    expect(holderText(null, members)).toBe('unknown');
   });
 });
 
@@ -163,10 +163,10 @@ describe('a deleted ephemeral node', () => {
       return ending === undefined ? '' : endingText(ending);
     };
     expect(textOf('/too')).toMatch(
-      /^session 0x2[0-9a-f]+, begun at server 2, expired after 4 seconds without a heartbeat$/,
+      /^Session 0x2[0-9a-f]+, which started on server 2, expired after 4 seconds without a heartbeat\.$/,
     );
     expect(endings.of('/too')?.paths).toEqual(['/silent', '/too']);
-    expect(textOf('/left')).toMatch(/begun at server 3, was closed by its client$/);
+    expect(textOf('/left')).toMatch(/which started on server 3, was closed by its client\.$/);
     expect(endings.all.map(({ paths }) => paths[0])).toEqual(['/left', '/silent']);
     expect(endings.of('/never')).toBeUndefined();
   });
