@@ -14,6 +14,7 @@ const TYPES: Readonly<Record<string, string>> = {
   '.html': 'text/html',
   '.js': 'text/javascript',
   '.css': 'text/css',
+  '.woff2': 'font/woff2',
 };
 
 /** Serves requests from disk, because the server is unreachable inside the network namespace. */
@@ -37,8 +38,8 @@ test('three tabs of one browser form an ensemble without any network', async ({}
     return page;
   };
   await linked(at(1), 2, 'broadcast');
-  await expect(at(1).getByTestId('members')).toContainText('this browser');
-  await expect(at(1).locator('[data-testid="link"].broadcast').first()).toBeVisible();
+  await at(1).locator('[data-testid=link][data-ends="1-2"]').press('Enter');
+  await expect(at(1).getByTestId('link-details')).toContainText('BroadcastChannel');
   await write(at(1), '/flight', 'mode');
   expect(await read(at(3), '/flight')).toBe('mode');
   await browser.close();

@@ -43,12 +43,12 @@ test('a room keeps working after a deployment, and offers a reload when a partâ€
   await page.evaluate(() => globalThis.tabkeeper?.fault('crash 1', 1_000));
   await page.waitForFunction(() => Number(globalThis.tabkeeper?.status().epoch) >= 2);
 
-  await page.locator('#open-storage').click();
+  await page.getByTestId('tab-storage').click();
   await expect(notice(page)).toContainText('There is a new version');
   await notice(page).getByRole('button', { name: 'Reload' }).click();
   await expect(notice(page)).toHaveCount(0);
-  await page.locator('#open-storage').click();
-  await expect(page.getByTestId('storage-view')).toBeVisible();
+  await page.getByTestId('tab-storage').click();
+  await expect(page.getByTestId('download-zip')).toBeVisible();
 });
 
 test('the inspector offers a reload when its Worker is gone', async ({ page, host }) => {
@@ -81,8 +81,8 @@ test('a part that fails to load without a deployment is not reported as a new ve
   await context.route(/\/disk-.*\.js/, (route) => route.abort());
   const page = await openTab(context, appUrl + newLink(1));
   const checked = page.waitForResponse((response) => response.request().method() === 'HEAD');
-  await page.locator('#open-storage').click();
+  await page.getByTestId('tab-storage').click();
   await checked;
-  await expect(page.getByRole('alert')).toContainText('The storage could not be loaded');
+  await expect(page.getByRole('alert')).toContainText('failed to load');
   await expect(notice(page)).toHaveCount(0);
 });

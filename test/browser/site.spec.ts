@@ -30,12 +30,12 @@ const siteTest = test.extend<{ siteUrl: string }>({
 
 /** Collects the errors that a page reports. */
 function collectErrors(page: Page): string[] {
-  const said: string[] = [];
-  page.on('pageerror', ({ message }) => said.push(message));
+  const errors: string[] = [];
+  page.on('pageerror', ({ message }) => errors.push(message));
   page.on('console', (message) => {
-    if (message.type() === 'error') said.push(message.text());
+    if (message.type() === 'error') errors.push(message.text());
   });
-  return said;
+  return errors;
 }
 
 /** The front page's ensemble elects a leader; the test crashes it, and the others elect again. */
@@ -56,26 +56,42 @@ async function openLab(page: Page): Promise<void> {
   await expect(page.locator('[data-testid=member][data-state=LEADING]')).toHaveCount(1);
 }
 
+async function startCourse(page: Page): Promise<void> {
+  await page.getByRole('link', { name: 'Learn it in 10 minutes' }).click();
+  await stopped(page);
+}
+
+/** Opens the manual, a page from its list, and a heading on that page. */
+async function readManual(page: Page): Promise<void> {
+  await page.getByTestId('to-docs').click();
+  await page.getByRole('navigation', { name: 'Manual' }).getByText('The lab').click();
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('The lab');
+  const link = page.getByRole('navigation', { name: 'On this page' }).getByRole('link').last();
+  const name = await link.innerText();
+  await link.click();
+  await expect(page.getByRole('heading', { name, exact: true })).toBeInViewport();
+}
+
 async function readLog(page: Page): Promise<void> {
   await page.getByTestId('inspect-files').setInputFiles(RECORDED);
   await expect(page.getByTestId('txn').first()).toBeVisible();
 }
 
 siteTest(
-  'front page, lab, lessons and inspector work below any path',
+  'the front page, lab, lessons, inspector and manual work below any path',
   async ({ page, siteUrl }) => {
-    const complaints = collectErrors(page);
+    const errors = collectErrors(page);
     await page.goto(siteUrl);
     await crashTheLeader(page);
     await openLab(page);
-    await page.getByRole('link', { name: 'Tabkeeper' }).click();
-    const [first] = LESSONS;
-    await page.getByRole('link', { name: first?.lesson.title ?? 'no lesson' }).click();
-    await stopped(page);
-    await page.getByRole('link', { name: 'Tabkeeper' }).click();
-    await page.getByRole('link', { name: 'Look into it in the inspector' }).click();
+    await page.getByRole('link', { name: 'Tabkeeper', exact: true }).click();
+    await startCourse(page);
+    await page.getByRole('link', { name: 'Tabkeeper', exact: true }).click();
+    await page.getByRole('link', { name: 'Inspect files' }).click();
     await readLog(page);
-    expect(complaints).toEqual([]);
+    await readManual(page);
+    await expect(page.locator('article img').first()).not.toHaveJSProperty('naturalWidth', 0);
+    expect(errors).toEqual([]);
   },
 );
 
@@ -84,7 +100,7 @@ siteTest('a link with a percent-encoded # opens its target', async ({ page, site
   const id = first?.id ?? 'no lesson';
   for (const link of [`lesson=${id}`, `lesson%3D${id}`]) {
     await page.goto(`${siteUrl}lab.html%23${link}`);
-    await expect(page).toHaveURL(`${siteUrl}lab.html#lesson=${id}`);
+    await expect(page).toHaveURL(`${siteUrl}learn.html#lesson=${id}`);
     await stopped(page);
   }
   const room = newLink(3);
@@ -168,7 +184,7 @@ siteTest(
 );
 
 siteTest('each page has link preview metadata', async ({ page, siteUrl }) => {
-  for (const name of ['', 'lab.html', 'inspect.html']) {
+  for (const name of ['', 'learn.html', 'lab.html', 'inspect.html', 'docs.html']) {
     await page.goto(siteUrl + name);
     const meta = (property: string): Promise<string | null> =>
       page.locator(`meta[property="og:${property}"]`).getAttribute('content');
@@ -184,15 +200,18 @@ test('the single-file version opens with a double click and needs no network', a
 }) => {
   const browser = await browserWithoutNetwork(project.use.launchOptions);
   const page = await browser.newPage();
-  const complaints = collectErrors(page);
+  const errors = collectErrors(page);
   await page.goto(FILE);
-  await expect(page.getByTestId('no-rooms')).toContainText('so a room needs a web address');
+  await expect(page.getByTestId('no-rooms')).toContainText('rooms, which need a web address');
   await crashTheLeader(page);
   await openLab(page);
-  await page.getByRole('link', { name: 'Tabkeeper' }).click();
-  await page.getByRole('link', { name: 'Look into it in the inspector' }).click();
+  await page.getByRole('link', { name: 'Tabkeeper', exact: true }).click();
+  await startCourse(page);
+  await page.getByRole('link', { name: 'Tabkeeper', exact: true }).click();
+  await page.getByRole('link', { name: 'Inspect files' }).click();
   await readLog(page);
-  expect(complaints).toEqual([]);
+  await readManual(page);
+  expect(errors).toEqual([]);
   await browser.close();
 });
 
