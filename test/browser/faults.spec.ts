@@ -16,6 +16,7 @@ test('the room replaces a frozen leader, which comes back when it thaws', async 
 
   await room.freeze(sid);
   await expect(witness.getByTestId('faults')).toContainText(`Server ${sid} is frozen by server`);
+  await expect(witness.getByTestId('why-now')).toContainText(`Server ${sid} is frozen`);
   await expect(leader.getByTestId('heal')).toBeVisible();
   await expect.poll(async () => (await status(witness)).leader).not.toBe(sid);
   await serving(witness);

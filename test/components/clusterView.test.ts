@@ -8,6 +8,7 @@ import type { ProbeRecord } from '../../src/core/ports/probe.ts';
 import type { Member } from '../../src/room/membership/admin.ts';
 import ClusterView from '../../src/ui/cluster/ClusterView.svelte';
 import { epoch, sid, zxid } from '../../src/core/wire/ids.ts';
+import { frameBudget } from '../../src/ui/scheduling/frameBudget.ts';
 import { drawn, show } from './harness/shown.svelte.ts';
 import { electionOfThree } from './harness/simulated.ts';
 import { FakeStage } from './harness/fakeStage.ts';
@@ -387,6 +388,9 @@ describe('a message in flight', () => {
   };
 
   test('moves from its sender to its receiver, and is gone after 0.6 s', async () => {
+    // On a busy machine, messages would not be animated.
+    const idle = { beatMs: 100, flightCount: 40, flightStepMs: 0, eventsPerSecondCount: 2_000 };
+    vi.spyOn(frameBudget, 'allowance', 'get').mockReturnValue(idle);
     const animate = vi.spyOn(Element.prototype, 'animate');
     const clock = await voteOnItsWay();
     expect(message()?.textContent).toMatch(/Vote for \d/);
@@ -398,7 +402,6 @@ describe('a message in flight', () => {
       return place();
     }) as [ReturnType<typeof place>, ReturnType<typeof place>, ReturnType<typeof place>];
     expect(apart(start, end)).toBeGreaterThan(50);
-    // Still in flight. On a busy machine it moves in steps.
     expect(apart(start, middle) + apart(middle, end)).toBeCloseTo(apart(start, end), 0);
     expect(Math.min(apart(start, middle), apart(middle, end))).toBeGreaterThan(5);
     clock.nowMs += 600;

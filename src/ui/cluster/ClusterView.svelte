@@ -52,9 +52,6 @@
     | { readonly type: 'server' | 'partition'; readonly sid: number }
     | { readonly type: 'link'; readonly low: number; readonly high: number };
 
-  /** Fewer omitted messages a second than this are not worth a note. */
-  const MIN_OMITTED_COUNT = 5;
-
   const diagram = new Diagram(() => {
     const { links, absenceLabels, linesOf } = page;
     return { cluster, faults, clients, links, absenceLabels, linesOf };
@@ -171,11 +168,7 @@
         {space}
         directionOf={diagram.directionOf}
         onselect={selectMessage}
-        oncount={({ shownCount, allCount }) =>
-          (countText =
-            allCount - shownCount >= MIN_OMITTED_COUNT
-              ? `Showing ${shownCount} of ${allCount} messages a second`
-              : '')}
+        onnote={(text) => (countText = text)}
       />
     {:else}
       <PausedMessages {cluster} {layout} {clients} {space} onselect={selectMessage} />
@@ -283,7 +276,7 @@
   }
 
   .count {
-    max-width: 35%;
+    max-width: 50%;
     font-size: var(--text-xs);
     font-variant-numeric: tabular-nums;
     text-align: end;

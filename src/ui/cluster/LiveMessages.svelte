@@ -30,15 +30,17 @@
     space: Space;
     directionOf: DirectionOf;
     onselect: (row: MessageRow) => void;
-    /** Reports how many messages of the last second were drawn. */
-    oncount: (counts: MessageCounts) => void;
+    /** Reports how many messages of the last second were drawn, or '' if nearly all were. */
+    onnote: (text: string) => void;
   }
 
-  const { cluster, servers, space, directionOf, onselect, oncount }: Props = $props();
+  const { cluster, servers, space, directionOf, onselect, onnote }: Props = $props();
 
   /** More labels than this cannot be read while they move. */
   const MAX_LABEL_COUNT = 12;
   const COUNT_INTERVAL_MS = 1_000;
+  /** Fewer omitted messages a second than this are not worth a note. */
+  const MIN_OMITTED_COUNT = 5;
 
   const flights = new Flights();
   const onScreen = new OnScreen(() => frameBudget.draw(draw));
@@ -61,7 +63,14 @@
     if (active.length > 0 || counts.allCount > 0) frameBudget.draw(draw);
     if (counts.allCount > 0 && nowMs - countedMs < COUNT_INTERVAL_MS) return;
     countedMs = counts.allCount > 0 ? nowMs : -Infinity;
-    oncount(counts);
+    onnote(noteOf(counts));
+  }
+
+  function noteOf({ shownCount, allCount }: MessageCounts): string {
+    if (allCount - shownCount < MIN_OMITTED_COUNT) return '';
+    return frameBudget.isShort
+      ? `Showing ${shownCount} of ${allCount} messages a second (this machine is busy)`
+      : `Showing ${shownCount} of ${allCount} messages a second`;
   }
 
   /** A flight keeps the pill that it started with, unless the servers have moved. */
