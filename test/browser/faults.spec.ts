@@ -81,6 +81,9 @@ test('a powered-off server is silent, and a server with a wiped disk gets all da
   await room.powerOff(sid);
   await expect(leader.getByTestId('faults')).toContainText(`Server ${sid} has no power by server`);
   await sees(leader, sid, 'silent');
+  await expect(victim.getByTestId('member').filter({ hasText: 'this tab' })).toContainText(
+    'No power',
+  );
   await victim.getByTestId('start').click();
   await keepsData(victim);
 

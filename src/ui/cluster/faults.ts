@@ -1,5 +1,6 @@
 /** Reads a list of active faults: the state of links and disks, and one line of text for each fault. Pure. */
 
+import { describeFault } from '../../room/session/faultText.ts';
 import type { ShownFault } from './types.ts';
 
 export type Direction = 'open' | 'slow' | 'held';
@@ -38,6 +39,16 @@ export const hasFault = (
   sid: number,
   part: ShownFault['part'],
 ): boolean => faults.some((fault) => fault.server === sid && fault.part === part);
+
+/** A room reports how a process ended only in the text of the fault. */
+export function wasEnded(
+  faults: readonly ShownFault[],
+  server: number,
+  state: 'crashed' | 'poweredOff',
+): boolean {
+  const { text } = describeFault({ server, kind: 'process', state });
+  return faults.some((fault) => fault.server === server && fault.text === text);
+}
 
 /** The other end of a fault of a link, or null for other faults. */
 function peerOf({ part }: ShownFault): number | null {

@@ -6,7 +6,7 @@ import { type EnsemblePicture, tally } from '../../events/ensemblePicture.ts';
 import { votesForNobody } from '../../events/sentence.ts';
 import type { ServerView } from '../../events/serverViews.ts';
 import type { Scene } from '../state/clusterState.svelte.ts';
-import { type DirectionOf, diskFaultOf, hasFault } from './faults.ts';
+import { type DirectionOf, diskFaultOf, hasFault, wasEnded } from './faults.ts';
 import type { Absence, AbsenceLabels, ShownFault } from './types.ts';
 
 export interface StatusContext {
@@ -63,6 +63,12 @@ export function serverStatus(server: ServerView, context: StatusContext): Server
   const clockFault = hasFault(faults, sid, 'clock') ? 'wrong clock' : null;
   const fault = disk === null ? clockFault : `${disk} disk`;
   const isFrozen = hasFault(faults, sid, 'sleep') || (scene === 'lab' && presence === 'silent');
+  // Like a frozen server, it cannot report this itself.
+  if (wasEnded(faults, sid, 'poweredOff')) {
+    const summary = `Server ${sid} has no power. Other servers notice only when their timeouts expire.`;
+    const line = formerRole(server, context);
+    return { role: null, label: 'No power', isRunning: false, fault, line, summary };
+  }
   if (state !== null && !isFrozen) {
     return { role: state, label: '', isRunning: true, fault, ...roleTexts(server, state, context) };
   }
@@ -72,7 +78,7 @@ export function serverStatus(server: ServerView, context: StatusContext): Server
       : { line: 'starting', summary: `Server ${sid} is starting.` };
     return { role: null, label: 'Running', isRunning: true, fault, ...texts };
   }
-  const absence = presence === 'absent' && server.disk === 'elsewhere' ? 'elsewhere' : presence;
+  const absence = absenceOf(server, faults);
   const labels = { ...LABELS, ...(scene === 'lab' && LAB_LABELS), ...absenceLabels };
   return {
     role: null,
@@ -84,6 +90,11 @@ export function serverStatus(server: ServerView, context: StatusContext): Server
       ? `Server ${sid} is frozen. It answers nobody, but its connections stay open.`
       : absenceSummary(sid, absence, scene),
   };
+}
+
+function absenceOf({ sid, presence, disk }: ServerView, faults: readonly ShownFault[]): Absence {
+  if (presence === 'here' && wasEnded(faults, sid, 'crashed')) return 'crashed';
+  return presence === 'absent' && disk === 'elsewhere' ? 'elsewhere' : presence;
 }
 
 function absenceSummary(sid: number, absence: Absence, scene: Scene): string {
