@@ -97,7 +97,7 @@ export class Hints {
     // Another tab may have stored progress that this one has not heard of yet.
     this.#load();
     if (localStorage.getItem(KEY) === HIDDEN) return;
-    this.#done = [...new Set([...this.#done, step])];
+    this.#addDone([step]);
     localStorage.setItem(KEY, [this.#server.room, ...this.#done].join(' '));
     this.#checkActions();
   }
@@ -120,7 +120,11 @@ export class Hints {
     this.#isHidden = first === HIDDEN && done.length === 0;
     if (this.#isHidden) this.#done = [];
     // Another room in another tab may have replaced the stored progress.
-    else if (first === this.#server.room) this.#done = [...new Set([...this.#done, ...done])];
+    else if (first === this.#server.room) this.#addDone(done);
+  }
+
+  #addDone(steps: readonly string[]): void {
+    this.#done = [...this.#done, ...steps.filter((step) => !this.#done.includes(step))];
   }
 
   /** Detects the steps that the list of members does not show. */

@@ -35,14 +35,11 @@
     room.health.kind === 'stopped' && room.health.deletedData !== null && !room.isStoppedByFault,
   );
 
-  async function loadViews(): Promise<void> {
-    try {
-      views = await import('./liveViews.ts');
-    } catch (error) {
-      hasLoadFailed = true;
-      console.error(error);
-    }
-  }
+  const loadViews = (): Promise<unknown> =>
+    import('./liveViews.ts').then(
+      (loaded) => (views = loaded),
+      () => (hasLoadFailed = true),
+    );
 
   function invite(): void {
     isInviting = true;

@@ -42,7 +42,7 @@ type FrameState = 'starting' | 'running' | 'closed';
 export class ServerFrames {
   /** Why the last frame could not start. */
   failure: { readonly sid: number; readonly reason: string } | null = $state.raw(null);
-  #states: Readonly<Record<number, FrameState>> = $state.raw({});
+  #states: Readonly<Record<number, FrameState | null>> = $state.raw({});
   readonly #host: FrameHost;
   readonly #removers: Record<number, (() => void) | undefined> = {};
   /** Holds `1`, the format's version, followed by `<sid>:open` or `<sid>:closed` for each frame. */
@@ -113,10 +113,9 @@ export class ServerFrames {
   }
 
   #setState(sid: number, state: FrameState | null): void {
-    const { [sid]: _previous, ...others } = this.#states;
-    this.#states = state === null ? others : { ...others, [sid]: state };
-    const entries = Object.entries(this.#states).map(
-      ([id, current]) => `${id}:${current === 'closed' ? 'closed' : 'open'}`,
+    this.#states = { ...this.#states, [sid]: state };
+    const entries = Object.entries(this.#states).flatMap(([id, current]) =>
+      current === null ? [] : [`${id}:${current === 'closed' ? 'closed' : 'open'}`],
     );
     sessionStorage.setItem(this.#storageKey, ['1', ...entries].join(' '));
   }
