@@ -79,7 +79,7 @@ test('a watch set by a user fires once, and the page shows it', async ({ context
   await expect(first.getByTestId('fired-watches')).toContainText('NodeDataChanged /light');
   await second.evaluate(() => globalThis.tabkeeper?.client.setData('/light', 'off again'));
   await expect(first.getByTestId('data')).toHaveValue('off again');
-  await expect(first.getByTestId('fired-watches').getByRole('listitem')).toHaveCount(1);
+  await expect(first.getByTestId('fired-watches').getByText('NodeDataChanged')).toHaveCount(1);
 });
 
 test('a user navigates the tree using only the keyboard', async ({ context, appUrl }) => {

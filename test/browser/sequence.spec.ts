@@ -15,7 +15,7 @@ const SMOOTH_FRAME_MS = 34;
 
 async function savedBy(page: Page, item: string): Promise<string> {
   const saving = page.waitForEvent('download');
-  await page.getByRole('button', { name: 'Save messages' }).click();
+  await page.getByRole('button', { name: 'Export messages' }).click();
   await page.getByRole('menuitem', { name: item }).click();
   return readFile(await (await saving).path(), 'utf8');
 }

@@ -115,7 +115,7 @@
       <SequenceOptions {sequence} />
     </Popover>
     <Menu
-      label="Save messages"
+      label="Export messages"
       items={[
         { label: 'Save as SVG', onselect: () => void save(saveSvg) },
         { label: 'Save as JSON Lines', onselect: () => void save(saveEvents) },
