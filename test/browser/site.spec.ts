@@ -178,7 +178,7 @@ siteTest(
     const [first, second] = await Promise.all([openTab(context, link), openTab(context, link)]);
     await Promise.all([first, second].map(serving));
     await expect(first.getByTestId('room-server-away')).toContainText(
-      'A page with https needs a room server with https',
+      'An HTTPS page needs an HTTPS room server.',
     );
   },
 );
