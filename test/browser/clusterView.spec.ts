@@ -241,6 +241,8 @@ test('the page shows an election and explains it, down to the votes and the rule
   await expect(card(page, next)).toHaveAttribute('data-state', 'LEADING');
   await expect.poll(kinds).toContain('vote');
 
+  await page.getByRole('tab', { name: 'Events' }).click();
+  await expect(page.getByTestId('reasons')).toContainText('became the leader of epoch 2');
   const reason = page
     .getByTestId('reason')
     .filter({
