@@ -288,11 +288,16 @@ export class EnsemblePicture {
   }
 
   #readSeat(sid: number, seat: SeatView | null): void {
-    const before = this.seats.get(sid)?.state ?? null;
+    const before = this.seats.get(sid);
+    // Seats are reported only once the page has loaded, so before that the server's own events say whether it ran.
+    const wasRunning =
+      before === undefined
+        ? seat?.presence === 'here' && this.servers.has(sid)
+        : before.state !== null;
     if (seat === null) this.seats.delete(sid);
     else this.seats.set(sid, seat);
     // Its tab is still present but no longer reports a state, so the server process died without an event.
-    if (before !== null && seat?.state === null) this.#stop(sid);
+    if (wasRunning && seat?.state === null) this.#stop(sid);
   }
 
   #readLink(sid: number, peer: number, { state, via, relayed = false, reason }: LinkPicture): void {

@@ -5,7 +5,7 @@
 
 import type { Page } from '@playwright/test';
 import { openRoom, read, write } from './harness/ensemble.ts';
-import { openTab, seated, serving } from './harness/room.ts';
+import { newLink, openTab, seated, serving } from './harness/room.ts';
 import { expect, test } from './harness/servers.ts';
 
 test('a user opens a room from the front page, copies its link, and finds it there again', async ({
@@ -135,9 +135,13 @@ test('a server that a fault has crashed is started in one way, which also ends t
   context,
   appUrl,
 }) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
+  const page = await openTab(context, appUrl + newLink(1));
+  // The crash comes before the cluster view loads, which must not show the server's last role.
+  const { promise: hasCrashed, resolve } = Promise.withResolvers<void>();
+  await page.route('**/assets/views-*.js', (route) => hasCrashed.then(() => route.continue()));
+  await serving(page);
   await page.evaluate(() => globalThis.tabkeeper?.fault('crash 1'));
+  resolve();
   await expect(page.getByTestId('faults')).toBeVisible();
   await expect(page.getByTestId('standing')).toContainText('This server has stopped.');
   await expect(page.getByRole('button', { name: 'Start it again' })).toHaveCount(0);
