@@ -137,11 +137,12 @@ test('a server that a fault has crashed is started in one way, which also ends t
 }) => {
   const page = await openTab(context, appUrl + newLink(1));
   // The crash comes before the cluster view loads, which must not show the server's last role.
-  const { promise: hasCrashed, resolve } = Promise.withResolvers<void>();
+  let releaseViews = (): void => {};
+  const hasCrashed = new Promise<void>((resolve) => (releaseViews = resolve));
   await page.route('**/assets/views-*.js', (route) => hasCrashed.then(() => route.continue()));
   await serving(page);
   await page.evaluate(() => globalThis.tabkeeper?.fault('crash 1'));
-  resolve();
+  releaseViews();
   await expect(page.getByTestId('faults')).toBeVisible();
   await expect(page.getByTestId('standing')).toContainText('This server has stopped.');
   await expect(page.getByRole('button', { name: 'Start it again' })).toHaveCount(0);
