@@ -22,7 +22,6 @@ const ROUND_COUNT = 5;
 const MEASURE_MS = 6_000;
 /** The wait after switching tabs. */
 const SETTLE_MS = 1_500;
-/** The cluster view is scrolled to the top of the window, and the message sequence starts below it. */
 const WINDOW = { width: 1440, height: 900 };
 const MESSAGES_PER_SECOND = 1_000;
 /** PROPOSAL, ACK and COMMIT for each of two followers, plus REQUEST for a follower's client. */
@@ -34,11 +33,14 @@ const roundCount = countFromCommandLine(ROUND_COUNT, 'npm run bench -- ui <round
 
 async function openViews(page) {
   await page.bringToFront();
-  await page.getByRole('button', { name: 'Sequence' }).click();
-  await page.getByTestId('sequence-count').waitFor({ timeout: TIMEOUT_MS });
   await page.getByRole('treeitem', { name: 'bench' }).click();
   await page.getByTestId('node-path').filter({ hasText: '/bench' }).waitFor();
-  await page.evaluate(() => document.querySelector('[data-testid=stage]').scrollIntoView());
+  await page.getByTestId('tab-messages').click();
+  await page
+    .getByTestId('sequence-rows')
+    .getByRole('option')
+    .first()
+    .waitFor({ timeout: TIMEOUT_MS });
 }
 
 /** Opens a page that shows one still square. */
@@ -157,8 +159,8 @@ console.log(`
 Three tabs, ${roundCount} rounds of ${MEASURE_MS / 1000} s each with the leader's tab in front, behind an empty one, and behind one that moves a
 square; median (min-max). A window of ${WINDOW.width} x ${WINDOW.height}.
 ${cpus().length} cores, ${version}, Node ${process.version}. IndexedDB on ${browser.disk}.
-Load average: ${spread(loads, 1)}. Writes that failed: ${failedCount}. The leader's tab has the ensemble (on the screen), the
-sequence and the tree open, and says: ${rounds.at(-1).shown.note.replace(/\s+/g, ' ').trim()}
+Load average: ${spread(loads, 1)}. Writes that failed: ${failedCount}. The leader's tab shows the cluster, the logs
+and the messages, and says: ${rounds.at(-1).shown.note.replace(/\s+/g, ' ').trim()}
 `);
 const NAMES = ['shown', 'hidden', 'moving'];
 const row = (label, figure, digits = 0, unit = '') => [

@@ -17,11 +17,24 @@ const action = (label: string): Caption => ({ label, isFault: false });
 
 /** `explained` must be in chronological order. `self` is the viewing page's server, whose view of the others counts. */
 export function findLandmarks(explained: readonly Entry[], self: number): readonly Landmark[] {
-  return explained.flatMap(({ record, atMs }) => {
+  return explained.flatMap(({ record, atMs }, index) => {
+    const { event } = record;
+    if (event.type === 'presence' && event.byHand !== undefined) {
+      if (isSameCommand(record, explained[index - 1]?.record)) return [];
+      const isGroup = isSameCommand(record, explained[index + 1]?.record);
+      return [{ atMs, ...captionProcess(event.byHand, isGroup ? null : Number(event.peer)) }];
+    }
     const caption = captionRecord(record, self);
     return caption === null ? [] : [{ atMs, ...caption }];
   });
 }
+
+/** A command for several servers has one event for each of them. */
+const isSameCommand = ({ event, timeMs }: ProbeRecord, other: ProbeRecord | undefined): boolean =>
+  other?.timeMs === timeMs &&
+  event.type === 'presence' &&
+  other.event.type === 'presence' &&
+  other.event.byHand === event.byHand;
 
 function captionRecord({ event, sid }: ProbeRecord, self: number): Caption | null {
   if (event.type === 'note') return event.failed ? fault('Test fails') : action('Test step');
@@ -29,7 +42,6 @@ function captionRecord({ event, sid }: ProbeRecord, self: number): Caption | nul
     return event.parsed === undefined ? action('Command') : captionCommand(event.parsed);
   }
   if (event.type !== 'presence') return null;
-  if (event.byHand !== undefined) return captionProcess(event.byHand, `${event.peer}`);
   if (Number(sid) !== self) return null;
   switch (event.state) {
     case 'closed':
@@ -45,27 +57,26 @@ function captionRecord({ event, sid }: ProbeRecord, self: number): Caption | nul
   }
 }
 
-function captionProcess(verb: ProcessVerb, server: string): Caption {
-  switch (verb) {
-    case 'start':
-      return action(`Server ${server} starts`);
-    case 'thaw':
-      return action(`Server ${server} resumes`);
-    case 'stop':
-      return fault(`Server ${server} shuts down`);
-    case 'crash':
-      return fault(`Server ${server} crashes`);
-    case 'powerOff':
-      return fault(`Server ${server} loses power`);
-    case 'freeze':
-      return fault(`Server ${server} freezes`);
-    case 'wipe':
-      return fault(`Disk ${server} wiped`);
-  }
+/** `server` is null for several servers. */
+function captionProcess(verb: ProcessVerb, server: number | null): Caption {
+  const labels = {
+    start: [`Server ${server} starts`, 'Servers start'],
+    thaw: [`Server ${server} resumes`, 'Servers resume'],
+    stop: [`Server ${server} shuts down`, 'Servers shut down'],
+    crash: [`Server ${server} crashes`, 'Servers crash'],
+    powerOff: [`Server ${server} loses power`, 'Servers lose power'],
+    freeze: [`Server ${server} freezes`, 'Servers freeze'],
+    wipe: [`Disk ${server} wiped`, 'Disks wiped'],
+  } as const;
+  const [one, several] = labels[verb];
+  return { label: server === null ? several : one, isFault: verb !== 'start' && verb !== 'thaw' };
 }
 
 function captionCommand(command: EnsembleCommand): Caption {
-  if ('servers' in command) return captionProcess(command.verb, command.servers.join(', '));
+  if ('servers' in command) {
+    const [first = null, ...others] = command.servers;
+    return captionProcess(command.verb, others.length === 0 ? first : null);
+  }
   switch (command.verb) {
     case 'disk':
       return command.state === 'normal'

@@ -36,14 +36,6 @@ export interface MarkRow extends RowBase {
 
 export type TimelineRow = MessageRow | MarkRow;
 
-/** Returns a message's send and receive times. An unknown send time defaults to the row's start time. */
-export function getFlightTimes({ atMs, sentMs, receivedMs }: MessageRow): {
-  readonly sentMs: number;
-  readonly receivedMs: number | null;
-} {
-  return { sentMs: sentMs ?? atMs, receivedMs };
-}
-
 /** Returns the index of the first row at or after `timeMs`, or `rows.length`. `rows` must be sorted by time. */
 export function findIndexAtTime(
   rows: readonly { readonly atMs: number }[],

@@ -1,4 +1,8 @@
 <!-- One transaction in a server's log, or a collapsed stretch of them. -->
+<script lang="ts" module>
+  const COMPACT = new Intl.NumberFormat('en', { notation: 'compact' });
+</script>
+
 <script lang="ts">
   import LogIn from '@lucide/svelte/icons/log-in';
   import LogOut from '@lucide/svelte/icons/log-out';
@@ -29,7 +33,7 @@
   const countText = $derived(count.toLocaleString('en'));
   const text = $derived.by(() => {
     if (state === 'unknown') return '?';
-    if (zxid === null) return `… ${countText} more`;
+    if (zxid === null) return `… ${count < 10_000 ? countText : COMPACT.format(count)} more`;
     return label === null ? 'transaction' : fitLabel(label, LABEL_WIDTH_EM);
   });
   const title = $derived.by(() => {

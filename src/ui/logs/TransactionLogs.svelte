@@ -16,8 +16,9 @@
   const { cluster }: Props = $props();
 
   /** Column widths, each including the gap after it. */
-  const NAME_REM = 4.625;
+  const NAME_REM = 4.25;
   const COLUMN_REM = 6.25;
+  const COLLAPSED_REM = 5.25;
   const NARROW_REM = 2.25;
   /** If the log grows by more than this at once, nothing flashes. */
   const MAX_FLASH_COUNT = 3;
@@ -33,10 +34,14 @@
     !highlighted.includes(column.zxid) &&
     (cluster.timeline.labels.find(column.zxid)?.session ?? null) !== null;
 
+  const fullWidthOf = ({ kind }: LogColumn): number =>
+    kind === 'txn' ? COLUMN_REM : COLLAPSED_REM;
+  const widthOf = (column: LogColumn): number =>
+    isSession(column) ? NARROW_REM : fullWidthOf(column);
+
   /** Session transactions are narrow, unless there is room for everything. */
   const columns = $derived.by(() => {
     const availableWidth = width / pageSize.rem - NAME_REM;
-    const widthOf = (column: LogColumn): number => (isSession(column) ? NARROW_REM : COLUMN_REM);
     const chosen = chooseColumns(logs, { availableWidth, widthOf, pinned: highlighted });
     const hasRoom = chosen.length * COLUMN_REM <= availableWidth;
     return chosen.map((column) => ({
@@ -92,14 +97,20 @@
           <li><i class={state}></i>{text}</li>
         {/each}
       </ul>
+    {:else}
+      <p class="small muted">Empty until the first write</p>
     {/if}
   </header>
   <table>
     <thead>
       <tr>
-        <th scope="col" style:width="{NAME_REM}rem">{columns.length > 0 ? 'zxid' : 'Server'}</th>
-        {#each columns as { key, zxid, isNarrow } (key)}
-          <th scope="col" class="zxid" style:width="{isNarrow ? NARROW_REM : COLUMN_REM}rem">
+        <th scope="col" style:width="{NAME_REM}rem">zxid</th>
+        {#each columns as { key, column, zxid, isNarrow } (key)}
+          <th
+            scope="col"
+            class="zxid"
+            style:width="{isNarrow ? NARROW_REM : fullWidthOf(column)}rem"
+          >
             {#if zxid === null}
               <span class="visually-hidden">Earlier transactions</span>
             {:else}
@@ -129,7 +140,9 @@
               {/if}
             </td>
           {/each}
-          <td class="rest muted">{columns.length === 0 ? 'No transactions yet' : ''}</td>
+          <td>
+            {#if columns.length === 0}<div class="slot"></div>{/if}
+          </td>
         </tr>
       {/each}
     </tbody>
@@ -139,7 +152,7 @@
 <style>
   section {
     flex: 0 1 auto;
-    padding: 0.625rem 1.125rem 0.625rem;
+    padding: 0.625rem 1.125rem;
     overflow-x: hidden;
   }
 
@@ -214,8 +227,11 @@
     padding: 0;
   }
 
-  .rest {
-    font-weight: 400;
+  .slot {
+    width: 6rem;
+    height: 1.625rem;
+    border-radius: 0.375rem;
+    background: var(--bg);
   }
 
   .stale th {

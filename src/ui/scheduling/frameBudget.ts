@@ -1,8 +1,7 @@
 /**
- * The limit on what the live views draw. They draw together, a few times a second, for a few milliseconds of a frame,
- * since every frame that changes lays out and paints the whole page. When frames are late they draw less, and less often:
- * the server in the same tab comes first. All views share this limit: with separate ones, some would use up what the
- * others save.
+ * Limits the time that live views spend drawing. They update together, a few times a second, because every changed
+ * frame costs a layout and a paint. When frames are late they draw less and less often, since the server in the same tab
+ * has priority. All views share one budget, so that one cannot use up what another saves.
  */
 
 import { flushSync } from 'svelte';
@@ -10,13 +9,13 @@ import { flushSync } from 'svelte';
 export interface Allowance {
   /** Time between two updates of the views. */
   readonly beatMs: number;
-  /** Maximum number of messages shown on their way. Those of an election have as many places of their own. */
+  /** Maximum number of animated messages. Election messages have a separate limit of the same size. */
   readonly flightCount: number;
   /**
    * Time between two steps of a moving message; 0: every frame. If equal to `beatMs`, nothing is drawn between beats.
    */
   readonly flightStepMs: number;
-  /** Events that come with every write: how many of them to request from each server. */
+  /** The rate of per-write events to request from each server. */
   readonly eventsPerSecondCount: number;
 }
 
@@ -35,10 +34,10 @@ const LATE_MS = 40;
  * second while each of them delays the server.
  */
 const LONG_MS = 20;
-/** The views draw less when this many of the last frames were late. A single late frame may be chance. */
+/** The views draw less when this many of the last frames were late. A single late frame means nothing. */
 const WINDOW_COUNT = 8;
 const TOO_MANY_COUNT = 3;
-/** Frames in time before the views draw more again. Doubles each time that turns out to be too much. */
+/** Number of on-time frames before the allowance rises. It doubles whenever a rise has to be undone. */
 const CALM_COUNT = 40;
 const MAX_CALM_COUNT = 640;
 
@@ -57,7 +56,7 @@ export class Lateness {
   #calmCount = 0;
   #neededCount = CALM_COUNT;
   /** The last change was a step up, so a step down now means that it was too much. */
-  #raised = false;
+  #wasRaised = false;
 
   get allowance(): Allowance {
     return LEVELS[this.#level] ?? LEVELS[0];
@@ -72,25 +71,25 @@ export class Lateness {
     const late = waitedMs > LATE_MS || tookMs > LONG_MS;
     this.#late.push(late);
     if (this.#late.length > WINDOW_COUNT) this.#late.shift();
-    if (this.#late.filter(Boolean).length >= TOO_MANY_COUNT) this.#less();
-    else if (!late && ++this.#calmCount >= this.#neededCount) this.#more();
+    if (this.#late.filter(Boolean).length >= TOO_MANY_COUNT) this.#reduce();
+    else if (!late && ++this.#calmCount >= this.#neededCount) this.#raise();
   }
 
-  #less(): void {
+  #reduce(): void {
     this.#late = [];
     this.#calmCount = 0;
     if (this.#level === LEVELS.length - 1) return;
     this.#level++;
-    if (this.#raised) this.#neededCount = Math.min(MAX_CALM_COUNT, 2 * this.#neededCount);
-    this.#raised = false;
+    if (this.#wasRaised) this.#neededCount = Math.min(MAX_CALM_COUNT, 2 * this.#neededCount);
+    this.#wasRaised = false;
   }
 
-  #more(): void {
+  #raise(): void {
     this.#calmCount = 0;
     if (this.#level === 0) this.#neededCount = CALM_COUNT;
     else {
       this.#level--;
-      this.#raised = true;
+      this.#wasRaised = true;
     }
   }
 }
@@ -171,14 +170,14 @@ export class FrameBudget {
     this.#frames.next(() => {
       const cameMs = this.#frames.now();
       this.#frames.drawn(() =>
-        this.#judge({ waitedMs: cameMs - askedMs, tookMs: this.#frames.now() - cameMs }),
+        this.#recordFrame({ waitedMs: cameMs - askedMs, tookMs: this.#frames.now() - cameMs }),
       );
       this.#lastBeatMs = cameMs;
       this.#work();
     });
   }
 
-  #judge(frame: Frame): void {
+  #recordFrame(frame: Frame): void {
     const before = this.allowance;
     this.#lateness.drew(frame);
     if (this.allowance === before) return;

@@ -1,13 +1,12 @@
 /**
- * Long work on the page's own thread, done a few milliseconds at a time. The links to other tabs need that thread too,
- * and the other servers give up a silent one. Only the reply that lists a node's children is read in one piece, which
- * takes 60 ms for 300,000 of them.
+ * Runs a long task on the main thread in slices of a few milliseconds. Peer links use that thread too, and other servers
+ * drop a peer that stays silent.
  */
 
 import { SoonQueue } from '../../room/transport/soonQueue.ts';
 import type { LongWork } from './longWork.ts';
 
-/** Longest time in one piece: half a frame, which delays neither the page nor a server noticeably. */
+/** Length of a slice: half a frame, which delays neither the page nor a server noticeably. */
 const TURN_MS = 8;
 
 const turns = new SoonQueue();

@@ -14,7 +14,7 @@ export class OwnWorker<T> {
   constructor(make: () => WorkerLike, notLoaded?: string) {
     this.#worker = make();
     this.#worker.onerror = ({ message }) => {
-      const broke = `The Worker that does this broke: ${message}`;
+      const broke = `The background worker failed: ${message}`;
       this.#ended.abort(new Error(message ? broke : (notLoaded ?? broke)));
     };
     this.remote = wrap<T>(this.#worker);

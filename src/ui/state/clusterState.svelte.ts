@@ -23,7 +23,7 @@ export interface EventSource {
   watch(topics: readonly ProbeTopic[], perSecondCount: number): void;
 }
 
-/** Where the servers are: in a room's tabs, in the lab, or wherever those logs come from. */
+/** The source of the events: a room's tabs, a simulation, or ZooKeeper's text logs. */
 export type Scene = 'room' | 'lab' | 'logs';
 
 /** What a lesson or an explanation is talking about. Each view marks the parts that it draws. */
@@ -40,10 +40,10 @@ export interface FreshMessages {
   readonly untoldCount: number;
 }
 
-/** Explanations used for the sentence and the list. Many, since the last election may be long ago. */
-const REASONS_COUNT = 400;
+/** Number of explanations to provide. The last election may be long ago. */
+const EXPLANATION_COUNT = 400;
 const DETAILS_COUNT = 200;
-/** Older messages are not shown on their way. */
+/** Older messages are not animated. */
 const LIVE_MS = 2_000;
 /** Interval for updating the number of missing events, which changes all the time. */
 const MISSED_MS = 1_000;
@@ -56,22 +56,22 @@ export class ClusterState {
   /** Replaced when a recording continues differently from some moment on. */
   timeline: Timeline;
   readonly playhead: Playhead;
-  /** Grows whenever something must be drawn, a few times a second at most. */
+  /** Increases when there are new events to draw, a few times a second at most. */
   version = $state(0);
   /** Whether the servers also send proposals, ACKs, commits and pings. Only done while the cluster is visible. */
   everyMessage = $state(true);
   details = $state(false);
   missedCount = $state(0);
-  /** Why nothing can be shown, in words. */
+  /** The error message if the events could not be loaded. */
   trouble: string | null = $state(null);
-  /** The row chosen in the conversation. The ring highlights it. */
+  /** The row selected in the message sequence. The cluster view highlights it. */
   chosen: TimelineRow | null = $state.raw(null);
   highlight: Highlight = $state.raw({});
   /** Set by the page's timeline. Other views move through time with it, and so respect its limits. */
   timeControls: { readonly seenMs: number; show(atMs: number): void } | null = $state.raw(null);
 
   /** The number of events up to the shown moment. The values below are computed again only when it changes. */
-  readonly #happenedCount: number = $derived.by(() =>
+  readonly #pastEventCount: number = $derived.by(() =>
     this.version >= 0 && !this.playhead.isLive
       ? this.timeline.countAt(this.playhead.atMs)
       : Infinity,
@@ -86,18 +86,18 @@ export class ClusterState {
   /** The explanations up to the shown moment, in order of time. Includes details if these are switched on. */
   readonly explanations: readonly Explanation[] = $derived.by(() =>
     this.#at((atMs) =>
-      this.timeline.reasonsUntil(atMs, REASONS_COUNT, this.details ? DETAILS_COUNT : 0),
+      this.timeline.reasonsUntil(atMs, EXPLANATION_COUNT, this.details ? DETAILS_COUNT : 0),
     ),
   );
 
   readonly #nowMs: () => number;
   #source: EventSource | null = null;
-  #isSeen = true;
+  #isVisible = true;
   #drawnMs = -Infinity;
   #hiddenTimer: ReturnType<typeof setTimeout> | undefined;
   #missedShownMs = -Infinity;
   #missedTimer: ReturnType<typeof setTimeout> | undefined;
-  #untoldCount = 0;
+  #unreportedCount = 0;
   #stops: (() => void)[] = [];
 
   /**
@@ -119,6 +119,7 @@ export class ClusterState {
   /** Switches to a timeline that differs from some moment on. */
   replace(timeline: Timeline): void {
     this.timeline = timeline;
+    this.chosen = null;
     this.version++;
   }
 
@@ -150,7 +151,7 @@ export class ClusterState {
         ];
       },
       (error: unknown) => {
-        this.trouble = `What the servers tell could not be loaded (${String(error)}). Reload the page.`;
+        this.trouble = `Could not load the servers’ events (${String(error)}). Reload the page.`;
       },
     );
     return () => {
@@ -166,7 +167,7 @@ export class ClusterState {
   tell(batch: Batch): void {
     this.timeline.add(batch);
     // Each missing message is two missing events.
-    if (this.everyMessage) this.#untoldCount += Math.ceil(batch.missedCount / 2);
+    if (this.everyMessage) this.#unreportedCount += Math.ceil(batch.missedCount / 2);
     this.#drawSoon();
   }
 
@@ -176,11 +177,11 @@ export class ClusterState {
   }
 
   /** Events of single writes are requested only while the cluster is visible. */
-  see(isSeen: boolean): void {
-    if (isSeen === this.#isSeen) return;
-    this.#isSeen = isSeen;
+  see(isVisible: boolean): void {
+    if (isVisible === this.#isVisible) return;
+    this.#isVisible = isVisible;
     this.#watch();
-    if (isSeen) frameBudget.draw(this.#draw);
+    if (isVisible) frameBudget.draw(this.#draw);
   }
 
   /** Sets whether every commit, session and watch gets a sentence too. */
@@ -189,10 +190,10 @@ export class ClusterState {
     this.#watch();
   }
 
-  /** Returns the messages since the last call, for showing them on their way. */
+  /** Returns the messages since the last call, for animation. */
   takeFresh(): FreshMessages {
-    const untoldCount = this.#untoldCount;
-    this.#untoldCount = 0;
+    const untoldCount = this.#unreportedCount;
+    this.#unreportedCount = 0;
     const liveFromMs = this.#nowMs() - LIVE_MS;
     return {
       rows: this.timeline.takeFresh().filter(({ atMs }) => atMs >= liveFromMs),
@@ -201,18 +202,18 @@ export class ClusterState {
   }
 
   /**
-   * Computes a value for the shown moment. Svelte runs it again only after new events, or if others have happened by
-   * then.
+   * Computes a value for the shown moment. Svelte reruns it only when events are added or the playhead passes
+   * one.
    */
-  #at<Value>(ask: (atMs: number) => Value): Value {
-    const isAsked = this.version >= 0 && this.#happenedCount >= 0;
-    return ask(isAsked ? untrack(() => this.playhead.atMs) : Infinity);
+  #at<Value>(compute: (atMs: number) => Value): Value {
+    const isTracked = this.version >= 0 && this.#pastEventCount >= 0;
+    return compute(isTracked ? untrack(() => this.playhead.atMs) : Infinity);
   }
 
   #watch(): void {
     const { eventsPerSecondCount } = frameBudget.allowance;
     const topics = [
-      ...(this.everyMessage && this.#isSeen ? EVERY_MESSAGE : []),
+      ...(this.everyMessage && this.#isVisible ? EVERY_MESSAGE : []),
       ...(this.details ? DETAILS : []),
     ];
     this.#source?.watch(topics, eventsPerSecondCount);
@@ -220,7 +221,7 @@ export class ClusterState {
 
   /** Uses a timer while the page is hidden, since it has no frames then. */
   #drawSoon(): void {
-    if (this.#isSeen) frameBudget.draw(this.#draw);
+    if (this.#isVisible) frameBudget.draw(this.#draw);
     else {
       const waitMs = this.#drawnMs + HIDDEN_INTERVAL_MS - performance.now();
       this.#hiddenTimer ??= setTimeout(this.#draw, Math.max(0, waitMs));

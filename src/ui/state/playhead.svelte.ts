@@ -3,18 +3,18 @@
 import { classifyMessageEvent } from '../../events/messages.ts';
 import type { Timeline } from '../../events/timeline.ts';
 
-/** Speeds as factors of slowness. At the last one even the fastest message can be followed. */
+/** A room's speeds, as slowdown factors. At the slowest, even the fastest message can be followed. */
 export const SPEEDS = [1, 10, 50, 200, 1_000, 5_000] as const;
 
-/** Slow enough to see a message on its way, which takes half a millisecond between two tabs. */
-const USUAL_SPEED = 1_000;
+/** Slow enough to see a message in flight, which takes half a millisecond between two tabs. */
+const ROOM_SPEED = 1_000;
 /** At this speed an election of simulated servers takes a few seconds. */
 const LAB_SPEED = 500;
-/** Longest pause without an event while playing. The rest of a longer one is skipped. */
-const MAX_QUIET_MS = 1_200;
-/** The same before a ping in the lab, so that idle servers do not slow down the playing. */
-const MAX_PING_QUIET_MS = 250;
-/** Pause after each decision, to read its sentence. */
+/** Playback shortens idle periods to this. */
+const MAX_IDLE_MS = 1_200;
+/** The limit before a ping in the lab, so that an idle ensemble plays faster. */
+const MAX_PING_IDLE_MS = 250;
+/** In a room, playback pauses this long at each decision, so that its sentence can be read. */
 const READING_MS = 1_500;
 /** Longest time counted for one frame. A hidden tab has no frames, and playing continues where it stopped. */
 const MAX_FRAME_MS = 100;
@@ -31,8 +31,8 @@ export class Playhead {
   /** Null while live. */
   momentMs: number | null = $state(null);
   isPlaying = $state(false);
-  /** The speed, as a factor of slowness. */
-  slower: number = $state(USUAL_SPEED);
+  /** The slowdown factor: 10 plays at a tenth of real time. */
+  slower: number = $state(ROOM_SPEED);
   readonly #timelineOf: () => Timeline;
   readonly #endMs: (() => number) | null;
   #readingMs = 0;
@@ -68,7 +68,7 @@ export class Playhead {
   /** Shows this moment and stops playing. */
   show(atMs: number): void {
     this.isPlaying = false;
-    this.#go(atMs);
+    this.#moveTo(atMs);
   }
 
   /** The time of the nearest event or decision in that direction. Proposing and committing a write are decisions too. */
@@ -87,7 +87,7 @@ export class Playhead {
   play(fromMs: number | null = this.momentMs): void {
     if (fromMs === null) return;
     this.#readingMs = 0;
-    this.#go(fromMs);
+    this.#moveTo(fromMs);
     this.isPlaying = true;
   }
 
@@ -95,7 +95,7 @@ export class Playhead {
     this.isPlaying = false;
   }
 
-  /** Moves on by `elapsedMs` of real time. */
+  /** Advances playback by `elapsedMs` of real time. */
   frame(elapsedMs: number): void {
     if (this.momentMs === null || !this.isPlaying) return;
     const watchedMs = Math.min(elapsedMs, MAX_FRAME_MS);
@@ -109,31 +109,31 @@ export class Playhead {
       this.live();
       return;
     }
-    const quietMs = this.#longestQuietMs(nextMs) / this.slower;
-    const toMs = Math.max(this.momentMs, nextMs - quietMs) + watchedMs / this.slower;
+    const idleMs = this.#maxIdleMs(nextMs) / this.slower;
+    const toMs = Math.max(this.momentMs, nextMs - idleMs) + watchedMs / this.slower;
     if (endMs !== null) {
-      this.#go(toMs);
+      this.#moveTo(toMs);
       return;
     }
     const decisionMs = this.#timeline.step(this.momentMs, 'next', 'decision');
     if (decisionMs !== null && decisionMs <= toMs) {
       this.#readingMs = READING_MS;
-      this.#go(decisionMs);
-    } else this.#go(toMs);
+      this.#moveTo(decisionMs);
+    } else this.#moveTo(toMs);
   }
 
-  #longestQuietMs(nextMs: number): number {
-    if (this.hasPresent) return MAX_QUIET_MS;
+  #maxIdleMs(nextMs: number): number {
+    if (this.hasPresent) return MAX_IDLE_MS;
     const { last } = this.#timeline.around(nextMs);
     const isPing = last !== null && classifyMessageEvent(last)?.kind === 'ping';
-    return isPing ? MAX_PING_QUIET_MS : MAX_QUIET_MS;
+    return isPing ? MAX_PING_IDLE_MS : MAX_IDLE_MS;
   }
 
   get #timeline(): Timeline {
     return this.#timelineOf();
   }
 
-  #go(atMs: number): void {
+  #moveTo(atMs: number): void {
     if (this.#endMs !== null) {
       this.momentMs = Math.max(0, Math.min(atMs, this.#endMs()));
       return;

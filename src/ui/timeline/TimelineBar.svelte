@@ -4,7 +4,6 @@
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import Pause from '@lucide/svelte/icons/pause';
   import Play from '@lucide/svelte/icons/play';
-  import type { ComponentProps } from 'svelte';
   import IconButton from '../design/IconButton.svelte';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import { LAB_SPEEDS, SPEEDS } from '../state/playhead.svelte.ts';
@@ -31,19 +30,9 @@
     /** Slowdown factors. */
     speeds?: readonly number[] | undefined;
     timeText?: ((atMs: number) => string) | undefined;
-    /** Content above the track, on the same time scale. */
-    above?: ComponentProps<typeof TimelineTrack>['above'];
   }
 
-  const {
-    cluster,
-    time,
-    faults = [],
-    range,
-    speeds,
-    timeText = virtualTimeText,
-    above,
-  }: Props = $props();
+  const { cluster, time, faults = [], range, speeds, timeText = virtualTimeText }: Props = $props();
 
   /** Whether the page was live when a drag started. The layout stays until it ends, so that the track keeps its width. */
   let wasLive: boolean | null = $state(null);
@@ -150,7 +139,6 @@
         {cluster}
         {faults}
         {isDisabled}
-        {above}
         endMs={controls.seenMs}
         valueText={momentText}
         onseek={seek}

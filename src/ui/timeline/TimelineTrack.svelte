@@ -8,7 +8,7 @@
 </script>
 
 <script lang="ts">
-  import { onDestroy, type Snippet, untrack } from 'svelte';
+  import { onDestroy, untrack } from 'svelte';
   import { epochOf } from '../../core/wire/ids.ts';
   import { epochColor } from '../design/epochColor.ts';
   import { Throttle } from '../scheduling/throttle.ts';
@@ -27,16 +27,13 @@
     /** Called with the chosen time, or with null for the right end. */
     onseek: (atMs: number | null) => void;
     onreplay: (fromMs: number) => void;
-    above?: Snippet<[xOf: (atMs: number) => number, width: number]> | undefined;
   }
 
-  const { cluster, endMs, faults, valueText, isDisabled, onseek, onreplay, above }: Props =
-    $props();
+  const { cluster, endMs, faults, valueText, isDisabled, onseek, onreplay }: Props = $props();
 
   /** A room's track changes slowly. */
   const LIVE_PAUSE_MS = 500;
 
-  let width = $state(0);
   let track: Track | null = $state.raw(null);
 
   const playhead = $derived(cluster.playhead);
@@ -64,7 +61,7 @@
   /** In the order of their captions' priority, and the newest of each kind first. */
   const marks = $derived.by((): readonly SliderMark[] => {
     if (track === null) return [];
-    const { elections, landmarks, writes, thinnedUntilMs, toMs } = track;
+    const { elections, landmarks, writes, gaps, toMs } = track;
     const reported = faults
       .filter(({ atMs }) => atMs <= toMs)
       .map((fault) => ({ ...fault, isFault: true }));
@@ -83,7 +80,6 @@
       testid: 'election',
       onclick: isDisabled ? undefined : () => onreplay(fromMs),
     }));
-    const thinned = { at: 0, until: positionOf(thinnedUntilMs), color: 'var(--wire)' };
     return [
       ...spans.slice(0, 1),
       ...ticks.filter(({ isAlert }) => isAlert),
@@ -93,38 +89,31 @@
         at: positionOf(atMs),
         color: epochColor(epochOf(zxid)),
       })),
-      ...(thinned.until > 0 ? [{ ...thinned, caption: 'Only key events kept' }] : []),
+      ...gaps.map((gap) => ({ ...gap, color: 'var(--wire)', caption: 'Some events missing' })),
     ];
   });
 </script>
 
-<div class="track" bind:clientWidth={width}>
-  {@render above?.((atMs) => positionOf(atMs) * width, width)}
-  <div class="slider">
-    <Slider
-      max={1}
-      step="any"
-      value={playhead.isLive ? 1 : positionOf(playhead.atMs)}
-      label="Time"
-      testid="moment"
-      {valueText}
-      {marks}
-      {isDisabled}
-      onchange={(position) =>
-        onseek(position >= 1 || track === null ? null : track.scale.timeAt(position))}
-    />
-  </div>
+<div class="track">
+  <Slider
+    max={1}
+    step="any"
+    value={playhead.isLive ? 1 : positionOf(playhead.atMs)}
+    label="Time"
+    testid="moment"
+    {valueText}
+    {marks}
+    {isDisabled}
+    onchange={(position) =>
+      onseek(position >= 1 || track === null ? null : track.scale.timeAt(position))}
+  />
 </div>
 
 <style>
   .track {
-    position: relative;
+    display: flex;
     flex: 1;
     min-width: 0;
     margin-inline: var(--space-3);
-  }
-
-  .slider {
-    display: flex;
   }
 </style>

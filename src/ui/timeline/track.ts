@@ -18,7 +18,8 @@ export interface Track {
   readonly elections: readonly ElectionSpan[];
   readonly landmarks: readonly Landmark[];
   readonly writes: readonly Commit[];
-  readonly thinnedUntilMs: number;
+  /** The stretches in which events are missing, as positions on the scale. */
+  readonly gaps: readonly { readonly at: number; readonly until: number }[];
 }
 
 /** Returns the track up to `toMs`, or null if there are no events. */
@@ -34,7 +35,9 @@ export function buildTrack(timeline: Timeline, toMs: number): Track | null {
     [Math.min(span.fromMs, toMs), ...times.sort((one, other) => one - other), toMs],
     (atMs) => {
       const election = elections[findIndexAtTime(electionStarts, atMs + MIN_EVENT_GAP_MS / 2) - 1];
-      return election !== undefined && atMs < (election.untilMs ?? Infinity) ? ELECTION_WEIGHT : 1;
+      // The servers' startup counts as part of the first election.
+      const untilMs = election === undefined ? writes[0]?.atMs : election.untilMs;
+      return atMs < (untilMs ?? Infinity) ? ELECTION_WEIGHT : 1;
     },
   );
 
@@ -52,11 +55,20 @@ export function buildTrack(timeline: Timeline, toMs: number): Track | null {
       .reverse();
   }
 
+  const gaps: { at: number; until: number }[] = [];
+  const thinned = { fromMs: span.fromMs, atMs: thinnedUntilMs };
+  for (const { fromMs, atMs } of [thinned, ...timeline.gaps]) {
+    const [at, until, last] = [scale.placeOf(fromMs), scale.placeOf(atMs), gaps.at(-1)];
+    if (until <= at) continue;
+    if (last !== undefined && at - last.until < MIN_TICK_DISTANCE) last.until = until;
+    else gaps.push({ at, until });
+  }
+
   const landmarks = findLandmarks(explained, self);
   return {
     scale,
     toMs,
-    thinnedUntilMs,
+    gaps,
     elections: spaceOut(elections, ({ fromMs }) => fromMs),
     landmarks: [false, true].flatMap((isFault) =>
       spaceOut(

@@ -1,3 +1,0 @@
-/** Moved to `util`. */
-
-export { cutToWidth, textWidth } from '../util/textWidth.ts';
