@@ -126,7 +126,7 @@ for (const page of [leader, follower]) await page.evaluate(writeAtPace, WRITES_P
 /** Summarizes a round with the leader's tab visible, so that outliers can be recognized. */
 function describeRound({ drawn, own, othersFraction, load }) {
   const drawnCounts = drawn.notes.flatMap(
-    ({ text = '' }) => /^(\d+) of \d+ messages/.exec(text)?.[1] ?? [],
+    ({ text = '' }) => /^Showing (\d+) of \d+ messages/.exec(text)?.[1] ?? [],
   );
   const messages = drawnCounts.length === 0 ? 'all' : spread(drawnCounts.map(Number));
   const shortCount = drawn.notes.filter(({ text = '' }) => text.includes('busy')).length;

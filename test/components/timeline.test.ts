@@ -43,7 +43,9 @@ async function createRecording(...crashTimesMs: readonly number[]) {
   const endMs = (): number => END_MS;
   const cluster = new ClusterState(0, Membership.ofCount(3), endMs, endMs);
   const crash = { topic: 'room', type: 'presence', state: 'crashed', byHand: 'crash' } as const;
-  const crashes = crashTimesMs.map((timeMs) => recordAt(timeMs, { ...crash, peer: sid(1) }));
+  const crashes = crashTimesMs.map((timeMs, index) =>
+    recordAt(timeMs, { ...crash, peer: sid(index + 1) }),
+  );
   cluster.tell({
     sid: sid(0),
     records: [...(await electionOfThree()), ...crashes],
@@ -110,7 +112,7 @@ test('End goes to the next election or command, even beyond the part seen so far
     'seenMs',
     { value: 1_000 },
   );
-  show(TimelineBar, { cluster, time: unseen });
+  show(TimelineBar, { cluster, time: Object.assign(unseen, { nextCommandMs: 8_000 }) });
   time.toStart();
   const stops: number[] = [];
   for (let count = 0; count < 4; count++) {
@@ -118,7 +120,7 @@ test('End goes to the next election or command, even beyond the part seen so far
     stops.push(cluster.playhead.atMs);
   }
   const [election] = findElectionSpans(cluster.timeline.explained);
-  expect(stops).toEqual([election?.fromMs, 5_000, 7_000, 7_000]);
+  expect(stops).toEqual([election?.fromMs, 5_000, 7_000, 8_000]);
 });
 
 test('a range hides later marks, and neither keys nor playback leave it', async () => {
@@ -127,6 +129,7 @@ test('a range hides later marks, and neither keys nor playback leave it', async 
   const { host, change } = show(TimelineBar, { ...props, range: { fromMs: 2_000, toMs: 3_000 } });
   await expect.element(page.getByTestId('election')).toBeVisible();
   expect(host.textContent).not.toContain('crashes');
+  playhead.show(2_000);
   const stops: number[] = [];
   for (const key of ['{End}', '{ArrowRight}', '{Home}', '{ArrowLeft}']) {
     await userEvent.keyboard(key);

@@ -109,6 +109,10 @@ export class LabState {
     return this.positionAt(this.cluster.playhead.momentMs ?? 0);
   }
 
+  get nextCommandMs(): number | undefined {
+    return this.run.commands[this.position.commandCount]?.timeMs;
+  }
+
   get view(): BranchView {
     return { position: this.position, seenMs: this.seenMs };
   }

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { counterOf, type Zxid } from '../../core/wire/ids.ts';
   import { type CellState, chooseColumns, findCell, type LogColumn } from '../../events/logGrid.ts';
+  import { findIndexAtTime } from '../../events/rows.ts';
   import { zxidText } from '../../events/zxidText.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import { pageSize } from '../util/pageSize.svelte.ts';
@@ -23,11 +24,22 @@
   /** If the log grows by more than this at once, nothing flashes. */
   const MAX_FLASH_COUNT = 3;
 
+  /** How long after a gap in the events the rows count as approximate. */
+  const SAMPLED_MS = 2_000;
+
   let width = $state(0);
 
   const rows = $derived(chooseRows(cluster.servers, cluster.txnLogs.logs));
   const logs = $derived(rows.flatMap(({ log }) => log ?? []));
   const highlighted = $derived(cluster.highlight.zxids ?? []);
+
+  /** Skipped events make a server's row end earlier than its log does. */
+  const isSampled = $derived.by(() => {
+    if (cluster.version < 0) return false;
+    const { gaps } = cluster.timeline;
+    const gap = gaps[findIndexAtTime(gaps, cluster.nowMs - SAMPLED_MS)];
+    return gap !== undefined && gap.fromMs <= cluster.nowMs;
+  });
 
   const isSession = (column: LogColumn): boolean =>
     column.kind === 'txn' &&
@@ -91,7 +103,9 @@
 <section class="scroll" aria-label="Transaction logs" data-testid="logs">
   <header bind:clientWidth={width}>
     <h2>Transaction logs</h2>
-    {#if columns.length > 0}
+    {#if isSampled}
+      <p class="small muted">Sampled under load: rows may lag behind</p>
+    {:else if columns.length > 0}
       <ul class="muted">
         {#each legend as [state, text] (state)}
           <li><i class={state}></i>{text}</li>
@@ -161,7 +175,7 @@
     display: flex;
     flex-wrap: wrap;
     gap: 0 var(--space-3);
-    align-items: baseline;
+    align-items: center;
     justify-content: space-between;
   }
 
@@ -232,6 +246,10 @@
     height: 1.625rem;
     border-radius: 0.375rem;
     background: var(--bg);
+  }
+
+  tbody tr:not([data-sid]) th {
+    font-size: var(--text-xs);
   }
 
   .stale th {

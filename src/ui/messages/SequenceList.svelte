@@ -62,8 +62,9 @@
     scrollTo(Math.max(lowest, Math.min(top, placed.top - MARGIN_REM)));
   }
 
-  function onscroll(): void {
-    const scrolled = scroller.scrollTop / pageSize.rem;
+  /** The event can arrive after the list is gone, when `scroller` is no longer set. */
+  function onscroll({ currentTarget }: { currentTarget: HTMLElement }): void {
+    const scrolled = currentTarget.scrollTop / pageSize.rem;
     if (scrolled >= maxTop - 1) isFollowing = true;
     else if (scrolled < top - 0.1) isFollowing = false;
     top = scrolled;

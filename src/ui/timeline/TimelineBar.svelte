@@ -83,7 +83,7 @@
   function onkeydown(event: KeyboardEvent): void {
     if (isDisabled) return;
     handleTimeKey(event, controls, () =>
-      seek(findNextMark(cluster.timeline, playhead.atMs, faults)),
+      seek(findNextMark(cluster.timeline, playhead.atMs, faults) ?? controls.nextCommandMs ?? null),
     );
   }
 

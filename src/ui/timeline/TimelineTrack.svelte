@@ -89,7 +89,11 @@
         at: positionOf(atMs),
         color: epochColor(epochOf(zxid)),
       })),
-      ...gaps.map((gap) => ({ ...gap, color: 'var(--wire)', caption: 'Some events missing' })),
+      ...gaps.map((gap, index) => ({
+        ...gap,
+        color: 'var(--wire)',
+        caption: index === 0 ? 'Some events missing' : undefined,
+      })),
     ];
   });
 </script>

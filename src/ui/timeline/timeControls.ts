@@ -6,6 +6,8 @@ import type { Playhead } from '../state/playhead.svelte.ts';
 export interface TimeControls {
   /** The time at the right end of the timeline. */
   readonly seenMs: number;
+  /** The time of a run's next command, which may not have been simulated yet. */
+  readonly nextCommandMs?: number | undefined;
   /** Pauses at that time. */
   show(atMs: number): void;
   /** Advances playback by `elapsedMs` of real time. */
