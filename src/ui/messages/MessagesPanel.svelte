@@ -130,7 +130,7 @@
     <WorkBar {work} />
     <p role="status">{outcome}</p>
     {#if cluster.missedCount > 0}
-      <p data-testid="missed">
+      <p>
         To stay fast, the servers did not report {formatCount(cluster.missedCount)} events.
       </p>
     {/if}
