@@ -81,8 +81,8 @@ const COMMAND_SEQUENCES: readonly (readonly ManualCommand[])[] = [
     onLink('Cut 1 → 2', 'hold 1 > 2', listed('do not reach server 2')),
     onLink('Cut', 'hold 1 2', '[data-testid=link][aria-label$="1 and 2: cut"]'),
     onLink('Heal', 'release 1 2', '[data-testid=partition]'),
-    onLink('Slow down', 'slow 1 2 20', listed('is slow')),
     onLink('Reset', 'break 1 2', '[data-testid=link][aria-label$="1 and 2: reset"]'),
+    onLink('Slow down', 'slow 1 2 20', listed('is slow')),
   ],
   [onServer('Partition', 'partition 1 | 2 3', '[data-testid=link][aria-label$="1 and 2: cut"]')],
 ];
@@ -212,10 +212,11 @@ for (const viewport of [
   }) => {
     await page.setViewportSize(viewport);
     await openServing(page, appUrl);
-    const parts = ['why-now', 'members', 'crash-leader', 'add-client', 'what-if', 'break-a-rule'];
+    const parts = ['why-now', 'crash-leader', 'add-client', 'what-if', 'break-a-rule'];
     for (const part of [...parts, 'play', 'moment']) {
       await expect(page.getByTestId(part)).toBeInViewport({ ratio: 1 });
     }
+    for (const sid of [1, 2, 3]) await expect(member(page, sid)).toBeInViewport({ ratio: 1 });
     const overflow = await page.evaluate(() => {
       const { scrollWidth, scrollHeight } = document.documentElement;
       return [scrollWidth - innerWidth, scrollHeight - innerHeight];

@@ -2,7 +2,6 @@
 
 import type { Oracle } from '../config/quorumOracleMaj.ts';
 import type { QuorumServer } from '../config/quorumServer.ts';
-import type { ZKDatabase } from '../storage/zkDatabase.ts';
 import type { ServerState } from '../wire/serverStates.ts';
 import type { Epoch, SessionId, Sid, Zxid } from '../wire/ids.ts';
 
@@ -45,7 +44,6 @@ export type SnapshotRequestResult =
 export type CancelSnapshot = () => void;
 
 export interface RunningPeer {
-  readonly db: ZKDatabase;
   status(): PeerStatus;
   /**
    * Writes a snapshot in the background, without rolling the log. `answer` is called once,
