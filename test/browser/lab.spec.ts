@@ -81,8 +81,8 @@ const COMMAND_SEQUENCES: readonly (readonly ManualCommand[])[] = [
     onLink('Cut 1 → 2', 'hold 1 > 2', listed('do not reach server 2')),
     onLink('Cut', 'hold 1 2', '[data-testid=link][aria-label$="1 and 2: cut"]'),
     onLink('Heal', 'release 1 2', '[data-testid=partition]'),
-    onLink('Reset', 'break 1 2', '[data-testid=link][aria-label$="1 and 2: reset"]'),
     onLink('Slow down', 'slow 1 2 20', listed('is slow')),
+    onLink('Reset', 'break 1 2', '[data-testid=ring] :text-is("reset")'),
   ],
   [onServer('Partition', 'partition 1 | 2 3', '[data-testid=link][aria-label$="1 and 2: cut"]')],
 ];
@@ -94,6 +94,8 @@ for (const sequence of COMMAND_SEQUENCES) {
     for (const [index, { choose, shows }] of sequence.entries()) {
       await choose(page);
       await expect(executed(page)).toHaveText(['start 1 2 3', ...commands.slice(0, index + 1)]);
+      // Servers reconnect at once, so playback soon leaves the mark of a reset behind.
+      if (commands[index] === 'break 1 2') await executed(page).last().click();
       await expect(page.locator(shows)).toBeVisible();
     }
     for (const [index, { shows }] of [...sequence.entries()].reverse()) {

@@ -3,13 +3,13 @@
  * violation only if the rule is disabled.
  */
 
-import type { RuleId } from '../../core/base/ruleSwitches.ts';
+import type { RULE_IDS } from '../../core/base/ruleSwitches.ts';
 import { UNRESOLVED_EVENT_COUNT } from '../timedCommand.ts';
 import type { Run } from '../runText.ts';
 
 export interface Rule {
   /** The id that disables the rule, as in `without=quorum`. */
-  readonly id: RuleId;
+  readonly id: (typeof RULE_IDS)[number];
   readonly name: string;
   /** What the rule says and why, for a beginner. */
   readonly text: string;

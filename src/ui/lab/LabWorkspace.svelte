@@ -5,8 +5,10 @@
 </script>
 
 <script lang="ts">
+  import X from '@lucide/svelte/icons/x';
   import { onDestroy, untrack } from 'svelte';
   import { describeViolation } from '../../lab/rules/clientViolation.ts';
+  import IconButton from '../design/IconButton.svelte';
   import Notice from '../design/Notice.svelte';
   import type { Tab } from '../design/tab.ts';
   import EventList from '../explain/EventList.svelte';
@@ -87,10 +89,16 @@
     {#if error !== null}
       <Notice tone="danger" ondismiss={() => (session.error = null)}>{error}</Notice>
     {:else if undoable !== null}
-      <Notice ondismiss={() => session.dismissUndo()} data-testid="run-replaced">
-        This run replaced your previous one.
+      <p class="chip small" role="status">
+        Your run was replaced.
         <button class="link" onclick={() => session.restore(undoable)}>Undo</button>
-      </Notice>
+        <IconButton
+          class="ghost small"
+          icon={X}
+          label="Dismiss"
+          onclick={() => session.dismissUndo()}
+        />
+      </p>
     {/if}
     {#if session.isUnsaved && !isEmbedded}
       <p class="muted small" data-testid="unsaved">
@@ -98,7 +106,7 @@
       </p>
     {/if}
     {#if experiment.warning !== null && message?.tone !== 'danger'}
-      <p><span class="tag danger" data-testid="disabled-rule">{experiment.warning}</span></p>
+      <p class="chip danger small" data-testid="disabled-rule">{experiment.warning}</p>
     {/if}
   </div>
 {/snippet}
@@ -131,10 +139,31 @@
   }
 
   .notices {
-    display: grid;
+    display: flex;
     flex: none;
-    gap: var(--space-1);
+    flex-wrap: wrap;
+    gap: var(--space-1) var(--space-2);
     padding-inline: var(--space-4);
+  }
+
+  .notices > :global(.notice) {
+    width: 100%;
+  }
+
+  .chip {
+    display: flex;
+    gap: var(--space-2);
+    align-items: center;
+    min-height: 1.625rem;
+    padding-left: 0.625rem;
+    border-radius: var(--radius);
+    background: var(--accent-soft);
+  }
+
+  .chip.danger {
+    padding-right: 0.625rem;
+    background: var(--danger-soft);
+    color: var(--danger);
   }
 
   .embedded,

@@ -135,7 +135,7 @@
       data-server={client.server}
     >
       <div class="row">
-        <p class="row grow">
+        <p class="row name">
           <strong class="truncate" translate="no">{name}</strong>
           <span class="muted small">
             {client.server === null ? 'not connected' : `on server ${client.server}`}
@@ -188,6 +188,11 @@
 
   .client p {
     row-gap: 0;
+  }
+
+  .name {
+    flex: 1 1 auto;
+    min-width: 0;
   }
 
   .requests {

@@ -50,9 +50,7 @@
 </script>
 
 <Dialog title="Share this moment" {onclose}>
-  <p class="muted">
-    Others see the same run, paused at this moment, and can continue it their way.
-  </p>
+  <p class="muted">Others see this run paused at this moment, and can continue it.</p>
   {#await sharing}
     <p role="status">Preparing the run…</p>
   {:then { text, link }}

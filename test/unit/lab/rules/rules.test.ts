@@ -1,11 +1,11 @@
 import { assert, describe, expect, it } from 'vitest';
-import { RULE_IDS, type RuleId } from '../../../../src/core/base/ruleSwitches.ts';
+import { RULE_IDS } from '../../../../src/core/base/ruleSwitches.ts';
 import { LabHost } from '../../../../src/lab/labHost.ts';
 import type { LabReply } from '../../../../src/lab/labMessages.ts';
 import { NO_LISTENER } from '../../../../src/lab/labWorld.ts';
 import { Playback } from '../../../../src/lab/playback.ts';
 import { describeViolation } from '../../../../src/lab/rules/clientViolation.ts';
-import { RULES, buildRuleExampleRun } from '../../../../src/lab/rules/rules.ts';
+import { type Rule, RULES, buildRuleExampleRun } from '../../../../src/lab/rules/rules.ts';
 import { generateRuleVariation } from '../../../../src/lab/rules/variations.ts';
 import { formatRun } from '../../../../src/lab/formatRun.ts';
 import { parseRun } from '../../../../src/lab/runText.ts';
@@ -17,7 +17,7 @@ const CREATED_TWICE =
   'Alice created /lock at …. Bob created it too at …, and both were told that they succeeded.';
 
 /** Times are elided because they depend on random delays. */
-const DESCRIPTIONS: Readonly<Record<RuleId, string>> = {
+const DESCRIPTIONS: Readonly<Record<Rule['id'], string>> = {
   quorum: `Alice ${WRITTEN} Server 2 is now the leader. ${MISSING}`,
   everybody:
     'Alice sent a request for /hello at …. Server 3 is serving, but has not replied after ….',
