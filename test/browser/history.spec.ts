@@ -197,7 +197,7 @@ test('a user reaches both ends of the history, a zxid and the tree using only th
   await expect(znode(page, 'a')).not.toHaveCount(0);
   await view(page).getByRole('tree').focus();
   await page.keyboard.press('Home');
-  await expect(page.getByTestId('znode-history')).toContainText(/^Changes to \/\s/);
+  await expect(page.getByTestId('znode-changes')).toContainText(/^Changes to \/\s/);
   await page.getByTestId('history-zxid').fill('not hex');
   await page.getByTestId('history-zxid').press('Enter');
   await expect(view(page).getByRole('alert')).toContainText('16 hexadecimal digits');

@@ -149,7 +149,7 @@ class ServerReplay {
     this.#leader = null;
     this.#ended = null;
     this.#heard.clear();
-    this.#emit(logged('turn', 'Started.'), atMs, place);
+    this.#emit(logged('turn', 'Starts.'), atMs, place);
   }
 
   #eventsOf(event: LogEvent, thread: string): readonly ProbeEvent[] {

@@ -307,7 +307,7 @@ function pauseRecord({ span, evidence, title }: Cause, { sid }: LoggedBatch): Lo
     ({ server, place: at }) => at !== null && server === Number(sid),
   )?.place;
   if (place === null || place === undefined) return null;
-  const text = `Stopped logging. ${title}`;
+  const text = `Logs nothing for a while. ${title}`;
   return {
     sid,
     timeMs: span.fromMs,

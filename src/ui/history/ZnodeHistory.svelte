@@ -41,7 +41,7 @@
   });
 </script>
 
-<section data-testid="znode-history">
+<section data-testid="znode-changes">
   <h3>Changes to <span class="mono" translate="no">{path}</span></h3>
   {#if changes?.path === path}
     {@const { lines, lineCount, before, childrenCount } = changes}
