@@ -253,9 +253,9 @@ const PUBLIC_MODULES = {
     'markTable',
   ],
   'lab/data': ['importData', 'importedEnsemble', 'runFile', 'truncateDataDirectory'],
-  'lab/lessons': ['answerScript', 'lesson', 'lessonText'],
+  'lab/lessons': ['course', 'lesson', 'lessonScripts', 'lessonText', 'mentions', 'timing'],
   'lab/rules': ['clientViolation', 'requests', 'rules', 'variations'],
-  'lab/scenes': ['scenes'],
+  'lab/scenes': ['resource', 'scenes', 'snapshots'],
   testing: ['ensemble', 'ensembleOptions'],
 };
 

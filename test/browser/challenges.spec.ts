@@ -1,7 +1,8 @@
 /** A student tries a challenge, and the teacher opens the link to the solution. */
 
 import { AxeBuilder } from '@axe-core/playwright';
-import type { Page } from '@playwright/test';
+import type { Locator, Page } from '@playwright/test';
+import { cutInHalf } from './harness/lessons.ts';
 import { expect, test } from './harness/servers.ts';
 
 test('a player tries a challenge, restarts it and solves it, and can share the solution as a link', async ({
@@ -10,24 +11,23 @@ test('a player tries a challenge, restarts it and solves it, and can share the s
   appUrl,
 }) => {
   await context.grantPermissions(['clipboard-read', 'clipboard-write']);
-  await page.goto(`${appUrl}lab.html`);
-  await page.getByTestId('lessons-button').click();
+  await page.goto(`${appUrl}learn.html`);
   await page.getByTestId('challenges').getByText('One cut').click();
   const standing = page.getByTestId('standing');
   await expect(standing).toHaveText('Server 4 leads, and clients can write.');
+  await page.getByText('Hint', { exact: true }).click();
+  await expect(page.getByText('more than half of the four servers')).toBeVisible();
   await page.getByTestId('speed').selectOption({ label: '1/10 speed' });
 
   await page.getByTestId('crash-leader').click();
   await expect(standing).toHaveText('Server 3 leads, and clients can write.');
-  await expect(page.getByTestId('faults')).toContainText('1 of at most 1 fault');
+  await expect(page.getByTestId('faults')).toContainText('1 of 1');
   await page.getByTestId('crash-leader').click();
   await expect(standing).toHaveText('2 faults used, but the limit is 1.');
 
   await page.getByTestId('restart-challenge').click();
   await expect(standing).toHaveText('Server 4 leads, and clients can write.');
-  await page.getByTestId('part').click();
-  await page.getByRole('button', { name: '3', exact: true }).click();
-  await page.getByTestId('part-now').click();
+  await cutInHalf(page);
   await expect(standing).toContainText('Solved with 1 fault.');
   expect(
     (await new AxeBuilder({ page }).include('[data-testid=challenge]').analyze()).violations,
@@ -40,6 +40,8 @@ test('a player tries a challenge, restarts it and solves it, and can share the s
   const other = await context.newPage();
   await other.goto(link);
   await expect(other.getByTestId('standing')).toContainText('Solved with 1 fault.');
+  await other.getByTestId('next-challenge').click();
+  await expect(other.getByRole('heading', { name: 'Two leaders' })).toBeVisible();
 });
 
 test('a cut made while a challenge’s checker is still loading counts', async ({ page, appUrl }) => {
@@ -50,29 +52,29 @@ test('a cut made while a challenge’s checker is still loading counts', async (
     await route.continue();
   });
   await page.goto(`${appUrl}lab.html#challenge=one-cut`);
-  await page.getByTestId('part').click();
-  await page.getByRole('button', { name: '3', exact: true }).click();
-  await page.getByTestId('part-now').click();
-  await expect(page.getByTestId('run')).toContainText('partition');
+  await cutInHalf(page);
+  await expect(page.getByTestId('heal')).toBeVisible();
   finishLoading();
   await expect(page.getByTestId('standing')).toContainText('Solved with 1 fault.');
 });
 
-test('a player solves the broken-promise challenge by clicking servers during playback', async ({
+test('a player solves the lost-write challenge with the servers’ menus during playback', async ({
   page,
   appUrl,
 }) => {
   await page.goto(`${appUrl}lab.html#challenge=lost-write`);
   const standing = page.getByTestId('standing');
   await expect(standing).toHaveText('Server 3 is the leader and has every acknowledged write.');
-  await doTo(page, 1, 'Wipe the disk');
-  await doTo(page, 3, 'Crash');
-  await page.getByTestId('start').first().click();
-  await page.getByRole('button', { name: 'Start 2 again' }).click();
+  await injectFault(page, 1, 'Wipe the disk');
+  await injectFault(page, 3, 'Crash');
+  for (const server of [1, 2]) await member(page, server).getByTestId('start').click();
   await expect(standing).toContainText('Solved with 2 faults.');
 });
 
-async function doTo(page: Page, server: number, what: string): Promise<void> {
-  await page.locator(`[data-testid=member][data-sid="${server}"]`).click();
+const member = (page: Page, server: number): Locator =>
+  page.locator(`[data-testid=member][data-sid="${server}"]`);
+
+async function injectFault(page: Page, server: number, what: string): Promise<void> {
+  await member(page, server).getByTestId('server-menu').click();
   await page.getByRole('menuitem', { name: what }).click();
 }

@@ -4,42 +4,109 @@ import { AxeBuilder } from '@axe-core/playwright';
 import { readFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
 import type { LessonAnswer } from '../../src/lab/lessons/lesson.ts';
-import { answerButton, LESSONS, stopped, takeLesson } from './harness/lessons.ts';
+import { answerButton, CHAPTERS, LESSONS, stopped, takeLesson } from './harness/lessons.ts';
 import { expect, test } from './harness/servers.ts';
 
-for (const { id, lesson } of LESSONS) {
-  test(`${id}: from the front page to its end, with every answer, right and wrong`, async ({
+for (const { title, lessons } of CHAPTERS) {
+  test(`${title}: each lesson leads to the next, and is marked as finished`, async ({
     page,
     appUrl,
   }) => {
     await page.emulateMedia({ reducedMotion: 'reduce' });
-    await page.goto(appUrl);
-    const entry = page
-      .getByTestId('lessons')
-      .getByRole('listitem')
-      .filter({ has: page.locator(`[href$="=${id}"]`) });
-    await expect(entry).toContainText('min');
-    await entry.getByRole('link').click();
-    await takeLesson(page, lesson, Infinity);
-    await page.goto(appUrl);
-    await expect(entry.getByTestId('lesson-finished')).toBeVisible();
+    await page.goto(`${appUrl}learn`);
+    const chapter = page.getByRole('region', { name: title });
+    await chapter.getByRole('link').first().click();
+    for (const { lesson } of lessons) {
+      await expect(page.getByRole('heading', { level: 1 })).toHaveText(lesson.title);
+      await takeLesson(page, lesson, Infinity);
+      await page.getByTestId('next-lesson').click();
+    }
+    await page.goto(`${appUrl}learn`);
+    await expect(chapter.getByTestId('lesson-finished')).toHaveCount(lessons.length);
   });
 }
 
-test('a lesson plays up to a question, and works using only the keyboard', async ({
+test('the overview continues from progress that a released version saved', async ({
+  page,
+  appUrl,
+}) => {
+  await page.addInitScript(() => {
+    localStorage.setItem('tabkeeper.lessons', 'one-job when-done when-done');
+    localStorage.setItem('tabkeeper.challenges', 'one-cut:1');
+  });
+  await page.goto(`${appUrl}learn`);
+  await expect(page.getByTestId('lesson-finished')).toHaveCount(2);
+  await expect(page.getByRole('link', { name: 'One cut' })).toContainText('1 fault');
+  expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
+  await page.getByRole('link', { name: 'Continue' }).click();
+  await expect(page).toHaveURL(/#lesson=leader-crashes$/);
+});
+
+test('a lesson from an old link works by keyboard, and Back returns to the question', async ({
   page,
   appUrl,
 }) => {
   await page.goto(`${appUrl}lab#lesson=leader-crashes`);
-  await expect(page.getByTestId('lesson-next')).toBeVisible();
-  await page.getByTestId('lesson-next').focus();
-  await page.keyboard.press('Enter');
-  await expect(page.getByTestId('lesson-answer').first()).toBeVisible();
+  await page.getByTestId('lesson-next').press('Enter');
+  await expect(page.getByRole('heading', { level: 1 })).toBeFocused();
   await page.keyboard.press('Tab');
   await page.keyboard.press('Enter');
-  await expect(page.getByTestId('lesson-again')).toBeVisible();
-  const { violations } = await new AxeBuilder({ page }).analyze();
-  expect(violations).toEqual([]);
+  await expect(page.getByTestId('verdict')).toContainText('Not quite.');
+  await stopped(page);
+  expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
+  await page.getByTestId('lesson-next').press('Enter');
+  await page.getByTestId('lesson-back').press('Enter');
+  await expect(page.getByTestId('lesson-answer')).toHaveCount(3);
+  await expect(page.locator('[data-testid=member][data-state=LOOKING]')).toHaveCount(2);
+});
+
+test('the timeline stays within the step, and the lab opens at the same moment', async ({
+  page,
+  appUrl,
+}) => {
+  await page.goto(`${appUrl}learn#lesson=leader-crashes&step=2`);
+  await stopped(page);
+  const time = page.getByTestId('time');
+  const end = (await time.textContent()) ?? '';
+  await page.keyboard.press('Home');
+  await expect(page.getByTestId('lesson-rewound')).toBeVisible();
+  await expect(page.getByTestId('lesson-state')).toContainText('41');
+  await expect(page.getByTestId('lesson-state')).not.toContainText('42');
+  await page.getByTestId('speed').selectOption('1');
+  await page.getByTestId('play').click();
+  await expect(page.getByTestId('lesson-rewound')).toBeHidden();
+  await expect(page.getByTestId('play')).toHaveAccessibleName('Play');
+  await page.keyboard.press('ArrowRight');
+  await expect(time).toHaveText(end);
+  await page.getByTestId('open-in-lab').click();
+  await expect(page).toHaveURL(/lab\.html/);
+  await expect(page.locator('[data-testid=member][data-state=LOOKING]')).toHaveCount(2);
+});
+
+test('the lessons menu stays on a small screen, and scrolls to its last entry', async ({
+  page,
+  appUrl,
+}) => {
+  await page.setViewportSize({ width: 390, height: 600 });
+  await page.goto(`${appUrl}learn#start`);
+  await page.getByTestId('lessons-button').click();
+  await expect(page.getByRole('menu')).toBeInViewport({ ratio: 1 });
+  await page.getByRole('menuitem').last().click();
+  await expect(page.getByTestId('challenge')).toBeVisible();
+});
+
+test('the embed code shows the same step in a frame, without the header', async ({
+  page,
+  appUrl,
+}) => {
+  await page.goto(`${appUrl}learn#lesson=paused-worker&step=3`);
+  await page.getByTestId('share-step').click();
+  await page.getByRole('menuitem', { name: 'Copy embed code' }).click();
+  const code = await page.getByTestId('embed-code').inputValue();
+  await page.evaluate((html) => document.body.insertAdjacentHTML('beforeend', html), code);
+  const frame = page.frameLocator('iframe');
+  await expect(frame.getByTestId('lesson-resource').locator('del')).toHaveText('Written by Bob');
+  await expect(frame.getByTestId('to-lab')).toHaveCount(0);
 });
 
 test('the ten questions end with a score, and link to the lessons for the wrong answers', async ({
@@ -47,7 +114,7 @@ test('the ten questions end with a score, and link to the lessons for the wrong 
   appUrl,
 }) => {
   await page.emulateMedia({ reducedMotion: 'reduce' });
-  await page.goto(`${appUrl}lab#lesson=ten-questions`);
+  await page.goto(`${appUrl}learn#lesson=ten-questions`);
   const steps = LESSONS.find(({ id }) => id === 'ten-questions')?.lesson.steps ?? [];
   const questions = steps.flatMap(({ question }) => question ?? []);
   expect(questions).toHaveLength(10);
@@ -55,20 +122,15 @@ test('the ten questions end with a score, and link to the lessons for the wrong 
     const choose = (fits: (answer: LessonAnswer) => boolean): Promise<void> =>
       answerButton(page, answers.find(fits)?.text ?? '').click();
     await stopped(page);
-    if (index === 0) {
-      await choose(({ isRight }) => !isRight);
-      await page.getByTestId('lesson-again').click();
-    }
+    if (index === 0) await choose(({ isRight }) => !isRight);
     await choose(({ isRight }) => isRight);
-    await page.getByTestId('lesson-next').click();
+    if (index < questions.length - 1) await page.getByTestId('lesson-next').click();
   }
-  await expect(page.getByTestId('score')).toHaveText(
-    'You answered 9 of 10 right at the first try.',
-  );
+  await expect(page.getByTestId('score')).toHaveText('You got 9 of 10 right on the first try.');
   const { violations } = await new AxeBuilder({ page }).analyze();
   expect(violations).toEqual([]);
   const missed = page.getByTestId('missed').getByRole('listitem');
-  await expect(missed).toHaveText(/^The leader crashes.*Server 5 crashes\. Who leads next\?$/);
+  await expect(missed).toHaveText(/^Server 5 crashes\. Who leads next\?\s+The leader crashes/);
   await missed.getByRole('link').click();
   await expect(page.getByRole('heading', { name: 'The leader crashes' })).toBeVisible();
 });
@@ -79,9 +141,9 @@ const EXAMPLE_LESSON = /```\n(tabkeeper lesson[\s\S]*?)```/.exec(
 )?.[1];
 
 const drop = (page: Page, text: string): Promise<void> =>
-  page.evaluate((written) => {
+  page.evaluate((content) => {
     const dataTransfer = new DataTransfer();
-    dataTransfer.items.add(new File([written], 'lesson.txt'));
+    dataTransfer.items.add(new File([content], 'lesson.txt'));
     dispatchEvent(new DragEvent('drop', { dataTransfer, cancelable: true }));
   }, text);
 
@@ -101,9 +163,8 @@ test('a teacher’s own lesson opens from a dropped file or a link, and a mistak
   await expect(page.getByRole('heading', title)).toBeVisible();
   await stopped(page);
 
-  const link = await page.getByTestId('own-link').getAttribute('href');
   const other = await context.newPage();
-  await other.goto(new URL(link ?? '', page.url()).href);
+  await other.goto(page.url());
   await expect(other.getByRole('heading', title)).toBeVisible();
 });
 
@@ -115,8 +176,6 @@ test('a phone shows a lesson’s servers, text and all answers on one screen', a
   await page.goto(`${appUrl}lab#lesson=leader-crashes`);
   await expect(page.getByTestId('lesson-next')).toBeInViewport({ ratio: 1 });
   await expect(page.getByTestId('ring')).toBeInViewport({ ratio: 1 });
-  await page.getByTestId('lesson-next').click();
-  await answerButton(page, 'They choose a new leader.').click();
   await page.getByTestId('lesson-next').click();
   const answers = page.getByTestId('lesson-answer');
   await expect(answers).toHaveCount(3);

@@ -7,12 +7,11 @@ import type { Browser, BrowserContext, Page } from '@playwright/test';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { CHALLENGES } from '../../src/lab/challenges/challenges.ts';
 import { gradeAnswer } from '../../src/lab/challenges/mark.ts';
 import type { Lesson } from '../../src/lab/lessons/lesson.ts';
 import { closeTab } from '../../src/testing/playwright/tabs.ts';
 import { read, splitByLeader, write } from './harness/ensemble.ts';
-import { LESSONS, takeLesson } from './harness/lessons.ts';
+import { cutInHalf, LESSONS, takeLesson } from './harness/lessons.ts';
 import { PlainHost } from './harness/plainHost.ts';
 import { openTab, serving } from './harness/room.ts';
 import { expect, test } from './harness/servers.ts';
@@ -74,21 +73,18 @@ class Talk {
 
   async press(name: string): Promise<void> {
     const { page } = this;
-    const box = page.getByRole('checkbox', { name });
-    const thing = page.getByRole('button', { name }).or(page.getByRole('link', { name })).or(box);
-    await thing.click();
+    const radio = page.getByRole('radio', { name });
+    const link = page.getByRole('link', { name, exact: name === 'Learn' });
+    await page.getByRole('button', { name }).or(link).or(radio).click();
   }
 
-  /** Opens the lesson from the front page's list, unless its button was just pressed. */
-  async lesson(title: string, number: number | null): Promise<void> {
-    const at = LESSONS.findIndex(({ lesson }) => lesson.title.startsWith(title));
-    const listed = LESSONS[at];
+  /** Opens the lesson from the overview, unless a button has just opened it. */
+  async lesson(title: string, isOpen: boolean): Promise<void> {
+    const listed = LESSONS.find(({ lesson }) => lesson.title === title);
     if (listed === undefined) throw new Error(`there is no lesson "${title}"`);
-    if (number !== null) {
-      expect(at + 1).toBe(number);
-      await this.#home();
-      const entry = this.page.getByTestId('lessons').getByRole('listitem').nth(at);
-      await entry.getByRole('link', { name: title }).click();
+    if (!isOpen) {
+      await this.#openOverview();
+      await this.page.getByTestId('lessons').getByRole('link', { name: title }).click();
     }
     await expect(this.page.getByRole('heading', { name: title })).toBeVisible();
     await expect(this.page.getByTestId('lesson-words')).toBeVisible();
@@ -102,19 +98,16 @@ class Talk {
   }
 
   /** The room stays open in its tab. */
-  async #home(): Promise<void> {
+  async #openOverview(): Promise<void> {
     if (this.#tabs.length > 0) this.page = await this.context.newPage();
-    await this.page.goto(this.#homeUrl);
+    await this.page.goto(`${this.#homeUrl}learn.html`);
   }
 
-  async solveChallenge(number: number, name: string): Promise<void> {
-    expect(CHALLENGES[number - 1]?.name).toBe(name);
-    await this.#home();
+  async solveChallenge(name: string): Promise<void> {
+    await this.#openOverview();
     const { page } = this;
     await page.getByTestId('challenges').getByRole('link', { name }).click();
-    await page.getByTestId('part').click();
-    await page.getByRole('button', { name: '3', exact: true }).click();
-    await page.getByTestId('part-now').click();
+    await cutInHalf(page);
     await expect(page.getByTestId('standing')).toContainText('Solved');
   }
 
@@ -137,7 +130,7 @@ class Talk {
     await this.page.getByRole('button', { name: 'Close', exact: true }).click();
     for (let count = 0; count < 2; count++) {
       const phone = await openTab(await this.#browser.newContext(PHONE), link);
-      await expect(phone.getByTestId('audience-state')).toContainText('You read from server');
+      await expect(phone.getByTestId('audience-state')).toContainText('Connected to server');
       this.#phones.push(phone);
     }
   }
@@ -151,7 +144,7 @@ class Talk {
     for (const phone of this.#phones) {
       await phone.getByTestId('audience-question').getByRole('button').first().click();
     }
-    await expect(this.page.getByTestId('hall-news')).toContainText('2 answers');
+    await expect(this.page.getByTestId('poll-status')).toContainText('2 answers');
   }
 
   async closeLeader(): Promise<void> {
@@ -169,7 +162,7 @@ class Talk {
   async phonesSayWhoWasRight(): Promise<void> {
     for (const phone of this.#phones) {
       await expect(phone.getByTestId('verdict')).toBeVisible();
-      await expect(phone.getByTestId('audience-state')).toContainText('You read from server');
+      await expect(phone.getByTestId('audience-state')).toContainText('Connected to server');
     }
   }
 
@@ -186,7 +179,7 @@ class Talk {
     const [room] = this.context.pages();
     if (room === undefined) throw new Error('the room is not open');
     await room.bringToFront();
-    await room.getByTestId('member').first().click();
+    await room.getByTestId('explain-server').first().click();
     await expect(room.getByTestId('why-server')).toBeVisible();
   }
 }
@@ -198,13 +191,13 @@ type Action = (talk: Talk, ...found: readonly string[]) => Promise<void> | void;
  * wins.
  */
 const ACTIONS: readonly (readonly [RegExp, Action])[] = [
-  [/[Ll]esson (\d+), _(.+?)_/, (talk, number, title = '') => talk.lesson(title, Number(number))],
+  [/lesson _(.+?)_/, (talk, title = '') => talk.lesson(title, false)],
   [
-    /\*\*Next: (.+?)\*\*/,
+    /\*\*Next lesson\*\* leads to _(.+?)_/,
     async (talk, title = '') => {
       await talk.finishLesson();
-      await talk.press(`Next: ${title}`);
-      await talk.lesson(title, null);
+      await talk.press('Next lesson');
+      await talk.lesson(title, true);
     },
   ],
   [/\*\*Add one\*\*/, (talk) => talk.addOne()],
@@ -216,10 +209,7 @@ const ACTIONS: readonly (readonly [RegExp, Action])[] = [
   [/The phones say who was right/, (talk) => talk.phonesSayWhoWasRight()],
   [/Close one more, and open it again/, (talk) => talk.closeAndOpenAgain()],
   [/a click on a server says why/, (talk) => talk.askWhyInRoom()],
-  [
-    /\[challenge\]\(.+?\) (\d+), _(.+?)_/,
-    (talk, number, name = '') => talk.solveChallenge(Number(number), name),
-  ],
+  [/\[challenge\]\(.+?\) _(.+?)_/, (talk, name = '') => talk.solveChallenge(name)],
   [/tabkeeper mark/, (talk) => talk.markAnswer()],
   // These have their own tests.
   [/The plan for 10 minutes|\[The same in a test\]/, () => {}],
@@ -282,6 +272,7 @@ test('when the Wi-Fi fails, the single file still has the lessons and the tabs o
   const file = await talk.context.newPage();
   await file.emulateMedia({ reducedMotion: 'reduce' });
   await file.goto(FILE);
+  await file.getByTestId('to-learn').click();
   await file.getByTestId('lessons').getByRole('link').first().click();
   const [first] = LESSONS;
   if (first !== undefined) await takeLesson(file, first.lesson, 1);

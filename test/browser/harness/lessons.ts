@@ -33,3 +33,11 @@ async function answer(page: Page, { answers }: LessonQuestion, isGuessing: boole
     await stopped(page);
   }
 }
+
+/** Solves the challenge "One cut". The leader, server 4, is already selected. */
+export async function cutInHalf(page: Page): Promise<void> {
+  await expect(page.locator('[data-testid=member][data-state=LEADING]')).toHaveCount(1);
+  await page.getByTestId('partition').click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Server 3', exact: true }).click();
+  await page.getByTestId('partition-confirm').click();
+}

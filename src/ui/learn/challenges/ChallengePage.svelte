@@ -10,7 +10,6 @@
   import type { Chapter } from '../../../lab/lessons/course.ts';
   import type { Tab } from '../../design/tab.ts';
   import Headline from '../../explain/Headline.svelte';
-  import ClientsPanel from '../../lab/clients/ClientsPanel.svelte';
   import ServerData from '../../lab/data/ServerData.svelte';
   import LabCluster from '../../lab/LabCluster.svelte';
   import ScriptPanel from '../../lab/ScriptPanel.svelte';
@@ -69,7 +68,6 @@
   });
 
   const TABS: readonly Tab[] = [
-    { id: 'clients', label: 'Clients', content: clients },
     { id: 'data', label: 'Data', content: data },
     { id: 'messages', label: 'Messages', content: messages, isLazy: true },
     { id: 'script', label: 'Script', content: script },
@@ -78,7 +76,6 @@
 
 <svelte:head><title>{challenge.name} · Tabkeeper</title></svelte:head>
 
-{#snippet clients()}<div class="scroll"><ClientsPanel {lab} /></div>{/snippet}
 {#snippet data(isActive: boolean)}<div class="scroll">
     <ServerData {lab} {isActive} />
   </div>{/snippet}

@@ -8,6 +8,7 @@
   import type { Chapter } from '../../../lab/lessons/course.ts';
   import { compressForLink } from '../../../lab/packedText.ts';
   import ErrorText from '../../design/ErrorText.svelte';
+  import ClientsPanel from '../../lab/clients/ClientsPanel.svelte';
   import type { LabState } from '../../lab/labState.svelte.ts';
   import { runAsText } from '../../lab/share/runSharing.ts';
   import CopyDialog from '../CopyDialog.svelte';
@@ -100,13 +101,13 @@
     </div>
   </dl>
   <p class="small muted">
-    Each server’s ⋯ menu has its faults, and the Clients tab sends requests. Repairs and requests
-    are free.
+    Each server’s ⋯ menu has its faults. Repairs and client requests are free.
   </p>
   <details>
     <summary>Hint</summary>
     <LessonText paragraphs={[challenge.hint]} />
   </details>
+  <div class="clients"><ClientsPanel {lab} /></div>
 
   {#snippet footer()}
     <button class="ghost" onclick={onrestart} data-testid="restart-challenge">
@@ -141,6 +142,12 @@
     padding: 0.75em 1em;
     border-radius: 0.625rem;
     background: var(--surface-muted);
+  }
+
+  .clients {
+    margin-inline: calc(-1 * var(--space-4));
+    border-top: 1px solid var(--border);
+    font-size: var(--text-md);
   }
 
   .isSolved {

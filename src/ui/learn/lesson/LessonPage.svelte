@@ -17,6 +17,7 @@
   import { startLab } from '../startLab.ts';
   import LessonPanel from './LessonPanel.svelte';
   import { LessonState } from './lessonState.svelte.ts';
+  import ResourceCard from './ResourceCard.svelte';
   import StateBoard from './StateBoard.svelte';
 
   interface Props {
@@ -55,6 +56,7 @@
   const stepFragment = $derived(
     reader.stepIndex === 0 ? fragment : `${fragment}&step=${reader.stepIndex + 1}`,
   );
+  const resource = $derived(reader.snapshot?.resource ?? null);
   const hasLogs = $derived(reader.step?.views.includes('logs') === true);
   const areLogsInPanel = $derived(
     pageSize.isNarrow ||
@@ -90,7 +92,10 @@
   <Workspace {cluster} hasLogs={hasLogs && !areLogsInPanel}>
     {#snippet aside()}
       <LessonPanel {lesson} {entry} {reader} {stepFragment} {isEmbedded}>
-        {#if pageSize.isNarrow}{@render board()}{/if}
+        {#if pageSize.isNarrow}
+          {#if resource !== null}<div class="padded"><ResourceCard {resource} /></div>{/if}
+          {@render board()}
+        {/if}
         {#if hasLogs && areLogsInPanel}<div class="logs"><TransactionLogs {cluster} /></div>{/if}
       </LessonPanel>
     {/snippet}
@@ -102,7 +107,10 @@
             Safeguard switched off: <span translate="no">{lab.run.setup.withoutRule}</span>
           </span>
         {/if}
-        <LabCluster {lab} controls="none" />
+        <div class="cluster"><LabCluster {lab} controls="none" /></div>
+        {#if resource !== null && !pageSize.isNarrow}<div class="resource">
+            <ResourceCard {resource} />
+          </div>{/if}
       </div>
       {#if !pageSize.isNarrow}{@render board()}{/if}
     {/snippet}
@@ -117,7 +125,7 @@
 </AppShell>
 
 <style>
-  .picture,
+  .cluster,
   .logs {
     position: relative;
     display: flex;
@@ -125,8 +133,28 @@
     min-height: 0;
   }
 
-  .picture {
+  .cluster {
     flex: 1;
+    min-width: 0;
+  }
+
+  .cluster :global(.highlight) {
+    outline-width: 2px;
+    outline-offset: 1px;
+  }
+
+  .resource {
+    flex: 0 0 min(14rem, 30%);
+    align-self: center;
+    margin-right: var(--space-6);
+    font-size: var(--text-prose);
+  }
+
+  .picture {
+    position: relative;
+    display: flex;
+    flex: 1;
+    min-height: 0;
     transition: opacity 0.2s;
   }
 

@@ -1,11 +1,7 @@
-<!-- What a lesson talks about besides servers and logs: znodes, variables, clients, and the job or file outside ZooKeeper. -->
+<!-- What a lesson talks about besides servers and logs: znodes, variables and clients. -->
 <script lang="ts">
-  import Briefcase from '@lucide/svelte/icons/briefcase';
-  import FileText from '@lucide/svelte/icons/file-text';
   import type { LessonStep } from '../../../lab/lessons/lesson.ts';
-  import type { Resource, ResourceUse } from '../../../lab/scenes/resource.ts';
   import type { ClientSnapshot, SceneSnapshot } from '../../../lab/scenes/snapshots.ts';
-  import Zxid from '../../design/Zxid.svelte';
   import type { Highlight } from '../../state/clusterState.svelte.ts';
   import ServerTable from './ServerTable.svelte';
 
@@ -18,7 +14,6 @@
   const { snapshot, step, highlight }: Props = $props();
 
   const hasData = $derived(step.views.includes('data'));
-  const { resource } = $derived(snapshot);
   const clients = $derived(hasData ? snapshot.clients : []);
 
   /** What the client last heard or is waiting for. */
@@ -38,18 +33,11 @@
     if (request.op === 'create') return `created ${outcome.text ?? request.path}`;
     return request.op === 'sync' ? 'synced' : `deleted ${request.path}`;
   }
-
-  function describeUse({ kind }: Resource, { client, result }: ResourceUse): string {
-    if (kind === 'job') return result === 'done' ? `Run by ${client}` : `Run again by ${client}`;
-    return result === 'rejected' ? `Rejected ${client}’s write` : `Written by ${client}`;
-  }
 </script>
 
-{#if hasData || step.variables.length > 0 || resource !== null}
+{#if hasData || step.variables.length > 0}
   <div class="board" data-testid="lesson-state">
-    {#if hasData || step.variables.length > 0}
-      <ServerTable {snapshot} {hasData} variables={step.variables} {highlight} />
-    {/if}
+    <ServerTable {snapshot} {hasData} variables={step.variables} {highlight} />
     {#if clients.length > 0}
       <section aria-label="Clients" data-testid="lesson-clients">
         <h2>Clients</h2>
@@ -61,28 +49,6 @@
             {:else if client.sessionId !== null}<span class="tag">session open</span>{/if}
             <span>{describeClient(client)}</span>
           </p>
-        {/each}
-      </section>
-    {/if}
-    {#if resource !== null}
-      <section class="resource" aria-label="Outside ZooKeeper" data-testid="lesson-resource">
-        <h2>Outside ZooKeeper</h2>
-        <p>
-          {#if resource.kind === 'job'}<Briefcase />{:else}<FileText />{/if}
-          <strong>{resource.name}</strong>
-          {#if resource.kind === 'fencedFile'}<span class="tag accent">checks tokens</span>{/if}
-        </p>
-        {#each resource.uses as use, index (index)}
-          <p class={{ error: use.result === 'lost' || use.result === 'duplicate' }}>
-            {#if use.result === 'lost'}
-              <del>{describeUse(resource, use)}</del> <span class="tag danger">lost</span>
-            {:else}{describeUse(resource, use)}{/if}
-            {#if resource.kind === 'fencedFile' && use.token !== null}<Zxid
-                value={use.token}
-              />{/if}
-          </p>
-        {:else}
-          <p class="muted">{resource.kind === 'job' ? 'Not run yet' : 'Not written yet'}</p>
         {/each}
       </section>
     {/if}
@@ -114,19 +80,5 @@
     align-items: center;
     min-height: 1.5rem;
     overflow-wrap: anywhere;
-  }
-
-  .resource {
-    min-width: 13rem;
-    padding: var(--space-2) var(--space-3);
-    border: 1.5px dashed var(--accent);
-    border-radius: var(--radius);
-  }
-
-  .resource h2 {
-    margin: 0;
-    color: var(--text-muted);
-    font-size: var(--text-xs);
-    font-weight: 550;
   }
 </style>
