@@ -253,9 +253,9 @@ const PUBLIC_MODULES = {
     'markTable',
   ],
   'lab/data': ['importData', 'importedEnsemble', 'runFile', 'truncateDataDirectory'],
-  'lab/lessons': ['course', 'lesson', 'lessonScripts', 'lessonText', 'mentions', 'timing'],
+  'lab/lessons': ['answerScript', 'lesson', 'lessonText'],
   'lab/rules': ['clientViolation', 'requests', 'rules', 'variations'],
-  'lab/scenes': ['resource', 'scenes', 'snapshots'],
+  'lab/scenes': ['scenes'],
   testing: ['ensemble', 'ensembleOptions'],
 };
 
