@@ -84,7 +84,6 @@ const PUBLIC_MODULES = {
     'eventCodec',
     'explainServerState',
     'fieldCodec',
-    'headline',
     'membership',
     'messageLabels',
     'messages',

@@ -75,7 +75,6 @@ function isolatedCaption(leader: Voter, others: readonly Voter[], moment: Moment
       : 'It cannot commit writes, and will step down unless its followers return.';
   return {
     ...present(title, detail),
-    summary: pastEvent(`Server ${leader.sid} lost its quorum.`),
     why: `A write needs ${quorumSize} of the ${voterCount} servers. A leader pings its followers regularly, and steps down when too few have answered in time (syncLimit).`,
     reasons: reasonsOf([leader, ...others]),
   };

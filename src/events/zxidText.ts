@@ -6,9 +6,6 @@ import { SUSPECT_ZXID, type Zxid, zxidToString } from '../core/wire/ids.ts';
 export const zxidText = (zxid: Zxid): string =>
   zxid === SUSPECT_ZXID ? 'none (empty disk)' : zxidToString(zxid);
 
-/** @deprecated Sentences already contain their zxids in the final form. */
-export const withShortZxids = (text: string): string => text;
-
 /** The zxid in hexadecimal with all 16 digits. */
 export const formatPaddedZxid = (zxid: Zxid): string =>
   `0x${BigInt.asUintN(64, zxid).toString(16).padStart(16, '0')}`;

@@ -1,6 +1,6 @@
 /** The headline with its "Why?", and the Events tab. */
 
-import { createRawSnippet } from 'svelte';
+import { createRawSnippet, flushSync } from 'svelte';
 import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import type { ProbeEvent, ProbeRecord } from '../../src/core/ports/probe.ts';
@@ -41,6 +41,13 @@ async function showHeadline(): Promise<FakeStage> {
   show(Headline, { cluster: fake.cluster });
   await expect.element(headline).toHaveTextContent(ELECTED);
   return fake;
+}
+
+/** Waits until the cluster's state has the change, since drawing may be deferred on a busy machine. */
+async function silence(fake: FakeStage, peer: number): Promise<void> {
+  await fake.addEvents([presence(60_000, peer, 'silent')]);
+  await expect.poll(() => fake.cluster.servers[peer - 1]?.presence).toBe('silent');
+  flushSync();
 }
 
 async function showEvents(): Promise<FakeStage> {
@@ -87,7 +94,7 @@ test('“Why?” closes on Escape and on a second click', async () => {
 
 test('a live headline is held while it is true, and a paused one updates at once', async () => {
   const fake = await showHeadline();
-  await fake.addEvents([presence(60_000, 2, 'silent')]);
+  await silence(fake, 2);
   expect(headline.element()).toHaveTextContent(ELECTED);
   fake.cluster.playhead.show(60_000);
   await fake.addEvents([]);
@@ -98,7 +105,7 @@ test('the headline stops naming a lost leader at once, without changing its heig
   const fake = await showHeadline();
   const height = (): number | undefined => headline.element().closest('div')?.offsetHeight;
   const before = height();
-  await fake.addEvents([presence(60_000, 3, 'silent')]);
+  await silence(fake, 3);
   expect(headline.element()).toHaveTextContent('Server 3 is not responding.');
   expect(height()).toBe(before);
   await fake.addEvents([presence(60_001, 3, 'here')]);

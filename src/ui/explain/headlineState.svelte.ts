@@ -45,12 +45,13 @@ export class HeadlineState {
       const present = this.#present;
       // A summary of what just happened is wrong at an earlier moment, or in another run.
       const momentMs = untrack(() => cluster.playhead.atMs);
-      if (inputs.isHidden() || momentMs < this.#lastMomentMs || cluster !== this.#lastCluster) {
+      if (momentMs < this.#lastMomentMs || cluster !== this.#lastCluster) {
         this.#pacer.reset();
       }
       this.#lastMomentMs = momentMs;
       this.#lastCluster = cluster;
-      if (!this.#isPaused) return this.#pace(present);
+      // Nobody reads a hidden caption, so it is not held when the page's message ends.
+      if (!this.#isPaused && !inputs.isHidden()) return this.#pace(present);
       this.#paced = null;
       this.#pacer.show(present, performance.now());
       return undefined;

@@ -69,7 +69,8 @@ it.each([1, 2, 3, 4, 5, 6])('paces fault run %i at any speed', (seed) => {
   const run = playRun(randomFaults(seed, 3), { seed, untilMs: 15_000 });
   for (const slower of [0.1, 1, 100]) {
     const frames = watch(run, slower);
-    for (const { shown, leaders } of frames) {
+    for (const { shown, present, leaders } of frames) {
+      if (shown.title.includes('lost its quorum')) expect(shown.title).toBe(present.title);
       const named = /^Server (\d) (is the (new )?leader|won)/.exec(shown.title)?.[1];
       if (named !== undefined) expect(leaders, shown.title).toContain(Number(named));
       if (/^No (leader|quorum)/.test(shown.title)) expect(leaders, shown.title).toEqual([]);
