@@ -218,7 +218,8 @@ for (const viewport of [
     for (const part of [...parts, 'play', 'moment']) {
       await expect(page.getByTestId(part)).toBeInViewport({ ratio: 1 });
     }
-    for (const sid of [1, 2, 3]) await expect(member(page, sid)).toBeInViewport({ ratio: 1 });
+    // Cards lie at fractional positions, for which Chromium rounds the ratio to 0.9999999.
+    for (const sid of [1, 2, 3]) await expect(member(page, sid)).toBeInViewport({ ratio: 0.9999 });
     const overflow = await page.evaluate(() => {
       const { scrollWidth, scrollHeight } = document.documentElement;
       return [scrollWidth - innerWidth, scrollHeight - innerHeight];
