@@ -1,6 +1,6 @@
 /** The entry point of `tabkeeper.html`, a single file with every page except the room. The fragment selects the page. */
 
-import { isLearnFragment } from './learn/links.ts';
+import { isLearnFragment } from './util/learnLinks.ts';
 import { startPage } from './shell/startPage.ts';
 
 const PAGES = {

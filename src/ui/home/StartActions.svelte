@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { VoterCount } from '../../room/membership/roomLink.ts';
   import ErrorText from '../design/ErrorText.svelte';
-  import { learnUrl } from '../learn/links.ts';
+  import { learnUrl } from '../util/learnLinks.ts';
 
   interface Props {
     onintent: () => void;

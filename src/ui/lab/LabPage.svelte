@@ -10,7 +10,7 @@
   import Menu from '../design/Menu.svelte';
   import type { MenuItem } from '../design/menuItems.ts';
   import { quizMenuItem } from '../explain/quizSetting.svelte.ts';
-  import { openLessonFile } from '../learn/lessonFile.ts';
+  import { openLessonFile } from '../util/lessonFile.ts';
   import AppShell from '../shell/AppShell.svelte';
   import { pageSize } from '../util/pageSize.svelte.ts';
   import type { LabSession } from './labSession.svelte.ts';

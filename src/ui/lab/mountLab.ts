@@ -1,7 +1,7 @@
 /** Shows the Lab page, and opens the run that its URL names. */
 
 import { mount } from 'svelte';
-import { isLearnFragment, learnUrl } from '../learn/links.ts';
+import { isLearnFragment, learnUrl } from '../util/learnLinks.ts';
 import { IS_ONE_FILE, pageUrl } from '../util/pageUrl.ts';
 import { mayKeepData } from '../util/siteData.ts';
 import LabPage from './LabPage.svelte';

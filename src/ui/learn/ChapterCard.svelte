@@ -5,7 +5,7 @@
   import Flag from '@lucide/svelte/icons/flag';
   import ListChecks from '@lucide/svelte/icons/list-checks';
   import type { Chapter } from '../../lab/lessons/course.ts';
-  import { challengeFragment, lessonFragment } from './links.ts';
+  import { challengeFragment, lessonFragment } from '../util/learnLinks.ts';
   import { formatFaults, progress } from './progress.svelte.ts';
 
   interface Props {

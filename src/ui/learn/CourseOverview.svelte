@@ -7,7 +7,7 @@
   import { docsUrl } from '../util/pageUrl.ts';
   import ChapterCard from './ChapterCard.svelte';
   import { CHAPTERS } from './course.ts';
-  import { lessonFragment } from './links.ts';
+  import { lessonFragment } from '../util/learnLinks.ts';
   import { progress } from './progress.svelte.ts';
 
   interface Props {

@@ -10,7 +10,7 @@
   import Menu from '../design/Menu.svelte';
   import type { MenuItem } from '../design/menuItems.ts';
   import { CHAPTERS } from './course.ts';
-  import { challengeFragment, lessonFragment } from './links.ts';
+  import { challengeFragment, lessonFragment } from '../util/learnLinks.ts';
   import { progress } from './progress.svelte.ts';
 
   interface Props extends HTMLAttributes<HTMLElement> {

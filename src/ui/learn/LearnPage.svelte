@@ -7,8 +7,8 @@
   import { CHAPTERS, findLesson } from './course.ts';
   import CourseOverview from './CourseOverview.svelte';
   import LessonPage from './lesson/LessonPage.svelte';
-  import { openLessonFile } from './lessonFile.ts';
-  import { lessonFragment, parseLearnRoute } from './links.ts';
+  import { openLessonFile } from '../util/lessonFile.ts';
+  import { lessonFragment, parseLearnRoute } from '../util/learnLinks.ts';
 
   let route = $state.raw(parseLearnRoute(location.hash));
   let fileError: string | null = $state(null);

@@ -6,7 +6,7 @@ import {
   type ChapterInfo,
   type CourseLesson,
 } from '../../lab/lessons/course.ts';
-import { challengeFragment, lessonFragment } from './links.ts';
+import { challengeFragment, lessonFragment } from '../util/learnLinks.ts';
 
 export const CHAPTERS = buildCourse(
   import.meta.glob<ChapterInfo>('../../lab/lessons/chapters/*/chapter.json', {

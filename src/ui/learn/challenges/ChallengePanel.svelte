@@ -15,7 +15,7 @@
   import { findNext } from '../course.ts';
   import CoursePanel from '../CoursePanel.svelte';
   import LessonText from '../lesson/LessonText.svelte';
-  import { challengeFragment } from '../links.ts';
+  import { challengeFragment } from '../../util/learnLinks.ts';
   import { formatFaults, progress } from '../progress.svelte.ts';
   import { ChallengeChecker } from './challengeChecker.svelte.ts';
 

@@ -57,6 +57,7 @@
     reader.stepIndex === 0 ? fragment : `${fragment}&step=${reader.stepIndex + 1}`,
   );
   const resource = $derived(reader.snapshot?.resource ?? null);
+  const withoutRule = $derived(lab.run.setup.withoutRule);
   const hasLogs = $derived(reader.step?.views.includes('logs') === true);
   const areLogsInPanel = $derived(
     pageSize.isNarrow ||
@@ -101,12 +102,14 @@
     {/snippet}
     {#snippet headline()}<Headline {cluster} {message} />{/snippet}
     {#snippet diagram()}
+      {#if reader.scene !== null && withoutRule !== null}
+        <p class="tag danger" data-testid="rule-off">
+          {withoutRule.startsWith('fix-')
+            ? `This run has the bug ZOOKEEPER-${withoutRule.slice('fix-'.length)}`
+            : `This run ignores ZooKeeper’s “${withoutRule}” rule`}
+        </p>
+      {/if}
       <div class={['picture', { loading: reader.scene === null }]}>
-        {#if reader.scene !== null && lab.run.setup.withoutRule !== null}
-          <span class="tag danger" data-testid="rule-off">
-            Safeguard switched off: <span translate="no">{lab.run.setup.withoutRule}</span>
-          </span>
-        {/if}
         <div class="cluster"><LabCluster {lab} controls="none" /></div>
         {#if resource !== null && !pageSize.isNarrow}<div class="resource">
             <ResourceCard {resource} />
@@ -164,10 +167,8 @@
   }
 
   .tag {
-    position: absolute;
-    top: 0;
-    left: var(--space-4);
-    z-index: 1;
+    align-self: start;
+    margin-left: var(--space-4);
   }
 
   .logs {

@@ -14,7 +14,7 @@
   import CopyDialog from '../CopyDialog.svelte';
   import { findNext, type LessonInChapter } from '../course.ts';
   import CoursePanel from '../CoursePanel.svelte';
-  import { lessonFragment } from '../links.ts';
+  import { lessonFragment } from '../../util/learnLinks.ts';
   import LessonEnd from './LessonEnd.svelte';
   import type { LessonState } from './lessonState.svelte.ts';
   import LessonText from './LessonText.svelte';
@@ -46,7 +46,7 @@
     return index < 0 ? 'Quiz' : `${index + 1} of ${lessons.length}`;
   });
   const isPrediction = $derived(
-    step?.question != null && nextStep !== undefined && isAnimated(nextStep),
+    (step?.question ?? null) !== null && nextStep !== undefined && isAnimated(nextStep),
   );
 
   const link = $derived(new URL(stepFragment, location.href).href);

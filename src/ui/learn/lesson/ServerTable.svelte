@@ -15,7 +15,10 @@
 
   const { servers, clients } = $derived(snapshot);
   const znodes = $derived(hasData ? snapshot.znodes : []);
-  const title = $derived(hasData ? 'Znodes' : 'Variables');
+  const title = $derived.by(() => {
+    if (!hasData) return 'Variables';
+    return variables.length > 0 ? 'State' : 'Znodes';
+  });
 </script>
 
 {#snippet copy({ data, logged, lost }: ZnodeCopy, isDown: boolean)}

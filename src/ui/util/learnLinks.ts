@@ -1,6 +1,6 @@
 /** The URLs of the Learn page. Other pages import this, so it must not import the course. */
 
-import { IS_ONE_FILE, pageUrl } from '../util/pageUrl.ts';
+import { IS_ONE_FILE, pageUrl } from './pageUrl.ts';
 
 /** What a fragment asks the Learn page to show. `stepIndex` counts from 0, although `step=` counts from 1. */
 export type LearnRoute =
