@@ -87,6 +87,7 @@
     flex: none;
     padding: 0 var(--space-2);
     overflow-x: auto;
+    container-type: inline-size;
     box-shadow: inset 0 -1px var(--border);
     scrollbar-width: none;
   }
@@ -94,7 +95,8 @@
   .tabs > :global([role='tablist'] > button) {
     flex: none;
     height: 2.75rem;
-    padding: 0 0.5625rem;
+    /* Shrinks with the strip, so that a room's six tabs fit on a phone. */
+    padding: 0 clamp(0.25rem, 9cqw - 1.7rem, 0.5625rem);
     border: 0;
     border-radius: 0;
     outline-offset: -2px;

@@ -66,7 +66,7 @@
   select {
     width: auto;
     min-height: 1.625rem;
-    padding: 0 var(--space-1);
-    background: var(--bg);
+    padding-left: var(--space-2);
+    background-color: var(--bg);
   }
 </style>

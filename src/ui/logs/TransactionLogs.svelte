@@ -100,7 +100,8 @@
   const shortCounter = (zxid: Zxid): string => `…${zxidText(zxid).slice(-2)}`;
 </script>
 
-<section class="scroll" aria-label="Transaction logs" data-testid="logs">
+<!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls) -->
+<section class="scroll" tabindex="0" aria-label="Transaction logs" data-testid="logs">
   <header bind:clientWidth={width}>
     <h2>Transaction logs</h2>
     {#if isSampled}
@@ -168,6 +169,7 @@
     flex: 0 1 auto;
     padding: 0.625rem 1.125rem;
     overflow-x: hidden;
+    outline-offset: -2px;
   }
 
   header,

@@ -211,7 +211,7 @@
 
   select {
     width: auto;
-    padding-inline: var(--space-2) var(--space-1);
+    padding-left: var(--space-2);
     font-weight: 550;
     cursor: pointer;
   }
