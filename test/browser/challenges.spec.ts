@@ -17,7 +17,7 @@ test('a player tries a challenge, restarts it and solves it, and can share the s
   await expect(standing).toHaveText('Server 4 leads, and clients can write.');
   await page.getByText('Hint', { exact: true }).click();
   await expect(page.getByText('more than half of the four servers')).toBeVisible();
-  await page.getByTestId('speed').selectOption({ label: '1/10 speed' });
+  await expect(page.getByTestId('speed')).toHaveValue('10');
 
   await page.getByTestId('crash-leader').click();
   await expect(standing).toHaveText('Server 3 leads, and clients can write.');
