@@ -95,14 +95,18 @@
   .tabs > :global([role='tablist'] > button) {
     flex: none;
     height: 2.75rem;
-    /* Shrinks with the strip, so that a room's six tabs fit on a phone. */
-    padding: 0 clamp(0.25rem, 9cqw - 1.7rem, 0.5625rem);
+    padding: 0 0.5625rem;
     border: 0;
     border-radius: 0;
     outline-offset: -2px;
     background: none;
     box-shadow: none;
     color: var(--text-muted);
+  }
+
+  /* Six tabs fit on a phone only if their padding shrinks with the strip. */
+  .tabs > :global([role='tablist']:has(> :nth-child(6)) > button) {
+    padding-inline: clamp(0.25rem, 9cqw - 1.7rem, 0.5625rem);
   }
 
   .tabs > :global([role='tablist'] > :is(:hover, [aria-selected='true'])) {

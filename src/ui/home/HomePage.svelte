@@ -66,8 +66,8 @@
       <div class="pitch">
         <h1>A real ZooKeeper cluster, running in your browser tabs</h1>
         <p class="lead muted">
-          Each tab is a server. They elect a leader, replicate your data, and carry on when you
-          close one. Watch every vote, rewind time, and break things.
+          ZooKeeper keeps the locks and settings of distributed systems safe when servers fail. Here
+          each tab is a server. Close one, watch the others elect a leader, and rewind to see why.
         </p>
         <StartActions {onintent} {onopen} />
       </div>
