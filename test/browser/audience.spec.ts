@@ -16,6 +16,7 @@ const PHONE = { viewport: { width: 390, height: 844 }, permissions: ['microphone
 async function invite(speaker: Page): Promise<string> {
   await speaker.getByTestId('share').click();
   await speaker.getByTestId('invite-audience').check();
+  await speaker.getByTestId('start-polls').click();
   const link = await speaker.getByTestId('room-link').inputValue();
   await speaker.getByRole('button', { name: 'Close', exact: true }).click();
   return link;

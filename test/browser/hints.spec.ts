@@ -56,9 +56,7 @@ test('a newcomer is welcomed, then follows the five hints across tabs', async ({
 
   await page.bringToFront();
   await page.getByTestId('tab-console').click();
-  await hint(page).getByRole('button', { name: 'Show me' }).click();
-  await expect(page.getByTestId('create')).toBeFocused();
-  await page.keyboard.press('Enter');
+  await hint(page).getByRole('button', { name: 'Create one' }).click();
   await page.getByTestId('create-path').fill('/hello');
   await page.getByTestId('create-confirm').click();
   await expect(hint(page)).toContainText(`Close the tab of server ${await seated(leader)}`);
@@ -82,8 +80,18 @@ test('hints cover no server, can be skipped, hidden in every tab, and shown agai
   await expectClearOfServers(page);
   await page.setViewportSize({ width: 390, height: 844 });
   await expectClearOfServers(page);
+  // A small tree leaves room for the editor on a phone.
+  await expect(page.getByTestId('save')).toBeInViewport();
   const { violations } = await new AxeBuilder({ page }).include('[data-testid=hint]').analyze();
   expect(violations).toEqual([]);
+
+  // In the past, the way back replaces the hint, and whatever is still live says so.
+  await page.getByTestId('play').click();
+  await expect(hint(page)).toHaveCount(0);
+  await expect(page.getByTestId('who-am-i')).toContainText('is now');
+  await expect(page.getByTestId('still-live').first()).toBeInViewport();
+  await page.getByTestId('past').getByRole('button', { name: 'Back to live' }).click();
+  await expect(page.getByTestId('still-live')).toHaveCount(0);
 
   await hint(page).getByRole('button', { name: 'Skip this step' }).press('Enter');
   await expect(hint(other)).toHaveAttribute('data-step', 'succession');
@@ -112,6 +120,7 @@ test('an observer gets hints only on request, from the step that an earlier rele
   const observer = await openTab(context, `${url}&observer`);
   await expect(observer.getByTestId('tree')).toBeVisible();
   await expect(hint(observer)).toHaveCount(0);
+  await expect(observer.getByTestId('why-observer')).toContainText('is an observer');
   await toggleHints(observer);
   await expect(hint(observer)).toContainText('Step 3 of 3');
 });

@@ -14,7 +14,7 @@ const code = page.getByRole('img', { name: 'QR code of the link' });
 const field = page.getByRole('textbox', { name: 'Room link' });
 
 function invite(url: string, rest: Partial<ComponentProps<typeof InviteDialog>> = {}): void {
-  const callbacks = { onaudience: () => {}, onclose: () => {} };
+  const callbacks = { hasPolls: false, onstartpolls: () => {}, onclose: () => {} };
   show(InviteDialog, { url, control: null, isRoomServerAway: false, ...callbacks, ...rest });
 }
 
@@ -24,8 +24,7 @@ afterEach(async () => {
 });
 
 test('each role has its own link and QR code, with only that role’s secrets', async () => {
-  const onaudience = vi.fn<() => void>();
-  invite(`${LAN}/${ROOM}&control=${SECRET}`, { onaudience });
+  invite(`${LAN}/${ROOM}&control=${SECRET}`);
   const codes = new Set<string>();
   for (const [name, ending] of [
     ['Full control', /^&control=[\w-]{22}$/],
@@ -33,14 +32,22 @@ test('each role has its own link and QR code, with only that role’s secrets', 
     ['Watch only', /^&observer$/],
     ['Audience', /^&audience$/],
   ] as const) {
-    expect(onaudience).not.toHaveBeenCalled();
     await page.getByRole('radio', { name }).click();
     const { value } = field.element() as HTMLInputElement;
     expect(value.replace(`${LAN}/${ROOM}`, '')).toMatch(ending);
     codes.add(code.element().innerHTML);
   }
   expect(codes.size).toBe(4);
-  expect(onaudience).toHaveBeenCalledOnce();
+});
+
+test('polls start only on request, after the dialog has named the znodes that they create', async () => {
+  const onstartpolls = vi.fn<() => void>();
+  invite(`${LAN}/${ROOM}&control=${SECRET}`, { onstartpolls });
+  await page.getByRole('radio', { name: 'Audience' }).click();
+  await expect.element(page.getByRole('dialog')).toHaveTextContent('/hall and /hall/counter');
+  expect(onstartpolls).not.toHaveBeenCalled();
+  await page.getByRole('button', { name: 'Start polls' }).click();
+  expect(onstartpolls).toHaveBeenCalledOnce();
 });
 
 test.each([

@@ -16,7 +16,7 @@
     speaker: SpeakerState;
     status: TabServerStatus;
     members: readonly Member[];
-    /** The user of this page has chosen the audience link. */
+    /** The user of this page has asked for polls. */
     isInviting: boolean;
   }
 

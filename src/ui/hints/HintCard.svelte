@@ -10,10 +10,10 @@
     hint: Hint;
     hints: Hints;
     roomUrl: string;
-    onshowcreate: () => void;
+    oncreate: () => void;
   }
 
-  const { hint, hints, roomUrl, onshowcreate }: Props = $props();
+  const { hint, hints, roomUrl, oncreate }: Props = $props();
 
   const { step } = $derived(hint);
 </script>
@@ -25,8 +25,8 @@
   <p role="status">
     <strong>{hint.title}</strong>
     {hint.text}
-    {#if hint.action === 'showCreate'}
-      <button class="link" onclick={onshowcreate}>Show me</button>
+    {#if hint.action === 'create'}
+      <button class="link" onclick={oncreate}>Create one</button>
     {:else if hint.action === 'openTab'}
       <a href={roomUrl} target="_blank" rel="noopener">Open a tab</a>
     {:else if hint.action === 'learn'}

@@ -1,7 +1,7 @@
 /** The hints for a newcomer: their order, their text, and when the room shows that they were followed. Pure. */
 
 import { majorityOf } from '../../events/membership.ts';
-import type { Member } from '../../room/membership/admin.ts';
+import type { Member, RoomFault } from '../../room/membership/admin.ts';
 
 /** These names are stored in `tabkeeper.tour`. */
 export type StepName = 'company' | 'replicated' | 'succession' | 'return' | 'cutOff';
@@ -9,11 +9,12 @@ export type StepName = 'company' | 'replicated' | 'succession' | 'return' | 'cut
 export interface HintText {
   readonly title: string;
   readonly text: string;
-  readonly action?: 'openTab' | 'showCreate' | 'learn';
+  readonly action?: 'openTab' | 'create' | 'learn';
 }
 
 export interface RoomView {
   readonly members: readonly Member[];
+  readonly faults: readonly RoomFault[];
   readonly mayInjectFaults: boolean;
   /** Whether the server runs in a frame of this tab. */
   readonly isInFrame: (sid: number) => boolean;
@@ -55,19 +56,47 @@ function countNeeded(members: readonly Member[]): number {
   return Math.max(0, majorityOf(voters.length) + 1 - servingCount);
 }
 
+/** The servers that a fault cuts off from this one. */
+const listCutOff = (
+  from: Member,
+  members: readonly Member[],
+  faults: readonly RoomFault[],
+): readonly Member[] =>
+  members.filter(({ sid }) =>
+    faults.some(
+      ({ server, part, state }) =>
+        server === Number(sid) && part === `from ${from.sid}` && state === 'held',
+    ),
+  );
+
+/** Whether a partition has had its effect: one side has a leader with a quorum, and the other has stopped serving. */
+function hasPartitionSettled(
+  leader: Member,
+  members: readonly Member[],
+  faults: readonly RoomFault[],
+): boolean {
+  const cutOff = listCutOff(leader, members, faults);
+  if (cutOff.length === 0 || cutOff.some(isServing)) return false;
+  const voters = members.filter(isVoter);
+  return voters.filter(isServing).length >= majorityOf(voters.length);
+}
+
 /** The steps that the members show to be done. `previousLeader` is the leader at the last call. */
 export function findDoneSteps(
   members: readonly Member[],
   previousLeader: bigint | null,
   done: readonly string[],
+  faults: readonly RoomFault[] = [],
 ): readonly StepName[] {
-  if (findLeader(members) === undefined) return [];
+  const leader = findLeader(members);
+  if (leader === undefined) return [];
   const isLeaderReplaced = members.some((each) => each.sid === previousLeader && isDown(each));
   const isEveryoneBack = done.includes('succession') && listMissing(members).length === 0;
   return [
     ...(countNeeded(members) === 0 ? (['company'] as const) : []),
     ...(isLeaderReplaced ? (['succession'] as const) : []),
     ...(isEveryoneBack ? (['return'] as const) : []),
+    ...(hasPartitionSettled(leader, members, faults) ? (['cutOff'] as const) : []),
   ];
 }
 
@@ -86,14 +115,15 @@ export function describeStep(step: StepName, room: RoomView): HintText {
     case 'replicated':
       return {
         title: 'Create a znode',
-        text: 'Watch it reach the log of every server.',
-        action: 'showCreate',
+        text: 'A znode is like a small file: a path with data. Every server gets a copy.',
+        action: 'create',
       };
     case 'succession':
       return countNeeded(members) > 0 ? SPARE_SERVER_HINT : describeClosingLeader(room);
     case 'return':
       return describeReturn(listMissing(members)[0]);
     case 'cutOff':
+      if (isLeaderPartitioned(room)) return PARTITION_HINT;
       return {
         title: 'Cut a server off',
         text: hasOneVoter
@@ -107,6 +137,16 @@ const SPARE_SERVER_HINT: HintText = {
   title: 'Start one more server',
   text: 'Then the room can lose one and keep its quorum.',
 };
+
+const PARTITION_HINT: HintText = {
+  title: 'Watch both sides',
+  text: 'Their pings will time out. Only a majority can have a leader.',
+};
+
+function isLeaderPartitioned({ members, faults }: RoomView): boolean {
+  const leader = findLeader(members);
+  return leader !== undefined && listCutOff(leader, members, faults).length > 0;
+}
 
 function describeClosingLeader({ members, mayInjectFaults, isInFrame }: RoomView): HintText {
   const leader = findLeader(members);
@@ -143,7 +183,7 @@ function describeReturn(missing: Member | undefined): HintText {
     title: `Bring server ${missing.sid} back`,
     text:
       missing.presence === 'here'
-        ? 'Start it again and watch its log catch up.'
-        : 'Reopen it and watch its log catch up.',
+        ? 'First create a znode that it will miss. Then start it and watch its log catch up.'
+        : 'First create a znode that it will miss. Then reopen it and watch its log catch up.',
   };
 }

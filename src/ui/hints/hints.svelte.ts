@@ -5,7 +5,7 @@
 
 import { KeeperError } from '../../core/wire/errorCodes.ts';
 import type { TabServer } from '../../platform/browser/tabServer.ts';
-import type { Member } from '../../room/membership/admin.ts';
+import type { Member, RoomFault } from '../../room/membership/admin.ts';
 import type { MenuAction } from '../design/menuItems.ts';
 import { isProjector } from '../shell/theme.ts';
 import {
@@ -79,17 +79,22 @@ export class Hints {
     addEventListener('storage', ({ key }) => key === KEY && this.#load(), { signal });
     // Projector mode announces itself with a resize.
     addEventListener('resize', () => (this.#isProjector = isProjector()), { signal });
-    signal.onabort = this.#server.onChange(() => this.#checkActions());
-    this.#checkActions();
+    signal.onabort = this.#server.onChange(() => void this.#checkTree());
+    void this.#checkTree();
     return () => controller.abort();
   }
 
-  /** Call after each change of the room's members. */
-  update(members: readonly Member[], isInFrame: RoomView['isInFrame']): void {
+  /** Call after each change of the room's members or faults. */
+  update(
+    members: readonly Member[],
+    faults: readonly RoomFault[],
+    isInFrame: RoomView['isInFrame'],
+  ): void {
     const previousLeader = findLeader(this.#view?.members ?? [])?.sid ?? null;
-    for (const step of findDoneSteps(members, previousLeader, this.#done)) this.complete(step);
+    for (const step of findDoneSteps(members, previousLeader, this.#done, faults))
+      this.complete(step);
     if (findLeader(members) === undefined) return;
-    this.#view = { members, isInFrame, mayInjectFaults: this.#server.right === 'control' };
+    this.#view = { members, faults, isInFrame, mayInjectFaults: this.#server.right === 'control' };
   }
 
   complete(step: StepName): void {
@@ -99,7 +104,7 @@ export class Hints {
     if (localStorage.getItem(KEY) === HIDDEN) return;
     this.#addDone([step]);
     localStorage.setItem(KEY, [this.#server.room, ...this.#done].join(' '));
-    this.#checkActions();
+    void this.#checkTree();
   }
 
   /** Hides the hints in every tab. When the user asks for them again, they start over. */
@@ -112,7 +117,8 @@ export class Hints {
     if (this.#isHidden) localStorage.removeItem(KEY);
     this.#isRequested = true;
     this.#load();
-    if (this.#view !== null) this.update(this.#view.members, this.#view.isInFrame);
+    if (this.#view !== null)
+      this.update(this.#view.members, this.#view.faults, this.#view.isInFrame);
   }
 
   #load(): void {
@@ -127,18 +133,9 @@ export class Hints {
     this.#done = [...this.#done, ...steps.filter((step) => !this.#done.includes(step))];
   }
 
-  /** Detects the steps that the list of members does not show. */
-  #checkActions(): void {
-    if (!this.#isOn) return;
-    const { faults } = this.#server.roomControl;
-    if (faults.some(({ part, state }) => part.startsWith('from ') && state === 'held')) {
-      this.complete('cutOff');
-    }
-    if (this.#step === 'replicated') void this.#checkTree();
-  }
-
   /** Reads the root after each write, so a znode counts whichever tab or client creates it. */
   async #checkTree(): Promise<void> {
+    if (!this.#isOn || this.#step !== 'replicated') return;
     const { serving, zxid } = this.#server.status();
     if (!serving || this.#isCheckingTree || zxid === this.#checkedZxid) return;
     this.#isCheckingTree = true;
@@ -155,6 +152,6 @@ export class Hints {
       this.#isCheckingTree = false;
     }
     // A write may have arrived in the meantime.
-    this.#checkActions();
+    void this.#checkTree();
   }
 }

@@ -1,7 +1,9 @@
 <!-- Hands out the room's link for a chosen role, to copy or to scan. -->
 <script lang="ts">
+  import { AUDIENCE_PATH, COUNTER_PATH } from '../../room/audience/question.ts';
   import type { ControlAdmin } from '../../room/membership/admin.ts';
   import Dialog from '../design/Dialog.svelte';
+  import Notice from '../design/Notice.svelte';
   import { docsUrl } from '../util/pageUrl.ts';
   import { type InviteRole, listInviteRoles } from './inviteRoles.ts';
   import QrCode from './QrCode.svelte';
@@ -12,12 +14,13 @@
     /** Null unless this tab has full control. */
     control: Pick<ControlAdmin, 'isDoorClosed' | 'setDoor'> | null;
     isRoomServerAway: boolean;
-    /** Called when the user chooses the audience link. */
-    onaudience: () => void;
+    hasPolls: boolean;
+    /** Creates the znodes that an audience's phones read. Null if this tab's link does not allow polls. */
+    onstartpolls: (() => void) | null;
     onclose: () => void;
   }
 
-  const { url, control, isRoomServerAway, onaudience, onclose }: Props = $props();
+  const { url, control, isRoomServerAway, hasPolls, onstartpolls, onclose }: Props = $props();
   const uid = $props.id();
 
   const LOOPBACK = /^(localhost|.+\.localhost|127(\.\d+){3}|\[::1\])$/;
@@ -35,7 +38,6 @@
   function choose(next: InviteRole): void {
     chosen = next;
     copyResult = '';
-    if (next.id === 'audience') onaudience();
   }
 
   async function copy(): Promise<void> {
@@ -79,6 +81,26 @@
           </label>
         {/each}
       </fieldset>
+      {#if role?.id === 'audience' && onstartpolls !== null}
+        <Notice>
+          {#if hasPolls}
+            Ask your questions in the Audience tab.
+          {:else}
+            Starting polls creates the znodes <code translate="no">{AUDIENCE_PATH}</code> and
+            <code translate="no">{COUNTER_PATH}</code>, and adds an Audience tab.
+          {/if}
+          {#snippet actions()}
+            <button
+              class="small"
+              disabled={hasPolls}
+              onclick={onstartpolls}
+              data-testid="start-polls"
+            >
+              {hasPolls ? 'Started' : 'Start polls'}
+            </button>
+          {/snippet}
+        </Notice>
+      {/if}
       <div class="row">
         <input
           bind:this={field}
@@ -94,7 +116,7 @@
       </div>
       <p class="muted small">
         <strong role="status">{copyResult}</strong>
-        Every link lets people read and write znodes, unless an ACL forbids it.
+        No link is read-only: only an ACL stops people from changing a znode.
         <a href={docsUrl('security#rights')} target="_blank" aria-label="More about rights">More</a>
       </p>
       {#if control !== null}

@@ -6,9 +6,10 @@
 
   interface Props {
     status: TabServerStatus;
+    isPastShown: boolean;
   }
 
-  const { status }: Props = $props();
+  const { status, isPastShown }: Props = $props();
 
   const leader = $derived.by(() => {
     if (status.leader === null) return 'none';
@@ -18,6 +19,7 @@
 
 <section aria-label="This tab’s server" data-testid="who-am-i">
   <strong data-testid="my-sid">Server {status.sid}</strong>
+  {#if isPastShown}<span class="muted">is now</span>{/if}
   <span role="status" data-testid="my-state" data-state={status.state}>
     <RoleBadge state={status.stopped === null ? status.state : null} />
   </span>
@@ -39,5 +41,6 @@
     display: flex;
     gap: var(--space-2);
     align-items: center;
+    white-space: nowrap;
   }
 </style>

@@ -1,4 +1,4 @@
-<!-- A room's cluster view, with the controls that start and close servers, and the current hint. -->
+<!-- A room's cluster view, with the controls that start and close servers, and the current hint or the way back to live. -->
 <script lang="ts">
   import AppWindow from '@lucide/svelte/icons/app-window';
   import X from '@lucide/svelte/icons/x';
@@ -12,6 +12,7 @@
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import BridgeList from './BridgeList.svelte';
   import { spellNumber } from './healthMessage.ts';
+  import PastCard from './PastCard.svelte';
   import type { RoomState } from './roomState.svelte.ts';
   import { isSeatFree } from './serverFrames.svelte.ts';
 
@@ -19,11 +20,11 @@
     room: RoomState;
     cluster: ClusterState;
     hints: Hints;
-    /** Moves the focus to the button that creates a znode. */
-    onshowcreate: () => void;
+    /** Opens the dialog that creates a znode. */
+    oncreate: () => void;
   }
 
-  const { room, cluster, hints, onshowcreate }: Props = $props();
+  const { room, cluster, hints, oncreate }: Props = $props();
 
   const { server, frames } = $derived(room);
   const mayOpenSeats = $derived(server.right !== 'watch' && cluster.playhead.isLive);
@@ -71,9 +72,11 @@
   }
 </script>
 
-{#snippet hintCard()}
-  {#if hint !== null}
-    <HintCard {hint} {hints} roomUrl={server.shareUrl} {onshowcreate} />
+{#snippet corner()}
+  {#if room.isPastShown}
+    <PastCard onlive={() => cluster.playhead.live()} />
+  {:else if hint !== null}
+    <HintCard {hint} {hints} roomUrl={server.shareUrl} {oncreate} />
   {/if}
 {/snippet}
 
@@ -84,7 +87,7 @@
   {seatActionOf}
   {menuItemsOf}
   tagOf={({ sid }) => (isInFrame(sid) ? 'this window' : null)}
-  corner={hint === null ? undefined : hintCard}
+  corner={room.isPastShown || hint !== null ? corner : undefined}
 />
 {#if mayOpenSeats && unusedSids.length > 0}
   <p class="muted">

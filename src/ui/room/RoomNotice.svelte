@@ -4,6 +4,7 @@
   import { watchWebRtcRefusal } from '../../platform/browser/net/webRtcRefusal.ts';
   import Notice from '../design/Notice.svelte';
   import { FRONT_URL, NEW_ROOM_HASH } from '../util/pageUrl.ts';
+  import { describeObserver } from './observerText.ts';
   import RoomServerNotice from './RoomServerNotice.svelte';
   import type { RoomState } from './roomState.svelte.ts';
 
@@ -24,6 +25,7 @@
       room.health.kind === 'lostQuorum' &&
       room.members.every(({ isSelf, presence }) => isSelf || presence === 'absent'),
   );
+  const observerText = $derived(describeObserver(room.members, room.server.right === 'watch'));
 
   onMount(() => watchWebRtcRefusal((refusal) => (webRtcRefusal = refusal)));
 </script>
@@ -61,6 +63,10 @@
       Expecting data? This browser has none for this room at
       <span translate="no">{location.origin}</span>. Open the link at the address and port where it
       was written.
+    </Notice>
+  {:else if observerText !== null && !room.isObserverNoticeDismissed}
+    <Notice ondismiss={() => (room.isObserverNoticeDismissed = true)} data-testid="why-observer">
+      {observerText}
     </Notice>
   {/if}
 </div>

@@ -68,7 +68,7 @@
 {#snippet notice()}<RoomNotice {room} {signallingUrl} {isFirstVisit} />{/snippet}
 
 <AppShell page="room" heading="Room" keepsOpen fillsWindow {menuItems}>
-  {#snippet status()}<OwnServer status={room.status} />{/snippet}
+  {#snippet status()}<OwnServer status={room.status} isPastShown={room.isPastShown} />{/snippet}
   {#snippet actions()}
     <!-- Without a quorum, the free seats are the primary action. -->
     <button class={{ primary: room.message === null }} onclick={invite} data-testid="share">
@@ -94,7 +94,8 @@
     url={server.shareUrl}
     control={server.right === 'control' ? server.roomControl : null}
     isRoomServerAway={room.roomServerProblem !== null}
-    onaudience={() => (room.isInvitingAudience = true)}
+    hasPolls={room.hasPolls || room.isInvitingAudience}
+    onstartpolls={server.right === 'watch' ? null : () => (room.isInvitingAudience = true)}
     onclose={() => (isInviting = false)}
   />
 {/if}

@@ -7,6 +7,7 @@
   import { SpeakerState } from '../audience/speakerState.svelte.ts';
   import ConsolePanel from '../console/ConsolePanel.svelte';
   import ErrorText from '../design/ErrorText.svelte';
+  import Notice from '../design/Notice.svelte';
   import type { Tab } from '../design/tab.ts';
   import EventList from '../explain/EventList.svelte';
   import Headline from '../explain/Headline.svelte';
@@ -66,13 +67,13 @@
     ...(hasAudience ? [{ id: 'audience', label: 'Audience', content: audience }] : []),
   ]);
 
-  async function showCreateButton(): Promise<void> {
+  async function openCreateDialog(): Promise<void> {
     activeTab = 'data';
     await tick();
     const button = document.querySelector<HTMLElement>('[data-testid=create]');
+    // The dialog returns the focus there when it closes.
     button?.focus();
-    // Browsers draw no focus ring after a click.
-    button?.animate({ boxShadow: ['0 0 0 0.3rem var(--accent)', '0 0 0 0 transparent'] }, 1_600);
+    button?.click();
   }
 
   $effect(() => {
@@ -89,8 +90,12 @@
   $effect(() => cluster.see(visibilityState === 'visible'));
   $effect(() => speaker?.update(room.status));
   $effect(() => {
-    const { members, frames } = room;
-    untrack(() => hints.update(members, (sid) => frames.stateOf(sid) === 'running'));
+    room.isPastShown = !cluster.playhead.isLive;
+    room.hasPolls = speaker?.isOpen ?? false;
+  });
+  $effect(() => {
+    const { members, faults, frames } = room;
+    untrack(() => hints.update(members, faults, (sid) => frames.stateOf(sid) === 'running'));
   });
   $effect(() => {
     if (room.isInvitingAudience && speaker !== null) activeTab = 'audience';
@@ -111,7 +116,15 @@
 
 <svelte:document bind:visibilityState />
 
+{#snippet liveNote()}
+  {#if room.isPastShown}
+    <div class="live-note">
+      <Notice role="note" data-testid="still-live">This panel still shows the present.</Notice>
+    </div>
+  {/if}
+{/snippet}
 {#snippet data()}
+  {@render liveNote()}
   <DataPanel
     {server}
     clients={server.clients}
@@ -124,8 +137,12 @@
 {/snippet}
 {#snippet messages(isActive: boolean)}<MessagesPanel {cluster} {isActive} />{/snippet}
 {#snippet events(isActive: boolean)}<EventList {cluster} {isActive} />{/snippet}
-{#snippet commandLine()}<ConsolePanel server={server.clients} />{/snippet}
+{#snippet commandLine()}
+  {@render liveNote()}
+  <ConsolePanel server={server.clients} />
+{/snippet}
 {#snippet storage(isActive: boolean)}
+  {@render liveNote()}
   <StorageTab
     {server}
     status={room.status}
@@ -137,6 +154,7 @@
 {/snippet}
 {#snippet audience()}
   {#if speaker !== null}
+    {@render liveNote()}
     <SpeakerPanel
       {speaker}
       status={room.status}
@@ -163,7 +181,7 @@
     </div>
   {/snippet}
   {#snippet diagram()}
-    <RoomDiagram {room} {cluster} {hints} onshowcreate={showCreateButton} />
+    <RoomDiagram {room} {cluster} {hints} oncreate={openCreateDialog} />
   {/snippet}
   {#snippet timeline()}<TimelineBar {cluster} />{/snippet}
 </Workspace>
@@ -177,3 +195,9 @@
     onclose={() => (history = null)}
   />
 {/if}
+
+<style>
+  .live-note {
+    padding: var(--space-2) var(--space-3) 0;
+  }
+</style>

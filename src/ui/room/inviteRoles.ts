@@ -22,7 +22,7 @@ export function listInviteRoles(url: string): readonly InviteRole[] {
   const control: InviteRole = {
     id: 'control',
     label: 'Full control',
-    description: 'Runs a server. Can also inject faults, and delete or restore data.',
+    description: 'Runs a server. Can inject faults, delete znodes and restore data.',
     url,
   };
   const server: InviteRole = {
@@ -30,14 +30,14 @@ export function listInviteRoles(url: string): readonly InviteRole[] {
     label: 'Can join as a server',
     description:
       right === 'unguarded'
-        ? 'Runs a server. In this room, every server’s page can delete or restore data.'
-        : 'Runs a server. Cannot inject faults, and its page cannot delete data.',
+        ? 'Runs a server. In this room, every server’s page can delete znodes and restore data.'
+        : 'Runs a server. No faults, and no Delete or Restore in the page.',
     url: invitationUrl(url, withoutControl),
   };
   const watch: InviteRole = {
     id: 'watch',
     label: 'Watch only',
-    description: 'Runs an observer, which has a copy of the data but no vote.',
+    description: 'Runs an observer, which has no vote. Can still edit znodes.',
     url: invitationUrl(url, toObserverLink),
   };
   const audience: InviteRole = {

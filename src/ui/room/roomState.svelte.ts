@@ -14,8 +14,13 @@ export class RoomState {
   roomServerProblem: string | null;
   faults: readonly RoomFault[] = $state.raw([]);
   isRoomServerNoticeDismissed = $state(false);
-  /** The user has chosen the audience link in the Invite dialog. */
+  isObserverNoticeDismissed = $state(false);
+  /** The user has asked for audience polls in the Invite dialog. */
   isInvitingAudience = $state(false);
+  /** The room has the znodes for audience polls. */
+  hasPolls = $state(false);
+  /** The timeline shows an earlier moment, so whatever is still live must say so. */
+  isPastShown = $state(false);
   readonly health: RoomHealth = $derived.by(() =>
     assessHealth(this.status, this.members, this.server.right !== 'watch'),
   );

@@ -140,7 +140,7 @@
   </EmptyState>
 {/if}
 <div class="data" hidden={!hasServed} data-testid="tree-view">
-  <div class="browser">
+  <div class="browser" style:--row-count={tree.rows.length}>
     <div class="toolbar">
       <form
         class="grow"
@@ -223,10 +223,10 @@
     flex-direction: column;
   }
 
-  /* Too short for two panes: the whole tab scrolls, and the selected znode's heading peeks out below the tree. */
+  /* Too short for two panes: the whole tab scrolls. The tree grows with its rows until only the editor's heading shows. */
   @container data (height < 27rem) {
-    .browser {
-      min-height: calc(100% - 2.75rem);
+    .browser > :global([role='tree']) {
+      min-height: min(var(--row-count) * 1.875rem + var(--space-1), max(100cqh - 6rem, 5.625rem));
     }
   }
 

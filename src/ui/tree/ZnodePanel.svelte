@@ -160,6 +160,8 @@
   @container data (height < 27rem) {
     section,
     .isExpanded {
+      --editor-height: 9.25rem;
+
       flex: none;
       height: auto;
     }

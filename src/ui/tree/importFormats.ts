@@ -33,7 +33,7 @@ const HIDDEN_VALUE = 'SOPA/PIPA BLACKLISTED VALUE';
 const encoder = new TextEncoder();
 
 /** Checks the first line that is not a comment. */
-export const isZkui = (text: string): boolean =>
+const isZkui = (text: string): boolean =>
   /^-?\/.*=/.test(linesOf(text).find((line) => !isComment(line)) ?? '');
 
 const linesOf = (text: string): readonly string[] => text.split(/\r\n|\r|\n/);
@@ -41,7 +41,7 @@ const linesOf = (text: string): readonly string[] => text.split(/\r\n|\r|\n/);
 const isComment = (line: string): boolean => /^\s*(?:#|$)/.test(line);
 
 /** zkui writes a line `/path=name=value` for each leaf, with `\n` for a line break. It has no ACLs or parents. */
-export function parseZkui(text: string): Subtree {
+function parseZkui(text: string): Subtree {
   const znodes: SubtreeZnode[] = [];
   for (const [index, line] of linesOf(text).entries()) {
     if (!isComment(line)) znodes.push(parseLine(line, index + 1));
@@ -83,7 +83,7 @@ const PERMISSIONS: Readonly<Record<string, number>> = {
  * ZooNavigator writes a list of trees, each with a znode `h` and its subtrees `t`. A root's path has only its own
  * name, so the trees are imported under the target.
  */
-export function parseZooNavigator(text: string): Subtree {
+function parseZooNavigator(text: string): Subtree {
   const trees = parseJson(text);
   const znodes: SubtreeZnode[] = [];
   const pending: unknown[] = Array.isArray(trees) ? trees : [trees];

@@ -1,12 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { sid } from '../../../src/core/wire/ids.ts';
-import type { Member } from '../../../src/room/membership/admin.ts';
+import type { Member, RoomFault } from '../../../src/room/membership/admin.ts';
 import {
   describeStep,
   findDoneSteps,
   listSteps,
   type RoomView,
 } from '../../../src/ui/hints/hintSteps.ts';
+import { describeObserver } from '../../../src/ui/room/observerText.ts';
 
 const down = { state: null, serving: false } as const;
 const leader = { state: 'LEADING' } as const;
@@ -35,6 +36,7 @@ const room = (...members: readonly Partial<Member>[]): readonly Member[] =>
 
 const view = (members: readonly Member[], rest: Partial<RoomView> = {}): RoomView => ({
   members,
+  faults: [],
   mayInjectFaults: true,
   isInFrame: () => false,
   ...rest,
@@ -105,4 +107,45 @@ describe('the hint to close the leader', () => {
     const { title } = describeStep('succession', view(room(follower, leader, closed)));
     expect(title).toBe('Start one more server');
   });
+});
+
+it('the hint to bring a server back asks for a write that it will miss', () => {
+  const { text } = describeStep('return', view(room(follower, leader, closed)));
+  expect(text).toMatch(/create a znode.*Then reopen/);
+});
+
+describe('with server 3 cut off, the last step', () => {
+  const cut = (server: number, from: number): RoomFault =>
+    ({ server, part: `from ${from}`, state: 'held' }) as RoomFault;
+  const faults = [cut(1, 3), cut(2, 3), cut(3, 1), cut(3, 2)];
+  const isDone = (...members: readonly Partial<Member>[]): boolean =>
+    findDoneSteps(room(...members), null, [], faults).includes('cutOff');
+
+  it('waits for the new leader if server 3 was leading', () => {
+    expect(isDone(follower, follower, leader)).toBe(false);
+    expect(isDone(looking, follower, leader)).toBe(false);
+    expect(isDone(looking, looking, leader)).toBe(false);
+    expect(isDone(looking, looking, looking)).toBe(false);
+    expect(isDone(follower, leader, looking)).toBe(true);
+  });
+
+  it('waits until server 3 stops serving if it was following', () => {
+    expect(isDone(follower, leader, follower)).toBe(false);
+  });
+
+  it('says what to watch in the meantime', () => {
+    const { title } = describeStep('cutOff', view(room(follower, follower, leader), { faults }));
+    expect(title).toBe('Watch both sides');
+  });
+});
+
+it('an observer is told why it has no vote, but only a reason that holds', () => {
+  const voter = { isSelf: false };
+  const self = { kind: 'observer', isSelf: true } as const;
+  expect(describeObserver(room(voter, voter, voter, self), false)).toContain('seat is taken');
+  expect(describeObserver(room(voter, voter, voter, self), true)).toContain('watch-only link');
+  expect(describeObserver(room(voter, voter, unused, self), false)).toMatch(
+    /^This tab is an observer/,
+  );
+  expect(describeObserver(room(leader, { kind: 'observer' }), false)).toBeNull();
 });
