@@ -4,10 +4,21 @@ import { compareCandidates, findElection } from './candidates.ts';
 import { type Caption, type CaptionText, leadsClaim, pastEvent } from './caption.ts';
 import { leaderCaption, reasonsOf, sidsOf } from './leaderCaption.ts';
 import { serverList, serverListTitle } from './sentence.ts';
-import { classify, describeVoters, type Moment, type Voter } from './situation.ts';
+import { classify, describeVoters, ignoresMajority, type Moment, type Voter } from './situation.ts';
 
 /** While `isPaused`, the caption also mentions steps that pass too quickly to read during playback. */
 export function describeCluster(moment: Moment, isPaused: boolean): Caption {
+  const caption = describeSituation(moment, isPaused);
+  if ((moment.disabledRule ?? null) === null || caption.why === '') return caption;
+  return {
+    ...caption,
+    why: `This run has a rule or a bug fix switched off, so it may not behave as described here. ${caption.why}`,
+    // The table ranks the candidates by the usual rule.
+    ...(moment.disabledRule === 'history' && { comparison: null }),
+  };
+}
+
+function describeSituation(moment: Moment, isPaused: boolean): Caption {
   const voters = describeVoters(moment);
   const situation = classify(moment, voters);
   switch (situation.kind) {
@@ -51,12 +62,13 @@ function startingCaption(
   return { ...present(title), ...nothing };
 }
 
-function electedCaption(leader: Voter, { explanations, membership }: Moment): Caption {
+function electedCaption(leader: Voter, moment: Moment): Caption {
+  const { explanations, membership } = moment;
   const title = `Server ${leader.sid} won the election.`;
   const election = findElection(explanations, leader.sid, null);
   return {
     title,
-    detail: 'It serves clients once a quorum has synced with it.',
+    detail: ignoresMajority(moment) ? '' : 'It serves clients once a quorum has synced with it.',
     claims: [title, leadsClaim(leader.sid)],
     summary: { title, detail: '', claims: [leadsClaim(leader.sid)] },
     why: `Winning the vote is not enough. ${membership.quorumSize} of the ${membership.voterCount} servers must accept the new epoch and store the winner’s log before it can commit anything.`,
@@ -74,7 +86,12 @@ function isolatedCaption(leader: Voter, others: readonly Voter[], moment: Moment
       ? `It cannot commit writes, and ${serverList(sidsOf(voting))} are voting.`
       : 'It cannot commit writes, and will step down unless its followers return.';
   return {
-    ...present(title, detail),
+    ...(ignoresMajority(moment)
+      ? present(
+          `Server ${leader.sid} leads without a majority.`,
+          'ZooKeeper would commit no writes now, but this run might.',
+        )
+      : present(title, detail)),
     why: `A write needs ${quorumSize} of the ${voterCount} servers. A leader pings its followers regularly, and steps down when too few have answered in time (syncLimit).`,
     reasons: reasonsOf([leader, ...others]),
   };
@@ -83,8 +100,18 @@ function isolatedCaption(leader: Voter, others: readonly Voter[], moment: Moment
 function leaderAwayCaption(leader: Voter, followers: readonly Voter[]): Caption {
   const { sid, health, history } = leader;
   const reasons = reasonsOf([leader]);
+  const names = serverListTitle(sidsOf(followers));
+  if (health === 'unknown' && leader.presence === 'silent') {
+    return {
+      ...present(
+        `Server ${sid} is not responding.`,
+        followers.length === 1 ? `${names} still follows it.` : `${names} still follow it.`,
+      ),
+      why: `Server ${sid} logged nothing during this time, and the diagnosis is that it was paused. Its followers wait for a timeout (syncLimit) before they start an election.`,
+      reasons: reasonsOf(followers),
+    };
+  }
   if (health === 'unknown') {
-    const names = serverListTitle(sidsOf(followers));
     return {
       ...present(
         followers.length === 1
@@ -144,7 +171,8 @@ function electingCaption(
       voting.some(({ history }) => history.leader === sid),
   );
   const favourite = voting.find(({ picture }) => (picture?.finalizeWait ?? null) !== null);
-  const candidate = isPaused ? favourite?.picture?.vote?.leader : undefined;
+  const candidate =
+    isPaused && !ignoresMajority(moment) ? favourite?.picture?.vote?.leader : undefined;
   const names = serverListTitle(sids);
   const votingText = sids.length === 1 ? `${names} is voting.` : `${names} are voting.`;
   return {
@@ -169,6 +197,9 @@ function noQuorumCaption(up: readonly Voter[], voters: readonly Voter[], moment:
     why: `ZooKeeper works only while a majority of its servers, ${quorumSize} of ${voterCount}, can reach each other. A minority stops serving clients, because the other servers might be accepting writes without it.`,
     reasons: reasonsOf(voters),
   };
+  if (ignoresMajority(moment) && up.length > 0) {
+    return { ...present('No leader.', 'No server can reach a majority.'), ...explanation };
+  }
   // The servers that this page cannot reach may have a quorum of their own.
   if (voters.some(({ health }) => health === 'unreachable')) {
     const detail = `Only ${up.length} of ${voterCount} servers can be reached, and a quorum needs ${quorumSize}.`;

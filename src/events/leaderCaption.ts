@@ -4,7 +4,7 @@ import { epochOf } from '../core/wire/ids.ts';
 import { type Election, findElection } from './candidates.ts';
 import { type Caption, leadsClaim } from './caption.ts';
 import { serverList, serverListTitle } from './sentence.ts';
-import type { Leading, Moment, Voter } from './situation.ts';
+import { ignoresMajority, type Leading, type Moment, type Voter } from './situation.ts';
 import { zxidText } from './zxidText.ts';
 
 /** A second sentence, its explanation, and the servers that it is about. */
@@ -31,7 +31,7 @@ export function leaderCaption(situation: Leading, moment: Moment, isPaused: bool
   const isFresh = election !== null && isUnchangedSince(election, situation);
   const remark =
     divergence(situation) ??
-    formerLeader(situation) ??
+    formerLeader(situation, moment) ??
     (isPaused ? pendingWrite(situation, moment) : null) ??
     (isFresh ? null : (joiners(situation, moment) ?? absentees(situation, moment)));
   if (remark !== null) {
@@ -50,7 +50,9 @@ export function leaderCaption(situation: Leading, moment: Moment, isPaused: bool
     comparison: election,
     reasons: election?.reasons ?? reasonsOf([leader]),
   };
-  const victory = isFresh ? victoryText(election) : null;
+  // Without these, a vote does not go to the newest log.
+  const isByLog = moment.disabledRule !== 'history' && moment.disabledRule !== 'fix-2845';
+  const victory = isFresh && isByLog ? victoryText(election) : null;
   if (isFresh && victory !== null) {
     const isNew = (election.previousLeader ?? leader.sid) !== leader.sid;
     const newTitle = isNew ? `Server ${leader.sid} is the new leader.` : title;
@@ -109,11 +111,13 @@ function divergence({ followers }: Leading): Remark | null {
   };
 }
 
-function formerLeader({ missing, joining }: Leading): Remark | null {
+function formerLeader({ missing, joining }: Leading, moment: Moment): Remark | null {
   const server = [...missing, ...joining].find(({ state }) => state === 'LEADING');
   if (server === undefined) return null;
   return {
-    detail: `Server ${server.sid} still thinks it leads, but has no quorum.`,
+    detail: ignoresMajority(moment)
+      ? `Server ${server.sid} also acts as a leader.`
+      : `Server ${server.sid} still thinks it leads, but has no quorum.`,
     summary: `Server ${server.sid} was replaced.`,
     why: 'A leader finds out that it was replaced only when its followers stop answering. Until then it can propose writes, but no quorum will acknowledge them.',
     about: [server],
@@ -121,21 +125,26 @@ function formerLeader({ missing, joining }: Leading): Remark | null {
 }
 
 /** Only in the lab: a room drops some write events under load, so its latest write may be long committed. */
-function pendingWrite({ leader }: Leading, { picture, membership, scene }: Moment): Remark | null {
+function pendingWrite({ leader }: Leading, moment: Moment): Remark | null {
+  const { picture, membership, scene, disabledRule } = moment;
   const { write } = picture;
   if (scene !== 'lab' || write === null || write.isCommitted) return null;
   if (epochOf(write.zxid) !== leader.epoch || write.zxid <= (leader.applied ?? 0n)) return null;
   const { quorumSize, voterCount } = membership;
   return {
-    detail: `It is waiting for ${quorumSize} of ${voterCount} servers to acknowledge ${zxidText(write.zxid)}.`,
+    detail:
+      ignoresMajority(moment) || disabledRule === 'everybody'
+        ? `It has proposed ${zxidText(write.zxid)}, and has not committed it yet.`
+        : `It is waiting for ${quorumSize} of ${voterCount} servers to acknowledge ${zxidText(write.zxid)}.`,
     why: 'The leader sends each write to its followers (PROPOSAL). A server acknowledges it once it is on disk (ACK). The leader commits it when a quorum has acknowledged it, counting itself.',
     about: [],
   };
 }
 
-function joiners({ followers, joining }: Leading, { scene }: Moment): Remark | null {
+function joiners({ followers, joining }: Leading, { scene, disabledRule }: Moment): Remark | null {
   // Logs do not always record the end of a sync.
-  const syncing = scene === 'logs' ? [] : followers.filter(({ isSynced }) => !isSynced);
+  const skipsSync = scene === 'logs' || disabledRule === 'catchUp';
+  const syncing = skipsSync ? [] : followers.filter(({ isSynced }) => !isSynced);
   const about = [...joining, ...syncing];
   const [first] = about;
   if (first === undefined) return null;
@@ -157,7 +166,7 @@ function joiners({ followers, joining }: Leading, { scene }: Moment): Remark | n
   };
 }
 
-function absentees({ missing }: Leading, { membership }: Moment): Remark | null {
+function absentees({ missing }: Leading, { membership, disabledRule }: Moment): Remark | null {
   const [first] = missing;
   if (first === undefined) return null;
   const { quorumSize, voterCount } = membership;
@@ -166,7 +175,10 @@ function absentees({ missing }: Leading, { membership }: Moment): Remark | null 
   const absence =
     missing.length === 1 ? absenceText(first) : `It cannot reach ${serverList(sidsOf(missing))}.`;
   return {
-    detail: `${absence} ${left} of ${voterCount} servers are still a quorum.`,
+    detail:
+      disabledRule === 'everybody'
+        ? `${absence} In this run, a write needs every server.`
+        : `${absence} ${left} of ${voterCount} servers are still a quorum.`,
     why:
       spare === 0
         ? `A write needs ${quorumSize} of the ${voterCount} servers, so the cluster keeps working. If one more server fails, it stops.`

@@ -1,5 +1,6 @@
 /** Classifies the state of a cluster at one moment: who leads, and whether there is a quorum. Pure. */
 
+import type { RuleId } from '../core/base/ruleSwitches.ts';
 import type { EnsemblePicture } from './ensemblePicture.ts';
 import type { Membership } from './membership.ts';
 import type { Explanation } from './reasons.ts';
@@ -24,7 +25,15 @@ export interface Moment {
   readonly explanations: readonly Explanation[];
   /** A room's active faults. Unlike the lab's, they are not among the events. */
   readonly faults: readonly InjectedFault[];
+  /** The rule or bug fix that is switched off in a simulated run. */
+  readonly disabledRule?: RuleId | null;
 }
+
+/** Without one of these, fewer than a majority of the voters can elect a leader or commit a write. */
+const MAJORITY_RULES: readonly RuleId[] = ['quorum', 'majority', 'observers', 'fix-2959'];
+
+export const ignoresMajority = ({ disabledRule }: Moment): boolean =>
+  MAJORITY_RULES.some((rule) => rule === disabledRule);
 
 /** `unreachable`: this page has lost contact with it. `unknown`: the recording says nothing about it. */
 export type Health = 'running' | 'starting' | 'frozen' | 'down' | 'unreachable' | 'unknown';

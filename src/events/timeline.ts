@@ -3,6 +3,7 @@
  * can come from a live room, a simulation or a recording. Pure.
  */
 
+import type { RuleId } from '../core/base/ruleSwitches.ts';
 import type { ProbeRecord } from '../core/ports/probe.ts';
 import { Membership } from './membership.ts';
 import { epochOf, type Sid, sid as sidOf, type Zxid } from '../core/wire/ids.ts';
@@ -85,6 +86,8 @@ const STEP_STOPS = {
 };
 
 export class Timeline {
+  /** The rule or bug fix that is switched off. The lab sets it for each run, since no event reports it. */
+  disabledRule: RuleId | null = null;
   readonly self: number;
   readonly isLab: boolean;
   readonly labels = new TxnLabels();

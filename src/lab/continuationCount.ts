@@ -2,7 +2,7 @@
 
 import type { ContinuationFault } from './continuations.ts';
 
-export const DEFAULT_CONTINUATION_COUNT = 100;
+const DEFAULT_CONTINUATION_COUNT = 100;
 const MIN_CONTINUATION_COUNT = 10;
 /** Maximum number of events to replay per query, which is a few seconds of work. */
 const MAX_REPLAYED_COUNT = 1_000_000;

@@ -8,7 +8,6 @@ import { PacketType } from '../core/wire/quorumPackets.ts';
 import { copyPacketPayload } from '../events/ownBytes.ts';
 import { type RawSegmentEvent, decodeSegment } from './clientSegments.ts';
 import type {
-  ViolationReport,
   LabSegmentRecord,
   LabClientRecord,
   LabRecord,
@@ -61,7 +60,6 @@ class Recorder implements LabListener {
   #records: LabRecord[] = [];
   #clientEvents: LabClientRecord[] = [];
   #segments: LabSegmentRecord[] = [];
-  #broken: ViolationReport[] = [];
   #eventTimes: number[] = [];
   /** Number of events to collect before sending a message. It grows during a long seek. */
   #batchCount = 0;
@@ -70,20 +68,9 @@ class Recorder implements LabListener {
   readonly #checker: ClientChecker;
   /** True while replaying events that the page already has, which are not reported again. */
   isSilent: boolean;
-  /**
-   * Receives invariant violations. It is set only if a rule is disabled, because the invariants hold otherwise and
-   * checking them takes at least a fifth of the run time.
-   */
-  readonly broken?: (message: string) => void;
 
   constructor(run: Run, isSilent: boolean) {
     this.isSilent = isSilent;
-    if (run.setup.withoutRule !== null) {
-      this.broken = (message) => {
-        if (this.isSilent) return;
-        this.#broken.push({ timeMs: this.playback.position.timeMs, text: violationText(message) });
-      };
-    }
     this.#checker = new ClientChecker(run.setup.pace);
     this.playback = new Playback(run, this);
   }
@@ -142,7 +129,6 @@ class Recorder implements LabListener {
       records: this.#records,
       clientEvents: this.#clientEvents,
       segments: this.#segments,
-      broken: this.#broken,
       violations: this.#checker.violations,
       eventTimes: this.#eventTimes,
       position: this.playback.position,
@@ -150,7 +136,6 @@ class Recorder implements LabListener {
     this.#records = [];
     this.#clientEvents = [];
     this.#segments = [];
-    this.#broken = [];
     this.#eventTimes = [];
     return batch;
   }
@@ -243,10 +228,6 @@ export class LabHost {
     this.#emit({ type: 'started', id, run: withoutDisks(playback.run), position });
   }
 }
-
-/** Turns a simulator message into a sentence: drops its seed and time, and puts "Server" before a leading number. */
-const violationText = (message: string): string =>
-  `${message.replace(/^seed \d+, [\d.]+ ms: /, '').replace(/^(?=\d)/, 'Server ')}.`;
 
 /** Omits the initial data, which can be large and which the page already has. */
 const withoutDisks = ({ setup, commands }: Run): Run => ({ setup, commands });

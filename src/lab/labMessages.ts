@@ -30,13 +30,6 @@ export interface LabSegmentRecord extends RunPosition {
   readonly event: SegmentEvent;
 }
 
-/** A violated invariant of the servers. It can occur only if a rule is disabled. */
-export interface ViolationReport {
-  readonly timeMs: number;
-  /** A technical description, as one sentence. */
-  readonly text: string;
-}
-
 export type LabRequest =
   /** Plays this run from the start and reports all its events. */
   | { readonly type: 'open'; readonly id: number; readonly run: Run; readonly untilMs: number }
@@ -68,7 +61,6 @@ export type LabReply =
       readonly records: readonly LabRecord[];
       readonly clientEvents: readonly LabClientRecord[];
       readonly segments: readonly LabSegmentRecord[];
-      readonly broken: readonly ViolationReport[];
       /** The violations that clients have observed in this run so far. */
       readonly violations: readonly ClientViolation[];
       /** The time of each new simulator event, so that the page can map any time to a position. */

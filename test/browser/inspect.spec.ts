@@ -132,6 +132,10 @@ test('the samples open without any files, and are labelled as simulated', async 
   await expect(page.getByTestId('cause').getByRole('heading').first()).toHaveText(
     /^Server 3 was paused/,
   );
+  await expect(page.getByTestId('why-now')).toHaveText(
+    'Server 3 is not responding. Servers 1 and 2 still follow it.',
+  );
+  await expect(page.getByTestId('line-now')).toContainText('Inferred from a later line');
   await expect(page.getByTestId('sample-note')).toContainText('simulation');
 
   // The user's own files replace a sample instead of joining it.
@@ -143,6 +147,8 @@ test('the samples open without any files, and are labelled as simulated', async 
   await page.getByTestId('sample-directory').click();
   await expect(page.getByTestId('sample-note')).toContainText('simulation');
   await expect(page.getByTestId('node-at-data')).toContainText('poolSize=0');
+  await expect(page.getByTestId('sample-note')).toContainText('Who set poolSize to 0?');
+  await expect(page.getByTestId('znode-change').first()).toHaveAttribute('aria-current', 'step');
   await page.getByTestId('znode-change').nth(1).click();
   await expect(page.getByTestId('node-at-data')).toContainText('poolSize=20');
   const zxid = await page.getByTestId('history-current').innerText();

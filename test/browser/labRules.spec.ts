@@ -11,7 +11,6 @@ async function expectViolationOnlyWithoutRule(page: Page): Promise<void> {
   await page.getByTestId('rule-on').click();
   await expect(page.getByTestId('rule-on')).toHaveAttribute('aria-pressed', 'true');
   await expect(page.getByTestId('violation')).toHaveCount(0);
-  await expect(page.getByTestId('first-sign')).toHaveCount(0);
   await page.getByTestId('to-outcome').click();
   await expect(page.getByTestId('no-violation')).toBeVisible();
   await expect(page.getByTestId('why-now')).toContainText('Every guarantee holds.');

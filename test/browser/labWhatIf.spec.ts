@@ -30,7 +30,7 @@ test('a chart shows when a write became safe, and its slider moves through the w
   await expect(chart).toContainText('the write survives a power failure in all 100 runs');
   await chart.getByRole('slider').fill('1');
   await expect(page.getByTestId('time')).toHaveText('411.00 ms');
-  await expect(page.getByTestId('continuations')).toContainText('The last write is there');
+  await expect(page.getByTestId('continuations')).toContainText('The last write survives');
 });
 
 test('a user who changes the past can return to the first run and see how both ended', async ({

@@ -72,7 +72,7 @@ test('“Why?” marks the value that decided the election, and keeps the rule u
   await expect.element(popover).toHaveTextContent('Server 3 won the votes of a quorum');
   await expect
     .element(popover.getByRole('row', { name: /^Server 3/ }))
-    .toHaveTextContent(/3\s*decides$/);
+    .toHaveTextContent(/3\s*highest$/);
   const source = popover.getByText('FastLeaderElection.totalOrderPredicate');
   await expect.element(source).not.toBeVisible();
   await popover.getByText('Details').click();

@@ -4,6 +4,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
 import { createInitialRun } from '../../src/lab/initialRun.ts';
 import { parseSharedRun, type SharedRun } from '../../src/lab/sharedRun.ts';
+import { readIncidentIntro } from '../../src/ui/lab/incidentIntro.ts';
 import type { LabSession } from '../../src/ui/lab/labSession.svelte.ts';
 import { CURRENT_RUN_KEY, RECENT_RUNS_KEY } from '../../src/ui/lab/saved/runStore.ts';
 import { playedSession, showLabPage } from './harness/playedLab.ts';
@@ -64,6 +65,18 @@ test('Undo brings the run back after several replacements, even without storage'
   await undo.click();
   await expect.poll(() => session.isOpening).toBe(false);
   expectCrashRun(session);
+});
+
+test('a run from an incident says what to press until it is played', async () => {
+  const session = await startWithCrash(playedSession(null));
+  showLabPage(session);
+  expect(readIncidentIntro('#run=abc&incident=constructor')).toBeNull();
+  session.lab.cluster.playhead.pause();
+  session.introduce(readIncidentIntro('#run=abc&incident=pause') ?? { title: 'No intro' });
+  const headline = page.getByTestId('why-now');
+  await expect.element(headline).toHaveTextContent(/Press Play to freeze a server.*Alice/);
+  session.lab.toggle();
+  await expect.element(headline).not.toHaveTextContent('Press Play');
 });
 
 test('a replaced run stays among the recent runs after the offer to undo has gone', async () => {

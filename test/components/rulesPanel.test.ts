@@ -12,7 +12,6 @@ const QUORUM = RULES.find(({ id }) => id === 'quorum');
 const headline = page.getByTestId('why-now');
 const violation = page.getByTestId('violation');
 const noViolation = page.getByTestId('no-violation');
-const firstSign = page.getByTestId('first-sign');
 const replies = page.getByTestId('side-by-side');
 
 async function choose(ruleId: string): Promise<LabState> {
@@ -32,6 +31,7 @@ test('a rule is explained first, and the replies with and without it are compare
   const lab = await choose('quorum');
   await expect.element(page.getByTestId('rule-text')).toHaveTextContent(QUORUM?.text ?? '?');
   expect(lab.run.setup.withoutRule).toBeNull();
+  await expect.element(page.getByTestId('find-another')).not.toHaveTextContent('another');
 
   await playToEnd('rule-off');
   await expect
@@ -54,19 +54,19 @@ test.each(['rule-on', 'rule-off'] as const)(
     await page.getByTestId('all-rules').click();
     await page.getByTestId('rule-flush').click();
     await expect.element(page.getByTestId('rule-text')).toHaveTextContent('flushing');
-    const verdicts = [violation, noViolation, firstSign, replies];
+    const verdicts = [violation, noViolation, replies];
     expect(verdicts.flatMap((each) => each.elements())).toEqual([]);
   },
 );
 
-test('a broken invariant and a violation each appear when playback reaches them', async () => {
+test('a violation appears when playback reaches it, and the headline does not deny it before', async () => {
   const lab = await choose('quorum');
   if (QUORUM === undefined) throw new Error('there is no rule "quorum"');
   await lab.open(buildRuleExampleRun(QUORUM, false), undefined, { position: 290, seenMs: 290 });
-  await expect.poll(() => lab.invariantViolations.length).toBeGreaterThan(0);
-  expect(firstSign.elements()).toEqual([]);
   lab.show(1_100);
-  await expect.element(firstSign).toHaveTextContent('Server 3 commits');
+  await expect.element(headline).toHaveTextContent('Server 3 leads without a majority.');
+  // The open tab already says that the rule is off.
+  expect(page.getByTestId('disabled-rule').elements()).toEqual([]);
   await expect.poll(() => lab.violations.length).toBeGreaterThan(0);
   expect(violation.elements()).toEqual([]);
 

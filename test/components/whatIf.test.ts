@@ -33,7 +33,7 @@ test('the headline and the panel count the outcomes of 100 runs from the moment 
   await page.getByTestId('what-if-powerCut').click();
   await expect
     .element(headline)
-    .toHaveTextContent(/only 2 servers restart\?.*The last write is there in all 100 runs/);
+    .toHaveTextContent(/only 2 servers restart\?.*The last write survives in all 100 runs/);
   await expect.element(continuations).toHaveTextContent(/Server 3 leads\s*\d+.*Outage: \d+/);
 
   lab.show(600);
@@ -53,7 +53,7 @@ test('the headline and the panel count the outcomes of 100 runs from the moment 
 test('a single server keeps an acknowledged write through a power failure', async () => {
   await showWrite(20, 1);
   await page.getByTestId('what-if-powerCut').click();
-  await expect.element(headline).toHaveTextContent('The last write is there in all 100 runs.');
+  await expect.element(headline).toHaveTextContent('The last write survives in all 100 runs.');
   await expect.element(chart).toHaveTextContent('survives a power failure in all 100 runs');
 });
 
@@ -71,6 +71,7 @@ test('a chart shows when the last write became safe, and its slider reaches any 
     .toHaveTextContent(
       /survives a power failure in all 100 runs. No run acknowledges it before it is safe/,
     );
+  await expect.element(page.getByText('Alice: create /hello 42', { exact: true })).toBeVisible();
   await chart.getByRole('slider').fill('1');
   expect(lab.cluster.playhead.momentMs).toBeCloseTo(601, 1);
   await chart.getByRole('slider').fill('0');

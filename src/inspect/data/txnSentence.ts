@@ -27,7 +27,7 @@ export interface TxnSummary {
   readonly sizeBytes: number;
 }
 
-/** What a transaction did to one node. */
+/** What a transaction did to one znode. */
 export interface NodeStep {
   readonly path: string;
   readonly before: NodeState | null;
@@ -51,7 +51,7 @@ export function txnSentence(entry: TxnLogEntry | null, steps: readonly NodeStep[
     case OpCode.createSession:
       return `${openedText(header.clientId)} with a timeout of ${secondsText(txn.timeOut)}.`;
     case OpCode.closeSession:
-      return `${who} ${endedText(header.cxid)}${deletedEphemeralsText(own)}.`;
+      return `A session that was opened on server ${sidOfSession(header.clientId)} ${endedText(header.cxid)}${deletedEphemeralsText(own)}.`;
     case OpCode.error:
       return `${who} sent a request that the leader rejected (${keeperError(txn.err).message}). Nothing changed.`;
     case OpCode.check:
@@ -72,11 +72,13 @@ export function txnSentence(entry: TxnLogEntry | null, steps: readonly NodeStep[
 
 /** The leader's own transactions belong to session 0. */
 function whoText(session: bigint): string {
-  return session === 0n ? 'The leader' : `A session begun at server ${sidOfSession(session)}`;
+  return session === 0n
+    ? 'The leader'
+    : `A client that first connected to server ${sidOfSession(session)}`;
 }
 
 const openedText = (session: bigint): string =>
-  `A session was opened at server ${sidOfSession(session)}`;
+  `A session was opened on server ${sidOfSession(session)}`;
 
 const endedText = (cxid: number): string =>
   sessionEndText({ expired: cxid === Xid.SERVER, timeoutMs: null });
@@ -86,7 +88,7 @@ const secondsText = (ms: number): string => formatCount(ms / 1_000, 'second');
 function deletedEphemeralsText(own: readonly NodeStep[]): string {
   if (own.length === 0) return '';
   const named = own.slice(0, MAX_LISTED_STEPS).map(({ path }) => path);
-  return `. Its ephemeral nodes were deleted: ${listed(named, own.length)}`;
+  return `. Its ephemeral znodes were deleted: ${listed(named, own.length)}`;
 }
 
 function multiText(types: readonly number[], own: readonly NodeStep[]): string {

@@ -26,10 +26,12 @@ interface Moment {
 }
 
 const SYNC_DESCRIPTIONS: Readonly<Record<SyncKind, string>> = {
-  DIFF: 'the transactions that it lacks (DIFF)',
-  TRUNC: 'an instruction to truncate its log (TRUNC)',
-  SNAP: 'a whole snapshot (SNAP)',
+  DIFF: 'the missing transactions (DIFF)',
+  TRUNC: 'an instruction to drop uncommitted transactions (TRUNC)',
+  SNAP: 'a full snapshot (SNAP)',
 };
+/** ZooKeeper's reason for stepping down when too few followers answer. */
+const LOST_QUORUM = /^Not sufficient followers synced/;
 /** A snapshot that takes this long delays the server noticeably. */
 const SLOW_SNAPSHOT_MS = 1_000;
 
@@ -127,7 +129,7 @@ class ServerReplay {
     this.#lastMs = atMs;
   }
 
-  #emit(event: ProbeEvent, atMs: number, place: LogLineLocation): void {
+  #emit(event: ProbeEvent, atMs: number, place: LogLineLocation, isInferred = false): void {
     this.records.push({
       sid: sid(this.lane.server),
       timeMs: atMs,
@@ -135,21 +137,22 @@ class ServerReplay {
       sequence: this.records.length + 1,
       event,
       place,
+      ...(isInferred && { isInferred }),
     });
   }
 
   /** A server logs nothing when it is stopped or killed, so only its next start shows that it was down. */
   #start(atMs: number, place: LogLineLocation): void {
     if (this.#lastMs !== null) {
-      const reason = 'its log is silent until it starts again';
+      const reason = 'its log has no further lines until the restart';
       const endedMs = this.#ensemble.goneSince(this.lane.myid) ?? this.#lastMs;
-      this.#emit({ topic: 'peer', type: 'stopped', cause: 'told', reason }, endedMs, place);
+      this.#emit({ topic: 'peer', type: 'stopped', cause: 'told', reason }, endedMs, place, true);
     }
     this.#hasStarted = true;
     this.#leader = null;
     this.#ended = null;
     this.#heard.clear();
-    this.#emit(logged('turn', 'Starts.'), atMs, place);
+    this.#emit(logged('turn', 'Was started.'), atMs, place);
   }
 
   #eventsOf(event: LogEvent, thread: string): readonly ProbeEvent[] {
@@ -210,7 +213,7 @@ class ServerReplay {
         this.#ended = { by: event.type, reason: event.reason };
         return [];
       case 'learnerLate':
-        return [logged('step', 'Gave up on a learner that did not answer within syncLimit.')];
+        return [logged('step', 'Gave up on a server that did not answer within syncLimit.')];
       case 'learnerLost':
         return [this.#learnerLost(event.reason, thread)];
       case 'flushWasSlow':
@@ -312,8 +315,9 @@ class ServerReplay {
     if (ended?.by === 'leaderLost' && leader !== null) {
       return [{ ...state, cause: { kind: 'leaderLost', leader, reason: ended.reason } }];
     }
-    if (ended === null) return [notServing('it looks for a leader')];
-    const text = ended.by === 'leaderLost' ? 'it has lost its leader' : 'it steps down';
+    if (ended === null) return [notServing('it started looking for a leader')];
+    if (LOST_QUORUM.test(ended.reason)) return [notServing('it lost its quorum and stepped down')];
+    const text = ended.by === 'leaderLost' ? 'it lost its leader' : 'it stepped down';
     return [notServing(`${text} (${ended.reason})`)];
   }
 
@@ -357,8 +361,8 @@ class ServerReplay {
         this.#planned = event.learner;
         return [];
       case 'syncSent': {
-        const learner = event.learner ?? this.#planned;
-        const to = learner === null ? 'a learner' : `server ${learner}`;
+        const learner = event.learner ?? this.#learnerOf(thread) ?? this.#planned;
+        const to = learner === null ? 'another server' : `server ${learner}`;
         return [
           logged(
             'step',
@@ -398,10 +402,14 @@ class ServerReplay {
     return [{ topic: 'zab', type: 'upToDate', leader, epoch, zxid: this.#synced }];
   }
 
+  #learnerOf(thread: string): Sid | undefined {
+    return thread.startsWith('LearnerHandler-') ? this.#learners.get(thread) : undefined;
+  }
+
   #learnerLost(reason: string, thread: string): ProbeEvent {
-    const learner = thread.startsWith('LearnerHandler-') ? this.#learners.get(thread) : undefined;
+    const learner = this.#learnerOf(thread);
     return learner === undefined
-      ? logged('step', `Lost a learner: ${reason}.`)
+      ? logged('step', `Lost its connection to another server: ${reason}.`)
       : { topic: 'zab', type: 'learnerDropped', learner, reason };
   }
 

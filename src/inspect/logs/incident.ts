@@ -33,6 +33,8 @@ export interface LoggedBatch extends Batch {
 
 /** A replay event with the log line it came from. `Timeline` keeps the object, so a row can link to its line. */
 export interface LoggedRecord extends ProbeRecord {
+  /** No line reports this event. `place` is the later line from which it was inferred. */
+  readonly isInferred?: true;
   readonly place: LogLineLocation;
 }
 

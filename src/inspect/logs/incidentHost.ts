@@ -307,7 +307,7 @@ function pauseRecord({ span, evidence, title }: Cause, { sid }: LoggedBatch): Lo
     ({ server, place: at }) => at !== null && server === Number(sid),
   )?.place;
   if (place === null || place === undefined) return null;
-  const text = `Logs nothing for a while. ${title}`;
+  const text = `Went silent. Diagnosis: ${title}`;
   return {
     sid,
     timeMs: span.fromMs,
@@ -315,5 +315,6 @@ function pauseRecord({ span, evidence, title }: Cause, { sid }: LoggedBatch): Lo
     sequence: 0,
     event: { topic: 'peer', type: 'logged', weight: 'turn', text },
     place,
+    isInferred: true,
   };
 }

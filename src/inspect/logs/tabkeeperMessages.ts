@@ -70,8 +70,11 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
     (sync, learner, zxid) => `Sending ${sync} zxid=${zxid} for peer sid: ${learner}`,
   ],
   [
-    /^Sending SNAP to server \d+, from zxid (0x\w+) to (0x\w+): /,
-    (from, to) => `Sending snapshot last zxid of peer is ${from}, zxid of leader is ${to}`,
+    /^Sending SNAP to server (\d+), from zxid (0x\w+) to (0x\w+): /,
+    (learner, from, to) => ({
+      message: `Sending snapshot last zxid of peer is ${from}, zxid of leader is ${to}`,
+      thread: handlerOf(learner),
+    }),
   ],
   [/^Receiving DIFF .* zxid (0x\w+)$/, (zxid) => `Getting a diff from the leader ${zxid}`],
   [/^Receiving SNAP .* zxid (0x\w+)$/, (zxid) => `Getting a snapshot from leader ${zxid}`],

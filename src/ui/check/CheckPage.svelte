@@ -21,10 +21,11 @@
   const key = isPhone ? keyInUrl : crypto.getRandomValues(new Uint8Array(SECRET_BYTES));
   const link = `${location.origin}${location.pathname}#${toBase64Url(key)}`;
   const isLoopback = ['localhost', '127.0.0.1', '[::1]'].includes(location.hostname);
+  const waitingText = isLoopback ? 'A phone cannot open this address.' : 'Waiting for the phone…';
 
   const ICONS = { waiting: Smartphone, success: CircleCheck, failure: CircleX };
   const RESULTS: Readonly<Record<ConnectivityState, readonly [keyof typeof ICONS, string]>> = {
-    alone: ['waiting', isPhone ? 'Looking for the other device…' : 'Waiting for the phone…'],
+    alone: ['waiting', isPhone ? 'Looking for the other device…' : waitingText],
     trying: ['waiting', 'Found the other device. Trying a direct connection…'],
     direct: ['success', 'Yes. Browsers connect directly.'],
     relayed: ['success', 'Yes, through the room server.'],
@@ -85,7 +86,7 @@
       {:else if !isPhone && connectivity === 'alone'}
         {#if isLoopback}
           <p>
-            <b>A phone cannot open this address.</b> Start Tabkeeper with
+            Start Tabkeeper with
             <code translate="no">npm start -- --host</code>, and open this page at the network
             address that it prints.
           </p>
@@ -111,6 +112,10 @@
 </AppShell>
 
 <style>
+  code {
+    white-space: nowrap;
+  }
+
   .page {
     gap: var(--space-6);
     width: min(38rem, 100%);

@@ -46,7 +46,7 @@
             {:else}
               <span class="mono" translate="no">{vote[field]}</span>
             {/if}
-            {#if isWinner && field === decidedBy}<span class="tag accent">decides</span>{/if}
+            {#if isWinner && field === decidedBy}<span class="tag accent">highest</span>{/if}
           </td>
         {/each}
       </tr>

@@ -31,9 +31,9 @@ export class HeadlineState {
   readonly #present: Caption = $derived.by(() => {
     const { scene, timeline, picture, servers, explanations, playhead } = this.#inputs.cluster();
     const faults = playhead.isLive ? this.#inputs.faults() : [];
-    const { membership } = timeline;
+    const { membership, disabledRule } = timeline;
     return describeCluster(
-      { scene, membership, picture, servers, explanations, faults },
+      { scene, membership, picture, servers, explanations, faults, disabledRule },
       this.#isPaused,
     );
   });

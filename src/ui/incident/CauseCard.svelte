@@ -58,7 +58,7 @@
       {#await compressForLink(labRun) then run}
         <a
           class="button"
-          href="{pageUrl('lab')}#run={run}"
+          href="{pageUrl('lab')}#run={run}&incident={cause.kind}"
           target="_blank"
           rel="noopener"
           data-testid="try-in-lab"

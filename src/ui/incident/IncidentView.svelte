@@ -105,14 +105,15 @@
   >
     {#snippet headline()}{#key cluster}<Headline {cluster} />{/key}{/snippet}
     {#snippet diagram()}
-      {@const location = replay.currentLine}
+      {@const record = replay.currentRecord}
       {#key cluster}
         <ClusterView {cluster} links={replay.links} absenceLabels={ABSENCE_LABELS} />
       {/key}
       <div class="line small">
-        {#if location === null}
+        {#if record === null}
           <span class="muted">No log line yet</span>
         {:else}
+          {@const location = record.place}
           <Popover label="Log lines" side="top" width="44rem">
             {#snippet trigger(props)}
               <button
@@ -121,6 +122,7 @@
                 title="Show this line in its file"
                 data-testid="line-now"
               >
+                {#if record.isInferred}<span class="muted">Inferred from a later line:</span>{/if}
                 <span class="tag" translate="no">
                   {analysis.fileName(location)}:{location.line}
                 </span>

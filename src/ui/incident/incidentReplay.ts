@@ -5,12 +5,7 @@ import { sid } from '../../core/wire/ids.ts';
 import { Membership } from '../../events/membership.ts';
 import type { TimelineRow } from '../../events/rows.ts';
 import type { ServerView } from '../../events/serverViews.ts';
-import type {
-  Cause,
-  Incident,
-  LoggedRecord,
-  LogLineLocation,
-} from '../../inspect/logs/incident.ts';
+import type { Cause, Incident, LoggedRecord } from '../../inspect/logs/incident.ts';
 import type { PeerLink } from '../cluster/types.ts';
 import { ClusterState } from '../state/clusterState.svelte.ts';
 import { RecordingControls } from '../timeline/timeControls.ts';
@@ -64,11 +59,11 @@ export class IncidentReplay extends RecordingControls {
     super.show(atMs);
   }
 
-  /** The log line of the selected message, or else of the latest event. */
-  get currentLine(): LogLineLocation | null {
+  /** The selected message or else the latest event, with its log line. */
+  get currentRecord(): LoggedRecord | null {
     const { chosen, playhead, timeline } = this.cluster;
     const record = recordOf(chosen) ?? timeline.around(playhead.atMs).last;
-    return record !== null && isLogged(record) ? record.place : null;
+    return record !== null && isLogged(record) ? record : null;
   }
 
   /** Links between leaders and their followers, and cut links. Logs say too little about the others to draw them. */
@@ -83,7 +78,8 @@ export class IncidentReplay extends RecordingControls {
           (cut) => cut.servers.includes(from.sid) && cut.servers.includes(to.sid),
         );
         if (!isCut && !this.#follows(from, to, atMs) && !this.#follows(to, from, atMs)) return [];
-        return [{ from: from.sid, to: to.sid, state: isCut ? 'down' : 'up' }];
+        const isSilent = from.presence === 'silent' || to.presence === 'silent';
+        return [{ from: from.sid, to: to.sid, state: isCut ? 'down' : isSilent ? 'silent' : 'up' }];
       }),
     );
   }
@@ -103,8 +99,8 @@ export class IncidentReplay extends RecordingControls {
   }
 
   #follows(learner: ServerView, leader: ServerView, atMs: number): boolean {
-    if (learner.state === null || learner.state === 'LOOKING' || leader.state === null)
-      return false;
+    if (learner.state === null || learner.state === 'LOOKING') return false;
+    if (leader.state === null && leader.presence !== 'silent') return false;
     const last = this.#leaderChanges.get(learner.sid)?.findLast((change) => change.atMs <= atMs);
     return last?.leader === leader.sid;
   }

@@ -12,16 +12,16 @@
   import FileReport from '../storage/FileReport.svelte';
   import { pageSize } from '../util/pageSize.svelte.ts';
   import type { DirectoryState, OpenDirectory } from './directoryState.svelte.ts';
+  import type { Sample } from './samples.ts';
   import TxnBytes from './TxnBytes.svelte';
   import TxnTable from './TxnTable.svelte';
 
   interface Props extends OpenDirectory {
     directory: DirectoryState;
-    /** Introduces a sample. */
-    note: string | null;
+    sample: Sample | null;
   }
 
-  const { directory, report, history, historyReport, note }: Props = $props();
+  const { directory, report, history, historyReport, sample }: Props = $props();
 
   const page = $derived(directory.tree.page);
   const isDamaged = $derived(report.findings.some(({ weight }) => weight === 'damage'));
@@ -81,11 +81,13 @@
 
 {#snippet verdict()}
   <div class="verdict">
-    <p role="status" data-testid="inspect-verdict">
+    {#if sample !== null}
+      <p class="lead" data-testid="sample-note"><b>{sample.task}</b> {sample.note}</p>
+    {/if}
+    <p class={sample === null ? 'lead' : 'muted small'} role="status" data-testid="inspect-verdict">
       <b class={{ error: isDamaged }}>{report.verdict}</b>
       {digestText}
     </p>
-    {#if note !== null}<p class="muted small" data-testid="sample-note">{note}</p>{/if}
   </div>
 {/snippet}
 
@@ -162,12 +164,13 @@
     min-height: 5.125rem;
   }
 
-  .verdict [role='status'] {
+  .lead {
+    line-height: 1.3;
     font-size: var(--text-lg);
     letter-spacing: -0.01em;
   }
 
-  .single [role='status'] {
+  .single .lead {
     font-size: var(--text-prose);
   }
 

@@ -18,7 +18,7 @@
     () => new Worker(new URL('./inspectWorker.ts', import.meta.url), { type: 'module' }),
   );
   const { directory } = inspect;
-  const { film, incidentFiles, sampleNote } = $derived(inspect);
+  const { film, incidentFiles, sample } = $derived(inspect);
   const phase = $derived(directory.phase);
   const isOpen = $derived(film !== null || incidentFiles !== null || phase.kind === 'open');
 
@@ -67,7 +67,7 @@
 {/snippet}
 
 {#snippet actions()}
-  {#if incidentFiles !== null && sampleNote === null}
+  {#if incidentFiles !== null && sample === null}
     {@render action('Add files', Plus, 'add-files', () => fileInput.click())}
   {:else if phase.kind === 'open' || phase.kind === 'choosing'}
     {@render action('Try in the lab', FlaskConical, 'try-in-lab', () => (isLabDialogOpen = true))}
@@ -97,7 +97,7 @@
       {#key incidentFiles}
         <IncidentView
           files={incidentFiles.map(({ path, file }) => ({ path, content: file }))}
-          note={sampleNote}
+          note={sample?.note ?? null}
           onopendata={(paths) => void inspect.openIncidentData(paths)}
         />
       {/key}
@@ -105,7 +105,7 @@
       <LoadError />
     {/await}
   {:else if phase.kind === 'open'}
-    <DirectoryView {directory} {...phase} note={sampleNote} />
+    <DirectoryView {directory} {...phase} {sample} />
   {:else}
     <StartScreen {inspect} {isDraggedOver} onchoose={() => fileInput.click()} />
   {/if}

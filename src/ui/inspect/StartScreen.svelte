@@ -31,7 +31,7 @@
   <div class="intro">
     <h1>Find out what your ZooKeeper did</h1>
     <p class="muted">
-      Inspect reads server logs, data directories and test films. Nothing is uploaded.
+      Inspect reads server logs, data directories and recordings of tests. Nothing is uploaded.
     </p>
   </div>
 

@@ -67,7 +67,7 @@ export class DirectoryState {
       : { kind: 'failed', reason: errorMessage(error) };
   }
 
-  /** Without `selectedPath`, the znode that the last transaction changed is selected. */
+  /** Opens at the last change to `selectedPath`, or else at the last transaction, with the znode that it changed. */
   async read(reading: Promise<readonly NamedBytes[]>, selectedPath?: string): Promise<void> {
     this.close();
     this.#worker = new OwnWorker<InspectWorker>(this.#makeWorker);
@@ -85,7 +85,7 @@ export class DirectoryState {
         worker.answer(worker.remote.unpack(transfer([...files], buffers)), signal),
       );
       if (folders.length > 1) this.phase = { kind: 'choosing', folders };
-      else await this.#open(worker, 0);
+      else await this.#open(worker, 0, selectedPath);
     });
   }
 
@@ -147,7 +147,7 @@ export class DirectoryState {
     this.firstRow = first;
   }
 
-  async #open(worker: DirectoryWorker, index: number): Promise<void> {
+  async #open(worker: DirectoryWorker, index: number, selectedPath?: string): Promise<void> {
     this.phase = { kind: 'reading' };
     const reports = await this.work.run(
       'Checking every transaction',
@@ -165,8 +165,15 @@ export class DirectoryState {
     this.detail = null;
     this.matchCount = reports.report.txnCount;
     await this.#fetchRows(worker, 0, 0);
+    const changes =
+      selectedPath === undefined ? null : await worker.answer(history.nodeHistory(selectedPath, 1));
+    const zxid = changes?.lines[0]?.zxid;
+    const position =
+      zxid === undefined
+        ? reports.report.txnCount
+        : await worker.answer(worker.remote.positionOf(zxid));
     this.phase = { kind: 'open', history, ...reports };
-    await this.tree.show(reports.report.txnCount);
+    await this.tree.show(position);
   }
 
   /** Reports the task's errors, unless its Worker has been replaced since. */

@@ -9,8 +9,8 @@ import type { Sample } from './samples.ts';
 export class InspectState {
   film: FoundFile | null = $state.raw(null);
   incidentFiles: readonly FoundFile[] | null = $state.raw(null);
-  /** Introduces the open sample. Null for the user's own files. */
-  sampleNote: string | null = $state(null);
+  /** Null for the user's own files. */
+  sample: Sample | null = $state.raw(null);
   readonly directory: DirectoryState;
   /** Counts calls of `open`, so that a slow one cannot overtake a later one. */
   #generation = 0;
@@ -31,12 +31,12 @@ export class InspectState {
       this.directory.fail(error);
       return;
     }
-    const earlier = this.sampleNote === null ? this.incidentFiles : null;
+    const earlier = this.sample === null ? this.incidentFiles : null;
     const film = (await isFilm(files)) ? (files[0] ?? null) : null;
     const isIncident = film === null && (earlier !== null || (await containsServerLogs(files)));
     if (generation !== this.#generation) return;
     this.close();
-    this.sampleNote = sample?.note ?? null;
+    this.sample = sample;
     if (film !== null) this.film = film;
     else if (isIncident) this.incidentFiles = mergeFiles(earlier ?? [], files);
     else await this.directory.read(readAll(files), sample?.selectedPath);
@@ -63,7 +63,7 @@ export class InspectState {
   close(): void {
     this.film = null;
     this.incidentFiles = null;
-    this.sampleNote = null;
+    this.sample = null;
     this.directory.close();
   }
 }

@@ -7,7 +7,9 @@ export interface Sample {
   readonly description: string;
   /** Shown above the opened sample. */
   readonly note: string;
-  /** The znode to select first. */
+  /** The question to answer. It is the headline of the opened sample. */
+  readonly task?: string;
+  /** The znode to select first. The sample opens at its last change. */
   readonly selectedPath?: string;
   load(): Promise<readonly FoundFile[]>;
 }
@@ -25,7 +27,8 @@ export const SAMPLE_INCIDENT: Sample = {
 export const SAMPLE_DIRECTORY: Sample = {
   title: 'Sample data directory',
   description: 'Someone broke a configuration znode. Find out who did it, and when.',
-  note: 'Sample from a simulation. Who set poolSize to 0? See the changes to /app/config.',
+  task: 'Who set poolSize to 0?',
+  note: 'Find out in this sample from a simulation.',
   selectedPath: '/app/config',
   async load() {
     const { default: files } = await import('./samples/dataDirectory.json');

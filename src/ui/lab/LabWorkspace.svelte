@@ -47,7 +47,13 @@
 
   const question = $derived(activeTab === 'what-if' ? whatIf.message : null);
   const message: HeadlineMessage | null = $derived(
-    session.isOpening ? { title: 'Opening the run…' } : (question ?? experiment.message),
+    session.isOpening
+      ? { title: 'Opening the run…' }
+      : (question ?? session.intro ?? experiment.message),
+  );
+  /** The verdict and the rule's own tab already say that the rule is off. */
+  const isRuleMentioned = $derived(
+    message?.tone === 'danger' || (activeTab === 'break-a-rule' && experiment.result !== null),
   );
   const faults = $derived(
     lab.violations
@@ -105,7 +111,7 @@
         This browser cannot store the run, so a reload will lose it. Use Share to keep a copy.
       </p>
     {/if}
-    {#if experiment.warning !== null && message?.tone !== 'danger'}
+    {#if experiment.warning !== null && !isRuleMentioned}
       <p class="chip danger small" data-testid="disabled-rule">{experiment.warning}</p>
     {/if}
   </div>

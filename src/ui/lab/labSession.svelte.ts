@@ -10,12 +10,22 @@ import { createInitialRun } from '../../lab/initialRun.ts';
 import { findRuleForRun } from '../../lab/rules/rules.ts';
 import type { Run } from '../../lab/runText.ts';
 import type { SharedRun } from '../../lab/sharedRun.ts';
+import type { HeadlineMessage } from '../explain/headlineMessage.ts';
 import type { LabState, RunView } from './labState.svelte.ts';
 import type { RunStore } from './saved/runStore.ts';
 import type { SavedRun } from './saved/savedRun.ts';
 
 const OTHER_VERSION =
   'This run was recorded with another version of Tabkeeper and plays differently here. It may not show what its author saw.';
+
+/** An introduced run lasts several seconds, which would take too long at the usual speed. */
+const INTRO_SLOWDOWN = 10;
+
+interface Intro {
+  readonly message: HeadlineMessage;
+  readonly branches: Branches;
+  readonly seenMs: number;
+}
 
 export class LabSession {
   readonly lab: LabState;
@@ -34,6 +44,7 @@ export class LabSession {
   /** The branches as they were opened. Any command replaces that object. */
   #opened: Branches | null = $state.raw(null);
   #isExample = false;
+  #intro: Intro | null = $state.raw(null);
 
   /** `lab` must not have a run yet. */
   constructor(lab: LabState, store: RunStore) {
@@ -48,6 +59,20 @@ export class LabSession {
   /** The run that was replaced. It is on offer until the user changes the new one. */
   get undoable(): SavedRun | null {
     return this.lab.branches === this.#opened ? this.#replaced : null;
+  }
+
+  /** Replaces the headline until the run is played or changed. */
+  get intro(): HeadlineMessage | null {
+    const { branches, seenMs } = this.lab;
+    const intro = this.#intro;
+    return intro?.branches === branches && seenMs <= intro.seenMs ? intro.message : null;
+  }
+
+  /** Says what the run that was just opened is about. */
+  introduce(message: HeadlineMessage): void {
+    const { branches, seenMs, cluster } = this.lab;
+    this.#intro = { message, branches, seenMs };
+    cluster.playhead.slower = INTRO_SLOWDOWN;
   }
 
   /** Opens the first run: the one from a link, else this tab's saved run, else a new one. */

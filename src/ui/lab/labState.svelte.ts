@@ -21,6 +21,7 @@ import {
 import { createInitialRun } from '../../lab/initialRun.ts';
 import type { LabReply, LabRequest } from '../../lab/labMessages.ts';
 import type { RunPosition } from '../../lab/playback.ts';
+import { parseRuleId } from '../../lab/rules/parseRuleId.ts';
 import type { Run } from '../../lab/runText.ts';
 import { ClusterState } from '../state/clusterState.svelte.ts';
 import { clientsAfter } from './clients/clientViews.ts';
@@ -66,9 +67,8 @@ export class LabState {
   /** The latest moment that has been shown. Later events are recorded, but not revealed. */
   seenMs = $state(0);
 
-  /** These three cover the whole recording, so they reach beyond `seenMs`. */
+  /** These two cover the whole recording, so they reach beyond `seenMs`. */
   readonly violations = $derived(this.#recording.violations);
-  readonly invariantViolations = $derived(this.#recording.invariantViolations);
   get clientEvents(): Recording['clientEvents'] {
     return this.#recording.clientEvents;
   }
@@ -260,6 +260,7 @@ export class LabState {
       this.cluster.playhead.slower = playhead.slower;
       if (playhead.isPlaying) this.cluster.playhead.play();
     }
+    this.cluster.timeline.disabledRule = parseRuleId(run.setup.withoutRule);
     this.run = disks === undefined ? run : { ...run, disks };
     this.branches = toBranches(this.run);
     this.#recording.cut(position);

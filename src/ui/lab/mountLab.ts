@@ -4,6 +4,7 @@ import { mount } from 'svelte';
 import { isLearnFragment, learnUrl } from '../util/learnLinks.ts';
 import { IS_ONE_FILE, pageUrl } from '../util/pageUrl.ts';
 import { mayKeepData } from '../util/siteData.ts';
+import { readIncidentIntro } from './incidentIntro.ts';
 import LabPage from './LabPage.svelte';
 import { LabSession } from './labSession.svelte.ts';
 import { LabState } from './labState.svelte.ts';
@@ -41,7 +42,11 @@ export function mountLab(target: Element, worker: Worker): void {
     const linked = IS_ONE_FILE || forwardToLearn() ? null : readLinkedRun(location.hash);
     if (linked !== null) void session.openShared(linked).then(forgetLink);
   });
-  void session.start(readLinkedRun(location.hash)).then(forgetLink);
+  const intro = readIncidentIntro(location.hash);
+  void session.start(readLinkedRun(location.hash)).then(() => {
+    if (intro !== null && session.error === null) session.introduce(intro);
+    return forgetLink();
+  });
 
   /** Reloads, because a busy Worker handles no other request. */
   const onabandon = (): void => {

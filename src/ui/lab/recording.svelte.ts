@@ -5,12 +5,7 @@
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { Timeline } from '../../events/timeline.ts';
-import type {
-  LabClientRecord,
-  LabRecord,
-  LabReply,
-  ViolationReport,
-} from '../../lab/labMessages.ts';
+import type { LabClientRecord, LabRecord, LabReply } from '../../lab/labMessages.ts';
 import type { RunPosition } from '../../lab/playback.ts';
 import type { ClientViolation } from '../../lab/rules/clientViolation.ts';
 import { type ClientMessage, ClientMessageLog } from './clients/clientMessageLog.ts';
@@ -22,7 +17,6 @@ export class Recording {
   /** How far the run has been recorded. */
   end = START;
   violations: readonly ClientViolation[] = $state.raw([]);
-  invariantViolations: readonly ViolationReport[] = $state.raw([]);
   /** Grows in place, because a client under load produces tens of thousands. `#version` signals the changes. */
   #clientEvents: LabClientRecord[] = [];
   readonly #messages = new ClientMessageLog();
@@ -38,13 +32,12 @@ export class Recording {
     return this.#version >= 0 ? this.#messages.at(position) : [];
   }
 
-  add({ clientEvents, segments, broken, violations, eventTimes, position }: EventBatch): void {
+  add({ clientEvents, segments, violations, eventTimes, position }: EventBatch): void {
     for (const timeMs of eventTimes) this.#eventTimes.push(timeMs);
     for (const event of clientEvents) this.#clientEvents.push(event);
     this.#messages.add(segments);
     if (clientEvents.length > 0 || segments.length > 0) this.#version++;
     if (violations.length > 0 || this.violations.length > 0) this.violations = violations;
-    if (broken.length > 0) this.invariantViolations = [...this.invariantViolations, ...broken];
     this.end = position;
   }
 
@@ -56,7 +49,6 @@ export class Recording {
     this.#messages.cut(position);
     this.#version++;
     this.violations = this.violations.filter(isEarlier);
-    this.invariantViolations = this.invariantViolations.filter(isEarlier);
     this.end = position;
   }
 

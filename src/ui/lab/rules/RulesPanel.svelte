@@ -32,10 +32,6 @@
   }
 </script>
 
-{#snippet showButton(atMs: number)}
-  <button class="link" onclick={() => onshow(atMs)}>Show this moment</button>
-{/snippet}
-
 <div class="scroll padded stack" bind:this={panel} data-testid="rules">
   {#if rule === null}
     <p class="muted">ZooKeeper needs every one of these rules. Turn one off and see what fails.</p>
@@ -73,11 +69,11 @@
       </button>
     </div>
     {#if result !== null}
-      {@const { violation, firstSign, isOn, isOver } = result}
+      {@const { violation, isOn, isOver } = result}
       {#if violation !== null}
         <Notice tone="danger" data-testid="violation">
           {describeViolation(violation)}
-          {@render showButton(violation.timeMs)}
+          <button class="link" onclick={() => onshow(violation.timeMs)}>Show this moment</button>
         </Notice>
       {:else if isOn && isOver}
         <Notice data-testid="no-violation">
@@ -107,13 +103,6 @@
           </tbody>
         </table>
       {/if}
-      {#if firstSign !== null}
-        <p class="small" data-testid="first-sign">
-          <strong>First sign of trouble:</strong>
-          {firstSign.text}
-          {@render showButton(firstSign.timeMs)}
-        </p>
-      {/if}
     {/if}
     <div class="footer field small muted">
       <p>In Apache ZooKeeper: <code translate="no">{rule.zooKeeper}</code></p>
@@ -124,7 +113,7 @@
           <button class="link" onclick={() => search.stop()}>Stop</button>
         {:else}
           <button class="link" onclick={() => experiment.findAnother()} data-testid="find-another">
-            Find another run that fails
+            {result === null ? 'Search for a random run that fails' : 'Find another run that fails'}
           </button>
         {/if}
         <span role="status">{search.error}</span>

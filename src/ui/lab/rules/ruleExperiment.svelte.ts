@@ -97,8 +97,6 @@ export class RuleExperiment {
       isOn,
       isOver: lab.seenMs >= getRunEndMs(lab.run),
       violation: lab.violations.find(isSeen) ?? null,
-      /** Servers usually break an invariant long before a client notices. */
-      firstSign: lab.invariantViolations.find(isSeen) ?? null,
       withRule: isOn ? replies : others,
       withoutRule: isOn ? others : replies,
     };

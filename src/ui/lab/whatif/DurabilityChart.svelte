@@ -34,7 +34,9 @@
     <span class="key replied">Client has the reply</span>
   </p>
   <div class="plot small muted">
-    <div class="axis" aria-hidden="true"><span>{curves.continuationCount}</span><span>0</span></div>
+    <div class="axis" aria-hidden="true">
+      <span>{curves.continuationCount} runs</span><span>0 runs</span>
+    </div>
     <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
       <path class="grid" d="M0 0H100M0 100H100" />
       <path class="replied" d={stepPath('answeredCount')} />

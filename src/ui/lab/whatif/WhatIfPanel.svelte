@@ -7,7 +7,12 @@
   import type { LabState } from '../labState.svelte.ts';
   import DurabilityChart from './DurabilityChart.svelte';
   import type { WhatIfState } from './whatIfState.svelte.ts';
-  import { describeOutage, describeOutcome, tallyContinuations } from './whatIfText.ts';
+  import {
+    describeOutage,
+    describeOutcome,
+    describeWrite,
+    tallyContinuations,
+  } from './whatIfText.ts';
 
   interface Props {
     lab: LabState;
@@ -80,8 +85,8 @@
   <section class="padded stack">
     <div class="row">
       <h2 class="grow">When the last write became safe</h2>
-      {#if write !== null}<span class="mono muted truncate" translate="no">
-          {write.command}
+      {#if write !== null}<span class="small muted truncate" translate="no">
+          {describeWrite(write.command)}
         </span>{/if}
     </div>
     {#if write === null}

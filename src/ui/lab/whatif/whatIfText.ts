@@ -1,9 +1,11 @@
 /** The questions of "What if?", and sentences for their results. Pure. */
 
 import { majorityOf } from '../../../events/membership.ts';
+import { parseRecordedCommand } from '../../../faults/command.ts';
 import type { DurabilityCurves } from '../../../lab/durabilityCurves.ts';
 import type { Continuation, ContinuationFault } from '../../../lab/continuations.ts';
 import type { RunOutcome } from '../../../lab/outcome.ts';
+import { capitalize } from '../../../lab/rules/clientViolation.ts';
 
 const MAX_VALUE_LENGTH = 24;
 
@@ -43,7 +45,7 @@ export function tallyContinuations(continuations: readonly Continuation[]): read
     count,
   }));
   if (survivalCount === null) return leaders;
-  return [...leaders, { label: 'The last write is there', count: survivalCount }];
+  return [...leaders, { label: 'The last write survives', count: survivalCount }];
 }
 
 /** The most likely leader and the fate of the last write, for the headline. */
@@ -58,7 +60,7 @@ export function describeContinuations(continuations: readonly Continuation[]): s
   const survivalCount = countSurvivals(continuations);
   if (survivalCount === null) return leads;
   if (survivalCount === 0) return `${leads} None of the runs has the last write.`;
-  return `${leads} The last write is there in ${share(survivalCount)}.`;
+  return `${leads} The last write survives in ${share(survivalCount)}.`;
 }
 
 export function describeOutage(outagesMs: readonly number[]): string {
@@ -84,6 +86,15 @@ function describeZnode({ path, text }: NonNullable<RunOutcome['node']>): string 
   if (text === '') return `${path} is empty.`;
   const isLong = text.length > MAX_VALUE_LENGTH;
   return `${path} is ${isLong ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : `${text}.`}`;
+}
+
+/** A write command as the client's request: `Alice: create /hello 42`. */
+export function describeWrite(line: string): string {
+  const command = parseRecordedCommand(line);
+  if (command?.verb !== 'create' && command?.verb !== 'set' && command?.verb !== 'delete')
+    return line;
+  const request = `${capitalize(command.client)}: ${command.verb} ${command.path}`;
+  return 'data' in command ? `${request} ${command.data}` : request;
 }
 
 export function describeCurves(curves: DurabilityCurves): string {

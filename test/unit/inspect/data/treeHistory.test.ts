@@ -106,10 +106,10 @@ describe('each moment of the history', () => {
   test('has a description that identifies the session', () => {
     const tales = history.txnSummaries(0, 10);
     expect(tales.map(({ sentence }) => sentence)).toEqual([
-      'A session begun at server 2 created /color with “blue”.',
-      'A session begun at server 2 created /worker with “anna”, ephemeral: it is deleted when the session ends.',
-      'A session begun at server 2 changed /color from “blue” to “green” (version 0 → 1).',
-      'A session begun at server 2 deleted /worker, which held “anna”.',
+      'A client that first connected to server 2 created /color with “blue”.',
+      'A client that first connected to server 2 created /worker with “anna”, ephemeral: it is deleted when the session ends.',
+      'A client that first connected to server 2 changed /color from “blue” to “green” (version 0 → 1).',
+      'A client that first connected to server 2 deleted /worker, which held “anna”.',
     ]);
     expect(tales[0]).toMatchObject({
       zxid: '0x100000001',
@@ -220,11 +220,11 @@ describe('the description of a transaction', () => {
 
   test('covers opening and closing a session, including the deleted ephemeral znodes', () => {
     expect(said({ type: OpCode.createSession, timeOut: 30_000 })).toBe(
-      'A session was opened at server 2 with a timeout of 30 seconds.',
+      'A session was opened on server 2 with a timeout of 30 seconds.',
     );
     const paths2Delete = ['/a'];
     expect(said(create('/a', '', true), { type: OpCode.closeSession, paths2Delete })).toBe(
-      'A session begun at server 2 was closed by its client. Its ephemeral nodes were deleted: /a.',
+      'A session that was opened on server 2 was closed by its client. Its ephemeral znodes were deleted: /a.',
     );
   });
 
@@ -239,7 +239,7 @@ describe('the description of a transaction', () => {
     );
     expect(history.nodeHistory('/a', 1).lines[0]).toMatchObject({
       kind: 'deleted',
-      text: 'deleted /a, which held “me”. A session begun at server 2 expired because its client stopped sending heartbeats. Its ephemeral nodes were deleted: /a; /b.',
+      text: 'deleted /a, which held “me”. A session that was opened on server 2 expired because its client stopped sending heartbeats. Its ephemeral znodes were deleted: /a; /b.',
       zxid: '0x100000003',
       time: 1_000,
     });
@@ -252,7 +252,7 @@ describe('the description of a transaction', () => {
   test('says that a multi did everything or nothing', () => {
     const parts = [create('/a', 'x'), create('/b', 'y')].map(encodeSubTxn);
     expect(said({ type: OpCode.multi, txns: parts })).toBe(
-      'A session begun at server 2 ran a multi with 2 operations: created /a with “x”; created /b with “y”.',
+      'A client that first connected to server 2 ran a multi with 2 operations: created /a with “x”; created /b with “y”.',
     );
     const failed = [...parts, encodeSubTxn({ type: OpCode.error, err: ErrorCode.BadVersion })];
     expect(said({ type: OpCode.multi, txns: failed })).toContain('one failed, so none was applied');

@@ -7,6 +7,7 @@ import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
 import { Membership } from '../../../../src/events/membership.ts';
 import type { LoggedBatch } from '../../../../src/inspect/logs/incident.ts';
 import { Timeline } from '../../../../src/events/timeline.ts';
+import sample from '../../../../src/ui/inspect/samples/incident.json' with { type: 'json' };
 
 interface Stage {
   readonly timeline: Timeline;
@@ -35,11 +36,11 @@ test('the replay shows overlapping restarts until a quorum is back', async () =>
   const turns = turnsIn(timeline);
   const gone = turns.findIndex((turn) => turn.startsWith('Server 1 stopped:'));
   expect(turns.slice(gone, gone + 10)).toEqual([
-    'Server 1 stopped: its log is silent until it starts again.',
-    'Server 2 stopped: its log is silent until it starts again.',
-    'Server 3 stopped serving clients: it steps down (Not sufficient followers synced, only synced with sids: [ [3] ]).',
-    'Server 1 starts.',
-    'Server 2 starts.',
+    'Server 1 stopped: its log has no further lines until the restart.',
+    'Server 2 stopped: its log has no further lines until the restart.',
+    'Server 3 stopped serving clients: it lost its quorum and stepped down.',
+    'Server 1 was started.',
+    'Server 2 was started.',
     'Server 1 started and began looking for a leader.',
     'Server 1 became a follower of server 3.',
     'Server 3 won the election with the votes of servers 1 and 3.',
@@ -57,8 +58,29 @@ test('the replay shows overlapping restarts until a quorum is back', async () =>
 test('the replay includes a pause, although no log line mentions it', async () => {
   const { timeline } = await stageOf('paused-process');
   expect(turnsIn(timeline)).toContain(
-    'Server 3 logs nothing for a while. Server 3 was paused for 12 s.',
+    'Server 3 went silent. Diagnosis: Server 3 was paused for 12 s.',
   );
+});
+
+test.each([
+  ['paused-process', ['logged']],
+  ['overlapping-restarts', ['stopped', 'stopped']],
+])('in %s, events that no line reports are marked as inferred', async (recording, types) => {
+  const { film } = await stageOf(recording);
+  const inferred = film.flatMap(({ records }) => records.filter(({ isInferred }) => isInferred));
+  expect(inferred.map(({ event }) => event.type)).toEqual(types);
+});
+
+test('a snapshot names the server that it is sent to', async () => {
+  const files = Object.entries(sample).map(([path, lines]) => ({
+    path,
+    content: new Blob([lines.join('\n')]),
+  }));
+  const { film } = await new IncidentHost().read(files, () => {});
+  const texts = film.flatMap(({ records }) =>
+    records.flatMap(({ event }) => (event.type === 'logged' ? event.text : [])),
+  );
+  expect(texts).toContain('Sent server 3 a full snapshot (SNAP), up to 0x200000000.');
 });
 
 test('each event links to its log line and the lines around it', async () => {
