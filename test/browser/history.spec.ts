@@ -5,15 +5,11 @@
 
 import AxeBuilder from '@axe-core/playwright';
 import type { Page } from '@playwright/test';
-import { mkdirSync } from 'node:fs';
-import { dirname } from 'node:path';
 import { newLink } from '../../src/testing/playwright/tabs.ts';
 import { openAtFollower, openRoom, write } from './harness/ensemble.ts';
 import { status } from './harness/room.ts';
+import { checkView } from './harness/screens.ts';
 import { expect, test } from './harness/servers.ts';
-
-const PICTURE = 'docs/images/history.png';
-const writesPicture = process.env['UPDATE_SCREENSHOTS'] === '1';
 
 const set = (page: Page, path: string, text: string): Promise<unknown> =>
   page.evaluate(([at, data]) => globalThis.tabkeeper?.client.setData(at, data), [
@@ -276,55 +272,27 @@ test('the history still begins with the first transaction after a snapshot', asy
   await expect(znode(page, 'old')).toHaveCount(0);
 });
 
-for (const [size, viewport] of Object.entries({
-  desk: { width: 1366, height: 768 },
-  phone: { width: 390, height: 844 },
-  projector: { width: 1920, height: 1080 },
-})) {
-  test(`screenshots of the history, ${size}`, async ({ context, appUrl }, testInfo) => {
-    const { leader, page } = await openAtFollower(context, appUrl);
-    await page.setViewportSize(viewport);
-    if (size === 'projector') {
-      await page.getByRole('button', { name: 'Settings' }).click();
-      await page.getByRole('menuitemcheckbox', { name: /Projector/ }).click();
-    }
-    await write(page, '/config', '');
-    await write(page, '/config/color', 'blue');
-    await write(leader, '/config/limits', '{"connections": 60, "rate": 10}');
-    const limits = await czxidOf(leader, '/config/limits');
-    await write(leader, '/workers', '');
-    await write(leader, '/workers/anna', 'host-7');
-    await set(page, '/config/limits', '{"connections": 120, "rate": 10, "burst": 5}');
-    await remove(leader, '/workers/anna');
-    await set(leader, '/config/color', 'green');
-    await openHistory(page);
-    await znode(page, 'config').click();
-    await view(page).getByRole('tree').press('ArrowRight');
-    await znode(page, 'color').click();
-    await page.getByTestId('znode-change').first().click();
-    await expect(sentence(page)).toContainText('to “green”');
-    await page.getByTestId('tab-compare').click();
-    await page.getByTestId('compare-from').fill(limits);
-    await page.getByTestId('compare-run').click();
-    await page.locator('[data-testid="compare-row"][data-path="/config/limits"]').click();
-    await expect(page.getByTestId('difference')).toContainText('burst');
-    const beyond = () =>
-      page.evaluate(
-        () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
-      );
-    await expect.poll(beyond).toBe(0);
-    for (const colorScheme of ['light', 'dark'] as const) {
-      await page.emulateMedia({ colorScheme });
-      const picture = await view(page).screenshot({
-        path: testInfo.outputPath(`history-${size}-${colorScheme}.png`),
-      });
-      expect(picture.byteLength).toBeGreaterThan(10_000);
-    }
-    if (size !== 'desk') return;
-    await page.emulateMedia({ colorScheme: 'light' });
-    await page.getByTestId('tab-past-data').click();
-    if (writesPicture) mkdirSync(dirname(PICTURE), { recursive: true });
-    const picture = await view(page).screenshot(writesPicture ? { path: PICTURE } : {});
-    expect(picture.byteLength).toBeGreaterThan(10_000);
-  });
-}
+test('the history fits every screen while it compares two moments', async ({ context, appUrl }) => {
+  const { leader, page } = await openAtFollower(context, appUrl);
+  await write(page, '/config', '');
+  await write(page, '/config/color', 'blue');
+  await write(leader, '/config/limits', '{"connections": 60, "rate": 10}');
+  const limits = await czxidOf(leader, '/config/limits');
+  await write(leader, '/workers', '');
+  await write(leader, '/workers/anna', 'host-7');
+  await set(page, '/config/limits', '{"connections": 120, "rate": 10, "burst": 5}');
+  await remove(leader, '/workers/anna');
+  await set(leader, '/config/color', 'green');
+  await openHistory(page);
+  await znode(page, 'config').click();
+  await view(page).getByRole('tree').press('ArrowRight');
+  await znode(page, 'color').click();
+  await page.getByTestId('znode-change').first().click();
+  await expect(sentence(page)).toContainText('to “green”');
+  await page.getByTestId('tab-compare').click();
+  await page.getByTestId('compare-from').fill(limits);
+  await page.getByTestId('compare-run').click();
+  await page.locator('[data-testid="compare-row"][data-path="/config/limits"]').click();
+  await expect(page.getByTestId('difference')).toContainText('burst');
+  await checkView(page, 'history', { part: '[data-testid=history-view]' });
+});

@@ -12,6 +12,7 @@ import { Inspection } from '../../src/inspect/data/inspection.ts';
 import { unzip } from '../../src/inspect/data/zipArchive.ts';
 import { openRoom, read, write } from './harness/ensemble.ts';
 import { serving, status } from './harness/room.ts';
+import { checkView } from './harness/screens.ts';
 import { expect, test } from './harness/servers.ts';
 
 interface Upload {
@@ -254,35 +255,15 @@ test('a server without a quorum says why it takes no snapshot', async ({ context
   expect([...unzip(await downloadZip(page))].length).toBeGreaterThan(3);
 });
 
-for (const [size, viewport] of Object.entries({
-  desk: { width: 1360, height: 1100 },
-  phone: { width: 390, height: 844 },
-})) {
-  test(`screenshots of the storage view, ${size}`, async ({ context, appUrl }, testInfo) => {
-    const { pages } = await openRoom(context, appUrl, 1);
-    const [page] = pages as [Page];
-    await page.setViewportSize(viewport);
-    for (let index = 0; index < 30; index++) await write(page, `/n${index}`, 'x'.repeat(200));
-    await openStorage(page);
-    await selectAction(page, 'take-snapshot');
-    await expect(page.getByTestId('storage-outcome')).toContainText('Wrote snapshot.');
-    const archive = await downloadZip(page);
-    await planRestore(page, upload('home.zip', archive));
-    await expect(page.getByTestId('restore-effect')).toBeVisible();
-    for (const colorScheme of ['light', 'dark'] as const) {
-      await page.emulateMedia({ colorScheme });
-      const dialog = await page.screenshot({
-        path: testInfo.outputPath(`restore-${size}-${colorScheme}.png`),
-      });
-      expect(dialog.byteLength).toBeGreaterThan(10_000);
-    }
-    await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
-    for (const colorScheme of ['light', 'dark'] as const) {
-      await page.emulateMedia({ colorScheme });
-      const view = await page
-        .getByTestId('storage-view')
-        .screenshot({ path: testInfo.outputPath(`storage-${size}-${colorScheme}.png`) });
-      expect(view.byteLength).toBeGreaterThan(5_000);
-    }
-  });
-}
+test('the restore dialog fits every screen', async ({ context, appUrl }) => {
+  const { pages } = await openRoom(context, appUrl, 1);
+  const [page] = pages as [Page];
+  for (let index = 0; index < 30; index++) await write(page, `/n${index}`, 'x'.repeat(200));
+  await openStorage(page);
+  await selectAction(page, 'take-snapshot');
+  await expect(page.getByTestId('storage-outcome')).toContainText('Wrote snapshot.');
+  const archive = await downloadZip(page);
+  await planRestore(page, upload('home.zip', archive));
+  await expect(page.getByTestId('restore-effect')).toBeVisible();
+  await checkView(page, 'restore-dialog', { part: '[role=dialog]' });
+});

@@ -36,7 +36,16 @@ export function findLayoutProblems(): string[] {
         box = inside;
         if (isEmpty(box)) break;
       }
-      if (position === 'fixed') break;
+      if (position !== 'fixed') continue;
+      // Scrolling does not move a fixed element into the window.
+      const beyond = Math.max(
+        -box.left,
+        -box.top,
+        box.right - innerWidth,
+        box.bottom - innerHeight,
+      );
+      if (beyond > TOLERANCE_PX) problems.add(`"${text}" is cut off`);
+      break;
     }
     return box;
   }

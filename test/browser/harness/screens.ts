@@ -1,0 +1,92 @@
+/** Checks a view on every supported screen, and with axe in both themes. */
+
+import { AxeBuilder } from '@axe-core/playwright';
+import { expect, type Page, test } from '@playwright/test';
+import { findLayoutProblems } from './layout.ts';
+
+const LAPTOP = { width: 1366, height: 768 };
+const DESKTOP = { width: 1920, height: 1080 };
+
+/** The laptop is last, so that a test continues there. */
+const SCREENS = [
+  { name: 'phone', viewport: { width: 390, height: 844 }, size: 'desk' },
+  { name: 'small-projector', viewport: LAPTOP, size: 'projector' },
+  { name: 'projector', viewport: DESKTOP, size: 'projector' },
+  { name: 'desktop', viewport: DESKTOP, size: 'desk' },
+  { name: 'laptop', viewport: LAPTOP, size: 'desk' },
+] as const;
+
+/** A folder for screenshots of everything that is checked, for review by eye. */
+const SCREENSHOT_FOLDER = process.env['LAYOUT_SCREENSHOTS'];
+/** How long a view may take to adapt to a new size. */
+const SETTLE_MS = 5_000;
+
+export interface ViewOptions {
+  /** A document may scroll vertically. Every other view fills the window exactly. */
+  readonly isDocument?: boolean;
+  /** Limits axe to this selector, if the rest of the page has been checked already. */
+  readonly part?: string;
+}
+
+/** Reports every problem and lets the test continue, so that one run lists them all. */
+export async function checkView(
+  page: Page,
+  view: string,
+  { isDocument = false, part }: ViewOptions = {},
+): Promise<void> {
+  await page.evaluate(() => document.fonts.ready.then(() => {}));
+  // A hovered button has other colours.
+  await page.mouse.move(0, 0);
+  for (const { name, viewport, size } of SCREENS) {
+    await page.setViewportSize(viewport);
+    await page.evaluate(applySize, size);
+    await expect
+      .configure({ soft: true })
+      .poll(() => listProblems(page, isDocument), {
+        message: `${view} on a ${name}`,
+        timeout: SETTLE_MS,
+      })
+      .toEqual([]);
+    await saveScreenshot(page, `${view}-${name}`);
+  }
+  // The themes differ only in colour.
+  for (const colorScheme of ['dark', 'light'] as const) {
+    await page.emulateMedia({ colorScheme });
+    await page.evaluate(finishTransitions);
+    // The default mode opens another tab for each check, which only pages with frames need.
+    const axe = new AxeBuilder({ page }).setLegacyMode().options({ resultTypes: ['violations'] });
+    if (part !== undefined) axe.include(part);
+    if (colorScheme === 'dark') {
+      axe.withRules(['color-contrast', 'link-in-text-block']);
+      await saveScreenshot(page, `${view}-dark`);
+    }
+    const { violations } = await axe.analyze();
+    const found = violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`));
+    expect.soft(found, `${view} in the ${colorScheme} theme`).toEqual([]);
+  }
+}
+
+async function listProblems(page: Page, isDocument: boolean): Promise<string[]> {
+  const problems = await page.evaluate(findLayoutProblems);
+  const scrolls = await page.evaluate(() => document.documentElement.scrollHeight > innerHeight);
+  return scrolls && !isDocument ? [...problems, 'the page scrolls vertically'] : problems;
+}
+
+async function saveScreenshot(page: Page, name: string): Promise<void> {
+  if (SCREENSHOT_FOLDER === undefined) return;
+  await test.step(name, () => page.screenshot({ path: `${SCREENSHOT_FOLDER}/${name}.png` }));
+}
+
+/** Runs in the page. Sets projector mode without the settings menu, which an open dialog would cover. */
+async function applySize(size: string): Promise<void> {
+  document.documentElement.dataset['size'] = size;
+  dispatchEvent(new Event('resize'));
+  // The panes resize in one frame, their contents are measured in the next, and drawn in the third.
+  for (let frame = 0; frame < 4; frame++) await new Promise(requestAnimationFrame);
+}
+
+/** Runs in the page. Contrast must not be measured halfway between the themes. */
+function finishTransitions(): void {
+  for (const animation of document.getAnimations())
+    if (animation instanceof CSSTransition) animation.finish();
+}
