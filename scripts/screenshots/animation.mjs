@@ -1,0 +1,156 @@
+/** Records the README's animation: three tabs side by side, a write, a failover, and the old leader's return. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import gifenc from 'gifenc';
+import { PNG } from 'pngjs';
+import {
+  create,
+  openRoom,
+  openTab,
+  SCREENSHOT_OPTIONS,
+  waitForHeadline,
+  waitUntilServing,
+} from './room.mjs';
+
+const PATH = 'docs/images/failover.gif';
+const TAB = { width: 370, height: 680 };
+const FRAME_MS = 160;
+/** A step that took more frames than this is played faster. */
+const MAX_STEP_FRAME_COUNT = 10;
+/** How long the result of each step stays. */
+const HOLD_MS = 2_200;
+/** The last palette entry marks the pixels that are the same as in the previous frame. */
+const UNCHANGED = 255;
+const FONT = 'node_modules/@fontsource-variable/inter/files/inter-latin-wght-normal.woff2';
+
+export async function recordAnimation(context) {
+  const { url, tabs, leader, followers } = await openRoom(context);
+  for (const tab of tabs) await tab.setViewportSize(TAB);
+  const leaderIndex = tabs.indexOf(leader);
+  const frames = [];
+  const everyTab = (wait) => Promise.all(tabs.filter((tab) => tab !== null).map(wait));
+  const shows = (name) => everyTab((tab) => tab.getByRole('treeitem', { name }).waitFor());
+  const step = async (caption, action) => frames.push(...(await record(tabs, caption, action)));
+
+  await everyTab((tab) => waitForHeadline(tab, 'is the leader'));
+  await step('Three browser tabs, three ZooKeeper servers', () => shows('zookeeper'));
+  await step('Write in one tab, and all three have it', async () => {
+    await create(followers[0], '/hello', 'world');
+    await shows('hello');
+  });
+  tabs[leaderIndex] = null;
+  await step('Close the leader’s tab, and the others elect a new one', async () => {
+    await leader.close({ runBeforeUnload: true });
+    await everyTab((tab) => waitForHeadline(tab, 'is the new leader'));
+  });
+  await step('Two of three are a quorum, so writes continue', async () => {
+    await create(followers[0], '/still', 'working');
+    await shows('still');
+  });
+  await step('Reopen the tab, and it catches up', async () => {
+    const tab = await openTab(context, url);
+    await tab.setViewportSize(TAB);
+    await tab.getByTestId('member').first().waitFor();
+    tabs[leaderIndex] = tab;
+    await waitUntilServing(tab);
+    await shows('still');
+  });
+
+  await everyTab((tab) => tab.close());
+  const gif = encodeGif(await compose(await context.newPage(), frames));
+  writeFileSync(PATH, gif);
+  console.log(`${PATH} (${frames.length} frames, ${Math.round(gif.length / 1024)} KiB)`);
+}
+
+/** Takes screenshots of the open tabs while the action runs, and until its messages have arrived. */
+async function record(tabs, caption, action) {
+  const frames = [];
+  const done = action().then(() => delay(1_200, true));
+  for (let isDone = false; !isDone;) {
+    const next = Promise.race([done, delay(FRAME_MS, false)]);
+    frames.push({ caption, delayMs: FRAME_MS, windows: await Promise.all(tabs.map(captureTab)) });
+    isDone = await next;
+  }
+  const stride = Math.ceil(frames.length / MAX_STEP_FRAME_COUNT);
+  const last = { caption, delayMs: HOLD_MS, windows: await Promise.all(tabs.map(captureTab)) };
+  return [...frames.filter((_, index) => index % stride === 0), last];
+}
+
+async function captureTab(tab) {
+  if (tab === null) return null;
+  const image = await tab.screenshot(SCREENSHOT_OPTIONS);
+  const [title, icon] = await tab.evaluate(() => [
+    document.title,
+    document.querySelector('link[rel=icon]').href,
+  ]);
+  return { title, icon, image: `data:image/png;base64,${image.toString('base64')}` };
+}
+
+/** Puts each frame's screenshots side by side, under each tab's own title and icon. */
+async function compose(page, frames) {
+  await page.setViewportSize({ width: 3 * (TAB.width + 2) + 4 * 14, height: TAB.height + 112 });
+  await page.setContent(`<style>
+    @font-face { font-family: Inter; font-weight: 100 900; src: url(data:font/woff2;base64,${readFileSync(FONT, 'base64')}) }
+    body { margin: 0; background: #ecedfd; color: #1a1a1e; font: 14px Inter }
+    h1 { margin: 0; font: 650 26px/62px Inter; letter-spacing: -0.02em; text-align: center }
+    main { display: grid; grid-template-columns: repeat(3, 1fr); gap: 14px; padding: 0 14px }
+    section { overflow: hidden; border: 1px solid #b4b6bd; border-radius: 10px; background: #d9dbe3 }
+    section > img { display: block }
+    p { display: flex; gap: 8px; align-items: center; width: fit-content; height: 28px; margin: 6px 8px 0;
+      padding: 0 14px 0 10px; border-radius: 8px 8px 0 0; background: white }
+    .closed { display: grid; place-items: center; border-style: dashed; background: none; color: #5d616b; font-size: 22px }
+  </style><h1></h1><main></main>`);
+  const pictures = [];
+  for (const { caption, windows, delayMs } of frames) {
+    const html = windows.map((tab) =>
+      tab === null
+        ? '<section class="closed">Tab closed</section>'
+        : `<section><p><img width="18" src="${tab.icon}">${tab.title}</p><img src="${tab.image}"></section>`,
+    );
+    await page.evaluate(
+      async ([heading, sections]) => {
+        document.querySelector('h1').textContent = heading;
+        document.querySelector('main').innerHTML = sections;
+        await Promise.all([...document.images].map((image) => image.decode()));
+      },
+      [caption, html.join('')],
+    );
+    pictures.push({ ...PNG.sync.read(await page.screenshot()), delayMs });
+  }
+  return pictures;
+}
+
+/** All frames share one palette, and each stores only the pixels that changed. */
+function encodeGif(pictures) {
+  const samples = pictures.filter(({ delayMs }) => delayMs === HOLD_MS).map(({ data }) => data);
+  const palette = gifenc.quantize(new Uint8Array(Buffer.concat(samples)), UNCHANGED);
+  const nearest = new Map();
+  const gif = gifenc.GIFEncoder();
+  let previous = null;
+  for (const { data, width, height, delayMs } of pictures) {
+    // `applyPalette` rounds colours to 16 bits, which turns white into the light grey next to it.
+    const indexes = Uint8Array.from({ length: width * height }, (_, pixel) => {
+      const color = data.readUIntBE(4 * pixel, 3);
+      if (!nearest.has(color))
+        nearest.set(
+          color,
+          gifenc.nearestColorIndex(palette, data.subarray(4 * pixel, 4 * pixel + 3)),
+        );
+      return nearest.get(color);
+    });
+    const changes = indexes.map((index, pixel) =>
+      index === previous?.[pixel] ? UNCHANGED : index,
+    );
+    gif.writeFrame(changes, width, height, {
+      ...(previous === null && { palette }),
+      delay: delayMs,
+      transparent: previous !== null,
+      transparentIndex: UNCHANGED,
+      // Leaves the frame in place under the next one.
+      dispose: 1,
+    });
+    previous = indexes;
+  }
+  gif.finish();
+  return gif.bytes();
+}

@@ -1,0 +1,148 @@
+/** The screenshots of the manual, and the pictures that chat apps show for a link to each page. */
+import { deflateRawSync } from 'node:zlib';
+import {
+  create,
+  openRoom,
+  openTab,
+  SCREENSHOT_OPTIONS,
+  waitForHeadline,
+  waitUntilServing,
+} from './room.mjs';
+
+const LAB_RUN = `tabkeeper run 1
+ensemble 3 seed=7
+@0 start 1 2 3
+@20 client Alice 1
+@30 create Alice /config 41
+@40 create Alice /workers 2
+@50 set Alice /config 42`;
+const MAX_STEP_COUNT = 60;
+
+async function save(page, name) {
+  await page.mouse.move(0, 0);
+  await page.evaluate(async () => {
+    document.activeElement?.blur();
+    await document.fonts.ready;
+  });
+  const path = `docs/images/${name}.png`;
+  await page.screenshot({ ...SCREENSHOT_OPTIONS, path, animations: 'disabled' });
+  console.log(path);
+}
+
+/** Presses a key until the locator matches. */
+async function stepUntil(page, key, locator) {
+  for (let step = 0; step < MAX_STEP_COUNT; step++) {
+    if ((await locator.count()) > 0) return;
+    await page.keyboard.press(key);
+    await page.waitForTimeout(150);
+  }
+  throw new Error(`${locator} did not appear within ${MAX_STEP_COUNT} presses of ${key}.`);
+}
+
+const message = (page, kind) => page.locator(`[data-testid=message][data-kind=${kind}]`);
+
+async function showLab(page) {
+  await page.goto(`/lab#run=${deflateRawSync(LAB_RUN).toString('base64url')}`);
+  await page.getByTestId('tab-script').click();
+  await page.getByTestId('run').getByText('set Alice').click();
+  await page.getByTestId('tab-data').click();
+  await page.getByTestId('tab-data').blur();
+  await stepUntil(page, 'ArrowRight', message(page, 'ack'));
+}
+
+async function showLesson(page) {
+  const paused = page.locator('[data-testid=lesson][data-is-moving=false]');
+  await page.goto('/learn#lesson=leader-crashes');
+  await paused.waitFor();
+  await page.getByTestId('lesson-next').click();
+  await page.getByTestId('lesson-answer').first().waitFor();
+  await paused.waitFor();
+}
+
+async function showIncident(page) {
+  await page.goto('/inspect');
+  await page.getByTestId('sample-incident').click();
+  await page.getByTestId('cause').first().waitFor();
+}
+
+export async function capturePages(context) {
+  const page = await context.newPage();
+  await showLab(page);
+  await save(page, 'lab');
+  await showLesson(page);
+  await save(page, 'lesson');
+  await showIncident(page);
+  await save(page, 'incident');
+  await page.getByTestId('close-files').click();
+  await page.getByTestId('sample-directory').click();
+  await page.getByTestId('txn').filter({ hasText: 'setData' }).last().click();
+  await page.getByTestId('txn-detail').waitFor();
+  await save(page, 'inspector');
+}
+
+export async function capturePreviews(context) {
+  const page = await context.newPage();
+  await page.goto('/');
+  await waitForHeadline(page, 'is the leader');
+  // The cards below the first screen would be cut in half.
+  await page.addStyleTag({ content: '.cards, .cards ~ * { visibility: hidden }' });
+  await save(page, 'preview-index');
+  await showLesson(page);
+  await save(page, 'preview-learn');
+  await showLab(page);
+  await save(page, 'preview-lab');
+  await showIncident(page);
+  await save(page, 'preview-inspect');
+  await page.goto('/docs');
+  await page.getByRole('article').getByRole('heading').first().waitFor();
+  await save(page, 'preview-docs');
+}
+
+export async function captureRoom(context) {
+  const { url, leader, followers } = await openRoom(context);
+  const [page] = followers;
+  await page.bringToFront();
+  await create(page, '/app', '');
+  await create(page, '/app/config', '{"replicas": 3}');
+  // Servers report every message only while the Messages tab is open.
+  await page.getByTestId('tab-messages').click();
+  await page.getByTestId('sequence-rows').waitFor();
+  await leader.close({ runBeforeUnload: true });
+  await waitForHeadline(page, 'is the new leader');
+  await page.getByTestId('sequence-rows').press('End');
+  const detail = page.getByTestId('message-detail');
+  await stepUntil(page, 'ArrowUp', detail.filter({ hasText: 'LEADERINFO' }));
+  await save(page, 'sequence');
+
+  await page.getByTestId('tab-events').click();
+  await page.getByTestId('election').last().click();
+  await page.getByRole('button', { name: 'Pause' }).click();
+  await stepUntil(
+    page,
+    'ArrowRight',
+    page.locator('[data-testid=member][data-state=LOOKING]').nth(1),
+  );
+  await stepUntil(page, 'ArrowRight', message(page, 'vote'));
+  await save(page, 'replay');
+
+  await page.getByTestId('back-to-live').click();
+  await page.getByTestId('tab-data').click();
+  await waitUntilServing(await openTab(context, url));
+  await page.bringToFront();
+  await create(page, '/hello', 'world');
+  await page.evaluate(() => globalThis.tabkeeper.client.setData('/app/config', '{"replicas": 5}'));
+  await selectConfig(page.getByTestId('tree-view'));
+  await waitForHeadline(page, 'leader.');
+  await page.getByTestId('member').filter({ hasText: 'in sync' }).nth(1).waitFor();
+  await save(page, 'room');
+
+  await page.getByTestId('znode-history').click();
+  await page.getByTestId('znode-change').first().waitFor();
+  await save(page, 'history');
+}
+
+async function selectConfig(view) {
+  await view.getByRole('treeitem', { name: 'app' }).click();
+  await view.getByRole('tree').press('ArrowRight');
+  await view.getByRole('treeitem', { name: 'config' }).first().click();
+}
