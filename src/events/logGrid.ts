@@ -1,6 +1,6 @@
 /** Lays out the servers' transaction logs as a grid: chooses the columns that fit and fills in the cells. Pure. */
 
-import type { Zxid } from '../core/wire/ids.ts';
+import { type Zxid, zxid as toZxid } from '../core/wire/ids.ts';
 import {
   countTxns,
   findPrevious,
@@ -12,9 +12,10 @@ import {
 } from './logRuns.ts';
 import type { ServerLog } from './txnLogs.ts';
 
-/** One transaction, or a collapsed stretch of those between two shown columns. */
+/** One transaction, several that open or close sessions, or a collapsed stretch of those between two shown columns. */
 export type LogColumn =
   | { readonly kind: 'txn'; readonly zxid: Zxid }
+  | { readonly kind: 'sessions'; readonly first: Zxid; readonly last: Zxid }
   | { readonly kind: 'collapsed'; readonly after: Zxid; readonly before: Zxid };
 
 /** `logged`: on disk, but not committed. `unknown`: older than anything known about this server's log. */
@@ -33,7 +34,12 @@ export interface ColumnOptions {
   readonly widthOf: (column: LogColumn) => number;
   /** Transactions to show even if they are old. */
   readonly pinned?: readonly Zxid[];
+  /** Whether a transaction opens or closes a session. */
+  readonly isSession?: (zxid: Zxid) => boolean;
 }
+
+/** Any number of session transactions fit into one column, so the width alone does not limit the work. */
+const MAX_SHOWN_COUNT = 40;
 
 /**
  * Chooses the columns, oldest first. The newest transaction is always shown. Next come the pinned ones, the end of each
@@ -41,7 +47,7 @@ export interface ColumnOptions {
  */
 export function chooseColumns(
   logs: readonly ServerLog[],
-  { availableWidth, widthOf, pinned = [] }: ColumnOptions,
+  { availableWidth, widthOf, pinned = [], isSession = () => false }: ColumnOptions,
 ): readonly LogColumn[] {
   const all = logs.flatMap(({ runs, removed }) => [...runs, ...removed]);
   const [newest, ...ends] = logs
@@ -51,10 +57,21 @@ export function chooseColumns(
   if (newest === undefined) return [];
   let shown = [newest];
 
+  const groups = new Map<Zxid, string | null>();
+  /** Session transactions share a column only if that hides no difference between the servers. */
+  function groupOf(zxid: Zxid): string | null {
+    if (!groups.has(zxid)) {
+      const stateIn = (log: ServerLog) => findCell(log, { kind: 'txn', zxid }, logs)?.state;
+      groups.set(zxid, isSession(zxid) && !pinned.includes(zxid) ? logs.map(stateIn).join() : null);
+    }
+    return groups.get(zxid) ?? null;
+  }
+  const columnsOf = (zxids: readonly Zxid[]) => mergeSessions(toColumns(zxids, all), groupOf);
+
   function tryToShow(zxid: Zxid): boolean {
     if (shown.includes(zxid)) return true;
     const more = [...shown, zxid];
-    const width = toColumns(more, all).reduce((sum, column) => sum + widthOf(column), 0);
+    const width = columnsOf(more).reduce((sum, column) => sum + widthOf(column), 0);
     if (width <= availableWidth) shown = more;
     return shown === more;
   }
@@ -62,8 +79,9 @@ export function chooseColumns(
   for (const zxid of pinned) if (findRun(all, zxid) !== undefined) tryToShow(zxid);
   for (const zxid of ends) tryToShow(zxid);
   let next = findPrevious(all, newest);
-  while (next !== null && tryToShow(next)) next = findPrevious(all, next);
-  return toColumns(shown, all);
+  while (next !== null && shown.length < MAX_SHOWN_COUNT && tryToShow(next))
+    next = findPrevious(all, next);
+  return columnsOf(shown);
 }
 
 const descending = (one: Zxid, other: Zxid): number => Number(other - one);
@@ -82,14 +100,41 @@ function toColumns(zxids: readonly Zxid[], all: Runs): readonly LogColumn[] {
   });
 }
 
+/** Merges consecutive zxids of the same group. */
+function mergeSessions(
+  columns: readonly LogColumn[],
+  groupOf: (zxid: Zxid) => string | null,
+): readonly LogColumn[] {
+  const merged: LogColumn[] = [];
+  for (const column of columns) {
+    const previous = merged.at(-1);
+    if (column.kind === 'txn' && previous !== undefined && previous.kind !== 'collapsed') {
+      const [first, last] = rangeOf(previous);
+      const group = groupOf(column.zxid);
+      if (group !== null && column.zxid === last + 1n && group === groupOf(last)) {
+        merged[merged.length - 1] = { kind: 'sessions', first, last: column.zxid };
+        continue;
+      }
+    }
+    merged.push(column);
+  }
+  return merged;
+}
+
+/** The first and last zxid that a column covers. */
+export function rangeOf(column: LogColumn): readonly [Zxid, Zxid] {
+  if (column.kind === 'txn') return [column.zxid, column.zxid];
+  if (column.kind === 'sessions') return [column.first, column.last];
+  return [toZxid(column.after + 1n), toZxid(column.before - 1n)];
+}
+
 /** The cell of `log` in that column, or null if the server has nothing there. `logs` are those of all servers. */
 export function findCell(
   log: ServerLog,
   column: LogColumn,
   logs: readonly ServerLog[],
 ): LogCell | null {
-  const [from, to] =
-    column.kind === 'txn' ? [column.zxid, column.zxid] : [column.after + 1n, column.before - 1n];
+  const [from, to] = rangeOf(column);
   const present = sliceRuns(log.runs, from, to);
   const runs = present.length > 0 ? present : sliceRuns(log.removed, from, to);
   const last = runs.at(-1);

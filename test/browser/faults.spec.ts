@@ -15,7 +15,9 @@ test('the room replaces a frozen leader, which comes back when it thaws', async 
   if (witness === undefined) throw new Error('no tab is a follower');
 
   await room.freeze(sid);
-  await expect(witness.getByTestId('faults')).toContainText(`Server ${sid} is frozen by server`);
+  await expect(witness.getByTestId('faults')).toContainText(
+    new RegExp(`Server ${sid} is frozen\\s+by (you|server)`),
+  );
   await expect(witness.getByTestId('why-now')).toContainText(`Server ${sid} is frozen`);
   await expect(leader.getByTestId('heal')).toBeVisible();
   await expect.poll(async () => (await status(witness)).leader).not.toBe(sid);
@@ -79,7 +81,9 @@ test('a powered-off server is silent, and a server with a wiped disk gets all da
   await write(leader, '/before', 'kept');
 
   await room.powerOff(sid);
-  await expect(leader.getByTestId('faults')).toContainText(`Server ${sid} has no power by server`);
+  await expect(leader.getByTestId('faults')).toContainText(
+    new RegExp(`Server ${sid} has no power\\s+by (you|server)`),
+  );
   await sees(leader, sid, 'silent');
   await expect(victim.getByTestId('member').filter({ hasText: 'this tab' })).toContainText(
     'No power',

@@ -82,7 +82,7 @@ const COMMAND_SEQUENCES: readonly (readonly ManualCommand[])[] = [
     onLink('Cut', 'hold 1 2', '[data-testid=link][aria-label$="1 and 2: cut"]'),
     onLink('Heal', 'release 1 2', '[data-testid=partition]'),
     onLink('Slow down', 'slow 1 2 20', listed('is slow')),
-    onLink('Reset', 'break 1 2', '[data-testid=ring] :text-is("reset")'),
+    onLink('Reset connections', 'break 1 2', '[data-testid=ring] :text-is("reset")'),
   ],
   [onServer('Partition', 'partition 1 | 2 3', '[data-testid=link][aria-label$="1 and 2: cut"]')],
 ];
@@ -198,9 +198,9 @@ test('a user moves through time and injects a fault using only the keyboard', as
 test('playback speed ranges from 1/10,000 to 1,000 times real time', async ({ page, appUrl }) => {
   await openServing(page, appUrl);
   const speeds = page.getByTestId('speed').locator('option');
-  await expect(speeds.first()).toHaveText('1/10,000 speed');
-  await expect(speeds.last()).toHaveText('1,000× speed');
-  await page.getByTestId('speed').selectOption({ label: '1,000× speed' });
+  await expect(speeds.first()).toHaveText('10,000× slower');
+  await expect(speeds.last()).toHaveText('1,000× faster');
+  await page.getByTestId('speed').selectOption({ label: '1,000× faster' });
   await expect(page.getByTestId('time')).toHaveText(/ min/);
 });
 

@@ -122,7 +122,7 @@ test('the page can inject faults into a process, as into a tab', async ({ contex
   };
 
   await choose('Crash');
-  await expect(page.getByTestId('faults')).toContainText('Server 3 was crashed by server');
+  await expect(page.getByTestId('faults')).toContainText('Server 3 was crashed by you');
   await program.prints(/Server 3 was crashed, by server \d/);
   await expect(card).toContainText('Crashed');
   await write(page, '/meanwhile', 'written');

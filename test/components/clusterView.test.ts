@@ -7,6 +7,7 @@ import type { Fault } from '../../src/core/ports/command.ts';
 import type { ProbeRecord } from '../../src/core/ports/probe.ts';
 import type { Member } from '../../src/room/membership/admin.ts';
 import ClusterView from '../../src/ui/cluster/ClusterView.svelte';
+import FaultList from '../../src/ui/cluster/FaultList.svelte';
 import { epoch, sid, zxid } from '../../src/core/wire/ids.ts';
 import { frameBudget } from '../../src/ui/scheduling/frameBudget.ts';
 import { drawn, show } from './harness/shown.svelte.ts';
@@ -278,6 +279,27 @@ describe('faults', () => {
     ]);
   });
 
+  test('have a menu that fits a low window', async () => {
+    await page.viewport(1280, 500);
+    onTestFinished(() => page.viewport(1280, 900));
+    await showWithControls();
+    await page.getByRole('button', { name: 'Actions for server 3' }).click();
+    const menu = page.getByRole('menu');
+    await expect.element(menu).toHaveAttribute('data-side', 'right');
+    await expect.poll(() => menu.element().scrollHeight - menu.element().clientHeight).toBe(0);
+  });
+
+  test('are marked as those of the present while the past is shown', async () => {
+    const { change } = show(FaultList, {
+      faults: [{ server: 2, part: 'disk', state: 'full', text: 'has a full disk' }],
+      isPastShown: false,
+      children: createRawSnippet(() => ({ render: () => '<span></span>' })),
+    });
+    await expect.element(page.getByTestId('faults')).toHaveTextContent(/^Server 2/);
+    change({ isPastShown: true });
+    await expect.element(page.getByTestId('faults')).toHaveTextContent(/^In the present: Server 2/);
+  });
+
   test('include a partition along a dragged line, which opens no details', async () => {
     const injected = await showWithControls();
     await expect.element(link('1 and 3')).toBeVisible();
@@ -386,6 +408,18 @@ describe('a message in flight', () => {
     await expect.poll(message).not.toBeNull();
     return clock;
   };
+
+  test('opens its link when clicked, and the view stays live', async () => {
+    await reducedMotion(true);
+    frameClock();
+    const { feed } = await showCluster();
+    const vote = await oneVote();
+    feed.nowMs = vote.timeMs;
+    await feed.addEvents([vote]);
+    await page.getByTestId('message').click();
+    await expect.element(page.getByTestId('link-details')).toBeVisible();
+    expect(feed.cluster.playhead.isLive).toBe(true);
+  });
 
   test('moves from its sender to its receiver, and is gone after 0.6 s', async () => {
     // On a busy machine, messages would not be animated.

@@ -60,3 +60,10 @@ test('selecting a message explains it and moves the page to its moment', async (
   await userEvent.keyboard('{ArrowDown}');
   expect(cluster.playhead.atMs).toBeGreaterThan(before);
 });
+
+test('“Show all” removes the filters', async () => {
+  await showElection('29rem', '20rem');
+  await page.getByTestId('sequence-path').fill('/nothing');
+  await page.getByRole('button', { name: 'Show all' }).click();
+  await expect.element(page.getByTestId('sequence-count')).toHaveTextContent(/^(\d+) of \1 rows/);
+});

@@ -8,6 +8,7 @@
   import type { ServerView } from '../../events/serverViews.ts';
   import type { MenuItem } from '../design/menuItems.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
+  import { pageSize } from '../util/pageSize.svelte.ts';
   import ClientPills from './ClientPills.svelte';
   import { Diagram } from './diagram.svelte.ts';
   import FinalizeWait from './FinalizeWait.svelte';
@@ -162,12 +163,13 @@
     </ul>
     <PeerLinks links={diagram.links} tags={diagram.linkTags} onselect={selectLink} />
     {#if isLive}
+      <!-- A moving message is easily hit by accident, so a click on it counts as one on its link. -->
       <LiveMessages
         {cluster}
         servers={layout.servers}
         {space}
         directionOf={diagram.directionOf}
-        onselect={selectMessage}
+        onselect={({ from, to }) => selectLink(from, to)}
         onnote={(text) => (countText = text)}
       />
     {:else}
@@ -186,6 +188,9 @@
   <div class="footer">
     <div class="row grow">{@render page.footer(askPartition)}</div>
     <span class="count muted" data-testid="drawn">{isLive ? countText : ''}</span>
+    {#if isLive && countText === '' && !pageSize.isNarrow && diagram.links.some(({ state }) => state === 'up')}
+      <span class="count muted">Messages are shown slowed down</span>
+    {/if}
     <Legend canInjectFaults={controls !== null} {isLive} />
   </div>
 {/if}
@@ -216,7 +221,13 @@
     onclose={close}
   />
 {:else if selection?.type === 'partition' && controls !== null}
-  <PartitionDialog sids={targets} first={selection.sid} inject={controls.inject} onclose={close} />
+  <PartitionDialog
+    sids={targets}
+    first={selection.sid}
+    isRoom={cluster.scene === 'room'}
+    inject={controls.inject}
+    onclose={close}
+  />
 {/if}
 
 <style>

@@ -1,15 +1,19 @@
 <!-- The active faults, one line each, followed by the buttons that heal them. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { summarizeFaults } from './faults.ts';
+  import { describeOrigin, summarizeFaults } from './faults.ts';
   import type { ShownFault } from './types.ts';
 
   interface Props {
     faults: readonly ShownFault[];
+    /** This tab's server. */
+    self?: number;
+    /** The rest of the page shows a past moment, so the list says that it is about the present. */
+    isPastShown?: boolean;
     children: Snippet;
   }
 
-  const { faults, children }: Props = $props();
+  const { faults, self, isPastShown = false, children }: Props = $props();
 
   const lines = $derived(summarizeFaults(faults));
   const hasCountdown = $derived(lines.some(({ endsAtMs }) => endsAtMs !== undefined));
@@ -24,7 +28,8 @@
 </script>
 
 {#if lines.length > 0}
-  <div data-testid="faults">
+  <div class={{ past: isPastShown }} data-testid="faults">
+    {#if isPastShown}<span>In the present:</span>{/if}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex (a long list scrolls) -->
     <ul aria-label="Active faults" tabindex={lines.length > 1 ? 0 : null}>
       {#each lines as { text, by, endsAtMs } (text)}
@@ -32,7 +37,7 @@
           {text}
           {#if by !== undefined && endsAtMs !== undefined}
             <span class="muted">
-              by server {by} · {Math.max(0, Math.ceil((endsAtMs - nowMs) / 1_000))} s left
+              {describeOrigin(by, self, endsAtMs - nowMs)}
             </span>
           {/if}
         </li>
@@ -53,6 +58,11 @@
     background: var(--danger-soft);
     color: var(--danger);
     font-size: var(--text-sm);
+  }
+
+  .past {
+    background: var(--surface-muted);
+    color: var(--text-muted);
   }
 
   ul {

@@ -34,7 +34,9 @@
     <IconButton {...props} icon={CircleHelp} label="Legend" class="ghost small" />
   {/snippet}
   <p class="small">
-    Click a server, a link or a message to see what it is doing.
+    {isLive
+      ? 'Click a server or a link to see what it is doing.'
+      : 'Click a server, a link or a message to see what it is doing.'}
     {#if canInjectFaults}Drag a line between servers to partition the network.{/if}
   </p>
   <ul aria-label="Links">

@@ -45,7 +45,10 @@
   {#if controls !== null}
     <section>
       <h3>Faults</h3>
-      <p class="muted">As with TCP, a connection never loses or reorders a single message.</p>
+      <p class="muted">
+        A cut link holds its messages back. They arrive in order when it heals, unless the
+        connection has closed by then.
+      </p>
       <div class="row">
         {#each linkFaults(low, high, directionOf) as { label, description, fault } (label)}
           <button

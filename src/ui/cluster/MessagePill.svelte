@@ -8,15 +8,26 @@
     pill: Pill;
     kind: MessageKind;
     isSelected?: boolean;
+    isMuted?: boolean;
     /** Hides the pill except while an animation moves it. */
     isAnimated?: boolean;
   }
 
-  const { pill, kind, isSelected = false, isAnimated = false, ...rest }: Props = $props();
+  const {
+    pill,
+    kind,
+    isSelected = false,
+    isMuted = false,
+    isAnimated = false,
+    ...rest
+  }: Props = $props();
 </script>
 
 <span
-  class={[pill.label === null ? 'dot' : 'label', { highlight: isSelected, ping: kind === 'ping' }]}
+  class={[
+    pill.label === null ? 'dot' : 'label',
+    { highlight: isSelected, ping: isMuted || kind === 'ping' },
+  ]}
   style:width="{pill.width}rem"
   style:height="{pill.height}rem"
   style:margin="{-pill.height / 2}rem {-pill.width / 2}rem"

@@ -2,17 +2,18 @@
 <script lang="ts">
   import type { Fault } from '../../core/ports/command.ts';
   import Dialog from '../design/Dialog.svelte';
-  import { serversText } from './faults.ts';
+  import { describePartition } from './faults.ts';
 
   interface Props {
     sids: readonly number[];
     /** The server that is selected at first. */
     first: number;
+    isRoom: boolean;
     inject: (fault: Fault) => void;
     onclose: () => void;
   }
 
-  const { sids, first, inject, onclose }: Props = $props();
+  const { sids, first, isRoom, inject, onclose }: Props = $props();
 
   let toggled: readonly number[] = $state.raw([]);
 
@@ -40,9 +41,7 @@
     {/each}
   </div>
   <p class="muted" role="status">
-    {isValid
-      ? `No messages will pass between ${serversText(isolated)} and ${serversText(others)}. Clients can still reach every server.`
-      : 'Each side needs at least one server.'}
+    {isValid ? describePartition(isolated, others, isRoom) : 'Each side needs at least one server.'}
   </p>
   {#snippet footer()}
     <span class="grow muted small">You can also drag a line between the servers.</span>

@@ -40,10 +40,11 @@
       return pill;
     }
     const flights = pausedFlights(timeline, picture, playhead.atMs, chosen);
-    const peer = flights.slice(0, MAX_MESSAGE_COUNT).map(({ row, fraction, isQueued }) => {
-      const hasLabel = row.id === chosen?.id || (flights.length <= MAX_LABEL_COUNT && !isQueued);
+    const peer = flights.slice(0, MAX_MESSAGE_COUNT).map(({ row, fraction, queuedCount }) => {
+      const hasLabel = row.id === chosen?.id || flights.length <= MAX_LABEL_COUNT;
+      const labels = queuedCount > 0 ? [`${queuedCount} held`] : pillLabels(row);
       const ends = [serverBox(row.from), serverBox(row.to)];
-      return { row, pill: place(ends, hasLabel ? pillLabels(row) : [], fraction) };
+      return { row, isQueue: queuedCount > 0, pill: place(ends, hasLabel ? labels : [], fraction) };
     });
     const client = clients.flatMap(({ id, server, messages }) =>
       messages.map((message) => {
@@ -63,13 +64,14 @@
 </script>
 
 <div aria-hidden="true">
-  {#each placed.peer as { row, pill } (row.id)}
+  {#each placed.peer as { row, isQueue, pill } (row.id)}
     {#if pill !== null}
       <MessagePill
         {pill}
         kind={row.kind}
         isSelected={row.id === cluster.chosen?.id}
-        title={explainMessage(row)}
+        isMuted={isQueue}
+        title={isQueue ? 'These messages wait until the link is healed.' : explainMessage(row)}
         data-testid="message"
         onclick={() => onselect(row)}
       />

@@ -90,7 +90,7 @@
         <button class="link" onclick={() => (refusal = null)}>Dismiss</button>
       </ErrorText>
     {/if}
-    <FaultList {faults}>
+    <FaultList {faults} self={cluster.timeline.self} isPastShown={!isLive}>
       {#if controls !== null}
         <button class="small" onclick={() => controls.inject({ verb: 'heal' })} data-testid="heal">
           Heal

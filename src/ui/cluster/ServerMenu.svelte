@@ -3,6 +3,7 @@
   import type { ServerView } from '../../events/serverViews.ts';
   import Menu from '../design/Menu.svelte';
   import type { MenuItem } from '../design/menuItems.ts';
+  import { pageSize } from '../util/pageSize.svelte.ts';
   import { serverMenu } from './serverFaults.ts';
   import type { FaultControls, ShownFault } from './types.ts';
 
@@ -48,6 +49,7 @@
       {items}
       class="ghost square small"
       align="start"
+      side={pageSize.isNarrow ? 'bottom' : 'right'}
       testid="server-menu"
       bind:isOpen={() => isOpen, setOpen}
     />

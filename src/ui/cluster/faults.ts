@@ -18,6 +18,24 @@ const LIST = new Intl.ListFormat('en-GB');
 export const serversText = (sids: readonly number[]): string =>
   `${sids.length === 1 ? 'server' : 'servers'} ${LIST.format(sids.map(String))}`;
 
+/** What a partition will do. In a room, a tab's clients use the same links as its server, and faults expire. */
+export function describePartition(
+  isolated: readonly number[],
+  others: readonly number[],
+  isRoom: boolean,
+): string {
+  const cut = `No messages will pass between ${serversText(isolated)} and ${serversText(others)}.`;
+  return isRoom
+    ? `${cut} A tab’s clients will reach only the servers on its side. The partition heals after one minute.`
+    : `${cut} Clients can still reach every server.`;
+}
+
+/** Who caused a fault, and how long it still lasts. `self` is this tab's server. */
+export function describeOrigin(by: number, self: number | undefined, leftMs: number): string {
+  const left = `${Math.max(0, Math.ceil(leftMs / 1_000))} s left`;
+  return by === self ? `by you · ${left}` : `by server ${by} · ${left}`;
+}
+
 export function directionIn(faults: readonly ShownFault[], from: number, to: number): Direction {
   const found = faults.filter(({ server, part }) => server === to && part === `from ${from}`);
   if (found.length === 0) return 'open';

@@ -18,7 +18,7 @@ export type Segment = readonly [from: Point, to: Point];
 /** Keeps rounding errors from turning boxes that touch into boxes that overlap. */
 const EPSILON = 1e-6;
 
-export const NO_SIZE: Size = { width: 0, height: 0 };
+const NO_SIZE: Size = { width: 0, height: 0 };
 
 export const distance = (a: Point, b: Point): number => Math.hypot(b.x - a.x, b.y - a.y);
 

@@ -90,12 +90,15 @@ export function layOut(input: LayoutInput): Layout {
   return layOut({ ...input, area: { width: 2 * width + 20, height: 2 * height + 15 } });
 }
 
-function plansFor({ area, voters, observers }: LayoutInput): readonly Plan[] {
+function plansFor({ area, voters, observers, corner }: LayoutInput): readonly Plan[] {
+  // Below a banner, cards fit only just, so they would come and go with every line of its text.
+  const hasBanner = corner.height > 0 && corner.width > area.width - MIN_MARGIN;
   const count = voters.length + observers.length;
   const growth = Math.min(area.width / NATURAL_AREA.width, area.height / NATURAL_AREA.height);
   const scales = growth > 1 ? [Math.min(growth, MAX_SCALE), 1] : [1];
   const plans: readonly (Plan | false)[] = [
-    count <= MAX_CARD_COUNT && { shape: 'card', rowShape: null, scales: [...scales, 0.95, 0.9] },
+    count <= MAX_CARD_COUNT &&
+      !hasBanner && { shape: 'card', rowShape: null, scales: [...scales, 0.95, 0.9] },
     count <= MAX_POLYGON_COUNT && { shape: 'chip', rowShape: null, scales },
     observers.length <= MAX_ROW_CHIP_COUNT && { shape: 'chip', rowShape: 'chip', scales },
     { shape: 'chip', rowShape: 'dot', scales },

@@ -44,7 +44,7 @@ export function linkFaults(
       fault: { verb: 'slow', way, latencyMs: SLOW_LINK_MS },
     },
     {
-      label: 'Reset',
+      label: 'Reset connections',
       description: 'Breaks the connections. The servers can reconnect at once',
       fault: { verb: 'break', between: [a, b] },
     },

@@ -8,13 +8,12 @@ export interface PausedFlight {
   readonly row: MessageRow;
   /** From 0 at the sender to 1 at the receiver. */
   readonly fraction: number;
-  /** Whether it waits on a link that is cut. */
-  readonly isQueued: boolean;
+  /** On a link that is cut, the first message stands for all that wait there, and this is their number. Otherwise 0. */
+  readonly queuedCount: number;
 }
 
-/** On a link that is cut, messages queue up before its middle. There is room for only a few. */
-const QUEUE_HEAD = 0.32;
-const QUEUE_STEP = 0.08;
+/** On a link that is cut, messages queue up near their sender. */
+const QUEUE_FRACTION = 0.05;
 
 /** `picture` must be the state at `atMs`. The selected message comes first, so that it gets the best place. */
 export function pausedFlights(
@@ -27,18 +26,17 @@ export function pausedFlights(
   // A message whose arrival is unknown is shown only while it is selected.
   const showsSelected =
     selected?.type === 'message' && (selected.atMs === atMs || inFlight.includes(selected));
-  const queueLengths = new Map<string, number>();
-  return [...new Set(showsSelected ? [selected, ...inFlight] : inFlight)].flatMap(
-    (row): PausedFlight[] => {
-      const isQueued = row !== selected && picture.cable(row.from, row.to) === 'held';
-      if (!isQueued) return [{ row, fraction: travelled(row, atMs), isQueued }];
+  const flights = new Map<MessageRow | string, PausedFlight>();
+  for (const row of new Set(showsSelected ? [selected, ...inFlight] : inFlight)) {
+    if (row === selected || picture.cable(row.from, row.to) !== 'held') {
+      flights.set(row, { row, fraction: travelled(row, atMs), queuedCount: 0 });
+    } else {
       const direction = `${row.from}>${row.to}`;
-      const aheadCount = queueLengths.get(direction) ?? 0;
-      queueLengths.set(direction, aheadCount + 1);
-      const fraction = QUEUE_HEAD - aheadCount * QUEUE_STEP;
-      return fraction < 0 ? [] : [{ row, fraction, isQueued }];
-    },
-  );
+      const queue = flights.get(direction) ?? { row, fraction: QUEUE_FRACTION, queuedCount: 0 };
+      flights.set(direction, { ...queue, queuedCount: queue.queuedCount + 1 });
+    }
+  }
+  return [...flights.values()];
 }
 
 function travelled({ sentMs, receivedMs }: MessageRow, atMs: number): number {

@@ -4,7 +4,7 @@ import type { EnsemblePicture, LinkPicture } from '../../events/ensemblePicture.
 import type { ServerView } from '../../events/serverViews.ts';
 import type { Scene } from '../state/clusterState.svelte.ts';
 import { type DirectionOf, hasFault } from './faults.ts';
-import { type Box, pairsOf, type Size } from './geometry.ts';
+import { type Box, crosses, pairsOf, type Size } from './geometry.ts';
 import { type Pill, placePill } from './labelLayout.ts';
 import { MAX_CARD_COUNT, type ServerBox } from './layout.ts';
 import type { PeerLink, ShownFault } from './types.ts';
@@ -28,6 +28,8 @@ export interface DrawnLink {
   readonly isRelayed: boolean;
   readonly hasLeader: boolean;
 }
+
+const TAG_FRACTIONS = [0.5, 0.25, 0.75, 0.1, 0.9];
 
 export const isPresent = ({ presence }: ServerView): boolean =>
   presence === 'here' || presence === 'silent' || presence === 'cutOff';
@@ -65,7 +67,7 @@ export function drawnLinks(
   return all.filter(({ hasLeader, fault }) => hasLeader || (showsFaults && fault !== null));
 }
 
-/** Places a tag in the middle of each faulty or relayed link that has room for one. */
+/** Places a tag on each faulty or relayed link that has room for one: in the middle, unless another link passes there. */
 export function placeLinkTags(
   links: readonly DrawnLink[],
   area: Size,
@@ -76,8 +78,14 @@ export function placeLinkTags(
     const text = link.fault ?? (link.isRelayed ? 'relay' : null);
     if (text === null) continue;
     const route = { from: link.from, to: link.to, labels: [text] };
-    const pill = placePill(route, 0.5, { area, obstacles: [...boxes, ...tags.values()] });
-    if (pill !== null && pill.label !== null) tags.set(link, pill);
+    const space = { area, obstacles: [...boxes, ...tags.values()] };
+    const pills = TAG_FRACTIONS.flatMap(
+      (fraction) => placePill(route, fraction, space) ?? [],
+    ).filter(({ label }) => label !== null);
+    const isClear = (pill: Pill): boolean =>
+      links.every((other) => other === link || !crosses([other.from, other.to], pill));
+    const pill = pills.find(isClear) ?? pills[0];
+    if (pill !== undefined) tags.set(link, pill);
   }
   return tags;
 }

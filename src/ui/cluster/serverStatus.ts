@@ -158,6 +158,14 @@ function lookingTexts(server: ServerView, { voters, scene }: StatusContext): Tex
 
 const quorumOf = (voters: readonly number[]): number => Math.floor(voters.length / 2) + 1;
 
+/** Whether network faults leave the server without a quorum of voters to talk to. */
+function isCutOff(sid: number, { voters, directionOf }: StatusContext): boolean {
+  const reachable = voters.filter(
+    (voter) => directionOf(sid, voter) !== 'held' && directionOf(voter, sid) !== 'held',
+  );
+  return reachable.length < quorumOf(voters);
+}
+
 function leaderTexts(server: ServerView, context: StatusContext): Texts {
   const { sid, saved, applied, epoch } = server;
   const { scene, picture, voters } = context;
@@ -178,8 +186,9 @@ function leaderTexts(server: ServerView, context: StatusContext): Texts {
   // Without the events of single writes, only the two zxids show that a write is waiting.
   const isAhead = scene !== 'logs' && (saved ?? 0n) > (applied ?? 0n) && write?.zxid !== saved;
   const acks = `${Math.min(ackCount, needed)} of ${needed} ACKs`;
+  const detail = isCutOff(sid, context) ? 'cut off' : isAhead ? 'awaiting ACKs' : '';
   return {
-    line: withEpoch(server, isPending ? acks : isAhead ? 'awaiting ACKs' : ''),
+    line: withEpoch(server, isPending ? acks : detail),
     summary: `Server ${sid} is the leader. It orders all writes, and commits each one once ${needed} of ${voters.length} servers have logged it.`,
   };
 }
@@ -197,8 +206,9 @@ function learnerTexts(server: ServerView, context: StatusContext): Texts {
   const isComparable = leader !== undefined && scene !== 'logs';
   const isCut = isComparable && directionOf(leader.sid, sid) === 'held';
   const lag = isComparable ? lagText(server.applied, leader.applied) : '';
+  const cutLine = isCutOff(sid, context) ? withEpoch(server, 'cut off') : 'leader unreachable';
   return {
-    line: withEpoch(server, isCut ? 'cut off' : lag),
+    line: isCut ? cutLine : withEpoch(server, lag),
     summary:
       state === 'OBSERVING'
         ? `Server ${sid} is an observer. It receives committed writes and serves clients, but does not vote.`

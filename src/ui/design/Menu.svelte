@@ -15,6 +15,8 @@
     items: readonly MenuItem[];
     isOpen?: boolean;
     align?: 'start' | 'center' | 'end';
+    /** A long menu opens beside its button, where it has the whole height of the window. */
+    side?: 'bottom' | 'right';
     testid?: string;
     /** The button's content. */
     children?: Snippet;
@@ -25,6 +27,7 @@
     items,
     isOpen = $bindable(false),
     align = 'end',
+    side = 'bottom',
     testid,
     children,
     class: variant = 'ghost square',
@@ -100,6 +103,7 @@
       class="floating menu"
       aria-label={label}
       {align}
+      {side}
       sideOffset={4}
       collisionPadding={8}
       preventScroll={false}

@@ -1,5 +1,5 @@
 const EPOCH_COLOR_COUNT = 4;
 
-/** The CSS colour of an epoch. Consecutive epochs always differ. */
+/** The CSS colour of an epoch. Consecutive epochs differ, but a standalone server's epoch 0 looks like the first. */
 export const epochColor = (epoch: bigint | number): string =>
-  `var(--epoch-${((Number(epoch) + EPOCH_COLOR_COUNT - 1) % EPOCH_COLOR_COUNT) + 1})`;
+  `var(--epoch-${(Math.max(0, Number(epoch) - 1) % EPOCH_COLOR_COUNT) + 1})`;

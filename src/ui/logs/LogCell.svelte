@@ -1,13 +1,11 @@
-<!-- One transaction in a server's log, or a collapsed stretch of them. -->
+<!-- One transaction in a server's log, or several that share a column. -->
 <script lang="ts" module>
   const COMPACT = new Intl.NumberFormat('en', { notation: 'compact' });
 </script>
 
 <script lang="ts">
-  import LogIn from '@lucide/svelte/icons/log-in';
-  import LogOut from '@lucide/svelte/icons/log-out';
   import { epochOf } from '../../core/wire/ids.ts';
-  import type { CellState, LogColumn } from '../../events/logGrid.ts';
+  import { type CellState, type LogColumn, rangeOf } from '../../events/logGrid.ts';
   import { formatTxnLabel, type TxnLabel } from '../../events/txnLabels.ts';
   import { zxidText } from '../../events/zxidText.ts';
   import { epochColor } from '../design/epochColor.ts';
@@ -18,26 +16,29 @@
     state: CellState;
     count: number;
     label: TxnLabel | null;
-    /** Shows an icon instead of the label. */
-    isNarrow: boolean;
     isNew: boolean;
     isHighlighted: boolean;
   }
 
-  const { column, state, count, label, isNarrow, isNew, isHighlighted }: Props = $props();
+  const { column, state, count, label, isNew, isHighlighted }: Props = $props();
 
   /** The room for a label, in multiples of its font size. */
   const LABEL_WIDTH_EM = 7.7;
 
   const zxid = $derived(column.kind === 'txn' ? column.zxid : null);
+  const isCollapsed = $derived(column.kind === 'collapsed');
   const countText = $derived(count.toLocaleString('en'));
   const text = $derived.by(() => {
     if (state === 'unknown') return '?';
+    if (column.kind === 'sessions') return `${count} sessions`;
     if (zxid === null) return `… ${count < 10_000 ? countText : COMPACT.format(count)} more`;
     return label === null ? 'transaction' : fitLabel(label, LABEL_WIDTH_EM);
   });
   const title = $derived.by(() => {
     if (state === 'unknown') return STATE_TEXTS.unknown;
+    if (column.kind === 'sessions') {
+      return `${zxidText(column.first)} to ${zxidText(column.last)}: ${count} transactions that open or close a session (${STATE_TEXTS[state]})`;
+    }
     if (zxid === null) return `${countText} more transactions (${STATE_TEXTS[state]})`;
     const content = label === null ? 'transaction' : formatTxnLabel(label);
     return `${zxidText(zxid)}: ${content} (${STATE_TEXTS[state]})`;
@@ -45,8 +46,8 @@
 </script>
 
 <div
-  class={['cell', state, { collapsed: zxid === null, flash: isNew, highlight: isHighlighted }]}
-  style:--color={zxid === null ? null : epochColor(epochOf(zxid))}
+  class={['cell', state, { collapsed: isCollapsed, flash: isNew, highlight: isHighlighted }]}
+  style:--color={isCollapsed ? null : epochColor(epochOf(rangeOf(column)[0]))}
   role="img"
   aria-label={title}
   {title}
@@ -55,13 +56,7 @@
   data-zxid={zxid === null ? null : zxidText(zxid)}
   data-state={state}
 >
-  {#if !isNarrow || state === 'unknown'}
-    {text}
-  {:else if label?.session === 'open'}
-    <LogIn />
-  {:else}
-    <LogOut />
-  {/if}
+  {text}
 </div>
 
 <style>

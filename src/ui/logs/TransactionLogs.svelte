@@ -1,7 +1,13 @@
 <!-- Each server's transaction log at the shown moment: one row per server and one column per zxid. -->
 <script lang="ts">
   import { counterOf, type Zxid } from '../../core/wire/ids.ts';
-  import { type CellState, chooseColumns, findCell, type LogColumn } from '../../events/logGrid.ts';
+  import {
+    type CellState,
+    chooseColumns,
+    findCell,
+    type LogColumn,
+    rangeOf,
+  } from '../../events/logGrid.ts';
   import { findIndexAtTime } from '../../events/rows.ts';
   import { zxidText } from '../../events/zxidText.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
@@ -18,9 +24,7 @@
 
   /** Column widths, each including the gap after it. */
   const NAME_REM = 4.25;
-  const COLUMN_REM = 6.25;
-  const COLLAPSED_REM = 5.25;
-  const NARROW_REM = 2.25;
+  const COLUMN_REM = { txn: 6.25, collapsed: 5.25, sessions: 4.875 } as const;
   /** If the log grows by more than this at once, nothing flashes. */
   const MAX_FLASH_COUNT = 3;
 
@@ -41,27 +45,17 @@
     return gap !== undefined && gap.fromMs <= cluster.nowMs;
   });
 
-  const isSession = (column: LogColumn): boolean =>
-    column.kind === 'txn' &&
-    !highlighted.includes(column.zxid) &&
-    (cluster.timeline.labels.find(column.zxid)?.session ?? null) !== null;
+  const isSession = (zxid: Zxid): boolean =>
+    (cluster.timeline.labels.find(zxid)?.session ?? null) !== null;
+  const widthOf = ({ kind }: LogColumn): number => COLUMN_REM[kind];
 
-  const fullWidthOf = ({ kind }: LogColumn): number =>
-    kind === 'txn' ? COLUMN_REM : COLLAPSED_REM;
-  const widthOf = (column: LogColumn): number =>
-    isSession(column) ? NARROW_REM : fullWidthOf(column);
-
-  /** Session transactions are narrow, unless there is room for everything. */
   const columns = $derived.by(() => {
     const availableWidth = width / pageSize.rem - NAME_REM;
-    const chosen = chooseColumns(logs, { availableWidth, widthOf, pinned: highlighted });
-    const hasRoom = chosen.length * COLUMN_REM <= availableWidth;
-    return chosen.map((column) => ({
-      column,
-      zxid: column.kind === 'txn' ? column.zxid : null,
-      key: column.kind === 'txn' ? column.zxid : `after ${column.after}`,
-      isNarrow: !hasRoom && isSession(column),
-    }));
+    const options = { availableWidth, widthOf, isSession, pinned: highlighted };
+    return chooseColumns(logs, options).map((column) => {
+      const [first, last] = rangeOf(column);
+      return { column, last, zxid: column.kind === 'txn' ? column.zxid : null, key: first };
+    });
   });
   const grid = $derived(
     rows.map((row) => ({
@@ -86,7 +80,7 @@
     ];
   });
 
-  const newestZxid = $derived(columns.at(-1)?.zxid ?? null);
+  const newestZxid = $derived(columns.at(-1)?.last ?? null);
   let previousZxid: Zxid | null = null;
   /** The transactions that the last step forward has added. */
   const newZxids = $derived.by(() => {
@@ -97,7 +91,7 @@
     return isSmallStep ? { after: before } : null;
   });
 
-  const shortCounter = (zxid: Zxid): string => `…${zxidText(zxid).slice(-2)}`;
+  const lastDigits = (zxid: Zxid): string => zxidText(zxid).slice(-2);
 </script>
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls) -->
@@ -108,6 +102,7 @@
       <p class="small muted">Sampled under load: rows may lag behind</p>
     {:else if columns.length > 0}
       <ul class="muted">
+        <li><i class="epochs"></i>colour: epoch</li>
         {#each legend as [state, text] (state)}
           <li><i class={state}></i>{text}</li>
         {/each}
@@ -120,16 +115,14 @@
     <thead>
       <tr>
         <th scope="col" style:width="{NAME_REM}rem">zxid</th>
-        {#each columns as { key, column, zxid, isNarrow } (key)}
-          <th
-            scope="col"
-            class="zxid"
-            style:width="{isNarrow ? NARROW_REM : fullWidthOf(column)}rem"
-          >
-            {#if zxid === null}
+        {#each columns as { key, column } (key)}
+          <th scope="col" class="zxid" style:width="{widthOf(column)}rem">
+            {#if column.kind === 'collapsed'}
               <span class="visually-hidden">Earlier transactions</span>
+            {:else if column.kind === 'sessions'}
+              <span translate="no">…{lastDigits(column.first)}–{lastDigits(column.last)}</span>
             {:else}
-              <span translate="no">{isNarrow ? shortCounter(zxid) : zxidText(zxid)}</span>
+              <span translate="no">{zxidText(column.zxid)}</span>
             {/if}
           </th>
         {/each}
@@ -140,12 +133,11 @@
       {#each grid as { sid, name, note, isStale, cells } (sid)}
         <tr class={{ stale: isStale }} data-testid="log-row" data-sid={sid}>
           <th scope="row" title={note}>{name}</th>
-          {#each cells as { key, column, zxid, isNarrow, cell } (key)}
+          {#each cells as { key, column, zxid, cell } (key)}
             <td>
               {#if cell !== null}
                 <LogCell
                   {column}
-                  {isNarrow}
                   state={cell.state}
                   count={cell.count}
                   label={zxid === null ? null : cluster.timeline.labels.find(zxid, cell.writtenMs)}
@@ -197,6 +189,11 @@
     border: 1px solid;
     border-radius: 0.1875rem;
     vertical-align: -0.0625rem;
+  }
+
+  .epochs {
+    border: 0;
+    background: linear-gradient(90deg, var(--epoch-1) 50%, var(--epoch-2) 0);
   }
 
   .committed {

@@ -134,9 +134,15 @@
         To stay fast, the servers did not report {formatCount(cluster.missedCount)} events.
       </p>
     {/if}
+    <p class="key">Dashed: not seen to arrive, or not seen to be sent</p>
     <div class="row">
-      <span class="grow" data-testid="sequence-count">
+      <span data-testid="sequence-count">
         {formatCount(sequence.count)} of {formatCount(sequence.totalCount)} rows
+      </span>
+      <span class="grow">
+        {#if sequence.count < sequence.totalCount}
+          <button class="link" onclick={() => sequence.showAll()}>Show all</button>
+        {/if}
       </span>
       {#if cluster.scene === 'room'}
         <label class="check" title="Also report the messages of each write, and pings">
@@ -146,7 +152,7 @@
             onchange={(event) => cluster.setEveryMessage(event.currentTarget.checked)}
             data-testid="every-message"
           />
-          Every message
+          Record every message
         </label>
       {/if}
     </div>
@@ -170,6 +176,10 @@
 
   .session {
     flex: 2;
+  }
+
+  .key {
+    font-size: var(--text-xs);
   }
 
   footer {

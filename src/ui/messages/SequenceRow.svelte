@@ -21,6 +21,7 @@
 
 {#if row.type === 'message'}
   {@const [from, to] = [lanes.x(row.from), lanes.x(row.to)]}
+  {@const end = lanes.endOf(row)}
   {@const label = formatMessageLabel(row)}
   {@const width = Math.min(textWidth(label, FONT_REM, true), lanes.width - 2 * INSET_REM)}
   <div class="message" style:--color="var(--{row.kind})" title={explainMessage(row)}>
@@ -34,9 +35,9 @@
     </div>
     <span class="visually-hidden">from server {row.from} to server {row.to}</span>
     <i
-      class={{ leftward: to < from, partial: isPartial }}
-      style:left="{Math.min(from, to)}rem"
-      style:width="{Math.abs(to - from)}rem"
+      class={{ leftward: to < from, partial: isPartial, undelivered: row.received === null }}
+      style:left="{Math.min(from, end)}rem"
+      style:width="{Math.abs(end - from)}rem"
     ></i>
   </div>
 {:else}
@@ -104,6 +105,10 @@
     width: 0.5rem;
     height: 0.5rem;
     clip-path: polygon(0 0, 100% 50%, 0 100%);
+  }
+
+  .undelivered::after {
+    content: none;
   }
 
   .event {

@@ -74,8 +74,8 @@ export async function rowsAsSvg(
     const dashes = row.sent === null || row.received === null ? ' stroke-dasharray="4 3"' : '';
     return (
       box([formatMessageLabel(row)], (from + to) / 2, top, row.kind, 'surface') +
-      `<path d="M${px(from)} ${y}H${px(to)}" stroke="${color}" stroke-width="1.5"${dashes}/>` +
-      `<path d="M${px(to)} ${y}l${back} -4v8z" fill="${color}"/>`
+      `<path d="M${px(from)} ${y}H${px(lanes.endOf(row))}" stroke="${color}" stroke-width="1.5"${dashes}/>` +
+      (row.received === null ? '' : `<path d="M${px(to)} ${y}l${back} -4v8z" fill="${color}"/>`)
     );
   }
 

@@ -1,19 +1,20 @@
 /** The geometry of the message sequence, shared by the view and the SVG export. All lengths are in rem. Pure. */
 
 import { describeMarkRow } from '../../events/messageLabels.ts';
-import type { MarkRow, TimelineRow } from '../../events/rows.ts';
+import type { MarkRow, MessageRow, TimelineRow } from '../../events/rows.ts';
 import { textWidth } from '../util/textWidth.ts';
 
 export const FONT_REM = 0.72;
 export const LINE_REM = 1;
 export const MESSAGE_REM = 1.875;
 /** The padding and margin of a note, above and below together. */
-export const NOTE_PADDING_REM = 0.75;
+const NOTE_PADDING_REM = 0.75;
 /** The margin at both sides of the sequence, and the padding inside a note. */
 export const INSET_REM = 0.5;
 
 /** A pause of at least this length gets a line of its own, such as "2 s later". */
 const MIN_PAUSE_MS = 1_000;
+const MAX_SHORTFALL_REM = 2.5;
 const PAUSE_REM = 1.75;
 /** Browsers limit the height of an element to some millions of pixels. */
 const MAX_SCALED_REM = 200_000;
@@ -65,6 +66,12 @@ export class Lanes {
   /** The left edge of a box that is centred on `x` as far as the margins allow. */
   centre(x: number, boxWidth: number): number {
     return Math.max(INSET_REM, Math.min(x - boxWidth / 2, this.width - INSET_REM - boxWidth));
+  }
+
+  /** Where a message's line ends. One that was not seen to arrive stops short of its receiver. */
+  endOf({ from, to, received }: MessageRow): number {
+    const shortfall = received === null ? Math.min(MAX_SHORTFALL_REM, this.spacing / 3) : 0;
+    return this.x(to) - Math.sign(this.x(to) - this.x(from)) * shortfall;
   }
 
   noteLines(row: MarkRow): readonly string[] {

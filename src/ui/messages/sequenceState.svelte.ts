@@ -81,6 +81,16 @@ export class SequenceState {
     this.#allRows = timeline.rows.slice();
   }
 
+  /** Removes every filter. */
+  showAll(): void {
+    this.session = '';
+    this.path = '';
+    this.showsEvents = true;
+    this.showsMinorEvents = true;
+    this.hiddenKinds = setOf([]);
+    for (const sid of this.sids) if (!this.shownSids.includes(sid)) this.toggleSid(sid);
+  }
+
   toggleKind(kind: MessageKind): void {
     this.hiddenKinds = toggled(this.hiddenKinds, kind);
   }

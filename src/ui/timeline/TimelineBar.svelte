@@ -90,8 +90,8 @@
   function speedText(slowdown: number): string {
     if (slowdown === 1) return 'Real time';
     return slowdown > 1
-      ? `1/${slowdown.toLocaleString('en')} speed`
-      : `${Math.round(1 / slowdown).toLocaleString('en')}× speed`;
+      ? `${slowdown.toLocaleString('en')}× slower`
+      : `${Math.round(1 / slowdown).toLocaleString('en')}× faster`;
   }
 </script>
 
@@ -149,7 +149,10 @@
       {#if hasLiveLayout}
         <span class={['badge', { past: !playhead.isLive }]}>Live</span>
       {:else}
-        <span class="time mono muted" translate="no" data-testid="time">{momentText}</span>
+        <span class="time muted">
+          <span class="mono" translate="no" data-testid="time">{momentText}</span>
+          <span title="Playback jumps over periods in which nothing happens.">skips idle time</span>
+        </span>
         <select bind:value={playhead.slower} aria-label="Speed" data-testid="speed">
           {#each speedOptions as slowdown (slowdown)}
             <option value={slowdown}>{speedText(slowdown)}</option>
@@ -203,7 +206,9 @@
   }
 
   .time {
+    display: grid;
     min-width: 10ch;
+    line-height: 1.25;
     font-size: var(--text-xs);
     text-align: end;
     white-space: nowrap;

@@ -23,10 +23,6 @@ export function preciseTimeOfDay(wallTimeMs: number): string {
   return `${timeOfDay(wallTimeMs)}.${milliseconds}`;
 }
 
-/** `0.4`, `35` */
-export const millisecondsText = (timeMs: number): string =>
-  timeMs < 10 ? timeMs.toFixed(1) : String(Math.round(timeMs));
-
 /** A virtual time: `8.66 ms`, `1.204 s`, `3 min 20.5 s`. */
 export function virtualTimeText(timeMs: number): string {
   if (timeMs < 1_000) return `${timeMs.toFixed(2)} ms`;

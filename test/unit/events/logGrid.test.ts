@@ -1,9 +1,9 @@
 /** The choice of columns in the transaction log view, and the labels of reused zxids. */
 
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { epoch, makeZxid, sessionId, sid, type Zxid } from '../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../src/core/wire/opCodes.ts';
-import { chooseColumns, findCell, type LogColumn } from '../../../src/events/logGrid.ts';
+import { chooseColumns, findCell, type LogColumn, rangeOf } from '../../../src/events/logGrid.ts';
 import { TxnLabels } from '../../../src/events/txnLabels.ts';
 import type { ServerLog } from '../../../src/events/txnLogs.ts';
 
@@ -42,6 +42,34 @@ it('keeps the end of a log that is far behind in view', () => {
 
 it('keeps a highlighted transaction in view', () => {
   expect(choose([logUpTo(50)], 4, [nth(1)]).map(describeColumn)).toEqual([1, '…', 49, 50]);
+});
+
+describe('session transactions', () => {
+  const rangesOf = (logs: readonly ServerLog[], pinned: Zxid[] = []) =>
+    chooseColumns(logs, {
+      availableWidth: 5,
+      widthOf: () => 1,
+      isSession: (zxid) => zxid !== nth(7),
+      pinned,
+    }).map((column) =>
+      rangeOf(column)
+        .map((zxid) => Number(zxid - nth(0)))
+        .join('-'),
+    );
+
+  it('share a column between two writes', () => {
+    expect(rangesOf([logUpTo(9)])).toEqual(['1-6', '7-7', '8-9']);
+  });
+
+  it('are split where a log ends, where its commits end, and at a highlight', () => {
+    expect(rangesOf([logUpTo(6), logUpTo(4)])).toEqual(['1-4', '5-6']);
+    expect(rangesOf([{ ...logUpTo(6), committed: nth(2) }])).toEqual(['1-2', '3-6']);
+    expect(rangesOf([logUpTo(6)], [nth(3)])).toEqual(['1-2', '3-3', '4-6']);
+  });
+
+  it('are collapsed like others if there are very many', () => {
+    expect(rangesOf([logUpTo(10_000)]).slice(1)).toEqual(['9961-10000']);
+  });
 });
 
 it('tells two transactions with the same zxid apart by when they were written', () => {

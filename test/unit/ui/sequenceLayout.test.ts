@@ -33,6 +33,11 @@ it.each([0, 1])('finds the row at any height among 100,000, at %i rem per ms', (
   expect(placed.map(({ gap }) => gap)).toEqual([remPerMs, remPerMs, remPerMs]);
 });
 
+it('ends the line of a message that has not arrived short of its receiver', () => {
+  expect(LANES.endOf(rowAt(0))).toBe(LANES.x(2) - 2.5);
+  expect(LANES.endOf({ ...rowAt(0), from: 3 })).toBe(LANES.x(2) + 2.5);
+});
+
 it('says how long a pause was', () => {
   const layout = new SequenceLayout([0, 5, 3_005].map(rowAt), LANES);
   expect(layout.place(0, 3).map(({ pauseText }) => pauseText)).toEqual([null, null, '3 s later']);

@@ -2,7 +2,12 @@
 
 import { expect, it } from 'vitest';
 import { linkFaults } from '../../../../src/ui/cluster/linkFaults.ts';
-import { directionIn, summarizeFaults } from '../../../../src/ui/cluster/faults.ts';
+import {
+  describeOrigin,
+  describePartition,
+  directionIn,
+  summarizeFaults,
+} from '../../../../src/ui/cluster/faults.ts';
 import { splitByLine } from '../../../../src/ui/cluster/geometry.ts';
 import {
   activeFaults,
@@ -47,11 +52,11 @@ it('a reset is listed only while it is recent', () => {
 });
 
 it.each([
-  [[], ['Cut', 'Cut 1 → 2', 'Cut 2 → 1', 'Slow down', 'Reset']],
-  [['hold 1 > 2'], ['Heal', 'Cut', 'Cut 2 → 1', 'Slow down', 'Reset']],
+  [[], ['Cut', 'Cut 1 → 2', 'Cut 2 → 1', 'Slow down', 'Reset connections']],
+  [['hold 1 > 2'], ['Heal', 'Cut', 'Cut 2 → 1', 'Slow down', 'Reset connections']],
   [
     ['slow 1 2 20', 'partition 1 | 2 3'],
-    ['Heal', 'Slow down', 'Reset'],
+    ['Heal', 'Slow down', 'Reset connections'],
   ],
 ])('after %j a link offers %j', (commands, labels) => {
   const faults = faultsAfter(3, ...commands);
@@ -70,4 +75,14 @@ it('a short stroke splits all servers by the line through it', () => {
     { x: 2, y: 5 },
   ] as const;
   expect(splitByLine(stroke, [top, right, left])).toEqual([[top], [right, left]]);
+});
+
+it('a partition separates clients and expires in a room, but not in the lab', () => {
+  expect(describePartition([3], [1, 2], true)).toMatch(/only the servers on its side.*one minute/);
+  expect(describePartition([3], [1, 2], false)).toMatch(/still reach every server\.$/);
+});
+
+it('a fault that this tab caused is “by you”', () => {
+  expect(describeOrigin(2, 2, 58_200)).toBe('by you · 59 s left');
+  expect(describeOrigin(2, 1, -5)).toBe('by server 2 · 0 s left');
 });

@@ -3,9 +3,16 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ClientSlot } from '../../../../src/ui/cluster/clientLayout.ts';
-import { type Box, pairsOf, pointAt, type Size } from '../../../../src/ui/cluster/geometry.ts';
+import {
+  type Box,
+  crosses,
+  pairsOf,
+  pointAt,
+  type Size,
+} from '../../../../src/ui/cluster/geometry.ts';
 import { type MovingPill, placePill, planFlight } from '../../../../src/ui/cluster/labelLayout.ts';
 import { layOut, type Layout, type LayoutInput } from '../../../../src/ui/cluster/layout.ts';
+import { placeLinkTags } from '../../../../src/ui/cluster/peerLinks.ts';
 
 const VOTER_COUNTS = [1, 2, 3, 4, 5, 7, 9];
 const LABELS = ['PROPOSAL 0x200000003', 'PROPOSAL'];
@@ -115,7 +122,27 @@ function forAllLayouts(
   );
 }
 
+it('a tag avoids the place where two links cross', () => {
+  const { servers, area } = layoutOf(LAPTOP, 4);
+  const links = pairsOf(servers).map(([from, to]) => {
+    const fault = from.sid === 1 && to.sid === 3 ? 'cut' : null;
+    return { from, to, fault, state: 'up', isRelayed: false, hasLeader: false } as const;
+  });
+  const crossing = [...placeLinkTags(links, area, servers).values()].map((tag) =>
+    links.filter(({ from, to }) => crosses([from, to], tag)).map(({ fault }) => fault),
+  );
+  expect(crossing).toEqual([['cut']]);
+});
+
 describe('servers', () => {
+  it('keep their shape on a phone, whatever the height of the hint above them', () => {
+    const shapes = [3, 4.25, 5.5].map(
+      (height) =>
+        layoutOf(PHONE, 3, 0, { corner: { width: PHONE.width, height } }).servers[0]?.shape,
+    );
+    expect(shapes).toEqual(['chip', 'chip', 'chip']);
+  });
+
   it.each(VOTER_COUNTS)('%i voters fit at a readable size, with up to 32 observers', (voters) => {
     for (const area of AREAS) {
       for (const observers of [0, 1, 2, 6, 9, 20, 32]) {

@@ -7,6 +7,7 @@ import { Membership } from '../../../../src/events/membership.ts';
 import { serverViews } from '../../../../src/events/serverViews.ts';
 import { Timeline } from '../../../../src/events/timeline.ts';
 import { Playback } from '../../../../src/lab/playback.ts';
+import { pausedFlights } from '../../../../src/ui/cluster/pausedFlights.ts';
 import { describeConnections, describeTransport } from '../../../../src/ui/cluster/peerLinks.ts';
 import { serverStatus } from '../../../../src/ui/cluster/serverStatus.ts';
 
@@ -58,10 +59,19 @@ describe('a server’s state line', () => {
   });
 
   it('says how far a follower is behind, and when it is cut off', () => {
-    const lines = linesOf(record('client Alice 3', 'create Alice /x 1', 'hold 1 3'), 1);
+    const lines = linesOf(record('client Alice 3', 'create Alice /x 1', 'partition 1 | 2 3'), 1);
     expect(lines.slice(-3)).toEqual([
       'epoch 1 · 1 behind',
       'epoch 1 · in sync',
+      'epoch 1 · cut off',
+    ]);
+  });
+
+  it('calls the isolated leader cut off, not the majority that has lost it', () => {
+    const timeline = record('partition 3 | 1 2');
+    expect(statusesAt(timeline, 301).map(({ line }) => line)).toEqual([
+      'leader unreachable',
+      'leader unreachable',
       'epoch 1 · cut off',
     ]);
   });
@@ -77,6 +87,15 @@ describe('a server’s state line', () => {
       line: 'was the leader of epoch 1',
     });
   });
+});
+
+it('messages that wait on a cut link are drawn as one for each direction', () => {
+  const timeline = record('client Alice 3', 'hold 1 3', 'create Alice /x 1');
+  const queues = pausedFlights(timeline, timeline.pictureAt(1_000), 1_000, null).filter(
+    ({ row }) => row.from === 3 && row.to === 1,
+  );
+  expect(queues).toHaveLength(1);
+  expect(queues[0]?.queuedCount).toBeGreaterThanOrEqual(2);
 });
 
 describe('the details of a link', () => {
