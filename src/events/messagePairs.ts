@@ -10,6 +10,12 @@ import type { MessageRow } from './rows.ts';
  */
 const MAX_VOTE_FLIGHT_MS = 4_000;
 
+/**
+ * A packet without a zxid, such as UPTODATE, can have the same key on a later connection. If it seems to have arrived
+ * this long before it was sent, those are two packets. Clocks that differ by more are corrected from the other packets.
+ */
+const MAX_EARLY_MS = 1_000;
+
 export interface PairingResult {
   readonly row: MessageRow;
   /** True if the other end of the message had already been recorded. */
@@ -30,7 +36,7 @@ export class MessagePairs {
     timeOf: (record: ProbeRecord) => number,
   ): PairingResult {
     const unpaired = this.#unpaired.get(key);
-    const at = unpaired === undefined ? -1 : closest(unpaired, kind, end, timeOf(record), timeOf);
+    const at = unpaired === undefined ? -1 : closest(unpaired, kind, end, record, timeOf);
     const partner = unpaired?.[at];
     if (unpaired !== undefined && partner !== undefined) {
       const isUnique = kind !== 'vote';
@@ -72,15 +78,19 @@ function closest(
   unpaired: readonly MessageRow[],
   kind: MessageKind,
   end: 'sent' | 'received',
-  timeMs: number,
+  record: ProbeRecord,
   timeOf: (record: ProbeRecord) => number,
 ): number {
+  const timeMs = timeOf(record);
+  const canRecur = record.event.topic === 'packet' && record.event.zxid < 0n;
   let best = -1;
   let bestMs = kind === 'vote' ? MAX_VOTE_FLIGHT_MS : Infinity;
   for (const [index, row] of unpaired.entries()) {
     const other = row.sent ?? row.received;
     if (row[end] !== null || other === null) continue;
-    const distanceMs = Math.abs(timeOf(other) - timeMs);
+    const flightMs = end === 'sent' ? timeOf(other) - timeMs : timeMs - timeOf(other);
+    if (canRecur && flightMs < -MAX_EARLY_MS) continue;
+    const distanceMs = Math.abs(flightMs);
     if (distanceMs >= bestMs) continue;
     best = index;
     bestMs = distanceMs;

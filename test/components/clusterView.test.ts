@@ -290,11 +290,12 @@ describe('faults', () => {
   });
 
   test('are marked as those of the present while the past is shown', async () => {
-    const { change } = show(FaultList, {
+    const props: ComponentProps<typeof FaultList> = {
       faults: [{ server: 2, part: 'disk', state: 'full', text: 'has a full disk' }],
       isPastShown: false,
       children: createRawSnippet(() => ({ render: () => '<span></span>' })),
-    });
+    };
+    const { change } = show(FaultList, { ...props });
     await expect.element(page.getByTestId('faults')).toHaveTextContent(/^Server 2/);
     change({ isPastShown: true });
     await expect.element(page.getByTestId('faults')).toHaveTextContent(/^In the present: Server 2/);
@@ -419,6 +420,22 @@ describe('a message in flight', () => {
     await page.getByTestId('message').click();
     await expect.element(page.getByTestId('link-details')).toBeVisible();
     expect(feed.cluster.playhead.isLive).toBe(true);
+  });
+
+  test('disappears when its receiver is closed', async () => {
+    await reducedMotion(true);
+    frameClock();
+    const { feed, change } = await showCluster();
+    const vote = await oneVote();
+    feed.nowMs = vote.timeMs;
+    await feed.addEvents([vote]);
+    await expect.poll(message).not.toBeNull();
+    await change({
+      members: MEMBERS.map((member) =>
+        member.sid === vote.sid ? member : { ...member, presence: 'closed', state: null },
+      ),
+    });
+    await expect.poll(message).toBeNull();
   });
 
   test('moves from its sender to its receiver, and is gone after 0.6 s', async () => {

@@ -78,10 +78,15 @@
     const labelled: MovingPill[] = [];
     const hasMoved = plannedFor !== servers;
     plannedFor = servers;
+    const stopped = cluster.servers
+      .filter(({ presence }) => presence === 'closed' || presence === 'crashed')
+      .map(({ sid }) => sid);
     return new Map(
       active.map((flight) => {
         const known = hasMoved ? undefined : pills.get(flight);
-        const pill = known === undefined ? planNew(flight, labelled) : known;
+        // The animation lags, so the receiver may have stopped in the meantime.
+        const isLost = stopped.includes(flight.row.to);
+        const pill = isLost ? null : known === undefined ? planNew(flight, labelled) : known;
         if (pill !== null && pill.label !== null) labelled.push(pill);
         return [flight, pill];
       }),

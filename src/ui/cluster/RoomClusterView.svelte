@@ -11,6 +11,7 @@
   import FaultList from './FaultList.svelte';
   import { hasFault } from './faults.ts';
   import { isPresent } from './peerLinks.ts';
+  import { UNKNOWN_LABEL } from './serverStatus.ts';
   import type { ClientMark, FaultControls, ProcessStatus, SeatActionOf } from './types.ts';
 
   interface Props {
@@ -81,6 +82,7 @@
 <ClusterView
   {cluster}
   {corner}
+  absenceLabels={cluster.isBeforeJoining ? { absent: UNKNOWN_LABEL } : undefined}
   {...isLive && { faults, controls, clients, seatActionOf, menuItemsOf, tagOf }}
 >
   {#snippet footer()}

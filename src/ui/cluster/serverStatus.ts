@@ -46,6 +46,9 @@ const LABELS: Readonly<Record<Absence, string>> = {
   elsewhere: 'Reserved',
 };
 
+/** For an empty seat at a moment of which a tab knows only a part. */
+export const UNKNOWN_LABEL = 'Unknown';
+
 /** The lab's servers are not tabs, and it knows why one is silent. */
 const LAB_LABELS: AbsenceLabels = { absent: 'Stopped', closed: 'Stopped', silent: 'Frozen' };
 
@@ -88,7 +91,9 @@ export function serverStatus(server: ServerView, context: StatusContext): Server
     line: absence === 'elsewhere' ? 'for another browser' : formerRole(server, context),
     summary: isFrozen
       ? `Server ${sid} is frozen. It answers nobody, but its connections stay open.`
-      : absenceSummary(sid, absence, scene),
+      : scene === 'room' && labels[absence] === UNKNOWN_LABEL
+        ? `This tab has no record of what server ${sid} was doing at this moment.`
+        : absenceSummary(sid, absence, scene),
   };
 }
 

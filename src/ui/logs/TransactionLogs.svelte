@@ -24,7 +24,7 @@
 
   /** Column widths, each including the gap after it. */
   const NAME_REM = 4.25;
-  const COLUMN_REM = { txn: 6.25, collapsed: 5.25, sessions: 4.875 } as const;
+  const COLUMN_REM = { txn: 6.25, collapsed: 5.25, sessions: 5.25 } as const;
   /** If the log grows by more than this at once, nothing flashes. */
   const MAX_FLASH_COUNT = 3;
 
@@ -107,6 +107,8 @@
           <li><i class={state}></i>{text}</li>
         {/each}
       </ul>
+    {:else if cluster.isBeforeJoining}
+      <p class="small muted">Not known: this tab joined later</p>
     {:else}
       <p class="small muted">Empty until the first write</p>
     {/if}

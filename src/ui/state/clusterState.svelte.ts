@@ -14,6 +14,7 @@ import type { TxnLogs } from '../../events/txnLogs.ts';
 import type { ProbeTopic } from '../../core/ports/probe.ts';
 import type { Zxid } from '../../core/wire/ids.ts';
 import { frameBudget } from '../scheduling/frameBudget.ts';
+import { findJoinMs } from './joinTime.ts';
 import { Playhead } from './playhead.svelte.ts';
 
 /** A stream of probe events. */
@@ -126,6 +127,12 @@ export class ClusterState {
   get scene(): Scene {
     if (this.playhead.hasPresent) return 'room';
     return this.timeline.isLab ? 'lab' : 'logs';
+  }
+
+  /** Whether the shown moment is before this tab joined the room, so that only a part of the state is known. */
+  get isBeforeJoining(): boolean {
+    if (this.playhead.isLive || this.scene !== 'room') return false;
+    return this.playhead.atMs < (findJoinMs(this.timeline) ?? -Infinity);
   }
 
   /** The shown moment by the events' clock. */

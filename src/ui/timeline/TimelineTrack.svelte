@@ -61,7 +61,7 @@
   /** In the order of their captions' priority, and the newest of each kind first. */
   const marks = $derived.by((): readonly SliderMark[] => {
     if (track === null) return [];
-    const { elections, landmarks, writes, gaps, toMs } = track;
+    const { elections, landmarks, writes, gaps, toMs, joinMs } = track;
     const reported = faults
       .filter(({ atMs }) => atMs <= toMs)
       .map((fault) => ({ ...fault, isFault: true }));
@@ -80,6 +80,10 @@
       testid: 'election',
       onclick: isDisabled ? undefined : () => onreplay(fromMs),
     }));
+    const beforeJoining =
+      joinMs === null
+        ? []
+        : [{ at: 0, until: positionOf(joinMs), color: 'var(--wire)', caption: 'Partly known' }];
     return [
       ...spans.slice(0, 1),
       ...ticks.filter(({ isAlert }) => isAlert),
@@ -94,6 +98,7 @@
         color: 'var(--wire)',
         caption: index === 0 ? 'Some events missing' : undefined,
       })),
+      ...beforeJoining,
     ];
   });
 </script>

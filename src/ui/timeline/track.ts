@@ -6,6 +6,7 @@ import { findLandmarks, type Landmark } from '../../events/landmarks.ts';
 import { findIndexAtTime } from '../../events/rows.ts';
 import type { Commit, Timeline } from '../../events/timeline.ts';
 import { findBurstBoundaries, TimelineScale } from '../../events/timelineScale.ts';
+import { findJoinMs } from '../state/joinTime.ts';
 
 /** Ticks of one kind are at least this fraction of the track apart. */
 const MIN_TICK_DISTANCE = 1 / 200;
@@ -15,6 +16,8 @@ const ELECTION_WEIGHT = 0.25;
 export interface Track {
   readonly scale: TimelineScale;
   readonly toMs: number;
+  /** See `findJoinMs`. */
+  readonly joinMs: number | null;
   readonly elections: readonly ElectionSpan[];
   readonly landmarks: readonly Landmark[];
   readonly writes: readonly Commit[];
@@ -69,6 +72,7 @@ export function buildTrack(timeline: Timeline, toMs: number): Track | null {
     scale,
     toMs,
     gaps,
+    joinMs: findJoinMs(timeline),
     elections: spaceOut(elections, ({ fromMs }) => fromMs),
     landmarks: [false, true].flatMap((isFault) =>
       spaceOut(
