@@ -89,7 +89,7 @@ function isolatedCaption(leader: Voter, others: readonly Voter[], moment: Moment
     ...(ignoresMajority(moment)
       ? present(
           `Server ${leader.sid} leads without a majority.`,
-          'ZooKeeper would commit no writes now, but this run might.',
+          'In this run, it may still commit writes.',
         )
       : present(title, detail)),
     why: `A write needs ${quorumSize} of the ${voterCount} servers. A leader pings its followers regularly, and steps down when too few have answered in time (syncLimit).`,

@@ -122,7 +122,9 @@
                 title="Show this line in its file"
                 data-testid="line-now"
               >
-                {#if record.isInferred}<span class="muted">Inferred from a later line:</span>{/if}
+                {#if record.isInferred}<span class="inferred muted">
+                    Inferred from a later line:
+                  </span>{/if}
                 <span class="tag" translate="no">
                   {analysis.fileName(location)}:{location.line}
                 </span>
@@ -167,6 +169,10 @@
     height: 2.5rem;
     padding-inline: var(--space-2);
     border-top: 1px solid var(--border);
+  }
+
+  .inferred {
+    flex: none;
   }
 
   .line button {

@@ -68,7 +68,7 @@
   {:else}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex (the keyboard must be able to scroll it) -->
     <div class="wide" role="group" aria-labelledby={id} tabindex="0">
-      <table style:min-width="{6 + sids.length * 2.75}rem">
+      <table style:min-width="{7 + sids.length * 3.25}rem">
         <thead>
           <tr>
             <th scope="col">Znode</th>
@@ -137,7 +137,7 @@
   }
 
   th:first-child {
-    width: 32%;
+    width: 7rem;
     padding-left: 0;
   }
 
