@@ -16,7 +16,7 @@ const GROUPS = {
   // Scales to the 1200 x 630 pixels that `vite/linkPreview.ts` declares, with room for the transaction logs.
   previews: {
     capture: capturePreviews,
-    options: { viewport: { width: 1280, height: 672 }, deviceScaleFactor: 0.9375 },
+    options: { viewport: { width: 1440, height: 756 }, deviceScaleFactor: 5 / 6 },
   },
   animation: { capture: recordAnimation, options: {} },
 };

@@ -17,6 +17,8 @@ ensemble 3 seed=7
 @40 create Alice /workers 2
 @50 set Alice /config 42`;
 const MAX_STEP_COUNT = 60;
+/** A preview is shown small, so the front page's has only the title and the cluster. */
+const HERO_ONLY = '.hero { min-height: 84vh } .hero ~ * { display: none !important }';
 
 async function save(page, name) {
   await page.mouse.move(0, 0);
@@ -84,8 +86,7 @@ export async function capturePreviews(context) {
   const page = await context.newPage();
   await page.goto('/');
   await waitForHeadline(page, 'is the leader');
-  // The cards below the first screen would be cut in half.
-  await page.addStyleTag({ content: '.cards, .cards ~ * { visibility: hidden }' });
+  await page.addStyleTag({ content: HERO_ONLY });
   await save(page, 'preview-index');
   await showLesson(page);
   await save(page, 'preview-learn');
@@ -93,6 +94,8 @@ export async function capturePreviews(context) {
   await save(page, 'preview-lab');
   await showIncident(page);
   await save(page, 'preview-inspect');
+  // The build still has the picture from before this run.
+  await page.route('**/room-*.png', (route) => route.fulfill({ path: 'docs/images/room.png' }));
   await page.goto('/docs');
   await page.getByRole('article').getByRole('heading').first().waitFor();
   await save(page, 'preview-docs');

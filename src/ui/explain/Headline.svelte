@@ -100,9 +100,13 @@
     font-size: 1.0625rem;
   }
 
+  /* Not a margin of the button, which would indent it at the start of a line. */
+  span {
+    margin-right: var(--space-1);
+  }
+
   button.link {
     position: relative;
-    margin-left: var(--space-1);
     font-size: var(--text-md);
     line-height: 1;
     letter-spacing: 0;

@@ -66,8 +66,8 @@
       <div class="pitch">
         <h1>A real ZooKeeper cluster, running in your browser tabs</h1>
         <p class="lead muted">
-          ZooKeeper keeps the locks and settings of distributed systems safe when servers fail. Here
-          each tab is a server. Close one, watch the others elect a leader, and rewind to see why.
+          ZooKeeper keeps shared locks and settings safe when servers fail. Here each tab is a
+          server: close one, watch the others elect a leader, then rewind.
         </p>
         <StartActions {onintent} {onopen} />
       </div>
