@@ -11,7 +11,7 @@ export interface RuleDescription {
 /** Keys are `topic/type`. State events append `/cause`, and special cases append a suffix such as `/observer`. */
 const RULES: Readonly<Record<string, RuleDescription>> = {
   'election/roundStarted': {
-    rule: 'A server without a leader starts a new round and votes for itself, quoting its epoch and the last zxid in its log.',
+    rule: 'A server without a leader starts a new round and votes for itself, with its epoch and the last zxid in its log.',
     source: 'FastLeaderElection.lookForLeader',
   },
   'election/roundStarted/observer': {
@@ -111,7 +111,7 @@ const RULES: Readonly<Record<string, RuleDescription>> = {
     source: 'Leader.waitForEpochAck',
   },
   'zab/syncChosen': {
-    rule: 'The leader sends only the missing transactions if it still has them (DIFF), and has uncommitted ones dropped (TRUNC). If its log does not reach back far enough, or that part is too large (snapshotSizeFactor), it sends a snapshot (SNAP).',
+    rule: 'The leader sends only the missing transactions if it still has them (DIFF), and tells the server to drop uncommitted ones (TRUNC). It sends a snapshot (SNAP) if its log does not reach back far enough, the missing part is too large (snapshotSizeFactor), or the logs diverge across an epoch.',
     source: 'LearnerHandler.syncFollower',
   },
   'zab/synchronizing': {

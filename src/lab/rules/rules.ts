@@ -175,7 +175,7 @@ export const RULES: readonly Rule[] = [
   {
     id: 'noWayBack',
     name: 'A client never goes back in time',
-    text: 'A connecting client reports the last transaction it has seen. A server that is behind it refuses the connection.',
+    text: 'A connecting client reports the last transaction it has seen. A server that does not have it yet refuses the connection.',
     zooKeeper: 'ZooKeeperServer.processConnectRequest',
     voters: 3,
     script: [
