@@ -8,6 +8,7 @@ import { TreeState } from '../../src/ui/tree/treeState.svelte.ts';
 import DataPanel from '../../src/ui/tree/DataPanel.svelte';
 import { CreateMode } from '../../src/core/wire/createModes.ts';
 import { CREATOR_ALL_ACL, Perms } from '../../src/core/wire/dataRecords.ts';
+import { ErrorCode, KeeperError } from '../../src/core/wire/errorCodes.ts';
 import { sid } from '../../src/core/wire/ids.ts';
 import { show } from './harness/shown.svelte.ts';
 import { unwatched } from '../../src/ui/scheduling/longWork.ts';
@@ -83,6 +84,22 @@ test('the tab says “No data yet” before the first quorum, and marks the data
   await expect.element(page.getByTestId('last-known')).toHaveTextContent(/from \d+ s ago/);
   await expect.element(znode('app')).toHaveTextContent('data');
   await expect.element(page.getByTestId('create')).toBeDisabled();
+});
+
+test('a lost connection is reported for a write, but not for a read that will be repeated', async () => {
+  const client = (await liveServer()).client();
+  await client.exists('/');
+  const tree = new TreeState(client);
+  const loss = new KeeperError(ErrorCode.ConnectionLoss, '/');
+  const getData = vi.spyOn(client, 'getData').mockRejectedValue(loss);
+  onTestFinished(tree.listen());
+  await expect.poll(() => getData).toHaveBeenCalled();
+  await tree.select('/');
+  expect(tree.problem).toBeNull();
+
+  vi.spyOn(client, 'create').mockRejectedValue(loss);
+  await tree.create('/app', new Uint8Array(), {});
+  expect(tree.problem).toContain('may or may not have been applied');
 });
 
 test('rows preview their values, follow changes, and name the owner of an ephemeral znode', async () => {

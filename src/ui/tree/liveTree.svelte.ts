@@ -6,7 +6,7 @@ import { parentPath } from '../../core/tree/paths.ts';
 import type { Stat } from '../../core/wire/dataRecords.ts';
 import { AddWatchMode, EventType } from '../../core/wire/watchTypes.ts';
 import { frameBudget } from '../scheduling/frameBudget.ts';
-import { isNoAuth, isNoNode, problemOf } from '../znodes/problemText.ts';
+import { isNoAuth, isNoNode, readProblemOf } from '../znodes/problemText.ts';
 import { ChangeBatch, withChanges } from '../znodes/treeChanges.ts';
 import { TreeRows } from '../znodes/treeRows.ts';
 import { nameOf } from '../znodes/znodeNames.ts';
@@ -184,7 +184,7 @@ export class LiveTree {
       if (names !== undefined) this.#children.set(parent, withChanges(names, changes));
     }
     void this.previews.refresh();
-    const problem = await problemOf(async () => {
+    const problem = await readProblemOf(async () => {
       for (const parent of this.#listWatches.takeOutdated()) await this.#readChildren(parent);
     });
     if (problem === null) await this.#listener.onupdate(selected);

@@ -8,7 +8,7 @@ import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Stat } from '../../core/wire/dataRecords.ts';
 import { sizeText } from '../util/sizeText.ts';
 import { previewText } from '../znodes/contentViews.ts';
-import { isNoAuth, isNoNode, problemOf } from '../znodes/problemText.ts';
+import { isNoAuth, isNoNode, readProblemOf } from '../znodes/problemText.ts';
 
 /** For a larger value, the preview is its size. */
 const MAX_READ_BYTES = 8 * 1024;
@@ -62,7 +62,7 @@ export class Previews {
     this.#isBusy = true;
     const paths = [...this.#outdated];
     this.#outdated.clear();
-    const problem = await problemOf(async () => {
+    const problem = await readProblemOf(async () => {
       const previews = await Promise.all(paths.map((path) => this.#read(path)));
       for (const [index, path] of paths.entries()) {
         const preview = previews[index] ?? null;

@@ -8,7 +8,13 @@ import { frameBudget } from '../scheduling/frameBudget.ts';
 import type { LongWork } from '../scheduling/longWork.ts';
 import type { SessionSource } from '../state/roomSessions.ts';
 import { saveFile } from '../util/saveFile.ts';
-import { isConnectionLoss, isNoNode, isNotEmpty, problemOf } from '../znodes/problemText.ts';
+import {
+  isConnectionLoss,
+  isNoNode,
+  isNotEmpty,
+  problemOf,
+  readProblemOf,
+} from '../znodes/problemText.ts';
 import type { RowSummary, ShownTree, TreeRow, TreeRows } from '../znodes/treeRows.ts';
 import { nameOf } from '../znodes/znodeNames.ts';
 import { type KnownTree, LiveTree } from './liveTree.svelte.ts';
@@ -125,12 +131,12 @@ export class TreeState implements ShownTree {
   }
 
   async toggle(path: string): Promise<void> {
-    await this.attempt(() => this.#live.toggle(path));
+    this.#actionProblem = await readProblemOf(() => this.#live.toggle(path));
   }
 
   async select(path: string): Promise<void> {
     this.selectedPath = path;
-    await this.attempt(() => this.#readSelected());
+    this.#actionProblem = await readProblemOf(() => this.#readSelected());
   }
 
   /** Expands a znode's ancestors and selects it. */
@@ -285,6 +291,6 @@ export class TreeState implements ShownTree {
   }
 
   async #inBackground(task: () => Promise<void>): Promise<void> {
-    this.#readProblem = await problemOf(task);
+    this.#readProblem = await readProblemOf(task);
   }
 }

@@ -16,6 +16,14 @@ export async function problemOf(task: () => Promise<void>): Promise<string | nul
   }
 }
 
+/** Like {@link problemOf}, for reads that are repeated after each reconnect. For those, a lost connection is no error. */
+export const readProblemOf = (task: () => Promise<void>): Promise<string | null> =>
+  problemOf(() =>
+    task().catch((error: unknown) => {
+      if (!isConnectionLoss(error) || error instanceof UnreadableReply) throw error;
+    }),
+  );
+
 export const isNoNode = (error: unknown): boolean => hasCode(error, ErrorCode.NoNode);
 
 export const isNotEmpty = (error: unknown): boolean => hasCode(error, ErrorCode.NotEmpty);
