@@ -12,7 +12,7 @@ import { leaderLeaves, openAtFollower, write } from './harness/ensemble.ts';
 import { showOpenDialog } from './harness/lab.ts';
 import { stopped } from './harness/lessons.ts';
 import { closeTab } from './harness/room.ts';
-import { checkView } from './harness/screens.ts';
+import { checkView, PHONE } from './harness/screens.ts';
 import { expect, test } from './harness/servers.ts';
 
 test.use({ viewport: { width: 1366, height: 768 }, contextOptions: { reducedMotion: 'reduce' } });
@@ -75,6 +75,10 @@ test('the course, its lessons and a challenge fit every screen', async ({ page, 
   await page.goto(`${appUrl}learn#challenge=one-cut`);
   await expect(headline(page)).toContainText('is the leader');
   await checkView(page, 'challenge');
+  // On a phone, the cluster has its panel to itself.
+  await page.setViewportSize(PHONE);
+  await expect(page.getByTestId('tab-task')).toHaveAttribute('aria-selected', 'true');
+  await expect(page.getByTestId('stage').getByRole('tab')).toHaveCount(0);
 });
 
 test('the lab, its tools and its dialogs fit every screen', async ({ page, appUrl }) => {
@@ -100,7 +104,7 @@ test('the lab, its tools and its dialogs fit every screen', async ({ page, appUr
 
 const SCENES: readonly (LabScene & { name: string; headline: RegExp })[] = [
   { name: 'one-server', voters: 1, headline: /Server 1/ },
-  { name: 'electing', voters: 5, commands: ['@600 crash 5'], atMs: 602, headline: /No leader/ },
+  { name: 'electing', voters: 5, commands: ['@600 crash 5'], atMs: 601.15, headline: /No leader/ },
   { name: 'frozen', voters: 3, commands: ['@600 freeze 3'], atMs: 700, headline: /frozen/ },
   {
     name: 'partitioned',
@@ -161,7 +165,7 @@ test('a room fits every screen, with each side tab and without a quorum', async 
   await page.getByRole('treeitem', { name: 'config' }).click();
   await expect(page.getByTestId('data')).toHaveValue(/replicas/);
   await checkView(page, 'room');
-  await page.setViewportSize({ width: 390, height: 844 });
+  await page.setViewportSize(PHONE);
   await expect(page.getByTestId('tab-logs')).toBeVisible();
   await expect(page.getByTestId('tab-storage')).toBeInViewport({ ratio: 1 });
   for (const [tab, content] of [

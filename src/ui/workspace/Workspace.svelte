@@ -21,7 +21,7 @@
     /** The tabs of the side panel. With an `aside`, they are below the cluster view instead. */
     tabs?: readonly Tab[];
     activeTab?: string | undefined;
-    /** A panel to the left of the cluster, such as a lesson's text. */
+    /** A panel to the left of the cluster, such as a lesson's text. On a phone it joins the `tabs`, if there are any. */
     aside?: Snippet | undefined;
     /** False if the events say nothing about transactions. */
     hasLogs?: boolean;
@@ -48,14 +48,20 @@
           cluster.timeline.membership.voterCount >= MANY_VOTERS
       : tabs.length > 0,
   );
-  const allTabs: readonly Tab[] = $derived(
-    hasLogs && areLogsInTab
+  /** A phone has no room for a third panel. */
+  const isAsideInTab = $derived(aside !== undefined && tabs.length > 0 && pageSize.isNarrow);
+  const hasAsidePanel = $derived(aside !== undefined && !isAsideInTab);
+  const allTabs: readonly Tab[] = $derived([
+    ...(isAsideInTab ? [{ id: 'task', label: 'Task', content: asideContent }] : []),
+    ...(hasLogs && areLogsInTab
       ? tabs.toSpliced(1, 0, { id: 'logs', label: 'Logs', content: logs })
-      : tabs,
-  );
+      : tabs),
+  ]);
 </script>
 
 {#snippet logs()}<TransactionLogs {cluster} />{/snippet}
+
+{#snippet asideContent()}{@render aside?.()}{/snippet}
 
 {#snippet tabStrip()}<TabStrip label="Details" tabs={allTabs} bind:active={activeTab} />{/snippet}
 
@@ -63,7 +69,7 @@
   <section class="panel cluster" aria-label="Cluster" data-testid="stage">
     {@render headline()}
     <div class="diagram">{@render diagram()}</div>
-    {#if aside !== undefined && allTabs.length > 0}
+    {#if hasAsidePanel && allTabs.length > 0}
       <div class="below fixed">{@render tabStrip()}</div>
     {:else if hasLogs && !areLogsInTab}
       <div class="below">{@render logs()}</div>
@@ -72,7 +78,7 @@
 {/snippet}
 
 {#snippet sidePanel()}
-  <div class="panel side">{@render (aside ?? tabStrip)()}</div>
+  <div class="panel side">{@render (hasAsidePanel ? asideContent : tabStrip)()}</div>
 {/snippet}
 
 <div class={['workspace', { narrow: pageSize.isNarrow }]}>

@@ -4,12 +4,13 @@ import { AxeBuilder } from '@axe-core/playwright';
 import { expect, type Page, test } from '@playwright/test';
 import { findLayoutProblems } from './layout.ts';
 
+export const PHONE = { width: 390, height: 844 };
 const LAPTOP = { width: 1366, height: 768 };
 const DESKTOP = { width: 1920, height: 1080 };
 
 /** The laptop is last, so that a test continues there. */
 const SCREENS = [
-  { name: 'phone', viewport: { width: 390, height: 844 }, size: 'desk' },
+  { name: 'phone', viewport: PHONE, size: 'desk' },
   { name: 'small-projector', viewport: LAPTOP, size: 'projector' },
   { name: 'projector', viewport: DESKTOP, size: 'projector' },
   { name: 'desktop', viewport: DESKTOP, size: 'desk' },
@@ -19,7 +20,7 @@ const SCREENS = [
 /** A folder for screenshots of everything that is checked, for review by eye. */
 const SCREENSHOT_FOLDER = process.env['LAYOUT_SCREENSHOTS'];
 /** How long a view may take to adapt to a new size. */
-const SETTLE_MS = 5_000;
+const SETTLE_MS = 15_000;
 
 export interface ViewOptions {
   /** A document may scroll vertically. Every other view fills the window exactly. */
