@@ -12,10 +12,13 @@ import {
 } from './logRuns.ts';
 import type { ServerLog } from './txnLogs.ts';
 
-/** One transaction, several that open or close sessions, or a collapsed stretch of those between two shown columns. */
+/** `sessions`: transactions that open or close one. `unlabelled`: old ones whose content is not known. */
+export type GroupKind = 'sessions' | 'unlabelled';
+
+/** One transaction, several of little interest, or a collapsed stretch of those between two shown columns. */
 export type LogColumn =
   | { readonly kind: 'txn'; readonly zxid: Zxid }
-  | { readonly kind: 'sessions'; readonly first: Zxid; readonly last: Zxid }
+  | { readonly kind: GroupKind; readonly first: Zxid; readonly last: Zxid }
   | { readonly kind: 'collapsed'; readonly after: Zxid; readonly before: Zxid };
 
 /** `logged`: on disk, but not committed. `unknown`: older than anything known about this server's log. */
@@ -34,11 +37,11 @@ export interface ColumnOptions {
   readonly widthOf: (column: LogColumn) => number;
   /** Transactions to show even if they are old. */
   readonly pinned?: readonly Zxid[];
-  /** Whether a transaction opens or closes a session. */
-  readonly isSession?: (zxid: Zxid) => boolean;
+  /** Null for a transaction that needs a column of its own. */
+  readonly kindOf?: (zxid: Zxid) => GroupKind | null;
 }
 
-/** Any number of session transactions fit into one column, so the width alone does not limit the work. */
+/** Any number of transactions fit into one column, so the width alone does not limit the work. */
 const MAX_SHOWN_COUNT = 40;
 
 /**
@@ -47,7 +50,7 @@ const MAX_SHOWN_COUNT = 40;
  */
 export function chooseColumns(
   logs: readonly ServerLog[],
-  { availableWidth, widthOf, pinned = [], isSession = () => false }: ColumnOptions,
+  { availableWidth, widthOf, pinned = [], kindOf = () => null }: ColumnOptions,
 ): readonly LogColumn[] {
   const all = logs.flatMap(({ runs, removed }) => [...runs, ...removed]);
   const [newest, ...ends] = logs
@@ -57,16 +60,17 @@ export function chooseColumns(
   if (newest === undefined) return [];
   let shown = [newest];
 
-  const groups = new Map<Zxid, string | null>();
-  /** Session transactions share a column only if that hides no difference between the servers. */
-  function groupOf(zxid: Zxid): string | null {
+  const groups = new Map<Zxid, Group | null>();
+  /** Transactions share a column only if that hides no difference between the servers. */
+  function groupOf(zxid: Zxid): Group | null {
     if (!groups.has(zxid)) {
       const stateIn = (log: ServerLog) => findCell(log, { kind: 'txn', zxid }, logs)?.state;
-      groups.set(zxid, isSession(zxid) && !pinned.includes(zxid) ? logs.map(stateIn).join() : null);
+      const kind = pinned.includes(zxid) ? null : kindOf(zxid);
+      groups.set(zxid, kind === null ? null : { kind, states: logs.map(stateIn).join() });
     }
     return groups.get(zxid) ?? null;
   }
-  const columnsOf = (zxids: readonly Zxid[]) => mergeSessions(toColumns(zxids, all), groupOf);
+  const columnsOf = (zxids: readonly Zxid[]) => mergeGroups(toColumns(zxids, all), groupOf);
 
   function tryToShow(zxid: Zxid): boolean {
     if (shown.includes(zxid)) return true;
@@ -100,19 +104,26 @@ function toColumns(zxids: readonly Zxid[], all: Runs): readonly LogColumn[] {
   });
 }
 
+interface Group {
+  readonly kind: GroupKind;
+  /** The transaction's state in each log. */
+  readonly states: string;
+}
+
 /** Merges consecutive zxids of the same group. */
-function mergeSessions(
+function mergeGroups(
   columns: readonly LogColumn[],
-  groupOf: (zxid: Zxid) => string | null,
+  groupOf: (zxid: Zxid) => Group | null,
 ): readonly LogColumn[] {
   const merged: LogColumn[] = [];
   for (const column of columns) {
     const previous = merged.at(-1);
     if (column.kind === 'txn' && previous !== undefined && previous.kind !== 'collapsed') {
       const [first, last] = rangeOf(previous);
-      const group = groupOf(column.zxid);
-      if (group !== null && column.zxid === last + 1n && group === groupOf(last)) {
-        merged[merged.length - 1] = { kind: 'sessions', first, last: column.zxid };
+      const [group, before] = [groupOf(column.zxid), groupOf(last)];
+      const isSame = group?.kind === before?.kind && group?.states === before?.states;
+      if (group !== null && column.zxid === last + 1n && isSame) {
+        merged[merged.length - 1] = { kind: group.kind, first, last: column.zxid };
         continue;
       }
     }
@@ -124,7 +135,7 @@ function mergeSessions(
 /** The first and last zxid that a column covers. */
 export function rangeOf(column: LogColumn): readonly [Zxid, Zxid] {
   if (column.kind === 'txn') return [column.zxid, column.zxid];
-  if (column.kind === 'sessions') return [column.first, column.last];
+  if (column.kind !== 'collapsed') return [column.first, column.last];
   return [toZxid(column.after + 1n), toZxid(column.before - 1n)];
 }
 

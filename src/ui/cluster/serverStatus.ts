@@ -191,9 +191,11 @@ function leaderTexts(server: ServerView, context: StatusContext): Texts {
   // Without the events of single writes, only the two zxids show that a write is waiting.
   const isAhead = scene !== 'logs' && (saved ?? 0n) > (applied ?? 0n) && write?.zxid !== saved;
   const acks = `${Math.min(ackCount, needed)} of ${needed} ACKs`;
-  const detail = isCutOff(sid, context) ? 'cut off' : isAhead ? 'awaiting ACKs' : '';
+  const detail = isPending ? acks : isAhead ? 'awaiting ACKs' : '';
+  // A card has room for two parts.
+  const cutLine = isPending ? `cut off · ${acks}` : withEpoch(server, 'cut off');
   return {
-    line: withEpoch(server, isPending ? acks : detail),
+    line: isCutOff(sid, context) ? cutLine : withEpoch(server, detail),
     summary: `Server ${sid} is the leader. It orders all writes, and commits each one once ${needed} of ${voters.length} servers have logged it.`,
   };
 }

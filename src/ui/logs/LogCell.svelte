@@ -31,6 +31,7 @@
   const text = $derived.by(() => {
     if (state === 'unknown') return '?';
     if (column.kind === 'sessions') return `${count} sessions`;
+    if (column.kind === 'unlabelled') return `${count} earlier`;
     if (zxid === null) return `… ${count < 10_000 ? countText : COMPACT.format(count)} more`;
     return label === null ? 'transaction' : fitLabel(label, LABEL_WIDTH_EM);
   });

@@ -1,13 +1,15 @@
 <!-- Each server's transaction log at the shown moment: one row per server and one column per zxid. -->
 <script lang="ts">
-  import { counterOf, type Zxid } from '../../core/wire/ids.ts';
+  import { counterOf, epochOf, type Zxid } from '../../core/wire/ids.ts';
   import {
     type CellState,
     chooseColumns,
     findCell,
+    type GroupKind,
     type LogColumn,
     rangeOf,
   } from '../../events/logGrid.ts';
+  import { lastZxid } from '../../events/logRuns.ts';
   import { findIndexAtTime } from '../../events/rows.ts';
   import { zxidText } from '../../events/zxidText.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
@@ -24,7 +26,7 @@
 
   /** Column widths, each including the gap after it. */
   const NAME_REM = 4.25;
-  const COLUMN_REM = { txn: 6.25, collapsed: 5.25, sessions: 5.25 } as const;
+  const COLUMN_REM = { txn: 6.25, collapsed: 5.25, sessions: 5.25, unlabelled: 5.25 } as const;
   /** If the log grows by more than this at once, nothing flashes. */
   const MAX_FLASH_COUNT = 3;
 
@@ -45,13 +47,22 @@
     return gap !== undefined && gap.fromMs <= cluster.nowMs;
   });
 
-  const isSession = (zxid: Zxid): boolean =>
-    (cluster.timeline.labels.find(zxid)?.session ?? null) !== null;
+  const newestEpoch = $derived(
+    Math.max(0, ...logs.map(({ runs }) => epochOf(lastZxid(runs))).map(Number)),
+  );
+
+  /** The labels of the current epoch may still arrive, so its unlabelled transactions keep their columns. */
+  function kindOf(zxid: Zxid): GroupKind | null {
+    const label = cluster.timeline.labels.find(zxid);
+    if (label === null) return Number(epochOf(zxid)) < newestEpoch ? 'unlabelled' : null;
+    return label.session === null ? null : 'sessions';
+  }
+
   const widthOf = ({ kind }: LogColumn): number => COLUMN_REM[kind];
 
   const columns = $derived.by(() => {
     const availableWidth = width / pageSize.rem - NAME_REM;
-    const options = { availableWidth, widthOf, isSession, pinned: highlighted };
+    const options = { availableWidth, widthOf, kindOf, pinned: highlighted };
     return chooseColumns(logs, options).map((column) => {
       const [first, last] = rangeOf(column);
       return { column, last, zxid: column.kind === 'txn' ? column.zxid : null, key: first };
@@ -121,7 +132,7 @@
           <th scope="col" class="zxid" style:width="{widthOf(column)}rem">
             {#if column.kind === 'collapsed'}
               <span class="visually-hidden">Earlier transactions</span>
-            {:else if column.kind === 'sessions'}
+            {:else if column.kind !== 'txn'}
               <span translate="no">…{lastDigits(column.first)}–{lastDigits(column.last)}</span>
             {:else}
               <span translate="no">{zxidText(column.zxid)}</span>

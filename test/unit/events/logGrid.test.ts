@@ -49,7 +49,7 @@ describe('session transactions', () => {
     chooseColumns(logs, {
       availableWidth: 5,
       widthOf: () => 1,
-      isSession: (zxid) => zxid !== nth(7),
+      kindOf: (zxid) => (zxid === nth(7) ? null : 'sessions'),
       pinned,
     }).map((column) =>
       rangeOf(column)
@@ -65,6 +65,14 @@ describe('session transactions', () => {
     expect(rangesOf([logUpTo(6), logUpTo(4)])).toEqual(['1-4', '5-6']);
     expect(rangesOf([{ ...logUpTo(6), committed: nth(2) }])).toEqual(['1-2', '3-6']);
     expect(rangesOf([logUpTo(6)], [nth(3)])).toEqual(['1-2', '3-3', '4-6']);
+  });
+
+  it('do not share a column with unlabelled ones', () => {
+    const kindOf = (zxid: Zxid) => (zxid <= nth(4) ? 'unlabelled' : 'sessions');
+    expect(chooseColumns([logUpTo(6)], { availableWidth: 5, widthOf: () => 1, kindOf })).toEqual([
+      { kind: 'unlabelled', first: nth(1), last: nth(4) },
+      { kind: 'sessions', first: nth(5), last: nth(6) },
+    ]);
   });
 
   it('are collapsed like others if there are very many', () => {

@@ -55,7 +55,8 @@ describe('a server’s state line', () => {
 
   it('counts the ACKs that the leader has received, not those still in flight', () => {
     const timeline = record('client Alice 3', 'hold 1 > 3', 'hold 2 > 3', 'create Alice /x 1');
-    expect(statusesAt(timeline)[2]?.line).toBe('epoch 1 · 1 of 2 ACKs');
+    expect(statusesAt(timeline)[2]?.line).toBe('cut off · 1 of 2 ACKs');
+    expect(linesOf(record('client Alice 3'), 3)).toContain('epoch 1 · 1 of 2 ACKs');
   });
 
   it('says how far a follower is behind, and when it is cut off', () => {
