@@ -136,6 +136,7 @@ test('the samples open without any files, and are labelled as simulated', async 
     'Server 3 is not responding. Servers 1 and 2 still follow it.',
   );
   await expect(page.getByTestId('line-now')).toContainText('Inferred from a later line');
+  await expect(page.locator('[data-testid=link][data-state=silent]')).toHaveCount(2);
   await expect(page.getByTestId('sample-note')).toContainText('simulation');
 
   // The user's own files replace a sample instead of joining it.
