@@ -75,7 +75,7 @@ function statusOf(
     )?.command.verb;
   const ok = (status: string) => ({ status, isFailed: false });
   const failed = (status: string) => ({ status, isFailed: true });
-  if (lastOf('leave', 'client') === 'leave') return ok('closed');
+  if (lastOf('leave', 'client') === 'leave') return failed('crashed');
   if (lastOf('freezeClient', 'thawClient') === 'freezeClient') return failed('frozen');
   if (pending === null && last?.outcome.kind === 'unknown') return failed('ConnectionLoss');
   if (server === null) return failed('disconnected');
