@@ -1,7 +1,7 @@
 /**
  * `npm run test:clone`: runs the unit tests in an unbuilt copy of the sources, under a path with a space, with
  * fresh seeds. `npm test` uses fixed seeds, because a fresh one may find an old bug that is unrelated to the
- * change under test. Arguments go to Vitest.
+ * change under test. The lessons are played with all of their seeds. Arguments go to Vitest.
  */
 import { randomInt } from 'node:crypto';
 import { mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
@@ -20,7 +20,13 @@ try {
   symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'), 'junction');
   process.exitCode = runVisibly('vitest', ['run', '--project', 'unit', ...process.argv.slice(2)], {
     cwd,
-    env: { ...process.env, TEST_SEED, SIM_DAYS_AHEAD: '1', SIM_FRESH_COUNT: '80' },
+    env: {
+      ...process.env,
+      TEST_SEED,
+      SIM_DAYS_AHEAD: '1',
+      SIM_FRESH_COUNT: '80',
+      LESSON_SEED_DAYS: '1',
+    },
   });
 } finally {
   rmSync(scratch, { recursive: true, force: true });

@@ -15,7 +15,8 @@ import {
 import { dailySeeds } from '../../platform/sim/dailySeeds.ts';
 import { LESSONS } from './readCourse.ts';
 
-const SEED_OFFSETS = dailySeeds(100);
+/** Each seed replays the whole course, so `npm test` plays four a day. `npm run test:clone` plays all. */
+const SEED_OFFSETS = dailySeeds(100, Number(process.env['LESSON_SEED_DAYS'] ?? 25));
 const ABSOLUTE_WORDS = /\b(always|never)\b/i;
 const MAX_SENTENCES_COUNT = 3;
 
@@ -105,15 +106,15 @@ describe.each(LESSONS)('$id', ({ lesson }) => {
     }
   });
 
-  it('says "always" only if other seeds give the same result', () => {
-    const claims = scripts.filter(
-      (script, index) => index < runs.size || script.scenes.at(-1)?.some(isAlways),
+  it.each(SEED_OFFSETS)('keeps its "always" assertions with seed offset %i', (seedOffset) => {
+    // An answer repeats the steps before it, so it is played only for assertions of its own.
+    const claims = scripts.filter(({ scenes }, index) =>
+      (index < runs.size ? scenes.flat() : (scenes.at(-1) ?? [])).some(isAlways),
     );
-    for (const seedOffset of SEED_OFFSETS) {
-      for (const script of claims) {
-        if (script.scenes.flat().some(isAlways)) playScenes(script, seedOffset);
-      }
-    }
+    for (const script of claims) expect(() => playScenes(script, seedOffset)).not.toThrow();
+  });
+
+  it('says "always" or "never" only with an "always" assertion', () => {
     for (const [scene, text] of lesson.steps.flatMap(listClaims)) {
       if (ABSOLUTE_WORDS.test(text)) expect(scene.some(isAlways), text).toBe(true);
     }
