@@ -107,7 +107,7 @@ function captionCommand(command: EnsembleCommand): Caption {
     case 'client':
       return action(`${command.client} connects`);
     case 'leave':
-      return action(`${command.client} leaves`);
+      return fault(`${command.client} crashes`);
     case 'load':
       return action('Load starts');
     case 'rest':

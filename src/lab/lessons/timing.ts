@@ -1,10 +1,12 @@
 /** How long a lesson takes, and how a scene's simulated time is fitted into its animation. */
 
-import type { Lesson } from './lesson.ts';
+import type { Lesson, LessonAnswer, LessonQuestion } from './lesson.ts';
 import { isAnimated } from './lessonScripts.ts';
 
 const WORDS_PER_MINUTE = 200;
 const CLICK_MS = 4_000;
+/** The share of the wrong answers that a newcomer tries before the right one. */
+const WRONG_SHARE = 1 / 3;
 /** No scene's animation takes longer than this. */
 export const MAX_ANIMATION_MS = 3_000;
 
@@ -13,27 +15,30 @@ const SLOWDOWN = 1_500;
 /** An idle period takes no longer than this, however long it is in the simulation. */
 const MAX_GAP_MS = 600;
 
-/** The time to read everything, answer each question correctly, and watch every animation to its end. */
+/** The time that a newcomer needs to read everything, answer each question, and watch every animation to its end. */
 export function estimateLessonMs({ title, steps, summary }: Lesson): number {
   const questions = steps.flatMap(({ question }) => question ?? []);
-  const answers = questions.flatMap((question) => question.answers);
-  const rightAnswers = answers.filter(({ isRight }) => isRight);
-  const texts = [
-    title,
-    ...steps.flatMap(({ text }) => text),
-    ...[...questions, ...answers].map(({ text }) => text),
-    ...rightAnswers.flatMap(({ explanation }) => explanation),
-    ...summary,
-  ];
-  const wordCount = texts.join(' ').split(' ').length;
-  const animationCount =
-    steps.filter(isAnimated).length + rightAnswers.filter(({ scene }) => scene.length > 0).length;
   return (
-    (wordCount / WORDS_PER_MINUTE) * 60_000 +
-    (steps.length + questions.length) * CLICK_MS +
-    animationCount * MAX_ANIMATION_MS
+    readingMs([title, ...steps.flatMap(({ text }) => text), ...summary]) +
+    steps.length * CLICK_MS +
+    steps.filter(isAnimated).length * MAX_ANIMATION_MS +
+    sum(questions.map(questionMs))
   );
 }
+
+const questionMs = ({ text, answers }: LessonQuestion): number =>
+  readingMs([text, ...answers.map((answer) => answer.text)]) +
+  sum(answers.map((answer) => (answer.isRight ? 1 : WRONG_SHARE) * answerMs(answer)));
+
+const answerMs = ({ isRight, explanation, scene }: LessonAnswer): number =>
+  CLICK_MS +
+  readingMs([isRight ? 'Right.' : 'Not quite.', ...explanation]) +
+  (scene.length > 0 ? MAX_ANIMATION_MS : 0);
+
+const readingMs = (texts: readonly string[]): number =>
+  (texts.join(' ').split(' ').length * 60_000) / WORDS_PER_MINUTE;
+
+const sum = (values: readonly number[]): number => values.reduce((total, each) => total + each, 0);
 
 /**
  * Returns a function from the real time since the animation started to the simulated time to show, or null once the
@@ -44,7 +49,7 @@ export function paceAnimation(timesMs: readonly number[]): (elapsedMs: number) =
     const fromMs = timesMs[index] ?? toMs;
     return { fromMs, toMs, realMs: Math.min((toMs - fromMs) * SLOWDOWN, MAX_GAP_MS) };
   });
-  const totalMs = gaps.reduce((sum, { realMs }) => sum + realMs, 0);
+  const totalMs = sum(gaps.map(({ realMs }) => realMs));
   const speedUp = Math.max(1, totalMs / MAX_ANIMATION_MS);
   return (elapsedMs) => {
     let restMs = elapsedMs * speedUp;

@@ -1,6 +1,6 @@
 /** Records what a lesson draws beside the cluster: znodes, variables, sessions and the resource outside ZooKeeper. */
 
-import type { Sid } from '../../core/wire/ids.ts';
+import type { Sid, Zxid } from '../../core/wire/ids.ts';
 import type { SimEnsemble } from '../../platform/sim/ensemble.ts';
 import { compareServerTrees } from '../treeComparison.ts';
 import { readZnodeText } from '../znodeText.ts';
@@ -38,6 +38,8 @@ export interface ZnodeCopy {
   readonly data: string | null;
   /** A write that is in the server's log but not in its memory. */
   readonly logged: LoggedWrite | null;
+  /** The server's latest logged write to this znode is not committed. A server that stops serving applies it anyway. */
+  readonly isUncommitted: boolean;
   /** Data that the server had logged and has lost, through a truncation or a wiped disk. */
   readonly lost: string | null;
 }
@@ -57,6 +59,7 @@ export class SnapshotRecorder {
   readonly #logs = new Map<Sid, readonly LoggedWrite[]>();
   /** Writes that have disappeared from a server's log. */
   readonly #removed = new Map<Sid, readonly LoggedWrite[]>();
+  readonly #committed = new Set<Zxid>();
   #diskChangeCount = -1;
 
   constructor(ensemble: SimEnsemble, observer: SceneObserver) {
@@ -72,6 +75,7 @@ export class SnapshotRecorder {
   take(timeMs: number): SceneSnapshot {
     const { clients, closedSessions, resource } = this.#observer;
     this.#readLogs();
+    this.#readCommits();
     for (const { path } of compareServerTrees(this.#ensemble).rows) this.#paths.add(path);
     return {
       timeMs,
@@ -106,6 +110,18 @@ export class SnapshotRecorder {
     }
   }
 
+  #readCommits(): void {
+    for (const { event } of this.#observer.records) {
+      if (event.type === 'committed') this.#committed.add(event.zxid);
+    }
+    // A new leader commits its whole log without an event for each write.
+    for (const [sid, log] of this.#logs) {
+      if (!this.#ensemble.serving(sid)) continue;
+      const applied = this.#ensemble.memory(sid)?.lastProcessedZxid ?? 0n;
+      for (const { zxid } of log) if (zxid <= applied) this.#committed.add(zxid);
+    }
+  }
+
   #readServer(sid: Sid): ServerSnapshot {
     const peer = this.#ensemble.loadedPeer(sid);
     const events = this.#observer.getEventsInState(sid);
@@ -126,7 +142,12 @@ export class SnapshotRecorder {
     const isUnapplied = last !== undefined && last.zxid > (tree?.lastProcessedZxid ?? 0n);
     const removed = findLastWrite(this.#removed.get(sid) ?? [], path);
     const isLost = removed !== undefined && removed.data !== data && !this.#isCovered(sid, removed);
-    return { data, logged: isUnapplied ? last : null, lost: isLost ? removed.data : null };
+    return {
+      data,
+      logged: isUnapplied ? last : null,
+      isUncommitted: last !== undefined && !this.#committed.has(last.zxid),
+      lost: isLost ? removed.data : null,
+    };
   }
 
   /** Whether the server has a later state that includes the write, as it does after a SNAP. */

@@ -100,7 +100,10 @@
         {#if hasLogs && areLogsInPanel}<div class="logs"><TransactionLogs {cluster} /></div>{/if}
       </LessonPanel>
     {/snippet}
-    {#snippet headline()}<Headline {cluster} {message} />{/snippet}
+    {#snippet headline()}
+      <!-- The step's text describes the picture. The cluster's own headline would give away the answers. -->
+      {#if message !== null}<Headline {cluster} {message} />{/if}
+    {/snippet}
     {#snippet diagram()}
       {#if reader.scene !== null && withoutRule !== null}
         <p class="tag danger" data-testid="rule-off">
@@ -158,6 +161,7 @@
     display: flex;
     flex: 1;
     min-height: 0;
+    margin-top: var(--space-3);
     transition: opacity 0.2s;
   }
 
@@ -168,7 +172,7 @@
 
   .tag {
     align-self: start;
-    margin-left: var(--space-4);
+    margin: var(--space-3) var(--space-4) 0;
   }
 
   .logs {

@@ -1,4 +1,4 @@
-<!-- Each server's copy of each znode, and its variables. Data that is only on disk is outlined, and lost data is struck out. -->
+<!-- Each server's copy of each znode, and its variables. Uncommitted data has a dashed outline, and lost data is struck out. -->
 <script lang="ts">
   import Eye from '@lucide/svelte/icons/eye';
   import type { SceneSnapshot, ZnodeCopy } from '../../../lab/scenes/snapshots.ts';
@@ -21,14 +21,18 @@
   });
 </script>
 
-{#snippet copy({ data, logged, lost }: ZnodeCopy, isDown: boolean)}
-  {#if data !== null}
+{#snippet copy({ data, logged, isUncommitted, lost }: ZnodeCopy, isDown: boolean)}
+  {#if data !== null && logged === null && isUncommitted}
+    <span class="logged uncommitted">
+      <span class="mono" translate="no">{data}</span> uncommitted
+    </span>
+  {:else if data !== null}
     {#key data}<span class="value mono" translate="no">{data}</span>{/key}
   {:else if logged === null && lost === null}
     <span class="muted">{isDown ? 'down' : 'none'}</span>
   {/if}
   {#if logged !== null}
-    <span class="logged">
+    <span class={['logged', { uncommitted: isUncommitted }]}>
       <span class="mono" translate="no">{logged.data ?? 'delete'}</span> on disk
     </span>
   {/if}
@@ -131,9 +135,13 @@
 
   .logged {
     padding: 0 0.3125rem;
-    border: 1px dashed var(--text-muted);
+    border: 1px solid var(--text-muted);
     border-radius: 0.3125rem;
     font-size: var(--text-xs);
+  }
+
+  .uncommitted {
+    border-style: dashed;
   }
 
   .mentioned > * {

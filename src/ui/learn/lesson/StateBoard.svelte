@@ -46,7 +46,9 @@
             <strong translate="no">{client.name}</strong>
             {#if client.isExpired}
               <span class="tag danger">session expired</span>
-            {:else if client.sessionId !== null}<span class="tag">session open</span>{/if}
+            {:else if client.sessionId !== null}
+              <span class="tag">{client.hasCrashed ? 'session timing out' : 'session open'}</span>
+            {/if}
             <span>{describeClient(client)}</span>
           </p>
         {/each}

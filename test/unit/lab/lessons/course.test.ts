@@ -14,18 +14,21 @@ const QUESTIONS = LESSONS.flatMap(({ lesson }) =>
   lesson.steps.flatMap(({ question }) => question ?? []),
 );
 
-it('takes at most ten minutes to finish the Basics, and says so', () => {
+it('leaves a newcomer time to find and finish the Basics in ten minutes', () => {
   const { title, minutes, lessons = [] } = CHAPTERS[0] ?? {};
   const totalMs = lessons.reduce((sum, { lesson }) => sum + estimateLessonMs(lesson), 0);
-  expect(totalMs).toBeLessThanOrEqual(600_000);
-  expect([title, minutes]).toEqual(['Basics', 10]);
+  expect(totalMs).toBeLessThanOrEqual(555_000);
+  expect([title, minutes]).toEqual(['Basics', 9]);
 });
 
-it('counts 200 words a minute, 4 s a click and each animation', () => {
-  const words = Array.from({ length: 94 }, () => 'word').join(' ');
+it('counts 200 words a minute, 4 s a click, each animation, and a third of the wrong answers', () => {
+  const words = (count: number): string => Array.from({ length: count }, () => 'word').join(' ');
   const head = 'tabkeeper lesson 2\n# Title\n# Not shown.\n> ensemble 1\n> start 1';
-  const lesson = parseLesson(`${head}\n${words}\n> crash 1\n? Who?\n* Me\n  Of course.\n- You`);
-  expect(estimateLessonMs(lesson)).toBe(30_000 + 3 * 4_000 + MAX_ANIMATION_MS);
+  const question = `? Who?\n* Me\n  ${words(9)}\n- You\n  > start 1\n  ${words(28)}`;
+  const lesson = parseLesson(`${head}\n${words(96)}\n> crash 1\n${question}`);
+  // With its verdict, the right answer has 10 words and the wrong one has 30.
+  const feedbackMs = 3_000 + (4_000 + 9_000 + MAX_ANIMATION_MS) / 3;
+  expect(estimateLessonMs(lesson)).toBeCloseTo(30_000 + 3 * 4_000 + MAX_ANIMATION_MS + feedbackMs);
 });
 
 it('plays any scene forwards within the time that the estimate allows', () => {
