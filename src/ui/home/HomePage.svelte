@@ -1,6 +1,7 @@
 <!-- The front page: what Tabkeeper is, a live simulated cluster, and where to go next. -->
 <script lang="ts">
   import ArrowRight from '@lucide/svelte/icons/arrow-right';
+  import type { Component } from 'svelte';
   import type { LinkProblem } from '../../room/membership/linkProblems.ts';
   import type { VoterCount } from '../../room/membership/roomLink.ts';
   import ErrorText from '../design/ErrorText.svelte';
@@ -49,7 +50,7 @@
   ];
 
   /** The simulator loads after the text has been painted. */
-  async function loadLiveCluster(): Promise<typeof import('./LiveCluster.svelte')> {
+  async function loadLiveCluster(): Promise<{ default: Component }> {
     await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
     return import('./LiveCluster.svelte');
   }
