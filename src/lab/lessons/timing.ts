@@ -5,6 +5,8 @@ import { isAnimated } from './lessonScripts.ts';
 
 const WORDS_PER_MINUTE = 200;
 const CLICK_MS = 4_000;
+/** Reading the few words of the headline above the cluster. */
+const HEADLINE_MS = 1_500;
 /** The share of the wrong answers that a newcomer tries before the right one. */
 const WRONG_SHARE = 1 / 3;
 /** No scene's animation takes longer than this. */
@@ -20,7 +22,7 @@ export function estimateLessonMs({ title, steps, summary }: Lesson): number {
   const questions = steps.flatMap(({ question }) => question ?? []);
   return (
     readingMs([title, ...steps.flatMap(({ text }) => text), ...summary]) +
-    steps.length * CLICK_MS +
+    steps.length * (CLICK_MS + HEADLINE_MS) +
     steps.filter(isAnimated).length * MAX_ANIMATION_MS +
     sum(questions.map(questionMs))
   );

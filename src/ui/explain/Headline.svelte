@@ -17,9 +17,11 @@
     why?: Snippet | undefined;
     /** Smaller type. Narrow panels get this without asking. */
     isCompact?: boolean;
+    /** Shows only the first sentence of the description, on one line. */
+    isBrief?: boolean;
   }
 
-  const { cluster, faults = [], message = null, why, isCompact = false }: Props = $props();
+  const { cluster, faults = [], message = null, why, isCompact = false, isBrief = false }: Props = $props();
 
   const headline = new HeadlineState({
     cluster: () => cluster,
@@ -46,11 +48,11 @@
   });
 </script>
 
-<div class={['headline', { compact: isCompact }]}>
+<div class={['headline', { compact: isCompact, brief: isBrief }]}>
   <p>
     <span aria-live="polite" aria-atomic="true" data-testid="why-now">
       <strong class={{ error: message?.tone === 'danger' }}>{shown.title}</strong>
-      {shown.detail}
+      {isBrief && message === null ? '' : shown.detail}
     </span>
     {#if hasWhy}
       <button
@@ -131,5 +133,9 @@
       min-height: 3lh;
       font-size: 1rem;
     }
+  }
+
+  .headline.brief p {
+    min-height: 1lh;
   }
 </style>

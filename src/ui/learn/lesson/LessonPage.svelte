@@ -101,8 +101,8 @@
       </LessonPanel>
     {/snippet}
     {#snippet headline()}
-      <!-- The step's text describes the picture. The cluster's own headline would give away the answers. -->
-      {#if message !== null}<Headline {cluster} {message} />{/if}
+      <!-- The step's text describes the picture. The headline's second sentence would give away the answers. -->
+      <Headline {cluster} {message} isBrief />
     {/snippet}
     {#snippet diagram()}
       {#if reader.scene !== null && withoutRule !== null}
