@@ -176,7 +176,7 @@ export function describeRule(event: ProbeEvent, source: string): RuleDescription
   return RULES[keyOf(event)] ?? { rule: '', source };
 }
 
-export const isUserAction = (event: ProbeEvent): boolean =>
+const isUserAction = (event: ProbeEvent): boolean =>
   event.type === 'deed' ||
   event.type === 'note' ||
   (event.type === 'presence' && event.byHand !== undefined);

@@ -292,7 +292,7 @@ export class Timeline {
   }
 
   /** Returns the messages in flight at `atMs`. Messages with an unknown send or receive time are left out. */
-  inAirAt(atMs: number): readonly MessageRow[] {
+  inFlightAt(atMs: number): readonly MessageRow[] {
     this.#orderPending();
     const until = findIndexAtTime(this.#rows, atMs + MIN_EVENT_GAP_MS / 2);
     const from = findIndexAtTime(this.#rows, atMs - MAX_FLIGHT_MS);

@@ -43,7 +43,7 @@ export class TimelineScale {
   }
 
   /** Returns the position of a time on the bar, from 0 at the left end to 1 at the right. */
-  placeOf(timeMs: number): number {
+  positionOf(timeMs: number): number {
     return interpolate(timeMs, this.#times, this.#positions);
   }
 

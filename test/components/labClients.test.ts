@@ -16,7 +16,7 @@ async function showRun(...lines: readonly string[]): Promise<LabState> {
   const lab = await showLab();
   const run = parseRun(['tabkeeper run 1', ...lines].join('\n'));
   await lab.open(run, undefined, { position: 500, seenMs: 500 });
-  lab.cluster.playhead.slower = 10;
+  lab.cluster.playhead.slowdown = 10;
   return lab;
 }
 

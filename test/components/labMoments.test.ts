@@ -78,7 +78,7 @@ test('with more servers, playback continues at the chosen speed', async () => {
   await page.getByTestId('speed').selectOptions('Real time');
   await lab.open(createInitialRun({ participantCount: 5 }));
   await expect.element(page.getByTestId('speed')).toHaveDisplayValue('Real time');
-  expect(lab.cluster.playhead.slower).toBe(1);
+  expect(lab.cluster.playhead.slowdown).toBe(1);
 });
 
 test('messages sent over a cut link wait there, and continue when the link is healed', async () => {

@@ -22,8 +22,12 @@ beforeEach(() => {
 async function showRun(...lines: readonly string[]): Promise<ClusterState> {
   const endMs = (): number => END_MS;
   const cluster = new ClusterState(0, Membership.ofCount(3), endMs, endMs);
-  cluster.tell({ sid: sid(0), records: recordRun(lines, { untilMs: END_MS }), missedCount: 0 });
-  cluster.playhead.slower = 10_000;
+  cluster.addEvents({
+    sid: sid(0),
+    records: recordRun(lines, { untilMs: END_MS }),
+    missedCount: 0,
+  });
+  cluster.playhead.slowdown = 10_000;
   cluster.playhead.play(500.01);
   show(Quiz, { cluster });
   await drawn();

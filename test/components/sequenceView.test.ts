@@ -55,7 +55,7 @@ test('selecting a message explains it and moves the page to its moment', async (
   const { cluster } = await showElection('29rem', '400rem');
   await page.getByText('LEADERINFO').first().click();
   await expect.element(page.getByTestId('message-detail')).toHaveTextContent('its epoch is 1');
-  expect(cluster.playhead.atMs).toBe(cluster.chosen?.atMs);
+  expect(cluster.playhead.atMs).toBe(cluster.selectedRow?.atMs);
   const before = cluster.playhead.atMs;
   await userEvent.keyboard('{ArrowDown}');
   expect(cluster.playhead.atMs).toBeGreaterThan(before);

@@ -46,7 +46,7 @@ async function createRecording(...crashTimesMs: readonly number[]) {
   const crashes = crashTimesMs.map((timeMs, index) =>
     recordAt(timeMs, { ...crash, peer: sid(index + 1) }),
   );
-  cluster.tell({
+  cluster.addEvents({
     sid: sid(0),
     records: [...(await electionOfThree()), ...crashes],
     missedCount: 0,
@@ -136,7 +136,7 @@ test('a range hides later marks, and neither keys nor playback leave it', async 
     stops.push(playhead.atMs);
   }
   expect(stops).toEqual([3_000, 3_000, 2_000, 2_000]);
-  playhead.slower = 0.001;
+  playhead.slowdown = 0.001;
   await play.click();
   await expect.poll(() => [playhead.atMs, playhead.isPlaying]).toEqual([3_000, false]);
 

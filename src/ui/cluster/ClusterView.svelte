@@ -82,7 +82,7 @@
   }
 
   function selectMessage(row: MessageRow): void {
-    cluster.chosen = row;
+    cluster.selectedRow = row;
     if (row.sentMs !== null) cluster.playhead.show(row.sentMs);
   }
 

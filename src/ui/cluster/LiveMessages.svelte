@@ -54,9 +54,9 @@
   function draw(): void {
     if (isDestroyed) return;
     nowMs = performance.now();
-    const { rows, untoldCount } = cluster.takeFresh();
+    const { rows, unreportedCount } = cluster.takeFresh();
     // Off screen, messages are neither drawn nor counted as left out.
-    const [fresh, missedCount] = onScreen.seen ? [rows, untoldCount] : [[], 0];
+    const [fresh, missedCount] = onScreen.seen ? [rows, unreportedCount] : [[], 0];
     const active = flights.advance(fresh, missedCount, nowMs, frameBudget.allowance);
     pills = plan(active);
     const { counts } = flights;

@@ -27,7 +27,7 @@
   const serverBox = (sid: number): Box | undefined => layout.servers.find((box) => box.sid === sid);
 
   const placed = $derived.by(() => {
-    const { timeline, picture, playhead, chosen } = cluster;
+    const { timeline, picture, playhead, selectedRow } = cluster;
     const obstacles = [...space.obstacles];
     function place(
       [from, to]: readonly (Box | undefined)[],
@@ -39,9 +39,9 @@
       if (pill !== null) obstacles.push(pill);
       return pill;
     }
-    const flights = pausedFlights(timeline, picture, playhead.atMs, chosen);
+    const flights = pausedFlights(timeline, picture, playhead.atMs, selectedRow);
     const peer = flights.slice(0, MAX_MESSAGE_COUNT).map(({ row, fraction, queuedCount }) => {
-      const hasLabel = row.id === chosen?.id || flights.length <= MAX_LABEL_COUNT;
+      const hasLabel = row.id === selectedRow?.id || flights.length <= MAX_LABEL_COUNT;
       const labels = queuedCount > 0 ? [`${queuedCount} held`] : pillLabels(row);
       const ends = [serverBox(row.from), serverBox(row.to)];
       return { row, isQueue: queuedCount > 0, pill: place(ends, hasLabel ? labels : [], fraction) };
@@ -69,7 +69,7 @@
       <MessagePill
         {pill}
         kind={row.kind}
-        isSelected={row.id === cluster.chosen?.id}
+        isSelected={row.id === cluster.selectedRow?.id}
         isMuted={isQueue}
         title={isQueue ? 'These messages wait until the link is healed.' : explainMessage(row)}
         data-testid="message"

@@ -22,7 +22,7 @@ export function pausedFlights(
   atMs: number,
   selected: TimelineRow | null,
 ): readonly PausedFlight[] {
-  const inFlight = [...timeline.waitingAt(atMs, picture), ...timeline.inAirAt(atMs)];
+  const inFlight = [...timeline.waitingAt(atMs, picture), ...timeline.inFlightAt(atMs)];
   // A message whose arrival is unknown is shown only while it is selected.
   const showsSelected =
     selected?.type === 'message' && (selected.atMs === atMs || inFlight.includes(selected));

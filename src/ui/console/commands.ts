@@ -7,9 +7,9 @@ import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
 import { keeperError } from '../../core/wire/errorMeanings.ts';
 import { decodeUtf8 } from '../../core/wire/utf8.ts';
 import { AddWatchMode, WatcherType } from '../../core/wire/watchTypes.ts';
-import { inTurns } from '../scheduling/inTurns.ts';
+import { inSlices } from '../scheduling/inSlices.ts';
 import { batchesOf, type LongWork, withoutProgress } from '../scheduling/longWork.ts';
-import { sortedInTurns } from '../znodes/znodeNames.ts';
+import { sortedInSlices } from '../znodes/znodeNames.ts';
 import {
   aclOf,
   validatePath,
@@ -190,7 +190,7 @@ async function ls(context: CommandContext, args: Arguments): Promise<void> {
 /** Sorted, in the form of Java's lists: `[a, b]`. */
 async function listText(names: readonly string[], work: LongWork): Promise<string> {
   const pieces: string[] = [];
-  await inTurns(batchesOf(await sortedInTurns(names, work)), withoutProgress(work), (batch) =>
+  await inSlices(batchesOf(await sortedInSlices(names, work)), withoutProgress(work), (batch) =>
     pieces.push(batch.join(', ')),
   );
   return `[${pieces.join(', ')}]`;

@@ -7,10 +7,10 @@ import { RequestTooLarge } from '../../client/outstanding.ts';
 import type { ClientState, WatchedEvent, ZooKeeper } from '../../client/zooKeeper.ts';
 import { KeeperError } from '../../core/wire/errorCodes.ts';
 import { READ_ONLY_COMMANDS } from '../../room/membership/readOnlyCommands.ts';
-import { inTurns } from '../scheduling/inTurns.ts';
+import { inSlices } from '../scheduling/inSlices.ts';
 import { type LongWork, unwatched } from '../scheduling/longWork.ts';
 import { isCancelled } from '../scheduling/work.svelte.ts';
-import { sortedInTurns } from '../znodes/znodeNames.ts';
+import { sortedInSlices } from '../znodes/znodeNames.ts';
 import type { CommandContext } from './command.ts';
 import { CommandError, wordsOf } from './commandLine.ts';
 import { COMMANDS, runCommand } from './commands.ts';
@@ -167,10 +167,10 @@ export class ConsoleSession {
       const { children } = await this.#connected().getChildren(parent);
       const base = parent === '/' ? '/' : `${parent}/`;
       const matches: string[] = [];
-      await inTurns(children, unwatched, (name) => {
+      await inSlices(children, unwatched, (name) => {
         if (name.startsWith(prefix)) matches.push(`${before}${base}${name}`);
       });
-      return await sortedInTurns(matches, unwatched);
+      return await sortedInSlices(matches, unwatched);
     } catch (error) {
       // A znode that does not exist has no children to offer.
       if (error instanceof KeeperError) return [];

@@ -5,11 +5,11 @@ import { childPath } from '../../core/tree/paths.ts';
 import type { ACL } from '../../core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../../core/wire/errorCodes.ts';
 import { keeperError } from '../../core/wire/errorMeanings.ts';
-import { inTurns } from '../scheduling/inTurns.ts';
+import { inSlices } from '../scheduling/inSlices.ts';
 import { eachOf, type LongWork, withoutProgress } from '../scheduling/longWork.ts';
 import { deletePaths, listSubtree } from '../tree/subtree.ts';
 import { isNoNode } from '../znodes/problemText.ts';
-import { sortedInTurns } from '../znodes/znodeNames.ts';
+import { sortedInSlices } from '../znodes/znodeNames.ts';
 import { aclOf, command, type CommandContext, pathOf, versionOf } from './command.ts';
 import { type Arguments, CommandError } from './commandLine.ts';
 import { codeText, statLines } from './printing.ts';
@@ -37,7 +37,7 @@ export async function printSubtree(
   watch: Watch,
 ): Promise<void> {
   await visitSubtree(client, root, watch, work, (paths) =>
-    inTurns(paths, withoutProgress(work), (path) => print(path)),
+    inSlices(paths, withoutProgress(work), (path) => print(path)),
   );
 }
 
@@ -144,7 +144,7 @@ async function sortedPaths(
   work: LongWork,
 ): Promise<readonly string[]> {
   const paths: string[] = [];
-  await inTurns(await sortedInTurns(names, work), withoutProgress(work), (name) =>
+  await inSlices(await sortedInSlices(names, work), withoutProgress(work), (name) =>
     paths.push(childPath(parent, name)),
   );
   return paths;

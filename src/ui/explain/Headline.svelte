@@ -21,7 +21,14 @@
     isBrief?: boolean;
   }
 
-  const { cluster, faults = [], message = null, why, isCompact = false, isBrief = false }: Props = $props();
+  const {
+    cluster,
+    faults = [],
+    message = null,
+    why,
+    isCompact = false,
+    isBrief = false,
+  }: Props = $props();
 
   const headline = new HeadlineState({
     cluster: () => cluster,

@@ -66,8 +66,8 @@ export class QuizState {
 
   /** The question that is being asked, if any. */
   readonly current: QuizQuestion | null = $derived.by(() => {
-    const { isLive, isPlaying, slower } = this.#cluster.playhead;
-    const isTooFast = isPlaying && !isLive && slower <= 1;
+    const { isLive, isPlaying, slowdown } = this.#cluster.playhead;
+    const isTooFast = isPlaying && !isLive && slowdown <= 1;
     if (isTooFast || this.outcome !== null) return null;
     const due = this.#nearby.filter((question) => this.#isDue(question));
     return [due, this.#commitQuestion() ?? []].flat().findLast((each) => this.#admit(each)) ?? null;
@@ -104,16 +104,16 @@ export class QuizState {
 
   #isDue({ fromMs, untilMs }: QuizQuestion): boolean {
     const { playhead, liveMs } = this.#cluster;
-    const { atMs, isPlaying, slower, isLive } = playhead;
+    const { atMs, isPlaying, slowdown, isLive } = playhead;
     if (isLive) return liveMs - fromMs < LIVE_WINDOW_MS;
     if (!isPlaying || atMs < fromMs || atMs >= untilMs) return false;
-    return (untilMs - fromMs) * slower >= MIN_THINKING_MS;
+    return (untilMs - fromMs) * slowdown >= MIN_THINKING_MS;
   }
 
   /** Asked after the first server has logged a write and before the leader commits it. */
   #commitQuestion(): QuizQuestion | null {
     const { playhead, picture, timeline } = this.#cluster;
-    const { atMs, isLive, isPlaying, slower } = playhead;
+    const { atMs, isLive, isPlaying, slowdown } = playhead;
     const { write } = picture;
     if (isLive || write === null || write.isCommitted || write.savedBy.length === 0) return null;
     const index = findIndexAtTime(timeline.rows, atMs);
@@ -125,7 +125,7 @@ export class QuizState {
           row.record.event.type === 'committed' &&
           row.record.event.zxid === write.zxid,
       );
-    if (isPlaying && ((commit?.atMs ?? Infinity) - atMs) * slower < MIN_THINKING_MS) return null;
+    if (isPlaying && ((commit?.atMs ?? Infinity) - atMs) * slowdown < MIN_THINKING_MS) return null;
     const { membership } = timeline;
     const count = membership.countVoters(write.savedBy);
     const isLogged = membership.isQuorum(write.savedBy);

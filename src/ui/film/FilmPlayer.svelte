@@ -34,7 +34,7 @@
   );
   const failure = $derived(failures.findLast(({ timeMs }) => timeMs <= cluster.playhead.atMs));
 
-  cluster.tell({ sid: sid(0), records, missedCount });
+  cluster.addEvents({ sid: sid(0), records, missedCount });
   time.show(failures.at(-1)?.timeMs ?? endMs);
 </script>
 

@@ -6,7 +6,7 @@ import type { HistoryReport, TreeHistory } from '../../inspect/data/treeHistory.
 import type { Admin } from '../../room/membership/admin.ts';
 import { zxidToString } from '../../core/wire/ids.ts';
 import { OwnWorker } from '../scheduling/ownWorker.ts';
-import { pacedLooks } from '../scheduling/pacedLooks.ts';
+import { pollDirectory } from '../scheduling/pollDirectory.ts';
 import { isCancelled, WorkState } from '../scheduling/work.svelte.ts';
 import type { HistoryWorker, ReadingStep } from './historyWorker.ts';
 import { PastTree } from './pastTree.svelte.ts';
@@ -54,7 +54,7 @@ export class HistoryState {
       this.isLive = true;
       await this.#followCommits();
       this.#cleanups = [
-        pacedLooks(() => this.#refresh(worker), true),
+        pollDirectory(() => this.#refresh(worker), true),
         this.#server.onChange(() => void this.#followCommits()),
       ];
     } catch (error) {

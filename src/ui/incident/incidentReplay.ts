@@ -45,8 +45,8 @@ export class IncidentReplay extends RecordingControls {
       atMs: cause.span.fromMs,
       label: cause.certainty === 'possible' ? 'Possible cause' : 'Cause',
     }));
-    cluster.playhead.slower = DEFAULT_SPEED;
-    for (const batch of film) cluster.tell(batch);
+    cluster.playhead.slowdown = DEFAULT_SPEED;
+    for (const batch of film) cluster.addEvents(batch);
     for (const cause of causes) if (cause.kind === 'pause') this.#markPaused(cause);
     const serving = cluster.timeline.explained.findLast(
       ({ record }) => record.event.type === 'serving',
@@ -55,14 +55,14 @@ export class IncidentReplay extends RecordingControls {
   }
 
   override show(atMs: number): void {
-    this.cluster.chosen = null;
+    this.cluster.selectedRow = null;
     super.show(atMs);
   }
 
   /** The selected message or else the latest event, with its log line. */
   get currentRecord(): LoggedRecord | null {
-    const { chosen, playhead, timeline } = this.cluster;
-    const record = recordOf(chosen) ?? timeline.around(playhead.atMs).last;
+    const { selectedRow, playhead, timeline } = this.cluster;
+    const record = recordOf(selectedRow) ?? timeline.around(playhead.atMs).last;
     return record !== null && isLogged(record) ? record : null;
   }
 
@@ -112,7 +112,7 @@ export class IncidentReplay extends RecordingControls {
       seatRecord(server, span.fromMs - 1, SILENT),
       seatRecord(server, span.toMs, null),
     ]);
-    this.cluster.tell({ sid: sid(0), records, missedCount: 0 });
+    this.cluster.addEvents({ sid: sid(0), records, missedCount: 0 });
   }
 }
 

@@ -33,7 +33,9 @@
       servers.map(({ sid }) => sid),
     ),
   );
-  const resets = $derived(recentResets(commands, playhead.atMs - RESET_MARK_MS / playhead.slower));
+  const resets = $derived(
+    recentResets(commands, playhead.atMs - RESET_MARK_MS / playhead.slowdown),
+  );
   const hasResets = $derived(resets.length > 0);
   const faults = $derived(hasResets ? [...active, ...resets] : active);
   /** Faults of servers show on their cards, and `heal` does not end them. */

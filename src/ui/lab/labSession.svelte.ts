@@ -72,7 +72,7 @@ export class LabSession {
   introduce(message: HeadlineMessage): void {
     const { branches, seenMs, cluster } = this.lab;
     this.#intro = { message, branches, seenMs };
-    cluster.playhead.slower = INTRO_SLOWDOWN;
+    cluster.playhead.slowdown = INTRO_SLOWDOWN;
   }
 
   /** Opens the first run: the one from a link, else this tab's saved run, else a new one. */

@@ -208,11 +208,11 @@ export class LabState {
 
   /** Marks the moment shown as seen, and asks the Worker for more once half of the lead is used up. */
   #recordAhead(): void {
-    const { momentMs, slower, isPlaying } = this.cluster.playhead;
+    const { momentMs, slowdown, isPlaying } = this.cluster.playhead;
     const shownMs = momentMs ?? 0;
     if (shownMs > this.seenMs) this.seenMs = shownMs;
     if (isPlaying) this.#seekMs = null;
-    const aheadMs = Math.min(MAX_AHEAD_MS, Math.max(MIN_AHEAD_MS, AHEAD_REAL_MS / slower));
+    const aheadMs = Math.min(MAX_AHEAD_MS, Math.max(MIN_AHEAD_MS, AHEAD_REAL_MS / slowdown));
     const neededMs = Math.max(shownMs, this.#seekMs ?? 0);
     if (neededMs + aheadMs / 2 <= this.#requestedMs) return;
     this.#requestedMs = neededMs + aheadMs;
@@ -257,7 +257,7 @@ export class LabState {
       this.cluster.replace(timeline.until(timeOfPosition(timeline, position)));
     } else {
       this.cluster = this.#createCluster(run.setup.participantCount);
-      this.cluster.playhead.slower = playhead.slower;
+      this.cluster.playhead.slowdown = playhead.slowdown;
       if (playhead.isPlaying) this.cluster.playhead.play();
     }
     this.cluster.timeline.disabledRule = parseRuleId(run.setup.withoutRule);
@@ -272,7 +272,7 @@ export class LabState {
 
   #record(batch: EventBatch): void {
     this.#recording.add(batch);
-    this.cluster.tell({ sid: sid(0), records: batch.records, missedCount: 0 });
+    this.cluster.addEvents({ sid: sid(0), records: batch.records, missedCount: 0 });
     if (this.#startedAt === null) {
       if (this.#seekMs !== null) this.show(this.#seekMs);
     } else if (this.#pendingView === null) this.#showStart(this.#startedAt);

@@ -123,8 +123,8 @@
     />
   </div>
   {#key sequence}<SequenceList {sequence} {isActive} />{/key}
-  {#if cluster.chosen !== null}
-    <MessageDetail row={cluster.chosen} onclose={() => (cluster.chosen = null)} />
+  {#if cluster.selectedRow !== null}
+    <MessageDetail row={cluster.selectedRow} onclose={() => (cluster.selectedRow = null)} />
   {/if}
   <footer class="small muted">
     <WorkBar {work} />

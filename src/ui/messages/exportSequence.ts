@@ -4,7 +4,7 @@ import { formatFilmRecord } from '../../events/film/film.ts';
 import { formatMessageLabel } from '../../events/messageLabels.ts';
 import type { MessageKind } from '../../events/messages.ts';
 import type { MarkRow, MessageRow, TimelineRow } from '../../events/rows.ts';
-import { inTurns } from '../scheduling/inTurns.ts';
+import { inSlices } from '../scheduling/inSlices.ts';
 import type { LongWork } from '../scheduling/longWork.ts';
 import { TextFile } from '../util/textFile.ts';
 import { textWidth } from '../util/textWidth.ts';
@@ -94,7 +94,7 @@ export async function rowsAsSvg(
     file.add(text(`Server ${sid}`, x, -LINE_REM, colorOf('text')));
     file.add(`<path d="M${px(x)} 0V${px(bottom)}" stroke="${colorOf('border')}"/>`);
   }
-  await inTurns(layout.place(0, rows.length), work, (placed) => {
+  await inSlices(layout.place(0, rows.length), work, (placed) => {
     const { row, top, pauseText } = placed;
     if (pauseText !== null) {
       file.add(box([pauseText], lanes.width / 2, top - 1.5, 'text-muted', 'surface'));
@@ -115,7 +115,7 @@ export async function rowsAsJsonLines(
     .sort((one, other) => one.timeMs - other.timeMs);
   const file = new TextFile();
   let count = 0;
-  await inTurns(records, work, (record) => {
+  await inSlices(records, work, (record) => {
     const line = formatFilmRecord(record);
     if (line === null) return;
     file.add(`${line}\n`);

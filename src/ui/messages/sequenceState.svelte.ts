@@ -55,8 +55,8 @@ export class SequenceState {
   readonly pastCount = $derived.by(() => countUntil(this.rows, this.cluster.playhead.atMs));
   /** -1 if no row is selected or it is filtered out. */
   readonly selectedIndex = $derived.by(() => {
-    const { chosen } = this.cluster;
-    return chosen === null ? -1 : this.rows.findLastIndex(({ id }) => id === chosen.id);
+    const { selectedRow } = this.cluster;
+    return selectedRow === null ? -1 : this.rows.findLastIndex(({ id }) => id === selectedRow.id);
   });
 
   constructor(cluster: ClusterState) {
@@ -69,7 +69,7 @@ export class SequenceState {
     const row = this.rows[index];
     if (row === undefined) return;
     (cluster.timeControls ?? cluster.playhead).show(row.atMs);
-    cluster.chosen = row;
+    cluster.selectedRow = row;
   }
 
   /** Reads the timeline again. */

@@ -11,6 +11,7 @@
   import type { Tab } from '../design/tab.ts';
   import EventList from '../explain/EventList.svelte';
   import Headline from '../explain/Headline.svelte';
+  import type { HeadlineMessage } from '../explain/headlineMessage.ts';
   import type { Hints } from '../hints/hints.svelte.ts';
   import HistoryDialog from '../history/HistoryDialog.svelte';
   import MessagesPanel from '../messages/MessagesPanel.svelte';
@@ -53,7 +54,14 @@
   /** The open history dialog, and the znode that it is about. */
   let history: { readonly path: string | null } | null = $state.raw(null);
 
-  const message = $derived(cluster.playhead.isLive ? room.message : null);
+  const message: (HeadlineMessage & { why?: string }) | null = $derived.by(() => {
+    if (cluster.playhead.isLive) return room.message;
+    const isPartlyKnown =
+      cluster.isBeforeJoining && cluster.servers.some(({ presence }) => presence === 'absent');
+    return isPartlyKnown
+      ? { title: 'This tab had not joined yet.', detail: 'It knows only a part of what happened.' }
+      : null;
+  });
   /** A new room has nothing to show before its first leader. */
   const hasLogs = $derived(room.members.some(({ epoch }) => epoch !== null && epoch > 0n));
   const hasAudience = $derived(speaker !== null && (speaker.isOpen || room.isInvitingAudience));
@@ -81,13 +89,13 @@
     let timer: ReturnType<typeof setTimeout> | undefined;
     const addSeatEvents = (): void => {
       const { batch, soonMs } = seats.changes(members, nowMs());
-      if (batch !== null) cluster.tell(batch);
+      if (batch !== null) cluster.addEvents(batch);
       if (soonMs !== null) timer = setTimeout(addSeatEvents, soonMs);
     };
     addSeatEvents();
     return () => clearTimeout(timer);
   });
-  $effect(() => cluster.see(visibilityState === 'visible'));
+  $effect(() => cluster.setVisible(visibilityState === 'visible'));
   $effect(() => speaker?.update(room.status));
   $effect(() => {
     room.isPastShown = !cluster.playhead.isLive;
@@ -175,8 +183,8 @@
         why={message?.why === undefined ? undefined : why}
       />
       {@render notice()}
-      {#if cluster.trouble !== null}
-        <div class="padded"><ErrorText>{cluster.trouble}</ErrorText></div>
+      {#if cluster.loadError !== null}
+        <div class="padded"><ErrorText>{cluster.loadError}</ErrorText></div>
       {/if}
     </div>
   {/snippet}

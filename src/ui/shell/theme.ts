@@ -27,7 +27,7 @@ export function setTheme(theme: Theme): void {
 
 export const isProjector = (): boolean => dataset['size'] === PROJECTOR;
 
-/** Enlarges the whole page, so that it can be read from the back of a hall. */
+/** Enlarges the whole page, so that it can be read from the back of the room. */
 export function setProjector(isOn: boolean): void {
   dataset['size'] = isOn ? PROJECTOR : 'desk';
   if (mayKeepData()) sessionStorage.setItem(SIZE_KEY, dataset['size']);

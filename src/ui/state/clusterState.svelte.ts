@@ -38,7 +38,7 @@ export interface Highlight {
 
 export interface FreshMessages {
   readonly rows: readonly MessageRow[];
-  readonly untoldCount: number;
+  readonly unreportedCount: number;
 }
 
 /** Number of explanations to provide. The last election may be long ago. */
@@ -64,9 +64,9 @@ export class ClusterState {
   details = $state(false);
   missedCount = $state(0);
   /** The error message if the events could not be loaded. */
-  trouble: string | null = $state(null);
+  loadError: string | null = $state(null);
   /** The row selected in the message sequence. The cluster view highlights it. */
-  chosen: TimelineRow | null = $state.raw(null);
+  selectedRow: TimelineRow | null = $state.raw(null);
   highlight: Highlight = $state.raw({});
   /** Set by the page's timeline. Other views move through time with it, and so respect its limits. */
   timeControls: { readonly seenMs: number; show(atMs: number): void } | null = $state.raw(null);
@@ -120,7 +120,7 @@ export class ClusterState {
   /** Switches to a timeline that differs from some moment on. */
   replace(timeline: Timeline): void {
     this.timeline = timeline;
-    this.chosen = null;
+    this.selectedRow = null;
     this.version++;
   }
 
@@ -152,13 +152,13 @@ export class ClusterState {
         if (stopped) return;
         this.#source = loaded;
         this.#stops = [
-          loaded.listen((batch) => this.tell(batch)),
+          loaded.listen((batch) => this.addEvents(batch)),
           // On a busy machine fewer events are requested, since fewer can be drawn.
           frameBudget.onChange(() => this.#watch()),
         ];
       },
       (error: unknown) => {
-        this.trouble = `Could not load the servers’ events (${String(error)}). Reload the page.`;
+        this.loadError = `Could not load the servers’ events (${String(error)}). Reload the page.`;
       },
     );
     return () => {
@@ -171,7 +171,7 @@ export class ClusterState {
   }
 
   /** Adds events. Also called for those that the source does not contain, such as the room's seats. */
-  tell(batch: Batch): void {
+  addEvents(batch: Batch): void {
     this.timeline.add(batch);
     // Each missing message is two missing events.
     if (this.everyMessage) this.#unreportedCount += Math.ceil(batch.missedCount / 2);
@@ -184,7 +184,7 @@ export class ClusterState {
   }
 
   /** Events of single writes are requested only while the cluster is visible. */
-  see(isVisible: boolean): void {
+  setVisible(isVisible: boolean): void {
     if (isVisible === this.#isVisible) return;
     this.#isVisible = isVisible;
     this.#watch();
@@ -199,12 +199,12 @@ export class ClusterState {
 
   /** Returns the messages since the last call, for animation. */
   takeFresh(): FreshMessages {
-    const untoldCount = this.#unreportedCount;
+    const unreportedCount = this.#unreportedCount;
     this.#unreportedCount = 0;
     const liveFromMs = this.#nowMs() - LIVE_MS;
     return {
       rows: this.timeline.takeFresh().filter(({ atMs }) => atMs >= liveFromMs),
-      untoldCount,
+      unreportedCount,
     };
   }
 

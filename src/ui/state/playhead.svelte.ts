@@ -32,7 +32,7 @@ export class Playhead {
   momentMs: number | null = $state(null);
   isPlaying = $state(false);
   /** The slowdown factor: 10 plays at a tenth of real time. */
-  slower: number = $state(ROOM_SPEED);
+  slowdown: number = $state(ROOM_SPEED);
   readonly #timelineOf: () => Timeline;
   readonly #endMs: (() => number) | null;
   #readingMs = 0;
@@ -42,7 +42,7 @@ export class Playhead {
     this.#endMs = endMs ?? null;
     if (endMs === undefined) return;
     this.momentMs = 0;
-    this.slower = LAB_SPEED;
+    this.slowdown = LAB_SPEED;
   }
 
   /** Whether there is a live moment to return to. */
@@ -109,8 +109,8 @@ export class Playhead {
       this.live();
       return;
     }
-    const idleMs = this.#maxIdleMs(nextMs) / this.slower;
-    const toMs = Math.max(this.momentMs, nextMs - idleMs) + watchedMs / this.slower;
+    const idleMs = this.#maxIdleMs(nextMs) / this.slowdown;
+    const toMs = Math.max(this.momentMs, nextMs - idleMs) + watchedMs / this.slowdown;
     if (endMs !== null) {
       this.#moveTo(toMs);
       return;

@@ -9,7 +9,7 @@ import type { StoredListing } from '../../platform/browser/disk/storedDirectory.
 import type { Admin } from '../../room/membership/admin.ts';
 import type { LongWork } from '../scheduling/longWork.ts';
 import { OwnWorker } from '../scheduling/ownWorker.ts';
-import { pacedLooks } from '../scheduling/pacedLooks.ts';
+import { pollDirectory } from '../scheduling/pollDirectory.ts';
 import { isCancelled, WorkState } from '../scheduling/work.svelte.ts';
 import { saveFile } from '../util/saveFile.ts';
 import { sizeText } from '../util/sizeText.ts';
@@ -43,7 +43,7 @@ export class StorageState {
 
   /** Keeps the listing up to date until the returned function is called. */
   poll(): () => void {
-    return pacedLooks(() => this.#refresh());
+    return pollDirectory(() => this.#refresh());
   }
 
   close(): void {

@@ -55,7 +55,7 @@
   /** Includes the current speed, which a page may have set to any value. */
   const speedOptions = $derived(
     [
-      ...new Set([...(speeds ?? (playhead.hasPresent ? SPEEDS : LAB_SPEEDS)), playhead.slower]),
+      ...new Set([...(speeds ?? (playhead.hasPresent ? SPEEDS : LAB_SPEEDS)), playhead.slowdown]),
     ].sort((one, other) => other - one),
   );
 
@@ -153,7 +153,7 @@
           <span class="mono" translate="no" data-testid="time">{momentText}</span>
           <span title="Playback jumps over periods in which nothing happens.">skips idle time</span>
         </span>
-        <select bind:value={playhead.slower} aria-label="Speed" data-testid="speed">
+        <select bind:value={playhead.slowdown} aria-label="Speed" data-testid="speed">
           {#each speedOptions as slowdown (slowdown)}
             <option value={slowdown}>{speedText(slowdown)}</option>
           {/each}

@@ -56,7 +56,7 @@
 
   onDestroy(() => rebuild.cancel());
 
-  const positionOf = (atMs: number): number => track?.scale.placeOf(atMs) ?? 1;
+  const positionOf = (atMs: number): number => track?.scale.positionOf(atMs) ?? 1;
 
   /** In the order of their captions' priority, and the newest of each kind first. */
   const marks = $derived.by((): readonly SliderMark[] => {

@@ -50,7 +50,7 @@ export function buildTrack(timeline: Timeline, toMs: number): Track | null {
     return items
       .toReversed()
       .filter((item) => {
-        const position = scale.placeOf(timeOf(item));
+        const position = scale.positionOf(timeOf(item));
         if (lastPosition - position < MIN_TICK_DISTANCE) return false;
         lastPosition = position;
         return true;
@@ -61,7 +61,7 @@ export function buildTrack(timeline: Timeline, toMs: number): Track | null {
   const gaps: { at: number; until: number }[] = [];
   const thinned = { fromMs: span.fromMs, atMs: thinnedUntilMs };
   for (const { fromMs, atMs } of [thinned, ...timeline.gaps]) {
-    const [at, until, last] = [scale.placeOf(fromMs), scale.placeOf(atMs), gaps.at(-1)];
+    const [at, until, last] = [scale.positionOf(fromMs), scale.positionOf(atMs), gaps.at(-1)];
     if (until <= at) continue;
     if (last !== undefined && at - last.until < MIN_TICK_DISTANCE) last.until = until;
     else gaps.push({ at, until });

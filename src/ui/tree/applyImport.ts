@@ -2,7 +2,7 @@
 
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import { Perms } from '../../core/wire/dataRecords.ts';
-import { inTurns } from '../scheduling/inTurns.ts';
+import { inSlices } from '../scheduling/inSlices.ts';
 import { eachOf, type LongWork, withoutProgress } from '../scheduling/longWork.ts';
 import { describeError } from '../znodes/problemText.ts';
 import type { ImportPlan } from './importPlan.ts';
@@ -80,7 +80,7 @@ export async function restoreSubtree(
   const identity = await identityOf(client);
   const missing: ImportStep[] = [];
   const present: AclStep[] = [];
-  await inTurns(znodes, withoutProgress(work), (znode) => {
+  await inSlices(znodes, withoutProgress(work), (znode) => {
     const path = absolutePath(root, znode.path);
     if (existing.has(path)) present.push({ kind: 'acl', path, znode });
     else if (!znode.ephemeral) {

@@ -3,7 +3,7 @@
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import { AddWatchMode, EventType } from '../../core/wire/watchTypes.ts';
 import { unwatched } from '../scheduling/longWork.ts';
-import { sortedInTurns } from '../znodes/znodeNames.ts';
+import { sortedInSlices } from '../znodes/znodeNames.ts';
 
 /**
  * Detects children that were created or deleted without an event. A server reports a znode only to clients that may
@@ -79,7 +79,7 @@ export class PendingSorts {
     names: readonly string[],
     onsorted: (sorted: readonly string[]) => void,
   ): Promise<void> {
-    const sorting = sortedInTurns(names, unwatched).then((sorted) => {
+    const sorting = sortedInSlices(names, unwatched).then((sorted) => {
       if (this.#pending.get(path) !== sorting) return;
       this.#pending.delete(path);
       onsorted(sorted);

@@ -3,7 +3,7 @@
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import { parentPath } from '../../core/tree/paths.ts';
 import { isNoAuth } from '../znodes/problemText.ts';
-import { inTurns } from '../scheduling/inTurns.ts';
+import { inSlices } from '../scheduling/inSlices.ts';
 import { eachOf, type LongWork, withoutProgress } from '../scheduling/longWork.ts';
 import { identityOf } from './permissions.ts';
 import type { ExistingZnode } from './importBlockers.ts';
@@ -61,7 +61,7 @@ async function readListed(
   work: LongWork,
 ): Promise<readonly ExistingZnode[]> {
   const childrenByParent = new Map<string, string[]>();
-  await inTurns(znodes, withoutProgress(work), ({ path }) => {
+  await inSlices(znodes, withoutProgress(work), ({ path }) => {
     if (path === '/' || isReservedPath(absolutePath(target, path))) return;
     const parent = parentPath(path);
     const childPaths = childrenByParent.get(parent);

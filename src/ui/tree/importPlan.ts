@@ -3,7 +3,7 @@
 import { maskDigestIds } from '../../core/tree/acl.ts';
 import { parentPath } from '../../core/tree/paths.ts';
 import { type ACL, OPEN_ACL_UNSAFE, Perms } from '../../core/wire/dataRecords.ts';
-import { inTurns } from '../scheduling/inTurns.ts';
+import { inSlices } from '../scheduling/inSlices.ts';
 import { type LongWork, withoutProgress } from '../scheduling/longWork.ts';
 import { type Identity, mayAllow, sameAcl } from './permissions.ts';
 import { type ExistingZnode, findBlocker } from './importBlockers.ts';
@@ -50,13 +50,13 @@ export async function planImport(
 ): Promise<ImportPlan> {
   const { target, missing, identity } = destination;
   const existing = new Map<string, ExistingZnode>();
-  await inTurns(destination.existing, withoutProgress(work), (znode) =>
+  await inSlices(destination.existing, withoutProgress(work), (znode) =>
     existing.set(znode.path, znode),
   );
   const named = new Set<string>();
   const changes: ImportStep[] = missing.map((path) => ({ kind: 'create', path, znode: EMPTY }));
   const counts = { unchangedCount: 0, ephemeralCount: 0, reservedCount: 0 };
-  await inTurns(imported.znodes, withoutProgress(work), (znode) => {
+  await inSlices(imported.znodes, withoutProgress(work), (znode) => {
     named.add(znode.path);
     if (isReservedPath(absolutePath(target, znode.path))) counts.reservedCount += 1;
     else if (znode.ephemeral) counts.ephemeralCount += 1;
@@ -67,7 +67,7 @@ export async function planImport(
     }
   });
   const deletions: ImportStep[] = [];
-  await inTurns(mode === 'replace' ? existing.keys() : [], withoutProgress(work), (each) => {
+  await inSlices(mode === 'replace' ? existing.keys() : [], withoutProgress(work), (each) => {
     const path = absolutePath(target, each);
     if (!named.has(each) && !isReservedPath(path)) deletions.push({ kind: 'delete', path });
   });
@@ -86,11 +86,11 @@ async function findBlockers(
 ): Promise<readonly string[]> {
   const existingByPath = new Map<string, ExistingZnode>();
   if (ancestor !== null) existingByPath.set(ancestor.path, ancestor);
-  await inTurns(existing, withoutProgress(work), (znode) =>
+  await inSlices(existing, withoutProgress(work), (znode) =>
     existingByPath.set(absolutePath(target, znode.path), znode),
   );
   const blockers = new Set<string>();
-  await inTurns(steps, work, (step) => {
+  await inSlices(steps, work, (step) => {
     const [found, parent] = [
       existingByPath.get(step.path),
       existingByPath.get(parentPath(step.path)),

@@ -5,7 +5,7 @@ import { childPath } from '../../core/tree/paths.ts';
 import type { ACL } from '../../core/wire/dataRecords.ts';
 import { KeeperError } from '../../core/wire/errorCodes.ts';
 import type { MultiOp } from '../../core/wire/multiRecords.ts';
-import { inTurns } from '../scheduling/inTurns.ts';
+import { inSlices } from '../scheduling/inSlices.ts';
 import { batchesOf, eachOf, type LongWork, withoutProgress } from '../scheduling/longWork.ts';
 import { isNoAuth, isNoNode } from '../znodes/problemText.ts';
 import { type ImportStep, sendInMultis } from './importSteps.ts';
@@ -62,7 +62,7 @@ async function listNextLevel(
       parent,
       names: await childrenOf(client, parent, callbacks),
     }));
-    await inTurns(pathsIn(await Promise.all(lists)), withoutProgress(work), take);
+    await inSlices(pathsIn(await Promise.all(lists)), withoutProgress(work), take);
   }
   return level;
 }

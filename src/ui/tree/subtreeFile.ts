@@ -7,7 +7,7 @@ import { type ACL, OPEN_ACL_UNSAFE } from '../../core/wire/dataRecords.ts';
 import { parseAcl } from '../util/acl.ts';
 import { TextFile } from '../util/textFile.ts';
 import { textOf } from '../znodes/contentViews.ts';
-import { inTurns } from '../scheduling/inTurns.ts';
+import { inSlices } from '../scheduling/inSlices.ts';
 import type { LongWork } from '../scheduling/longWork.ts';
 
 export interface SubtreeZnode {
@@ -37,7 +37,7 @@ export async function formatSubtree({ root, znodes }: Subtree, work: LongWork): 
   const file = new TextFile();
   file.add(`{\n  "format": ${JSON.stringify(FORMAT)},\n  "root": ${JSON.stringify(root)},\n`);
   let before = '  "nodes": [';
-  await inTurns(znodes, work, (znode) => {
+  await inSlices(znodes, work, (znode) => {
     file.add(`${before}\n    ${formatZnode(znode).replaceAll('\n', '\n    ')}`);
     before = ',';
   });

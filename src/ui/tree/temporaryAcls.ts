@@ -9,7 +9,7 @@ import { parentPath } from '../../core/tree/paths.ts';
 import { type ACL, Perms } from '../../core/wire/dataRecords.ts';
 import type { MultiOp } from '../../core/wire/multiRecords.ts';
 import { isConnectionLoss } from '../znodes/problemText.ts';
-import { inTurns } from '../scheduling/inTurns.ts';
+import { inSlices } from '../scheduling/inSlices.ts';
 import { type LongWork, withoutProgress } from '../scheduling/longWork.ts';
 import { temporaryAcl, type Identity, identityOf, definitelyAllows } from './permissions.ts';
 import type { ImportStep } from './importSteps.ts';
@@ -47,7 +47,7 @@ export class TemporaryAcls {
   ): Promise<TemporaryAcls> {
     const identity = await identityOf(client);
     const restricted = new Map<string, RestrictedZnode>();
-    await inTurns(steps, withoutProgress(work), (step) => {
+    await inSlices(steps, withoutProgress(work), (step) => {
       if (step.kind !== 'create') return;
       const { path, znode } = step;
       const parent = restricted.get(parentPath(path));

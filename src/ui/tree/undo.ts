@@ -4,7 +4,7 @@ import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import { parentPath } from '../../core/tree/paths.ts';
 import { type ACL, Perms, type Stat } from '../../core/wire/dataRecords.ts';
 import { aclText } from '../../inspect/data/aclText.ts';
-import { inTurns } from '../scheduling/inTurns.ts';
+import { inSlices } from '../scheduling/inSlices.ts';
 import type { LongWork } from '../scheduling/longWork.ts';
 import { isBadVersion, isNoAuth, isNoNode } from '../znodes/problemText.ts';
 import { restoreSubtree } from './applyImport.ts';
@@ -70,7 +70,7 @@ export async function findUndoLosses(
   if (!(await mayCreateBelow(client, parentPath(root), identity))) {
     losses.push(`The ACL of ${parentPath(root)} does not let this tab recreate ${root}.`);
   }
-  await inTurns(znodes, work, ({ path, acl, ephemeral }) => {
+  await inSlices(znodes, work, ({ path, acl, ephemeral }) => {
     const loss = ephemeral ? null : findAclLoss(absolutePath(root, path), acl, identity);
     if (loss !== null) losses.push(loss);
   });

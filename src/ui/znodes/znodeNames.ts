@@ -15,7 +15,7 @@ export function lowerBound(names: readonly string[], name: string): number {
   return low;
 }
 
-import { inTurns } from '../scheduling/inTurns.ts';
+import { inSlices } from '../scheduling/inSlices.ts';
 import { type LongWork, withoutProgress } from '../scheduling/longWork.ts';
 
 /** Names sorted per time slice, which takes a millisecond or two. */
@@ -25,17 +25,17 @@ const BUCKET_SIZE = 1_000;
  * Returns the order of `sort()`, which would block the page for hundreds of thousands of names. A sample of the names
  * divides all of them into buckets, which are sorted one by one.
  */
-export async function sortedInTurns(
+export async function sortedInSlices(
   names: readonly string[],
   work: LongWork,
 ): Promise<readonly string[]> {
   const bounds = names.filter((_, at) => at % BUCKET_SIZE === 0).sort();
   const buckets: string[][] = [[], ...bounds.map(() => [])];
-  await inTurns(names, withoutProgress(work), (name) =>
+  await inSlices(names, withoutProgress(work), (name) =>
     buckets[lowerBound(bounds, name)]?.push(name),
   );
   const sorted: string[] = [];
-  await inTurns(buckets, withoutProgress(work), (bucket) => {
+  await inSlices(buckets, withoutProgress(work), (bucket) => {
     for (const name of bucket.sort()) sorted.push(name);
   });
   return sorted;

@@ -39,14 +39,14 @@ export class FakeStage {
   /** Sets the room's members and this page's links to them. */
   async setMembers(members: readonly Member[]): Promise<void> {
     const { batch } = this.#seats.changes(members, this.nowMs);
-    if (batch !== null) this.cluster.tell(batch);
+    if (batch !== null) this.cluster.addEvents(batch);
     const links = members.flatMap(({ sid: peer, link }): readonly ProbeRecord[] => {
       if (link === null) return [];
       const event = { topic: 'room', type: 'link', peer, ...link, reason: '' } as const;
       const timeMs = this.nowMs;
       return [{ sid: sid(1), timeMs, wallTimeMs: timeMs, sequence: 1, event }];
     });
-    this.cluster.tell({ sid: sid(1), records: links, missedCount: 0 });
+    this.cluster.addEvents({ sid: sid(1), records: links, missedCount: 0 });
     await drawn();
     flushSync();
   }

@@ -107,10 +107,10 @@ describe('the scale of the timeline bar', () => {
         const [first = 0, last = 0] = [all[0], all.at(-1)];
         fc.pre(last - first > 1);
         const atMs = first + part * (last - first);
-        expect(scale.placeOf(first)).toBe(0);
-        expect(scale.placeOf(last)).toBe(1);
-        expect(scale.placeOf(atMs)).toBeLessThanOrEqual(scale.placeOf((atMs + last) / 2));
-        expect(Math.abs(scale.timeAt(scale.placeOf(atMs)) - atMs)).toBeLessThan(1e-3);
+        expect(scale.positionOf(first)).toBe(0);
+        expect(scale.positionOf(last)).toBe(1);
+        expect(scale.positionOf(atMs)).toBeLessThanOrEqual(scale.positionOf((atMs + last) / 2));
+        expect(Math.abs(scale.timeAt(scale.positionOf(atMs)) - atMs)).toBeLessThan(1e-3);
       }),
     );
   });
@@ -118,7 +118,7 @@ describe('the scale of the timeline bar', () => {
   it('gives a short election enough space beside quiet hours', () => {
     const election = Array.from({ length: 40 }, (_, index) => 3_600_000 + 3 * index);
     const scale = new TimelineScale([0, ...election, 7_200_000]);
-    const width = scale.placeOf(3_600_117) - scale.placeOf(3_600_000);
+    const width = scale.positionOf(3_600_117) - scale.positionOf(3_600_000);
     expect(width).toBeGreaterThan(0.5);
   });
 
@@ -127,7 +127,7 @@ describe('the scale of the timeline bar', () => {
     const flood = Array.from({ length: 50_000 }, (_, index) => 40_000 + 2 * index);
     const writes = [...calm, ...flood].map((atMs) => ({ atMs }));
     const scale = new TimelineScale(findBurstBoundaries(writes).map(({ atMs }) => atMs));
-    expect(scale.placeOf(30_000)).toBeGreaterThan(0.4);
-    expect(scale.placeOf(140_000)).toBe(1);
+    expect(scale.positionOf(30_000)).toBeGreaterThan(0.4);
+    expect(scale.positionOf(140_000)).toBe(1);
   });
 });

@@ -381,7 +381,7 @@ describe('a timeline', () => {
     );
     const { sentMs = null, receivedMs = null } = row ?? {};
     if (sentMs === null || receivedMs === null) throw new Error('all were too fast');
-    const ids = (atMs: number): number[] => timeline.inAirAt(atMs).map(({ id }) => id);
+    const ids = (atMs: number): number[] => timeline.inFlightAt(atMs).map(({ id }) => id);
     expect(ids(sentMs)).toContain(row?.id);
     expect(ids((sentMs + receivedMs) / 2)).toContain(row?.id);
     expect(ids(receivedMs)).not.toContain(row?.id);

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import type { TimelineRow } from '../../../src/events/rows.ts';
 import { rowsAsJsonLines } from '../../../src/ui/messages/exportSequence.ts';
-import { inTurns } from '../../../src/ui/scheduling/inTurns.ts';
+import { inSlices } from '../../../src/ui/scheduling/inSlices.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 import { unwatched } from '../../../src/ui/scheduling/longWork.ts';
 
@@ -33,6 +33,6 @@ test('long work stops at its next pause after the user cancels it', async () => 
     for (let item = 0; ; item++) yield item;
   })();
   const work = { signal: cancelling.signal, progress: () => cancelling.abort() };
-  await expect(inTurns(endless, work, (item) => done.push(item))).rejects.toThrow(/abort/i);
+  await expect(inSlices(endless, work, (item) => done.push(item))).rejects.toThrow(/abort/i);
   expect(done.length).toBeGreaterThan(0);
 });

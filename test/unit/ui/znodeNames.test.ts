@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { unwatched } from '../../../src/ui/scheduling/longWork.ts';
-import { sortedInTurns } from '../../../src/ui/znodes/znodeNames.ts';
+import { sortedInSlices } from '../../../src/ui/znodes/znodeNames.ts';
 import fc from 'fast-check';
 
 test('names end up sorted, whatever their number and order', async () => {
@@ -13,12 +13,12 @@ test('names end up sorted, whatever their number and order', async () => {
     fc.asyncProperty(names, counts, fc.integer({ min: 1 }), async (some, count, step) => {
       const numbered = Array.from({ length: count }, (_, at) => `n-${(at * step) % 7_919}`);
       const all = [...numbered, ...some];
-      expect(await sortedInTurns(all, unwatched)).toEqual([...all].sort());
+      expect(await sortedInSlices(all, unwatched)).toEqual([...all].sort());
     }),
   );
 });
 
 test('sorting stops when it is cancelled', async () => {
   const work = { ...unwatched, signal: AbortSignal.abort() };
-  await expect(sortedInTurns(['b', 'a'], work)).rejects.toThrow(/abort/i);
+  await expect(sortedInSlices(['b', 'a'], work)).rejects.toThrow(/abort/i);
 });

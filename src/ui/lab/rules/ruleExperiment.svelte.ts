@@ -140,7 +140,7 @@ export class RuleExperiment {
     const run = this.#found?.rule === rule ? this.#found.run : buildRuleExampleRun(rule, false);
     const setup = { ...run.setup, withoutRule: isOn ? null : rule.id };
     await this.#session.openNew({ ...run, setup }, true);
-    lab.cluster.playhead.slower = EXAMPLE_SLOWDOWN;
+    lab.cluster.playhead.slowdown = EXAMPLE_SLOWDOWN;
   }
 
   skipToResult(): void {

@@ -37,7 +37,7 @@
     startLab(buildChallengeRun(challenge), getChallengeStartView(challenge)),
   );
   // Most challenges wait for a timeout of several seconds, which is tedious at the lab's usual speed.
-  lab.cluster.playhead.slower = 10;
+  lab.cluster.playhead.slowdown = 10;
   const cluster = $derived(lab.cluster);
 
   let linkError: string | null = $state(null);

@@ -21,14 +21,16 @@ it('leaves a newcomer time to find and finish the Basics in ten minutes', () => 
   expect([title, minutes]).toEqual(['Basics', 9]);
 });
 
-it('counts 200 words a minute, 4 s a click, each animation, and a third of the wrong answers', () => {
+it('counts 200 words a minute, 4 s a click, each headline and animation, and a third of the wrong answers', () => {
   const words = (count: number): string => Array.from({ length: count }, () => 'word').join(' ');
   const head = 'tabkeeper lesson 2\n# Title\n# Not shown.\n> ensemble 1\n> start 1';
   const question = `? Who?\n* Me\n  ${words(9)}\n- You\n  > start 1\n  ${words(28)}`;
   const lesson = parseLesson(`${head}\n${words(96)}\n> crash 1\n${question}`);
   // With its verdict, the right answer has 10 words and the wrong one has 30.
   const feedbackMs = 3_000 + (4_000 + 9_000 + MAX_ANIMATION_MS) / 3;
-  expect(estimateLessonMs(lesson)).toBeCloseTo(30_000 + 3 * 4_000 + MAX_ANIMATION_MS + feedbackMs);
+  expect(estimateLessonMs(lesson)).toBeCloseTo(
+    30_000 + 3 * 4_000 + 2 * 1_500 + MAX_ANIMATION_MS + feedbackMs,
+  );
 });
 
 it('plays any scene forwards within the time that the estimate allows', () => {

@@ -7,12 +7,12 @@ import { SoonQueue } from '../../room/transport/soonQueue.ts';
 import type { LongWork } from './longWork.ts';
 
 /** Length of a slice: half a frame, which delays neither the page nor a server noticeably. */
-const TURN_MS = 8;
+const SLICE_MS = 8;
 
-const turns = new SoonQueue();
+const slices = new SoonQueue();
 
 /** Runs `task` for each item, with pauses in which other work on the thread can run. Rejects when cancelled. */
-export async function inTurns<T>(
+export async function inSlices<T>(
   items: Iterable<T>,
   { signal, progress }: LongWork,
   task: (item: T) => void,
@@ -23,9 +23,9 @@ export async function inTurns<T>(
   for (const item of items) {
     task(item);
     doneCount += 1;
-    if (performance.now() - startMs < TURN_MS) continue;
+    if (performance.now() - startMs < SLICE_MS) continue;
     progress(doneCount);
-    await new Promise<void>((resolve) => void turns.add(resolve));
+    await new Promise<void>((resolve) => void slices.add(resolve));
     signal.throwIfAborted();
     startMs = performance.now();
   }
