@@ -33,7 +33,8 @@
   const headline = new HeadlineState({
     cluster: () => cluster,
     faults: () => faults,
-    isHidden: () => message !== null,
+    // Nobody reads a caption behind the page's own message, and a brief one must keep up with a lesson's picture.
+    isPaced: () => message === null && !isBrief,
   });
   const shown = $derived(message ?? headline.caption);
   const hasWhy = $derived(message === null ? headline.caption.why !== '' : why !== undefined);

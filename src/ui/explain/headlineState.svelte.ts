@@ -11,8 +11,8 @@ interface Inputs {
   readonly cluster: () => ClusterState;
   /** The faults that are active at the live moment. */
   readonly faults: () => readonly InjectedFault[];
-  /** Whether the page shows its own message instead. */
-  readonly isHidden: () => boolean;
+  /** Whether each caption is held long enough to read it. */
+  readonly isPaced: () => boolean;
 }
 
 export class HeadlineState {
@@ -50,8 +50,7 @@ export class HeadlineState {
       }
       this.#lastMomentMs = momentMs;
       this.#lastCluster = cluster;
-      // Nobody reads a hidden caption, so it is not held when the page's message ends.
-      if (!this.#isPaused && !inputs.isHidden()) return this.#pace(present);
+      if (!this.#isPaused && inputs.isPaced()) return this.#pace(present);
       this.#paced = null;
       this.#pacer.show(present, performance.now());
       return undefined;
