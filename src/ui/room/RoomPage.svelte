@@ -32,7 +32,7 @@
     views === null || hints === null ? [] : [hints.menuItem, views.quizMenuItem, 'separator'],
   );
   const isDataDeleted = $derived(
-    room.health.kind === 'stopped' && room.health.deletedData !== null && !room.isStoppedByFault,
+    room.health.kind === 'stopped' && room.health.deletedData === 'lost' && !room.isStoppedByFault,
   );
 
   const loadViews = (): Promise<unknown> =>
@@ -53,7 +53,8 @@
   });
 
   onMount(() => {
-    room.frames.restore();
+    // Frames take voting seats.
+    if (server.right !== 'watch') room.frames.restore();
     void whenServerSettled(server)
       .then(() => waitForLoadingTurn(server.sid, loadViews))
       .then(loadViews);

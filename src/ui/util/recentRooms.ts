@@ -31,11 +31,11 @@ export function listRecentRooms(): readonly RecentRoom[] {
   }));
 }
 
-/** Keeps the link with the most rights, so that trying out an invite link does not cost the host control. */
+/** Keeps the first link with the most rights, so that trying an invite link or a mistyped one does not cost the host control. */
 export function rememberRoom(url: string, nowMs: number): void {
   const visits = readVisits();
   const known = visits.find((visit) => isSameRoom(visit.url, url));
-  const best = known !== undefined && rankRights(known.url) > rankRights(url) ? known.url : url;
+  const best = known !== undefined && rankRights(known.url) >= rankRights(url) ? known.url : url;
   writeVisits([{ url: best, lastVisitedMs: nowMs }, ...visits.filter((visit) => visit !== known)]);
 }
 

@@ -33,6 +33,7 @@ describe('the list of recent rooms', () => {
   it('keeps the link with the most rights', () => {
     rememberRoom(link('a', '&vote=v'), 1);
     rememberRoom(link('a', '&control=c'), 2);
+    rememberRoom(link('a', '&control=mistyped'), 3);
     rememberRoom(link('a', '&observer'), 3);
     expect(listRecentRooms()).toMatchObject([{ url: link('a', '&control=c'), lastVisitedMs: 3 }]);
   });
