@@ -54,6 +54,16 @@ test('a request in flight is shown between its client and the server', async () 
   await expect.poll(() => request.element().getAttribute('style')).not.toBe(sentStyle);
 });
 
+test('any moment of an election reopens at the same position', async () => {
+  const lab = playedLab();
+  await lab.open(createInitialRun(), undefined, { position: 10, seenMs: 10 });
+  for (let atMs = 3.9; atMs < 4.1; atMs += 0.0001) {
+    const position = lab.positionAt(atMs);
+    lab.show(position);
+    expect(lab.position, `${atMs} ms`).toEqual(position);
+  }
+});
+
 test('a single server serves without an election, and can be crashed', async () => {
   const lab = await showLab();
   await lab.open(createInitialRun({ participantCount: 1 }));

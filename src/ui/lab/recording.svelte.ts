@@ -54,6 +54,13 @@ export class Recording {
 
   /** Converts a time on the timeline to a position, which is exact even if many events share a timestamp. */
   positionAt(timeline: Timeline, atMs: number): RunPosition {
+    const position = this.#nearestPosition(timeline, atMs);
+    if (position.timeMs >= atMs) return position;
+    // Among events that the timeline has spread apart, this settles on the time that reopening the position shows.
+    return this.#nearestPosition(timeline, timeOfPosition(timeline, position));
+  }
+
+  #nearestPosition(timeline: Timeline, atMs: number): RunPosition {
     const { last, next } = timeline.around(atMs);
     const [before, after] = [asLabRecord(last), asLabRecord(next)];
     // The timeline spreads simultaneous events apart a little, which must not advance the run's clock.
