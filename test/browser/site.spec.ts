@@ -7,6 +7,7 @@ import type { BrowserContext, Page } from '@playwright/test';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { compressForLink } from '../../src/lab/packedText.ts';
 import { startRoomServer } from '../../src/roomServer/roomServer.ts';
 import { browserWithoutNetwork } from './harness/withoutNetwork.ts';
 import { read, write } from './harness/ensemble.ts';
@@ -205,6 +206,9 @@ test('the single-file version opens with a double click and needs no network', a
   await expect(page.getByTestId('no-rooms')).toContainText('rooms, which need a web address');
   await crashTheLeader(page);
   await openLab(page);
+  const run = await compressForLink('tabkeeper run 1\nensemble 5 seed=3\n@0 start 1 2 3 4 5');
+  await page.goto(`${FILE}#run=${run}`);
+  await expect(page.getByTestId('member')).toHaveCount(5);
   await page.getByRole('link', { name: 'Tabkeeper', exact: true }).click();
   await startCourse(page);
   await page.getByRole('link', { name: 'Tabkeeper', exact: true }).click();

@@ -115,16 +115,17 @@ test('a shared link shows no other run while it opens, and the tab’s run can b
 test('a damaged link is reported, and leaves the tab’s run in place', async () => {
   (await startWithCrash()).save();
   const session = playedSession(storages);
-  await session.start(Promise.reject(new Error('This link is damaged.')));
+  expect(await session.start(Promise.reject(new Error('This link is damaged.')))).toBe(false);
   expect(session.error).toBe('This link is damaged.');
   expectCrashRun(session);
 });
 
-test('a stored run that the simulator refuses gives way to a new one', async () => {
+test('a stored run that the simulator refuses is reported, and gives way to a new one', async () => {
   (await startWithCrash()).save();
   const stored = sessionStorage.getItem(CURRENT_RUN_KEY) ?? '';
   sessionStorage.setItem(CURRENT_RUN_KEY, stored.replace('seed=7', 'seed=7 without=gravity'));
   const session = playedSession(storages);
   await session.start(null);
   expect([session.hasRun, commandsOf(session)]).toEqual([true, ['start 1 2 3']]);
+  expect(session.error).toContain('gravity');
 });

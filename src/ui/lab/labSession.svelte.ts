@@ -75,16 +75,19 @@ export class LabSession {
     cluster.playhead.slowdown = INTRO_SLOWDOWN;
   }
 
-  /** Opens the first run: the one from a link, else this tab's saved run, else a new one. */
-  async start(linked: Promise<SharedRun> | null): Promise<void> {
+  /** Opens the first run: the one from a link, else this tab's saved run, else a new one. Returns whether the link opened. */
+  async start(linked: Promise<SharedRun> | null): Promise<boolean> {
     const saved = this.#store.loadCurrent();
     if (linked !== null) {
       this.#replaced = saved !== null && isWorthKeeping(saved) ? saved : null;
-      if (await this.openShared(linked)) return;
+      if (await this.openShared(linked)) return true;
     }
-    const { error } = this;
-    if (saved === null || !(await this.restore(saved))) await this.openNew(createInitialRun());
-    this.error = error;
+    const linkError = this.error;
+    const isRestored = saved !== null && (await this.restore(saved));
+    const firstError = linkError ?? this.error;
+    if (!isRestored) await this.openNew(createInitialRun());
+    this.error = firstError ?? this.error;
+    return false;
   }
 
   /** Plays a run from its start. An example can be opened again at any time, so it is not kept among the recent runs. */

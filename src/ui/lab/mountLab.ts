@@ -35,17 +35,18 @@ export function mountLab(target: Element, worker: Worker): void {
   };
 
   /** Once the run is saved, a reload must continue it instead of opening the link again. */
-  const forgetLink = (): void => {
-    if (storages !== null && !session.isUnsaved) clearFragment();
+  const forgetLink = (hasOpened: boolean): void => {
+    if (hasOpened && storages !== null && !session.isUnsaved) clearFragment();
   };
   addEventListener('hashchange', () => {
-    const linked = IS_ONE_FILE || forwardToLearn() ? null : readLinkedRun(location.hash);
+    if (forwardToLearn() || isLearnFragment(location.hash)) return;
+    const linked = readLinkedRun(location.hash);
     if (linked !== null) void session.openShared(linked).then(forgetLink);
   });
   const intro = readIncidentIntro(location.hash);
-  void session.start(readLinkedRun(location.hash)).then(() => {
+  void session.start(readLinkedRun(location.hash)).then((hasOpened) => {
     if (intro !== null && session.error === null) session.introduce(intro);
-    return forgetLink();
+    return forgetLink(hasOpened);
   });
 
   /** Reloads, because a busy Worker handles no other request. */

@@ -32,6 +32,20 @@ function savedRun(seed: number, dataBytes = 0): SavedRun {
   return { run, branches: createBranches(run), view, savedAtMs: seed };
 }
 
+/** A run that takes more than half of the space for recent runs. */
+function longRun(seed: number): SavedRun {
+  const saved = savedRun(seed);
+  const line = (command: string) => ({ timeMs: 1, eventCount: 0, command });
+  const writes = Array.from({ length: MAX_RECENT_LENGTH / 2 / 250 }, () =>
+    line(`set Alice /x ${'x'.repeat(250)}`),
+  );
+  const run = {
+    ...saved.run,
+    commands: [...saved.run.commands, line('client Alice 1'), ...writes],
+  };
+  return { ...saved, run, branches: createBranches(run) };
+}
+
 function setUp() {
   const storages = { tab: new FakeStorage(), browser: new FakeStorage() };
   return { ...storages, store: new RunStore(storages), reload: () => new RunStore(storages) };
@@ -72,8 +86,14 @@ test('the oldest runs go when there are too many, or when they take too much spa
   for (let seed = 1; seed <= MAX_RECENT_COUNT + 2; seed++) store.addRecent(savedRun(seed), null);
   expect(seedsOf(store)).toEqual([12, 11, 10, 9, 8, 7, 6, 5, 4, 3]);
   expect(JSON.parse(browser.getItem(RECENT_RUNS_KEY) ?? '')).toHaveLength(MAX_RECENT_COUNT);
-  for (const seed of [20, 21]) store.addRecent(savedRun(seed, MAX_RECENT_LENGTH / 2), null);
+  for (const seed of [20, 21]) store.addRecent(longRun(seed), null);
   expect(seedsOf(store)).toEqual([21]);
+});
+
+test('a run with imported data is not kept beyond its tab', () => {
+  const { store, browser } = setUp();
+  store.addRecent(savedRun(1, 100), null);
+  expect([seedsOf(store), browser.items.size]).toEqual([[1], 0]);
 });
 
 test('full storage keeps the stored runs, and the new one stays in memory', () => {
@@ -117,9 +137,9 @@ test.each<[string, (text: string) => string]>([
 ])('a stored run that is %s is ignored', (_, damage) => {
   const { store, tab, browser } = setUp();
   store.saveCurrent(savedRun(1, 10));
-  store.addRecent(savedRun(1, 10), null);
-  tab.setItem(CURRENT_RUN_KEY, damage(tab.getItem(CURRENT_RUN_KEY) ?? ''));
-  browser.setItem(RECENT_RUNS_KEY, damage(browser.getItem(RECENT_RUNS_KEY) ?? ''));
+  const text = tab.getItem(CURRENT_RUN_KEY) ?? '';
+  tab.setItem(CURRENT_RUN_KEY, damage(text));
+  browser.setItem(RECENT_RUNS_KEY, damage(`[${text}]`));
   expect(store.loadCurrent()).toBeNull();
   store.addRecent(savedRun(2), null);
   expect(seedsOf(store)).toEqual([2]);

@@ -65,6 +65,8 @@ export class RunStore {
   }
 
   #storeRecent(saved: SavedRun, previous: SavedRun | null): boolean {
+    // Imported data may be confidential, so it must not outlive the tab.
+    if (saved.run.disks !== undefined) return false;
     const browser = this.#storages?.browser;
     const encoded = browser === undefined ? null : encodeSavedRun(saved);
     if (browser === undefined || encoded === null) return false;
