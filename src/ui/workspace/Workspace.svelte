@@ -137,6 +137,8 @@
   }
 
   .narrow .cluster {
+    /* The pane's height is fractional, and would clip the last pixel of the cluster view. */
+    padding-bottom: 1px;
     border: 0;
     border-radius: 0;
     background: none;
