@@ -34,8 +34,12 @@ test('a link opens the same moment in another browser profile, and the run conti
   await other.goto(link);
   await expect.poll(() => shown(other)).toBe(await shown(page));
   expect(await linkOf(other)).toBe(link);
-  await other.keyboard.press('Shift+ArrowRight');
-  await expect.poll(() => shown(other)).not.toBe(await shown(page));
+  // The moment is arbitrary, and a single step from it may not change the picture.
+  const time = other.getByTestId('time');
+  const sharedTime = await time.innerText();
+  await other.getByTestId('play').click();
+  await expect(time).not.toHaveText(sharedTime);
+  await expect(other.getByTestId('members').getByText('in sync')).toHaveCount(2);
 });
 
 test('a link shows only its own run, and a reload keeps what was added to it', async ({
