@@ -47,7 +47,7 @@
   });
 </script>
 
-<svelte:head><title>Inspect · Tabkeeper</title></svelte:head>
+<svelte:head><title>Inspector · Tabkeeper</title></svelte:head>
 
 <svelte:body
   ondragover={(event) => {
