@@ -42,7 +42,7 @@ export class LabTasks {
   writeTimings(
     id: number,
     query: WriteTimingQuery,
-    report: (fate: WriteTiming) => void,
+    report: (timing: WriteTiming) => void,
   ): Promise<void> {
     return this.#run(id, measureWriteTimings(query), report);
   }

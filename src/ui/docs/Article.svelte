@@ -11,13 +11,6 @@
 
   const { name, content, heading }: Props = $props();
 
-  let article: HTMLElement;
-
-  $effect(() => {
-    // The HTML is rendered at build time from the project's own files.
-    article.innerHTML = content.html;
-  });
-
   $effect(() => {
     if (heading === null || !content.html.includes(`id="${heading}"`)) scrollTo(0, 0);
     else document.getElementById(heading)?.scrollIntoView();
@@ -25,7 +18,8 @@
 </script>
 
 <div class="page">
-  <article bind:this={article}></article>
+  <!-- eslint-disable-next-line svelte/no-at-html-tags -- rendered at build time from the project's own files -->
+  <article>{@html content.html}</article>
   {#if content.headings.length > 1}
     <nav aria-label="On this page">
       <p>On this page</p>

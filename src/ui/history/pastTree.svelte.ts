@@ -40,7 +40,7 @@ export class PastTree<P extends TreeHistoryView = TreeHistoryView> implements Sh
   readonly #expanded = new SvelteSet<string>(['/']);
   readonly rows: TreeRows = $derived.by(() => new TreeRows(this.#children, this.#expanded));
   readonly #marks: ReadonlyMap<string, RowMark> = $derived(
-    new Map(this.page?.marks.map(({ path, kind }) => [path, MARKS[kind]])),
+    new SvelteMap(this.page?.marks.map(({ path, kind }) => [path, MARKS[kind]])),
   );
 
   #history: PageSource<P> | null = null;

@@ -6,6 +6,7 @@
   import MenuIcon from '@lucide/svelte/icons/menu';
   import Settings from '@lucide/svelte/icons/settings-2';
   import IconButton from '../design/IconButton.svelte';
+  import type MenuComponent from '../design/Menu.svelte';
   import type { MenuItem } from '../design/menuItems.ts';
   import { pageSize } from '../util/pageSize.svelte.ts';
   import { getTheme, isProjector, setProjector, setTheme } from './theme.ts';
@@ -23,7 +24,7 @@
     ['dark', 'Dark'],
   ] as const;
 
-  let Menu = $state.raw<typeof import('../design/Menu.svelte').default | null>(null);
+  let Menu = $state.raw<typeof MenuComponent | null>(null);
   let isOpen = $state(false);
   let hasLoadFailed = $state(false);
 

@@ -11,18 +11,18 @@ it('tasks take turns, and report each result as soon as it is ready', async () =
   const reported: string[] = [];
   await Promise.all([
     tasks.continuations(1, powerCuts(3), () => reported.push('continuation')),
-    tasks.writeTimings(2, { run, at: WRITE, count: 2 }, () => reported.push('fate')),
+    tasks.writeTimings(2, { run, at: WRITE, count: 2 }, () => reported.push('timing')),
     tasks.outcome(3, run, () => reported.push('outcome')),
   ]);
   expect(reported.toSorted()).toEqual([
-    'fate',
-    'fate',
     'continuation',
     'continuation',
     'continuation',
     'outcome',
+    'timing',
+    'timing',
   ]);
-  expect(reported.indexOf('fate')).toBeLessThan(reported.lastIndexOf('continuation'));
+  expect(reported.indexOf('timing')).toBeLessThan(reported.lastIndexOf('continuation'));
 });
 
 it('a cancelled task reports nothing more, and the others continue', async () => {

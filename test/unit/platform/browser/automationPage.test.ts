@@ -92,9 +92,12 @@ function storedKeys(): string[] {
       .replace(/\$\{(\w+)\}/, '<$1>');
   };
   const keys = sources.flatMap((source) =>
-    matches(source, /localStorage\.setItem\((?:this\.#)?(\w+)/g).map((name) =>
-      valueOf(name, source),
-    ),
+    matches(source, /localStorage\.setItem\((?:this\.#)?(\w+)/g)
+      // A function that takes the key as a parameter stores each of its file's keys.
+      .flatMap((name) =>
+        source.includes(`(${name}: string`) ? matches(source, /const (\w+_KEY) =/g) : [name],
+      )
+      .map((name) => valueOf(name, source)),
   );
   return [...new Set(keys)];
 }
@@ -210,8 +213,9 @@ describe('the page on the API', () => {
       .join('');
     // The ids for the fields of a stat are built from the field names.
     const ids = names(firstColumn(section('## In the page'))).filter((id) => !/^stat\b/.test(id));
-    // A component may receive the id for its element.
-    const isThere = (id: string): boolean => sources.includes(`testid="${id}"`);
+    // A component may receive the id for its element, or have it as a default.
+    const isThere = (id: string): boolean =>
+      new RegExp(`testid(="| = '|: ')${id}["']`).test(sources);
     expect(ids.length).toBeGreaterThan(30);
     expect(ids.filter((id) => !isThere(id))).toEqual([]);
   });
