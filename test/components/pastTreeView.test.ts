@@ -22,7 +22,15 @@ test('a collapsed znode can be expanded only if it has children', async () => {
   const { phase } = directory;
   if (phase.kind !== 'open') throw new Error(JSON.stringify(phase));
   const { history, historyReport } = phase;
-  show(PastTreeView, { tree: directory.tree, history, report: historyReport, onzxid: () => {} });
+  show(PastTreeView, {
+    tree: directory.tree,
+    // A getter, because in development Svelte calls a method on every state value, which a Worker's proxy would forward.
+    get history() {
+      return history;
+    },
+    report: historyReport,
+    onzxid: () => {},
+  });
   await expect.element(row('zookeeper')).toHaveAttribute('aria-expanded', 'false');
   await row('zookeeper').dblClick();
   await expect.element(row('quota')).not.toHaveAttribute('aria-expanded');

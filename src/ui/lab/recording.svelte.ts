@@ -55,9 +55,9 @@ export class Recording {
   /** Converts a time on the timeline to a position, which is exact even if many events share a timestamp. */
   positionAt(timeline: Timeline, atMs: number): RunPosition {
     const position = this.#nearestPosition(timeline, atMs);
-    if (position.timeMs >= atMs) return position;
     // Among events that the timeline has spread apart, this settles on the time that reopening the position shows.
-    return this.#nearestPosition(timeline, timeOfPosition(timeline, position));
+    const shownMs = timeOfPosition(timeline, position);
+    return shownMs === atMs ? position : this.#nearestPosition(timeline, shownMs);
   }
 
   #nearestPosition(timeline: Timeline, atMs: number): RunPosition {
