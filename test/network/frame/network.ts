@@ -113,6 +113,9 @@ export class TestNetwork {
     ip('link', 'add', device, 'netns', name, 'type', 'veth', ...end);
     ip('-n', segment.name, 'link', 'set', plug, 'master', 'switch', 'up');
     ip('-n', name, 'address', 'add', `${segment.prefix}.${number}/24`, 'dev', device);
+    // An IPv6 link-local address would become valid a second or two later. Chromium takes that for a change of network,
+    // and aborts the requests of a page that is loading.
+    ip('-n', name, 'link', 'set', device, 'addrgenmode', 'none');
     ip('-n', name, 'link', 'set', device, 'up');
   }
 }
