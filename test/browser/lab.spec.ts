@@ -215,7 +215,7 @@ for (const viewport of [
     await page.setViewportSize(viewport);
     await openServing(page, appUrl);
     const parts = ['why-now', 'crash-leader', 'add-client', 'what-if', 'break-a-rule'];
-    for (const part of [...parts, 'play', 'moment']) {
+    for (const part of [...parts, 'ring', 'play', 'moment']) {
       await expect(page.getByTestId(part)).toBeInViewport({ ratio: 1 });
     }
     // Cards lie at fractional positions, for which Chromium rounds the ratio to 0.9999999.
