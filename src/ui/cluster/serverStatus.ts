@@ -49,7 +49,7 @@ const LABELS: Readonly<Record<Absence, string>> = {
 /** For an empty seat at a moment of which a tab knows only a part. */
 export const UNKNOWN_LABEL = 'Unknown';
 
-/** The lab's servers are not tabs, and it knows why one is silent. */
+/** Labels for the lab, which knows why a server is not responding. */
 const LAB_LABELS: AbsenceLabels = { absent: 'Stopped', closed: 'Stopped', silent: 'Frozen' };
 
 const FORMER_ROLES: Readonly<Record<ServerState, string>> = {

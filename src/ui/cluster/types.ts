@@ -39,7 +39,7 @@ export interface ClientMessageMark {
 export interface ClientMark {
   readonly id: string;
   readonly label: string;
-  /** The server that it is, or last was, connected to. */
+  /** The current or most recent server. */
   readonly server: number;
   readonly isConnected: boolean;
   /** A named client's state in a few words, possibly empty. Null for a number of clients. */

@@ -82,7 +82,7 @@ export function keepTranslatedTextLive(root: Node): () => void {
     for (const record of records) {
       for (const node of record.removedNodes) onRemoved(node, record, added);
     }
-    // Our own changes.
+    // Discard the records of the changes made above.
     structure.takeRecords();
     changes.takeRecords();
   });
