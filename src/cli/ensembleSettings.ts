@@ -10,7 +10,7 @@ import {
   VALUE_KEYS,
 } from '../core/config/zooCfgKeys.ts';
 import type { EnsembleArguments } from './commandLine.ts';
-import { readSystemProperties } from './serverConfig.ts';
+import { readSystemProperties } from './systemProperties.ts';
 import type { ServerSettings } from '../testing/ensembleOptions.ts';
 
 /** Keys that need files, or a separate host for each server. */

@@ -9,6 +9,7 @@ import { ConfigError, type ConfigWarning } from '../core/config/configError.ts';
 import { parseProperties, type PropertyEntry } from '../core/config/javaProperties.ts';
 import { findDynamicConfigFile, parseZooCfg, type ParsedConfig } from '../core/config/zooCfg.ts';
 import { readTextFileIfExists, readTextFile } from '../platform/node/textFile.ts';
+import { type Environment, readSystemProperties } from './systemProperties.ts';
 
 /** Arguments of a standalone server, which ZooKeeper starts without a `zoo.cfg`. Null selects the default. */
 export interface StandaloneArguments {
@@ -18,14 +19,8 @@ export interface StandaloneArguments {
   readonly maxClientCnxns: number | null;
 }
 
-/** Properties that have no `zookeeper.` prefix in Java. */
-const BARE_PROPERTIES = ['jute.maxbuffer', 'readonlymode.enabled'];
-
 /** Throws a `ConfigError`, or the system's error if a file exists but cannot be read. */
-export function readConfig(
-  configFile: string,
-  environment: Readonly<Record<string, string | undefined>>,
-): ParsedConfig {
+export function readConfig(configFile: string, environment: Environment): ParsedConfig {
   const text = readTextFile(configFile);
   const entries = parseProperties(text);
   const folders = ['dataDir', 'dataLogDir'].flatMap(
@@ -71,7 +66,7 @@ function whyRelative(folder: string): string {
 /** Builds a standalone server's configuration. Throws a `ConfigError` for an invalid environment variable. */
 export function standaloneConfig(
   { clientPort, dataDir, tickTime, maxClientCnxns }: StandaloneArguments,
-  environment: Readonly<Record<string, string | undefined>>,
+  environment: Environment,
 ): ParsedConfig {
   const lines = [
     `clientPort=${clientPort}`,
@@ -107,20 +102,4 @@ function withJavaFolders({ config, warnings }: ParsedConfig): ParsedConfig {
 function resolveJavaFolder(folder: string): string {
   const latin1Name = Buffer.from(folder).toString('latin1');
   return !existsSync(folder) && existsSync(latin1Name) ? latin1Name : folder;
-}
-
-/**
- * Reads Java system properties from environment variables. Shells allow no dots in names, so
- * `zookeeper_admin_enableServer` stands for `-Dzookeeper.admin.enableServer`.
- */
-export function readSystemProperties(
-  environment: Readonly<Record<string, string | undefined>>,
-): ReadonlyMap<string, string> {
-  const properties = new Map<string, string>();
-  for (const [name, value] of Object.entries(environment)) {
-    const dotted = name.replaceAll('_', '.');
-    const key = BARE_PROPERTIES.includes(dotted) ? dotted : /^zookeeper\.(.+)/.exec(dotted)?.[1];
-    if (key !== undefined && value !== undefined) properties.set(key, value);
-  }
-  return properties;
 }
