@@ -1,9 +1,11 @@
 /** The Debian packages that the slow suites need, each with a file that shows it is installed. */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { downloadJars, ZOOKEEPER_POM } from './mavenJars.mjs';
 
 const ZOOKEEPER = {
   'default-jre-headless': '/usr/bin/java',
+  maven: '/usr/bin/mvn',
   zookeeper: '/usr/share/zookeeper/bin/zkCli.sh',
   'libzookeeper-java': '/usr/share/java/zookeeper.jar',
   'libslf4j-java': '/usr/share/java/slf4j-log4j12.jar',
@@ -36,7 +38,7 @@ const NETWORKS = {
 
 /** Browser tests skip themselves without these. Maven downloads Curator. */
 const BROWSER_TESTS = {
-  maven: '/usr/bin/mvn',
+  maven: ZOOKEEPER.maven,
   'firefox-esr': '/usr/bin/firefox-esr',
   'webkit2gtk-driver': '/usr/bin/WebKitWebDriver',
   xvfb: '/usr/bin/Xvfb',
@@ -65,7 +67,7 @@ function namespaceProblem() {
 
 /** Each returns why a suite cannot run on this machine, or undefined if it can. */
 export const REQUIREMENTS = {
-  zookeeper: () => packageProblem(ZOOKEEPER),
+  zookeeper: () => packageProblem(ZOOKEEPER) ?? downloadJars(ZOOKEEPER_POM),
   languages: () => packageProblem(LANGUAGES),
   namespaces: () => packageProblem(NETWORKS) ?? namespaceProblem(),
 };

@@ -6,15 +6,25 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import type { ApacheVersion } from './apache.ts';
 import { type PortBlock, reservePorts } from './ports.ts';
 import { until } from './patience.ts';
 import { HOST, type Kind, ServerProcess } from './serverProcess.ts';
 
-export interface EnsembleOptions {
+export interface ServerOptions {
+  /** The version of Apache servers. */
+  readonly version?: ApacheVersion;
+  /** More lines for `zoo.cfg`, such as `snapCount=50`. A later line overrides an earlier one. */
+  readonly config?: readonly string[];
+  /** Flags such as `-Dkey=value`, for both implementations. */
+  readonly jvmFlags?: readonly string[];
+}
+
+export interface EnsembleOptions extends ServerOptions {
+  /** Additions for one server. Each call of `sparePort` returns another reserved port. */
+  readonly perServer?: (sid: number, sparePort: () => number) => ServerOptions;
   /** The sids of the observers. */
   readonly observers?: readonly number[];
-  /** More lines for every `zoo.cfg`, such as `snapCount=50`. */
-  readonly config?: readonly string[];
   /** The servers to start one after another, in this order. Default: all at once; empty: none. */
   readonly startOrder?: readonly number[];
 }
@@ -124,7 +134,7 @@ export async function mixedEnsemble(
   const folder = mkdtempSync(join(tmpdir(), 'tabkeeper-interop-'));
   const port = (index: number): number => {
     const found = block.ports[index];
-    if (found === undefined) throw new Error('an ensemble has at most seven servers here');
+    if (found === undefined) throw new Error(`an ensemble has ${block.ports.length} ports here`);
     return found;
   };
   const members = Object.entries(kinds).map(([text, kind], i) => {
@@ -134,16 +144,22 @@ export async function mixedEnsemble(
     const line = `server.${sid}=${HOST}:${port(3 * i + 1)}:${port(3 * i + 2)}:${role};${HOST}:${clientPort}`;
     return { sid, kind, clientPort, line };
   });
-  const configLines = [
-    ...TIMING,
-    ...COMMON,
-    ...(options.config ?? []),
-    ...members.map(({ line }) => line),
-  ];
+  let usedPortCount = 3 * members.length;
   const servers = members.map(({ sid, kind, clientPort }) => {
     const own = join(folder, `server.${sid}`);
     mkdirSync(own);
-    return new ServerProcess({ sid, folder: own, clientPort, configLines }, kind);
+    const added = options.perServer?.(sid, () => port(usedPortCount++)) ?? {};
+    const configLines = [
+      ...TIMING,
+      ...COMMON,
+      ...(options.config ?? []),
+      ...(added.config ?? []),
+      ...members.map(({ line }) => line),
+    ];
+    const version = added.version ?? options.version;
+    const jvmFlags = [...(options.jvmFlags ?? []), ...(added.jvmFlags ?? [])];
+    const seat = { sid, folder: own, clientPort, configLines, version, jvmFlags };
+    return new ServerProcess(seat, kind);
   });
   const ensemble = new MixedEnsemble(servers, folder, block);
   onTestFinished(async ({ task }) => {

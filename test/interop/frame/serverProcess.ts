@@ -8,6 +8,7 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { type ApacheVersion, DEFAULT_VERSION, javaCommand, type JavaOptions } from './apache.ts';
 import { until } from './patience.ts';
 
 export type Kind = 'apache' | 'tabkeeper';
@@ -20,36 +21,33 @@ export interface Seat {
   readonly configLines: readonly string[];
   /** Extra environment variables for the process. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** The log4j pattern for an Apache server's log. */
+  /** The version that runs when the kind is `apache`. */
+  readonly version?: ApacheVersion | undefined;
+  /** Flags such as `-Dkey=value`, without spaces. Tabkeeper gets them in `SERVER_JVMFLAGS`. */
+  readonly jvmFlags?: readonly string[] | undefined;
+  /** The pattern for an Apache server's log. */
   readonly logPattern?: string;
 }
 
 export const HOST = '127.0.0.1';
 const PROJECT = fileURLToPath(new URL('../../../', import.meta.url));
 const PROGRAM = join(PROJECT, 'bin/tabkeeper.js');
-const JARS = ['zookeeper.jar', 'slf4j-log4j12.jar', 'log4j-1.2.jar'].map(
-  (jar) => `/usr/share/java/${jar}`,
-);
 /** Time for a clean stop. A server that takes longer is killed, and the test fails. */
 const STOP_LIMIT_MS = 20_000;
 const ANSWER_LIMIT_MS = 3_000;
 const TAIL_LINE_COUNT = 60;
 
-const SHORT_LOG_PATTERN = '%d{ISO8601} %-5p %C{1}@%L: %m%n';
-const log4jProperties = (pattern: string): string => `log4j.rootLogger=INFO, OUT
-log4j.appender.OUT=org.apache.log4j.ConsoleAppender
-log4j.appender.OUT.layout=org.apache.log4j.PatternLayout
-log4j.appender.OUT.layout.ConversionPattern=${pattern}
-`;
-
 export class ServerProcess {
   readonly seat: Seat;
+  /** The version of the next start as `apache`. */
+  version: ApacheVersion;
   #kind: Kind;
   #child: ChildProcess | null = null;
   #closed = false;
 
   constructor(seat: Seat, kind: Kind) {
     this.seat = seat;
+    this.version = seat.version ?? DEFAULT_VERSION;
     this.#kind = kind;
     mkdirSync(this.dataDir, { recursive: true });
     writeFileSync(join(this.dataDir, 'myid'), `${seat.sid}\n`);
@@ -94,16 +92,16 @@ export class ServerProcess {
     if (this.#closed) throw new Error('cannot start a server after the test has ended');
     if (this.running) throw new Error(`server ${this.sid} is already running`);
     this.#kind = kind;
-    const { folder, configLines, environment, logPattern } = this.seat;
+    const { folder, configLines, environment, logPattern, jvmFlags = [] } = this.seat;
     const config = join(folder, 'zoo.cfg');
     const lines = [...configLines, ...extra, `dataDir=${this.dataDir}`];
     writeFileSync(config, `${lines.join('\n')}\n`);
     const out = openSync(this.#logFile(kind), 'a');
-    const command = commandOf(kind, folder, lines, logPattern);
+    const command = commandOf(kind, folder, lines, { version: this.version, jvmFlags, logPattern });
     // setpriv makes the server die with this process, however it exits.
     this.#child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command, config], {
       cwd: folder,
-      env: { ...process.env, ...environment },
+      env: { ...process.env, SERVER_JVMFLAGS: jvmFlags.join(' '), ...environment },
       stdio: ['ignore', out, out],
     });
     closeSync(out);
@@ -179,34 +177,17 @@ export function commandOf(
   kind: Kind,
   folder: string,
   configLines: readonly string[],
-  logPattern = SHORT_LOG_PATTERN,
+  options: JavaOptions = {},
 ): string[] {
-  writeFileSync(join(folder, 'log4j.properties'), log4jProperties(logPattern));
-  return kind === 'apache'
-    ? apacheCommand(folder, configLines)
-    : [process.execPath, PROGRAM, 'server'];
-}
-
-function apacheCommand(folder: string, configLines: readonly string[]): string[] {
+  if (kind === 'tabkeeper') return [process.execPath, PROGRAM, 'server'];
   // Some settings are read before the file is. As system properties they apply either way.
   const properties = configLines
     .filter((line) => !/^(server|group|weight)\./.test(line))
     .map((line) => (line.startsWith('jute.') ? `-D${line}` : `-Dzookeeper.${line}`));
-  return [
-    '/usr/bin/java',
-    '-Xmx128m',
-    '-XX:+UseSerialGC',
-    '-XX:TieredStopAtLevel=1',
-    '-XX:-UsePerfData',
-    '-Xshare:auto',
-    '-Djava.net.preferIPv4Stack=true',
-    `-Dlog4j.configuration=file:${join(folder, 'log4j.properties')}`,
-    '-Dzookeeper.jmx.log4j.disable=true',
-    ...properties,
-    '-cp',
-    JARS.join(':'),
-    'org.apache.zookeeper.server.quorum.QuorumPeerMain',
-  ];
+  return javaCommand('org.apache.zookeeper.server.quorum.QuorumPeerMain', folder, {
+    ...options,
+    jvmFlags: [...properties, ...(options.jvmFlags ?? [])],
+  });
 }
 
 /** Sends the word to a server on this machine. Returns null if it does not reply. */

@@ -1,0 +1,3 @@
+export const ZOOKEEPER_POM: string;
+export function jarFolder(pom: string): string;
+export function downloadJars(pom: string): string | undefined;
