@@ -16,6 +16,7 @@ const LAYERS = {
     'platform',
     'roomServer',
     'lab',
+    'simulate',
     'testing',
     'cli',
     'ui',

@@ -268,6 +268,7 @@ const PUBLIC_MODULES = {
   'lab/lessons': ['course', 'lesson', 'lessonScripts', 'lessonText', 'mentions', 'timing'],
   'lab/rules': ['clientViolation', 'parseRuleId', 'requests', 'rules', 'variations'],
   'lab/scenes': ['resource', 'scenes', 'snapshots'],
+  simulate: ['failureText', 'host', 'program', 'results', 'search', 'sourceLines'],
   testing: ['ensemble', 'ensembleOptions'],
 };
 
