@@ -37,7 +37,7 @@ export type ClientState =
   | 'connected'
   /** The session may still be alive; the client is looking for a server. */
   | 'disconnected'
-  /** Final: the session expired, the client closed it, or a server rejected a credential. */
+  /** Final: the session expired, the client closed it, or a credential or certificate was rejected. */
   | 'expired'
   | 'closed'
   | 'authFailed';
@@ -105,6 +105,9 @@ export class ClientCnxn {
   #timeoutMs: number;
   #lastZxid = zxid(0n);
   #lossReason: string | null = null;
+  /** The last TLS failure that a retry will not fix, and how many attempts in a row ended in one. */
+  #mismatch: string | null = null;
+  #mismatchCount = 0;
   /** True if the last connection was closed because of an unreadable reply. */
   #isUnreadable = false;
   /** The time at which the connection was lost. Only meaningful while disconnected. */
@@ -217,7 +220,7 @@ export class ClientCnxn {
         this.#writable = true;
         this.#sendQueued();
       },
-      closed: (reason) => this.#lost(closeText(address, reason)),
+      closed: (reason) => this.#closed(closeText(address, reason), reason),
     });
     const deadline = clock.after(this.#timeoutMs / hosts.count, () =>
       this.#lost(`${address} did not open a session in time`),
@@ -243,6 +246,7 @@ export class ClientCnxn {
       return this.#end('expired', 'the ensemble expired the session');
     }
     deadline.cancel();
+    this.#mismatch = null;
     this.#session = {
       sessionId: response.sessionId,
       password: (response.passwd ?? NO_SESSION.password).slice(),
@@ -369,10 +373,19 @@ export class ClientCnxn {
     }
   }
 
+  /** Gives up if TLS fails with every server. An open session keeps trying, as certificates may be renewed. */
+  #closed(text: string, reason: CloseReason): void {
+    const isMismatch = reason.kind !== 'ended' && reason.tlsFailure === 'mismatch';
+    if (isMismatch) this.#mismatch = text;
+    this.#mismatchCount = isMismatch && this.#state === 'connecting' ? this.#mismatchCount + 1 : 0;
+    if (this.#mismatchCount < this.#options.hosts.count) this.#lost(text);
+    else this.#end('authFailed', text);
+  }
+
   /** Handles a lost connection by trying the next server. The session may still be alive. */
   #lost(reason: string, isUnreadable = false): void {
     if (this.#link.kind === 'ended') return;
-    this.#lossReason = reason;
+    this.#lossReason = this.#mismatch ?? reason;
     this.#isUnreadable = isUnreadable;
     if (this.#closing) return this.#end('closed', reason);
     if (this.#link.kind === 'connected') this.#disconnectedAtMs = this.#options.clock.now();
@@ -387,6 +400,7 @@ export class ClientCnxn {
   #end(state: FinalState, reason: string): void {
     this.#drop();
     this.#link = { kind: 'ended', state };
+    if (state === 'authFailed') this.#lossReason = reason;
     this.#setState(state, reason);
     this.#outstanding.failAll(this.#failure());
     for (const data of this.#authData.splice(0)) data.done?.(this.#lossCode());
@@ -407,9 +421,10 @@ export class ClientCnxn {
   /** Returns the failure to report for requests that will get no reply. */
   #failure(): RequestFailure {
     const code = this.#lossCode();
-    const reason = code === ErrorCode.ConnectionLoss ? this.#lossReason : null;
+    const reason = code === ErrorCode.SessionExpired ? null : this.#lossReason;
     if (reason === null) return { ok: false, code };
-    return { ok: false, code, reason, isUnreadable: this.#isUnreadable };
+    const isUnreadable = code === ErrorCode.ConnectionLoss && this.#isUnreadable;
+    return { ok: false, code, reason, isUnreadable };
   }
 
   #lossCode(): number {

@@ -190,8 +190,8 @@ export class ZooKeeper {
         if (state === 'connecting' || state === 'disconnected') return;
         stop();
         if (state === 'connected') return resolve();
-        const expired = state === 'authFailed' ? ErrorCode.AuthFailed : ErrorCode.SessionExpired;
-        reject(keeperError(expired));
+        if (state !== 'authFailed') return reject(keeperError(ErrorCode.SessionExpired));
+        reject(new KeeperError(ErrorCode.AuthFailed, null, this.lossReason ?? undefined));
       };
       const stop = this.on('state', checkState);
       checkState(this.state);

@@ -3,11 +3,11 @@
  * (`ConfigUtils.getHostAndPort`, `QuorumServer.delimitedHostString`). Does not resolve names.
  */
 
+import { parseIpv6 } from '../base/ipv6.ts';
 import type { Address } from '../ports/network.ts';
 
 export const ANY_IPV4_HOST = '0.0.0.0';
 
-const IPV6_GROUP_COUNT = 8;
 const PORT_MAX = 65_535;
 
 /**
@@ -53,20 +53,6 @@ export function isWildcardHost(host: string): boolean {
 export function canonicalHost(host: string): string {
   if (!host.includes(':')) return host;
   const [literal = '', ...scope] = host.split('%');
-  const groups = expandIpv6(literal);
-  return groups === null ? host : [groups.join(':'), ...scope].join('%');
+  const groups = parseIpv6(literal)?.map((group) => group.toString(16));
+  return groups === undefined ? host : [groups.join(':'), ...scope].join('%');
 }
-
-function expandIpv6(literal: string): readonly string[] | null {
-  const halves = literal.split('::');
-  if (halves.length > 2) return null;
-  const head = splitGroups(halves[0] ?? '');
-  const tail = halves.length === 2 ? splitGroups(halves[1] ?? '') : [];
-  const missing = IPV6_GROUP_COUNT - head.length - tail.length;
-  if (halves.length === 1 ? missing !== 0 : missing < 1) return null;
-  const groups = [...head, ...new Array<string>(missing).fill('0'), ...tail];
-  if (!groups.every((group) => /^[0-9a-f]{1,4}$/i.test(group))) return null;
-  return groups.map((group) => Number.parseInt(group, 16).toString(16));
-}
-
-const splitGroups = (text: string): readonly string[] => (text === '' ? [] : text.split(':'));

@@ -5,7 +5,12 @@
 
 import { ByteQueue } from '../base/byteQueue.ts';
 import type { Timer } from '../ports/clock.ts';
-import type { CloseReason, Connection, ConnectionHandler } from '../ports/network.ts';
+import {
+  type CloseReason,
+  type Connection,
+  type ConnectionHandler,
+  isFailedHandshake,
+} from '../ports/network.ts';
 import type { EndedBy } from '../ports/probe.ts';
 import { takePreamble, type Preamble } from '../wire/electionMessages.ts';
 import { JuteError } from '../wire/jute.ts';
@@ -57,7 +62,7 @@ export class AcceptedConnection implements ConnectionHandler {
 
   closed(reason: CloseReason): void {
     if (typeof this.#state === 'object') this.#state.closed(reason);
-    else this.#markClosed(describeClose(reason), 'them');
+    else this.#markClosed(describeClose(reason), isFailedHandshake(reason) ? 'fault' : 'them');
   }
 
   close(reason: string): void {

@@ -56,6 +56,11 @@ export interface Connection {
   readonly id: number;
   /** The other end, for logs, `cons` and the `ip` authentication scheme. */
   readonly remoteAddress: Address;
+  /**
+   * On an accepted TLS connection, the subject of the peer's verified certificate in RFC 2253 form.
+   * It is set before the first bytes are received.
+   */
+  readonly certificateSubject?: string | undefined;
   /** Bytes queued here that the transport has not taken yet. */
   readonly bufferedBytes: number;
   /**
@@ -80,6 +85,12 @@ export type CloseReason =
   /** The peer closed the connection gracefully. */
   | { readonly kind: 'ended' }
   /** The connection broke: reset, lost link, or a message over a limit. */
-  | { readonly kind: 'broken'; readonly message: string }
+  | { readonly kind: 'broken'; readonly message: string; readonly tlsFailure?: TlsFailure }
   /** The connection never opened: no listener, no such server, or a connect timeout. */
-  | { readonly kind: 'refused'; readonly message: string };
+  | { readonly kind: 'refused'; readonly message: string; readonly tlsFailure?: TlsFailure };
+
+/** A failed TLS handshake. `mismatch` means that certificates or settings are at fault, so a retry fails too. */
+type TlsFailure = 'mismatch' | 'other';
+
+export const isFailedHandshake = (reason: CloseReason): boolean =>
+  reason.kind !== 'ended' && reason.tlsFailure !== undefined;

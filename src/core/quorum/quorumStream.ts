@@ -4,7 +4,12 @@
  */
 
 import type { Clock, Timer } from '../ports/clock.ts';
-import type { CloseReason, Connection, ConnectionHandler } from '../ports/network.ts';
+import {
+  type CloseReason,
+  type Connection,
+  type ConnectionHandler,
+  isFailedHandshake,
+} from '../ports/network.ts';
 import type { EndedBy, Probe } from '../ports/probe.ts';
 import { sid as sidOf, type Sid, type Zxid } from '../wire/ids.ts';
 import { JuteError, JuteWriter } from '../wire/jute.ts';
@@ -252,7 +257,7 @@ export class QuorumStream implements ConnectionHandler {
     if (this.#resumeTimer !== null && !this.#held) this.#dispatch(Infinity);
     if (!this.#open) return;
     const text = reason.kind === 'ended' ? 'the other side closed the connection' : reason.message;
-    this.#end(text, 'them');
+    this.#end(text, isFailedHandshake(reason) ? 'fault' : 'them');
     this.#owner.closed(text);
   }
 

@@ -7,6 +7,7 @@ import { _SHA1 as Sha1 } from '@noble/hashes/legacy.js';
 import { utf8ToBytes } from '@noble/hashes/utils.js';
 import type { Id } from '../wire/dataRecords.ts';
 import { decodeUtf8 } from '../wire/utf8.ts';
+import { isIpNetwork, isInIpNetwork } from './ipNetworks.ts';
 
 interface AuthenticationProvider {
   /** Whether ids of this scheme count as authenticated, so that `auth` expands to them. */
@@ -25,8 +26,8 @@ const digestProvider: AuthenticationProvider = {
 
 const ipProvider: AuthenticationProvider = {
   isAuthenticated: false,
-  isValid: (id) => parseNetwork(id) !== null,
-  matches: matchesNetwork,
+  isValid: isIpNetwork,
+  matches: isInIpNetwork,
 };
 
 const providers: ReadonlyMap<string, AuthenticationProvider> = new Map([
@@ -64,48 +65,6 @@ export function digestIds(credential: Uint8Array, superDigest: string | null): r
 /** Splits like Java's `split(":")`, which drops trailing empty strings. */
 function splitLikeJava(id: string): string[] {
   return id.replace(/:+$/, '').split(':');
-}
-
-interface Network {
-  /** The IPv4 address as a 32-bit integer. */
-  readonly address: number;
-  readonly bitCount: number;
-}
-
-const ADDRESS_BITS = 32;
-
-function matchesNetwork(id: string, aclExpression: string): boolean {
-  const network = parseNetwork(aclExpression);
-  const address = parseAddress(id);
-  if (network === null || address === null) return false;
-  // Shift counts are taken modulo 32, so /0 needs a special case.
-  const mask = network.bitCount === 0 ? 0 : -1 << (ADDRESS_BITS - network.bitCount);
-  return (network.address & mask) === (address & mask);
-}
-
-/** Parses `10.0.0.0/8` or a single address. */
-function parseNetwork(text: string): Network | null {
-  const slash = text.indexOf('/');
-  const address = parseAddress(slash === -1 ? text : text.slice(0, slash));
-  const bitCount = slash === -1 ? ADDRESS_BITS : parseUpTo(text.slice(slash + 1), ADDRESS_BITS);
-  return address === null || bitCount === null ? null : { address, bitCount };
-}
-
-function parseAddress(text: string): number | null {
-  const parts = text.split('.').map((part) => parseUpTo(part, 255));
-  if (parts.length !== 4) return null;
-  let address = 0;
-  for (const part of parts) {
-    if (part === null) return null;
-    address = (address << 8) | part;
-  }
-  return address;
-}
-
-function parseUpTo(text: string, max: number): number | null {
-  if (!/^\d{1,9}$/.test(text)) return null;
-  const value = Number(text);
-  return value <= max ? value : null;
 }
 
 const BASE64_ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';

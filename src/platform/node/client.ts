@@ -7,12 +7,21 @@ import { reportToConsole } from '../../client/listeners.ts';
 import { ZooKeeper as Client } from '../../client/zooKeeper.ts';
 import { nodeClock, nodeRandom } from './nodeClock.ts';
 import { TcpNetwork } from './tcpNetwork.ts';
+import { clientSecurity } from './tls/clientSecurity.ts';
+import type { TlsOptions } from './tls/tlsOptions.ts';
 
 export * from '../../client/api.ts';
+export type { TlsOptions };
 
 const DEFAULT_CONNECT_TIMEOUT_MS = 15_000;
 
-export interface ConnectOptions extends ClientOptions {
+/** The options of a client in Node. */
+export interface NodeClientOptions extends ClientOptions {
+  /** Connects with TLS. `true` trusts Node's certificate authorities and sends no certificate (default false). */
+  readonly tls?: boolean | TlsOptions;
+}
+
+export interface ConnectOptions extends NodeClientOptions {
   /** How long `connect` waits for a session (default 15,000). */
   readonly connectTimeoutMs?: number;
 }
@@ -23,17 +32,19 @@ export class ZooKeeper extends Client {
    * {@link connect} adds a timeout. `connectString` has ZooKeeper's form,
    * `host:port,host2:port2/chroot`. Throws if it is invalid.
    */
-  constructor(connectString: string, options: ClientOptions = {}) {
+  constructor(connectString: string, options: NodeClientOptions = {}) {
     const { addresses, chroot } = parseConnectString(connectString);
     if (chroot !== '/' && options.chroot !== undefined) {
       throw new Error(
         `"${connectString}" names a chroot, and so does the option; keep one of them`,
       );
     }
+    const { tls = false }: NodeClientOptions = checkedOptions(options);
+    const network = new TcpNetwork(tls === false ? null : clientSecurity(tls));
     super(
-      { clock: nodeClock, network: new TcpNetwork(), random: nodeRandom },
+      { clock: nodeClock, network, random: nodeRandom },
       {
-        ...checkedOptions(options),
+        ...options,
         addresses,
         chroot: options.chroot ?? chroot,
         reportError: reportToConsole,
@@ -49,7 +60,7 @@ export class ZooKeeper extends Client {
 
 /**
  * Returns a client with an open session. Rejects with a `KeeperError`: `ConnectionLoss` if there is no session in time,
- * `SessionExpired` if the session to resume has expired.
+ * `SessionExpired` if the session to resume has expired, `AuthFailed` if no server passes the TLS handshake.
  */
 export async function connect(
   connectString: string,

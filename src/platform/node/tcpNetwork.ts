@@ -4,25 +4,18 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { ANY_IPV4_HOST, parsePort, splitHostAndPorts } from '../../core/config/hostPort.ts';
 import type {
   Address,
-  CloseReason,
   Connection,
   ConnectionHandler,
   Listener,
   Network,
   Port,
 } from '../../core/ports/network.ts';
-import { clearTimeout, setImmediate, setTimeout } from './realTimers.ts';
+import { setImmediate } from './realTimers.ts';
+import { TcpConnection } from './tcpConnection.ts';
+import { type Handshake, HandshakeConnection } from './tls/handshakeConnection.ts';
 
-/** The connect timeout (`QuorumCnxManager`'s `cnxTO`). */
-const CONNECT_TIMEOUT_MS = 5_000;
-/** `write` returns false while more unsent bytes than this are waiting. */
-const SEND_HIGH_WATER_BYTES = 1024 * 1024;
 /** The error codes that mean IPv6 is unavailable or disabled. */
 const NO_IPV6: ReadonlySet<string> = new Set(['EAFNOSUPPORT', 'EADDRNOTAVAIL', 'EINVAL']);
-/** Writes from one event loop turn are concatenated if they total at most this size. */
-const JOIN_LIMIT_BYTES = 64 * 1024;
-/** How long the peer has, after our `close`, to read the queued data and close its side. */
-const LINGER_MS = 5_000;
 
 /** A port that is bound before `listen` is called. */
 interface ReservedPort {
@@ -31,9 +24,20 @@ interface ReservedPort {
   readonly waiting: Socket[];
 }
 
+/** Chooses the TLS handshake for a connection. Null means plaintext. */
+export interface TransportSecurity {
+  accepting(port: Port, address: Address): Handshake | null;
+  connecting(host: string): Handshake | null;
+}
+
 export class TcpNetwork implements Network {
+  readonly #security: TransportSecurity | null;
   readonly #reserved = new Map<Address, ReservedPort>();
   #connectionCount = 0;
+
+  constructor(security: TransportSecurity | null = null) {
+    this.#security = security;
+  }
 
   /**
    * Binds a port ahead of {@link listen}. Until then, connections wait and the port does not keep
@@ -51,13 +55,17 @@ export class TcpNetwork implements Network {
   }
 
   listen(
-    _port: Port,
+    port: Port,
     address: Address,
     accept: (connection: Connection) => ConnectionHandler,
     failed: (reason: string) => void,
   ): Listener {
+    const handshake = this.#security?.accepting(port, address) ?? null;
     const connected = (socket: Socket): void => {
-      const connection = new TcpConnection(this.#nextId(), socket, true);
+      const connection =
+        handshake === null
+          ? new TcpConnection(this.#nextId(), socket, true)
+          : new HandshakeConnection(this.#nextId(), socket, handshake);
       connection.handle(accept(connection));
     };
     const server =
@@ -80,7 +88,11 @@ export class TcpNetwork implements Network {
   connect(address: Address, _port: Port, handler: ConnectionHandler): Connection {
     const { host, port } = splitAddress(address);
     const socket = connect({ host, port, noDelay: true, allowHalfOpen: true });
-    const connection = new TcpConnection(this.#nextId(), socket, false, address);
+    const handshake = this.#security?.connecting(host) ?? null;
+    const connection =
+      handshake === null
+        ? new TcpConnection(this.#nextId(), socket, false, address)
+        : new HandshakeConnection(this.#nextId(), socket, handshake, address);
     connection.handle(handler);
     return connection;
   }
@@ -134,184 +146,4 @@ function splitAddress(address: Address): { host: string; port: number } {
     throw new Error(`"${address}" is not an address: it takes host:port, as in 127.0.0.1:2888`);
   }
   return { host, port };
-}
-
-/** `host:port` of the other end. An IPv4 address seen through an IPv6 socket is given in IPv4 form. */
-function remoteAddressOf(socket: Socket): Address {
-  const host = (socket.remoteAddress ?? 'unknown').replace(/^::ffff:(?=\d+\.)/, '');
-  return `${host.includes(':') ? `[${host}]` : host}:${socket.remotePort ?? 0}`;
-}
-
-type ConnectionState =
-  | { readonly phase: 'connecting' | 'open' }
-  /** This end has closed. Queued data is still sent, and incoming data is dropped. */
-  | { readonly phase: 'closing' }
-  | { readonly phase: 'closed' };
-
-class TcpConnection implements Connection {
-  readonly id: number;
-  readonly remoteAddress: Address;
-  readonly #socket: Socket;
-  #handler: ConnectionHandler | null = null;
-  #state: ConnectionState;
-  #queue: Uint8Array[] = [];
-  #queuedBytes = 0;
-  #isFlushScheduled = false;
-  #needsDrain = false;
-  #paused = false;
-  /** The peer has closed while we were paused, and the handler has not been notified yet. */
-  #isEndPending = false;
-  #error: Error | null = null;
-
-  constructor(id: number, socket: Socket, accepted: boolean, dialled?: Address) {
-    this.id = id;
-    this.#socket = socket;
-    this.remoteAddress = dialled ?? remoteAddressOf(socket);
-    this.#state = { phase: accepted ? 'open' : 'connecting' };
-    if (!accepted) this.#startConnectTimeout();
-  }
-
-  get bufferedBytes(): number {
-    return this.#queuedBytes + this.#socket.writableLength;
-  }
-
-  /** Sets the handler and starts delivering events to it. */
-  handle(handler: ConnectionHandler): void {
-    const socket = this.#socket;
-    this.#handler = handler;
-    socket.on('connect', () => this.#opened());
-    socket.on('data', (chunk: Buffer) => {
-      // Pass a plain Uint8Array, because `Buffer.slice` shares memory and callers expect a copy.
-      this.#handler?.received(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength));
-    });
-    socket.on('end', () => this.#ended());
-    socket.on('error', (error) => {
-      this.#error = error;
-    });
-    socket.on('close', () => this.#finish(this.#endReason()));
-    if (this.#state.phase === 'open') socket.resume();
-  }
-
-  write(bytes: Uint8Array): boolean {
-    if (this.#state.phase === 'closing' || this.#state.phase === 'closed') return true;
-    if (bytes.length > 0) {
-      this.#queue.push(bytes);
-      this.#queuedBytes += bytes.length;
-      this.#scheduleFlush();
-    }
-    const roomLeft = this.bufferedBytes < SEND_HIGH_WATER_BYTES;
-    if (!roomLeft) this.#needsDrain = true;
-    return roomLeft;
-  }
-
-  pause(): void {
-    this.#paused = true;
-    this.#socket.pause();
-  }
-
-  resume(): void {
-    this.#paused = false;
-    this.#socket.resume();
-    if (!this.#isEndPending) return;
-    this.#isEndPending = false;
-    setImmediate(() => this.#ended());
-  }
-
-  close(): void {
-    if (this.#state.phase === 'closing' || this.#state.phase === 'closed') return;
-    this.#flush();
-    this.#state = { phase: 'closing' };
-    this.#handler = null;
-    this.#socket.end();
-    // Keep reading to detect when the peer closes. Incoming data is dropped.
-    this.#socket.resume();
-    const linger = setTimeout(() => this.#socket.destroy(), LINGER_MS);
-    this.#socket.once('close', () => clearTimeout(linger));
-  }
-
-  destroy(): void {
-    this.#state = { phase: 'closed' };
-    this.#handler = null;
-    this.#queue = [];
-    this.#queuedBytes = 0;
-    this.#socket.resetAndDestroy();
-  }
-
-  #startConnectTimeout(): void {
-    const deadline = setTimeout(() => {
-      this.#socket.destroy(new Error(`no answer within ${CONNECT_TIMEOUT_MS} ms`));
-    }, CONNECT_TIMEOUT_MS);
-    this.#socket.once('connect', () => clearTimeout(deadline));
-    this.#socket.once('close', () => clearTimeout(deadline));
-  }
-
-  #opened(): void {
-    if (this.#state.phase !== 'connecting') return;
-    this.#state = { phase: 'open' };
-    this.#handler?.opened();
-  }
-
-  #ended(): void {
-    // The peer may have only half-closed, so keep sending the data queued before our `close`.
-    if (this.#state.phase === 'closing') return;
-    // Node emits `end` even on a paused socket if its buffer is empty, so defer it until `resume`.
-    if (this.#paused) this.#isEndPending = true;
-    else this.#finish({ kind: 'ended' });
-  }
-
-  #endReason(): CloseReason {
-    const message = this.#error?.message ?? 'the connection was closed';
-    if (this.#state.phase === 'connecting') return { kind: 'refused', message };
-    return this.#error === null ? { kind: 'ended' } : { kind: 'broken', message };
-  }
-
-  #finish(reason: CloseReason): void {
-    if (this.#state.phase === 'closed') return;
-    const handler = this.#handler;
-    this.#state = { phase: 'closed' };
-    this.#handler = null;
-    this.#queue = [];
-    this.#queuedBytes = 0;
-    this.#socket.destroy();
-    handler?.closed(reason);
-  }
-
-  /**
-   * Batches all writes of one event loop turn, including those caused by other sockets. On a busy
-   * server, the system call costs more than producing the bytes.
-   */
-  #scheduleFlush(): void {
-    if (this.#isFlushScheduled) return;
-    this.#isFlushScheduled = true;
-    setImmediate(() => {
-      this.#isFlushScheduled = false;
-      this.#flush();
-    });
-  }
-
-  #flush(): void {
-    if (this.#queue.length === 0) return;
-    const chunks = this.#queue;
-    const byteCount = this.#queuedBytes;
-    this.#queue = [];
-    this.#queuedBytes = 0;
-    const sent = (): void => this.#notifyIfDrained();
-    if (byteCount <= JOIN_LIMIT_BYTES) {
-      this.#socket.write(
-        chunks.length === 1 ? (chunks[0] ?? '') : Buffer.concat(chunks, byteCount),
-        sent,
-      );
-      return;
-    }
-    this.#socket.cork();
-    for (const chunk of chunks) this.#socket.write(chunk);
-    this.#socket.uncork();
-    this.#socket.write('', sent);
-  }
-
-  #notifyIfDrained(): void {
-    if (!this.#needsDrain || this.bufferedBytes > 0) return;
-    this.#needsDrain = false;
-    this.#handler?.drained();
-  }
 }

@@ -57,6 +57,11 @@ describe('an ACL', () => {
     ['1.2.3.4/0', '200.1.1.1', true],
     ['10.0.0.0/8', 'tab-3', false],
     ['10.0.0.0/33', '10.0.0.0', false],
+    ['::1', '0:0:0:0:0:0:0:1', true],
+    ['2001:DB8::/33', '2001:db8:7fff:0:0:0:0:1', true],
+    ['2001:db8::/33', '2001:db8:8000:0:0:0:0:1', false],
+    ['::/0', '127.0.0.1', false],
+    ['0.0.0.0/0', '0:0:0:0:0:0:0:1', false],
   ])('with ip:%s allows %s: %s', (expression, id, allowed) => {
     expect(checkACL([acl(Perms.READ, 'ip', expression)], Perms.READ, [ip(id)])).toBe(allowed);
   });
@@ -91,6 +96,8 @@ describe('an ACL from a client', () => {
     ['has a digest with two colons', [acl(1, 'digest', 'a:b:c')]],
     ['has no address', [acl(1, 'ip', '1.2.3')]],
     ['has an address out of range', [acl(1, 'ip', '1.2.3.256')]],
+    ['has an IPv6 address with two gaps', [acl(1, 'ip', '1::2::3')]],
+    ['has too many bits for IPv6', [acl(1, 'ip', '::1/129')]],
     ['has one bad entry among good ones', [...OPEN_ACL_UNSAFE, acl(1, 'ip', 'x')]],
   ])('is rejected if it %s', (_why, acls) => {
     expect(() => fixupACL('/a', [ip('1.2.3.4')], acls)).toThrow(invalid);

@@ -234,7 +234,8 @@ describe('every address of the machine', () => {
       network.connect(`${host}:${port}`, 'client', nobody);
       await until(() => remotes.length > 0, 'a connection');
       listener.close();
-      expect(remotes).toEqual([host]);
+      // Java prints IPv6 addresses in full.
+      expect(remotes).toEqual([host.replace('::1', '0:0:0:0:0:0:0:1')]);
       expect(failures).toEqual([
         expect.stringMatching(`cannot listen on 0.0.0.0:${port}: .*EADDRINUSE`),
       ]);
