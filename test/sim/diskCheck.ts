@@ -112,7 +112,7 @@ function compare(
     const isSame =
       expected !== null &&
       node !== null &&
-      wrongField(node.toStat(true), expected) === null &&
+      wrongField(node.toStat({ extendedTypesEnabled: true }), expected) === null &&
       textOf(node.data) === tree.at(path, zxid)?.data;
     if (!isSame) throw describe(`${path} differs from the log at ${zxidToString(zxid)}`);
   }

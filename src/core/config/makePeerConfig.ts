@@ -20,7 +20,7 @@ type Defaulted = Omit<PeerConfig, Derived | 'sid' | 'quorumVerifier' | 'dataDir'
 export const DEFAULT_SNAPSHOT_SIZE_FACTOR = 0.33;
 
 /**
- * ZooKeeper 3.8's defaults, from `QuorumPeerConfig` and the classes that read system properties.
+ * ZooKeeper 3.9's defaults, from `QuorumPeerConfig` and the classes that read system properties.
  */
 const DEFAULTS: Defaulted = {
   maxClientCnxns: 60,
@@ -64,7 +64,10 @@ const DEFAULTS: Defaulted = {
   skipACL: false,
   enforceQuota: false,
   extendedTypesEnabled: false,
+  emulate353TTLNodes: false,
   containerCheckIntervalMs: 60_000,
+  maxContainersPerMinute: 10_000,
+  maxNeverUsedIntervalMs: 0,
   superDigest: null,
   juteMaxBufferBytes: 0xfffff,
   fourLetterWordWhitelist: ['srvr'],
@@ -76,6 +79,8 @@ const MAX_SESSION_TIMEOUT_TICKS = 20;
 const SID_MAX = 255n;
 /** The owner of a TTL znode starts with 0xff, which would collide with server 255's session ids. */
 const SID_MAX_WITH_EXTENDED_TYPES = 254n;
+/** In ZooKeeper 3.5.3 every negative owner is a TTL, and session ids are negative from server 128 on. */
+const SID_MAX_WITH_353_TTLS = 127n;
 
 export type PeerConfigValues = Partial<PeerConfig> &
   Pick<PeerConfig, 'sid' | 'quorumVerifier' | 'dataDir'>;
@@ -194,7 +199,10 @@ function sidProblems(config: PeerConfig): readonly ConfigProblem[] {
     const message = `myid is ${sid}, but there is no line server.${sid}; add it or correct myid`;
     return [{ key: 'myid', message, notAMember: true }];
   }
-  const max = config.extendedTypesEnabled ? SID_MAX_WITH_EXTENDED_TYPES : SID_MAX;
+  const maxWithTTLs = config.emulate353TTLNodes
+    ? SID_MAX_WITH_353_TTLS
+    : SID_MAX_WITH_EXTENDED_TYPES;
+  const max = config.extendedTypesEnabled ? maxWithTTLs : SID_MAX;
   if (sid < 0n || sid > max) return problem(`myid is ${sid}; it must be from 0 to ${max}`);
   return [];
 }

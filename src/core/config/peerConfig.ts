@@ -113,8 +113,14 @@ export interface PeerConfig {
   readonly skipACL: boolean;
   readonly enforceQuota: boolean;
   readonly extendedTypesEnabled: boolean;
+  /** Whether to read TTL nodes as ZooKeeper 3.5.3 stored them. */
+  readonly emulate353TTLNodes: boolean;
   /** `znode.container.checkIntervalMs` */
   readonly containerCheckIntervalMs: number;
+  /** `znode.container.maxPerMinute`: how many containers and TTL nodes may be deleted per minute. */
+  readonly maxContainersPerMinute: number;
+  /** `znode.container.maxNeverUsedIntervalMs`: when to delete a container that never had a child; 0 for never. */
+  readonly maxNeverUsedIntervalMs: number;
   /**
    * `DigestAuthenticationProvider.superDigest`: `user:base64(sha1(user:password))`; null for no
    * super user.

@@ -117,6 +117,9 @@ export const VALUE_KEYS: ReadonlyMap<string, Read> = new Map<string, Read>([
   ['skipACL', (e) => ({ skipACL: yesOrNo(e) })],
   ['enforceQuota', (e) => ({ enforceQuota: boolean(e) })],
   ['extendedTypesEnabled', (e) => ({ extendedTypesEnabled: boolean(e) })],
+  ['emulate353TTLNodes', (e) => ({ emulate353TTLNodes: boolean(e) })],
+  ['znode.container.maxPerMinute', (e) => ({ maxContainersPerMinute: parseIntegerProperty(e, 1) })],
+  ['znode.container.maxNeverUsedIntervalMs', (e) => ({ maxNeverUsedIntervalMs: longMs(e) })],
   [
     'znode.container.checkIntervalMs',
     (e) => ({ containerCheckIntervalMs: parseIntegerProperty(e, 1) }),
@@ -194,7 +197,6 @@ export const KEYS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ['largeRequestMaxBytes', UNSUPPORTED],
   ['largeRequestThreshold', UNSUPPORTED],
   ['enableEagerACLCheck', UNSUPPORTED],
-  ['emulate353TTLNodes', UNSUPPORTED],
   ['snapshot.compression.method', UNSUPPORTED],
   ['tcpKeepAlive', UNSUPPORTED],
   ['enforce.auth.', UNSUPPORTED],
@@ -216,7 +218,6 @@ export const KEYS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ['pathStats.', UNSUPPORTED],
   ['leader.ackLoggingFrequency', UNSUPPORTED],
   ['observer.syncEnabled', 'use syncEnabled instead'],
-  ['znode.container.maxPerMinute', 'containers are always deleted at the default rate'],
 ]);
 
 const fail = (entry: PropertyEntry, what: string): never => {
@@ -270,6 +271,12 @@ function yesOrNo(entry: PropertyEntry): boolean {
 function fraction(entry: PropertyEntry): number {
   if (/^-?\d{1,9}(\.\d{1,9})?$/.test(entry.value)) return Number(entry.value);
   return fail(entry, 'expected a decimal number such as 0.33');
+}
+
+/** A duration that Java reads as a `long`. */
+function longMs(entry: PropertyEntry): number {
+  if (/^\d{1,19}$/.test(entry.value)) return Number(entry.value);
+  return fail(entry, 'expected a whole number of milliseconds');
 }
 
 function counter(entry: PropertyEntry): bigint {

@@ -17,7 +17,10 @@ export function buildServerOptions(config: PeerConfig, sid: Sid): ServerOptions 
     juteMaxBufferBytes: config.juteMaxBufferBytes,
     digestEnabled: config.digestEnabled,
     extendedTypesEnabled: config.extendedTypesEnabled,
+    emulate353TTLNodes: config.emulate353TTLNodes,
     containerCheckIntervalMs: config.containerCheckIntervalMs,
+    maxContainersPerMinute: config.maxContainersPerMinute,
+    maxNeverUsedIntervalMs: config.maxNeverUsedIntervalMs,
     reconfigEnabled: config.reconfigEnabled,
     enforceQuota: config.enforceQuota,
     skipACL: config.skipACL,
@@ -33,5 +36,6 @@ export const buildDatabaseOptions = (config: PeerConfig): ZKDatabaseOptions => (
   initialZxidCounter: config.initialZxidCounter,
   digestEnabled: config.digestEnabled,
   extendedTypesEnabled: config.extendedTypesEnabled,
+  emulate353TTLNodes: config.emulate353TTLNodes,
   juteMaxBufferBytes: config.juteMaxBufferBytes,
 });

@@ -4,18 +4,18 @@
  */
 
 import type { Timer } from '../ports/clock.ts';
-import { ephemeralTypeOf, ttlOfEphemeralOwner } from '../tree/ephemeralType.ts';
+import type { DataNode } from '../tree/dataNode.ts';
+import { ttlOfEphemeralOwner } from '../tree/ephemeralType.ts';
 import { encodeUtf8 } from '../wire/utf8.ts';
 import { sessionId } from '../wire/ids.ts';
 import { OpCode } from '../wire/opCodes.ts';
 import { Request } from './request.ts';
 import type { RequestProcessor } from './requestProcessor.ts';
-import { MAX_CONTAINERS_PER_MINUTE } from './serverLimits.ts';
 import type { ZooKeeperServer } from './zooKeeperServer.ts';
 
 /** The session id in requests from the server itself. */
 const NO_SESSION = sessionId(0n);
-const PAUSE_BETWEEN_DELETES_MS = 60_000 / MAX_CONTAINERS_PER_MINUTE;
+const MINUTE_MS = 60_000;
 
 export class ContainerManager {
   readonly #server: ZooKeeperServer;
@@ -76,27 +76,31 @@ export class ContainerManager {
     this.#server.coalesceReplies(() => {
       this.#first.processRequest(request);
     });
-    this.#after(PAUSE_BETWEEN_DELETES_MS, () => {
+    this.#after(Math.floor(MINUTE_MS / this.#server.options.maxContainersPerMinute), () => {
       this.#deleteNext(candidates, startMs);
     });
   }
 
-  /** Empty containers that once had a child, and empty TTL nodes that have expired. */
+  /** Empty containers that once had a child or were never used in time, and empty, expired TTL nodes. */
   #candidates(): string[] {
     const { tree } = this.#server.db;
-    const isEmpty = (path: string): boolean => tree.getNode(path)?.childCount === 0;
-    const hadChildren = (path: string): boolean => (tree.getNode(path)?.cversion ?? 0) > 0;
-    const containers = [...tree.containers].filter((path) => isEmpty(path) && hadChildren(path));
-    const ttls = [...tree.ttls].filter((path) => isEmpty(path) && this.#isExpired(path));
-    return [...containers, ...ttls];
-  }
-
-  #isExpired(path: string): boolean {
-    const node = this.#server.db.tree.getNode(path);
-    if (node === null) return false;
-    const { extendedTypesEnabled } = this.#server.options;
-    if (ephemeralTypeOf(node.ephemeralOwner, extendedTypesEnabled) !== 'TTL') return false;
-    const ageMs = this.#server.world.clock.wallTime() - node.mtime;
-    return BigInt(Math.floor(ageMs)) > ttlOfEphemeralOwner(node.ephemeralOwner);
+    const { maxNeverUsedIntervalMs } = this.#server.options;
+    const nowMs = this.#server.world.clock.wallTime();
+    const isOlder = (node: DataNode, ageMs: number): boolean =>
+      ageMs !== 0 && Math.floor(nowMs - node.mtime) > ageMs;
+    const select = (paths: ReadonlySet<string>, isDue: (node: DataNode) => boolean): string[] =>
+      [...paths].filter((path) => {
+        const node = tree.getNode(path);
+        return node !== null && node.childCount === 0 && isDue(node);
+      });
+    return [
+      ...select(
+        tree.containers,
+        (node) => node.cversion > 0 || isOlder(node, maxNeverUsedIntervalMs),
+      ),
+      ...select(tree.ttls, (node) =>
+        isOlder(node, Number(ttlOfEphemeralOwner(node.ephemeralOwner))),
+      ),
+    ];
   }
 }

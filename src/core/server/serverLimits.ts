@@ -15,5 +15,3 @@ export const MAX_REQUESTS_BEFORE_YIELD = 128;
 export const FLUSH_REPLIES_BYTES = 64 * 1024;
 /** How long a connection may go without a session (`zookeeper.nio.sessionlessCnxnTimeout`). */
 export const SESSIONLESS_CNXN_TIMEOUT_MS = 10_000;
-/** `znode.container.maxPerMinute` */
-export const MAX_CONTAINERS_PER_MINUTE = 10_000;

@@ -31,11 +31,17 @@ export interface ServerOptions {
   readonly digestEnabled: boolean;
   /** Whether clients may create TTL nodes. */
   readonly extendedTypesEnabled: boolean;
+  /** Whether to read TTL nodes as ZooKeeper 3.5.3 stored them. */
+  readonly emulate353TTLNodes: boolean;
   /**
    * How often to check for empty containers and expired TTL nodes
    * (`znode.container.checkIntervalMs`).
    */
   readonly containerCheckIntervalMs: number;
+  /** `znode.container.maxPerMinute`: how many containers and TTL nodes may be deleted per minute. */
+  readonly maxContainersPerMinute: number;
+  /** `znode.container.maxNeverUsedIntervalMs`: when to delete a container that never had a child; 0 for never. */
+  readonly maxNeverUsedIntervalMs: number;
   readonly reconfigEnabled: boolean;
   /** Whether hard quota limits refuse writes. */
   readonly enforceQuota: boolean;
@@ -44,7 +50,7 @@ export interface ServerOptions {
   readonly superDigest: string | null;
 }
 
-/** ZooKeeper 3.8's defaults for a server with this tick time. */
+/** ZooKeeper 3.9's defaults for a server with this tick time. */
 export function defaultServerOptions(serverId: bigint, tickTimeMs: number): ServerOptions {
   return {
     serverId,
@@ -57,7 +63,10 @@ export function defaultServerOptions(serverId: bigint, tickTimeMs: number): Serv
     juteMaxBufferBytes: JUTE_MAX_BUFFER_BYTES,
     digestEnabled: true,
     extendedTypesEnabled: false,
+    emulate353TTLNodes: false,
     containerCheckIntervalMs: 60_000,
+    maxContainersPerMinute: 10_000,
+    maxNeverUsedIntervalMs: 0,
     reconfigEnabled: false,
     enforceQuota: false,
     skipACL: false,

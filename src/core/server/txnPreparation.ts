@@ -268,7 +268,7 @@ export class TxnPreparation {
   }
 
   #ephemeralType(node: PendingNode): ReturnType<typeof ephemeralTypeOf> {
-    return ephemeralTypeOf(node.stat.ephemeralOwner, this.#server.options.extendedTypesEnabled);
+    return ephemeralTypeOf(node.stat.ephemeralOwner, this.#server.options);
   }
 }
 

@@ -90,6 +90,7 @@ export class ZKDatabase {
       switches,
       digestEnabled: options.digestEnabled,
       extendedTypesEnabled: options.extendedTypesEnabled,
+      emulate353TTLNodes: options.emulate353TTLNodes,
       digestMismatched: (mismatch: { zxid: Zxid; expected: bigint; actual: bigint }): void => {
         if (probe.watches('storage')) {
           probe.emit({ topic: 'storage', type: 'digestMismatch', ...mismatch });

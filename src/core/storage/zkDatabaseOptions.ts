@@ -25,6 +25,7 @@ export interface ZKDatabaseOptions {
   /** `digest.enabled` */
   readonly digestEnabled: boolean;
   readonly extendedTypesEnabled: boolean;
+  readonly emulate353TTLNodes: boolean;
   /** `jute.maxbuffer` */
   readonly juteMaxBufferBytes: number;
 }
@@ -37,5 +38,6 @@ export const DEFAULT_DATABASE_OPTIONS: ZKDatabaseOptions = {
   initialZxidCounter: null,
   digestEnabled: true,
   extendedTypesEnabled: false,
+  emulate353TTLNodes: false,
   juteMaxBufferBytes: JUTE_MAX_BUFFER_BYTES,
 };

@@ -6,7 +6,7 @@
 
 import type { Stat, StatPersisted } from '../wire/dataRecords.ts';
 import { type Zxid, zxid } from '../wire/ids.ts';
-import { ephemeralTypeOf } from './ephemeralType.ts';
+import { ephemeralTypeOf, type TTLSettings } from './ephemeralType.ts';
 import {
   ACL_ID,
   AVERSION,
@@ -284,9 +284,9 @@ export class DataNode implements StatPersisted {
    * The client-visible stat. Its cversion counts both creates and deletes of children, which equals
    * twice the creates minus the current number of children.
    */
-  toStat(extendedTypesEnabled: boolean): Stat {
+  toStat(ttlSettings: TTLSettings): Stat {
     const { childCount: numChildren, ephemeralOwner } = this;
-    const isSession = ephemeralTypeOf(ephemeralOwner, extendedTypesEnabled) === 'NORMAL';
+    const isSession = ephemeralTypeOf(ephemeralOwner, ttlSettings) === 'NORMAL';
     return {
       czxid: this.czxid,
       mzxid: this.mzxid,

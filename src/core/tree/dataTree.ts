@@ -17,6 +17,7 @@ import {
 } from './aclCache.ts';
 import { type DataNode, newStat, NO_DATA } from './dataNode.ts';
 import { DigestLog, type ZxidDigest } from './digestLog.ts';
+import type { TTLSettings } from './ephemeralType.ts';
 import type { NodeHashMap } from './nodeHashMap.ts';
 import type { OwnedNodes } from './ownedNodes.ts';
 import { CONFIG_NODE, parentPath, PROC_ZOOKEEPER, QUOTA_ZOOKEEPER, ROOT } from './paths.ts';
@@ -44,13 +45,13 @@ export class DataTree {
   readonly #watches = new TreeWatches();
   readonly #digestLog: DigestLog;
   readonly #digestEnabled: boolean;
-  readonly #extendedTypesEnabled: boolean;
+  readonly #ttlSettings: TTLSettings;
   readonly #switches: RuleSwitches | undefined;
 
   /** Builds the initial tree of a new ensemble, or wraps `contents` loaded by `TreeLoader`. */
   constructor(options: DataTreeOptions = {}, contents: TreeContents = emptyContents(options)) {
     this.#digestEnabled = options.digestEnabled ?? true;
-    this.#extendedTypesEnabled = options.extendedTypesEnabled ?? false;
+    this.#ttlSettings = options;
     this.#switches = options.switches;
     this.#digestLog = new DigestLog(options.digestMismatched ?? (() => undefined));
     this.#nodes = contents.nodes;
@@ -388,7 +389,7 @@ export class DataTree {
   }
 
   #statOf(node: DataNode): Stat {
-    return node.toStat(this.#extendedTypesEnabled);
+    return node.toStat(this.#ttlSettings);
   }
 
   #eventSubject(node: DataNode): { path: string; acl: readonly ACL[] } {

@@ -15,11 +15,19 @@ const RESERVED_BITS_MASK = 0x00ff_ff00_0000_0000n;
 /** `VOID`: no owner. `NORMAL`: an ephemeral node of a session. */
 export type EphemeralType = 'VOID' | 'NORMAL' | 'CONTAINER' | 'TTL';
 
-/** Without `extendedTypesEnabled`, an owner that looks like a TTL is an ordinary session id. */
-export function ephemeralTypeOf(owner: bigint, extendedTypesEnabled: boolean): EphemeralType {
+/** The settings that decide which owners are TTLs. Both default to false. */
+export interface TTLSettings {
+  /** An owner with a top byte of 0xff is a TTL, not a session. */
+  readonly extendedTypesEnabled?: boolean;
+  /** With `extendedTypesEnabled`, every negative owner is a TTL, as ZooKeeper 3.5.3 stored them. */
+  readonly emulate353TTLNodes?: boolean;
+}
+
+export function ephemeralTypeOf(owner: bigint, settings: TTLSettings): EphemeralType {
   if (owner === 0n) return 'VOID';
   if (owner === CONTAINER_EPHEMERAL_OWNER) return 'CONTAINER';
-  if (!extendedTypesEnabled) return 'NORMAL';
+  if (settings.extendedTypesEnabled !== true) return 'NORMAL';
+  if (settings.emulate353TTLNodes === true && owner < 0n) return 'TTL';
   return isTTLOwner(BigInt.asUintN(64, owner)) ? 'TTL' : 'NORMAL';
 }
 

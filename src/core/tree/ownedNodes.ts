@@ -1,19 +1,19 @@
 /** Indexes the tree's ephemeral znodes by session, and its container and TTL znodes. */
 
 import { type SessionId, sessionId } from '../wire/ids.ts';
-import { ephemeralTypeOf } from './ephemeralType.ts';
+import { ephemeralTypeOf, type TTLSettings } from './ephemeralType.ts';
 
 const NO_PATHS: ReadonlySet<string> = new Set();
 
 export class OwnedNodes {
-  readonly #extendedTypesEnabled: boolean;
+  readonly #ttlSettings: TTLSettings;
   /** A session stays here until it is closed, even without paths, because `dump` lists it. */
   readonly #ephemerals = new Map<SessionId, Set<string>>();
   readonly #containers = new Set<string>();
   readonly #ttls = new Set<string>();
 
-  constructor(extendedTypesEnabled: boolean) {
-    this.#extendedTypesEnabled = extendedTypesEnabled;
+  constructor(ttlSettings: TTLSettings) {
+    this.#ttlSettings = ttlSettings;
   }
 
   get containers(): ReadonlySet<string> {
@@ -59,7 +59,7 @@ export class OwnedNodes {
   }
 
   #specialSet(owner: bigint): Set<string> | null {
-    const type = ephemeralTypeOf(owner, this.#extendedTypesEnabled);
+    const type = ephemeralTypeOf(owner, this.#ttlSettings);
     if (type === 'CONTAINER') return this.#containers;
     return type === 'TTL' ? this.#ttls : null;
   }

@@ -3,20 +3,16 @@
 import type { RuleSwitches } from '../base/ruleSwitches.ts';
 import { ReferenceCountedACLCache } from './aclCache.ts';
 import type { DigestMismatch } from './digestLog.ts';
+import type { TTLSettings } from './ephemeralType.ts';
 import { NodeHashMap } from './nodeHashMap.ts';
 import { OwnedNodes } from './ownedNodes.ts';
 
-export interface DataTreeOptions {
+export interface DataTreeOptions extends TTLSettings {
   /**
    * Keep the tree's digest and compare it with those in transactions (`digest.enabled`). Default
    * true.
    */
   readonly digestEnabled?: boolean;
-  /**
-   * An owner with a top byte of 0xff means a TTL, not a session (`extendedTypesEnabled`). Default
-   * false.
-   */
-  readonly extendedTypesEnabled?: boolean;
   /** Called on each digest mismatch, which means this server's data differs from the ensemble's. */
   readonly digestMismatched?: (mismatch: DigestMismatch) => void;
   readonly switches?: RuleSwitches | undefined;
@@ -33,6 +29,6 @@ export function emptyContents(options: DataTreeOptions): TreeContents {
   return {
     nodes: new NodeHashMap(options.digestEnabled ?? true),
     aclCache: new ReferenceCountedACLCache(),
-    owned: new OwnedNodes(options.extendedTypesEnabled ?? false),
+    owned: new OwnedNodes(options),
   };
 }

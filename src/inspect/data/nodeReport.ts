@@ -30,7 +30,7 @@ const KINDS = {
 } as const;
 
 export const nodeKind = (ephemeralOwner: bigint): NodeReport['kind'] =>
-  KINDS[ephemeralTypeOf(ephemeralOwner, true)];
+  KINDS[ephemeralTypeOf(ephemeralOwner, { extendedTypesEnabled: true })];
 
 export function nodeReport(
   path: string,

@@ -122,7 +122,7 @@ export class NodeVersions {
     if (own === ABSENT) return null;
     const data = this.#data(own);
     const ephemeralOwner = this.#owner.at(own);
-    const isSession = ephemeralTypeOf(ephemeralOwner, true) === 'NORMAL';
+    const isSession = ephemeralTypeOf(ephemeralOwner, { extendedTypesEnabled: true }) === 'NORMAL';
     const stat: Stat = {
       czxid: zxid(this.#czxid.at(own)),
       mzxid: zxid(this.#mzxid.at(own)),

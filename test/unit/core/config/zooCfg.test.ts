@@ -165,6 +165,11 @@ tabkeeper.finalizeEarly=false
     [`${ENSEMBLE}server.256=d:1:2`, '256', /from 0 to 255/],
     [`${ENSEMBLE}server.255=d:1:2\nextendedTypesEnabled=true`, '255', /from 0 to 254/],
     [
+      `${ENSEMBLE}server.128=d:1:2\nextendedTypesEnabled=true\nemulate353TTLNodes=true`,
+      '128',
+      /from 0 to 127/,
+    ],
+    [
       'dataDir=/d\nclientPortAddress=1.2.3.4',
       null,
       /line 2: clientPortAddress is set, but clientPort/,
@@ -276,14 +281,14 @@ electionPortBindRetry=-1
     ['largeRequestMaxBytes', 'largeRequestThreshold', 'maxResponseCacheSize', 'tcpKeepAlive'],
     ['maxGetChildrenResponseCacheSize', 'bitHashCacheSize', 'watchManagerName'],
     ['watcherCleanThreadsNum', 'watcherCleanThreshold', 'watcherCleanIntervalInSeconds'],
-    ['maxInProcessingDeadWatchers', 'intBufferStartingSizeBytes', 'emulate353TTLNodes'],
+    ['maxInProcessingDeadWatchers', 'intBufferStartingSizeBytes'],
     ['DigestAuthenticationProvider.digestAlg', 'X509AuthenticationProvider.superUser', 'superUser'],
     ['enforce.auth.enabled', 'enforce.auth.schemes', 'sessionRequireClientSASLAuth'],
     ['allowSaslFailedClients', 'kerberos.canonicalizeHostNames', 'ensembleAuthName'],
     ['client.portUnification', 'netty.advancedFlowControl.enabled', 'enableEagerACLCheck'],
     ['learner.asyncSending', 'learner.closeSocketAsync', 'leader.closeSocketAsync'],
     ['snapshot.compression.method', 'messageTracker.Enabled', 'pathStats.enabled'],
-    ['observer.syncEnabled', 'leader.ackLoggingFrequency', 'znode.container.maxPerMinute'],
+    ['observer.syncEnabled', 'leader.ackLoggingFrequency'],
     [
       'clientPortListenBacklog',
       'secureClientPort',
@@ -292,7 +297,7 @@ electionPortBindRetry=-1
     ],
     ['commitProcessor.numWorkerThreads', 'jvm.pause.monitor', 'metricsProvider.className'],
     ['quorum.auth.enableSasl', 'authProvider.1', 'localSessionsEnabled', 'flushDelay'],
-  ])('explains why ZooKeeper 3.8 keys are ignored: %s, ...', (...keys) => {
+  ])('explains why ZooKeeper keys are ignored: %s, ...', (...keys) => {
     const said = warnings(keys.map((key) => `${key}=1`).join('\n'));
     expect(said).toEqual(
       keys.map((key, index) => expect.stringMatching(`^${index + 9}: ${key} has no effect: .`)),

@@ -337,6 +337,54 @@ describe('containers and TTL nodes', () => {
     expect(childrenOf(testServer, '/')).toEqual(['unused', 'zookeeper']);
   });
 
+  test('a container that never had a child is deleted after maxNeverUsedIntervalMs', () => {
+    const testServer = new TestServer({
+      server: { containerCheckIntervalMs: 100, maxNeverUsedIntervalMs: 1_000 },
+    });
+    testServer.connect().call(OpCode.createContainer, create('/unused', CreateMode.CONTAINER));
+    testServer.sleep(900);
+    expect(childrenOf(testServer, '/')).toEqual(['unused', 'zookeeper']);
+    testServer.sleep(300);
+    expect(childrenOf(testServer, '/')).toEqual(['zookeeper']);
+  });
+
+  test('no more than maxPerMinute containers are deleted in a minute', () => {
+    const testServer = new TestServer({
+      server: {
+        containerCheckIntervalMs: 1_000,
+        maxNeverUsedIntervalMs: 1,
+        maxContainersPerMinute: 2,
+      },
+    });
+    const client = testServer.connect();
+    for (const path of ['/a', '/b', '/c']) {
+      client.call(OpCode.createContainer, create(path, CreateMode.CONTAINER));
+    }
+    testServer.sleep(MINUTE_MS);
+    expect(childrenOf(testServer, '/')).toEqual(['c', 'zookeeper']);
+  });
+
+  test.for([
+    { emulate353TTLNodes: true, left: ['zookeeper'] },
+    { emulate353TTLNodes: false, left: ['old', 'zookeeper'] },
+  ])('a TTL node of ZooKeeper 3.5.3 expires only with emulate353TTLNodes: %o', (example) => {
+    const { emulate353TTLNodes, left } = example;
+    const testServer = new TestServer({
+      server: { extendedTypesEnabled: true, emulate353TTLNodes },
+    });
+    const { tree } = testServer.server.db;
+    const ownerOfOneSecond = -(1n << 63n) | 1_000n;
+    const old = { ...node('/old'), parentCVersion: 1 };
+    tree.createNode(
+      old,
+      ownerOfOneSecond,
+      tree.lastProcessedZxid,
+      testServer.world.clock.wallTime(),
+    );
+    testServer.sleep(MINUTE_MS + 10);
+    expect(childrenOf(testServer, '/')).toEqual(left);
+  });
+
   test('a childless TTL node is deleted once it has been unmodified for its TTL', () => {
     const testServer = new TestServer({ server: { extendedTypesEnabled: true } });
     const client = testServer.connect();

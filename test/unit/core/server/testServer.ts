@@ -83,10 +83,10 @@ export class TestServer {
       environment: [['host.name', SERVER_HOST]],
     });
     const options = { ...defaultServerOptions(1n, TICK_MS), ...this.#options.server };
-    const { digestEnabled, extendedTypesEnabled } = options;
+    const { digestEnabled, extendedTypesEnabled, emulate353TTLNodes } = options;
     const db = new ZKDatabase(
       world,
-      { ...DEFAULT_DATABASE_OPTIONS, digestEnabled, extendedTypesEnabled },
+      { ...DEFAULT_DATABASE_OPTIONS, digestEnabled, extendedTypesEnabled, emulate353TTLNodes },
       (error) => this.failures.push(error.message),
     );
     const listener = {
