@@ -48,6 +48,9 @@ export class RequestTooLarge extends KeeperError {
 
 /** A reply was too large or malformed, so the client closed the connection. */
 export class UnreadableReply extends KeeperError {
+  /** Tells `retry()` that repeating the request would fail in the same way. */
+  readonly isUnreadable = true;
+
   constructor(path: string | null, reason: string) {
     super(ErrorCode.ConnectionLoss, path, reason);
   }

@@ -1,0 +1,87 @@
+/** A local copy of a znode and its descendants, kept up to date by a persistent recursive watch. */
+
+import type { GetDataResponse } from '../../core/wire/clientResponses.ts';
+import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { AddWatchMode } from '../../core/wire/watchTypes.ts';
+import type { Watcher, ZooKeeper } from '../zooKeeper.ts';
+import { childPath } from './parents.ts';
+import { type AbortOptions, nullOn, retry } from './retry.ts';
+import { type Connect, keepSession } from './session.ts';
+import { Wakeup } from './waiting.ts';
+
+const MAX_CACHED_ZNODES = 100_000;
+
+/** The data and stat of each znode, by its full path. A stat is as of the last time the znode was read. */
+export type CachedTree = ReadonlyMap<string, GetDataResponse>;
+
+/**
+ * Calls `onChange` with a copy of the znodes at and below `path`: once they are loaded, and after they change. Changes
+ * in quick succession may be reported together. Survives lost connections and expired sessions, and resolves after the
+ * signal aborts.
+ */
+export function watchTree(
+  connect: Connect,
+  path: string,
+  onChange: (tree: CachedTree) => void | Promise<void>,
+  { signal }: AbortOptions = {},
+): Promise<void> {
+  const tree = new Map<string, GetDataResponse>();
+  let reported: CachedTree | null = null;
+
+  return keepSession(connect, signal, async (zk) => {
+    const stale = new Set<string>();
+    const wakeup = new Wakeup();
+    const invalidate = (znode: string): void => {
+      stale.add(znode);
+      wakeup.notify();
+    };
+    const invalidateAll = (): void => [path, ...tree.keys()].forEach(invalidate);
+    const watcher: Watcher = (event) => invalidate(event.path);
+
+    // The watch is set before the first read, so that no change falls between the two.
+    await retry(() => zk.addWatch(path, AddWatchMode.PERSISTENT_RECURSIVE, watcher), { signal });
+    invalidateAll();
+    // A persistent watch does not report what changed while the client was disconnected.
+    zk.on('state', invalidateAll);
+
+    for (;;) {
+      await wakeup.wait(signal);
+      // Cleared before the reads, so that a change during them is read in the next round.
+      const batch = new Set(stale);
+      stale.clear();
+      await refresh(zk, tree, batch, signal);
+      if (reported !== null && isSame(reported, tree)) continue;
+      reported = new Map(tree);
+      await onChange(reported);
+    }
+  });
+}
+
+/** Reads the znodes in `batch` into `tree`, and any descendants that it does not have yet. */
+async function refresh(
+  zk: ZooKeeper,
+  tree: Map<string, GetDataResponse>,
+  batch: Set<string>,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const read = <T>(operation: () => Promise<T>): Promise<T | null> =>
+    retry(operation, { signal }).catch(nullOn(ErrorCode.NoNode));
+  for (const path of batch) {
+    const znode = await read(() => zk.getData(path));
+    if (znode === null) tree.delete(path);
+    else tree.set(path, znode);
+    if (tree.size > MAX_CACHED_ZNODES) {
+      throw new RangeError(`the tree has over ${MAX_CACHED_ZNODES} znodes; watch a smaller one`);
+    }
+    if (znode === null || znode.stat.numChildren === 0) continue;
+    const listing = await read(() => zk.getChildren(path));
+    for (const name of listing?.children ?? []) {
+      const child = childPath(path, name);
+      if (!tree.has(child)) batch.add(child);
+    }
+  }
+}
+
+/** Compares zxids, because a version starts again at 0 when a znode is deleted and recreated. */
+const isSame = (a: CachedTree, b: CachedTree): boolean =>
+  a.size === b.size && [...a].every(([path, { stat }]) => b.get(path)?.stat.mzxid === stat.mzxid);

@@ -1,0 +1,73 @@
+/** A leader election that can be shared with Curator's `LeaderLatch`. */
+
+import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import type { ZooKeeper } from '../zooKeeper.ts';
+import type { ZnodeOptions } from './parents.ts';
+import { type Lease, listContenders, type Queue, takeTurn } from './queue.ts';
+import { type AbortOptions, fieldOf, isInterruption, nullOn, retry } from './retry.ts';
+import { type Connect, keepSession } from './session.ts';
+
+/** The options of {@link runForLeader}. */
+export interface ElectionOptions extends Pick<ZnodeOptions, 'acl'> {
+  /** Names this candidate in {@link getLeader}. Default: the empty string. */
+  readonly id?: string;
+  /** Leaves the election. A leader's own signal aborts too, and its successor starts after `lead` has returned. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** What a leader is given for one term. */
+export interface Leadership extends Lease {
+  /** The session that holds the leadership. */
+  readonly zk: ZooKeeper;
+}
+
+/**
+ * Stands for election at `path`, and calls `lead` each time this candidate wins. `lead` must stop when its signal
+ * aborts; the candidate then stands again, with a new session if necessary. If `lead` returns earlier, the leader
+ * resigns. Resolves once the candidate has left the election.
+ */
+export function runForLeader(
+  connect: Connect,
+  path: string,
+  lead: (leadership: Leadership) => Promise<void>,
+  { id = '', acl, signal: stop }: ElectionOptions = {},
+): Promise<void> {
+  const queue: Queue = { path, kind: 'latch-', data: id, acl, signal: stop };
+
+  async function serveTerm(zk: ZooKeeper, lease: Lease): Promise<'resigned' | 'interrupted'> {
+    const signal = stop === undefined ? lease.signal : AbortSignal.any([lease.signal, stop]);
+    try {
+      await lead({ zk, token: lease.token, signal });
+    } catch (error) {
+      if (!signal.aborted || !isCausedByAbort(error, signal)) throw error;
+    }
+    return signal.aborted ? 'interrupted' : 'resigned';
+  }
+
+  return keepSession(connect, stop, async (zk) => {
+    for (;;) {
+      const outcome = await takeTurn(zk, queue, (lease) => serveTerm(zk, lease));
+      if (outcome === 'resigned') return;
+    }
+  });
+}
+
+/** Whether this is how an operation of `lead` fails when the term ends. */
+const isCausedByAbort = (error: unknown, signal: AbortSignal): boolean =>
+  error === signal.reason || fieldOf(error, 'name') === 'AbortError' || isInterruption(error);
+
+/** Returns the id of the candidate that is first in line, or null if there is none. It can change at any moment. */
+export async function getLeader(
+  zk: ZooKeeper,
+  path: string,
+  { signal }: AbortOptions = {},
+): Promise<string | null> {
+  const orNull = nullOn(ErrorCode.NoNode);
+  for (;;) {
+    const contenders = await listContenders(zk, { path, kind: 'latch-', signal }).catch(orNull);
+    const first = contenders?.[0];
+    if (first === undefined) return null;
+    const leader = await retry(() => zk.getData(first), { signal }).catch(orNull);
+    if (leader !== null) return new TextDecoder().decode(leader.data ?? undefined);
+  }
+}

@@ -1,0 +1,60 @@
+/** Repeats an operation that a lost connection interrupted, and classifies errors for the other recipes. */
+
+import { ErrorCode } from '../../core/wire/errorCodes.ts';
+
+/** The options of a recipe that can be cancelled. */
+export interface AbortOptions {
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Calls `operation` again each time it fails with `ConnectionLoss` or `SessionMoved`. Rejects with any other error, or
+ * with the signal's reason. An interrupted write may have been applied, so the operation must be safe to repeat.
+ */
+export async function retry<T>(
+  operation: () => Promise<T>,
+  { signal }: AbortOptions = {},
+): Promise<T> {
+  // No backoff is needed: the client holds a request back until it has tried to reconnect.
+  for (;;) {
+    signal?.throwIfAborted();
+    try {
+      return await abortable(operation(), signal);
+    } catch (error) {
+      if (!isInterruption(error)) throw error;
+    }
+  }
+}
+
+/** Settles like `promise`, or rejects as soon as the signal aborts. */
+export function abortable<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  if (signal === undefined) return promise;
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(signal.reason);
+    if (signal.aborted) abort();
+    signal.addEventListener('abort', abort);
+    void Promise.resolve(promise)
+      .then(resolve, reject)
+      .finally(() => signal.removeEventListener('abort', abort));
+  });
+}
+
+/** Compares codes rather than classes, because the client may come from another bundle or frame. */
+export const hasCode = (error: unknown, ...codes: readonly number[]): boolean =>
+  codes.some((code) => code === fieldOf(error, 'code'));
+
+/** Whether the connection failed. A reply that is too large also closes it, but would do so again on every retry. */
+export const isInterruption = (error: unknown): boolean =>
+  hasCode(error, ErrorCode.ConnectionLoss, ErrorCode.SessionMoved) &&
+  fieldOf(error, 'isUnreadable') !== true;
+
+/** Reads a field of a thrown value, which need not be an object. */
+export const fieldOf = (error: unknown, name: string): unknown => Reflect.get(Object(error), name);
+
+/** For `promise.catch()`: turns the errors with these codes into null, and rethrows the others. */
+export const nullOn =
+  (...codes: readonly number[]) =>
+  (error: unknown): null => {
+    if (hasCode(error, ...codes)) return null;
+    throw error;
+  };

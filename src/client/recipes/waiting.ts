@@ -1,0 +1,57 @@
+/** Waits for watches. A watcher is not called when its session expires, so every wait also follows the client's state. */
+
+import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import type { ZooKeeper } from '../zooKeeper.ts';
+import { abortable, type AbortOptions, nullOn, retry } from './retry.ts';
+
+/** Wakes a loop. A notification that arrives while the loop is busy is kept for its next `wait`. */
+export class Wakeup {
+  #isPending = false;
+  #resolve: (() => void) | null = null;
+
+  readonly notify = (): void => {
+    this.#isPending = true;
+    this.#resolve?.();
+  };
+
+  async wait(signal: AbortSignal | undefined): Promise<void> {
+    if (!this.#isPending) {
+      await abortable(new Promise<void>((resolve) => (this.#resolve = resolve)), signal);
+    }
+    this.#isPending = false;
+  }
+}
+
+/** Resolves once the znode does not exist. Rejects with `SessionExpired` if the session ends first. */
+export async function waitForDeletion(
+  zk: ZooKeeper,
+  path: string,
+  { signal }: AbortOptions = {},
+): Promise<void> {
+  const wakeup = new Wakeup();
+  const stopListening = zk.on('state', wakeup.notify);
+  // Unlike `exists`, `getData` leaves no watch behind on a znode that is already gone.
+  const read = () => zk.getData(path, wakeup.notify).catch(nullOn(ErrorCode.NoNode));
+  try {
+    while ((await retry(read, { signal })) !== null) await wakeup.wait(signal);
+  } finally {
+    stopListening();
+  }
+}
+
+/** Waits for `task` as long as the client is connected. After that, the task continues in the background. */
+export function waitWhileConnected(zk: ZooKeeper, task: Promise<unknown>): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    const stopListening = onDisconnect(zk, () => resolve(undefined));
+    void task.then(resolve, reject).finally(stopListening);
+  });
+}
+
+/** Calls `listener` when the client loses its connection, or now if it has none. Returns a function that removes it. */
+export function onDisconnect(zk: ZooKeeper, listener: () => void): () => void {
+  const check = (): void => {
+    if (zk.state !== 'connected') listener();
+  };
+  check();
+  return zk.on('state', check);
+}

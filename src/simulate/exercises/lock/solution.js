@@ -1,0 +1,24 @@
+import { CreateMode, ErrorCode } from 'tabkeeper/client';
+import { retry, waitForDeletion } from 'tabkeeper/recipes';
+
+export default async function ({ zk, work }) {
+  const mode = CreateMode.EPHEMERAL_SEQUENTIAL;
+  const mine = await retry(async () => {
+    // An interrupted create may have succeeded, so look for its
+    // znode first. sync() makes this server catch up.
+    await zk.sync('/lock');
+    const [created] = await zk.getEphemerals('/lock');
+    return created ?? zk.create('/lock/n-', '', { mode });
+  });
+  for (;;) {
+    const { children } = await retry(() => zk.getChildren('/lock'));
+    const queue = children.sort().map((name) => `/lock/${name}`);
+    const ahead = queue[queue.indexOf(mine) - 1];
+    if (ahead === undefined) break;
+    await waitForDeletion(zk, ahead);
+  }
+  await work();
+  await retry(() => zk.delete(mine)).catch((error) => {
+    if (error.code !== ErrorCode.NoNode) throw error;
+  });
+}
