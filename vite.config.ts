@@ -66,7 +66,17 @@ const client: UserConfig = {
   },
 };
 
-/** The same for any static host, in any folder, without a room server: `vite build --mode site`. */
+/** `tabkeeper/recipes` for pages: `vite build --mode recipes`. Built apart, so that each entry is one file. */
+const recipes: UserConfig = {
+  ...client,
+  build: {
+    ...client.build,
+    emptyOutDir: false,
+    lib: { entry: source('client/recipes/recipes.ts'), formats: ['es'], fileName: 'recipes' },
+  },
+};
+
+/** The app for any static host, in any folder, without a room server: `vite build --mode site`. */
 const site: UserConfig = {
   ...app,
   plugins: [app.plugins, linkPreview(), siteSettings, notFoundPage],
@@ -99,7 +109,7 @@ const file: UserConfig = {
   },
 };
 
-const products: Readonly<Record<string, UserConfig>> = { acceptance, client, site, file };
+const products: Readonly<Record<string, UserConfig>> = { acceptance, client, recipes, site, file };
 
 const shared: UserConfig = {
   base: './',

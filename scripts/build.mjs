@@ -25,6 +25,7 @@ const NODE_CONFIG = ['--config', 'scripts/config/vite.node.config.ts'];
 export const TARGETS = {
   app: { command: vite(), output: 'dist/app/index.html', sources: MANUAL },
   client: { command: vite('--mode', 'client'), output: 'dist/browser/client.js' },
+  recipes: { command: vite('--mode', 'recipes'), output: 'dist/browser/recipes.js' },
   node: { command: vite(...NODE_CONFIG), output: 'dist/node/tabkeeper.js' },
   commonjs: {
     command: vite(...NODE_CONFIG, '--mode', 'commonjs'),
@@ -48,8 +49,8 @@ export const TARGETS = {
   },
 };
 
-/** What the npm package ships. `types` comes last because `commonjs` empties a folder it writes to. */
-export const PACKAGE_TARGETS = ['app', 'client', 'node', 'commonjs', 'types'];
+/** What the npm package ships. The order matters: `client` and `commonjs` empty folders that later targets write to. */
+export const PACKAGE_TARGETS = ['app', 'client', 'recipes', 'node', 'commonjs', 'types'];
 
 function filesIn(path) {
   const stats = statSync(path, { throwIfNoEntry: false });

@@ -180,10 +180,18 @@ function clientsAreSmall() {
     'dist/browser/client.js',
     /src\/(core\/(quorum|server|storage)|platform\/node|room(?!\/transport))\//,
   );
+  for (const folder of ['node', 'browser']) {
+    clientIsSmall(
+      `dist/${folder}/recipes.js`,
+      /src\/(core\/(quorum|server|storage)|platform|room)\//,
+    );
+  }
   const { exports } = json(join(installed, 'package.json'));
-  const page = readFileSync(join(installed, exports['./client'].browser.default), 'utf8');
-  const forbidden = /(?:from|import)\s*\(?["'][^"']+["']/.exec(page)?.[0];
-  if (forbidden) throw new Error(`the browser client is not self-contained: ${forbidden}`);
+  for (const entry of ['./client', './recipes']) {
+    const page = readFileSync(join(installed, exports[entry].browser.default), 'utf8');
+    const forbidden = /(?:from|import)\s*\(?["'][^"']+["']/.exec(page)?.[0];
+    if (forbidden) throw new Error(`${entry} for browsers is not self-contained: ${forbidden}`);
+  }
 }
 
 /** The first `js` or `ts` example under that heading of the testing page. */
@@ -220,6 +228,10 @@ function asInJest() {
   );
   return expectHello('example.cjs', `void (async () => {\n${body}\n})();`);
 }
+
+/** Every build of the recipes must recognise the errors of a client from another build. */
+const recipeBuilds = () =>
+  run(process.execPath, ['recipes/builds.mjs'], { timeout: PROGRAM_LIMIT_MS });
 
 /** Starts an ensemble, forwards its first output, then kills either itself or `npx`. */
 const DYING_PARENT = `
@@ -349,6 +361,7 @@ const PACKAGE_STEPS = [
   ['every command', () => checkCommands(new InstalledProgram(scratch))],
   ['recipe: an ensemble in Node', nodeRecipe],
   ['the same recipe, loaded as Jest does', asInJest],
+  ['every build of tabkeeper/recipes', recipeBuilds],
   ['an ensemble exits with its parent', exitsWithItsParent],
   ['a program of 365a8b7', releasedProgram],
   ['a data directory of 365a8b7', releasedDirectory],

@@ -13,6 +13,7 @@ const TYPESCRIPT = 'node_modules/@typescript/native/bin/tsc';
 const MODULES = 'dist/types';
 const COMMONJS = 'dist/commonjs/types';
 const ENTRIES = [
+  'client/recipes/recipes.d.ts',
   'platform/browser/client.d.ts',
   'platform/node/client.d.ts',
   'testing/ensemble.d.ts',

@@ -7,6 +7,7 @@ const { dependencies, peerDependencies } = packageJson;
 /** The package's entry points for Node. */
 const LIBRARY = {
   client: 'src/platform/node/client.ts',
+  recipes: 'src/client/recipes/recipes.ts',
   testing: 'src/testing/ensemble.ts',
   playwright: 'src/testing/playwright/fixtures.ts',
 };

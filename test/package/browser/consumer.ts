@@ -11,6 +11,7 @@ import {
   type WatchedEvent,
   ZooKeeper,
 } from 'tabkeeper/client';
+import { withLock } from 'tabkeeper/recipes';
 
 export async function useTab(frame: HTMLIFrameElement, origin: string): Promise<string | null> {
   if (frame.contentWindow === null) return null;
@@ -30,6 +31,9 @@ export async function useTab(frame: HTMLIFrameElement, origin: string): Promise<
 }
 
 export const lazy = (origin: string): ZooKeeper => new ZooKeeper(window.parent, { origin });
+
+export const fencingToken = (zk: ZooKeeper): Promise<bigint> =>
+  withLock(zk, '/lock', ({ token }) => token);
 
 // @ts-expect-error Whose tab it is has to be said.
 export const wrong = (): Promise<ZooKeeper> => connectToTab(window.parent, {});
