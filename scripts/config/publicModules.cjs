@@ -15,6 +15,7 @@ const PUBLIC_MODULES = {
     'quorumOracleMaj',
     'quorumServer',
     'quorumVerifier',
+    'tlsSettings',
     'zooCfg',
     'zooCfgKeys',
   ],
@@ -219,6 +220,7 @@ const PUBLIC_MODULES = {
     'tcpNetwork',
     'textFile',
   ],
+  'platform/node/tls': ['serverSecurity'],
   'platform/node/room': ['clientPorts', 'invitation', 'roomBridge', 'roomMember'],
   'platform/sim': [
     'diskHistory',

@@ -19,6 +19,7 @@ const CLIENT_REASONS: ReadonlyMap<string, string> = new Map([
     'it has seen newer data than this server has. It will try the other servers; if none accepts it, data was lost and the client has to be restarted',
   ],
   ['slow_reader', 'it does not read its replies'],
+  ['failed_handshake', 'the TLS handshake failed'],
   ['auth_failed', 'authentication failed'],
 ]);
 

@@ -39,7 +39,7 @@ export function readConfig(configFile: string, environment: Environment): Parsed
       properties: readSystemProperties(environment),
     });
     const { config, warnings: others } = withJavaFolders(parsed);
-    return { config, warnings: [...others, ...warnings] };
+    return { ...parsed, config, warnings: [...others, ...warnings] };
   } catch (error) {
     // A mistyped folder may be why `myid` was not found.
     if (error instanceof ConfigError && myid === null && error.line === null) {
@@ -79,7 +79,10 @@ export function standaloneConfig(
 }
 
 /** Switches to the data folders that Apache ZooKeeper created, if it decoded their names differently. */
-function withJavaFolders({ config, warnings }: ParsedConfig): ParsedConfig {
+function withJavaFolders({
+  config,
+  warnings,
+}: ParsedConfig): Pick<ParsedConfig, 'config' | 'warnings'> {
   const folders = {
     dataDir: resolveJavaFolder(config.dataDir),
     dataLogDir: resolveJavaFolder(config.dataLogDir),

@@ -24,7 +24,8 @@ import { nodeClock, nodeRandom } from '../platform/node/nodeClock.ts';
 import { OracleFile } from '../platform/node/oracleFile.ts';
 import { readConfig, type StandaloneArguments, standaloneConfig } from './serverConfig.ts';
 import { log, LogProbe, logStart } from './serverLog.ts';
-import { TcpNetwork } from '../platform/node/tcpNetwork.ts';
+import { TcpNetwork, type TransportSecurity } from '../platform/node/tcpNetwork.ts';
+import { serverSecurity } from '../platform/node/tls/serverSecurity.ts';
 
 /** ZooKeeper's `ExitCode` values. The mapping from errors to codes was observed on a real ZooKeeper server. */
 const EXIT = { unexpected: 1, invalidInvocation: 2, dataDirectory: 3, electionPort: 14 };
@@ -54,8 +55,12 @@ async function run(source: string, read: () => ParsedConfig): Promise<void> {
   if (parsed === null) return;
   const { config, warnings } = parsed;
   for (const warning of warnings) log('WARN', warningText(source, warning));
+  const security = tryConfig(source, () =>
+    serverSecurity(parsed.tls, config.secureClientAddress, (message) => log('WARN', message)),
+  );
+  if (security === null) return;
   logStart(config);
-  const network = await tryClientPort(config);
+  const network = await tryClientPort(config, security);
   const disk = network === null ? null : await tryDisk(config);
   if (network === null || disk === null) return;
   const world = {
@@ -78,7 +83,7 @@ function oracleOf({ oraclePath }: PeerConfig): { readonly oracle?: Oracle } {
   return { oracle: new OracleFile(oraclePath, (message) => log('WARN', message)) };
 }
 
-function tryConfig(source: string, read: () => ParsedConfig): ParsedConfig | null {
+function tryConfig<T>(source: string, read: () => T): T | null {
   try {
     return read();
   } catch (error) {
@@ -99,10 +104,15 @@ function tryConfig(source: string, read: () => ParsedConfig): ParsedConfig | nul
  * Binds the client port before anything reads the data directory, as ZooKeeper does. A second instance of a server
  * fails here, before it can truncate the log that the first one is writing.
  */
-async function tryClientPort({ clientAddress }: PeerConfig): Promise<TcpNetwork | null> {
-  const network = new TcpNetwork();
+async function tryClientPort(
+  { clientAddress, secureClientAddress }: PeerConfig,
+  security: TransportSecurity,
+): Promise<TcpNetwork | null> {
+  const network = new TcpNetwork(security);
   try {
-    if (clientAddress !== null) await network.reserve(clientAddress);
+    for (const address of [clientAddress, secureClientAddress]) {
+      if (address !== null) await network.reserve(address);
+    }
     return network;
   } catch (error) {
     const reason = errorMessage(error);

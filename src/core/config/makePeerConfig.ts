@@ -23,6 +23,7 @@ export const DEFAULT_SNAPSHOT_SIZE_FACTOR = 0.33;
  * ZooKeeper 3.9's defaults, from `QuorumPeerConfig` and the classes that read system properties.
  */
 const DEFAULTS: Defaulted = {
+  secureClientAddress: null,
   maxClientCnxns: 60,
   tickTimeMs: 3_000,
   initLimit: 0,
@@ -69,6 +70,8 @@ const DEFAULTS: Defaulted = {
   maxContainersPerMinute: 10_000,
   maxNeverUsedIntervalMs: 0,
   superDigest: null,
+  x509Enabled: false,
+  x509SuperUser: null,
   juteMaxBufferBytes: 0xfffff,
   fourLetterWordWhitelist: ['srvr'],
 };

@@ -20,6 +20,8 @@ export interface PeerConfig {
    * for no client port.
    */
   readonly clientAddress: Address | null;
+  /** `secureClientPortAddress:secureClientPort`; null for no TLS port. The network does the TLS. */
+  readonly secureClientAddress: Address | null;
   /** Maximum number of connections from one client address; 0 or less for no limit. */
   readonly maxClientCnxns: number;
   readonly tickTimeMs: number;
@@ -126,6 +128,10 @@ export interface PeerConfig {
    * super user.
    */
   readonly superDigest: string | null;
+  /** Whether ACLs may use the `x509` scheme: with TLS for clients, or with its `authProvider` line. */
+  readonly x509Enabled: boolean;
+  /** `X509AuthenticationProvider.superUser`: the subject of the super user's certificate. */
+  readonly x509SuperUser: string | null;
   /** `jute.maxbuffer` */
   readonly juteMaxBufferBytes: number;
   /** `4lw.commands.whitelist`; `*` allows all. `srvr` is always enabled. */

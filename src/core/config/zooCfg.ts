@@ -20,6 +20,12 @@ import type { PeerConfig } from './peerConfig.ts';
 import type { LearnerType } from './quorumServer.ts';
 import type { QuorumVerifier } from './quorumVerifier.ts';
 import {
+  isTlsEntry,
+  readSecureClientConfig,
+  readTlsSettings,
+  type TlsSettings,
+} from './tlsSettings.ts';
+import {
   FILE_ONLY_KEYS,
   parseIntegerProperty,
   KEYS_WITHOUT_EFFECT,
@@ -44,6 +50,7 @@ export interface ConfigSources {
 
 export interface ParsedConfig {
   readonly config: PeerConfig;
+  readonly tls: TlsSettings;
   readonly warnings: readonly ConfigWarning[];
 }
 
@@ -69,13 +76,15 @@ function parse(cfg: ZooCfg, sources: ConfigSources): ParsedConfig {
   const verifier = readMembers(cfg, sources);
   const own = sources.myid === null ? null : parseMyid(sources.myid);
   const self = own === null ? undefined : verifier?.allMembers.get(own);
+  const clientAddress = readClientAddress(cfg, self?.clientAddress ?? null);
   const config = withDefaults({
     ...values,
     dataDir: values.dataDir ?? '',
     sid: own,
     quorumVerifier: verifier,
     learnerType: self?.type ?? readPeerType(cfg) ?? 'participant',
-    clientAddress: readClientAddress(cfg, self?.clientAddress ?? null),
+    clientAddress,
+    ...readSecureClientConfig(cfg, clientAddress),
     ...clampToRange(cfg, values),
   });
   const [problem] = findConfigProblems(config);
@@ -83,7 +92,8 @@ function parse(cfg: ZooCfg, sources: ConfigSources): ParsedConfig {
     throw toConfigError(problem, cfg.lineOf(problem.key) ?? cfg.lineOfIgnoringCase(problem.key));
   }
   checkEndpoints(cfg, config);
-  return { config, warnings: [...cfg.warnings, ...ensembleWarnings(cfg, config)] };
+  const tls = readTlsSettings(cfg, config.secureClientAddress !== null);
+  return { config, tls, warnings: [...cfg.warnings, ...ensembleWarnings(cfg, config)] };
 }
 
 /**
@@ -115,7 +125,9 @@ const syntaxWarnings = (entries: readonly PropertyEntry[]): readonly ConfigWarni
     const hint = syntaxHint(entry);
     if (hint === null) return [];
     const { key, value, line } = entry;
-    const message = `${key} is ${value.trim()} (everything after the =); ${hint}`;
+    const message = /password/i.test(key)
+      ? `${key} is everything after the =; ${hint}`
+      : `${key} is ${value.trim()} (everything after the =); ${hint}`;
     return [{ line, key, message }];
   });
 
@@ -161,6 +173,10 @@ class ZooCfg {
     return entries.find((entry) => entry.key.toLowerCase() === key.toLowerCase())?.line ?? null;
   }
 
+  all(): readonly PropertyEntry[] {
+    return [...this.#entries.values()];
+  }
+
   members(): readonly PropertyEntry[] {
     return [...this.#entries.values()].filter(({ key }) => isMemberKey(key));
   }
@@ -170,7 +186,7 @@ class ZooCfg {
     for (const entry of this.#entries.values()) {
       const read = VALUE_KEYS.get(entry.key);
       if (read !== undefined) yield read(entry);
-      else if (!OTHER_KEYS.has(entry.key) && !isMemberKey(entry.key)) {
+      else if (!OTHER_KEYS.has(entry.key) && !isMemberKey(entry.key) && !isTlsEntry(entry)) {
         this.warn(entry.line, entry.key, whyUnused(entry.key));
       }
     }

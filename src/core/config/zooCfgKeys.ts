@@ -141,12 +141,6 @@ const UNSUPPORTED = 'this server does not support that feature';
  */
 export const KEYS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ['clientPortListenBacklog', JVM_ONLY],
-  ['secureClientPort', NO_TRANSPORT_SECURITY],
-  ['secureClientPortAddress', NO_TRANSPORT_SECURITY],
-  ['sslQuorum', NO_TRANSPORT_SECURITY],
-  ['sslQuorumReloadCertFiles', NO_TRANSPORT_SECURITY],
-  ['portUnification', NO_TRANSPORT_SECURITY],
-  ['ssl.', NO_TRANSPORT_SECURITY],
   ['quorum.auth.', NO_TRANSPORT_SECURITY],
   ['quorum.cnxn.threads.size', JVM_ONLY],
   ['jvm.pause.', JVM_ONLY],
@@ -173,7 +167,6 @@ export const KEYS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ['readonlymode.enabled', UNSUPPORTED],
   ['datadir.autocreate', 'a missing data directory is always created'],
   ['maxCnxns', UNSUPPORTED],
-  ['client.portUnification', NO_TRANSPORT_SECURITY],
   ['netty.', JVM_ONLY],
   ['intBufferStartingSizeBytes', JVM_ONLY],
   ['learner.asyncSending', JVM_ONLY],
@@ -209,7 +202,6 @@ export const KEYS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ['superUser', UNSUPPORTED],
   ['ensembleAuthName', UNSUPPORTED],
   ['SASLAuthenticationProvider.', UNSUPPORTED],
-  ['X509AuthenticationProvider.', UNSUPPORTED],
   ['DigestAuthenticationProvider.digestAlg', 'digests always use SHA-1, the default'],
   ['DigestAuthenticationProvider.enabled', 'the digest scheme is always enabled'],
   ['audit.', UNSUPPORTED],
@@ -296,3 +288,5 @@ function words(entry: PropertyEntry): readonly string[] {
     .map((word) => word.trim())
     .filter((word) => word !== '');
 }
+
+export { boolean as parseBooleanProperty };

@@ -25,6 +25,8 @@ export function buildServerOptions(config: PeerConfig, sid: Sid): ServerOptions 
     enforceQuota: config.enforceQuota,
     skipACL: config.skipACL,
     superDigest: config.superDigest,
+    optionalSchemes: config.x509Enabled ? ['x509'] : [],
+    x509SuperUser: config.x509SuperUser,
   };
 }
 

@@ -48,6 +48,10 @@ export interface ServerOptions {
   readonly skipACL: boolean;
   /** `user:base64(sha1(user:password))` of the digest super user; null for none. */
   readonly superDigest: string | null;
+  /** The ACL schemes that the configuration enables, in addition to `digest` and `ip`. */
+  readonly optionalSchemes: readonly string[];
+  /** The subject of the `x509` super user; null for none. */
+  readonly x509SuperUser: string | null;
 }
 
 /** ZooKeeper 3.9's defaults for a server with this tick time. */
@@ -71,5 +75,7 @@ export function defaultServerOptions(serverId: bigint, tickTimeMs: number): Serv
     enforceQuota: false,
     skipACL: false,
     superDigest: null,
+    optionalSchemes: [],
+    x509SuperUser: null,
   };
 }

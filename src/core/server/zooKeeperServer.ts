@@ -10,6 +10,7 @@ import type { DiskError } from '../ports/disk.ts';
 import type { World } from '../ports/world.ts';
 import type { ZKDatabase } from '../storage/zkDatabase.ts';
 import { digestIds } from '../tree/authenticationProviders.ts';
+import { x509Ids } from '../tree/x509Ids.ts';
 import type { ProcessTxnResult } from '../tree/treeTransactions.ts';
 import { readAuthPacket, type AuthPacket } from '../wire/clientRequests.ts';
 import {
@@ -304,8 +305,15 @@ export abstract class ZooKeeperServer implements SessionExpirer {
    */
   private authenticate({ scheme, auth }: AuthPacket, cnxn: ServerCnxn): readonly Id[] | null {
     if (scheme === 'ip') return [{ scheme: 'ip', id: cnxn.hostAddress }];
+    if (scheme === 'x509') return this.certificateIds(cnxn);
     if (scheme !== 'digest' || auth === null) return null;
     return digestIds(auth, this.options.superDigest);
+  }
+
+  /** Null if the client has presented no certificate. */
+  private certificateIds({ connection }: ServerCnxn): readonly Id[] | null {
+    const subject = connection.certificateSubject;
+    return subject === undefined ? null : x509Ids(subject, this.options.x509SuperUser);
   }
 
   /**
@@ -317,6 +325,7 @@ export abstract class ZooKeeperServer implements SessionExpirer {
     const reader = new JuteReader(frame);
     const request = readConnectRequest(reader);
     cnxn.isOldClient = request.readOnly === null;
+    for (const id of this.certificateIds(cnxn) ?? []) cnxn.addAuthInfo(id);
     if (this.mode === 'read-only' && request.readOnly !== true) {
       cnxn.close('not_read_only_client');
       return;

@@ -28,22 +28,31 @@ const isAnyone = (id: Id): boolean => id.scheme === 'world' && id.id === 'anyone
 /**
  * Normalizes a requested ACL for storage: removes duplicates and replaces `auth` with the client's
  * ids from `authInfo`. Throws `KeeperError` InvalidACL for an empty list, an unknown scheme, an id
- * that is invalid in its scheme, or `auth` from an unauthenticated client.
+ * that is invalid in its scheme, or `auth` from an unauthenticated client. A scheme such as `x509`
+ * is unknown unless it is in `optionalSchemes`.
  */
 export function fixupACL(
   path: string,
   authInfo: readonly Id[],
   acls: readonly ACL[] | null,
+  optionalSchemes: readonly string[] = [],
 ): readonly ACL[] {
   const unique = withoutDuplicates(acls ?? []);
-  const fixed = unique.flatMap((acl) => fixupOne(acl, authInfo) ?? throwInvalidACL(path));
+  const fixed = unique.flatMap(
+    (acl) => fixupOne(acl, authInfo, optionalSchemes) ?? throwInvalidACL(path),
+  );
   return fixed.length === 0 ? throwInvalidACL(path) : fixed;
 }
 
-function fixupOne(acl: ACL, authInfo: readonly Id[]): readonly ACL[] | null {
+function fixupOne(
+  acl: ACL,
+  authInfo: readonly Id[],
+  optionalSchemes: readonly string[],
+): readonly ACL[] | null {
   if (isAnyone(acl.id)) return [acl];
   if (acl.id.scheme === 'auth') return expandAuth(acl.perms, authInfo);
   const provider = authenticationProvider(acl.id.scheme);
+  if (provider?.isOptional && !optionalSchemes.includes(acl.id.scheme)) return null;
   return provider !== null && provider.isValid(acl.id.id) ? [acl] : null;
 }
 

@@ -1,5 +1,5 @@
 /**
- * The `digest` and `ip` authentication schemes (ZooKeeper's `server/auth`). `world` and `auth` need
+ * The `digest`, `ip` and `x509` authentication schemes (ZooKeeper's `server/auth`). `world` and `auth` need
  * no provider.
  */
 
@@ -8,10 +8,13 @@ import { utf8ToBytes } from '@noble/hashes/utils.js';
 import type { Id } from '../wire/dataRecords.ts';
 import { decodeUtf8 } from '../wire/utf8.ts';
 import { isIpNetwork, isInIpNetwork } from './ipNetworks.ts';
+import { isDistinguishedName } from './x509Ids.ts';
 
 interface AuthenticationProvider {
   /** Whether ids of this scheme count as authenticated, so that `auth` expands to them. */
   readonly isAuthenticated: boolean;
+  /** Whether a new ACL may use the scheme only if the server's configuration enables it. */
+  readonly isOptional?: true;
   /** Whether `id` is valid in an ACL. */
   isValid(id: string): boolean;
   /** Whether the client's `id` matches an ACL entry's `aclExpression`. */
@@ -30,9 +33,17 @@ const ipProvider: AuthenticationProvider = {
   matches: isInIpNetwork,
 };
 
+const x509Provider: AuthenticationProvider = {
+  isAuthenticated: true,
+  isOptional: true,
+  isValid: isDistinguishedName,
+  matches: (id, aclExpression) => id === aclExpression,
+};
+
 const providers: ReadonlyMap<string, AuthenticationProvider> = new Map([
   ['digest', digestProvider],
   ['ip', ipProvider],
+  ['x509', x509Provider],
 ]);
 
 /** Returns null for an unknown scheme. */

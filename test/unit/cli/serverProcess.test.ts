@@ -244,7 +244,7 @@ test(
   { timeout: PATIENCE_MS },
   async () => {
     const server = run(
-      [...alone(port(13)), 'snapCount=500', 'mystery=7', 'dataDir=DIR', 'sslQuorum=true'],
+      [...alone(port(13)), 'snapCount=500', 'mystery=7', 'dataDir=DIR', 'flushDelay=1'],
       {
         zookeeper_4lw_commands_whitelist: 'ruok,conf,srvr',
         zookeeper_snapCount: 'not read, as the file says better',
@@ -264,7 +264,7 @@ test(
     for (const said of [
       /line 4: mystery is not a known key/,
       /line 1: dataDir is set again on line 5/,
-      /line 6: sslQuorum has no effect/,
+      /line 6: flushDelay has no effect/,
       /tickTime in the environment has no effect/,
     ]) {
       expect(warnings).toEqual(expect.arrayContaining([expect.stringMatching(said)]));

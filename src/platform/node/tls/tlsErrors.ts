@@ -36,6 +36,7 @@ const PROTOCOL_PROBLEMS: readonly (readonly [RegExp, string])[] = [
     /alert handshake failure/,
     'it requires a client certificate, or no cipher suite is enabled at both ends',
   ],
+  [/^socket hang up/, 'it closed the connection; it may not trust our certificate'],
   [/wrong version number|packet length too long/, 'it does not use TLS'],
 ];
 

@@ -269,9 +269,9 @@ electionPortBindRetry=-1
   });
 
   it('warns about each ignored key, with the reason', () => {
-    expect(warnings('admin.enableServer=false\nsslQuorum=true')).toEqual([
+    expect(warnings('admin.enableServer=false\nnio.numWorkerThreads=1')).toEqual([
       '9: admin.enableServer has no effect: this server does not support that feature',
-      '10: sslQuorum has no effect: encryption is left to the transport: WebRTC is encrypted, TCP is plaintext',
+      '10: nio.numWorkerThreads has no effect: it only tunes the threads or memory of the Java server',
     ]);
   });
 
@@ -282,19 +282,14 @@ electionPortBindRetry=-1
     ['maxGetChildrenResponseCacheSize', 'bitHashCacheSize', 'watchManagerName'],
     ['watcherCleanThreadsNum', 'watcherCleanThreshold', 'watcherCleanIntervalInSeconds'],
     ['maxInProcessingDeadWatchers', 'intBufferStartingSizeBytes'],
-    ['DigestAuthenticationProvider.digestAlg', 'X509AuthenticationProvider.superUser', 'superUser'],
+    ['DigestAuthenticationProvider.digestAlg', 'superUser'],
     ['enforce.auth.enabled', 'enforce.auth.schemes', 'sessionRequireClientSASLAuth'],
     ['allowSaslFailedClients', 'kerberos.canonicalizeHostNames', 'ensembleAuthName'],
-    ['client.portUnification', 'netty.advancedFlowControl.enabled', 'enableEagerACLCheck'],
+    ['netty.advancedFlowControl.enabled', 'enableEagerACLCheck'],
     ['learner.asyncSending', 'learner.closeSocketAsync', 'leader.closeSocketAsync'],
     ['snapshot.compression.method', 'messageTracker.Enabled', 'pathStats.enabled'],
     ['observer.syncEnabled', 'leader.ackLoggingFrequency'],
-    [
-      'clientPortListenBacklog',
-      'secureClientPort',
-      'ssl.quorum.keyStore.location',
-      'nio.numWorkerThreads',
-    ],
+    ['clientPortListenBacklog', 'nio.numWorkerThreads'],
     ['commitProcessor.numWorkerThreads', 'jvm.pause.monitor', 'metricsProvider.className'],
     ['quorum.auth.enableSasl', 'authProvider.1', 'localSessionsEnabled', 'flushDelay'],
   ])('explains why ZooKeeper keys are ignored: %s, ...', (...keys) => {

@@ -1,0 +1,100 @@
+/** TLS between servers. */
+
+import { connect } from 'node:net';
+import { expect, test } from 'vitest';
+import { type Identity, issue } from './certificates.ts';
+import { allServe, freePorts, HOST, startServer, storeLines } from './tlsServers.ts';
+
+const ca = issue('Test CA', { isCa: true });
+const member = issue('member', { issuer: ca, hosts: [HOST] });
+const SECURE = 'sslQuorum=true';
+const UNIFIED = 'portUnification=true';
+
+/** Three voters and an observer, server 4. `start` starts one of them. */
+async function ensemble() {
+  const nextPort = await freePorts();
+  const ports = [1, 2, 3, 4].map(() => ({ quorum: nextPort(), election: nextPort() }));
+  const common = ports.map(
+    ({ quorum, election }, index) =>
+      `server.${index + 1}=${HOST}:${quorum}:${election}${index === 3 ? ':observer' : ''}`,
+  );
+  common.push('tickTime=500', 'initLimit=20', 'syncLimit=20');
+  const start = (id: number, lines: readonly string[], own: Identity = member, trusted = ca.cert) =>
+    startServer([...common, ...storeLines('ssl.quorum', own, trusted), ...lines], id);
+  return { start, nextPort, ports };
+}
+
+const sendPlaintext = (port = 0): void => void connect(port, HOST).end('ruok').resume();
+
+test('the election, quorum and observer master ports accept only TLS', async () => {
+  const { start, nextPort, ports } = await ensemble();
+  const masterPort = nextPort();
+  // Only one voter can have the port, since all are on one host.
+  const withMaster = [SECURE, `observerMasterPort=${masterPort}`];
+  const [follower, leader] = [start(1, withMaster), start(2, [SECURE])];
+  await allServe(follower, leader);
+  const observer = start(4, withMaster);
+  await allServe(observer);
+  for (const port of [masterPort, ports[1]?.quorum, ports[1]?.election]) sendPlaintext(port);
+  const refusal = 'port: the TLS handshake failed: it sent plaintext to a TLS port';
+  await follower.logs(`at the quorum ${refusal}`);
+  await leader.logs(`at the quorum ${refusal}`);
+  await leader.logs(`at the election ${refusal}`);
+  expect([follower, leader, observer].map(({ peer }) => peer.status().state)).toEqual([
+    'FOLLOWING',
+    'LEADING',
+    'OBSERVING',
+  ]);
+});
+
+test.each([
+  [
+    'is untrusted',
+    issue('member', { hosts: [HOST] }),
+    'its certificate is self-signed and not trusted',
+  ],
+  [
+    'has expired',
+    issue('member', { issuer: ca, hosts: [HOST], isExpired: true }),
+    'its certificate has expired',
+  ],
+  [
+    'is for another host',
+    issue(HOST, { issuer: ca, hosts: ['zk2.test'] }),
+    'host name verification failed: its certificate is for DNS:zk2.test, not for',
+  ],
+])('a server whose certificate %s is refused in both directions', async (_, identity, cause) => {
+  const { start, ports } = await ensemble();
+  const [good, bad] = [start(1, [SECURE]), start(2, [SECURE], identity)];
+  await good.logs(`Refused ${HOST} at the election port: the TLS handshake failed: ${cause}`);
+  await good.logs(`server 2 at ${HOST}:${ports[1]?.election}: the TLS handshake failed: ${cause}`);
+  expect([good, bad].map(({ peer }) => peer.status().state)).toEqual(['LOOKING', 'LOOKING']);
+});
+
+test('hostnameVerification=false admits a certificate for another host', async () => {
+  const { start } = await ensemble();
+  const elsewhere = issue('elsewhere', { issuer: ca });
+  const lines = [SECURE, 'ssl.quorum.hostnameVerification=false'];
+  await allServe(start(1, lines, elsewhere), start(2, lines, elsewhere));
+});
+
+test('servers trust each other’s self-signed certificates, as in ZooKeeper’s manual', async () => {
+  const { start } = await ensemble();
+  const identities = [issue(HOST), issue(HOST), issue(HOST)];
+  const trusted = identities.map(({ cert }) => cert).join('');
+  await allServe(...identities.map((own, index) => start(index + 1, [SECURE], own, trusted)));
+});
+
+test.each([
+  ['plaintext and unified', [], [UNIFIED]],
+  ['unified, with and without sslQuorum', [UNIFIED], [UNIFIED, SECURE]],
+  ['unified and TLS only', [UNIFIED, SECURE], [SECURE]],
+])('neighbouring steps of a rolling upgrade form a quorum: %s', async (_, before, after) => {
+  for (const [follower, leader] of [
+    [before, after],
+    [after, before],
+  ] as const) {
+    const { start } = await ensemble();
+    await allServe(start(1, follower), start(2, leader));
+  }
+});
