@@ -44,6 +44,9 @@ export type ClientState =
 
 export type FinalState = 'expired' | 'closed' | 'authFailed';
 
+/** A watch event with the zxid from its header. */
+export type ReceivedEvent = WatcherEvent & { readonly zxid: Zxid };
+
 export interface Session {
   readonly sessionId: SessionId;
   readonly password: Uint8Array;
@@ -51,7 +54,7 @@ export interface Session {
 
 export interface ClientCnxnHandler {
   stateChanged(state: ClientState, reason: string): void;
-  watchFired(event: WatcherEvent): void;
+  watchFired(event: ReceivedEvent): void;
   /**
    * Returns the requests that restore the session's watches after a reconnect. They use the reserved SET_WATCHES xid.
    */
@@ -118,7 +121,7 @@ export class ClientCnxn {
   #authSent: AuthData[] = [];
   #frames: FrameReader;
   /** An event held back until the callers have seen the replies before it. */
-  #heldEvent: WatcherEvent | null = null;
+  #heldEvent: ReceivedEvent | null = null;
   #hasDeliveredReply = false;
 
   constructor(options: ClientCnxnOptions) {
@@ -303,7 +306,7 @@ export class ClientCnxn {
   }
 
   /** Handles an event that was held back, then every complete frame. */
-  #processFrames(heldEvent: WatcherEvent | null = null): void {
+  #processFrames(heldEvent: ReceivedEvent | null = null): void {
     try {
       if (heldEvent !== null) {
         this.#heldEvent = null;
@@ -332,7 +335,7 @@ export class ClientCnxn {
     const header = readReplyHeader(reader);
     switch (header.xid) {
       case Xid.NOTIFICATION:
-        return this.#handleEvent(readWatcherEvent(reader));
+        return this.#handleEvent({ ...readWatcherEvent(reader), zxid: header.zxid });
       case Xid.PING:
         return;
       case Xid.AUTH:
@@ -349,7 +352,7 @@ export class ClientCnxn {
    * Delivers a watch event. Defers it if it follows a reply, because replies reach the caller through promises and must
    * be seen first.
    */
-  #handleEvent(event: WatcherEvent): void {
+  #handleEvent(event: ReceivedEvent): void {
     if (!this.#hasDeliveredReply) return this.#options.handler.watchFired(event);
     this.#heldEvent = event;
     runAfterMicrotasks(() => {

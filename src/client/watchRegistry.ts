@@ -3,7 +3,8 @@
  * reconnect. Paths are server paths, including the chroot.
  */
 
-import { EventType, WatcherType } from '../core/wire/watchTypes.ts';
+import { type Zxid, zxid } from '../core/wire/ids.ts';
+import { EventType, eventTypeName, WatcherType } from '../core/wire/watchTypes.ts';
 
 /** The event that a watcher receives. */
 export interface WatchedEvent {
@@ -11,6 +12,16 @@ export interface WatchedEvent {
   /** The type's name in ZooKeeper's `EventType`: `NodeCreated`, `DataWatchRemoved`, ... */
   readonly name: string;
   readonly path: string;
+  /**
+   * The transaction that caused the event. It is -1 for a removed watch, for a change that was missed while disconnected,
+   * and from servers before ZooKeeper 3.9. Not enumerable, so that `JSON.stringify` accepts the event.
+   */
+  readonly zxid: Zxid;
+}
+
+export function watchedEvent(type: EventType, path: string, causedBy = zxid(-1n)): WatchedEvent {
+  const event = { type, name: eventTypeName(type), path, zxid: causedBy };
+  return Object.defineProperty(event, 'zxid', { enumerable: false });
 }
 
 export type Watcher = (event: WatchedEvent) => void;
@@ -28,6 +39,8 @@ const KINDS: readonly ClientWatchKind[] = [
 const KINDS_BY_TYPE: Readonly<Record<WatcherType, readonly ClientWatchKind[]>> = {
   [WatcherType.Children]: ['child'],
   [WatcherType.Data]: ['data', 'exist'],
+  [WatcherType.Persistent]: ['persistent'],
+  [WatcherType.PersistentRecursive]: ['persistentRecursive'],
   [WatcherType.Any]: KINDS,
 };
 

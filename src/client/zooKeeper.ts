@@ -42,17 +42,8 @@ import {
   writeMultiRequest,
 } from '../core/wire/multiRecords.ts';
 import { OpCode } from '../core/wire/opCodes.ts';
-import {
-  type WatcherEvent,
-  writeAddWatchRequest,
-  writeRemoveWatchesRequest,
-} from '../core/wire/watchRecords.ts';
-import {
-  AddWatchMode,
-  WatcherType,
-  eventTypeFromInt,
-  eventTypeName,
-} from '../core/wire/watchTypes.ts';
+import { writeAddWatchRequest, writeRemoveWatchesRequest } from '../core/wire/watchRecords.ts';
+import { AddWatchMode, WatcherType, eventTypeFromInt } from '../core/wire/watchTypes.ts';
 import {
   badArgument,
   checkConstant,
@@ -63,7 +54,7 @@ import {
   type NodeContent,
 } from './arguments.ts';
 import { Chroot } from './chroot.ts';
-import { ClientCnxn, type ClientState, type Session } from './clientCnxn.ts';
+import { ClientCnxn, type ReceivedEvent, type ClientState, type Session } from './clientCnxn.ts';
 import { checkedOps } from './checkedOps.ts';
 import { type ClientOptions, resolveClientOptions } from './clientOptions.ts';
 import type { CreateOptions } from './createOptions.ts';
@@ -74,6 +65,7 @@ import { type Reply, UnreadableReply } from './outstanding.ts';
 import {
   type ClientWatchKind,
   type WatchedEvent,
+  watchedEvent,
   type Watcher,
   WatchRegistry,
 } from './watchRegistry.ts';
@@ -236,7 +228,7 @@ export class ZooKeeper {
 
   /**
    * Returns the node's stat, or null if it does not exist. A watch set here fires when the node is created or deleted,
-   * or its data changes.
+   * or its data changes. Rejects with `NoAuth` if the node exists and the client may not read it.
    */
   exists(path: string, watch: Watch = false): Promise<Stat | null> {
     return this.#submit(
@@ -360,7 +352,7 @@ export class ZooKeeper {
       writeRemoveWatchesRequest(writer, { path: serverPath, type }),
     );
     for (const [event, watchers] of this.#watches.remove(type, serverPath, watcher)) {
-      callAll(watchers, this.#reportError, { type: event, name: eventTypeName(event), path });
+      callAll(watchers, this.#reportError, watchedEvent(event, path));
     }
   }
 
@@ -534,11 +526,11 @@ export class ZooKeeper {
     this.#watches.add(kind, serverPath, watch === true ? this.#defaultWatcher : watch);
   }
 
-  #watchFired({ type, path: serverPath }: WatcherEvent): void {
+  #watchFired({ type, path: serverPath, zxid }: ReceivedEvent): void {
     const eventType = eventTypeFromInt(type);
     if (eventType === null) throw new JuteError('malformed', `event type ${type} is unknown`);
     const path = this.#chroot.toClient(serverPath);
-    const event: WatchedEvent = { type: eventType, name: eventTypeName(eventType), path };
+    const event = watchedEvent(eventType, path, zxid);
     callAll(this.#watches.take(eventType, serverPath), this.#reportError, event);
   }
 }

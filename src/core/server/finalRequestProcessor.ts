@@ -8,8 +8,8 @@ import { writeCreate2Response, writePathResponse } from '../wire/clientResponses
 import { writeStat, type Stat } from '../wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../wire/errorCodes.ts';
 import { zxid, type Zxid } from '../wire/ids.ts';
-import { JuteError } from '../wire/jute.ts';
-import { writeMultiResponse, type MultiResult } from '../wire/multiRecords.ts';
+import { JuteError, JuteReader } from '../wire/jute.ts';
+import { readMultiRequest, writeMultiResponse, type MultiResult } from '../wire/multiRecords.ts';
 import { OpCode, Xid } from '../wire/opCodes.ts';
 import type { TxnHeader } from '../wire/txns.ts';
 import { assert } from '../base/assert.ts';
@@ -106,7 +106,7 @@ export class FinalRequestProcessor implements RequestProcessor {
     // Skip reads for a closed connection: a watch set now would never be removed.
     if (result === null && !cnxn.isOpen) return { err: ErrorCode.Ok, body: null };
     try {
-      if (result !== null) return txnReply(result);
+      if (result !== null) return txnReply(request, result);
       return { err: ErrorCode.Ok, body: handleLocalRequest(this.#server, request, cnxn) };
     } catch (error) {
       if (error instanceof KeeperError) return { err: error.code, body: null };
@@ -161,7 +161,7 @@ export class FinalRequestProcessor implements RequestProcessor {
 }
 
 /** The reply to an applied transaction. */
-function txnReply(result: ProcessTxnResult): Reply {
+function txnReply(request: Request, result: ProcessTxnResult): Reply {
   const { err, path, stat } = result;
   // A failed multi gets a normal reply, whose results show the part that failed.
   if (err !== ErrorCode.Ok && result.type !== OpCode.multi) return { err, body: null };
@@ -188,7 +188,7 @@ function txnReply(result: ProcessTxnResult): Reply {
       });
     }
     case OpCode.multi: {
-      const results = (result.multiResult ?? []).map(multiResultOf);
+      const results = multiResultsOf(request, result.multiResult ?? []);
       const moved = results.some(
         (one) => one.type === OpCode.error && one.err === ErrorCode.SessionMoved,
       );
@@ -203,6 +203,16 @@ function txnReply(result: ProcessTxnResult): Reply {
 }
 
 const ok = (body: ReplyBody | null): Reply => ({ err: ErrorCode.Ok, body });
+
+/** A `create2` in a multi may be logged as a `create`, so only the request shows that it needs a stat. */
+function multiResultsOf(request: Request, results: readonly ProcessTxnResult[]): MultiResult[] {
+  const hasCreate = results.some(({ type }) => type === OpCode.create);
+  const ops = hasCreate ? readMultiRequest(new JuteReader(request.payload)) : [];
+  return results.map((result, index) => {
+    const wantsStat = result.type === OpCode.create && ops[index]?.type === OpCode.create2;
+    return multiResultOf(wantsStat ? { ...result, type: OpCode.create2 } : result);
+  });
+}
 
 function multiResultOf({ type, err, path, stat }: ProcessTxnResult): MultiResult {
   switch (type) {
@@ -246,7 +256,6 @@ const LAST_OPS: ReadonlyMap<number, string> = new Map<number, string>([
   [OpCode.setACL, 'SETA'],
   [OpCode.closeSession, 'CLOS'],
   [OpCode.sync, 'SYNC'],
-  [OpCode.check, 'CHEC'],
   [OpCode.exists, 'EXIS'],
   [OpCode.getData, 'GETD'],
   [OpCode.setWatches, 'SETW'],

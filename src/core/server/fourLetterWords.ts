@@ -31,7 +31,7 @@ type Word = (typeof WORDS)[number];
 
 const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests\n';
 /** The release whose protocol this server implements. */
-const ZOOKEEPER_RELEASE = '3.8.0';
+const ZOOKEEPER_RELEASE = '3.9.6';
 
 /**
  * The version in `srvr`, `stat`, `mntr` and `envi`, in ZooKeeper's form so that tools can parse it.

@@ -15,7 +15,7 @@ import {
 } from '../wire/clientRequests.ts';
 import { createModeFromFlags, isContainer, isTTL } from '../wire/createModes.ts';
 import { ErrorCode, KeeperError, refusal } from '../wire/errorCodes.ts';
-import { JuteError, JuteReader, malformedRecordError } from '../wire/jute.ts';
+import { JuteError, JuteReader } from '../wire/jute.ts';
 import { readMultiRequest, type MultiOp } from '../wire/multiRecords.ts';
 import { OpCode } from '../wire/opCodes.ts';
 import { encodeSubTxn, encodeTxn, type SubTxn, type Txn, type TxnHeader } from '../wire/txns.ts';
@@ -141,9 +141,7 @@ export class PrepRequestProcessor implements RequestProcessor {
 
   /** All or nothing: if an operation fails, the changes of the earlier ones are removed. */
   #toMultiTxn(request: Request, ops: readonly MultiOp[], stamp: TxnStamp): Txn {
-    if (ops.some((op) => op.type === OpCode.getData || op.type === OpCode.getChildren)) {
-      throw refusal(ErrorCode.MarshallingError);
-    }
+    if (ops.some(isMalformedInMulti)) throw refusal(ErrorCode.MarshallingError);
     const txns: SubTxn[] = [];
     let failure: KeeperError | null = null;
     for (const op of ops) {
@@ -185,17 +183,23 @@ export class PrepRequestProcessor implements RequestProcessor {
 
 const errorTxn = (err: number): Txn => ({ type: OpCode.error, err });
 
+/** Reads fail the whole multi, and so do unknown or TTL flags in a record that has no TTL. */
+function isMalformedInMulti(op: MultiOp): boolean {
+  if (op.type === OpCode.getData || op.type === OpCode.getChildren) return true;
+  if (!('flags' in op) || op.type === OpCode.createTTL) return false;
+  const mode = createModeFromFlags(op.flags);
+  return mode === null || isTTL(mode);
+}
+
 /**
- * In a multi, the flags determine the kind of create, not the op code. TTL flags on a record
- * without a TTL fail the whole multi as malformed, once that operation is reached.
+ * In a multi, container and TTL flags determine the kind of create. A `create2` is logged as a
+ * `create`, because ZooKeeper 3.8.0 cannot apply a multi that contains one.
  */
 function createTypeOf(op: MultiOp & { readonly flags: number }): CreateType {
   const mode = createModeFromFlags(op.flags);
   if (mode === null) return OpCode.create;
-  if (isContainer(mode)) return OpCode.createContainer;
-  if (!isTTL(mode)) return OpCode.create;
-  if (!('ttl' in op)) throw malformedRecordError(`TTL node ${op.path} has no TTL`);
-  return OpCode.createTTL;
+  if (isContainer(mode) || op.type === OpCode.createContainer) return OpCode.createContainer;
+  return isTTL(mode) ? OpCode.createTTL : OpCode.create;
 }
 
 /**

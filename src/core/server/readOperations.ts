@@ -6,13 +6,7 @@
 
 import { checkACL, maskDigestIds } from '../tree/acl.ts';
 import type { DataNode } from '../tree/dataNode.ts';
-import { validatePath } from '../tree/paths.ts';
-import {
-  readCheckVersionRequest,
-  readPathRequest,
-  readReadRequest,
-  type ReadRequest,
-} from '../wire/clientRequests.ts';
+import { readPathRequest, readReadRequest, type ReadRequest } from '../wire/clientRequests.ts';
 import {
   writeErrorResponse,
   writeGetACLResponse,
@@ -43,7 +37,6 @@ import {
 import { AddWatchMode, WatcherType } from '../wire/watchTypes.ts';
 import type { Request } from './request.ts';
 import type { ReplyBody, ServerCnxn } from './serverCnxn.ts';
-import { nextVersion } from './txnPreparation.ts';
 import type { ZooKeeperServer } from './zooKeeperServer.ts';
 
 /** The reply to a request that is not a transaction; null for a reply without a body. */
@@ -56,7 +49,7 @@ export function handleLocalRequest(
   const reader = new JuteReader(request.payload);
   switch (request.type) {
     case OpCode.exists:
-      return exists(server, readReadRequest(reader), cnxn);
+      return exists(server, request, readReadRequest(reader), cnxn);
     case OpCode.getData: {
       const response = getData(server, request, readReadRequest(reader), cnxn);
       return (writer) => {
@@ -86,8 +79,6 @@ export function handleLocalRequest(
       return getEphemerals(server, request, reader.string());
     case OpCode.multiRead:
       return multiRead(server, request, readMultiRequest(reader), cnxn);
-    case OpCode.check:
-      return check(server, request, reader);
     case OpCode.sync: {
       const { path } = readPathRequest(reader);
       return (writer) => {
@@ -128,11 +119,18 @@ export function handleLocalRequest(
   }
 }
 
-/**
- * Like ZooKeeper 3.8.0, this checks no permission, and sets the watch even if the node is missing.
- */
-function exists(server: ZooKeeperServer, body: ReadRequest, cnxn: ServerCnxn): ReplyBody {
+/** Requires READ if the node exists. Sets the watch even if it does not. */
+function exists(
+  server: ZooKeeperServer,
+  request: Request,
+  body: ReadRequest,
+  cnxn: ServerCnxn,
+): ReplyBody {
   if (body.path.includes('\0')) throw refusal(ErrorCode.BadArguments, body.path);
+  const node = server.db.tree.getNode(body.path);
+  if (node !== null && !mayAccess(server, request, node, Perms.READ)) {
+    throw refusal(ErrorCode.NoAuth, body.path);
+  }
   const stat = server.db.tree.statNode(body.path, body.watch ? cnxn : null);
   return (writer) => {
     writeStat(writer, stat);
@@ -223,21 +221,6 @@ function readOne(
 
 /** Fails the whole multiRead, not only one operation. */
 class WriteInMultiRead extends Error {}
-
-/**
- * A `check` outside a multi. ZooKeeper 3.8.0 proposes it as a transaction that its followers cannot
- * read. Here it is a read that returns the node's stat.
- */
-function check(server: ZooKeeperServer, request: Request, reader: JuteReader): ReplyBody {
-  const { path, version } = readCheckVersionRequest(reader);
-  validatePath(path);
-  const node = checkNode(server, request, path, Perms.READ);
-  nextVersion(node.version, version, path);
-  const stat = server.db.tree.statNode(path, null);
-  return (writer) => {
-    writeStat(writer, stat);
-  };
-}
 
 function checkNode(
   server: ZooKeeperServer,

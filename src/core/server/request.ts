@@ -117,18 +117,14 @@ export class Request {
 }
 
 /**
- * Whether a client may send this op code (ZooKeeper's `Request.isValid`). Any other gets
- * Unimplemented (-6), and the connection is closed.
+ * Whether a client may send this op code (ZooKeeper's `Request.isValid`). Any other, including a
+ * `check` outside a multi, gets Unimplemented (-6), and the connection is closed.
  */
 export function isValidType(type: number): boolean {
   return QUORUM_TYPES.has(type) || LOCAL_TYPES.has(type);
 }
 
-/**
- * Whether the op code becomes a transaction. A `check` outside a multi does not: ZooKeeper 3.8.0
- * proposes it as a transaction of type 13, which its followers cannot read. Here it is answered
- * like a read.
- */
+/** Whether the op code becomes a transaction. */
 export function isQuorumType(type: number): boolean {
   return QUORUM_TYPES.has(type);
 }
@@ -149,7 +145,6 @@ const QUORUM_TYPES: ReadonlySet<number> = new Set<number>([
 ]);
 
 const LOCAL_TYPES: ReadonlySet<number> = new Set<number>([
-  OpCode.check,
   OpCode.exists,
   OpCode.getData,
   OpCode.getACL,

@@ -11,7 +11,7 @@ import { checkACL } from '../tree/acl.ts';
 import type { ServerWatchedEvent, ServerWatcher } from '../tree/watcher.ts';
 import { Perms, type Id } from '../wire/dataRecords.ts';
 import { ErrorCode } from '../wire/errorCodes.ts';
-import { sessionId, type SessionId, sessionIdToString, zxid, type Zxid } from '../wire/ids.ts';
+import { sessionId, type SessionId, sessionIdToString, type Zxid } from '../wire/ids.ts';
 import { JUTE_MAX_BUFFER_BYTES, JuteError, JuteWriter } from '../wire/jute.ts';
 import { Xid } from '../wire/opCodes.ts';
 import { writeWatcherEvent } from '../wire/watchRecords.ts';
@@ -53,7 +53,6 @@ export type DisconnectReason =
 const LENGTH_BYTES = 4;
 const NO_FRAME = -1;
 const NO_SESSION = sessionId(0n);
-const NO_ZXID = zxid(-1n);
 
 export class ServerCnxn implements ConnectionHandler, ServerWatcher {
   readonly connection: Connection;
@@ -319,7 +318,7 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
     if (!this.#open || !this.#canReadNode(event)) return;
     const sizeBytes = this.#sendFrame((writer) => {
       writer.int(Xid.NOTIFICATION);
-      writer.long(NO_ZXID);
+      writer.long(event.zxid);
       writer.int(ErrorCode.Ok);
       writeWatcherEvent(writer, event);
     });

@@ -22,7 +22,7 @@ export interface ServerCnxnFactoryOptions {
   /** Maximum number of connections from one host; 0 for no limit. */
   readonly maxClientCnxns: number;
   /**
-   * Four-letter words that are answered; `*` allows all. ZooKeeper 3.8's default is only `srvr`.
+   * Four-letter words that are answered; `*` allows all. ZooKeeper's default is only `srvr`.
    */
   readonly fourLetterWordWhitelist: readonly string[];
   /** The version in `srvr` and `mntr`: see `versionText`. */

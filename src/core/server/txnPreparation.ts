@@ -210,7 +210,7 @@ export class TxnPreparation {
   }
 
   /**
-   * Rejects flags that do not match the operation. ZooKeeper 3.8.0 accepts them, which corrupts its
+   * Rejects flags that do not match the operation. ZooKeeper accepts them, which corrupts its
    * digest permanently.
    */
   #createMode(type: CreateType, body: CreateRequest, ttl: bigint): CreateMode {
@@ -292,7 +292,7 @@ function parentOfDeleted(path: string): string {
 /**
  * The version after this write. Throws BadVersion unless `expected` is the current version or -1.
  */
-export function nextVersion(current: number, expected: number, path: string): number {
+function nextVersion(current: number, expected: number, path: string): number {
   if (expected !== -1 && expected !== current) throw refusal(ErrorCode.BadVersion, path);
   return (current + 1) | 0;
 }

@@ -2,6 +2,9 @@
  * The header and trailer of a snapshot file (ZooKeeper's `FileSnap`, `SnapStream`). The layout is:
  * header, sessions, tree, seal, digest, seal. A seal is the Adler-32 of all preceding bytes,
  * followed by the string "/".
+ *
+ * ZooKeeper 3.9 appends the last zxid and another seal. That section is read but never written:
+ * 3.9 does not need it, and without a digest before it, older readers take it for a damaged digest.
  */
 
 import type { ZxidDigest } from '../tree/digestLog.ts';
@@ -15,6 +18,7 @@ const VERSION = 2;
 const DATABASE_ID = -1n;
 export const SNAPSHOT_HEADER_BYTES = 16;
 export const SEAL_BYTES = 13;
+const ZXID_BYTES = 8;
 const SEAL_PATH = '/';
 
 export function snapshotHeader(): Uint8Array {
@@ -58,14 +62,17 @@ export function snapshotTail(sum: Adler32, digest: ZxidDigest | null): Uint8Arra
 export function readSnapshotTail(bytes: Uint8Array, sum: Adler32): ZxidDigest | null {
   const reader = new JuteReader(bytes);
   checkSeal(bytes, reader, sum);
-  if (reader.remaining === 0) return null;
-  const digestStart = reader.offset;
-  const digest = readZxidDigest(reader);
-  sum.update(bytes, digestStart, reader.offset);
-  checkSeal(bytes, reader, sum);
-  // ZooKeeper 3.9 appends the last zxid. Skip it, since the file name has it too.
+  let digest: ZxidDigest | null = null;
+  // Either section may be absent. Only their lengths tell them apart.
+  if (reader.remaining > 0 && reader.remaining !== ZXID_BYTES + SEAL_BYTES) {
+    const digestStart = reader.offset;
+    digest = readZxidDigest(reader);
+    sum.update(bytes, digestStart, reader.offset);
+    checkSeal(bytes, reader, sum);
+  }
+  // Like ZooKeeper, take the last zxid from the file name instead.
   if (reader.remaining > 0) {
-    sum.update(reader.raw(8));
+    sum.update(reader.raw(ZXID_BYTES));
     checkSeal(bytes, reader, sum);
   }
   if (reader.remaining > 0)

@@ -164,9 +164,11 @@ function multi(tree: TreeChanges, header: TxnHeader, txn: MultiTxn): Outcome {
   });
   const hasFailed = subTxns.some((sub) => sub.type === OpCode.error);
   const toApply = hasFailed ? asErrors(subTxns) : subTxns;
-  const multiResult = toApply.map((sub) =>
-    applyTxnToTree(tree, { ...header, type: sub.type }, sub),
-  );
+  const multiResult = toApply.map((sub) => {
+    const result = applyTxnToTree(tree, { ...header, type: sub.type }, sub);
+    // The client may have sent this as a `create2`, whose stat must not show later operations.
+    return sub.type === OpCode.create ? { ...result, stat: tree.statOf(sub.path) } : result;
+  });
   const err = multiResult.find((result) => result.err !== ErrorCode.Ok)?.err ?? ErrorCode.Ok;
   return { err, path: null, stat: null, multiResult };
 }

@@ -7,7 +7,7 @@ import type { ACL } from '../wire/dataRecords.ts';
 import { type Zxid, zxid } from '../wire/ids.ts';
 import { AddWatchMode, EventType, KeeperState, WatcherType } from '../wire/watchTypes.ts';
 import type { DataNode } from './dataNode.ts';
-import { WatchManager, type WatchesSummary, WatcherMode } from './watchManager.ts';
+import { ANY_MODE, WatchManager, type WatchesSummary, WatcherMode } from './watchManager.ts';
 import type { ServerWatchedEvent, ServerWatcher } from './watcher.ts';
 
 /** The watches a client had on another server: the body of `setWatches` and `setWatches2`. */
@@ -29,6 +29,15 @@ interface ChangedNode {
 
 /** Events fired by `setWatches` are not tied to a transaction. */
 const NO_ZXID = zxid(-1n);
+
+/** The modes that `checkWatches` and `removeWatches` match for each watcher type. */
+const MODES: Readonly<Record<WatcherType, number>> = {
+  [WatcherType.Children]: WatcherMode.STANDARD,
+  [WatcherType.Data]: WatcherMode.STANDARD,
+  [WatcherType.Persistent]: WatcherMode.PERSISTENT,
+  [WatcherType.PersistentRecursive]: WatcherMode.PERSISTENT_RECURSIVE,
+  [WatcherType.Any]: ANY_MODE,
+};
 
 export class TreeWatches {
   readonly #dataWatches = new WatchManager();
@@ -64,7 +73,8 @@ export class TreeWatches {
     const watcherMode =
       mode === AddWatchMode.PERSISTENT ? WatcherMode.PERSISTENT : WatcherMode.PERSISTENT_RECURSIVE;
     this.#dataWatches.addWatch(path, watcher, watcherMode);
-    this.#childWatches.addWatch(path, watcher, watcherMode);
+    // A recursive watch gets the events of the children themselves instead of NodeChildrenChanged.
+    if (mode === AddWatchMode.PERSISTENT) this.#childWatches.addWatch(path, watcher, watcherMode);
   }
 
   nodeCreated(node: ChangedNode, parent: ChangedNode, causedBy: Zxid): void {
@@ -116,17 +126,18 @@ export class TreeWatches {
       this.addWatch(path, watcher, AddWatchMode.PERSISTENT_RECURSIVE);
   }
 
-  /**
-   * Whether the watcher has a watch of this type on `path`. Persistent watches count as both types.
-   */
+  /** Whether the watcher has a watch of this type on `path`. */
   containsWatcher(path: string, type: WatcherType, watcher: ServerWatcher): boolean {
-    return this.#tablesOf(type).some((table) => table.containsWatcher(path, watcher));
+    return this.#tablesOf(type).some((table) => table.containsWatcher(path, watcher, MODES[type]));
   }
 
   /** Removes the watcher's watches of this type on `path`; returns false if there were none. */
   removeWatch(path: string, type: WatcherType, watcher: ServerWatcher): boolean {
     // `filter`, because `some` would stop at the first table that had a watch.
-    return this.#tablesOf(type).filter((table) => table.removeWatch(path, watcher)).length > 0;
+    return (
+      this.#tablesOf(type).filter((table) => table.removeWatch(path, watcher, MODES[type])).length >
+      0
+    );
   }
 
   /** Removes all watches of a closed connection. */
@@ -140,7 +151,9 @@ export class TreeWatches {
       case WatcherType.Children:
         return [this.#childWatches];
       case WatcherType.Data:
+      case WatcherType.PersistentRecursive:
         return [this.#dataWatches];
+      case WatcherType.Persistent:
       case WatcherType.Any:
         return [this.#childWatches, this.#dataWatches];
     }

@@ -4,12 +4,13 @@
  */
 
 import type { ServerWatcher, ServerWatchedEvent } from './watcher.ts';
-import { EventType } from '../wire/watchTypes.ts';
 import { parentPath, ROOT } from './paths.ts';
 
 /** The modes of a watch, as bits: a watcher may have all three on one path. */
 export const WatcherMode = { STANDARD: 1, PERSISTENT: 2, PERSISTENT_RECURSIVE: 4 } as const;
 export type WatcherMode = (typeof WatcherMode)[keyof typeof WatcherMode];
+export const ANY_MODE =
+  WatcherMode.STANDARD | WatcherMode.PERSISTENT | WatcherMode.PERSISTENT_RECURSIVE;
 
 /** The counts reported by `wchs`. */
 export interface WatchesSummary {
@@ -24,8 +25,7 @@ export class WatchManager {
   /** The watchers of each path, with a bit mask of their modes. */
   readonly #watchTable = new TombstoneMap<string, Map<ServerWatcher, number>>();
   /**
-   * A watcher stays here until it is removed, even without paths, because `wchs` counts it as a
-   * connection.
+   * A watcher whose watches have all fired stays here, because `wchs` counts it as a connection.
    */
   readonly #pathsOfWatcher = new Map<ServerWatcher, TombstoneMap<string, true>>();
   #recursiveCount = 0;
@@ -71,17 +71,18 @@ export class WatchManager {
     return matched;
   }
 
-  /** Whether the watcher watches `path` itself, in any mode. */
-  containsWatcher(path: string, watcher: ServerWatcher): boolean {
-    return this.#watchTable.get(path)?.has(watcher) ?? false;
+  /** Whether the watcher watches `path` itself in one of these modes. */
+  containsWatcher(path: string, watcher: ServerWatcher, modes: number = ANY_MODE): boolean {
+    return ((this.#watchTable.get(path)?.get(watcher) ?? 0) & modes) !== 0;
   }
 
-  /** Removes all the watcher's watches on `path`; returns false if there were none. */
-  removeWatch(path: string, watcher: ServerWatcher): boolean {
+  /** Removes the watcher's watches of these modes on `path`; returns false if there were none. */
+  removeWatch(path: string, watcher: ServerWatcher, modes: number = ANY_MODE): boolean {
     const watchers = this.#watchTable.get(path);
-    const modes = watchers?.get(watcher);
-    if (watchers === undefined || modes === undefined) return false;
-    this.#setModes(path, watchers, watcher, modes, 0);
+    const before = watchers?.get(watcher) ?? 0;
+    if (watchers === undefined || (before & modes) === 0) return false;
+    this.#setModes(path, watchers, watcher, before, before & ~modes);
+    if (this.#pathsOfWatcher.get(watcher)?.size === 0) this.#pathsOfWatcher.delete(watcher);
     return true;
   }
 
@@ -118,22 +119,15 @@ export class WatchManager {
     const here = this.#watchTable.get(event.path);
     if (here === undefined && this.#recursiveCount === 0) return NO_WATCHERS;
     const matched = new Set<ServerWatcher>();
-    if (here !== undefined) this.#takeFrom(event, here, matched);
-    if (this.#recursiveCount > 0 && event.type !== EventType.NodeChildrenChanged)
-      this.#addRecursiveWatchers(event.path, matched);
+    if (here !== undefined) this.#takeFrom(event.path, here, matched);
+    if (this.#recursiveCount > 0) this.#addRecursiveWatchers(event.path, matched);
     return matched;
   }
 
-  #takeFrom(
-    event: ServerWatchedEvent,
-    watchers: Map<ServerWatcher, number>,
-    matched: Set<ServerWatcher>,
-  ): void {
+  #takeFrom(path: string, watchers: Map<ServerWatcher, number>, matched: Set<ServerWatcher>): void {
     for (const [watcher, modes] of [...watchers]) {
-      // Recursive watches get events for the children themselves, so they skip NodeChildrenChanged.
-      const skippedModes = event.type === EventType.NodeChildrenChanged ? ONLY_RECURSIVE : 0;
-      if (modes !== skippedModes) matched.add(watcher);
-      this.#setModes(event.path, watchers, watcher, modes, modes & ~WatcherMode.STANDARD);
+      matched.add(watcher);
+      this.#setModes(path, watchers, watcher, modes, modes & ~WatcherMode.STANDARD);
     }
   }
 
@@ -163,8 +157,6 @@ export class WatchManager {
     this.#pathsOfWatcher.get(watcher)?.delete(path);
   }
 }
-
-const ONLY_RECURSIVE = WatcherMode.PERSISTENT_RECURSIVE;
 
 /** Tombstones are purged once they outnumber the live entries by more than this. */
 const SPARE_TOMBSTONE_COUNT = 64;

@@ -31,8 +31,8 @@ export type MultiOp =
   | ({ readonly type: typeof OpCode.getData | typeof OpCode.getChildren } & requests.ReadRequest);
 
 /**
- * One result of a multi. ZooKeeper 3.8 answers `create2` like `create`, and `createContainer` and
- * `createTTL` like `create2`.
+ * One result of a multi. `createContainer` and `createTTL` are answered like `create2`. ZooKeeper
+ * 3.8.0 answers `create2` like `create`.
  */
 export type MultiResult =
   | { readonly type: typeof OpCode.create; readonly path: string }

@@ -26,7 +26,13 @@ export const KeeperState = {
 export type KeeperState = (typeof KeeperState)[keyof typeof KeeperState];
 
 /** `Watcher.WatcherType`: the kinds of watches that `removeWatches` and `checkWatches` can name. */
-export const WatcherType = { Children: 1, Data: 2, Any: 3 } as const;
+export const WatcherType = {
+  Children: 1,
+  Data: 2,
+  Any: 3,
+  Persistent: 4,
+  PersistentRecursive: 5,
+} as const;
 export type WatcherType = (typeof WatcherType)[keyof typeof WatcherType];
 
 /** `AddWatchMode`. */

@@ -5,7 +5,6 @@ import { CreateMode } from '../../core/wire/createModes.ts';
 import { OPEN_ACL_UNSAFE } from '../../core/wire/dataRecords.ts';
 import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
 import { keeperError } from '../../core/wire/errorMeanings.ts';
-import { decodeUtf8 } from '../../core/wire/utf8.ts';
 import { AddWatchMode, WatcherType } from '../../core/wire/watchTypes.ts';
 import { inSlices } from '../scheduling/inSlices.ts';
 import { batchesOf, type LongWork, withoutProgress } from '../scheduling/longWork.ts';
@@ -23,6 +22,7 @@ import {
 } from './command.ts';
 import { type Arguments, CommandError, parseArguments } from './commandLine.ts';
 import { configCommand, reconfigCommand } from './configCommands.ts';
+import { dataLines, parseBase64 } from './dataFormats.ts';
 import { aclLines, codeText, statLines } from './printing.ts';
 import { delQuotaCommand, listQuotaCommand, setQuotaCommand } from './quotaCommands.ts';
 import { deleteAllCommand, printSubtree, setAclCommand } from './subtreeCommands.ts';
@@ -85,9 +85,9 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map([
   [
     'get',
     command(
-      '[-s] [-w] path',
+      '[-s] [-w] [-b] [-x] path',
       {
-        flags: 'sw',
+        flags: 'swbx',
         wordCount: 1,
         deprecated: { form: 'get path [watch]', replacement: 'get [-s] [-w] path' },
       },
@@ -124,9 +124,12 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map([
   ['reconfig', reconfigCommand],
   [
     'removewatches',
-    command('path [-c|-d|-a] [-l]', { flags: 'cdal', wordCount: 1 }, removeWatches),
+    command('path [-c|-d|-a] [-l]', { flags: 'cdpral', wordCount: 1 }, removeWatches),
   ],
-  ['set', command('[-s] [-v version] path data', { flags: 's', valued: 'v', wordCount: 2 }, set)],
+  [
+    'set',
+    command('path data [-s] [-v version] [-b]', { flags: 'sb', valued: 'v', wordCount: 2 }, set),
+  ],
   ['setAcl', setAclCommand],
   ['setquota', setQuotaCommand],
   [
@@ -196,15 +199,18 @@ async function listText(names: readonly string[], work: LongWork): Promise<strin
   return `[${pieces.join(', ')}]`;
 }
 
-async function get({ client, print, watcher }: CommandContext, args: Arguments): Promise<void> {
+async function get(context: CommandContext, args: Arguments): Promise<void> {
+  const { client, print, watcher, work } = context;
   const watch = args.options.has('w') ? watcher : false;
   const { data, stat: found } = await client.getData(pathOf(args), watch);
-  print(data === null ? 'null' : decodeUtf8(data));
+  await inSlices(dataLines(data, args), withoutProgress(work), (line) => print(line));
   if (args.options.has('s')) print(...statLines(found));
 }
 
 async function set({ client, print }: CommandContext, args: Arguments): Promise<void> {
-  const changed = await client.setData(pathOf(args), args.rest[1] ?? null, versionOf(args));
+  const [, text = ''] = args.rest;
+  const data = args.options.has('b') ? parseBase64(text) : text;
+  const changed = await client.setData(pathOf(args), data, versionOf(args));
   if (args.options.has('s')) print(...statLines(changed));
 }
 
@@ -282,13 +288,16 @@ async function addWatch({ client, watcher }: CommandContext, args: Arguments): P
   await client.addWatch(pathOf(args), AddWatchMode[mode], watcher);
 }
 
+/** The flags of `removewatches`, in order of precedence. */
+const WATCHER_TYPES = [
+  ['c', WatcherType.Children],
+  ['d', WatcherType.Data],
+  ['p', WatcherType.Persistent],
+  ['r', WatcherType.PersistentRecursive],
+] as const;
+
 async function removeWatches({ client }: CommandContext, args: Arguments): Promise<void> {
-  const { options } = args;
-  const type = options.has('c')
-    ? WatcherType.Children
-    : options.has('d')
-      ? WatcherType.Data
-      : WatcherType.Any;
+  const [, type = WatcherType.Any] = WATCHER_TYPES.find(([flag]) => args.options.has(flag)) ?? [];
   await client.removeWatches(pathOf(args), type);
 }
 

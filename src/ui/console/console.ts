@@ -59,7 +59,7 @@ const OWN_USAGE = new Map([
 ]);
 /** Lines that `history` prints before the present one, as in zkCli. */
 const HISTORY_SHOWN = 10;
-const VERSION = 'ZooKeeper CLI version: 3.8.0-tabkeeper';
+const VERSION = 'ZooKeeper CLI version: 3.9.6-tabkeeper';
 
 /** ZooKeeper's names for the connection states that a watcher receives. */
 const STATE_NAMES: Partial<Record<ClientState, string>> = {
@@ -256,7 +256,7 @@ export class ConsoleSession {
     const client = this.#world.connect(address);
     client.on('state', (state) => {
       const name = STATE_NAMES[state];
-      if (name !== undefined) this.#printEvent(`state:${name} type:None path:null`);
+      if (name !== undefined) this.#printEvent(`state:${name} type:None path:null zxid: -1`);
     });
     return client;
   }
@@ -267,8 +267,8 @@ export class ConsoleSession {
   }
 
   /** A single watcher for all commands, so that setting a watch twice still gives one watch, as in zkCli. */
-  readonly #watcher = ({ name, path }: WatchedEvent): void => {
-    this.#printEvent(`state:SyncConnected type:${name} path:${path}`);
+  readonly #watcher = ({ name, path, zxid }: WatchedEvent): void => {
+    this.#printEvent(`state:SyncConnected type:${name} path:${path} zxid: ${zxid}`);
   };
 
   #printEvent(event: string): void {

@@ -94,11 +94,11 @@ async function readListed(
 async function filterExisting(
   client: ZooKeeper,
   path: string,
-  { childCount, isUnreadable }: FoundZnode,
+  { childCount }: FoundZnode,
   childPaths: readonly string[],
 ): Promise<readonly string[]> {
   if (childCount === 0) return [];
-  if (childCount >= childPaths.length || isUnreadable === true) return childPaths;
+  if (childCount >= childPaths.length) return childPaths;
   const listed = await nullIfMissing(client.getChildren(path));
   const names = new Set(listed?.children);
   return childPaths.filter((each) => names.has(each.slice(each.lastIndexOf('/') + 1)));
@@ -106,16 +106,22 @@ async function filterExisting(
 
 /** Null if there is no such znode. The result has the given `path`. */
 async function readZnode(client: ZooKeeper, at: string, path: string): Promise<FoundZnode | null> {
-  const stat = await client.exists(at);
-  if (stat === null) return null;
-  const found = { path, ephemeral: stat.ephemeralOwner !== 0n, childCount: stat.numChildren };
   try {
     const znode = await nullIfMissing(Promise.all([client.getData(at), client.getACL(at)]));
     if (znode === null) return null;
-    const [{ data }, { acl }] = znode;
-    return { ...found, data, acl: acl ?? [] };
+    const [{ data, stat }, { acl }] = znode;
+    const ephemeral = stat.ephemeralOwner !== 0n;
+    return { path, ephemeral, childCount: stat.numChildren, data, acl: acl ?? [] };
   } catch (error) {
     if (!isNoAuth(error)) throw error;
-    return { ...found, data: null, acl: [], isUnreadable: true };
+    // Even its stat is hidden, so it may have any children.
+    return {
+      path,
+      ephemeral: false,
+      childCount: Infinity,
+      data: null,
+      acl: [],
+      isUnreadable: true,
+    };
   }
 }

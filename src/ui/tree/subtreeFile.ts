@@ -117,12 +117,15 @@ function byPath(left: string, right: string): number {
 function contentOf(data: Uint8Array | null): Record<string, string | null> {
   if (data === null) return { text: null };
   const text = textOf(data);
-  if (text !== null) return { text };
+  return text === null ? { base64: base64Of(data) } : { text };
+}
+
+export function base64Of(data: Uint8Array): string {
   let characters = '';
   for (let at = 0; at < data.length; at += BYTES_PER_CALL) {
     characters += String.fromCharCode(...data.subarray(at, at + BYTES_PER_CALL));
   }
-  return { base64: btoa(characters) };
+  return btoa(characters);
 }
 
 /** Parsed ACLs by their text in the file. Most znodes share a few lists, so each is parsed only once. */

@@ -27,7 +27,14 @@ export class OutdatedUndoError extends Error {}
 export function undoOfSave(path: string, before: Uint8Array | null, saved: Stat): Undo {
   return {
     description: `Saved ${path}.`,
-    isOutdated: async (client) => (await client.exists(path))?.mzxid !== saved.mzxid,
+    isOutdated: async (client) => {
+      try {
+        return (await client.exists(path))?.mzxid !== saved.mzxid;
+      } catch (error) {
+        if (isNoAuth(error)) return false;
+        throw error;
+      }
+    },
     run: async (client) => {
       // A znode that was deleted and recreated may have reached the same version.
       if ((await client.exists(path))?.czxid !== saved.czxid) throw outdated(path, 'deleted');

@@ -10,7 +10,7 @@ import { SimEnsemble } from '../../../src/platform/sim/ensemble.ts';
 import { CreateMode } from '../../../src/core/wire/createModes.ts';
 import { CREATOR_ALL_ACL } from '../../../src/core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../../../src/core/wire/errorCodes.ts';
-import { AddWatchMode } from '../../../src/core/wire/watchTypes.ts';
+import { AddWatchMode, WatcherType } from '../../../src/core/wire/watchTypes.ts';
 
 /** Thousands of writes need this long on a busy machine. */
 const SLOW_TEST_LIMIT_MS = 60_000;
@@ -52,6 +52,48 @@ const text = (data: Uint8Array | null): string | null =>
   data === null ? null : new TextDecoder().decode(data);
 
 describe('clients of a real ensemble', () => {
+  it('get the zxid of the change in a watch event, which still converts to JSON', async () => {
+    const { client, settle } = await ensembleOf(3);
+    const zk = await client();
+    const events: WatchedEvent[] = [];
+    await settle(zk.exists('/a', (event) => events.push(event)));
+    const { stat } = await settle(zk.create2('/a'));
+    expect(events.map(({ zxid }) => zxid)).toEqual([stat.czxid]);
+    expect(JSON.stringify(events)).toBe('[{"type":1,"name":"NodeCreated","path":"/a"}]');
+  });
+
+  it.for([
+    { removed: 'Data', left: ['persistent', 'recursive'] },
+    { removed: 'Persistent', left: ['data', 'recursive'] },
+    { removed: 'PersistentRecursive', left: ['data', 'persistent'] },
+  ] as const)(
+    'remove the $removed watch on a path and keep the others',
+    async ({ removed, left }) => {
+      const { client, settle } = await ensembleOf(3);
+      const zk = await client();
+      const fired: string[] = [];
+      const watcher = (kind: string) => (event: WatchedEvent) => {
+        if (event.name === 'NodeCreated') fired.push(kind);
+      };
+      await settle(zk.exists('/a', watcher('data')));
+      await settle(zk.addWatch('/a', AddWatchMode.PERSISTENT, watcher('persistent')));
+      await settle(zk.addWatch('/a', AddWatchMode.PERSISTENT_RECURSIVE, watcher('recursive')));
+      await settle(zk.removeWatches('/a', WatcherType[removed]));
+      await settle(zk.create('/a'));
+      expect(fired).toEqual(left);
+    },
+  );
+
+  it('need READ permission for exists', async () => {
+    const { client, settle, codeOf } = await ensembleOf(3);
+    const [owner, other] = [await client(), await client()];
+    await settle(owner.addAuth('digest', 'alice:secret'));
+    await settle(owner.create('/a', null, { acl: CREATOR_ALL_ACL }));
+    expect(await codeOf(owner.exists('/a'))).toBe(ErrorCode.Ok);
+    expect(await codeOf(other.exists('/a'))).toBe(ErrorCode.NoAuth);
+    expect(await settle(other.exists('/a/missing'))).toBeNull();
+  });
+
   it('create, read, write and delete nodes', async () => {
     const { client, settle, codeOf } = await ensembleOf(3);
     const zk = await client();

@@ -62,7 +62,7 @@ async function consoleOf() {
   };
 }
 
-const CLOSED = ['WATCHER::', 'WatchedEvent state:Closed type:None path:null'];
+const CLOSED = ['WATCHER::', 'WatchedEvent state:Closed type:None path:null zxid: -1'];
 
 it('a console has its own session, and its ephemeral nodes are deleted when it closes', async () => {
   const { run } = await consoleOf();
@@ -143,7 +143,7 @@ it('a user sends four-letter words to one server, to several, to all, or as with
 
 it('a rejected login ends the session, and only the connection event reports it', async () => {
   const { run } = await consoleOf();
-  const refused = 'WatchedEvent state:AuthFailed type:None path:null';
+  const refused = 'WatchedEvent state:AuthFailed type:None path:null zxid: -1';
   for (const line of ['addauth digest', 'addauth foo bar']) {
     expect((await run(line)).at(-1)).toBe(refused);
     expect(await run('ls /')).toEqual(['Not connected']);
@@ -209,7 +209,7 @@ it('removing watches prints an event for each kind', async () => {
   for (const line of ['create /app', 'ls -w /app', 'get -w /app', 'addWatch /app']) await run(line);
   const removed = ['Data', 'Child', 'Persistent'].flatMap((kind) => [
     'WATCHER::',
-    `WatchedEvent state:SyncConnected type:${kind}WatchRemoved path:/app`,
+    `WatchedEvent state:SyncConnected type:${kind}WatchRemoved path:/app zxid: -1`,
   ]);
   expect(await run('removewatches /app')).toEqual(removed);
   expect(await run('removewatches /app')).toEqual(['! KeeperErrorCode = No such watcher for /app']);

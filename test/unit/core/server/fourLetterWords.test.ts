@@ -126,6 +126,6 @@ test('crst and srst reset the counters', () => {
 
 test('envi prints the version and the details of its environment', () => {
   expect(ask(new TestServer(), 'envi')).toBe(
-    'Environment:\nzookeeper.version=3.8.0-tabkeeper-0.0.0, built on 2026-11-23 18:00 UTC\nhost.name=server1\n',
+    'Environment:\nzookeeper.version=3.9.6-tabkeeper-0.0.0, built on 2026-11-23 18:00 UTC\nhost.name=server1\n',
   );
 });

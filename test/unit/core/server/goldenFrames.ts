@@ -120,6 +120,12 @@ export function decodeFrame(bytes: Uint8Array, kind: string, op: string): unknow
   return { header, body, rest: rest(reader) };
 }
 
+/** A copy of an event frame with the zxid -1, as ZooKeeper 3.8.0 sends it (`event-zxid`). */
+export function withoutEventZxid(frame: Uint8Array): Uint8Array {
+  const XID_BYTES = 4;
+  return Uint8Array.from(frame).fill(0xff, XID_BYTES, XID_BYTES + 8);
+}
+
 const rest = (reader: JuteReader): string =>
   Buffer.from(reader.raw(reader.remaining)).toString('hex');
 

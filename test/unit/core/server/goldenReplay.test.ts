@@ -19,6 +19,7 @@ import {
   RECORDED_SUPER_DIGEST,
   tappedEntries,
   type GoldenEntry,
+  withoutEventZxid,
 } from './goldenFrames.ts';
 import { frame, TestServer, type TestConnection } from './testServer.ts';
 
@@ -26,6 +27,8 @@ interface Difference {
   readonly id: string;
   readonly kind: 'ours' | 'harness';
   readonly reason: string;
+  /** The only version that differs. Otherwise both do. */
+  readonly only?: string;
   readonly golden: readonly { file: string; session: string; labels: readonly string[] }[];
 }
 
@@ -37,6 +40,9 @@ const RECORDED: Partial<ServerOptions> = {
   extendedTypesEnabled: true,
   superDigest: RECORDED_SUPER_DIGEST,
 };
+
+/** The one difference that applies to every event, and is therefore not listed by label. */
+const EVENT_ZXID = 'event-zxid';
 
 /** Time limit for an answer. Sessions expire meanwhile, as in the recording. */
 const ANSWER_LIMIT_MS = 12_000;
@@ -137,7 +143,10 @@ class Replay {
     const op = decoded?.op ?? '';
     try {
       const read = (bytes: Uint8Array): unknown => decodeFrame(bytes, kind, op);
-      return difference(read(theirs), read(ours), this.#correspondence);
+      const comparable = kind === 'event' ? withoutEventZxid(ours) : ours;
+      if (Buffer.compare(comparable, ours) !== 0)
+        this.exempted.set(EVENT_ZXID, 'a zxid in an event');
+      return difference(read(theirs), read(comparable), this.#correspondence);
     } catch (error) {
       return `${Buffer.from(ours).toString('hex')} is not a valid ${kind} ${op}: ${String(error)}`;
     }
@@ -196,6 +205,8 @@ describe('replaying traffic recorded from ZooKeeper 3.8.0:', () => {
   });
 
   test('every listed difference still exists', () => {
+    expect(differences.find(({ id }) => id === EVENT_ZXID)?.only).toBe('3.8.0');
+    expect(exempted.has(EVENT_ZXID)).toBe(true);
     for (const { id, golden } of differences) {
       for (const { file, session, labels } of golden) {
         for (const label of labels) {

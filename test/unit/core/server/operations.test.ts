@@ -1,7 +1,6 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { encodeUtf8 } from '../../../../src/core/wire/utf8.ts';
 import {
-  writeCheckVersionRequest,
   writeCreateRequest,
   writeCreateTTLRequest,
   writeDeleteRequest,
@@ -11,12 +10,7 @@ import {
 } from '../../../../src/core/wire/clientRequests.ts';
 import { readPathResponse } from '../../../../src/core/wire/clientResponses.ts';
 import { CreateMode } from '../../../../src/core/wire/createModes.ts';
-import {
-  OPEN_ACL_UNSAFE,
-  Perms,
-  readStat,
-  type ACL,
-} from '../../../../src/core/wire/dataRecords.ts';
+import { OPEN_ACL_UNSAFE, Perms, type ACL } from '../../../../src/core/wire/dataRecords.ts';
 import { ErrorCode } from '../../../../src/core/wire/errorCodes.ts';
 import type { JuteWriter } from '../../../../src/core/wire/jute.ts';
 import {
@@ -64,6 +58,22 @@ const childrenOf = (testServer: TestServer, path: string): string[] =>
   [...(testServer.server.db.tree.getNode(path)?.children ?? [])].sort();
 
 describe('multi', () => {
+  test('answers a create2 with the stat at its creation, but logs a create, which 3.8.0 can apply', () => {
+    const testServer = new TestServer();
+    const apply = vi.spyOn(testServer.server, 'processTxn');
+    const results = multi(testServer.connect(), [
+      { type: OpCode.create2, ...node('/a') },
+      createOp('/a/b'),
+    ]);
+    expect(results).toMatchObject([
+      { type: OpCode.create2, path: '/a', stat: { numChildren: 0 } },
+      { type: OpCode.create, path: '/a/b' },
+    ]);
+    expect(apply.mock.lastCall?.[0].txn).toMatchObject({
+      txns: [{ type: OpCode.create }, { type: OpCode.create }],
+    });
+  });
+
   test('leaves no trace when it fails: the next sequence number is the same as without it', () => {
     const testServer = new TestServer();
     const client = testServer.connect();
@@ -187,7 +197,7 @@ describe('checks against pending requests', () => {
     expect(failed).toMatchObject({ err: ErrorCode.NodeExists, zxid: before + 1n });
   });
 
-  test('reject a multi as malformed if a TTL node has no TTL, unless an earlier operation fails', () => {
+  test('reject a multi as malformed if a TTL node has no TTL, even if an earlier operation fails', () => {
     const testServer = new TestServer({ server: { extendedTypesEnabled: true } });
     const client = testServer.connect();
     const send = (ops: readonly MultiOp[]): number =>
@@ -195,7 +205,7 @@ describe('checks against pending requests', () => {
     const odd = createOp('/odd', CreateMode.PERSISTENT_WITH_TTL);
     expect(send([createOp('/a'), odd])).toBe(ErrorCode.MarshallingError);
     expect(childrenOf(testServer, '/')).toEqual(['zookeeper']);
-    expect(send([createOp('/none/x'), odd])).toBe(ErrorCode.Ok);
+    expect(send([createOp('/none/x'), odd])).toBe(ErrorCode.MarshallingError);
   });
 });
 
@@ -220,25 +230,8 @@ test('the server accepts a null id for the auth scheme, as kazoo writes it', () 
   expect(client.call(OpCode.create, creatorOnly).err).toBe(ErrorCode.Ok);
 });
 
-describe('check outside a multi', () => {
-  test('answers like a read, and logs nothing', () => {
-    const testServer = new TestServer();
-    const client = testServer.connect();
-    const { zxid } = client.call(OpCode.create, create('/a'));
-    const check = (version: number): ReturnType<TestClient['call']> =>
-      client.call(OpCode.check, (writer) => {
-        writeCheckVersionRequest(writer, { path: '/a', version });
-      });
-    const right = check(0);
-    expect(right).toMatchObject({ err: 0, zxid });
-    expect(readStat(right.body).version).toBe(0);
-    expect(check(3)).toMatchObject({ err: ErrorCode.BadVersion, zxid });
-    expect(testServer.server.hzxid).toBe(zxid);
-  });
-});
-
 describe('unknown op codes', () => {
-  test.for([999, 0, -5, 10])(
+  test.for([999, 0, -5, 10, OpCode.check])(
     'op %i gets error -6 with zxid -1, then the connection closes',
     (op) => {
       const client = new TestServer().connect();

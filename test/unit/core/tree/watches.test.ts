@@ -251,7 +251,7 @@ describe('a client that reconnects', () => {
 });
 
 describe('removing watches', () => {
-  const { Children, Data, Any } = WatcherType;
+  const { Children, Data, Any, Persistent, PersistentRecursive } = WatcherType;
 
   it.each<[string, string, boolean, Setup, WatcherType]>([
     ['data', 'Data', true, data, Data],
@@ -259,8 +259,11 @@ describe('removing watches', () => {
     ['data', 'Any', true, data, Any],
     ['child', 'Children', true, children, Children],
     ['child', 'Data', false, children, Data],
-    ['persistent', 'Data', true, persistent, Data],
-    ['persistent', 'Children', true, persistent, Children],
+    ['data', 'Persistent', false, data, Persistent],
+    ['persistent', 'Data', false, persistent, Data],
+    ['persistent', 'Children', false, persistent, Children],
+    ['persistent', 'Persistent', true, persistent, Persistent],
+    ['persistent', 'PersistentRecursive', false, persistent, PersistentRecursive],
     ['persistent', 'Any', true, persistent, Any],
   ])('of a %s watch by type %s finds it: %s', (_kind, _name, found, setup, type) => {
     const where = world();
