@@ -9,7 +9,7 @@ export const APACHE_VERSIONS = ['3.9.6', '3.8.0'] as const;
 export type ApacheVersion = (typeof APACHE_VERSIONS)[number];
 
 /** The version of tests that do not name one. */
-export const DEFAULT_VERSION = parseVersion(process.env['APACHE_VERSION'] ?? '3.8.0');
+export const DEFAULT_VERSION = parseVersion(process.env['APACHE_VERSION'] ?? '3.9.6');
 
 const DEBIAN_JARS = ['zookeeper', 'slf4j-log4j12', 'log4j-1.2', 'commons-cli'].map(
   (name) => `/usr/share/java/${name}.jar`,
