@@ -57,6 +57,10 @@ function peerMessages(event: PeerEvent): readonly LogMessage[] {
     case 'state':
       return stateMessages(event);
     case 'serving':
+      if (event.readOnly !== undefined) {
+        const text = event.readOnly ? 'Serving read-only clients' : 'Leaving read-only mode';
+        return info('ReadOnlyZooKeeperServer', `${text}: ${event.reason}`);
+      }
       if (!event.serving) return info('ZooKeeperServer', `Not serving clients: ${event.reason}`);
       return event.withoutClientPort === true
         ? info('ZooKeeperServer', 'Ready, but clients cannot connect: no client port is configured')

@@ -18,6 +18,11 @@ const CLIENT_REASONS: ReadonlyMap<string, string> = new Map([
     'client_zxid_ahead',
     'it has seen newer data than this server has. It will try the other servers; if none accepts it, data was lost and the client has to be restarted',
   ],
+  ['not_read_only_client', 'this server is read-only, and the client does not accept that'],
+  [
+    'renew_global_session_in_ro_mode',
+    'this server is read-only, and only a server with a leader can resume its session',
+  ],
   ['slow_reader', 'it does not read its replies'],
   ['failed_handshake', 'the TLS handshake failed'],
   ['auth_failed', 'authentication failed'],

@@ -106,7 +106,7 @@ const TOPICS: { readonly [Topic in ProbeTopic]: Field<Events<Topic>> } = {
   peer: variants('type', {
     state: { state: serverState, cause: stateCause, voters: maybe(sids) },
     zabState: { state: oneOf('ELECTION', 'DISCOVERY', 'SYNCHRONIZATION', 'BROADCAST') },
-    serving: { serving: flag, ...reason, withoutClientPort: maybe(flag) },
+    serving: { serving: flag, ...reason, withoutClientPort: maybe(flag), readOnly: maybe(flag) },
     stopped: {
       cause: oneOf('told', 'configuration', 'disk', 'clientPort', 'electionPort'),
       ...reason,

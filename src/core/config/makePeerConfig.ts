@@ -61,6 +61,8 @@ const DEFAULTS: Defaulted = {
   maxConcurrentDiffSyncs: 100,
   forceSnapshotSync: false,
   initialZxidCounter: null,
+  readOnlyModeEnabled: false,
+  localSessionsEnabled: false,
   globalOutstandingLimit: 1_000,
   skipACL: false,
   enforceQuota: false,

@@ -111,6 +111,10 @@ export interface PeerConfig {
   /** `testingonly.initialZxid`: the first counter of a new leader; null for 0. */
   readonly initialZxidCounter: bigint | null;
 
+  /** `readonlymode.enabled`: answer reads while there is no leader. */
+  readonly readOnlyModeEnabled: boolean;
+  /** Whether a read-only server opens sessions. All other sessions are global. */
+  readonly localSessionsEnabled: boolean;
   readonly globalOutstandingLimit: number;
   readonly skipACL: boolean;
   readonly enforceQuota: boolean;

@@ -77,6 +77,8 @@ export type PeerEvent = { readonly topic: 'peer' } & (
       readonly reason: string;
       /** The server is ready to serve, but its configuration names no client port. */
       readonly withoutClientPort?: boolean;
+      /** True when read-only mode starts and false when it ends. `serving` is false in both cases. */
+      readonly readOnly?: boolean;
     }
   /** The server has stopped and will not restart by itself. */
   | { readonly type: 'stopped'; readonly cause: StopCause; readonly reason: string }

@@ -86,12 +86,17 @@ export class LearnerSessionTracker implements SessionTracker {
   }
 
   dumpLines(): readonly string[] {
-    const sessions = [...this.#sessionsWithTimeouts].sort(([a], [b]) => (a < b ? -1 : 1));
-    return [
-      `Global Sessions(${sessions.length}):`,
-      ...sessions.map(([id, timeoutMs]) => `${sessionIdToString(id)}\t${timeoutMs}ms`),
-    ];
+    return globalSessionLines(this.#sessionsWithTimeouts);
   }
+}
+
+/** The ensemble's sessions, as `dump` lists them on a server that does not expire them. */
+export function globalSessionLines(timeouts: ReadonlyMap<SessionId, number>): readonly string[] {
+  const sessions = [...timeouts].sort(([a], [b]) => (a < b ? -1 : 1));
+  return [
+    `Global Sessions(${sessions.length}):`,
+    ...sessions.map(([id, timeoutMs]) => `${sessionIdToString(id)}\t${timeoutMs}ms`),
+  ];
 }
 
 const NO_TOUCHES: readonly SessionTouch[] = [];

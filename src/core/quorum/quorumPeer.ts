@@ -39,6 +39,7 @@ import { Follower } from './follower.ts';
 import { Leader } from './leader.ts';
 import { Observer } from './observer.ts';
 import { ObserverMasters } from './observerMasters.ts';
+import { ReadOnlyMode } from './readOnlyMode.ts';
 import type { Role, RolePeer } from './role.ts';
 import { RoleScope } from './roleScope.ts';
 import type {
@@ -83,6 +84,7 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
   readonly #cleanup: DatadirCleanupManager;
   /** The scope for work outside any role, such as loading the database. */
   readonly #scope: RoleScope;
+  readonly #readOnlyMode = new ReadOnlyMode(this);
   #lifecycle: Lifecycle = { kind: 'loading' };
   #zabState: ZabState = 'ELECTION';
   #vote: Vote | null = null;
@@ -151,6 +153,7 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
     this.#lifecycle = { kind: 'looking' };
     this.#emitState(cause);
     this.setZabState('ELECTION');
+    this.#readOnlyMode.schedule();
     this.#election.lookForLeader((outcome) => {
       if (this.#lifecycle.kind === 'looking') this.#startRole(outcome);
     });
@@ -158,6 +161,7 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
 
   #startRole(outcome: ElectionOutcome): void {
     const { vote, state, kind, supporters } = outcome;
+    this.#readOnlyMode.stop('a leader has been elected');
     this.#vote = vote;
     const role = this.#newRole(outcome);
     this.#lifecycle = { kind: 'inRole', role, state };
@@ -247,6 +251,7 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
     const previous = this.#lifecycle;
     this.#lifecycle = { kind: 'stopping' };
     this.#election.shutdown();
+    this.#readOnlyMode.stop(reason);
     this.#stopServing(reason);
     this.cnxnFactory?.shutdown();
     const finish = (): void => {
@@ -368,6 +373,7 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
       zxid: this.db.initialized ? this.db.tree.lastProcessedZxid : asZxid(0n),
       loggedZxid: this.db.initialized ? this.db.lastDurableZxid : asZxid(0n),
       serving: this.#serving,
+      ...(this.#readOnlyMode.isActive ? { readOnly: true } : {}),
       servers: [...this.#verifier.allMembers.values()],
     };
   }

@@ -27,8 +27,10 @@ export interface PeerStatus {
   readonly zxid: Zxid;
   /** The last transaction on its disk, committed or not. */
   readonly loggedZxid: Zxid;
-  /** Whether it answers clients. */
+  /** Whether it answers clients as part of a quorum. */
   readonly serving: boolean;
+  /** True while it has no leader and answers only reads. `serving` is then false. */
+  readonly readOnly?: boolean | undefined;
   readonly servers: readonly QuorumServer[];
 }
 

@@ -41,7 +41,10 @@ export function newCnxnFactory(
   return new ServerCnxnFactory(world, {
     clientAddress,
     maxClientCnxns,
-    fourLetterWordWhitelist,
+    // Read-only clients use `isro` to look for a read-write server.
+    fourLetterWordWhitelist: config.readOnlyModeEnabled
+      ? [...fourLetterWordWhitelist, 'isro']
+      : fourLetterWordWhitelist,
     version: RELEASE,
     dataDir,
     dataLogDir,

@@ -38,6 +38,7 @@ export type DisconnectReason =
   | 'client_closed_connection'
   | 'client_closed_session'
   | 'not_read_only_client'
+  | 'renew_global_session_in_ro_mode'
   | 'client_zxid_ahead'
   | 'info_probe'
   | 'client_reconnect'

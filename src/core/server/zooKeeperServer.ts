@@ -343,11 +343,20 @@ export abstract class ZooKeeperServer implements SessionExpirer {
       this.createSession(cnxn);
       return;
     }
+    if (!this.mayResume(sessionId)) {
+      cnxn.close('renew_global_session_in_ro_mode');
+      return;
+    }
     cnxn.isReattaching = true;
     this.serverStats.connectionRevalidateCount += 1;
     this.cnxnFactory?.closeSession(sessionId, 'client_reconnect');
     cnxn.setSessionId(sessionId);
     this.reopenSession(cnxn, sessionId, request.passwd, cnxn.sessionTimeoutMs);
+  }
+
+  /** Whether a client may try to resume this session here (`validateSession`). */
+  protected mayResume(_sessionId: SessionId): boolean {
+    return true;
   }
 
   private clampTimeout(timeoutMs: number): number {

@@ -291,7 +291,7 @@ electionPortBindRetry=-1
     ['observer.syncEnabled', 'leader.ackLoggingFrequency'],
     ['clientPortListenBacklog', 'nio.numWorkerThreads'],
     ['commitProcessor.numWorkerThreads', 'jvm.pause.monitor', 'metricsProvider.className'],
-    ['quorum.auth.enableSasl', 'authProvider.1', 'localSessionsEnabled', 'flushDelay'],
+    ['quorum.auth.enableSasl', 'authProvider.1', 'localSessionsUpgradingEnabled', 'flushDelay'],
   ])('explains why ZooKeeper keys are ignored: %s, ...', (...keys) => {
     const said = warnings(keys.map((key) => `${key}=1`).join('\n'));
     expect(said).toEqual(
