@@ -44,7 +44,15 @@ const BROWSER_TESTS = {
   xvfb: '/usr/bin/Xvfb',
 };
 
-export const PACKAGE_SETS = [ZOOKEEPER, LANGUAGES, NETWORKS, BROWSER_TESTS];
+/** For test/browser/patroni.spec.ts. */
+const PATRONI = {
+  patroni: '/usr/bin/patroni',
+  postgresql: '/usr/lib/postgresql/15/bin/initdb',
+  'python3-kazoo': ZOOKEEPER['python3-kazoo'],
+  'util-linux': ZOOKEEPER['util-linux'],
+};
+
+export const PACKAGE_SETS = [ZOOKEEPER, LANGUAGES, NETWORKS, BROWSER_TESTS, PATRONI];
 
 export const missingFrom = (packages) =>
   Object.keys(packages).filter((name) => !existsSync(packages[name]));
@@ -69,5 +77,6 @@ function namespaceProblem() {
 export const REQUIREMENTS = {
   zookeeper: () => packageProblem(ZOOKEEPER) ?? downloadJars(ZOOKEEPER_POM),
   languages: () => packageProblem(LANGUAGES),
+  patroni: () => packageProblem(PATRONI),
   namespaces: () => packageProblem(NETWORKS) ?? namespaceProblem(),
 };

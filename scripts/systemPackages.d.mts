@@ -1,0 +1,2 @@
+/** Types for the tests that import `systemPackages.mjs`. */
+export const REQUIREMENTS: Readonly<Record<'patroni', () => string | undefined>>;
