@@ -36,10 +36,12 @@ export function newCnxnFactory(
   world: World,
   options: PeerOptions,
 ): ServerCnxnFactory | null {
-  const { clientAddress, maxClientCnxns, fourLetterWordWhitelist, dataDir, dataLogDir } = config;
-  if (clientAddress === null) return null;
+  const { clientAddress, secureClientAddress } = config;
+  const { maxClientCnxns, fourLetterWordWhitelist, dataDir, dataLogDir } = config;
+  if (clientAddress === null && secureClientAddress === null) return null;
   return new ServerCnxnFactory(world, {
     clientAddress,
+    secureClientAddress,
     maxClientCnxns,
     // Read-only clients use `isro` to look for a read-write server.
     fourLetterWordWhitelist: config.readOnlyModeEnabled

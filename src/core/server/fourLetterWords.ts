@@ -54,6 +54,7 @@ export const decodeFourLetterWord = (firstInt: number): Word | null =>
 export function runFourLetterWord(
   factory: ServerCnxnFactory,
   word: Word,
+  isSecurePort: boolean,
   reply: (text: string) => void,
 ): void {
   const { fourLetterWordWhitelist } = factory.options;
@@ -73,23 +74,26 @@ export function runFourLetterWord(
     withDirectorySize(factory, (sizeText) => {
       reply(word === 'dirs' ? dirsText(sizeText) : confText(factory, server, sizeText));
     });
-  } else reply(textOf(factory, server, word));
+  } else reply(textOf(factory, server, word, isSecurePort));
 }
 
 function textOf(
   factory: ServerCnxnFactory,
   server: ZooKeeperServer,
   word: Exclude<Word, 'ruok' | 'envi' | 'isro' | 'conf' | 'dirs'>,
+  isSecurePort: boolean,
 ): string {
+  // As in ZooKeeper, each client port reports only its own connections.
+  const cnxns = () => [...factory.cnxns].filter((cnxn) => cnxn.isSecurePort === isSecurePort);
   switch (word) {
     case 'srvr':
       return versionLines(factory, server) + serverLines(factory, server);
     case 'stat':
-      return `${versionLines(factory, server)}Clients:\n${cnxnLines(factory, true)}\n${serverLines(factory, server)}`;
+      return `${versionLines(factory, server)}Clients:\n${cnxnLines(cnxns(), true)}\n${serverLines(factory, server)}`;
     case 'cons':
-      return `${cnxnLines(factory, false)}\n`;
+      return `${cnxnLines(cnxns(), false)}\n`;
     case 'crst':
-      for (const cnxn of factory.cnxns) cnxn.stats.reset();
+      for (const cnxn of cnxns()) cnxn.stats.reset();
       return 'Connection stats reset.\n';
     case 'srst':
       server.serverStats.reset();
@@ -137,8 +141,8 @@ function serverLines(factory: ServerCnxnFactory, server: ZooKeeperServer): strin
   ].join('\n');
 }
 
-const cnxnLines = (factory: ServerCnxnFactory, brief: boolean): string =>
-  [...factory.cnxns].map((cnxn) => `${cnxn.infoText(brief)}\n`).join('');
+const cnxnLines = (cnxns: readonly ServerCnxn[], brief: boolean): string =>
+  cnxns.map((cnxn) => `${cnxn.infoText(brief)}\n`).join('');
 
 function dumpText(factory: ServerCnxnFactory, server: ZooKeeperServer): string {
   const owners = server.db.tree.sessionsWithEphemerals;
@@ -194,7 +198,7 @@ function confText(factory: ServerCnxnFactory, server: ZooKeeperServer, sizeText:
   const roleLines = server.confLines();
   const lines = [
     `clientPort=${portOf(options.clientAddress)}`,
-    'secureClientPort=-1',
+    `secureClientPort=${portOf(options.secureClientAddress)}`,
     `dataDir=${options.dataDir}`,
     `dataDirSize=${sizeText}`,
     `dataLogDir=${options.dataLogDir}`,
@@ -214,7 +218,8 @@ function confText(factory: ServerCnxnFactory, server: ZooKeeperServer, sizeText:
 const dirsText = (sizeText: string): string =>
   `datadir_size: ${sizeText}\nlogdir_size: ${sizeText}\n`;
 
-const portOf = (address: string): string => address.slice(address.lastIndexOf(':') + 1);
+const portOf = (address: string | null): string =>
+  address?.slice(address.lastIndexOf(':') + 1) ?? '-1';
 
 /** Total size of the data directory in bytes, or the disk's error message. */
 function withDirectorySize(factory: ServerCnxnFactory, then: (sizeText: string) => void): void {

@@ -46,6 +46,7 @@ export type DisconnectReason =
   | 'session_moved'
   | 'session_refused'
   | 'auth_failed'
+  | 'failed_handshake'
   | 'unknown_request_type'
   | 'slow_reader'
   | 'malformed_frame'
@@ -59,6 +60,8 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
   readonly connection: Connection;
   /** The host part of the remote address, for the `ip` scheme and maxClientCnxns. */
   readonly hostAddress: string;
+  /** Whether the client came through `secureClientPort`. */
+  readonly isSecurePort: boolean;
   readonly stats: CnxnStats;
   /** The client's ConnectRequest had no readOnly field, so the response has none either. */
   isOldClient = true;
@@ -86,10 +89,16 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
   #flushScheduled = false;
   #outstandingCount = 0;
 
-  constructor(factory: ServerCnxnFactory, connection: Connection, hostAddress: string) {
+  constructor(
+    factory: ServerCnxnFactory,
+    connection: Connection,
+    hostAddress: string,
+    isSecurePort: boolean,
+  ) {
     this.#factory = factory;
     this.connection = connection;
     this.hostAddress = hostAddress;
+    this.isSecurePort = isSecurePort;
     this.stats = new CnxnStats(factory.world.clock.wallTime());
     this.#authInfo = [{ scheme: 'ip', id: hostAddress }];
   }
@@ -164,6 +173,10 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
   }
 
   closed(reason: CloseReason): void {
+    if (reason.kind !== 'ended' && reason.tlsFailure !== undefined) {
+      this.#end('failed_handshake', 'us', reason.message);
+      return;
+    }
     // Process the frames that arrived before the close.
     if (this.#resumeTimer !== null) this.#readFrames(Infinity);
     this.#end(reason.kind === 'ended' ? 'client_closed_connection' : 'io_exception', 'them');

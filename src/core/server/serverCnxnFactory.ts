@@ -18,8 +18,10 @@ import { EndOfTurnQueue } from './turn.ts';
 import type { ZooKeeperServer } from './zooKeeperServer.ts';
 
 export interface ServerCnxnFactoryOptions {
-  readonly clientAddress: Address;
-  /** Maximum number of connections from one host; 0 for no limit. */
+  /** At least one of the two ports is set. The network decides which of them uses TLS. */
+  readonly clientAddress: Address | null;
+  readonly secureClientAddress: Address | null;
+  /** Maximum number of connections from one host to each port; 0 for no limit. */
   readonly maxClientCnxns: number;
   /**
    * Four-letter words that are answered; `*` allows all. ZooKeeper's default is only `srvr`.
@@ -45,7 +47,7 @@ export class ServerCnxnFactory {
   readonly #sessions = new Map<SessionId, ServerCnxn>();
   readonly #countsByHost = new Map<string, number>();
   readonly #expiryQueue: ExpiryQueue<ServerCnxn>;
-  #listener: Listener | null = null;
+  readonly #listeners: Listener[] = [];
   #state: ListenState = 'initial';
   #server: ZooKeeperServer | null = null;
   #rejectedCount = 0;
@@ -59,24 +61,23 @@ export class ServerCnxnFactory {
     });
   }
 
-  /** Starts to listen. `failed` is called once if the port cannot be opened or is lost. */
+  /** Starts to listen. `failed` is called if a port cannot be opened or is lost. */
   start(failed: (reason: string) => void): void {
     assert(this.#state === 'initial', 'the client port has already been started');
     this.#state = 'listening';
     this.#expiryQueue.start();
-    this.#listener = this.world.network.listen(
-      'client',
-      this.options.clientAddress,
-      (connection) => this.#accept(connection),
-      failed,
-    );
+    for (const isSecurePort of [false, true]) {
+      const address = isSecurePort ? this.options.secureClientAddress : this.options.clientAddress;
+      if (address === null) continue;
+      const accept = (connection: Connection) => this.#accept(connection, isSecurePort);
+      this.#listeners.push(this.world.network.listen('client', address, accept, failed));
+    }
   }
 
   /** Stops listening and closes all connections. */
   shutdown(): void {
     this.#state = 'shutdown';
-    this.#listener?.close();
-    this.#listener = null;
+    for (const listener of this.#listeners.splice(0)) listener.close();
     this.#server = null;
     this.#expiryQueue.stop();
     this.#closeAll();
@@ -139,7 +140,7 @@ export class ServerCnxnFactory {
     this.#cnxns.delete(cnxn);
     this.#expiryQueue.remove(cnxn);
     if (this.#sessions.get(cnxn.sessionId) === cnxn) this.#sessions.delete(cnxn.sessionId);
-    this.#countHost(cnxn.hostAddress, -1);
+    this.#countHost(hostKey(cnxn.hostAddress, cnxn.isSecurePort), -1);
     this.#emitClosed(cnxn.connection, reason, by, detail);
   }
 
@@ -163,10 +164,11 @@ export class ServerCnxnFactory {
     });
   }
 
-  #accept(connection: Connection): ConnectionHandler {
+  #accept(connection: Connection, isSecurePort: boolean): ConnectionHandler {
     const hostAddress = hostOf(connection.remoteAddress);
     const { maxClientCnxns } = this.options;
-    const count = this.#countsByHost.get(hostAddress) ?? 0;
+    const key = hostKey(hostAddress, isSecurePort);
+    const count = this.#countsByHost.get(key) ?? 0;
     if (this.#state !== 'listening' || (maxClientCnxns > 0 && count >= maxClientCnxns)) {
       this.#rejectedCount += 1;
       connection.destroy();
@@ -176,8 +178,8 @@ export class ServerCnxnFactory {
       }
       return REFUSED;
     }
-    this.#countHost(hostAddress, 1);
-    const cnxn = new ServerCnxn(this, connection, hostAddress);
+    this.#countHost(key, 1);
+    const cnxn = new ServerCnxn(this, connection, hostAddress, isSecurePort);
     this.#cnxns.add(cnxn);
     this.touch(cnxn);
     const { probe } = this.world;
@@ -194,10 +196,10 @@ export class ServerCnxnFactory {
     return cnxn;
   }
 
-  #countHost(hostAddress: string, change: number): void {
-    const count = (this.#countsByHost.get(hostAddress) ?? 0) + change;
-    if (count > 0) this.#countsByHost.set(hostAddress, count);
-    else this.#countsByHost.delete(hostAddress);
+  #countHost(key: string, change: number): void {
+    const count = (this.#countsByHost.get(key) ?? 0) + change;
+    if (count > 0) this.#countsByHost.set(key, count);
+    else this.#countsByHost.delete(key);
   }
 
   #closeAll(): void {
@@ -220,7 +222,7 @@ export class ServerCnxnFactory {
     if (word === null) return false;
     cnxn.packetReceived(4);
     cnxn.disableReceive();
-    runFourLetterWord(this, word, (text) => {
+    runFourLetterWord(this, word, cnxn.isSecurePort, (text) => {
       cnxn.sendTextAndClose(encodeUtf8(text));
     });
     return true;
@@ -247,6 +249,9 @@ function hostOf(address: Address): string {
   const host = colon === -1 ? address : address.slice(0, colon);
   return host.startsWith('[') && host.endsWith(']') ? host.slice(1, -1) : host;
 }
+
+const hostKey = (hostAddress: string, isSecurePort: boolean): string =>
+  isSecurePort ? `secure ${hostAddress}` : hostAddress;
 
 const REFUSED: ConnectionHandler = {
   opened: () => undefined,

@@ -73,7 +73,12 @@ export class TxnPreparation {
     const mode = this.#createMode(type, body, ttl);
     this.#checkCreator(request, mode);
     const parentPath = parentOf(body.path);
-    const acl = fixupACL(body.path, request.authInfo, body.acl);
+    const acl = fixupACL(
+      body.path,
+      request.authInfo,
+      body.acl,
+      this.#server.options.optionalSchemes,
+    );
     const parent = this.pendingTree.node(parentPath);
     this.#checkACL(request, parent.acl, Perms.CREATE, body.path);
     const path = isSequential(mode) ? sequentialPath(body.path, parent.stat.cversion) : body.path;
@@ -145,7 +150,12 @@ export class TxnPreparation {
   setACL(request: Request, body: SetACLRequest, stamp: TxnStamp): Txn {
     this.#checkSession(request);
     validatePath(body.path);
-    const acl = fixupACL(body.path, request.authInfo, body.acl);
+    const acl = fixupACL(
+      body.path,
+      request.authInfo,
+      body.acl,
+      this.#server.options.optionalSchemes,
+    );
     const node = this.pendingTree.node(body.path);
     this.#checkACL(request, node.acl, Perms.ADMIN, body.path);
     const version = nextVersion(node.stat.aversion, body.version, body.path);

@@ -75,6 +75,7 @@ export class TestServer {
     const world = this.machine.boot();
     const factory = new ServerCnxnFactory(world, {
       clientAddress: CLIENT_ADDRESS,
+      secureClientAddress: null,
       maxClientCnxns: this.#options.maxClientCnxns ?? 60,
       fourLetterWordWhitelist: this.#options.whitelist ?? ['*'],
       version: '3.9.6-tabkeeper-0.0.0, built on 2026-11-23 18:00 UTC',
