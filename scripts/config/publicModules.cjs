@@ -66,6 +66,7 @@ const PUBLIC_MODULES = {
     'frameReader',
     'listeners',
     'outstanding',
+    'readOnlyMode',
     'requestFrame',
     'zooKeeper',
   ],

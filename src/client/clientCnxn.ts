@@ -23,10 +23,13 @@ import { FrameReader } from './frameReader.ts';
 import { Heartbeat } from './heartbeat.ts';
 import type { HostProvider } from './hostProvider.ts';
 import { type ClientRequest, type RequestFailure, Outstanding } from './outstanding.ts';
+import type { ReadOnlyMode } from './readOnlyMode.ts';
 import { buildLengthPrefixedFrame, requestFrame } from './requestFrame.ts';
 
 /** Lower bound for the reply size limit. A reply, such as a long list of children, can be larger than any request. */
 const MIN_REPLY_LIMIT_BYTES = 16 * 1024 * 1024;
+/** A read-only server without local sessions sends a reply header in place of a ConnectResponse. */
+const REPLY_HEADER_BYTES = 16;
 const REQUEST_ADVICE =
   '; if their jute.maxbuffer is larger, set the client option juteMaxBufferBytes to match';
 const REPLY_ADVICE = '; raise the option juteMaxBufferBytes to allow more';
@@ -54,6 +57,7 @@ export interface Session {
 
 export interface ClientCnxnHandler {
   stateChanged(state: ClientState, reason: string): void;
+  readOnlyChanged(isReadOnly: boolean): void;
   watchFired(event: ReceivedEvent): void;
   /**
    * Returns the requests that restore the session's watches after a reconnect. They use the reserved SET_WATCHES xid.
@@ -78,6 +82,8 @@ export interface ClientCnxnOptions {
   readonly isBesideServer: boolean;
   /** A session to resume. */
   readonly session: Session | null;
+  /** Null if the client does not accept read-only servers. */
+  readonly readOnlyMode: ReadOnlyMode | null;
   readonly handler: ClientCnxnHandler;
 }
 
@@ -105,6 +111,9 @@ export class ClientCnxn {
   #link: Link = { kind: 'idle' };
   #state: ClientState = 'connecting';
   #session: Session;
+  /** The session that the latest connection asked for. A read-only server is asked for a new one. */
+  #requestedSession = NO_SESSION;
+  #isReadOnly = false;
   #timeoutMs: number;
   #lastZxid = zxid(0n);
   #lossReason: string | null = null;
@@ -142,6 +151,11 @@ export class ClientCnxn {
 
   get state(): ClientState {
     return this.#state;
+  }
+
+  /** Whether the connection is to a read-only server. `state` and `session` ignore such a connection. */
+  get isReadOnly(): boolean {
+    return this.#isReadOnly;
   }
 
   get session(): Session {
@@ -198,6 +212,11 @@ export class ClientCnxn {
     this.#sendQueued();
   }
 
+  /** Drops the connection and dials again. */
+  reconnect(reason: string): void {
+    this.#lost(reason);
+  }
+
   #newFrameReader(): FrameReader {
     const { juteMaxBufferBytes, maxReplyBytes } = this.#options;
     if (maxReplyBytes !== null) return new FrameReader(maxReplyBytes);
@@ -207,6 +226,9 @@ export class ClientCnxn {
   }
 
   #dialNext(): void {
+    const found = this.#options.readOnlyMode?.next(this.#session.sessionId !== 0n);
+    this.#requestedSession = found?.isReadOnly ? NO_SESSION : this.#session;
+    if (found) return this.#dial(found.address);
     const { address, pauseMs } = this.#options.hosts.next();
     if (pauseMs === 0) return this.#dial(address);
     const timer = this.#options.clock.after(pauseMs, () => this.#dial(address));
@@ -236,31 +258,44 @@ export class ClientCnxn {
       protocolVersion: 0,
       lastZxidSeen: this.#lastZxid,
       timeOut: this.#options.sessionTimeoutMs,
-      sessionId: this.#session.sessionId,
-      passwd: this.#session.password,
-      readOnly: false,
+      sessionId: this.#requestedSession.sessionId,
+      passwd: this.#requestedSession.password,
+      readOnly: this.#options.readOnlyMode !== null,
     };
     connection.write(buildLengthPrefixedFrame((writer) => writeConnectRequest(writer, request)));
   }
 
   #handleConnectResponse(frame: Uint8Array, connection: Connection, deadline: Timer): void {
+    if (frame.length === REPLY_HEADER_BYTES) {
+      return this.#lost('the server is read-only and lacks localSessionsEnabled=true');
+    }
     const response = readConnectResponse(new JuteReader(frame));
+    const isReadOnly = response.readOnly === true;
+    // A read-only server cannot know whether our session is alive, and a read-write server must not replace it.
+    if (this.#session.sessionId !== 0n && isReadOnly !== (this.#requestedSession === NO_SESSION)) {
+      return this.#lost('the server cannot resume the session');
+    }
     if (response.timeOut <= 0) {
       return this.#end('expired', 'the ensemble expired the session');
     }
     deadline.cancel();
     this.#mismatch = null;
-    this.#session = {
-      sessionId: response.sessionId,
-      password: (response.passwd ?? NO_SESSION.password).slice(),
-    };
-    this.#timeoutMs = response.timeOut;
+    if (!isReadOnly) {
+      this.#session = {
+        sessionId: response.sessionId,
+        password: (response.passwd ?? NO_SESSION.password).slice(),
+      };
+      this.#timeoutMs = response.timeOut;
+    }
+    this.#options.readOnlyMode?.connected(isReadOnly);
     this.#link = { kind: 'connected', connection };
     this.#writable = true;
     this.#options.hosts.connected();
     this.#heartbeat.start((response.timeOut * 2) / 3);
     this.#primeConnection();
-    this.#setState('connected', 'the session is open');
+    this.#isReadOnly = isReadOnly;
+    if (isReadOnly) this.#options.handler.readOnlyChanged(true);
+    else this.#setState('connected', 'the session is open');
     this.#sendQueued();
   }
 
@@ -369,7 +404,8 @@ export class ClientCnxn {
   }
 
   #handleReply(header: ReplyHeader, body: JuteReader): void {
-    if (header.zxid > 0n) this.#lastZxid = header.zxid;
+    // A read-only server's zxid may never commit, and no other server would then accept this client.
+    if (header.zxid > 0n && !this.#isReadOnly) this.#lastZxid = header.zxid;
     this.#hasDeliveredReply = true;
     if (!this.#outstanding.answered(header, body)) {
       this.#lost(`reply ${header.xid} arrived out of order`);
@@ -403,6 +439,7 @@ export class ClientCnxn {
   #end(state: FinalState, reason: string): void {
     this.#drop();
     this.#link = { kind: 'ended', state };
+    this.#options.readOnlyMode?.stop();
     if (state === 'authFailed') this.#lossReason = reason;
     this.#setState(state, reason);
     this.#outstanding.failAll(this.#failure());
@@ -437,9 +474,13 @@ export class ClientCnxn {
   }
 
   #setState(state: ClientState, reason: string): void {
-    if (state === this.#state) return;
-    this.#state = state;
-    this.#options.handler.stateChanged(state, reason);
+    const wasReadOnly = this.#isReadOnly;
+    this.#isReadOnly = false;
+    if (state !== this.#state) {
+      this.#state = state;
+      this.#options.handler.stateChanged(state, reason);
+    }
+    if (wasReadOnly) this.#options.handler.readOnlyChanged(false);
   }
 }
 

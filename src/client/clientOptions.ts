@@ -26,9 +26,11 @@ export interface ClientOptions {
    * the connection. Replies are limited to twice this size or 16 MiB, whichever is larger.
    */
   readonly juteMaxBufferBytes?: number;
+  /** Lets the client read from a read-only server while it finds none with a quorum (default false). */
+  readonly canBeReadOnly?: boolean;
 }
 
-type CompleteOptions = Required<Omit<ClientOptions, 'session'>> & {
+type CompleteOptions = Required<Omit<ClientOptions, 'canBeReadOnly' | 'session'>> & {
   readonly session: Session | null;
 };
 

@@ -6,8 +6,8 @@ import { MAX_INT } from './clientOptions.ts';
 import type { ZooKeeper } from './zooKeeper.ts';
 
 /**
- * Resolves with the client once its session is open. If that takes longer than `limitMs`, closes the client and rejects
- * with a `ConnectionLoss` error that includes the reason.
+ * Resolves with the client once its session is open or a read-only server has accepted it. If that takes longer than
+ * `limitMs`, closes the client and rejects with a `ConnectionLoss` error that includes the reason.
  */
 export async function waitForSession<Client extends ZooKeeper>(
   client: Client,
@@ -17,8 +17,10 @@ export async function waitForSession<Client extends ZooKeeper>(
 ): Promise<Client> {
   // A timer with a longer delay would fire at once.
   const limit = limitMs > MAX_INT ? null : clock.after(limitMs, () => void client.close());
+  let stopListening = (): void => {};
+  const readOnly = new Promise((resolve) => (stopListening = client.on('readOnly', resolve)));
   try {
-    await client.connected();
+    await Promise.race([client.connected(), readOnly]);
     return client;
   } catch (error) {
     const isTimedOut = client.state === 'closed' && hasCode(error, ErrorCode.SessionExpired);
@@ -27,5 +29,6 @@ export async function waitForSession<Client extends ZooKeeper>(
     throw new KeeperError(ErrorCode.ConnectionLoss, null, meaning);
   } finally {
     limit?.cancel();
+    stopListening();
   }
 }

@@ -69,6 +69,7 @@ import {
   type Watcher,
   WatchRegistry,
 } from './watchRegistry.ts';
+import type { ReadOnlyModeFactory } from './readOnlyMode.ts';
 import { buildSetWatchesRequests } from './setWatchesRequests.ts';
 
 export type { CreateOptions } from './createOptions.ts';
@@ -77,7 +78,9 @@ export { MultiError, Op, Transaction } from './multi.ts';
 export type { ClientState, Session } from './clientCnxn.ts';
 export type { WatchedEvent, Watcher } from './watchRegistry.ts';
 
-export interface ZooKeeperOptions extends ClientOptions {
+export interface ZooKeeperOptions extends Omit<ClientOptions, 'canBeReadOnly'> {
+  /** Implements `canBeReadOnly`: see `readOnlyOptions`. */
+  readonly readOnlyMode?: ReadOnlyModeFactory | null;
   /** The servers' client addresses, at least one. They are tried in random order. */
   readonly addresses: readonly Address[];
   /** A fixed limit for replies, for a client whose user cannot set `juteMaxBufferBytes`. */
@@ -97,6 +100,8 @@ export type Watch = boolean | Watcher;
 export interface ZooKeeperEvents {
   /** The connection or the session changed; `reason` says why. */
   state: (state: ClientState, reason: string) => void;
+  /** {@link ZooKeeper.readOnly} changed. */
+  readOnly: (readOnly: boolean) => void;
   /** A watch that was set with `true` fired. */
   watch: (event: WatchedEvent) => void;
 }
@@ -107,6 +112,7 @@ export class ZooKeeper {
   readonly #chroot: Chroot;
   readonly #reportError: ErrorReporter;
   readonly #stateListeners: Listeners<[state: ClientState, reason: string]>;
+  readonly #readOnlyListeners: Listeners<[readOnly: boolean]>;
   readonly #watchListeners: Listeners<[event: WatchedEvent]>;
   /** The watcher used when a caller passes `true`. */
   readonly #defaultWatcher: Watcher = (event) => this.#watchListeners.emit(event);
@@ -117,6 +123,7 @@ export class ZooKeeper {
       resolveClientOptions(options);
     this.#reportError = options.reportError ?? reportAsUncaught;
     this.#stateListeners = new Listeners(this.#reportError);
+    this.#readOnlyListeners = new Listeners(this.#reportError);
     this.#watchListeners = new Listeners(this.#reportError);
     this.#chroot = new Chroot(rest.chroot);
     this.#cnxn = new ClientCnxn({
@@ -128,7 +135,12 @@ export class ZooKeeper {
       maxReplyBytes: options.maxReplyBytes ?? null,
       isBesideServer: options.isBesideServer ?? false,
       session,
+      readOnlyMode:
+        options.readOnlyMode?.(world, options.addresses, (reason) =>
+          this.#cnxn.reconnect(reason),
+        ) ?? null,
       handler: {
+        readOnlyChanged: (readOnly) => this.#readOnlyListeners.emit(readOnly),
         stateChanged: (state, reason) => this.#stateListeners.emit(state, reason),
         watchFired: (event) => this.#watchFired(event),
         watchesToRenew: (relativeZxid) => buildSetWatchesRequests(this.#watches, relativeZxid),
@@ -139,6 +151,15 @@ export class ZooKeeper {
 
   get state(): ClientState {
     return this.#cnxn.state;
+  }
+
+  /**
+   * True while a read-only server answers this client, which needs `canBeReadOnly`. Reads may then be stale, and writes
+   * fail with `NotReadOnly`. {@link state} stays `connecting` or `disconnected`, since no session with the ensemble is
+   * confirmed.
+   */
+  get readOnly(): boolean {
+    return this.#cnxn.isReadOnly;
   }
 
   /** Why the last connection failed or was lost; null if none has. */
@@ -168,11 +189,17 @@ export class ZooKeeper {
   /** Adds a listener. Returns a function that removes it. */
   on<K extends keyof ZooKeeperEvents>(name: K, listener: ZooKeeperEvents[K]): () => void;
   on(
-    ...[name, listener]: ['state', ZooKeeperEvents['state']] | ['watch', ZooKeeperEvents['watch']]
+    ...[name, listener]:
+      | ['state', ZooKeeperEvents['state']]
+      | ['watch', ZooKeeperEvents['watch']]
+      | ['readOnly', ZooKeeperEvents['readOnly']]
   ): () => void {
     if (name === 'state') return this.#stateListeners.add(listener);
     if (name === 'watch') return this.#watchListeners.add(listener);
-    throw new Error(`a client has no event "${String(name)}", only "state" and "watch"`);
+    if (name === 'readOnly') return this.#readOnlyListeners.add(listener);
+    throw new Error(
+      `a client has no event "${String(name)}", only "state", "watch" and "readOnly"`,
+    );
   }
 
   /** Resolves when the session is open and connected. Rejects if that can no longer happen. */

@@ -5,6 +5,7 @@
 
 import type { ClientOptions } from '../../client/clientOptions.ts';
 import { waitForSession } from '../../client/connecting.ts';
+import { readOnlyOptions } from '../../client/readOnlyMode.ts';
 import { ZooKeeper as Client } from '../../client/zooKeeper.ts';
 import { ErrorCode, KeeperError } from '../../core/wire/errorCodes.ts';
 import { TabNetwork, type TabWindow } from './guest/tabNetwork.ts';
@@ -37,7 +38,10 @@ export class ZooKeeper extends Client {
     const { origin } = checked(tab, options);
     const clock = new WorkerClock();
     const network = new TabNetwork(tab, origin, clock, () => void this.close());
-    super({ clock, network, random: new CryptoRandom() }, { ...options, addresses: [origin] });
+    super(
+      { clock, network, random: new CryptoRandom() },
+      { ...options, ...readOnlyOptions(options), addresses: [origin] },
+    );
     this.#network = network;
   }
 

@@ -4,6 +4,7 @@ import { checkedOptions, type ClientOptions } from '../../client/clientOptions.t
 import { waitForSession } from '../../client/connecting.ts';
 import { parseConnectString } from '../../client/connectString.ts';
 import { reportToConsole } from '../../client/listeners.ts';
+import { readOnlyOptions } from '../../client/readOnlyMode.ts';
 import { ZooKeeper as Client } from '../../client/zooKeeper.ts';
 import { nodeClock, nodeRandom } from './nodeClock.ts';
 import { TcpNetwork } from './tcpNetwork.ts';
@@ -45,6 +46,7 @@ export class ZooKeeper extends Client {
       { clock: nodeClock, network, random: nodeRandom },
       {
         ...options,
+        ...readOnlyOptions(options),
         addresses,
         chroot: options.chroot ?? chroot,
         reportError: reportToConsole,

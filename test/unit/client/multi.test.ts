@@ -230,7 +230,7 @@ describe('a caller without TypeScript', () => {
 
   it('learns which events exist', () => {
     const on = fakeWorld().zk.on.bind(null) as (name: string, listener: () => void) => void;
-    expect(() => on('connected', () => {})).toThrow('no event "connected", only "state" and "w');
+    expect(() => on('connected', () => {})).toThrow('no event "connected", only "state", "w');
   });
 
   it('learns which types data and paths may have', async () => {
