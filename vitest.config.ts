@@ -90,20 +90,39 @@ const components = defineProject({
   },
 });
 
-/** Tabkeeper against the servers and clients of Apache ZooKeeper. */
-const interop = defineProject({
-  test: {
-    name: 'interop',
-    include: ['test/interop/**/*.test.ts'],
-    // One process per file, because servers exit with the process that started them.
-    pool: 'forks',
-    maxWorkers: Math.max(2, Math.floor(availableParallelism() / 2)),
-    retry,
-    testTimeout: 400_000,
-    hookTimeout: 60_000,
-    sequence: { groupOrder: 3 },
-  },
-});
+/** Tabkeeper against the servers and clients of one version of Apache ZooKeeper. */
+const interopWith = (name: string, version: string, files: readonly string[]) =>
+  defineProject({
+    test: {
+      name,
+      include: files.map((file) => `test/interop/${file}.test.ts`),
+      env: { APACHE_VERSION: version },
+      // One process per file, because servers exit with the process that started them.
+      pool: 'forks',
+      maxWorkers: Math.max(2, Math.floor(availableParallelism() / 2)),
+      retry,
+      testTimeout: 400_000,
+      hookTimeout: 60_000,
+      sequence: { groupOrder: 3 },
+    },
+  });
+
+const interop = [
+  interopWith('interop', '3.9.6', ['**/*']),
+  interopWith('interop-3.8', '3.8.0', ['catchUp', 'dataDirectories', 'differential/*', 'leaders']),
+  // Only `npm run conformance` runs these.
+  interopWith('interop-3.8-rest', '3.8.0', [
+    'clientPort',
+    'directoryZip',
+    'exitCodes',
+    'hostile/*',
+    'largeNodes',
+    'rollingSwap',
+    'sessions',
+    'startOrders',
+    'truncatedLogs',
+  ]),
+];
 
 /** Browsers in separate network namespaces. */
 const network = defineProject({
@@ -122,7 +141,7 @@ const network = defineProject({
 
 export default defineConfig({
   test: {
-    projects: [unit, components, interop, network],
+    projects: [unit, components, ...interop, network],
     // For the unit tests, some of which wait for servers. Set here so that `--maxWorkers` overrides it.
     maxWorkers: availableParallelism() + 1,
     sequence: { sequencer: SlowFilesFirst },

@@ -8,7 +8,7 @@ import { jarFolder, ZOOKEEPER_POM } from '../../../scripts/mavenJars.mjs';
 export const APACHE_VERSIONS = ['3.9.6', '3.8.0'] as const;
 export type ApacheVersion = (typeof APACHE_VERSIONS)[number];
 
-/** The version of tests that do not name one. */
+/** The version of tests that do not name one. The projects in `vitest.config.ts` set it. */
 export const DEFAULT_VERSION = parseVersion(process.env['APACHE_VERSION'] ?? '3.9.6');
 
 const DEBIAN_JARS = ['zookeeper', 'slf4j-log4j12', 'log4j-1.2', 'commons-cli'].map(

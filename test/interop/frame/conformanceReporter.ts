@@ -34,7 +34,7 @@ export default class ConformanceReporter implements Reporter {
     const counts = [...this.#said.matchAll(/^differential, \w+: (\d+) scripts$/gm)];
     const text = conformanceText({
       day: new Intl.DateTimeFormat('en-GB', { dateStyle: 'long' }).format(new Date()),
-      judge: referenceServer(),
+      runtimes: runtimes(),
       suites,
       conversationCount: counts.reduce((sum, [, count]) => sum + Number(count), 0),
     });
@@ -50,6 +50,7 @@ function outcomeOf(module: TestModule): SuiteOutcome {
   const failed = named('failed');
   return {
     file: module.relativeModuleId.slice(FOLDER.length),
+    version: String(module.project.config.env['APACHE_VERSION']),
     passedCount: named('passed').length,
     // A file that fails to load has no failed tests.
     failed: module.ok() || failed.length > 0 ? failed : [module.relativeModuleId],
@@ -60,11 +61,7 @@ function outcomeOf(module: TestModule): SuiteOutcome {
   };
 }
 
-function referenceServer(): string {
-  const versionOf = (debian: string): string =>
-    spawnSync('dpkg-query', ['--show', '--showformat=${Version}', debian], { encoding: 'utf8' })
-      .stdout;
-  const zookeeper = versionOf('zookeeper');
+function runtimes(): string {
   const java = /"([\d.]+)"/.exec(spawnSync('java', ['-version'], { encoding: 'utf8' }).stderr)?.[1];
-  return `Apache ZooKeeper ${zookeeper.split('-', 1)[0]} (Debian ${zookeeper}, OpenJDK ${java}; Node ${process.versions.node})`;
+  return `OpenJDK ${java} and Node ${process.versions.node}`;
 }

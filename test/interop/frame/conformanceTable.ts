@@ -6,6 +6,8 @@
 export interface SuiteOutcome {
   /** The path, relative to `test/interop`. */
   readonly file: string;
+  /** The version of ZooKeeper that it ran against. */
+  readonly version: string;
   readonly passedCount: number;
   readonly failed: readonly string[];
   readonly skippedCount: number;
@@ -16,10 +18,10 @@ export interface SuiteOutcome {
 export interface ConformanceRun {
   /** For example, `26 November 2026`. */
   readonly day: string;
-  /** The reference server, for example `Apache ZooKeeper 3.8.0`. */
-  readonly judge: string;
+  /** For example, `OpenJDK 17.0.15 and Node 20.20.2`. */
+  readonly runtimes: string;
   readonly suites: readonly SuiteOutcome[];
-  /** The number of random conversations compared, including replays. */
+  /** The number of random conversations compared with all versions, including replays. */
   readonly conversationCount: number;
 }
 
@@ -64,31 +66,32 @@ export const COMPARED: ReadonlyMap<string, string> = new Map([
   ['truncatedLogs.test.ts', 'the tree that each implementation recovers from a truncated log'],
 ]);
 
-const DIFFERENTIAL = 'differential/differential.test.ts';
 const BEGIN = '<!-- `npm run conformance` writes what is from here -->';
 const END = '<!-- to here -->';
 
 /** A run with failures is recorded too, with the names of the failed tests. */
 export function conformanceText(run: ConformanceRun): string {
-  const { day, judge, suites, conversationCount } = run;
-  const rows = [...suites]
-    .sort((left, right) => (left.file < right.file ? -1 : 1))
-    .map((suite) => [
-      `\`${suite.file}\``,
-      COMPARED.get(suite.file) ?? '',
-      suite.file === DIFFERENTIAL
-        ? `${caseCount(suite)}, with ${conversationCount} conversations`
-        : String(caseCount(suite)),
-      outcomeOf(suite),
-    ]);
+  const { day, runtimes, suites, conversationCount } = run;
+  const versions = [...new Set(suites.map(({ version }) => version))].sort().reverse();
+  const files = [...new Set(suites.map(({ file }) => file))].sort();
+  const rows = files.map((file) => [
+    `\`${file}\``,
+    COMPARED.get(file) ?? '',
+    ...versions.map((version) => {
+      const suite = suites.find((one) => one.file === file && one.version === version);
+      return suite === undefined ? '' : outcomeOf(suite);
+    }),
+  ]);
   const allCount = suites.reduce((sum, suite) => sum + caseCount(suite), 0);
-  const failed = suites.flatMap((suite) => suite.failed);
+  const failed = suites.flatMap((suite) =>
+    suite.failed.map((title) => `${title} (${suite.version})`),
+  );
   return [
-    `Last run on ${day} beside ${judge}: ${suites.length} suites, ${allCount} cases, ${
+    `Last run on ${day} with ${runtimes}: ${allCount} cases, including ${conversationCount} random conversations; ${
       failed.length === 0 ? 'none failed' : `${failed.length} failed`
     }.`,
     '',
-    ...tableLines([['suite', 'what is compared', 'cases', 'result'], ...rows]),
+    ...tableLines([['Suite', 'What is compared', ...versions], ...rows]),
     ...(failed.length === 0 ? [] : ['', ...failed.map((title) => `- Failed: ${title}`)]),
   ].join('\n');
 }
@@ -104,9 +107,15 @@ export function withConformance(page: string, text: string): string {
 const caseCount = ({ passedCount, failed, skippedCount }: SuiteOutcome): number =>
   passedCount + failed.length + skippedCount;
 
-function outcomeOf({ failed, skippedCount, secondAttemptCount }: SuiteOutcome): string {
+function outcomeOf({
+  passedCount,
+  failed,
+  skippedCount,
+  secondAttemptCount,
+}: SuiteOutcome): string {
   return [
-    failed.length > 0 ? `${failed.length} failed` : 'passed',
+    `${passedCount} passed`,
+    ...(failed.length > 0 ? [`${failed.length} failed`] : []),
     ...(secondAttemptCount > 0 ? [`${secondAttemptCount} at the second attempt`] : []),
     ...(skippedCount > 0 ? [`${skippedCount} left out`] : []),
   ].join(', ');

@@ -5,6 +5,7 @@ import { Op, type ZooKeeper } from '../../../src/client/zooKeeper.ts';
 import { CreateMode, isTTL } from '../../../src/core/wire/createModes.ts';
 import { type ACL, Perms } from '../../../src/core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../../../src/core/wire/errorCodes.ts';
+import { OpCode } from '../../../src/core/wire/opCodes.ts';
 
 const HOUR_MS = 3_600_000;
 const CHILD_COUNT = 20;
@@ -65,7 +66,7 @@ async function accessLists(client: ZooKeeper, root: string): Promise<void> {
 async function transactions(client: ZooKeeper, root: string): Promise<void> {
   await client.multi([
     Op.create(`${root}/multi`, 'm'),
-    Op.create(`${root}/multi/a`, 'a'),
+    { ...Op.create(`${root}/multi/a`, 'a'), type: OpCode.create2 },
     Op.setData(`${root}/multi/a`, 'b'),
     Op.create(`${root}/multi/gone`, 'g'),
     Op.delete(`${root}/multi/gone`),

@@ -5,7 +5,7 @@ import type { RecordedLoad } from './load.ts';
 import type { Kind, ServerProcess } from './serverProcess.ts';
 
 /**
- * Resolves when all serve. The load continues meanwhile, unless an Apache server joins an Apache leader. Such a leader
+ * Resolves when all serve. The load continues meanwhile, unless a 3.8.0 server joins an Apache leader. Such a leader
  * sends COMMITs between NEWLEADER and UPTODATE, on which 3.8.0 followers fail and may end with a different tree
  * (ZOOKEEPER-4394). Our leaders do not, so any difference found after this is a real fault.
  */
@@ -20,6 +20,7 @@ export async function rejoin(
     await ensemble.waitForServing();
   };
   const leader = await ensemble.waitForServing();
-  if (kind === 'apache' && leader.kind === 'apache') await load.pausedDuring(join);
+  if (kind === 'apache' && server.version === '3.8.0' && leader.kind === 'apache')
+    await load.pausedDuring(join);
   else await join();
 }

@@ -89,6 +89,7 @@ export class Staging {
             ...servers,
           ],
           environment: { LD_PRELOAD: library, FAULTY_DISK: machineFolder },
+          version: '3.8.0',
           logPattern: LOG_PATTERN,
         },
         'apache',

@@ -9,37 +9,27 @@ import {
   withConformance,
 } from '../../interop/frame/conformanceTable.ts';
 
+const PASSED = { version: '3.9.6', failed: [], skippedCount: 0, secondAttemptCount: 0 };
 const RUN: ConformanceRun = {
   day: '26 November 2026',
-  judge: 'Apache ZooKeeper 3.8.0',
+  runtimes: 'OpenJDK 17 and Node 20',
   suites: [
-    {
-      file: 'startOrders.test.ts',
-      passedCount: 6,
-      failed: [],
-      skippedCount: 0,
-      secondAttemptCount: 0,
-    },
-    {
-      file: 'differential/differential.test.ts',
-      passedCount: 3,
-      failed: [],
-      skippedCount: 0,
-      secondAttemptCount: 0,
-    },
+    { ...PASSED, file: 'startOrders.test.ts', passedCount: 5, version: '3.8.0' },
+    { ...PASSED, file: 'startOrders.test.ts', passedCount: 6 },
+    { ...PASSED, file: 'exitCodes.test.ts', passedCount: 3 },
   ],
   conversationCount: 812,
 };
 
 describe('the conformance table', () => {
-  test('lists the suites by file in order, with what each compares and its number of cases', () => {
+  test('lists the suites by file in order, with what each compares and its results by version', () => {
     expect(conformanceText(RUN).split('\n')).toEqual([
-      'Last run on 26 November 2026 beside Apache ZooKeeper 3.8.0: 2 suites, 9 cases, none failed.',
+      'Last run on 26 November 2026 with OpenJDK 17 and Node 20: 14 cases, including 812 random conversations; none failed.',
       '',
-      '| suite                               | what is compared                                                                    | cases                     | result |',
-      '| ----------------------------------- | ----------------------------------------------------------------------------------- | ------------------------- | ------ |',
-      '| `differential/differential.test.ts` | replies, stats, errors, watch events and closed connections in random conversations | 3, with 812 conversations | passed |',
-      '| `startOrders.test.ts`               | mixed ensembles, started in every order                                             | 6                         | passed |',
+      '| Suite                 | What is compared                        | 3.9.6    | 3.8.0    |',
+      '| --------------------- | --------------------------------------- | -------- | -------- |',
+      '| `exitCodes.test.ts`   | exit codes of servers that cannot start | 3 passed |          |',
+      '| `startOrders.test.ts` | mixed ensembles, started in every order | 6 passed | 5 passed |',
     ]);
   });
 
@@ -48,25 +38,25 @@ describe('the conformance table', () => {
       ...RUN,
       suites: [
         {
+          ...PASSED,
           file: 'startOrders.test.ts',
           passedCount: 4,
           failed: ['1, 2, 3'],
           skippedCount: 1,
-          secondAttemptCount: 0,
         },
         {
+          ...PASSED,
           file: 'sessions.test.ts',
           passedCount: 1,
-          failed: [],
           skippedCount: 2,
           secondAttemptCount: 1,
         },
       ],
     });
-    expect(text).toContain('2 suites, 9 cases, 1 failed.');
-    expect(text).toMatch(/startOrders.*\| 6 +\| 1 failed, 1 left out/);
-    expect(text).toMatch(/sessions.*\| 3 +\| passed, 1 at the second attempt, 2 left out/);
-    expect(text).toMatch(/\n- Failed: 1, 2, 3$/);
+    expect(text).toContain('9 cases, including 812 random conversations; 1 failed.');
+    expect(text).toMatch(/startOrders.*\| 4 passed, 1 failed, 1 left out/);
+    expect(text).toMatch(/sessions.*\| 1 passed, 1 at the second attempt, 2 left out/);
+    expect(text).toMatch(/\n- Failed: 1, 2, 3 \(3\.9\.6\)$/);
   });
 
   test('replaces the previous table on the page', () => {
