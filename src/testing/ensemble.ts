@@ -46,6 +46,26 @@ import { Waiter } from './waiter.ts';
 
 export type { ProbeRecord, ProbeTopic, ServerRecord } from '../core/ports/probe.ts';
 export type { ServerState } from '../core/wire/serverStates.ts';
+export type {
+  ClientContext,
+  ClientEvent,
+  Program,
+  ProgramContext,
+  Remote,
+} from '../simulate/program.ts';
+export type {
+  AccountStep,
+  Failure,
+  FailureKind,
+  FaultKind,
+  Progress,
+  Recording,
+  Schedule,
+  ScheduledFault,
+  SimulateOptions,
+  Summary,
+} from '../simulate/results.ts';
+export { simulate, SimulationError } from './simulate.ts';
 export type { RunningTest } from './ensembleFilm.ts';
 export type { EnsembleOptions, ServerSettings } from './ensembleOptions.ts';
 

@@ -106,13 +106,25 @@ export class EnsembleFilm {
   }
 }
 
+/** Creates the folder for films, and returns the path for one with this title. */
+async function prepareFilmFile(title: string): Promise<string> {
+  await mkdir(join(process.cwd(), FOLDER), { recursive: true });
+  const name = title.replace(/[^\p{L}\p{N}]+/gu, '-').slice(0, MAX_NAME_LENGTH);
+  return join(process.cwd(), FOLDER, `${name}.film.gz`);
+}
+
+/** Saves a finished film beside those of failed tests, and returns its path. */
+export async function saveFilmText(title: string, text: string): Promise<string> {
+  const file = await prepareFilmFile(title);
+  await writeFile(file, await compress(text));
+  return file;
+}
+
 /** Saves the film if the test fails or times out. */
 export function saveFilmOnFailure(test: RunningTest, currentFilm: () => EnsembleFilm | null): void {
   const title = test.task?.name ?? test.name ?? 'a failed test';
   const save = async (): Promise<void> => {
-    await mkdir(join(process.cwd(), FOLDER), { recursive: true });
-    const name = title.replace(/[^\p{L}\p{N}]+/gu, '-').slice(0, MAX_NAME_LENGTH);
-    const file = join(process.cwd(), FOLDER, `${name}.film.gz`);
+    const file = await prepareFilmFile(title);
     const film = currentFilm();
     film?.note(failureMessage(test), true);
     await film?.save(file, title);

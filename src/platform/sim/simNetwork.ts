@@ -60,6 +60,15 @@ export class SimNetwork {
   /** Called right before and after bytes are put on a wire. May crash the machine that sends them. */
   sending: ((when: 'before' | 'after', from: string) => void) | null = null;
   segmentObserver: SegmentObserver | null = null;
+  /** May replace the handler of each connection that a machine opens, to tamper with what it receives. */
+  interceptDial:
+    | ((
+        host: SimHost,
+        port: Port,
+        connection: SimConnection,
+        handler: ConnectionHandler,
+      ) => ConnectionHandler)
+    | null = null;
   /** @internal Connections with segments in flight, including closed ones. */
   readonly carrying = new Set<SimConnection>();
 
@@ -243,7 +252,7 @@ export class SimHost implements Network {
   connect(address: Address, port: Port, handler: ConnectionHandler): Connection {
     const id = this.nextConnectionId();
     const connection = new SimConnection(this, id, port, hostOf(address), address);
-    connection.dial(handler);
+    connection.dial(this.network.interceptDial?.(this, port, connection, handler) ?? handler);
     return connection;
   }
 

@@ -1,0 +1,195 @@
+/** A client's `Network`. It matches requests and replies with calls, and can lose them or cut the client off. */
+
+import { LENGTH_BYTES } from '../client/frameReader.ts';
+import type { Connection, ConnectionHandler, Listener, Network } from '../core/ports/network.ts';
+import { readReplyHeader, readRequestHeader } from '../core/wire/connectRecords.ts';
+import { ErrorCode, errorName } from '../core/wire/errorCodes.ts';
+import { JuteReader } from '../core/wire/jute.ts';
+import { OpCode, Xid } from '../core/wire/opCodes.ts';
+import { readWatcherEvent, type WatcherEvent } from '../core/wire/watchRecords.ts';
+import type { SimWorld } from '../platform/sim/simWorld.ts';
+import { concat, MessageBuffer } from './messageBuffer.ts';
+import type { Call } from './trace.ts';
+
+export interface LinkListener {
+  /** The client's code is about to run. */
+  enter(): void;
+  /** A fault that cuts the link now loses the request. */
+  sending(call: Call): void;
+  /** A fault that cuts the link now loses the reply. Returns a function to call once the reply is delivered. */
+  replying(call: Call): () => void;
+  watchFired(event: WatcherEvent): void;
+}
+
+/** One connection, as the client sees it. */
+interface Socket {
+  /** Null if the connection was attempted during an outage. */
+  real: Connection | null;
+  readonly handler: ConnectionHandler;
+  readonly address: string;
+  readonly replies: MessageBuffer;
+  readonly sent: Map<number, Call>;
+  /** The first frame in each direction is the handshake, which has no header. */
+  hasSession: boolean;
+  /** Nothing passes any more, in either direction. */
+  isCut: boolean;
+}
+
+const measureFrame = (view: DataView, offset: number): number | null =>
+  offset + LENGTH_BYTES > view.byteLength ? null : LENGTH_BYTES + view.getInt32(offset);
+
+const bodyOf = (frame: Uint8Array): JuteReader => new JuteReader(frame.subarray(LENGTH_BYTES));
+
+export class ClientLink implements Network {
+  readonly #world: SimWorld;
+  readonly #listener: LinkListener;
+  /** Requests that the client has accepted but not sent, in order. */
+  #unsent: Call[] = [];
+  #nextUnsent = 0;
+  #socket: Socket | null = null;
+  #outageEndMs = 0;
+
+  constructor(world: SimWorld, listener: LinkListener) {
+    this.#world = world;
+    this.#listener = listener;
+  }
+
+  /** The address of the server that has accepted the session on the current connection. */
+  get address(): string | null {
+    return this.#socket?.hasSession === true ? this.#socket.address : null;
+  }
+
+  /** Announces a request that the client is about to send. */
+  expect(call: Call): void {
+    if (this.#nextUnsent === this.#unsent.length) {
+      this.#unsent = [];
+      this.#nextUnsent = 0;
+    }
+    this.#unsent.push(call);
+  }
+
+  /**
+   * Cuts the connection and prevents new ones for a while. With `reset` both ends notice at once. With `silent` they
+   * must wait for their timeouts.
+   */
+  cut(how: 'reset' | 'silent', durationMs: number): void {
+    const { clock } = this.#world;
+    this.#outageEndMs = Math.max(this.#outageEndMs, clock.now() + durationMs);
+    const socket = this.#socket;
+    if (socket === null || socket.isCut) return;
+    socket.isCut = true;
+    if (how === 'silent') return;
+    socket.real?.destroy();
+    this.#closeSoon(socket, 'broken', 'connection reset by peer');
+  }
+
+  listen(): Listener {
+    throw new Error('a client does not listen');
+  }
+
+  connect(address: string, port: 'client', handler: ConnectionHandler): Connection {
+    const isCut = this.#world.clock.now() < this.#outageEndMs;
+    const socket: Socket = {
+      real: null,
+      handler,
+      address,
+      replies: new MessageBuffer(measureFrame),
+      sent: new Map(),
+      hasSession: false,
+      isCut,
+    };
+    this.#socket = socket;
+    const forward = (task: () => void): void => {
+      if (socket.isCut) return;
+      this.#listener.enter();
+      task();
+    };
+    if (isCut) this.#closeSoon(socket, 'refused', 'the network is unreachable');
+    else {
+      socket.real = this.#world.network.connect(address, port, {
+        opened: () => forward(() => handler.opened()),
+        received: (bytes) => forward(() => this.#received(socket, bytes)),
+        drained: () => forward(() => handler.drained()),
+        closed: (reason) => forward(() => handler.closed(reason)),
+      });
+    }
+    const close = (): void => {
+      // Across a cut link, the server does not learn that the client has given up.
+      if (!socket.isCut) socket.real?.destroy();
+      socket.isCut = true;
+      if (this.#socket === socket) this.#socket = null;
+    };
+    return {
+      id: socket.real?.id ?? 0,
+      remoteAddress: address,
+      bufferedBytes: 0,
+      write: (frame) => this.#write(socket, frame),
+      pause: () => socket.real?.pause(),
+      resume: () => socket.real?.resume(),
+      close,
+      destroy: close,
+    };
+  }
+
+  #closeSoon(socket: Socket, kind: 'broken' | 'refused', message: string): void {
+    this.#world.clock.soon(() => {
+      if (this.#socket !== socket) return;
+      this.#listener.enter();
+      socket.handler.closed({ kind, message });
+    });
+  }
+
+  /** The client writes one frame at a time. */
+  #write(socket: Socket, frame: Uint8Array): boolean {
+    if (socket.hasSession) {
+      const { xid, type } = readRequestHeader(bodyOf(frame));
+      const call = xid > 0 && type !== OpCode.closeSession ? this.#takeUnsent() : undefined;
+      if (call !== undefined && !socket.isCut) {
+        socket.sent.set(xid, call);
+        this.#listener.sending(call);
+      }
+    }
+    return socket.isCut || socket.real === null || socket.real.write(frame);
+  }
+
+  /** Skips the calls that failed before they could be sent. */
+  #takeUnsent(): Call | undefined {
+    while (this.#nextUnsent < this.#unsent.length) {
+      const call = this.#unsent[this.#nextUnsent++];
+      if (call?.end === null) return call;
+    }
+    return undefined;
+  }
+
+  #received(socket: Socket, bytes: Uint8Array): void {
+    const frames: Uint8Array[] = [];
+    const afterwards: (() => void)[] = [];
+    for (const frame of socket.replies.push(bytes)) {
+      if (socket.hasSession) this.#inspect(socket, frame, afterwards);
+      socket.hasSession = true;
+      if (socket.isCut) break;
+      frames.push(frame);
+    }
+    // If a fault has just paused the client, this waits until it resumes.
+    this.#world.clock.run(() => {
+      if (this.#socket !== socket || frames.length === 0) return;
+      this.#listener.enter();
+      socket.handler.received(concat(frames));
+      for (const task of afterwards) task();
+    });
+  }
+
+  #inspect(socket: Socket, frame: Uint8Array, afterwards: (() => void)[]): void {
+    const body = bodyOf(frame);
+    const { xid, err } = readReplyHeader(body);
+    if (xid === Xid.NOTIFICATION) return this.#listener.watchFired(readWatcherEvent(body));
+    const call = socket.sent.get(xid);
+    if (call === undefined) return;
+    socket.sent.delete(xid);
+    const delivered = this.#listener.replying(call);
+    if (!socket.isCut) return void afterwards.push(delivered);
+    const isOk = err === ErrorCode.Ok;
+    const path = isOk && call.method.startsWith('create') ? body.string() : null;
+    call.lostReply = { error: isOk ? null : errorName(err), path };
+  }
+}

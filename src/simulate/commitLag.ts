@@ -1,0 +1,105 @@
+/**
+ * Makes followers apply commits late, as Apache ZooKeeper's do when their `CommitProcessor` has a backlog. They still
+ * acknowledge proposals, answer pings, accept clients and serve reads. A slow link would not do: it also delays the
+ * leader's answer when a client reconnects, so that client would never see stale data.
+ */
+
+import type { ConnectionHandler } from '../core/ports/network.ts';
+import { PacketType } from '../core/wire/quorumPackets.ts';
+import type { SimHost } from '../platform/sim/simNetwork.ts';
+import { concat, MessageBuffer } from './messageBuffer.ts';
+
+/** SYNC waits behind the commits, which is what makes `sync` work. */
+const DELAYED: ReadonlySet<number> = new Set([PacketType.COMMIT, PacketType.SYNC]);
+
+/** A packet's type, zxid and data length precede its data. The count of its `authinfo` follows, and is -1 or 0. */
+const HEAD_BYTES = 16;
+const TAIL_BYTES = 4;
+
+const measurePacket = (view: DataView, offset: number): number | null =>
+  offset + HEAD_BYTES > view.byteLength
+    ? null
+    : HEAD_BYTES + Math.max(0, view.getInt32(offset + HEAD_BYTES - 4)) + TAIL_BYTES;
+
+const typeOf = (packet: Uint8Array): number =>
+  new DataView(packet.buffer, packet.byteOffset).getInt32(0);
+
+interface Packet {
+  readonly bytes: Uint8Array;
+  /** Its position in the stream that the leader sent. */
+  readonly offsetBytes: number;
+}
+
+/** A follower's end of its connection to the leader. */
+export class LaggingConnection implements ConnectionHandler {
+  readonly #host: SimHost;
+  readonly #handler: ConnectionHandler;
+  readonly #isOpen: () => boolean;
+  /** Null until the first lag. Before that, the stream may hold a snapshot, which is not made of packets. */
+  #packets: MessageBuffer | null = null;
+  #held: Packet[] | null = null;
+  #receivedBytes = 0;
+  #deliveredBytes = 0;
+  readonly #sentOffsets = new Map<number, number>();
+
+  constructor(host: SimHost, handler: ConnectionHandler, isOpen: () => boolean) {
+    this.#host = host;
+    this.#handler = handler;
+    this.#isOpen = isOpen;
+  }
+
+  /** Call it only while the follower is serving. Returns false if it is already lagging. */
+  lag(durationMs: number): boolean {
+    if (this.#held !== null) return false;
+    const held: Packet[] = [];
+    this.#held = held;
+    this.#packets ??= new MessageBuffer(measurePacket);
+    this.#host.clock.after(durationMs, () => {
+      this.#held = null;
+      if (this.#isOpen()) this.#deliver(held);
+    });
+    return true;
+  }
+
+  /** Where the packet that the follower read at this offset was in the leader's stream. A film pairs them by that. */
+  sentOffset(offsetBytes: number): number {
+    return this.#sentOffsets.get(offsetBytes) ?? offsetBytes;
+  }
+
+  opened(): void {
+    this.#handler.opened();
+  }
+
+  received(bytes: Uint8Array): void {
+    if (this.#packets === null) {
+      this.#receivedBytes += bytes.length;
+      this.#deliveredBytes += bytes.length;
+      return this.#handler.received(bytes);
+    }
+    const passed: Packet[] = [];
+    for (const packet of this.#packets.push(bytes)) {
+      const queue = this.#held !== null && DELAYED.has(typeOf(packet)) ? this.#held : passed;
+      queue.push({ bytes: packet, offsetBytes: this.#receivedBytes });
+      this.#receivedBytes += packet.length;
+    }
+    this.#deliver(passed);
+  }
+
+  drained(): void {
+    this.#handler.drained();
+  }
+
+  closed(...reason: Parameters<ConnectionHandler['closed']>): void {
+    this.#handler.closed(...reason);
+  }
+
+  #deliver(packets: readonly Packet[]): void {
+    for (const { bytes, offsetBytes } of packets) {
+      if (offsetBytes !== this.#deliveredBytes) {
+        this.#sentOffsets.set(this.#deliveredBytes, offsetBytes);
+      }
+      this.#deliveredBytes += bytes.length;
+    }
+    if (packets.length > 0) this.#handler.received(concat(packets.map(({ bytes }) => bytes)));
+  }
+}

@@ -1,0 +1,88 @@
+/** Validates the options of a simulation and fills in the defaults. */
+
+import { formatValue } from './formatValue.ts';
+import { parseReplay } from './replay.ts';
+import type { FaultKind, Schedule, SimulateOptions } from './results.ts';
+import { FAULT_KINDS, MAX_SEED } from './schedules.ts';
+
+/** The whole-number options. The default `runs` fits into the 5 s that Vitest and Jest give a test. */
+const NUMBERS = {
+  runs: { min: 1, max: 10_000_000, default: 100 },
+  seed: { min: 0, max: MAX_SEED, default: 1 },
+  // The limits of a server with the default tickTime.
+  sessionTimeoutMs: { min: 4_000, max: 40_000, default: 10_000 },
+  timeLimitMs: { min: 1, max: 86_400_000, default: 600_000 },
+} as const;
+
+const SERVER_COUNTS = [3, 5, 7];
+
+const NAMES: readonly string[] = [
+  'runs',
+  'seed',
+  'faults',
+  'servers',
+  'sessionTimeoutMs',
+  'timeLimitMs',
+  'replay',
+  'sourceFile',
+  'signal',
+  'onProgress',
+] satisfies (keyof SimulateOptions)[];
+
+export interface Settings extends Record<keyof typeof NUMBERS, number> {
+  readonly faults: readonly FaultKind[];
+  readonly servers: number;
+  readonly replay: Schedule | null;
+  readonly sourceFile: string | null;
+}
+
+/** @throws TypeError with a message for the user if the program or an option is invalid */
+export function resolveOptions(program: unknown, options: SimulateOptions): Settings {
+  if (typeof program !== 'function') {
+    throw invalid('The program', 'a function, such as async ({ clients }) => { ... }', program);
+  }
+  if (typeof options !== 'object' || options === null || Array.isArray(options)) {
+    throw invalid('The options', 'an object, such as { runs: 1000 }', options);
+  }
+  const unknown = Object.keys(options).find((name) => !NAMES.includes(name));
+  if (unknown !== undefined) {
+    throw new TypeError(`There is no option "${unknown}". The options are ${NAMES.join(', ')}.`);
+  }
+  const { faults = FAULT_KINDS, servers = 3, replay, sourceFile, signal, onProgress } = options;
+  if (!Array.isArray(faults) || !faults.every((kind) => FAULT_KINDS.includes(kind))) {
+    throw invalid('The option faults', `a list of some of ${FAULT_KINDS.join(', ')}`, faults);
+  }
+  if (!SERVER_COUNTS.includes(servers)) throw invalid('The option servers', '3, 5 or 7', servers);
+  for (const [name, value, type] of [
+    ['replay', replay, 'string'],
+    ['sourceFile', sourceFile, 'string'],
+    ['onProgress', onProgress, 'function'],
+  ] as const) {
+    if (value !== undefined && typeof value !== type) {
+      throw invalid(`The option ${name}`, `a ${type}`, value);
+    }
+  }
+  if (signal !== undefined && typeof signal?.aborted !== 'boolean') {
+    throw invalid('The option signal', 'an AbortSignal', signal);
+  }
+  return {
+    runs: wholeNumber(options, 'runs'),
+    seed: wholeNumber(options, 'seed'),
+    sessionTimeoutMs: wholeNumber(options, 'sessionTimeoutMs'),
+    timeLimitMs: wholeNumber(options, 'timeLimitMs'),
+    faults: FAULT_KINDS.filter((kind) => faults.includes(kind)),
+    servers,
+    replay: replay === undefined ? null : parseReplay(replay),
+    sourceFile: sourceFile ?? null,
+  };
+}
+
+function wholeNumber(options: SimulateOptions, name: keyof typeof NUMBERS): number {
+  const { min, max, default: fallback } = NUMBERS[name];
+  const value = options[name] ?? fallback;
+  if (Number.isInteger(value) && value >= min && value <= max) return value;
+  throw invalid(`The option ${name}`, `a whole number from ${min} to ${max}`, value);
+}
+
+export const invalid = (what: string, expected: string, value: unknown): TypeError =>
+  new TypeError(`${what} must be ${expected}, but got ${formatValue(value)}.`);

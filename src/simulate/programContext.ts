@@ -1,0 +1,205 @@
+/** Builds the arguments of a program and of its client functions. */
+
+import * as api from '../client/api.ts';
+import type { ZooKeeper } from '../client/zooKeeper.ts';
+import { ErrorCode } from '../core/wire/errorCodes.ts';
+import { Actor, untraced } from './actor.ts';
+import { formatValue } from './formatValue.ts';
+import { invalid } from './options.ts';
+import type { ClientContext, Helpers, ProgramContext, Remote } from './program.ts';
+import type { Run } from './run.ts';
+import { captureSite } from './sourceLines.ts';
+
+const NAMES = ['Alice', 'Bob', 'Carol', 'Dave', 'Erin', 'Frank', 'Grace', 'Heidi', 'Ivan', 'Judy'];
+const VALID_NAME = /^[\p{L}\p{N}_.-]{1,40}$/u;
+const MAX_CLIENT_COUNT = 100;
+/** The one-way latency of a call to a remote service. */
+const REMOTE_LATENCY_MS = [0.5, 2] as const;
+const POLL_MS = 100;
+/** Covers the longest pause before a client reconnects, and two ticks for a session to expire. */
+const RECOVERY_MS = 5_000;
+const MAX_CAUSE_DEPTH = 10;
+
+export function createProgramContext(run: Run): ProgramContext {
+  const { program } = run;
+  return {
+    ...api,
+    ...createHelpers(run, program),
+    admin: (task) => admin(run, task),
+    clients: async (countOrNames, client) => {
+      if (typeof client !== 'function') {
+        throw invalid('The second argument of clients()', 'a function', client);
+      }
+      const results = await Promise.all(
+        namesFor(run, countOrNames).map((name, index) => runClient(run, name, index, client)),
+      );
+      // Continues in the program's process, not in that of the last client.
+      await program.wait(0);
+      return results;
+    },
+    observe: (listener) => {
+      if (typeof listener !== 'function') {
+        throw invalid('The argument of observe()', 'a function', listener);
+      }
+      run.observers.add(listener);
+      return () => void run.observers.delete(listener);
+    },
+    stopFaults: async () => {
+      run.faults.isStopped = true;
+      await program.wait(Math.max(0, run.faults.endMs - run.time.nowMs));
+      while (run.stableLeader() === null) await program.wait(POLL_MS);
+      await program.wait(run.settings.sessionTimeoutMs + RECOVERY_MS);
+    },
+  };
+}
+
+function createHelpers(run: Run, actor: Actor): Helpers {
+  const random = actor.world.random.fork('program');
+  return {
+    sleep: (durationMs) => {
+      if (!Number.isFinite(durationMs) || durationMs < 0) {
+        throw invalid('The argument of sleep()', 'a number of milliseconds', durationMs);
+      }
+      return actor.call('sleep', 'sleep', null, [durationMs], (call) => {
+        run.faults.reached(call, null);
+        return actor.wait(durationMs);
+      });
+    },
+    random: (low, high) => {
+      if (low === undefined && high === undefined) return random.fraction();
+      if (low === undefined || high === undefined || !Number.isInteger(high - low) || low > high) {
+        throw invalid('The arguments of random()', 'two whole numbers in order', [low, high]);
+      }
+      return random.integer(low, high);
+    },
+    log: (...values) =>
+      run.recorder?.log(
+        actor.name,
+        values.map((value) => (typeof value === 'string' ? value : formatValue(value))).join(' '),
+      ),
+    assert: (condition, message) => {
+      if (condition) return;
+      const text = message === undefined ? 'Assertion failed' : `Assertion failed: ${message}`;
+      run.fail('assertion', text, captureSite());
+      throw Object.assign(new Error(text), { name: 'AssertionError' });
+    },
+    // The program may wrap a service once for all its clients, so the caller is looked up at each call.
+    remote: (service) =>
+      createRemote(run, service, () => (actor.name === null ? run.current : actor)),
+  };
+}
+
+function createRemote<Service extends object>(
+  run: Run,
+  service: Service,
+  caller: () => Actor,
+): Remote<Service> {
+  if (typeof service !== 'object' || service === null) {
+    throw invalid('The argument of remote()', 'an object with methods', service);
+  }
+  const callMethod = (name: string, method: (...args: unknown[]) => unknown, args: unknown[]) => {
+    const actor = caller();
+    const travel = (): Promise<void> =>
+      actor.wait(actor.world.random.between(...REMOTE_LATENCY_MS));
+    return actor.call('remote', 'remote', name, args, async (call) => {
+      run.faults.reached(call, null);
+      await travel();
+      try {
+        return await method.apply(service, args);
+      } finally {
+        await travel();
+      }
+    });
+  };
+  // The target is not the service, because a proxy cannot replace the methods of a frozen object.
+  return new Proxy({} as Remote<Service>, {
+    get: (_, name) => {
+      const method: unknown = Reflect.get(service, name);
+      if (typeof method !== 'function' || typeof name !== 'string') return undefined;
+      return (...args: unknown[]) => callMethod(name, method as () => unknown, args);
+    },
+  });
+}
+
+async function admin<Result>(run: Run, task: (zk: ZooKeeper) => Result): Promise<Awaited<Result>> {
+  if (typeof task !== 'function') throw invalid('The argument of admin()', 'a function', task);
+  const { program, faults } = run;
+  faults.adminCount++;
+  try {
+    let leader: number | null;
+    while ((leader = run.stableLeader()) === null) await program.wait(POLL_MS);
+    // The leader has applied every committed write, so no `sync` is needed.
+    const zk = program.openSession(run.addresses.slice(leader - 1, leader));
+    await untraced.connected(zk);
+    try {
+      return await task(zk);
+    } finally {
+      await untraced.close(zk);
+    }
+  } finally {
+    faults.adminCount--;
+  }
+}
+
+function namesFor(run: Run, countOrNames: number | readonly string[]): readonly string[] {
+  const count = Array.isArray(countOrNames) ? countOrNames.length : countOrNames;
+  if (typeof count !== 'number' || !Number.isInteger(count) || count < 0) {
+    throw invalid('The first argument of clients()', 'a count or a list of names', countOrNames);
+  }
+  if (run.clients.size + count > MAX_CLIENT_COUNT) {
+    throw new RangeError(`A run can have at most ${MAX_CLIENT_COUNT} clients.`);
+  }
+  if (typeof countOrNames === 'number') {
+    return Array.from({ length: MAX_CLIENT_COUNT }, (_, at) => NAMES[at] ?? `Client${at + 1}`)
+      .filter((name) => !run.clients.has(name))
+      .slice(0, count);
+  }
+  for (const [index, name] of countOrNames.entries()) {
+    if (typeof name !== 'string' || !VALID_NAME.test(name)) {
+      throw invalid("A client's name", 'one word of up to 40 letters, digits, _ . or -', name);
+    }
+    if (run.clients.has(name) || countOrNames.indexOf(name) < index) {
+      throw new TypeError(`There is already a client named ${name}.`);
+    }
+  }
+  return countOrNames;
+}
+
+async function runClient<Result>(
+  run: Run,
+  name: string,
+  index: number,
+  client: (context: ClientContext) => Result,
+): Promise<Awaited<Result>> {
+  const actor = new Actor(run, name);
+  const helpers = createHelpers(run, actor);
+  run.clients.set(name, actor);
+  run.trace.running.add(name);
+  for (;;) {
+    const zk = actor.openSession(run.addresses);
+    try {
+      await untraced.connected(zk);
+      run.emit(name, { type: 'started' });
+      const result: Awaited<Result> = await client({ ...helpers, zk, name, index });
+      run.trace.running.delete(name);
+      actor.forgetWatches();
+      run.emit(name, { type: 'finished' });
+      await untraced.close(zk);
+      return result;
+    } catch (error) {
+      if (zk.state !== 'expired' || !isSessionExpiry(error)) {
+        run.failWith(error, 'client', name);
+        return new Promise<never>(() => {});
+      }
+      actor.forgetWatches();
+      run.trace.sessions.push({ ...run.moment(), client: name, type: 'restarted' });
+    }
+  }
+}
+
+/** Compares the code and not the class, which differs if the program has loaded its own copy of the client. */
+export function isSessionExpiry(error: unknown, depth = 0): boolean {
+  if (typeof error !== 'object' || error === null || depth > MAX_CAUSE_DEPTH) return false;
+  if ('code' in error && error.code === ErrorCode.SessionExpired) return true;
+  return 'cause' in error && isSessionExpiry(error.cause, depth + 1);
+}

@@ -1,0 +1,174 @@
+/** Collects what only the reported run needs: the servers' events, the znodes, the output and the source lines. */
+
+import type { ProbeRecord } from '../core/ports/probe.ts';
+import type { DataTree } from '../core/tree/dataTree.ts';
+import { sessionId, sid, type SessionId, zxid } from '../core/wire/ids.ts';
+import { FilmRecorder } from '../events/film/filmRecorder.ts';
+import { labelOf, nameOfError } from './callText.ts';
+import { formatData, shorten } from './formatValue.ts';
+import type {
+  AccountStep,
+  OutputLine,
+  Recording,
+  SourceLine,
+  Wait,
+  ZnodeChange,
+} from './results.ts';
+import type { Run } from './run.ts';
+import { findSource } from './sourceLines.ts';
+import type { Call } from './trace.ts';
+
+const MAX_OUTPUT_COUNT = 1_000;
+const MAX_OUTPUT_LENGTH = 1_000;
+/** The tree is compared after every write, so only this many znodes are followed. */
+const MAX_ZNODE_COUNT = 500;
+const MAX_CHANGE_COUNT = 20_000;
+/** Test runners map every stack trace through source maps, so only the first and last calls of a long run get lines. */
+const MAX_LOCATED_COUNT = 2_000;
+/** A deadlock's recording ends this long after the last thing happened. */
+const TAIL_MS = 500;
+
+export class Recorder {
+  readonly znodes: ZnodeChange[] = [];
+  readonly #run: Run;
+  readonly #records: ProbeRecord[] = [];
+  readonly #film = new FilmRecorder();
+  readonly #output: OutputLine[] = [];
+  readonly #expired = new Set<SessionId>();
+  /** The zxid of each znode's last change. */
+  #versions = new Map<string, bigint>();
+  #lastZxid = zxid(0n);
+
+  constructor(run: Run) {
+    this.#run = run;
+  }
+
+  add(record: ProbeRecord): void {
+    const run = this.#run;
+    const { event } = record;
+    const server = Number(record.sid);
+    if (event.topic === 'packet' && event.type === 'received') {
+      const offsetBytes = run.faults.sentOffset(server, event.connection, event.offsetBytes);
+      return this.#keep({ ...record, event: { ...event, offsetBytes } });
+    }
+    this.#keep(record);
+    if (event.topic === 'session' && event.type === 'closed' && event.expired === true) {
+      const client = run.sessionOwners.get(event.sessionId);
+      if (client === undefined || this.#expired.has(event.sessionId)) return;
+      this.#expired.add(event.sessionId);
+      const { ephemerals } = event;
+      run.trace.sessions.push({ ...run.moment(), client, type: 'expired', ephemerals });
+    }
+    const isApplied = event.topic === 'txn' && event.type === 'applied';
+    if (isApplied && event.zxid > this.#lastZxid && run.ensemble.serving(server)) {
+      this.#lastZxid = event.zxid;
+      const tree = run.ensemble.memory(server);
+      if (tree !== null) this.#compareTree(tree);
+    }
+  }
+
+  log(client: string | null, text: string): void {
+    const timeMs = this.#run.time.nowMs;
+    if (this.#output.length < MAX_OUTPUT_COUNT - 1) {
+      this.#output.push({ timeMs, client, text: shorten(text, MAX_OUTPUT_LENGTH) });
+    } else if (this.#output.length < MAX_OUTPUT_COUNT) {
+      this.#output.push({ timeMs, client: null, text: 'Too much output. The rest is left out.' });
+    }
+  }
+
+  /** The end of the part of the run that is worth watching. */
+  get endMs(): number {
+    const { verdict, time, progressMs, trace } = this.#run;
+    if (verdict?.kind !== 'deadlock') return time.nowMs;
+    return Math.max(progressMs, trace.sessions.at(-1)?.timeMs ?? 0) + TAIL_MS;
+  }
+
+  finish(title: string, account: readonly AccountStep[]): Recording {
+    const { trace, settings, startMs } = this.#run;
+    const { endMs } = this;
+    this.#flush(endMs);
+    for (const [index, { timeMs, text }] of account.entries()) {
+      const failed = index === account.length - 1;
+      const event = {
+        topic: 'room',
+        type: 'note',
+        text: text.replaceAll('`', ''),
+        failed,
+      } as const;
+      this.#film.add({ sid: sid(0), timeMs, wallTimeMs: timeMs, sequence: 0, event });
+    }
+    return {
+      film: [...this.#film.lines({ title, voterCount: settings.servers, self: 0 })].join('\n'),
+      startMs,
+      endMs,
+      clients: trace.statuses,
+      waits: this.#waits(),
+      faults: trace.faults.map(({ injected }) => injected),
+      znodes: this.znodes.filter(({ timeMs }) => timeMs <= endMs),
+      output: this.#output,
+    };
+  }
+
+  /** Holds back the events since the program last did something, which a deadlock's film leaves out. */
+  #keep(record: ProbeRecord): void {
+    this.#records.push(record);
+    const { progressMs, timers } = this.#run;
+    if (timers.size > 0 || record.timeMs <= progressMs) this.#flush(Infinity);
+  }
+
+  #flush(untilMs: number): void {
+    for (const record of this.#records.splice(0)) {
+      if (record.timeMs <= untilMs) this.#film.add(record);
+    }
+  }
+
+  #compareTree(tree: DataTree): void {
+    if (this.znodes.length >= MAX_CHANGE_COUNT) return;
+    const timeMs = this.#run.time.nowMs;
+    const versions = new Map<string, bigint>();
+    const paths = ['/'];
+    for (const path of paths) {
+      const node = tree.getNode(path);
+      if (node === null || path === '/zookeeper') continue;
+      for (const child of [...node.children].sort()) {
+        if (paths.length < MAX_ZNODE_COUNT) paths.push(`${path === '/' ? '' : path}/${child}`);
+      }
+      if (path === '/') continue;
+      versions.set(path, node.mzxid);
+      if (this.#versions.get(path) === node.mzxid) continue;
+      const owner = this.#run.sessionOwners.get(sessionId(node.ephemeralOwner)) ?? null;
+      this.znodes.push({ timeMs, path, node: { data: formatData(node.data), owner } });
+    }
+    for (const [path, version] of this.#versions) {
+      if (versions.has(path)) continue;
+      if (tree.getNode(path) === null) this.znodes.push({ timeMs, path, node: null });
+      else versions.set(path, version);
+    }
+    this.#versions = versions;
+  }
+
+  #waits(): Wait[] {
+    const { trace, settings } = this.#run;
+    const located = new Set([
+      ...trace.calls.slice(0, MAX_LOCATED_COUNT),
+      ...trace.calls.slice(-MAX_LOCATED_COUNT / 10),
+    ]);
+    const sourceOf = (call: Call): SourceLine | null =>
+      located.has(call) ? findSource(call.site, settings.sourceFile) : null;
+    const calls = trace.calls.flatMap((call): Wait[] => {
+      const { client, fromMs, end } = call;
+      if (client === null) return [];
+      const kind = call.kind === 'local' ? 'request' : call.kind;
+      const error = end?.ok === false ? nameOfError(end.error) : null;
+      const toMs = end?.timeMs ?? null;
+      return [{ client, kind, label: labelOf(call), fromMs, toMs, error, source: sourceOf(call) }];
+    });
+    const watches = trace.watches.flatMap(({ call, fromMs, toMs }): Wait[] => {
+      const { client, subject } = call;
+      if (client === null) return [];
+      const label = `watch ${subject ?? '/zookeeper/config'}`;
+      return [{ client, kind: 'watch', label, fromMs, toMs, error: null, source: sourceOf(call) }];
+    });
+    return [...calls, ...watches].sort((one, other) => one.fromMs - other.fromMs);
+  }
+}

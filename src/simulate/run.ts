@@ -1,0 +1,263 @@
+/** One run of a program under one schedule: steps the simulator, lets promises settle in between, and judges the end. */
+
+import type { Timer } from '../core/ports/clock.ts';
+import type { ProbeRecord } from '../core/ports/probe.ts';
+import type { SessionId } from '../core/wire/ids.ts';
+import { LabWorld } from '../lab/labWorld.ts';
+import type { SimEnsemble } from '../platform/sim/ensemble.ts';
+import { SERVER_TOPICS } from '../platform/sim/simWorld.ts';
+import { Actor } from './actor.ts';
+import { FaultInjector } from './faultInjector.ts';
+import type { Host, RealIo } from './host.ts';
+import type { Settings } from './options.ts';
+import type { ClientEvent, Program } from './program.ts';
+import { createProgramContext, isSessionExpiry } from './programContext.ts';
+import { Recorder } from './recorder.ts';
+import type { FailureKind, Schedule } from './results.ts';
+import { captureSite } from './sourceLines.ts';
+import { type Call, type Moment, Trace, type Verdict } from './trace.ts';
+import * as messages from './verdicts.ts';
+import { installVirtualGlobals } from './virtualGlobals.ts';
+
+/** Bounds the memory of a run, and ends loops that poll without a pause. */
+const MAX_CALL_COUNT = 20_000;
+/** More calls or timers than this that complete without any time passing indicate an endless loop. */
+const MAX_IMMEDIATE_COUNT = 5_000;
+const MAX_CLOCK_READ_COUNT = 1_000_000;
+/**
+ * A program is deadlocked after this much silence plus a session timeout. By then, abandoned sessions have expired and
+ * the leader has checked for empty containers.
+ */
+const DEADLOCK_SILENCE_MS = 65_000;
+
+type EventFields<Event = ClientEvent> = Event extends unknown
+  ? Omit<Event, 'client' | 'timeMs'>
+  : never;
+
+/** Runs take turns, because each replaces the globals. */
+let previousRun: Promise<unknown> = Promise.resolve();
+
+export class Run {
+  readonly settings: Settings;
+  readonly schedule: Schedule;
+  readonly trace = new Trace();
+  readonly recorder: Recorder | null;
+  readonly world: LabWorld;
+  readonly ensemble: SimEnsemble;
+  readonly time: LabWorld['time'];
+  readonly addresses: readonly string[];
+  readonly faults: FaultInjector;
+  readonly program: Actor;
+  readonly clients = new Map<string, Actor>();
+  readonly sessionOwners = new Map<SessionId, string>();
+  readonly observers = new Set<(event: ClientEvent) => void>();
+  /** The pending timers of the program and its clients. */
+  readonly timers = new Set<Timer>();
+  /** The process whose task ran last. Microtasks are drained after each task, so they belong to it too. */
+  current: Actor;
+  verdict: Verdict | null = null;
+  startMs = 0;
+  /** When the program last did or received something. */
+  progressMs = 0;
+  /** Only in a recorded run. */
+  readonly realIo: RealIo[] = [];
+  /** True if the program went on after the run had ended. Only something outside the simulation can cause that. */
+  hasResumed = false;
+  #isOver = false;
+  #hasEnded = false;
+  #needsDrain = false;
+  #order = 0;
+  readonly #instant = { timeMs: 0, immediateCount: 0, clockReadCount: 0 };
+
+  constructor(settings: Settings, schedule: Schedule, isRecorded: boolean) {
+    this.settings = settings;
+    this.schedule = schedule;
+    this.recorder = isRecorded ? new Recorder(this) : null;
+    const setup = { participantCount: settings.servers, observerCount: 0, withoutRule: null };
+    this.world = new LabWorld(
+      { ...setup, seed: schedule.seed, pace: 'real' },
+      {
+        topics: isRecorded ? SERVER_TOPICS : [],
+        record: (record: ProbeRecord) => this.recorder?.add(record),
+        client: () => {},
+      },
+    );
+    this.ensemble = this.world.ensemble;
+    this.time = this.world.time;
+    this.addresses = this.ensemble.sids.map((sid) => this.ensemble.clientAddress(sid));
+    this.faults = new FaultInjector(this, schedule.faults);
+    this.program = new Actor(this, null);
+    this.current = this.program;
+  }
+
+  /** Resolves when the run has ended. `verdict` then says whether it failed. */
+  async execute(program: Program, host: Host): Promise<this> {
+    const onIo = this.recorder === null ? null : (io: RealIo) => this.#noteIo(io);
+    const turn = previousRun.then(() => host.isolate((drain) => this.#play(program, drain), onIo));
+    // The caller gets the error from `turn`. Later runs only need to know that this one is over.
+    previousRun = Promise.allSettled([turn]);
+    const rejections = (await turn).filter((error) => !this.#isFromClosedSession(error));
+    // A rejection is noticed only now, but it probably caused a deadlock or timeout.
+    if (rejections.length > 0 && (this.verdict === null || messages.isStuck(this.verdict))) {
+      const [error] = rejections;
+      const client = this.#callThatThrew(error)?.client ?? null;
+      this.verdict = {
+        ...this.moment(),
+        ...messages.thrown(error, 'promise', client),
+        client,
+        error,
+      };
+    }
+    return this;
+  }
+
+  moment(): Moment {
+    return { timeMs: this.time.nowMs, order: this.#order++ };
+  }
+
+  /** Called before a task of this process runs. */
+  enter(actor: Actor): void {
+    this.current = actor;
+    this.#needsDrain = true;
+  }
+
+  progress(): void {
+    this.progressMs = this.time.nowMs;
+  }
+
+  emit(client: string | null, fields: EventFields): void {
+    if (client === null || this.observers.size === 0) return;
+    const event = { ...fields, client, timeMs: this.time.nowMs };
+    for (const observer of [...this.observers]) this.#guard(() => observer(event), 'observer');
+  }
+
+  /** The leader, if every server is serving and no outage is in force. */
+  stableLeader(): number | null {
+    const { ensemble } = this;
+    const leader = ensemble.leader();
+    if (leader === null || this.faults.hasOutage) return null;
+    const follows = (sid: (typeof ensemble.sids)[number]): boolean =>
+      ensemble.serving(sid) && ensemble.status(sid)?.leader === leader;
+    return ensemble.sids.every(follows) ? Number(leader) : null;
+  }
+
+  /** Returns false if the run is over. */
+  admitCall(): boolean {
+    if (this.#hasEnded) this.hasResumed = true;
+    if (this.trace.calls.length >= MAX_CALL_COUNT) {
+      this.fail('spin', messages.tooManyCalls(MAX_CALL_COUNT), captureSite());
+    }
+    return !this.#isOver;
+  }
+
+  /** Counts a call, or a timer if null, that completed at the instant at which it started. */
+  countImmediate(call: Call | null): void {
+    if (++this.#now().immediateCount <= MAX_IMMEDIATE_COUNT) return;
+    this.fail('spin', messages.spin(this.current.name, call), call?.site ?? null);
+  }
+
+  /** Only the first failure counts. */
+  fail(kind: FailureKind, message: string, error: unknown, client = this.current.name): void {
+    if (this.#hasEnded) this.hasResumed = true;
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.verdict = { ...this.moment(), kind, message, client, error };
+  }
+
+  failWith(error: unknown, origin: messages.Origin, client: string | null): void {
+    if (origin !== 'client' && origin !== 'program' && this.#isFromClosedSession(error)) return;
+    const { kind, message } = messages.thrown(error, origin, client);
+    this.fail(kind, message, error, client);
+  }
+
+  async #play(program: Program, drain: () => Promise<void>): Promise<void> {
+    const { time } = this;
+    this.world.inject({ verb: 'start', servers: this.ensemble.sids.map(Number) });
+    time.runUntil(() => this.stableLeader() !== null, Infinity);
+    this.startMs = time.nowMs;
+    const limitMs = time.nowMs + this.settings.timeLimitMs;
+    const silenceMs = DEADLOCK_SILENCE_MS + this.settings.sessionTimeoutMs;
+    const restoreGlobals = this.#installGlobals();
+    try {
+      this.program.after(0, () => void this.#start(program));
+      while (!this.#isOver) {
+        time.step();
+        if (this.#needsDrain) {
+          this.#needsDrain = false;
+          await drain();
+        }
+        const isIdle = this.timers.size === 0;
+        if (isIdle && time.nowMs > Math.max(this.progressMs, this.faults.endMs) + silenceMs) {
+          this.fail('deadlock', messages.deadlock([...this.trace.running]), null, null);
+        } else if (time.nowMs > limitMs) {
+          this.fail('timeout', messages.timeout(this.settings.timeLimitMs), null, null);
+        }
+      }
+    } finally {
+      restoreGlobals();
+      this.#isOver = true;
+      this.#hasEnded = true;
+    }
+  }
+
+  async #start(program: Program): Promise<void> {
+    try {
+      await program(createProgramContext(this));
+      if (this.#hasEnded) this.hasResumed = true;
+      this.#isOver = true;
+    } catch (error) {
+      this.failWith(error, 'program', null);
+    }
+  }
+
+  #installGlobals(): () => void {
+    return installVirtualGlobals({
+      random: this.ensemble.simulation.random.fork('globals'),
+      now: () => this.#readClock(),
+      after: (delayMs, task) => this.current.after(delayMs, task),
+      guard: (callback) => this.#guard(callback, 'timer'),
+      refuseIo: (what) => {
+        this.fail('io', messages.realIo(what), captureSite());
+        return new Error(messages.realIo(what));
+      },
+    });
+  }
+
+  #readClock(): number {
+    if (++this.#now().clockReadCount <= MAX_CLOCK_READ_COUNT) return this.time.nowMs;
+    this.fail('spin', messages.BUSY_WAIT, captureSite());
+    throw new Error(messages.BUSY_WAIT);
+  }
+
+  /** The counters of the current instant. */
+  #now(): { immediateCount: number; clockReadCount: number } {
+    const { nowMs } = this.time;
+    if (this.#instant.timeMs === nowMs) return this.#instant;
+    return Object.assign(this.#instant, { timeMs: nowMs, immediateCount: 0, clockReadCount: 0 });
+  }
+
+  #guard(callback: () => unknown, origin: messages.Origin): void {
+    const client = this.current.name;
+    const report = (error: unknown): void => this.failWith(error, origin, client);
+    try {
+      const result = callback();
+      if (result instanceof Promise) result.catch(report);
+    } catch (error) {
+      report(error);
+    }
+  }
+
+  #noteIo(io: RealIo): void {
+    if (!this.#isOver && this.realIo.length < MAX_CALL_COUNT) this.realIo.push(io);
+  }
+
+  #callThatThrew(error: unknown): Call | undefined {
+    return this.trace.calls.findLast(({ end }) => end?.ok === false && end.error === error);
+  }
+
+  /** A client that has returned stands for a process that has exited, so its background work no longer matters. */
+  #isFromClosedSession(error: unknown): boolean {
+    const client = this.#callThatThrew(error)?.client ?? null;
+    return client !== null && !this.trace.running.has(client) && isSessionExpiry(error);
+  }
+}

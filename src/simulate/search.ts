@@ -1,0 +1,211 @@
+/** Searches for a schedule that makes a program fail, shrinks it, and records it. Runs in Node and in Workers. */
+
+import { buildAccount } from './account.ts';
+import { formatSummary } from './failureText.ts';
+import { browserHost, type Host } from './host.ts';
+import { resolveOptions, type Settings } from './options.ts';
+import type { Program } from './program.ts';
+import { formatReplay, formatScheduledFault } from './replay.ts';
+import type {
+  FaultKind,
+  Progress,
+  RecordedRun,
+  Schedule,
+  SearchResult,
+  SimulateOptions,
+  Summary,
+} from './results.ts';
+import { Run } from './run.ts';
+import { FAULT_KINDS, Schedules } from './schedules.ts';
+import { findSource } from './sourceLines.ts';
+import type { Verdict } from './trace.ts';
+import { isStuck, NONDETERMINISTIC, realIo } from './verdicts.ts';
+
+/** The sweep of single faults leaves the rest of the runs to schedules, which find the bugs that need two faults. */
+const MAX_SWEEP_SHARE = 2 / 3;
+/** Real time in which a stuck program may show that it was waiting for something outside the simulation. */
+const IO_GRACE_MS = 50;
+
+/**
+ * Tries the program under many schedules, or under the one that `replay` names. A failure is part of the result. Rejects
+ * if an option is invalid, if `replay` no longer fits the program, or if `signal` aborts.
+ */
+export async function search(
+  program: Program,
+  options: SimulateOptions = {},
+  host: Host = browserHost,
+): Promise<SearchResult> {
+  return new Search(program, options, host).run();
+}
+
+/** Records one run, whether it fails or not: that of `replay`, or else the one of `seed` without faults. */
+export async function recordRun(
+  program: Program,
+  options: SimulateOptions = {},
+  host: Host = browserHost,
+): Promise<RecordedRun> {
+  const settings = resolveOptions(program, options);
+  const schedule = settings.replay ?? { seed: settings.seed, faults: [] };
+  return report(await new Run(settings, schedule, true).execute(program, host), host, 1, null);
+}
+
+class Search {
+  readonly #program: Program;
+  readonly #options: SimulateOptions;
+  readonly #settings: Settings;
+  readonly #host: Host;
+  readonly #singleFaults = { tried: 0, total: 0 };
+  readonly #faults = Object.fromEntries(FAULT_KINDS.map((kind) => [kind, 0])) as Record<
+    FaultKind,
+    number
+  >;
+  #runs = 0;
+  #requests = 0;
+  #virtualTimeMs = 0;
+
+  constructor(program: Program, options: SimulateOptions, host: Host) {
+    this.#settings = resolveOptions(program, options);
+    this.#program = program;
+    this.#options = options;
+    this.#host = host;
+  }
+
+  async run(): Promise<SearchResult> {
+    const { replay, seed, runs } = this.#settings;
+    if (replay !== null) return this.#replay(replay);
+    const first = await this.#try({ seed, faults: [] }, 'noFaults');
+    if (first.verdict !== null) return this.#failed(first);
+
+    const schedules = new Schedules(first.trace.calls, this.#settings);
+    const singleFaults = schedules.singleFaults();
+    this.#singleFaults.total = singleFaults.length;
+    for (const schedule of singleFaults.slice(0, Math.ceil((runs - 1) * MAX_SWEEP_SHARE))) {
+      this.#singleFaults.tried++;
+      const run = await this.#try(schedule, 'singleFaults');
+      if (run.verdict !== null) return this.#failed(run);
+    }
+    while (this.#runs < runs) {
+      const run = await this.#try(schedules.next(), 'schedules');
+      if (run.verdict !== null) return this.#failed(await this.#shrink(run, schedules));
+    }
+    return { summary: this.#summary(false), failure: null };
+  }
+
+  async #replay(schedule: Schedule): Promise<SearchResult> {
+    const run = await this.#try(schedule, 'schedules');
+    if (run.verdict !== null) return this.#failed(run);
+    const injected = injectedPart(run).faults;
+    const unused = schedule.faults.find((fault) => !injected.includes(fault));
+    if (unused === undefined) return { summary: this.#summary(false), failure: null };
+    throw new Error(
+      `The option replay no longer fits the program: the fault "${formatScheduledFault(unused)}" did not occur, so the run proves nothing. Remove the option to search again.`,
+    );
+  }
+
+  #execute(schedule: Schedule, isRecorded = false): Promise<Run> {
+    const { signal } = this.#options;
+    if (signal?.aborted === true) throw signal.reason;
+    return new Run(this.#settings, schedule, isRecorded).execute(this.#program, this.#host);
+  }
+
+  async #try(schedule: Schedule, phase: Progress['phase']): Promise<Run> {
+    const run = await this.#execute(schedule);
+    this.#runs++;
+    this.#virtualTimeMs += run.time.nowMs;
+    for (const { kind } of run.trace.calls) if (kind === 'request') this.#requests++;
+    for (const { scheduled } of run.trace.faults) this.#faults[scheduled.kind]++;
+    this.#reportProgress(phase);
+    return run;
+  }
+
+  #reportProgress(phase: Progress['phase']): void {
+    const { replay, runs } = this.#settings;
+    this.#options.onProgress?.({ phase, run: this.#runs, runs: replay === null ? runs : 1 });
+  }
+
+  /** Removes faults and gives them their usual durations, for as long as the run still fails in the same way. */
+  async #shrink(failed: Run, schedules: Schedules): Promise<Run> {
+    const { seed, faults } = injectedPart(failed);
+    const simpler = [
+      ...faults.map((_, index) => faults.toSpliced(index, 1)),
+      ...faults.flatMap((fault, index) => {
+        const durationMs = schedules.usualDurationMs(fault.kind);
+        return durationMs === fault.durationMs
+          ? []
+          : [faults.with(index, { ...fault, durationMs })];
+      }),
+    ];
+    for (const candidate of simpler) {
+      const run = await this.#execute({ seed, faults: candidate });
+      this.#reportProgress('shrinking');
+      if (run.verdict?.kind === failed.verdict?.kind) return this.#shrink(run, schedules);
+    }
+    return failed;
+  }
+
+  async #failed(run: Run): Promise<SearchResult> {
+    const recorded = await this.#execute(injectedPart(run), true);
+    const { failure } = await report(recorded, this.#host, this.#runs, run.verdict);
+    return { summary: this.#summary(true), failure };
+  }
+
+  #summary(hasFailed: boolean): Summary {
+    const { seed, replay } = this.#settings;
+    const counts = {
+      runs: this.#runs,
+      seed: replay?.seed ?? seed,
+      singleFaults: this.#singleFaults,
+      faults: this.#faults,
+      requests: this.#requests,
+      virtualTimeMs: Math.round(this.#virtualTimeMs),
+    };
+    return { text: formatSummary(counts, hasFailed, replay !== null), ...counts };
+  }
+}
+
+/** The run's schedule without the faults whose moment never came. */
+function injectedPart({ schedule, trace }: Run): Schedule {
+  const injected = new Set(trace.faults.map(({ scheduled }) => scheduled));
+  return { seed: schedule.seed, faults: schedule.faults.filter((fault) => injected.has(fault)) };
+}
+
+/** `expected` is how the same schedule ended when it was not recorded. */
+async function report(
+  run: Run,
+  host: Host,
+  number: number,
+  expected: Verdict | null,
+): Promise<RecordedRun> {
+  const { recorder, trace, settings, schedule } = run;
+  if (recorder === null) throw new Error('the run was not recorded');
+  const verdict = await finalVerdict(run, host, expected);
+  if (verdict === null) return { recording: recorder.finish('A simulated run', []), failure: null };
+  const { znodes, endMs } = recorder;
+  const account = buildAccount({ trace, verdict, znodes, endMs, sourceFile: settings.sourceFile });
+  const { kind, message } = verdict;
+  const recording = recorder.finish(message, account);
+  const replay = formatReplay(schedule);
+  return {
+    recording,
+    failure: { kind, message, run: number, schedule, replay, account, recording },
+  };
+}
+
+/** Tells a failure of the program's logic from one that the simulation cannot judge. */
+async function finalVerdict(
+  run: Run,
+  host: Host,
+  expected: Verdict | null,
+): Promise<Verdict | null> {
+  const { verdict } = run;
+  const other = { ...run.moment(), client: null, error: null };
+  const differs =
+    expected !== null && (verdict?.kind !== expected.kind || verdict.timeMs !== expected.timeMs);
+  if (differs || (verdict !== null && isStuck(verdict))) {
+    const io = run.realIo.find(({ site }) => findSource(site, null) !== null);
+    if (io !== undefined) return { ...other, kind: 'io', message: realIo(io.what), error: io.site };
+    await host.wait(IO_GRACE_MS);
+    if (run.hasResumed) return { ...other, kind: 'io', message: realIo(null) };
+  }
+  return differs ? { ...other, kind: 'nondeterministic', message: NONDETERMINISTIC } : verdict;
+}

@@ -1,0 +1,81 @@
+/** What happened in a run, as the search and the account need it. */
+
+import type { ClientStatus, FailureKind, InjectedFault, ScheduledFault } from './results.ts';
+
+/** `order` sorts the entries of a run, including those of the same instant. */
+export interface Moment {
+  readonly timeMs: number;
+  readonly order: number;
+}
+
+/** A call of a method of `zk`, of `sleep`, or of a remote service. */
+export interface Call {
+  /** Null for the program itself. */
+  readonly client: string | null;
+  /** `local` is a method of `zk` that is not an ordinary request, such as `connected`. */
+  readonly kind: 'request' | 'local' | 'remote' | 'sleep';
+  /** A method of `zk`, `sleep` or `remote`. */
+  readonly method: string;
+  /** Counts this client's calls of the method, from 1. */
+  readonly count: number;
+  /** The path, or the name of the remote method. */
+  readonly subject: string | null;
+  readonly fromMs: number;
+  readonly order: number;
+  /** Only in a recorded run: the arguments as text, and an error that holds the stack trace. */
+  readonly args: readonly string[];
+  readonly site: Error | null;
+  end: (Moment & Outcome) | null;
+  /** What the server answered, if the reply was lost. `path` is the znode that it created. */
+  lostReply: { readonly error: string | null; readonly path: string | null } | null;
+}
+
+/** `result` is set only in a recorded run. */
+type Outcome =
+  | { readonly ok: true; readonly result: string | null }
+  | { readonly ok: false; readonly error: unknown };
+
+/** A watch that a client has set. */
+export interface SetWatch {
+  readonly call: Call;
+  readonly fromMs: number;
+  toMs: number | null;
+}
+
+export interface TracedFault {
+  readonly scheduled: ScheduledFault;
+  readonly injected: InjectedFault;
+  readonly order: number;
+  /** The call that triggered it. */
+  readonly call: Call | null;
+}
+
+/** The ensemble expired a client's session, or the client's function was called again. */
+export type SessionChange = Moment & { readonly client: string } & (
+    | { readonly type: 'expired'; readonly ephemerals: readonly string[] }
+    | { readonly type: 'restarted' }
+  );
+
+/** Why a run failed. */
+export interface Verdict extends Moment {
+  readonly kind: FailureKind;
+  readonly message: string;
+  /** The client whose code was running. */
+  readonly client: string | null;
+  /** What was thrown, or an error that holds the stack trace. */
+  readonly error: unknown;
+}
+
+export class Trace {
+  readonly calls: Call[] = [];
+  readonly faults: TracedFault[] = [];
+  readonly watches: SetWatch[] = [];
+  readonly sessions: SessionChange[] = [];
+  readonly statuses: ClientStatus[] = [];
+  /** The clients whose function has not returned. */
+  readonly running = new Set<string>();
+}
+
+const WRITES = new Set(['create', 'create2', 'setData', 'delete', 'multi', 'setACL']);
+
+export const isWrite = ({ method }: Call): boolean => WRITES.has(method);

@@ -1,0 +1,74 @@
+/**
+ * Runs simulations on Node's event loop. A whole run happens within one task, so the test runner and other tests never
+ * see its virtual timers.
+ */
+
+import { createHook } from 'node:async_hooks';
+import { runInThisContext } from 'node:vm';
+import { setImmediate, setTimeout } from '../platform/node/realTimers.ts';
+import type { Host, RealIo } from '../simulate/host.ts';
+import { captureSite } from '../simulate/sourceLines.ts';
+
+/** Jest gives tests a copy of `process`, which receives no events. */
+const realProcess = runInThisContext('process') as NodeJS.Process;
+/** Copied now, because fake timers can replace it. */
+const nextTick = realProcess.nextTick.bind(realProcess);
+
+/** What the types of Node's asynchronous resources stand for. */
+const IO_KINDS: readonly (readonly [RegExp, string])[] = [
+  [/^(FS|FILEHANDLE|DIRHANDLE|STATWATCHER)/, 'the file system'],
+  [/^(TCP|UDP|TLS|HTTP|GETADDRINFO|GETNAMEINFO|QUERY|PIPECONNECT|WRITEWRAP)/, 'the network'],
+  [/^(PROCESSWRAP|WORKER)/, 'another process or thread'],
+  [/^(Timeout|Immediate)$/, 'a timer from node:timers, or one that was copied before the run'],
+  [/^ZLIB|REQUEST$/, 'the thread pool'],
+];
+/** Printing is harmless, because nothing waits for it. */
+const CONSOLE_FRAME = /^\s+at .*\b(console\.\w+|\w*Console\.\w+|node:internal\/console)/m;
+
+/** A tick that is queued from a microtask runs once the microtask queue is empty. */
+const drain = (): Promise<void> => new Promise((resolve) => nextTick(resolve));
+
+export const nodeHost: Host = {
+  wait: (durationMs) => new Promise((resolve) => setTimeout(resolve, durationMs)),
+
+  isolate: (run, onIo) =>
+    new Promise((resolve, reject) => {
+      const hook = onIo === null ? null : createHook({ init: (_, type) => reportIo(type, onIo) });
+      let finish = (): void => {};
+      // Node reports unhandled rejections between these two tasks, and runs nothing else there.
+      setImmediate(() => {
+        const stopCollecting = collectRejections();
+        hook?.enable();
+        const ended = Promise.resolve().then(() => run(drain));
+        // Marks a rejection as handled until `finish` passes it on.
+        void Promise.allSettled([ended]);
+        finish = () => {
+          hook?.disable();
+          const rejections = stopCollecting();
+          ended.then(() => resolve(rejections), reject);
+        };
+      });
+      setImmediate(() => finish());
+    }),
+};
+
+function reportIo(type: string, onIo: (io: RealIo) => void): void {
+  const what = type === 'PROMISE' ? undefined : IO_KINDS.find(([types]) => types.test(type))?.[1];
+  if (what === undefined) return;
+  const site = captureSite();
+  if (!CONSOLE_FRAME.test(String(site.stack))) onIo({ what, site });
+}
+
+/** Takes unhandled rejections away from the test runner, which would report those of every run. */
+function collectRejections(): () => unknown[] {
+  const event = 'unhandledRejection';
+  const rejections: unknown[] = [];
+  const listeners = realProcess.rawListeners(event) as NodeJS.UnhandledRejectionListener[];
+  const collect = (reason: unknown): void => void rejections.push(reason);
+  realProcess.removeAllListeners(event).on(event, collect);
+  return () => {
+    realProcess.off(event, collect);
+    for (const listener of listeners) realProcess.on(event, listener);
+    return rejections;
+  };
+}
