@@ -27,6 +27,7 @@ const LAYERS = {
     'tree',
     'ports',
     'config',
+    'sasl',
     'storage',
     'election',
     'server',

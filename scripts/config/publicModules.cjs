@@ -5,9 +5,12 @@
 const PUBLIC_MODULES = {
   'core/base': ['*'],
   'core/config': [
+    'authConfig',
+    'authKeys',
     'configError',
     'configText',
     'hostPort',
+    'jaasFile',
     'javaProperties',
     'makePeerConfig',
     'peerConfig',
@@ -29,6 +32,7 @@ const PUBLIC_MODULES = {
     'standalonePeer',
     'startMember',
   ],
+  'core/sasl': ['authenticatingNetwork', 'digestMd5', 'directives', 'handshakeGate'],
   'core/storage': [
     'adler32',
     'dataDirectory',
@@ -68,6 +72,7 @@ const PUBLIC_MODULES = {
     'outstanding',
     'readOnlyMode',
     'requestFrame',
+    'saslNetwork',
     'zooKeeper',
   ],
   faults: [
@@ -217,6 +222,7 @@ const PUBLIC_MODULES = {
     'isAlive',
     'nodeClock',
     'oracleFile',
+    'readJaas',
     'realTimers',
     'tcpNetwork',
     'textFile',

@@ -1,5 +1,6 @@
 /** The server settings of `tabkeeper ensemble`: `zoo.cfg` keys from `--set` and from the environment. */
 
+import { isAuthKey, readAuthSettings } from '../core/config/authKeys.ts';
 import { ConfigError } from '../core/config/configError.ts';
 import {
   FILE_ONLY_KEYS,
@@ -10,7 +11,8 @@ import {
   VALUE_KEYS,
 } from '../core/config/zooCfgKeys.ts';
 import type { EnsembleArguments } from './commandLine.ts';
-import { readSystemProperties } from './systemProperties.ts';
+import { readJaas } from '../platform/node/readJaas.ts';
+import { readJavaProperties, readSystemProperties } from './systemProperties.ts';
 import type { ServerSettings } from '../testing/ensembleOptions.ts';
 
 /** Keys that need files, or a separate host for each server. */
@@ -24,7 +26,8 @@ const MINIMUMS: ReadonlyMap<string, number> = new Map([
 
 /**
  * Merges the settings from `--set` and the environment. `--set` takes precedence, as `zoo.cfg` does for `tabkeeper
- * server`. An unsupported key in the environment only causes a warning, since it may be meant for another program.
+ * server`. An unsupported key in the environment only causes a warning, since it may be meant for another program,
+ * unless it is an authentication setting.
  *
  * @throws Error for an invalid value, or an unsupported key in `flags`
  */
@@ -34,7 +37,9 @@ export function readEnsembleSettings(
 ): { readonly settings: ServerSettings; readonly warnings: readonly string[] } {
   const settings: ServerSettings = {};
   const warnings: string[] = [];
-  for (const [key, value] of readSystemProperties(environment)) {
+  const properties = readSystemProperties(environment);
+  for (const [key, value] of properties) {
+    if (isAuthKey(key)) continue;
     const fields = FILE_ONLY_KEYS.has(key) ? null : readSetting(key, value.trim(), null);
     if (fields === null) warnings.push(`${key} in the environment has no effect on this ensemble.`);
     else Object.assign(settings, fields);
@@ -43,9 +48,22 @@ export function readEnsembleSettings(
   for (const [key, value] of flags) {
     if (seen.has(key)) warnings.push(`--set ${key} is given more than once; the last one is used.`);
     seen.add(key);
-    Object.assign(settings, readFlag(key, value));
+    if (!isAuthKey(key)) Object.assign(settings, readFlag(key, value));
   }
-  return { settings, warnings };
+  const auth = readAuth(new Map([...properties, ...flags]));
+  const jaas = readJaas(auth, readJavaProperties(environment));
+  return { settings: { ...settings, ...auth, ...jaas }, warnings };
+}
+
+function readAuth(values: ReadonlyMap<string, string>): ServerSettings {
+  const entries = [...values].map(([key, value]) => ({ key, value: value.trim(), line: null }));
+  try {
+    return readAuthSettings(entries);
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    // The value may have come from `--set` instead.
+    throw new Error(error.message.replace(' (from the environment)', ''), { cause: error });
+  }
 }
 
 /** Parses one setting, or returns null if the key is unsupported. `line` is null for environment variables. */

@@ -7,9 +7,15 @@ import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { ConfigError, type ConfigWarning } from '../core/config/configError.ts';
 import { parseProperties, type PropertyEntry } from '../core/config/javaProperties.ts';
-import { findDynamicConfigFile, parseZooCfg, type ParsedConfig } from '../core/config/zooCfg.ts';
+import {
+  type ConfigSources,
+  findDynamicConfigFile,
+  parseZooCfg,
+  type ParsedConfig,
+} from '../core/config/zooCfg.ts';
+import { readJaas } from '../platform/node/readJaas.ts';
 import { readTextFileIfExists, readTextFile } from '../platform/node/textFile.ts';
-import { type Environment, readSystemProperties } from './systemProperties.ts';
+import { type Environment, readJavaProperties, readSystemProperties } from './systemProperties.ts';
 
 /** Arguments of a standalone server, which ZooKeeper starts without a `zoo.cfg`. Null selects the default. */
 export interface StandaloneArguments {
@@ -36,7 +42,7 @@ export function readConfig(configFile: string, environment: Environment): Parsed
       myid,
       dynamicConfig:
         dynamic === null ? null : readTextFileIfExists(resolve(dirname(configFile), dynamic)),
-      properties: readSystemProperties(environment),
+      ...environmentSources(environment),
     });
     const { config, warnings: others } = withJavaFolders(parsed);
     return { ...parsed, config, warnings: [...others, ...warnings] };
@@ -74,9 +80,19 @@ export function standaloneConfig(
     ...(tickTime === null ? [] : [`tickTime=${tickTime}`]),
     ...(maxClientCnxns === null ? [] : [`maxClientCnxns=${maxClientCnxns}`]),
   ];
-  const properties = readSystemProperties(environment);
-  return parseZooCfg(lines.join('\n'), { myid: null, dynamicConfig: null, properties });
+  return parseZooCfg(lines.join('\n'), {
+    myid: null,
+    dynamicConfig: null,
+    ...environmentSources(environment),
+  });
 }
+
+const environmentSources = (
+  environment: Environment,
+): Pick<ConfigSources, 'properties' | 'readJaas'> => ({
+  properties: readSystemProperties(environment),
+  readJaas: (settings) => readJaas(settings, readJavaProperties(environment)),
+});
 
 /** Switches to the data folders that Apache ZooKeeper created, if it decoded their names differently. */
 function withJavaFolders({

@@ -31,7 +31,7 @@ const WORD = /(["'])(.*?)\1(?!\S)|([^\s=]+=)(["'])(.*?)\4(?!\S)|\S+/gs;
  *
  * @throws ConfigError if the JVM would not start with these flags
  */
-function readJavaProperties(environment: Environment): ReadonlyMap<string, string> {
+export function readJavaProperties(environment: Environment): ReadonlyMap<string, string> {
   const properties = new Map(
     FLAG_VARIABLES.flatMap((name) => parseFlags(name, environment[name] ?? '')),
   );

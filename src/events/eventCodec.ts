@@ -82,6 +82,7 @@ const notification = { peer: sidField, state: serverState, vote, round: int64 };
 const packet = {
   connection: whole,
   peer: sidField,
+  onElectionPort: maybe(flag),
   offsetBytes: whole,
   packetType: whole,
   zxid: zxidField,

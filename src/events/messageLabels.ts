@@ -2,8 +2,9 @@
 
 import type { PacketEvent, ProbeRecord } from '../core/ports/probe.ts';
 import { counterOf, epochOf } from '../core/wire/ids.ts';
-import { PacketType, packetTypeName } from '../core/wire/quorumPackets.ts';
-import { isMessage, type MessageEvent } from './messages.ts';
+import { SaslStep } from '../core/wire/quorumAuthPackets.ts';
+import { PacketType } from '../core/wire/quorumPackets.ts';
+import { isMessage, type MessageEvent, packetName } from './messages.ts';
 import { narrate } from './narrator.ts';
 import { requestText } from './requestFacts.ts';
 import type { MessageRow } from './rows.ts';
@@ -23,7 +24,7 @@ export function formatMessageLabel(row: MessageRow): string {
     const candidate = formatCandidate(event.vote);
     return event.state === 'LOOKING' ? `Vote for ${candidate}` : `Leader is ${candidate}`;
   }
-  const name = packetTypeName(event.packetType);
+  const name = packetName(event);
   if (event.packetType === PacketType.REQUEST && event.data !== null) {
     return `${name} ${requestText(event.data)}`.trimEnd();
   }
@@ -43,7 +44,8 @@ export function explainMessage(row: MessageRow): string {
     : `Server ${from} tells server ${to} that server ${event.vote.leader} has already been elected.`;
 }
 
-function explainPacket({ packetType, zxid }: PacketEvent, from: number, to: number): string {
+function explainPacket(event: PacketEvent, from: number, to: number): string {
+  const { packetType, zxid } = event;
   const txn = zxidText(zxid);
   switch (packetType) {
     case PacketType.REQUEST:
@@ -85,6 +87,18 @@ function explainPacket({ packetType, zxid }: PacketEvent, from: number, to: numb
       return `Server ${from} has sent its whole history and asks server ${to} to confirm it.`;
     case PacketType.UPTODATE:
       return `Server ${from} tells server ${to} that it is in sync and can serve clients.`;
+    case SaslStep.START:
+      return event.onElectionPort
+        ? `Server ${from} asks to authenticate on the election port of server ${to}.`
+        : `Server ${from} asks to authenticate on the quorum port of server ${to}.`;
+    case SaslStep.CHALLENGE:
+      return `Server ${from} sends server ${to} a random nonce, so that an old response cannot be replayed.`;
+    case SaslStep.RESPONSE:
+      return `Server ${from} sends a hash of its password and the nonce. The password itself is never sent.`;
+    case SaslStep.SUCCESS:
+      return `Server ${from} accepts server ${to} and proves that it knows the password too.`;
+    case SaslStep.ERROR:
+      return `Server ${from} rejects the credentials of server ${to} and closes the connection.`;
     default:
       return `Server ${from} sends server ${to} a packet of an unknown type.`;
   }

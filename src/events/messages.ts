@@ -3,6 +3,7 @@
  */
 
 import type { ElectionEvent, PacketEvent, ProbeEvent, ProbeRecord } from '../core/ports/probe.ts';
+import { saslStepName } from '../core/wire/quorumAuthPackets.ts';
 import { PacketType, packetTypeName } from '../core/wire/quorumPackets.ts';
 import { formatCandidate } from './sentence.ts';
 
@@ -69,7 +70,8 @@ export function classifyMessageEvent(record: ProbeRecord): MessageEnd | null {
     return { kind: 'vote', from, to, end, key };
   }
   const kind = KINDS.get(event.packetType) ?? 'sync';
-  const key = `${from}>${to} ${event.offsetBytes} ${event.packetType} ${event.zxid}`;
+  const position = event.onElectionPort ? 'election' : event.offsetBytes;
+  const key = `${from}>${to} ${position} ${event.packetType} ${event.zxid}`;
   return { kind, from, to, end, key };
 }
 
@@ -86,9 +88,12 @@ function peerOf(event: MessageEvent): number {
   return Number(view.getBigInt64(0));
 }
 
+export const packetName = ({ packetType }: PacketEvent): string =>
+  saslStepName(packetType) ?? packetTypeName(packetType);
+
 /** ZooKeeper's name of a packet, such as `PROPOSAL`, or the content of a vote. */
 export function messageName(event: MessageEvent): string {
-  if (event.topic === 'packet') return packetTypeName(event.packetType);
+  if (event.topic === 'packet') return packetName(event);
   const leader = formatCandidate(event.vote);
   return event.state === 'LOOKING'
     ? `vote for ${leader}`

@@ -74,7 +74,8 @@ export class Explainer {
   read(record: ProbeRecord, membership: Membership): Explanation | null {
     const end = classifyMessageEvent(record);
     if (end !== null) {
-      if (end.end === 'received') {
+      const isSasl = record.event.topic === 'packet' && record.event.onElectionPort === true;
+      if (end.end === 'received' && !isSasl) {
         this.#lastReceived.set(receivedKey(record.event.topic, end.to, end.from), record);
       }
       return null;

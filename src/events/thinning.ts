@@ -6,9 +6,10 @@
 
 import type { PacketEvent, ProbeEvent } from '../core/ports/probe.ts';
 import { counterOf } from '../core/wire/ids.ts';
+import { SaslStep } from '../core/wire/quorumAuthPackets.ts';
 import { PacketType } from '../core/wire/quorumPackets.ts';
 
-/** Packets of a leader's startup: agreeing on an epoch and synchronizing a learner. */
+/** Packets of a leader's startup: authenticating, agreeing on an epoch and synchronizing a learner. */
 const STARTUP_PACKETS: ReadonlySet<number> = new Set([
   PacketType.FOLLOWERINFO,
   PacketType.OBSERVERINFO,
@@ -19,6 +20,7 @@ const STARTUP_PACKETS: ReadonlySet<number> = new Set([
   PacketType.SNAP,
   PacketType.NEWLEADER,
   PacketType.UPTODATE,
+  ...Object.values(SaslStep),
 ]);
 
 /** Returns false for events that occur with every write or read. Pages receive those only if they subscribe. */

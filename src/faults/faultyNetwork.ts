@@ -14,7 +14,7 @@ import type {
   Port,
 } from '../core/ports/network.ts';
 import type { SessionId } from '../core/wire/ids.ts';
-import { readInitiator, handshakeBytes, readNewSession } from './handshake.ts';
+import { readInitiator, handshakeBytes, readNewSession, SaslSkipper } from './handshake.ts';
 import { gatedClock } from './gate.ts';
 import { DelayQueue } from './delayQueue.ts';
 import type { ServerFaults } from './serverFaults.ts';
@@ -124,6 +124,7 @@ class FaultyConnection implements Connection, ConnectionHandler {
   #state: 'open' | 'cut' | 'over' = 'open';
   /** Handshake bytes, collected until they identify the peer. */
   #handshake = new Uint8Array(0);
+  readonly #sasl = new SaslSkipper();
 
   constructor(options: FaultyNetworkOptions, port: Port, peer: RemotePeer, ended: () => void) {
     this.#options = options;
@@ -227,7 +228,8 @@ class FaultyConnection implements Connection, ConnectionHandler {
   #readHandshake(bytes: Uint8Array): void {
     const end = handshakeBytes(this.#port);
     if (this.#handshake.length >= end) return;
-    this.#handshake = new Uint8Array([...this.#handshake, ...bytes.subarray(0, end)]);
+    const next = this.#port === 'quorum' ? this.#sasl.skip(bytes) : bytes;
+    this.#handshake = new Uint8Array([...this.#handshake, ...next.subarray(0, end)]);
     this.peer = readInitiator(this.#handshake, this.#port);
     this.closeIfCutOff();
   }

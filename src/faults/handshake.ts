@@ -1,7 +1,10 @@
 /** Identifies the peer of a connection from its handshake. */
 
+import { ByteQueue } from '../core/base/byteQueue.ts';
 import type { Port } from '../core/ports/network.ts';
 import { type SessionId, sessionId } from '../core/wire/ids.ts';
+import { JuteError } from '../core/wire/jute.ts';
+import { nextIsAuthPacket, takeAuthPacket } from '../core/wire/quorumAuthPackets.ts';
 
 /** Offset of the id in the initiator's handshake: a server number, or the session that a client resumes. */
 const ID_OFFSET: Readonly<Record<Port, number>> = { election: 8, quorum: 16, client: 20 };
@@ -23,6 +26,28 @@ export function readInitiator(bytes: Uint8Array, port: Port): number | SessionId
 export function readNewSession(bytes: Uint8Array): SessionId | null {
   const id = readId(NEW_SESSION_OFFSET, bytes);
   return id === null ? null : sessionId(id);
+}
+
+/** Removes the SASL packets that may precede a learner's first packet. */
+export class SaslSkipper {
+  #input: ByteQueue | null = new ByteQueue();
+
+  /** Returns the bytes that follow the SASL packets, which may be none yet. */
+  skip(bytes: Uint8Array): Uint8Array {
+    const input = this.#input;
+    if (input === null) return bytes;
+    input.push(bytes);
+    try {
+      while (nextIsAuthPacket(input) !== false) {
+        if (takeAuthPacket(input) === null) return new Uint8Array(0);
+      }
+    } catch (error) {
+      // The server reads the same bytes, and closes the connection.
+      if (!(error instanceof JuteError)) throw error;
+    }
+    this.#input = null;
+    return input.take(input.length);
+  }
 }
 
 function readId(offset: number, bytes: Uint8Array): bigint | null {

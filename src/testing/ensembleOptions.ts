@@ -10,6 +10,7 @@ import type { QuorumVerifier } from '../core/config/quorumVerifier.ts';
 import type { RunningTest } from './ensembleFilm.ts';
 import type { ProbeTopic, ServerRecord } from '../core/ports/probe.ts';
 import { sid as sidOf } from '../core/wire/ids.ts';
+import { readJaas } from '../platform/node/readJaas.ts';
 import { freePorts } from './localPorts.ts';
 
 const HOST = '127.0.0.1';
@@ -141,6 +142,7 @@ export function buildTestPeerConfig(
       options.settings?.minNotificationIntervalMs ?? 0,
     ),
     ...options.settings,
+    ...readJaas(options.settings ?? {}),
     sid: sidOf(server),
     quorumVerifier: verifier,
     dataDir: folderOf(options, server) ?? 'memory',

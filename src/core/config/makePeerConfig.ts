@@ -1,6 +1,7 @@
 /** Builds a validated `PeerConfig` from partial values and ZooKeeper's defaults. */
 
 import type { Sid } from '../wire/ids.ts';
+import { AUTH_DEFAULTS, findAuthProblems } from './authConfig.ts';
 import { ConfigError, NotAMemberError } from './configError.ts';
 import type { PeerConfig } from './peerConfig.ts';
 import { QuorumHierarchical } from './quorumHierarchical.ts';
@@ -23,6 +24,7 @@ export const DEFAULT_SNAPSHOT_SIZE_FACTOR = 0.33;
  * ZooKeeper 3.9's defaults, from `QuorumPeerConfig` and the classes that read system properties.
  */
 const DEFAULTS: Defaulted = {
+  ...AUTH_DEFAULTS,
   secureClientAddress: null,
   maxClientCnxns: 60,
   tickTimeMs: 3_000,
@@ -159,7 +161,7 @@ export function findConfigProblems(config: PeerConfig): readonly ConfigProblem[]
       'fastleader.minNotificationInterval must not be larger than fastleader.maxNotificationInterval',
     );
   }
-  problems.push(...memberProblems(config), ...sidProblems(config));
+  problems.push(...memberProblems(config), ...sidProblems(config), ...findAuthProblems(config));
   return problems;
 }
 

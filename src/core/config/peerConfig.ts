@@ -2,11 +2,12 @@
 
 import type { Address } from '../ports/network.ts';
 import type { Sid } from '../wire/ids.ts';
+import type { AuthConfig } from './authConfig.ts';
 import type { LearnerType } from './quorumServer.ts';
 import type { QuorumVerifier } from './quorumVerifier.ts';
 
 /** Comments give the `zoo.cfg` key where it differs. A tick is `tickTimeMs` long. */
-export interface PeerConfig {
+export interface PeerConfig extends AuthConfig {
   /** From the `myid` file; null only in standalone mode. */
   readonly sid: Sid | null;
   /** The ensemble; null if there is no `server.N` line. */

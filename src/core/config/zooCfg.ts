@@ -5,6 +5,8 @@
 
 import type { Address } from '../ports/network.ts';
 import { sid, type Sid } from '../wire/ids.ts';
+import type { AuthConfig } from './authConfig.ts';
+import { isAuthKey, readAuthSettings } from './authKeys.ts';
 import { ConfigError, type ConfigWarning } from './configError.ts';
 import { isMemberKey, buildQuorumVerifier } from './configText.ts';
 import { ANY_IPV4_HOST, canonicalHost, isWildcardHost, joinHostPort } from './hostPort.ts';
@@ -46,6 +48,8 @@ export interface ConfigSources {
    * them.
    */
   readonly properties?: ReadonlyMap<string, string>;
+  /** Reads the JAAS file that the settings name, and returns the setting `jaas`. */
+  readonly readJaas?: (settings: Partial<AuthConfig>) => Partial<AuthConfig>;
 }
 
 export interface ParsedConfig {
@@ -73,12 +77,15 @@ export function parseZooCfg(text: string, sources: ConfigSources = NO_SOURCES): 
 function parse(cfg: ZooCfg, sources: ConfigSources): ParsedConfig {
   checkElectionAlg(cfg);
   const values = [...cfg.valueEntries()].reduce((all, one) => ({ ...all, ...one }), {});
+  const auth = readAuthSettings(cfg.all());
   const verifier = readMembers(cfg, sources);
   const own = sources.myid === null ? null : parseMyid(sources.myid);
   const self = own === null ? undefined : verifier?.allMembers.get(own);
   const clientAddress = readClientAddress(cfg, self?.clientAddress ?? null);
   const config = withDefaults({
     ...values,
+    ...auth,
+    ...sources.readJaas?.(auth),
     dataDir: values.dataDir ?? '',
     sid: own,
     quorumVerifier: verifier,
@@ -125,7 +132,7 @@ const syntaxWarnings = (entries: readonly PropertyEntry[]): readonly ConfigWarni
     const hint = syntaxHint(entry);
     if (hint === null) return [];
     const { key, value, line } = entry;
-    const message = /password/i.test(key)
+    const message = /password|superDigest/i.test(key)
       ? `${key} is everything after the =; ${hint}`
       : `${key} is ${value.trim()} (everything after the =); ${hint}`;
     return [{ line, key, message }];
@@ -184,6 +191,7 @@ class ZooCfg {
   /** Parses every entry that sets a field, and warns about unused keys. */
   *valueEntries(): Iterable<Partial<PeerConfig>> {
     for (const entry of this.#entries.values()) {
+      if (isAuthKey(entry.key)) continue;
       const read = VALUE_KEYS.get(entry.key);
       if (read !== undefined) yield read(entry);
       else if (!OTHER_KEYS.has(entry.key) && !isMemberKey(entry.key) && !isTlsEntry(entry)) {

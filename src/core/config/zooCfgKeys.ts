@@ -132,8 +132,6 @@ export const VALUE_KEYS: ReadonlyMap<string, Read> = new Map<string, Read>([
   ['4lw.commands.whitelist', (e) => ({ fourLetterWordWhitelist: words(e) })],
 ]);
 
-const NO_TRANSPORT_SECURITY =
-  'encryption is left to the transport: WebRTC is encrypted, TCP is plaintext';
 const JVM_ONLY = 'it only tunes the threads or memory of the Java server';
 const GROUP_COMMIT = 'all pending writes are flushed as soon as the previous flush completes';
 const UNSUPPORTED = 'this server does not support that feature';
@@ -144,7 +142,6 @@ const UNSUPPORTED = 'this server does not support that feature';
  */
 export const KEYS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ['clientPortListenBacklog', JVM_ONLY],
-  ['quorum.auth.', NO_TRANSPORT_SECURITY],
   ['quorum.cnxn.threads.size', JVM_ONLY],
   ['jvm.pause.', JVM_ONLY],
   ['commitProcessor.', JVM_ONLY],
@@ -162,7 +159,6 @@ export const KEYS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ],
   ['metricsProvider.', UNSUPPORTED],
   ['admin.', UNSUPPORTED],
-  ['authProvider.', UNSUPPORTED],
   ['multiAddress.reachabilityCheckEnabled', 'addresses are tried in order'],
   ['multiAddress.reachabilityCheckTimeoutMs', 'addresses are tried in order'],
   ['localSessionsUpgradingEnabled', 'sessions are global from the start, except in read-only mode'],
@@ -193,19 +189,15 @@ export const KEYS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ['enableEagerACLCheck', UNSUPPORTED],
   ['snapshot.compression.method', UNSUPPORTED],
   ['tcpKeepAlive', UNSUPPORTED],
-  ['enforce.auth.', UNSUPPORTED],
-  ['sessionRequireClientSASLAuth', UNSUPPORTED],
-  ['allowSaslFailedClients', UNSUPPORTED],
-  ['letAnySaslUserDoX', UNSUPPORTED],
-  ['requireKerberosConfig', UNSUPPORTED],
-  ['kerberos.', UNSUPPORTED],
-  ['security.auth_to_local', UNSUPPORTED],
-  ['superUser', UNSUPPORTED],
-  ['ensembleAuthName', UNSUPPORTED],
-  ['SASLAuthenticationProvider.', UNSUPPORTED],
-  ['DigestAuthenticationProvider.digestAlg', 'digests always use SHA-1, the default'],
-  ['DigestAuthenticationProvider.enabled', 'the digest scheme is always enabled'],
   ['audit.', UNSUPPORTED],
+  [
+    'requireClientAuthScheme',
+    'ZooKeeper ignores it too; to require SASL, set sessionRequireClientSASLAuth=true',
+  ],
+  ['sasl.', 'it configures the Java client'],
+  ['log.', 'the log goes to standard output'],
+  ['root.logger', 'the log goes to standard output'],
+  ['jmx.', 'there is no JMX'],
   ['controllerPort', UNSUPPORTED],
   ['messageTracker.', UNSUPPORTED],
   ['pathStats.', UNSUPPORTED],
@@ -280,7 +272,8 @@ function counter(entry: PropertyEntry): bigint {
 
 function superDigest(entry: PropertyEntry): string {
   if (/^[^:]+:[A-Za-z0-9+/]{27}=$/.test(entry.value)) return entry.value;
-  return fail(entry, 'expected user:base64(sha1(user:password))');
+  // The value is not shown, because it may be the password itself.
+  return fail({ ...entry, value: '...' }, 'expected user:base64(sha1(user:password))');
 }
 
 function words(entry: PropertyEntry): readonly string[] {
@@ -290,4 +283,4 @@ function words(entry: PropertyEntry): readonly string[] {
     .filter((word) => word !== '');
 }
 
-export { boolean as parseBooleanProperty };
+export { boolean as parseBooleanProperty, text as parseTextProperty, words as parseListProperty };

@@ -61,6 +61,7 @@ export class AcceptedConnection implements ConnectionHandler {
   }
 
   closed(reason: CloseReason): void {
+    if (this.#state === 'closed') return;
     if (typeof this.#state === 'object') this.#state.closed(reason);
     else this.#markClosed(describeClose(reason), isFailedHandshake(reason) ? 'fault' : 'them');
   }

@@ -51,7 +51,7 @@ export class PendingDials {
     return !this.#dials.has(sid) && this.#dials.size < DIALS_MAX_COUNT;
   }
 
-  start(sid: Sid, address: Address): void {
+  start(sid: Sid, address: Address): Connection {
     const { clock, network } = this.#world;
     const failed = (reason: string): void => {
       this.#events.failed(sid, this.#remove(sid).connection, address, reason);
@@ -70,6 +70,7 @@ export class PendingDials {
       failed(`no answer from ${address} within ${this.#timeoutMs} ms`);
     });
     this.#dials.set(sid, { connection, startedMs: clock.now(), deadline });
+    return connection;
   }
 
   /**

@@ -53,7 +53,8 @@ export type CnxManagerConfig = Pick<
   | 'electionPortBindRetryCount'
   | 'quorumListenOnAllIPs'
   | 'multiAddressEnabled'
->;
+> &
+  Partial<Pick<PeerConfig, 'quorumLearnerRequireSasl'>>;
 
 export type CnxManagerPeer = Pick<
   ElectionPeer,
@@ -203,7 +204,10 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
   #dial(sid: Sid, addresses: readonly Address[]): void {
     if (this.#receiver === null || this.#workers.has(sid) || !this.#dials.canStart(sid)) return;
     const address = this.#nextAddress(sid, addresses);
-    if (address !== undefined) this.#dials.start(sid, address);
+    if (address === undefined) return;
+    const connection = this.#dials.start(sid, address);
+    // The preamble precedes the SASL handshake, and the connection opens only after both.
+    if (this.#config.quorumLearnerRequireSasl) connection.write(this.#preamble());
   }
 
   /** Tries the addresses of a member in turn. */
@@ -223,7 +227,7 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
 
   #dialled(sid: Sid, connection: Connection): CnxWorker | null {
     this.#emitOpened(connection, sid, 'dialled');
-    connection.write(this.#preamble());
+    if (!this.#config.quorumLearnerRequireSasl) connection.write(this.#preamble());
     if (sid > this.#peer.sid) {
       connection.close();
       this.#emitClosed(connection, sid, 'the peer has the higher sid and will dial back', 'us');

@@ -86,6 +86,8 @@ export type CloseReason =
   | { readonly kind: 'ended' }
   /** The connection broke: reset, lost link, or a message over a limit. */
   | { readonly kind: 'broken'; readonly message: string; readonly tlsFailure?: TlsFailure }
+  /** The SASL handshake failed, so this side closed the connection. */
+  | { readonly kind: 'authFailed'; readonly message: string }
   /** The connection never opened: no listener, no such server, or a connect timeout. */
   | { readonly kind: 'refused'; readonly message: string; readonly tlsFailure?: TlsFailure };
 
@@ -93,4 +95,4 @@ export type CloseReason =
 type TlsFailure = 'mismatch' | 'other';
 
 export const isFailedHandshake = (reason: CloseReason): boolean =>
-  reason.kind !== 'ended' && reason.tlsFailure !== undefined;
+  reason.kind === 'authFailed' || (reason.kind !== 'ended' && reason.tlsFailure !== undefined);

@@ -201,12 +201,14 @@ export type ConnectionEvent = { readonly topic: 'connection' } & (
  */
 export type EndedBy = 'us' | 'them' | 'fault';
 
-/** Packets of the quorum port, both sides. */
+/** Packets of the quorum port, and the steps of a SASL handshake (`SaslStep`), on both sides. */
 export interface PacketEvent {
   readonly topic: 'packet';
   readonly type: 'sent' | 'received';
   readonly connection: number;
   readonly peer: Sid;
+  /** Set for a SASL step on the election port. */
+  readonly onElectionPort?: boolean;
   /** The packet's offset in that direction's byte stream. */
   readonly offsetBytes: number;
   readonly packetType: number;

@@ -1,5 +1,6 @@
 /** Derives the request processing and database options from a server's configuration. */
 
+import { optionalSchemes } from '../config/authConfig.ts';
 import type { PeerConfig } from '../config/peerConfig.ts';
 import { defaultServerOptions, type ServerOptions } from '../server/serverOptions.ts';
 import type { ZKDatabaseOptions } from '../storage/zkDatabase.ts';
@@ -25,7 +26,8 @@ export function buildServerOptions(config: PeerConfig, sid: Sid): ServerOptions 
     enforceQuota: config.enforceQuota,
     skipACL: config.skipACL,
     superDigest: config.superDigest,
-    optionalSchemes: config.x509Enabled ? ['x509'] : [],
+    optionalSchemes: optionalSchemes(config),
+    auth: config,
     x509SuperUser: config.x509SuperUser,
   };
 }

@@ -7,6 +7,7 @@ import type { PeerConfig } from '../config/peerConfig.ts';
 import { QuorumMaj } from '../config/quorumMaj.ts';
 import { QuorumOracleMaj, type Oracle } from '../config/quorumOracleMaj.ts';
 import type { World } from '../ports/world.ts';
+import { withQuorumSasl } from '../sasl/authenticatingNetwork.ts';
 import type { PeerOptions, RunningPeer } from './runningPeer.ts';
 import { StandalonePeer } from './standalonePeer.ts';
 import { type MemberIdentity, newCnxnFactory, startMember } from './startMember.ts';
@@ -14,7 +15,7 @@ import { type MemberIdentity, newCnxnFactory, startMember } from './startMember.
 /** Starts the server. It runs until {@link RunningPeer.stop} is called or its disk fails. */
 export function startPeer(config: PeerConfig, world: World, options: PeerOptions): RunningPeer {
   const member = ensembleOf(config, options);
-  if (member !== null) return startMember(config, member, world, options);
+  if (member !== null) return startMember(config, member, withQuorumSasl(world, config), options);
   const peer = new StandalonePeer(config, world, newCnxnFactory(config, world, options));
   peer.start();
   return peer;

@@ -6,7 +6,12 @@
 import { assert } from '../base/assert.ts';
 import { ByteQueue } from '../base/byteQueue.ts';
 import type { Timer } from '../ports/clock.ts';
-import type { CloseReason, Connection, ConnectionHandler } from '../ports/network.ts';
+import {
+  type CloseReason,
+  type Connection,
+  type ConnectionHandler,
+  isFailedHandshake,
+} from '../ports/network.ts';
 import { checkACL } from '../tree/acl.ts';
 import type { ServerWatchedEvent, ServerWatcher } from '../tree/watcher.ts';
 import { Perms, type Id } from '../wire/dataRecords.ts';
@@ -173,7 +178,7 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
   }
 
   closed(reason: CloseReason): void {
-    if (reason.kind !== 'ended' && reason.tlsFailure !== undefined) {
+    if (reason.kind !== 'ended' && isFailedHandshake(reason)) {
       this.#end('failed_handshake', 'us', reason.message);
       return;
     }
@@ -405,12 +410,12 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
   }
 
   /** Closes the connection after the queued replies have been sent. */
-  closeAfterReplies(reason: DisconnectReason): void {
+  closeAfterReplies(reason: DisconnectReason, detail: string | null = null): void {
     if (!this.#open) return;
     this.#flush();
     if (!this.#open) return;
     this.connection.close();
-    this.#end(reason, 'us');
+    this.#end(reason, 'us', detail);
   }
 
   /** Closes the connection immediately. `detail` is extra text for the log. */

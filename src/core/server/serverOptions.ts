@@ -3,6 +3,7 @@
  * `PeerConfig`.
  */
 
+import { AUTH_DEFAULTS, type AuthConfig } from '../config/authConfig.ts';
 import { JUTE_MAX_BUFFER_BYTES } from '../wire/jute.ts';
 
 export interface ServerOptions {
@@ -52,6 +53,8 @@ export interface ServerOptions {
   readonly optionalSchemes: readonly string[];
   /** The subject of the `x509` super user; null for none. */
   readonly x509SuperUser: string | null;
+  /** SASL for clients, and the schemes that they must authenticate with. */
+  readonly auth: AuthConfig;
 }
 
 /** ZooKeeper 3.9's defaults for a server with this tick time. */
@@ -77,5 +80,6 @@ export function defaultServerOptions(serverId: bigint, tickTimeMs: number): Serv
     superDigest: null,
     optionalSchemes: [],
     x509SuperUser: null,
+    auth: AUTH_DEFAULTS,
   };
 }

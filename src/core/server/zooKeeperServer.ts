@@ -23,9 +23,10 @@ import {
 import type { Id } from '../wire/dataRecords.ts';
 import { ErrorCode } from '../wire/errorCodes.ts';
 import { sessionId as asSessionId, zxid, type SessionId, type Zxid } from '../wire/ids.ts';
-import { JuteReader, malformedRecordError, maxFieldBytes, toBytes } from '../wire/jute.ts';
+import { JuteReader, maxFieldBytes, toBytes } from '../wire/jute.ts';
 import { OpCode, Xid } from '../wire/opCodes.ts';
 import type { Txn, TxnHeader } from '../wire/txns.ts';
+import { ClientAuthentication } from './clientAuthentication.ts';
 import { OutstandingChanges } from './outstandingChanges.ts';
 import { isValidType, LOCAL_OWNER, Request, type SessionOwner } from './request.ts';
 import type { RequestProcessor } from './requestProcessor.ts';
@@ -76,6 +77,7 @@ export abstract class ZooKeeperServer implements SessionExpirer {
   /** Set only on servers that prepare transactions. */
   protected containerManager: ContainerManager | null = null;
 
+  private readonly authentication: ClientAuthentication;
   private tracker: SessionTracker | null = null;
   private runState: 'initial' | 'running' | 'shutdown' = 'initial';
   private inProcessCount = 0;
@@ -91,6 +93,7 @@ export abstract class ZooKeeperServer implements SessionExpirer {
     this.db = db;
     this.options = options;
     this.listener = listener;
+    this.authentication = new ClientAuthentication(options.auth, world.random);
     this.cnxnFactory = cnxnFactory;
     this.serverStats = new ServerStats(world.clock.now());
     this.turn = cnxnFactory?.turn ?? new EndOfTurnQueue();
@@ -254,14 +257,10 @@ export abstract class ZooKeeperServer implements SessionExpirer {
       return;
     }
     if (header.type === OpCode.sasl) {
-      if (reader.buffer() === null) throw malformedRecordError('a SASL request needs a token');
-      // Like a ZooKeeper without a JAAS configuration: the reply has no token, and the client's
-      // identity stays the same.
-      cnxn.sendReply(header.xid, zxid(0n), ErrorCode.Ok, (writer) => {
-        writer.buffer(null);
-      });
+      this.authentication.processSasl(cnxn, header.xid, reader);
       return;
     }
+    if (!this.authentication.admit(cnxn, header.xid)) return;
     const request = new Request({
       cnxn,
       sessionId: cnxn.sessionId,

@@ -1,5 +1,5 @@
 /**
- * The `digest`, `ip` and `x509` authentication schemes (ZooKeeper's `server/auth`). `world` and `auth` need
+ * The `digest`, `ip`, `sasl` and `x509` authentication schemes (ZooKeeper's `server/auth`). `world` and `auth` need
  * no provider.
  */
 
@@ -33,6 +33,14 @@ const ipProvider: AuthenticationProvider = {
   matches: isInIpNetwork,
 };
 
+/** An id with `@` must be a Kerberos name. The user `super` matches every entry of this scheme. */
+const saslProvider: AuthenticationProvider = {
+  isAuthenticated: true,
+  isOptional: true,
+  isValid: (id) => !id.includes('@') || /^[^/@]*(\/[^/@]*)?@[^/@]*$/.test(id),
+  matches: (id, aclExpression) => id === aclExpression || id === 'super',
+};
+
 const x509Provider: AuthenticationProvider = {
   isAuthenticated: true,
   isOptional: true,
@@ -43,6 +51,7 @@ const x509Provider: AuthenticationProvider = {
 const providers: ReadonlyMap<string, AuthenticationProvider> = new Map([
   ['digest', digestProvider],
   ['ip', ipProvider],
+  ['sasl', saslProvider],
   ['x509', x509Provider],
 ]);
 

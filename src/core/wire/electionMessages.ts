@@ -6,6 +6,7 @@
 import type { ByteQueue } from '../base/byteQueue.ts';
 import { type Epoch, type Sid, type Zxid, epoch, epochOf, sid, zxid } from './ids.ts';
 import { JuteReader, malformedRecordError, toBytes } from './jute.ts';
+import { MAGIC_HIGH } from './quorumAuthPackets.ts';
 import { SERVER_STATES, type ServerState } from './serverStates.ts';
 import { decodeUtf8, encodeUtf8 } from './utf8.ts';
 
@@ -140,6 +141,11 @@ function readPreamble(reader: JuteReader): Preamble {
 export function takeElectionMessage(queue: ByteQueue): Uint8Array | null {
   if (queue.length < 4) return null;
   const length = queue.peekInt();
+  if (length === MAGIC_HIGH) {
+    throw malformedRecordError(
+      'the peer uses SASL; set quorum.auth.enableSasl=true on this server',
+    );
+  }
   if (length <= 0 || length > MAX_ELECTION_MESSAGE_BYTES) {
     throw malformedRecordError(`invalid election message length ${length}`);
   }

@@ -5,6 +5,7 @@ import { waitForSession } from '../../client/connecting.ts';
 import { parseConnectString } from '../../client/connectString.ts';
 import { reportToConsole } from '../../client/listeners.ts';
 import { readOnlyOptions } from '../../client/readOnlyMode.ts';
+import { type SaslCredentials, withSasl } from '../../client/saslNetwork.ts';
 import { ZooKeeper as Client } from '../../client/zooKeeper.ts';
 import { nodeClock, nodeRandom } from './nodeClock.ts';
 import { TcpNetwork } from './tcpNetwork.ts';
@@ -12,7 +13,7 @@ import { clientSecurity } from './tls/clientSecurity.ts';
 import type { TlsOptions } from './tls/tlsOptions.ts';
 
 export * from '../../client/api.ts';
-export type { TlsOptions };
+export type { SaslCredentials, TlsOptions };
 
 const DEFAULT_CONNECT_TIMEOUT_MS = 15_000;
 
@@ -20,6 +21,8 @@ const DEFAULT_CONNECT_TIMEOUT_MS = 15_000;
 export interface NodeClientOptions extends ClientOptions {
   /** Connects with TLS. `true` trusts Node's certificate authorities and sends no certificate (default false). */
   readonly tls?: boolean | TlsOptions;
+  /** Authenticates with SASL DIGEST-MD5 on every connection, before any request is sent. */
+  readonly sasl?: SaslCredentials;
 }
 
 export interface ConnectOptions extends NodeClientOptions {
@@ -40,10 +43,10 @@ export class ZooKeeper extends Client {
         `"${connectString}" names a chroot, and so does the option; keep one of them`,
       );
     }
-    const { tls = false }: NodeClientOptions = checkedOptions(options);
+    const { tls = false, sasl }: NodeClientOptions = checkedOptions(options);
     const network = new TcpNetwork(tls === false ? null : clientSecurity(tls));
     super(
-      { clock: nodeClock, network, random: nodeRandom },
+      { clock: nodeClock, network: withSasl(network, sasl, nodeRandom), random: nodeRandom },
       {
         ...options,
         ...readOnlyOptions(options),
@@ -62,7 +65,7 @@ export class ZooKeeper extends Client {
 
 /**
  * Returns a client with an open session. Rejects with a `KeeperError`: `ConnectionLoss` if there is no session in time,
- * `SessionExpired` if the session to resume has expired, `AuthFailed` if no server passes the TLS handshake.
+ * `SessionExpired` if the session to resume has expired, `AuthFailed` if SASL fails or no server passes the TLS handshake.
  */
 export async function connect(
   connectString: string,

@@ -4,8 +4,17 @@ import type { ByteField } from '../../inspect/data/byteFields.ts';
 import { requestFields } from '../../inspect/data/requestFields.ts';
 import { txnFields } from '../../inspect/data/txnFields.ts';
 import type { MessageEvent } from '../../events/messages.ts';
+import type { PacketEvent } from '../../core/ports/probe.ts';
 import { zxidToString } from '../../core/wire/ids.ts';
 import { encodeNotification } from '../../core/wire/electionMessages.ts';
+import {
+  AUTH_HEADER_BYTES,
+  AuthStatus,
+  encodeAuthPacket,
+  MAX_TOKEN_BYTES,
+  SaslStep,
+  saslStepName,
+} from '../../core/wire/quorumAuthPackets.ts';
 import { encodeQuorumPacket, PacketType, packetTypeName } from '../../core/wire/quorumPackets.ts';
 
 export interface MessageContent {
@@ -22,7 +31,8 @@ const NULL_IDS_BYTES = 4;
 const NOTIFICATION_BYTES = 40;
 
 export function parseMessage(event: MessageEvent): MessageContent {
-  return event.topic === 'packet' ? packetContent(event) : notificationContent(event);
+  if (event.topic !== 'packet') return notificationContent(event);
+  return saslStepName(event.packetType) === null ? packetContent(event) : saslContent(event);
 }
 
 class Fields {
@@ -77,6 +87,28 @@ function packetContent(event: Extract<MessageEvent, { topic: 'packet' }>): Messa
     missingText: cut
       ? `Only the first ${data.length} of ${dataBytes} payload bytes were recorded.`
       : null,
+  };
+}
+
+function saslContent({ packetType, dataBytes }: PacketEvent): MessageContent {
+  let status: keyof typeof AuthStatus = 'IN_PROGRESS';
+  if (packetType === SaslStep.SUCCESS) status = 'SUCCESS';
+  if (packetType === SaslStep.ERROR) status = 'ERROR';
+  const blank = encodeAuthPacket({
+    status: AuthStatus[status],
+    token: new Uint8Array(Math.min(dataBytes, MAX_TOKEN_BYTES)),
+  });
+  const fields = new Fields();
+  fields.add('magic number', 'SASL', 8);
+  fields.add('status', status, 4);
+  fields.add('token length', String(dataBytes), 4);
+  return {
+    fields: fields.list,
+    bytes: blank.subarray(0, AUTH_HEADER_BYTES),
+    missingText:
+      dataBytes === 0
+        ? null
+        : 'The token is not recorded, because it could be used to guess the password.',
   };
 }
 

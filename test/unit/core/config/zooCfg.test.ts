@@ -276,22 +276,20 @@ electionPortBindRetry=-1
   });
 
   it.each([
-    ['maxCnxns', 'connection_throttle_tokens', 'request_throttle_max_requests', 'audit.enable'],
+    ['maxCnxns', 'connection_throttle_tokens', 'request_throttle_max_requests', 'audit.impl.class'],
     ['request_throttler.shutdownTimeout', 'request_stale_latency_check', 'throttled_op_wait_time'],
     ['largeRequestMaxBytes', 'largeRequestThreshold', 'maxResponseCacheSize', 'tcpKeepAlive'],
     ['maxGetChildrenResponseCacheSize', 'bitHashCacheSize', 'watchManagerName'],
     ['watcherCleanThreadsNum', 'watcherCleanThreshold', 'watcherCleanIntervalInSeconds'],
     ['maxInProcessingDeadWatchers', 'intBufferStartingSizeBytes'],
-    ['DigestAuthenticationProvider.digestAlg', 'superUser'],
-    ['enforce.auth.enabled', 'enforce.auth.schemes', 'sessionRequireClientSASLAuth'],
-    ['allowSaslFailedClients', 'kerberos.canonicalizeHostNames', 'ensembleAuthName'],
+    ['requireClientAuthScheme', 'sasl.client', 'log.dir', 'jmx.log4j.disable'],
     ['netty.advancedFlowControl.enabled', 'enableEagerACLCheck'],
     ['learner.asyncSending', 'learner.closeSocketAsync', 'leader.closeSocketAsync'],
     ['snapshot.compression.method', 'messageTracker.Enabled', 'pathStats.enabled'],
     ['observer.syncEnabled', 'leader.ackLoggingFrequency'],
     ['clientPortListenBacklog', 'nio.numWorkerThreads'],
     ['commitProcessor.numWorkerThreads', 'jvm.pause.monitor', 'metricsProvider.className'],
-    ['quorum.auth.enableSasl', 'authProvider.1', 'localSessionsUpgradingEnabled', 'flushDelay'],
+    ['localSessionsUpgradingEnabled', 'flushDelay'],
   ])('explains why ZooKeeper keys are ignored: %s, ...', (...keys) => {
     const said = warnings(keys.map((key) => `${key}=1`).join('\n'));
     expect(said).toEqual(

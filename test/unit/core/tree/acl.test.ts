@@ -67,8 +67,8 @@ describe('an ACL', () => {
   });
 
   it('ignores an unknown scheme', () => {
-    const own = [acl(Perms.ALL, 'sasl', 'bob')];
-    expect(checkACL(own, Perms.READ, [{ scheme: 'sasl', id: 'bob' }])).toBe(false);
+    const own = [acl(Perms.ALL, 'ldap', 'bob')];
+    expect(checkACL(own, Perms.READ, [{ scheme: 'ldap', id: 'bob' }])).toBe(false);
   });
 });
 
