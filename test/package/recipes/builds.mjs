@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
 import { connect } from 'tabkeeper/client';
 import * as modules from 'tabkeeper/recipes';
-import { startEnsemble } from 'tabkeeper/testing';
+import { Ensemble } from 'tabkeeper/testing';
 
 const require = createRequire(import.meta.url);
 const manifest = new URL('../node_modules/tabkeeper/package.json', import.meta.url);
@@ -12,7 +12,7 @@ const entry = require('tabkeeper/package.json').exports['./recipes'];
 const commonjs = createRequire(manifest)(entry.require.default);
 const browser = await import(new URL(entry.browser.default, manifest).href);
 
-const ensemble = await startEnsemble({ servers: 1 });
+const ensemble = await Ensemble.start({ servers: 1 });
 try {
   const zk = await connect(ensemble.connectString);
   await zk.create('/counter');
