@@ -15,9 +15,11 @@ export interface ZnodeOptions {
   readonly acl?: readonly ACL[] | undefined;
 }
 
-/** The path of a child. Throws if `parent` is not a string, which would otherwise become part of the path. */
+/** The path of a child. Throws unless `parent` is absolute, because an empty one would silently mean the root. */
 export function childPath(parent: string, name: string): string {
-  if (typeof parent !== 'string') throw new TypeError('path must be a string, such as "/app/lock"');
+  if (typeof parent !== 'string' || !parent.startsWith('/')) {
+    throw new TypeError(`a path must start with "/", but this one is "${parent}"`);
+  }
   return parent === '/' ? `/${name}` : `${parent}/${name}`;
 }
 

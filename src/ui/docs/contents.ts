@@ -4,7 +4,10 @@ export const SECTIONS = [
   { title: 'Use', pages: ['guide', 'lab', 'faults', 'after-an-incident', 'troubleshooting'] },
   { title: 'Teach', pages: ['teaching', 'lessons', 'challenges'] },
   { title: 'Host', pages: ['hosting', 'on-the-internet', 'security', 'server'] },
-  { title: 'Build on it', pages: ['testing-with-tabkeeper', 'api', 'fidelity', 'changelog'] },
+  {
+    title: 'Build on it',
+    pages: ['testing-with-tabkeeper', 'recipes', 'api', 'fidelity', 'changelog'],
+  },
   {
     title: 'Internals',
     pages: [
