@@ -63,6 +63,10 @@ export const COMPARED: ReadonlyMap<string, string> = new Map([
   ['rollingSwap.test.ts', 'a rolling switch from one implementation to the other, under load'],
   ['sessions.test.ts', 'sessions that move to the other implementation or expire on it'],
   ['startOrders.test.ts', 'mixed ensembles, started in every order'],
+  [
+    'tls.test.ts',
+    'mixed ensembles and clients over TLS, x509 ids, and the validity of x509 and IPv6 ACLs',
+  ],
   ['truncatedLogs.test.ts', 'the tree that each implementation recovers from a truncated log'],
 ]);
 

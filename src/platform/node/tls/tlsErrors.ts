@@ -26,9 +26,11 @@ const PROTOCOL_PROBLEMS: readonly (readonly [RegExp, string])[] = [
   [/peer did not return a certificate/, NO_CERTIFICATE],
   [/alert certificate required/, 'it requires a client certificate'],
   [/alert certificate expired/, 'it rejected our certificate as expired'],
+  // Java also sends this alert if there is no certificate.
+  [/alert bad certificate/, 'it requires a certificate that it trusts'],
   [
-    /alert (bad certificate|unknown ca|certificate unknown|unsupported certificate)/,
-    'it requires a client certificate that it trusts',
+    /alert (unknown ca|certificate unknown|unsupported certificate)/,
+    'it rejected our certificate; check its trust store and the host names in our certificate',
   ],
   [/alert protocol version|unsupported protocol/, 'no TLS version is enabled at both ends'],
   [/no shared cipher/, 'no cipher suite is enabled at both ends'],
