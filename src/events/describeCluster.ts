@@ -4,6 +4,7 @@ import { compareCandidates, findElection } from './candidates.ts';
 import { type Caption, type CaptionText, leadsClaim, pastEvent } from './caption.ts';
 import { leaderCaption, reasonsOf, sidsOf } from './leaderCaption.ts';
 import { serverList, serverListTitle } from './sentence.ts';
+import { isReadOnly } from './serverViews.ts';
 import { classify, describeVoters, ignoresMajority, type Moment, type Voter } from './situation.ts';
 
 /** While `isPaused`, the caption also mentions steps that pass too quickly to read during playback. */
@@ -25,7 +26,7 @@ function describeSituation(moment: Moment, isPaused: boolean): Caption {
     case 'starting':
       return startingCaption(situation.starting, voters, moment);
     case 'leading':
-      return leaderCaption(situation, moment, isPaused);
+      return withReadOnly(leaderCaption(situation, moment, isPaused), voters, moment);
     case 'elected':
       return electedCaption(situation.leader, moment);
     case 'isolated':
@@ -35,8 +36,22 @@ function describeSituation(moment: Moment, isPaused: boolean): Caption {
     case 'electing':
       return electingCaption(situation.voting, voters, moment, isPaused);
     case 'noQuorum':
-      return noQuorumCaption(situation.up, voters, moment);
+      return withReadOnly(noQuorumCaption(situation.up, voters, moment), voters, moment);
   }
+}
+
+/** Adds the voters that are in read-only mode, if there are any. */
+function withReadOnly(caption: Caption, voters: readonly Voter[], { picture }: Moment): Caption {
+  const sids = sidsOf(voters.filter((voter) => isReadOnly(voter, picture)));
+  if (sids.length === 0) return caption;
+  const names = serverListTitle(sids);
+  const text = sids.length === 1 ? `${names} answers only reads.` : `${names} answer only reads.`;
+  return {
+    ...caption,
+    detail: `${caption.detail} ${text}`.trim(),
+    claims: [...caption.claims, text],
+    why: `${caption.why} Read-only mode is the exception: a server without a leader answers reads from its own data, which may be stale.`,
+  };
 }
 
 const present = (title: string, detail = ''): CaptionText => ({

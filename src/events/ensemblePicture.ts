@@ -32,6 +32,8 @@ export interface ServerPicture {
   state: ServerState | null;
   zab: ZabState | null;
   serving: boolean;
+  /** It has no leader and answers only reads. */
+  readOnly: boolean;
   epoch: Epoch | null;
   /** The last applied transaction. */
   zxid: Zxid | null;
@@ -82,6 +84,7 @@ const unknown = (): ServerPicture => ({
   state: null,
   zab: null,
   serving: false,
+  readOnly: false,
   epoch: null,
   zxid: null,
   loggedZxid: null,
@@ -369,6 +372,7 @@ function readPeer(server: ServerPicture, event: PeerEvent): void {
     case 'state':
       server.state = event.state;
       endElection(server);
+      server.readOnly = false;
       if (event.state === 'LOOKING') server.serving = false;
       return;
     case 'zabState':
@@ -376,6 +380,7 @@ function readPeer(server: ServerPicture, event: PeerEvent): void {
       return;
     case 'serving':
       server.serving = event.serving;
+      server.readOnly = event.readOnly === true;
       return;
     case 'stopped':
     case 'warning':

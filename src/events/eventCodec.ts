@@ -73,6 +73,7 @@ const seat = shape<SeatView>({
   presence: oneOf('absent', 'here', 'closed', 'crashed', 'silent', 'cutOff'),
   state: nullable(serverState),
   serving: flag,
+  readOnly: maybe(flag),
   zxid: nullable(zxidField),
   loggedZxid: nullable(zxidField),
   epoch: nullable(epochField),

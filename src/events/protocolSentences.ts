@@ -39,6 +39,8 @@ export function peerSentence(event: PeerEvent, self: Sid): Sentence | null {
 }
 
 function servingText(event: Extract<PeerEvent, { type: 'serving' }>, self: Sid): string {
+  if (event.readOnly === true) return `Server ${self} became read-only: ${event.reason}.`;
+  if (event.readOnly === false) return `Server ${self} left read-only mode: ${event.reason}.`;
   if (!event.serving) return `Server ${self} stopped serving clients: ${event.reason}.`;
   return event.withoutClientPort === true
     ? `Server ${self} became ready, but has no client port for clients to connect to.`

@@ -94,6 +94,10 @@ const RULES: Readonly<Record<string, RuleDescription>> = {
     rule: 'Only a leader with a quorum, and the servers in sync with it, serve clients.',
     source: 'NIOServerCnxn.readConnectRequest',
   },
+  'peer/serving/readOnly': {
+    rule: 'In read-only mode, a server that finds no leader answers reads from clients that accept stale data, and refuses writes. It disconnects them when the election ends.',
+    source: 'ReadOnlyZooKeeperServer',
+  },
   'zab/learnerRegistered': {
     rule: 'A follower or observer first sends its id and the last epoch it accepted (FOLLOWERINFO, OBSERVERINFO).',
     source: 'LearnerHandler.run',
@@ -186,6 +190,8 @@ function keyOf(event: ProbeEvent): string {
   switch (event.type) {
     case 'state':
       return `${key}/${event.cause.kind}`;
+    case 'serving':
+      return event.readOnly === undefined ? key : `${key}/readOnly`;
     case 'roundStarted':
       return votesForNobody(event.vote) ? `${key}/observer` : key;
     case 'voteChanged':

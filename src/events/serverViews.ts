@@ -46,6 +46,11 @@ export function serverViews(
   );
 }
 
+/** Whether the server is running in read-only mode. */
+export const isReadOnly = (server: ServerView, { seats }: EnsemblePicture): boolean =>
+  server.state === 'LOOKING' &&
+  (server.picture?.readOnly === true || seats.get(server.sid)?.readOnly === true);
+
 function serverView(
   picture: EnsemblePicture,
   sid: number,

@@ -16,6 +16,7 @@ export function formatRun({ setup, commands, disks }: Run): string {
   const settings = [
     `seed=${seed}`,
     ...(pace === 'quick' ? [] : [`pace=${pace}`]),
+    ...(setup.readOnlyMode === true ? ['readonly=on'] : []),
     ...(withoutRule === null ? [] : [`without=${withoutRule}`]),
   ];
   return [

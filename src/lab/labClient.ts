@@ -47,7 +47,13 @@ export type RequestResult =
   | { readonly kind: 'unknown' };
 
 export type LabClientEvent =
-  | { readonly type: 'connected'; readonly server: number; readonly sessionId: SessionId }
+  | {
+      readonly type: 'connected';
+      readonly server: number;
+      readonly sessionId: SessionId;
+      /** Set if the server is read-only. `sessionId` is then the session that the client will resume later. */
+      readonly readOnly?: true;
+    }
   | { readonly type: 'lost'; readonly expired: boolean }
   | { readonly type: 'asked'; readonly id: number; readonly request: LabClientRequest }
   | {
@@ -58,6 +64,12 @@ export type LabClientEvent =
     }
   | { readonly type: 'watchFired'; readonly path: string };
 
+/** What a real client finds out by asking the servers `isro`. */
+export interface ServerModes {
+  isReadOnly(server: number): boolean;
+  anyAcceptsWrites(): boolean;
+}
+
 export class LabClient {
   readonly #world: World;
   readonly #client: SimClient;
@@ -65,7 +77,10 @@ export class LabClient {
   readonly #servers: readonly Address[];
   readonly #emit: (event: LabClientEvent) => void;
   readonly #timeoutMs: number;
+  readonly #modes: ServerModes;
   #server: number;
+  /** The user chose the current server, so the client stays there even if it is read-only. */
+  #isPinned = true;
   /** Closes the connection if nothing arrives, for example because the server lost power. */
   #readTimeout: Timer | null = null;
   #requestCount = 0;
@@ -79,6 +94,7 @@ export class LabClient {
     timeoutMs: number,
     servers: readonly Address[],
     server: number,
+    modes: ServerModes,
     emit: (event: LabClientEvent) => void,
     broken: (message: string) => void,
   ) {
@@ -86,15 +102,20 @@ export class LabClient {
     this.#servers = servers;
     this.#timeoutMs = timeoutMs;
     this.#server = server;
+    this.#modes = modes;
     this.#emit = emit;
     this.#client = new SimClient(world, timeoutMs, {
       connected: () => {
         this.#resetReadTimeout();
-        emit({ type: 'connected', server: this.#server, sessionId: this.#client.sessionId });
+        const { sessionId, readOnly } = this.#client;
+        emit({ type: 'connected', server: this.#server, sessionId, ...(readOnly && { readOnly }) });
       },
       lost: (expired) => this.#lost(expired),
       event: ({ path }) => emit({ type: 'watchFired', path }),
-      heard: () => this.#resetReadTimeout(),
+      heard: () => {
+        if (this.#client.readOnly && !this.#acceptsReadOnly()) this.#setReadTimeout(0);
+        else this.#resetReadTimeout();
+      },
       broken,
     });
     this.#connect();
@@ -110,6 +131,7 @@ export class LabClient {
     this.#hasLeft = true;
     this.#client.disconnect();
     this.#hasLeft = false;
+    this.#isPinned = true;
     this.#server = server;
     this.#connect();
   }
@@ -149,8 +171,12 @@ export class LabClient {
   #connect(): void {
     const address = this.#servers[this.#server - 1];
     if (address === undefined || !this.#client.idle) return;
-    this.#client.connect(address);
+    this.#client.connect(address, this.#modes.isReadOnly(this.#server) && this.#acceptsReadOnly());
     this.#setReadTimeout(this.#timeoutMs / this.#servers.length);
+  }
+
+  #acceptsReadOnly(): boolean {
+    return this.#isPinned || !this.#modes.anyAcceptsWrites();
   }
 
   /** Pings are sent three times per session timeout. ZooKeeper clients give up after two of those intervals. */
@@ -169,6 +195,7 @@ export class LabClient {
     if (this.#hasLeft) return;
     this.#world.clock.after(RECONNECT_PAUSE_MS, () => {
       if (this.#hasLeft || !this.#client.idle) return;
+      this.#isPinned = false;
       this.#server = (this.#server % this.#servers.length) + 1;
       this.#connect();
     });

@@ -65,6 +65,8 @@ const DELAYS: Readonly<Record<Pace, Delays>> = {
   },
 };
 
+const READ_ONLY_MODE = { readOnlyModeEnabled: true, localSessionsEnabled: true };
+
 export class LabWorld {
   readonly ensemble: SimEnsemble;
   readonly #delays: Delays;
@@ -88,7 +90,7 @@ export class LabWorld {
       participantCount: setup.participantCount,
       observerCount: setup.observerCount,
       disabledRule: parseRuleId(setup.withoutRule),
-      config,
+      config: setup.readOnlyMode === true ? { ...config, ...READ_ONLY_MODE } : config,
       disk: { ...DEFAULT_DISK, flushMs, unflushed: 'lost' },
       checked: listener.broken !== undefined && disks.size === 0,
       broken: ({ message }) => listener.broken?.(message),
@@ -167,6 +169,10 @@ export class LabWorld {
       this.#delays.sessionTimeoutMs,
       addresses,
       sid,
+      {
+        isReadOnly: (server) => this.ensemble.status(server)?.readOnly === true,
+        anyAcceptsWrites: () => this.ensemble.sids.some((each) => this.ensemble.serving(each)),
+      },
       (event) => {
         if (event.type === 'lost') this.#segments?.lost(name);
         this.#listener.client(name, event);

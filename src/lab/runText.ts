@@ -33,6 +33,8 @@ export interface RunSetup {
   readonly pace: Pace;
   /** The ZooKeeper rule that is disabled, or null. */
   readonly withoutRule: string | null;
+  /** Whether servers without a leader answer reads, and clients accept that. */
+  readonly readOnlyMode?: boolean;
 }
 
 export interface Run {
@@ -125,7 +127,7 @@ export function parseSetup(line: string): RunSetup {
       }),
   );
   for (const name of settings.keys()) {
-    if (!['seed', 'pace', 'without'].includes(name)) {
+    if (!['seed', 'pace', 'without', 'readonly'].includes(name)) {
       throw new RunTextError(`there is no setting "${name}".`);
     }
   }
@@ -133,12 +135,16 @@ export function parseSetup(line: string): RunSetup {
   const observerCount = count(counts[1] ?? '0', 0, MAX_SERVERS_COUNT, 'observers');
   const pace = PACES.find((each) => each === (settings.get('pace') ?? 'quick'));
   if (pace === undefined) throw new RunTextError(`the pace must be one of ${PACES.join(', ')}.`);
+  const readOnly = settings.get('readonly') ?? 'off';
+  if (readOnly !== 'on' && readOnly !== 'off')
+    throw new RunTextError('readonly must be on or off.');
   return {
     participantCount,
     observerCount,
     seed: count(settings.get('seed') ?? '1', 0, 0xffff_ffff, 'the seed'),
     pace,
     withoutRule: settings.get('without') ?? null,
+    ...(readOnly === 'on' && { readOnlyMode: true }),
   };
 }
 

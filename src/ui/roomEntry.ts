@@ -8,6 +8,7 @@ import { CryptoRandom } from '../platform/browser/worker/workerWorld.ts';
 import { newRoomLink } from '../room/membership/control.ts';
 import {
   formatRoomLink,
+  formatRoomQuery,
   type LinkFlaw,
   parseRoomLink,
   type RoomLink,
@@ -40,13 +41,13 @@ export function enterLinkedRoom(href: string, makeWorker: () => Worker): readonl
 }
 
 /** Generates the link of a new room. */
-export function newRoom(servers: VoterCount): RoomLink {
-  return newRoomLink(servers, new CryptoRandom());
+export function newRoom(servers: VoterCount, readOnlyMode = false): RoomLink {
+  return { ...newRoomLink(servers, new CryptoRandom()), readOnlyMode };
 }
 
 export function enterNewRoom(link: RoomLink, makeWorker: () => Worker): void {
   // With the link in the address bar, a reload or a copied address leads to this room.
-  history.replaceState(null, '', formatRoomLink(link));
+  history.replaceState(null, '', location.pathname + formatRoomQuery(link) + formatRoomLink(link));
   void runInTab(link, true, makeWorker);
 }
 

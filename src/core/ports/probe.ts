@@ -469,6 +469,8 @@ export interface SeatView {
   readonly presence: 'absent' | 'here' | 'closed' | 'crashed' | 'silent' | 'cutOff';
   readonly state: ServerState | null;
   readonly serving: boolean;
+  /** True in read-only mode. */
+  readonly readOnly?: boolean | undefined;
   readonly zxid: Zxid | null;
   readonly loggedZxid: Zxid | null;
   readonly epoch: Epoch | null;

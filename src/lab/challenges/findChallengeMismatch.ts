@@ -30,6 +30,9 @@ function changedSetup(is: RunSetup, asked: RunSetup): string | null {
   if (is.withoutRule !== asked.withoutRule) {
     return `This run disables a ZooKeeper rule (${is.withoutRule}), which a challenge does not allow.`;
   }
+  if (is.readOnlyMode === true) {
+    return 'This run uses read-only mode, which a challenge does not allow.';
+  }
   if (serversText(is) !== serversText(asked)) {
     return `This run has ${serversText(is)}, but the challenge has ${serversText(asked)}.`;
   }

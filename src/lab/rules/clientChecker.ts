@@ -20,6 +20,7 @@ import { isWrite, ZnodeWrites, type AcknowledgedWrite } from './znodeWrites.ts';
 const GRACE_MS: Readonly<Record<Pace, number>> = { quick: 2_000, real: 20_000 };
 
 interface ClientState {
+  isReadOnly: boolean;
   server: number;
   sessionId: SessionId | null;
   /** The highest zxid that the session has seen. Later replies must not be older. */
@@ -78,6 +79,7 @@ export class ClientChecker {
         if (event.sessionId !== state.sessionId) state.lastZxidSeen = asZxid(0n);
         state.sessionId = event.sessionId;
         state.server = event.server;
+        state.isReadOnly = event.readOnly === true;
         return;
       case 'asked':
         state.pending.set(event.id, { sentMs: timeMs, request: event.request });
@@ -119,6 +121,8 @@ export class ClientChecker {
     const { zxid } = outcome;
     const writes = this.#writesTo(request.path);
     writes.replyReceived(client, id);
+    // A read-only server promises neither fresh nor committed data.
+    if (state.isReadOnly) return;
     const revealed = revealedState(request, outcome);
     if (revealed !== null)
       this.#checkReply({ client, timeMs, sentMs, request, zxid, data: revealed.data }, writes);
@@ -169,6 +173,7 @@ export class ClientChecker {
   #stateOf(client: string): ClientState {
     const state = this.#clients.get(client) ?? {
       server: 0,
+      isReadOnly: false,
       sessionId: null,
       lastZxidSeen: asZxid(0n),
       pending: new Map(),

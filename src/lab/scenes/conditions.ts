@@ -58,6 +58,10 @@ const FORMS: readonly ConditionForm[] = [
     'server SERVER is in epoch COUNT',
     ({ lab }, server, epoch) => lab.ensemble.status(parseSid(server))?.epoch === BigInt(epoch ?? 0),
   ],
+  [
+    'server SERVER is read-only',
+    ({ lab }, server) => lab.ensemble.status(parseSid(server))?.readOnly === true,
+  ],
   ['server SERVER is down', ({ lab }, server) => lab.ensemble.status(parseSid(server)) === null],
   [
     'server SERVER has no PATH',

@@ -29,7 +29,8 @@ export function createAutomation(
   const recorded = filmData ? server.roomEvents().then(recordAll) : null;
   return {
     status: () => {
-      const { sid, state, leader, epoch, zxid, servers, serving, stopped } = server.status();
+      const { sid, state, leader, epoch, zxid, servers, serving, readOnly, stopped } =
+        server.status();
       return {
         sid: Number(sid),
         server: Number(sid),
@@ -39,6 +40,7 @@ export function createAutomation(
         zxid: zxidToString(zxid),
         servers: servers.map(Number),
         serving,
+        ...(readOnly === true && { readOnly }),
         stopped,
         endedBecause: stopped,
       };

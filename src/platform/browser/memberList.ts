@@ -15,7 +15,7 @@ import type { RoomSession } from '../../room/session/roomSession.ts';
 /** A server's report about itself. It has no state while the server is stopped. */
 export type ServerSelfReport = Pick<
   Member,
-  'state' | 'serving' | 'zxid' | 'loggedZxid' | 'epoch' | 'disk'
+  'state' | 'serving' | 'readOnly' | 'zxid' | 'loggedZxid' | 'epoch' | 'disk'
 >;
 
 export class MemberList {
@@ -67,6 +67,7 @@ export class MemberList {
       presence: this.#presence(sid, member),
       state: report?.state ?? null,
       serving: report?.serving ?? false,
+      readOnly: report?.readOnly,
       zxid: zxidOf(report?.zxid),
       loggedZxid: zxidOf(report?.loggedZxid),
       epoch: report?.epoch === undefined ? null : asEpoch(BigInt(`0x${report.epoch}`)),

@@ -1,5 +1,6 @@
 /** A tab's ZooKeeper clients: two for its own server, and the network for clients of the room's other servers. */
 
+import { readOnlyOptions } from '../../client/readOnlyMode.ts';
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Random } from '../../core/ports/random.ts';
 import type { World } from '../../core/ports/world.ts';
@@ -20,6 +21,7 @@ const RECONNECT_PAUSE_MS = 100;
 
 export interface TabClientsHost extends Pick<Admin, 'status' | 'members' | 'roomEvents' | 'right'> {
   readonly sid: number;
+  readonly readOnlyMode: boolean;
   dialFromPage(header: PipeHeader, handler: PipeHandler): Pipe;
 }
 
@@ -44,6 +46,7 @@ export class TabClients implements Pick<Admin, 'status' | 'members' | 'roomEvent
           sessionTimeoutMs: SESSION_TIMEOUT_MS,
           maxReconnectPauseMs: RECONNECT_PAUSE_MS,
           isBesideServer: true,
+          ...readOnlyOptions({ canBeReadOnly: server.readOnlyMode }),
         },
         server.right,
       );
@@ -62,6 +65,10 @@ export class TabClients implements Pick<Admin, 'status' | 'members' | 'roomEvent
    */
   get pageClient(): ZooKeeper {
     return this.#pageClient.current;
+  }
+
+  get readOnlyMode(): boolean {
+    return this.#server.readOnlyMode;
   }
 
   get right(): Admin['right'] {

@@ -17,6 +17,7 @@ import type { ServerReport } from '../../room/membership/messages.ts';
 import type { RoomLink, RoomRight } from '../../room/membership/roomLink.ts';
 import {
   formatRoomLink,
+  formatRoomQuery,
   toShareableLink,
   mayDeleteData,
   getRoomRight,
@@ -54,6 +55,9 @@ const NOT_RUNNING: WorkerStatus = {
   serving: false,
 };
 
+const acceptsClients = ({ serving, readOnly }: WorkerStatus): boolean =>
+  serving || readOnly === true;
+
 /** The resources that `joinRoom` has opened for this tab. */
 export interface TabParts {
   /** The page's address without its fragment. */
@@ -70,6 +74,8 @@ export class TabServer implements Admin {
   readonly shareUrl: string;
   readonly voterCount: number;
   readonly right: RoomRight;
+  /** Whether the server answers reads while it has no leader. */
+  readonly readOnlyMode: boolean;
   readonly directory: TabDirectory;
   /** ZooKeeper clients of this server and of the room's other servers. */
   readonly clients: TabClients;
@@ -112,7 +118,8 @@ export class TabServer implements Admin {
     this.sid = seat.sid;
     this.voterCount = link.servers;
     this.right = getRoomRight(link);
-    this.shareUrl = pageUrl + formatRoomLink(toShareableLink(link));
+    this.shareUrl = pageUrl + formatRoomQuery(link) + formatRoomLink(toShareableLink(link));
+    this.readOnlyMode = link.readOnlyMode === true;
     this.#members = new MemberList(seat.sid, link.servers, session, events);
     this.directory = this.#openDirectory();
     this.eventSharing = this.#shareEvents();
@@ -146,11 +153,12 @@ export class TabServer implements Admin {
   }
 
   members(): readonly Member[] {
-    const { state, serving, zxid: last, loggedZxid, epoch: current } = this.#status;
+    const { state, serving, readOnly, zxid: last, loggedZxid, epoch: current } = this.#status;
     const running = this.#run.running ? state : null;
     return this.#members.members({
       state: running,
       serving,
+      readOnly,
       zxid: last,
       loggedZxid,
       epoch: current,
@@ -219,6 +227,7 @@ export class TabServer implements Admin {
     this.#worker.start({
       sid,
       members: formatRoomMembers(this.voterCount),
+      readOnlyMode: this.readOnlyMode,
       databaseName: this.directory.databaseName,
       // If the browser has deleted the disk since, the server must not vote until a leader has synchronised it.
       disk: { diskId, trustEmpty: isNewServer && !this.#hasRun },
@@ -276,10 +285,11 @@ export class TabServer implements Admin {
       this.#worker.clock,
       () => this.#diskDeleted(),
     );
-    if (status.serving) this.#connectWaitingDials();
+    if (acceptsClients(status)) this.#connectWaitingDials();
     const isNews =
       before.state !== status.state ||
       before.serving !== status.serving ||
+      before.readOnly !== status.readOnly ||
       before.epoch !== status.epoch;
     if (isNews) this.#session.setReport(this.report());
     this.#changed();
@@ -287,7 +297,13 @@ export class TabServer implements Admin {
 
   /** Called by `joinRoom` when the server has stopped. */
   serverStopped(failure: string | null): void {
-    this.#status = { ...this.#status, state: 'LOOKING', leader: null, serving: false };
+    this.#status = {
+      ...this.#status,
+      state: 'LOOKING',
+      leader: null,
+      serving: false,
+      readOnly: false,
+    };
     this.#session.setReport(null);
     const reason = this.#isDiskDeleted
       ? convertStorageError('', new DeletedError()).message
@@ -334,7 +350,7 @@ export class TabServer implements Admin {
    */
   #dialOwnServer(header: PipeHeader, handler: PipeHandler): Pipe {
     const pipe = new PendingPipe(handler);
-    if (this.#status.serving) pipe.attach(this.#worker.open(header, pipe.linkHandler));
+    if (acceptsClients(this.#status)) pipe.attach(this.#worker.open(header, pipe.linkHandler));
     else {
       this.#waitingDials = this.#waitingDials.filter((waiting) => !waiting.pipe.closed);
       this.#waitingDials.push({ header, pipe });

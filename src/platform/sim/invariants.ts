@@ -36,6 +36,7 @@ import {
 type ClosedEvent = Extract<ConnectionEvent, { type: 'closed' }>;
 
 const WATCHED_TOPICS = [
+  'peer',
   'zab',
   'txn',
   'packet',
@@ -52,6 +53,8 @@ export class Invariants {
   readonly #history: ProposedHistory;
   readonly #disks: DiskInvariants;
   readonly #watched = new Map<Sid, WatchedServer>();
+  /** The servers in read-only mode. */
+  readonly #readOnly = new Set<Sid>();
   /** The established leader of each epoch. */
   readonly #leaders = new Map<Epoch, Sid>();
   /** The server that proposed each epoch accepted by a quorum. */
@@ -180,7 +183,10 @@ export class Invariants {
         else if (event.type === 'digestMismatch') this.#reportDigestMismatch(watched, event.zxid);
         return;
       case 'request':
-        if (event.type === 'replied') this.#replied(watched, event.op, event.zxid, event.errorCode);
+        if (event.type !== 'replied') return;
+        // Closing a local session is not a write.
+        if (event.op === OpCode.closeSession && this.#readOnly.has(record.sid)) return;
+        this.#replied(watched, event.op, event.zxid, event.errorCode);
         return;
       case 'connection':
         if (event.type === 'closed') this.#checkNoProtocolError(watched, event);
@@ -189,6 +195,9 @@ export class Invariants {
         if (event.type === 'roundStarted') this.#checkVote(watched, event.vote.zxid);
         return;
       case 'peer':
+        if (event.type === 'serving' && event.readOnly === true) this.#readOnly.add(record.sid);
+        else if (event.type === 'state') this.#readOnly.delete(record.sid);
+        return;
       case 'session':
       case 'room':
         return;

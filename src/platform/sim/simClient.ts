@@ -81,6 +81,7 @@ export class SimClient {
   #sessionId: SessionId = NO_SESSION;
   #lastZxid: Zxid = zxid(0n);
   #pingTimer: Timer | null = null;
+  #isReadOnly = false;
 
   constructor(world: World, timeoutMs: number, listener: SimClientListener) {
     this.#world = world;
@@ -110,11 +111,21 @@ export class SimClient {
     return this.#state.kind === 'connected';
   }
 
+  /** Whether the latest connection asked for a read-only server. */
+  get readOnly(): boolean {
+    return this.#isReadOnly;
+  }
+
   get pendingCount(): number {
     return this.#pending.length;
   }
 
-  connect(address: Address): void {
+  /**
+   * With `isReadOnly`, only a read-only server is accepted. As in the real client, it gets a temporary session, and
+   * {@link sessionId} and {@link lastZxid} stay as they are.
+   */
+  connect(address: Address, isReadOnly = false): void {
+    this.#isReadOnly = isReadOnly;
     const input = new FrameReader(Infinity);
     // Anything that arrives on a connection the client has left is ignored.
     const isCurrent = (): boolean =>
@@ -139,9 +150,9 @@ export class SimClient {
       protocolVersion: 0,
       lastZxidSeen: this.#lastZxid,
       timeOut: this.#timeoutMs,
-      sessionId: this.#sessionId,
+      sessionId: isReadOnly ? NO_SESSION : this.#sessionId,
       passwd: this.#password,
-      readOnly: false,
+      readOnly: isReadOnly,
     };
     connection.write(buildLengthPrefixedFrame((writer) => writeConnectRequest(writer, request)));
   }
@@ -241,7 +252,7 @@ export class SimClient {
         `session ${sessionIdToString(this.#sessionId)} goes back from zxid ${zxidToString(this.#lastZxid)} to ${zxidToString(at)}`,
       );
     }
-    if (at > this.#lastZxid) this.#lastZxid = at;
+    if (at > this.#lastZxid && !this.#isReadOnly) this.#lastZxid = at;
     this.#heard(pending.sentMs);
     pending.answered({ zxid: at, error: err, body: reader });
   }
@@ -261,14 +272,14 @@ export class SimClient {
       connection.destroy();
       return this.#lost(true);
     }
-    const renewed = this.#sessionId !== NO_SESSION;
+    if (this.#isReadOnly && response.readOnly !== true) return this.disconnect();
+    const renewed = this.#sessionId !== NO_SESSION && !this.#isReadOnly;
     if (renewed && this.#sessionId !== response.sessionId) {
       throw new RunViolation(
         `session ${sessionIdToString(this.#sessionId)} was resumed with a different id`,
       );
     }
-    this.#sessionId = response.sessionId;
-    this.#password = response.passwd ?? NO_PASSWORD;
+    if (!this.#isReadOnly) this.claimSession(response.sessionId, response.passwd ?? NO_PASSWORD);
     this.#state = { kind: 'connected', connection };
     this.#pingsMs = [];
     this.#pingLater(response.timeOut / PINGS_PER_TIMEOUT);

@@ -21,6 +21,8 @@ export interface TabServerStatus {
   readonly zxid: Zxid;
   /** Whether it answers clients. False without a quorum. */
   readonly serving: boolean;
+  /** True while it has no leader and answers only reads. */
+  readonly readOnly?: boolean | undefined;
   /** The ensemble's voters. */
   readonly servers: readonly Sid[];
   /** A message for the user if this server has stopped permanently (disk full, directory taken over by another tab). */
@@ -38,6 +40,7 @@ export interface Member {
   /** The server's last reported state, or null while it is absent or stopped. */
   readonly state: ServerState | null;
   readonly serving: boolean;
+  readonly readOnly?: boolean | undefined;
   readonly zxid: Zxid | null;
   /**
    * The last transaction on its disk, committed or not. Null if unknown, for example because its tab runs an older

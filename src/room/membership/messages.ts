@@ -62,6 +62,8 @@ export interface MemberState {
 export interface ServerReport {
   readonly state: ServerState;
   readonly serving: boolean;
+  /** True in read-only mode, and otherwise omitted. */
+  readonly readOnly?: boolean | undefined;
   /** Lower-case hex without prefix, since JSON has no 64-bit numbers. */
   readonly zxid: string;
   /** The last logged zxid, in the same format as `zxid`. Older builds do not send it. */
@@ -159,6 +161,7 @@ const seatNumber = where(whole, 'a server id from 1 to 255', (sid) => sid >= 1 &
 const reportField = shape<ServerReport>({
   state: oneOf(...SERVER_STATES),
   serving: flag,
+  readOnly: maybe(flag),
   zxid: hexField,
   loggedZxid: maybe(hexField),
   epoch: maybe(hexField),

@@ -11,7 +11,11 @@ import { READ_ONLY_COMMANDS } from './readOnlyCommands.ts';
  * so that it can have observers too.
  */
 export function roomConfig(
-  start: { readonly sid: number; readonly members: string },
+  start: {
+    readonly sid: number;
+    readonly members: string;
+    readonly readOnlyMode?: boolean | undefined;
+  },
   trustEmptyDisk: boolean,
 ): PeerConfig {
   return makePeerConfig({
@@ -28,6 +32,8 @@ export function roomConfig(
     // No limit, since the page's own client and its tests share one address.
     maxClientCnxns: 0,
     fourLetterWordWhitelist: READ_ONLY_COMMANDS,
+    readOnlyModeEnabled: start.readOnlyMode === true,
+    localSessionsEnabled: start.readOnlyMode === true,
     snapRetainCount: 3,
     purgeIntervalHours: 1,
     // Lets users try every kind of znode.

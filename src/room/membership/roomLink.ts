@@ -1,7 +1,7 @@
 /**
  * Parses and formats a room's invite link:
  *
- * `/#room=<id>&servers=<1|3|5|7>&key=<k>[&control=<c>|&vote=<v>][&sid=<n>][&observer|&audience]`
+ * `/[?readonlymode]#room=<id>&servers=<1|3|5|7>&key=<k>[&control=<c>|&vote=<v>][&sid=<n>][&observer|&audience]`
  *
  * Browsers never send the fragment, so only holders of the link know its secrets. `key` encrypts the room's messages.
  * All further rights come from a second secret, which audience links lack. The room's name is a fingerprint of that
@@ -24,6 +24,8 @@ const ROOM_ID_PATTERN = /^[A-Za-z0-9_-]{1,64}$/;
  */
 const GUARDED_ROOM_PATTERN = /^-[A-Za-z0-9_-]{22}$/;
 
+const READ_ONLY_QUERY = /^[^#]*[?&]readonlymode\b/;
+
 export interface RoomLink {
   readonly room: string;
   /** The number of voters. */
@@ -36,6 +38,8 @@ export interface RoomLink {
   readonly observer: boolean;
   /** Whether the page only watches and answers questions, without running a server. */
   readonly audience: boolean;
+  /** Whether this tab's server answers reads while it has no leader. */
+  readonly readOnlyMode?: boolean;
 }
 
 /** Gives the right to vote, or to vote and to control the room. */
@@ -80,8 +84,16 @@ export function parseRoomLink(text: string): ParsedLink {
   if (fragment === '') return { kind: 'none' };
   const flaws: LinkFlaw[] = [];
   const link = readLink(fragment, flaws);
-  return link === null || flaws.length > 0 ? { kind: 'bad', flaws } : { kind: 'room', link };
+  if (link === null || flaws.length > 0) return { kind: 'bad', flaws };
+  return {
+    kind: 'room',
+    link: READ_ONLY_QUERY.test(text) ? { ...link, readOnlyMode: true } : link,
+  };
 }
+
+/** The option is in the query, which older builds ignore. They would reject it in the fragment. */
+export const formatRoomQuery = ({ readOnlyMode }: RoomLink): string =>
+  readOnlyMode === true ? '?readonlymode' : '';
 
 /** Formats the link as a URL fragment, including the `#`. The parameters are always in the same order. */
 export function formatRoomLink(link: RoomLink): string {

@@ -6,11 +6,20 @@ import type { ServerReport } from './messages.ts';
 
 /** `clientCount` is the number of seatless clients connected to the server. */
 export const buildServerReport = (
-  { state, serving, zxid, loggedZxid, epoch, leader }: Omit<PeerStatus, 'sid' | 'servers'>,
+  {
+    state,
+    serving,
+    readOnly,
+    zxid,
+    loggedZxid,
+    epoch,
+    leader,
+  }: Omit<PeerStatus, 'sid' | 'servers'>,
   clientCount: number,
 ): ServerReport => ({
   state,
   serving,
+  readOnly,
   zxid: hexOf(zxid),
   loggedZxid: hexOf(loggedZxid),
   epoch: hexOf(epoch),

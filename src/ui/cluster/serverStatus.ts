@@ -4,7 +4,7 @@ import type { ServerState } from '../../core/wire/serverStates.ts';
 import { counterOf, epochOf, SUSPECT_ZXID, type Zxid } from '../../core/wire/ids.ts';
 import { type EnsemblePicture, tally } from '../../events/ensemblePicture.ts';
 import { votesForNobody } from '../../events/sentence.ts';
-import type { ServerView } from '../../events/serverViews.ts';
+import { isReadOnly, type ServerView } from '../../events/serverViews.ts';
 import type { Scene } from '../state/clusterState.svelte.ts';
 import { type DirectionOf, diskFaultOf, hasFault, wasEnded } from './faults.ts';
 import type { Absence, AbsenceLabels, ShownFault } from './types.ts';
@@ -134,6 +134,12 @@ const isServing = ({ sid, picture: own }: ServerView, { picture }: StatusContext
   own?.serving === true || picture.seats.get(sid)?.serving === true;
 
 function roleTexts(server: ServerView, state: ServerState, context: StatusContext): Texts {
+  if (isReadOnly(server, context.picture)) {
+    return {
+      line: 'read-only',
+      summary: `Server ${server.sid} is read-only while it looks for a leader. It refuses writes, and answers reads from its own data, which may be stale.`,
+    };
+  }
   if (state === 'LOOKING') return lookingTexts(server, context);
   return state === 'LEADING' ? leaderTexts(server, context) : learnerTexts(server, context);
 }

@@ -91,7 +91,8 @@ export class ConsoleSession {
   /** Like zkCli's prompt, with the number for `redo`. */
   get prompt(): string {
     const state = this.#client?.state ?? 'connecting';
-    const name = state === 'disconnected' ? 'connecting' : state;
+    const usual = state === 'disconnected' ? 'connecting' : state;
+    const name = this.#client?.readOnly === true ? 'connectedReadOnly' : usual;
     return `[zk: ${this.#address}(${name.toUpperCase()}) ${this.history.length}]`;
   }
 
@@ -254,6 +255,12 @@ export class ConsoleSession {
 
   #open(address: string): ZooKeeper {
     const client = this.#world.connect(address);
+    client.on('readOnly', (readOnly) => {
+      if (readOnly) this.#printEvent('state:ConnectedReadOnly type:None path:null');
+      else if (this.#client === client && this.#isAlive()) {
+        this.#printEvent('state:Disconnected type:None path:null');
+      }
+    });
     client.on('state', (state) => {
       const name = STATE_NAMES[state];
       if (name !== undefined) this.#printEvent(`state:${name} type:None path:null zxid: -1`);

@@ -90,6 +90,7 @@ const NAMES = new Map<number, string>([
   [ErrorCode.Unimplemented, 'Unimplemented'],
   [ErrorCode.ConnectionLoss, 'ConnectionLoss'],
   [ErrorCode.SessionExpired, 'Session expired'],
+  [ErrorCode.NotReadOnly, 'Not a read-only call'],
   [ErrorCode.NoWatcher, 'No such watcher'],
   [ErrorCode.ReconfigDisabled, 'Reconfig is disabled'],
   [ErrorCode.QuotaExceeded, 'Quota has exceeded'],

@@ -3,6 +3,7 @@
 import { openClient } from '../../platform/browser/openClient.ts';
 import { parseConnectString } from '../../client/connectString.ts';
 import { askFourLetterWord } from '../../client/fourLetterWord.ts';
+import { readOnlyOptions } from '../../client/readOnlyMode.ts';
 import type { World } from '../../core/ports/world.ts';
 import type { Admin } from '../../room/membership/admin.ts';
 import { formatSeatHost, parseSeatAddress } from '../../room/membership/seats.ts';
@@ -16,6 +17,8 @@ const MAX_RECONNECT_PAUSE_MS = 500;
 
 export type ConsoleServer = Pick<Admin, 'status' | 'members' | 'right'> & {
   readonly clientWorld: Pick<World, 'clock' | 'network' | 'random'>;
+  /** The console then behaves like `zkCli.sh -r`. */
+  readonly readOnlyMode?: boolean;
 };
 
 export function roomConsole(server: ConsoleServer): ConsoleWorld {
@@ -31,6 +34,7 @@ export function roomConsole(server: ConsoleServer): ConsoleWorld {
           sessionTimeoutMs: SESSION_TIMEOUT_MS,
           maxReconnectPauseMs: MAX_RECONNECT_PAUSE_MS,
           isBesideServer: address === home,
+          ...readOnlyOptions({ canBeReadOnly: server.readOnlyMode === true }),
         },
         server.right,
       ),

@@ -1,4 +1,4 @@
-<!-- The front page's two actions, and the size of the new room. -->
+<!-- The front page's two actions, and the kind of room to open. -->
 <script lang="ts">
   import type { VoterCount } from '../../room/membership/roomLink.ts';
   import ErrorText from '../design/ErrorText.svelte';
@@ -7,7 +7,7 @@
   interface Props {
     onintent: () => void;
     /** Null if this page cannot open rooms. */
-    onopen: ((servers: VoterCount) => Promise<void>) | null;
+    onopen: ((servers: VoterCount, readOnlyMode: boolean) => Promise<void>) | null;
   }
 
   const { onintent, onopen }: Props = $props();
@@ -17,6 +17,12 @@
     { count: 3, label: '3 servers', note: 'Survives 1 closed tab' },
     { count: 5, label: '5 servers', note: 'Survives 2 closed tabs' },
     { count: 7, label: '7 servers', note: 'Survives 3 closed tabs' },
+    {
+      count: 3,
+      label: '3 servers, read-only mode',
+      note: 'The last tab still answers reads',
+      readOnlyMode: true,
+    },
   ] as const;
 
   let size: (typeof SIZES)[number] = $state.raw(SIZES[1]);
@@ -24,7 +30,7 @@
 
   function open(): void {
     hasLoadFailed = false;
-    onopen?.(size.count).catch(() => (hasLoadFailed = true));
+    onopen?.(size.count, 'readOnlyMode' in size).catch(() => (hasLoadFailed = true));
   }
 </script>
 
@@ -52,7 +58,7 @@
   {:else}
     <p class="row muted small">
       <select bind:value={size} aria-label="Room size">
-        {#each SIZES as option (option.count)}<option value={option}>{option.label}</option>{/each}
+        {#each SIZES as option (option.label)}<option value={option}>{option.label}</option>{/each}
       </select>
       <span>{size.note} · Nothing to install</span>
     </p>

@@ -10,9 +10,11 @@ const SERVER_COUNTS = [1, 3, 5, 7];
 /** A new run keeps the imported data, but turns any disabled rule on again. */
 export function runMenuItems(session: LabSession, showOpenDialog: () => void): readonly MenuItem[] {
   const { setup, disks } = session.lab.run;
-  const { participantCount, pace } = setup;
+  const { participantCount, pace, readOnlyMode = false } = setup;
   const start = (change: Partial<RunSetup>, data: Run['disks']) => (): void =>
-    void session.openNew(createInitialRun({ participantCount, pace, ...change }, data));
+    void session.openNew(
+      createInitialRun({ participantCount, pace, readOnlyMode, ...change }, data),
+    );
   const items: readonly MenuItem[] = [
     ...SERVER_COUNTS.map((count) => ({
       label: count === 1 ? '1 server' : `${count} servers`,
@@ -25,6 +27,13 @@ export function runMenuItems(session: LabSession, showOpenDialog: () => void): r
       isChecked: pace === 'real',
       testid: 'pace',
       onselect: start({ pace: pace === 'real' ? 'quick' : 'real' }, disks),
+    },
+    {
+      label: 'Read-only mode',
+      description: 'Servers without a leader still answer reads',
+      isChecked: readOnlyMode,
+      testid: 'read-only-mode',
+      onselect: start({ readOnlyMode: !readOnlyMode }, disks),
     },
     ...(disks === undefined
       ? []

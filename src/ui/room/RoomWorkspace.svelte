@@ -139,6 +139,7 @@
     members={room.members}
     {sessions}
     isServing={room.health.kind === 'serving'}
+    isServerReadOnly={room.status.readOnly === true}
     highlightedPaths={cluster.highlight.paths}
     onhistory={(path) => (history = { path })}
   />

@@ -14,12 +14,23 @@ export interface HealthMessage extends HeadlineMessage {
 }
 
 type Health<Kind> = Extract<RoomHealth, { kind: Kind }>;
-type Status = Pick<TabServerStatus, 'sid' | 'epoch' | 'servers'>;
+type Status = Pick<TabServerStatus, 'sid' | 'epoch' | 'servers' | 'readOnly'>;
 
 const NUMBER_WORDS = ['zero', 'one', 'two', 'three', 'four', 'five', 'six', 'seven'];
 export const spellNumber = (count: number): string => NUMBER_WORDS[count] ?? String(count);
 
 export function describeHealth(health: RoomHealth, status: Status): HealthMessage | null {
+  const message = describeProblem(health, status);
+  // A server that has never had a leader keeps its greeting.
+  if (message === null || status.readOnly !== true || status.epoch === 0n) return message;
+  return {
+    ...message,
+    title: 'No quorum. This server is read-only.',
+    why: `${explainQuorum(status.servers.length)} Read-only mode is the exception: this server answers reads from its own data, which may be stale.`,
+  };
+}
+
+function describeProblem(health: RoomHealth, status: Status): HealthMessage | null {
   switch (health.kind) {
     case 'serving':
     case 'electing':
@@ -49,7 +60,7 @@ export function describeHealth(health: RoomHealth, status: Status): HealthMessag
 
 function describeMissingQuorum(
   { upCount, missingCount, remedy }: Health<'lostQuorum'>,
-  { sid, epoch, servers }: Status,
+  { sid, epoch, servers, readOnly }: Status,
 ): HealthMessage {
   const goal = `${majorityOf(servers.length)} of ${servers.length}`;
   const why = explainQuorum(servers.length);
@@ -65,7 +76,10 @@ function describeMissingQuorum(
           }
         : {
             title: 'No quorum.',
-            detail: `${describeUpCount(upCount, servers.length)} Open ${more} more to resume reads and writes.`,
+            detail:
+              readOnly === true
+                ? `${describeUpCount(upCount, servers.length)} Open ${more} more to resume writes.`
+                : `${describeUpCount(upCount, servers.length)} Open ${more} more to resume reads and writes.`,
             why,
           };
     case 'resume':

@@ -62,6 +62,7 @@ const toSeatView = ({
   presence,
   state,
   serving,
+  readOnly,
   zxid,
   loggedZxid,
   epoch,
@@ -71,6 +72,7 @@ const toSeatView = ({
   presence,
   state,
   serving,
+  readOnly,
   zxid,
   loggedZxid,
   epoch,
@@ -82,6 +84,7 @@ const isSameExceptZxids = (one: SeatView, other: SeatView): boolean =>
   one.presence === other.presence &&
   one.state === other.state &&
   one.serving === other.serving &&
+  one.readOnly === other.readOnly &&
   one.epoch === other.epoch;
 
 const isSame = (one: SeatView, other: SeatView): boolean =>

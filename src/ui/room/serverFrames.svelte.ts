@@ -6,7 +6,7 @@
 import type { Member } from '../../room/membership/admin.ts';
 
 /** Also makes the frame's URL differ from its parent's, which browsers would otherwise block as recursion. */
-const FRAME_QUERY = '?frame';
+const FRAME_PARAMETER = 'frame';
 const JOIN_EVENT = 'tabkeeper-join';
 /** A frame that the host or the network blocks reports nothing. */
 const JOIN_TIMEOUT_MS = 30_000;
@@ -14,7 +14,7 @@ const NO_RESPONSE =
   'Its frame did not load. Check your connection, or open the server in a new tab.';
 
 export const isServerFrame = (): boolean =>
-  location.search === FRAME_QUERY && globalThis.frameElement !== null;
+  new URLSearchParams(location.search).has(FRAME_PARAMETER) && globalThis.frameElement !== null;
 
 /** Called in a frame once it has tried to join. `refusal` is null if it succeeded. */
 export function reportToParent(refusal: string | null): void {
@@ -74,7 +74,9 @@ export class ServerFrames {
     const frame = document.createElement('iframe');
     frame.hidden = true;
     frame.title = `Server ${sid}`;
-    frame.src = `${this.#host.shareUrl.replace('#', `${FRAME_QUERY}#`)}&sid=${sid}`;
+    const { shareUrl } = this.#host;
+    const separator = shareUrl.includes('?') ? '&' : '?';
+    frame.src = `${shareUrl.replace('#', `${separator}${FRAME_PARAMETER}#`)}&sid=${sid}`;
     const timeout = setTimeout(() => this.#fail(sid, NO_RESPONSE), JOIN_TIMEOUT_MS);
     frame.addEventListener(JOIN_EVENT, (event) => {
       clearTimeout(timeout);

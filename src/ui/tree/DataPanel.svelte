@@ -15,6 +15,7 @@
   import EmptyState from '../design/EmptyState.svelte';
   import Menu from '../design/Menu.svelte';
   import type { MenuItem } from '../design/menuItems.ts';
+  import Notice from '../design/Notice.svelte';
   import { WorkState } from '../scheduling/work.svelte.ts';
   import type { SessionSource } from '../state/roomSessions.ts';
   import TreeList from '../znodes/TreeList.svelte';
@@ -38,14 +39,24 @@
     members: readonly Member[];
     sessions: SessionSource;
     isServing: boolean;
+    /** The server has no leader, but answers reads. */
+    isServerReadOnly?: boolean;
     highlightedPaths?: readonly string[] | undefined;
     onhistory: (path: string) => void;
   }
 
   type DialogName = 'create' | 'delete' | 'acl' | 'import' | 'compare' | 'ephemerals';
 
-  const { server, clients, members, sessions, isServing, highlightedPaths, onhistory }: Props =
-    $props();
+  const {
+    server,
+    clients,
+    members,
+    sessions,
+    isServing,
+    isServerReadOnly = false,
+    highlightedPaths,
+    onhistory,
+  }: Props = $props();
 
   // When the session expires, the page gets a new client.
   let client = $derived(clients.pageClient);
@@ -68,8 +79,9 @@
   let dialog: DialogName | null = $state(null);
   let hasServed = $state(false);
   let treeList: TreeList | undefined = $state();
+  const canRead = $derived(isServing || isServerReadOnly);
   $effect(() => {
-    if (isServing) hasServed = true;
+    if (canRead) hasServed = true;
   });
 
   function open(name: DialogName): void {
@@ -114,7 +126,7 @@
       label: 'Export this subtree',
       icon: Download,
       testid: 'export',
-      isDisabled: isReadOnly,
+      isDisabled: !canRead || tree.znode?.isDeleted === true,
       onselect: () => void work.run('Exporting', null, (task) => tree.export(task)),
     },
     {
@@ -158,7 +170,7 @@
           aria-label="Find a znode"
           autocapitalize="off"
           spellcheck="false"
-          disabled={!isServing}
+          disabled={!canRead}
           data-testid="search"
         />
       </form>
@@ -167,7 +179,15 @@
       </button>
       <Menu label="More actions" {items} testid="data-menu" />
     </div>
-    {#if hasServed && !isServing}<StaleNotice />{/if}
+    {#if isServerReadOnly}
+      <div>
+        <Notice data-testid="read-only">
+          <strong>Read-only.</strong> This server has no leader, so its data may be out of date.
+        </Notice>
+      </div>
+    {:else if hasServed && !isServing}
+      <StaleNotice />
+    {/if}
     <SearchResults {search} onchoose={(path) => void tree.reveal(path)} />
     <TreeList bind:this={treeList} {tree} label="Data tree" {highlightedPaths} />
     <TreeNotices
@@ -186,6 +206,7 @@
     {members}
     {sessions}
     {isServing}
+    {canRead}
     {onhistory}
     ondelete={() => open('delete')}
     onacl={() => open('acl')}

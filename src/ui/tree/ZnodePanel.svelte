@@ -22,12 +22,15 @@
     members: readonly Member[];
     sessions: SessionSource;
     isServing: boolean;
+    /** Also true while the server is read-only. */
+    canRead: boolean;
     onhistory: (path: string) => void;
     ondelete: () => void;
     onacl: () => void;
   }
 
-  const { tree, members, sessions, isServing, onhistory, ondelete, onacl }: Props = $props();
+  const { tree, members, sessions, isServing, canRead, onhistory, ondelete, onacl }: Props =
+    $props();
 
   let pane: HTMLElement;
   let details: HTMLElement;
@@ -38,6 +41,7 @@
   const path = $derived(tree.shownPath);
   const owner = $derived(znode?.stat.ephemeralOwner ?? 0n);
   const isReadOnly = $derived(!isServing || znode?.isDeleted === true);
+  const isReadable = $derived(canRead && znode?.isDeleted !== true);
   const watchesData = $derived(tree.watches.has('data', path));
   const watchesChildren = $derived(tree.watches.has('children', path));
   /** Changes exactly when the ACL may have changed, so that writes to the data cost no extra read. */
@@ -45,7 +49,7 @@
 
   $effect(() => {
     acl = '';
-    if (aclVersion === null || isReadOnly) return;
+    if (aclVersion === null || !isReadable) return;
     let isCurrent = true;
     void tree.client
       .getACL(path)
@@ -73,7 +77,7 @@
 
 {#snippet actions()}
   <button
-    disabled={isReadOnly || watchesData}
+    disabled={!isReadable || watchesData}
     onclick={() => void tree.watch('data')}
     data-testid="watch-data"
   >
@@ -127,7 +131,7 @@
       </button>
       <button
         class="small"
-        disabled={isReadOnly || watchesChildren}
+        disabled={!isReadable || watchesChildren}
         onclick={() => void tree.watch('children')}
         data-testid="watch-children"
       >

@@ -58,7 +58,8 @@ export class Previews {
 
   /** Reads the outdated previews, one round at a time. */
   async refresh(): Promise<void> {
-    if (this.#isBusy || this.#outdated.size === 0 || this.#client.state !== 'connected') return;
+    const canRead = this.#client.state === 'connected' || this.#client.readOnly;
+    if (this.#isBusy || this.#outdated.size === 0 || !canRead) return;
     this.#isBusy = true;
     const paths = [...this.#outdated];
     this.#outdated.clear();

@@ -109,10 +109,15 @@ export class TreeState implements ShownTree {
         await this.#live.load();
         await this.#readSelected();
       });
-    if (this.client.state === 'connected') load();
-    return this.client.on('state', (state) => {
-      if (state === 'connected') load();
-    });
+    const { client } = this;
+    const loadIfConnected = (): void => {
+      if (client.state === 'connected' || client.readOnly) load();
+    };
+    loadIfConnected();
+    const stops = [client.on('state', loadIfConnected), client.on('readOnly', loadIfConnected)];
+    return () => {
+      for (const stop of stops) stop();
+    };
   }
 
   summaryOf(path: string): RowSummary | null {

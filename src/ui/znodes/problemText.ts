@@ -58,6 +58,8 @@ export function describeError(error: unknown): string {
       return `Cannot delete ${path}: it has children.`;
     case ErrorCode.NoChildrenForEphemerals:
       return 'An ephemeral znode cannot have children.';
+    case ErrorCode.NotReadOnly:
+      return 'This server is read-only until it has a leader again.';
     case ErrorCode.Unimplemented:
       return 'This room’s servers do not support that operation.';
     case ErrorCode.NoAuth:

@@ -152,8 +152,8 @@ export class TabServerParts implements ServerParts {
 
   #reportStatus(): void {
     if (this.#peer === null) return;
-    const { state, leader, epoch, zxid, loggedZxid, serving } = this.#peer.status();
-    const status = { state, leader, epoch, zxid, loggedZxid, serving };
+    const { state, leader, epoch, zxid, loggedZxid, serving, readOnly } = this.#peer.status();
+    const status = { state, leader, epoch, zxid, loggedZxid, serving, readOnly };
     const key = Object.values(status).join(' ');
     if (key === this.#lastStatusKey) return;
     this.#lastStatusKey = key;

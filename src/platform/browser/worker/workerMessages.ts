@@ -36,6 +36,7 @@ export interface ServerStartOptions {
   readonly sid: number;
   /** The room's `server.N` lines. */
   readonly members: string;
+  readonly readOnlyMode?: boolean;
   readonly databaseName: string;
   readonly disk: DiskMeta;
   /** Identifies this run as the owner of the data directory. */

@@ -3,6 +3,7 @@
 import { describeLinkFlaw } from '../../../room/membership/linkProblems.ts';
 import {
   formatRoomLink,
+  formatRoomQuery,
   type ParsedLink,
   parseRoomLink,
   type RoomLink,
@@ -24,8 +25,8 @@ export function readInvitation(pasted: string, sid: string | null): Invitation {
   const link = checked(parseRoomLink(text), text);
   const roomServer = new URL('.', page).href.replace(/^http/, 'ws');
   if (sid === null) return { link, roomServer };
-  const fragment = `${formatRoomLink({ ...link, sid: null })}&sid=${sid}`;
-  return { link: checked(parseRoomLink(fragment), text), roomServer };
+  const withSid = `${formatRoomQuery(link)}${formatRoomLink({ ...link, sid: null })}&sid=${sid}`;
+  return { link: checked(parseRoomLink(withSid), text), roomServer };
 }
 
 function checked(parsed: ParsedLink, text: string): RoomLink {

@@ -31,6 +31,7 @@ export interface ProcessServerOptions {
   readonly sid: number;
   /** The number of voters. */
   readonly servers: number;
+  readonly readOnlyMode?: boolean | undefined;
   readonly probe: Probe;
   /** Connects to another server. Returns null if that server is not in the room. */
   readonly dial: (header: PipeHeader, handler: PipeHandler) => Pipe | null;
@@ -157,10 +158,14 @@ export class ProcessServer implements FaultyServer {
   }
 
   #createParts(faults: ServerFaults): ProcessParts {
-    const { sid, servers, probe, dial, openDirectory } = this.#options;
+    const { sid, servers, readOnlyMode, probe, dial, openDirectory } = this.#options;
     const { dataDir, isNewServer } = openDirectory();
     const members = formatRoomMembers(servers);
-    const config = { ...roomConfig({ sid, members }, isNewServer), dataDir, dataLogDir: dataDir };
+    const config = {
+      ...roomConfig({ sid, members, readOnlyMode }, isNewServer),
+      dataDir,
+      dataLogDir: dataDir,
+    };
     const { sid: self, quorumVerifier: verifier } = config;
     assert(self !== null && verifier !== null, 'a seat is a member of its room');
     const pipes = new PipeNetwork(

@@ -154,6 +154,7 @@ export class RoomMember {
     const server = new ProcessServer({
       sid,
       servers: this.#link.servers,
+      readOnlyMode: this.#link.readOnlyMode,
       openDirectory: () => this.#directory.openSeat(seat),
       wipeDirectory: () => this.#directory.wipeSeat(sid),
       failed: (reason) => this.#handler.failed(reason),
