@@ -109,7 +109,13 @@ const interopWith = (name: string, version: string, files: readonly string[]) =>
 
 const interop = [
   interopWith('interop', '3.9.6', ['**/*']),
-  interopWith('interop-3.8', '3.8.0', ['catchUp', 'dataDirectories', 'differential/*', 'leaders']),
+  interopWith('interop-3.8', '3.8.0', [
+    'catchUp',
+    'dataDirectories',
+    'differential/*',
+    'leaders',
+    'sasl/*',
+  ]),
   // Only `npm run conformance` runs these.
   interopWith('interop-3.8-rest', '3.8.0', [
     'clientPort',

@@ -12,6 +12,7 @@ const ZOOKEEPER = {
   'liblog4j1.2-java': '/usr/share/java/log4j-1.2.jar',
   'zookeeper-bin': '/usr/lib/zookeeper/bin/cli_mt',
   'python3-kazoo': '/usr/lib/python3/dist-packages/kazoo/__init__.py',
+  'python3-pure-sasl': '/usr/lib/python3/dist-packages/puresasl/__init__.py',
   'util-linux': '/usr/bin/setpriv',
 };
 

@@ -101,7 +101,10 @@ const refusalOf = (key: string) => REFUSED.find((each) => each.key.test(withoutP
 /** The supported key that differs from `key` only in letter case or in the prefix `zookeeper.`. */
 function intendedKey(key: string): string | undefined {
   const bare = withoutPrefix(key);
-  if (isSupported(bare)) return bare;
+  const respelled = bare
+    .replace(/^superUser/i, 'superUser')
+    .replace(/^authProvider/i, 'authProvider');
+  if (isSupported(respelled)) return respelled;
   return [...AUTH_KEYS.keys()].find((known) => known.toLowerCase() === bare.toLowerCase());
 }
 

@@ -3,7 +3,10 @@
 export const SECTIONS = [
   { title: 'Use', pages: ['guide', 'lab', 'faults', 'after-an-incident', 'troubleshooting'] },
   { title: 'Teach', pages: ['teaching', 'patroni', 'lessons', 'challenges'] },
-  { title: 'Host', pages: ['hosting', 'on-the-internet', 'security', 'server', 'tls'] },
+  {
+    title: 'Host',
+    pages: ['hosting', 'on-the-internet', 'security', 'server', 'authentication', 'tls'],
+  },
   {
     title: 'Build on it',
     pages: ['testing-with-tabkeeper', 'recipes', 'api', 'fidelity', 'changelog'],

@@ -61,6 +61,8 @@ export const COMPARED: ReadonlyMap<string, string> = new Map([
     'mixed ensembles: leaders killed under load, election results, observers of the other implementation',
   ],
   ['rollingSwap.test.ts', 'a rolling switch from one implementation to the other, under load'],
+  ['sasl/clientSasl.test.ts', 'SASL logins of Tabkeeper’s client, the Java client and kazoo'],
+  ['sasl/quorumSasl.test.ts', 'mixed ensembles with SASL: a wrong password, and a rolling upgrade'],
   ['sessions.test.ts', 'sessions that move to the other implementation or expire on it'],
   ['startOrders.test.ts', 'mixed ensembles, started in every order'],
   [

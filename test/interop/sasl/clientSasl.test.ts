@@ -9,7 +9,7 @@ import {
   ErrorCode,
   type SaslCredentials,
 } from '../../../src/platform/node/client.ts';
-import { APACHE_VERSIONS, type ApacheVersion, javaCommand } from '../frame/apache.ts';
+import { javaCommand } from '../frame/apache.ts';
 import { mixedEnsemble } from '../frame/ensemble.ts';
 import type { Kind } from '../frame/serverProcess.ts';
 import { jaasFlags, temporaryFolder } from './jaasFiles.ts';
@@ -21,15 +21,10 @@ const WRONG = { ...ALICE, password: 'guess' };
 const ZOE = { username: 'zoë', password: '密码' };
 
 /** Starts a standalone server and returns its address. */
-async function startServer(
-  kind: Kind,
-  version: ApacheVersion,
-  config: readonly string[] = [],
-): Promise<string> {
+async function startServer(kind: Kind, config: readonly string[] = []): Promise<string> {
   const ensemble = await mixedEnsemble(
     { 1: kind },
     {
-      version,
       config: [
         'authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
         ...config,
@@ -47,14 +42,9 @@ const run = ([program = '', ...args]: readonly string[]): Promise<string> =>
     execFile(program, args, { timeout: 60_000 }, (_, stdout, stderr) => resolve(stdout + stderr));
   });
 
-function zkCli(
-  address: string,
-  version: ApacheVersion,
-  { username, password }: SaslCredentials,
-): Promise<string> {
+function zkCli(address: string, { username, password }: SaslCredentials): Promise<string> {
   const jvmFlags = jaasFlags({ Client: `username="${username}" password="${password}"` });
   const java = javaCommand('org.apache.zookeeper.ZooKeeperMain', temporaryFolder(), {
-    version,
     jvmFlags,
     logLevel: 'OFF',
   });
@@ -85,27 +75,19 @@ async function expectOurClientWorks(address: string): Promise<void> {
   });
 }
 
-describe.each([
-  ['tabkeeper', '3.9.6'],
-  ['apache', '3.9.6'],
-  ['apache', '3.8.0'],
-] as const)('on %s %s', (kind, version) => {
+describe.each(['tabkeeper', 'apache'] as const)('on %s', (kind) => {
   test('our client authenticates when SASL is required', async () => {
     await expectOurClientWorks(
-      await startServer(kind, version, ['sessionRequireClientSASLAuth=true', 'superUser=admin']),
+      await startServer(kind, ['sessionRequireClientSASLAuth=true', 'superUser=admin']),
     );
   });
-});
 
-describe.each(['tabkeeper', 'apache'] as const)('on %s', (kind) => {
   test("Java's client and kazoo log in, and fail with a wrong password", async () => {
-    const address = await startServer(kind, '3.9.6');
-    for (const version of APACHE_VERSIONS) {
-      expect(await zkCli(address, version, ALICE)).toContain('sasl: alice');
-      const refused = await zkCli(address, version, WRONG);
-      expect(refused).toContain('AuthFailed');
-      expect(refused).not.toContain('sasl: alice');
-    }
+    const address = await startServer(kind);
+    expect(await zkCli(address, ALICE)).toContain('sasl: alice');
+    const refused = await zkCli(address, WRONG);
+    expect(refused).toContain('AuthFailed');
+    expect(refused).not.toContain('sasl: alice');
     expect(await kazoo(address, ALICE)).toBe('sasl alice');
     expect(await kazoo(address, WRONG)).toBe('AuthFailedError');
   });

@@ -1,7 +1,6 @@
 /** SASL between Tabkeeper and Apache servers. */
 
-import { describe, expect, test } from 'vitest';
-import { APACHE_VERSIONS } from '../frame/apache.ts';
+import { expect, test } from 'vitest';
 import { withClient } from '../frame/client.ts';
 import { mixedEnsemble } from '../frame/ensemble.ts';
 import { until } from '../frame/patience.ts';
@@ -20,42 +19,37 @@ const flagsFor = (password: string): string[] =>
     QuorumLearner: `username="zk" password="${password}"`,
   });
 
-describe.each(APACHE_VERSIONS)('with ZooKeeper %s', (version) => {
-  test.each([
-    ['apache', 'tabkeeper'],
-    ['tabkeeper', 'apache'],
-  ] as const)(
-    '%s leads, %s follows, and a server with a wrong password stays out',
-    async (leader, other) => {
-      const ensemble = await mixedEnsemble(
-        { 1: other, 2: leader, 3: other },
-        {
-          version,
-          config: STAGES,
-          perServer: (sid) => ({ jvmFlags: flagsFor(sid === 3 ? 'wrong' : PASSWORD) }),
-          startOrder: [1, 2],
-        },
-      );
-      expect((await ensemble.waitForServing(1, 2)).sid).toBe(2);
-      await withClient(ensemble.addresses(1), (client) => client.create('/a'));
-      await expectEqualTrees(ensemble.running);
+test.each([
+  ['apache', 'tabkeeper'],
+  ['tabkeeper', 'apache'],
+] as const)(
+  '%s leads, %s follows, and a server with a wrong password stays out',
+  async (leader, other) => {
+    const ensemble = await mixedEnsemble(
+      { 1: other, 2: leader, 3: other },
+      {
+        config: STAGES,
+        perServer: (sid) => ({ jvmFlags: flagsFor(sid === 3 ? 'wrong' : PASSWORD) }),
+        startOrder: [1, 2],
+      },
+    );
+    expect((await ensemble.waitForServing(1, 2)).sid).toBe(2);
+    await withClient(ensemble.addresses(1), (client) => client.create('/a'));
+    await expectEqualTrees(ensemble.running);
 
-      const outsider = ensemble.server(3);
-      outsider.start();
-      const refusal = /Failed to authenticate using SASL|wrong password for user zk/;
-      await until('the leader refuses server 3', async () =>
-        refusal.test(ensemble.server(2).log()),
-      );
-      await until('server 3 logs the refusal', async () =>
-        /Authentication failed against server|the peer rejected user zk/.test(outsider.log()),
-      );
-      expect(await outsider.mode()).toBeNull();
-      for (const server of ensemble.servers.filter(({ kind }) => kind === 'tabkeeper')) {
-        expect(server.log()).not.toMatch(/hunter|response=/);
-      }
-    },
-  );
-});
+    const outsider = ensemble.server(3);
+    outsider.start();
+    const refusal = /Failed to authenticate using SASL|wrong password for user zk/;
+    await until('the leader refuses server 3', async () => refusal.test(ensemble.server(2).log()));
+    await until('server 3 logs the refusal', async () =>
+      /Authentication failed against server|the peer rejected user zk/.test(outsider.log()),
+    );
+    expect(await outsider.mode()).toBeNull();
+    for (const server of ensemble.servers.filter(({ kind }) => kind === 'tabkeeper')) {
+      expect(server.log()).not.toMatch(/hunter|response=/);
+    }
+  },
+);
 
 test('neighbouring stages of a rolling upgrade work together', async () => {
   const ensemble = await mixedEnsemble(

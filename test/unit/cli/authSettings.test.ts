@@ -134,6 +134,7 @@ audit.enable=false`;
     ['audit.enable=true', 'there is no audit log'],
     ['quorum.auth.enableSASL=true', 'write quorum.auth.enableSasl'],
     ['zookeeper.sessionRequireClientSASLAuth=true', 'write sessionRequireClientSASLAuth'],
+    ['superuser=alice', 'write superUser'],
     ['enforce.auth.enable=true', 'there is no such key'],
     ['quorum.auth.enableSasl=yes', 'expected true or false'],
     ['quorum.auth.learnerRequireSasl=true', 'also needs quorum.auth.enableSasl=true'],
