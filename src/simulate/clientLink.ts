@@ -12,12 +12,15 @@ import { concat, MessageBuffer } from './messageBuffer.ts';
 import type { Call } from './trace.ts';
 
 export interface LinkListener {
+  /** Whether new connections must fail. */
+  isUnreachable(): boolean;
   /** The client's code is about to run. */
   enter(): void;
   /** A fault that cuts the link now loses the request. */
   sending(call: Call): void;
-  /** A fault that cuts the link now loses the reply. Returns a function to call once the reply is delivered. */
-  replying(call: Call): () => void;
+  /** A fault that cuts the link now loses the reply. */
+  replying(call: Call): void;
+  delivered(call: Call): void;
   watchFired(event: WatcherEvent): void;
 }
 
@@ -47,7 +50,6 @@ export class ClientLink implements Network {
   #unsent: Call[] = [];
   #nextUnsent = 0;
   #socket: Socket | null = null;
-  #outageEndMs = 0;
 
   constructor(world: SimWorld, listener: LinkListener) {
     this.#world = world;
@@ -68,13 +70,8 @@ export class ClientLink implements Network {
     this.#unsent.push(call);
   }
 
-  /**
-   * Cuts the connection and prevents new ones for a while. With `reset` both ends notice at once. With `silent` they
-   * must wait for their timeouts.
-   */
-  cut(how: 'reset' | 'silent', durationMs: number): void {
-    const { clock } = this.#world;
-    this.#outageEndMs = Math.max(this.#outageEndMs, clock.now() + durationMs);
+  /** Nothing passes on the current connection any more. With `reset`, both ends are told. */
+  cut(how: 'reset' | 'silent'): void {
     const socket = this.#socket;
     if (socket === null || socket.isCut) return;
     socket.isCut = true;
@@ -88,7 +85,7 @@ export class ClientLink implements Network {
   }
 
   connect(address: string, port: 'client', handler: ConnectionHandler): Connection {
-    const isCut = this.#world.clock.now() < this.#outageEndMs;
+    const isCut = this.#listener.isUnreachable();
     const socket: Socket = {
       real: null,
       handler,
@@ -163,9 +160,9 @@ export class ClientLink implements Network {
 
   #received(socket: Socket, bytes: Uint8Array): void {
     const frames: Uint8Array[] = [];
-    const afterwards: (() => void)[] = [];
+    const answered: Call[] = [];
     for (const frame of socket.replies.push(bytes)) {
-      if (socket.hasSession) this.#inspect(socket, frame, afterwards);
+      if (socket.hasSession) this.#inspect(socket, frame, answered);
       socket.hasSession = true;
       if (socket.isCut) break;
       frames.push(frame);
@@ -175,19 +172,19 @@ export class ClientLink implements Network {
       if (this.#socket !== socket || frames.length === 0) return;
       this.#listener.enter();
       socket.handler.received(concat(frames));
-      for (const task of afterwards) task();
+      for (const call of answered) this.#listener.delivered(call);
     });
   }
 
-  #inspect(socket: Socket, frame: Uint8Array, afterwards: (() => void)[]): void {
+  #inspect(socket: Socket, frame: Uint8Array, answered: Call[]): void {
     const body = bodyOf(frame);
     const { xid, err } = readReplyHeader(body);
     if (xid === Xid.NOTIFICATION) return this.#listener.watchFired(readWatcherEvent(body));
     const call = socket.sent.get(xid);
     if (call === undefined) return;
     socket.sent.delete(xid);
-    const delivered = this.#listener.replying(call);
-    if (!socket.isCut) return void afterwards.push(delivered);
+    this.#listener.replying(call);
+    if (!socket.isCut) return void answered.push(call);
     const isOk = err === ErrorCode.Ok;
     const path = isOk && call.method.startsWith('create') ? body.string() : null;
     call.lostReply = { error: isOk ? null : errorName(err), path };

@@ -104,7 +104,7 @@ export class FaultInjector {
       case 'lostRequest':
       case 'lostReply': {
         if (call?.kind !== 'request') return null;
-        actor.link.cut('reset', durationMs);
+        actor.cut('reset', durationMs);
         const { label, text } =
           kind === 'lostReply'
             ? {
@@ -119,13 +119,13 @@ export class FaultInjector {
         return { label, text: `${text} No server can be reached for ${duration}.` };
       }
       case 'disconnect':
-        actor.link.cut('reset', durationMs);
+        actor.cut('reset', durationMs);
         return {
           label: 'Disconnected',
           text: `${client}'s connection breaks, and no server can be reached for ${duration}.`,
         };
       case 'expire':
-        actor.link.cut('silent', durationMs);
+        actor.cut('silent', durationMs);
         return {
           label: 'Client cut off',
           text: `${client} is cut off from every server for ${duration}.`,

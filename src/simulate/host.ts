@@ -6,15 +6,21 @@ export interface RealIo {
   readonly site: Error;
 }
 
+/** A rejection that was never handled, or an error that an `EventTarget` reported for one of its listeners. */
+export interface Uncaught {
+  readonly origin: 'promise' | 'listener';
+  readonly error: unknown;
+}
+
 export interface Host {
   /**
-   * Calls `run` in a new task, and resolves with the promise rejections that were still unhandled when it ended.
+   * Calls `run` in a new task, and resolves with the errors that nothing had caught when it ended.
    * `drain` resolves once the microtask queue is empty. `onIo` is called for real I/O, if the platform can detect it.
    */
   isolate(
     run: (drain: () => Promise<void>) => Promise<void>,
     onIo: ((io: RealIo) => void) | null,
-  ): Promise<readonly unknown[]>;
+  ): Promise<readonly Uncaught[]>;
   /** Waits in real time. */
   wait(durationMs: number): Promise<void>;
 }
@@ -35,15 +41,20 @@ export const browserHost: Host = {
         port1.onmessage = () => resolve();
         port2.postMessage(null);
       });
-    const unhandled = new Map<Promise<unknown>, unknown>();
+    const unhandled = new Map<object, Uncaught>();
     const onUnhandled = (event: PromiseRejectionEvent): void => {
       event.preventDefault();
-      unhandled.set(event.promise, event.reason);
+      unhandled.set(event.promise, { origin: 'promise', error: event.reason });
+    };
+    const onError = (event: ErrorEvent): void => {
+      event.preventDefault();
+      unhandled.set(event, { origin: 'listener', error: event.error });
     };
     const onHandled = ({ promise }: PromiseRejectionEvent): void => void unhandled.delete(promise);
     await drain();
     addEventListener('unhandledrejection', onUnhandled);
     addEventListener('rejectionhandled', onHandled);
+    addEventListener('error', onError);
     try {
       await run(drain);
       // Rejections are reported in tasks of their own.
@@ -53,6 +64,7 @@ export const browserHost: Host = {
     } finally {
       removeEventListener('unhandledrejection', onUnhandled);
       removeEventListener('rejectionhandled', onHandled);
+      removeEventListener('error', onError);
       port1.close();
     }
   },

@@ -49,6 +49,8 @@ export interface ProgramContext extends Helpers, ClientApi {
     countOrNames: number | readonly string[],
     client: (context: ClientContext) => Result,
   ) => Promise<Awaited<Result>[]>;
+  /** Whether the ensemble has expired or closed this session. Its client may not know yet. Use it in checks. */
+  readonly isExpired: (zk: ZooKeeper) => boolean;
   /** Calls `listener` with everything that clients do from now on. Returns a function that removes it. */
   readonly observe: (listener: (event: ClientEvent) => void) => () => void;
   /**
@@ -65,6 +67,8 @@ export interface ClientContext extends Helpers {
   readonly name: string;
   /** The client's position in its `clients()` call, from 0. */
   readonly index: number;
+  /** Opens another session in the same process, for code that recovers from an expired session by itself. */
+  readonly connect: () => Promise<ZooKeeper>;
 }
 
 /** Something that a client did or received. `timeMs` is virtual time, as `performance.now()` returns it. */

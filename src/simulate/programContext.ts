@@ -3,7 +3,7 @@
 import * as api from '../client/api.ts';
 import type { ZooKeeper } from '../client/zooKeeper.ts';
 import { ErrorCode } from '../core/wire/errorCodes.ts';
-import { Actor, untraced } from './actor.ts';
+import { Actor } from './actor.ts';
 import { formatValue } from './formatValue.ts';
 import { invalid } from './options.ts';
 import type { ClientContext, Helpers, ProgramContext, Remote } from './program.ts';
@@ -13,6 +13,7 @@ import { captureSite } from './sourceLines.ts';
 const NAMES = ['Alice', 'Bob', 'Carol', 'Dave', 'Erin', 'Frank', 'Grace', 'Heidi', 'Ivan', 'Judy'];
 const VALID_NAME = /^[\p{L}\p{N}_.-]{1,40}$/u;
 const MAX_CLIENT_COUNT = 100;
+const MAX_SESSION_COUNT = 50;
 /** The one-way latency of a call to a remote service. */
 const REMOTE_LATENCY_MS = [0.5, 2] as const;
 const POLL_MS = 100;
@@ -37,6 +38,7 @@ export function createProgramContext(run: Run): ProgramContext {
       await program.wait(0);
       return results;
     },
+    isExpired: (zk) => run.endedSessions.has(zk.sessionId),
     observe: (listener) => {
       if (typeof listener !== 'function') {
         throw invalid('The argument of observe()', 'a function', listener);
@@ -123,21 +125,23 @@ function createRemote<Service extends object>(
 
 async function admin<Result>(run: Run, task: (zk: ZooKeeper) => Result): Promise<Awaited<Result>> {
   if (typeof task !== 'function') throw invalid('The argument of admin()', 'a function', task);
-  const { program, faults } = run;
+  const { program, faults, current: caller } = run;
   faults.adminCount++;
   try {
     let leader: number | null;
     while ((leader = run.stableLeader()) === null) await program.wait(POLL_MS);
     // The leader has applied every committed write, so no `sync` is needed.
-    const zk = program.openSession(run.addresses.slice(leader - 1, leader));
-    await untraced.connected(zk);
+    const session = program.openSession(run.addresses.slice(leader - 1, leader));
+    await session.connected();
     try {
-      return await task(zk);
+      return await task(session.zk);
     } finally {
-      await untraced.close(zk);
+      await session.close();
     }
   } finally {
     faults.adminCount--;
+    // Continues in the caller's process, which may be a client's.
+    await caller.wait(0);
   }
 }
 
@@ -175,23 +179,34 @@ async function runClient<Result>(
   const helpers = createHelpers(run, actor);
   run.clients.set(name, actor);
   run.trace.running.add(name);
+  const closeSessions = (): Promise<unknown> =>
+    Promise.all(actor.sessions.map((session) => session.close()));
   for (;;) {
-    const zk = actor.openSession(run.addresses);
+    const opened: ZooKeeper[] = [];
+    const connect = async (): Promise<ZooKeeper> => {
+      if (opened.length >= MAX_SESSION_COUNT) {
+        throw new RangeError(`A client can open at most ${MAX_SESSION_COUNT} sessions.`);
+      }
+      const session = actor.openSession(run.addresses);
+      opened.push(session.zk);
+      await session.connected();
+      return session.zk;
+    };
     try {
-      await untraced.connected(zk);
+      const zk = await connect();
       run.emit(name, { type: 'started' });
-      const result: Awaited<Result> = await client({ ...helpers, zk, name, index });
+      const result = await client({ ...helpers, zk, name, index, connect });
+      run.progress();
       run.trace.running.delete(name);
-      actor.forgetWatches();
       run.emit(name, { type: 'finished' });
-      await untraced.close(zk);
-      return result;
+      await closeSessions();
+      return result as Awaited<Result>;
     } catch (error) {
-      if (zk.state !== 'expired' || !isSessionExpiry(error)) {
+      if (!isSessionExpiry(error) || !opened.some(({ state }) => state === 'expired')) {
         run.failWith(error, 'client', name);
         return new Promise<never>(() => {});
       }
-      actor.forgetWatches();
+      await closeSessions();
       run.trace.sessions.push({ ...run.moment(), client: name, type: 'restarted' });
     }
   }

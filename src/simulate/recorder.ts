@@ -2,7 +2,7 @@
 
 import type { ProbeRecord } from '../core/ports/probe.ts';
 import type { DataTree } from '../core/tree/dataTree.ts';
-import { sessionId, sid, type SessionId, zxid } from '../core/wire/ids.ts';
+import { sessionId, sid, zxid } from '../core/wire/ids.ts';
 import { FilmRecorder } from '../events/film/filmRecorder.ts';
 import { labelOf, nameOfError } from './callText.ts';
 import { formatData, shorten } from './formatValue.ts';
@@ -34,7 +34,6 @@ export class Recorder {
   readonly #records: ProbeRecord[] = [];
   readonly #film = new FilmRecorder();
   readonly #output: OutputLine[] = [];
-  readonly #expired = new Set<SessionId>();
   /** The zxid of each znode's last change. */
   #versions = new Map<string, bigint>();
   #lastZxid = zxid(0n);
@@ -52,13 +51,6 @@ export class Recorder {
       return this.#keep({ ...record, event: { ...event, offsetBytes } });
     }
     this.#keep(record);
-    if (event.topic === 'session' && event.type === 'closed' && event.expired === true) {
-      const client = run.sessionOwners.get(event.sessionId);
-      if (client === undefined || this.#expired.has(event.sessionId)) return;
-      this.#expired.add(event.sessionId);
-      const { ephemerals } = event;
-      run.trace.sessions.push({ ...run.moment(), client, type: 'expired', ephemerals });
-    }
     const isApplied = event.topic === 'txn' && event.type === 'applied';
     if (isApplied && event.zxid > this.#lastZxid && run.ensemble.serving(server)) {
       this.#lastZxid = event.zxid;

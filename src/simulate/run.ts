@@ -50,6 +50,8 @@ export class Run {
   readonly program: Actor;
   readonly clients = new Map<string, Actor>();
   readonly sessionOwners = new Map<SessionId, string>();
+  /** The sessions that the ensemble has expired or closed. */
+  readonly endedSessions = new Set<SessionId>();
   readonly observers = new Set<(event: ClientEvent) => void>();
   /** The pending timers of the program and its clients. */
   readonly timers = new Set<Timer>();
@@ -77,8 +79,8 @@ export class Run {
     this.world = new LabWorld(
       { ...setup, seed: schedule.seed, pace: 'real' },
       {
-        topics: isRecorded ? SERVER_TOPICS : [],
-        record: (record: ProbeRecord) => this.recorder?.add(record),
+        topics: isRecorded ? SERVER_TOPICS : ['session'],
+        record: (record) => this.#observe(record),
         client: () => {},
       },
     );
@@ -96,23 +98,22 @@ export class Run {
     const turn = previousRun.then(() => host.isolate((drain) => this.#play(program, drain), onIo));
     // The caller gets the error from `turn`. Later runs only need to know that this one is over.
     previousRun = Promise.allSettled([turn]);
-    const rejections = (await turn).filter((error) => !this.#isFromClosedSession(error));
-    // A rejection is noticed only now, but it probably caused a deadlock or timeout.
-    if (rejections.length > 0 && (this.verdict === null || messages.isStuck(this.verdict))) {
-      const [error] = rejections;
+    const uncaught = (await turn).find(({ error }) => !this.#isFromClosedSession(error));
+    // It is noticed only now, but it probably caused a deadlock or timeout.
+    if (uncaught !== undefined && (this.verdict === null || messages.isStuck(this.verdict))) {
+      const { error, origin } = uncaught;
       const client = this.#callThatThrew(error)?.client ?? null;
-      this.verdict = {
-        ...this.moment(),
-        ...messages.thrown(error, 'promise', client),
-        client,
-        error,
-      };
+      this.verdict = { ...this.moment(), ...messages.thrown(error, origin, client), client, error };
     }
     return this;
   }
 
   moment(): Moment {
-    return { timeMs: this.time.nowMs, order: this.#order++ };
+    return { timeMs: this.time.nowMs, order: this.nextOrder() };
+  }
+
+  nextOrder(): number {
+    return this.#order++;
   }
 
   /** Called before a task of this process runs. */
@@ -122,7 +123,8 @@ export class Run {
   }
 
   progress(): void {
-    this.progressMs = this.time.nowMs;
+    if (this.#hasEnded) this.hasResumed = true;
+    else this.progressMs = this.time.nowMs;
   }
 
   emit(client: string | null, fields: EventFields): void {
@@ -203,11 +205,23 @@ export class Run {
   async #start(program: Program): Promise<void> {
     try {
       await program(createProgramContext(this));
-      if (this.#hasEnded) this.hasResumed = true;
+      this.progress();
       this.#isOver = true;
     } catch (error) {
       this.failWith(error, 'program', null);
     }
+  }
+
+  #observe(record: ProbeRecord): void {
+    this.recorder?.add(record);
+    const { event } = record;
+    if (event.topic !== 'session' || event.type !== 'closed') return;
+    const { sessionId, expired, ephemerals } = event;
+    if (this.endedSessions.has(sessionId)) return;
+    this.endedSessions.add(sessionId);
+    const client = this.sessionOwners.get(sessionId);
+    if (client === undefined || expired !== true) return;
+    this.trace.sessions.push({ ...this.moment(), client, type: 'expired', ephemerals });
   }
 
   #installGlobals(): () => void {

@@ -21,8 +21,12 @@ import { findSource } from './sourceLines.ts';
 import type { Verdict } from './trace.ts';
 import { isStuck, NONDETERMINISTIC, realIo } from './verdicts.ts';
 
-/** The sweep of single faults leaves the rest of the runs to schedules, which find the bugs that need two faults. */
-const MAX_SWEEP_SHARE = 2 / 3;
+/**
+ * The sweep of single faults is completed if it takes less than the first share of the runs, and is cut to the second
+ * otherwise. The rest goes to schedules, which find the bugs that need two faults.
+ */
+const WHOLE_SWEEP_SHARE = 0.9;
+const PARTIAL_SWEEP_SHARE = 2 / 3;
 /** Real time in which a stuck program may show that it was waiting for something outside the simulation. */
 const IO_GRACE_MS = 50;
 
@@ -46,7 +50,7 @@ export async function recordRun(
 ): Promise<RecordedRun> {
   const settings = resolveOptions(program, options);
   const schedule = settings.replay ?? { seed: settings.seed, faults: [] };
-  return report(await new Run(settings, schedule, true).execute(program, host), host, 1, null);
+  return report(await new Run(settings, schedule, true).execute(program, host), host, 1);
 }
 
 class Search {
@@ -79,7 +83,11 @@ class Search {
     const schedules = new Schedules(first.trace.calls, this.#settings);
     const singleFaults = schedules.singleFaults();
     this.#singleFaults.total = singleFaults.length;
-    for (const schedule of singleFaults.slice(0, Math.ceil((runs - 1) * MAX_SWEEP_SHARE))) {
+    const fits = singleFaults.length < runs * WHOLE_SWEEP_SHARE;
+    const sweep = fits
+      ? singleFaults
+      : singleFaults.slice(0, Math.ceil((runs - 1) * PARTIAL_SWEEP_SHARE));
+    for (const schedule of sweep) {
       this.#singleFaults.tried++;
       const run = await this.#try(schedule, 'singleFaults');
       if (run.verdict !== null) return this.#failed(run);
@@ -144,8 +152,16 @@ class Search {
   }
 
   async #failed(run: Run): Promise<SearchResult> {
-    const recorded = await this.#execute(injectedPart(run), true);
-    const { failure } = await report(recorded, this.#host, this.#runs, run.verdict);
+    // If the first run has stopped passing, the cause is state that earlier runs left behind, not the faults.
+    const first = { seed: this.#settings.seed, faults: [] };
+    const hasLeaked = this.#runs > 1 && (await this.#execute(first)).verdict !== null;
+    const recorded = await this.#execute(hasLeaked ? first : injectedPart(run), true);
+    const { failure } = await report(
+      recorded,
+      this.#host,
+      this.#runs,
+      hasLeaked ? null : run.verdict,
+    );
     return { summary: this.#summary(true), failure };
   }
 
@@ -169,12 +185,12 @@ function injectedPart({ schedule, trace }: Run): Schedule {
   return { seed: schedule.seed, faults: schedule.faults.filter((fault) => injected.has(fault)) };
 }
 
-/** `expected` is how the same schedule ended when it was not recorded. */
+/** `expected` is how the same schedule ended when it was not recorded: null if it passed. */
 async function report(
   run: Run,
   host: Host,
   number: number,
-  expected: Verdict | null,
+  expected?: Verdict | null,
 ): Promise<RecordedRun> {
   const { recorder, trace, settings, schedule } = run;
   if (recorder === null) throw new Error('the run was not recorded');
@@ -195,12 +211,13 @@ async function report(
 async function finalVerdict(
   run: Run,
   host: Host,
-  expected: Verdict | null,
+  expected?: Verdict | null,
 ): Promise<Verdict | null> {
   const { verdict } = run;
   const other = { ...run.moment(), client: null, error: null };
   const differs =
-    expected !== null && (verdict?.kind !== expected.kind || verdict.timeMs !== expected.timeMs);
+    expected !== undefined &&
+    (verdict?.kind !== expected?.kind || verdict?.timeMs !== expected?.timeMs);
   if (differs || (verdict !== null && isStuck(verdict))) {
     const io = run.realIo.find(({ site }) => findSource(site, null) !== null);
     if (io !== undefined) return { ...other, kind: 'io', message: realIo(io.what), error: io.site };

@@ -12,7 +12,14 @@ const COLOUR = /\u001B\[[\d;]*m/g;
 const CONJUNCTION = new Intl.ListFormat('en-GB');
 
 /** The code that threw an error. */
-export type Origin = 'program' | 'client' | 'watcher' | 'timer' | 'observer' | 'promise';
+export type Origin =
+  | 'program'
+  | 'client'
+  | 'watcher'
+  | 'timer'
+  | 'observer'
+  | 'promise'
+  | 'listener';
 
 export const BUSY_WAIT =
   'Endless loop: the program keeps reading the clock, but virtual time passes only while it awaits. Use sleep().';
@@ -42,6 +49,7 @@ export function thrown(
     watcher: `A watcher or listener of ${who} threw an error: ${text}`,
     timer: `A timer of ${who} threw an error: ${text}`,
     observer: `A listener of observe() threw an error: ${text}`,
+    listener: `An event listener threw an error: ${text}`,
     promise: `Unhandled promise rejection: ${text}`,
   };
   return { kind: 'error', message: messages[origin] };

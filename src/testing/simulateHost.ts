@@ -6,7 +6,7 @@
 import { createHook } from 'node:async_hooks';
 import { runInThisContext } from 'node:vm';
 import { setImmediate, setTimeout } from '../platform/node/realTimers.ts';
-import type { Host, RealIo } from '../simulate/host.ts';
+import type { Host, RealIo, Uncaught } from '../simulate/host.ts';
 import { captureSite } from '../simulate/sourceLines.ts';
 
 /** Jest gives tests a copy of `process`, which receives no events. */
@@ -37,16 +37,19 @@ export const nodeHost: Host = {
       let finish = (): void => {};
       // Node reports unhandled rejections between these two tasks, and runs nothing else there.
       setImmediate(() => {
-        const stopCollecting = collectRejections();
+        const uncaught: Uncaught[] = [];
+        const restorers = [
+          takeOver('unhandledRejection', (error) => uncaught.push({ origin: 'promise', error })),
+          takeOver('uncaughtException', (error) => uncaught.push({ origin: 'listener', error })),
+        ];
         hook?.enable();
-        const ended = Promise.resolve().then(() => run(drain));
-        // Marks a rejection as handled until `finish` passes it on.
-        void Promise.allSettled([ended]);
-        finish = () => {
-          hook?.disable();
-          const rejections = stopCollecting();
-          ended.then(() => resolve(rejections), reject);
-        };
+        const ended = Promise.allSettled([Promise.resolve().then(() => run(drain))]);
+        finish = () =>
+          void ended.then(([result]) => {
+            hook?.disable();
+            for (const restore of restorers) restore();
+            return result.status === 'fulfilled' ? resolve(uncaught) : reject(result.reason);
+          });
       });
       setImmediate(() => finish());
     }),
@@ -59,16 +62,13 @@ function reportIo(type: string, onIo: (io: RealIo) => void): void {
   if (!CONSOLE_FRAME.test(String(site.stack))) onIo({ what, site });
 }
 
-/** Takes unhandled rejections away from the test runner, which would report those of every run. */
-function collectRejections(): () => unknown[] {
-  const event = 'unhandledRejection';
-  const rejections: unknown[] = [];
-  const listeners = realProcess.rawListeners(event) as NodeJS.UnhandledRejectionListener[];
-  const collect = (reason: unknown): void => void rejections.push(reason);
-  realProcess.removeAllListeners(event).on(event, collect);
+/** Takes an event away from the test runner, which would report it for every run. Returns a function that undoes it. */
+function takeOver(event: string, listener: (error: unknown) => void): () => void {
+  const emitter: NodeJS.EventEmitter = realProcess;
+  const others = emitter.rawListeners(event) as (() => void)[];
+  emitter.removeAllListeners(event).on(event, listener);
   return () => {
-    realProcess.off(event, collect);
-    for (const listener of listeners) realProcess.on(event, listener);
-    return rejections;
+    emitter.off(event, listener);
+    for (const other of others) emitter.on(event, other);
   };
 }

@@ -1,0 +1,185 @@
+/** One session of the real client, with its calls and watches traced. */
+
+import { type ClientState, ZooKeeper } from '../client/zooKeeper.ts';
+import type { Clock } from '../core/ports/clock.ts';
+import type { WatcherEvent } from '../core/wire/watchRecords.ts';
+import { eventTypeFromInt, eventTypeName } from '../core/wire/watchTypes.ts';
+import type { Actor } from './actor.ts';
+import { ClientLink } from './clientLink.ts';
+import type { Run } from './run.ts';
+import type { Call, SetWatch } from './trace.ts';
+
+/** The methods that send one request each, with the position of their `watch` argument. */
+const REQUEST_METHODS = new Map<keyof ZooKeeper, number | null>([
+  ['create', null],
+  ['create2', null],
+  ['delete', null],
+  ['exists', 1],
+  ['getData', 1],
+  ['setData', null],
+  ['getChildren', 1],
+  ['getACL', null],
+  ['setACL', null],
+  ['sync', null],
+  ['multi', null],
+  ['addWatch', 2],
+  ['removeWatches', null],
+  ['getConfig', 0],
+  ['reconfigure', null],
+  ['whoAmI', null],
+  ['getEphemerals', null],
+  ['getAllChildrenNumber', null],
+]);
+
+const TRACED_METHODS = [...REQUEST_METHODS.keys(), 'connected', 'close', 'addAuth'] as const;
+
+type Method = (this: ZooKeeper, ...args: unknown[]) => Promise<unknown>;
+
+/** The real client, with every method that returns a promise routed through its session. */
+class TracedZooKeeper extends ZooKeeper {
+  readonly #session: ClientSession;
+
+  constructor(session: ClientSession, ...args: ConstructorParameters<typeof ZooKeeper>) {
+    super(...args);
+    this.#session = session;
+  }
+
+  static {
+    for (const name of TRACED_METHODS) {
+      const original = ZooKeeper.prototype[name] as Method;
+      const value = function (this: TracedZooKeeper, ...args: unknown[]): Promise<unknown> {
+        return this.#session.trace(name, args, () => original.apply(this, args));
+      };
+      Object.defineProperty(this.prototype, name, { value, writable: true, configurable: true });
+    }
+  }
+}
+
+export class ClientSession {
+  readonly zk: ZooKeeper;
+  readonly link: ClientLink;
+  readonly #run: Run;
+  readonly #actor: Actor;
+  /** The watches that have not fired. Only in a recorded run. */
+  #watches: SetWatch[] = [];
+
+  constructor(run: Run, actor: Actor, addresses: readonly string[]) {
+    this.#run = run;
+    this.#actor = actor;
+    this.link = new ClientLink(actor.world, {
+      isUnreachable: () => run.time.nowMs < actor.outageEndMs,
+      enter: () => run.enter(actor),
+      sending: (call) => run.faults.reached(call, 'sending'),
+      replying: (call) => run.faults.reached(call, 'replying'),
+      delivered: (call) => run.faults.reached(call, 'delivered'),
+      watchFired: (event) => this.#watchFired(event),
+    });
+    this.zk = new TracedZooKeeper(
+      this,
+      { clock: this.#enteringClock(), network: this.link, random: actor.world.random },
+      {
+        addresses,
+        sessionTimeoutMs: run.settings.sessionTimeoutMs,
+        reportError: (error) => run.failWith(error, 'watcher', actor.name),
+      },
+    );
+    this.zk.on('state', (state) => this.#stateChanged(state));
+  }
+
+  /** `zk.connected()`, without counting as a call of the program. */
+  connected(): Promise<void> {
+    return ZooKeeper.prototype.connected.call(this.zk);
+  }
+
+  /** `zk.close()`, without counting as a call of the program. */
+  close(): Promise<void> {
+    this.forgetWatches();
+    return ZooKeeper.prototype.close.call(this.zk);
+  }
+
+  /** Ends the waits for this session's watches, because the client has moved on. */
+  forgetWatches(): void {
+    this.#endWatches(() => true);
+  }
+
+  trace(
+    method: keyof ZooKeeper,
+    args: unknown[],
+    perform: () => Promise<unknown>,
+  ): Promise<unknown> {
+    const actor = this.#actor;
+    const watchAt = REQUEST_METHODS.get(method);
+    if (watchAt === undefined) return actor.call('local', method, null, [], perform);
+    const path = typeof args[0] === 'string' ? args[0] : null;
+    const watch = method === 'addWatch' || (watchAt !== null && Boolean(args[watchAt]));
+    return actor.call('request', method, path, args, (call) => {
+      this.#run.emit(actor.name, { type: 'request', method, path, watch });
+      this.link.expect(call);
+      const reply = perform();
+      if (watch || method === 'removeWatches') {
+        // The caller gets a rejection through the promise that `call` derives.
+        reply.then(
+          () => this.#watchChanged(call),
+          () => {},
+        );
+      }
+      return reply;
+    });
+  }
+
+  /** Tells the run whose code is running when one of the client's own timers fires. */
+  #enteringClock(): Clock {
+    const { clock } = this.#actor.world;
+    const entering = (task: () => void) => (): void => {
+      this.#run.enter(this.#actor);
+      task();
+    };
+    return {
+      now: () => clock.now(),
+      wallTime: () => clock.wallTime(),
+      after: (delayMs, task) => clock.after(delayMs, entering(task)),
+      soon: (task) => clock.soon(entering(task)),
+    };
+  }
+
+  #stateChanged(state: ClientState): void {
+    const run = this.#run;
+    const actor = this.#actor;
+    if (state === 'connected' && actor.name !== null) {
+      actor.server = run.addresses.indexOf(this.link.address ?? '') + 1;
+      run.sessionOwners.set(this.zk.sessionId, actor.name);
+    }
+    actor.reportStatus();
+    run.emit(actor.name, { type: 'state', state });
+  }
+
+  #watchChanged(call: Call): void {
+    const run = this.#run;
+    const isRemoval = call.method === 'removeWatches';
+    this.#endWatches(
+      ({ subject, method }) => subject === call.subject && (isRemoval || method === call.method),
+    );
+    if (isRemoval || run.recorder === null) return;
+    const watch = { call, fromMs: run.time.nowMs, toMs: null };
+    this.#watches.push(watch);
+    run.trace.watches.push(watch);
+  }
+
+  #watchFired({ type, path }: WatcherEvent): void {
+    const eventType = eventTypeFromInt(type);
+    const name = eventType === null ? String(type) : eventTypeName(eventType);
+    this.#endWatches(
+      ({ subject, method }) =>
+        subject === path &&
+        method !== 'addWatch' &&
+        (name === 'NodeDeleted' || (name === 'NodeChildrenChanged') === (method === 'getChildren')),
+    );
+    this.#run.progress();
+    this.#run.emit(this.#actor.name, { type: 'watch', name, path });
+  }
+
+  #endWatches(matches: (call: Call) => boolean): void {
+    for (const watch of this.#watches) if (matches(watch.call)) watch.toMs = this.#run.time.nowMs;
+    this.#watches = this.#watches.filter(({ toMs }) => toMs === null);
+  }
+}

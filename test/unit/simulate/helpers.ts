@@ -1,0 +1,31 @@
+/** Runs searches in Node without writing films. */
+
+import { readFileSync } from 'node:fs';
+import type { Program } from '../../../src/simulate/program.ts';
+import type {
+  Failure,
+  SimulateOptions,
+  SourceLine,
+  Summary,
+} from '../../../src/simulate/results.ts';
+import { search } from '../../../src/simulate/search.ts';
+import { nodeHost } from '../../../src/testing/simulateHost.ts';
+
+export async function failureOf(program: Program, options: SimulateOptions = {}): Promise<Failure> {
+  const { failure, summary } = await search(program, options, nodeHost);
+  if (failure === null) throw new Error(`expected a failure, but got: ${summary.text}`);
+  return failure;
+}
+
+export async function passOf(
+  program: Program,
+  options: SimulateOptions = { runs: 1 },
+): Promise<Summary> {
+  const { failure, summary } = await search(program, options, nodeHost);
+  if (failure !== null) throw new Error(`${failure.message} (${failure.replay})`);
+  return summary;
+}
+
+/** The text of that line. */
+export const codeAt = (source: SourceLine | null | undefined): string | undefined =>
+  source ? readFileSync(source.file, 'utf8').split('\n')[source.line - 1] : undefined;
