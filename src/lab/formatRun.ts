@@ -17,6 +17,7 @@ export function formatRun({ setup, commands, disks }: Run): string {
     `seed=${seed}`,
     ...(pace === 'quick' ? [] : [`pace=${pace}`]),
     ...(setup.readOnlyMode === true ? ['readonly=on'] : []),
+    ...(setup.sasl === true ? ['sasl=on'] : []),
     ...(withoutRule === null ? [] : [`without=${withoutRule}`]),
   ];
   return [

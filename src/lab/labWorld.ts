@@ -67,6 +67,17 @@ const DELAYS: Readonly<Record<Pace, Delays>> = {
 
 const READ_ONLY_MODE = { readOnlyModeEnabled: true, localSessionsEnabled: true };
 
+/** The password protects nothing: it exists only inside the simulator. */
+const QUORUM_SASL: Partial<PeerConfig> = {
+  quorumEnableSasl: true,
+  quorumLearnerRequireSasl: true,
+  quorumServerRequireSasl: true,
+  jaas: {
+    QuorumServer: { user_lab: 'simulated' },
+    QuorumLearner: { username: 'lab', password: 'simulated' },
+  },
+};
+
 export class LabWorld {
   readonly ensemble: SimEnsemble;
   readonly #delays: Delays;
@@ -90,7 +101,11 @@ export class LabWorld {
       participantCount: setup.participantCount,
       observerCount: setup.observerCount,
       disabledRule: parseRuleId(setup.withoutRule),
-      config: setup.readOnlyMode === true ? { ...config, ...READ_ONLY_MODE } : config,
+      config: {
+        ...config,
+        ...(setup.readOnlyMode === true && READ_ONLY_MODE),
+        ...(setup.sasl === true && QUORUM_SASL),
+      },
       disk: { ...DEFAULT_DISK, flushMs, unflushed: 'lost' },
       checked: listener.broken !== undefined && disks.size === 0,
       broken: ({ message }) => listener.broken?.(message),

@@ -35,6 +35,8 @@ export interface RunSetup {
   readonly withoutRule: string | null;
   /** Whether servers without a leader answer reads, and clients accept that. */
   readonly readOnlyMode?: boolean;
+  /** Whether the servers authenticate to each other. */
+  readonly sasl?: boolean;
 }
 
 export interface Run {
@@ -127,7 +129,7 @@ export function parseSetup(line: string): RunSetup {
       }),
   );
   for (const name of settings.keys()) {
-    if (!['seed', 'pace', 'without', 'readonly'].includes(name)) {
+    if (!['seed', 'pace', 'without', 'readonly', 'sasl'].includes(name)) {
       throw new RunTextError(`there is no setting "${name}".`);
     }
   }
@@ -135,16 +137,19 @@ export function parseSetup(line: string): RunSetup {
   const observerCount = count(counts[1] ?? '0', 0, MAX_SERVERS_COUNT, 'observers');
   const pace = PACES.find((each) => each === (settings.get('pace') ?? 'quick'));
   if (pace === undefined) throw new RunTextError(`the pace must be one of ${PACES.join(', ')}.`);
-  const readOnly = settings.get('readonly') ?? 'off';
-  if (readOnly !== 'on' && readOnly !== 'off')
-    throw new RunTextError('readonly must be on or off.');
+  const isOn = (name: string): boolean => {
+    const value = settings.get(name) ?? 'off';
+    if (value === 'on' || value === 'off') return value === 'on';
+    throw new RunTextError(`${name} must be on or off.`);
+  };
   return {
     participantCount,
     observerCount,
     seed: count(settings.get('seed') ?? '1', 0, 0xffff_ffff, 'the seed'),
     pace,
     withoutRule: settings.get('without') ?? null,
-    ...(readOnly === 'on' && { readOnlyMode: true }),
+    ...(isOn('readonly') && { readOnlyMode: true }),
+    ...(isOn('sasl') && { sasl: true }),
   };
 }
 

@@ -33,6 +33,7 @@ function changedSetup(is: RunSetup, asked: RunSetup): string | null {
   if (is.readOnlyMode === true) {
     return 'This run uses read-only mode, which a challenge does not allow.';
   }
+  if (is.sasl === true) return 'This run uses SASL, which a challenge does not allow.';
   if (serversText(is) !== serversText(asked)) {
     return `This run has ${serversText(is)}, but the challenge has ${serversText(asked)}.`;
   }

@@ -10,10 +10,10 @@ const SERVER_COUNTS = [1, 3, 5, 7];
 /** A new run keeps the imported data, but turns any disabled rule on again. */
 export function runMenuItems(session: LabSession, showOpenDialog: () => void): readonly MenuItem[] {
   const { setup, disks } = session.lab.run;
-  const { participantCount, pace, readOnlyMode = false } = setup;
+  const { participantCount, pace, readOnlyMode = false, sasl = false } = setup;
   const start = (change: Partial<RunSetup>, data: Run['disks']) => (): void =>
     void session.openNew(
-      createInitialRun({ participantCount, pace, readOnlyMode, ...change }, data),
+      createInitialRun({ participantCount, pace, readOnlyMode, sasl, ...change }, data),
     );
   const items: readonly MenuItem[] = [
     ...SERVER_COUNTS.map((count) => ({
@@ -34,6 +34,13 @@ export function runMenuItems(session: LabSession, showOpenDialog: () => void): r
       isChecked: readOnlyMode,
       testid: 'read-only-mode',
       onselect: start({ readOnlyMode: !readOnlyMode }, disks),
+    },
+    {
+      label: 'SASL between servers',
+      description: 'Servers log in to each other with a password',
+      isChecked: sasl,
+      testid: 'sasl',
+      onselect: start({ sasl: !sasl }, disks),
     },
     ...(disks === undefined
       ? []
