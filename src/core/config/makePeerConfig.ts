@@ -49,6 +49,7 @@ const DEFAULTS: Defaulted = {
   forceSync: true,
   snapshotTrustEmpty: false,
   dbAutocreate: true,
+  gzipSnapshots: false,
   digestEnabled: true,
   cnxTimeoutMs: 5_000,
   electionPortBindRetryCount: 3,

@@ -74,6 +74,8 @@ export interface PeerConfig extends AuthConfig {
   readonly snapshotTrustEmpty: boolean;
   /** `db.autocreate`: treat an empty disk as a new server's, not as lost data. */
   readonly dbAutocreate: boolean;
+  /** `snapshot.compression.method=gz` */
+  readonly gzipSnapshots: boolean;
   /** `digest.enabled` */
   readonly digestEnabled: boolean;
 

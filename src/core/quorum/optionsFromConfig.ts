@@ -37,6 +37,7 @@ export const buildDatabaseOptions = (config: PeerConfig): ZKDatabaseOptions => (
   snapshotSizeFactor: config.snapshotSizeFactor,
   snapshotTrustEmpty: config.snapshotTrustEmpty,
   dbAutocreate: config.dbAutocreate,
+  gzipSnapshots: config.gzipSnapshots,
   initialZxidCounter: config.initialZxidCounter,
   digestEnabled: config.digestEnabled,
   extendedTypesEnabled: config.extendedTypesEnabled,

@@ -47,9 +47,14 @@ export function readDirectory(entries: readonly FileEntry[]): DataDirectory {
 }
 
 export const logName = (first: Zxid): string => `${LOG_PREFIX}.${hexOf(first)}`;
-export const snapshotName = (last: Zxid): string => `${SNAPSHOT_PREFIX}.${hexOf(last)}`;
+export const snapshotName = (last: Zxid, isCompressed: boolean): string =>
+  `${SNAPSHOT_PREFIX}.${hexOf(last)}${isCompressed ? '.gz' : ''}`;
 
-export const isCompressed = (file: DataFile): boolean => /\.(?:gz|snappy)$/.test(file.name);
+export const isGzipped = ({ name }: Pick<DataFile, 'name'>): boolean => name.endsWith('.gz');
+export const isSnappy = ({ name }: Pick<DataFile, 'name'>): boolean => name.endsWith('.snappy');
+
+export const SNAPPY_REFUSAL =
+  'Snappy compression is not supported; let ZooKeeper take a snapshot with snapshot.compression.method=gz or without that setting';
 
 /**
  * The logs that may contain transactions after `after`: the last log that starts at or before it,

@@ -5,7 +5,7 @@
  * server has acknowledged them, so they cannot be removed until the snapshot is durable.
  *
  * Each step is durable before the next one starts:
- * 1. Write the `installingSnapshot` marker with the snapshot's zxid, size and seal. After a crash
+ * 1. Write the `installingSnapshot` marker with the snapshot's zxid, size and checksum. After a crash
  *    here no snapshot matches the marker, so it is discarded and the old history stays.
  * 2. Write `snapshot.<zxid>` atomically. This is the commit point: after a crash from here on the
  *    marker matches, and the next load resumes at step 3.
@@ -15,40 +15,44 @@
 
 import type { Disk, DiskCallback } from '../ports/disk.ts';
 import { zxid as asZxid, type Zxid } from '../wire/ids.ts';
-import {
-  INSTALLING_FILE,
-  readDirectory,
-  snapshotName,
-  type DataDirectory,
-} from './dataDirectory.ts';
+import { INSTALLING_FILE, readDirectory, isGzipped, type DataFile } from './dataDirectory.ts';
 import { inSequence } from './diskSteps.ts';
+import { lastSealBytes } from './snapshotEnd.ts';
 import { readFinalSealChecksum, SEAL_BYTES } from './snapshotFormat.ts';
-import { failure, type StorageDone, type StorageResult } from './storageError.ts';
+import { tooLargeError } from './snapshotStream.ts';
+import type { ReceivedSnapshot } from './snapshotStreamLoader.ts';
+import { failure, type StorageDone } from './storageError.ts';
 
 /** Read limit for the marker file, which is far shorter. */
 const MAX_MARKER_BYTES = 128;
+/** A gzip file ends with the CRC-32 and the size of its content. */
+const GZIP_TRAILER_BYTES = 8;
 
 interface Marker {
   readonly zxid: Zxid;
   readonly sizeBytes: number;
-  /** The checksum in the snapshot's last seal. */
+  /** See {@link checksumOf}. */
   readonly seal: number;
 }
 
-/** `chunks` is the complete snapshot file. Passes the names of the superseded files to `done`. */
+/** Passes the names of the superseded files to `done`. */
 export function installSnapshot(
   disk: Disk,
   zxid: Zxid,
-  chunks: readonly Uint8Array[],
+  { file, chunks, sizeBytes, isTooLarge }: ReceivedSnapshot,
   done: StorageDone<readonly string[]>,
 ): void {
-  const marker = markerFor(zxid, chunks);
+  // The empty flush keeps the callback asynchronous.
+  if (isTooLarge) return disk.flush(() => done(tooLargeError(file)));
+  const seal = checksumOf(file, lastSealBytes(chunks));
+  if (seal === null) throw new RangeError('the snapshot does not end with a seal');
+  const marker = { zxid, sizeBytes, seal };
   inSequence(
     [
       (next) => disk.replace(INSTALLING_FILE, [asciiOf(formatMarker(marker))], next),
-      (next) => disk.replace(snapshotName(zxid), chunks, next),
+      (next) => disk.replace(file, chunks, next),
     ],
-    (result) => (result.ok ? supersede(disk, zxid, done) : done(result)),
+    (result) => (result.ok ? supersede(disk, file, done) : done(result)),
   );
 }
 
@@ -65,10 +69,10 @@ export function finishInstallation(disk: Disk, done: StorageDone<void>): void {
         const message = `${INSTALLING_FILE} is damaged. Restore the data directory from a copy.`;
         return done(failure('corrupt', INSTALLING_FILE, message));
       }
-      isInstalled(disk, directory, marker, (installed) => {
+      findInstalled(disk, directory.snapshots, marker, (installed) => {
         if (!installed.ok) return done(installed);
-        if (!installed.value) return disk.remove(INSTALLING_FILE, done);
-        supersede(disk, marker.zxid, (result) =>
+        if (installed.value === null) return disk.remove(INSTALLING_FILE, done);
+        supersede(disk, installed.value, (result) =>
           done(result.ok ? { ok: true, value: undefined } : result),
         );
       });
@@ -77,13 +81,13 @@ export function finishInstallation(disk: Disk, done: StorageDone<void>): void {
 }
 
 /** Steps 3 and 4. */
-function supersede(disk: Disk, zxid: Zxid, done: StorageDone<readonly string[]>): void {
+function supersede(disk: Disk, installed: string, done: StorageDone<readonly string[]>): void {
   disk.list((listed) => {
     if (!listed.ok) return done(listed);
     const { logs, snapshots } = readDirectory(listed.value);
     const superseded = [...snapshots, ...logs]
       .map(({ name }) => name)
-      .filter((name) => name !== snapshotName(zxid));
+      .filter((name) => name !== installed);
     const steps = [...superseded, INSTALLING_FILE].map(
       (name) => (next: DiskCallback<void>) => disk.remove(name, next),
     );
@@ -91,26 +95,28 @@ function supersede(disk: Disk, zxid: Zxid, done: StorageDone<readonly string[]>)
   });
 }
 
-function isInstalled(
+/** The name of the snapshot that matches the marker, or null. A zxid may have a plain and a gzip file. */
+function findInstalled(
   disk: Disk,
-  { snapshots }: DataDirectory,
+  snapshots: readonly DataFile[],
   marker: Marker,
-  done: (result: StorageResult<boolean>) => void,
+  done: StorageDone<string | null>,
 ): void {
-  const file = snapshots.find(({ name }) => name === snapshotName(marker.zxid));
-  if (file === undefined || file.sizeBytes !== marker.sizeBytes) {
-    return done({ ok: true, value: false });
-  }
-  disk.read(file.name, file.sizeBytes - SEAL_BYTES, SEAL_BYTES, (read) =>
-    done(read.ok ? { ok: true, value: readFinalSealChecksum(read.value) === marker.seal } : read),
+  const [file, ...others] = snapshots.filter(
+    ({ zxid, sizeBytes }) => zxid === marker.zxid && sizeBytes === marker.sizeBytes,
   );
+  if (file === undefined) return done({ ok: true, value: null });
+  disk.read(file.name, file.sizeBytes - SEAL_BYTES, SEAL_BYTES, (read) => {
+    if (!read.ok) return done(read);
+    if (checksumOf(file.name, read.value) === marker.seal) done({ ok: true, value: file.name });
+    else findInstalled(disk, others, marker, done);
+  });
 }
 
-function markerFor(zxid: Zxid, chunks: readonly Uint8Array[]): Marker {
-  const sizeBytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
-  const seal = readFinalSealChecksum(chunks.at(-1)?.subarray(-SEAL_BYTES) ?? new Uint8Array(0));
-  if (seal === null) throw new RangeError('the snapshot does not end with a seal');
-  return { zxid, sizeBytes, seal };
+/** The checksum in a file's last {@link SEAL_BYTES}: that of the final seal, or gzip's own. */
+function checksumOf(name: string, end: Uint8Array): number | null {
+  if (!isGzipped({ name })) return readFinalSealChecksum(end);
+  return new DataView(end.buffer, end.byteOffset).getUint32(SEAL_BYTES - GZIP_TRAILER_BYTES, true);
 }
 
 const formatMarker = ({ zxid, sizeBytes, seal }: Marker): string =>

@@ -6,7 +6,7 @@ import type { DataTreeOptions } from '../tree/treeContents.ts';
 import type { SessionId } from '../wire/ids.ts';
 import { JuteError } from '../wire/jute.ts';
 import { Adler32 } from './adler32.ts';
-import { isCompressed, type DataFile } from './dataDirectory.ts';
+import type { DataFile } from './dataDirectory.ts';
 import { SnapshotBodyLoader } from './snapshotBodyLoader.ts';
 import {
   checkSnapshotHeader,
@@ -14,10 +14,9 @@ import {
   SEAL_BYTES,
   SNAPSHOT_HEADER_BYTES,
 } from './snapshotFormat.ts';
-import { failure, type StorageDone } from './storageError.ts';
+import { maxContentBytes, readSnapshotStream, type SnapshotConsumer } from './snapshotStream.ts';
+import type { StorageDone } from './storageError.ts';
 
-/** Bytes processed before yielding to other events: well under 5 ms of work. */
-const READ_BYTES = 128 * 1024;
 /** Trailer size limit: enough for three seals, a digest of any version and a zxid. */
 const MAX_TAIL_BYTES = 3 * SEAL_BYTES + 256;
 
@@ -33,59 +32,27 @@ export function loadSnapshot(
   options: DataTreeOptions,
   done: StorageDone<LoadedSnapshot>,
 ): void {
-  new SnapshotReader(disk, file, options, done).begin();
+  readSnapshotStream(disk, file, new SnapshotParser(file, options), done);
 }
 
-class SnapshotReader {
-  readonly #disk: Disk;
+class SnapshotParser implements SnapshotConsumer<LoadedSnapshot> {
   readonly #file: DataFile;
-  readonly #done: StorageDone<LoadedSnapshot>;
   readonly #body: SnapshotBodyLoader;
   readonly #sum = new Adler32();
+  readonly #header = new Uint8Array(SNAPSHOT_HEADER_BYTES);
+  #headerBytes = 0;
   readonly #tail = new Uint8Array(MAX_TAIL_BYTES);
   #tailBytes = 0;
 
-  constructor(
-    disk: Disk,
-    file: DataFile,
-    options: DataTreeOptions,
-    done: StorageDone<LoadedSnapshot>,
-  ) {
-    this.#disk = disk;
+  constructor(file: DataFile, options: DataTreeOptions) {
     this.#file = file;
-    this.#done = done;
     // Limit fields by the file size rather than `jute.maxbuffer`, so that lowering that setting
     // does not reject data that was accepted earlier.
-    this.#body = new SnapshotBodyLoader(options, file.sizeBytes);
+    this.#body = new SnapshotBodyLoader(options, maxContentBytes(file));
   }
 
-  begin(): void {
-    this.#disk.read(this.#file.name, 0, SNAPSHOT_HEADER_BYTES, (result) => {
-      if (!result.ok) return this.#done(result);
-      this.#catchCorruption(0, () => {
-        if (isCompressed(this.#file)) {
-          throw new JuteError('malformed', 'it is compressed; decompress it to use it');
-        }
-        checkSnapshotHeader(result.value);
-        this.#sum.update(result.value);
-        this.#readFrom(SNAPSHOT_HEADER_BYTES);
-      });
-    });
-  }
-
-  #readFrom(offset: number): void {
-    this.#disk.read(this.#file.name, offset, READ_BYTES, (result) => {
-      if (!result.ok) return this.#done(result);
-      const bytes = result.value;
-      this.#catchCorruption(offset, () => {
-        this.#consume(bytes);
-        if (bytes.length === READ_BYTES) this.#readFrom(offset + bytes.length);
-        else this.#finish();
-      });
-    });
-  }
-
-  #consume(bytes: Uint8Array): void {
+  push(chunk: Uint8Array): void {
+    const bytes = this.#afterHeader(chunk);
     const bodyBytes = this.#body.loaded ? 0 : (this.#body.push(bytes) ?? bytes.length);
     this.#sum.update(bytes, 0, bodyBytes);
     const rest = bytes.subarray(bodyBytes);
@@ -96,26 +63,23 @@ class SnapshotReader {
     this.#tailBytes += rest.length;
   }
 
-  #finish(): void {
+  finish(): LoadedSnapshot {
     if (!this.#body.loaded) throw new JuteError('truncated', 'it ends within the tree');
     const digest = readSnapshotTail(this.#tail.subarray(0, this.#tailBytes), this.#sum);
     const tree = this.#body.tree();
     tree.lastProcessedZxid = this.#file.zxid;
     if (digest !== null) tree.expectDigest(digest, this.#file.zxid);
-    this.#done({ ok: true, value: { tree, sessions: this.#body.sessions } });
+    return { tree, sessions: this.#body.sessions };
   }
 
-  /** Reports a `JuteError` from `step` as corruption. `offset` is the current block's position. */
-  #catchCorruption(offset: number, step: () => void): void {
-    try {
-      step();
-    } catch (error) {
-      if (!(error instanceof JuteError)) throw error;
-      const { name } = this.#file;
-      const where = offset === 0 ? '' : ` (read from byte ${offset})`;
-      this.#done(
-        failure('corrupt', name, `${name} is not a valid snapshot: ${error.message}${where}`),
-      );
-    }
+  /** Consumes the part of the chunk that belongs to the header, and returns the rest. */
+  #afterHeader(chunk: Uint8Array): Uint8Array {
+    const part = chunk.subarray(0, SNAPSHOT_HEADER_BYTES - this.#headerBytes);
+    if (part.length === 0) return chunk;
+    this.#header.set(part, this.#headerBytes);
+    this.#headerBytes += part.length;
+    this.#sum.update(part);
+    if (this.#headerBytes === SNAPSHOT_HEADER_BYTES) checkSnapshotHeader(this.#header);
+    return chunk.subarray(part.length);
   }
 }

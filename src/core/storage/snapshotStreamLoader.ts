@@ -11,23 +11,28 @@ import { Adler32 } from './adler32.ts';
 import { snapshotName } from './dataDirectory.ts';
 import { SnapshotBodyLoader } from './snapshotBodyLoader.ts';
 import { snapshotHeader, snapshotTail } from './snapshotFormat.ts';
+import { SnapshotOutput } from './snapshotStream.ts';
 
 export interface ReceivedSnapshot {
   readonly file: string;
   readonly sizeBytes: number;
   /** The whole snapshot file. */
   readonly chunks: readonly Uint8Array[];
+  /** Whether the file could not be read back. */
+  readonly isTooLarge: boolean;
   readonly tree: DataTree;
   readonly sessions: Map<SessionId, number>;
 }
 
 export class SnapshotStreamLoader {
   readonly #body: SnapshotBodyLoader;
-  readonly #chunks: Uint8Array[] = [];
+  readonly #isCompressed: boolean;
+  readonly #output: SnapshotOutput;
   readonly #sum = new Adler32();
-  #sizeBytes = 0;
 
-  constructor(options: DataTreeOptions, maxFieldBytes: number) {
+  constructor(options: DataTreeOptions, maxFieldBytes: number, isCompressed: boolean) {
+    this.#isCompressed = isCompressed;
+    this.#output = new SnapshotOutput(isCompressed);
     this.#body = new SnapshotBodyLoader(options, maxFieldBytes);
     this.#keep(snapshotHeader());
   }
@@ -48,19 +53,19 @@ export class SnapshotStreamLoader {
     assert(this.#body.loaded, 'the snapshot is incomplete');
     const tree = this.#body.tree();
     tree.lastProcessedZxid = zxid;
-    this.#keep(snapshotTail(this.#sum, tree.zxidDigest()));
+    this.#output.add(snapshotTail(this.#sum, tree.zxidDigest()), true);
     return {
-      file: snapshotName(zxid),
-      sizeBytes: this.#sizeBytes,
-      chunks: this.#chunks,
+      file: snapshotName(zxid, this.#isCompressed),
+      sizeBytes: this.#output.sizeBytes,
+      chunks: this.#output.chunks,
+      isTooLarge: this.#output.isTooLarge,
       tree,
       sessions: this.#body.sessions,
     };
   }
 
   #keep(bytes: Uint8Array): void {
-    this.#chunks.push(bytes);
+    this.#output.add(bytes);
     this.#sum.update(bytes);
-    this.#sizeBytes += bytes.length;
   }
 }

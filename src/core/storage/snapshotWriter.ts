@@ -8,6 +8,7 @@ import { Adler32 } from './adler32.ts';
 import { snapshotName } from './dataDirectory.ts';
 import type { FrozenDatabase } from './frozenDatabase.ts';
 import { snapshotHeader, snapshotTail } from './snapshotFormat.ts';
+import { SnapshotOutput, tooLargeError } from './snapshotStream.ts';
 import type { StorageDone } from './storageError.ts';
 
 export interface WrittenSnapshot {
@@ -21,9 +22,8 @@ export class SnapshotWriter {
   readonly #clock: Clock;
   readonly #frozen: FrozenDatabase;
   readonly #done: StorageDone<WrittenSnapshot | null>;
-  readonly #chunks: Uint8Array[] = [];
+  readonly #output: SnapshotOutput;
   readonly #sum = new Adler32();
-  #sizeBytes = 0;
   /** Timer of the next slice; null once the file is being written. */
   #timer: Timer | null;
 
@@ -32,9 +32,11 @@ export class SnapshotWriter {
     disk: Disk,
     clock: Clock,
     frozen: FrozenDatabase,
+    isCompressed: boolean,
     done: StorageDone<WrittenSnapshot | null>,
   ) {
-    this.file = snapshotName(frozen.zxid);
+    this.file = snapshotName(frozen.zxid, isCompressed);
+    this.#output = new SnapshotOutput(isCompressed);
     this.#disk = disk;
     this.#clock = clock;
     this.#frozen = frozen;
@@ -65,21 +67,20 @@ export class SnapshotWriter {
 
   #add(bytes: Uint8Array): void {
     this.#sum.update(bytes);
-    this.#chunks.push(bytes);
-    this.#sizeBytes += bytes.length;
+    this.#output.add(bytes);
   }
 
   /** Flushes the log first, so that a snapshot is never ahead of the log. */
   #write(): void {
     this.#timer = null;
-    const tail = snapshotTail(this.#sum, this.#frozen.digest);
-    this.#chunks.push(tail);
-    const written = { file: this.file, sizeBytes: this.#sizeBytes + tail.length };
+    this.#output.add(snapshotTail(this.#sum, this.#frozen.digest), true);
+    if (this.#output.isTooLarge) return this.#done(tooLargeError(this.file));
+    const written = { file: this.file, sizeBytes: this.#output.sizeBytes };
     let flushed: DiskResult<void> | null = null;
     this.#disk.flush((result) => {
       flushed = result;
     });
-    this.#disk.replace(this.file, this.#chunks, (replaced) => {
+    this.#disk.replace(this.file, this.#output.chunks, (replaced) => {
       const result = flushed?.ok === false ? flushed : replaced;
       this.#done(result.ok ? { ok: true, value: written } : result);
     });

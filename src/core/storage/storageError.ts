@@ -17,6 +17,9 @@ export interface StorageError {
   readonly message: string;
 }
 
+export const isDiskErrorKind = (kind: StorageError['kind']): kind is DiskError['kind'] =>
+  kind !== 'corrupt' && kind !== 'incomplete' && kind !== 'cannotTruncate';
+
 export type StorageResult<T> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly error: StorageError };

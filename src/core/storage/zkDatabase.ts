@@ -21,7 +21,12 @@ import { purgeTxnLog } from './purgeTxnLog.ts';
 import { installSnapshot } from './snapshotInstallation.ts';
 import { SnapshotStreamLoader } from './snapshotStreamLoader.ts';
 import { SnapshotWriter, type WrittenSnapshot } from './snapshotWriter.ts';
-import type { StorageDone, StorageError, StorageResult } from './storageError.ts';
+import {
+  isDiskErrorKind,
+  type StorageDone,
+  type StorageError,
+  type StorageResult,
+} from './storageError.ts';
 import { truncateDatabase } from './truncation.ts';
 import { type LoggedHistory, readProposals } from './txnLogProposals.ts';
 import { TxnLogWriter } from './txnLogWriter.ts';
@@ -353,7 +358,7 @@ export class ZKDatabase {
   beginSnapshotLoad(): SnapshotStreamLoader {
     const { options, treeOptions } = this.#context;
     const maxBytes = Math.max(MAX_SNAP_NODE_BYTES, maxFieldBytes(options.juteMaxBufferBytes));
-    return new SnapshotStreamLoader(treeOptions, maxBytes);
+    return new SnapshotStreamLoader(treeOptions, maxBytes, options.gzipSnapshots);
   }
 
   /**
@@ -367,7 +372,7 @@ export class ZKDatabase {
       // written after it.
       this.#writer.roll();
       const received = loader.finish(zxid);
-      installSnapshot(this.#context.disk, zxid, received.chunks, (installed) => {
+      installSnapshot(this.#context.disk, zxid, received, (installed) => {
         if (!installed.ok) return finish(this.#failOnError(installed));
         const { options, treeOptions } = this.#context;
         this.#snapshotSizeBytes = received.sizeBytes;
@@ -396,7 +401,7 @@ export class ZKDatabase {
    */
   takeSnapshot(done: StorageDone<WrittenSnapshot | null>): void {
     assert(this.#snapshotWriter === null, 'a snapshot is already in progress');
-    const { clock, disk, probe } = this.#context;
+    const { clock, disk, probe, options } = this.#context;
     const failed = this.#failure;
     if (failed !== null) {
       clock.soon(() => done({ ok: false, error: failed }));
@@ -404,13 +409,19 @@ export class ZKDatabase {
     }
     const frozen = new FrozenDatabase(this.tree, this.sessionsWithTimeouts);
     const startMs = clock.now();
-    const snapshotWriter = new SnapshotWriter(disk, clock, frozen, (written) => {
-      if (this.#snapshotWriter === snapshotWriter) this.#snapshotWriter = null;
-      if (written.ok && written.value !== null) {
-        this.#snapshotTaken(written.value, frozen.zxid, startMs);
-      }
-      done(this.#failOnError(written));
-    });
+    const snapshotWriter = new SnapshotWriter(
+      disk,
+      clock,
+      frozen,
+      options.gzipSnapshots,
+      (written) => {
+        if (this.#snapshotWriter === snapshotWriter) this.#snapshotWriter = null;
+        if (written.ok && written.value !== null) {
+          this.#snapshotTaken(written.value, frozen.zxid, startMs);
+        }
+        done(this.#failOnError(written));
+      },
+    );
     this.#snapshotWriter = snapshotWriter;
     if (probe.watches('storage')) {
       const { file } = snapshotWriter;
@@ -476,9 +487,6 @@ export class ZKDatabase {
     probe.emit({ topic: 'storage', type: 'failed', kind, file, message });
   }
 }
-
-const isDiskErrorKind = (kind: StorageError['kind']): kind is DiskError['kind'] =>
-  kind !== 'corrupt' && kind !== 'incomplete' && kind !== 'cannotTruncate';
 
 function summaryOf(loaded: LoadedState): LoadedDatabase {
   const { zxid, snapshot, replayedCount } = loaded;

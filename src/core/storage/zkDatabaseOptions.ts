@@ -22,6 +22,8 @@ export interface ZKDatabaseOptions {
    * that begins there; null for 0.
    */
   readonly initialZxidCounter: bigint | null;
+  /** `snapshot.compression.method=gz` */
+  readonly gzipSnapshots: boolean;
   /** `digest.enabled` */
   readonly digestEnabled: boolean;
   readonly extendedTypesEnabled: boolean;
@@ -36,6 +38,7 @@ export const DEFAULT_DATABASE_OPTIONS: ZKDatabaseOptions = {
   snapshotTrustEmpty: false,
   dbAutocreate: true,
   initialZxidCounter: null,
+  gzipSnapshots: false,
   digestEnabled: true,
   extendedTypesEnabled: false,
   emulate353TTLNodes: false,

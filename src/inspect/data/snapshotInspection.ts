@@ -4,7 +4,7 @@
  */
 
 import { Adler32 } from '../../core/storage/adler32.ts';
-import { isCompressed } from '../../core/storage/dataDirectory.ts';
+import { isSnappy, SNAPPY_REFUSAL } from '../../core/storage/dataDirectory.ts';
 import { SnapshotBodyLoader } from '../../core/storage/snapshotBodyLoader.ts';
 import {
   checkSnapshotHeader,
@@ -47,10 +47,8 @@ export function inspectSnapshot(
   file: LoadedFile,
   mismatched: (mismatch: DigestMismatch) => void = () => undefined,
 ): SnapshotInspection {
-  if (isCompressed(file)) {
-    const reason = 'its compression format is not supported; decompress it first';
-    return { kind: 'damaged', file, offset: 0, reason };
-  }
+  // Gzip files are unpacked before they get here.
+  if (isSnappy(file)) return { kind: 'damaged', file, offset: 0, reason: SNAPPY_REFUSAL };
   let offset = 0;
   try {
     const sum = new Adler32();

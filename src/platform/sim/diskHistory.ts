@@ -3,6 +3,7 @@
  * files itself, so that it cannot share a bug with `src/core/storage`.
  */
 
+import { gunzipSync } from 'fflate';
 import { assert } from '../../core/base/assert.ts';
 import { type Epoch, type Zxid, epoch, zxid } from '../../core/wire/ids.ts';
 import type { DurableChange, SimDisk } from './simDisk.ts';
@@ -30,6 +31,18 @@ export function isCompleteSnapshot(bytes: Uint8Array): boolean {
   const end = bytes.subarray(-SNAPSHOT_END.length);
   return SNAPSHOT_END.every((byte, index) => end[index] === byte);
 }
+
+function isCompleteGzipSnapshot(bytes: Uint8Array): boolean {
+  try {
+    return isCompleteSnapshot(gunzipSync(bytes));
+  } catch {
+    return false;
+  }
+}
+
+const SNAPSHOT_NAME = /^snapshot\.([0-9a-f]+)(?:\.gz)?$/;
+const snapshotZxidOf = (name: string): Zxid =>
+  zxid(BigInt.asIntN(64, BigInt(`0x${name.replace(SNAPSHOT_NAME, '$1')}`)));
 
 export class DiskHistory {
   readonly #disk: SimDisk;
@@ -124,8 +137,8 @@ export class DiskHistory {
   }
 
   #readSnapshotName(name: string): void {
-    if (!/^snapshot\.[0-9a-f]+$/.test(name)) return;
-    const of = zxid(BigInt.asIntN(64, BigInt(`0x${name.slice('snapshot.'.length)}`)));
+    if (!SNAPSHOT_NAME.test(name)) return;
+    const of = snapshotZxidOf(name);
     if (!this.#isWhole(name)) {
       // If this was the newest snapshot, fall back to the next newest.
       if (of === this.#snapshotZxid) this.#readSnapshotNames(this.#disk.names());
@@ -135,15 +148,16 @@ export class DiskHistory {
   /** False if the file is missing or incomplete. */
   #isWhole(name: string): boolean {
     const bytes = this.#disk.durable(name);
-    return bytes !== null && isCompleteSnapshot(bytes);
+    if (bytes === null) return false;
+    return name.endsWith('.gz') ? isCompleteGzipSnapshot(bytes) : isCompleteSnapshot(bytes);
   }
 
   /** The zxids of the complete snapshots, oldest first. */
   get wholeSnapshots(): readonly Zxid[] {
     return this.#disk
       .names()
-      .filter((name) => /^snapshot\.[0-9a-f]+$/.test(name) && this.#isWhole(name))
-      .map((name) => zxid(BigInt(`0x${name.slice('snapshot.'.length)}`)))
+      .filter((name) => SNAPSHOT_NAME.test(name) && this.#isWhole(name))
+      .map(snapshotZxidOf)
       .sort((left, right) => (left < right ? -1 : 1));
   }
 

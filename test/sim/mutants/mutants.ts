@@ -149,15 +149,15 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'SNAP is installed in memory only',
     file: 'core/storage/snapshotInstallation.ts',
-    from: '(next) => disk.replace(snapshotName(zxid), chunks, next),',
-    to: '(next) => disk.remove(snapshotName(zxid), next),',
+    from: '(next) => disk.replace(file, chunks, next),',
+    to: '(next) => disk.remove(file, next),',
     issues: ['ZOOKEEPER-2872'],
   },
   {
     name: 'SNAP is installed in memory only, and the database is not reloaded',
     file: 'core/storage/snapshotInstallation.ts',
-    from: '(next) => disk.replace(snapshotName(zxid), chunks, next),',
-    to: '(next) => disk.remove(snapshotName(zxid), next),',
+    from: '(next) => disk.replace(file, chunks, next),',
+    to: '(next) => disk.remove(file, next),',
     also: [
       {
         file: 'core/quorum/durableMemory.ts',

@@ -301,12 +301,14 @@ describe('startup', () => {
     expect(orphan.load()).toEqual({ zxid: z(1, 3), snapshot, replayedCount: 0 });
   });
 
-  it('fails without a readable snapshot, and reports that compressed ones are unsupported', () => {
+  it('fails without a readable snapshot, and reports that Snappy is unsupported', () => {
     const world = new StorageWorld();
-    world.disk.put('snapshot.100000003.gz', new Uint8Array(100));
+    world.disk.put('snapshot.100000003.snappy', new Uint8Array(100));
     const result = world.call((done: (r: unknown) => void) => world.db.load(done));
     expect(result).toMatchObject({ ok: false, error: { kind: 'incomplete' } });
-    expect(JSON.stringify(result)).toMatch(/snapshot\.100000003\.gz.*compressed/);
+    expect(JSON.stringify(result)).toMatch(
+      /snapshot\.100000003\.snappy.*Snappy compression is not supported/,
+    );
   });
 
   it('loads a 3 MB znode from the only snapshot, regardless of the current jute.maxbuffer', () => {
