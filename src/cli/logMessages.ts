@@ -71,6 +71,12 @@ function peerMessages(event: PeerEvent): readonly LogMessage[] {
         : error('QuorumPeer', `Stopped after an error: ${event.reason}`);
     case 'warning':
       return warn('QuorumPeer', event.message);
+    case 'membership': {
+      const { version, voters, observers } = event.next ?? event.active;
+      const members = `voters ${voters.join(', ')}; observers ${observers.join(', ') || 'none'}`;
+      const stage = event.next === null ? 'Active' : 'Proposed';
+      return info('QuorumPeer', `${stage} configuration ${zxidToString(version)}: ${members}`);
+    }
     case 'zabState':
     case 'logged':
       return [];

@@ -382,6 +382,7 @@ function readPeer(server: ServerPicture, event: PeerEvent): void {
       server.serving = event.serving;
       server.readOnly = event.readOnly === true;
       return;
+    case 'membership':
     case 'stopped':
     case 'warning':
     case 'logged':

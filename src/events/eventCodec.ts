@@ -7,6 +7,7 @@
 import { parseRecordedCommand } from '../faults/command.ts';
 import type { EnsembleCommand } from '../core/ports/command.ts';
 import type {
+  ConfigView,
   ProbeEvent,
   ProbeRecord,
   ProbeTopic,
@@ -47,6 +48,8 @@ const port = oneOf('election', 'quorum', 'client');
 const sids = listOf(sidField);
 const vote = shape<VoteView>({ leader: sidField, zxid: zxidField, peerEpoch: epochField });
 
+const config = shape<ConfigView>({ version: zxidField, voters: sids, observers: sids, text });
+
 const reason = { reason: text };
 const backing = { vote, supporters: sids };
 const stateCause = variants<'kind', StateCause>('kind', {
@@ -64,7 +67,7 @@ const stateCause = variants<'kind', StateCause>('kind', {
   },
   epochNotAgreed: reason,
   counterExhausted: { zxid: zxidField },
-  reconfigured: {},
+  reconfigured: { leader: maybe(sidField) },
 });
 
 const seat = shape<SeatView>({
@@ -107,6 +110,7 @@ const writtenOnly: Field<EnsembleCommand | undefined> = {
 const TOPICS: { readonly [Topic in ProbeTopic]: Field<Events<Topic>> } = {
   peer: variants('type', {
     state: { state: serverState, cause: stateCause, voters: maybe(sids) },
+    membership: { active: config, next: nullable(config) },
     zabState: { state: oneOf('ELECTION', 'DISCOVERY', 'SYNCHRONIZATION', 'BROADCAST') },
     serving: { serving: flag, ...reason, withoutClientPort: maybe(flag), readOnly: maybe(flag) },
     stopped: {

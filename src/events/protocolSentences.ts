@@ -19,6 +19,8 @@ export function peerSentence(event: PeerEvent, self: Sid): Sentence | null {
   switch (event.type) {
     case 'state':
       return makeSentence('turn', stateText(event, self), 'QuorumPeer');
+    case 'membership':
+      return makeSentence('turn', membershipText(event, self), 'QuorumPeer');
     case 'zabState':
       return null;
     case 'serving':
@@ -36,6 +38,15 @@ export function peerSentence(event: PeerEvent, self: Sid): Sentence | null {
     default:
       return unreachable(event);
   }
+}
+
+function membershipText(
+  { active, next }: Extract<PeerEvent, { type: 'membership' }>,
+  self: Sid,
+): string {
+  return next === null
+    ? `Server ${self} now counts ${serverList(active.voters)} as the voters.`
+    : `Server ${self} now needs two quorums: one of ${serverList(active.voters)}, and one of ${serverList(next.voters)}.`;
 }
 
 function servingText(event: Extract<PeerEvent, { type: 'serving' }>, self: Sid): string {

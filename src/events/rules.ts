@@ -86,6 +86,10 @@ const RULES: Readonly<Record<string, RuleDescription>> = {
     rule: 'A committed configuration decides which servers vote.',
     source: 'QuorumPeer.processReconfig',
   },
+  'peer/membership': {
+    rule: 'A new configuration takes effect once a quorum of the old voters and a quorum of the new voters have accepted it.',
+    source: 'QuorumPeer.processReconfig',
+  },
   'peer/stopped': {
     rule: 'A server stops on request or after an unrecoverable error. The others continue if they still form a quorum.',
     source: 'QuorumPeer.shutdown',

@@ -10,7 +10,7 @@ import { parseProperties, type PropertyEntry } from './javaProperties.ts';
 import { QuorumHierarchical } from './quorumHierarchical.ts';
 import { QuorumMaj } from './quorumMaj.ts';
 import { parseQuorumServer, type QuorumServer } from './quorumServer.ts';
-import type { QuorumVerifier } from './quorumVerifier.ts';
+import { versionLine, type QuorumVerifier } from './quorumVerifier.ts';
 
 /**
  * Exclusive upper bound on server ids: ZooKeeper uses `Long.MAX_VALUE` for observers without one.
@@ -37,6 +37,20 @@ export function parseQuorumVerifier(text: string): QuorumVerifier {
     throw new ConfigError(null, 'no voting members; at least one server.N must be a participant');
   }
   return verifier;
+}
+
+/** The same members, groups and weights under another version. */
+export const withVersion = (config: QuorumVerifier, version: bigint): QuorumVerifier =>
+  parseQuorumVerifier(withoutVersion(config) + versionLine(version));
+
+/** Whether two configurations differ at most in their version. */
+export const hasSameMembers = (a: QuorumVerifier, b: QuorumVerifier): boolean =>
+  withoutVersion(a) === withoutVersion(b);
+
+/** The config text up to its last line, which is the version. */
+export function withoutVersion(config: QuorumVerifier): string {
+  const text = config.toString();
+  return text.slice(0, text.lastIndexOf('\n') + 1);
 }
 
 /** Whether the key describes a member of the ensemble. */

@@ -126,6 +126,10 @@ export const isDistributed = (config: PeerConfig): boolean =>
   config.quorumVerifier !== null &&
   (!config.standaloneEnabled || config.quorumVerifier.votingMembers.size > 1);
 
+/** A reconfiguration can make an observer a voter at any time, and a voter needs its log. */
+export const observersKeepLog = (config: PeerConfig): boolean =>
+  config.syncEnabled || config.reconfigEnabled;
+
 /** A validation error and the `zoo.cfg` key responsible for it. */
 export interface ConfigProblem {
   readonly key: string;
@@ -204,7 +208,10 @@ function sidProblems(config: PeerConfig): readonly ConfigProblem[] {
       : [];
   }
   if (isDistributed(config) && memberOf(quorumVerifier, sid) === null) {
-    const message = `myid is ${sid}, but there is no line server.${sid}; add it or correct myid`;
+    const message =
+      quorumVerifier?.version === 0n
+        ? `myid is ${sid}, but there is no line server.${sid}; add it or correct myid`
+        : `myid is ${sid}, but there is no line server.${sid}; if a reconfig removed this server, list the current servers and this one in zoo.cfg instead of dynamicConfigFile`;
     return [{ key: 'myid', message, notAMember: true }];
   }
   const maxWithTTLs = config.emulate353TTLNodes

@@ -26,6 +26,11 @@ export class QuorumOracleMaj extends QuorumMaj {
     this.#oracle = oracle;
   }
 
+  /** The same oracle for another configuration. */
+  forMembers(members: QuorumMaj): QuorumOracleMaj {
+    return new QuorumOracleMaj(members, this.#oracle);
+  }
+
   /** True if no other voter is known to follow, so the oracle decides. */
   get needOracle(): boolean {
     return this.#needOracle;

@@ -17,9 +17,7 @@ export interface ElectionPeer {
   serverState(): ServerState;
   /** The active configuration. */
   quorumVerifier(): QuorumVerifier;
-  /**
-   * The latest known configuration, which may not be active yet. Null if there has only been one.
-   */
+  /** The configuration that is being committed, or null if there is none. */
   lastSeenQuorumVerifier(): QuorumVerifier | null;
   /**
    * The zxid of the last *durably* logged transaction, read whenever the server votes for itself.
@@ -38,7 +36,7 @@ export interface ElectionPeer {
   /**
    * Called when this server receives a newer configuration while LOOKING. Returns true if the peer
    * adopts it and restarts the election, in which case the notification is ignored. Returns false
-   * if reconfiguration is disabled.
+   * if reconfiguration is disabled, or only the version has changed.
    */
   configReceived(verifier: QuorumVerifier, from: Sid): boolean;
   /**
@@ -76,6 +74,13 @@ export interface LeaderElection {
   lookForLeader(done: (outcome: ElectionOutcome) => void): void;
   /** Cancels the current election, if any. The server keeps replying to its peers. */
   cancel(): void;
+  /**
+   * Call when the peer has taken a role without an election. Replies to the voters that were waiting
+   * for one.
+   */
+  skip(): void;
+  /** Call when the active configuration has other members or addresses. */
+  membersChanged(): void;
   /** Whether the two servers have an election connection (`QuorumCnxManager.connectedToPeer`). */
   connectedToPeer(sid: Sid): boolean;
   /** Closes all listeners and connections. No callbacks follow. */

@@ -29,6 +29,11 @@ export class Electorate {
     );
   }
 
+  /** Only a voter of the active configuration votes for itself. */
+  isCandidate(sid: Sid): boolean {
+    return this.#peer.quorumVerifier().votingMembers.has(sid);
+  }
+
   /** The oracle that breaks the tie when one of two servers is down, or null if there is none. */
   oracle(): QuorumOracleMaj | null {
     const verifier = this.#peer.quorumVerifier();
@@ -54,13 +59,8 @@ export class Electorate {
   /** This server's initial vote. A non-voter proposes no leader and only waits for the result. */
   initialProposal(): LeaderProposal {
     const { sid } = this.#peer;
-    if (this.#peer.learnerType() === 'observer') return NO_PROPOSAL;
-    const votes = this.#peer.quorumVerifier().votingMembers.has(sid);
-    return {
-      id: votes ? sid : NO_PROPOSAL.id,
-      zxid: this.#peer.lastLoggedZxid(),
-      peerEpoch: this.#peer.currentEpoch(),
-    };
+    if (!this.isCandidate(sid)) return NO_PROPOSAL;
+    return { id: sid, zxid: this.#peer.lastLoggedZxid(), peerEpoch: this.#peer.currentEpoch() };
   }
 
   /** The servers whose votes are for the same leader as `vote`. */

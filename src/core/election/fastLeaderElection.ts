@@ -124,6 +124,19 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     this.#state = { kind: 'idle', waiting: new Map() };
   }
 
+  skip(): void {
+    const state = this.#state;
+    assert(state.kind === 'idle', `cannot skip an election while ${state.kind}`);
+    this.#state = { kind: 'idle', waiting: new Map() };
+    for (const received of state.waiting.values()) {
+      if (received.notification.state === 'LOOKING') this.#replyToLookingVoter(received);
+    }
+  }
+
+  membersChanged(): void {
+    this.#channel.membersChanged();
+  }
+
   connectedToPeer(sid: Sid): boolean {
     return this.#channel.connectedToPeer(sid);
   }
@@ -141,7 +154,7 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     const looking = this.#peer.serverState() === 'LOOKING';
     const newer = this.#messenger.newerConfig(received);
     if (newer !== null && looking && this.#peer.configReceived(newer, from)) return null;
-    if (!this.#electorate.isVoter(from)) this.#replyToNonVoter(from);
+    if (!this.#electorate.isVoter(from)) this.#replyToNonVoter(received);
     else if (looking) this.#receiveWhileLooking(received);
     else if (received.notification.state === 'LOOKING') this.#replyToLookingVoter(received);
     return null;
@@ -165,7 +178,12 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
   // Replies.
 
   /** Sends our current vote to a non-voter. */
-  #replyToNonVoter(to: Sid): void {
+  #replyToNonVoter(received: ReceivedNotification): void {
+    const { from: to, notification } = received;
+    // Two servers that a reconfiguration has removed would answer each other's answers forever.
+    const hasNews = this.#election() === null || this.#messenger.hasOlderConfig(received);
+    const isHelpful = notification.state === 'LOOKING' && hasNews;
+    if (!this.#electorate.isCandidate(this.#peer.sid) && !isHelpful) return;
     if (this.#election() !== null) return this.#sendProposal([to]);
     const vote = this.#peer.currentVote();
     const state = this.#peer.serverState();
@@ -272,7 +290,7 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
    * they do in ZooKeeper.
    */
   #replyIfVoter(to: Sid): void {
-    if (this.#electorate.isVoter(this.#peer.sid)) this.#sendProposal([to]);
+    if (this.#electorate.isCandidate(this.#peer.sid)) this.#sendProposal([to]);
   }
 
   #adoptRound(from: Sid, notification: Notification): void {

@@ -95,6 +95,12 @@ export class Messenger {
     }
   }
 
+  /** Whether the sender has missed a reconfiguration. */
+  hasOlderConfig({ notification }: ReceivedNotification): boolean {
+    const [, hex] = /^version=([0-9a-f]{1,16})$/m.exec(notification.config ?? '') ?? [];
+    return hex !== undefined && BigInt(`0x${hex}`) < this.#peer.quorumVerifier().version;
+  }
+
   /** Reports to the probe why a notification was ignored. */
   ignored(from: Sid, reason: string): void {
     if (!this.#probe.watches('election')) return;

@@ -67,6 +67,8 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
   readonly #config: CnxManagerConfig;
   #receiver: MessageReceiver | null = null;
   #listeners: ElectionListener[] = [];
+  /** This server's own line. A removed server keeps the last one it had. */
+  #ownLine: QuorumServer | undefined;
   /** One queue per server that was ever sent a message (`queueSendMap` and `lastMessageSent`). */
   readonly #queues = new Map<Sid, SendQueue>();
   /** `senderWorkerMap` */
@@ -94,6 +96,7 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
     this.#world = world;
     this.#peer = peer;
     this.#config = config;
+    this.#ownLine = this.#member(peer.sid);
     this.#dials = new PendingDials(world, config.cnxTimeoutMs, {
       connected: (sid, connection) => this.#dialled(sid, connection),
       failed: (sid, connection, address, reason) => {
@@ -105,6 +108,20 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
   start(receiver: MessageReceiver): void {
     assert(this.#receiver === null, 'the connection manager is already started');
     this.#receiver = receiver;
+    this.#listen();
+  }
+
+  membersChanged(): void {
+    const previous = this.#listenAddresses().join();
+    this.#ownLine = this.#member(this.#peer.sid) ?? this.#ownLine;
+    // A server that has moved is not a second server with the same id.
+    this.#origins.clear();
+    if (this.#receiver === null || this.#listenAddresses().join() === previous) return;
+    for (const listener of this.#listeners) listener.close();
+    this.#listen();
+  }
+
+  #listen(): void {
     const addresses = this.#listenAddresses();
     const failures: string[] = [];
     const { clock, network } = this.#world;
@@ -137,7 +154,12 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
   }
 
   haveDelivered(): boolean {
-    for (const queue of this.#queues.values()) if (queue.pending === null) return true;
+    for (const [sid, queue] of this.#queues) {
+      // A reconfiguration may have removed the server, and nothing is sent to it any more.
+      if (queue.pending === null && (this.#workers.has(sid) || this.#member(sid) !== undefined)) {
+        return true;
+      }
+    }
     return false;
   }
 
@@ -238,7 +260,7 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
 
   #preamble(): Uint8Array {
     const { sid } = this.#peer;
-    const addresses = this.#self().electionAddresses;
+    const addresses = this.#self.electionAddresses;
     return this.#config.multiAddressEnabled
       ? encodePreamble({ sid, addresses }, PREAMBLE_VERSION_ADDRESS_LIST)
       : encodePreamble({ sid, addresses: addresses.slice(0, 1) }, PREAMBLE_VERSION_ONE_ADDRESS);
@@ -388,31 +410,30 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
 
   // Addresses.
 
-  #self(): QuorumServer {
-    const { sid } = this.#peer;
-    const self =
-      this.#peer.quorumVerifier().allMembers.get(sid) ??
-      this.#peer.lastSeenQuorumVerifier()?.allMembers.get(sid);
-    assert(self !== undefined, `server ${sid} is not a member of its own configuration`);
+  get #self(): QuorumServer {
+    const self = this.#ownLine;
+    assert(self !== undefined, `server ${this.#peer.sid} is not a member of its own configuration`);
     return self;
   }
 
+  /** The server's line in the active configuration, or else in the next one. */
+  #member(sid: Sid): QuorumServer | undefined {
+    return (
+      this.#peer.quorumVerifier().allMembers.get(sid) ??
+      this.#peer.lastSeenQuorumVerifier()?.allMembers.get(sid)
+    );
+  }
+
   #listenAddresses(): readonly Address[] {
-    const self = this.#self();
+    const self = this.#self;
     if (!this.#config.quorumListenOnAllIPs) return self.electionAddresses;
     const ports = new Set(self.endpoints.map(({ electionPort }) => electionPort));
     return [...ports].map((port) => `${ANY_IPV4_HOST}:${port}`);
   }
 
-  /**
-   * The server's addresses in the active configuration, or else in the next one. Empty for an
-   * unknown server.
-   */
+  /** Empty for an unknown server. */
   #memberAddresses(sid: Sid): readonly Address[] {
-    const member =
-      this.#peer.quorumVerifier().allMembers.get(sid) ??
-      this.#peer.lastSeenQuorumVerifier()?.allMembers.get(sid);
-    return member === undefined ? [] : member.electionAddresses;
+    return this.#member(sid)?.electionAddresses ?? [];
   }
 
   #emitOpened(connection: Connection, peer: Sid, direction: 'dialled' | 'accepted'): void {

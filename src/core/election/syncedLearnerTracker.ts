@@ -47,6 +47,17 @@ export class SyncedLearnerTracker {
     return this.#verifiers.every((verifier) => verifier.containsQuorum(this.#acks, this.#switches));
   }
 
+  /** Whether the proposal was made during a reconfiguration, and needs two quorums. */
+  get isJoint(): boolean {
+    return this.#verifiers.length > 1;
+  }
+
+  /** Whether there would be enough ACKs if these servers sent theirs. */
+  hasAllQuorumsWith(sids: Iterable<Sid>): boolean {
+    const acks = new Set([...this.#acks, ...sids]);
+    return this.#verifiers.every((verifier) => verifier.containsQuorum(acks, this.#switches));
+  }
+
   /** Whether every voter of every configuration agrees, except those in `absent`. */
   hasEveryVoter(absent: ReadonlySet<Sid>): boolean {
     return this.#verifiers.every((verifier) =>

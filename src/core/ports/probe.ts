@@ -60,6 +60,15 @@ export interface VoteView {
   readonly peerEpoch: Epoch;
 }
 
+/** One configuration of the ensemble. */
+export interface ConfigView {
+  readonly version: Zxid;
+  readonly voters: readonly Sid[];
+  readonly observers: readonly Sid[];
+  /** As in `/zookeeper/config`. */
+  readonly text: string;
+}
+
 /** A server's own state machine (`QuorumPeer`). */
 export type PeerEvent = { readonly topic: 'peer' } & (
   | {
@@ -69,6 +78,11 @@ export type PeerEvent = { readonly topic: 'peer' } & (
       /** The voting members in this server's configuration. Absent in older versions and in text logs. */
       readonly voters?: readonly Sid[];
     }
+  /**
+   * The server's configurations have changed, or it has started with reconfigured ones. While `next`
+   * is set, the server needs a quorum of both. Never emitted before the first `reconfig`.
+   */
+  | { readonly type: 'membership'; readonly active: ConfigView; readonly next: ConfigView | null }
   | { readonly type: 'zabState'; readonly state: ZabState }
   /** The server starts or stops serving clients. */
   | {
@@ -117,7 +131,8 @@ export type StateCause =
     }
   | { readonly kind: 'epochNotAgreed'; readonly reason: string }
   | { readonly kind: 'counterExhausted'; readonly zxid: Zxid }
-  | { readonly kind: 'reconfigured' };
+  /** `leader` is set if the server takes its new role without an election. */
+  | { readonly kind: 'reconfigured'; readonly leader?: Sid };
 
 /** `FastLeaderElection`. `round` is ZooKeeper's logical clock (electionEpoch). */
 export type ElectionEvent = { readonly topic: 'election' } & (

@@ -7,11 +7,13 @@
 import { assert } from '../base/assert.ts';
 import { Queue } from '../base/queue.ts';
 import { isRuleOff, type RuleSwitches } from '../base/ruleSwitches.ts';
+import type { QuorumVerifier } from '../config/quorumVerifier.ts';
 import type { SyncedLearnerTracker } from '../election/syncedLearnerTracker.ts';
 import type { Probe } from '../ports/probe.ts';
 import type { Request } from '../server/request.ts';
 import type { Id } from '../wire/dataRecords.ts';
 import { counterOf, type Sid, type Zxid } from '../wire/ids.ts';
+import { encodeActivatedInform, encodeDesignatedLeader } from '../wire/learnerPayloads.ts';
 import { PacketType, type QuorumPacket } from '../wire/quorumPackets.ts';
 
 export interface Proposal {
@@ -20,6 +22,8 @@ export interface Proposal {
   /** Header, txn and digest: the bytes that every server logs. */
   readonly txnBytes: Uint8Array;
   readonly acks: SyncedLearnerTracker;
+  /** The configuration that it proposes, if it is a reconfiguration. */
+  readonly config: QuorumVerifier | null;
 }
 
 /** Where a broadcast sends its output: the learners and the leader's own commit processor. */
@@ -32,6 +36,8 @@ export interface BroadcastTarget {
    * can register between commit and apply (ZooKeeper needs `toBeApplied` for this).
    */
   commit(request: Request): void;
+  /** Activates the oldest outstanding proposal, which has both quorums. Returns who leads now. */
+  activate(config: QuorumVerifier): { readonly leader: Sid; readonly keepsLeading: boolean };
   /** Creates an ACK tracker for the current configurations. */
   newTracker(): SyncedLearnerTracker;
 }
@@ -52,6 +58,8 @@ export class Broadcast {
   readonly #pendingSyncs = new Map<Zxid, (() => void)[]>();
   #lastProposed: Zxid;
   #lastCommitted: Zxid;
+  /** Set once a reconfiguration has ended this leadership. The next leader commits the rest. */
+  #hasHandedOver = false;
 
   /** `start` is the first zxid of the epoch, (epoch, 0). */
   constructor(target: BroadcastTarget, probe: Probe, start: Zxid, switches?: RuleSwitches) {
@@ -72,7 +80,7 @@ export class Broadcast {
   }
 
   /** Sends a prepared transaction to every follower. */
-  propose(request: Request): void {
+  propose(request: Request, config: QuorumVerifier | null = null): void {
     const { header, txnBytes, zxid } = request;
     assert(header !== null && txnBytes !== null, 'a proposal must have a transaction');
     assert(
@@ -80,7 +88,7 @@ export class Broadcast {
       'proposal zxids must increase without gaps',
     );
     const acks = this.#target.newTracker();
-    this.#outstanding.push({ zxid, request, txnBytes, acks });
+    this.#outstanding.push({ zxid, request, txnBytes, acks, config });
     this.#lastProposed = zxid;
     if (this.#probe.watches('txn')) {
       this.#probe.emit({
@@ -149,28 +157,43 @@ export class Broadcast {
   }
 
   #canCommit({ acks }: Proposal): boolean {
+    if (this.#hasHandedOver) return false;
     if (isRuleOff(this.#switches, 'quorum')) return true;
     if (isRuleOff(this.#switches, 'everybody')) return acks.hasEveryVoter(new Set());
     return acks.hasAllQuorums();
   }
 
   #commit(proposal: Proposal): void {
-    const { zxid, request } = proposal;
-    this.#outstanding.shift();
+    const { zxid, request, config } = proposal;
     this.#lastCommitted = zxid;
     if (this.#probe.watches('txn')) {
       const supporters = proposal.acks.supporters();
       this.#probe.emit({ topic: 'txn', type: 'committed', zxid, supporters });
     }
-    this.#target.sendToFollowers(createQuorumPacket(PacketType.COMMIT, zxid, null));
-    if (this.#target.hasObservers()) {
-      this.#target.sendToObservers(createQuorumPacket(PacketType.INFORM, zxid, proposal.txnBytes));
-    }
+    if (config === null) this.#sendCommit(proposal);
+    else this.#activate(proposal, config);
+    this.#outstanding.shift();
     this.#target.commit(request);
     const syncs = this.#pendingSyncs.get(zxid);
     if (syncs !== undefined) {
       this.#pendingSyncs.delete(zxid);
       for (const send of syncs) send();
     }
+  }
+
+  #sendCommit({ zxid, txnBytes }: Proposal): void {
+    this.#target.sendToFollowers(createQuorumPacket(PacketType.COMMIT, zxid, null));
+    if (this.#target.hasObservers()) {
+      this.#target.sendToObservers(createQuorumPacket(PacketType.INFORM, zxid, txnBytes));
+    }
+  }
+
+  #activate({ zxid, txnBytes }: Proposal, config: QuorumVerifier): void {
+    const { leader, keepsLeading } = this.#target.activate(config);
+    this.#hasHandedOver = !keepsLeading;
+    const commit = encodeDesignatedLeader(leader);
+    const inform = encodeActivatedInform({ designatedLeader: leader, txn: txnBytes });
+    this.#target.sendToFollowers(createQuorumPacket(PacketType.COMMITANDACTIVATE, zxid, commit));
+    this.#target.sendToObservers(createQuorumPacket(PacketType.INFORMANDACTIVATE, zxid, inform));
   }
 }

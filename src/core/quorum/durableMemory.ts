@@ -5,22 +5,22 @@
 
 import { assert } from '../base/assert.ts';
 import { isRuleOff } from '../base/ruleSwitches.ts';
-import type { QuorumVerifier } from '../config/quorumVerifier.ts';
 import type { Request } from '../server/request.ts';
 import type { ZKDatabase } from '../storage/zkDatabase.ts';
 import { counterOf, SUSPECT_ZXID, type Zxid } from '../wire/ids.ts';
 import { initConfigInZKDatabase } from './configNode.ts';
+import type { DynamicConfig } from './dynamicConfig.ts';
 import type { RoleScope } from './roleScope.ts';
 
 export class DurableMemory {
   readonly #db: ZKDatabase;
-  readonly #verifier: QuorumVerifier;
+  readonly #configs: DynamicConfig;
   readonly #scope: RoleScope;
   #isStale = false;
 
-  constructor(db: ZKDatabase, verifier: QuorumVerifier, scope: RoleScope) {
+  constructor(db: ZKDatabase, configs: DynamicConfig, scope: RoleScope) {
     this.#db = db;
-    this.#verifier = verifier;
+    this.#configs = configs;
     this.#scope = scope;
   }
 
@@ -29,7 +29,7 @@ export class DurableMemory {
     this.#db.load(
       this.#scope.diskCallback(({ zxid }) => {
         this.#isStale = false;
-        initConfigInZKDatabase(this.#db, this.#verifier);
+        initConfigInZKDatabase(this.#db, this.#configs.active);
         loaded(zxid);
       }),
     );

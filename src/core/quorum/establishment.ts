@@ -142,8 +142,13 @@ export class Establishment {
     return this.#supporters.delete(sid) && !this.#isQuorum(this.#supporters);
   }
 
+  /**
+   * An unfinished reconfiguration needs both quorums in every phase. ZooKeeper asks the new voters
+   * only to acknowledge NEWLEADER, so the old ones can write an epoch that outranks what the new
+   * ones are still committing.
+   */
   #isQuorum(sids: ReadonlySet<Sid>): boolean {
-    return this.#peer.quorumVerifier().containsQuorum(sids, this.#peer.switches);
+    return SyncedLearnerTracker.of(this.#peer).hasAllQuorumsWith(sids);
   }
 
   getEpochToPropose(handler: LearnerHandler, acceptedEpoch: Epoch): void {
@@ -211,7 +216,7 @@ export class Establishment {
     switch (phase.kind) {
       case 'collectingEpochAcks':
         if (summary.currentEpoch !== NO_ACK && isMoreRecentThan(summary, this.#summary)) {
-          if (!isRuleOff(this.#peer.switches, 'history'))
+          if (!this.#isJoining(handler.sid) && !isRuleOff(this.#peer.switches, 'history'))
             return 'it has more history than its leader';
         }
         phase.waiting.add(handler);
@@ -295,7 +300,16 @@ export class Establishment {
   #isVoter(sid: Sid): boolean {
     // Before ZOOKEEPER-2959, every learner counted towards the two epoch quorums.
     if (isRuleOff(this.#peer.switches, 'fix-2959')) return true;
-    return this.#peer.quorumVerifier().votingMembers.has(sid);
+    return this.#peer.quorumVerifier().votingMembers.has(sid) || this.#isJoining(sid);
+  }
+
+  /**
+   * Whether the server votes only in the next configuration. It has not activated that one, or it
+   * would have been refused, so a quorum of the old voters has everything that it saw committed.
+   */
+  #isJoining(sid: Sid): boolean {
+    const { active, next } = this.#peer.configs;
+    return next?.votingMembers.has(sid) === true && !active.votingMembers.has(sid);
   }
 }
 

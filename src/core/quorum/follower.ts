@@ -9,6 +9,7 @@ import { follows } from '../storage/zxidOrder.ts';
 import { zxid as asZxid, zxidToString, type Zxid } from '../wire/ids.ts';
 import { decodeDesignatedLeader } from '../wire/learnerPayloads.ts';
 import { PacketType, packetTypeName, type QuorumPacket } from '../wire/quorumPackets.ts';
+import { saveProposedConfig } from './configNode.ts';
 import { FollowerZooKeeperServer } from './followerZooKeeperServer.ts';
 import { Learner } from './learner.ts';
 import { readProposal, SyncError, type LearnerSync } from './learnerSync.ts';
@@ -31,7 +32,7 @@ export class Follower extends Learner {
     this.#lastQueued = sync.lastQueued;
     this.#lastCommitted = this.zk.lastProcessedZxid;
     for (const request of sync.committed) this.zk.logRequest(request);
-    for (const request of sync.proposed) this.zk.logRequest(request);
+    for (const request of sync.proposed) this.#log(request);
     for (const request of sync.committed) this.#commit(request.zxid);
     if (this.peer.config.observerMasterPort === 0) return;
     this.#observerMaster = new ObserverMaster(this.peer, this.scope, this, this.zk);
@@ -62,9 +63,9 @@ export class Follower extends Learner {
         if (packet.data === null) throw new SyncError('COMMITANDACTIVATE has no payload');
         const designatedLeader = decodeDesignatedLeader(packet.data);
         const committed = this.#commit(packet.zxid);
-        if (committed !== null) {
-          this.#observerMaster?.committedAndActivated(committed, designatedLeader);
-        }
+        if (committed === null) return;
+        this.#observerMaster?.committedAndActivated(committed, designatedLeader);
+        this.reconfigured(committed, designatedLeader);
         return;
       }
       default:
@@ -85,6 +86,11 @@ export class Follower extends Learner {
       );
     }
     this.#lastQueued = request.zxid;
+    this.#log(request);
+  }
+
+  #log(request: Request): void {
+    saveProposedConfig(this.peer.configs, request);
     this.zk.logRequest(request);
   }
 

@@ -6,7 +6,9 @@
 
 import { assert } from '../base/assert.ts';
 import { isRuleOff } from '../base/ruleSwitches.ts';
+import { withVersion } from '../config/configText.ts';
 import { QuorumOracleMaj } from '../config/quorumOracleMaj.ts';
+import type { QuorumVerifier } from '../config/quorumVerifier.ts';
 import type { ElectionOutcome } from '../election/electionPeer.ts';
 import { SyncedLearnerTracker } from '../election/syncedLearnerTracker.ts';
 import type { Vote } from '../election/vote.ts';
@@ -27,8 +29,9 @@ import {
 } from '../wire/ids.ts';
 import { PacketType, type QuorumPacket } from '../wire/quorumPackets.ts';
 import { Broadcast, createQuorumPacket, type BroadcastTarget } from './broadcast.ts';
-import { lastSeenConfigBytes } from './configNode.ts';
+import { encodeConfig, initConfigInZKDatabase, proposedConfig } from './configNode.ts';
 import { RECONNECTED_CLOSE_REASON } from './connectedAgain.ts';
+import { chooseSuccessor, remainsLeader } from './designatedLeader.ts';
 import { Establishment } from './establishment.ts';
 import { LeaderZooKeeperServer } from './leaderZooKeeperServer.ts';
 import { acceptLearners } from './learnerCnxAcceptor.ts';
@@ -185,6 +188,11 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
     this.#newLeaderZxid = makeZxid(epoch, 0n);
     this.#zk.hzxid = this.#newLeaderZxid;
     this.#broadcast = new Broadcast(this, this.probe, this.#newLeaderZxid, this.#peer.switches);
+    // An established configuration must outrank the initial one of a joining server (ZOOKEEPER-1783).
+    const { configs } = this.#peer;
+    if (configs.isEnabled && configs.active.version === 0n && configs.next === null) {
+      configs.propose(withVersion(configs.active, this.#newLeaderZxid));
+    }
   }
 
   #beginBroadcast(epoch: Epoch, supporters: readonly Sid[]): void {
@@ -200,8 +208,42 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
     if (this.probe.watches('zab')) {
       this.probe.emit({ topic: 'zab', type: 'established', epoch, supporters });
     }
+    if (!this.#completeReconfig()) return;
     if (config.leaderServes) this.#peer.serve(this.#zk);
     this.#scheduleTick(false);
+  }
+
+  /**
+   * Activates the configuration that NEWLEADER carried, which both quorums have now acknowledged
+   * (ZOOKEEPER-1324). Returns false if it ends this leadership; the learners then hold an election.
+   */
+  #completeReconfig(): boolean {
+    const { configs } = this.#peer;
+    const { active, next } = configs;
+    if (next === null) return true;
+    configs.activate(next);
+    initConfigInZKDatabase(this.db, next);
+    if (remainsLeader(this.sid, active, next)) return true;
+    this.#end({ kind: 'reconfigured' });
+    return false;
+  }
+
+  activate(config: QuorumVerifier): { readonly leader: Sid; readonly keepsLeading: boolean } {
+    const { configs } = this.#peer;
+    const keepsLeading = remainsLeader(this.sid, configs.active, config);
+    configs.activate(config);
+    this.#oracle()?.updateNeedOracle(this.#forwardingFollowers.size);
+    if (keepsLeading) return { leader: this.sid, keepsLeading };
+    const acks = Array.from(this.#currentBroadcast.outstanding, (one) => one.acks.supporters());
+    const leader = chooseSuccessor(this.sid, config, acks);
+    this.#end({ kind: 'reconfigured', leader });
+    return { leader, keepsLeading };
+  }
+
+  /** This server and the followers that receive its proposals and keep up. Observers send no ACKs. */
+  get syncedServers(): ReadonlySet<Sid> {
+    const followers = [...this.#forwardingFollowers].filter(({ synced }) => synced);
+    return new Set([this.sid, ...followers.map(({ sid }) => sid)]);
   }
 
   startForwarding(handler: LearnerHandler, lastQueuedZxid: Zxid): void {
@@ -232,7 +274,9 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
       return false;
     }
     this.proposalSizes.add(request.txnBytes?.length ?? 0);
-    this.#currentBroadcast.propose(request);
+    const config = proposedConfig(request);
+    if (config !== null) this.#peer.configs.propose(config);
+    this.#currentBroadcast.propose(request, config);
     return true;
   }
 
@@ -300,16 +344,28 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
     const synced = tracker.supporters();
     const voterCount = this.#peer.quorumVerifier().votingMembers.size;
     if (this.probe.watches('zab')) this.#emitPingCheck(synced, voterCount);
-    if (tracker.hasAllQuorums() || this.#oracleAllowsLeading()) return true;
+    const isBlocked = this.#isBlockedByReconfig();
+    if ((tracker.hasAllQuorums() && !isBlocked) || this.#oracleAllowsLeading()) return true;
     this.#end({
       kind: 'steppedDown',
-      reason: `only ${synced.length} of ${voterCount} voters are in sync`,
+      reason: isBlocked
+        ? 'a reconfiguration needs a quorum of both the old and the new voters, and too few are in sync'
+        : `only ${synced.length} of ${voterCount} voters are in sync`,
       synced,
       voterCount,
       syncLimitTicks: this.limits.syncLimitTicks,
       tickTimeMs: this.#peer.config.tickTimeMs,
     });
     return false;
+  }
+
+  /**
+   * Whether the oldest proposal waits for ACKs that cannot come. One that was made during a
+   * reconfiguration still needs the old voters afterwards, even if they have become observers.
+   */
+  #isBlockedByReconfig(): boolean {
+    const [oldest] = this.#currentBroadcast.outstanding;
+    return oldest?.acks.isJoint === true && !oldest.acks.hasAllQuorumsWith(this.syncedServers);
   }
 
   /**
@@ -377,8 +433,17 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
     return this.#peer.quorumVerifier().version;
   }
 
+  get isReconfiguring(): boolean {
+    return this.#phase.kind !== 'establishing' && this.#peer.configs.next !== null;
+  }
+
+  /**
+   * A new leader completes the next configuration through NEWLEADER. An established one must not
+   * send it, as ZooKeeper does: the learner would activate it before it is committed.
+   */
   configBytes(): Uint8Array {
-    return lastSeenConfigBytes(this.#peer);
+    const { active, next } = this.#peer.configs;
+    return encodeConfig(this.isReconfiguring ? active : (next ?? active));
   }
 
   monitorValues(): readonly MonitorValue[] {

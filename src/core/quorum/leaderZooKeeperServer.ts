@@ -1,5 +1,6 @@
 /** A leader's request pipeline: prepare, propose, log, commit, apply (`LeaderZooKeeperServer`). */
 
+import { nextConfig } from '../config/nextConfig.ts';
 import { ContainerManager } from '../server/containerManager.ts';
 import { FinalRequestProcessor } from '../server/finalRequestProcessor.ts';
 import { PrepRequestProcessor } from '../server/prepRequestProcessor.ts';
@@ -9,18 +10,22 @@ import type { SessionTracker } from '../server/sessionTracker.ts';
 import type { BufferStats } from '../server/serverStats.ts';
 import { SyncRequestProcessor } from '../server/syncRequestProcessor.ts';
 import { ZooKeeperServer, type MonitorValue } from '../server/zooKeeperServer.ts';
-import { ErrorCode } from '../wire/errorCodes.ts';
-import type { SessionId } from '../wire/ids.ts';
+import type { ReconfigRequest } from '../wire/clientRequests.ts';
+import { ErrorCode, refusal } from '../wire/errorCodes.ts';
+import type { SessionId, Zxid } from '../wire/ids.ts';
 import { OpCode } from '../wire/opCodes.ts';
 import { encodeTxn, type Txn, type TxnHeader } from '../wire/txns.ts';
 import { AckRequestProcessor } from './ackRequestProcessor.ts';
 import { CommitProcessor } from './commitProcessor.ts';
+import { encodeConfig } from './configNode.ts';
 import { quorumConfLines, quorumMonitorValues } from './quorumInfo.ts';
 import type { Leader } from './leader.ts';
 import { LeaderSessionTracker } from './leaderSessionTracker.ts';
 import { ProposalRequestProcessor } from './proposalRequestProcessor.ts';
 import type { RolePeer } from './role.ts';
 import type { RoleScope } from './roleScope.ts';
+
+const ANY_VERSION = -1n;
 
 export class LeaderZooKeeperServer extends ZooKeeperServer {
   readonly mode = 'leader';
@@ -58,6 +63,19 @@ export class LeaderZooKeeperServer extends ZooKeeperServer {
     const txn: Txn = { type: OpCode.error, err: ErrorCode.Unimplemented };
     request.setTxn(header, txn, null, encodeTxn({ header, txn, digest: null }));
     this.#proposalProcessor?.processRequest(request);
+  }
+
+  override prepareReconfig(request: ReconfigRequest, zxid: Zxid): Uint8Array {
+    const { active, next } = this.#peer.configs;
+    if (next !== null) throw refusal(ErrorCode.ReconfigInProgress);
+    if (request.curConfigId !== ANY_VERSION && request.curConfigId !== active.version) {
+      throw refusal(ErrorCode.BadVersion);
+    }
+    const config = nextConfig(active, request, zxid, this.#peer.config);
+    if (!config.containsQuorum(this.#leader.syncedServers)) {
+      throw refusal(ErrorCode.NewConfigNoQuorum);
+    }
+    return encodeConfig(config);
   }
 
   commit(request: Request): void {

@@ -6,6 +6,7 @@
 
 import { Queue } from '../base/queue.ts';
 import { isRuleOff } from '../base/ruleSwitches.ts';
+import type { QuorumVerifier } from '../config/quorumVerifier.ts';
 import type { Vote } from '../election/vote.ts';
 import type { StateCause } from '../ports/probe.ts';
 import type { Request } from '../server/request.ts';
@@ -30,6 +31,8 @@ import {
   LEARNER_PROTOCOL_VERSION,
 } from '../wire/learnerPayloads.ts';
 import { PacketType, packetTypeName, type QuorumPacket } from '../wire/quorumPackets.ts';
+import { initConfigInZKDatabase, proposedConfig } from './configNode.ts';
+import { remainsLeader } from './designatedLeader.ts';
 import { connectToLeader, type LeaderAddress } from './learnerConnector.ts';
 import { SyncError, type LearnerSync } from './learnerSync.ts';
 import type { LearnerZooKeeperServer } from './learnerZooKeeperServer.ts';
@@ -165,6 +168,30 @@ export abstract class Learner implements Role, QuorumStreamOwner {
     });
   }
 
+  /** Call when the leader has committed and activated a reconfiguration. */
+  protected reconfigured(request: Request, designatedLeader: Sid): void {
+    const config = this.peer.configs.isEnabled ? proposedConfig(request) : null;
+    if (config !== null) this.#activate(config, designatedLeader);
+  }
+
+  /**
+   * Activates a committed configuration. Ends the role and returns false if this server gets another
+   * role or another leader. Without a designated leader, a change of leader needs an election.
+   */
+  #activate(config: QuorumVerifier, designatedLeader: Sid | null): boolean {
+    const { configs, sid } = this.peer;
+    const previous = configs.active;
+    if (!configs.activate(config)) return true;
+    const current = this.#vote.id;
+    const keepsLeader =
+      (designatedLeader ?? current) === current && remainsLeader(current, previous, config);
+    const isObserver = this.#kind.infoType === PacketType.OBSERVERINFO;
+    if (keepsLeader && config.observingMembers.has(sid) === isObserver) return true;
+    const leader = keepsLeader ? current : designatedLeader;
+    this.#end(leader === null ? { kind: 'reconfigured' } : { kind: 'reconfigured', leader });
+    return false;
+  }
+
   #leavePhase(): void {
     if (this.#phase.kind === 'synchronizing') this.#phase.synchronization.abandon();
     this.#phase = { kind: 'ended' };
@@ -228,7 +255,8 @@ export abstract class Learner implements Role, QuorumStreamOwner {
   }
 
   #packet(packet: QuorumPacket): void {
-    if (ACTIVATIONS.has(packet.type)) this.#warnOfReconfiguration(packet.zxid);
+    if (!this.peer.configs.isEnabled && ACTIVATIONS.has(packet.type))
+      this.#warnOfReconfiguration(packet.zxid);
     const phase = this.#phase;
     switch (phase.kind) {
       case 'awaitingLeaderInfo':
@@ -249,15 +277,15 @@ export abstract class Learner implements Role, QuorumStreamOwner {
   }
 
   /**
-   * Warns about a reconfiguration. Its transaction is applied as usual, but this server keeps its
-   * own member list.
+   * Without `reconfigEnabled`, the transaction is applied as usual, but this server keeps its own
+   * member list (ZOOKEEPER-3829).
    */
   #warnOfReconfiguration(zxid: Zxid): void {
     const { probe } = this.peer.world;
     if (!probe.watches('peer')) return;
     const message =
       `the leader committed a new configuration at ${zxidToString(zxid)}; ` +
-      'this server keeps its current one until it is restarted with the new one';
+      'this server keeps its current one, because reconfigEnabled is not set';
     probe.emit({ topic: 'peer', type: 'warning', message });
   }
 
@@ -312,7 +340,7 @@ export abstract class Learner implements Role, QuorumStreamOwner {
     const zxid = asksForSnapshot ? SNAPSHOT_NEEDED : this.peer.lastLoggedZxid();
     const options = { newEpoch, asksForSnapshot, logs: this.#kind.logs };
     const synchronization = new Synchronization(this.peer, this.scope, stream, options, {
-      upToDate: (sync) => this.#upToDate(newEpoch, sync),
+      upToDate: (sync, config) => this.#upToDate(newEpoch, sync, config),
       truncationFailed: (error) => this.#cannotTruncate(error),
     });
     this.#phase = { kind: 'synchronizing', synchronization };
@@ -339,7 +367,12 @@ export abstract class Learner implements Role, QuorumStreamOwner {
     return true;
   }
 
-  #upToDate(newEpoch: Epoch, sync: LearnerSync): void {
+  #upToDate(newEpoch: Epoch, sync: LearnerSync, config: QuorumVerifier | null): void {
+    if (config !== null) {
+      if (!this.#activate(config, null)) return;
+      // The history may have ended with an older configuration, or with none.
+      initConfigInZKDatabase(this.peer.db, this.peer.quorumVerifier());
+    }
     this.#stream?.send(PacketType.ACK, makeZxid(newEpoch, 0n), null);
     this.#phase = { kind: 'broadcast' };
     this.zk.startup();

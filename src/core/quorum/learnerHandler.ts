@@ -21,6 +21,7 @@ import {
 import { OpCode } from '../wire/opCodes.ts';
 import { PacketType, packetTypeName, type QuorumPacket } from '../wire/quorumPackets.ts';
 import { createQuorumPacket } from './broadcast.ts';
+import { isReconfigured } from './dynamicConfig.ts';
 import { HistoryTransfer } from './historyTransfer.ts';
 import type { LearnerMaster } from './learnerMaster.ts';
 import { LearnerTimeouts } from './learnerTimeouts.ts';
@@ -58,6 +59,7 @@ export class LearnerHandler implements QuorumStreamOwner {
   readonly #pace: LearnerTimeouts;
   #phase: Phase = { kind: 'awaitingInfo' };
   #learnerType: LearnerType = 'participant';
+  #configVersion = 0n;
   /**
    * COMMITs that are held back between NEWLEADER and UPTODATE. A 3.8.0 learner that logged the
    * proposal at NEWLEADER fails on such a COMMIT (ZOOKEEPER-4394): it disconnects, logs everything
@@ -132,6 +134,12 @@ export class LearnerHandler implements QuorumStreamOwner {
     if (this.#heldCommits !== null && packet.type === PacketType.COMMIT) {
       this.#heldCommits.push(packet);
       return;
+    }
+    if (this.#heldCommits !== null && packet.type === PacketType.COMMITANDACTIVATE) {
+      // The learner must activate the configuration before it logs a proposal that relies on it.
+      const commits = this.#heldCommits;
+      this.#heldCommits = null;
+      for (const commit of commits) this.queuePacket(commit);
     }
     if (phase.kind === 'sendingHistory') phase.transfer.queue(packet);
     else this.#sendNow(packet);
@@ -231,6 +239,7 @@ export class LearnerHandler implements QuorumStreamOwner {
       this.close('it has a later configuration than its leader');
       return;
     }
+    this.#configVersion = info.configVersion;
     if (packet.type === PacketType.OBSERVERINFO) this.#learnerType = 'observer';
     const acceptedEpoch = epochOf(packet.zxid);
     const { probe } = this.#master;
@@ -301,6 +310,10 @@ export class LearnerHandler implements QuorumStreamOwner {
    */
   #startSync(plan: SyncPlan, peerLastZxid: Zxid): void {
     const master = this.#master;
+    if (this.#hasMissedReconfig) {
+      this.close('its configuration is out of date; it will learn the current one in an election');
+      return;
+    }
     if (!master.throttler.beginSync(this, plan.sync === 'SNAP' ? 'snap' : 'diff')) {
       this.close('too many learners are synchronizing; it can retry later');
       return;
@@ -311,12 +324,24 @@ export class LearnerHandler implements QuorumStreamOwner {
       failed: (reason) => this.close(reason),
     });
     this.#phase = { kind: 'sendingHistory', transfer };
-    master.startForwarding(this, plan.lastQueuedZxid);
+    // NEWLEADER makes a learner discard any next configuration, so a pending one must come after it.
+    const { isReconfiguring } = master;
+    if (!isReconfiguring) master.startForwarding(this, plan.lastQueuedZxid);
     this.queuePacket(
       createQuorumPacket(PacketType.NEWLEADER, master.newLeaderZxid, master.configBytes()),
     );
+    if (isReconfiguring) master.startForwarding(this, plan.lastQueuedZxid);
     this.#heldCommits = [];
     transfer.sendNext();
+  }
+
+  /**
+   * Whether a reconfiguration was committed since the learner's election. If it crashed during the
+   * sync, it would have the new history and still count the old voters.
+   */
+  get #hasMissedReconfig(): boolean {
+    const { limits, configVersion: version } = this.#master;
+    return limits.reconfigEnabled && version > this.#configVersion && isReconfigured({ version });
   }
 
   #historySent(queued: readonly QuorumPacket[]): void {

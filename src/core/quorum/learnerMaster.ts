@@ -33,7 +33,9 @@ export interface LearnerMaster {
   readonly lastProposed: Zxid;
   /** Version of the active configuration. */
   readonly configVersion: bigint;
-  /** The config text for NEWLEADER. */
+  /** Whether a reconfiguration is among the outstanding proposals. */
+  readonly isReconfiguring: boolean;
+  /** The config text for NEWLEADER, which the learner activates at UPTODATE. */
   configBytes(): Uint8Array;
 
   /** Calls `handler.epochProposed` once the new epoch is chosen, possibly synchronously. */
@@ -77,18 +79,20 @@ export interface LearnerLimits {
   readonly initLimitTicks: number;
   readonly syncLimitTicks: number;
   readonly forceSnapshotSync: boolean;
+  readonly reconfigEnabled: boolean;
   /** Maximum field size in a quorum packet, in either direction. */
   readonly maxFieldBytes: number;
 }
 
 export function computeLearnerLimits(config: PeerConfig): LearnerLimits {
-  const { tickTimeMs, initLimit, syncLimit, forceSnapshotSync } = config;
+  const { tickTimeMs, initLimit, syncLimit, forceSnapshotSync, reconfigEnabled } = config;
   return {
     initTimeoutMs: initLimit * tickTimeMs,
     syncTimeoutMs: syncLimit * tickTimeMs,
     initLimitTicks: initLimit,
     syncLimitTicks: syncLimit,
     forceSnapshotSync,
+    reconfigEnabled,
     maxFieldBytes: maxFieldBytes(config.juteMaxBufferBytes),
   };
 }

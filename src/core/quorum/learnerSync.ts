@@ -26,6 +26,8 @@ export interface LearnerSyncOptions {
   readonly afterSnapshot: boolean;
   readonly initialCounter: bigint | null;
   readonly nowMs: () => number;
+  /** Called before a committed transaction of the history is logged. */
+  readonly willLog: (request: Request) => void;
 }
 
 export class LearnerSync {
@@ -33,6 +35,7 @@ export class LearnerSync {
   readonly #logs: boolean;
   readonly #initialCounter: bigint | null;
   readonly #nowMs: () => number;
+  readonly #willLog: (request: Request) => void;
   readonly #proposed = new Queue<Request>();
   readonly #committed: Request[] = [];
   readonly #afterSnapshot: boolean;
@@ -47,6 +50,7 @@ export class LearnerSync {
     this.#afterSnapshot = options.afterSnapshot;
     this.#initialCounter = options.initialCounter;
     this.#nowMs = options.nowMs;
+    this.#willLog = options.willLog;
     this.#lastQueued = db.tree.lastProcessedZxid;
     this.#lastCommitted = this.#lastQueued;
   }
@@ -149,8 +153,10 @@ export class LearnerSync {
    * Logs and applies a committed transaction directly, since the request pipeline is not running
    * yet.
    */
-  #logAndApply({ header, txn, digest, txnBytes, zxid }: Request): void {
+  #logAndApply(request: Request): void {
+    const { header, txn, digest, txnBytes, zxid } = request;
     if (header === null || txnBytes === null) return;
+    this.#willLog(request);
     if (this.#logs) this.#db.append(txnBytes, zxid);
     this.#snapshotIsFuzzy ||= this.#afterSnapshot && this.#logs;
     // After a fuzzy snapshot, digests only match again once everything before NEWLEADER is applied.

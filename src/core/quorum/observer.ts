@@ -1,9 +1,11 @@
 /** The observer role: receives committed transactions and does not vote (`Observer`). */
 
+import { observersKeepLog } from '../config/makePeerConfig.ts';
 import type { Vote } from '../election/vote.ts';
 import type { Request } from '../server/request.ts';
 import { follows } from '../storage/zxidOrder.ts';
 import { zxid as asZxid, zxidToString, type Zxid } from '../wire/ids.ts';
+import { decodeDesignatedLeader } from '../wire/learnerPayloads.ts';
 import { PacketType, packetTypeName, type QuorumPacket } from '../wire/quorumPackets.ts';
 import { Learner } from './learner.ts';
 import type { LeaderAddress } from './learnerConnector.ts';
@@ -16,7 +18,12 @@ export class Observer extends Learner {
   #lastCommitted: Zxid = asZxid(0n);
 
   constructor(peer: RolePeer, vote: Vote, ended: RoleEndCallback) {
-    super(peer, vote, { infoType: PacketType.OBSERVERINFO, logs: peer.config.syncEnabled }, ended);
+    super(
+      peer,
+      vote,
+      { infoType: PacketType.OBSERVERINFO, logs: observersKeepLog(peer.config) },
+      ended,
+    );
     this.zk = new ObserverZooKeeperServer(peer, this, this.scope);
   }
 
@@ -49,7 +56,7 @@ export class Observer extends Learner {
     switch (packet.type) {
       case PacketType.INFORM:
       case PacketType.INFORMANDACTIVATE:
-        this.#inform(packet.zxid, extractInformTxn(packet));
+        this.#inform(packet);
         return;
       case PacketType.PROPOSAL:
       case PacketType.COMMIT:
@@ -66,13 +73,18 @@ export class Observer extends Learner {
     return [];
   }
 
-  #inform(zxid: Zxid, data: Uint8Array | null): void {
-    const request = readProposal(zxid, data, this.scope.world.clock.now());
+  #inform(packet: QuorumPacket): void {
+    const { type, zxid, data } = packet;
+    const request = readProposal(zxid, extractInformTxn(packet), this.scope.world.clock.now());
     if (zxid <= this.#lastCommitted) return;
     if (!follows(this.#lastCommitted, zxid, this.peer.config.initialZxidCounter)) {
       throw new SyncError(
         `INFORM of ${zxidToString(zxid)} follows ${zxidToString(this.#lastCommitted)}: a transaction is missing`,
       );
+    }
+    // Activated first, because the new configuration must be on disk before the transaction.
+    if (type === PacketType.INFORMANDACTIVATE && data !== null) {
+      this.reconfigured(request, decodeDesignatedLeader(data));
     }
     this.#commit(request);
   }

@@ -25,7 +25,7 @@ import { encodeActivatedInform } from '../wire/learnerPayloads.ts';
 import { OpCode } from '../wire/opCodes.ts';
 import { PacketType } from '../wire/quorumPackets.ts';
 import { createQuorumPacket } from './broadcast.ts';
-import { lastSeenConfigBytes } from './configNode.ts';
+import { encodeConfig } from './configNode.ts';
 import type { Follower } from './follower.ts';
 import type { FollowerZooKeeperServer } from './followerZooKeeperServer.ts';
 import { acceptLearners } from './learnerCnxAcceptor.ts';
@@ -46,6 +46,8 @@ export class ObserverMaster implements LearnerMaster {
   readonly limits: LearnerLimits;
   readonly throttler: LearnerSyncThrottler;
   readonly observersOnly = true;
+  /** Observers get no proposals. */
+  readonly isReconfiguring = false;
   /** A follower counts no ticks, because nothing depends on whether an observer keeps up. */
   readonly tick = 0;
   readonly newLeaderZxid: Zxid;
@@ -76,7 +78,8 @@ export class ObserverMaster implements LearnerMaster {
   start(): void {
     const { config, sid } = this.#peer;
     const self = this.#peer.quorumVerifier().allMembers.get(sid);
-    assert(self !== undefined, 'the server must be a member of its own configuration');
+    // Observers only connect to members.
+    if (self === undefined) return;
     acceptLearners(this, config, self, config.observerMasterPort, {
       accepted: (handler) => {
         this.#observers.add(handler);
@@ -209,7 +212,7 @@ export class ObserverMaster implements LearnerMaster {
   }
 
   configBytes(): Uint8Array {
-    return lastSeenConfigBytes(this.#peer);
+    return encodeConfig(this.#peer.quorumVerifier());
   }
 
   #schedulePing(): void {

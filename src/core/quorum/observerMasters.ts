@@ -23,8 +23,10 @@ export class ObserverMasters {
 
   /** Returns null if this server is not an observer, or if only the leader accepts observers. */
   static of(config: PeerConfig, verifier: QuorumVerifier, random: Random): ObserverMasters | null {
-    if (config.observerMasterPort === 0 || config.learnerType !== 'observer') return null;
-    return new ObserverMasters(verifier, config.observerMasterPort, random);
+    const { sid, observerMasterPort } = config;
+    const isObserver = sid !== null && verifier.observingMembers.has(sid);
+    if (observerMasterPort === 0 || !isObserver) return null;
+    return new ObserverMasters(verifier, observerMasterPort, random);
   }
 
   /** Returns the next server to try. `wrapped` is true when the list starts over. */

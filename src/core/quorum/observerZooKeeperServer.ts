@@ -3,6 +3,7 @@
  * (`ObserverZooKeeperServer`).
  */
 
+import { observersKeepLog } from '../config/makePeerConfig.ts';
 import type { Request } from '../server/request.ts';
 import { SyncRequestProcessor } from '../server/syncRequestProcessor.ts';
 import type { MonitorValue } from '../server/zooKeeperServer.ts';
@@ -34,7 +35,8 @@ export class ObserverZooKeeperServer extends LearnerZooKeeperServer {
 
   protected override setupRequestProcessors(): void {
     super.setupRequestProcessors();
-    if (this.peer.config.syncEnabled) this.syncProcessor = new SyncRequestProcessor(this, null);
+    if (observersKeepLog(this.peer.config))
+      this.syncProcessor = new SyncRequestProcessor(this, null);
   }
 }
 

@@ -5,6 +5,7 @@
  */
 
 import { isRuleOff, type RuleSwitches } from '../base/ruleSwitches.ts';
+import { hasSameMembers } from '../config/configText.ts';
 import type { PeerConfig } from '../config/peerConfig.ts';
 import type { LearnerType } from '../config/quorumServer.ts';
 import type { QuorumVerifier } from '../config/quorumVerifier.ts';
@@ -15,13 +16,14 @@ import type {
   LeaderElection,
   TallyView,
 } from '../election/electionPeer.ts';
-import { voteView, type Vote } from '../election/vote.ts';
+import { ownVote, voteView, type Vote } from '../election/vote.ts';
 import type { StateCause, StopCause, ZabState } from '../ports/probe.ts';
 import type { ServerState } from '../wire/serverStates.ts';
 import type { World } from '../ports/world.ts';
 import type { ServerCnxnFactory } from '../server/serverCnxnFactory.ts';
 import type { ServerOptions } from '../server/serverOptions.ts';
 import type { ZooKeeperServer } from '../server/zooKeeperServer.ts';
+import { DataDirectoryConfigStore, type ConfigStore } from '../storage/configStore.ts';
 import { EpochFiles } from '../storage/epochFiles.ts';
 import type { StorageError } from '../storage/storageError.ts';
 import { ZKDatabase } from '../storage/zkDatabase.ts';
@@ -33,8 +35,10 @@ import {
   type Sid,
   type Zxid,
 } from '../wire/ids.ts';
+import { initConfigInZKDatabase } from './configNode.ts';
 import { DatadirCleanupManager } from './datadirCleanupManager.ts';
 import { DurableMemory } from './durableMemory.ts';
+import { DynamicConfig } from './dynamicConfig.ts';
 import { Follower } from './follower.ts';
 import { Leader } from './leader.ts';
 import { Observer } from './observer.ts';
@@ -67,6 +71,8 @@ type Lifecycle =
   | { readonly kind: 'stopping' }
   | { readonly kind: 'stopped' };
 
+type RoleChoice = Pick<ElectionOutcome, 'vote' | 'state' | 'supporters'>;
+
 export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
   readonly sid: Sid;
   readonly config: PeerConfig;
@@ -74,11 +80,10 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
   readonly switches: RuleSwitches | undefined;
   readonly db: ZKDatabase;
   readonly epochs: EpochFiles;
-  readonly serverOptions: ServerOptions;
+  readonly configs: DynamicConfig;
   readonly cnxnFactory: ServerCnxnFactory | null;
-  readonly observerMasters: ObserverMasters | null;
+  observerMasters: ObserverMasters | null;
   needsSnapshot = false;
-  readonly #verifier: QuorumVerifier;
   readonly #memory: DurableMemory;
   readonly #election: LeaderElection;
   readonly #cleanup: DatadirCleanupManager;
@@ -88,6 +93,8 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
   #lifecycle: Lifecycle = { kind: 'loading' };
   #zabState: ZabState = 'ELECTION';
   #vote: Vote | null = null;
+  /** The leader that a reconfiguration has named, until the next role starts. */
+  #designatedLeader: Sid | null = null;
   #serving = false;
   #epochsAreLoaded = false;
   readonly #stoppedCallbacks: (() => void)[] = [];
@@ -98,21 +105,26 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
     verifier: QuorumVerifier,
     world: World,
     cnxnFactory: ServerCnxnFactory | null,
+    configStore: ConfigStore = new DataDirectoryConfigStore(world.disk),
   ) {
     this.sid = sid;
     this.config = config;
     this.world = world;
     this.switches = world.switches;
     this.cnxnFactory = cnxnFactory;
-    this.#verifier = verifier;
-    this.serverOptions = withPerMemberLimit(buildServerOptions(config, sid), verifier);
     this.#scope = new RoleScope(world, (error) => {
       this.diskFailed(error);
     });
     this.db = new ZKDatabase(world, buildDatabaseOptions(config), (error) => {
       this.diskFailed(error);
     });
-    this.#memory = new DurableMemory(this.db, verifier, this.#scope);
+    this.configs = new DynamicConfig({
+      initial: verifier,
+      store: config.reconfigEnabled ? configStore : null,
+      scope: this.#scope,
+      membersChanged: (previous) => this.#membersChanged(previous),
+    });
+    this.#memory = new DurableMemory(this.db, this.configs, this.#scope);
     this.epochs = new EpochFiles(world);
     this.observerMasters = ObserverMasters.of(config, verifier, world.random);
     this.#election = createElectionAlgorithm(world, config, this);
@@ -120,12 +132,14 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
   }
 
   start(): void {
-    if (!this.#verifier.allMembers.has(this.sid)) {
+    if (!this.configs.active.allMembers.has(this.sid)) {
       this.#halt('configuration', `server ${this.sid} is not a member of its own configuration`);
       return;
     }
-    this.#memory.load((zxid) => {
-      this.#loadEpochs(zxid);
+    this.configs.load(() => {
+      this.#memory.load((zxid) => {
+        this.#loadEpochs(zxid);
+      });
     });
   }
 
@@ -155,21 +169,32 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
     this.setZabState('ELECTION');
     this.#readOnlyMode.schedule();
     this.#election.lookForLeader((outcome) => {
-      if (this.#lifecycle.kind === 'looking') this.#startRole(outcome);
+      if (this.#lifecycle.kind !== 'looking') return;
+      const { kind, vote, supporters } = outcome;
+      this.#startRole(outcome, { kind, vote: voteView(vote), supporters });
     });
   }
 
-  #startRole(outcome: ElectionOutcome): void {
-    const { vote, state, kind, supporters } = outcome;
+  #startRole(outcome: RoleChoice, cause: StateCause): void {
     this.#readOnlyMode.stop('a leader has been elected');
-    this.#vote = vote;
+    this.#vote = outcome.vote;
     const role = this.#newRole(outcome);
-    this.#lifecycle = { kind: 'inRole', role, state };
-    this.#emitState({ kind, vote: voteView(vote), supporters });
+    this.#lifecycle = { kind: 'inRole', role, state: outcome.state };
+    this.#emitState(cause);
     role.start();
   }
 
-  #newRole(outcome: ElectionOutcome): Role {
+  /** Follows or becomes the leader that a reconfiguration has named (`updateServerState`). */
+  #startDesignatedRole(leader: Sid): void {
+    const proposal = { id: leader, zxid: this.lastLoggedZxid(), peerEpoch: this.currentEpoch() };
+    const vote = ownVote(proposal, this.#election.logicalClock);
+    const learnerState = this.learnerType() === 'observer' ? 'OBSERVING' : 'FOLLOWING';
+    const state = leader === this.sid ? 'LEADING' : learnerState;
+    this.#startRole({ vote, state, supporters: [] }, { kind: 'reconfigured', leader });
+    this.#election.skip();
+  }
+
+  #newRole(outcome: RoleChoice): Role {
     const ended = (cause: StateCause): void => {
       if (this.#lifecycle.kind === 'inRole' && this.#lifecycle.role === role)
         this.#endRole(role, cause);
@@ -178,7 +203,7 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
     return role;
   }
 
-  #makeRole(outcome: ElectionOutcome, ended: (cause: StateCause) => void): Role {
+  #makeRole(outcome: RoleChoice, ended: (cause: StateCause) => void): Role {
     switch (outcome.state) {
       case 'LEADING':
         return new Leader(this, outcome, ended);
@@ -195,6 +220,9 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
    */
   #endRole(role: Role, cause: StateCause): void {
     const reason = reasonOf(cause);
+    this.#designatedLeader = cause.kind === 'reconfigured' ? (cause.leader ?? null) : null;
+    // The client that asked for the reconfiguration is waiting for its reply.
+    if (cause.kind === 'reconfigured') this.cnxnFactory?.closeAllAfterReplies();
     const endingRole: Lifecycle = { kind: 'endingRole', then: () => this.#reconcile(cause) };
     this.#lifecycle = endingRole;
     this.#stopServing(reason);
@@ -213,7 +241,9 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
   #reconcile(cause: StateCause): void {
     this.#lifecycle = { kind: 'reconciling' };
     this.#memory.reconcile(() => {
-      if (this.#lifecycle.kind === 'reconciling') this.#startElection(cause);
+      if (this.#lifecycle.kind !== 'reconciling') return;
+      if (this.#designatedLeader !== null) this.#startDesignatedRole(this.#designatedLeader);
+      else this.#startElection(cause.kind === 'reconfigured' ? { kind: 'reconfigured' } : cause);
     });
   }
 
@@ -291,11 +321,15 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
   }
 
   quorumVerifier(): QuorumVerifier {
-    return this.#verifier;
+    return this.configs.active;
   }
 
   lastSeenQuorumVerifier(): QuorumVerifier | null {
-    return null;
+    return this.configs.next;
+  }
+
+  get serverOptions(): ServerOptions {
+    return withPerMemberLimit(buildServerOptions(this.config, this.sid), this.configs.active);
   }
 
   zabState(): ZabState {
@@ -337,8 +371,9 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
     this.#memory.markStale();
   }
 
+  /** A server that is not a member, because it was removed or is about to be added, follows without a vote. */
   learnerType(): LearnerType {
-    return this.#verifier.votingMembers.has(this.sid) ? 'participant' : 'observer';
+    return this.configs.active.observingMembers.has(this.sid) ? 'observer' : 'participant';
   }
 
   serverState(): ServerState {
@@ -353,9 +388,27 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
     return this.#vote;
   }
 
-  /** Dynamic reconfiguration is not supported, so a newer configuration is never adopted. */
-  configReceived(): boolean {
-    return false;
+  configReceived(verifier: QuorumVerifier): boolean {
+    const previous = this.configs.active;
+    if (!this.configs.activate(verifier)) return false;
+    if (this.db.initialized) initConfigInZKDatabase(this.db, verifier);
+    if (hasSameMembers(previous, verifier)) return false;
+    this.#designatedLeader = null;
+    // The votes so far were counted against the old voters (ZOOKEEPER-2172).
+    if (this.#lifecycle.kind === 'looking') {
+      this.#election.cancel();
+      this.#startElection({ kind: 'reconfigured' });
+    }
+    return true;
+  }
+
+  #membersChanged(previous: QuorumVerifier): void {
+    const { active } = this.configs;
+    this.observerMasters = ObserverMasters.of(this.config, active, this.world.random);
+    this.#election.membersChanged();
+    const address = active.allMembers.get(this.sid)?.clientAddress ?? null;
+    if (address === null || address === previous.allMembers.get(this.sid)?.clientAddress) return;
+    this.cnxnFactory?.moveTo(address);
   }
 
   lookingPeer(sid: Sid, vote: Vote): void {
@@ -374,7 +427,7 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
       loggedZxid: this.db.initialized ? this.db.lastDurableZxid : asZxid(0n),
       serving: this.#serving,
       ...(this.#readOnlyMode.isActive ? { readOnly: true } : {}),
-      servers: [...this.#verifier.allMembers.values()],
+      servers: [...this.configs.active.allMembers.values()],
     };
   }
 

@@ -84,6 +84,7 @@ export class QuorumStream implements ConnectionHandler {
   #readTimeoutMs: number | null = null;
   #readTimer: Timer | null = null;
   #lastReceivedMs = 0;
+  #returnedPacket: QuorumPacket | null = null;
 
   constructor(
     owner: QuorumStreamOwner,
@@ -199,6 +200,12 @@ export class QuorumStream implements ConnectionHandler {
     this.#readTimer = null;
   }
 
+  /** Like {@link hold}, but delivers the current packet again after `release`. */
+  holdWith(packet: QuorumPacket): void {
+    this.#returnedPacket = packet;
+    this.hold();
+  }
+
   release(): void {
     if (!this.#held || !this.#open) return;
     this.#held = false;
@@ -309,6 +316,12 @@ export class QuorumStream implements ConnectionHandler {
 
   /** Handles the next packet or raw piece; returns false if there is none. */
   #step(): boolean {
+    const returned = this.#returnedPacket;
+    if (returned !== null) {
+      this.#returnedPacket = null;
+      this.#owner.packet(returned);
+      return true;
+    }
     if (this.#raw) {
       const bytes = this.#reader.takeRaw();
       if (bytes === null) return false;

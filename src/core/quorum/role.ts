@@ -13,6 +13,7 @@ import type { EpochFiles } from '../storage/epochFiles.ts';
 import type { StorageError } from '../storage/storageError.ts';
 import type { ZKDatabase } from '../storage/zkDatabase.ts';
 import type { Epoch, Sid, Zxid } from '../wire/ids.ts';
+import type { DynamicConfig } from './dynamicConfig.ts';
 import type { ObserverMasters } from './observerMasters.ts';
 
 /** The part of `QuorumPeer` that a role uses. */
@@ -23,6 +24,7 @@ export interface RolePeer {
   readonly switches?: RuleSwitches | undefined;
   readonly db: ZKDatabase;
   readonly epochs: EpochFiles;
+  readonly configs: DynamicConfig;
   readonly serverOptions: ServerOptions;
   /** Null if the server has no client port. */
   readonly cnxnFactory: ServerCnxnFactory | null;
@@ -69,6 +71,6 @@ export interface Role {
 
 /**
  * Called once when the role cannot continue, never from within `start`. The peer then stops the
- * role and starts an election.
+ * role and starts an election, unless a reconfiguration has designated the leader.
  */
 export type RoleEndCallback = (cause: StateCause) => void;

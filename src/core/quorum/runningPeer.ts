@@ -2,6 +2,7 @@
 
 import type { Oracle } from '../config/quorumOracleMaj.ts';
 import type { QuorumServer } from '../config/quorumServer.ts';
+import type { ConfigStore } from '../storage/configStore.ts';
 import type { ServerState } from '../wire/serverStates.ts';
 import type { Epoch, SessionId, Sid, Zxid } from '../wire/ids.ts';
 
@@ -14,6 +15,8 @@ export interface PeerOptions {
    * alone.
    */
   readonly oracle?: Oracle;
+  /** Where reconfigurations are saved. The default is the data directory. */
+  readonly configStore?: ConfigStore;
 }
 
 export interface PeerStatus {

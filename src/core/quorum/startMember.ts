@@ -26,7 +26,8 @@ export function startMember(
   world: World,
   options: PeerOptions,
 ): RunningPeer {
-  const peer = new QuorumPeer(config, sid, verifier, world, newCnxnFactory(config, world, options));
+  const cnxnFactory = newCnxnFactory(config, world, options);
+  const peer = new QuorumPeer(config, sid, verifier, world, cnxnFactory, options.configStore);
   peer.start();
   return peer;
 }

@@ -5,11 +5,17 @@
  */
 
 import { isRuleOff } from '../base/ruleSwitches.ts';
+import type { QuorumVerifier } from '../config/quorumVerifier.ts';
 import type { StorageError } from '../storage/storageError.ts';
 import type { SnapshotStreamLoader } from '../storage/zkDatabase.ts';
 import { makeZxid, zxidToString, type Epoch, type Zxid } from '../wire/ids.ts';
 import { PacketType, packetTypeName, type QuorumPacket } from '../wire/quorumPackets.ts';
-import { initConfigInZKDatabase } from './configNode.ts';
+import {
+  decodeConfig,
+  initConfigInZKDatabase,
+  proposedConfig,
+  saveProposedConfig,
+} from './configNode.ts';
 import { LearnerSync, SyncError } from './learnerSync.ts';
 import type { QuorumStream } from './quorumStream.ts';
 import type { RolePeer } from './role.ts';
@@ -26,8 +32,11 @@ export interface SyncOptions {
 }
 
 export interface SynchronizationEvents {
-  /** UPTODATE has arrived. `sync` has the transactions since NEWLEADER. */
-  upToDate(sync: LearnerSync): void;
+  /**
+   * UPTODATE has arrived. `sync` has the transactions since NEWLEADER, and `config` is the newest
+   * configuration that the leader has committed, or null without `reconfigEnabled`.
+   */
+  upToDate(sync: LearnerSync, config: QuorumVerifier | null): void;
   /**
    * Called when the log cannot be truncated. Returns true if the error was handled; otherwise the
    * server stops.
@@ -45,6 +54,8 @@ type Phase =
       /** The signature after the snapshot; null until the snapshot is complete. */
       tail: SnapshotTail | null;
     }
+  /** The snapshot is complete, and is installed when the next packet arrives. */
+  | { readonly kind: 'snapshotRead'; readonly zxid: Zxid; readonly loader: SnapshotStreamLoader }
   /** The history up to NEWLEADER is arriving. */
   | { readonly kind: 'receivingHistory'; readonly sync: LearnerSync }
   /** NEWLEADER is acknowledged, and UPTODATE comes next. */
@@ -58,6 +69,8 @@ export class Synchronization {
   readonly #options: SyncOptions;
   readonly #events: SynchronizationEvents;
   #phase: Phase = { kind: 'awaitingSync' };
+  /** The configuration in NEWLEADER. */
+  #leaderConfig: QuorumVerifier | null = null;
 
   constructor(
     peer: RolePeer,
@@ -89,6 +102,10 @@ export class Synchronization {
     switch (phase.kind) {
       case 'awaitingSync':
         this.#begin(packet);
+        return;
+      case 'snapshotRead':
+        if (packet.type === PacketType.NEWLEADER) this.#adoptConfig(packet);
+        this.#installSnapshot(phase.loader, phase.zxid, packet);
         return;
       case 'receivingHistory':
         this.#historyPacket(packet, phase.sync);
@@ -165,17 +182,28 @@ export class Synchronization {
     }
     const unused = phase.tail.push(rest);
     if (unused === null) return;
+    // A new leader's snapshot may contain an unfinished reconfiguration, which only its NEWLEADER
+    // reveals. That configuration must reach the disk first.
+    const waitsForConfig = this.#peer.configs.isEnabled;
+    if (waitsForConfig)
+      this.#phase = { kind: 'snapshotRead', zxid: phase.zxid, loader: phase.loader };
     this.#stream.endRaw(unused);
-    this.#installSnapshot(phase.loader, phase.zxid);
+    if (!waitsForConfig) this.#installSnapshot(phase.loader, phase.zxid, null);
   }
 
-  #installSnapshot(loader: SnapshotStreamLoader, zxid: Zxid): void {
-    this.#stream.hold();
+  /** `nextPacket` is the first packet after the snapshot, if it has already been read. */
+  #installSnapshot(
+    loader: SnapshotStreamLoader,
+    zxid: Zxid,
+    nextPacket: QuorumPacket | null,
+  ): void {
+    if (nextPacket === null) this.#stream.hold();
+    else this.#stream.holdWith(nextPacket);
     this.#peer.db.installSnapshot(
       loader,
       zxid,
       this.#scope.diskCallback(() => {
-        if (this.#phase.kind !== 'readingSnapshot') return;
+        if (this.#phase.kind === 'ended') return;
         this.#receiveHistory(true);
         this.#stream.release();
       }),
@@ -191,6 +219,7 @@ export class Synchronization {
       afterSnapshot,
       initialCounter: config.initialZxidCounter,
       nowMs: () => this.#scope.world.clock.now(),
+      willLog: (request) => saveProposedConfig(this.#peer.configs, request),
     });
     this.#phase = { kind: 'receivingHistory', sync };
   }
@@ -213,6 +242,7 @@ export class Synchronization {
     if (packet.zxid !== makeZxid(newEpoch, 0n)) {
       throw new SyncError(`NEWLEADER has zxid ${zxidToString(packet.zxid)} in epoch ${newEpoch}`);
     }
+    this.#adoptConfig(packet);
     this.#stream.hold();
     const { db, epochs } = this.#peer;
     const writeEpoch = this.#scope.diskCallback(() => {
@@ -239,7 +269,25 @@ export class Synchronization {
 
   #inFlightPacket(packet: QuorumPacket, sync: LearnerSync): void {
     if (packet.type === PacketType.NEWLEADER) throw new SyncError('NEWLEADER came twice');
-    if (packet.type === PacketType.UPTODATE) this.#events.upToDate(sync);
+    if (packet.type === PacketType.UPTODATE)
+      this.#events.upToDate(sync, this.#committedConfig(sync));
     else sync.packet(packet);
+  }
+
+  #adoptConfig(newLeader: QuorumPacket): void {
+    const { configs } = this.#peer;
+    if (!configs.isEnabled || newLeader.data === null) return;
+    this.#leaderConfig = decodeConfig(newLeader.data);
+    configs.adoptFromLeader(this.#leaderConfig);
+  }
+
+  #committedConfig(sync: LearnerSync): QuorumVerifier | null {
+    const config = this.#leaderConfig;
+    if (config === null) return null;
+    const committed = sync.committed.map(proposedConfig).findLast((one) => one !== null);
+    if (committed !== undefined) return committed;
+    // A ZooKeeper leader also sends a configuration that is still waiting for its quorums.
+    const isPending = [...sync.proposed].some(({ zxid }) => zxid === config.version);
+    return isPending ? null : config;
   }
 }

@@ -4,7 +4,11 @@
  */
 
 import type { ProcessTxnResult } from '../tree/treeTransactions.ts';
-import { writeCreate2Response, writePathResponse } from '../wire/clientResponses.ts';
+import {
+  writeCreate2Response,
+  writeGetDataResponse,
+  writePathResponse,
+} from '../wire/clientResponses.ts';
 import { writeStat, type Stat } from '../wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../wire/errorCodes.ts';
 import { zxid, type Zxid } from '../wire/ids.ts';
@@ -185,6 +189,13 @@ function txnReply(request: Request, result: ProcessTxnResult): Reply {
       assert(stat !== null, 'a setData or setACL result must have a stat');
       return ok((writer) => {
         writeStat(writer, stat);
+      });
+    }
+    case OpCode.reconfig: {
+      const { txn } = request;
+      assert(txn?.type === OpCode.reconfig && stat !== null, 'a reconfig result must have a stat');
+      return ok((writer) => {
+        writeGetDataResponse(writer, { data: txn.data, stat });
       });
     }
     case OpCode.multi: {

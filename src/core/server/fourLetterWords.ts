@@ -197,7 +197,7 @@ function confText(factory: ServerCnxnFactory, server: ZooKeeperServer, sizeText:
   const { options } = factory;
   const roleLines = server.confLines();
   const lines = [
-    `clientPort=${portOf(options.clientAddress)}`,
+    `clientPort=${portOf(factory.clientAddress)}`,
     `secureClientPort=${portOf(options.secureClientAddress)}`,
     `dataDir=${options.dataDir}`,
     `dataDirSize=${sizeText}`,

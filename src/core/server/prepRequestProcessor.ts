@@ -128,12 +128,7 @@ export class PrepRequestProcessor implements RequestProcessor {
       case OpCode.closeSession:
         return this.#preparation.closeSession(request, stamp);
       case OpCode.reconfig:
-        readReconfigRequest(reader);
-        throw refusal(
-          this.#server.options.reconfigEnabled
-            ? ErrorCode.Unimplemented
-            : ErrorCode.ReconfigDisabled,
-        );
+        return this.#preparation.reconfig(request, readReconfigRequest(reader), stamp);
       default:
         throw refusal(ErrorCode.Unimplemented);
     }

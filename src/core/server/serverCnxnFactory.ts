@@ -47,7 +47,9 @@ export class ServerCnxnFactory {
   readonly #sessions = new Map<SessionId, ServerCnxn>();
   readonly #countsByHost = new Map<string, number>();
   readonly #expiryQueue: ExpiryQueue<ServerCnxn>;
-  readonly #listeners: Listener[] = [];
+  #clientAddress: Address | null;
+  #plainListener: Listener | null = null;
+  #secureListener: Listener | null = null;
   #state: ListenState = 'initial';
   #server: ZooKeeperServer | null = null;
   #rejectedCount = 0;
@@ -56,6 +58,7 @@ export class ServerCnxnFactory {
   constructor(world: World, options: ServerCnxnFactoryOptions) {
     this.world = world;
     this.options = options;
+    this.#clientAddress = options.clientAddress;
     this.#expiryQueue = new ExpiryQueue(world.clock, SESSIONLESS_CNXN_TIMEOUT_MS, (cnxns) => {
       this.#expire(cnxns);
     });
@@ -66,18 +69,47 @@ export class ServerCnxnFactory {
     assert(this.#state === 'initial', 'the client port has already been started');
     this.#state = 'listening';
     this.#expiryQueue.start();
-    for (const isSecurePort of [false, true]) {
-      const address = isSecurePort ? this.options.secureClientAddress : this.options.clientAddress;
-      if (address === null) continue;
-      const accept = (connection: Connection) => this.#accept(connection, isSecurePort);
-      this.#listeners.push(this.world.network.listen('client', address, accept, failed));
-    }
+    this.#plainListener = this.#listen(this.#clientAddress, false, failed);
+    this.#secureListener = this.#listen(this.options.secureClientAddress, true, failed);
+  }
+
+  /** The address of the port without TLS, which a reconfiguration can change. */
+  get clientAddress(): Address | null {
+    return this.#clientAddress;
+  }
+
+  /**
+   * Moves the port after a reconfiguration, and keeps the open connections. If the new port cannot be
+   * opened, the server continues without one, because the ensemble may need its vote.
+   */
+  moveTo(address: Address): void {
+    if (address === this.#clientAddress) return;
+    this.#clientAddress = address;
+    if (this.#state !== 'listening') return;
+    this.#plainListener?.close();
+    this.#plainListener = this.#listen(address, false, (reason) => {
+      const { probe } = this.world;
+      const message = `clients cannot connect at the reconfigured address ${address}: ${reason}`;
+      if (probe.watches('peer')) probe.emit({ topic: 'peer', type: 'warning', message });
+    });
+  }
+
+  #listen(
+    address: Address | null,
+    isSecurePort: boolean,
+    failed: (reason: string) => void,
+  ): Listener | null {
+    if (address === null) return null;
+    const accept = (connection: Connection) => this.#accept(connection, isSecurePort);
+    return this.world.network.listen('client', address, accept, failed);
   }
 
   /** Stops listening and closes all connections. */
   shutdown(): void {
     this.#state = 'shutdown';
-    for (const listener of this.#listeners.splice(0)) listener.close();
+    this.#plainListener?.close();
+    this.#secureListener?.close();
+    this.#plainListener = this.#secureListener = null;
     this.#server = null;
     this.#expiryQueue.stop();
     this.#closeAll();
@@ -93,6 +125,11 @@ export class ServerCnxnFactory {
     if (this.#server === server) return;
     this.#server = server;
     this.#closeAll();
+  }
+
+  /** Closes all connections, but lets the replies that were already written arrive. */
+  closeAllAfterReplies(): void {
+    for (const cnxn of [...this.#cnxns]) cnxn.closeAfterReplies('server_shutdown');
   }
 
   /** Runs `task` and then sends its replies, in one write for each connection. */

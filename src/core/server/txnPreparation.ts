@@ -12,12 +12,13 @@ import {
   isValidTTL,
   ttlToEphemeralOwner,
 } from '../tree/ephemeralType.ts';
-import { isSpecialPath, sequentialPath, validatePath } from '../tree/paths.ts';
+import { CONFIG_NODE, isSpecialPath, sequentialPath, validatePath } from '../tree/paths.ts';
 import type {
   CheckVersionRequest,
   CreateRequest,
   CreateTTLRequest,
   DeleteRequest,
+  ReconfigRequest,
   SetACLRequest,
   SetDataRequest,
 } from '../wire/clientRequests.ts';
@@ -145,6 +146,22 @@ export class TxnPreparation {
       stat: { version, mtime: stamp.time, mzxid: stamp.zxid },
     });
     return { type: OpCode.setData, path: body.path, data: body.data, version };
+  }
+
+  /** The checks are in ZooKeeper's order, which has the ACL last. */
+  reconfig(request: Request, body: ReconfigRequest, stamp: TxnStamp): Txn {
+    if (!this.#server.options.reconfigEnabled) throw refusal(ErrorCode.ReconfigDisabled);
+    this.#checkSession(request);
+    const data = this.#server.prepareReconfig(body, stamp.zxid);
+    const node = this.pendingTree.node(CONFIG_NODE);
+    this.#checkACL(request, node.acl, Perms.WRITE, CONFIG_NODE);
+    // The configuration has its own version, so the znode's stays -1.
+    const version = -1;
+    this.pendingTree.update(stamp.zxid, CONFIG_NODE, node, {
+      data,
+      stat: { version, mtime: stamp.time, mzxid: stamp.zxid },
+    });
+    return { type: OpCode.reconfig, path: CONFIG_NODE, data, version };
   }
 
   setACL(request: Request, body: SetACLRequest, stamp: TxnStamp): Txn {

@@ -12,7 +12,7 @@ import type { ZKDatabase } from '../storage/zkDatabase.ts';
 import { digestIds } from '../tree/authenticationProviders.ts';
 import { x509Ids } from '../tree/x509Ids.ts';
 import type { ProcessTxnResult } from '../tree/treeTransactions.ts';
-import { readAuthPacket, type AuthPacket } from '../wire/clientRequests.ts';
+import { readAuthPacket, type AuthPacket, type ReconfigRequest } from '../wire/clientRequests.ts';
 import {
   PASSWORD_BYTES,
   readConnectRequest,
@@ -21,7 +21,7 @@ import {
   type RequestHeader,
 } from '../wire/connectRecords.ts';
 import type { Id } from '../wire/dataRecords.ts';
-import { ErrorCode } from '../wire/errorCodes.ts';
+import { ErrorCode, refusal } from '../wire/errorCodes.ts';
 import { sessionId as asSessionId, zxid, type SessionId, type Zxid } from '../wire/ids.ts';
 import { JuteReader, maxFieldBytes, toBytes } from '../wire/jute.ts';
 import { OpCode, Xid } from '../wire/opCodes.ts';
@@ -113,6 +113,14 @@ export abstract class ZooKeeperServer implements SessionExpirer {
   /** Role-specific `mntr` lines, in ZooKeeper's order. */
   monitorValues(): readonly MonitorValue[] {
     return [];
+  }
+
+  /**
+   * The text of the configuration that a `reconfig` request with this zxid asks for. Throws
+   * `KeeperError` if the change is not possible now. Only a leader can reconfigure.
+   */
+  prepareReconfig(_request: ReconfigRequest, _zxid: Zxid): Uint8Array {
+    throw refusal(ErrorCode.Unimplemented);
   }
 
   /** Role-specific `conf` lines. */

@@ -40,6 +40,7 @@ interface SentVote {
  * A fake channel that records outgoing messages and loops back those the server sends to itself.
  */
 class ScriptedChannel implements ElectionChannel {
+  readonly membersChanged = (): void => {};
   readonly sent: (SentVote & { readonly notification: Notification })[] = [];
   delivered = true;
   connectAllCount = 0;

@@ -13,6 +13,7 @@ const LIMITS = {
   initLimitTicks: 10,
   syncLimitTicks: 5,
   forceSnapshotSync: false,
+  reconfigEnabled: false,
   maxFieldBytes: 1_000,
 };
 const PING = encodeQuorumPacket({

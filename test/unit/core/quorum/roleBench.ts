@@ -12,6 +12,9 @@ import type {
   StateCause,
   ZabState,
 } from '../../../../src/core/ports/probe.ts';
+import { DynamicConfig } from '../../../../src/core/quorum/dynamicConfig.ts';
+import { RoleScope } from '../../../../src/core/quorum/roleScope.ts';
+import { DataDirectoryConfigStore } from '../../../../src/core/storage/configStore.ts';
 import { Follower } from '../../../../src/core/quorum/follower.ts';
 import { Leader } from '../../../../src/core/quorum/leader.ts';
 import { Observer } from '../../../../src/core/quorum/observer.ts';
@@ -88,6 +91,7 @@ class BenchPeer implements RolePeer {
   readonly world: SimWorld;
   readonly db: ZKDatabase;
   readonly epochs: EpochFiles;
+  readonly configs: DynamicConfig;
   readonly serverOptions: ServerOptions;
   readonly cnxnFactory = null;
   readonly observerMasters: ObserverMasters | null;
@@ -97,13 +101,17 @@ class BenchPeer implements RolePeer {
   memoryIsStale = false;
   needsSnapshot = false;
   #zabState: ZabState = 'ELECTION';
-  readonly #verifier: QuorumVerifier;
 
   constructor(sid: Sid, config: PeerConfig, verifier: QuorumVerifier, world: SimWorld) {
     this.sid = sid;
     this.config = config;
     this.world = world;
-    this.#verifier = verifier;
+    this.configs = new DynamicConfig({
+      initial: verifier,
+      store: config.reconfigEnabled ? new DataDirectoryConfigStore(world.disk) : null,
+      scope: new RoleScope(world, (error) => this.diskFailed(error)),
+      membersChanged: () => {},
+    });
     this.serverOptions = buildServerOptions(config, sid);
     this.db = new ZKDatabase(world, buildDatabaseOptions(config), (error) =>
       this.diskFailed(error),
@@ -114,8 +122,8 @@ class BenchPeer implements RolePeer {
 
   lastLoggedZxid = (): Zxid => this.db.lastDurableZxid;
   connectedToPeer = (): boolean => true;
-  quorumVerifier = (): QuorumVerifier => this.#verifier;
-  lastSeenQuorumVerifier = (): null => null;
+  quorumVerifier = (): QuorumVerifier => this.configs.active;
+  lastSeenQuorumVerifier = (): QuorumVerifier | null => this.configs.next;
   zabState = (): ZabState => this.#zabState;
   setZabState(state: ZabState): void {
     this.#zabState = state;
