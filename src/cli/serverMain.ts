@@ -3,7 +3,9 @@
  * JVM. It reads the configuration, creates the Node ports and passes both to the core. Uses ZooKeeper's exit codes.
  */
 
+import { existsSync } from 'node:fs';
 import { arch, hostname, release, type } from 'node:os';
+import { join } from 'node:path';
 import { errorMessage } from '../core/base/errors.ts';
 import { ConfigError, type ConfigWarning, NotAMemberError } from '../core/config/configError.ts';
 import type { PeerConfig } from '../core/config/peerConfig.ts';
@@ -12,7 +14,9 @@ import type { ParsedConfig } from '../core/config/zooCfg.ts';
 import type { StopCause } from '../core/ports/probe.ts';
 import type { Disk } from '../core/ports/disk.ts';
 import { startPeer } from '../core/quorum/quorumPeerMain.ts';
+import { CONFIG_FILE, type ConfigStore } from '../core/storage/configStore.ts';
 import { sid } from '../core/wire/ids.ts';
+import { DynamicConfigFiles } from '../platform/node/dynamicConfigFiles.ts';
 import { FileDisk } from '../platform/node/fileDisk.ts';
 import { claimFolders } from '../platform/node/folderClaim.ts';
 import {
@@ -70,12 +74,31 @@ async function run(source: string, read: () => ParsedConfig): Promise<void> {
     random: nodeRandom,
     probe: new LogProbe(config.sid ?? sid(0), (cause) => process.exit(EXIT_CODE_BY_CAUSE[cause])),
   };
-  const peer = startPeer(config, world, { environment: environment(), ...oracleOf(config) });
+  const peer = startPeer(config, world, {
+    environment: environment(),
+    ...oracleOf(config),
+    ...configStoreOf(config, source),
+  });
   limitNewSpace();
   collectWhenIdle();
   const stop = (): void => peer.stop(() => {});
   process.once('SIGTERM', stop);
   process.once('SIGINT', stop);
+}
+
+/** Without a store, reconfigurations are saved in the data directory. */
+function configStoreOf(
+  config: PeerConfig,
+  configFile: string,
+): { readonly configStore?: ConfigStore } {
+  const { reconfigEnabled, sid: own, quorumVerifier, dataDir } = config;
+  if (!reconfigEnabled || own === null || quorumVerifier === null) return {};
+  // Once a configuration is in the data directory, zoo.cfg is out of date for good.
+  if (existsSync(join(dataDir, 'version-2', CONFIG_FILE))) return {};
+  const configStore = new DynamicConfigFiles(configFile, own, quorumVerifier);
+  if (configStore.isWritable) return { configStore };
+  log('WARN', `${configFile} cannot be replaced, so reconfigurations are saved in ${dataDir}`);
+  return {};
 }
 
 function oracleOf({ oraclePath }: PeerConfig): { readonly oracle?: Oracle } {
