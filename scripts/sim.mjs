@@ -30,6 +30,7 @@ const HELP = `npm run sim -- [options]
   --fault-phase MS with --replay: end the fault phase at this virtual time
   --no-extras      omit fault sequences, slow readers and most setting changes
   --no-wide        omit held links, short maintenance intervals and rare requests
+  --reconfig       enable dynamic reconfiguration and add random reconfig requests
   --mutant NAME    inject this known bug (npm run sim:mutants lists them)
   --out DIR        directory for traces and diagrams (default test-results/sim)`;
 
@@ -68,6 +69,7 @@ function readOptions() {
         'even-clocks': { type: 'boolean', default: false },
         'fault-phase': { type: 'string' },
         'no-extras': { type: 'boolean', default: false },
+        reconfig: { type: 'boolean', default: false },
         'no-wide': { type: 'boolean', default: false },
         mutant: { type: 'string' },
         out: { type: 'string', default: 'test-results/sim' },
@@ -110,6 +112,7 @@ function readOptions() {
       maxEventCount: whole('steps', values.steps),
       extras: !values['no-extras'],
       wide: !values['no-wide'],
+      reconfig: values.reconfig,
     },
   };
 }
@@ -215,6 +218,7 @@ function failedText(failed) {
     ...(options.plan.maxEventCount === 40_000 ? [] : [`--steps ${options.plan.maxEventCount}`]),
     ...(options.plan.extras ? [] : ['--no-extras']),
     ...(options.plan.wide ? [] : ['--no-wide']),
+    ...(options.plan.reconfig ? ['--reconfig'] : []),
     ...(options.mutant === null ? [] : [`--mutant "${options.mutant}"`]),
   ].join(' ');
   return simulator.failureLines({ ...failed, options: asRun }).join('\n');
@@ -301,7 +305,7 @@ function report(total, coverage, seconds) {
   for (const [what, count] of [...coverage.counts].sort()) {
     console.log(`${String(count).padStart(10)}  ${what}`);
   }
-  const gaps = coverage.gaps();
+  const gaps = coverage.gaps(options.plan);
   console.log(
     gaps.length === 0
       ? '\nNo coverage gaps.'

@@ -99,7 +99,7 @@ async function trapLines(mutant) {
 async function seedLines(mutant) {
   if (values.traps || mutant.isSafe) return [];
   const { runSeed } = await import(await buildSimulator([mutation(mutant)]));
-  const found = hunt(runSeed);
+  const found = hunt(runSeed, { reconfig: mutant.needsReconfig === true });
   return [
     found === null
       ? { found: false, text: `not detected by ${values.seeds} seeds starting at ${values.first}` }
@@ -111,14 +111,14 @@ async function seedLines(mutant) {
   ];
 }
 
-function replayOf({ name }, seed) {
-  return `npm run sim -- --mutant "${name}" --replay ${seed} --shrink`;
+function replayOf({ name, needsReconfig }, seed) {
+  return `npm run sim -- --mutant "${name}" --replay ${seed} --shrink${needsReconfig ? ' --reconfig' : ''}`;
 }
 
-function hunt(runSeed) {
+function hunt(runSeed, options) {
   const first = Number(values.first);
   for (let seed = first; seed < first + Number(values.seeds); seed++) {
-    const { failure, eventCount } = runSeed(seed);
+    const { failure, eventCount } = runSeed(seed, options);
     if (failure !== null)
       return { seed, runs: seed - first + 1, eventCount, failure: brief(failure) };
   }

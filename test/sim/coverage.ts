@@ -5,6 +5,7 @@ import type { Sid } from '../../src/core/wire/ids.ts';
 import { PacketType, packetTypeName } from '../../src/core/wire/quorumPackets.ts';
 import type { Simulation } from '../../src/platform/sim/simWorld.ts';
 import { FAULT_KINDS, FAULT_NAMES } from './fault.ts';
+import type { PlanOptions } from './runPlan.ts';
 
 export class Coverage {
   readonly #counts = new Map<string, number>();
@@ -82,8 +83,11 @@ export class Coverage {
   }
 
   /** Expected occurrences that were never counted. */
-  gaps(): readonly string[] {
-    return EXPECTED.filter((what) => !this.#counts.has(what));
+  gaps({ reconfig }: Pick<PlanOptions, 'reconfig'>): readonly string[] {
+    const usual = EXPECTED.filter((what) => !RECONFIG.includes(what));
+    // Runs with `reconfig` never change the members by hand.
+    const dynamic = [...usual.filter((what) => !/changeMembers|^members:/.test(what)), ...RECONFIG];
+    return (reconfig ? dynamic : usual).filter((what) => !this.#counts.has(what));
   }
 }
 
@@ -99,19 +103,29 @@ const FAULTS = FAULT_NAMES.flatMap((name) => {
   return [...names.map((each) => `fault: ${each}`), ...effects];
 });
 
-/** Reconfiguration is not supported, so its packets never occur. */
-const NEVER: ReadonlySet<number> = new Set([
-  PacketType.COMMITANDACTIVATE,
-  PacketType.INFORMANDACTIVATE,
-]);
+/** Only expected in runs with `--reconfig`. */
+const RECONFIG: readonly string[] = [
+  'fault: reconfig',
+  'packet: COMMITANDACTIVATE',
+  'packet: INFORMANDACTIVATE',
+  'reconfig: acknowledged',
+  'reconfig: no quorum in the new configuration',
+  'reconfig: crash while in flight',
+  'reconfig: partition while in flight',
+  'state: LEADING to FOLLOWING (reconfigured)',
+  'state: LEADING to OBSERVING (reconfigured)',
+  'state: LEADING to LOOKING (reconfigured)',
+  'state: FOLLOWING to LEADING (reconfigured)',
+  'state: FOLLOWING to OBSERVING (reconfigured)',
+  'state: OBSERVING to FOLLOWING (reconfigured)',
+  'state: LOOKING to LOOKING (reconfigured)',
+];
 
 const EXPECTED: readonly string[] = [
   ...FAULTS,
   'history: linearizable',
   'checked: replay of a prefix of a disk',
-  ...Object.values(PacketType)
-    .filter((type) => !NEVER.has(type))
-    .map((type) => `packet: ${packetTypeName(type)}`),
+  ...Object.values(PacketType).map((type) => `packet: ${packetTypeName(type)}`),
   // TRUNC+DIFF needs a learner with a zxid gap within an epoch, which correct servers never produce.
   ...['DIFF', 'TRUNC', 'SNAP'].map((sync) => `sync: ${sync}`),
   'state: LOOKING to LEADING (elected)',

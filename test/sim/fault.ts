@@ -15,6 +15,7 @@ import { repairAll } from './faults/faultContext.ts';
 import { partition } from './faults/partition.ts';
 import { freeze, wallJump } from './faults/pauses.ts';
 import { changeMembers } from './faults/changeMembers.ts';
+import { reconfig } from './faults/reconfig.ts';
 import { muteLeader, singleAck } from './faults/unheardLeaders.ts';
 import { tailSnapshot, tornSnapshot } from './faults/zooKeeperSnapshots.ts';
 
@@ -46,6 +47,7 @@ const KINDS = {
   freeze,
   wallJump,
   changeMembers,
+  reconfig,
   pauseClients,
   repairAll,
 };

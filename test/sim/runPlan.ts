@@ -15,6 +15,7 @@ import {
   withLoneCandidate,
   withScattered,
 } from './drawExtras.ts';
+import { withReconfigs } from './drawReconfigs.ts';
 import { drawShortIntervals, withWide } from './drawWide.ts';
 import type { Fault } from './fault.ts';
 import { groupLines } from './faults/changeMembers.ts';
@@ -23,6 +24,8 @@ export interface RunPlan {
   readonly seed: number;
   readonly participantCount: number;
   readonly observerCount: number;
+  /** Further servers, which are not in the initial configuration. */
+  readonly joinerCount?: number;
   /** Group and weight lines; empty for a majority quorum. */
   readonly memberLines: readonly string[];
   readonly config: Partial<PeerConfig>;
@@ -48,6 +51,8 @@ export interface PlanOptions {
   readonly extras: boolean;
   /** Adds the faults of `drawWide.ts`, the requests of `rareRequests.ts` and short maintenance intervals. */
   readonly wide: boolean;
+  /** Enables dynamic reconfiguration and adds `reconfig` requests. */
+  readonly reconfig: boolean;
 }
 
 const DEFAULT_PLAN_OPTIONS: PlanOptions = {
@@ -55,6 +60,7 @@ const DEFAULT_PLAN_OPTIONS: PlanOptions = {
   maxEventCount: 40_000,
   extras: true,
   wide: true,
+  reconfig: false,
 };
 
 /** Small enough to fill up after a few dozen writes. */
@@ -64,7 +70,10 @@ const JOURNAL_BYTES = 16 * 1024;
 export const FINAL_GAP_MS = 300;
 
 export function drawPlan(seed: number, options: Partial<PlanOptions> = {}): RunPlan {
-  const { servers, maxEventCount, extras, wide } = { ...DEFAULT_PLAN_OPTIONS, ...options };
+  const { servers, maxEventCount, extras, wide, reconfig } = {
+    ...DEFAULT_PLAN_OPTIONS,
+    ...options,
+  };
   const random = new SimRandom(seed, 'plan');
   const serverCount = drawServerCount(random, servers);
   const observerCount = random.chance(0.3) ? Math.min(random.integer(1, 2), serverCount - 1) : 0;
@@ -76,7 +85,7 @@ export function drawPlan(seed: number, options: Partial<PlanOptions> = {}): RunP
   const faults = wide
     ? withWide(withExtra, random.fork('wide'), members).map(withAclChecks)
     : withExtra;
-  return {
+  const plan: RunPlan = {
     seed,
     participantCount,
     observerCount,
@@ -97,6 +106,7 @@ export function drawPlan(seed: number, options: Partial<PlanOptions> = {}): RunP
     faultPhaseMs: (faults.at(-1)?.atMs ?? 0) + FINAL_GAP_MS,
     maxEventCount,
   };
+  return reconfig ? withReconfigs(plan, random.fork('reconfig')) : plan;
 }
 
 /** Clients use ACLs, so no server may skip ACL checks. */

@@ -90,6 +90,7 @@ class Run {
   constructor(plan: RunPlan, traced: boolean) {
     this.#plan = plan;
     this.#ensemble = new SimEnsemble(ensembleOptions(plan));
+    for (let count = 0; count < (plan.joinerCount ?? 0); count++) this.#ensemble.addServer();
     const { simulation, invariants } = this.#ensemble;
     this.trace = new Trace(simulation, traced);
     this.#coverage.watch(simulation);

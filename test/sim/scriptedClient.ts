@@ -3,10 +3,13 @@
 import type { Address } from '../../src/core/ports/network.ts';
 import type { World } from '../../src/core/ports/world.ts';
 import {
+  type ReconfigRequest,
+  writeAuthPacket,
   writeCreateRequest,
   writeDeleteRequest,
   writePathRequest,
   writeReadRequest,
+  writeReconfigRequest,
   writeSetDataRequest,
 } from '../../src/core/wire/clientRequests.ts';
 import {
@@ -27,6 +30,7 @@ import {
   writeMultiRequest,
 } from '../../src/core/wire/multiRecords.ts';
 import { OpCode } from '../../src/core/wire/opCodes.ts';
+import { decodeUtf8, encodeUtf8 } from '../../src/core/wire/utf8.ts';
 import type { WatcherEvent } from '../../src/core/wire/watchRecords.ts';
 import { SimClient, type SimReply } from '../../src/platform/sim/simClient.ts';
 
@@ -182,6 +186,21 @@ export class ScriptedClient {
 
   async sync(path: string): Promise<void> {
     await this.request(OpCode.sync, path, (writer) => writePathRequest(writer, { path }));
+  }
+
+  /** `credentials` is `user:password`. */
+  authenticate(credentials: string): void {
+    const packet = { type: 0, scheme: 'digest', auth: encodeUtf8(credentials) };
+    this.#client.authenticate((writer) => writeAuthPacket(writer, packet));
+  }
+
+  /** Resolves with the text of the new configuration. */
+  async reconfig(change: Partial<ReconfigRequest>): Promise<string> {
+    const none = { joiningServers: null, leavingServers: null, newMembers: null, curConfigId: -1n };
+    const { body } = await this.request(OpCode.reconfig, null, (writer) =>
+      writeReconfigRequest(writer, { ...none, ...change }),
+    );
+    return decodeUtf8(readGetDataResponse(body).data ?? new Uint8Array());
   }
 
   async close(): Promise<void> {

@@ -80,7 +80,9 @@ async function readNode(client: ScriptedClient, path: string) {
       client.getACL(path),
     ]);
     const names = [...children].sort();
-    const fields = Object.entries(stat).map(([name, value]) => `${name}=${String(value)}`);
+    // As in ZooKeeper, a server that learns a configuration without its transaction sets this time itself.
+    const shared = path === '/zookeeper/config' ? { ...stat, mtime: 0 } : stat;
+    const fields = Object.entries(shared).map(([name, value]) => `${name}=${String(value)}`);
     const text = `${hex(data)} ${fields.join(' ')} ${JSON.stringify(acl)} [${names.join(' ')}]`;
     return { image: { data, stat, text }, children: names };
   } catch (error) {

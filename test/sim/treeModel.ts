@@ -241,8 +241,10 @@ export class TreeModel {
         return this.#delete(txn.path, stamp.zxid);
       case OpCode.deleteContainer:
         return this.#expire(txn.path, stamp.zxid);
-      case OpCode.setData:
       case OpCode.reconfig:
+        // The model leaves out /zookeeper.
+        return;
+      case OpCode.setData:
         return this.#set(txn.path, txn.data, txn.version, stamp);
       case OpCode.setACL:
         return this.#setACL(txn.path, txn.acl ?? [], txn.version, stamp.zxid);

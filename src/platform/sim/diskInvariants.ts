@@ -1,7 +1,7 @@
 /** The part of {@link Invariants} that is checked after each change to a disk. It reads only durable bytes. */
 
-import type { QuorumVerifier } from '../../core/config/quorumVerifier.ts';
 import { type Sid, type Zxid, counterOf, zxid, zxidToString } from '../../core/wire/ids.ts';
+import type { ConfigHistory } from './configHistory.ts';
 import type { Fingerprint } from './diskHistory.ts';
 import type { InvariantChecks } from './invariantChecks.ts';
 import type { ProposedHistory } from './proposedHistory.ts';
@@ -14,7 +14,7 @@ const MIN_SNAPSHOTS_COUNT = 3;
 
 export class DiskInvariants {
   readonly #checks: InvariantChecks;
-  #verifier: QuorumVerifier;
+  readonly #configs: ConfigHistory;
   readonly #history: ProposedHistory;
   readonly #servers: ReadonlyMap<Sid, WatchedServer>;
   /** Every transaction ever logged, on any server. */
@@ -23,12 +23,12 @@ export class DiskInvariants {
   /** `servers` is a live view and includes servers added later. */
   constructor(
     checks: InvariantChecks,
-    verifier: QuorumVerifier,
+    configs: ConfigHistory,
     history: ProposedHistory,
     servers: ReadonlyMap<Sid, WatchedServer>,
   ) {
     this.#checks = checks;
-    this.#verifier = verifier;
+    this.#configs = configs;
     this.#history = history;
     this.#servers = servers;
   }
@@ -38,15 +38,11 @@ export class DiskInvariants {
     for (const committed of this.#history.committed) {
       const holders = this.#sidsOf(({ history }) => history.holds(committed));
       this.#checks.that(
-        isQuorum(this.#verifier, holders),
+        isQuorum(this.#configs.current, holders),
         () =>
           `committed ${zxidToString(committed)} is only on the disks of [${holders.join(', ')}]`,
       );
     }
-  }
-
-  changeMembers(verifier: QuorumVerifier): void {
-    this.#verifier = verifier;
   }
 
   /**
@@ -126,7 +122,7 @@ export class DiskInvariants {
       ({ history, lostUpTo }) => last <= lostUpTo || history.holds(last),
     );
     this.#checks.that(
-      isQuorum(this.#verifier, holders),
+      isQuorum(this.#configs.current, holders),
       () =>
         `committed ${zxidToString(last)} is only on the disks of [${holders.join(', ')}] after a change to the disk of ${machine.sid}`,
     );
@@ -165,7 +161,7 @@ export class DiskInvariants {
     server.syncTarget = null;
     if (target === null) return;
     // An observer needs no log, since nobody relies on its data.
-    if (!this.#verifier.votingMembers.has(server.machine.sid)) return;
+    if (!this.#configs.isVoter(server.machine)) return;
     // The server may lead this epoch itself, in which case the sync target from an earlier leader is stale.
     if (target.epoch !== server.history.currentEpoch) return;
     const due =

@@ -11,7 +11,7 @@ import { parseQuorumVerifier } from '../../core/config/configText.ts';
 import { QuorumMaj } from '../../core/config/quorumMaj.ts';
 import { QuorumOracleMaj } from '../../core/config/quorumOracleMaj.ts';
 import type { LearnerType } from '../../core/config/quorumServer.ts';
-import type { QuorumVerifier } from '../../core/config/quorumVerifier.ts';
+import { memberLines, type QuorumVerifier } from '../../core/config/quorumVerifier.ts';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { Address } from '../../core/ports/network.ts';
 import { QuorumPeer } from '../../core/quorum/quorumPeer.ts';
@@ -21,6 +21,7 @@ import { StandalonePeer } from '../../core/quorum/standalonePeer.ts';
 import { type SessionId, type Sid, sid as sidOf } from '../../core/wire/ids.ts';
 import type { ViolationListener } from './invariantChecks.ts';
 import { Invariants } from './invariants.ts';
+import { machineName, serverLine } from './members.ts';
 import type { UnflushedDataPolicy } from './simDisk.ts';
 import { type Machine, Simulation, type SimulationOptions } from './simWorld.ts';
 import type { DataTree } from '../../core/tree/dataTree.ts';
@@ -58,13 +59,19 @@ type Server =
 
 export class SimEnsemble {
   readonly simulation: Simulation;
+  /** The membership in the servers' configuration files. */
   #verifier: QuorumVerifier;
+  /** The newest configuration that a server has activated. */
+  #reconfigured: QuorumVerifier | null = null;
+  readonly #isChecked: boolean;
   readonly invariants: Invariants;
   readonly #config: Partial<PeerConfig>;
   readonly #switches: RuleSwitches | undefined;
   readonly #oracle: ((sid: Sid) => boolean) | null;
   /** Per-server overrides, applied at its next start. */
   readonly #ownConfigs = new Map<Sid, Partial<PeerConfig>>();
+  /** The configuration files of servers that were added later. */
+  readonly #joinerConfigs = new Map<Sid, QuorumVerifier>();
   readonly #servers = new Map<Sid, Server>();
   readonly #machines = new Map<Sid, Machine>();
   /** Servers that currently lead an established epoch. */
@@ -82,24 +89,41 @@ export class SimEnsemble {
       ...(this.#oracle === null ? {} : { oraclePath: '/oracle' }),
       ...options.config,
     };
-    for (const sid of this.#verifier.allMembers.keys()) {
-      const machine = this.simulation.machine(machineName(sid), sid);
-      if (options.checked !== false) this.invariants.watch(machine);
-      this.#machines.set(sid, machine);
-      this.#servers.set(sid, { kind: 'down' });
-    }
+    this.#isChecked = options.checked !== false;
+    for (const sid of this.#verifier.allMembers.keys()) this.#addMachine(sid);
     this.simulation.subscribe(['peer', 'zab'], (record) => this.#observe(record));
   }
 
+  /** The current configuration. */
   get verifier(): QuorumVerifier {
-    return this.#verifier;
+    return this.#reconfigured ?? this.#verifier;
+  }
+
+  /**
+   * Adds a machine with the next sid, and does not start it. As ZooKeeper's manual advises, its configuration file lists
+   * the current members and itself. It follows without a vote until a `reconfig` adds it.
+   */
+  addServer(): Sid {
+    const sid = sidOf(this.#machines.size + 1);
+    const members = memberLines(this.verifier.allMembers);
+    const text = [...members, serverLine(sid, 'participant')].join('\n');
+    this.#joinerConfigs.set(sid, parseQuorumVerifier(text));
+    this.#addMachine(sid);
+    return sid;
+  }
+
+  #addMachine(sid: Sid): void {
+    const machine = this.simulation.machine(machineName(sid), sid);
+    if (this.#isChecked) this.invariants.watch(machine);
+    this.#machines.set(sid, machine);
+    this.#servers.set(sid, { kind: 'down' });
   }
 
   /** Changes the roles of servers 1, 2, ... and the extra membership lines. All servers must be down. */
-  changeMembers(roles: readonly LearnerType[], memberLines: readonly string[]): void {
+  changeMembers(roles: readonly LearnerType[], extraLines: readonly string[]): void {
     assert(this.running.length === 0, 'the whole ensemble is down');
     assert(roles.length === this.sids.length, 'the number of servers stays the same');
-    this.#verifier = parseQuorumVerifier(memberText(roles, memberLines));
+    this.#verifier = parseQuorumVerifier(memberText(roles, extraLines));
     this.invariants.changeMembers(this.#quorums());
   }
 
@@ -280,7 +304,7 @@ export class SimEnsemble {
   }
 
   clientAddress(sid: Sid | number): Address {
-    return `${machineName(sid)}:2181`;
+    return this.loadedPeer(sid)?.cnxnFactory?.clientAddress ?? `${machineName(sid)}:2181`;
   }
 
   /** Creates a machine for a client. */
@@ -307,7 +331,7 @@ export class SimEnsemble {
   #configOf(sid: Sid): PeerConfig {
     return makePeerConfig({
       sid,
-      quorumVerifier: this.#verifier,
+      quorumVerifier: this.#joinerConfigs.get(sid) ?? this.#verifier,
       dataDir: '/data',
       tickTimeMs: TICK_TIME_MS,
       initLimit: LIMIT_TICKS,
@@ -321,14 +345,13 @@ export class SimEnsemble {
     const { topic, type } = record.event;
     if (topic === 'zab' && type === 'established') this.#established.add(record.sid);
     else if (topic === 'peer' && type === 'state') this.#established.delete(record.sid);
+    if (record.event.type === 'membership' && record.event.active.version > this.verifier.version) {
+      this.#reconfigured = parseQuorumVerifier(record.event.active.text);
+    }
     if (record.event.topic !== 'peer' || record.event.type !== 'stopped') return;
     if (this.#servers.get(record.sid)?.kind !== 'up') return;
     this.#servers.set(record.sid, { kind: 'ended', reason: record.event.reason });
   }
-}
-
-function machineName(sid: Sid | number): string {
-  return `server-${sid}`;
 }
 
 function rolesOf({ participantCount, observerCount = 0 }: SimEnsembleOptions): LearnerType[] {
@@ -337,10 +360,6 @@ function rolesOf({ participantCount, observerCount = 0 }: SimEnsembleOptions): L
   );
 }
 
-function memberText(roles: readonly LearnerType[], memberLines: readonly string[] = []): string {
-  const lines = roles.map((role, index) => {
-    const host = machineName(index + 1);
-    return `server.${index + 1}=${host}:2888:3888:${role};${host}:2181`;
-  });
-  return [...lines, ...memberLines].join('\n');
+function memberText(roles: readonly LearnerType[], extraLines: readonly string[] = []): string {
+  return [...roles.map((role, index) => serverLine(index + 1, role)), ...extraLines].join('\n');
 }

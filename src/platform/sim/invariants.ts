@@ -13,17 +13,19 @@ import {
   type Zxid,
   counterOf,
   epochOf,
+  makeZxid,
   SUSPECT_ZXID,
   zxid,
   zxidToString,
 } from '../../core/wire/ids.ts';
 import { OpCode } from '../../core/wire/opCodes.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
+import { ConfigHistory } from './configHistory.ts';
 import type { DiskHistory } from './diskHistory.ts';
 import { DiskInvariants } from './diskInvariants.ts';
 import { InvariantChecks, type ViolationListener } from './invariantChecks.ts';
 import { ProposedHistory } from './proposedHistory.ts';
-import { isQuorum } from './quorums.ts';
+import { isQuorumOfAll } from './quorums.ts';
 import type { Machine, Simulation } from './simWorld.ts';
 import {
   dropFromSnapshot,
@@ -48,7 +50,7 @@ const WATCHED_TOPICS = [
 
 export class Invariants {
   readonly #simulation: Simulation;
-  #verifier: QuorumVerifier;
+  readonly #configs: ConfigHistory;
   readonly #checks: InvariantChecks;
   readonly #history: ProposedHistory;
   readonly #disks: DiskInvariants;
@@ -61,10 +63,10 @@ export class Invariants {
   readonly #accepted = new Map<Epoch, Sid>();
 
   constructor(simulation: Simulation, verifier: QuorumVerifier, broken?: ViolationListener) {
-    this.#verifier = verifier;
     this.#checks = new InvariantChecks(simulation, broken);
+    this.#configs = new ConfigHistory(this.#checks, verifier);
     this.#history = new ProposedHistory(this.#checks);
-    this.#disks = new DiskInvariants(this.#checks, verifier, this.#history, this.#watched);
+    this.#disks = new DiskInvariants(this.#checks, this.#configs, this.#history, this.#watched);
     this.#simulation = simulation;
   }
 
@@ -108,8 +110,7 @@ export class Invariants {
   }
 
   changeMembers(verifier: QuorumVerifier): void {
-    this.#verifier = verifier;
-    this.#disks.changeMembers(verifier);
+    this.#configs.restartWith(verifier);
   }
 
   /** See {@link DiskInvariants.allInStep}. */
@@ -197,6 +198,9 @@ export class Invariants {
       case 'peer':
         if (event.type === 'serving' && event.readOnly === true) this.#readOnly.add(record.sid);
         else if (event.type === 'state') this.#readOnly.delete(record.sid);
+        else if (event.type === 'membership') {
+          this.#configs.reported(watched.machine, event.active, event.next);
+        }
         return;
       case 'session':
       case 'room':
@@ -210,7 +214,7 @@ export class Invariants {
    */
   #checkVote({ machine, history, lastApplied }: WatchedServer, voted: Zxid): void {
     // An observer needs no log, and its vote does not count.
-    if (!this.#verifier.votingMembers.has(machine.sid)) return;
+    if (!this.#configs.isVoter(machine)) return;
     const onDisk = history.lastZxid;
     // An empty disk that may have lost data votes with a special zxid.
     const isSuspect = onDisk === 0n && lastApplied === SUSPECT_ZXID;
@@ -229,7 +233,7 @@ export class Invariants {
   /** Leadership1: a new epoch is derived from the epochs of a quorum, so it exceeds every epoch accepted before. */
   #checkProposedEpoch({ machine }: WatchedServer, epoch: Epoch, supporters: readonly Sid[]): void {
     this.#checks.that(
-      isQuorum(this.#verifier, supporters),
+      isQuorumOfAll(this.#configs.neededToLead(machine), supporters),
       () =>
         `${machine.sid} derives epoch ${epoch} from [${supporters.join(', ')}], which is not a quorum`,
     );
@@ -245,7 +249,7 @@ export class Invariants {
       return server.lostEpoch >= epoch || (server.history.acceptedEpoch ?? -1n) >= epoch;
     });
     this.#checks.that(
-      isQuorum(this.#verifier, holders),
+      isQuorumOfAll(this.#configs.neededToLead(machine), holders),
       () =>
         `epoch ${epoch} of ${machine.sid} is accepted by [${supporters.join(', ')}], ` +
         `but only [${holders.join(', ')}] have it on disk, which is not a quorum`,
@@ -280,12 +284,13 @@ export class Invariants {
       );
     }
     this.#checks.that(
-      isQuorum(this.#verifier, supporters),
+      isQuorumOfAll(this.#configs.neededToLead(leader.machine), supporters),
       () =>
         `${leader.machine.sid} leads epoch ${epoch} with [${supporters.join(', ')}], which is not a quorum`,
     );
     // Establishing a leader commits its whole history.
     for (const entry of this.#uncommittedOf(leader)) this.#history.commit(entry);
+    this.#configs.nextCommitted(leader.machine, makeZxid(epoch, 0n));
   }
 
   /** The uncommitted transactions on the server's disk, in order. */
@@ -316,12 +321,13 @@ export class Invariants {
         this.history(sid).holds(committed) || committed <= (this.#watched.get(sid)?.lostUpTo ?? 0n),
     );
     this.#checks.that(
-      isQuorum(this.#verifier, holders),
+      isQuorumOfAll(this.#configs.neededToCommit(leader.machine, committed), holders),
       () =>
         `${leader.machine.sid} commits ${zxidToString(committed)} with [${supporters.join(', ')}], ` +
         `but only [${holders.join(', ')}] have it on disk, which is not a quorum`,
     );
     this.#history.commit(committed);
+    this.#configs.transactionCommitted(leader.machine, committed);
   }
 
   /**
@@ -366,7 +372,7 @@ export class Invariants {
     const { sid } = server.machine;
     // Epochs: an ACK of NEWLEADER means that the epoch is on disk.
     if (counterOf(acknowledged) === 0n) {
-      if (!this.#verifier.votingMembers.has(sid)) return;
+      if (!this.#configs.isVoter(server.machine)) return;
       this.#checks.that(
         server.history.currentEpoch === epochOf(acknowledged),
         () =>
@@ -435,6 +441,7 @@ const WRITES: ReadonlySet<number> = new Set([
   OpCode.delete,
   OpCode.setData,
   OpCode.setACL,
+  OpCode.reconfig,
   OpCode.multi,
   OpCode.closeSession,
 ]);

@@ -5,6 +5,10 @@ import { QuorumOracleMaj } from '../../core/config/quorumOracleMaj.ts';
 import type { QuorumVerifier } from '../../core/config/quorumVerifier.ts';
 import type { Sid } from '../../core/wire/ids.ts';
 
+/** Whether the servers form a quorum in each of the configurations. */
+export const isQuorumOfAll = (configs: readonly QuorumVerifier[], sids: readonly Sid[]): boolean =>
+  configs.every((config) => isQuorum(config, sids));
+
 /** Whether the servers form a quorum. It calls the verifier under test only for groups and weights. */
 export function isQuorum(verifier: QuorumVerifier, sids: readonly Sid[]): boolean {
   if (!(verifier instanceof QuorumMaj)) return verifier.containsQuorum(new Set(sids));

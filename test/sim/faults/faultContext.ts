@@ -30,6 +30,7 @@ export class FaultContext {
   /** The leader that was last cut off from everybody. */
   mutedLeader: Sid | null = null;
   #repairCount = 0;
+  readonly #cancellations: (() => void)[] = [];
 
   constructor(
     { ensemble, allowsDiskLoss, flushMs, note, pauseClients }: FaultContextOptions,
@@ -84,8 +85,14 @@ export class FaultContext {
     return () => count === this.#repairCount && !this.damage.exists;
   }
 
+  /** Calls `cancel` at the next repair. */
+  onRepair(cancel: () => void): void {
+    this.#cancellations.push(cancel);
+  }
+
   /** Cancels the pending steps of multi-step faults. */
   cancelPendingSteps(): void {
+    for (const cancel of this.#cancellations.splice(0)) cancel();
     this.#repairCount++;
   }
 }

@@ -15,6 +15,8 @@ export interface Mutant extends Edit {
   readonly also?: readonly Edit[];
   /** The bug only causes a delay or is masked by a safeguard, so it takes a scenario to detect it, not a seed. */
   readonly isSafe?: true;
+  /** Only seeds with dynamic reconfiguration can detect it. */
+  readonly needsReconfig?: true;
   /** Apache ZooKeeper issues that describe this bug. */
   readonly issues?: readonly string[];
 }

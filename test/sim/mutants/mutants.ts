@@ -6,6 +6,7 @@
 import { CLIENT_MUTANTS } from './clientMutants.ts';
 import { GUARDED_MUTANTS } from './guardedMutants.ts';
 import type { Edit, Mutant } from './mutant.ts';
+import { RECONFIG_MUTANTS } from './reconfigMutants.ts';
 import { RULE_MUTANTS } from './ruleMutants.ts';
 
 /** Removes a second safeguard: `QuorumMaj` also ignores observers. */
@@ -213,7 +214,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'proposals between NEWLEADER and UPTODATE are never logged',
     file: 'core/quorum/follower.ts',
-    from: 'for (const request of sync.proposed) this.zk.logRequest(request);',
+    from: 'for (const request of sync.proposed) this.#log(request);',
     to: 'for (const request of []) this.zk.logRequest(request);',
     issues: ['ZOOKEEPER-4785'],
   },
@@ -280,7 +281,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'a leader keeps leading without a quorum',
     file: 'core/quorum/leader.ts',
-    from: 'if (tracker.hasAllQuorums() || this.#oracleAllowsLeading()) return true;',
+    from: 'if ((tracker.hasAllQuorums() && !isBlocked) || this.#oracleAllowsLeading()) return true;',
     to: 'if (synced.length > 0) return true;',
   },
   {
@@ -368,6 +369,7 @@ export const MUTANTS: readonly Mutant[] = [
     to: '',
   },
   ...CLIENT_MUTANTS,
+  ...RECONFIG_MUTANTS,
   ...GUARDED_MUTANTS,
   ...Object.values(RULE_MUTANTS),
 ];

@@ -9,8 +9,8 @@ test('there are enough mutants, each with its own name', () => {
 
 /** Apache ZooKeeper issues that each need a regression scenario. */
 const TRAPS = [
-  335, 1154, 1277, 1549, 2845, 2872, 3023, 3642, 3911, 4394, 4643, 4646, 4685, 4712, 4785, 4837,
-  4882, 4925, 5094,
+  335, 1154, 1277, 1324, 1549, 1783, 2172, 2778, 2819, 2845, 2872, 3023, 3642, 3814, 3829, 3911,
+  4394, 4643, 4646, 4685, 4712, 4785, 4837, 4882, 4925, 5094,
 ];
 
 const TRAPS_DIR = new URL('./traps/', import.meta.url);

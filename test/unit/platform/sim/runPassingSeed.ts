@@ -25,8 +25,16 @@ export function runPassingSeed(seed: number, options: Partial<PlanOptions> = {})
 }
 
 /** The options of `npm run sim` that repeat this run. */
-const optionsText = ({ extras = true, wide = true }: Partial<PlanOptions>): string =>
-  [...(extras ? [] : ['--no-extras']), ...(wide ? [] : ['--no-wide'])].join(' ');
+const optionsText = ({
+  extras = true,
+  wide = true,
+  reconfig = false,
+}: Partial<PlanOptions>): string =>
+  [
+    ...(extras ? [] : ['--no-extras']),
+    ...(wide ? [] : ['--no-wide']),
+    ...(reconfig ? ['--reconfig'] : []),
+  ].join(' ');
 
 function reportFailure(report: RunReport, failure: string, options: string): never {
   const { plan } = report;

@@ -45,6 +45,16 @@ for (const [which, all] of [
   }
 }
 
+/** The first seeds again, with reconfigurations among their faults. */
+const RECONFIGURED = [...KEPT.slice(0, SEEDS_PER_TEST), ...NEW.slice(0, 2 * SEEDS_PER_TEST)];
+
+test('all checks hold while the membership changes', () => {
+  const coverage = new Coverage();
+  for (const seed of RECONFIGURED)
+    coverage.add(runPassingSeed(seed, { reconfig: true }).coverage.counts);
+  expect(coverage.counts.get('packet: COMMITANDACTIVATE')).toBeGreaterThan(0);
+});
+
 test('all checks hold while slow snapshots are written in the background', () => {
   const largeFiles = { aboveBytes: 100, ms: [5, 2_000] } as const;
   const coverage = new Coverage();
