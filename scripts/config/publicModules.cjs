@@ -35,6 +35,7 @@ const PUBLIC_MODULES = {
   'core/sasl': ['authenticatingNetwork', 'digestMd5', 'directives', 'handshakeGate'],
   'core/storage': [
     'adler32',
+    'configStore',
     'dataDirectory',
     'epochFiles',
     'journal',
@@ -216,6 +217,7 @@ const PUBLIC_MODULES = {
   'platform/browser/worker': ['workerWorld'],
   'platform/node': [
     'client',
+    'dynamicConfigFiles',
     'fileDisk',
     'folderClaim',
     'garbageCollection',
