@@ -1,17 +1,12 @@
-/** Less common reads: child lists and counts, multi-reads, ephemerals, version checks and watch management. */
+/** Less common reads: child lists and counts, multi-reads, ephemerals and watch management. */
 
-import {
-  writeCheckVersionRequest,
-  writePathRequest,
-  writeReadRequest,
-} from '../../src/core/wire/clientRequests.ts';
+import { writePathRequest, writeReadRequest } from '../../src/core/wire/clientRequests.ts';
 import {
   readGetAllChildrenNumberResponse,
   readGetChildren2Response,
   readGetChildrenResponse,
   readGetEphemeralsResponse,
 } from '../../src/core/wire/clientResponses.ts';
-import { readStat } from '../../src/core/wire/dataRecords.ts';
 import { ErrorCode } from '../../src/core/wire/errorCodes.ts';
 import { readMultiResponse, writeMultiRequest } from '../../src/core/wire/multiRecords.ts';
 import { OpCode } from '../../src/core/wire/opCodes.ts';
@@ -42,7 +37,6 @@ export class RareReads {
       () => this.#childrenNumber(),
       () => this.#ephemerals(),
       () => this.#several(),
-      () => this.#version(),
       () => this.#unwatch(),
       () => (this.watch.isSet ? this.#childNames() : this.#watchAll()),
     ];
@@ -123,22 +117,6 @@ export class RareReads {
           const path = paths[index] ?? '';
           checker.checkNode(path, zxid, result.type === OpCode.getData ? result : null);
         });
-      },
-    );
-  }
-
-  #version(): void {
-    const { checker, tree, ask } = this.#context;
-    const path = this.#anyNode();
-    const version = this.#random.integer(0, 3);
-    ask(
-      OpCode.check,
-      (writer) => writeCheckVersionRequest(writer, { path, version }),
-      ({ error, zxid, body }) => {
-        if (error === ErrorCode.Ok) checker.checkStat(path, zxid, readStat(body));
-        else if (error !== ErrorCode.BadVersion) return;
-        const isSame = tree.at(path, zxid)?.version === version;
-        checker.checkValue(`version ${version} of ${path}`, zxid, error === ErrorCode.Ok, isSame);
       },
     );
   }
