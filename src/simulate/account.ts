@@ -1,6 +1,8 @@
-/** Picks the few moments of a failed run that explain it, and puts them into words. Pure. */
+/** Puts the moments that explain a failed run into words. Pure. */
 
-import { describeCall, describeStart, labelOf, nameOfError } from './callText.ts';
+import { isEffect, lastNotifications, pickCalls, SAME_CHANGE_MS } from './accountCalls.ts';
+import { actorName, describeCall, describeStart, labelOf, nameOfError } from './callText.ts';
+import { formatNames, shorten } from './formatValue.ts';
 import type { AccountStep, ZnodeChange } from './results.ts';
 import { findSource } from './sourceLines.ts';
 import {
@@ -13,15 +15,14 @@ import {
 } from './trace.ts';
 import { isStuck } from './verdicts.ts';
 
-/** How many calls to show after a fault, of the affected client and of the others. */
-const REACTION_COUNT = 3;
-const MEANWHILE_COUNT = 2;
-/** How many calls to show before a failure that needed no fault. */
-const LEAD_UP_COUNT = 5;
 const MAX_WAITING_COUNT = 4;
-const MAX_LISTED_COUNT = 3;
+const MAX_LOG_LENGTH = 100;
+/** An older last line probably has nothing to do with the failure. */
+const RECENT_LOG_MS = 1_000;
 /** A client whose last call is more recent than this is looping, not waiting. */
 const ACTIVE_MS = 30_000;
+/** The UUID in a name of Curator's layout. Its first digits are enough to tell znodes apart. */
+const UUID = /\b(_c_[\da-f]{4})[\da-f]{4}(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
 
 export interface AccountInput {
   readonly trace: Trace;
@@ -40,133 +41,127 @@ interface Step {
   readonly sites: readonly unknown[];
 }
 
-/** Whether others can see the call's effect. */
-const isEffect = (call: Call): boolean =>
-  call.kind === 'remote' ||
-  (isWrite(call) && (call.end?.ok === true || call.lostReply?.error === null));
-
 export function buildAccount(input: AccountInput): AccountStep[] {
   const { trace, verdict, endMs, sourceFile } = input;
-  const calls = trace.calls.filter(({ kind }) => kind === 'request' || kind === 'remote');
-  const triggers = new Set(trace.faults.map(({ call }) => call));
-  const shown = new Set([
-    ...trace.faults.flatMap((fault) => callsAround(fault, calls, trace)),
-    ...leadUp(calls, verdict, trace),
-  ]);
+  const calls = pickCalls(trace, verdict);
+  for (const { call } of trace.faults) if (call !== null) calls.delete(call);
   const steps = [
-    ...[...shown].filter((call) => !triggers.has(call)).map(callStep),
-    ...trace.faults.flatMap((fault, index) =>
-      faultSteps(
-        fault,
-        trace.faults.findIndex(({ call }) => call === fault.call) === index,
-        verdict,
-      ),
-    ),
-    ...trace.sessions.map(sessionStep),
+    ...[...calls].map((call) => callStep(call, isRepeat(call, trace))),
+    ...trace.faults.flatMap((fault) => [faultStep(fault), ...triggerSteps(fault, input)]),
+    ...trace.sessions.filter(({ type }) => type !== 'closed').map(sessionStep),
+    ...notificationSteps(trace),
+    ...logSteps(input),
   ]
     .filter(({ order }) => order <= verdict.order)
     .sort((one, other) => one.order - other.order);
   return [...steps, ...finalSteps(input)].map(({ text, timeMs, client, sites }, index) => ({
     number: index + 1,
-    text,
+    text: text.replace(UUID, '$1…'),
     timeMs: Math.min(timeMs, endMs),
     client,
     source: sites.map((site) => findSource(site, sourceFile)).find((line) => line !== null) ?? null,
   }));
 }
 
-/** What the client did before and after a fault, and what the others did while it lasted. */
-function callsAround(fault: TracedFault, calls: readonly Call[], trace: Trace): Call[] {
-  const { scheduled, injected, order } = fault;
-  const own = calls.filter(({ client }) => client === scheduled.client);
-  const before = own.filter((call) => call.order < order && call !== fault.call);
-  const after = own.filter((call) => (call.end?.order ?? Infinity) > order && call !== fault.call);
-  const reaction = after.slice(0, REACTION_COUNT);
-  const firstEffect = reaction.findIndex(isEffect);
-  if (firstEffect >= 0) reaction.length = firstEffect + 1;
-  if (injected.toMs === injected.fromMs || scheduled.kind === 'lag') return reaction;
-
-  const expiry = trace.sessions.find(
-    (change) => change.client === scheduled.client && change.order > order,
+/** Whether this write repeats one that the server had applied, but whose reply was lost. */
+function isRepeat(call: Call, { faults }: Trace): boolean {
+  return faults.some(
+    ({ call: lost }) =>
+      lost?.lostReply?.ok === true &&
+      isWrite(lost) &&
+      lost.client === call.client &&
+      lost.method === call.method &&
+      lost.subject === call.subject &&
+      lost.count + 1 === call.count,
   );
-  const meanwhile = calls.filter(
-    (call) =>
-      call.client !== scheduled.client &&
-      isEffect(call) &&
-      call.order > (expiry?.order ?? order) &&
-      call.fromMs < injected.toMs,
-  );
-  const remote = meanwhile.filter(({ kind }) => kind === 'remote');
-  return [
-    ...before.filter((call) => isWrite(call) && isEffect(call)).slice(-1),
-    ...before.slice(-1),
-    ...(remote.length > 0 ? remote : meanwhile).slice(0, MEANWHILE_COUNT),
-    ...reaction,
-  ];
 }
 
-/** The last calls before the failure. */
-function leadUp(calls: readonly Call[], verdict: Verdict, trace: Trace): Call[] {
-  if (verdict.kind === 'io' || verdict.kind === 'nondeterministic') return [];
-  if (verdict.kind === 'spin') return calls.slice(-1);
-  if (trace.faults.length === 0) return calls.slice(-LEAD_UP_COUNT);
-  if (isStuck(verdict)) return [];
-  // The program's last call may be its set-up, which explains nothing.
-  const firstFault = trace.faults[0]?.order ?? 0;
-  return calls
-    .filter(({ client, order }) => client === verdict.client && order > firstFault)
-    .slice(-1);
-}
-
-function callStep(call: Call): Step {
+function callStep(call: Call, isAgain = false): Step {
   const { order, timeMs } = call.end ?? { order: call.order, timeMs: call.fromMs };
-  return { order, timeMs, client: call.client, text: describeCall(call), sites: [call.site] };
+  const who = isAgain ? `${call.client} tries again and` : actorName(call.client);
+  return { order, timeMs, client: call.client, text: describeCall(call, who), sites: [call.site] };
 }
 
-/** `withCall` is false if another fault's steps already show the call that triggered this one. */
-function faultSteps(
-  { scheduled, injected, order, call }: TracedFault,
-  withCall: boolean,
-  verdict: Verdict,
-): Step[] {
+function faultStep({ injected, order, call }: TracedFault): Step {
   const { kind, client, fromMs: timeMs, text } = injected;
-  const steps: Step[] = [{ order, timeMs, client, text, sites: [] }];
-  if (call === null) return steps;
-  const { end } = call;
-  const isLost = kind === 'lostReply' || kind === 'lostRequest';
-  if (isLost && end?.ok === false) {
-    const outcome = `The call fails with \`${nameOfError(end.error)}\`.`;
-    steps[0] = { order, timeMs, client, text: `${text} ${outcome}`, sites: [] };
-  }
-  if (!withCall || (call.kind === 'sleep' && kind === 'pause')) return steps;
-  const start = { ...callStep(call), order: call.order, timeMs: call.fromMs };
-  if (kind === 'lostRequest') return [{ ...start, text: describeStart(call) }, ...steps];
-  if (call.lostReply !== null || kind === 'expire' || kind === 'disconnect') {
-    // A lag starts as the request is sent, but reads better before it.
-    return [{ ...start, order: kind === 'lag' ? order + 0.5 : start.order }, ...steps];
-  }
-  if (kind !== 'pause') return [...steps, callStep(call)];
-  const resumed = `${scheduled.client} resumes, and the call \`${labelOf(call)}\` arrives late.`;
-  const late = call.kind === 'remote' ? { text: resumed, timeMs: injected.toMs } : {};
-  const last = { ...callStep(call), ...late, order: end?.order ?? verdict.order };
-  const hasResumed = verdict.timeMs >= injected.toMs;
-  return [{ ...start, text: describeStart(call) }, ...steps, ...(hasResumed ? [last] : [])];
+  const step = { order, timeMs, client, text, sites: [] };
+  if ((kind !== 'lostReply' && kind !== 'lostRequest') || call?.end?.ok !== false) return step;
+  const error = `\`${nameOfError(call.end.error)}\``;
+  let outcome = `The call fails with ${error}.`;
+  if (call.setsWatch) outcome = `The call fails with ${error}, so no watch is set.`;
+  else if (isEffect(call)) outcome = `The write is committed, but the call fails with ${error}.`;
+  return { ...step, text: `${text} ${outcome}` };
+}
+
+/** The call that triggered a fault. If it triggered several, the last one shows it. */
+function triggerSteps(fault: TracedFault, { trace, verdict }: AccountInput): Step[] {
+  const { call, injected, order } = fault;
+  const { kind, toMs } = injected;
+  if (call === null || call.kind === 'sleep') return [];
+  if (trace.faults.findLast((other) => other.call === call) !== fault) return [];
+  const whole = callStep(call);
+  const justBefore = { ...whole, order: order - 0.5, timeMs: injected.fromMs };
+  if (kind === 'crashLeader' || kind === 'partition' || kind === 'lag') return [whole];
+  if (kind === 'lostRequest') return [{ ...justBefore, text: describeStart(call) }];
+  if (kind !== 'pause') return [justBefore];
+  const isRemote = call.kind === 'remote';
+  const paused = isRemote ? { ...justBefore, text: describeStart(call) } : justBefore;
+  if (verdict.timeMs < toMs) return [paused];
+  const text = isRemote
+    ? `${call.client} resumes, and the call \`${labelOf(call)}\` arrives late.`
+    : `${call.client} resumes and reads the old reply.`;
+  return [paused, { ...whole, text, timeMs: toMs, order: call.end?.order ?? verdict.order }];
 }
 
 function sessionStep(change: SessionChange): Step {
   const { order, timeMs, client } = change;
-  const step = { order, timeMs, client, sites: [] };
+  const step = (text: string): Step => ({ order, timeMs, client, text, sites: [] });
   if (change.type === 'restarted') {
-    return {
-      ...step,
-      text: `${client} gets \`SessionExpired\` and starts again with a new session.`,
-    };
+    return step(`${client} gets \`SessionExpired\` and starts again with a new session.`);
   }
-  const { ephemerals } = change;
-  if (ephemerals.length === 0) return { ...step, text: `${client}'s session expires.` };
-  const paths = ephemerals.slice(0, MAX_LISTED_COUNT).map((path) => `\`${path}\``);
-  if (ephemerals.length > MAX_LISTED_COUNT) paths.push('…');
-  return { ...step, text: `${client}'s session expires, which deletes ${paths.join(', ')}.` };
+  const paths = formatNames(change.ephemerals.map((path) => `\`${path}\``));
+  if (change.type === 'closed') return step(`${client}'s session closes, which deletes ${paths}.`);
+  if (paths === '') return step(`${client}'s session expires. ${client} does not know yet.`);
+  return step(`${client}'s session expires, which deletes ${paths}. ${client} does not know yet.`);
+}
+
+/** Whom the last change woke up, and the end of the session that caused it, if one did. */
+function notificationSteps(trace: Trace): Step[] {
+  const notifications = lastNotifications(trace);
+  const [first] = notifications;
+  if (first === undefined) return [];
+  const { order, timeMs, path, name } = first;
+  const clients = formatNames(notifications.map(({ client }) => client));
+  const text = `The watch event \`${name}\` for \`${path}\` reaches ${clients}.`;
+  const closed = trace.sessions.findLast(
+    (change) => change.type === 'closed' && change.order < order,
+  );
+  const isCause = closed !== undefined && timeMs - closed.timeMs < SAME_CHANGE_MS;
+  return [
+    ...(isCause ? [sessionStep(closed)] : []),
+    { order, timeMs, client: null, text, sites: [] },
+  ];
+}
+
+/** What the clients that a fault hit logged just before and after it, and the last line of all. */
+function logSteps({ trace, verdict }: AccountInput): Step[] {
+  // The steps of a deadlock already say what each client waits for.
+  if (verdict.kind === 'deadlock') return [];
+  const around = trace.faults.flatMap(({ scheduled, order }) => {
+    const own = trace.logs.filter(({ client }) => client === scheduled.client);
+    return [
+      ...own.filter((log) => log.order < order).slice(-1),
+      ...own.filter((log) => log.order > order).slice(0, 1),
+    ];
+  });
+  const last = trace.logs.slice(-1).filter(({ timeMs }) => verdict.timeMs - timeMs < RECENT_LOG_MS);
+  return [...new Set([...around, ...last])].map(({ order, timeMs, client, text, site }) => ({
+    order,
+    timeMs,
+    client,
+    text: `${actorName(client)} logs "${shorten(text.replace(/[`\s]+/g, ' '), MAX_LOG_LENGTH)}".`,
+    sites: [site],
+  }));
 }
 
 /** The failure itself. For a program that is stuck, that is what each client waits for. */

@@ -124,6 +124,7 @@ export class Actor {
       order,
       args: isRecorded ? describeArguments(method, args) : [],
       site: isRecorded ? captureSite() : null,
+      setsWatch: false,
       end: null,
       lostReply: null,
     };

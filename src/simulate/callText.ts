@@ -77,22 +77,19 @@ export const actorName = (client: string | null): string => client ?? 'The progr
 
 /** A sentence that says only that the call was made. */
 export const describeStart = (call: Call): string =>
-  call.kind === 'sleep'
-    ? `${actorName(call.client)} sleeps for ${call.args[0]}.`
-    : `${actorName(call.client)} calls \`${labelOf(call)}\`.`;
+  `${actorName(call.client)} calls \`${labelOf(call)}\`.`;
 
 /** A sentence that says what the call did. If its reply was lost, that is what the server did. */
-export function describeCall(call: Call): string {
+export function describeCall(call: Call, who: string): string {
   const { end, lostReply } = call;
-  const who = actorName(call.client);
   if (lostReply !== null) {
-    if (lostReply.error === null && call.method in WRITE_SENTENCES) {
-      return describeSuccess(call, lostReply.path);
+    if (lostReply.ok && call.method in WRITE_SENTENCES) {
+      return describeSuccess(who, call, lostReply.path);
     }
     return describeStart(call);
   }
   if (end === null) return describeStart(call);
-  if (end.ok) return describeSuccess(call, end.result);
+  if (end.ok) return describeSuccess(who, call, end.result);
   return `${who} calls \`${labelOf(call)}\`, which fails with \`${nameOfError(end.error)}\`.`;
 }
 
@@ -117,8 +114,7 @@ const READ_SENTENCES: Readonly<Record<string, Sentence>> = {
       : `${who} finds that \`${subject}\` exists.`,
 };
 
-function describeSuccess(call: Call, result: string | null): string {
-  const who = actorName(call.client);
+function describeSuccess(who: string, call: Call, result: string | null): string {
   const sentence = WRITE_SENTENCES[call.method] ?? READ_SENTENCES[call.method];
   if (sentence !== undefined) return sentence(who, call, result);
   if (result === null) return describeStart(call);

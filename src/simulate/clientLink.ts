@@ -3,7 +3,7 @@
 import { LENGTH_BYTES } from '../client/frameReader.ts';
 import type { Connection, ConnectionHandler, Listener, Network } from '../core/ports/network.ts';
 import { readReplyHeader, readRequestHeader } from '../core/wire/connectRecords.ts';
-import { ErrorCode, errorName } from '../core/wire/errorCodes.ts';
+import { ErrorCode } from '../core/wire/errorCodes.ts';
 import { JuteReader } from '../core/wire/jute.ts';
 import { OpCode, Xid } from '../core/wire/opCodes.ts';
 import { readWatcherEvent, type WatcherEvent } from '../core/wire/watchRecords.ts';
@@ -185,8 +185,8 @@ export class ClientLink implements Network {
     socket.sent.delete(xid);
     this.#listener.replying(call);
     if (!socket.isCut) return void answered.push(call);
-    const isOk = err === ErrorCode.Ok;
-    const path = isOk && call.method.startsWith('create') ? body.string() : null;
-    call.lostReply = { error: isOk ? null : errorName(err), path };
+    // A multi that was rolled back reports that in its results, not in its header.
+    const ok = err === ErrorCode.Ok && (call.method !== 'multi' || body.int() !== OpCode.error);
+    call.lostReply = { ok, path: ok && call.method.startsWith('create') ? body.string() : null };
   }
 }

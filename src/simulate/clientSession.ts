@@ -114,6 +114,7 @@ export class ClientSession {
     const watch = method === 'addWatch' || (watchAt !== null && Boolean(args[watchAt]));
     return actor.call('request', method, path, args, (call) => {
       this.#run.emit(actor.name, { type: 'request', method, path, watch });
+      call.setsWatch = watch;
       this.link.expect(call);
       const reply = perform();
       if (watch || method === 'removeWatches') {
@@ -174,8 +175,12 @@ export class ClientSession {
         method !== 'addWatch' &&
         (name === 'NodeDeleted' || (name === 'NodeChildrenChanged') === (method === 'getChildren')),
     );
-    this.#run.progress();
-    this.#run.emit(this.#actor.name, { type: 'watch', name, path });
+    const run = this.#run;
+    const client = this.#actor.name;
+    if (client !== null && run.recorder !== null)
+      run.trace.notifications.push({ ...run.moment(), client, name, path });
+    run.progress();
+    run.emit(client, { type: 'watch', name, path });
   }
 
   #endWatches(matches: (call: Call) => boolean): void {

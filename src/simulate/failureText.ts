@@ -3,7 +3,7 @@
 import { formatCounted, formatNumber } from './formatValue.ts';
 import type { Failure, SourceLine, Summary } from './results.ts';
 
-const SHOWN_OUTPUT_COUNT = 10;
+const SHOWN_OUTPUT_COUNT = 5;
 
 export function formatSummary(
   { runs, singleFaults, faults }: Omit<Summary, 'text'>,

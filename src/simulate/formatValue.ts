@@ -2,8 +2,10 @@
 
 const MAX_DEPTH = 3;
 const MAX_ITEM_COUNT = 20;
+const MAX_NAME_COUNT = 5;
 const MAX_DATA_BYTES = 200;
 
+const CONJUNCTION = new Intl.ListFormat('en-GB');
 const decoder = new TextDecoder();
 
 export const shorten = (text: string, maxLength: number): string =>
@@ -19,6 +21,13 @@ export const formatNumber = (count: number): string => count.toLocaleString('en-
 /** `1 run`, `1,000 runs` */
 export const formatCounted = (count: number, noun: string): string =>
   `${formatNumber(count)} ${noun}${count === 1 ? '' : 's'}`;
+
+/** `Alice, Bob and Carol`, or `Alice, Bob, Carol, Dave and 6 more`. */
+export function formatNames(names: readonly string[]): string {
+  if (names.length <= MAX_NAME_COUNT) return CONJUNCTION.format(names);
+  const shown = names.slice(0, MAX_NAME_COUNT - 1);
+  return CONJUNCTION.format([...shown, `${names.length - shown.length} more`]);
+}
 
 /** `200 ms`, `2.5 s` */
 export const formatDuration = (ms: number): string =>

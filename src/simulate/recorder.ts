@@ -6,16 +6,9 @@ import { sessionId, sid, zxid } from '../core/wire/ids.ts';
 import { FilmRecorder } from '../events/film/filmRecorder.ts';
 import { labelOf, nameOfError } from './callText.ts';
 import { formatData, shorten } from './formatValue.ts';
-import type {
-  AccountStep,
-  OutputLine,
-  Recording,
-  SourceLine,
-  Wait,
-  ZnodeChange,
-} from './results.ts';
+import type { AccountStep, Recording, SourceLine, Wait, ZnodeChange } from './results.ts';
 import type { Run } from './run.ts';
-import { findSource } from './sourceLines.ts';
+import { captureSite, findSource } from './sourceLines.ts';
 import type { Call } from './trace.ts';
 
 const MAX_OUTPUT_COUNT = 1_000;
@@ -33,7 +26,6 @@ export class Recorder {
   readonly #run: Run;
   readonly #records: ProbeRecord[] = [];
   readonly #film = new FilmRecorder();
-  readonly #output: OutputLine[] = [];
   /** The zxid of each znode's last change. */
   #versions = new Map<string, bigint>();
   #lastZxid = zxid(0n);
@@ -60,12 +52,13 @@ export class Recorder {
   }
 
   log(client: string | null, text: string): void {
-    const timeMs = this.#run.time.nowMs;
-    if (this.#output.length < MAX_OUTPUT_COUNT - 1) {
-      this.#output.push({ timeMs, client, text: shorten(text, MAX_OUTPUT_LENGTH) });
-    } else if (this.#output.length < MAX_OUTPUT_COUNT) {
-      this.#output.push({ timeMs, client: null, text: 'Too much output. The rest is left out.' });
-    }
+    const { logs } = this.#run.trace;
+    if (logs.length >= MAX_OUTPUT_COUNT) return;
+    const line =
+      logs.length < MAX_OUTPUT_COUNT - 1
+        ? { client, text: shorten(text, MAX_OUTPUT_LENGTH), site: captureSite() }
+        : { client: null, text: 'Too much output. The rest is left out.', site: null };
+    logs.push({ ...this.#run.moment(), ...line });
   }
 
   /** The end of the part of the run that is worth watching. */
@@ -97,7 +90,7 @@ export class Recorder {
       waits: this.#waits(),
       faults: trace.faults.map(({ injected }) => injected),
       znodes: this.znodes.filter(({ timeMs }) => timeMs <= endMs),
-      output: this.#output,
+      output: trace.logs.map(({ timeMs, client, text }) => ({ timeMs, client, text })),
     };
   }
 

@@ -220,8 +220,9 @@ export class Run {
     if (this.endedSessions.has(sessionId)) return;
     this.endedSessions.add(sessionId);
     const client = this.sessionOwners.get(sessionId);
-    if (client === undefined || expired !== true) return;
-    this.trace.sessions.push({ ...this.moment(), client, type: 'expired', ephemerals });
+    if (client === undefined || (expired !== true && ephemerals.length === 0)) return;
+    const type = expired === true ? 'expired' : 'closed';
+    this.trace.sessions.push({ ...this.moment(), client, type, ephemerals });
   }
 
   #installGlobals(): () => void {

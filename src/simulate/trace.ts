@@ -1,6 +1,12 @@
 /** What happened in a run, as the search and the account need it. */
 
-import type { ClientStatus, FailureKind, InjectedFault, ScheduledFault } from './results.ts';
+import type {
+  ClientStatus,
+  FailureKind,
+  InjectedFault,
+  OutputLine,
+  ScheduledFault,
+} from './results.ts';
 
 /** `order` sorts the entries of a run, including those of the same instant. */
 export interface Moment {
@@ -25,9 +31,10 @@ export interface Call {
   /** Only in a recorded run: the arguments as text, and an error that holds the stack trace. */
   readonly args: readonly string[];
   readonly site: Error | null;
+  setsWatch: boolean;
   end: (Moment & Outcome) | null;
   /** What the server answered, if the reply was lost. `path` is the znode that it created. */
-  lostReply: { readonly error: string | null; readonly path: string | null } | null;
+  lostReply: { readonly ok: boolean; readonly path: string | null } | null;
 }
 
 /** `result` is set only in a recorded run. */
@@ -50,11 +57,22 @@ export interface TracedFault {
   readonly call: Call | null;
 }
 
-/** The ensemble expired a client's session, or the client's function was called again. */
+/** A client's session ended, or the client's function was called again. */
 export type SessionChange = Moment & { readonly client: string } & (
-    | { readonly type: 'expired'; readonly ephemerals: readonly string[] }
+    | { readonly type: 'expired' | 'closed'; readonly ephemerals: readonly string[] }
     | { readonly type: 'restarted' }
   );
+
+/** A watch event reached a client. */
+export interface Notification extends Moment {
+  readonly client: string;
+  readonly name: string;
+  readonly path: string;
+}
+
+export interface LoggedLine extends OutputLine, Moment {
+  readonly site: Error | null;
+}
 
 /** Why a run failed. */
 export interface Verdict extends Moment {
@@ -70,6 +88,9 @@ export class Trace {
   readonly calls: Call[] = [];
   readonly faults: TracedFault[] = [];
   readonly watches: SetWatch[] = [];
+  readonly notifications: Notification[] = [];
+  /** Only in a recorded run. */
+  readonly logs: LoggedLine[] = [];
   readonly sessions: SessionChange[] = [];
   readonly statuses: ClientStatus[] = [];
   /** The clients whose function has not returned. */

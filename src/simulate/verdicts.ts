@@ -1,15 +1,19 @@
 /** The one-line messages for each way in which a run can fail. Pure. */
 
 import { actorName, labelOf, nameOfError } from './callText.ts';
-import { formatDuration, formatNumber, formatValue, isError, shorten } from './formatValue.ts';
+import {
+  formatDuration,
+  formatNames,
+  formatNumber,
+  formatValue,
+  isError,
+  shorten,
+} from './formatValue.ts';
 import type { Call, Verdict } from './trace.ts';
 
 const MAX_ERROR_LENGTH = 1_000;
-const MAX_LISTED_COUNT = 5;
 // oxlint-disable-next-line no-control-regex -- Jest colours its messages
 const COLOUR = /\u001B\[[\d;]*m/g;
-
-const CONJUNCTION = new Intl.ListFormat('en-GB');
 
 /** The code that threw an error. */
 export type Origin =
@@ -58,8 +62,7 @@ export function thrown(
 export function deadlock(clients: readonly string[]): string {
   if (clients.length === 0) return 'Deadlock: the program waits forever';
   if (clients.length === 1) return `Deadlock: ${clients[0]} waits forever`;
-  if (clients.length > MAX_LISTED_COUNT) return `Deadlock: ${clients.length} clients wait forever`;
-  return `Deadlock: ${CONJUNCTION.format(clients)} wait forever`;
+  return `Deadlock: ${formatNames(clients)} wait forever`;
 }
 
 export const timeout = (limitMs: number): string =>

@@ -1,4 +1,4 @@
-/** Three classic client bugs, each with a switch for its fix. The browser tests and the benchmark run them too. */
+/** Three classic client bugs, each with a switch for its fix. The browser tests run them too. */
 
 import type { KeeperError } from '../../../src/client/api.ts';
 import type { ClientContext, Program } from '../../../src/simulate/program.ts';
@@ -137,3 +137,10 @@ export const deposits =
       }),
     );
   };
+
+export const CLASSIC_BUGS: Readonly<Record<string, Program>> = {
+  counter: counter('blind'),
+  lock: lock('createAgain'),
+  lockWithoutSync: lock('look'),
+  deposits: deposits('unfenced'),
+};

@@ -30,11 +30,12 @@ describe('with the default options', () => {
     expect(account.map(({ number, text }) => `${number}. ${text}`)).toMatchInlineSnapshot(`
       [
         "1. Carol creates \`/lock/n-0000000000\`.",
-        "2. Carol's connection breaks before the reply arrives. The call fails with \`ConnectionLoss\`.",
-        "3. Carol creates \`/lock/n-0000000002\`.",
-        "4. Carol waits for \`/lock/n-0000000001\`, which belongs to Bob.",
-        "5. Alice waits for \`/lock/n-0000000002\`, which belongs to Carol.",
-        "6. Bob waits for \`/lock/n-0000000000\`, which belongs to Carol.",
+        "2. Carol's connection breaks before the reply arrives. The write is committed, but the call fails with \`ConnectionLoss\`.",
+        "3. Bob creates \`/lock/n-0000000001\`.",
+        "4. Carol tries again and creates \`/lock/n-0000000002\`.",
+        "5. Carol waits for \`/lock/n-0000000001\`, which belongs to Bob.",
+        "6. Alice waits for \`/lock/n-0000000002\`, which belongs to Carol.",
+        "7. Bob waits for \`/lock/n-0000000000\`, which belongs to Carol.",
       ]
     `);
     expect(codeAt(account[0]?.source)).toContain('zk.create(');
@@ -58,7 +59,7 @@ describe('with the default options', () => {
         "Carol calls \`read(0)\` and gets \`0\`.",
         "Carol calls \`write(0, 1)\`.",
         "Carol is paused for 20 s before that call goes out.",
-        "Carol's session expires, which deletes \`/lock/n-0000000000\`.",
+        "Carol's session expires, which deletes \`/lock/n-0000000000\`. Carol does not know yet.",
         "Bob calls \`read(1)\` and gets \`0\`.",
         "Bob calls \`write(1, 1)\`.",
         "Carol resumes, and the call \`write(0, 1)\` arrives late.",
@@ -211,4 +212,15 @@ test.each([
   [{ replay: 'v2 seed 1' }, 'another version of Tabkeeper'],
 ])('the options %j are refused', async (options, message) => {
   await expect(passOf(oneRead, options as never)).rejects.toThrow(message);
+});
+
+test('the account does not call a multi committed if it was rolled back', async () => {
+  const { account } = await failureOf(
+    ({ clients, Op }) => clients(1, ({ zk }) => zk.multi([Op.create('/a'), Op.delete('/missing')])),
+    { replay: 'v1 seed 1; lostReply Alice multi#1' },
+  );
+  expect(account.slice(0, 2).map(({ text }) => text)).toEqual([
+    'Alice calls `multi: create /a, delete /missing`.',
+    "Alice's connection breaks before the reply arrives. The call fails with `ConnectionLoss`.",
+  ]);
 });

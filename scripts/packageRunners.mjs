@@ -1,0 +1,71 @@
+/** Part of the package test: runs the README's `simulate()` example in each test runner. */
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import { run } from './programs.mjs';
+
+const LIMIT_MS = 120_000;
+/** Installed only for this test, because it would double the size of a clone's dependencies. */
+const JEST = 'jest@30';
+
+/** The example has a bug, so its test must fail. So must the second test. The third must pass. */
+function testFile(project, imports, useFakeTimers) {
+  const readme = readFileSync(join(project, 'README.md'), 'utf8');
+  const example = /```js\nimport \{ simulate \}.*\n([^]*?)```/.exec(readme)?.[1];
+  if (example === undefined) throw new Error('README.md has no example of simulate()');
+  return `${imports}
+test('the example', async () => {
+${example}});
+test('a forgotten await', () =>
+  simulate(({ admin }) => admin((zk) => void zk.delete('/missing'))));
+test('fake timers', async (${useFakeTimers.includes('mock') ? 'context' : ''}) => {
+  ${useFakeTimers};
+  const before = setTimeout;
+  const { text } = await simulate(() => new Promise((resolve) => setTimeout(resolve, 60000)), { runs: 2 });
+  console.log(text, setTimeout === before ? 'Timers restored.' : 'Timers lost.');
+});
+`;
+}
+
+function expectOutput(scratch, file, code, args, counts) {
+  const cwd = join(scratch, 'runners', file.split('.')[0]);
+  mkdirSync(cwd, { recursive: true });
+  writeFileSync(join(cwd, file), code);
+  const output = stripVTControlCharacters(run(process.execPath, args, { cwd, status: 1, timeout: LIMIT_MS }));
+  const line = code.split('\n').findIndex((text) => text.includes('zk.create(')) + 1;
+  for (const expected of [
+    'connection breaks before the reply arrives',
+    `(${file}:${line})`,
+    "{ replay: 'v1 seed 1; lostReply",
+    'Unhandled promise rejection: NoNode for /missing',
+    'No failure in 2 runs. No fault was injected. Timers restored.',
+    counts,
+  ]) {
+    if (!output.includes(expected)) throw new Error(`${file} did not print "${expected}":\n${output}`);
+  }
+  const films = join(cwd, 'tabkeeper-films');
+  if (!existsSync(films) || readdirSync(films).length !== 2) throw new Error(`${file} did not save two films`);
+}
+
+const IMPORT = "import { simulate } from 'tabkeeper/testing';";
+
+export function simulateInNodeTest(project, scratch) {
+  const imports = `import { test } from 'node:test';\n${IMPORT}`;
+  const code = testFile(project, imports, 'context.mock.timers.enable()');
+  expectOutput(scratch, 'node.test.mjs', code, ['--test', '--test-reporter=tap'], '# pass 1\n# fail 2');
+}
+
+export function simulateInVitest(project, scratch) {
+  const code = testFile(project, IMPORT, 'vi.useFakeTimers()');
+  const args = [join(project, 'node_modules/vitest/vitest.mjs'), 'run', '--globals', `--testTimeout=${LIMIT_MS}`];
+  expectOutput(scratch, 'vitest.test.mjs', code, args, '2 failed | 1 passed');
+}
+
+export function simulateInJest(project, scratch) {
+  const prefix = join(scratch, 'jest');
+  mkdirSync(prefix);
+  run('npm', ['install', '--prefix', prefix, '--ignore-scripts', '--no-audit', '--no-fund', JEST], { cwd: prefix });
+  const code = testFile(project, "const { simulate } = require('tabkeeper/testing');", 'jest.useFakeTimers()');
+  const args = [join(prefix, 'node_modules/jest/bin/jest.js'), '--rootDir', '.', `--testTimeout=${LIMIT_MS}`];
+  expectOutput(scratch, 'jest.test.js', code, args, '2 failed, 1 passed');
+}
