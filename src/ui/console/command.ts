@@ -22,6 +22,8 @@ export interface CommandContext {
 export interface Command {
   /** The arguments, as in zkCli's help. */
   readonly usage: string;
+  /** The lines that explain the options, printed below the usage. */
+  readonly optionHelp: readonly string[];
   readonly options: OptionSpec;
   /** Minimum number of words after the name. With fewer, the usage is printed. */
   readonly wordCount: number;
@@ -38,14 +40,15 @@ interface DeprecatedForm {
 interface CommandSpec extends OptionSpec {
   readonly wordCount: number;
   readonly deprecated?: DeprecatedForm;
+  readonly optionHelp?: readonly string[];
 }
 
 export function command(
   usage: string,
-  { wordCount, deprecated, ...options }: CommandSpec,
+  { wordCount, deprecated, optionHelp = [], ...options }: CommandSpec,
   run: Command['run'],
 ): Command {
-  return { usage, options, wordCount, deprecated: deprecated ?? null, run };
+  return { usage, optionHelp, options, wordCount, deprecated: deprecated ?? null, run };
 }
 
 /** The first word as a path. @throws CommandError if it is not a valid one */

@@ -88,6 +88,12 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map([
       '[-s] [-w] [-b] [-x] path',
       {
         flags: 'swbx',
+        optionHelp: [
+          ' -b   Output data in base64 format',
+          ' -s   Print znode stats additionally',
+          ' -w   Watch for changes on the znode',
+          ' -x   Output data in hexdump format',
+        ],
         wordCount: 1,
         deprecated: { form: 'get path [watch]', replacement: 'get [-s] [-w] path' },
       },
@@ -128,7 +134,20 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map([
   ],
   [
     'set',
-    command('path data [-s] [-v version] [-b]', { flags: 'sb', valued: 'v', wordCount: 2 }, set),
+    command(
+      'path data [-s] [-v version] [-b]',
+      {
+        flags: 'sb',
+        optionHelp: [
+          ' -b         Supply data in base64 format',
+          ' -s         Print znode stats additionally',
+          ' -v <arg>   Set with an expected version',
+        ],
+        valued: 'v',
+        wordCount: 2,
+      },
+      set,
+    ),
   ],
   ['setAcl', setAclCommand],
   ['setquota', setQuotaCommand],
@@ -163,7 +182,9 @@ export async function runCommand(
   assert(found !== undefined, `${name} is a command`);
   const args = parseArguments(words, found.options);
   if (args.options.has('?')) context.print(...LS_HELP);
-  if (args.rest.length < found.wordCount) throw new CommandError(`${name} ${found.usage}`);
+  if (args.rest.length < found.wordCount) {
+    throw new CommandError([`${name} ${found.usage}`, ...found.optionHelp].join('\n'));
+  }
   await found.run(context, withoutDeprecatedForm(found, args, context));
 }
 

@@ -8,11 +8,12 @@ import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { APACHE_VERSIONS } from '../frame/apache.ts';
 import { type MixedEnsemble, mixedEnsemble } from '../frame/ensemble.ts';
 import type { Kind } from '../frame/serverProcess.ts';
+import { zkCliCommand } from './zkCli.ts';
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
-const ZK_CLI = '/usr/share/zookeeper/bin/zkCli.sh';
 const C_CLIENT = '/usr/lib/zookeeper/bin/cli_mt';
 const LIMIT_MS = 170_000;
 
@@ -32,18 +33,22 @@ test("npm's node-zookeeper-client", { timeout: 2 * LIMIT_MS }, async () => {
   expect(theirs.slice(-2)).toEqual(['done', '']);
 });
 
-test('zkCli.sh and its commands', { timeout: 2 * LIMIT_MS }, async () => {
-  const commands = readFileSync(`${HERE}zkcli.txt`, 'utf8');
-  const [theirs, ours] = await ofBothKinds(async (ensemble) => {
-    const run = start(ZK_CLI, ['-server', ensemble.addresses(1).join(',')]);
-    run.child.stdin.end(commands);
-    const printed = await textOf(run.child.stdout);
-    return { ...withEventsApart(printed), errors: normalised(await run.complaints) };
-  });
-  expect(ours).toEqual(theirs);
-  expect(theirs.errors).toContain('Created /cli');
-  expect(theirs.printed).toContain('numChildren = 4');
-});
+test.for(APACHE_VERSIONS)(
+  'zkCli %s and its commands',
+  { timeout: 2 * LIMIT_MS },
+  async (version) => {
+    const commands = readFileSync(`${HERE}zkcli.txt`, 'utf8');
+    const [theirs, ours] = await ofBothKinds(async (ensemble) => {
+      const run = start(...zkCliCommand(version, ensemble.server(1).clientAddress));
+      run.child.stdin.end(commands);
+      const printed = await textOf(run.child.stdout);
+      return { ...withEventsApart(printed), errors: normalised(await run.complaints) };
+    });
+    expect(ours).toEqual(theirs);
+    expect(theirs.errors).toContain('Created /cli');
+    expect(theirs.printed).toContain('numChildren = 4');
+  },
+);
 
 test('the C client and its commands', { timeout: 2 * LIMIT_MS }, async () => {
   const [theirs, ours] = await ofBothKinds(async (ensemble) => {
@@ -117,7 +122,7 @@ const normalised = (text: string): string[] =>
   text
     .replace(DAY, 'DAY')
     .replace(/0x[0-9a-f]{6,}/g, 'ID')
-    .replace(/([cmp]zxid ?[=:] ?)\S+/gi, '$1ZXID')
+    .replace(/([cmp ]zxid ?[=:] ?)\S+/gi, '$1ZXID')
     .replace(/127\.0\.0\.1(:\d+)+/g, 'ADDRESS')
     .split('\n')
     .filter((line) => line.trim() !== '');

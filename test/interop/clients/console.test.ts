@@ -11,8 +11,8 @@ import { TcpNetwork } from '../../../src/platform/node/tcpNetwork.ts';
 import { newClient } from '../frame/client.ts';
 import { mixedEnsemble } from '../frame/ensemble.ts';
 import type { Kind } from '../frame/serverProcess.ts';
+import { zkCliCommand } from './zkCli.ts';
 
-const ZK_CLI = '/usr/share/zookeeper/bin/zkCli.sh';
 const SCRIPT = new URL('console.txt', import.meta.url);
 const LIMIT_MS = 120_000;
 
@@ -75,7 +75,10 @@ async function byConsole(address: string, script: string): Promise<Printed> {
 }
 
 async function byZkCli(address: string, script: string): Promise<Printed> {
-  const child = spawn(ZK_CLI, ['-server', address], { timeout: LIMIT_MS, killSignal: 'SIGKILL' });
+  const child = spawn(...zkCliCommand('3.9.6', address), {
+    timeout: LIMIT_MS,
+    killSignal: 'SIGKILL',
+  });
   child.stdin.end(script);
   const [printed, complaints] = await Promise.all([textOf(child.stdout), textOf(child.stderr)]);
   return sorted(printed, complaints);
@@ -98,7 +101,7 @@ const USAGE = /^\t\S/;
 /** Whether zkCli prints this depends on a race between its threads. */
 const DELETE_FAILED = 'Failed to delete some node(s) in the subtree!';
 /** The page shows connection events elsewhere. */
-const CONNECTED = 'WatchedEvent state:SyncConnected type:None path:null';
+const CONNECTED = 'WatchedEvent state:SyncConnected type:None path:null zxid: -1';
 
 /**
  * The output without the parts that vary between runs, and with asynchronous events moved after the
@@ -115,6 +118,7 @@ function sorted(printed: string, complaints: string): Printed {
       // Servers list a session's nodes in an order of their own.
       .replace(/^\[(.*)\]$/gm, (_, items: string) => `[${items.split(', ').sort().join(', ')}]`)
       .replace(/([cmp]Zxid|ephemeralOwner) = 0x[0-9a-f]+/g, '$1 = ID')
+      .replace(/ zxid: \d+/g, ' zxid: ID')
       .split('\n')
       .filter((line) => line.trim() !== '' && line !== 'WATCHER::' && !GREETING.test(line));
   const isEvent = (line: string): boolean => line.startsWith('WatchedEvent ');

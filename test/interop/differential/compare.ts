@@ -3,8 +3,13 @@
 import { readReplyHeader } from '../../../src/core/wire/connectRecords.ts';
 import { JuteReader } from '../../../src/core/wire/jute.ts';
 import { OpCode, opName } from '../../../src/core/wire/opCodes.ts';
-import { Correspondence, decodeFrame, difference } from '../../unit/core/server/goldenFrames.ts';
-import { mayDiffer } from './known.ts';
+import {
+  Correspondence,
+  decodeFrame,
+  difference,
+  withoutEventZxid,
+} from '../../unit/core/server/goldenFrames.ts';
+import { lacksEventZxid, mayDiffer } from './known.ts';
 import type { SentRequest, Received, Outcome } from './conversation.ts';
 
 const NOTIFICATION_XID = -1;
@@ -56,13 +61,18 @@ function differenceInReceived(
   }
   const isGreeting = theirs.kind === 'greeting';
   const there = decodeAll(theirs.frames, askedThere, isGreeting);
-  const here = decodeAll(ours.frames, askedHere, isGreeting);
+  const here = decodeAll(ours.frames.map(asTheirVersion), askedHere, isGreeting);
   for (const [i, value] of there.entries()) {
     if (isKnown(theirs.frames[i], ours.frames[i], askedThere)) continue;
     const found = difference(value, here[i], correspondence, `frame ${i}`);
     if (found !== null) return found;
   }
   return null;
+}
+
+function asTheirVersion(frame: Uint8Array): Uint8Array {
+  const isEvent = new JuteReader(frame).int() === NOTIFICATION_XID;
+  return isEvent && lacksEventZxid ? withoutEventZxid(frame) : frame;
 }
 
 /** Whether two replies to one request are equal except for a known difference in error codes. */

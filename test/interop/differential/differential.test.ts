@@ -10,7 +10,7 @@ import fc from 'fast-check';
 import { afterEach, expect, test } from 'vitest';
 import { firstDifference } from './compare.ts';
 import type { Outcome } from './conversation.ts';
-import { met, withoutKnown } from './known.ts';
+import { met, scriptBase, withoutKnown } from './known.ts';
 import { Pair, type Shape } from './pair.ts';
 import { script, type Step } from './scripts.ts';
 
@@ -77,7 +77,7 @@ async function playAnswered(steps: readonly Step[], shape: Shape): ReturnType<Pa
   for (let playCount = 1; ; playCount += 1) {
     const now = await freshPair(shape);
     scriptCount += 1;
-    const heard = await now.play(steps, `/d${scriptCount}`);
+    const heard = await now.play(steps, scriptBase(scriptCount));
     const isUnanswered = isSilent(heard.apache) && !isSilent(heard.tabkeeper);
     const mustPlayAgain = isUnanswered || now.mayHaveRemovedNodes;
     if (!mustPlayAgain || playCount === MAX_PLAY_COUNT) return heard;

@@ -4,11 +4,21 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { readCreateRequest, readCreateTTLRequest } from '../../../src/core/wire/clientRequests.ts';
+import {
+  readCreateRequest,
+  readCreateTTLRequest,
+  readDeleteRequest,
+  readSetACLRequest,
+  readSetDataRequest,
+} from '../../../src/core/wire/clientRequests.ts';
+import { createModeFromFlags, isTTL } from '../../../src/core/wire/createModes.ts';
+import { type ACL, Perms } from '../../../src/core/wire/dataRecords.ts';
 import { JuteError, JuteReader } from '../../../src/core/wire/jute.ts';
 import { readMultiRequest } from '../../../src/core/wire/multiRecords.ts';
 import { OpCode, opName } from '../../../src/core/wire/opCodes.ts';
-import { codeOf, encodeFrame, type Damage, type Operation } from './operations.ts';
+import { WatcherType } from '../../../src/core/wire/watchTypes.ts';
+import { DEFAULT_VERSION } from '../frame/apache.ts';
+import { type Acls, codeOf, encodeFrame, type Damage, type Operation } from './operations.ts';
 import type { Step } from './scripts.ts';
 
 /** The requests to match: all given fields must agree. */
@@ -16,13 +26,22 @@ interface Pattern {
   readonly op: readonly string[];
   /** Matches on a field's value. */
   readonly flags?: readonly number[];
+  /** The watcher type. */
+  readonly kind?: readonly number[];
   readonly path?: string | null;
+  readonly acl?: null;
   /** For setWatches: one of the paths is null. */
   readonly paths?: null;
   /** One operation of a multi. */
   readonly part?: Pattern;
-  /** Matches only if the frame is corrupted, or if another request follows in the same write. */
-  readonly when?: 'damaged' | 'in a batch' | 'the path has a watch of another mode';
+  /** A further condition. `in a batch` means that another request follows in the same write. */
+  readonly when?:
+    | 'damaged'
+    | 'unreadable'
+    | 'in a batch'
+    | 'the path has a watch of another mode'
+    | 'the znode may become unreadable'
+    | 'the flags are not those of its record';
 }
 
 interface AnswerPattern {
@@ -34,13 +53,21 @@ interface AnswerPattern {
 
 interface Difference {
   readonly id: string;
+  /** The only version that differs. Otherwise both do. */
+  readonly only?: string;
   readonly leftOut?: readonly Pattern[];
   readonly answers?: readonly AnswerPattern[];
 }
 
-const { differences } = JSON.parse(
+const listed = JSON.parse(
   readFileSync(new URL('../../fidelity.json', import.meta.url), 'utf8'),
 ) as { differences: readonly Difference[] };
+const differences = listed.differences.filter(
+  ({ only = DEFAULT_VERSION }) => only === DEFAULT_VERSION,
+);
+
+/** Whether the version under test sends watch events without a zxid. */
+export const lacksEventZxid = differences.some(({ id }) => id === 'event-zxid');
 
 /** How often each difference was hit, by id. */
 export const met = new Map<string, number>(
@@ -76,11 +103,17 @@ export function withoutKnown(steps: readonly Step[]): readonly Step[] {
     if (step.kind !== 'batch') return [step];
     const operations = step.operations.filter((operation) => {
       const isOther = modes.note(step.session, operation, UNDAMAGED);
-      return !isKnown(operation, { damage: UNDAMAGED, isOther, batch: true });
+      return !isKnown(asRead(operation, UNDAMAGED), { damage: UNDAMAGED, isOther, batch: true });
     });
     return operations.length === 0 ? [] : [{ ...step, operations }];
   });
 }
+
+/** The length, the xid and the op code come first. */
+const BODY_OFFSET = 12;
+
+/** A script's base node. All have the same length, so that damage hits the same field. */
+export const scriptBase = (index: number): string => `/d${String(index).padStart(6, '0')}`;
 
 const UNDAMAGED: Damage = { kind: 'none' };
 
@@ -95,6 +128,10 @@ interface Circumstances {
 interface MatchFields {
   readonly op: string;
   readonly flags?: number;
+  readonly kind?: number;
+  readonly acl?: Acls;
+  /** Whether it is a write whose body cannot be decoded. */
+  readonly isUnreadable?: boolean;
   readonly path?: string | null;
   readonly paths?: readonly (readonly (string | null)[])[];
   readonly parts?: readonly MatchFields[];
@@ -107,47 +144,82 @@ const isKnown = (looked: MatchFields, circumstances: Circumstances): boolean =>
   );
 
 function matches(pattern: Pattern, looked: MatchFields, circumstances: Circumstances): boolean {
-  const { op, flags, path, paths, part, when } = pattern;
+  const { op, flags, kind, acl, path, paths, part, when } = pattern;
   if (!op.includes(looked.op)) return false;
   if (flags !== undefined && !(looked.flags !== undefined && flags.includes(looked.flags)))
     return false;
+  if (kind !== undefined && !kind.some((one) => one === looked.kind)) return false;
+  if (acl === null && looked.acl !== null) return false;
   if (path !== undefined && looked.path !== path) return false;
   if (paths === null && looked.paths?.flat().includes(null) !== true) return false;
   if (part !== undefined && !looked.parts?.some((one) => matches(part, one, circumstances)))
     return false;
   if (when === 'damaged') return circumstances.damage.kind !== 'none';
+  if (when === 'unreadable') return looked.isUnreadable === true;
   if (when === 'in a batch') return circumstances.batch;
+  if (when === 'the znode may become unreadable') {
+    return circumstances.damage.kind === 'patch' || !isReadableByAll(looked.acl ?? null);
+  }
+  if (when === 'the flags are not those of its record') {
+    const mode = createModeFromFlags(looked.flags ?? 0);
+    return mode === null || isTTL(mode);
+  }
   return when === undefined || circumstances.isOther;
 }
 
-/** Decodes the corrupted frame, because patched bytes may turn it into a different request. */
+const isReadableByAll = (acl: Acls): boolean =>
+  acl?.some(({ perms, scheme }) => scheme === 'world' && (perms & Perms.READ) !== 0) === true;
+
+/** Decodes the frame, because damage may turn it into a different request, or into none. */
 function asRead(operation: Operation, damage: Damage): MatchFields {
   const undamaged: MatchFields =
     operation.op === 'stray' ? { ...operation, op: opName(operation.code) } : operation;
-  if (damage.kind !== 'patch') return undamaged;
-  const frame = encodeFrame(operation, 0, damage, { base: '/base', lastZxid: 0n });
-  const reader = new JuteReader(frame, 12);
+  const frame = encodeFrame(operation, 0, damage, { base: scriptBase(0), lastZxid: 0n });
+  if (frame.length < BODY_OFFSET) return undamaged;
   try {
-    switch (codeOf(operation)) {
-      case OpCode.create:
-      case OpCode.create2:
-      case OpCode.createContainer:
-        return { ...undamaged, ...readCreateRequest(reader) };
-      case OpCode.createTTL:
-        return { ...undamaged, ...readCreateTTLRequest(reader) };
-      case OpCode.multi:
-      case OpCode.multiRead:
-        return {
-          ...undamaged,
-          parts: readMultiRequest(reader).map((part) => ({ ...part, op: opName(part.type) })),
-        };
-      default:
-        return undamaged;
-    }
+    const decoded = decode(codeOf(operation), new JuteReader(frame, BODY_OFFSET));
+    return damage.kind === 'patch' ? { ...undamaged, ...decoded } : undamaged;
   } catch (error) {
-    if (error instanceof JuteError) return undamaged;
+    if (error instanceof JuteError) return { ...undamaged, isUnreadable: true };
     throw error;
   }
+}
+
+function decode(code: number, reader: JuteReader): Partial<MatchFields> {
+  switch (code) {
+    case OpCode.create:
+    case OpCode.create2:
+    case OpCode.createContainer:
+      return fieldsOf(readCreateRequest(reader));
+    case OpCode.createTTL:
+      return fieldsOf(readCreateTTLRequest(reader));
+    case OpCode.setACL:
+      return fieldsOf(readSetACLRequest(reader));
+    case OpCode.setData:
+      return fieldsOf(readSetDataRequest(reader));
+    case OpCode.delete:
+      return fieldsOf(readDeleteRequest(reader));
+    case OpCode.multi:
+    case OpCode.multiRead:
+      return {
+        parts: readMultiRequest(reader).map((part) => ({
+          ...fieldsOf(part),
+          op: opName(part.type),
+        })),
+      };
+    default:
+      return {};
+  }
+}
+
+function fieldsOf(record: {
+  readonly path: string | null;
+  readonly flags?: number;
+  readonly acl?: readonly ACL[] | null;
+}): Omit<MatchFields, 'op'> {
+  const { acl, ...rest } = record;
+  if (acl === undefined) return rest;
+  return { ...rest, acl: acl?.map(({ perms, id }) => ({ perms, ...id })) ?? null };
 }
 
 type Mode = 'once' | 'persistent' | 'recursive';
@@ -156,7 +228,7 @@ type Mode = 'once' | 'persistent' | 'recursive';
 class WatchModes {
   readonly #modes = new Map<string, Mode>();
 
-  /** Returns true if the request sets a watch where there is one of another mode. */
+  /** Returns true if the request sets or names a watch where there is one of another mode. */
   note(session: number, operation: Operation, damage: Damage): boolean {
     const left = watchesOf(operation);
     // Which watch a corrupted request sets, and where, is not analysed.
@@ -189,6 +261,9 @@ function watchesOf(operation: Operation): (readonly [path: string | null, mode: 
     case 'getChildren':
     case 'getChildren2':
       return operation.watch ? [[operation.path, 'once']] : [];
+    case 'removeWatches':
+    case 'checkWatches':
+      return operation.kind === WatcherType.Any ? [] : [[operation.path, 'once']];
     case 'addWatch':
       return [[operation.path, operation.kind === 1 ? 'recursive' : 'persistent']];
     case 'setWatches':

@@ -266,7 +266,8 @@ const ordered: fc.Arbitrary<Operation> = fc.oneof(
       path,
       kind: fc.oneof(
         { weight: 8, arbitrary: fc.integer({ min: 0, max: 3 }) },
-        { weight: 1, arbitrary: fc.constantFrom(-1, 4, INT_MAX) },
+        { weight: 3, arbitrary: fc.constantFrom(4, 5) },
+        { weight: 1, arbitrary: fc.constantFrom(-1, 6, INT_MAX) },
       ),
     }),
   },
@@ -282,6 +283,30 @@ const ordered: fc.Arbitrary<Operation> = fc.oneof(
     }),
   },
 );
+
+/** Watches of several modes on one path, then requests that check or remove some. */
+const watchBatch: fc.Arbitrary<readonly Operation[]> = plainPath.chain((watched) => {
+  const at = fc.constant(watched);
+  const add = fc.oneof(
+    fc.record({ op: fc.constant('addWatch' as const), path: at, kind: fc.nat({ max: 1 }) }),
+    fc.record({
+      op: fc.constantFrom('exists' as const, 'getChildren2' as const),
+      path: at,
+      watch: fc.constant(true),
+    }),
+  );
+  const name = fc.record({
+    op: fc.constantFrom('removeWatches' as const, 'checkWatches' as const),
+    path: at,
+    kind: fc.integer({ min: 1, max: 5 }),
+  });
+  return fc
+    .tuple(
+      fc.array(add, { minLength: 1, maxLength: 3 }),
+      fc.array(name, { minLength: 1, maxLength: 3 }),
+    )
+    .map((parts) => parts.flat());
+});
 
 const operation: fc.Arbitrary<Operation> = fc.oneof(
   { weight: 40, arbitrary: ordered },
@@ -355,7 +380,10 @@ const step: fc.Arbitrary<Step> = fc.oneof(
     arbitrary: fc.record({
       kind: fc.constant('batch' as const),
       session,
-      operations: fc.array(ordered, { minLength: 2, maxLength: 8 }),
+      operations: fc.oneof(
+        { weight: 3, arbitrary: fc.array(ordered, { minLength: 2, maxLength: 8 }) },
+        { weight: 1, arbitrary: watchBatch },
+      ),
     }),
   },
   {

@@ -42,16 +42,11 @@
       <artifactId>jackson-databind</artifactId>
       <version>2.22.2</version>
     </dependency>
-    <!-- zkCli -->
+    <!-- zkCli. Without JLine, it prints no prompts. -->
     <dependency>
       <groupId>commons-cli</groupId>
       <artifactId>commons-cli</artifactId>
       <version>1.5.0</version>
-    </dependency>
-    <dependency>
-      <groupId>org.jline</groupId>
-      <artifactId>jline</artifactId>
-      <version>3.30.14</version>
     </dependency>
   </dependencies>
 </project>
