@@ -82,6 +82,7 @@ const PUBLIC_MODULES = {
     'faultState',
     'faultyNetwork',
     'handshake',
+    'membershipCommand',
     'presence',
     'serverCondition',
     'serverFaults',

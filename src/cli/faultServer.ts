@@ -6,7 +6,9 @@
 
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { errorMessage } from '../core/base/errors.ts';
+import { KeeperError } from '../core/wire/errorCodes.ts';
 import { FAULT_EXAMPLES, FaultError } from '../faults/fault.ts';
+import { MEMBERSHIP_EXAMPLES } from '../faults/membershipCommand.ts';
 import { joinWords } from '../faults/words.ts';
 import type { Ensemble } from '../testing/ensemble.ts';
 
@@ -50,6 +52,7 @@ async function handleRequest(request: IncomingMessage, ensemble: Ensemble): Prom
     return await route(request, ensemble);
   } catch (error) {
     if (error instanceof FaultError) return errorResponse(400, error.message);
+    if (error instanceof KeeperError) return errorResponse(409, error.message);
     return errorResponse(500, errorMessage(error));
   }
 }
@@ -139,6 +142,7 @@ function overview(ensemble: Ensemble): unknown {
     leader: servers.find(({ state, serving }) => state === 'LEADING' && serving)?.server ?? null,
     servers,
     sessions: Object.fromEntries(ensemble.sessions),
-    faults: FAULT_EXAMPLES,
+    voters: ensemble.voters,
+    faults: [...FAULT_EXAMPLES, ...MEMBERSHIP_EXAMPLES],
   };
 }

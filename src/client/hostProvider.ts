@@ -15,7 +15,7 @@ export interface NextHost {
 }
 
 export class HostProvider {
-  readonly #addresses: Address[];
+  #addresses: Address[];
   readonly #random: Random;
   readonly #maxPauseMs: number;
   #triedCount = 0;
@@ -45,14 +45,42 @@ export class HostProvider {
     return { address, pauseMs: firstRound ? 0 : this.#pauseMs() };
   }
 
+  get addresses(): readonly Address[] {
+    return this.#addresses;
+  }
+
+  /**
+   * Replaces the servers. Returns whether the client should leave the one it is on: always if that is gone, and
+   * otherwise with just the probability that leaves every server with the same expected load.
+   */
+  update(addresses: readonly Address[]): boolean {
+    const before = this.#addresses;
+    const current = before[(this.#triedCount - 1) % before.length] ?? '';
+    const all = shuffled(addresses, this.#random);
+    const kept = all.filter((address) => before.includes(address));
+    const added = all.filter((address) => !before.includes(address));
+    const [share, oldCount, newCount] = [this.#share(), before.length, all.length];
+    const isKept = kept.includes(current);
+    const stays = isKept && share >= 1 - oldCount / newCount;
+    // In a smaller ensemble, the remaining servers take some of the removed ones' clients.
+    const keptShare = (kept.length * (oldCount - newCount)) / (newCount * (oldCount - kept.length));
+    const order = !isKept && share < keptShare ? [...kept, ...added] : [...added, ...kept];
+    this.#addresses = order;
+    this.#triedCount = stays ? order.indexOf(current) + 1 : 0;
+    return !stays;
+  }
+
   /** Records that a session was established, so that all later attempts are delayed. */
   connected(): void {
     this.#everConnected = true;
   }
 
   #pauseMs(): number {
-    const share = this.#random.uint32() / UINT32_RANGE;
-    return Math.max(MIN_RECONNECT_PAUSE_MS, share * this.#maxPauseMs);
+    return Math.max(MIN_RECONNECT_PAUSE_MS, this.#share() * this.#maxPauseMs);
+  }
+
+  #share(): number {
+    return this.#random.uint32() / UINT32_RANGE;
   }
 }
 

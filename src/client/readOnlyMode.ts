@@ -26,7 +26,7 @@ export interface FoundServer {
 /** `leave` makes the client drop its connection and dial again. */
 export type ReadOnlyModeFactory = (
   world: SearchWorld,
-  addresses: readonly Address[],
+  addresses: () => readonly Address[],
   leave: (reason: string) => void,
 ) => ReadOnlyMode;
 
@@ -42,7 +42,7 @@ export function readOnlyOptions({ canBeReadOnly = false }: ClientOptions): {
 
 export class ReadOnlyMode {
   readonly #world: SearchWorld;
-  readonly #addresses: readonly Address[];
+  readonly #addresses: () => readonly Address[];
   readonly #leave: (reason: string) => void;
   #wanted: 'ro' | 'rw' | null = null;
   #timer: Timer | null = null;
@@ -50,7 +50,7 @@ export class ReadOnlyMode {
   #askedCount = 0;
   #found: FoundServer | null = null;
 
-  constructor(world: SearchWorld, addresses: readonly Address[], leave: (reason: string) => void) {
+  constructor(world: SearchWorld, addresses: () => readonly Address[], leave: (reason: string) => void) {
     this.#world = world;
     this.#addresses = addresses;
     this.#leave = leave;
@@ -94,7 +94,8 @@ export class ReadOnlyMode {
   }
 
   #askAfter(pauseMs: number): void {
-    const address = this.#addresses[this.#askedCount++ % this.#addresses.length] ?? '';
+    const addresses = this.#addresses();
+    const address = addresses[this.#askedCount++ % addresses.length] ?? '';
     this.#timer = this.#world.clock.after(pauseMs, () =>
       this.#ask(address, (answer) => {
         this.#cancel();

@@ -58,6 +58,7 @@ import { ClientCnxn, type ReceivedEvent, type ClientState, type Session } from '
 import { checkedOps } from './checkedOps.ts';
 import { type ClientOptions, resolveClientOptions } from './clientOptions.ts';
 import type { CreateOptions } from './createOptions.ts';
+import { parseConnectString } from './connectString.ts';
 import { HostProvider } from './hostProvider.ts';
 import { callAll, type ErrorReporter, Listeners, reportAsUncaught } from './listeners.ts';
 import { type CreateOp, Op, Transaction, checkResults, explainRefusal } from './multi.ts';
@@ -108,6 +109,7 @@ export interface ZooKeeperEvents {
 
 export class ZooKeeper {
   readonly #cnxn: ClientCnxn;
+  readonly #hosts: HostProvider;
   readonly #watches = new WatchRegistry();
   readonly #chroot: Chroot;
   readonly #reportError: ErrorReporter;
@@ -126,17 +128,18 @@ export class ZooKeeper {
     this.#readOnlyListeners = new Listeners(this.#reportError);
     this.#watchListeners = new Listeners(this.#reportError);
     this.#chroot = new Chroot(rest.chroot);
+    this.#hosts = new HostProvider(options.addresses, world.random, rest.maxReconnectPauseMs);
     this.#cnxn = new ClientCnxn({
       clock: world.clock,
       network: world.network,
-      hosts: new HostProvider(options.addresses, world.random, rest.maxReconnectPauseMs),
+      hosts: this.#hosts,
       sessionTimeoutMs,
       juteMaxBufferBytes,
       maxReplyBytes: options.maxReplyBytes ?? null,
       isBesideServer: options.isBesideServer ?? false,
       session,
       readOnlyMode:
-        options.readOnlyMode?.(world, options.addresses, (reason) =>
+        options.readOnlyMode?.(world, () => this.#hosts.addresses, (reason) =>
           this.#cnxn.reconnect(reason),
         ) ?? null,
       handler: {
@@ -396,6 +399,15 @@ export class ZooKeeper {
         return value;
       },
     );
+  }
+
+  /**
+   * Replaces the list of servers, such as after a reconfiguration. Some clients then move, with their sessions, so that
+   * the load stays even. A chroot in the string is ignored. Throws if the string is invalid.
+   */
+  updateServerList(connectString: string): void {
+    const { addresses } = parseConnectString(connectString);
+    if (this.#hosts.update(addresses)) this.#cnxn.reconnect('the list of servers has changed');
   }
 
   /** Changes the ensemble's members, if the servers allow it. Returns the new configuration. */

@@ -18,6 +18,7 @@ import {
   checkProcessFault,
   withProcessState,
 } from '../faults/faultState.ts';
+import { type Members, membersAfter, readMembershipCommand } from '../faults/membershipCommand.ts';
 import { getServerCondition } from '../faults/serverCondition.ts';
 import { type ConnectOptions, connect, type ZooKeeper } from '../platform/node/client.ts';
 import type { DiskCondition, Fault, ProcessFault, DirectedLink } from '../core/ports/command.ts';
@@ -39,6 +40,7 @@ import {
   type EnsembleOptions,
   allocateQuorumVerifier,
 } from './ensembleOptions.ts';
+import { EnsembleMembers } from './ensembleMembers.ts';
 import { waitUntilListening } from './localPorts.ts';
 import { OpenSessions } from './openSessions.ts';
 import { TestServer } from './testServer.ts';
@@ -102,38 +104,46 @@ export interface WayOptions {
 
 export class Ensemble {
   readonly #options: EnsembleOptions;
-  readonly #verifier: QuorumVerifier;
+  readonly #members: EnsembleMembers;
+  readonly #serverAt = new Map<Address, number>();
   readonly #servers = new Map<number, TestServer>();
   #faults: FaultState;
+  /** The version of each server's active configuration, once it has been reconfigured. */
+  readonly #versions = new Map<number, bigint>();
   readonly #sessions = new OpenSessions();
   readonly #waiter: Waiter;
   readonly #clients = new Set<ZooKeeper>();
   readonly #film: EnsembleFilm;
 
   private constructor(options: EnsembleOptions, verifier: QuorumVerifier) {
-    this.#options = options;
-    this.#verifier = verifier;
+    this.#members = new EnsembleMembers(options, verifier);
+    this.#options = { ...options, settings: { ...this.#members.defaultSettings, ...options.settings } };
     this.#waiter = new Waiter(options.timeoutMs ?? SERVING_TIMEOUT_MS, {
       hasFailedServer: () => this.#exitReasons().length > 0,
       describe: () => `${this.#explainMissingQuorum()} (${this.#describe()})`,
     });
     this.#film = new EnsembleFilm(verifier.votingMembers.size, options.filmData ?? false);
-    const serverAt = new Map<Address, number>();
-    for (const [sid, member] of verifier.allMembers) {
-      const server = Number(sid);
-      serverAt.set(member.quorumAddress, server);
-      serverAt.set(member.electionAddress, server);
-      const config = buildTestPeerConfig(options, server, verifier);
-      const inMemory = options.dataDir === undefined;
-      const directory = inMemory ? memoryDirectory() : fileDirectory(config);
-      const onEvent = (record: ProbeRecord): void => this.#handleEvent(server, record);
-      const watched = this.#watched;
-      this.#servers.set(
-        server,
-        new TestServer({ sid: server, config, directory, serverAt, watched, onEvent }),
-      );
-    }
+    for (const sid of verifier.allMembers.keys()) this.#createServer(Number(sid), verifier);
     this.#faults = initialFaultState(this.servers);
+  }
+
+  #createServer(server: number, verifier: QuorumVerifier): void {
+    this.#noteAddresses(verifier);
+    const config = buildTestPeerConfig(this.#options, server, verifier);
+    const inMemory = this.#options.dataDir === undefined;
+    const directory = inMemory ? memoryDirectory() : fileDirectory(config);
+    const onEvent = (record: ProbeRecord): void => this.#handleEvent(server, record);
+    const [serverAt, watched] = [this.#serverAt, this.#watched];
+    this.#servers.set(
+      server,
+      new TestServer({ sid: server, config, directory, serverAt, watched, onEvent }),
+    );
+  }
+
+  #noteAddresses({ allMembers }: QuorumVerifier): void {
+    for (const [sid, { quorumAddress, electionAddress }] of allMembers) {
+      this.#serverAt.set(quorumAddress, Number(sid)).set(electionAddress, Number(sid));
+    }
   }
 
   /** Starts the servers. Resolves when all of them serve. */
@@ -156,9 +166,14 @@ export class Ensemble {
     }
   }
 
-  /** The ids of all servers, voters first. */
+  /** The ids of all servers: the initial voters, the initial observers, and then those that were added. */
   get servers(): readonly number[] {
     return [...this.#servers.keys()];
+  }
+
+  /** The ids of the servers that vote. */
+  get voters(): readonly number[] {
+    return this.#members.current.voters;
   }
 
   /**
@@ -171,12 +186,14 @@ export class Ensemble {
 
   /** The client address of this server. */
   clientAddress(server: number): string {
-    return this.#server(server).options.config.clientAddress ?? '';
+    const { config } = this.#server(server).options;
+    const member = this.#members.verifier.allMembers.get(sidOf(server));
+    return member?.clientAddress ?? config.clientAddress ?? '';
   }
 
   /** Opens a client session on the ensemble. {@link close} closes it too. */
   async connect(options: ConnectOptions = {}): Promise<ZooKeeper> {
-    const { juteMaxBufferBytes } = this.#server(1).options.config;
+    const { juteMaxBufferBytes } = this.#server(this.servers[0] ?? 1).options.config;
     const defaults = { maxReconnectPauseMs: 50, juteMaxBufferBytes };
     const client = await connect(this.connectString, { ...defaults, ...options });
     this.#clients.add(client);
@@ -333,8 +350,90 @@ export class Ensemble {
     this.#inject({ verb: 'cut', client: sessionIdToString(this.#sessions.find(session)) });
   }
 
-  /** Injects a fault written as in the lab: `freeze 3`, `hold 1 > 2`, `partition 1 2 | 3`. */
+  /**
+   * Starts a new server, waits until it has caught up, and makes it a member. Returns its id. This and the next three
+   * methods need the setting `reconfigEnabled`, and resolve once the servers serve with the new members.
+   */
+  async addServer({ observer = false }: { readonly observer?: boolean } = {}): Promise<number> {
+    const server = this.#members.nextId;
+    const { voters, observers } = this.#members.current;
+    await this.#changeMembers(
+      observer
+        ? { voters, observers: [...observers, server] }
+        : { voters: [...voters, server], observers },
+    );
+    return server;
+  }
+
+  /** Removes the server from the configuration, and then stops it for good. */
+  async removeServer(server: number): Promise<void> {
+    await this.fault(`remove ${server}`);
+  }
+
+  /** Makes an observer a voter. */
+  async promote(server: number): Promise<void> {
+    await this.fault(`promote ${server}`);
+  }
+
+  /** Makes a voter an observer. */
+  async demote(server: number): Promise<void> {
+    await this.fault(`demote ${server}`);
+  }
+
+  async #changeMembers(after: Members): Promise<void> {
+    this.#members.checkReconfigurable();
+    const wanted = [...after.voters, ...after.observers];
+    const joiners = wanted.filter((server) => !this.#servers.has(server));
+    const leavers = this.servers.filter((server) => !wanted.includes(server));
+    try {
+      for (const server of joiners) await this.#startJoiner(server);
+      await this.waitForServing();
+      await this.#reconfigure(after);
+    } catch (error) {
+      const { allMembers } = this.#members.verifier;
+      const unused = joiners.filter((server) => !allMembers.has(sidOf(server)));
+      await this.#discard(unused.filter((server) => this.#servers.has(server)));
+      throw error;
+    }
+    await this.#discard(leavers);
+    await this.waitForServing();
+  }
+
+  /** It follows without a vote, so that it is in sync by the time it gets one. */
+  async #startJoiner(server: number): Promise<void> {
+    this.#createServer(server, await this.#members.joinerConfig(server));
+    this.#faults = withProcessState({ ...this.#faults, servers: this.servers }, server, 'stopped');
+    await this.restart(server);
+  }
+
+  async #reconfigure(after: Members): Promise<void> {
+    const leader = await this.leader();
+    const client = await connect(this.clientAddress(leader), { maxReconnectPauseMs: 50 });
+    let version: bigint;
+    try {
+      version = await this.#members.change(client, after);
+    } finally {
+      await client.close();
+    }
+    const isActive = (server: number): boolean => (this.#versions.get(server) ?? 0n) >= version;
+    await this.#waiter.until('the new configuration', () => {
+      const current = this.#currentLeader();
+      return (current !== null && this.#reachableFrom(current).every(isActive)) || null;
+    });
+  }
+
+  async #discard(servers: readonly number[]): Promise<void> {
+    if (servers.length === 0) return;
+    await this.#changeProcesses({ verb: 'crash', servers });
+    for (const server of servers) this.#servers.delete(server);
+    const active = this.#faults.active.filter(({ server }) => this.#servers.has(server));
+    this.#faults = { servers: this.servers, active };
+  }
+
+  /** Runs a command written as in the lab: `freeze 3`, `hold 1 > 2`, `partition 1 2 | 3`, `add 4 5`. */
   async fault(line: string): Promise<void> {
+    const change = readMembershipCommand(line);
+    if (change !== null) return this.#changeMembers(membersAfter(this.#members.current, change));
     const fault = readFault(line, this.servers);
     if ('servers' in fault) await this.#changeProcesses(fault);
     else if ('client' in fault) await this[fault.verb](fault.client);
@@ -444,7 +543,7 @@ export class Ensemble {
   }
 
   #hasQuorum(server: number): boolean {
-    return this.#verifier.containsQuorum(new Set(this.#reachableFrom(server).map(sidOf)));
+    return this.#members.verifier.containsQuorum(new Set(this.#reachableFrom(server).map(sidOf)));
   }
 
   /** The running servers that this one can reach, including itself. A frozen one reaches nobody. */
@@ -481,6 +580,11 @@ export class Ensemble {
     }
     if (event.topic === 'peer') {
       const one = this.#server(server);
+      if (event.type === 'membership') {
+        this.#versions.set(server, event.active.version);
+        this.#members.activated(event.active.text);
+        this.#noteAddresses(this.#members.verifier);
+      }
       if (event.type === 'stopped' && one.host.instance !== null) {
         one.endedBecause = event.reason;
         this.#faults = withProcessState(this.#faults, server, 'stopped');
@@ -498,7 +602,7 @@ export class Ensemble {
     const running = this.servers.filter((server) => this.status(server).running);
     if (running.some((server) => this.#hasQuorum(server))) return '';
     const groups = new Set(running.map((server) => this.#reachableFrom(server).join(', ')));
-    const count = this.#verifier.votingMembers.size;
+    const count = this.voters.length;
     const needed = `${majorityOf(count)} of ${count} voters have to run and reach each other`;
     return `, but no group has a majority: ${needed}; the groups are ${[...groups].join(' | ') || 'none'}`;
   }

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { parseQuorumVerifier } from '../core/config/configText.ts';
 import { makePeerConfig, withDefaults } from '../core/config/makePeerConfig.ts';
 import type { PeerConfig } from '../core/config/peerConfig.ts';
+import type { LearnerType } from '../core/config/quorumServer.ts';
 import type { QuorumVerifier } from '../core/config/quorumVerifier.ts';
 import type { RunningTest } from './ensembleFilm.ts';
 import type { ProbeTopic, ServerRecord } from '../core/ports/probe.ts';
@@ -93,7 +94,7 @@ export function checkOptions(options: EnsembleOptions): void {
       `observers is ${observers}; it must be a whole number from 0 to ${MAX_SERVERS_COUNT}`,
     );
   }
-  if (observers > 0 && servers < 2) {
+  if (observers > 0 && servers < 2 && settings.reconfigEnabled !== true) {
     throw new Error('observers need an ensemble to observe: ask for servers: 2 or more');
   }
   const highest = LAST_PORT + 1 - servers - observers;
@@ -115,12 +116,21 @@ export async function allocateQuorumVerifier({
   );
   const ports = await freePorts(HOST, 3 * count, clientPorts);
   const lines = Array.from({ length: count }, (_, index) => {
-    const [quorum, election] = ports.slice(count + 2 * index);
     const role = index < servers ? 'participant' : 'observer';
-    return `server.${index + 1}=${HOST}:${quorum}:${election}:${role};${HOST}:${ports[index]}`;
+    return serverLine(index + 1, role, [ports[index], ...ports.slice(count + 2 * index)]);
   });
   return parseQuorumVerifier(lines.join('\n'));
 }
+
+/** A voter's `server.N` line with free ports. */
+export const allocateServerLine = async (server: number): Promise<string> =>
+  serverLine(server, 'participant', await freePorts(HOST, 3));
+
+const serverLine = (
+  server: number,
+  role: LearnerType,
+  [client, quorum, election]: readonly (number | undefined)[],
+): string => `server.${server}=${HOST}:${quorum}:${election}:${role};${HOST}:${client}`;
 
 export function buildTestPeerConfig(
   options: EnsembleOptions,

@@ -13,6 +13,7 @@ import type { ServerParts } from '../faults/serverInstance.ts';
 import { nodeClock, nodeRandom } from '../platform/node/nodeClock.ts';
 import { TcpNetwork } from '../platform/node/tcpNetwork.ts';
 import type { TestDirectory } from './dataDirectory.ts';
+import { MemoryConfigFiles } from './ensembleMembers.ts';
 
 export interface TestServerOptions {
   readonly sid: number;
@@ -28,6 +29,7 @@ export interface TestServerOptions {
 export class TestServer {
   readonly options: TestServerOptions;
   readonly host = new ServerHost(nodeClock);
+  readonly #configFiles = new MemoryConfigFiles();
   /** The reason why the server exited by itself, or null. */
   endedBecause: string | null = null;
 
@@ -68,7 +70,7 @@ export class TestServer {
       random: nodeRandom,
       probe: this.#createProbe(faults),
       openDisk: () => disk,
-      startPeer: (world) => startPeer(config, world, { environment: [] }),
+      startPeer: (world) => startPeer(config, world, { environment: [], configStore: this.#configFiles.open(world.clock) }),
       close: () => disk.close(),
     };
   }

@@ -39,6 +39,14 @@ export type Fault =
   | { readonly verb: 'partition'; readonly groups: readonly (readonly number[])[] }
   | { readonly verb: 'heal' };
 
+export type MembershipVerb = 'add' | 'remove' | 'promote' | 'demote' | 'replace';
+
+/** Changes the ensemble's members with one `reconfig` request. For `replace`, the old server comes first. */
+export interface MembershipCommand {
+  readonly verb: MembershipVerb;
+  readonly members: readonly number[];
+}
+
 export type NodeKind = 'persistent' | 'ephemeral' | 'sequential';
 
 interface OnPath {
