@@ -14,6 +14,7 @@ const BENCHMARKS = {
   rooms: { needs: ['app', 'node'], measures: 'the room server with many rooms' },
   server: { needs: ['node'], measures: 'tabkeeper server against Apache ZooKeeper' },
   testing: { needs: ['node'], measures: 'startup and failover with tabkeeper/testing' },
+  simulate: { needs: ['node'], measures: 'runs per second, and the time to find a bug' },
   history: { needs: [], nodeFlags: ['--expose-gc'], measures: 'reading a long transaction log' },
   incident: { needs: [], measures: 'reading large text logs' },
 };

@@ -4,7 +4,7 @@
  * - `package` (`npm run test:package`): the types, publint and attw, every command, the recipes in
  *   docs/testing-with-tabkeeper.md, and the programs and stored data of earlier releases (test/package/released)
  * - `released` (`npm run test:released`): the Playwright specs of release 11b265f, which take minutes
- * - `languages` (`npm run test:languages`): the examples for pytest, JUnit and C
+ * - `languages` (`npm run test:languages`): the examples for pytest, JUnit, C and Jest
  *
  * `--only <pattern>` selects steps by name. Later steps use the programs that the `types` step compiles.
  */
@@ -26,6 +26,7 @@ import { dirname, join, resolve } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { checkCommands, InstalledProgram } from './packageCommands.mjs';
+import { simulateInJest, simulateInNodeTest, simulateInVitest } from './packageRunners.mjs';
 import { checkDocumentedTypes } from './packageTypes.mjs';
 import { resolveCommand, run as runAnywhere } from './programs.mjs';
 
@@ -362,6 +363,8 @@ const PACKAGE_STEPS = [
   ['recipe: an ensemble in Node', nodeRecipe],
   ['the same recipe, loaded as Jest does', asInJest],
   ['every build of tabkeeper/recipes', recipeBuilds],
+  ['simulate() in node:test', () => simulateInNodeTest(project, scratch)],
+  ['simulate() in Vitest', () => simulateInVitest(project, scratch)],
   ['an ensemble exits with its parent', exitsWithItsParent],
   ['a program of 365a8b7', releasedProgram],
   ['a data directory of 365a8b7', releasedDirectory],
@@ -376,7 +379,10 @@ const SUITES = {
   released: [
     ['tabs: specs and stored data of 11b265f', () => runSpecs({ testDir: SECOND_RELEASE })],
   ],
-  languages: [['recipes: tests in other languages', otherLanguages]],
+  languages: [
+    ['recipes: tests in other languages', otherLanguages],
+    ['simulate() in Jest', () => simulateInJest(project, scratch)],
+  ],
 };
 
 try {

@@ -31,7 +31,9 @@ function expectOutput(scratch, file, code, args, counts) {
   const cwd = join(scratch, 'runners', file.split('.')[0]);
   mkdirSync(cwd, { recursive: true });
   writeFileSync(join(cwd, file), code);
-  const output = stripVTControlCharacters(run(process.execPath, args, { cwd, status: 1, timeout: LIMIT_MS }));
+  const output = stripVTControlCharacters(
+    run(process.execPath, args, { cwd, status: 1, timeout: LIMIT_MS }),
+  );
   const line = code.split('\n').findIndex((text) => text.includes('zk.create(')) + 1;
   for (const expected of [
     'connection breaks before the reply arrives',
@@ -41,10 +43,12 @@ function expectOutput(scratch, file, code, args, counts) {
     'No failure in 2 runs. No fault was injected. Timers restored.',
     counts,
   ]) {
-    if (!output.includes(expected)) throw new Error(`${file} did not print "${expected}":\n${output}`);
+    if (!output.includes(expected))
+      throw new Error(`${file} did not print "${expected}":\n${output}`);
   }
   const films = join(cwd, 'tabkeeper-films');
-  if (!existsSync(films) || readdirSync(films).length !== 2) throw new Error(`${file} did not save two films`);
+  if (!existsSync(films) || readdirSync(films).length !== 2)
+    throw new Error(`${file} did not save two films`);
 }
 
 const IMPORT = "import { simulate } from 'tabkeeper/testing';";
@@ -52,20 +56,42 @@ const IMPORT = "import { simulate } from 'tabkeeper/testing';";
 export function simulateInNodeTest(project, scratch) {
   const imports = `import { test } from 'node:test';\n${IMPORT}`;
   const code = testFile(project, imports, 'context.mock.timers.enable()');
-  expectOutput(scratch, 'node.test.mjs', code, ['--test', '--test-reporter=tap'], '# pass 1\n# fail 2');
+  expectOutput(
+    scratch,
+    'node.test.mjs',
+    code,
+    ['--test', '--test-reporter=tap'],
+    '# pass 1\n# fail 2',
+  );
 }
 
 export function simulateInVitest(project, scratch) {
   const code = testFile(project, IMPORT, 'vi.useFakeTimers()');
-  const args = [join(project, 'node_modules/vitest/vitest.mjs'), 'run', '--globals', `--testTimeout=${LIMIT_MS}`];
+  const args = [
+    join(project, 'node_modules/vitest/vitest.mjs'),
+    'run',
+    '--globals',
+    `--testTimeout=${LIMIT_MS}`,
+  ];
   expectOutput(scratch, 'vitest.test.mjs', code, args, '2 failed | 1 passed');
 }
 
 export function simulateInJest(project, scratch) {
   const prefix = join(scratch, 'jest');
   mkdirSync(prefix);
-  run('npm', ['install', '--prefix', prefix, '--ignore-scripts', '--no-audit', '--no-fund', JEST], { cwd: prefix });
-  const code = testFile(project, "const { simulate } = require('tabkeeper/testing');", 'jest.useFakeTimers()');
-  const args = [join(prefix, 'node_modules/jest/bin/jest.js'), '--rootDir', '.', `--testTimeout=${LIMIT_MS}`];
+  run('npm', ['install', '--prefix', prefix, '--ignore-scripts', '--no-audit', '--no-fund', JEST], {
+    cwd: prefix,
+  });
+  const code = testFile(
+    project,
+    "const { simulate } = require('tabkeeper/testing');",
+    'jest.useFakeTimers()',
+  );
+  const args = [
+    join(prefix, 'node_modules/jest/bin/jest.js'),
+    '--rootDir',
+    '.',
+    `--testTimeout=${LIMIT_MS}`,
+  ];
   expectOutput(scratch, 'jest.test.js', code, args, '2 failed, 1 passed');
 }

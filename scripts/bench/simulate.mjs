@@ -1,10 +1,18 @@
 /** `npm run bench -- simulate`: measures how fast `simulate()` finds the classic bugs, and how fast it tries their fixes. */
-import { loadavg } from 'node:os';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { loadavg, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { runnerImport } from 'vite';
 import { simulate, SimulationError } from '../../dist/node/testing.js';
-import { CLASSIC_BUGS, counter, deposits, lock } from '../../test/unit/simulate/programs.ts';
 import { printTable } from './table.mjs';
 
 const RUN_COUNT = 1_000;
+
+const { module: programs } = await runnerImport('./test/unit/simulate/programs.ts');
+const { CLASSIC_BUGS, counter, deposits, lock } = programs;
+// Failures save their films in the working directory.
+const scratch = mkdtempSync(join(tmpdir(), 'tabkeeper-bench-'));
+process.chdir(scratch);
 
 async function measure(name, program) {
   const begin = performance.now();
@@ -29,4 +37,6 @@ const rows = [
   await measure('deposits, fixed', deposits('fenced')),
 ];
 for (const [name, program] of Object.entries(CLASSIC_BUGS)) rows.push(await measure(name, program));
+process.chdir(tmpdir());
+rmSync(scratch, { recursive: true });
 printTable(['program', 'outcome', 'runs', 'seconds', 'CPU seconds'], rows);

@@ -55,10 +55,14 @@ test('searches find the same runs in Node, Chromium, Firefox and WebKit, and fin
   // Few enough runs that the lock without a sync is caught by a schedule, with a seed of its own.
   const options = { runs: 40, seed: 1, sourceFile: 'no file' };
   const here: SearchResult[] = [];
-  for (const program of Object.values(CLASSIC_BUGS)) here.push(await search(program, options, nodeHost));
+  for (const program of Object.values(CLASSIC_BUGS))
+    here.push(await search(program, options, nodeHost));
   expect(here.filter(({ failure }) => failure === null)).toEqual([]);
 
-  const jobs = [...Object.keys(CLASSIC_BUGS), FORGETS_TO_AWAIT].map((program) => ({ program, options }));
+  const jobs = [...Object.keys(CLASSIC_BUGS), FORGETS_TO_AWAIT].map((program) => ({
+    program,
+    options,
+  }));
   const given = [await buildWorker(), jobs] as const;
   const check = (texts: unknown[]): void => {
     const results = texts.map((text) => JSON.parse(String(text)) as SearchResult);
@@ -68,7 +72,9 @@ test('searches find the same runs in Node, Chromium, Firefox and WebKit, and fin
     expect(failure?.account.at(-1)?.source?.line).toBe(4);
   };
   // A page without a Content Security Policy, which would refuse blob scripts.
-  const host = createServer((_, response) => response.setHeader('content-type', 'text/html').end('<!doctype html>'));
+  const host = createServer((_, response) =>
+    response.setHeader('content-type', 'text/html').end('<!doctype html>'),
+  );
   await once(host.listen(0, '127.0.0.1').unref(), 'listening');
   const url = `http://127.0.0.1:${(host.address() as AddressInfo).port}/`;
   await page.goto(url);

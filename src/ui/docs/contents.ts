@@ -9,7 +9,7 @@ export const SECTIONS = [
   },
   {
     title: 'Build on it',
-    pages: ['testing-with-tabkeeper', 'recipes', 'api', 'fidelity', 'changelog'],
+    pages: ['testing-with-tabkeeper', 'simulate', 'recipes', 'api', 'fidelity', 'changelog'],
   },
   {
     title: 'Internals',

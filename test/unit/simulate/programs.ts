@@ -1,4 +1,4 @@
-/** Three classic client bugs, each with a switch for its fix. The browser tests run them too. */
+/** Three classic client bugs, each with a switch for its fix. The browser tests and the benchmark run them too. */
 
 import type { KeeperError } from '../../../src/client/api.ts';
 import type { ClientContext, Program } from '../../../src/simulate/program.ts';

@@ -29,7 +29,9 @@ async function errorOfBuggyCounter(): Promise<SimulationError> {
 
 test('a failure rejects with the account, the replay option and a saved film', async () => {
   const { message, failure, filmFile } = await errorOfBuggyCounter();
-  expect(message).toMatch(/^Assertion failed: .*\nFound in run \d+, with 1 fault\.\n\n {2}1\. .*programs\.ts:\d+\)\n/);
+  expect(message).toMatch(
+    /^Assertion failed: .*\nFound in run \d+, with 1 fault\.\n\n {2}1\. .*programs\.ts:\d+\)\n/,
+  );
   expect(message).toContain(`{ replay: '${failure.replay}' }`);
   expect(message).toMatch(/npx tabkeeper show tabkeeper-films.[\w-]+\.film\.gz$/);
   const film = readFilm(gunzipSync(readFileSync(filmFile ?? '')).toString());
