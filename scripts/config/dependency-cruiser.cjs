@@ -32,6 +32,7 @@ const LAYERS = {
     'election',
     'server',
     'quorum',
+    'admin',
   ],
   'src/inspect': ['data', 'logs'],
   'src/room': ['membership', 'transport', 'session', 'audience'],

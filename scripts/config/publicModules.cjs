@@ -3,6 +3,7 @@
  * internal, so think twice before you add to a list.
  */
 const PUBLIC_MODULES = {
+  'core/admin': ['adminCommands', 'command', 'json', 'prometheus'],
   'core/base': ['*'],
   'core/config': [
     'authConfig',
@@ -13,6 +14,7 @@ const PUBLIC_MODULES = {
     'jaasFile',
     'javaProperties',
     'makePeerConfig',
+    'monitoringSettings',
     'peerConfig',
     'quorumMaj',
     'quorumOracleMaj',
@@ -227,10 +229,11 @@ const PUBLIC_MODULES = {
     'oracleFile',
     'readJaas',
     'realTimers',
+    'tcpConnection',
     'tcpNetwork',
     'textFile',
   ],
-  'platform/node/tls': ['serverSecurity'],
+  'platform/node/tls': ['handshakeConnection', 'serverSecurity', 'tlsEndpoint'],
   'platform/node/room': ['clientPorts', 'invitation', 'roomBridge', 'roomMember'],
   'platform/sim': [
     'diskHistory',

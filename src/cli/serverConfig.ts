@@ -17,6 +17,11 @@ import { readJaas } from '../platform/node/readJaas.ts';
 import { readTextFileIfExists, readTextFile } from '../platform/node/textFile.ts';
 import { type Environment, readJavaProperties, readSystemProperties } from './systemProperties.ts';
 
+export interface ServerConfig extends ParsedConfig {
+  /** The text of `zoo.cfg`, if there is one. */
+  readonly text?: string;
+}
+
 /** Arguments of a standalone server, which ZooKeeper starts without a `zoo.cfg`. Null selects the default. */
 export interface StandaloneArguments {
   readonly clientPort: number;
@@ -26,7 +31,7 @@ export interface StandaloneArguments {
 }
 
 /** Throws a `ConfigError`, or the system's error if a file exists but cannot be read. */
-export function readConfig(configFile: string, environment: Environment): ParsedConfig {
+export function readConfig(configFile: string, environment: Environment): ServerConfig {
   const text = readTextFile(configFile);
   const entries = parseProperties(text);
   const folders = ['dataDir', 'dataLogDir'].flatMap(
@@ -45,7 +50,7 @@ export function readConfig(configFile: string, environment: Environment): Parsed
       ...environmentSources(environment),
     });
     const { config, warnings: others } = withJavaFolders(parsed);
-    return { ...parsed, config, warnings: [...others, ...warnings] };
+    return { ...parsed, config, text, warnings: [...others, ...warnings] };
   } catch (error) {
     // A mistyped folder may be why `myid` was not found.
     if (error instanceof ConfigError && myid === null && error.line === null) {
@@ -73,7 +78,7 @@ function whyRelative(folder: string): string {
 export function standaloneConfig(
   { clientPort, dataDir, tickTime, maxClientCnxns }: StandaloneArguments,
   environment: Environment,
-): ParsedConfig {
+): ServerConfig {
   const lines = [
     `clientPort=${clientPort}`,
     `dataDir=${dataDir.replaceAll('\\', '\\\\')}`,

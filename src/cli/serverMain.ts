@@ -10,10 +10,12 @@ import { errorMessage } from '../core/base/errors.ts';
 import { ConfigError, type ConfigWarning, NotAMemberError } from '../core/config/configError.ts';
 import type { PeerConfig } from '../core/config/peerConfig.ts';
 import type { Oracle } from '../core/config/quorumOracleMaj.ts';
-import type { ParsedConfig } from '../core/config/zooCfg.ts';
 import type { StopCause } from '../core/ports/probe.ts';
 import type { Disk } from '../core/ports/disk.ts';
 import { startPeer } from '../core/quorum/quorumPeerMain.ts';
+import type { MonitoredPeer } from '../core/quorum/runningPeer.ts';
+import { StandalonePeer } from '../core/quorum/standalonePeer.ts';
+import { RELEASE } from '../core/quorum/startMember.ts';
 import { CONFIG_FILE, type ConfigStore } from '../core/storage/configStore.ts';
 import { sid } from '../core/wire/ids.ts';
 import { DynamicConfigFiles } from '../platform/node/dynamicConfigFiles.ts';
@@ -26,13 +28,29 @@ import {
 } from '../platform/node/garbageCollection.ts';
 import { nodeClock, nodeRandom } from '../platform/node/nodeClock.ts';
 import { OracleFile } from '../platform/node/oracleFile.ts';
-import { readConfig, type StandaloneArguments, standaloneConfig } from './serverConfig.ts';
+import type { HttpListener } from './monitoring/httpListener.ts';
+import { adminHandshake, startAdminServer, startPrometheus } from './monitoring/monitoringPorts.ts';
+import { fileDescriptorCounter } from './monitoring/processMetrics.ts';
+import {
+  readConfig,
+  type ServerConfig,
+  type StandaloneArguments,
+  standaloneConfig,
+} from './serverConfig.ts';
 import { log, LogProbe, logStart } from './serverLog.ts';
+import { listSystemProperties } from './systemProperties.ts';
 import { TcpNetwork, type TransportSecurity } from '../platform/node/tcpNetwork.ts';
+import type { Handshake } from '../platform/node/tls/handshakeConnection.ts';
 import { serverSecurity } from '../platform/node/tls/serverSecurity.ts';
 
 /** ZooKeeper's `ExitCode` values. The mapping from errors to codes was observed on a real ZooKeeper server. */
-const EXIT = { unexpected: 1, invalidInvocation: 2, dataDirectory: 3, electionPort: 14 };
+const EXIT = {
+  unexpected: 1,
+  invalidInvocation: 2,
+  dataDirectory: 3,
+  adminServer: 4,
+  electionPort: 14,
+};
 
 const EXIT_CODE_BY_CAUSE: Readonly<Record<StopCause, number>> = {
   told: 0,
@@ -53,18 +71,19 @@ export function runStandalone(args: StandaloneArguments): Promise<void> {
 }
 
 /** `source` names the configuration in messages. */
-async function run(source: string, read: () => ParsedConfig): Promise<void> {
+async function run(source: string, read: () => ServerConfig): Promise<void> {
   collectOnOneThread();
   const parsed = tryConfig(source, read);
   if (parsed === null) return;
   const { config, warnings } = parsed;
   for (const warning of warnings) log('WARN', warningText(source, warning));
-  const security = tryConfig(source, () =>
-    serverSecurity(parsed.tls, config.secureClientAddress, (message) => log('WARN', message)),
-  );
+  const security = tryConfig(source, () => ({
+    network: serverSecurity(parsed.tls, config.secureClientAddress, warn),
+    admin: adminHandshake(parsed.monitoring.admin, warn),
+  }));
   if (security === null) return;
   logStart(config);
-  const network = await tryClientPort(config, security);
+  const network = await tryClientPort(config, security.network);
   const disk = network === null ? null : await tryDisk(config);
   if (network === null || disk === null) return;
   const world = {
@@ -76,6 +95,7 @@ async function run(source: string, read: () => ParsedConfig): Promise<void> {
   };
   const peer = startPeer(config, world, {
     environment: environment(),
+    fileDescriptors: fileDescriptorCounter(),
     ...oracleOf(config),
     ...configStoreOf(config, source),
   });
@@ -84,6 +104,7 @@ async function run(source: string, read: () => ParsedConfig): Promise<void> {
   const stop = (): void => peer.stop(() => {});
   process.once('SIGTERM', stop);
   process.once('SIGINT', stop);
+  await startMonitoring(peer, parsed, security.admin);
 }
 
 /** Without a store, reconfigurations are saved in the data directory. */
@@ -101,9 +122,55 @@ function configStoreOf(
   return {};
 }
 
+/** As in ZooKeeper, a member of an ensemble carries on without its AdminServer. Any other failure is fatal. */
+async function startMonitoring(
+  peer: MonitoredPeer,
+  { config, monitoring: { admin, prometheus }, text }: ServerConfig,
+  handshake: Handshake | null,
+): Promise<void> {
+  if (prometheus !== null) {
+    const started = startPrometheus(peer, prometheus, warn);
+    await reportPort('Prometheus endpoint', 'metricsProvider.httpPort', started, EXIT.unexpected);
+  }
+  if (admin === null) return;
+  const host = {
+    environment: [['zookeeper.version', RELEASE] as const, ...environment()],
+    properties: listSystemProperties(process.env),
+    configText: text ?? null,
+  };
+  const options = { ...host, settings: admin, handshake, dataDir: config.dataDir };
+  const exitCode = peer instanceof StandalonePeer ? EXIT.adminServer : null;
+  await reportPort(
+    'AdminServer',
+    'admin.serverPort',
+    startAdminServer(peer, options, warn),
+    exitCode,
+  );
+}
+
+/** If the port cannot be opened, exits with `exitCode`, or only warns if that is null. */
+async function reportPort(
+  name: string,
+  portKey: string,
+  started: Promise<HttpListener>,
+  exitCode: number | null,
+): Promise<void> {
+  try {
+    log('INFO', `The ${name} listens on ${(await started).address}`);
+  } catch (error) {
+    if (!isSystemError(error)) throw error;
+    const problem = `the ${name} cannot listen: ${error.message}; check its address and ${portKey}`;
+    if (exitCode === null) return warn(`Continuing, but ${problem}`);
+    log('ERROR', `Cannot start: ${problem}`);
+    process.exit(exitCode);
+  }
+}
+
+const warn = (message: string): void => log('WARN', message);
+
 function oracleOf({ oraclePath }: PeerConfig): { readonly oracle?: Oracle } {
   if (oraclePath === null) return {};
-  return { oracle: new OracleFile(oraclePath, (message) => log('WARN', message)) };
+  return { oracle: new OracleFile(oraclePath, warn) };
 }
 
 function tryConfig<T>(source: string, read: () => T): T | null {

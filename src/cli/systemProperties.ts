@@ -54,6 +54,12 @@ export function readSystemProperties(environment: Environment): ReadonlyMap<stri
   return settings;
 }
 
+/** Returns the same properties by their Java names. */
+export const listSystemProperties = (
+  environment: Environment,
+): readonly (readonly [name: string, value: string])[] =>
+  [...readJavaProperties(environment)].filter(([name]) => toSettingKey(name) !== null);
+
 function toSettingKey(property: string): string | null {
   const isUnprefixed = UNPREFIXED.some((name) =>
     name.endsWith('.') ? property.startsWith(name) : property === name,

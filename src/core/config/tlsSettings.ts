@@ -100,7 +100,7 @@ const ENDPOINT_KEYS = [
   'sslProvider',
 ];
 
-const normalize = (key: string): string => key.replace(/^zookeeper\./, '').toLowerCase();
+export const normalize = (key: string): string => key.replace(/^zookeeper\./, '').toLowerCase();
 
 const isX509Provider = ({ key, value }: PropertyEntry): boolean =>
   key.startsWith('authProvider.') &&
@@ -151,7 +151,11 @@ function readSecureClientAddress(cfg: Entries, clientAddress: Address | null): A
 }
 
 /** @throws ConfigError for a setting that is invalid, or that asks for protection we do not implement */
-export function readTlsSettings(cfg: Entries, hasSecureClientPort: boolean): TlsSettings {
+export function readTlsSettings(
+  cfg: Entries,
+  hasSecureClientPort: boolean,
+  adminUsesTls: boolean,
+): TlsSettings {
   for (const entry of cfg.all()) {
     const known = SWITCHES.find((key) => normalize(key) === normalize(entry.key));
     if (known !== undefined && known !== entry.key) throw unknownKey(entry, known);
@@ -167,7 +171,9 @@ export function readTlsSettings(cfg: Entries, hasSecureClientPort: boolean): Tls
     quorum:
       sslQuorum || portUnification
         ? readEndpoint(cfg, 'ssl.quorum.')
-        : warnUnused(cfg, 'ssl.quorum.', 'sslQuorum=true or portUnification=true'),
+        : adminUsesTls
+          ? null
+          : warnUnused(cfg, 'ssl.quorum.', 'sslQuorum=true or portUnification=true'),
     sslQuorum,
     portUnification,
     clientPortUnification,
@@ -190,7 +196,7 @@ function warnUnused(cfg: Entries, prefix: Prefix, switches: string): null {
   return null;
 }
 
-function readEndpoint(cfg: Entries, prefix: Prefix): TlsEndpointSettings {
+export function readEndpoint(cfg: Entries, prefix: Prefix): TlsEndpointSettings {
   rejectUnsupported(cfg, prefix);
   const isQuorum = prefix === 'ssl.quorum.';
   const clientAuth = readClientAuth(cfg.get(`${prefix}clientAuth`));
@@ -290,7 +296,7 @@ function readVersions(cfg: Entries, prefix: Prefix): readonly TlsVersion[] {
   throw invalid(entry, 'only TLSv1.2 and TLSv1.3 are supported');
 }
 
-function readFlag(cfg: Entries, key: string, defaultValue: boolean): boolean {
+export function readFlag(cfg: Entries, key: string, defaultValue: boolean): boolean {
   const entry = cfg.get(key);
   return entry === null ? defaultValue : parseBooleanProperty(entry);
 }

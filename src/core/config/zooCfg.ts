@@ -18,6 +18,11 @@ import {
   findConfigProblems,
   withDefaults,
 } from './makePeerConfig.ts';
+import {
+  isMonitoringKey,
+  type MonitoringSettings,
+  readMonitoringSettings,
+} from './monitoringSettings.ts';
 import type { PeerConfig } from './peerConfig.ts';
 import type { LearnerType } from './quorumServer.ts';
 import type { QuorumVerifier } from './quorumVerifier.ts';
@@ -55,6 +60,7 @@ export interface ConfigSources {
 export interface ParsedConfig {
   readonly config: PeerConfig;
   readonly tls: TlsSettings;
+  readonly monitoring: MonitoringSettings;
   readonly warnings: readonly ConfigWarning[];
 }
 
@@ -99,8 +105,10 @@ function parse(cfg: ZooCfg, sources: ConfigSources): ParsedConfig {
     throw toConfigError(problem, cfg.lineOf(problem.key) ?? cfg.lineOfIgnoringCase(problem.key));
   }
   checkEndpoints(cfg, config);
-  const tls = readTlsSettings(cfg, config.secureClientAddress !== null);
-  return { config, tls, warnings: [...cfg.warnings, ...ensembleWarnings(cfg, config)] };
+  const monitoring = readMonitoringSettings(cfg);
+  const adminUsesTls = Boolean(monitoring.admin?.tls);
+  const tls = readTlsSettings(cfg, config.secureClientAddress !== null, adminUsesTls);
+  return { config, tls, monitoring, warnings: [...cfg.warnings, ...ensembleWarnings(cfg, config)] };
 }
 
 /**
@@ -191,7 +199,7 @@ class ZooCfg {
   /** Parses every entry that sets a field, and warns about unused keys. */
   *valueEntries(): Iterable<Partial<PeerConfig>> {
     for (const entry of this.#entries.values()) {
-      if (isAuthKey(entry.key)) continue;
+      if (isAuthKey(entry.key) || isMonitoringKey(entry.key)) continue;
       const read = VALUE_KEYS.get(entry.key);
       if (read !== undefined) yield read(entry);
       else if (!OTHER_KEYS.has(entry.key) && !isMemberKey(entry.key) && !isTlsEntry(entry)) {

@@ -123,10 +123,12 @@ export class Establishment {
     const { maxTimeToWaitForEpochMs } = this.#peer.config;
     const waitedMs = this.#clock.now() - phase.sinceMs;
     if (this.#hasLostQuorumOfVotes(sid, vote)) {
+      this.#peer.db.metrics.counters.quit_leading_due_to_disloyal_voter += 1;
       this.#fail(
         `server ${sid} votes for server ${vote.id} after all, so this server no longer has a quorum`,
       );
     } else if (maxTimeToWaitForEpochMs >= 0 && waitedMs > maxTimeToWaitForEpochMs) {
+      this.#peer.db.metrics.counters.quit_leading_due_to_disloyal_voter += 1;
       this.#fail(
         `server ${sid} is LOOKING again, and no quorum has connected within ${Math.floor(waitedMs)} ms`,
       );

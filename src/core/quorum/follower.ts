@@ -12,6 +12,7 @@ import { PacketType, packetTypeName, type QuorumPacket } from '../wire/quorumPac
 import { saveProposedConfig } from './configNode.ts';
 import { FollowerZooKeeperServer } from './followerZooKeeperServer.ts';
 import { Learner } from './learner.ts';
+import type { LearnerHandler } from './learnerHandler.ts';
 import { readProposal, SyncError, type LearnerSync } from './learnerSync.ts';
 import { ObserverMaster } from './observerMaster.ts';
 import type { RoleEndCallback, RolePeer } from './role.ts';
@@ -44,9 +45,9 @@ export class Follower extends Learner {
     super.stop(reason, stopped);
   }
 
-  /** Number of observers this server forwards commits to; null if it accepts none. */
-  get syncedObserverCount(): number | null {
-    return this.#observerMaster?.informedCount ?? null;
+  /** The observers this server forwards commits to; null if it accepts none. */
+  get observers(): ReadonlySet<LearnerHandler> | null {
+    return this.#observerMaster?.informed ?? null;
   }
 
   protected override processPacket(packet: QuorumPacket): void {
@@ -79,6 +80,7 @@ export class Follower extends Learner {
 
   #propose(packet: QuorumPacket): void {
     const request = readProposal(packet.zxid, packet.data, this.scope.world.clock.now());
+    this.zk.proposalReceived(request);
     if (request.zxid <= this.#lastQueued) return;
     if (!follows(this.#lastQueued, request.zxid, this.peer.config.initialZxidCounter)) {
       throw new SyncError(

@@ -9,6 +9,7 @@ import { SyncRequestProcessor } from '../server/syncRequestProcessor.ts';
 import type { MonitorValue } from '../server/zooKeeperServer.ts';
 import type { Zxid } from '../wire/ids.ts';
 import type { Follower } from './follower.ts';
+import type { LearnerHandler } from './learnerHandler.ts';
 import { LearnerZooKeeperServer } from './learnerZooKeeperServer.ts';
 import type { RolePeer } from './role.ts';
 import type { RoleScope } from './roleScope.ts';
@@ -25,11 +26,21 @@ export class FollowerZooKeeperServer extends LearnerZooKeeperServer {
     this.#follower = follower;
   }
 
+  get observers(): ReadonlySet<LearnerHandler> {
+    return this.#follower.observers ?? new Set();
+  }
+
+  proposalReceived({ header }: Request): void {
+    this.counters.learner_proposal_received_count += 1;
+    if (header === null) return;
+    this.summaries.proposal_latency.addSince(header.time, this.world.clock.wallTime());
+  }
+
   override monitorValues(): readonly MonitorValue[] {
-    const observerCount = this.#follower.syncedObserverCount;
+    const { observers } = this.#follower;
     const values = super.monitorValues();
-    if (observerCount === null) return values;
-    return [...values, ['synced_observers', String(observerCount)]];
+    if (observers === null) return values;
+    return [...values, ['synced_observers', observers.size]];
   }
 
   /** Logs a proposal. The ACK is sent once it is flushed. */

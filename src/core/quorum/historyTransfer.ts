@@ -56,6 +56,10 @@ export class HistoryTransfer {
     }
   }
 
+  get queuedCount(): number {
+    return this.#queued.length;
+  }
+
   queue(packet: QuorumPacket): void {
     this.#queued.push(packet);
     this.#queuedBytes += packet.data?.length ?? 0;

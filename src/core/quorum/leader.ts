@@ -273,6 +273,7 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
       this.#end({ kind: 'counterExhausted', zxid: request.zxid });
       return false;
     }
+    this.#zk.counters.proposal_count += 1;
     this.proposalSizes.add(request.txnBytes?.length ?? 0);
     const config = proposedConfig(request);
     if (config !== null) this.#peer.configs.propose(config);
@@ -399,6 +400,10 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
   }
 
   commit(request: Request): void {
+    this.#zk.counters.commit_count += 1;
+    if (request.header !== null) {
+      this.#zk.summaries.quorum_ack_latency.addSince(request.header.time, this.clock.wallTime());
+    }
     this.#zk.commit(request);
   }
 
@@ -411,6 +416,14 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
     this.#forwardingFollowers.delete(handler);
     this.#observingLearners.delete(handler);
     this.#establishment.learnerClosed(handler);
+  }
+
+  get server(): LeaderZooKeeperServer {
+    return this.#zk;
+  }
+
+  get observers(): ReadonlySet<LearnerHandler> {
+    return this.#observingLearners;
   }
 
   get db(): ZKDatabase {
@@ -452,15 +465,15 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
     const { votingMembers } = this.#peer.quorumVerifier();
     const nonVoting = [...this.#forwardingFollowers].filter(({ sid }) => !votingMembers.has(sid));
     return [
-      ['learners', String(this.#learners.size)],
-      ['synced_followers', String(this.#forwardingFollowers.size)],
-      ['synced_non_voting_followers', String(nonVoting.length)],
-      ['synced_observers', String(this.#observingLearners.size)],
-      ['pending_syncs', String(this.#currentBroadcast.pendingSyncCount)],
-      ['leader_uptime', String(Math.floor(uptimeMs))],
-      ['last_proposal_size', String(this.proposalSizes.last)],
-      ['max_proposal_size', String(this.proposalSizes.max)],
-      ['min_proposal_size', String(this.proposalSizes.min)],
+      ['learners', this.#learners.size],
+      ['synced_followers', this.#forwardingFollowers.size],
+      ['synced_non_voting_followers', nonVoting.length],
+      ['synced_observers', this.#observingLearners.size],
+      ['pending_syncs', this.#currentBroadcast.pendingSyncCount],
+      ['leader_uptime', Math.floor(uptimeMs)],
+      ['last_proposal_size', this.proposalSizes.last],
+      ['max_proposal_size', this.proposalSizes.max],
+      ['min_proposal_size', this.proposalSizes.min],
     ];
   }
 

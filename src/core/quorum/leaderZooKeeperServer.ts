@@ -21,6 +21,7 @@ import { encodeConfig } from './configNode.ts';
 import { quorumConfLines, quorumMonitorValues } from './quorumInfo.ts';
 import type { Leader } from './leader.ts';
 import { LeaderSessionTracker } from './leaderSessionTracker.ts';
+import type { LearnerHandler } from './learnerHandler.ts';
 import { ProposalRequestProcessor } from './proposalRequestProcessor.ts';
 import type { RolePeer } from './role.ts';
 import type { RoleScope } from './roleScope.ts';
@@ -86,6 +87,10 @@ export class LeaderZooKeeperServer extends ZooKeeperServer {
     super.coalesceReplies(() => {
       this.#leader.batch.run(task);
     });
+  }
+
+  get observers(): ReadonlySet<LearnerHandler> {
+    return this.#leader.observers;
   }
 
   override monitorValues(): readonly MonitorValue[] {

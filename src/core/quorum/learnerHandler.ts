@@ -54,6 +54,8 @@ type Phase =
   | { readonly kind: 'closed' };
 
 export class LearnerHandler implements QuorumStreamOwner {
+  /** `Clock.wallTime()` when the learner connected. */
+  readonly establishedMs: number;
   readonly #master: LearnerMaster;
   readonly #stream: QuorumStream;
   readonly #pace: LearnerTimeouts;
@@ -71,6 +73,7 @@ export class LearnerHandler implements QuorumStreamOwner {
   constructor(master: LearnerMaster) {
     this.#master = master;
     const { clock, probe, batch } = master;
+    this.establishedMs = clock.wallTime();
     const { maxFieldBytes } = master.limits;
     this.#stream = new QuorumStream(this, { clock, probe, batch, maxFieldBytes }, 'accepted');
     this.#pace = new LearnerTimeouts(master, this.#stream);
@@ -92,6 +95,13 @@ export class LearnerHandler implements QuorumStreamOwner {
   /** Whether the learner has responded within its tick limit. */
   get synced(): boolean {
     return this.#phase.kind !== 'closed' && this.#pace.isSynced;
+  }
+
+  /** Packets that wait for the end of synchronization. */
+  get queuedCount(): number {
+    const behindHistory =
+      this.#phase.kind === 'sendingHistory' ? this.#phase.transfer.queuedCount : 0;
+    return behindHistory + (this.#heldCommits?.length ?? 0);
   }
 
   /** Starts the timeout for the learner's first packet. */
@@ -188,6 +198,7 @@ export class LearnerHandler implements QuorumStreamOwner {
   }
 
   packet(packet: QuorumPacket): void {
+    this.#stream.stats.receivedCount += 1;
     switch (this.#phase.kind) {
       case 'awaitingInfo':
         this.#register(packet);
@@ -318,6 +329,7 @@ export class LearnerHandler implements QuorumStreamOwner {
       this.close('too many learners are synchronizing; it can retry later');
       return;
     }
+    master.db.metrics.counters[plan.sync === 'SNAP' ? 'snap_count' : 'diff_count'] += 1;
     this.#emitSyncChosen(plan, peerLastZxid);
     const transfer = new HistoryTransfer(master, this.#stream, plan, {
       sent: (queued) => this.#historySent(queued),
@@ -402,9 +414,11 @@ export class LearnerHandler implements QuorumStreamOwner {
         }
         return;
       case PacketType.REVALIDATE:
+        this.#master.db.metrics.counters.revalidate_count += 1;
         this.#revalidate(packet);
         return;
       case PacketType.REQUEST:
+        this.#stream.stats.requestCount += 1;
         this.#request(packet);
         return;
       default:

@@ -104,6 +104,11 @@ export abstract class LearnerZooKeeperServer extends ZooKeeperServer {
   }
 
   protected passCommitted(request: Request): void {
+    this.counters.learner_commit_received_count += 1;
+    if (request.header !== null) {
+      const { commit_propagation_latency: latency } = this.summaries;
+      latency.addSince(request.header.time, this.world.clock.wallTime());
+    }
     this.#commitProcessor?.commit(request);
   }
 }

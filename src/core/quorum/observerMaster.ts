@@ -98,8 +98,8 @@ export class ObserverMaster implements LearnerMaster {
     for (const observer of [...this.#observers]) observer.close(reason);
   }
 
-  get informedCount(): number {
-    return this.#informed.size;
+  get informed(): ReadonlySet<LearnerHandler> {
+    return this.#informed;
   }
 
   /** Call after the follower has committed and applied `request`. */

@@ -24,7 +24,7 @@ export class ObserverZooKeeperServer extends LearnerZooKeeperServer {
 
   override monitorValues(): readonly MonitorValue[] {
     const masterSid = this.#observer.masterSid ?? NO_SID;
-    return [...super.monitorValues(), ['observer_master_id', String(masterSid)]];
+    return [...super.monitorValues(), ['observer_master_id', masterSid]];
   }
 
   /** Logs a committed transaction if the observer has a log (`syncEnabled`), and applies it. */

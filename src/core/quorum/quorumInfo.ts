@@ -27,6 +27,6 @@ export function quorumMonitorValues(
 ): readonly MonitorValue[] {
   return [
     ['peer_state', `${state} - ${peer.zabState().toLowerCase()}`],
-    ['quorum_size', String(peer.quorumVerifier().votingMembers.size)],
+    ['quorum_size', peer.quorumVerifier().votingMembers.size],
   ];
 }

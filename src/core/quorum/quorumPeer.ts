@@ -44,12 +44,13 @@ import { Leader } from './leader.ts';
 import { Observer } from './observer.ts';
 import { ObserverMasters } from './observerMasters.ts';
 import { ReadOnlyMode } from './readOnlyMode.ts';
+import { PhaseTimer } from './phaseTimer.ts';
 import type { Role, RolePeer } from './role.ts';
 import { RoleScope } from './roleScope.ts';
 import type {
   CancelSnapshot,
+  MonitoredPeer,
   PeerStatus,
-  RunningPeer,
   SnapshotRequestResult,
 } from './runningPeer.ts';
 import { buildDatabaseOptions, buildServerOptions } from './optionsFromConfig.ts';
@@ -73,7 +74,7 @@ type Lifecycle =
 
 type RoleChoice = Pick<ElectionOutcome, 'vote' | 'state' | 'supporters'>;
 
-export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
+export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
   readonly sid: Sid;
   readonly config: PeerConfig;
   readonly world: World;
@@ -87,6 +88,7 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
   readonly #memory: DurableMemory;
   readonly #election: LeaderElection;
   readonly #cleanup: DatadirCleanupManager;
+  readonly #phaseTimer: PhaseTimer;
   /** The scope for work outside any role, such as loading the database. */
   readonly #scope: RoleScope;
   readonly #readOnlyMode = new ReadOnlyMode(this);
@@ -115,9 +117,9 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
     this.#scope = new RoleScope(world, (error) => {
       this.diskFailed(error);
     });
-    this.db = new ZKDatabase(world, buildDatabaseOptions(config), (error) => {
-      this.diskFailed(error);
-    });
+    const failed = (error: StorageError): void => this.diskFailed(error);
+    this.db = new ZKDatabase(world, buildDatabaseOptions(config), failed, cnxnFactory?.metrics);
+    this.#phaseTimer = new PhaseTimer(world.clock, this.db.metrics);
     this.configs = new DynamicConfig({
       initial: verifier,
       store: config.reconfigEnabled ? configStore : null,
@@ -165,11 +167,13 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
   #startElection(cause: StateCause): void {
     if (this.#isStopping) return;
     this.#lifecycle = { kind: 'looking' };
+    this.#phaseTimer.electionStarted();
     this.#emitState(cause);
     this.setZabState('ELECTION');
     this.#readOnlyMode.schedule();
     this.#election.lookForLeader((outcome) => {
       if (this.#lifecycle.kind !== 'looking') return;
+      this.#phaseTimer.electionEnded(outcome.state);
       const { kind, vote, supporters } = outcome;
       this.#startRole(outcome, { kind, vote: voteView(vote), supporters });
     });
@@ -307,6 +311,13 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
     return this.#epochsAreLoaded && this.db.initialized;
   }
 
+  get runningServer(): ZooKeeperServer | null {
+    const role = this.#lifecycle.kind === 'inRole' ? this.#lifecycle.role : null;
+    // With `leaderServes=no`, a leader runs without accepting clients.
+    if (role instanceof Leader && role.server.isRunning()) return role.server;
+    return this.cnxnFactory?.server ?? null;
+  }
+
   get tally(): TallyView {
     return this.#election.tally;
   }
@@ -339,6 +350,7 @@ export class QuorumPeer implements RolePeer, ElectionPeer, RunningPeer {
   setZabState(state: ZabState): void {
     if (this.#zabState === state) return;
     this.#zabState = state;
+    this.#phaseTimer.zabStateChanged(state, this.serverState());
     const { probe } = this.world;
     if (probe.watches('peer')) probe.emit({ topic: 'peer', type: 'zabState', state });
   }

@@ -8,12 +8,12 @@ import { QuorumMaj } from '../config/quorumMaj.ts';
 import { QuorumOracleMaj, type Oracle } from '../config/quorumOracleMaj.ts';
 import type { World } from '../ports/world.ts';
 import { withQuorumSasl } from '../sasl/authenticatingNetwork.ts';
-import type { PeerOptions, RunningPeer } from './runningPeer.ts';
+import type { MonitoredPeer, PeerOptions } from './runningPeer.ts';
 import { StandalonePeer } from './standalonePeer.ts';
 import { type MemberIdentity, newCnxnFactory, startMember } from './startMember.ts';
 
-/** Starts the server. It runs until {@link RunningPeer.stop} is called or its disk fails. */
-export function startPeer(config: PeerConfig, world: World, options: PeerOptions): RunningPeer {
+/** Starts the server. It runs until {@link MonitoredPeer.stop} is called or its disk fails. */
+export function startPeer(config: PeerConfig, world: World, options: PeerOptions): MonitoredPeer {
   const member = ensembleOf(config, options);
   if (member !== null) return startMember(config, member, withQuorumSasl(world, config), options);
   const peer = new StandalonePeer(config, world, newCnxnFactory(config, world, options));

@@ -60,7 +60,16 @@ export interface StreamContext {
   readonly maxFieldBytes: number;
 }
 
+/** For the AdminServer's `observers` command. The stream counts what it sends, and its owner the rest. */
+class StreamStats {
+  receivedCount = 0;
+  requestCount = 0;
+  sentCount = 0;
+  lastSentZxid = -1n;
+}
+
 export class QuorumStream implements ConnectionHandler {
+  stats = new StreamStats();
   /** The sid that the other end has reported; -1 before that. */
   peer: Sid;
   readonly #owner: QuorumStreamOwner;
@@ -111,6 +120,14 @@ export class QuorumStream implements ConnectionHandler {
     if (this.#direction === 'accepted') this.#emitOpened();
   }
 
+  get connection(): Connection | null {
+    return this.#connection;
+  }
+
+  resetStats(): void {
+    this.stats = new StreamStats();
+  }
+
   send(type: number, zxid: Zxid, data: Uint8Array | null): void {
     this.sendPacket(createQuorumPacket(type, zxid, data));
   }
@@ -118,6 +135,8 @@ export class QuorumStream implements ConnectionHandler {
   sendPacket(packet: QuorumPacket): void {
     const connection = this.#connection;
     if (!this.#open || connection === null) return;
+    this.stats.sentCount += 1;
+    if (packet.zxid > 0n) this.stats.lastSentZxid = packet.zxid;
     if (this.#probe.watches('packet')) {
       this.#probe.emit({
         topic: 'packet',

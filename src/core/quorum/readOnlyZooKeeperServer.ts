@@ -32,7 +32,7 @@ export class ReadOnlyZooKeeperServer extends ZooKeeperServer {
   }
 
   override monitorValues(): readonly MonitorValue[] {
-    return [['local_sessions', String(this.#localSessions.size)]];
+    return [['local_sessions', this.#localSessions.size]];
   }
 
   /** ZooKeeper prints no membership in read-only mode. */
@@ -58,7 +58,7 @@ export class ReadOnlyZooKeeperServer extends ZooKeeperServer {
   }
 
   override expire(sessionId: SessionId): void {
-    this.serverStats.staleSessionsExpiredCount += 1;
+    this.counters.stale_sessions_expired += 1;
     this.endSession(sessionId, true);
     this.cnxnFactory?.closeSession(sessionId, 'client_closed_session');
   }

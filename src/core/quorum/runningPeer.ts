@@ -2,7 +2,10 @@
 
 import type { Oracle } from '../config/quorumOracleMaj.ts';
 import type { QuorumServer } from '../config/quorumServer.ts';
+import type { FileDescriptors, ServerCnxnFactory } from '../server/serverCnxnFactory.ts';
+import type { ZooKeeperServer } from '../server/zooKeeperServer.ts';
 import type { ConfigStore } from '../storage/configStore.ts';
+import type { ZKDatabase } from '../storage/zkDatabase.ts';
 import type { ServerState } from '../wire/serverStates.ts';
 import type { Epoch, SessionId, Sid, Zxid } from '../wire/ids.ts';
 
@@ -10,6 +13,8 @@ import type { Epoch, SessionId, Sid, Zxid } from '../wire/ids.ts';
 export interface PeerOptions {
   /** The `key=value` pairs that `envi` prints after the version. */
   readonly environment: readonly (readonly [string, string])[];
+  /** Counts the process's file descriptors for `mntr`, on a host that can. */
+  readonly fileDescriptors?: (() => FileDescriptors) | undefined;
   /**
    * Breaks the tie when one of two servers is down (`oraclePath`). Without it, neither continues
    * alone.
@@ -66,4 +71,12 @@ export interface RunningPeer {
    * the server.
    */
   stop(stopped: () => void): void;
+}
+
+/** A running server as the AdminServer and the Prometheus endpoint see it. */
+export interface MonitoredPeer extends RunningPeer {
+  readonly db: ZKDatabase;
+  readonly cnxnFactory: ServerCnxnFactory | null;
+  /** The current role's server; null until it is in sync. */
+  readonly runningServer: ZooKeeperServer | null;
 }

@@ -7,7 +7,7 @@ import type { StopCause } from '../ports/probe.ts';
 import type { World } from '../ports/world.ts';
 import type { ServerCnxnFactory } from '../server/serverCnxnFactory.ts';
 import { StandaloneServer } from '../server/standaloneServer.ts';
-import type { ServerListener } from '../server/zooKeeperServer.ts';
+import type { ServerListener, ZooKeeperServer } from '../server/zooKeeperServer.ts';
 import type { StorageError } from '../storage/storageError.ts';
 import { ZKDatabase } from '../storage/zkDatabase.ts';
 import { epochOf, type SessionId, sid as sidOf, zxid as asZxid } from '../wire/ids.ts';
@@ -15,8 +15,8 @@ import { DatadirCleanupManager } from './datadirCleanupManager.ts';
 import { RoleScope } from './roleScope.ts';
 import type {
   CancelSnapshot,
+  MonitoredPeer,
   PeerStatus,
-  RunningPeer,
   SnapshotRequestResult,
 } from './runningPeer.ts';
 import { buildDatabaseOptions, buildServerOptions } from './optionsFromConfig.ts';
@@ -24,10 +24,10 @@ import { takeSnapshotNow } from './snapshotNow.ts';
 
 type Lifecycle = 'loading' | 'serving' | 'stopping' | 'stopped';
 
-export class StandalonePeer implements RunningPeer, ServerListener {
+export class StandalonePeer implements MonitoredPeer, ServerListener {
   readonly #config: PeerConfig;
   readonly #world: World;
-  readonly #cnxnFactory: ServerCnxnFactory | null;
+  readonly cnxnFactory: ServerCnxnFactory | null;
   readonly #scope: RoleScope;
   readonly db: ZKDatabase;
   readonly #server: StandaloneServer;
@@ -37,13 +37,12 @@ export class StandalonePeer implements RunningPeer, ServerListener {
   constructor(config: PeerConfig, world: World, cnxnFactory: ServerCnxnFactory | null) {
     this.#config = config;
     this.#world = world;
-    this.#cnxnFactory = cnxnFactory;
+    this.cnxnFactory = cnxnFactory;
     this.#scope = new RoleScope(world, (error) => {
       this.diskFailed(error);
     });
-    this.db = new ZKDatabase(world, buildDatabaseOptions(config), (error) => {
-      this.diskFailed(error);
-    });
+    const failed = (error: StorageError): void => this.diskFailed(error);
+    this.db = new ZKDatabase(world, buildDatabaseOptions(config), failed, cnxnFactory?.metrics);
     const options = buildServerOptions(config, config.sid ?? NO_SID);
     this.#server = new StandaloneServer(this.#scope.world, this.db, options, this, cnxnFactory);
   }
@@ -55,11 +54,15 @@ export class StandalonePeer implements RunningPeer, ServerListener {
         this.#lifecycle = 'serving';
         this.#emitServing(true, 'it runs standalone');
         new DatadirCleanupManager(this.#scope, this.db, this.#config).start();
-        this.#cnxnFactory?.start((reason) => {
+        this.cnxnFactory?.start((reason) => {
           this.#halt('clientPort', `clients cannot connect: ${reason}`);
         });
       }),
     );
+  }
+
+  get runningServer(): ZooKeeperServer | null {
+    return this.#server.isRunning() ? this.#server : null;
   }
 
   takeSnapshot(answer: (answer: SnapshotRequestResult) => void): CancelSnapshot {
@@ -87,7 +90,7 @@ export class StandalonePeer implements RunningPeer, ServerListener {
     if (this.#lifecycle === 'stopping' || this.#lifecycle === 'stopped') return;
     if (this.#lifecycle === 'serving') this.#emitServing(false, reason);
     this.#lifecycle = 'stopping';
-    this.#cnxnFactory?.shutdown();
+    this.cnxnFactory?.shutdown();
     this.#server.shutdown(() => {
       this.#scope.close(() => {
         this.#lifecycle = 'stopped';
@@ -101,7 +104,7 @@ export class StandalonePeer implements RunningPeer, ServerListener {
   #emitServing(serving: boolean, reason: string): void {
     const { probe } = this.#world;
     if (!probe.watches('peer')) return;
-    const port = serving && this.#cnxnFactory === null ? { withoutClientPort: true } : {};
+    const port = serving && this.cnxnFactory === null ? { withoutClientPort: true } : {};
     probe.emit({ topic: 'peer', type: 'serving', serving, reason, ...port });
   }
 

@@ -11,9 +11,9 @@ import { versionText } from '../server/fourLetterWords.ts';
 import { ServerCnxnFactory } from '../server/serverCnxnFactory.ts';
 import type { Sid } from '../wire/ids.ts';
 import { QuorumPeer } from './quorumPeer.ts';
-import type { PeerOptions, RunningPeer } from './runningPeer.ts';
+import type { MonitoredPeer, PeerOptions } from './runningPeer.ts';
 
-const RELEASE = versionText('0.1.0', '2026-11-23 00:00 UTC');
+export const RELEASE = versionText('0.1.0', '2026-11-23 00:00 UTC');
 
 export interface MemberIdentity {
   readonly sid: Sid;
@@ -25,7 +25,7 @@ export function startMember(
   { sid, verifier }: MemberIdentity,
   world: World,
   options: PeerOptions,
-): RunningPeer {
+): MonitoredPeer {
   const cnxnFactory = newCnxnFactory(config, world, options);
   const peer = new QuorumPeer(config, sid, verifier, world, cnxnFactory, options.configStore);
   peer.start();
@@ -52,5 +52,6 @@ export function newCnxnFactory(
     dataDir,
     dataLogDir,
     environment: options.environment,
+    fileDescriptors: options.fileDescriptors,
   });
 }

@@ -73,10 +73,9 @@ export class FinalRequestProcessor implements RequestProcessor {
     // Nothing to release.
   }
 
-  /** The latency spans two machines' clocks, so negative values are discarded. */
   #recordPropagationLatency(header: TxnHeader): void {
-    const latencyMs = this.#server.world.clock.wallTime() - header.time;
-    if (latencyMs >= 0) this.#server.serverStats.propagationLatency.add(latencyMs);
+    const { summaries, world } = this.#server;
+    summaries.propagation_latency.addSince(header.time, world.clock.wallTime());
   }
 
   /**
@@ -147,7 +146,9 @@ export class FinalRequestProcessor implements RequestProcessor {
     const { clock, probe } = this.#server.world;
     const nowMs = clock.now();
     const tookMs = nowMs - request.createTimeMs;
-    this.#server.serverStats.answered(tookMs, isWrite);
+    const { serverStats, summaries } = this.#server;
+    serverStats.latency.add(Math.floor(tookMs));
+    (isWrite ? summaries.updatelatency : summaries.readlatency).add(tookMs);
     cnxn.stats.answered(request.cxid, lastZxid, lastOpOf(request.type), tookMs, nowMs);
     if (!probe.watches('request')) return;
     probe.emit({

@@ -4,10 +4,10 @@
  */
 
 import { sessionIdToString, zxidToString } from '../wire/ids.ts';
-import { formatMntrOutput } from './mntrOutput.ts';
+import { monitorValues } from './monitorValues.ts';
 import { ServerCnxn } from './serverCnxn.ts';
 import type { ServerCnxnFactory } from './serverCnxnFactory.ts';
-import { formatJavaDouble } from './textFormat.ts';
+import { JavaDouble, portOf } from './textFormat.ts';
 import type { ZooKeeperServer } from './zooKeeperServer.ts';
 
 const WORDS = [
@@ -99,7 +99,9 @@ function textOf(
       server.serverStats.reset();
       return 'Server stats reset.\n';
     case 'mntr':
-      return formatMntrOutput(factory, server);
+      return monitorValues(factory, server)
+        .map(([name, value]) => `zk_${name}\t${String(value)}\n`)
+        .join('');
     case 'dump':
       return dumpText(factory, server);
     case 'wchs':
@@ -126,7 +128,7 @@ function serverLines(factory: ServerCnxnFactory, server: ZooKeeperServer): strin
   const { latency, packetsReceivedCount, packetsSentCount } = server.serverStats;
   const sizes = server.proposalSizes();
   return [
-    `Latency min/avg/max: ${latency.min}/${formatJavaDouble(latency.average)}/${latency.max}`,
+    `Latency min/avg/max: ${latency.min}/${String(new JavaDouble(latency.average))}/${latency.max}`,
     `Received: ${packetsReceivedCount}`,
     `Sent: ${packetsSentCount}`,
     `Connections: ${factory.cnxns.size}`,
@@ -217,9 +219,6 @@ function confText(factory: ServerCnxnFactory, server: ZooKeeperServer, sizeText:
 
 const dirsText = (sizeText: string): string =>
   `datadir_size: ${sizeText}\nlogdir_size: ${sizeText}\n`;
-
-const portOf = (address: string | null): string =>
-  address?.slice(address.lastIndexOf(':') + 1) ?? '-1';
 
 /** Total size of the data directory in bytes, or the disk's error message. */
 function withDirectorySize(factory: ServerCnxnFactory, then: (sizeText: string) => void): void {

@@ -5,6 +5,7 @@
  */
 
 import { Queue } from '../base/queue.ts';
+import type { ServerMetrics } from '../base/serverMetrics.ts';
 import { PathIndex } from '../tree/pathIndex.ts';
 import type { ACL, StatPersisted } from '../wire/dataRecords.ts';
 import type { Zxid } from '../wire/ids.ts';
@@ -37,21 +38,15 @@ export class OutstandingChanges {
    * a full collection frees that chain.
    */
   readonly #latest = new PathIndex((number) => this.#recordOf(number)?.path ?? '');
-  #queuedCount = 0;
+  readonly #counters: ServerMetrics['counters'];
   #removedCount = 0;
+
+  constructor(counters: ServerMetrics['counters']) {
+    this.#counters = counters;
+  }
 
   get size(): number {
     return this.#records.length;
-  }
-
-  /** Changes recorded since the role began. */
-  get queuedCount(): number {
-    return this.#queuedCount;
-  }
-
-  /** Changes that have been applied. */
-  get removedCount(): number {
-    return this.#removedCount;
   }
 
   /** The last unapplied change of the node. */
@@ -67,7 +62,7 @@ export class OutstandingChanges {
   add(record: ChangeRecord): void {
     this.#latest.set(record.path, this.#numberAt(this.size));
     this.#records.push(record);
-    this.#queuedCount += 1;
+    this.#counters.outstanding_changes_queued += 1;
   }
 
   /** All unapplied changes, in order. */
@@ -83,6 +78,7 @@ export class OutstandingChanges {
       this.#unindex(record.path, 0);
       this.#records.shift();
       this.#removedCount += 1;
+      this.#counters.outstanding_changes_removed += 1;
     }
   }
 

@@ -39,7 +39,7 @@ export class PrepRequestProcessor implements RequestProcessor {
 
   processRequest(request: Request): void {
     if (!this.#running) return;
-    this.#server.serverStats.prepRequestCount += 1;
+    this.#server.counters.prep_processor_request_queued += 1;
     if (request.isQuorum()) this.#prepareTxn(request);
     else this.#checkSession(request);
     if (request.header === null) request.zxid = this.#server.hzxid;

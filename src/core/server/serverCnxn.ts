@@ -281,7 +281,7 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
     const { server } = this.#factory;
     if (server === null) return;
     server.serverStats.packetsReceivedCount += 1;
-    server.serverStats.bytesReceivedCount += sizeBytes;
+    server.counters.bytes_received_count += sizeBytes;
   }
 
   /** Counts a request, and pauses reading if the server is overloaded. */
@@ -341,7 +341,7 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
       writer.int(ErrorCode.Ok);
       writeWatcherEvent(writer, event);
     });
-    if (this.#server !== null) this.#server.serverStats.watchBytesCount += sizeBytes;
+    if (this.#server !== null) this.#server.counters.watch_bytes += sizeBytes;
     const { probe } = this.#factory.world;
     if (!probe.watches('request')) return;
     probe.emit({
@@ -379,9 +379,9 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
   #packetSent(sizeBytes: number): void {
     this.stats.packetsSentCount += 1;
     if (this.#server === null) return;
-    const { serverStats } = this.#server;
+    const { serverStats, counters } = this.#server;
     serverStats.packetsSentCount += 1;
-    serverStats.responseBytesCount += sizeBytes;
+    counters.response_bytes += sizeBytes;
     serverStats.clientResponse.add(sizeBytes);
   }
 
@@ -438,7 +438,7 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
   infoText(brief: boolean): string {
     const { packetsReceivedCount, packetsSentCount, establishedMs, lastOp } = this.stats;
     const counts = `queued=${this.#outstandingCount},recved=${packetsReceivedCount},sent=${packetsSentCount}`;
-    const head = ` /${this.connection.remoteAddress}[${this.#interestOps}](${counts}`;
+    const head = ` /${this.connection.remoteAddress}[${this.interestOps}](${counts}`;
     if (brief || this.#sessionId === NO_SESSION) return `${head})`;
     const session = `,sid=${sessionIdToString(this.#sessionId)},lop=${lastOp},est=${establishedMs},to=${this.#sessionTimeoutMs}`;
     return `${head}${session}${this.stats.latencyText()})`;
@@ -453,7 +453,7 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
    * The events ZooKeeper's selector would wait for: 1 to read, 4 to write; 0 for a four-letter
    * word.
    */
-  get #interestOps(): number {
+  get interestOps(): number {
     if (this.#server === null) return 0;
     return (this.#isPaused ? 0 : 1) + (this.connection.bufferedBytes > 0 ? 4 : 0);
   }

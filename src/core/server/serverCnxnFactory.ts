@@ -5,6 +5,7 @@
  */
 
 import { assert } from '../base/assert.ts';
+import { ServerMetrics } from '../base/serverMetrics.ts';
 import type { Address, Connection, ConnectionHandler, Listener } from '../ports/network.ts';
 import type { World } from '../ports/world.ts';
 import type { SessionId } from '../wire/ids.ts';
@@ -16,6 +17,11 @@ import { SESSIONLESS_CNXN_TIMEOUT_MS } from './serverLimits.ts';
 import { formatJavaDate } from './textFormat.ts';
 import { EndOfTurnQueue } from './turn.ts';
 import type { ZooKeeperServer } from './zooKeeperServer.ts';
+
+export interface FileDescriptors {
+  readonly openCount: number;
+  readonly maxCount: number;
+}
 
 export interface ServerCnxnFactoryOptions {
   /** At least one of the two ports is set. The network decides which of them uses TLS. */
@@ -34,13 +40,19 @@ export interface ServerCnxnFactoryOptions {
   readonly dataLogDir: string;
   /** The name and value pairs that `envi` prints after the version. */
   readonly environment: readonly (readonly [name: string, value: string])[];
+  /** Counts the process's file descriptors, on a host that can. */
+  readonly fileDescriptors?: (() => FileDescriptors) | undefined;
 }
+
+const LOOPBACK = /^(127\.|::1$|(0:){7}1$)/;
 
 type ListenState = 'initial' | 'listening' | 'shutdown';
 
 export class ServerCnxnFactory {
   readonly world: World;
   readonly options: ServerCnxnFactoryOptions;
+  /** The server's metrics, which it shares with its database. */
+  readonly metrics = new ServerMetrics();
   /** Batches the replies and log flushes of one event. */
   readonly turn = new EndOfTurnQueue();
   readonly #cnxns = new Set<ServerCnxn>();
@@ -52,8 +64,6 @@ export class ServerCnxnFactory {
   #secureListener: Listener | null = null;
   #state: ListenState = 'initial';
   #server: ZooKeeperServer | null = null;
-  #rejectedCount = 0;
-  #expiredCount = 0;
 
   constructor(world: World, options: ServerCnxnFactoryOptions) {
     this.world = world;
@@ -141,16 +151,6 @@ export class ServerCnxnFactory {
     return this.#cnxns;
   }
 
-  /** Connections refused because their host had too many. */
-  get rejectedCount(): number {
-    return this.#rejectedCount;
-  }
-
-  /** Connections closed because they were idle or never requested a session. */
-  get expiredCount(): number {
-    return this.#expiredCount;
-  }
-
   addSession(sessionId: SessionId, cnxn: ServerCnxn): void {
     this.#sessions.set(sessionId, cnxn);
   }
@@ -207,7 +207,7 @@ export class ServerCnxnFactory {
     const key = hostKey(hostAddress, isSecurePort);
     const count = this.#countsByHost.get(key) ?? 0;
     if (this.#state !== 'listening' || (maxClientCnxns > 0 && count >= maxClientCnxns)) {
-      this.#rejectedCount += 1;
+      this.metrics.counters.connection_rejected += 1;
       connection.destroy();
       const detail = `it has ${count} connections, and maxClientCnxns allows no more`;
       if (this.#state === 'listening') {
@@ -216,6 +216,9 @@ export class ServerCnxnFactory {
       return REFUSED;
     }
     this.#countHost(key, 1);
+    const plainCounts = isSecurePort ? undefined : this.server?.serverStats.plainConnectionCounts;
+    if (plainCounts !== undefined)
+      plainCounts[LOOPBACK.test(hostAddress) ? 'local' : 'remote'] += 1;
     const cnxn = new ServerCnxn(this, connection, hostAddress, isSecurePort);
     this.#cnxns.add(cnxn);
     this.touch(cnxn);
@@ -245,7 +248,7 @@ export class ServerCnxnFactory {
 
   #expire(cnxns: ReadonlySet<ServerCnxn>): void {
     for (const cnxn of [...cnxns]) {
-      this.#expiredCount += 1;
+      this.metrics.counters.sessionless_connections_expired += 1;
       cnxn.close('connection_expired');
     }
   }

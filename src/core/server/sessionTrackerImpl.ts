@@ -142,12 +142,19 @@ export class SessionTrackerImpl implements SessionTracker {
     session.owner = owner;
   }
 
+  /** The sessions that expire at each `Clock.now()`. */
+  expiries(): readonly (readonly [number, readonly SessionId[]])[] {
+    return this.#expiryQueue
+      .buckets()
+      .map(([expiryMs, sessions]) => [expiryMs, [...sessions].map(({ id }) => id)]);
+  }
+
   dumpLines(): readonly string[] {
-    const buckets = this.#expiryQueue.buckets();
+    const buckets = this.expiries();
     const lines = [`Session Sets (${buckets.length})/(${this.#expiryQueue.size}):`];
-    for (const [expiryMs, sessions] of buckets) {
-      lines.push(`${sessions.size} expire at ${formatJavaDate(this.#world.clock, expiryMs)}:`);
-      for (const session of sessions) lines.push(`\t${sessionIdToString(session.id)}`);
+    for (const [expiryMs, ids] of buckets) {
+      lines.push(`${ids.length} expire at ${formatJavaDate(this.#world.clock, expiryMs)}:`);
+      for (const id of ids) lines.push(`\t${sessionIdToString(id)}`);
     }
     return lines;
   }

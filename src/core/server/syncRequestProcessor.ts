@@ -45,7 +45,7 @@ export class SyncRequestProcessor implements RequestProcessor {
 
   processRequest(request: Request): void {
     if (!this.#running) return;
-    this.#server.serverStats.syncRequestCount += 1;
+    this.#server.counters.sync_processor_request_queued += 1;
     if (request.header === null) {
       // Nothing to log, but the read must stay behind earlier writes.
       if (this.#flushing !== null || this.#waiting.length > 0) this.#waiting.push(request);
@@ -96,11 +96,13 @@ export class SyncRequestProcessor implements RequestProcessor {
     const group = this.#waiting;
     this.#waiting = [];
     this.#flushing = group;
-    const { serverStats, world, db, listener } = this.#server;
-    serverStats.syncBatchSize.add(group.length);
+    const { serverStats, summaries, world, db, listener } = this.#server;
+    summaries.sync_processor_batch_size.add(group.length);
     const startMs = world.clock.now();
     db.flush((result) => {
-      serverStats.fsyncTime.add(Math.floor(world.clock.now() - startMs));
+      const tookMs = world.clock.now() - startMs;
+      summaries.fsynctime.add(tookMs);
+      if (tookMs > SLOW_FLUSH_MS) serverStats.slowFlushCount += 1;
       this.#flushing = null;
       if (!result.ok) {
         this.#running = false;
@@ -167,15 +169,15 @@ export class SyncRequestProcessor implements RequestProcessor {
   }
 
   #takeSnapshot(): void {
-    const { db, world, serverStats } = this.#server;
+    const { db } = this.#server;
     if (db.snapshotInProgress) return;
-    const startMs = world.clock.now();
-    db.takeSnapshot((result) => {
+    db.takeSnapshot(() => {
       // The database reports a failed snapshot as a disk failure itself.
-      if (result.ok) serverStats.snapshotTime.add(Math.floor(world.clock.now() - startMs));
     });
   }
 }
 
 /** Smallest `snapCount` that ZooKeeper accepts. */
 const MIN_SNAP_COUNT = 2;
+/** ZooKeeper's default for `fsync.warningthresholdms`. */
+const SLOW_FLUSH_MS = 1000;

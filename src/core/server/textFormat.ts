@@ -43,8 +43,19 @@ function daysOfMonth(year: number, month: number): number {
   return [3, 5, 8, 10].includes(month) ? 30 : 31;
 }
 
-/** Formats a Java double with at most four decimals: `0.0`, `4.1429`. */
-export function formatJavaDouble(value: number): string {
-  const rounded = Math.round(value * 10_000) / 10_000;
-  return Number.isInteger(rounded) ? `${rounded}.0` : String(rounded);
+/** A number that is printed as a Java double, with at most four decimals: `0.0`, `4.1429`. */
+export class JavaDouble {
+  readonly value: number;
+
+  constructor(value: number) {
+    this.value = Number.isInteger(value) ? value : Math.round(value * 10_000) / 10_000;
+  }
+
+  toString(): string {
+    return Number.isInteger(this.value) ? `${this.value}.0` : String(this.value);
+  }
 }
+
+/** The port of `host:port`, or -1 for no address. */
+export const portOf = (address: string | null): number =>
+  address === null ? -1 : Number(address.slice(address.lastIndexOf(':') + 1));

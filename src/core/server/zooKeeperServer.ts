@@ -6,6 +6,7 @@
 
 import { assert } from '../base/assert.ts';
 import { isRuleOff } from '../base/ruleSwitches.ts';
+import type { ServerMetrics } from '../base/serverMetrics.ts';
 import type { DiskError } from '../ports/disk.ts';
 import type { World } from '../ports/world.ts';
 import type { ZKDatabase } from '../storage/zkDatabase.ts';
@@ -38,6 +39,7 @@ import { ServerStats, type BufferStats } from './serverStats.ts';
 import { checkPassword, generatePassword } from './sessionPassword.ts';
 import type { SessionExpirer, SessionTracker } from './sessionTracker.ts';
 import type { SyncRequestProcessor } from './syncRequestProcessor.ts';
+import type { JavaDouble } from './textFormat.ts';
 import { EndOfTurnQueue } from './turn.ts';
 
 /** The role's name in `srvr` (`Mode:`) and `mntr` (`zk_server_state`). */
@@ -49,8 +51,8 @@ export interface ServerListener {
   diskFailed(error: DiskError): void;
 }
 
-/** One `mntr` line of a role: the metric's name without `zk_`, and its value as text. */
-export type MonitorValue = readonly [name: string, value: string];
+/** One `mntr` line, without `zk_`. Text and ids (bigint) are not measurements, so Prometheus omits them. */
+export type MonitorValue = readonly [name: string, value: number | JavaDouble | bigint | string];
 
 export abstract class ZooKeeperServer implements SessionExpirer {
   readonly world: World;
@@ -60,8 +62,10 @@ export abstract class ZooKeeperServer implements SessionExpirer {
   /** Null only if the server has no client port. */
   readonly cnxnFactory: ServerCnxnFactory | null;
   readonly serverStats: ServerStats;
+  readonly counters: ServerMetrics['counters'];
+  readonly summaries: ServerMetrics['summaries'];
   /** Changes that are prepared but not applied yet, on a leader or a standalone server. */
-  readonly outstandingChanges = new OutstandingChanges();
+  readonly outstandingChanges: OutstandingChanges;
   /**
    * Batches the work of one event. Shared with the client port, so that replies and flushes use the
    * same turn.
@@ -96,6 +100,9 @@ export abstract class ZooKeeperServer implements SessionExpirer {
     this.authentication = new ClientAuthentication(options.auth, world.random);
     this.cnxnFactory = cnxnFactory;
     this.serverStats = new ServerStats(world.clock.now());
+    this.counters = db.metrics.counters;
+    this.summaries = db.metrics.summaries;
+    this.outstandingChanges = new OutstandingChanges(this.counters);
     this.turn = cnxnFactory?.turn ?? new EndOfTurnQueue();
   }
 
@@ -110,7 +117,7 @@ export abstract class ZooKeeperServer implements SessionExpirer {
 
   protected abstract createSessionTracker(): SessionTracker;
 
-  /** Role-specific `mntr` lines, in ZooKeeper's order. */
+  /** Role-specific `mntr` lines. */
   monitorValues(): readonly MonitorValue[] {
     return [];
   }
@@ -342,7 +349,7 @@ export abstract class ZooKeeperServer implements SessionExpirer {
       cnxn.close('client_zxid_ahead');
       return;
     }
-    this.serverStats.connectionRequestCount += 1;
+    this.counters.connection_request_count += 1;
     cnxn.setSessionTimeout(this.clampTimeout(request.timeOut));
     cnxn.disableReceive();
     const { sessionId } = request;
@@ -355,7 +362,7 @@ export abstract class ZooKeeperServer implements SessionExpirer {
       return;
     }
     cnxn.isReattaching = true;
-    this.serverStats.connectionRevalidateCount += 1;
+    this.counters.connection_revalidate_count += 1;
     this.cnxnFactory?.closeSession(sessionId, 'client_reconnect');
     cnxn.setSessionId(sessionId);
     this.reopenSession(cnxn, sessionId, request.passwd, cnxn.sessionTimeoutMs);
@@ -448,7 +455,7 @@ export abstract class ZooKeeperServer implements SessionExpirer {
     this.inProcessCount -= cnxn.inProcessCount;
     cnxn.inProcessCount = 0;
     if (reason === 'client_closed_connection' || reason === 'io_exception') {
-      this.serverStats.connectionDropCount += 1;
+      this.counters.connection_drop_count += 1;
     }
     const { probe } = this.world;
     if (cnxn.sessionId === 0n || !probe.watches('session')) return;
@@ -484,7 +491,7 @@ export abstract class ZooKeeperServer implements SessionExpirer {
     if (probe.watches('session')) {
       probe.emit({ topic: 'session', type: 'expired', sessionId, timeoutMs });
     }
-    this.serverStats.staleSessionsExpiredCount += 1;
+    this.counters.stale_sessions_expired += 1;
     this.closeSession(sessionId);
   }
 

@@ -4,6 +4,7 @@
  */
 
 import { assert } from '../base/assert.ts';
+import { ServerMetrics } from '../base/serverMetrics.ts';
 import type { DiskError, DiskResult, DiskCallback } from '../ports/disk.ts';
 import type { World } from '../ports/world.ts';
 import type { DataTree } from '../tree/dataTree.ts';
@@ -69,6 +70,8 @@ const MAX_SNAP_NODE_BYTES = 64 * 1024 * 1024;
 const SUCCESS: DiskResult<void> = { ok: true, value: undefined };
 
 export class ZKDatabase {
+  /** All roles of a server share its database, so they record their metrics here. */
+  readonly metrics: ServerMetrics;
   readonly #context: LoaderContext;
   readonly #failed: (error: StorageError) => void;
   readonly #writer: TxnLogWriter;
@@ -89,7 +92,9 @@ export class ZKDatabase {
     world: Pick<World, 'clock' | 'disk' | 'probe' | 'switches'>,
     options: ZKDatabaseOptions,
     failed: (error: StorageError) => void,
+    metrics = new ServerMetrics(),
   ) {
+    this.metrics = metrics;
     const { clock, disk, probe, switches } = world;
     const treeOptions = {
       switches,
@@ -97,6 +102,7 @@ export class ZKDatabase {
       extendedTypesEnabled: options.extendedTypesEnabled,
       emulate353TTLNodes: options.emulate353TTLNodes,
       digestMismatched: (mismatch: { zxid: Zxid; expected: bigint; actual: bigint }): void => {
+        metrics.counters.digest_mismatches_count += 1;
         if (probe.watches('storage')) {
           probe.emit({ topic: 'storage', type: 'digestMismatch', ...mismatch });
         }
@@ -136,7 +142,7 @@ export class ZKDatabase {
       loadDatabase(this.#context, (loaded) => {
         if (!loaded.ok) return finish(this.#failOnError(loaded));
         this.#adopt(loaded.value);
-        this.#emitLoaded(loaded.value, startMs);
+        this.#reportLoaded(loaded.value, startMs);
         const answer: StorageResult<LoadedDatabase> = { ok: true, value: summaryOf(loaded.value) };
         if (!loaded.value.lacksSnapshot) return finish(answer);
         this.#writeFirstSnapshot((written) => finish(written.ok ? answer : written));
@@ -166,11 +172,13 @@ export class ZKDatabase {
     this.#lastDurableZxid = zxid;
   }
 
-  #emitLoaded(loaded: LoadedState, startMs: number): void {
+  #reportLoaded(loaded: LoadedState, startMs: number): void {
     const { clock, probe } = this.#context;
+    const tookMs = clock.now() - startMs;
+    this.metrics.summaries.dbinittime.add(tookMs);
+    this.metrics.summaries.startup_txns_loaded.add(loaded.replayedCount);
     if (!probe.watches('storage')) return;
     const nodeCount = this.tree.nodeCount;
-    const tookMs = clock.now() - startMs;
     probe.emit({ topic: 'storage', type: 'loaded', ...summaryOf(loaded), nodeCount, tookMs });
   }
 
@@ -438,8 +446,9 @@ export class ZKDatabase {
     this.#snapshotSizeBytes = written.sizeBytes;
     if (zxid > this.#lastDurableZxid) this.#lastDurableZxid = zxid;
     const { clock, probe } = this.#context;
-    if (!probe.watches('storage')) return;
     const tookMs = clock.now() - startMs;
+    this.metrics.summaries.snapshottime.add(tookMs);
+    if (!probe.watches('storage')) return;
     probe.emit({ topic: 'storage', type: 'snapshotTaken', ...written, zxid, tookMs });
   }
 

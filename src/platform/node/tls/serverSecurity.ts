@@ -35,7 +35,10 @@ export function serverSecurity(
   };
 }
 
-function acceptHandshake(endpoint: TlsEndpoint | null, allowsPlaintext: boolean): Handshake | null {
+export function acceptHandshake(
+  endpoint: TlsEndpoint | null,
+  allowsPlaintext: boolean,
+): Handshake | null {
   if (endpoint === null) return null;
   return {
     timeoutMs: endpoint.settings.handshakeTimeoutMs,

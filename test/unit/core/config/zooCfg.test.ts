@@ -269,8 +269,8 @@ electionPortBindRetry=-1
   });
 
   it('warns about each ignored key, with the reason', () => {
-    expect(warnings('admin.enableServer=false\nnio.numWorkerThreads=1')).toEqual([
-      '9: admin.enableServer has no effect: this server does not support that feature',
+    expect(warnings('admin.httpVersion=11\nnio.numWorkerThreads=1')).toEqual([
+      '9: admin.httpVersion has no effect: this server does not support that feature',
       '10: nio.numWorkerThreads has no effect: it only tunes the threads or memory of the Java server',
     ]);
   });

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { ServerMetrics } from '../../../../src/core/base/serverMetrics.ts';
 import {
   type ChangeRecord,
   OutstandingChanges,
@@ -37,7 +38,7 @@ const recordOf = (at: bigint, path: string): ChangeRecord => ({
 it('returns each node’s latest outstanding change after any mix of applies and rollbacks', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), fc.boolean(), (steps, isBusy) => {
-      const changes = new OutstandingChanges();
+      const changes = new OutstandingChanges(new ServerMetrics().counters);
       let expected: ChangeRecord[] = [];
       let lastZxid = 0n;
       const change = (nodes: readonly number[]): void => {

@@ -47,13 +47,13 @@ describe('frames', () => {
     const testServer = new TestServer();
     const client = testServer.connect();
     const writesBefore = client.link.writesReceivedCount;
-    const flushesBefore = testServer.server.serverStats.fsyncTime.count;
+    const flushesBefore = testServer.server.summaries.fsynctime.count;
     const requests = Array.from({ length: 50 }, (_, i) =>
       client.request(OpCode.create, create(`/n${i}`)),
     );
     client.link.write(Buffer.concat(requests));
     for (let i = 0; i < 50; i += 1) expect(client.reply().xid).toBe(i + 1);
-    expect(testServer.server.serverStats.fsyncTime.count - flushesBefore).toBe(1);
+    expect(testServer.server.summaries.fsynctime.count - flushesBefore).toBe(1);
     expect(client.link.writesReceivedCount - writesBefore).toBe(1);
   });
 
@@ -168,7 +168,7 @@ describe('limits', () => {
     first.call(OpCode.closeSession);
     first.link.untilClosed();
     expect(testServer.connect().response.timeOut).toBeGreaterThan(0);
-    expect(testServer.factory.rejectedCount).toBe(1);
+    expect(testServer.factory.metrics.counters.connection_rejected).toBe(1);
   });
 
   test('the server closes a connection without a session after 10 to 20 seconds', () => {
@@ -232,6 +232,7 @@ describe('limits', () => {
         destroy: () => calls.push('destroy'),
       },
       '127.0.0.1',
+      false,
     );
     const event: ServerWatchedEvent = {
       type: EventType.NodeCreated,

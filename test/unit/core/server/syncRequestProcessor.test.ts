@@ -25,7 +25,8 @@ describe('group commit', () => {
   test('batches all requests that arrive during a flush into the next one', () => {
     const testServer = new TestServer();
     const client = testServer.connect();
-    const { fsyncTime, syncBatchSize } = testServer.server.serverStats;
+    const { fsynctime: fsyncTime, sync_processor_batch_size: syncBatchSize } =
+      testServer.server.summaries;
     const [flushes, logged] = [fsyncTime.count, syncBatchSize.sum];
     testServer.machine.disk.stall();
     for (let i = 0; i < 10; i += 1) {

@@ -89,6 +89,7 @@ export class TestServer {
       world,
       { ...DEFAULT_DATABASE_OPTIONS, digestEnabled, extendedTypesEnabled, emulate353TTLNodes },
       (error) => this.failures.push(error.message),
+      factory.metrics,
     );
     const listener = {
       diskFailed: (error: { message: string }) => this.failures.push(error.message),

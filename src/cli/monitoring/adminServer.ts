@@ -1,0 +1,68 @@
+/** Serves the AdminServer's commands over HTTP (`JettyAdminServer`). */
+
+import { createReadStream } from 'node:fs';
+import type { ServerResponse } from 'node:http';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream';
+import type { AdminCommands } from '../../core/admin/adminCommands.ts';
+import type { CommandResponse } from '../../core/admin/command.ts';
+import { formatJson } from '../../core/admin/json.ts';
+import { remoteIpOf } from '../../platform/node/tcpConnection.ts';
+import { type HttpHandler, sendText } from './httpListener.ts';
+
+export interface AdminRoute {
+  readonly commandUrl: string;
+  readonly snapshotFolder: string;
+  readonly warn: (message: string) => void;
+}
+
+/** The only command that ZooKeeper takes by POST. */
+const RESTORE = ['restore', 'rest'];
+
+export function adminHandler(commands: AdminCommands, route: AdminRoute): HttpHandler {
+  const { commandUrl } = route;
+  return ({ message, path, query, certificateSubject }, response) => {
+    if (path !== commandUrl && !path.startsWith(`${commandUrl}/`)) {
+      sendText(response, 404, `Not found. The commands are at ${commandUrl}/\n`);
+      return;
+    }
+    const name = path.slice(commandUrl.length + 1);
+    const methods = RESTORE.includes(name) ? ['GET', 'HEAD', 'POST'] : ['GET', 'HEAD'];
+    if (!methods.includes(message.method ?? '')) {
+      sendText(response.setHeader('Allow', methods.join(', ')), 405, 'Use GET.\n');
+      return;
+    }
+    if (name === '') {
+      const links = commands.names.map(
+        (each) => `<a href="${commandUrl}/${each}">${each}</a>\n<br/>\n`,
+      );
+      sendText(response, 200, links.join(''), 'text/html; charset=utf-8');
+      return;
+    }
+    const request = {
+      name,
+      // The first value of a repeated parameter counts.
+      parameters: new Map([...query].reverse()),
+      authorization: message.headers.authorization ?? null,
+      remoteHost: remoteIpOf(message.socket),
+      certificateSubject,
+    };
+    commands.run(request, (result) => send(response, result, route));
+  };
+}
+
+function send(
+  response: ServerResponse,
+  { status, body, headers = {}, snapshotFile }: CommandResponse,
+  { snapshotFolder, warn }: AdminRoute,
+): void {
+  for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
+  if (snapshotFile === undefined) {
+    sendText(response, status, formatJson(body), 'application/json');
+    return;
+  }
+  response.writeHead(status, { 'Content-Type': 'application/octet-stream' });
+  pipeline(createReadStream(join(snapshotFolder, snapshotFile)), response, (error) => {
+    if (error) warn(`The AdminServer could not send ${snapshotFile}: ${error.message}`);
+  });
+}

@@ -1,0 +1,134 @@
+/**
+ * An HTTP or HTTPS port for monitoring. Each connection carries one request, and the size of a request, its time and
+ * the number of connections are limited.
+ */
+
+import { once } from 'node:events';
+import {
+  createServer as createHttpServer,
+  type IncomingMessage,
+  type ServerResponse,
+} from 'node:http';
+import { createServer, type Socket } from 'node:net';
+import { errorMessage } from '../../core/base/errors.ts';
+import { joinHostPort } from '../../core/config/hostPort.ts';
+import type { HttpSettings } from '../../core/config/monitoringSettings.ts';
+import type { Handshake } from '../../platform/node/tls/handshakeConnection.ts';
+
+/** Jetty's limit for the request line and headers. */
+const MAX_HEADER_BYTES = 8192;
+/** Beyond this the oldest connection is closed, so that stalled ones cannot lock a probe out. */
+export const MAX_CONNECTION_COUNT = 128;
+
+/** A probe with the wrong settings fails every few seconds. */
+const WARNING_INTERVAL_MS = 60_000;
+
+export interface HttpRequest {
+  readonly message: IncomingMessage;
+  /** Decoded, and without the query. */
+  readonly path: string;
+  readonly query: URLSearchParams;
+  /** The subject of the client's verified certificate. */
+  readonly certificateSubject: string | null;
+}
+
+export interface HttpListener {
+  /** `host:port`, with the port that the system chose for 0. */
+  readonly address: string;
+  close(): void;
+}
+
+export type HttpHandler = (request: HttpRequest, response: ServerResponse) => void;
+
+export function sendText(
+  response: ServerResponse,
+  status: number,
+  text: string,
+  contentType = 'text/plain; charset=utf-8',
+): void {
+  const length = Buffer.byteLength(text);
+  response.writeHead(status, { 'Content-Type': contentType, 'Content-Length': length }).end(text);
+}
+
+/** Rejects if the port cannot be opened. `handshake` is null for plain HTTP. */
+export async function listenHttp(
+  { host, port, idleTimeoutMs }: Omit<HttpSettings, 'tls'>,
+  handshake: Handshake | null,
+  handle: HttpHandler,
+  warn: (message: string) => void,
+): Promise<HttpListener> {
+  const awaitingRequest = new WeakMap<Socket, (message: IncomingMessage) => HttpRequest | null>();
+  const http = createHttpServer({ maxHeaderSize: MAX_HEADER_BYTES }, (message, response) => {
+    const request = awaitingRequest.get(message.socket)?.(message) ?? null;
+    response.setHeader('X-Content-Type-Options', 'nosniff');
+    if (request === null) sendText(response, 400, 'The URL is not valid.\n');
+    else handle(request, response);
+  });
+  http.maxRequestsPerSocket = 1;
+  http.timeout = idleTimeoutMs;
+
+  const sockets = new Set<Socket>();
+  const accept = async (raw: Socket): Promise<void> => {
+    const [oldest] = sockets;
+    if (oldest !== undefined && sockets.size >= MAX_CONNECTION_COUNT) {
+      sockets.delete(oldest);
+      oldest.destroy();
+    }
+    sockets.add(raw);
+    // Unlike an idle timeout, a client cannot extend this by sending one byte at a time.
+    const deadline = setTimeout(() => raw.destroy(), idleTimeoutMs);
+    raw.on('error', () => raw.destroy());
+    raw.once('close', () => {
+      clearTimeout(deadline);
+      sockets.delete(raw);
+    });
+    const { socket, certificateSubject } = (await handshake?.run(raw)) ?? { socket: raw };
+    awaitingRequest.set(socket, (message) => {
+      clearTimeout(deadline);
+      return parseRequest(message, certificateSubject ?? null);
+    });
+    http.emit('connection', socket);
+    socket.resume();
+  };
+
+  let warnedMs = -Infinity;
+  const server = createServer({ allowHalfOpen: true, pauseOnConnect: true }, (raw) => {
+    const from = raw.remoteAddress;
+    accept(raw).catch((error: unknown) => {
+      raw.destroy();
+      if (performance.now() - warnedMs < WARNING_INTERVAL_MS) return;
+      warnedMs = performance.now();
+      warn(`Closed an HTTPS connection from ${from}: ${errorMessage(error)}`);
+    });
+  });
+  await once(server.listen(port, host), 'listening');
+  const bound = server.address();
+  const address = joinHostPort(
+    host,
+    typeof bound === 'object' && bound !== null ? bound.port : port,
+  );
+  server.on('error', (error) => warn(`Cannot accept a connection on ${address}: ${error.message}`));
+  return {
+    address,
+    close() {
+      server.close();
+      for (const socket of sockets) socket.destroy();
+    },
+  };
+}
+
+/** Returns null if the path has an invalid escape. */
+function parseRequest(
+  message: IncomingMessage,
+  certificateSubject: string | null,
+): HttpRequest | null {
+  const [, target = '', search = ''] =
+    /^(?:https?:\/\/[^/]*)?([^?]*)(.*)$/.exec(message.url ?? '') ?? [];
+  try {
+    const path = decodeURIComponent(target);
+    return { message, path, query: new URLSearchParams(search), certificateSubject };
+  } catch (error) {
+    if (error instanceof URIError) return null;
+    throw error;
+  }
+}
