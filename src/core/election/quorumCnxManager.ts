@@ -53,6 +53,7 @@ export type CnxManagerConfig = Pick<
   | 'electionPortBindRetryCount'
   | 'quorumListenOnAllIPs'
   | 'multiAddressEnabled'
+  | 'reconfigEnabled'
 > &
   Partial<Pick<PeerConfig, 'quorumLearnerRequireSasl'>>;
 
@@ -339,7 +340,9 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
    * same sid is already connected from a different one, otherwise an empty string.
    */
   #conflictingOrigin({ sid, addresses }: Preamble, { remoteAddress }: Connection): string {
-    const origin = `${remoteAddress.replace(/:\d+$/, '')} as ${addresses.join('|')}`;
+    const host = remoteAddress.replace(/:\d+$/, '');
+    // A reconfiguration that this server has not heard of may have changed the peer's addresses.
+    const origin = this.#config.reconfigEnabled ? host : `${host} as ${addresses.join('|')}`;
     const before = this.#origins.get(sid) ?? origin;
     if (this.#memberAddresses(sid).length > 0) this.#origins.set(sid, origin);
     return before !== origin && this.#workers.has(sid) ? origin : '';

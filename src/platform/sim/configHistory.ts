@@ -88,8 +88,8 @@ export class ConfigHistory {
   }
 
   /**
-   * Commits the leader's next configuration, if it has one. One chain of configurations: each replaces the one that was
-   * committed last.
+   * Commits the leader's next configuration, if it has one.
+   * One chain of configurations: each replaces the one that was committed last.
    */
   nextCommitted(leader: Machine, since: Zxid): void {
     const { active, next } = this.#beliefOf(leader);

@@ -5,7 +5,15 @@ export const SECTIONS = [
   { title: 'Teach', pages: ['teaching', 'patroni', 'lessons', 'challenges'] },
   {
     title: 'Host',
-    pages: ['hosting', 'on-the-internet', 'security', 'server', 'authentication', 'tls'],
+    pages: [
+      'hosting',
+      'on-the-internet',
+      'security',
+      'server',
+      'reconfiguration',
+      'authentication',
+      'tls',
+    ],
   },
   {
     title: 'Build on it',

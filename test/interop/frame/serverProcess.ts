@@ -89,17 +89,29 @@ export class ServerProcess {
    * `waitForServing`.
    */
   start(kind: Kind = this.#kind, extra: readonly string[] = []): void {
+    const lines = [...this.seat.configLines, ...extra, `dataDir=${this.dataDir}`];
+    writeFileSync(this.#configFile, `${lines.join('\n')}\n`);
+    this.#spawn(kind, lines);
+  }
+
+  /** Like {@link start}, but with the `zoo.cfg` that the last run left, which a reconfiguration may have edited. */
+  resume(kind: Kind): void {
+    this.#spawn(kind, this.seat.configLines);
+  }
+
+  get #configFile(): string {
+    return join(this.seat.folder, 'zoo.cfg');
+  }
+
+  #spawn(kind: Kind, lines: readonly string[]): void {
     if (this.#closed) throw new Error('cannot start a server after the test has ended');
     if (this.running) throw new Error(`server ${this.sid} is already running`);
     this.#kind = kind;
-    const { folder, configLines, environment, logPattern, jvmFlags = [] } = this.seat;
-    const config = join(folder, 'zoo.cfg');
-    const lines = [...configLines, ...extra, `dataDir=${this.dataDir}`];
-    writeFileSync(config, `${lines.join('\n')}\n`);
+    const { folder, environment, logPattern, jvmFlags = [] } = this.seat;
     const out = openSync(this.#logFile(kind), 'a');
     const command = commandOf(kind, folder, lines, { version: this.version, jvmFlags, logPattern });
     // setpriv makes the server die with this process, however it exits.
-    this.#child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command, config], {
+    this.#child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command, this.#configFile], {
       cwd: folder,
       env: { ...process.env, SERVER_JVMFLAGS: jvmFlags.join(' '), ...environment },
       stdio: ['ignore', out, out],
