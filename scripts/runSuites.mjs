@@ -23,7 +23,7 @@ const GROUPS = {
   slow: [
     ['test:clone'],
     ['test:released'],
-    ['test:languages', 'test:git-install'],
+    ['test:recipes', 'test:languages', 'test:git-install'],
     ['test:components'],
     ['test:interop'],
     ['test:network'],
@@ -38,6 +38,7 @@ const REPORT_IS_OPTIONAL = [
   ...CHECKS,
   'test:size',
   'test:package',
+  'test:recipes',
   'test:languages',
   'test:git-install',
 ];

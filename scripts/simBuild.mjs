@@ -1,6 +1,6 @@
-/** Builds the simulator for Node, optionally with a mutant applied. */
+/** Builds the simulator or another entry point for Node, optionally with a mutant applied. */
 import { rmSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'vite';
 
@@ -10,13 +10,13 @@ let buildCount = 0;
 process.once('exit', () => rmSync(BUILDS_DIR, { recursive: true, force: true }));
 
 /** Returns the URL to import. `plugins` may transform the source. */
-export async function buildSimulator(plugins = []) {
+export async function buildSimulator(plugins = [], entry = 'test/sim/index.ts') {
   const outDir = resolve(BUILDS_DIR, String(buildCount++));
   await build({
     configFile: 'scripts/config/vite.sim.config.ts',
     logLevel: 'error',
-    build: { outDir, sourcemap: plugins.length === 0 },
+    build: { ssr: entry, outDir, sourcemap: plugins.length === 0 },
     plugins,
   });
-  return pathToFileURL(resolve(outDir, 'index.js')).href;
+  return pathToFileURL(resolve(outDir, `${basename(entry, '.ts')}.js`)).href;
 }

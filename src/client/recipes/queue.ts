@@ -98,6 +98,7 @@ async function waitForTurn(
     // That one may give up before its turn, so the queue is read again afterwards.
     await waitForDeletion(zk, ahead, queue);
   }
+  // This read also covers a znode that was missing from the list.
   const revoke = (): void => lease.abort(new Error(`${znode} was deleted or changed`));
   const { stat } = await retry(() => zk.getData(znode, revoke), queue);
   // The znode's number would not do: it starts again at 0 when the parent is deleted and recreated.

@@ -129,6 +129,18 @@ const DESCRIPTIONS: readonly Description[] = [
     title: 'Group membership',
     task: 'Register each client as an ephemeral znode, `/members/<name>`. A client that is still running must be listed there once the faults are over.',
     hint: 'When a session expires, its ephemeral znodes are deleted and `zk` never reconnects. Open a new session with `connect()`, and register again.',
+    // A pause would show the same bug with a longer account.
+    options: {
+      faults: [
+        'lostReply',
+        'lostRequest',
+        'disconnect',
+        'expire',
+        'crashLeader',
+        'partition',
+        'lag',
+      ],
+    },
   },
   {
     id: 'work-queue',

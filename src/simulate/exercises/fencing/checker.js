@@ -28,7 +28,7 @@ export default (deposit) =>
         write(value, token) {
           assert(creators.has(name), `${name} wrote to the storage without taking a lock.`);
           if (!isCurrent(token)) return false;
-          const problem = `${name} wrote a balance of ${value}, but this is deposit number ${balance + 1}.`;
+          const problem = `The balance was ${balance}, and ${name}'s deposit changed it to ${value}.`;
           assert(value === balance + 1, problem);
           balance = value;
           done[name]++;

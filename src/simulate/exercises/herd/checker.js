@@ -3,15 +3,17 @@ export default (waitForTurn) =>
   async function program({ admin, clients, assert, observe, CreateMode, ErrorCode }) {
     await admin((zk) => zk.create('/lock'));
     const queue = new Set();
+    const holders = new Set();
     const woken = new Map();
     let hasDisconnected = false;
     observe(({ type, state, path, client }) => {
       if (type === 'state' && state === 'disconnected') hasDisconnected = true;
-      if (type !== 'watch') return;
+      if (type !== 'watch' || holders.has(client)) return;
       const names = woken.get(path) ?? new Set();
       woken.set(path, names.add(client));
-      const list = [...names].join(', ');
-      assert(names.size < 3, `Watches on ${path} woke ${list}, but only one client can be next.`);
+      const [first, second, third] = [...names].sort();
+      const problem = `Watches on ${path} woke ${first}, ${second} and ${third}, but only one client can be next.`;
+      assert(third === undefined, problem);
     });
 
     async function enqueue(zk) {
@@ -36,12 +38,13 @@ export default (waitForTurn) =>
       if (index !== 3) {
         await sleep(500 - index * 100);
         await waitForTurn({ ...client, mine });
+        holders.add(name);
         for (const ahead of [...queue].filter((znode) => znode < mine)) {
           const stat = await admin((checker) => checker.exists(ahead));
           assert(stat === null, `${name} took the lock while ${ahead} was ahead in the queue.`);
         }
       }
-      await sleep(index === 3 ? 600 : 1000);
+      await sleep(index === 3 ? 1500 : 1000);
       queue.delete(mine);
     });
     assert(woken.size > 0 || hasDisconnected, 'The clients poll instead of using watches.');

@@ -1,6 +1,6 @@
 /** Checks that every call does its work, and that no two live sessions work at the same time. */
 export default (withLock) =>
-  async function program({ admin, clients, assert, observe, stopFaults }) {
+  async function program({ admin, clients, assert, observe, isExpired }) {
     await admin((zk) => zk.create('/lock'));
     const done = {};
     const working = new Set();
@@ -10,22 +10,19 @@ export default (withLock) =>
     });
 
     // No lock can stop a client that has not yet noticed that its session has expired.
-    async function checkOverlap(first, second) {
-      await stopFaults();
-      const isExcused = first.zk.state === 'expired' || second.zk.state === 'expired';
-      assert(isExcused, `${first.name} and ${second.name} held the lock at the same time.`);
-    }
-    let verdict = null;
+    const hasExpired = ({ zk }) => isExpired(zk) && zk.state !== 'closed';
 
     await clients(3, async (client) => {
       const { name, sleep, random } = client;
       async function work() {
         assert(creators.has(name), `${name} called work() without creating a znode.`);
-        for (const other of working) verdict = checkOverlap(other, client);
+        for (const other of working) {
+          const problem = `${other.name} and ${name} hold the lock at the same time.`;
+          assert(hasExpired(other) || hasExpired(client), problem);
+        }
         working.add(client);
         await sleep(200);
         working.delete(client);
-        await verdict;
         done[name]++;
       }
       done[name] ??= 0;

@@ -1,0 +1,28 @@
+/** A sample of what `npm run sim:recipes` runs. */
+
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import * as recipes from '../../../../src/client/recipes/recipes.ts';
+import { search } from '../../../../src/simulate/search.ts';
+import { nodeHost } from '../../../../src/testing/simulateHost.ts';
+import { RECIPE_MUTANTS } from '../../../sim/mutants/recipeMutants.ts';
+import { RECIPE_PROGRAMS } from '../../../sim/recipes/programs.ts';
+
+test.each(Object.entries(RECIPE_PROGRAMS))(
+  '%s keeps its promises under faults',
+  async (_, program) => {
+    const { failure } = await search(
+      (context) => program(context, recipes),
+      { runs: 25 },
+      nodeHost,
+    );
+    expect(failure?.account.map(({ text }) => text)).toBeUndefined();
+  },
+);
+
+test('the text of each mutant occurs exactly once in its file', () => {
+  const outdated = RECIPE_MUTANTS.filter(
+    ({ file, from }) => readFileSync(`src/${file}`, 'utf8').split(from).length !== 2,
+  );
+  expect(outdated).toEqual([]);
+});
