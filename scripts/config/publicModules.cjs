@@ -78,6 +78,7 @@ const PUBLIC_MODULES = {
     'saslNetwork',
     'zooKeeper',
   ],
+  'client/recipes': ['recipes'],
   faults: [
     'command',
     'fault',
@@ -284,6 +285,7 @@ const PUBLIC_MODULES = {
   'lab/rules': ['clientViolation', 'parseRuleId', 'requests', 'rules', 'variations'],
   'lab/scenes': ['resource', 'scenes', 'snapshots'],
   simulate: ['failureText', 'host', 'program', 'results', 'search', 'sourceLines'],
+  'simulate/exercises': ['exercises'],
   testing: ['ensemble', 'ensembleOptions'],
 };
 
