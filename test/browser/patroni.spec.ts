@@ -21,7 +21,7 @@ test.beforeEach(() => {
 let demo: PatroniDemo | undefined;
 test.afterEach(async () => {
   await demo?.close();
-  if (test.info().status === 'failed') console.log(demo?.log);
+  if (test.info().status !== test.info().expectedStatus) console.log(demo?.log);
 });
 
 test('PostgreSQL accepts writes while the tabs have a quorum, and only then', async ({

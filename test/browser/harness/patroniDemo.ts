@@ -1,4 +1,4 @@
-/** Runs the files and commands of docs/patroni.md, with free ports in place of the page's. */
+/** Runs the script and the commands of docs/patroni.md, with free ports in place of the page's. */
 
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -24,7 +24,6 @@ export class PatroniDemo {
     );
     this.#blocks = [...page.matchAll(/^```\w+\n([^]*?)^```/gm)].map(([, block = '']) => block);
     if (this.#user !== null) chownSync(this.#folder, this.#user.uid, this.#user.gid);
-    writeFileSync(join(this.#folder, 'patroni.yml'), this.#block('scope:'), { mode: 0o644 });
     writeFileSync(join(this.#folder, 'start.sh'), this.#block('exec patroni'), { mode: 0o644 });
   }
 

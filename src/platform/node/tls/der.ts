@@ -1,7 +1,7 @@
 /** Reads DER, the encoding of certificates and PKCS12 files (ITU-T X.690). */
 
 /** The bytes are not the expected DER structure. */
-export class DerError extends Error {
+class DerError extends Error {
   override readonly name = 'DerError';
 }
 
