@@ -372,7 +372,8 @@ function readPeer(server: ServerPicture, event: PeerEvent): void {
     case 'state':
       server.state = event.state;
       endElection(server);
-      server.readOnly = false;
+      // An election that restarts with a new configuration does not end read-only mode.
+      if (event.cause.kind !== 'reconfigured') server.readOnly = false;
       if (event.state === 'LOOKING') server.serving = false;
       return;
     case 'zabState':

@@ -185,4 +185,7 @@ const EXPECTED: readonly string[] = [
     'write on an old connection',
     'connection lost',
   ].map((what) => `client: ${what}`),
+  ...['started', 'write refused', 'read of a committed state', 'read of an uncommitted state'].map(
+    (what) => `read-only: ${what}`,
+  ),
 ];

@@ -66,6 +66,8 @@ const DEFAULT_PLAN_OPTIONS: PlanOptions = {
 /** Small enough to fill up after a few dozen writes. */
 const JOURNAL_BYTES = 16 * 1024;
 
+const READ_ONLY_MODE = { readOnlyModeEnabled: true, localSessionsEnabled: true };
+
 /** Time from the last fault to the end of the fault phase. */
 export const FINAL_GAP_MS = 300;
 
@@ -82,9 +84,11 @@ export function drawPlan(seed: number, options: Partial<PlanOptions> = {}): RunP
   const usual = drawFaults(random.fork('faults'), serverCount, participantCount, allowsDiskLoss);
   const members = { serverCount, participantCount, allowsDiskLoss };
   const withExtra = extras ? withAllExtras(usual, random, members) : usual;
-  const faults = wide
+  const drawn = wide
     ? withWide(withExtra, random.fork('wide'), members).map(withAclChecks)
     : withExtra;
+  const isReadOnlyMode = wide && random.fork('readOnly').chance(0.25);
+  const faults = isReadOnlyMode ? withLongPartition(drawn) : drawn;
   const plan: RunPlan = {
     seed,
     participantCount,
@@ -93,6 +97,7 @@ export function drawPlan(seed: number, options: Partial<PlanOptions> = {}): RunP
     config: {
       ...drawConfig(random, allowsDiskLoss, participantCount),
       ...(wide ? drawShortIntervals(random.fork('intervals')) : {}),
+      ...(isReadOnlyMode ? READ_ONLY_MODE : {}),
     },
     network: drawNetwork(random),
     // Even seeds use a journal, as a browser tab does. This draws no random numbers.
@@ -107,6 +112,16 @@ export function drawPlan(seed: number, options: Partial<PlanOptions> = {}): RunP
     maxEventCount,
   };
   return reconfig ? withReconfigs(plan, random.fork('reconfig')) : plan;
+}
+
+/** Starts with a partition that leaves the leader with uncommitted writes, and lasts until it is read-only. */
+function withLongPartition(faults: readonly Fault[]): readonly Fault[] {
+  const [atMs, endMs] = [1_000, 4_700];
+  return [
+    { kind: 'partition', atMs, shape: 'isolatedLeader', pick: 0, flapMs: null },
+    { kind: 'repairAll', atMs: endMs },
+    ...faults.map((fault) => ({ ...fault, atMs: fault.atMs + endMs })),
+  ];
 }
 
 /** Clients use ACLs, so no server may skip ACL checks. */

@@ -12,6 +12,7 @@ import { checkDisk } from './diskCheck.ts';
 import { faultText } from './fault.ts';
 import { FaultInjector } from './faultInjector.ts';
 import { clientName } from './faults/faultKind.ts';
+import { ReadOnlyLoad } from './readOnlyLoad.ts';
 import { type PlanOptions, type RunPlan, drawPlan } from './runPlan.ts';
 import { Trace } from './runTrace.ts';
 import { RunViolation } from '../../src/platform/sim/invariantChecks.ts';
@@ -79,6 +80,7 @@ class Run {
   readonly #checker: ClientChecker;
   readonly #injector: FaultInjector;
   readonly #clients: ClientLoad[] = [];
+  #readOnlyLoad: ReadOnlyLoad | null = null;
   /** The latest established epoch. */
   #epoch = -1n;
   #epochSinceMs = 0;
@@ -181,6 +183,11 @@ class Run {
       this.#clients.push(client);
       client.start();
     }
+    if (this.#plan.config.readOnlyModeEnabled === true) {
+      const world = simulation.machine('reader', NO_SID).boot();
+      const random = simulation.random.fork('reader');
+      this.#readOnlyLoad = new ReadOnlyLoad(context, world, () => nodes.current(random));
+    }
   }
 
   #injectFaults(): void {
@@ -210,6 +217,7 @@ class Run {
     });
     this.#restsWhileAllJoin = false;
     for (const client of this.#clients) client.stop();
+    this.#readOnlyLoad?.stop();
     this.#mustHappen('every client is served and done', () =>
       this.#clients.every(({ done }) => done),
     );

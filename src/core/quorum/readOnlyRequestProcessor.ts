@@ -9,8 +9,7 @@ import { ErrorCode } from '../wire/errorCodes.ts';
 import { OpCode } from '../wire/opCodes.ts';
 import type { ReadOnlyZooKeeperServer } from './readOnlyZooKeeperServer.ts';
 
-const needsLeader = (type: number): boolean =>
-  isQuorumType(type) || type === OpCode.sync || type === OpCode.check;
+const needsLeader = (type: number): boolean => isQuorumType(type) || type === OpCode.sync;
 
 export class ReadOnlyRequestProcessor implements RequestProcessor {
   readonly #server: ReadOnlyZooKeeperServer;

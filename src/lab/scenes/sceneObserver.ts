@@ -118,8 +118,11 @@ function isHeartbeat(event: ProbeEvent): boolean {
 
 function applyClientEvent(client: ObservedClient, event: LabClientEvent): ObservedClient {
   switch (event.type) {
-    case 'connected':
-      return { ...client, server: event.server, sessionId: event.sessionId, hasCrashed: false };
+    case 'connected': {
+      // A client that has only been to a read-only server has no session yet.
+      const sessionId = event.sessionId === 0n ? null : event.sessionId;
+      return { ...client, server: event.server, sessionId, hasCrashed: false };
+    }
     case 'lost':
       // Unlike the real client, the lab's client does not restore its watches.
       return {

@@ -197,7 +197,7 @@ export class Invariants {
         return;
       case 'peer':
         if (event.type === 'serving' && event.readOnly === true) this.#readOnly.add(record.sid);
-        else if (event.type === 'state') this.#readOnly.delete(record.sid);
+        else if (event.type === 'serving') this.#readOnly.delete(record.sid);
         else if (event.type === 'membership') {
           this.#configs.reported(watched.machine, event.active, event.next);
         }

@@ -71,6 +71,7 @@
 <style>
   select {
     width: auto;
+    field-sizing: content;
     min-height: 1.625rem;
     padding-left: var(--space-2);
     background-color: var(--bg);

@@ -78,7 +78,7 @@ function describeMissingQuorum(
             title: 'No quorum.',
             detail:
               readOnly === true
-                ? `${describeUpCount(upCount, servers.length)} Open ${more} more to resume writes.`
+                ? `Open ${more} more to resume writes.`
                 : `${describeUpCount(upCount, servers.length)} Open ${more} more to resume reads and writes.`,
             why,
           };

@@ -180,9 +180,9 @@
       <Menu label="More actions" {items} testid="data-menu" />
     </div>
     {#if isServerReadOnly}
-      <div>
+      <div class="notice-row">
         <Notice data-testid="read-only">
-          <strong>Read-only.</strong> This server has no leader, so its data may be out of date.
+          <strong>Read-only.</strong> Without a leader, this data may be stale.
         </Notice>
       </div>
     {:else if hasServed && !isServing}
@@ -228,6 +228,9 @@
 {/if}
 
 <style>
+  .notice-row {
+    padding: 0 var(--space-3) var(--space-2);
+  }
   .data {
     position: relative;
     display: flex;

@@ -4,6 +4,18 @@ import type { Mutant } from './mutant.ts';
 
 export const CLIENT_MUTANTS: readonly Mutant[] = [
   {
+    name: 'a read-only server acknowledges a write',
+    file: 'core/quorum/readOnlyRequestProcessor.ts',
+    from: 'if (needsLeader(type)) this.#reply(request, ErrorCode.NotReadOnly);',
+    to: 'if (needsLeader(type)) this.#reply(request, ErrorCode.Ok);',
+  },
+  {
+    name: 'a server stays read-only after the election',
+    file: 'core/quorum/quorumPeer.ts',
+    from: "this.#readOnlyMode.stop('a leader has been elected');",
+    to: '',
+  },
+  {
     name: 'a write is answered before it is committed',
     file: 'core/quorum/commitProcessor.ts',
     from: 'return request.type === OpCode.sync ? this.#matchSyncs : isQuorumType(request.type);',

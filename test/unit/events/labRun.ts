@@ -13,15 +13,22 @@ interface RunOptions {
   readonly voterCount?: number;
   readonly seed?: number;
   readonly untilMs?: number;
+  /** More settings of the `ensemble` line. */
+  readonly settings?: string;
 }
 
 /** All servers start at time 0. With the default seed, the one with the highest id wins. */
 export function recordRun(
   lines: readonly string[],
-  { voterCount = 3, seed = 7, untilMs = 10_000 }: RunOptions = {},
+  { voterCount = 3, seed = 7, untilMs = 10_000, settings = '' }: RunOptions = {},
 ): readonly ProbeRecord[] {
   const start = `@0 start ${Membership.ofCount(voterCount).voters.join(' ')}`;
-  const text = ['tabkeeper run 1', `ensemble ${voterCount} seed=${seed}`, start, ...lines];
+  const text = [
+    'tabkeeper run 1',
+    `ensemble ${voterCount} seed=${seed} ${settings}`,
+    start,
+    ...lines,
+  ];
   const records: ProbeRecord[] = [];
   new Playback(parseRun(text.join('\n')), {
     record: (record) => void records.push(record),

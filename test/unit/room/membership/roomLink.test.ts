@@ -23,6 +23,17 @@ function problems(link: string): readonly LinkProblem[] {
 }
 
 describe('a room link', () => {
+  it('has read-only mode in its query, and invitations keep it', () => {
+    const fragment = `#room=a&servers=3&key=${KEY}`;
+    const url = `https://example.org/?readonlymode${fragment}`;
+    for (const text of [url, invitationUrl(url, withoutControl), url.replace('?', '?frame&')]) {
+      expect(parseRoomLink(text)).toMatchObject({ link: { readOnlyMode: true } });
+    }
+    expect(parseRoomLink(`https://example.org/${fragment}`)).not.toHaveProperty(
+      'link.readOnlyMode',
+    );
+  });
+
   it('survives a round trip through its text', () => {
     fc.assert(
       fc.property(
