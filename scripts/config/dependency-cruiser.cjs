@@ -120,9 +120,9 @@ module.exports = {
     ),
     forbid('no cycles', {}, { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } }),
     forbid(
-      'the core imports no package but pure hashes',
+      'the core imports no package but pure hashes and gzip',
       { path: '^src/core/' },
-      { path: 'node_modules', pathNot: 'node_modules/@noble/hashes' },
+      { path: 'node_modules', pathNot: 'node_modules/(@noble/hashes|fflate)/' },
     ),
     forbid(
       'simple-peer stays behind one module',

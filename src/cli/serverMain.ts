@@ -39,7 +39,7 @@ import {
 } from './serverConfig.ts';
 import { log, LogProbe, logStart } from './serverLog.ts';
 import { listSystemProperties } from './systemProperties.ts';
-import { TcpNetwork, type TransportSecurity } from '../platform/node/tcpNetwork.ts';
+import { TcpNetwork } from '../platform/node/tcpNetwork.ts';
 import type { Handshake } from '../platform/node/tls/handshakeConnection.ts';
 import { serverSecurity } from '../platform/node/tls/serverSecurity.ts';
 
@@ -75,17 +75,17 @@ async function run(source: string, read: () => ServerConfig): Promise<void> {
   collectOnOneThread();
   const parsed = tryConfig(source, read);
   if (parsed === null) return;
-  const { config, warnings } = parsed;
-  for (const warning of warnings) log('WARN', warningText(source, warning));
+  for (const warning of parsed.warnings) log('WARN', warningText(source, warning));
   const security = tryConfig(source, () => ({
-    network: serverSecurity(parsed.tls, config.secureClientAddress, warn),
+    network: serverSecurity(parsed.tls, parsed.config.secureClientAddress, warn),
     admin: adminHandshake(parsed.monitoring.admin, warn),
   }));
   if (security === null) return;
-  logStart(config);
-  const network = await tryClientPort(config, security.network);
-  const disk = network === null ? null : await tryDisk(config);
-  if (network === null || disk === null) return;
+  logStart(parsed.config);
+  const network = new TcpNetwork(security.network);
+  const config = await tryClientPort(parsed.config, network);
+  const disk = config === null ? null : await tryDisk(config);
+  if (config === null || disk === null) return;
   const world = {
     clock: nodeClock,
     network,
@@ -104,7 +104,7 @@ async function run(source: string, read: () => ServerConfig): Promise<void> {
   const stop = (): void => peer.stop(() => {});
   process.once('SIGTERM', stop);
   process.once('SIGINT', stop);
-  await startMonitoring(peer, parsed, security.admin);
+  await startMonitoring(peer, { ...parsed, config }, security.admin);
 }
 
 /** Without a store, reconfigurations are saved in the data directory. */
@@ -192,18 +192,16 @@ function tryConfig<T>(source: string, read: () => T): T | null {
 
 /**
  * Binds the client port before anything reads the data directory, as ZooKeeper does. A second instance of a server
- * fails here, before it can truncate the log that the first one is writing.
+ * fails here, before it can truncate the log that the first one is writing. Returns the configuration with the port that
+ * the system chose for `clientPort=0`.
  */
-async function tryClientPort(
-  { clientAddress, secureClientAddress }: PeerConfig,
-  security: TransportSecurity,
-): Promise<TcpNetwork | null> {
-  const network = new TcpNetwork(security);
+async function tryClientPort(config: PeerConfig, network: TcpNetwork): Promise<PeerConfig | null> {
   try {
-    for (const address of [clientAddress, secureClientAddress]) {
-      if (address !== null) await network.reserve(address);
-    }
-    return network;
+    const clientAddress =
+      config.clientAddress === null ? null : await network.reserve(config.clientAddress);
+    if (clientAddress !== config.clientAddress) log('INFO', `binding to port ${clientAddress}`);
+    if (config.secureClientAddress !== null) await network.reserve(config.secureClientAddress);
+    return { ...config, clientAddress };
   } catch (error) {
     const reason = errorMessage(error);
     return failStartup(

@@ -16,6 +16,7 @@ import { expectTree, treeOf } from './frame/tree.ts';
 
 const OTHER: Readonly<Record<Kind, Kind>> = { apache: 'tabkeeper', tabkeeper: 'apache' };
 const COMMON = 'extendedTypesEnabled=true';
+const GZIP = 'snapshot.compression.method=gz';
 const SNAP_COUNT = 50;
 const MANY_COUNT = 4 * SNAP_COUNT;
 
@@ -27,11 +28,18 @@ const ENDINGS = {
 const CONTENTS = {
   'a log': { config: [], hasSnapshots: false },
   'snapshots and logs': { config: [`snapCount=${SNAP_COUNT}`], hasSnapshots: true },
+  'gzip snapshots and logs': { config: [`snapCount=${SNAP_COUNT}`, GZIP], hasSnapshots: true },
+  'snapshots without digests and logs': {
+    config: [`snapCount=${SNAP_COUNT}`, 'digest.enabled=false'],
+    hasSnapshots: true,
+  },
 } as const;
 
 for (const writer of ['apache', 'tabkeeper'] as const) {
   for (const [ending, end] of Object.entries(ENDINGS)) {
     for (const [contents, { config, hasSnapshots }] of Object.entries(CONTENTS)) {
+      // A clean stop writes nothing that depends on the snapshot format.
+      if (config.length > 1 && ending === 'a clean stop') continue;
       test(`${contents} of ${writer} after ${ending} open in ${OTHER[writer]}, and back`, async () => {
         const ensemble = await mixedEnsemble({ 1: writer }, { config: [COMMON, ...config] });
         const server = ensemble.server(1);
@@ -42,7 +50,7 @@ for (const writer of ['apache', 'tabkeeper'] as const) {
         const owner = newClient(Array.from({ length: 4 }, () => server.clientAddress));
         await populateTree(owner, '/first');
         await writeMany(server, '/many');
-        if (hasSnapshots) await until('there are snapshots', () => snapshotCount(server) > 1);
+        if (hasSnapshots) await until('there are snapshots', () => snapshotsOf(server).length > 1);
 
         const first = await treeOf(server);
         await end(server);
@@ -61,6 +69,10 @@ for (const writer of ['apache', 'tabkeeper'] as const) {
         await expectTree(server, second);
         await owner.connected();
         await owner.create('/still-the-same-session');
+        const isCompressed = config.some((line) => line === GZIP);
+        expect(snapshotsOf(server).filter((name) => name.endsWith('.gz') !== isCompressed)).toEqual(
+          [],
+        );
         expectCleanLogs(ensemble.servers);
       });
     }
@@ -73,9 +85,10 @@ const isStandalone = (server: ServerProcess): Promise<true> =>
     return (await server.mode()) === 'standalone';
   });
 
-const snapshotCount = (server: ServerProcess): number =>
-  readdirSync(join(server.dataDir, 'version-2')).filter((name) => name.startsWith('snapshot.'))
-    .length;
+const snapshotsOf = (server: ServerProcess): readonly string[] =>
+  readdirSync(join(server.dataDir, 'version-2')).filter(
+    (name) => name.startsWith('snapshot.') && !name.endsWith('.tmp'),
+  );
 
 async function writeMany(server: ServerProcess, parent: string): Promise<void> {
   await withClient([server.clientAddress], async (client) => {

@@ -82,6 +82,7 @@ export function parseZooCfg(text: string, sources: ConfigSources = NO_SOURCES): 
 
 function parse(cfg: ZooCfg, sources: ConfigSources): ParsedConfig {
   checkElectionAlg(cfg);
+  checkCompression(cfg);
   const values = [...cfg.valueEntries()].reduce((all, one) => ({ ...all, ...one }), {});
   const auth = readAuthSettings(cfg.all());
   const verifier = readMembers(cfg, sources);
@@ -235,6 +236,14 @@ function whyUnused(key: string): string {
     : `${key} is not a known key and has no effect; did you mean ${suggestion}?`;
 }
 
+/** Like ZooKeeper, we write plain snapshots if we do not know the method. */
+function checkCompression(cfg: ZooCfg): void {
+  const entry = cfg.get('snapshot.compression.method');
+  if (entry === null || /^(gz)?$/i.test(entry.value)) return;
+  const { line, key, value } = entry;
+  cfg.warn(line, key, `${key}=${value} is not supported, so snapshots are not compressed; use gz`);
+}
+
 function checkElectionAlg(cfg: ZooCfg): void {
   const entry = cfg.get('electionAlg');
   if (entry === null || entry.value === String(SUPPORTED_ELECTION_ALG)) return;
@@ -307,8 +316,10 @@ function readPeerType(cfg: ZooCfg): LearnerType | null {
 function readClientAddress(cfg: ZooCfg, serverLineAddress: Address | null): Address | null {
   const portEntry = cfg.get('clientPort');
   const hostEntry = cfg.get('clientPortAddress');
-  const port = portEntry === null ? 0 : parseIntegerProperty(portEntry, 0, PORT_MAX);
-  if (port === 0) {
+  const port = portEntry === null ? null : parseIntegerProperty(portEntry, 0, PORT_MAX);
+  // 0 means any free port, which the one in the server's line satisfies.
+  if (port === 0 && serverLineAddress !== null) return serverLineAddress;
+  if (port === null) {
     if (hostEntry === null) return serverLineAddress;
     throw new ConfigError(
       hostEntry.line,

@@ -80,6 +80,7 @@ export const VALUE_KEYS: ReadonlyMap<string, Read> = new Map<string, Read>([
   ['snapshotSizeFactor', (e) => ({ snapshotSizeFactor: fraction(e) })],
   ['forceSync', (e) => ({ forceSync: yesOrNo(e) })],
   ['snapshot.trust.empty', (e) => ({ snapshotTrustEmpty: boolean(e) })],
+  ['snapshot.compression.method', (e) => ({ gzipSnapshots: e.value.toLowerCase() === 'gz' })],
   ['db.autocreate', (e) => ({ dbAutocreate: boolean(e) })],
   ['digest.enabled', (e) => ({ digestEnabled: boolean(e) })],
   ['cnxTimeout', (e) => ({ cnxTimeoutMs: parseIntegerProperty(e, 1) })],
@@ -187,7 +188,10 @@ export const KEYS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ['largeRequestMaxBytes', UNSUPPORTED],
   ['largeRequestThreshold', UNSUPPORTED],
   ['enableEagerACLCheck', UNSUPPORTED],
-  ['snapshot.compression.method', UNSUPPORTED],
+  [
+    'serializeLastProcessedZxid.enabled',
+    'snapshots are read with or without the last zxid, and written without it',
+  ],
   ['tcpKeepAlive', UNSUPPORTED],
   ['audit.', UNSUPPORTED],
   [

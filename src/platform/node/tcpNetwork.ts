@@ -41,15 +41,21 @@ export class TcpNetwork implements Network {
 
   /**
    * Binds a port ahead of {@link listen}. Until then, connections wait and the port does not keep
-   * the process alive. Rejects with the reason that `listen` would pass to `failed`.
+   * the process alive. Rejects with the reason that `listen` would pass to `failed`. Resolves with the
+   * address to listen on, in which port 0 is replaced by the port that the system chose.
    */
-  reserve(address: Address): Promise<void> {
+  reserve(address: Address): Promise<Address> {
     return new Promise((resolve, reject) => {
       const waiting: Socket[] = [];
       const server = openPort(address, (socket) => waiting.push(socket), reject);
       server.once('listening', () => {
-        this.#reserved.set(address, { server: server.unref(), waiting });
-        resolve();
+        const bound = server.address();
+        const chosen =
+          typeof bound === 'object' && bound !== null
+            ? address.replace(/:0$/, `:${bound.port}`)
+            : address;
+        this.#reserved.set(chosen, { server: server.unref(), waiting });
+        resolve(chosen);
       });
     });
   }

@@ -106,6 +106,10 @@ const HARMLESS: readonly Harmless[] = [
     pattern: /Cannot send TRUNC to peer sid: \d+ peer zxid is from different epoch/,
     because: 'it says that it sends a snapshot instead',
   },
+  {
+    pattern: /Got EOFException while reading the last processed zxid/,
+    because: 'the snapshot is one of Tabkeeper or of 3.8, which do not write that section',
+  },
   { pattern: /Truncating log to get in sync with the leader/, because: 'it does what TRUNC says' },
   { pattern: /QuorumPeer@\d+: PeerState set to LOOKING/, because: 'it says that a role ended' },
 ];
@@ -136,7 +140,9 @@ export function expectCleanLogs(servers: readonly ServerProcess[]): void {
       const [zxid] = digestWarningsOf(complaint);
       return zxid === undefined || !isExcused(zxid);
     });
-    expect(complaints, `Apache's log of server ${server.sid}`).toEqual([]);
+    expect(complaints, `Apache's log of server ${server.sid}:\n${complaints.join('\n')}`).toEqual(
+      [],
+    );
   }
 }
 

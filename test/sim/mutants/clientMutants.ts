@@ -152,8 +152,8 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
   {
     name: 'a container with children is deleted',
     file: 'core/server/containerManager.ts',
-    from: 'isEmpty(path) && hadChildren(path));',
-    to: 'hadChildren(path));',
+    from: 'node !== null && node.childCount === 0 && isDue(node)',
+    to: 'node !== null && isDue(node)',
     // Removes a second safeguard: the znode is checked again when the delete is prepared.
     also: [
       {
@@ -167,14 +167,14 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
   {
     name: 'a container is deleted before it has had children',
     file: 'core/server/containerManager.ts',
-    from: '(tree.getNode(path)?.cversion ?? 0) > 0',
-    to: 'tree.getNode(path) !== null',
+    from: 'node.cversion > 0',
+    to: 'node.cversion >= 0',
   },
   {
     name: 'a TTL znode is deleted before it expires',
     file: 'core/server/containerManager.ts',
-    from: 'isEmpty(path) && this.#isExpired(path)',
-    to: 'isEmpty(path)',
+    from: 'isOlder(node, Number(ttlOfEphemeralOwner(node.ephemeralOwner)))',
+    to: 'node !== null',
   },
   {
     name: 'sync does not wait for outstanding proposals',

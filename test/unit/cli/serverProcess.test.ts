@@ -116,6 +116,18 @@ function listenOn(taken: number): Promise<Server> {
   });
 }
 
+test('clientPort=0 listens on a free port, which the log and `conf` show', async () => {
+  const server = run([...alone(0), `clientPortAddress=${HOST}`, '4lw.commands.whitelist=conf']);
+  const chosen = Number(
+    await until(
+      'it names its port',
+      () => /binding to port [\d.]+:(\d+)/.exec(server.log())?.[1] ?? null,
+    ),
+  );
+  await serving(chosen);
+  expect(await ask(chosen, 'conf')).toContain(`clientPort=${chosen}\n`);
+});
+
 const newClient = (clientPort: number, host = HOST): ZooKeeper =>
   new ZooKeeper(
     { clock: nodeClock, random: nodeRandom, network: new TcpNetwork() },

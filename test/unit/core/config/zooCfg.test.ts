@@ -22,6 +22,17 @@ const warnings = (extra: string): string[] =>
   parse(extra).warnings.map(({ line, message }) => `${line ?? '-'}: ${message}`);
 
 describe('the zoo.cfg of an ensemble', () => {
+  it('selects gzip snapshots, and warns about any other compression', () => {
+    expect(parse('snapshot.compression.method=GZ')).toMatchObject({
+      config: { gzipSnapshots: true },
+      warnings: [],
+    });
+    expect(parse('snapshot.compression.method=snappy').config.gzipSnapshots).toBe(false);
+    expect(warnings('snapshot.compression.method=snappy')).toEqual([
+      '9: snapshot.compression.method=snappy is not supported, so snapshots are not compressed; use gz',
+    ]);
+  });
+
   it('is parsed, with ZooKeeper’s defaults for missing keys', () => {
     const { config, warnings: none } = parse();
     expect(none).toEqual([]);
@@ -285,7 +296,7 @@ electionPortBindRetry=-1
     ['requireClientAuthScheme', 'sasl.client', 'log.dir', 'jmx.log4j.disable'],
     ['netty.advancedFlowControl.enabled', 'enableEagerACLCheck'],
     ['learner.asyncSending', 'learner.closeSocketAsync', 'leader.closeSocketAsync'],
-    ['snapshot.compression.method', 'messageTracker.Enabled', 'pathStats.enabled'],
+    ['serializeLastProcessedZxid.enabled', 'messageTracker.Enabled', 'pathStats.enabled'],
     ['observer.syncEnabled', 'leader.ackLoggingFrequency'],
     ['clientPortListenBacklog', 'nio.numWorkerThreads'],
     ['commitProcessor.numWorkerThreads', 'jvm.pause.monitor', 'metricsProvider.className'],
