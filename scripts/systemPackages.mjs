@@ -13,6 +13,7 @@ const ZOOKEEPER = {
   'zookeeper-bin': '/usr/lib/zookeeper/bin/cli_mt',
   'python3-kazoo': '/usr/lib/python3/dist-packages/kazoo/__init__.py',
   'python3-pure-sasl': '/usr/lib/python3/dist-packages/puresasl/__init__.py',
+  'python3-pip': '/usr/lib/python3/dist-packages/pip',
   'util-linux': '/usr/bin/setpriv',
 };
 

@@ -1,5 +1,5 @@
 /**
- * Runs kazoo's own test suite against running servers. By default it runs the client tests.
+ * Runs the test suite of Debian's kazoo against servers that are already running, such as tabs. By default it runs the client tests.
  * `KAZOO_TESTS=all` runs everything, which takes three to ten minutes.
  */
 
@@ -20,10 +20,7 @@ const NEEDED = {
   'python3-pytest': '/usr/lib/python3/dist-packages/pytest',
   ...(runsAll ? { 'python3-objgraph': '/usr/lib/python3/dist-packages/objgraph.py' } : {}),
 };
-/**
- * Features missing in Tabkeeper, in tabs and in `tabkeeper server` alike: reconfiguration, whose refusal makes kazoo hang,
- * read-only servers, and SASL.
- */
+/** These need servers with other settings. `kazooTests.test.ts` runs them against `tabkeeper server`. */
 const EXCLUDED_TESTS = 'not TestReconfig and not TestReadOnlyMode and not SASL';
 
 /** The Debian packages that are not installed. */
@@ -65,7 +62,7 @@ async function run(environment: Readonly<Record<string, string>>): Promise<strin
   const plugins = ['-p', 'no:cacheprovider', '-p', 'kazoo_bridge'];
   const looks = ['-q', '--tb=short', '--color=no'];
   const child = spawn(PYTHON, ['-m', 'pytest', ...plugins, ...looks, '-k', EXCLUDED_TESTS, files], {
-    env: { ...process.env, ...environment, PYTHONPATH: HERE, ZOOKEEPER_VERSION: '3.8.0' },
+    env: { ...process.env, ...environment, PYTHONPATH: HERE, ZOOKEEPER_VERSION: '3.9.6' },
   });
   let output = '';
   child.stdout.on('data', (chunk) => (output += String(chunk)));

@@ -37,7 +37,14 @@ export const COMPARED: ReadonlyMap<string, string> = new Map([
     'output of kazoo, node-zookeeper-client, zkCli.sh and the C client against three servers of each implementation',
   ],
   ['clients/console.test.ts', 'output of the console and of zkCli.sh for the same commands'],
-  ['clients/kazooTests.test.ts', 'kazoo’s own client tests, run against three Tabkeeper servers'],
+  [
+    'clients/kazooTests.test.ts',
+    'kazoo’s own client, read-only and SASL tests, run against three Tabkeeper servers',
+  ],
+  [
+    'clients/readOnly.test.ts',
+    'read-only mode between each implementation’s client and the other’s server',
+  ],
   [
     'dataDirectories.test.ts',
     'data directories written by one implementation, continued by the other, and handed back',

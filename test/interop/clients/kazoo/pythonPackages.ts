@@ -1,0 +1,34 @@
+/** Installs the packages of `requirements.txt` once, into a cache that all checkouts share. */
+
+import { execFile } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+
+export const PYTHON = '/usr/bin/python3';
+const PIP = '/usr/lib/python3/dist-packages/pip';
+const REQUIREMENTS = fileURLToPath(new URL('requirements.txt', import.meta.url));
+const CACHE = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'tabkeeper/python');
+
+export const hasPip = (): boolean => existsSync(PIP);
+
+/** Resolves with the folder to put on `PYTHONPATH`. */
+export async function installPackages(): Promise<string> {
+  const hash = createHash('sha256').update(readFileSync(REQUIREMENTS)).digest('hex');
+  const folder = join(CACHE, hash.slice(0, 16));
+  if (existsSync(folder)) return folder;
+  mkdirSync(CACHE, { recursive: true });
+  // Renamed when complete, so that an interrupted installation is never used.
+  const partial = mkdtempSync(`${folder}.partial-`);
+  try {
+    const install = ['install', '--quiet', '--target', partial, '--requirement', REQUIREMENTS];
+    await promisify(execFile)(PYTHON, ['-m', 'pip', ...install]);
+    if (!existsSync(folder)) renameSync(partial, folder);
+    return folder;
+  } finally {
+    rmSync(partial, { recursive: true, force: true });
+  }
+}
