@@ -9,6 +9,7 @@ export default (deposit) =>
     });
     let balance = 0;
     let newest = -1;
+    let lastWrite = null;
 
     function isCurrent(token) {
       if (token === undefined) return true;
@@ -20,7 +21,7 @@ export default (deposit) =>
 
     await clients(2, async (client) => {
       const { name, remote, sleep, random } = client;
-      const storage = remote({
+      const database = remote({
         read(token) {
           isCurrent(token);
           return balance;
@@ -35,6 +36,19 @@ export default (deposit) =>
           return true;
         },
       });
+      let hasReadToken = false;
+      const storage = {
+        read(token) {
+          hasReadToken = token !== undefined;
+          return database.read(token);
+        },
+        async write(value, token) {
+          // Fencing only the write fails if a late write arrives just before it. Make that likely.
+          if (token !== undefined && !hasReadToken) await lastWrite;
+          lastWrite = database.write(value, token);
+          return lastWrite;
+        },
+      };
       done[name] ??= 0;
       while (done[name] < 2) {
         const before = done[name];

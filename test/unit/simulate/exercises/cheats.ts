@@ -89,6 +89,18 @@ export const CHEATS: readonly Cheat[] = [
     message: /exactly one deposit/,
   },
   {
+    id: 'fencing',
+    name: 'fencing only the write',
+    edit: replacing('read(token)', 'read()'),
+    message: /deposit changed it/,
+  },
+  {
+    id: 'election',
+    name: 'not leading again after a reconnect',
+    edit: replacing("zk.on('state', update)", "zk.on('state', stopLeading)"),
+    message: /Nobody is leading/,
+  },
+  {
     id: 'election',
     name: 'appointing a leader without ZooKeeper',
     edit: body(`if (name === 'Alice') client.startLeading();`),
