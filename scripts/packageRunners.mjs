@@ -1,4 +1,5 @@
 /** Part of the package test: runs the README's `simulate()` example in each test runner. */
+import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
@@ -31,10 +32,13 @@ function expectOutput(scratch, file, code, args, counts) {
   const cwd = join(scratch, 'runners', file.split('.')[0]);
   mkdirSync(cwd, { recursive: true });
   writeFileSync(join(cwd, file), code);
-  const output = stripVTControlCharacters(
-    run(process.execPath, args, { cwd, status: 1, timeout: LIMIT_MS }),
-  );
-  const line = code.split('\n').findIndex((text) => text.includes('zk.create(')) + 1;
+  const { stdout, stderr } = spawnSync(process.execPath, args, {
+    cwd,
+    encoding: 'utf8',
+    timeout: LIMIT_MS,
+  });
+  const output = stripVTControlCharacters(stdout + stderr);
+  const line = code.split('\n').findIndex((text) => text.includes('const submit')) + 1;
   for (const expected of [
     'connection breaks before the reply arrives',
     `(${file}:${line})`,
