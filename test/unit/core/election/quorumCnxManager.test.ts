@@ -34,6 +34,7 @@ const CONFIG: CnxManagerConfig = {
   electionPortBindRetryCount: 3,
   quorumListenOnAllIPs: false,
   multiAddressEnabled: false,
+  reconfigEnabled: false,
 };
 const SETTLE_MS = 50;
 /** Slightly longer than a connection must stay open to be considered stable. */
