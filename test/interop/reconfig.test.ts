@@ -105,19 +105,20 @@ for (const version of APACHE_VERSIONS) {
         await untilAllHave(ensemble, lineOf(joiner));
       });
 
-      for (const role of ['observer', 'participant']) {
-        const servers = [ensemble.server(1), ensemble.server(2)];
-        await step(async () => {
-          const lines = servers.map((server) => lineOf(server, role));
-          await send(ensemble, { joiningServers: lines.join(',') });
-          await untilAllHave(ensemble, lines.join('\n'));
-          const mode = role === 'observer' ? 'observer' : 'follower';
-          await until(`servers 1 and 2 are in mode ${mode}`, async () =>
-            (await Promise.all(servers.map((server) => server.mode()))).every(
-              (one) => one === mode,
-            ),
-          );
-        });
+      for (const server of [ensemble.server(1), ensemble.server(2)]) {
+        for (const [role, mode] of [
+          ['observer', 'observer'],
+          ['participant', 'follower'],
+        ]) {
+          await step(async () => {
+            await send(ensemble, { joiningServers: lineOf(server, role) });
+            await untilAllHave(ensemble, lineOf(server, role));
+            await until(
+              `server ${server.sid} is ${mode}`,
+              async () => (await server.mode()) === mode,
+            );
+          });
+        }
       }
 
       await step(async () => {
