@@ -309,3 +309,16 @@ test('a merge touches only the znodes in the file, so a private sibling does not
     })(),
   );
 });
+
+test('an import works below a znode that allows creating children but not reading', async () => {
+  const { open, wait } = await servers();
+  const tab = open();
+  await wait(
+    (async () => {
+      await tab.create('/source', 'text');
+      await tab.create('/inbox', null, { acl: [anyone(Perms.CREATE)] });
+      await applyImport(tab, await planOfCopy(tab, '/source', '/inbox/copy'), unwatched);
+      expect(await tab.exists('/inbox/copy')).toMatchObject({ dataLength: 4 });
+    })(),
+  );
+});
