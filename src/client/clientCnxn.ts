@@ -414,10 +414,7 @@ export class ClientCnxn {
 
   /** Gives up if TLS fails with every server. An open session keeps trying, as certificates may be renewed. */
   #closed(text: string, reason: CloseReason): void {
-    if (reason.kind === 'authFailed') {
-      this.#lossReason = reason.message;
-      return this.#end('authFailed', reason.message);
-    }
+    if (reason.kind === 'authFailed') return this.#end('authFailed', reason.message);
     const isMismatch = reason.kind !== 'ended' && reason.tlsFailure === 'mismatch';
     if (isMismatch) this.#mismatch = text;
     this.#mismatchCount = isMismatch && this.#state === 'connecting' ? this.#mismatchCount + 1 : 0;

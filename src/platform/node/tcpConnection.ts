@@ -128,8 +128,9 @@ export class TcpConnection implements Connection {
     this.#handler = null;
     this.#queue = [];
     this.#queuedBytes = 0;
-    // Node can only reset a plain TCP socket.
-    if ('encrypted' in this.#socket) this.#socket.destroy();
+    // Node can only reset a plain TCP socket. Resetting one that is shutting down leaks its handle,
+    // and the process then never exits.
+    if ('encrypted' in this.#socket || this.#socket.writableEnded) this.#socket.destroy();
     else this.#socket.resetAndDestroy();
   }
 

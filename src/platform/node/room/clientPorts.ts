@@ -94,7 +94,8 @@ function forward(socket: Socket, sid: number, room: RoomServers): void {
     },
     drained: () => socket.resume(),
     closed: ({ kind }) => {
-      if (kind === 'ended') socket.destroySoon();
+      // Resetting a socket that is already shutting down would leak its handle.
+      if (kind === 'ended' || socket.writableEnded) socket.destroySoon();
       else socket.resetAndDestroy();
     },
   });
