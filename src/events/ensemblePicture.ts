@@ -21,6 +21,7 @@ import type { Port } from '../core/ports/network.ts';
 import { PacketType } from '../core/wire/quorumPackets.ts';
 import type { ServerState } from '../core/wire/serverStates.ts';
 import type { Epoch, Zxid } from '../core/wire/ids.ts';
+import { type RoleFacts, roleFactsAfter } from './roleFacts.ts';
 
 export interface FinalizeWait {
   readonly sinceMs: number;
@@ -45,6 +46,8 @@ export interface ServerPicture {
   /** The notifications of this round that it has received, by sender, including its own vote. */
   readonly heard: Map<number, VoteView>;
   finalizeWait: FinalizeWait | null;
+  /** Null if the start of its current role, or events since, were not seen. */
+  role: RoleFacts | null;
   /** The server is silent or has no working link left, so this picture of it may be outdated. */
   isOutOfReach: boolean;
 }
@@ -92,6 +95,7 @@ const unknown = (): ServerPicture => ({
   vote: null,
   heard: new Map(),
   finalizeWait: null,
+  role: null,
   isOutOfReach: false,
 });
 
@@ -186,6 +190,7 @@ export class EnsemblePicture {
     const server = this.servers.get(sid);
     if (server === undefined) return;
     server.state = null;
+    server.role = null;
     endElection(server);
   }
 
@@ -368,6 +373,7 @@ function endElection(server: ServerPicture): void {
 }
 
 function readPeer(server: ServerPicture, event: PeerEvent): void {
+  server.role = roleFactsAfter(server.role, event);
   switch (event.type) {
     case 'state':
       server.state = event.state;
@@ -427,6 +433,7 @@ function readElection(
       server.finalizeWait = { sinceMs: timeMs, waitMs: event.finalizeWaitMs };
       return;
     case 'decided':
+      server.role = roleFactsAfter(server.role, event);
       endElection(server);
       return;
     case 'notificationSent':
@@ -438,6 +445,7 @@ function readElection(
 }
 
 function readZab(server: ServerPicture, event: ZabEvent): void {
+  server.role = roleFactsAfter(server.role, event);
   if (event.type === 'established') server.epoch = event.epoch;
   if (event.type === 'upToDate') {
     server.epoch = event.epoch;

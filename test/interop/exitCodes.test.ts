@@ -128,6 +128,16 @@ const CASES: readonly Case[] = [
     lines: ({ data, takenPort }) => [`dataDir=${data}`, `clientPort=${takenPort}`],
   },
   {
+    what: 'a standalone server’s AdminServer port that is taken',
+    exitCode: 4,
+    lines: (places) => [
+      ...alone(places),
+      'admin.enableServer=true',
+      `admin.serverAddress=${HOST}`,
+      `admin.serverPort=${places.takenPort}`,
+    ],
+  },
+  {
     what: 'an election port that is taken',
     exitCode: 14,
     myid: '1',
@@ -184,7 +194,7 @@ async function run(
 ): Promise<{ code: number | null; output: string }> {
   const folder = temporaryFolder();
   const config = join(folder, 'zoo.cfg');
-  if (lines !== null) writeFileSync(config, `${lines.join('\n')}\nadmin.enableServer=false\n`);
+  if (lines !== null) writeFileSync(config, `admin.enableServer=false\n${lines.join('\n')}\n`);
   const [program = '', ...args] = [...commandOf(kind, folder, lines ?? []), config];
   const child = spawn('setpriv', ['--pdeathsig', 'KILL', program, ...args], { cwd: folder });
   let output = '';

@@ -9,6 +9,7 @@
   import Evidence from '../explain/Evidence.svelte';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import { isPresent } from './peerLinks.ts';
+  import { roleRows } from './roleRows.ts';
   import type { ServerStatus } from './serverStatus.ts';
 
   interface Props {
@@ -27,6 +28,8 @@
   const sid = $derived(server.sid);
   const summary = $derived(status.summary);
   const isRunning = $derived(status.isRunning);
+  // Text logs leave out too much, such as the learners that a leader has lost.
+  const rows = $derived(isRunning && cluster.scene !== 'logs' ? roleRows(server) : []);
   // They change only with the summary, not while the user is reading.
   const answers = $derived(summary === '' ? [] : untrack(currentAnswers));
   const peers = $derived(
@@ -55,6 +58,10 @@
       {#if status.zxid === undefined}<span class="muted">{status.line}</span>{/if}
       {#if status.fault !== null}<span class="tag danger">{status.fault}</span>{/if}
     </dd>
+    {#each rows as { label, text } (label)}
+      <dt>{label}</dt>
+      <dd>{text}</dd>
+    {/each}
     {#if isRunning && server.saved !== null}
       <dt>Last logged</dt>
       <dd><Zxid value={server.saved} /></dd>

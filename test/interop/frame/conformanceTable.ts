@@ -67,6 +67,7 @@ export const COMPARED: ReadonlyMap<string, string> = new Map([
     'leaders.test.ts',
     'mixed ensembles: leaders killed under load, election results, observers of the other implementation',
   ],
+  ['monitoring.test.ts', 'the AdminServer’s JSON, and the names and types of metrics'],
   ['rollingSwap.test.ts', 'a rolling switch from one implementation to the other, under load'],
   ['sasl/clientSasl.test.ts', 'SASL logins of Tabkeeper’s client, the Java client and kazoo'],
   ['sasl/quorumSasl.test.ts', 'mixed ensembles with SASL: a wrong password, and a rolling upgrade'],

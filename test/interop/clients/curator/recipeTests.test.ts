@@ -11,10 +11,24 @@ import { expect, test } from 'vitest';
 import { missingForCurator } from './curatorSession.ts';
 import { prepareRecipeTests, type TestResult } from './recipeTests.ts';
 
-const SAMPLE = ['TestLockACLs'];
+/** One or two quick classes for each kind of recipe. */
+const SAMPLE = [
+  'TestPersistentWatcher',
+  'TestInterProcessReadWriteLock',
+  'TestLeaderSelectorParticipants',
+  'TestLeaderSelectorCluster',
+  'TestDistributedAtomicLong',
+  'TestDistributedIdQueue',
+  'TestDistributedBarrier',
+  'TestCuratorCache',
+  'TestGroupMember',
+  'TestLockACLs',
+];
 
 /** Tests that cannot pass, by class or by `Class#method`, each with the reason. */
-const KNOWN_FAILURES: Readonly<Record<string, string>> = {};
+const KNOWN_FAILURES: Readonly<Record<string, string>> = {
+  TestLeaderSelectorEdges: 'it loads a Java class, ChaosMonkeyCnxnFactory, into the server',
+};
 
 /** The tests mostly wait. */
 const PARALLEL_CLASS_COUNT = 3;
@@ -42,6 +56,8 @@ test(
     const runWaiting = async (): Promise<void> => {
       for (const name of waiting) {
         const ofClass = await tests.run(name);
+        // Some classes in the whole list are abstract or helpers.
+        if (selection !== 'all') expect(ofClass, `the results of ${name}`).not.toEqual([]);
         results.push(...ofClass);
         const others = ofClass.filter(({ outcome }) => outcome !== 'passed');
         const lines = others.map((result) => `  ${result.outcome}: ${result.name} ${result.error}`);

@@ -1,12 +1,14 @@
 /** Runs classes of Curator's published recipe tests, each in a JVM of its own. */
 
 import { execFile } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { downloadJars, jarFolder } from '../../../../scripts/mavenJars.mjs';
 
 const SOURCES = fileURLToPath(new URL('recipes/', import.meta.url));
+const POM = join(SOURCES, 'pom.xml');
 const PROGRAM = fileURLToPath(new URL('../../../../bin/tabkeeper.js', import.meta.url));
 const CLASS_LIMIT_MS = 30 * 60_000;
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
@@ -35,10 +37,9 @@ export async function prepareRecipeTests(
   folder: string,
   server: 'tabkeeper' | 'apache',
 ): Promise<RecipeTests> {
-  const classPathFile = join(folder, 'classpath.txt');
-  const goal = ['dependency:build-classpath', `-Dmdep.outputFile=${classPathFile}`];
-  await run('mvn', ['--batch-mode', '--quiet', ...goal], { cwd: SOURCES });
-  const jars = readFileSync(classPathFile, 'utf8');
+  const problem = downloadJars(POM);
+  if (problem !== undefined) throw new Error(problem);
+  const jars = join(jarFolder(POM), '*');
   const classes = join(folder, 'classes');
   mkdirSync(classes);
   const adapter = server === 'tabkeeper' ? ['ZooKeeperServerEmbeddedAdapter.java'] : [];
@@ -46,7 +47,7 @@ export async function prepareRecipeTests(
   // With this file, Java asks no name server.
   const hostsFile = join(folder, 'hosts');
   writeFileSync(hostsFile, '127.0.0.1 localhost\n');
-  const packages = await listTestClasses(jars);
+  const packages = await listTestClasses(jarFolder(POM));
   return {
     classNames: [...packages.keys()],
     async run(name) {
@@ -82,14 +83,14 @@ export async function prepareRecipeTests(
 }
 
 /** Returns the package of each class whose name starts with `Test`. */
-async function listTestClasses(classPath: string): Promise<ReadonlyMap<string, string>> {
-  const jar = classPath.split(delimiter).find((path) => /curator-recipes.*-tests\.jar$/.test(path));
+async function listTestClasses(folder: string): Promise<ReadonlyMap<string, string>> {
+  const jar = readdirSync(folder).find((name) => /^curator-recipes.*-tests\.jar$/.test(name));
   if (jar === undefined) throw new Error('Maven did not download the tests of curator-recipes');
-  const { stdout } = await run('jar', ['--list', '--file', jar]);
+  const { stdout } = await run('jar', ['--list', '--file', join(folder, jar)]);
   return new Map(
-    [...stdout.matchAll(/^(.*)\/(Test\w+)\.class$/gm)].map(([, folder = '', name = '']) => [
+    [...stdout.matchAll(/^(.*)\/(Test\w+)\.class$/gm)].map(([, path = '', name = '']) => [
       name,
-      folder.replaceAll('/', '.'),
+      path.replaceAll('/', '.'),
     ]),
   );
 }
