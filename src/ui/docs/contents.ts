@@ -13,6 +13,7 @@ export const SECTIONS = [
       'reconfiguration',
       'authentication',
       'tls',
+      'monitoring',
     ],
   },
   {

@@ -38,6 +38,10 @@ export const COMPARED: ReadonlyMap<string, string> = new Map([
   ],
   ['clients/console.test.ts', 'output of the console and of zkCli.sh for the same commands'],
   [
+    'clients/curator/recipeTests.test.ts',
+    'Curator’s own recipe tests, run against Tabkeeper servers',
+  ],
+  [
     'clients/kazooTests.test.ts',
     'kazoo’s own client, read-only and SASL tests, run against three Tabkeeper servers',
   ],
