@@ -6,6 +6,7 @@ import { manual } from './scripts/vite/manual.ts';
 import { notFoundPage } from './scripts/vite/notFoundPage.ts';
 import { oneFile } from './scripts/vite/oneFile.ts';
 import { chunksByPage, preloadPage } from './scripts/vite/pageChunks.ts';
+import { sandboxWorker } from './scripts/vite/sandboxWorker.ts';
 import { SIMPLE_PEER_ALIASES } from './scripts/vite/simplePeerAliases.ts';
 import { siteSettings } from './scripts/vite/siteSettings.ts';
 import { stripRuleSwitches } from './scripts/vite/stripRuleSwitches.ts';
@@ -13,7 +14,7 @@ import { stripRuleSwitches } from './scripts/vite/stripRuleSwitches.ts';
 const source = (file: string): string => fileURLToPath(new URL(`src/${file}`, import.meta.url));
 
 /** Each has an address of its own on any static host. */
-const PAGES = ['index.html', 'learn.html', 'lab.html', 'inspect.html', 'docs.html'];
+const PAGES = ['index.html', 'learn.html', 'lab.html', 'code.html', 'inspect.html', 'docs.html'];
 /** Only where there is a room server. */
 const CHECK = 'check.html';
 
@@ -23,12 +24,14 @@ const pagesFolder: UserConfig = { root: 'src', publicDir: '../public' };
 /** The app: `vite`, `vite build`. */
 const app: UserConfig = {
   ...pagesFolder,
-  plugins: [svelte({ configFile: false }), preloadPage, manual({ hasImages: true })],
+  plugins: [svelte({ configFile: false }), preloadPage, sandboxWorker, manual({ hasImages: true })],
   build: {
     outDir: '../dist/app',
     emptyOutDir: true,
     // Every browser that has what the page's colours need (`light-dark`) loads modules ahead by itself.
     modulePreload: { polyfill: false },
+    // The Code page's editor and its sandbox are each one large chunk, which no other page loads.
+    chunkSizeWarningLimit: 800,
     // Nobody who only wants to start the app asks which plugin takes how long.
     rolldownOptions: {
       input: [...PAGES, CHECK].map(source),
@@ -93,7 +96,7 @@ const file: UserConfig = {
   publicDir: false,
   // A page from a file may not start modules as Workers.
   worker: { format: 'iife' },
-  plugins: [svelte({ configFile: false }), manual({ hasImages: false }), ...oneFile],
+  plugins: [svelte({ configFile: false }), sandboxWorker, manual({ hasImages: false }), ...oneFile],
   build: {
     // Beside the site, which is built first and links to it.
     outDir: '../dist/site',

@@ -11,6 +11,7 @@ const BENCHMARKS = {
   audience: { needs: [...TABS, 'pages'], measures: 'a large audience of clients on three tabs' },
   ui: { needs: TABS, measures: 'how much the live views slow down a server' },
   lab: { needs: TABS, measures: 'startup and seeking in the lab' },
+  code: { needs: TABS, measures: "finding each exercise's bug on the Code page" },
   rooms: { needs: ['app', 'node'], measures: 'the room server with many rooms' },
   server: { needs: ['node'], measures: 'tabkeeper server against Apache ZooKeeper' },
   testing: { needs: ['node'], measures: 'startup and failover with tabkeeper/testing' },

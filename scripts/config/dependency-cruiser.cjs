@@ -56,6 +56,7 @@ const LAYERS = {
     'console',
     'lab',
     'learn',
+    'code',
     'film',
     'incident',
     'inspect',

@@ -67,12 +67,20 @@ async function showIncident(page) {
   await page.getByTestId('cause').first().waitFor();
 }
 
+async function showBrokenLock(page) {
+  await page.goto('/code#exercise=lock');
+  await page.getByTestId('break-code').click();
+  await page.getByRole('button', { name: 'Show step 2' }).click();
+}
+
 export async function capturePages(context) {
   const page = await context.newPage();
   await showLab(page);
   await save(page, 'lab');
   await showLesson(page);
   await save(page, 'lesson');
+  await showBrokenLock(page);
+  await save(page, 'code');
   await showIncident(page);
   await save(page, 'incident');
   await page.getByTestId('close-files').click();
@@ -92,6 +100,8 @@ export async function capturePreviews(context) {
   await save(page, 'preview-learn');
   await showLab(page);
   await save(page, 'preview-lab');
+  await showBrokenLock(page);
+  await save(page, 'preview-code');
   await showIncident(page);
   await save(page, 'preview-inspect');
   // The build still has the picture from before this run.

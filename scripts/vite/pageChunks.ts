@@ -13,6 +13,7 @@ const ENTRIES = {
   audience: ['audience/showAudience.ts'],
   labPage: ['lab/mountLab.ts'],
   learnPage: ['learn/mountLearn.ts'],
+  codePage: ['code/mountCode.ts'],
   inspector: ['inspect/InspectPage.svelte'],
   films: ['film/FilmPage.svelte', 'incident/IncidentView.svelte'],
   disk: ['storage/StorageView.svelte', 'history/HistoryView.svelte'],
@@ -22,7 +23,7 @@ const ENTRIES = {
 
 /** For each step of a room, the pages that must not load more of its code than they use. */
 const SMALL_PAGES = { room: ['front', 'audience'], views: ['demo', 'audience', 'inspector'] };
-const LARGE_PAGES = ['demo', 'labPage', 'learnPage', 'inspector', 'films'];
+const LARGE_PAGES = ['demo', 'labPage', 'learnPage', 'codePage', 'inspector', 'films'];
 
 const isEntry = (id: string, files: readonly string[]): boolean =>
   files.some((file) => id.endsWith(`/src/ui/${file}`));

@@ -31,28 +31,40 @@ export async function compressForLink(text: string): Promise<string> {
   return toBase64Url(Uint8Array.from([...EMPTY_BLOCK, ...bytes]));
 }
 
+/** The longest text to unpack, and the error message for a longer one. */
+export interface UnpackLimit {
+  readonly maxLength: number;
+  readonly message: string;
+}
+
+const RUN_LIMIT: UnpackLimit = {
+  maxLength: MAX_RUN_LENGTH,
+  message: 'The run in this link is too long for the lab. Ask for a shorter run.',
+};
+
 /** @throws InvalidRunLinkError */
-export async function decompressFromLink(encoded: string): Promise<string> {
+export async function decompressFromLink(encoded: string, limit = RUN_LIMIT): Promise<string> {
   const bytes = fromBase64Url(trimPastedLink(encoded));
   if (bytes === null) throw truncatedLink();
   const text = new Blob([new Uint8Array(bytes)])
     .stream()
     .pipeThrough(new DecompressionStream(FORMAT))
     .pipeThrough(new TextDecoderStream());
-  return readAll(text.getReader());
+  return readAll(text.getReader(), limit);
 }
 
-async function readAll(reader: ReadableStreamDefaultReader<string>): Promise<string> {
+async function readAll(
+  reader: ReadableStreamDefaultReader<string>,
+  limit: UnpackLimit,
+): Promise<string> {
   let text = '';
   for (;;) {
     const { done, value } = await next(reader);
     if (done) return text;
     text += value;
-    if (text.length <= MAX_RUN_LENGTH) continue;
+    if (text.length <= limit.maxLength) continue;
     await reader.cancel();
-    throw new InvalidRunLinkError(
-      'The run in this link is too long for the lab. Ask for a shorter run.',
-    );
+    throw new InvalidRunLinkError(limit.message);
   }
 }
 

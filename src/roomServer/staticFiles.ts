@@ -37,21 +37,29 @@ const HASHED_FOLDER = '/assets/';
  */
 const INLINE_SCRIPT = 'sha256-ZwzB44ewZ5/wAVnXBGWHAj+ZwFdVoMBfvRRuLTQRHLU=';
 
-const POLICY = [
-  "default-src 'self'",
-  `script-src 'self' '${INLINE_SCRIPT}'`,
-  // Allow WebSockets to the room server at any address, and blobs that other pages of the app pass
-  // to the lab.
-  "connect-src 'self' blob: ws: wss:",
-  "worker-src 'self' blob:",
-  "style-src 'self' 'unsafe-inline'",
-  "img-src 'self' data:",
-  "object-src 'none'",
-  "base-uri 'none'",
-  "form-action 'none'",
-  // Must be last, so that other origins can be added.
-  "frame-ancestors 'self'",
-].join('; ');
+/**
+ * The Code page's sandbox is a `srcdoc` frame, which inherits that page's policy. It needs its own inline script, whose
+ * hash a test checks, and its Worker loads the visitor's code from a blob.
+ */
+const CODE_PAGE = 'code.html';
+const SANDBOX_SCRIPTS = `'sha256-Ttg9mDhsQUm9LpY4TN6TLnBpfoVTKByagmUH56Ce4t4=' blob:`;
+
+const policyWith = (scripts: string): string =>
+  [
+    "default-src 'self'",
+    `script-src 'self' ${scripts}`,
+    // Allow WebSockets to the room server at any address, and blobs that other pages of the app pass
+    // to the lab.
+    "connect-src 'self' blob: ws: wss:",
+    "worker-src 'self' blob:",
+    "style-src 'self' 'unsafe-inline'",
+    "img-src 'self' data:",
+    "object-src 'none'",
+    "base-uri 'none'",
+    "form-action 'none'",
+    // Must be last, so that other origins can be added.
+    "frame-ancestors 'self'",
+  ].join('; ');
 
 const HEADERS = {
   'X-Content-Type-Options': 'nosniff',
@@ -62,7 +70,8 @@ const HEADERS = {
  * Matches an invite link or a link to a view whose `#` was percent-encoded by a program that
  * forwarded it.
  */
-const ENCODED_LINK = /\/((?:learn|lab|inspect|check)(?:\.html)?|(?=%23room(?:=|%3D)))%23(.*)$/i;
+const ENCODED_LINK =
+  /\/((?:learn|lab|code|inspect|check)(?:\.html)?|(?=%23room(?:=|%3D)))%23(.*)$/i;
 
 type Headers = Readonly<Record<string, string>>;
 
@@ -81,8 +90,8 @@ interface Compressed {
  * Returns the security headers. Only the origins in `embedders` may frame the app. Openers keep
  * access to the app's window only if `embedders` is not empty.
  */
-function headersFor(embedders: readonly string[]): Headers {
-  const policy = { 'Content-Security-Policy': [POLICY, ...embedders].join(' ') };
+function headersFor(embedders: readonly string[], scripts: string): Headers {
+  const policy = { 'Content-Security-Policy': [policyWith(scripts), ...embedders].join(' ') };
   return embedders.length > 0
     ? { ...HEADERS, ...policy }
     : { ...HEADERS, ...policy, 'Cross-Origin-Opener-Policy': 'same-origin' };
@@ -101,6 +110,7 @@ export interface SecretUrlFile {
 export class StaticFiles {
   readonly #root: string;
   readonly #headers: Headers;
+  readonly #codePageHeaders: Headers;
   readonly #shown: SecretUrlFile | null;
   /** Caches compressed files by path, since many phones may request the same few files at once. */
   readonly #compressed = new Map<string, Compressed>();
@@ -109,7 +119,8 @@ export class StaticFiles {
   constructor(root: string, embedders: readonly string[] = [], shown: SecretUrlFile | null = null) {
     this.#root = root;
     this.#shown = shown;
-    this.#headers = headersFor(embedders);
+    this.#headers = headersFor(embedders, `'${INLINE_SCRIPT}'`);
+    this.#codePageHeaders = headersFor(embedders, SANDBOX_SCRIPTS);
   }
 
   async serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -131,7 +142,7 @@ export class StaticFiles {
     }
     const type = TYPES[extname(file.path)] ?? 'application/octet-stream';
     const headers = {
-      ...this.#headers,
+      ...(fileOf(path) === `/${CODE_PAGE}` ? this.#codePageHeaders : this.#headers),
       'Content-Type': type,
       'Cache-Control': path.startsWith(HASHED_FOLDER)
         ? 'public, max-age=31536000, immutable'

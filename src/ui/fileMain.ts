@@ -1,5 +1,6 @@
 /** The entry point of `tabkeeper.html`, a single file with every page except the room. The fragment selects the page. */
 
+import { isCodeFragment } from './util/codeLinks.ts';
 import { isLearnFragment } from './util/learnLinks.ts';
 import { startPage } from './shell/startPage.ts';
 
@@ -10,6 +11,7 @@ const PAGES = {
   },
   learn: () => import('./learn/main.ts'),
   lab: () => import('./lab/main.ts'),
+  code: () => import('./code/main.ts'),
   inspect: () => import('./inspect/main.ts'),
   docs: () => import('./docs/main.ts'),
 };
@@ -19,6 +21,7 @@ function pageOf(hash: string): keyof typeof PAGES {
   if (hash === '#inspect') return 'inspect';
   if (/^#docs\b/.test(hash)) return 'docs';
   if (isLearnFragment(hash)) return 'learn';
+  if (isCodeFragment(hash)) return 'code';
   // The lab keeps its runs in the fragment.
   return 'lab';
 }

@@ -102,6 +102,17 @@ test('the lab, its tools and its dialogs fit every screen', async ({ page, appUr
   await checkView(page, 'open-dialog', DIALOG);
 });
 
+test('the Code page fits every screen, before and after a search', async ({ page, appUrl }) => {
+  await page.goto(`${appUrl}code#exercise=lock`);
+  await expect(page.getByTestId('member')).toHaveCount(3);
+  await checkView(page, 'code', SIDE_PANEL);
+  await page.getByTestId('break-code').click();
+  await page.getByRole('button', { name: 'Show step 2' }).click();
+  await checkView(page, 'code-failure');
+  await page.getByTestId('show-solution').click();
+  await checkView(page, 'code-solution', DIALOG);
+});
+
 const SCENES: readonly (LabScene & { name: string; headline: RegExp })[] = [
   { name: 'one-server', voters: 1, headline: /Server 1/ },
   { name: 'electing', voters: 5, commands: ['@600 crash 5'], atMs: 601.15, headline: /No leader/ },

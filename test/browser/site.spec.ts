@@ -185,7 +185,7 @@ siteTest(
 );
 
 siteTest('each page has link preview metadata', async ({ page, siteUrl }) => {
-  for (const name of ['', 'learn.html', 'lab.html', 'inspect.html', 'docs.html']) {
+  for (const name of ['', 'learn.html', 'lab.html', 'code.html', 'inspect.html', 'docs.html']) {
     await page.goto(siteUrl + name);
     const meta = (property: string): Promise<string | null> =>
       page.locator(`meta[property="og:${property}"]`).getAttribute('content');

@@ -7,7 +7,7 @@
   import ErrorText from '../design/ErrorText.svelte';
   import LoadError from '../design/LoadError.svelte';
   import AppShell from '../shell/AppShell.svelte';
-  import { docsUrl, IS_ONE_FILE, pageUrl } from '../util/pageUrl.ts';
+  import { IS_ONE_FILE, pageUrl } from '../util/pageUrl.ts';
   import RecentRooms from './RecentRooms.svelte';
   import StartActions from './StartActions.svelte';
 
@@ -36,16 +36,16 @@
       href: pageUrl('lab'),
     },
     {
+      title: 'Code',
+      text: 'Write a lock. We try a thousand failures and replay the one that breaks it.',
+      action: 'Write code',
+      href: pageUrl('code'),
+    },
+    {
       title: 'Inspect',
       text: 'Drop in logs or data files from a real cluster and see what went wrong.',
       action: 'Inspect files',
       href: pageUrl('inspect'),
-    },
-    {
-      title: 'Test',
-      text: 'Run your tests against a cluster that starts without a JVM, and inject faults.',
-      action: 'Read the guide',
-      href: docsUrl('testing-with-tabkeeper'),
     },
   ];
 

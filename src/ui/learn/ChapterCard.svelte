@@ -1,4 +1,4 @@
-<!-- One chapter of the overview: its lessons, followed by its quizzes and challenges. -->
+<!-- One chapter of the overview: its lessons, followed by its quizzes, challenges and code exercises. -->
 <script lang="ts">
   import Circle from '@lucide/svelte/icons/circle';
   import CircleCheck from '@lucide/svelte/icons/circle-check';
@@ -6,6 +6,7 @@
   import ListChecks from '@lucide/svelte/icons/list-checks';
   import type { Chapter } from '../../lab/lessons/course.ts';
   import { challengeFragment, lessonFragment } from '../util/learnLinks.ts';
+  import CodeExerciseLinks from './CodeExerciseLinks.svelte';
   import { formatFaults, progress } from './progress.svelte.ts';
 
   interface Props {
@@ -63,6 +64,7 @@
         {/each}
       </ul>
     {/if}
+    <CodeExerciseLinks lessons={chapter.lessons} />
   </div>
 </section>
 
@@ -100,6 +102,10 @@
     margin-top: var(--space-4);
     padding-top: var(--space-3);
     border-top: 1px solid var(--border);
+  }
+
+  ul + :global(.row) {
+    margin-top: var(--space-3);
   }
 
   .pick {

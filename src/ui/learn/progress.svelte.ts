@@ -1,4 +1,4 @@
-/** The lessons finished and the challenges solved in this browser. */
+/** The lessons finished, and the challenges and code exercises solved, in this browser. */
 
 import { mayKeepData } from '../util/siteData.ts';
 
@@ -6,10 +6,13 @@ import { mayKeepData } from '../util/siteData.ts';
 const LESSONS_KEY = 'tabkeeper.lessons';
 /** `id:faults` pairs, separated by spaces. */
 const CHALLENGES_KEY = 'tabkeeper.challenges';
+/** Ids of the Code page's exercises, separated by spaces. */
+const EXERCISES_KEY = 'tabkeeper.code.1.solved';
 
 class Progress {
   #lessons: readonly string[] = $state.raw(load(LESSONS_KEY));
   #challenges: readonly string[] = $state.raw(load(CHALLENGES_KEY));
+  #exercises: readonly string[] = $state.raw(load(EXERCISES_KEY));
 
   isFinished(lessonId: string): boolean {
     return this.#lessons.includes(lessonId);
@@ -22,6 +25,14 @@ class Progress {
       .map((entry) => Number(entry.slice(challengeId.length + 1)))
       .filter(Number.isInteger);
     return counts.length === 0 ? null : Math.min(...counts);
+  }
+
+  isSolved(exerciseId: string): boolean {
+    return this.#exercises.includes(exerciseId);
+  }
+
+  solveExercise(id: string): void {
+    if (!this.isSolved(id)) this.#exercises = add(EXERCISES_KEY, this.#exercises, id);
   }
 
   finishLesson(id: string): void {

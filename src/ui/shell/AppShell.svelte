@@ -49,6 +49,7 @@
     ...(IS_ONE_FILE ? [] : [{ name: 'room', label: 'Room', href: FRONT_URL + NEW_ROOM_HASH }]),
     { name: 'learn', label: 'Learn', href: pageUrl('learn') },
     { name: 'lab', label: 'Lab', href: pageUrl('lab') },
+    { name: 'code', label: 'Code', href: pageUrl('code') },
     { name: 'inspect', label: 'Inspect', href: pageUrl('inspect') },
     { name: 'docs', label: 'Docs', href: pageUrl('docs') },
   ];

@@ -2,7 +2,7 @@
 
 export const IS_ONE_FILE = import.meta.env.MODE === 'file';
 
-export type PageName = 'learn' | 'lab' | 'inspect' | 'docs';
+export type PageName = 'learn' | 'lab' | 'code' | 'inspect' | 'docs';
 
 /** Includes `.html`, because not every web server adds it. */
 export const pageUrl = (page: PageName): string => (IS_ONE_FILE ? `#${page}` : `./${page}.html`);

@@ -23,6 +23,10 @@
     activeTab?: string | undefined;
     /** A panel to the left of the cluster, such as a lesson's text. On a phone it joins the `tabs`, if there are any. */
     aside?: Snippet | undefined;
+    /** The name of the `aside` as a tab. */
+    asideLabel?: string;
+    /** The `aside`'s initial share of the width. */
+    asidePercent?: number;
     /** False if the events say nothing about transactions. */
     hasLogs?: boolean;
   }
@@ -35,6 +39,8 @@
     tabs = [],
     activeTab = $bindable(),
     aside,
+    asideLabel = 'Task',
+    asidePercent = 34,
     hasLogs = true,
   }: Props = $props();
 
@@ -52,7 +58,7 @@
   const isAsideInTab = $derived(aside !== undefined && tabs.length > 0 && pageSize.isNarrow);
   const hasAsidePanel = $derived(aside !== undefined && !isAsideInTab);
   const allTabs: readonly Tab[] = $derived([
-    ...(isAsideInTab ? [{ id: 'task', label: 'Task', content: asideContent }] : []),
+    ...(isAsideInTab ? [{ id: 'task', label: asideLabel, content: asideContent }] : []),
     ...(hasLogs && areLogsInTab
       ? tabs.toSpliced(1, 0, { id: 'logs', label: 'Logs', content: logs })
       : tabs),
@@ -87,7 +93,7 @@
   {:else if pageSize.isNarrow}
     <SplitView first={clusterPanel} second={sidePanel} firstPercent={52} />
   {:else}
-    <SplitView first={sidePanel} second={clusterPanel} firstPercent={34} />
+    <SplitView first={sidePanel} second={clusterPanel} firstPercent={asidePercent} />
   {/if}
 </div>
 <div class="timeline">{@render timeline()}</div>

@@ -76,6 +76,11 @@ export class PlainChromium {
     return tab;
   }
 
+  /** Resolves when one of the tabs crashes. */
+  nextCrash(): Promise<void> {
+    return this.#devTools.nextEvent('Inspector.targetCrashed');
+  }
+
   async close(): Promise<void> {
     const ended = new Promise((resolve) => this.#process.once('exit', resolve));
     await this.#devTools.send('Browser.close', {});
@@ -105,6 +110,11 @@ export class PlainTab extends RemoteTab {
 
   front(): Promise<void> {
     return this.#send('Page.bringToFront', {});
+  }
+
+  /** Also revives a tab that has crashed. */
+  reload(): Promise<void> {
+    return this.#send('Page.reload', {});
   }
 
   /** Freezes the tab, as a browser does with a hidden one to save power. */

@@ -16,6 +16,8 @@ const NAVIGATION_ERRORS =
 
 interface Reply {
   readonly id?: number;
+  /** The name of an event, which has no id. */
+  readonly method?: string;
   readonly result?: unknown;
   /** DevTools reports an object, WebDriver BiDi a code and a message. */
   readonly error?: { readonly message: string } | string;
@@ -61,6 +63,15 @@ export class RemoteCalls {
       if (this.#ended) return answered(BROWSER_GONE);
       this.#waiting.set(id, answered);
       this.#socket.send(JSON.stringify({ id, method, params, sessionId }));
+    });
+  }
+
+  /** Resolves when the browser next reports this event. */
+  nextEvent(method: string): Promise<void> {
+    return new Promise((resolve) => {
+      this.#socket.on('message', (data: Buffer) => {
+        if ((JSON.parse(data.toString()) as Reply).method === method) resolve();
+      });
     });
   }
 

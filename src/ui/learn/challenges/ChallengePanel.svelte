@@ -11,7 +11,7 @@
   import ClientsPanel from '../../lab/clients/ClientsPanel.svelte';
   import type { LabState } from '../../lab/labState.svelte.ts';
   import { runAsText } from '../../lab/share/runSharing.ts';
-  import CopyDialog from '../CopyDialog.svelte';
+  import CopyDialog from '../../design/CopyDialog.svelte';
   import { findNext } from '../course.ts';
   import CoursePanel from '../CoursePanel.svelte';
   import LessonText from '../lesson/LessonText.svelte';

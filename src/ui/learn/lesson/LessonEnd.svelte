@@ -1,6 +1,7 @@
 <!-- The end of a lesson: its summary, the score of a quiz, and the exercises that close a chapter. -->
 <script lang="ts">
   import type { Lesson } from '../../../lab/lessons/lesson.ts';
+  import CodeExerciseLinks from '../CodeExerciseLinks.svelte';
   import { findLesson, type LessonInChapter, linkToLesson, listExercises } from '../course.ts';
   import type { Score } from './lessonState.svelte.ts';
   import LessonText from './LessonText.svelte';
@@ -49,6 +50,7 @@
       <LessonText paragraphs={lesson.summary} />
     </div>
   {/if}
+  {#if entry !== null}<CodeExerciseLinks lessons={[entry]} />{/if}
   {#if exercises.length > 0}
     <p><strong>That completes {entry?.chapter.title}.</strong> Test yourself, or move on.</p>
     <div class="row">

@@ -11,7 +11,7 @@
   import Menu from '../../design/Menu.svelte';
   import type { MenuItem } from '../../design/menuItems.ts';
   import Notice from '../../design/Notice.svelte';
-  import CopyDialog from '../CopyDialog.svelte';
+  import CopyDialog from '../../design/CopyDialog.svelte';
   import { findNext, type LessonInChapter } from '../course.ts';
   import CoursePanel from '../CoursePanel.svelte';
   import { lessonFragment } from '../../util/learnLinks.ts';

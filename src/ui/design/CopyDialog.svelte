@@ -1,7 +1,7 @@
 <!-- Copies a link or a piece of code, and shows it so that it can be copied by hand if the browser refuses. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import Dialog from '../design/Dialog.svelte';
+  import Dialog from './Dialog.svelte';
 
   interface Props {
     title: string;

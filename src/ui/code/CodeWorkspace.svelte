@@ -1,0 +1,166 @@
+<!-- The editor and its result beside the replay of the latest run. -->
+<script lang="ts">
+  import { type Snippet, tick, untrack } from 'svelte';
+  import { prefersReducedMotion } from 'svelte/motion';
+  import { Membership } from '../../events/membership.ts';
+  import ClusterView from '../cluster/ClusterView.svelte';
+  import type { Tab } from '../design/tab.ts';
+  import Headline from '../explain/Headline.svelte';
+  import type { HeadlineMessage } from '../explain/headlineMessage.ts';
+  import MessagesPanel from '../messages/MessagesPanel.svelte';
+  import { ClusterState } from '../state/clusterState.svelte.ts';
+  import TimelineBar from '../timeline/TimelineBar.svelte';
+  import { pageSize } from '../util/pageSize.svelte.ts';
+  import Workspace from '../workspace/Workspace.svelte';
+  import type { CodeSession } from './codeSession.svelte.ts';
+  import CodeToolbar from './CodeToolbar.svelte';
+  import { contextOf } from './editor/apiEntries.ts';
+  import CodeEditor from './editor/CodeEditor.svelte';
+  import type { LineMark } from './editor/lineMarks.ts';
+  import DataTab from './replay/DataTab.svelte';
+  import OutputTab from './replay/OutputTab.svelte';
+  import type { Replay } from './replay/replay.svelte.ts';
+  import ResultPanel from './ResultPanel.svelte';
+  import type { Job } from './sandbox/messages.ts';
+
+  interface Props {
+    session: CodeSession;
+    /** Shown while there is no result. Null until it has loaded. */
+    idleReplay: Replay | null;
+    notices: Snippet;
+  }
+
+  const { session, idleReplay, notices }: Props = $props();
+
+  const SPEEDS = [1_000, 100, 10, 1];
+  const zero = (): number => 0;
+  const emptyCluster = new ClusterState(0, Membership.ofCount(3), zero, zero);
+
+  let editor: CodeEditor | undefined = $state();
+  let activeTab: string | undefined = $state();
+
+  const run = $derived(session.state);
+  const result = $derived(run.type === 'result' ? run.replay : null);
+  const replay = $derived(result ?? idleReplay);
+  const cluster = $derived(replay?.cluster ?? emptyCluster);
+  const step = $derived(result?.account[result.stepIndex]);
+
+  const marks: readonly LineMark[] = $derived.by(() => {
+    if (session.isStale) return [];
+    if (run.type !== 'problem') return result?.lineMarks ?? [];
+    return run.line === null ? [] : [{ line: run.line, clients: [], isFailed: true }];
+  });
+  /** The line to keep in view. */
+  const focusLine = $derived(run.type === 'problem' ? run.line : (step?.line ?? null));
+
+  const message: HeadlineMessage | null = $derived.by(() => {
+    if (result === null) return describeIdle();
+    if (step === undefined) return null;
+    const [title = '', ...rest] = step.text.replaceAll('`', '').split(/(?<=\.) (?=[A-Z])/);
+    const tone = step === result.account.at(-1) ? 'danger' : undefined;
+    return { title, detail: rest.join(' '), tone };
+  });
+
+  const faults = $derived([
+    ...(result?.recording.faults ?? []).map(({ fromMs, label }) => ({ atMs: fromMs, label })),
+    ...(result?.account.slice(-1) ?? []).map(({ timeMs }) => ({ atMs: timeMs, label: 'Failure' })),
+  ]);
+
+  const tabs: readonly Tab[] = $derived([
+    // A phone has no room for the result below the editor.
+    ...(pageSize.isNarrow ? [{ id: 'result', label: 'Result', content: resultPanel }] : []),
+    { id: 'data', label: 'Data', content: data },
+    { id: 'messages', label: 'Messages', content: messages },
+    { id: 'output', label: 'Output', content: output, isLazy: true },
+  ]);
+
+  $effect(() => {
+    if (focusLine !== null) untrack(() => session.isStale || editor?.showLine(focusLine));
+  });
+
+  function describeIdle(): HeadlineMessage {
+    if (run.type === 'running' && run.job.mode === 'search') {
+      return { title: 'Searching.', detail: 'The first run that fails is replayed here.' };
+    }
+    // On a phone, the task would otherwise be hidden in a tab.
+    const { title, task } = session.exercise;
+    if (pageSize.isNarrow) return { title: `${title}.`, detail: task.replaceAll('`', '') };
+    return {
+      title: 'Three simulated servers.',
+      detail: 'Run your code on them, or try to break it.',
+    };
+  }
+
+  async function start(mode: Job['mode']): Promise<void> {
+    if (pageSize.isNarrow) activeTab = 'result';
+    await session.start(mode);
+    if (prefersReducedMotion.current) result?.showStep(0);
+    else result?.play();
+  }
+
+  async function showLine(line: number): Promise<void> {
+    if (pageSize.isNarrow) activeTab = 'task';
+    await tick();
+    editor?.showLine(line, !pageSize.isNarrow);
+  }
+</script>
+
+{#snippet resultPanel()}
+  <ResultPanel {session} onstart={start} onshowline={showLine} />
+{/snippet}
+{#snippet data()}{#if replay !== null}<DataTab {replay} />{/if}{/snippet}
+{#snippet output()}{#if replay !== null}<OutputTab {replay} />{/if}{/snippet}
+{#snippet messages(isActive: boolean)}
+  {#key cluster}<MessagesPanel {cluster} {isActive} />{/key}
+{/snippet}
+
+<Workspace {cluster} {tabs} bind:activeTab asideLabel="Code" asidePercent={49}>
+  {#snippet aside()}
+    <CodeToolbar {session} onstart={start} />
+    <div class="notices">{@render notices()}</div>
+    <CodeEditor
+      bind:this={editor}
+      code={session.code}
+      label="Your code"
+      testid="code"
+      received={contextOf(session.exercise)}
+      {marks}
+      onchange={(code) => session.edit(code)}
+      onsubmit={() => start('search')}
+    />
+    {#if !pageSize.isNarrow}<div class="result">{@render resultPanel()}</div>{/if}
+  {/snippet}
+  {#snippet headline()}
+    {#key cluster}<Headline {cluster} {message} isCompact />{/key}
+  {/snippet}
+  {#snippet diagram()}
+    {#if replay !== null}
+      {#key replay}<ClusterView {cluster} clients={replay.clients} faults={replay.faults} />{/key}
+    {/if}
+  {/snippet}
+  {#snippet timeline()}
+    <TimelineBar
+      {cluster}
+      {faults}
+      time={replay ?? undefined}
+      range={result === null ? { fromMs: 0, toMs: 0 } : undefined}
+      speeds={SPEEDS}
+    />
+  {/snippet}
+</Workspace>
+
+<style>
+  .notices:has(:global(*)) {
+    display: grid;
+    gap: var(--space-2);
+    padding: var(--space-2) var(--space-3) 0;
+  }
+
+  .result {
+    display: flex;
+    flex: none;
+    flex-direction: column;
+    max-height: 44%;
+    border-top: 1px solid var(--border);
+  }
+</style>

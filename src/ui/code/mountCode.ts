@@ -1,0 +1,9 @@
+/** Mounts the Code page. */
+
+import { mount } from 'svelte';
+import CodePage from './CodePage.svelte';
+
+export function mountCode(target: Element): void {
+  target.replaceChildren();
+  mount(CodePage, { target });
+}

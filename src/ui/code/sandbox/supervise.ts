@@ -1,0 +1,78 @@
+/** The page's end of a sandbox's port. It validates each message, and gives up on a sandbox that hangs or floods it. */
+
+import * as limits from './limits.ts';
+import { parseMessage, type Problem, type Progress, type Result } from './messages.ts';
+
+export type Outcome = Result | ({ readonly type: 'problem' } & Problem);
+
+export interface Supervision {
+  readonly signal: AbortSignal;
+  readonly onprogress: (progress: Progress) => void;
+}
+
+export const problem = (title: string, detail: string): Outcome & Problem => ({
+  type: 'problem',
+  title,
+  detail,
+  line: null,
+});
+
+export const INVALID_RESULT = problem(
+  'The result cannot be shown',
+  'The sandbox sent a result that is invalid or too large.',
+);
+const NOT_STARTED = problem(
+  'The sandbox did not start',
+  'The browser, an extension or this site’s Content Security Policy may be blocking it.',
+);
+const SILENT = problem(
+  'The code stopped responding',
+  `It was busy for ${limits.MAX_SILENCE_MS / 1_000} seconds without waiting, or it ran out of memory. Look for a loop or a recursion that never ends.`,
+);
+const TOO_SLOW = problem(
+  'The run takes too long',
+  `One run did not finish within ${limits.MAX_RUN_MS / 1_000} seconds. Look for a loop that never ends, or use fewer requests.`,
+);
+
+/** Resolves with null if the signal aborts. */
+export function supervise(
+  port: Pick<MessagePort, 'onmessage' | 'close'>,
+  { signal, onprogress }: Supervision,
+): Promise<Outcome | null> {
+  return new Promise((resolve) => {
+    let hasStarted = false;
+    let silentMs = 0;
+    let runMs = 0;
+    let messageCount = 0;
+
+    // Counts ticks, not elapsed time: a page that was frozen or busy must not blame the sandbox.
+    const timer = setInterval(() => {
+      messageCount = 0;
+      silentMs += limits.HEARTBEAT_MS;
+      if (hasStarted) runMs += limits.HEARTBEAT_MS;
+      if (silentMs > limits.MAX_START_MS) finish(NOT_STARTED);
+      else if (hasStarted && silentMs > limits.MAX_SILENCE_MS) finish(SILENT);
+      else if (runMs > limits.MAX_RUN_MS) finish(TOO_SLOW);
+    }, limits.HEARTBEAT_MS);
+
+    function finish(outcome: Outcome | null): void {
+      clearInterval(timer);
+      port.onmessage = null;
+      port.close();
+      resolve(outcome);
+    }
+
+    port.onmessage = ({ data }) => {
+      const isFlood = ++messageCount > limits.MAX_MESSAGES_PER_HEARTBEAT;
+      const message = isFlood ? null : parseMessage(data);
+      hasStarted = true;
+      silentMs = 0;
+      if (message?.type === 'progress') {
+        runMs = 0;
+        onprogress(message);
+      } else if (message?.type !== 'alive') finish(message ?? INVALID_RESULT);
+    };
+    signal.addEventListener('abort', () => finish(null));
+    if (signal.aborted) finish(null);
+  });
+}
