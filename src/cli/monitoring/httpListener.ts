@@ -3,7 +3,6 @@
  * the number of connections are limited.
  */
 
-import { once } from 'node:events';
 import {
   createServer as createHttpServer,
   type IncomingMessage,
@@ -11,8 +10,9 @@ import {
 } from 'node:http';
 import { createServer, type Socket } from 'node:net';
 import { errorMessage } from '../../core/base/errors.ts';
-import { joinHostPort } from '../../core/config/hostPort.ts';
+import { ANY_IPV4_HOST, joinHostPort } from '../../core/config/hostPort.ts';
 import type { HttpSettings } from '../../core/config/monitoringSettings.ts';
+import { listenOnAll } from '../../platform/node/tcpNetwork.ts';
 import type { Handshake } from '../../platform/node/tls/handshakeConnection.ts';
 
 /** Jetty's limit for the request line and headers. */
@@ -60,6 +60,10 @@ export async function listenHttp(
   const awaitingRequest = new WeakMap<Socket, (message: IncomingMessage) => HttpRequest | null>();
   const http = createHttpServer({ maxHeaderSize: MAX_HEADER_BYTES }, (message, response) => {
     const request = awaitingRequest.get(message.socket)?.(message) ?? null;
+    // Until the response starts, the client is waiting for us, for example for a large snapshot.
+    response.on('timeout', () => {
+      if (response.headersSent) response.destroy();
+    });
     response.setHeader('X-Content-Type-Options', 'nosniff');
     if (request === null) sendText(response, 400, 'The URL is not valid.\n');
     else handle(request, response);
@@ -101,7 +105,11 @@ export async function listenHttp(
       warn(`Closed an HTTPS connection from ${from}: ${errorMessage(error)}`);
     });
   });
-  await once(server.listen(port, host), 'listening');
+  await new Promise((resolve, reject) => {
+    server.once('listening', resolve);
+    if (host === ANY_IPV4_HOST) listenOnAll(server, port, reject);
+    else server.once('error', reject).listen(port, host);
+  });
   const bound = server.address();
   const address = joinHostPort(
     host,

@@ -3,6 +3,7 @@
 import type { ZooKeeperServer } from '../server/zooKeeperServer.ts';
 import { checkACL } from '../tree/acl.ts';
 import { digestIds } from '../tree/authenticationProviders.ts';
+import { x509Ids } from '../tree/x509Ids.ts';
 import { Perms, type Id } from '../wire/dataRecords.ts';
 import { encodeUtf8 } from '../wire/utf8.ts';
 import type { CommandRequest } from './command.ts';
@@ -36,7 +37,9 @@ function authenticate(
   const [scheme, credential, ...rest] = header.split(' ');
   if (rest.length > 0) return null;
   if (scheme === 'ip') return [{ scheme, id: remoteHost }];
-  if (scheme === 'x509' && certificateSubject !== null) return [{ scheme, id: certificateSubject }];
+  if (scheme === 'x509' && certificateSubject !== null) {
+    return x509Ids(certificateSubject, server.options.x509SuperUser);
+  }
   if (scheme !== 'digest' || credential === undefined) return null;
   return digestIds(encodeUtf8(credential), server.options.superDigest);
 }

@@ -131,7 +131,7 @@ function openPort(
 }
 
 /** Listens on all IPv6 addresses too, as Java does, unless the machine has no IPv6. */
-function listenOnAll(server: Server, port: number, failed: (error: Error) => void): void {
+export function listenOnAll(server: Server, port: number, failed: (error: Error) => void): void {
   server.once('error', (error: NodeJS.ErrnoException) => {
     if (!NO_IPV6.has(error.code ?? '')) failed(error);
     else server.once('error', failed).listen({ host: ANY_IPV4_HOST, port });

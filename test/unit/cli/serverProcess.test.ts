@@ -6,7 +6,7 @@ import { connect, createServer, type Server } from 'node:net';
 import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'vite';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { ZooKeeper } from '../../../src/client/zooKeeper.ts';
 import { IncidentHost } from '../../../src/inspect/logs/incidentHost.ts';
@@ -443,3 +443,31 @@ class RoomTab {
     this.closeCode = new Promise((resolve) => socket.once('close', resolve));
   }
 }
+
+test('a Prometheus port that is in use stops the server with exit code 1', async () => {
+  const taken = await listenOn(port(20));
+  onTestFinished(() => void taken.close());
+  const server = run([
+    ...alone(0),
+    `clientPortAddress=${HOST}`,
+    'metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
+    `metricsProvider.httpHost=${HOST}`,
+    `metricsProvider.httpPort=${port(20)}`,
+  ]);
+  expect(await server.ended).toBe(1);
+  expect(server.log()).toMatch(/ERROR.*EADDRINUSE.*metricsProvider\.httpPort/);
+});
+
+test('a member whose AdminServer port is in use warns and keeps running', async () => {
+  const taken = await listenOn(port(21));
+  onTestFinished(() => void taken.close());
+  const admin = [`admin.serverAddress=${HOST}`, `admin.serverPort=${port(21)}`];
+  const server = run(['dataDir=DIR', ...LIMITS, ...members(), ...admin], {}, seat('1'));
+  await until('it warns', () => /WARN.*AdminServer cannot listen/.test(server.log()));
+  await until(
+    'it answers',
+    async () => (await ask(port(6), 'srvr'))?.includes('not currently') === true,
+  );
+  server.child.kill('SIGTERM');
+  expect(await server.ended).toBe(0);
+});
