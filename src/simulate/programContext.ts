@@ -200,7 +200,7 @@ async function runClient<Result>(
       run.trace.running.delete(name);
       run.emit(name, { type: 'finished' });
       await closeSessions();
-      return result as Awaited<Result>;
+      return result;
     } catch (error) {
       if (!isSessionExpiry(error) || !opened.some(({ state }) => state === 'expired')) {
         run.failWith(error, 'client', name);

@@ -24,7 +24,7 @@ export function captureSite(): Error {
   return site;
 }
 
-export function parseStack(stack: string): SourceLine[] {
+function parseStack(stack: string): SourceLine[] {
   const lines = stack.split(/\r?\n/);
   // V8 starts with the message, which may look like a frame of the other format.
   const format = lines.some((line) => V8_FRAME.test(line)) ? V8_FRAME : OTHER_FRAME;

@@ -12,7 +12,7 @@ import {
 import type { Call, Verdict } from './trace.ts';
 
 const MAX_ERROR_LENGTH = 1_000;
-// oxlint-disable-next-line no-control-regex -- Jest colours its messages
+/** Jest colours its messages. */
 const COLOUR = /\u001B\[[\d;]*m/g;
 
 /** The code that threw an error. */

@@ -23,6 +23,7 @@ const IO_KINDS: readonly (readonly [RegExp, string])[] = [
   [/^ZLIB|REQUEST$/, 'the thread pool'],
 ];
 /** Printing is harmless, because nothing waits for it. */
+const OUTPUT_FDS = new Set<unknown>([1, 2]);
 const CONSOLE_FRAME = /^\s+at .*\b(console\.\w+|\w*Console\.\w+|node:internal\/console)/m;
 
 /** A tick that is queued from a microtask runs once the microtask queue is empty. */
@@ -33,7 +34,10 @@ export const nodeHost: Host = {
 
   isolate: (run, onIo) =>
     new Promise((resolve, reject) => {
-      const hook = onIo === null ? null : createHook({ init: (_, type) => reportIo(type, onIo) });
+      const hook =
+        onIo === null
+          ? null
+          : createHook({ init: (_, type, __, resource) => reportIo(type, resource, onIo) });
       let finish = (): void => {};
       // Node reports unhandled rejections between these two tasks, and runs nothing else there.
       setImmediate(() => {
@@ -55,11 +59,20 @@ export const nodeHost: Host = {
     }),
 };
 
-function reportIo(type: string, onIo: (io: RealIo) => void): void {
+function reportIo(
+  type: string,
+  resource: { handle?: { fd?: number } },
+  onIo: (io: RealIo) => void,
+): void {
   const what = type === 'PROMISE' ? undefined : IO_KINDS.find(([types]) => types.test(type))?.[1];
   if (what === undefined) return;
   const site = captureSite();
-  if (!CONSOLE_FRAME.test(String(site.stack))) onIo({ what, site });
+  // A write gets its handle only after this hook.
+  nextTick(() => {
+    const isPrinting =
+      OUTPUT_FDS.has(resource.handle?.fd) || CONSOLE_FRAME.test(String(site.stack));
+    if (!isPrinting) onIo({ what, site });
+  });
 }
 
 /** Takes an event away from the test runner, which would report it for every run. Returns a function that undoes it. */

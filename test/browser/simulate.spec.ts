@@ -47,40 +47,53 @@ async function searchInWorker([code, jobs]: readonly [string, readonly Job[]]): 
   return results;
 }
 
-test('searches find the same runs in Node, Chromium, Firefox and WebKit, and find source lines', async ({
-  page,
-  firefox,
-  webkitTab,
-}) => {
-  // Few enough runs that the lock without a sync is caught by a schedule, with a seed of its own.
-  const options = { runs: 40, seed: 1, sourceFile: 'no file' };
-  const here: SearchResult[] = [];
-  for (const program of Object.values(CLASSIC_BUGS))
-    here.push(await search(program, options, nodeHost));
-  expect(here.filter(({ failure }) => failure === null)).toEqual([]);
+/** Few enough runs that the lock without a sync is soon caught by a schedule, which has a seed of its own. */
+const OPTIONS = { runs: 15, seed: 1, sourceFile: 'no file' };
+const JOBS = [...Object.keys(CLASSIC_BUGS), FORGETS_TO_AWAIT].map((program) => ({
+  program,
+  options: OPTIONS,
+}));
 
-  const jobs = [...Object.keys(CLASSIC_BUGS), FORGETS_TO_AWAIT].map((program) => ({
-    program,
-    options,
-  }));
-  const given = [await buildWorker(), jobs] as const;
-  const check = (texts: unknown[]): void => {
-    const results = texts.map((text) => JSON.parse(String(text)) as SearchResult);
-    expect(results.slice(0, -1)).toEqual(here);
-    const failure = results.at(-1)?.failure;
-    expect(failure?.message).toContain('Unhandled promise rejection: NoNode for /missing');
-    expect(failure?.account.at(-1)?.source?.line).toBe(4);
-  };
-  // A page without a Content Security Policy, which would refuse blob scripts.
-  const host = createServer((_, response) =>
-    response.setHeader('content-type', 'text/html').end('<!doctype html>'),
-  );
-  await once(host.listen(0, '127.0.0.1').unref(), 'listening');
-  const url = `http://127.0.0.1:${(host.address() as AddressInfo).port}/`;
+/** Serves a page without a Content Security Policy, which would refuse blob scripts. */
+const host = createServer((_, response) =>
+  response.setHeader('content-type', 'text/html').end('<!doctype html>'),
+);
+const inNode: SearchResult[] = [];
+let url = '';
+let workerCode = '';
+
+test.describe.configure({ mode: 'default' });
+
+test.beforeAll(async () => {
+  await once(host.listen(0, '127.0.0.1'), 'listening');
+  url = `http://127.0.0.1:${(host.address() as AddressInfo).port}/`;
+  workerCode = await buildWorker();
+  for (const program of Object.values(CLASSIC_BUGS))
+    inNode.push(await search(program, OPTIONS, nodeHost));
+});
+
+test.afterAll(() => void host.close());
+
+function expectSameAsInNode(texts: readonly unknown[]): void {
+  const results = texts.map((text) => JSON.parse(String(text)) as SearchResult);
+  expect(inNode.filter(({ failure }) => failure === null)).toEqual([]);
+  expect(results.slice(0, -1)).toEqual(inNode);
+  const failure = results.at(-1)?.failure;
+  expect(failure?.message).toContain('Unhandled promise rejection: NoNode for /missing');
+  expect(failure?.account.at(-1)?.source?.line).toBe(4);
+}
+
+test('Chromium finds the same runs as Node, and their source lines', async ({ page }) => {
   await page.goto(url);
-  check(await page.evaluate(searchInWorker, given));
-  check(await (await firefox.open(url)).evaluate(searchInWorker, given));
+  expectSameAsInNode(await page.evaluate(searchInWorker, [workerCode, JOBS] as const));
+});
+
+test('Firefox finds the same runs as Node, and their source lines', async ({ firefox }) => {
+  const tab = await firefox.open(url);
+  expectSameAsInNode(await tab.evaluate(searchInWorker, [workerCode, JOBS] as const));
+});
+
+test('WebKit finds the same runs as Node, and their source lines', async ({ webkitTab }) => {
   await webkitTab.goto(url);
-  check(await webkitTab.evaluate(searchInWorker, given));
-  host.close();
+  expectSameAsInNode(await webkitTab.evaluate(searchInWorker, [workerCode, JOBS] as const));
 });

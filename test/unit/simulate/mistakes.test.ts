@@ -138,8 +138,16 @@ test('a client that only waits for its watch hangs when its session expires', as
 
 test('background work of a client that has returned does not fail the run', async () => {
   const { runs } = await passOf(async ({ clients, sleep }) => {
-    await clients(1, ({ zk }) => void setTimeout(() => zk.exists('/'), 100));
+    await clients(1, ({ zk }) => void setTimeout(() => void zk.exists('/'), 100));
     await sleep(200);
   });
   expect(runs).toBe(1);
+});
+
+test('a deadlock stays a deadlock if the program prints', async () => {
+  const failure = await failureOf(() => {
+    process.stdout.write(' ');
+    return never();
+  });
+  expect(failure.kind).toBe('deadlock');
 });
