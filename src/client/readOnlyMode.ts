@@ -17,6 +17,12 @@ const ANSWER_LENGTH = 2;
 
 type SearchWorld = Pick<World, 'clock' | 'network'>;
 
+/** The client's servers. See `ZooKeeperOptions`. */
+interface Servers {
+  addresses(): readonly Address[];
+  readonly isBesideServer: boolean | undefined;
+}
+
 /** A server that the search has found. */
 export interface FoundServer {
   readonly address: Address;
@@ -26,7 +32,7 @@ export interface FoundServer {
 /** `leave` makes the client drop its connection and dial again. */
 export type ReadOnlyModeFactory = (
   world: SearchWorld,
-  addresses: () => readonly Address[],
+  servers: Servers,
   leave: (reason: string) => void,
 ) => ReadOnlyMode;
 
@@ -42,7 +48,7 @@ export function readOnlyOptions({ canBeReadOnly = false }: ClientOptions): {
 
 export class ReadOnlyMode {
   readonly #world: SearchWorld;
-  readonly #addresses: () => readonly Address[];
+  readonly #servers: Servers;
   readonly #leave: (reason: string) => void;
   #wanted: 'ro' | 'rw' | null = null;
   #timer: Timer | null = null;
@@ -50,16 +56,19 @@ export class ReadOnlyMode {
   #askedCount = 0;
   #found: FoundServer | null = null;
 
-  constructor(world: SearchWorld, addresses: () => readonly Address[], leave: (reason: string) => void) {
+  constructor(world: SearchWorld, servers: Servers, leave: (reason: string) => void) {
     this.#world = world;
-    this.#addresses = addresses;
+    this.#servers = servers;
     this.#leave = leave;
   }
 
-  /** On a read-only server, the client looks for a read-write one. */
+  /**
+   * On a read-only server, the client looks for a read-write one. A tab's client has no other server, and its own
+   * closes the connection when it leaves the mode.
+   */
   connected(isReadOnly: boolean): void {
     this.#found = null;
-    this.#search(isReadOnly ? 'rw' : null);
+    this.#search(isReadOnly && this.#servers.isBesideServer !== true ? 'rw' : null);
   }
 
   /**
@@ -94,7 +103,7 @@ export class ReadOnlyMode {
   }
 
   #askAfter(pauseMs: number): void {
-    const addresses = this.#addresses();
+    const addresses = this.#servers.addresses();
     const address = addresses[this.#askedCount++ % addresses.length] ?? '';
     this.#timer = this.#world.clock.after(pauseMs, () =>
       this.#ask(address, (answer) => {

@@ -139,8 +139,10 @@ export class ZooKeeper {
       isBesideServer: options.isBesideServer ?? false,
       session,
       readOnlyMode:
-        options.readOnlyMode?.(world, () => this.#hosts.addresses, (reason) =>
-          this.#cnxn.reconnect(reason),
+        options.readOnlyMode?.(
+          world,
+          { addresses: () => this.#hosts.addresses, isBesideServer: options.isBesideServer },
+          (reason) => this.#cnxn.reconnect(reason),
         ) ?? null,
       handler: {
         readOnlyChanged: (readOnly) => this.#readOnlyListeners.emit(readOnly),

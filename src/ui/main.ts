@@ -3,7 +3,6 @@
  * small, and loads only the code for what is shown.
  */
 
-import { describeLinkFlaw } from '../room/membership/linkProblems.ts';
 import type { LinkFlaw, VoterCount } from '../room/membership/roomLink.ts';
 import './app.css';
 import { startPage } from './shell/startPage.ts';
@@ -53,7 +52,7 @@ async function showAudiencePage(target: Element): Promise<void> {
 
 /** `flaws` are those of the invite link that led here. */
 async function showHome(target: Element, flaws: readonly LinkFlaw[]): Promise<void> {
-  const { showFrontPage } = await import('./home/showFrontPage.ts');
+  const { describeLinkFlaw, showFrontPage } = await import('./home/showFrontPage.ts');
   const leave = showFrontPage(target, {
     problems: flaws.map(describeLinkFlaw),
     // Only a head start: `onopen` loads the code again and reports a failure.

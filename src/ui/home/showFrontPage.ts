@@ -3,6 +3,9 @@
 import { type ComponentProps, mount, unmount } from 'svelte';
 import HomePage from './HomePage.svelte';
 
+// Exported here so that its messages load only with the front page.
+export { describeLinkFlaw } from '../../room/membership/linkProblems.ts';
+
 export function showFrontPage(target: Element, props: ComponentProps<typeof HomePage>): () => void {
   const page = mount(HomePage, { target, props });
   return () => void unmount(page);

@@ -47,7 +47,7 @@ test(
         ...plugins,
         '-q',
         '-rs',
-        '--durations=10',
+
         '--tb=short',
         '--color=no',
         ...tests,
@@ -83,9 +83,7 @@ test(
     }
     await once(child, 'close');
     expect(child.exitCode, output).toBe(0);
-    const summary = output
-      .split('\n')
-      .filter((line) => /^(SKIPPED|[\d.]+s |\d+ passed)/.test(line));
+    const summary = output.split('\n').filter((line) => /^(SKIPPED|\d+ passed)/.test(line));
     console.log(summary.join('\n'));
     // A missing Python package makes kazoo skip tests rather than fail them.
     expect(summary.join('\n')).not.toMatch(/not available|test_sasl.*puresasl/i);
