@@ -57,7 +57,7 @@ async function showHome(target: Element, flaws: readonly LinkFlaw[]): Promise<vo
     problems: flaws.map(describeLinkFlaw),
     // Only a head start: `onopen` loads the code again and reports a failure.
     onintent: () => void loadRoom().catch(() => undefined),
-    onopen: async (servers: VoterCount, readOnlyMode?: boolean) => {
+    onopen: async (servers: VoterCount, readOnlyMode: boolean) => {
       const { enterNewRoom, newRoom } = await loadRoom();
       const link = newRoom(servers, readOnlyMode);
       leave();

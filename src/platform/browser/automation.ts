@@ -40,7 +40,7 @@ export function createAutomation(
         zxid: zxidToString(zxid),
         servers: servers.map(Number),
         serving,
-        ...(readOnly === true && { readOnly }),
+        readOnly: readOnly === true,
         stopped,
         endedBecause: stopped,
       };

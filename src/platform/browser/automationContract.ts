@@ -20,8 +20,8 @@ export interface AutomationStatus {
   /** The voters' sids. */
   readonly servers: readonly number[];
   readonly serving: boolean;
-  /** Present while the server is in read-only mode. `serving` is then false. */
-  readonly readOnly?: true;
+  /** Whether the server is in read-only mode. `serving` is then false. */
+  readonly readOnly: boolean;
   /** Why the server has stopped, or null if it is running. */
   readonly stopped: string | null;
   /** An alias of `stopped`. `tabkeeper/testing` uses this name. */

@@ -17,7 +17,7 @@
     /** Called when the user is likely to open a room, so that its code can load early. */
     onintent?: () => void;
     /** Opens a room, and rejects if its code fails to load. Null if this page cannot open rooms. */
-    onopen: ((servers: VoterCount) => Promise<void>) | null;
+    onopen: ((servers: VoterCount, readOnlyMode: boolean) => Promise<void>) | null;
   }
 
   const { problems = [], onintent = () => {}, onopen }: Props = $props();
