@@ -34,6 +34,12 @@ export class Electorate {
     return this.#peer.quorumVerifier().votingMembers.has(sid);
   }
 
+  /** Whether these supporters are a quorum of the active configuration, whatever the next one needs. */
+  isActiveQuorum(tracker: SyncedLearnerTracker): boolean {
+    const supporters = new Set(tracker.supporters());
+    return this.#peer.quorumVerifier().containsQuorum(supporters, this.#peer.switches);
+  }
+
   /** The oracle that breaks the tie when one of two servers is down, or null if there is none. */
   oracle(): QuorumOracleMaj | null {
     const verifier = this.#peer.quorumVerifier();

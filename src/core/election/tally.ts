@@ -80,7 +80,10 @@ export class Tally {
   /** Returns the reason to ignore a notification, or null if it should be processed. */
   ignoreReason(notification: Notification): string | null {
     const { leader, state, zxid, electionEpoch } = notification;
-    if (!this.#electorate.isVoter(leader)) {
+    // A voter of the next configuration that does not know of it proposes nobody. It can only
+    // support a candidate once that has caught up with its round.
+    const isLaterRound = state === 'LOOKING' && electionEpoch > this.#logicalClock;
+    if (!this.#electorate.isVoter(leader) && !(leader === NO_PROPOSAL.id && isLaterRound)) {
       return `it votes for server ${leader}, which is not a voter`;
     }
     if (electionEpoch >= ROUND_LIMIT) return `round ${electionEpoch} is out of range`;
@@ -155,7 +158,10 @@ export class Tally {
 
   #confirmedLeader(votes: ReadonlyMap<Sid, Vote>, vote: Vote): ConfirmedLeader | null {
     const tracker = this.#electorate.trackerOf(votes, vote);
-    if (!tracker.hasAllQuorums() || !this.#checkLeader(votes, vote)) return null;
+    // Our next configuration may have been abandoned. If not, another leader has to get its quorum.
+    const isSupported =
+      vote.id === this.#sid ? tracker.hasAllQuorums() : this.#electorate.isActiveQuorum(tracker);
+    if (!isSupported || !this.#checkLeader(votes, vote)) return null;
     this.#logicalClock = vote.electionEpoch;
     return { vote, supporters: tracker.supporters() };
   }

@@ -115,19 +115,6 @@ trap(
   },
 );
 
-trap('a reconfiguration that only the old leader had is discarded', [], async () => {
-  const { ensemble } = await proposeWithout(1, 2, 4, 5);
-  for (const sid of ensemble.sids) {
-    ensemble.crash(sid, 'reset', 'lost');
-    ensemble.machine(sid).disk.clearFaults();
-  }
-  ensemble.start(1, 2, 4, 5);
-  await ensemble.untilServing();
-  ensemble.start(3);
-  await untilVoters(ensemble, [1, 2, 3]);
-  expect(hasNextConfig(ensemble, 3)).toBe(false);
-});
-
 trap(
   'the new voters elect a leader by themselves after every server has restarted',
   ['a restart forgets the active configuration'],
@@ -192,6 +179,43 @@ trap(
     expect(await ensemble.simulation.settle(reply)).toMatchObject([{ status: 'fulfilled' }]);
     ensemble.machine(5).disk.release();
     await untilVoters(ensemble, [3, 4, 5]);
+  },
+);
+
+trap(
+  'a lone voter that restarts during a reconfiguration gets the votes of the new voters',
+  [],
+  async () => {
+    const ensemble = await reconfigurable({ voters: 1, joiners: 2 });
+    const operator = await operatorOn(ensemble, 1);
+    await ensemble.simulation.sleep(FLUSH_MS);
+    // They never hear of the change, and are in a later round than the restarted voter.
+    ensemble.partition([1], [2, 3]);
+    const reply = Promise.allSettled([operator.reconfig({ joiningServers: voterLines(2, 3) })]);
+    await ensemble.simulation.sleep(FLUSH_MS);
+    ensemble.crash(1, 'silent');
+    await ensemble.simulation.sleep(SETTLE_MS);
+    ensemble.heal();
+    ensemble.start(1);
+    await untilVoters(ensemble, [1, 2, 3]);
+    await ensemble.simulation.settle(reply);
+  },
+);
+
+trap(
+  'a server with an abandoned configuration rejoins without that configuration’s voters',
+  [],
+  async () => {
+    const { ensemble } = await proposeWithout(1, 2, 4, 5);
+    for (const sid of ensemble.sids) {
+      ensemble.crash(sid, 'reset', 'lost');
+      ensemble.machine(sid).disk.clearFaults();
+    }
+    ensemble.start(1, 2);
+    await ensemble.untilServing();
+    ensemble.start(3);
+    await untilVoters(ensemble, [1, 2, 3]);
+    expect(hasNextConfig(ensemble, 3)).toBe(false);
   },
 );
 
