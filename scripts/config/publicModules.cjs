@@ -114,6 +114,7 @@ const PUBLIC_MODULES = {
     'quizQuestions',
     'reasons',
     'requestFacts',
+    'roleFacts',
     'rows',
     'sentence',
     'serverHistory',

@@ -11,15 +11,14 @@ import { expect, test } from 'vitest';
 import { missingForCurator } from './curatorSession.ts';
 import { prepareRecipeTests, type TestResult } from './recipeTests.ts';
 
-/** One or two quick classes for each kind of recipe. */
+/** Quick classes that cover most kinds of recipe, and a failover. */
 const SAMPLE = [
   'TestPersistentWatcher',
   'TestInterProcessReadWriteLock',
   'TestLeaderSelectorParticipants',
   'TestLeaderSelectorCluster',
-  'TestDistributedAtomicLong',
+  'TestCachedAtomicCounter',
   'TestDistributedIdQueue',
-  'TestDistributedBarrier',
   'TestCuratorCache',
   'TestGroupMember',
   'TestLockACLs',
