@@ -105,7 +105,7 @@ export class ClientLink implements Network {
     else {
       socket.real = this.#world.network.connect(address, port, {
         opened: () => forward(() => handler.opened()),
-        received: (bytes) => forward(() => this.#received(socket, bytes)),
+        received: (bytes) => this.#received(socket, bytes),
         drained: () => forward(() => handler.drained()),
         closed: (reason) => forward(() => handler.closed(reason)),
       });
@@ -159,9 +159,13 @@ export class ClientLink implements Network {
   }
 
   #received(socket: Socket, bytes: Uint8Array): void {
+    if (socket.isCut) return;
     const frames: Uint8Array[] = [];
     const answered: Call[] = [];
+    let isOnlyPings = true;
     for (const frame of socket.replies.push(bytes)) {
+      isOnlyPings &&= socket.hasSession && bodyOf(frame).int() === Xid.PING;
+      if (!isOnlyPings) this.#listener.enter();
       if (socket.hasSession) this.#inspect(socket, frame, answered);
       socket.hasSession = true;
       if (socket.isCut) break;
@@ -170,7 +174,7 @@ export class ClientLink implements Network {
     // If a fault has just paused the client, this waits until it resumes.
     this.#world.clock.run(() => {
       if (this.#socket !== socket || frames.length === 0) return;
-      this.#listener.enter();
+      if (!isOnlyPings) this.#listener.enter();
       socket.handler.received(concat(frames));
       for (const call of answered) this.#listener.delivered(call);
     });

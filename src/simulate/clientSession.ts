@@ -132,8 +132,11 @@ export class ClientSession {
   #enteringClock(): Clock {
     const { clock } = this.#actor.world;
     const entering = (task: () => void) => (): void => {
-      this.#run.enter(this.#actor);
+      const wasConnected = this.zk.state === 'connected';
+      this.#run.current = this.#actor;
       task();
+      // A heartbeat runs none of the program's code, and draining microtasks is slow in some browsers.
+      if (!wasConnected || this.zk.state !== 'connected') this.#run.enter(this.#actor);
     };
     return {
       now: () => clock.now(),
