@@ -17,6 +17,7 @@ import {
   type Zxid,
 } from '../wire/ids.ts';
 import { JuteError } from '../wire/jute.ts';
+import { OpCode } from '../wire/opCodes.ts';
 import { decodeTxn } from '../wire/txns.ts';
 import { logsFrom, readDirectory, type DataDirectory, type DataFile } from './dataDirectory.ts';
 import { applyTxn, createDatabaseState, type DatabaseState } from './databaseState.ts';
@@ -213,6 +214,15 @@ export const truncateLogStep =
   (done: Parameters<Disk['remove']>[1]): void =>
     keptBytes === 0 ? disk.remove(file.name, done) : disk.truncate(file.name, keptBytes, done);
 
+function isErrorTxn({ payload }: LogRecord): boolean {
+  try {
+    return decodeTxn(payload).txn.type === OpCode.error;
+  } catch (error) {
+    if (error instanceof JuteError) return false;
+    throw error;
+  }
+}
+
 /** Replays the log on top of a snapshot, checking that there are no gaps. */
 class Replay {
   readonly #state: DatabaseState;
@@ -237,6 +247,8 @@ class Replay {
       this.beyond = { file, record };
       return { ok: true, value: 'stop' };
     }
+    // ZooKeeper 3.9 logs the error for a request that it cannot decode under the previous zxid.
+    if (record.zxid === this.lastZxid && isErrorTxn(record)) return { ok: true, value: 'continue' };
     const isNext =
       follows(this.lastZxid, record.zxid, this.#options.initialZxidCounter) ||
       // With no snapshot to check against, trust that the logs are complete.

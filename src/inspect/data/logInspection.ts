@@ -151,6 +151,9 @@ function zxidProblem(file: DataFile, previous: Zxid | null, next: Zxid): string 
       ? null
       : `The first transaction is ${zxidToString(next)}, which does not match the file name.`;
   }
+  if (next === previous) {
+    return `${zxidToString(next)} occurs twice. ZooKeeper 3.9 repeats a zxid for a request that it cannot decode.`;
+  }
   return follows(previous, next)
     ? null
     : `${zxidToString(next)} comes after ${zxidToString(previous)}: the transactions in between are missing.`;

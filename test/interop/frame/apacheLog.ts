@@ -110,6 +110,10 @@ const HARMLESS: readonly Harmless[] = [
     pattern: /Got EOFException while reading the last processed zxid/,
     because: 'the snapshot is one of Tabkeeper or of 3.8, which do not write that section',
   },
+  {
+    pattern: /DIFF sync got new epoch proposal 0x[0-9a-f]+00000001,/,
+    because: 'a DIFF continues with the first transaction of a later epoch',
+  },
   { pattern: /Truncating log to get in sync with the leader/, because: 'it does what TRUNC says' },
   { pattern: /QuorumPeer@\d+: PeerState set to LOOKING/, because: 'it says that a role ended' },
 ];
