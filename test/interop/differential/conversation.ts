@@ -354,6 +354,7 @@ const KNOWN_CODES: ReadonlySet<number> = new Set(Object.values(OpCode));
 /** A server replies to these and closes the connection. */
 const endsConnection = (code: number): boolean =>
   code === OpCode.closeSession ||
+  code === OpCode.check ||
   code === OpCode.error ||
   code === OpCode.notification ||
   !KNOWN_CODES.has(code);
