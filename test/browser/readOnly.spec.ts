@@ -36,7 +36,7 @@ test('the last server of a read-only room answers reads until a quorum returns',
   await expect(page.getByTestId('acl')).toContainText('world');
 
   await page.getByRole('tab', { name: 'Console' }).click();
-  const panel = page.getByRole('tabpanel');
+  const panel = page.getByRole('tabpanel', { name: 'Console' });
   for (const [line, output] of [
     ['get /x', 'kept'],
     ['set /x lost', 'KeeperErrorCode = Not a read-only call for /x'],
