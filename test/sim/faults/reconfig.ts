@@ -156,9 +156,8 @@ function aim({ afterMs, kind, servers }: Strike, context: FaultContext): void {
         return;
       }
       for (const sid of targets) ensemble.crash(sid);
-      context.afterUnlessRepaired(STRIKE_MS, () => {
-        for (const sid of targets) if (ensemble.machine(sid).world === null) ensemble.start(sid);
-      });
+      // A repair also cancels other faults that expect these servers to stay down.
+      context.afterUnlessRepaired(STRIKE_MS, context.repairAll);
     });
   });
   context.after(STRIKE_MS, () => proposals.close());
