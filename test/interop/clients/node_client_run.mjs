@@ -149,7 +149,10 @@ async function access(a, b) {
   await tried(a, 'create', '/acl', Buffer.from('mine'), ACL.CREATOR_ALL_ACL);
   await tried(a, 'getACL', '/acl');
   await tried(a, 'getData', '/acl');
-  await until('the other sees it', async () => (await call(b, 'exists', '/acl'))[0] !== null);
+  await until('the other sees it', async () =>
+    (await call(b, 'getChildren', '/'))[0].includes('acl'),
+  );
+  await tried(b, 'exists', '/acl');
   await tried(b, 'getData', '/acl');
   await tried(b, 'setData', '/acl', Buffer.from('yours'));
   await tried(b, 'create', '/acl/x');
