@@ -6,6 +6,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { breakCounter, press, resultOf, typeCode } from './harness/code.ts';
+import { PHONE } from './harness/screens.ts';
 import { expect, test } from './harness/servers.ts';
 
 test.use({ viewport: { width: 1366, height: 768 }, contextOptions: { reducedMotion: 'reduce' } });
@@ -58,6 +59,41 @@ test('stepping through a run highlights the line that each client waits on', asy
   await expect(page.getByRole('treeitem', { name: 'a', exact: true })).toBeVisible();
   await page.getByTestId('play').click();
   await expect(page.getByTestId('client-mark')).toContainText('done');
+});
+
+test('every exercise’s starter code breaks, and its solution runs', async ({ page, appUrl }) => {
+  await page.goto(`${appUrl}code`);
+  await page.getByTestId('exercises').click();
+  const exercises = page.getByRole('menuitem', { name: /^\d/ });
+  await expect(exercises).toHaveCount(8);
+  const hrefs = await exercises.evaluateAll((all) => all.map((each) => each.getAttribute('href')));
+  await page.keyboard.press('Escape');
+  for (const href of hrefs) {
+    await page.goto(`${appUrl}code${href}`);
+    await expect(resultOf(page)).toHaveAttribute('data-state', 'idle');
+    await press(page, 'break-code');
+    await expect(page.getByTestId('account'), `${href}`).toContainText(/Line \d+/);
+    await page.getByTestId('show-solution').click();
+    await page.getByTestId('use-solution').click();
+    await expect(await press(page, 'run-code'), `${href}`).toContainText('No failure in 1 run');
+  }
+});
+
+test('on a phone, the result has its own tab, and its links lead back to the code', async ({
+  page,
+  appUrl,
+}) => {
+  const errors: Error[] = [];
+  page.on('pageerror', (error) => errors.push(error));
+  await page.goto(`${appUrl}code#exercise=counter`);
+  await page.getByTestId('tab-output').click();
+  await page.setViewportSize(PHONE);
+  await page.getByRole('tab', { name: 'Code' }).click();
+  await breakCounter(page);
+  await expect(resultOf(page)).toBeInViewport();
+  await page.getByRole('button', { name: /^Line/ }).first().click();
+  await expect(page.locator('.cm-line[data-clients]').first()).toBeInViewport();
+  expect(errors).toEqual([]);
 });
 
 test('a search shows its progress and can be cancelled', async ({ page, appUrl }) => {

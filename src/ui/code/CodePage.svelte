@@ -21,7 +21,7 @@
     'This tab crashed during the last run, most likely because the code used too much memory. Your draft was kept.';
 
   let session: CodeSession | null = $state.raw(null);
-  let idleReplay: Replay | null = $state.raw(null);
+  let idleReplay: Replay | null | undefined = $state.raw();
   let error: string | null = $state(null);
   let shareUrl: string | null = $state(null);
 

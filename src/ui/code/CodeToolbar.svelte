@@ -28,6 +28,12 @@
   const titleOf = (each: Exercise): string =>
     each.solution === null ? each.title : `${EXERCISES.indexOf(each) + 1}. ${each.title}`;
 
+  function searchOrCancel({ detail: clickCount }: MouseEvent): void {
+    if (!isRunning) onstart('search');
+    // A double click must not cancel the search that it has just started.
+    else if (clickCount < 2) session.cancel();
+  }
+
   const items: readonly MenuItem[] = $derived([
     ...EXERCISES.map((each) => {
       const isSolved = progress.isSolved(each.id);
@@ -68,7 +74,7 @@
   <button
     class={['search', { primary: !isRunning }]}
     title={isRunning ? null : 'Search for faults that break the code (Ctrl+Enter)'}
-    onclick={() => (isRunning ? session.cancel() : onstart('search'))}
+    onclick={searchOrCancel}
     data-testid={isRunning ? 'cancel-run' : 'break-code'}
   >
     {#if isRunning}<Square />Cancel{:else}<Zap />Try to break it{/if}

@@ -1,9 +1,10 @@
 <!-- The editor and its result beside the replay of the latest run. -->
 <script lang="ts">
-  import { type Snippet, tick, untrack } from 'svelte';
+  import { type Snippet, untrack } from 'svelte';
   import { prefersReducedMotion } from 'svelte/motion';
   import { Membership } from '../../events/membership.ts';
   import ClusterView from '../cluster/ClusterView.svelte';
+  import EmptyState from '../design/EmptyState.svelte';
   import type { Tab } from '../design/tab.ts';
   import Headline from '../explain/Headline.svelte';
   import type { HeadlineMessage } from '../explain/headlineMessage.ts';
@@ -22,11 +23,13 @@
   import type { Replay } from './replay/replay.svelte.ts';
   import ResultPanel from './ResultPanel.svelte';
   import type { Job } from './sandbox/messages.ts';
+  import SolutionDialog from './SolutionDialog.svelte';
+  import VitestDialog from './VitestDialog.svelte';
 
   interface Props {
     session: CodeSession;
-    /** Shown while there is no result. Null until it has loaded. */
-    idleReplay: Replay | null;
+    /** Shown while there is no result. Undefined while it loads, and null if that failed. */
+    idleReplay: Replay | null | undefined;
     notices: Snippet;
   }
 
@@ -37,11 +40,12 @@
   const emptyCluster = new ClusterState(0, Membership.ofCount(3), zero, zero);
 
   let editor: CodeEditor | undefined = $state();
+  let dialog: 'solution' | 'vitest' | null = $state(null);
   let activeTab: string | undefined = $state();
 
   const run = $derived(session.state);
   const result = $derived(run.type === 'result' ? run.replay : null);
-  const replay = $derived(result ?? idleReplay);
+  const replay = $derived(result ?? idleReplay ?? null);
   const cluster = $derived(replay?.cluster ?? emptyCluster);
   const step = $derived(result?.account[result.stepIndex]);
 
@@ -51,7 +55,11 @@
     return run.line === null ? [] : [{ line: run.line, clients: [], isFailed: true }];
   });
   /** The line to keep in view. */
-  const focusLine = $derived(run.type === 'problem' ? run.line : (step?.line ?? null));
+  const currentLine = $derived.by(() => {
+    if (step?.timeMs === result?.stopMs && step?.line) return step.line;
+    const mark = marks.find(({ isFailed }) => isFailed);
+    return (cluster.playhead.isPlaying ? mark : (mark ?? marks[0]))?.line ?? null;
+  });
 
   const message: HeadlineMessage | null = $derived.by(() => {
     if (result === null) return describeIdle();
@@ -75,7 +83,7 @@
   ]);
 
   $effect(() => {
-    if (focusLine !== null) untrack(() => session.isStale || editor?.showLine(focusLine));
+    if (currentLine !== null) untrack(() => session.isStale || editor?.showLine(currentLine));
   });
 
   function describeIdle(): HeadlineMessage {
@@ -98,15 +106,16 @@
     else result?.play();
   }
 
-  async function showLine(line: number): Promise<void> {
+  function showLine(line: number): void {
+    editor?.showLine(line);
+    // On a phone, the focus would open the keyboard.
     if (pageSize.isNarrow) activeTab = 'task';
-    await tick();
-    editor?.showLine(line, !pageSize.isNarrow);
+    else editor?.focusLine(line);
   }
 </script>
 
 {#snippet resultPanel()}
-  <ResultPanel {session} onstart={start} onshowline={showLine} />
+  <ResultPanel {session} onstart={start} onshowline={showLine} onopen={(name) => (dialog = name)} />
 {/snippet}
 {#snippet data()}{#if replay !== null}<DataTab {replay} />{/if}{/snippet}
 {#snippet output()}{#if replay !== null}<OutputTab {replay} />{/if}{/snippet}
@@ -136,6 +145,8 @@
   {#snippet diagram()}
     {#if replay !== null}
       {#key replay}<ClusterView {cluster} clients={replay.clients} faults={replay.faults} />{/key}
+    {:else if idleReplay === undefined}
+      <EmptyState title="Starting the servers…" />
     {/if}
   {/snippet}
   {#snippet timeline()}
@@ -148,6 +159,16 @@
     />
   {/snippet}
 </Workspace>
+
+{#if dialog === 'solution' && session.exercise.solution !== null}
+  <SolutionDialog
+    solution={session.exercise.solution}
+    onuse={(code) => session.edit(code)}
+    onclose={() => (dialog = null)}
+  />
+{:else if dialog === 'vitest'}
+  <VitestDialog {session} onclose={() => (dialog = null)} />
+{/if}
 
 <style>
   .notices:has(:global(*)) {

@@ -5,24 +5,23 @@
   import X from '@lucide/svelte/icons/x';
   import { formatCount } from '../../inspect/data/formatCount.ts';
   import { EXERCISES } from '../../simulate/exercises/exercises.ts';
-  import CopyDialog from '../design/CopyDialog.svelte';
   import Popover from '../design/Popover.svelte';
   import { exerciseFragment } from '../util/codeLinks.ts';
+  import { pageSize } from '../util/pageSize.svelte.ts';
   import { docsUrl } from '../util/pageUrl.ts';
   import AccountList from './AccountList.svelte';
   import type { CodeSession } from './codeSession.svelte.ts';
   import InlineCode from './InlineCode.svelte';
   import type { Failure, Job } from './sandbox/messages.ts';
-  import SolutionDialog from './SolutionDialog.svelte';
-  import { formatVitestFile } from './vitestFile.ts';
 
   interface Props {
     session: CodeSession;
     onstart: (mode: Job['mode']) => void;
     onshowline: (line: number) => void;
+    onopen: (dialog: 'solution' | 'vitest') => void;
   }
 
-  const { session, onstart, onshowline }: Props = $props();
+  const { session, onstart, onshowline, onopen }: Props = $props();
 
   const PHASES = {
     noFaults: 'First without faults.',
@@ -30,8 +29,6 @@
     schedules: 'Several faults at once.',
     shrinking: 'Found a failure. Removing the faults that it does not need.',
   };
-
-  let dialog: 'solution' | 'vitest' | null = $state(null);
 
   const { exercise, state: run, isStale } = $derived(session);
   const next = $derived(EXERCISES[EXERCISES.indexOf(exercise) + 1]);
@@ -104,6 +101,9 @@
 </section>
 
 <div class="actions row">
+  {#if run.type === 'running' && pageSize.isNarrow}
+    <button onclick={() => session.cancel()}>Cancel</button>
+  {/if}
   {#if hasSurvived}
     {#if next !== undefined}
       <a class="button" href={exerciseFragment(next.id)}>Next: {next.title}<ArrowRight /></a>
@@ -118,35 +118,14 @@
   {#if exercise.solution === null}
     <a class="button" href={docsUrl('simulate')} target="_blank">How to write a program</a>
   {:else}
-    <button onclick={() => (dialog = 'solution')} data-testid="show-solution">Solution</button>
+    <button onclick={() => onopen('solution')} data-testid="show-solution">Solution</button>
   {/if}
   {#if run.type === 'result' && !isStale}
-    <button onclick={() => (dialog = 'vitest')} data-testid="copy-test">
+    <button onclick={() => onopen('vitest')} data-testid="copy-test">
       Copy as a Vitest test
     </button>
   {/if}
 </div>
-
-{#if dialog === 'solution' && exercise.solution !== null}
-  <SolutionDialog
-    solution={exercise.solution}
-    onuse={(code) => session.edit(code)}
-    onclose={() => (dialog = null)}
-  />
-{:else if dialog === 'vitest'}
-  <CopyDialog
-    title="Vitest test"
-    text={formatVitestFile(exercise, session.code, session.options)}
-    testid="vitest-file"
-    onclose={() => (dialog = null)}
-  >
-    <p class="muted">
-      Save it as <code>{exercise.id}.test.ts</code> in a project that has Vitest and
-      <a href={docsUrl('testing-with-tabkeeper')} target="_blank">Tabkeeper</a>, then run
-      <code>npx vitest run</code>. It repeats this page’s search.
-    </p>
-  </CopyDialog>
-{/if}
 
 <style>
   .body {
@@ -155,6 +134,10 @@
     min-height: 0;
     padding: var(--space-3) 1.125rem 0;
     overflow: auto;
+    /* A shadow at the bottom while there is more to read. The first layer covers it at the end. */
+    background:
+      linear-gradient(transparent, var(--surface) 40%) bottom / 100% 1.5rem no-repeat local,
+      linear-gradient(transparent, var(--border)) bottom / 100% 0.75rem no-repeat;
     outline-offset: -2px;
     overflow-wrap: anywhere;
   }
@@ -178,7 +161,25 @@
   progress {
     display: block;
     width: 100%;
-    margin: var(--space-1) 0;
+    height: 0.375rem;
+    margin: var(--space-2) 0;
+    overflow: hidden;
+    border: 0;
+    border-radius: 0.1875rem;
+    background: var(--border);
+    appearance: none;
+  }
+
+  progress::-webkit-progress-bar {
+    background: none;
+  }
+
+  progress::-webkit-progress-value {
+    background: var(--accent);
+  }
+
+  progress::-moz-progress-bar {
+    background: var(--accent);
   }
 
   .actions {

@@ -31,7 +31,9 @@
   const scrolledIndex = (): number =>
     Math.round(strip.scrollLeft / strip.getBoundingClientRect().width);
 
-  function followScroll(): void {
+  function followScroll({ currentTarget }: Event): void {
+    // A resize can remove the strip while its scroll event is still pending.
+    if (currentTarget !== strip) return;
     const tab = tabs[scrolledIndex()];
     if (tab !== undefined) active = tab.id;
   }

@@ -14,7 +14,7 @@
     isolateHistory,
   } from '@codemirror/commands';
   import { bracketMatching, indentOnInput } from '@codemirror/language';
-  import { EditorState } from '@codemirror/state';
+  import { EditorState, type Line } from '@codemirror/state';
   import * as View from '@codemirror/view';
   import { onMount } from 'svelte';
   import type { ApiEntries } from './apiEntries.ts';
@@ -100,14 +100,32 @@
 
   $effect(() => view?.dispatch({ effects: setLineMarks.of(marks) }));
 
-  /** Scrolls to a line. With `select`, also puts the cursor there. */
-  export function showLine(line: number, select = false): void {
-    if (view === undefined || line < 1 || line > view.state.doc.lines) return;
-    const { from, text } = view.state.doc.line(line);
-    const anchor = from + text.length - text.trimStart().length;
-    const effects = EditorView.scrollIntoView(anchor, { y: 'nearest', yMargin: 48 });
-    view.dispatch(select ? { effects, selection: { anchor } } : { effects });
-    if (select) view.focus();
+  const findLine = (line: number): Line | undefined =>
+    view !== undefined && line >= 1 && line <= view.state.doc.lines
+      ? view.state.doc.line(line)
+      : undefined;
+
+  /** Scrolls only the editor. `scrollIntoView` would also scroll a phone's tab strip to it. */
+  export function showLine(line: number): void {
+    const from = findLine(line)?.from;
+    if (from === undefined) return;
+    view?.requestMeasure({
+      read: (editor) => {
+        const { top, bottom } = editor.lineBlockAt(from);
+        const { scrollTop, clientHeight } = editor.scrollDOM;
+        const margin = 2 * editor.defaultLineHeight;
+        return Math.min(top - margin, Math.max(scrollTop, bottom + margin - clientHeight));
+      },
+      write: (scrollTop, editor) => (editor.scrollDOM.scrollTop = scrollTop),
+    });
+  }
+
+  /** Puts the cursor at the start of the line's code. */
+  export function focusLine(line: number): void {
+    const found = findLine(line);
+    if (found === undefined) return;
+    view?.dispatch({ selection: { anchor: found.to - found.text.trimStart().length } });
+    view?.focus();
   }
 </script>
 

@@ -26,8 +26,14 @@ const CONSTANTS = new Map(
 const KEYWORDS = 'async await break catch const continue export function import return throw while';
 const PROSE = /Comment$|^(Template)?String$/;
 
+/** Equally good matches keep the order of the list, which starts with the most useful. */
 const describe = (entries: ApiEntries): Completion[] =>
-  Object.entries(entries).map(([label, [detail, info]]) => ({ label, detail, info }));
+  Object.entries(entries).map(([label, [detail, info]], index) => ({
+    label,
+    detail,
+    info,
+    sortText: String(index).padStart(3, '0'),
+  }));
 
 const plain = (labels: Iterable<string>): Completion[] => [...labels].map((label) => ({ label }));
 

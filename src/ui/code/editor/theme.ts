@@ -66,6 +66,7 @@ const LAYOUT = EditorView.theme({
   },
   '.cm-tooltip.cm-tooltip-autocomplete > ul': {
     maxWidth: 'min(26rem, 90vw)',
+    maxHeight: '13rem',
     padding: 'var(--space-1)',
     fontFamily: 'var(--font-mono)',
     '& > li': { padding: '0.1875rem var(--space-2)', borderRadius: '0.3125rem' },
