@@ -79,7 +79,7 @@ export class Run {
     this.world = new LabWorld(
       { ...setup, seed: schedule.seed, pace: 'real' },
       {
-        topics: isRecorded ? SERVER_TOPICS : ['session'],
+        topics: isRecorded ? SERVER_TOPICS : ['session', 'peer'],
         record: (record) => this.#observe(record),
         client: () => {},
       },
@@ -215,6 +215,9 @@ export class Run {
   #observe(record: ProbeRecord): void {
     this.recorder?.add(record);
     const { event } = record;
+    if (event.topic === 'peer' && event.type === 'serving' && event.serving) {
+      this.#findEndedSessions(Number(record.sid));
+    }
     if (event.topic !== 'session' || event.type !== 'closed') return;
     const { sessionId, expired, ephemerals } = event;
     if (this.endedSessions.has(sessionId)) return;
@@ -223,6 +226,15 @@ export class Run {
     if (client === undefined || (expired !== true && ephemerals.length === 0)) return;
     const type = expired === true ? 'expired' : 'closed';
     this.trace.sessions.push({ ...this.moment(), client, type, ephemerals });
+  }
+
+  /** A new leader commits its uncommitted log without events, and that log may close sessions. */
+  #findEndedSessions(server: number): void {
+    if (this.sessionOwners.size === 0 || this.ensemble.status(server)?.state !== 'LEADING') return;
+    const open = this.ensemble.loadedPeer(server)?.db.sessionsWithTimeouts;
+    for (const id of this.sessionOwners.keys()) {
+      if (open?.has(id) === false) this.endedSessions.add(id);
+    }
   }
 
   #installGlobals(): () => void {

@@ -20,6 +20,17 @@ test.each(Object.entries(RECIPE_PROGRAMS))(
   },
 );
 
+test('a holder whose session expires while there is no quorum counts as expired', async () => {
+  const replay =
+    'v1 seed 2034323411; partition Carol getData#3 for 15000ms; pause Alice 267ms for 20000ms; crashLeader Alice 2448ms for 13491ms';
+  const { failure } = await search(
+    (context) => RECIPE_PROGRAMS.lock(context, recipes),
+    { replay },
+    nodeHost,
+  );
+  expect(failure?.message).toBeUndefined();
+});
+
 test('the text of each mutant occurs exactly once in its file', () => {
   const outdated = RECIPE_MUTANTS.filter(
     ({ file, from }) => readFileSync(`src/${file}`, 'utf8').split(from).length !== 2,
