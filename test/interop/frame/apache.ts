@@ -24,7 +24,7 @@ function parseVersion(text: string): ApacheVersion {
 }
 
 /** The server, the Java client and their libraries. */
-export function apacheClassPath(version: ApacheVersion = DEFAULT_VERSION): string {
+function apacheClassPath(version: ApacheVersion): string {
   if (version === '3.8.0') return DEBIAN_JARS.join(':');
   const folder = jarFolder(ZOOKEEPER_POM);
   if (existsSync(folder)) return join(folder, '*');

@@ -114,6 +114,10 @@ const HARMLESS: readonly Harmless[] = [
     pattern: /DIFF sync got new epoch proposal 0x[0-9a-f]+00000001,/,
     because: 'a DIFF continues with the first transaction of a later epoch',
   },
+  {
+    pattern: /NIOServerCnxn@\d+: CancelledKeyException causing close of session/,
+    because: 'the server closed a client connection while another thread was using it',
+  },
   { pattern: /Truncating log to get in sync with the leader/, because: 'it does what TRUNC says' },
   { pattern: /QuorumPeer@\d+: PeerState set to LOOKING/, because: 'it says that a role ended' },
 ];
