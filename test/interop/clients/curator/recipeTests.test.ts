@@ -19,8 +19,7 @@ const SAMPLE = [
   'TestLeaderSelectorCluster',
   'TestCachedAtomicCounter',
   'TestDistributedIdQueue',
-  'TestCuratorCache',
-  'TestGroupMember',
+  'TestCuratorCacheWrappers',
   'TestLockACLs',
 ];
 
