@@ -51,6 +51,8 @@ export interface PlanOptions {
   readonly extras: boolean;
   /** Adds the faults of `drawWide.ts`, the requests of `rareRequests.ts` and short maintenance intervals. */
   readonly wide: boolean;
+  /** With `wide`, turns on read-only mode for a quarter of the seeds. */
+  readonly readOnly: boolean;
   /** Enables dynamic reconfiguration and adds `reconfig` requests. */
   readonly reconfig: boolean;
 }
@@ -60,6 +62,7 @@ const DEFAULT_PLAN_OPTIONS: PlanOptions = {
   maxEventCount: 40_000,
   extras: true,
   wide: true,
+  readOnly: true,
   reconfig: false,
 };
 
@@ -72,7 +75,7 @@ const READ_ONLY_MODE = { readOnlyModeEnabled: true, localSessionsEnabled: true }
 export const FINAL_GAP_MS = 300;
 
 export function drawPlan(seed: number, options: Partial<PlanOptions> = {}): RunPlan {
-  const { servers, maxEventCount, extras, wide, reconfig } = {
+  const { servers, maxEventCount, extras, wide, readOnly, reconfig } = {
     ...DEFAULT_PLAN_OPTIONS,
     ...options,
   };
@@ -87,7 +90,7 @@ export function drawPlan(seed: number, options: Partial<PlanOptions> = {}): RunP
   const drawn = wide
     ? withWide(withExtra, random.fork('wide'), members).map(withAclChecks)
     : withExtra;
-  const isReadOnlyMode = wide && random.fork('readOnly').chance(0.25);
+  const isReadOnlyMode = wide && readOnly && random.fork('readOnly').chance(0.25);
   const faults = isReadOnlyMode ? withLongPartition(drawn) : drawn;
   const plan: RunPlan = {
     seed,

@@ -138,7 +138,7 @@ const REGRESSIONS: readonly (readonly [
 
 for (const [bug, seeds, options = { extras: false }] of REGRESSIONS) {
   test(`regression: ${bug}`, () => {
-    for (const seed of seeds) runPassingSeed(seed, { wide: false, ...options });
+    for (const seed of seeds) runPassingSeed(seed, { wide: false, readOnly: false, ...options });
   });
 }
 
