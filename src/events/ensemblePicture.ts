@@ -21,6 +21,8 @@ import type { Port } from '../core/ports/network.ts';
 import { PacketType } from '../core/wire/quorumPackets.ts';
 import type { ServerState } from '../core/wire/serverStates.ts';
 import type { Epoch, Zxid } from '../core/wire/ids.ts';
+import { Membership } from './membership.ts';
+import { MembershipTracker } from './membershipTracker.ts';
 import { type RoleFacts, roleFactsAfter } from './roleFacts.ts';
 
 export interface FinalizeWait {
@@ -113,6 +115,7 @@ export class EnsemblePicture {
   readonly seats = new Map<number, SeatView>();
   readonly lastRoles = new Map<number, LastRole>();
   write: WritePicture | null = null;
+  members: MembershipTracker;
   readonly #self: number;
   readonly #isLab: boolean;
   readonly #links = new Map<string, LinkPicture>();
@@ -123,11 +126,16 @@ export class EnsemblePicture {
 
   /**
    * `self` is the id of the viewing page's own server. Set `isLab` for a simulation, where all events are available and
-   * no server is ever out of reach.
+   * no server is ever out of reach. `membership` is assumed until a server reports one.
    */
-  constructor(self: number, isLab = false) {
+  constructor(self: number, isLab = false, membership = new Membership([])) {
     this.#self = self;
     this.#isLab = isLab;
+    this.members = new MembershipTracker(self, membership);
+  }
+
+  get membership(): Membership {
+    return this.members.current;
   }
 
   /** Returns an independent copy. */
@@ -143,6 +151,7 @@ export class EnsemblePicture {
     for (const [sid, role] of this.lastRoles) copy.lastRoles.set(sid, role);
     copy.#connections = this.#connections;
     copy.write = this.write;
+    copy.members = this.members.copy();
     return copy;
   }
 
@@ -151,6 +160,7 @@ export class EnsemblePicture {
     const sid = Number(record.sid);
     const known = this.servers.get(sid);
     if (known !== undefined) known.isOutOfReach = false;
+    this.members.read(record);
     switch (event.topic) {
       case 'peer':
         // The server may restart with a different disk, so discard everything known about it.

@@ -5,6 +5,7 @@
 
 import type { SeatView } from '../core/ports/probe.ts';
 import type { Membership } from './membership.ts';
+import type { Standing } from './membershipTracker.ts';
 import type { ServerState } from '../core/wire/serverStates.ts';
 import { counterOf, type Epoch, type Zxid } from '../core/wire/ids.ts';
 import type { EnsemblePicture, ServerPicture } from './ensemblePicture.ts';
@@ -12,7 +13,11 @@ import type { EnsemblePicture, ServerPicture } from './ensemblePicture.ts';
 export interface ServerView {
   readonly sid: number;
   readonly isSelf: boolean;
+  /** `participant` for an active voter. */
   readonly kind: SeatView['kind'];
+  readonly standing: Standing;
+  /** The membership as this server knows it, which may be outdated. */
+  readonly knownMembership: Membership;
   readonly presence: SeatView['presence'];
   readonly disk: SeatView['disk'];
   /** Null while the server is stopped or unreachable. */
@@ -31,42 +36,44 @@ export interface ServerView {
 interface Viewpoint {
   /** The id of the viewing page's own server. */
   readonly self: number;
-  readonly membership: Membership;
 }
 
-/** Returns a view of each voter, present or not, followed by the known observers. */
-export function serverViews(
-  picture: EnsemblePicture,
-  { self, membership }: Viewpoint,
-): readonly ServerView[] {
-  const others = new Set([...picture.seats.keys(), ...picture.servers.keys()]);
-  const observers = [...others].filter((sid) => !membership.isVoter(sid)).sort((a, b) => a - b);
-  return [...membership.voters, ...observers].map((sid) =>
-    serverView(picture, sid, sid === self, membership),
-  );
+/**
+ * Returns a view of each active or proposed voter, present or not, followed by the other known servers. A removed
+ * server is left out once it has stopped.
+ */
+export function serverViews(picture: EnsemblePicture, { self }: Viewpoint): readonly ServerView[] {
+  const { allVoters } = picture.membership;
+  const viewOf = (sid: number): ServerView => serverView(picture, sid, sid === self);
+  const known = new Set([...picture.seats.keys(), ...picture.servers.keys()]);
+  const others = [...known].filter((sid) => !allVoters.includes(sid)).sort((a, b) => a - b);
+  return [...allVoters.map(viewOf), ...others.map(viewOf).filter((view) => !hasLeft(view))];
 }
+
+const hasLeft = ({ standing, presence, isSelf }: ServerView): boolean =>
+  standing === 'removed' &&
+  !isSelf &&
+  (presence === 'absent' || presence === 'closed' || presence === 'crashed');
 
 /** Whether the server is running in read-only mode. */
 export const isReadOnly = (server: ServerView, { seats }: EnsemblePicture): boolean =>
   server.state === 'LOOKING' &&
   (server.picture?.readOnly === true || seats.get(server.sid)?.readOnly === true);
 
-function serverView(
-  picture: EnsemblePicture,
-  sid: number,
-  isSelf: boolean,
-  membership: Membership,
-): ServerView {
+function serverView(picture: EnsemblePicture, sid: number, isSelf: boolean): ServerView {
   const seat = picture.seats.get(sid);
   const server = picture.servers.get(sid) ?? null;
   const presence = presenceOf(picture, sid, seat, server);
   const isReachable = isSelf || presence === 'here';
   const state = server?.state ?? seat?.state ?? null;
   const isLost = presence === 'silent' || presence === 'cutOff';
+  const standing = picture.members.standingOf(sid);
   return {
     sid,
     isSelf,
-    kind: seat?.kind ?? (membership.isVoter(sid) ? 'participant' : 'observer'),
+    kind: standing === 'voter' ? 'participant' : 'observer',
+    standing,
+    knownMembership: picture.members.knownTo(sid),
     presence,
     disk: seat?.disk ?? 'none',
     state: isReachable ? state : null,

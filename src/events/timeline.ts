@@ -5,7 +5,8 @@
 
 import type { RuleId } from '../core/base/ruleSwitches.ts';
 import type { ProbeRecord } from '../core/ports/probe.ts';
-import { Membership } from './membership.ts';
+import type { Membership } from './membership.ts';
+import { MembershipTracker } from './membershipTracker.ts';
 import { epochOf, type Sid, sid as sidOf, type Zxid } from '../core/wire/ids.ts';
 import { type Entry, MIN_EVENT_GAP_MS, sortCausally } from './causalOrder.ts';
 import { Checkpoints } from './checkpoints.ts';
@@ -91,8 +92,8 @@ export class Timeline {
   readonly self: number;
   readonly isLab: boolean;
   readonly labels = new TxnLabels();
+  readonly initialMembership: Membership;
   readonly #capacityCount: number;
-  readonly #initialMembership: Membership;
   readonly #explainer = new Explainer();
   readonly #txns = new KnownTxns();
   readonly #pictures: Checkpoints<EnsemblePicture>;
@@ -109,7 +110,8 @@ export class Timeline {
   readonly #leaders = new Map<bigint, number>();
   /** Entries with an explanation that later expiries may extend, by the explanation's id. */
   readonly #expiries = new Map<number, Entry>();
-  #membership: Membership;
+  /** Reads the events as they arrive. The pictures have the membership of each moment. */
+  readonly #members: MembershipTracker;
   #pairs = new MessagePairs();
   #pending: Entry[] = [];
   /** The messages that `takeFresh` has not returned yet. */
@@ -134,16 +136,16 @@ export class Timeline {
   }: TimelineOptions) {
     this.self = self;
     this.isLab = isLab;
-    this.#initialMembership = membership;
-    this.#membership = membership;
+    this.initialMembership = membership;
+    this.#members = new MembershipTracker(self, membership);
     this.#capacityCount = capacityCount;
-    this.#pictures = new Checkpoints(new EnsemblePicture(self, isLab));
+    this.#pictures = new Checkpoints(new EnsemblePicture(self, isLab, membership));
     this.#clocks = new ClockOffsets(self);
   }
 
-  /** The most recently reported membership. */
+  /** The membership after the newest event. For any other moment, use {@link pictureAt}. */
   get membership(): Membership {
-    return this.#membership;
+    return this.#members.current;
   }
 
   /** A counter that increases whenever the timeline changes. */
@@ -269,7 +271,7 @@ export class Timeline {
   /** Returns a new timeline with only the events at or before `atMs`. */
   until(atMs: number): Timeline {
     const { self, isLab } = this;
-    const membership = this.#initialMembership;
+    const membership = this.initialMembership;
     const capacityCount = this.#capacityCount;
     const early = new Timeline({ self, membership, isLab, capacityCount });
     const count = this.countAt(atMs);
@@ -350,8 +352,8 @@ export class Timeline {
     this.#txns.read(record);
     this.labels.read(record);
     this.#noteLeader(record);
-    this.#noteMembership(record);
-    const why = this.#explainer.read(record, this.#membership);
+    const why = this.#explainer.read(record, this.#members.knownTo(Number(record.sid)));
+    this.#members.read(record);
     const end = classifyMessageEvent(record);
     const row = end === null ? this.#markOf(record, why) : this.#messageOf(record, end);
     if (row === null && why === null && !changesPicture(record)) return;
@@ -391,15 +393,6 @@ export class Timeline {
 
   readonly #clockMs = ({ sid, timeMs }: ProbeRecord): number =>
     timeMs + this.#clocks.of(Number(sid));
-
-  /**
-   * Updates the membership. A page with its own server trusts only that server's reports, so that another tab cannot
-   * change who is shown as a voter.
-   */
-  #noteMembership({ event, sid }: ProbeRecord): void {
-    if (this.self !== 0 && Number(sid) !== this.self) return;
-    this.#membership = Membership.reportedIn(event) ?? this.#membership;
-  }
 
   #noteLeader({ event, sid }: ProbeRecord): void {
     if (event.topic === 'zab' && event.type === 'established') {

@@ -97,12 +97,17 @@ function shiftToZero(records: readonly ProbeRecord[]): readonly ProbeRecord[] {
   return sorted.map((record) => ({ ...record, timeMs: record.timeMs - firstMs }));
 }
 
+/** Prefers a server that has found its ensemble, because a joiner starts with a list of its own. */
 function firstReportedMembership(records: readonly ProbeRecord[]): Membership | null {
+  let guess: Membership | null = null;
   for (const { event } of records) {
-    const membership = Membership.reportedIn(event);
-    if (membership !== null) return membership;
+    const reported = Membership.reportedIn(event);
+    if (reported === null) continue;
+    const isSettled = event.type === 'state' ? event.state !== 'LOOKING' : reported.version > 0n;
+    if (isSettled) return new Membership(reported.voters);
+    guess ??= new Membership(reported.voters);
   }
-  return null;
+  return guess;
 }
 
 /**

@@ -48,8 +48,8 @@ export class Diagram {
 
   readonly #context = $derived.by(() => {
     const { cluster, faults, links, absenceLabels } = this.#input;
-    const { scene, picture, servers, timeline } = cluster;
-    const { voters } = timeline.membership;
+    const { scene, picture, servers, membership } = cluster;
+    const voters = membership.allVoters;
     const { directionOf } = this;
     return { scene, picture, servers, voters, faults, links, absenceLabels, directionOf };
   });

@@ -92,7 +92,7 @@
     />
     Details
   </label>
-  <CommonQuestions voterCount={cluster.timeline.membership.voterCount} />
+  <CommonQuestions voterCount={cluster.membership.voterCount} />
 </div>
 
 <div class="events">

@@ -31,7 +31,8 @@ export class HeadlineState {
   readonly #present: Caption = $derived.by(() => {
     const { scene, timeline, picture, servers, explanations, playhead } = this.#inputs.cluster();
     const faults = playhead.isLive ? this.#inputs.faults() : [];
-    const { membership, disabledRule } = timeline;
+    const { membership } = picture;
+    const { disabledRule } = timeline;
     return describeCluster(
       { scene, membership, picture, servers, explanations, faults, disabledRule },
       this.#isPaused,

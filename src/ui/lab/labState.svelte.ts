@@ -253,7 +253,7 @@ export class LabState {
 
   #start(run: Run, position: RunPosition, { disks, toBranches }: PendingRequest): void {
     const { timeline, playhead } = this.cluster;
-    if (run.setup.participantCount === timeline.membership.voterCount) {
+    if (run.setup.participantCount === timeline.initialMembership.voterCount) {
       this.cluster.replace(timeline.until(timeOfPosition(timeline, position)));
     } else {
       this.cluster = this.#createCluster(run.setup.participantCount);

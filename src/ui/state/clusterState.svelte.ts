@@ -80,6 +80,8 @@ export class ClusterState {
   readonly picture: EnsemblePicture = $derived.by(() =>
     this.#at((atMs) => this.timeline.pictureAt(atMs)),
   );
+  /** The members at the shown moment. */
+  readonly membership: Membership = $derived(this.picture.membership);
   readonly servers: readonly ServerView[] = $derived.by(() =>
     serverViews(this.picture, this.timeline),
   );

@@ -48,7 +48,7 @@ export function momentAt(timeline: Timeline, atMs: number, scene: Moment['scene'
   const picture = timeline.pictureAt(atMs);
   return {
     scene,
-    membership: timeline.membership,
+    membership: picture.membership,
     picture,
     faults: [],
     servers: serverViews(picture, timeline),

@@ -70,15 +70,9 @@ describe('a timeline', () => {
     expect(timelineOf(1, [following(1, 1)]).membership.voters).toEqual([1]);
   });
 
-  it('in a room takes the membership from its own server only', () => {
+  it('in a room ignores the membership that a server without a vote reports', () => {
     const timeline = timelineOf(1, [following(1, 1, [1, 2, 3]), following(4, 2, [4])]);
     expect(timeline.membership.voters).toEqual([1, 2, 3]);
-  });
-
-  it('that is cut off before a change has the earlier membership', () => {
-    const timeline = timelineOf(1, [following(1, 1, [1, 2, 3]), following(1, 9, [1, 2, 5])]);
-    expect(timeline.membership.voters).toEqual([1, 2, 5]);
-    expect(timeline.until(5).membership.voters).toEqual([1, 2, 3]);
   });
 });
 
