@@ -10,15 +10,16 @@ import type { Random } from '../ports/random.ts';
 import type { LeaderAddress } from './learnerConnector.ts';
 
 export class ObserverMasters {
-  readonly #masters: readonly LeaderAddress[];
+  /** Null stands for the leader. */
+  readonly #masters: readonly (LeaderAddress | null)[];
   #next = 0;
 
-  constructor(verifier: QuorumVerifier, port: number, random: Random) {
+  constructor(verifier: QuorumVerifier, port: number, random: Random, triesLeader = false) {
     const masters = [...verifier.votingMembers.values()].map(({ sid, endpoints }) => ({
       sid,
       address: joinHostPort(endpoints[0].host, port),
     }));
-    this.#masters = shuffled(masters, random);
+    this.#masters = [...shuffled(masters, random), ...(triesLeader ? [null] : [])];
   }
 
   /** Returns null if this server is not an observer, or if only the leader accepts observers. */
@@ -26,17 +27,17 @@ export class ObserverMasters {
     const { sid, observerMasterPort } = config;
     const isObserver = sid !== null && verifier.observingMembers.has(sid);
     if (observerMasterPort === 0 || !isObserver) return null;
-    return new ObserverMasters(verifier, observerMasterPort, random);
+    // A new leader may need this server to finish a reconfiguration, and has no followers until then.
+    return new ObserverMasters(verifier, observerMasterPort, random, config.reconfigEnabled);
   }
 
-  /** Returns the next server to try. `wrapped` is true when the list starts over. */
+  /** Returns the next server to try, or null for the leader. `wrapped` is true when the list starts over. */
   next(): { readonly master: LeaderAddress; readonly wrapped: boolean } | null {
     const wrapped = this.#next >= this.#masters.length;
     if (wrapped) this.#next = 0;
     const master = this.#masters[this.#next];
-    if (master === undefined) return null;
     this.#next += 1;
-    return { master, wrapped };
+    return master === undefined || master === null ? null : { master, wrapped };
   }
 }
 

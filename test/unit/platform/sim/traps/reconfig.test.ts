@@ -219,6 +219,20 @@ trap(
   },
 );
 
+trap('an observer behind a follower helps a new leader finish a reconfiguration', [], async () => {
+  const config = { observerMasterPort: 2_191 };
+  const ensemble = await reconfigurable({ observers: 1, joiners: 1, config });
+  const operator = await operatorOn(ensemble, 3);
+  await ensemble.simulation.sleep(FLUSH_MS);
+  ensemble.machine(5).disk.stall();
+  const reply = Promise.allSettled([operator.reconfig({ newMembers: voterLines(3, 4, 5) })]);
+  await ensemble.simulation.sleep(FLUSH_MS);
+  for (const sid of ensemble.sids) ensemble.crash(sid);
+  ensemble.start(1, 2, 3, 4);
+  await untilVoters(ensemble, [3, 4, 5]);
+  await ensemble.simulation.settle(reply);
+});
+
 trap(
   'a write that still needs voters who have become observers is committed by the next leader',
   ['a leader waits forever for voters that have become observers'],
