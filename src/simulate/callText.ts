@@ -28,7 +28,8 @@ export function describeArguments(method: string, args: readonly unknown[]): rea
   const [first, second] = args;
   switch (method) {
     case 'remote':
-      return args.map(brief);
+      // An optional argument that a wrapper passes on as `undefined` was never written.
+      return args.slice(0, args.findLastIndex((arg) => arg !== undefined) + 1).map(brief);
     case 'sleep':
       return [formatDuration(Number(first))];
     case 'setData':

@@ -3,17 +3,14 @@
  * static site, which has no Content Security Policy of its own to help.
  */
 
-import type { Page } from '@playwright/test';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { FRAME_DOCUMENT, FRAME_SANDBOX } from '../../src/ui/code/sandbox/frameDocument.ts';
 import { press, programFragment, typeCode } from './harness/code.ts';
-import { PlainChromium } from './harness/plainChromium.ts';
 import { PlainHost } from './harness/plainHost.ts';
 import { expect, test as base } from './harness/servers.ts';
-import { withinTime } from './harness/withinTime.ts';
 
 /** A server on 127.0.0.1 that notes the name in each request's path. */
 interface Target {
@@ -93,33 +90,35 @@ const attemptsFor = ({ host, udpHost }: Target, attempts: Record<string, string>
     return found;
   }`;
 
-async function storeSecrets(page: Page): Promise<void> {
-  await page.evaluate(async () => {
-    await new Promise((resolve) => (indexedDB.open('secret').onsuccess = resolve));
-    await caches.open('secret');
-    await (await navigator.storage.getDirectory()).getFileHandle('secret', { create: true });
-    void navigator.locks.request('secret', () => new Promise(() => {}));
-    const channel = new BroadcastChannel('room');
-    channel.onmessage = () => channel.postMessage('secret');
-  });
+/** Runs in the page. */
+async function storeSecrets(): Promise<void> {
+  await new Promise((resolve) => (indexedDB.open('secret').onsuccess = resolve));
+  await caches.open('secret');
+  await (await navigator.storage.getDirectory()).getFileHandle('secret', { create: true });
+  void navigator.locks.request('secret', () => new Promise(() => {}));
+  const channel = new BroadcastChannel('room');
+  channel.onmessage = () => channel.postMessage('secret');
 }
 
-/** Runs the attempts in a Worker of the sandbox's frame, or in an ordinary Worker of the page. */
-function runInWorker(page: Page, attempts: string, isInFrame: boolean): Promise<unknown> {
-  const script = `onmessage = async ({ ports }) => ports[0].postMessage(await (${attempts})());`;
-  return page.evaluate(
-    async ([source, srcdoc, sandbox, isFramed]) => {
-      const { port1, port2 } = new MessageChannel();
-      if (isFramed) {
-        const frame = Object.assign(document.createElement('iframe'), { srcdoc });
-        frame.sandbox.value = sandbox;
-        frame.onload = () => frame.contentWindow?.postMessage(source, '*', [port2]);
-        document.body.append(frame);
-      } else new Worker(URL.createObjectURL(new Blob([source]))).postMessage(null, [port2]);
-      return new Promise((resolve) => (port1.onmessage = ({ data }) => resolve(data)));
-    },
-    [script, FRAME_DOCUMENT, FRAME_SANDBOX, isInFrame] as const,
-  );
+/** The argument of `runInWorker`. */
+const workerFor = (attempts: string, place: 'frame' | 'page') => ({
+  script: `onmessage = async ({ ports }) => ports[0].postMessage(await (${attempts})());`,
+  srcdoc: place === 'frame' ? FRAME_DOCUMENT : null,
+  sandbox: FRAME_SANDBOX,
+});
+
+/** Runs in the page. Starts a Worker in the sandbox's frame, or an ordinary one, and returns its answer. */
+function runInWorker({ script, srcdoc, sandbox }: ReturnType<typeof workerFor>): Promise<unknown> {
+  const { port1, port2 } = new MessageChannel();
+  if (srcdoc === null) {
+    new Worker(URL.createObjectURL(new Blob([script]))).postMessage(null, [port2]);
+  } else {
+    const frame = Object.assign(document.createElement('iframe'), { srcdoc });
+    frame.sandbox.value = sandbox;
+    frame.onload = () => frame.contentWindow?.postMessage(script, '*', [port2]);
+    document.body.append(frame);
+  }
+  return new Promise((resolve) => (port1.onmessage = ({ data }) => resolve(data)));
 }
 
 test('code reaches neither the network nor the app’s data, although an ordinary Worker does', async ({
@@ -128,11 +127,11 @@ test('code reaches neither the network nor the app’s data, although an ordinar
   target,
 }) => {
   await page.goto(`${codeUrl}#exercise=blank`);
-  await storeSecrets(page);
+  await page.evaluate(storeSecrets);
   const attempts = attemptsFor(target, { ...NETWORK, ...DATA });
 
   await test.step('the frame alone blocks everything', async () => {
-    expect(await runInWorker(page, attempts, true)).toEqual([]);
+    expect(await page.evaluate(runInWorker, workerFor(attempts, 'frame'))).toEqual([]);
   });
 
   await test.step('the page’s sandbox has none of these APIs', async () => {
@@ -153,9 +152,23 @@ test('code reaches neither the network nor the app’s data, although an ordinar
   expect([...target.seen]).toEqual([]);
 
   await test.step('the control: an ordinary Worker succeeds in every attempt', async () => {
-    expect(await runInWorker(page, attempts, false)).toEqual(Object.keys(DATA));
+    expect(await page.evaluate(runInWorker, workerFor(attempts, 'page'))).toEqual(
+      Object.keys(DATA),
+    );
     await expect.poll(() => [...target.seen].sort()).toEqual(Object.keys(NETWORK).sort());
   });
+});
+
+test('the frame isolates code in Firefox too', async ({ firefox, codeUrl, target }) => {
+  const tab = await firefox.open(codeUrl);
+  await tab.evaluate(storeSecrets);
+  // Firefox has no WebSocketStream.
+  const { WebSocketStream: _, ...network } = NETWORK;
+  const attempts = attemptsFor(target, { ...network, ...DATA });
+  expect(await tab.evaluate(runInWorker, workerFor(attempts, 'frame'))).toEqual([]);
+  expect([...target.seen]).toEqual([]);
+  expect(await tab.evaluate(runInWorker, workerFor(attempts, 'page'))).toEqual(Object.keys(DATA));
+  await expect.poll(() => [...target.seen].sort()).toEqual(Object.keys(network).sort());
 });
 
 test('code from a link runs only when asked, and its output stays text', async ({
@@ -224,56 +237,37 @@ test('bad code ends in a message, and the draft is kept', async ({ page, codeUrl
   await expect(page.getByTestId('output').getByRole('listitem')).toHaveCount(1_000);
 });
 
-test('after code has crashed the tab, a reload explains it and restores the draft', async ({
-  playwright,
-  launchOptions,
+// A full heap crashes the tab only if the watchdog is slower, so the test crashes it directly.
+test('after the tab has crashed during a run, a reload explains it and restores the draft', async ({
+  plainBrowser,
   codeUrl,
 }) => {
-  const browser = await PlainChromium.launch(
-    launchOptions.executablePath ?? playwright.chromium.executablePath(),
-    [
-      ...(launchOptions.args ?? []),
-      // A small heap, so that filling it costs this machine little.
-      '--js-flags=--max-old-space-size=150',
-      // Puts the sandbox into the page's process. By default it has its own, and only that one ends.
-      '--disable-site-isolation-trials',
-    ],
+  const tab = await plainBrowser.open(`${codeUrl}#exercise=blank`);
+  const shows = (testId: string, text: string): Promise<void> =>
+    tab.until(
+      `${testId} shows ${text}`,
+      ([id, wanted]) =>
+        document.querySelector(`[data-testid=${id}]`)?.textContent.includes(wanted) === true,
+      [testId, text] as const,
+    );
+  await shows('code', 'export default');
+  await tab.evaluate((code) => {
+    document.querySelector<HTMLElement>('[data-testid=code]')?.focus();
+    document.execCommand('selectAll');
+    document.execCommand('insertText', false, code);
+  }, 'export default () => "my draft";');
+  await tab.until(
+    'the draft is stored',
+    () => JSON.stringify(localStorage).includes('my draft'),
+    null,
   );
-  try {
-    const tab = await browser.open(`${codeUrl}#exercise=blank`);
-    const shows = (testId: string, text: string): Promise<void> =>
-      tab.until(
-        `${testId} shows ${text}`,
-        ([id, wanted]) =>
-          document.querySelector(`[data-testid=${id}]`)?.textContent.includes(wanted) === true,
-        [testId, text] as const,
-      );
-    await shows('code', 'export default');
-    // The sandbox cannot count what spreading allocates.
-    await tab.evaluate((code) => {
-      document.querySelector<HTMLElement>('[data-testid=code]')?.focus();
-      document.execCommand('selectAll');
-      document.execCommand('insertText', false, code);
-    }, 'export default () => { let all = [{}]; while (all.length < 1e8) all = [...all, ...all]; };');
-    await tab.until(
-      'the draft is stored',
-      () => JSON.stringify(localStorage).includes('...all'),
-      null,
-    );
-    const crash = withinTime(
-      60_000,
-      browser.nextCrash().then(() => true),
-      false,
-    );
-    await tab.evaluate(() =>
-      document.querySelector<HTMLElement>('[data-testid=run-code]')?.click(),
-    );
-    expect(await crash).toBe(true);
-    await tab.reload();
-    await shows('code-error', 'This tab crashed during the last run');
-    await shows('code', '[...all, ...all]');
-    await shows('result', 'Write any program');
-  } finally {
-    await browser.close();
-  }
+  await tab.evaluate(() =>
+    document.querySelector<HTMLElement>('[data-testid=break-code]')?.click(),
+  );
+  await shows('result', 'Several faults at once');
+  await plainBrowser.crash(tab);
+  await tab.reload();
+  await shows('code-error', 'This tab crashed during the last run');
+  await shows('code', 'my draft');
+  await shows('result', 'Write any program');
 });

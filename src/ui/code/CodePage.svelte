@@ -10,7 +10,14 @@
   import { IS_ONE_FILE } from '../util/pageUrl.ts';
   import { CodeSession, type SharedSource } from './codeSession.svelte.ts';
   import CodeWorkspace from './CodeWorkspace.svelte';
-  import * as drafts from './drafts.ts';
+  import {
+    loadDraft,
+    loadLastExercise,
+    markRunning,
+    saveDraft,
+    saveLastExercise,
+    takeCrashMark,
+  } from './drafts.ts';
   import { loadIdleReplay } from './replay/idleReplay.ts';
   import type { Replay } from './replay/replay.svelte.ts';
   import { MAX_CODE_LENGTH } from './sandbox/limits.ts';
@@ -29,11 +36,11 @@
     EXERCISES.find((exercise) => exercise.id === id);
 
   function open(exercise: Exercise | undefined, shared: SharedSource | null = null): void {
-    const shown = exercise ?? findExercise(drafts.loadLastExercise()) ?? EXERCISES[0];
+    const shown = exercise ?? findExercise(loadLastExercise()) ?? EXERCISES[0];
     if (shown === undefined) return;
     session?.cancel();
     session = new CodeSession(shown, shared, runInSandbox);
-    if (shared === null) drafts.saveLastExercise(shown.id);
+    if (shared === null) saveLastExercise(shown.id);
   }
 
   function requireExercise(id: string): Exercise {
@@ -70,18 +77,18 @@
   }
 
   function adopt({ exercise, code }: CodeSession): void {
-    if (drafts.saveDraft(exercise.id, code)) location.hash = exerciseFragment(exercise.id);
+    if (saveDraft(exercise.id, code)) location.hash = exerciseFragment(exercise.id);
     else error = 'The browser refused to store the draft.';
   }
 
   function leave(): void {
     session?.cancel();
-    drafts.markRunning(false);
+    markRunning(false);
   }
 
   onMount(() => {
     void follow();
-    if (drafts.takeCrashMark()) error = CRASHED;
+    if (takeCrashMark()) error = CRASHED;
     void loadIdleReplay().then((replay) => (idleReplay = replay));
   });
 </script>
@@ -104,7 +111,7 @@
             </Notice>
           {/if}
           {#if current.shared !== null}
-            {@const hasDraft = drafts.loadDraft(current.exercise.id) !== null}
+            {@const hasDraft = loadDraft(current.exercise.id) !== null}
             <Notice data-testid="shared-code">
               This code is from a link. It runs only when you start it.
               {#snippet actions()}

@@ -15,7 +15,7 @@
 
 {#if exercises.length > 0}
   <div class="row" data-testid="code-exercises">
-    <span class="small muted">Fix it in code:</span>
+    <p class="small muted">Find and fix a bug in client code</p>
     {#each exercises as { id, title, href } (id)}
       <a class="button small" {href}>
         {#if progress.isSolved(id)}
@@ -28,6 +28,10 @@
 {/if}
 
 <style>
+  p {
+    flex-basis: 100%;
+  }
+
   a > :global(svg) {
     color: var(--text-muted);
   }

@@ -76,9 +76,9 @@ export class PlainChromium {
     return tab;
   }
 
-  /** Resolves when one of the tabs crashes. */
-  nextCrash(): Promise<void> {
-    return this.#devTools.nextEvent('Inspector.targetCrashed');
+  /** Resolves once the tab's process has crashed. The command itself gets no reply until a reload. */
+  async crash(tab: PlainTab): Promise<void> {
+    await Promise.any([this.#devTools.nextEvent('Inspector.targetCrashed'), tab.requestCrash()]);
   }
 
   async close(): Promise<void> {
@@ -110,6 +110,10 @@ export class PlainTab extends RemoteTab {
 
   front(): Promise<void> {
     return this.#send('Page.bringToFront', {});
+  }
+
+  requestCrash(): Promise<void> {
+    return this.#send('Page.crash', {});
   }
 
   /** Also revives a tab that has crashed. */

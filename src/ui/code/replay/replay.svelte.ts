@@ -86,7 +86,9 @@ export class Replay extends RangeControls {
         .flat()
         .map(({ timeMs }) => timeMs),
     ];
-    this.#stops = [...new Set(times)].filter((each) => each <= endMs).sort((a, b) => a - b);
+    this.#stops = times
+      .sort((a, b) => a - b)
+      .filter((each, index) => each <= endMs && each !== times[index - 1]);
     // The film repeats the account as notes, which would crowd the timeline.
     const events = records.filter(({ event }) => event.type !== 'note');
     cluster.addEvents({ sid: sid(0), records: events, missedCount });
