@@ -74,6 +74,7 @@ const PUBLIC_MODULES = {
     'listeners',
     'outstanding',
     'readOnlyMode',
+    'rebalance',
     'requestFrame',
     'saslNetwork',
     'zooKeeper',

@@ -49,25 +49,15 @@ export class HostProvider {
     return this.#addresses;
   }
 
-  /**
-   * Replaces the servers. Returns whether the client should leave the one it is on: always if that is gone, and
-   * otherwise with just the probability that leaves every server with the same expected load.
-   */
-  update(addresses: readonly Address[]): boolean {
-    const before = this.#addresses;
-    const current = before[(this.#triedCount - 1) % before.length] ?? '';
-    const all = shuffled(addresses, this.#random);
-    const kept = all.filter((address) => before.includes(address));
-    const added = all.filter((address) => !before.includes(address));
-    const [share, oldCount, newCount] = [this.#share(), before.length, all.length];
-    const isKept = kept.includes(current);
-    const stays = isKept && share >= 1 - oldCount / newCount;
-    // In a smaller ensemble, the remaining servers take some of the removed ones' clients.
-    const keptShare = (kept.length * (oldCount - newCount)) / (newCount * (oldCount - kept.length));
-    const order = !isKept && share < keptShare ? [...kept, ...added] : [...added, ...kept];
-    this.#addresses = order;
-    this.#triedCount = stays ? order.indexOf(current) + 1 : 0;
-    return !stays;
+  /** The server of the latest attempt. */
+  get current(): Address {
+    return this.#addresses[(this.#triedCount - 1) % this.#addresses.length] ?? '';
+  }
+
+  /** Tries these servers in this order from now on, starting with the one at `nextIndex`. */
+  replace(addresses: Address[], nextIndex: number): void {
+    this.#addresses = addresses;
+    this.#triedCount = nextIndex;
   }
 
   /** Records that a session was established, so that all later attempts are delayed. */
@@ -76,15 +66,12 @@ export class HostProvider {
   }
 
   #pauseMs(): number {
-    return Math.max(MIN_RECONNECT_PAUSE_MS, this.#share() * this.#maxPauseMs);
-  }
-
-  #share(): number {
-    return this.#random.uint32() / UINT32_RANGE;
+    const share = this.#random.uint32() / UINT32_RANGE;
+    return Math.max(MIN_RECONNECT_PAUSE_MS, share * this.#maxPauseMs);
   }
 }
 
-function shuffled(addresses: readonly Address[], random: Random): Address[] {
+export function shuffled(addresses: readonly Address[], random: Random): Address[] {
   return addresses
     .map((address) => ({ address, key: random.uint32() }))
     .sort((a, b) => a.key - b.key)

@@ -58,7 +58,6 @@ import { ClientCnxn, type ReceivedEvent, type ClientState, type Session } from '
 import { checkedOps } from './checkedOps.ts';
 import { type ClientOptions, resolveClientOptions } from './clientOptions.ts';
 import type { CreateOptions } from './createOptions.ts';
-import { parseConnectString } from './connectString.ts';
 import { HostProvider } from './hostProvider.ts';
 import { callAll, type ErrorReporter, Listeners, reportAsUncaught } from './listeners.ts';
 import { type CreateOp, Op, Transaction, checkResults, explainRefusal } from './multi.ts';
@@ -106,6 +105,9 @@ export interface ZooKeeperEvents {
   /** A watch that was set with `true` fired. */
   watch: (event: WatchedEvent) => void;
 }
+
+/** For the Node client. A symbol, so that it is not part of the API. */
+export const CHANGE_SERVERS = Symbol();
 
 export class ZooKeeper {
   readonly #cnxn: ClientCnxn;
@@ -403,13 +405,9 @@ export class ZooKeeper {
     );
   }
 
-  /**
-   * Replaces the list of servers, such as after a reconfiguration. Some clients then move, with their sessions, so that
-   * the load stays even. A chroot in the string is ignored. Throws if the string is invalid.
-   */
-  updateServerList(connectString: string): void {
-    const { addresses } = parseConnectString(connectString);
-    if (this.#hosts.update(addresses)) this.#cnxn.reconnect('the list of servers has changed');
+  /** `change` edits the servers, and returns whether to leave the current one. */
+  protected [CHANGE_SERVERS](change: (hosts: HostProvider) => boolean): void {
+    if (change(this.#hosts)) this.#cnxn.reconnect('the list of servers has changed');
   }
 
   /** Changes the ensemble's members, if the servers allow it. Returns the new configuration. */

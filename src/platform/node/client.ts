@@ -4,9 +4,10 @@ import { checkedOptions, type ClientOptions } from '../../client/clientOptions.t
 import { waitForSession } from '../../client/connecting.ts';
 import { parseConnectString } from '../../client/connectString.ts';
 import { reportToConsole } from '../../client/listeners.ts';
+import { rebalance } from '../../client/rebalance.ts';
 import { readOnlyOptions } from '../../client/readOnlyMode.ts';
 import { type SaslCredentials, withSasl } from '../../client/saslNetwork.ts';
-import { ZooKeeper as Client } from '../../client/zooKeeper.ts';
+import { CHANGE_SERVERS, ZooKeeper as Client } from '../../client/zooKeeper.ts';
 import { nodeClock, nodeRandom } from './nodeClock.ts';
 import { TcpNetwork } from './tcpNetwork.ts';
 import { clientSecurity } from './tls/clientSecurity.ts';
@@ -55,6 +56,15 @@ export class ZooKeeper extends Client {
         reportError: reportToConsole,
       },
     );
+  }
+
+  /**
+   * Replaces the list of servers, such as after a reconfiguration. Some clients then move, with their sessions, so that
+   * the load stays even. A chroot in the string is ignored. Throws if the string is invalid.
+   */
+  updateServerList(connectString: string): void {
+    const { addresses } = parseConnectString(connectString);
+    this[CHANGE_SERVERS]((hosts) => rebalance(hosts, addresses, nodeRandom));
   }
 
   /** Same as {@link close}, for `await using zk = await connect(...)`. */

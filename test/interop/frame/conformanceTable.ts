@@ -72,6 +72,10 @@ export const COMPARED: ReadonlyMap<string, string> = new Map([
     'mixed ensembles: leaders killed under load, election results, observers of the other implementation',
   ],
   ['monitoring.test.ts', 'the AdminServer’s JSON, and the names and types of metrics'],
+  [
+    'reconfig.test.ts',
+    'servers joining, leaving and changing roles in mixed ensembles, and the dynamic files',
+  ],
   ['rollingSwap.test.ts', 'a rolling switch from one implementation to the other, under load'],
   ['sasl/clientSasl.test.ts', 'SASL logins of Tabkeeper’s client, the Java client and kazoo'],
   ['sasl/quorumSasl.test.ts', 'mixed ensembles with SASL: a wrong password, and a rolling upgrade'],

@@ -37,7 +37,6 @@ export const CLIENT_MEMBERS: ApiEntries = {
   whoAmI: ['()', 'Returns the identities that the server has for this client.'],
   getConfig: ['(watcher?)', 'Reads the ensemble’s configuration.'],
   reconfigure: ['(request)', 'Changes the ensemble’s members, if the servers allow it.'],
-  updateServerList: ['(connectString)', 'Replaces the list of servers that the client uses.'],
   on: ['(event, listener)', 'Listens to “state” or “watch”. Returns a function that stops it.'],
   connected: ['()', 'Resolves when the client is connected. Rejects if the session has ended.'],
   close: ['()', 'Closes the session, which deletes its ephemeral znodes.'],
