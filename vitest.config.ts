@@ -114,6 +114,7 @@ const interop = [
     'dataDirectories',
     'differential/*',
     'leaders',
+    'reconfig',
     'sasl/*',
   ]),
   // Only `npm run conformance` runs these.

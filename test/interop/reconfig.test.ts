@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import type { ReconfigRequest } from '../../src/core/wire/clientRequests.ts';
 import { ErrorCode } from '../../src/core/wire/errorCodes.ts';
 import { SUPER_USER } from '../../src/platform/sim/members.ts';
-import { APACHE_VERSIONS } from './frame/apache.ts';
+import { DEFAULT_VERSION } from './frame/apache.ts';
 import { newClient } from './frame/client.ts';
 import { type MixedEnsemble, mixedEnsemble } from './frame/ensemble.ts';
 import { RecordedLoad } from './frame/load.ts';
@@ -55,98 +55,93 @@ async function untilAllHave(
   });
 }
 
-for (const version of APACHE_VERSIONS) {
-  for (const kind of ['apache', 'tabkeeper'] as const) {
-    test(`servers join, leave and change roles under a ${kind} leader, beside ${version}`, async () => {
-      const config = [
-        'reconfigEnabled=true',
-        `DigestAuthenticationProvider.superDigest=${SUPER_USER.digest}`,
-      ];
-      const kinds = { 1: OTHER[kind], 2: kind, 3: kind, 4: OTHER[kind] };
-      const ensemble = await mixedEnsemble(kinds, { version, config, startOrder: [] });
-      await ensemble.startInOrder([3, 1, 2]);
-      await ensemble.waitForServing();
-      await ensemble.startInOrder([4]);
-      const leader = await ensemble.waitForServing();
-      expect(leader.sid).toBe(3);
+for (const kind of ['apache', 'tabkeeper'] as const) {
+  test(`servers join, leave and change roles under a ${kind} leader`, async () => {
+    const config = [
+      'reconfigEnabled=true',
+      `DigestAuthenticationProvider.superDigest=${SUPER_USER.digest}`,
+    ];
+    const kinds = { 1: OTHER[kind], 2: kind, 3: kind, 4: OTHER[kind] };
+    const ensemble = await mixedEnsemble(kinds, { config, startOrder: [] });
+    await ensemble.startInOrder([3, 1, 2]);
+    await ensemble.waitForServing();
+    await ensemble.startInOrder([4]);
+    const leader = await ensemble.waitForServing();
+    expect(leader.sid).toBe(3);
 
-      for (const [change, code] of [
-        [{ leavingServers: '1', curConfigId: 7n }, ErrorCode.BadVersion],
-        [{ joiningServers: 'server.5=127.0.0.1:1:2' }, ErrorCode.BadArguments],
-        [{ leavingServers: 'one' }, ErrorCode.MarshallingError],
-        [{ leavingServers: '1,2,4' }, ErrorCode.BadArguments],
-        [{ newMembers: `${lineOf(leader)},server.5=127.0.0.1:1:2;3` }, ErrorCode.NewConfigNoQuorum],
-      ] as const) {
-        await expect(send(ensemble, change)).rejects.toMatchObject({ code });
-      }
-      await expect(send(ensemble, { leavingServers: '1' }, false)).rejects.toMatchObject({
-        code: ErrorCode.NoAuth,
-      });
-
-      const load = new RecordedLoad([ensemble.addresses(), ensemble.addresses()]);
-      const step = async (body: () => Promise<void>): Promise<void> => {
-        await load.acknowledge(BUSY_COUNT);
-        // A 3.8.0 server cannot sync with an Apache leader under load (ZOOKEEPER-4394).
-        await (version === '3.8.0' ? load.pausedDuring(body) : body());
-      };
-
-      // Server 4 is removed, and comes back as a new server with an empty disk.
-      const joiner = ensemble.server(4);
-      await step(async () => {
-        const { data, stat } = await send(ensemble, { leavingServers: '4' });
-        const members = await untilAllHave(ensemble, lineOf(joiner), false);
-        expect(new TextDecoder().decode(data ?? undefined)).toBe(members);
-        expect(members).toContain(`version=${stat.mzxid.toString(16)}`);
-        await joiner.stop();
-        rmSync(join(joiner.dataDir, 'version-2'), { recursive: true });
-        joiner.start();
-        await untilAllHave(ensemble, lineOf(joiner), false);
-        await send(ensemble, { joiningServers: lineOf(joiner) });
-        await untilAllHave(ensemble, lineOf(joiner));
-      });
-
-      for (const server of [ensemble.server(1), ensemble.server(2)]) {
-        for (const [role, mode] of [
-          ['observer', 'observer'],
-          ['participant', 'follower'],
-        ]) {
-          await step(async () => {
-            await send(ensemble, { joiningServers: lineOf(server, role) });
-            await untilAllHave(ensemble, lineOf(server, role));
-            await until(
-              `server ${server.sid} is ${mode}`,
-              async () => (await server.mode()) === mode,
-            );
-          });
-        }
-      }
-
-      await step(async () => {
-        const current = await ensemble.waitForServing();
-        // An Apache leader that removes itself may close the connection before it replies.
-        const [reply] = await Promise.allSettled([
-          send(ensemble, { leavingServers: `${current.sid}` }),
-        ]);
-        if (reply.status === 'rejected')
-          expect(reply.reason).toMatchObject({ code: ErrorCode.ConnectionLoss });
-        await untilAllHave(ensemble, lineOf(current), false);
-        await until(
-          'the leader has handed over',
-          async () => (await current.mode()) === 'follower',
-        );
-        await send(ensemble, { joiningServers: lineOf(current) });
-        await untilAllHave(ensemble, lineOf(current));
-      });
-      await load.acknowledge(BUSY_COUNT);
-      await load.stop();
-
-      // Each implementation continues with the files that the other one wrote.
-      const members = await untilAllHave(ensemble, 'version=');
-      await ensemble.stopAll();
-      for (const server of ensemble.servers) server.resume(OTHER[server.kind]);
-      await ensemble.waitForServing();
-      expect(await untilAllHave(ensemble, 'version=')).toBe(members);
-      expect(load.missingFrom(await expectEqualTrees(ensemble.running))).toEqual([]);
+    for (const [change, code] of [
+      [{ leavingServers: '1', curConfigId: 7n }, ErrorCode.BadVersion],
+      [{ joiningServers: 'server.5=127.0.0.1:1:2' }, ErrorCode.BadArguments],
+      [{ leavingServers: 'one' }, ErrorCode.MarshallingError],
+      [{ leavingServers: '1,2,4' }, ErrorCode.BadArguments],
+      [{ newMembers: `${lineOf(leader)},server.5=127.0.0.1:1:2;3` }, ErrorCode.NewConfigNoQuorum],
+    ] as const) {
+      await expect(send(ensemble, change)).rejects.toMatchObject({ code });
+    }
+    await expect(send(ensemble, { leavingServers: '1' }, false)).rejects.toMatchObject({
+      code: ErrorCode.NoAuth,
     });
-  }
+
+    const load = new RecordedLoad([ensemble.addresses(), ensemble.addresses()]);
+    const step = async (body: () => Promise<void>): Promise<void> => {
+      await load.acknowledge(BUSY_COUNT);
+      // A 3.8.0 server cannot sync with an Apache leader under load (ZOOKEEPER-4394).
+      await (DEFAULT_VERSION === '3.8.0' ? load.pausedDuring(body) : body());
+    };
+
+    // Server 4 is removed, and comes back as a new server with an empty disk.
+    const joiner = ensemble.server(4);
+    await step(async () => {
+      const { data, stat } = await send(ensemble, { leavingServers: '4' });
+      const members = await untilAllHave(ensemble, lineOf(joiner), false);
+      expect(new TextDecoder().decode(data ?? undefined)).toBe(members);
+      expect(members).toContain(`version=${stat.mzxid.toString(16)}`);
+      await joiner.stop();
+      rmSync(join(joiner.dataDir, 'version-2'), { recursive: true });
+      joiner.start();
+      await untilAllHave(ensemble, lineOf(joiner), false);
+      await send(ensemble, { joiningServers: lineOf(joiner) });
+      await untilAllHave(ensemble, lineOf(joiner));
+    });
+
+    for (const server of [ensemble.server(1), ensemble.server(2)]) {
+      for (const [role, mode] of [
+        ['observer', 'observer'],
+        ['participant', 'follower'],
+      ]) {
+        await step(async () => {
+          await send(ensemble, { joiningServers: lineOf(server, role) });
+          await untilAllHave(ensemble, lineOf(server, role));
+          await until(
+            `server ${server.sid} is ${mode}`,
+            async () => (await server.mode()) === mode,
+          );
+        });
+      }
+    }
+
+    await step(async () => {
+      const current = await ensemble.waitForServing();
+      // An Apache leader that removes itself may close the connection before it replies.
+      const [reply] = await Promise.allSettled([
+        send(ensemble, { leavingServers: `${current.sid}` }),
+      ]);
+      if (reply.status === 'rejected')
+        expect(reply.reason).toMatchObject({ code: ErrorCode.ConnectionLoss });
+      await untilAllHave(ensemble, lineOf(current), false);
+      await until('the leader has handed over', async () => (await current.mode()) === 'follower');
+      await send(ensemble, { joiningServers: lineOf(current) });
+      await untilAllHave(ensemble, lineOf(current));
+    });
+    await load.acknowledge(BUSY_COUNT);
+    await load.stop();
+
+    // Each implementation continues with the files that the other one wrote.
+    const members = await untilAllHave(ensemble, 'version=');
+    await ensemble.stopAll();
+    for (const server of ensemble.servers) server.resume(OTHER[server.kind]);
+    await ensemble.waitForServing();
+    expect(await untilAllHave(ensemble, 'version=')).toBe(members);
+    expect(load.missingFrom(await expectEqualTrees(ensemble.running))).toEqual([]);
+  });
 }

@@ -54,7 +54,7 @@ export class DataDirectoryConfigStore implements ConfigStore {
   }
 }
 
-export function parseStoredConfigs(bytes: Uint8Array): StorageResult<StoredConfigs> {
+function parseStoredConfigs(bytes: Uint8Array): StorageResult<StoredConfigs> {
   const damaged = (problem: string): StorageResult<StoredConfigs> =>
     failure(
       'corrupt',

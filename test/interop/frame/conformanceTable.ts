@@ -42,6 +42,10 @@ export const COMPARED: ReadonlyMap<string, string> = new Map([
     'Curator’s own recipe tests, run against Tabkeeper servers',
   ],
   [
+    'clients/curator/shared/sharedRecipes.test.ts',
+    'our recipes on Apache ZooKeeper, and a lock and an election shared with Curator',
+  ],
+  [
     'clients/kazooTests.test.ts',
     'kazoo’s own client, read-only and SASL tests, run against three Tabkeeper servers',
   ],
