@@ -106,7 +106,7 @@
   {/if}
   {#if hasSurvived}
     {#if next !== undefined}
-      <a class="button" href={exerciseFragment(next.id)}>Next: {next.title}<ArrowRight /></a>
+      <a class="button" href={exerciseFragment(next.id)}>Next exercise<ArrowRight /></a>
     {/if}
     <button onclick={searchAgain} data-testid="next-seed">Try another seed</button>
   {:else if exercise.hint !== null}

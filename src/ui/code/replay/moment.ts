@@ -37,7 +37,7 @@ function describeWait(wait: Wait | undefined): string {
   if (wait.kind === 'watch') return 'watching';
   // Checkers sleep to stand for a client's work, so the word would mislead.
   if (wait.kind === 'sleep') return '';
-  return wait.label.split(' ', 1)[0] ?? '';
+  return /^\w+/.exec(wait.label)?.[0] ?? '';
 }
 
 export function clientsAt({ clients, waits }: Recording, atMs: number): readonly ClientMoment[] {
