@@ -63,6 +63,20 @@ function commandText(command: EnsembleCommand): string | null {
       return `You expired the session of ${command.client}.`;
     case 'cut':
       return `You cut ${command.client} off from all servers.`;
+    case 'add':
+      return `You asked to add ${serverList(command.members)} to the voters.`;
+    case 'remove':
+      return `You asked to remove ${serverList(command.members)} from the ensemble.`;
+    case 'promote':
+      return `You asked to promote ${serverList(command.members)} from observer to voter.`;
+    case 'demote':
+      return `You asked to demote ${serverList(command.members)} from voter to observer.`;
+    case 'replace':
+      return `You asked to replace server ${command.members[0]} with server ${command.members[1]}.`;
+    case 'join':
+      return `You set up ${serverList(command.members)} to follow the leader without a vote.`;
+    case 'recover':
+      return `You edited the configuration of ${serverList(command.members)} by hand, and removed all other servers from it.`;
     case 'reroll':
       return 'You reseeded the random generator.';
     case 'client':

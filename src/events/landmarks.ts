@@ -112,6 +112,20 @@ function captionCommand(command: EnsembleCommand): Caption {
       return action('Load starts');
     case 'rest':
       return action('Load stops');
+    case 'add':
+      return action(`Add ${command.members.join(', ')}`);
+    case 'remove':
+      return action(`Remove ${command.members.join(', ')}`);
+    case 'promote':
+      return action(`Promote ${command.members.join(', ')}`);
+    case 'demote':
+      return action(`Demote ${command.members.join(', ')}`);
+    case 'replace':
+      return action(`Replace ${command.members[0]} with ${command.members[1]}`);
+    case 'join':
+      return action(command.members.length === 1 ? 'New server' : 'New servers');
+    case 'recover':
+      return action('Offline recovery');
     case 'reroll':
       return action('New seed');
     default:

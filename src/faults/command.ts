@@ -1,9 +1,9 @@
 /**
- * Parses any line of a lab run: a fault (`crash 3`) or one of the lab's own commands (`create Alice /hello 42`). The
- * parser lives outside the lab because the event decoder also uses it.
+ * Parses any line of a lab run: a fault (`crash 3`), a membership change (`add 4`) or one of the lab's own commands
+ * (`create Alice /hello 42`). The parser lives outside the lab because the event decoder also uses it.
  */
 
-import type { EnsembleCommand, LabCommand, NodeKind } from '../core/ports/command.ts';
+import type { EnsembleCommand, Fault, LabCommand, NodeKind } from '../core/ports/command.ts';
 import { describeInvalidPath } from '../core/tree/paths.ts';
 import {
   failWithUsage,
@@ -15,15 +15,16 @@ import {
   readFault,
   type Syntax,
 } from './fault.ts';
+import { MEMBERSHIP_VERBS, parseMembers, readMembershipCommand } from './membershipCommand.ts';
 import { splitWords } from './words.ts';
 
-type LabVerb = Exclude<LabCommand['verb'], 'freezeClient' | 'thawClient'>;
+type LabVerb = Exclude<LabCommand['verb'], 'freezeClient' | 'thawClient'> | 'join' | 'recover';
 
 const NODE_KINDS: readonly NodeKind[] = ['persistent', 'ephemeral', 'sequential'];
 const MAX_NAME_LENGTH = 40;
 const MAX_PAUSE_MS = 60_000;
 
-const SYNTAX: Readonly<Record<LabVerb, Syntax<LabCommand>>> = {
+const SYNTAX: Readonly<Record<LabVerb, Syntax<EnsembleCommand>>> = {
   reroll: {
     usage: 'reroll WORD (any word; it reseeds the random generator)',
     parse: ([salt = '', ...more]) =>
@@ -64,16 +65,20 @@ const SYNTAX: Readonly<Record<LabVerb, Syntax<LabCommand>>> = {
   read: forPath('read'),
   watch: forPath('watch'),
   sync: forPath('sync'),
+  join: forMembers('join', 'join 4 5 (new servers that follow without a vote)'),
+  recover: forMembers('recover', 'recover 1 (the surviving servers)'),
 };
 
 /** Every word that a command can start with. */
-export const COMMAND_VERBS: readonly string[] = [...FAULT_VERBS, ...Object.keys(SYNTAX)];
+export const COMMAND_VERBS: readonly string[] = [
+  ...FAULT_VERBS,
+  ...MEMBERSHIP_VERBS,
+  ...Object.keys(SYNTAX),
+];
 
 const isLabVerb = (word: string): word is LabVerb => Object.hasOwn(SYNTAX, word);
 
-export const isFault = (
-  command: EnsembleCommand,
-): command is Exclude<EnsembleCommand, LabCommand> => isFaultVerb(command.verb);
+export const isFault = (command: EnsembleCommand): command is Fault => isFaultVerb(command.verb);
 
 /** @throws FaultError if the line is invalid. The message shows the valid syntax. */
 export function parseCommand(line: string, servers: KnownServers): EnsembleCommand {
@@ -84,6 +89,8 @@ export function parseCommand(line: string, servers: KnownServers): EnsembleComma
     return { verb: `${verb}Client`, client };
   }
   if (isFaultVerb(verb)) return readFault(line, servers);
+  const change = readMembershipCommand(line);
+  if (change !== null) return change;
   if (isLabVerb(verb))
     return SYNTAX[verb].parse(words, servers) ?? failWithUsage(line, SYNTAX[verb]);
   throw new FaultError(`unknown command "${verb}". The commands are: ${COMMAND_VERBS.join(', ')}.`);
@@ -103,6 +110,16 @@ function forClient(verb: 'leave' | 'rest'): Syntax<LabCommand> {
   return {
     usage: `${verb} alice`,
     parse: ([client = '', ...more]) => (more.length > 0 ? null : { verb, client }),
+  };
+}
+
+function forMembers(verb: 'join' | 'recover', usage: string): Syntax<EnsembleCommand> {
+  return {
+    usage,
+    parse: (words) => {
+      const members = parseMembers(words);
+      return members === null ? null : { verb, members };
+    },
   };
 }
 

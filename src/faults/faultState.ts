@@ -54,6 +54,16 @@ export const initialFaultState = (servers: readonly number[]): FaultState => ({
   active: servers.map((server) => ({ server, kind: 'process', state: 'stopped' })),
 });
 
+/** Adds a stopped server. No link fault applies to it yet, but a client that is cut off cannot reach it either. */
+export function withNewServer(state: FaultState, server: number): FaultState {
+  const clients = new Set(findFaults(state, { kind: 'cutOff' }).map(({ client }) => client));
+  const cutOff = [...clients].map((client) => ({ kind: 'cutOff', client, server }) as const);
+  return {
+    servers: [...state.servers, server],
+    active: [...state.active, { server, kind: 'process', state: 'stopped' }, ...cutOff],
+  };
+}
+
 /**
  * Returns the state after the command. Servers in a state that does not allow it are skipped; see {@link checkProcessFault}.
  */

@@ -28,6 +28,8 @@ const USAGE: Readonly<Record<MembershipVerb, string>> = {
 
 export const MEMBERSHIP_EXAMPLES: readonly string[] = Object.values(USAGE);
 
+export const MEMBERSHIP_VERBS: readonly string[] = Object.keys(USAGE);
+
 const isMembershipVerb = (word: string): word is MembershipVerb => Object.hasOwn(USAGE, word);
 
 /**
@@ -37,14 +39,20 @@ const isMembershipVerb = (word: string): word is MembershipVerb => Object.hasOwn
 export function readMembershipCommand(line: string): MembershipCommand | null {
   const [verb = '', ...words] = splitWords(line) ?? [];
   if (!isMembershipVerb(verb)) return null;
-  const members = words.map((word) => (/^\d+$/.test(word) ? Number(word) : 0));
-  const isValid =
-    (verb === 'replace' ? members.length === 2 : members.length > 0) &&
-    new Set(members).size === members.length &&
-    members.every((server) => server >= 1 && server <= MAX_SERVER_ID);
-  return isValid
+  const members = parseMembers(words);
+  return members !== null && (verb !== 'replace' || members.length === 2)
     ? { verb, members }
     : failWithUsage(line, { usage: USAGE[verb], parse: () => null });
+}
+
+/** Returns null unless the words are one or more different server ids. */
+export function parseMembers(words: readonly string[]): readonly number[] | null {
+  const members = words.map((word) => (/^\d+$/.test(word) ? Number(word) : 0));
+  const isValid =
+    members.length > 0 &&
+    new Set(members).size === members.length &&
+    members.every((server) => server >= 1 && server <= MAX_SERVER_ID);
+  return isValid ? members : null;
 }
 
 export const formatMembershipCommand = ({ verb, members }: MembershipCommand): string =>
@@ -81,7 +89,8 @@ function nextRole(
   if (verb === 'remove') return role === null ? refuse('is not a member') : null;
   if (verb === 'promote') return role === 'observer' ? 'participant' : refuse('is not an observer');
   if (verb === 'demote') return role === 'participant' ? 'observer' : refuse('is not a voter');
-  if (verb === 'replace' && index === 0) return role === 'participant' ? null : refuse('is not a voter');
+  if (verb === 'replace' && index === 0)
+    return role === 'participant' ? null : refuse('is not a voter');
   return role === 'participant' ? refuse('is a voter already') : 'participant';
 }
 

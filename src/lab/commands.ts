@@ -5,6 +5,7 @@ import { FaultError } from '../faults/fault.ts';
 import type { EnsembleCommand, LabCommand } from '../core/ports/command.ts';
 import type { LabClient } from './labClient.ts';
 import type { LabWorld } from './labWorld.ts';
+import { serversUpTo } from './membership/serverIds.ts';
 import { RunTextError } from './runTextError.ts';
 
 export interface RunLine {
@@ -17,9 +18,8 @@ export interface RunLine {
 
 /** @throws RunTextError with what is wrong with the line */
 export function parseRunLine(line: string, serverCount: number): RunLine {
-  const servers = Array.from({ length: serverCount }, (_, index) => index + 1);
   try {
-    const command = parseCommand(line, servers);
+    const command = parseCommand(line, serversUpTo(serverCount));
     if (command.verb === 'client') return { command, addsClient: command.client };
     return 'client' in command ? { command, usesClient: command.client } : { command };
   } catch (error) {
@@ -28,9 +28,10 @@ export function parseRunLine(line: string, serverCount: number): RunLine {
   }
 }
 
-/** @throws RunTextError if the command names a client that does not exist */
+/** @throws RunTextError if the command names a client or a server that does not exist */
 export function execute(command: EnsembleCommand, lab: LabWorld): void {
   if (isFault(command)) lab.inject(command);
+  else if ('members' in command) lab.changeMembers(command);
   else executeLabCommand(command, lab);
 }
 

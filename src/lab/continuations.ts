@@ -10,7 +10,7 @@ import { WriteTracker, hasWrite } from './writeTracker.ts';
 import { NO_LISTENER } from './labWorld.ts';
 import { measureLongestOutageMs } from './outages.ts';
 import { type RunPosition, Playback } from './playback.ts';
-import { restartFromDisks, listMinimalMajorities } from './powerCut.ts';
+import { restartFromDisks, listSurvivorGroups } from './powerCut.ts';
 import type { Pace, Run } from './runText.ts';
 import { findLastWriteIndex } from './scriptWrites.ts';
 import { servingLeader } from './servingLeader.ts';
@@ -62,11 +62,11 @@ function* afterPowerCut({
 }: ContinuationQuery): Generator<Continuation | null, void> {
   const { playback, write } = yield* replayTo(run, position);
   const disks = playback.world.durableDisks();
-  const groups = listMinimalMajorities(run.setup.participantCount);
+  const groups = listSurvivorGroups(playback.world);
   for (let index = 0; index < count; index++) {
     const survivors = groups[index % groups.length] ?? [];
     const { ensemble, leader, outageMs } = restartFromDisks(
-      run.setup,
+      playback.world,
       disks,
       survivors,
       saltOf(index),

@@ -18,6 +18,7 @@ export function formatRun({ setup, commands, disks }: Run): string {
     ...(pace === 'quick' ? [] : [`pace=${pace}`]),
     ...(setup.readOnlyMode === true ? ['readonly=on'] : []),
     ...(setup.sasl === true ? ['sasl=on'] : []),
+    ...(setup.reconfig === true ? ['reconfig=on'] : []),
     ...(withoutRule === null ? [] : [`without=${withoutRule}`]),
   ];
   return [

@@ -73,7 +73,7 @@ export interface ServerModes {
 export class LabClient {
   readonly #world: World;
   readonly #client: SimClient;
-  /** Addresses of all servers; server 1 is the first. */
+  /** Addresses of all servers; server 1 is the first. The list grows when the run adds a server. */
   readonly #servers: readonly Address[];
   readonly #emit: (event: LabClientEvent) => void;
   readonly #timeoutMs: number;

@@ -10,6 +10,7 @@ import {
   findFaults,
   hasProcess,
   initialFaultState,
+  withNewServer,
   withProcessState,
 } from '../faults/faultState.ts';
 import { presenceEvent } from '../faults/presence.ts';
@@ -69,6 +70,11 @@ export class LabFaults {
     } else if (client !== null && fault.verb === 'cut') {
       for (const server of before.servers) network.reset(client.machine, this.#nameOf(server));
     }
+  }
+
+  /** Includes a server that was just added to the ensemble. */
+  addServer(server: number): void {
+    this.#state = withNewServer(this.#state, server);
   }
 
   /** Returns the fault state with servers marked as stopped if they have exited on their own, as on a full disk. */

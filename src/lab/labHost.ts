@@ -8,6 +8,7 @@ import { PacketType } from '../core/wire/quorumPackets.ts';
 import { copyPacketPayload } from '../events/ownBytes.ts';
 import { type RawSegmentEvent, decodeSegment } from './clientSegments.ts';
 import type {
+  LabChangeRecord,
   LabSegmentRecord,
   LabClientRecord,
   LabRecord,
@@ -60,6 +61,7 @@ class Recorder implements LabListener {
   #records: LabRecord[] = [];
   #clientEvents: LabClientRecord[] = [];
   #segments: LabSegmentRecord[] = [];
+  #changes: LabChangeRecord[] = [];
   #eventTimes: number[] = [];
   /** Number of events to collect before sending a message. It grows during a long seek. */
   #batchCount = 0;
@@ -102,6 +104,10 @@ class Recorder implements LabListener {
       this.#segments.push({ ...this.playback.position, event: decodeSegment(event) });
   }
 
+  membership(status: LabChangeRecord['status']): void {
+    if (!this.isSilent) this.#changes.push({ ...this.playback.position, status });
+  }
+
   /** Plays one slice. Returns true once `untilMs` is reached. */
   playUntil(untilMs: number): boolean {
     this.#pingsFromMs = untilMs - PING_WINDOW_MS;
@@ -129,6 +135,7 @@ class Recorder implements LabListener {
       records: this.#records,
       clientEvents: this.#clientEvents,
       segments: this.#segments,
+      changes: this.#changes,
       violations: this.#checker.violations,
       eventTimes: this.#eventTimes,
       position: this.playback.position,
@@ -136,6 +143,7 @@ class Recorder implements LabListener {
     this.#records = [];
     this.#clientEvents = [];
     this.#segments = [];
+    this.#changes = [];
     this.#eventTimes = [];
     return batch;
   }

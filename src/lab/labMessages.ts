@@ -9,6 +9,7 @@
 import type { ProbeRecord } from '../core/ports/probe.ts';
 import type { SegmentEvent } from './clientSegments.ts';
 import type { LabClientEvent } from './labClient.ts';
+import type { ChangeStatus } from './membership/changeStatus.ts';
 import type { RunPosition } from './playback.ts';
 import type { ClientViolation } from './rules/clientViolation.ts';
 import type { Run } from './runText.ts';
@@ -28,6 +29,11 @@ export interface LabClientRecord extends RunPosition {
 /** A segment between a client and a server was sent or delivered at this position. */
 export interface LabSegmentRecord extends RunPosition {
   readonly event: SegmentEvent;
+}
+
+/** A membership command had this status from this position on. */
+export interface LabChangeRecord extends RunPosition {
+  readonly status: ChangeStatus;
 }
 
 export type LabRequest =
@@ -61,6 +67,7 @@ export type LabReply =
       readonly records: readonly LabRecord[];
       readonly clientEvents: readonly LabClientRecord[];
       readonly segments: readonly LabSegmentRecord[];
+      readonly changes: readonly LabChangeRecord[];
       /** The violations that clients have observed in this run so far. */
       readonly violations: readonly ClientViolation[];
       /** The time of each new simulator event, so that the page can map any time to a position. */

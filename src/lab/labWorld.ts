@@ -4,15 +4,22 @@
  */
 
 import type { PeerConfig } from '../core/config/peerConfig.ts';
-import type { Fault } from '../core/ports/command.ts';
+import type { QuorumVerifier } from '../core/config/quorumVerifier.ts';
+import type { Fault, MembersCommand } from '../core/ports/command.ts';
+import type { Address } from '../core/ports/network.ts';
 import type { ProbeRecord, ProbeTopic, RoomEvent, SeatView } from '../core/ports/probe.ts';
 import { SimEnsemble } from '../platform/sim/ensemble.ts';
+import { SUPER_USER } from '../platform/sim/members.ts';
 import { DEFAULT_DISK } from '../platform/sim/simDisk.ts';
 import { SERVER_TOPICS, type SimWorld } from '../platform/sim/simWorld.ts';
 import { type Sid, sid as sidOf } from '../core/wire/ids.ts';
 import { type LabClientEvent, LabClient } from './labClient.ts';
 import { ClientSegments, type RawSegmentEvent } from './clientSegments.ts';
 import { LabFaults } from './labFaults.ts';
+import type { ChangeStatus } from './membership/changeStatus.ts';
+import { ConfigFiles } from './membership/configFiles.ts';
+import { Operator } from './membership/operator.ts';
+import { countServersAfter } from './membership/serverIds.ts';
 import { parseRuleId } from './rules/parseRuleId.ts';
 import type { Pace, RunSetup } from './runText.ts';
 import { unknownClientMessage, RunTextError } from './runTextError.ts';
@@ -33,6 +40,8 @@ export interface LabListener {
   client(name: string, event: LabClientEvent): void;
   /** Called when a segment between a client and a server is sent or delivered. */
   segment?(event: RawSegmentEvent): void;
+  /** Called when a membership command makes progress or ends. */
+  membership?(status: ChangeStatus): void;
   /**
    * Called when an invariant is violated, which can happen only with a rule disabled. Invariants are checked only if
    * this method is defined.
@@ -67,6 +76,12 @@ const DELAYS: Readonly<Record<Pace, Delays>> = {
 
 const READ_ONLY_MODE = { readOnlyModeEnabled: true, localSessionsEnabled: true };
 
+const RECONFIG = {
+  reconfigEnabled: true,
+  standaloneEnabled: false,
+  superDigest: SUPER_USER.digest,
+};
+
 /** The password protects nothing: it exists only inside the simulator. */
 const QUORUM_SASL: Partial<PeerConfig> = {
   quorumEnableSasl: true,
@@ -83,7 +98,13 @@ export class LabWorld {
   readonly #delays: Delays;
   readonly #listener: LabListener;
   readonly #clients = new Map<string, ClientProgram>();
-  readonly #participantCount: number;
+  readonly setup: RunSetup;
+  readonly #configFiles = new ConfigFiles();
+  /** Created by the first membership command. */
+  #operator: Operator | null = null;
+  /** The clients and the segment tracker hold these two, and so learn of servers that are added later. */
+  readonly #addresses: Address[] = [];
+  readonly #serversByMachine = new Map<string, number>();
   readonly #segments: ClientSegments | null = null;
   readonly #faults: LabFaults;
 
@@ -93,7 +114,7 @@ export class LabWorld {
    */
   constructor(setup: RunSetup, listener: LabListener, disks: Disks = new Map()) {
     this.#listener = listener;
-    this.#participantCount = setup.participantCount;
+    this.setup = setup;
     this.#delays = DELAYS[setup.pace];
     const { config, flushMs } = this.#delays;
     this.ensemble = new SimEnsemble({
@@ -105,7 +126,9 @@ export class LabWorld {
         ...config,
         ...(setup.readOnlyMode === true && READ_ONLY_MODE),
         ...(setup.sasl === true && QUORUM_SASL),
+        ...(setup.reconfig === true && RECONFIG),
       },
+      configStore: (sid) => this.#configFiles.storeOf(Number(sid)),
       disk: { ...DEFAULT_DISK, flushMs, unflushed: 'lost' },
       checked: listener.broken !== undefined && disks.size === 0,
       broken: ({ message }) => listener.broken?.(message),
@@ -120,17 +143,14 @@ export class LabWorld {
       emit: (event, from) => this.emit(event, from),
       starting: (server) => this.#emitSeat(sidOf(server), 'here'),
     });
+    for (const sid of this.ensemble.sids) this.#register(sid);
     if (listener.segment !== undefined) {
-      const servers = this.ensemble.sids.map(
-        (sid) => [this.ensemble.machine(sid).name, Number(sid)] as const,
+      this.#segments = new ClientSegments(this.#serversByMachine, (event) =>
+        listener.segment?.(event),
       );
-      this.#segments = new ClientSegments(new Map(servers), (event) => listener.segment?.(event));
       this.ensemble.simulation.network.segmentObserver = this.#segments;
     }
-    for (const [sid, files] of disks) {
-      const { disk } = this.ensemble.machine(sid);
-      for (const [name, bytes] of files) disk.put(name, bytes);
-    }
+    this.putDisks(disks);
     this.ensemble.simulation.subscribe(listener.topics ?? SERVER_TOPICS, (record) => {
       listener.record(record);
       if (record.event.type === 'stopped') this.#emitSeat(record.sid, 'closed');
@@ -139,6 +159,52 @@ export class LabWorld {
 
   get time(): SimEnsemble['simulation']['time'] {
     return this.ensemble.simulation.time;
+  }
+
+  /** Includes servers that are not members, or not any more. */
+  get serverCount(): number {
+    return this.#addresses.length;
+  }
+
+  /** The newest configuration. */
+  get members(): QuorumVerifier {
+    return this.#configFiles.newest ?? this.ensemble.verifier;
+  }
+
+  /** Fills the disks of servers that have not started yet. */
+  putDisks(disks: Disks): void {
+    for (const [sid, files] of disks) {
+      const { disk } = this.ensemble.machine(sid);
+      for (const [name, bytes] of files) disk.put(name, bytes);
+    }
+  }
+
+  /** Gives this new world the servers and the configuration files that `source` has now. */
+  copyMembers(source: LabWorld): void {
+    while (this.serverCount < source.serverCount) this.#addServer();
+    this.#configFiles.copy(source.#configFiles);
+    for (const sid of this.ensemble.sids) {
+      this.ensemble.configure(sid, {
+        quorumVerifier: source.ensemble.configOf(sid).quorumVerifier,
+      });
+    }
+  }
+
+  /** @throws RunTextError if the command names a server that does not exist, or the run lacks `reconfig=on` */
+  changeMembers(command: MembersCommand): void {
+    if (this.setup.reconfig !== true) {
+      throw new RunTextError(`"${command.verb}" needs reconfig=on in the "ensemble" line.`);
+    }
+    const serverCount = countServersAfter(command, this.serverCount);
+    while (this.serverCount < serverCount) this.#addServer();
+    this.#operator ??= new Operator({
+      ensemble: this.ensemble,
+      configFiles: this.#configFiles,
+      timeoutMs: this.#delays.sessionTimeoutMs,
+      inject: (fault) => this.inject(fault),
+      report: (status) => this.#listener.membership?.(status),
+    });
+    this.#operator.execute(command);
   }
 
   /** The files that would survive a power cut now. */
@@ -177,12 +243,11 @@ export class LabWorld {
       this.withClient(name, (client) => client.moveTo(sid));
       return;
     }
-    const addresses = this.ensemble.sids.map((each) => this.ensemble.clientAddress(each));
     const world = this.ensemble.clientMachine().boot();
     const client = new LabClient(
       world,
       this.#delays.sessionTimeoutMs,
-      addresses,
+      this.#addresses,
       sid,
       {
         isReadOnly: (server) => this.ensemble.status(server)?.readOnly === true,
@@ -216,6 +281,17 @@ export class LabWorld {
     this.#program(name).world.clock.thaw();
   }
 
+  #addServer(): void {
+    const sid = this.ensemble.addServer();
+    this.#register(sid);
+    this.#faults.addServer(Number(sid));
+  }
+
+  #register(sid: Sid): void {
+    this.#addresses.push(this.ensemble.clientAddress(sid));
+    this.#serversByMachine.set(this.ensemble.machine(sid).name, Number(sid));
+  }
+
   #program(name: string): ClientProgram {
     const program = this.#clients.get(name);
     if (program === undefined) throw new RunTextError(unknownClientMessage(name));
@@ -224,7 +300,7 @@ export class LabWorld {
 
   #emitSeat(peer: Sid, presence: SeatView['presence']): void {
     const seat: SeatView = {
-      kind: peer <= this.#participantCount ? 'participant' : 'observer',
+      kind: this.members.observingMembers.has(peer) ? 'observer' : 'participant',
       disk: 'here',
       presence,
       state: null,

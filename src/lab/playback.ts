@@ -107,14 +107,9 @@ export class Playback {
   /** Executes a command. Its event is emitted first, so that it precedes the command's synchronous effects. */
   #execute(line: string): void {
     this.#commandCount++;
-    const { command } = parseRunLine(line, this.#serverCount);
+    const { command } = parseRunLine(line, this.world.serverCount);
     this.world.emit({ topic: 'room', type: 'deed', command: line, parsed: command });
     execute(command, this.world);
-  }
-
-  get #serverCount(): number {
-    const { participantCount, observerCount } = this.#start.setup;
-    return participantCount + observerCount;
   }
 
   #hasReached({ eventCount, commandCount }: RunPosition): boolean {

@@ -1,10 +1,9 @@
-/** Restarts some servers after all have lost power. The result depends only on their disks. */
+/** Restarts some servers after all have lost power. The result depends only on their files. */
 
 import type { SimEnsemble } from '../platform/sim/ensemble.ts';
 import { majorityOf } from '../events/membership.ts';
 import type { Sid } from '../core/wire/ids.ts';
 import { type Disks, LabWorld, NO_LISTENER } from './labWorld.ts';
-import type { RunSetup } from './runText.ts';
 import { servingLeader } from './servingLeader.ts';
 
 /** How long to wait for a leader. Failed elections back off to tens of seconds, so the timeout must exceed that. */
@@ -18,19 +17,32 @@ interface Recovery {
   readonly outageMs: number;
 }
 
-/** Starts the survivors from these disks on a healthy network. The same salt gives the same election. */
+/**
+ * Starts the survivors from these disks, with the configuration files of `source`, on a healthy network. The same salt
+ * gives the same election.
+ */
 export function restartFromDisks(
-  setup: RunSetup,
+  source: LabWorld,
   disks: Disks,
   survivors: readonly number[],
   salt: string,
 ): Recovery {
-  const world = new LabWorld(setup, NO_LISTENER, disks);
+  const world = new LabWorld(source.setup, NO_LISTENER);
+  world.copyMembers(source);
+  world.putDisks(disks);
   const { ensemble, time } = world;
   world.reroll(salt);
   world.inject({ verb: 'start', servers: survivors });
   time.runUntil(() => servingLeader(ensemble) !== null, ELECTION_TIMEOUT_MS);
   return { ensemble, leader: servingLeader(ensemble), outageMs: time.nowMs };
+}
+
+/** Returns every smallest majority of the world's current voters. */
+export function listSurvivorGroups({ members }: LabWorld): readonly (readonly number[])[] {
+  const voters = [...members.votingMembers.keys()].map(Number).sort((a, b) => a - b);
+  return listMinimalMajorities(voters.length).map((group) =>
+    voters.filter((_, index) => group.includes(index + 1)),
+  );
 }
 
 /** Returns every majority of the smallest possible size. */

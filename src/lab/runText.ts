@@ -15,6 +15,7 @@ import { parseRunLine } from './commands.ts';
 import { UNRESOLVED_EVENT_COUNT, type TimedCommand } from './timedCommand.ts';
 import { DATA_RUN_FORMAT, RUN_FORMAT, RUN_HEADER } from './formatRun.ts';
 import type { Disks } from './labWorld.ts';
+import { countServersAfter } from './membership/serverIds.ts';
 import { MAX_COMMANDS_COUNT, MAX_RUN_LENGTH, MAX_SERVERS_COUNT } from './runLimits.ts';
 import { unknownClientMessage, RunTextError } from './runTextError.ts';
 import { normalizeSpacing } from './spacing.ts';
@@ -37,6 +38,8 @@ export interface RunSetup {
   readonly readOnlyMode?: boolean;
   /** Whether the servers authenticate to each other. */
   readonly sasl?: boolean;
+  /** Whether the servers accept membership changes (`reconfigEnabled`). */
+  readonly reconfig?: boolean;
 }
 
 export interface Run {
@@ -70,13 +73,27 @@ export function parseRun(text: string, disks?: Disks): Run {
     );
   }
   const setup = at(ensemble.number, () => parseSetup(ensemble.line));
-  const serverCount = setup.participantCount + setup.observerCount;
   const commands: TimedCommand[] = [];
-  const clients = new Set<string>();
+  const context: LineContext = {
+    serverCount: setup.participantCount + setup.observerCount,
+    clients: new Set(),
+    changesMembers: false,
+  };
   for (const { line, number } of rest) {
-    commands.push(at(number, () => parseTimedCommand(line, commands.at(-1), serverCount, clients)));
+    commands.push(at(number, () => parseTimedCommand(line, commands.at(-1), context)));
   }
-  return { setup, commands, ...(hasData && disks !== undefined ? { disks } : {}) };
+  return {
+    setup: context.changesMembers ? { ...setup, reconfig: true } : setup,
+    commands,
+    ...(hasData && disks !== undefined ? { disks } : {}),
+  };
+}
+
+/** What the lines so far have set up. */
+interface LineContext {
+  serverCount: number;
+  readonly clients: Set<string>;
+  changesMembers: boolean;
 }
 
 /** @throws RunTextError */
@@ -129,7 +146,7 @@ export function parseSetup(line: string): RunSetup {
       }),
   );
   for (const name of settings.keys()) {
-    if (!['seed', 'pace', 'without', 'readonly', 'sasl'].includes(name)) {
+    if (!['seed', 'pace', 'without', 'readonly', 'sasl', 'reconfig'].includes(name)) {
       throw new RunTextError(`there is no setting "${name}".`);
     }
   }
@@ -150,6 +167,7 @@ export function parseSetup(line: string): RunSetup {
     withoutRule: settings.get('without') ?? null,
     ...(isOn('readonly') && { readOnlyMode: true }),
     ...(isOn('sasl') && { sasl: true }),
+    ...(isOn('reconfig') && { reconfig: true }),
   };
 }
 
@@ -158,8 +176,7 @@ const TIMED_COMMAND = /^@(\d+(?:\.\d+)?(?:e-?\d+)?) (?:#(\d+) )?(.+)$/;
 function parseTimedCommand(
   line: string,
   before: TimedCommand | undefined,
-  serverCount: number,
-  clients: Set<string>,
+  context: LineContext,
 ): TimedCommand {
   const [, time = '', events, command = ''] = TIMED_COMMAND.exec(line) ?? [];
   if (command === '') {
@@ -184,9 +201,14 @@ function parseTimedCommand(
     );
   }
   // Parse the command now, so that a bad line is reported before anything is played.
-  const { usesClient: by, addsClient: brings } = parseRunLine(command, serverCount);
-  if (by !== undefined && !clients.has(by)) throw new RunTextError(unknownClientMessage(by));
-  if (brings !== undefined) clients.add(brings);
+  const parsed = parseRunLine(command, context.serverCount);
+  const { usesClient, addsClient } = parsed;
+  if (usesClient !== undefined && !context.clients.has(usesClient)) {
+    throw new RunTextError(unknownClientMessage(usesClient));
+  }
+  if (addsClient !== undefined) context.clients.add(addsClient);
+  context.serverCount = countServersAfter(parsed.command, context.serverCount);
+  context.changesMembers ||= 'members' in parsed.command;
   return timed;
 }
 

@@ -12,7 +12,8 @@ export function servingLeader(ensemble: SimEnsemble): Sid | null {
   return ensemble.sids.find((sid) => leadsQuorum(ensemble, sid)) ?? null;
 }
 
-function leadsQuorum(ensemble: SimEnsemble, leader: Sid): boolean {
+/** With a rule disabled, this can be true of two servers at once. */
+export function leadsQuorum(ensemble: SimEnsemble, leader: Sid): boolean {
   const leaderStatus = activeStatus(ensemble, leader);
   if (leaderStatus?.state !== 'LEADING' || !leaderStatus.serving) return false;
   const { network } = ensemble.simulation;
@@ -28,7 +29,8 @@ function leadsQuorum(ensemble: SimEnsemble, leader: Sid): boolean {
       !network.blocked(other, name)
     );
   });
-  return isQuorum(ensemble.verifier, supporters);
+  // A standalone server has no configuration of its own.
+  return isQuorum(ensemble.loadedPeer(leader)?.quorumVerifier() ?? ensemble.verifier, supporters);
 }
 
 /** Returns the server's status, or null if it is down or frozen. */

@@ -8,7 +8,7 @@ import { WriteTracker, hasWrite, type WriteId } from './writeTracker.ts';
 import { playTo } from './continuations.ts';
 import type { Disks, LabWorld } from './labWorld.ts';
 import { Playback } from './playback.ts';
-import { restartFromDisks, listMinimalMajorities } from './powerCut.ts';
+import { restartFromDisks, listSurvivorGroups } from './powerCut.ts';
 import type { Pace, Run } from './runText.ts';
 
 /** How long to wait for a reply. It may never arrive, for example if the server is partitioned. */
@@ -37,15 +37,16 @@ export function* measureWriteTimings({
   count,
 }: WriteTimingQuery): Generator<WriteTiming | null, void> {
   if (run.commands[at] === undefined) throw new RangeError(`the run has no command ${at}`);
-  const groups = listMinimalMajorities(run.setup.participantCount);
+  let trace = yield* traceWrite(run, at, 'seed0');
+  const groups = listSurvivorGroups(trace.world);
   const groupCount = Math.min(groups.length, GROUPS_PER_SEED_COUNT);
-  for (let index = 0, trace: WriteTrace | null = null; index < count; index++) {
-    if (trace === null || index % groupCount === 0) {
+  for (let index = 0; index < count; index++) {
+    if (index > 0 && index % groupCount === 0) {
       trace = yield* traceWrite(run, at, `seed${Math.floor(index / groupCount)}`);
     }
     const survivors = groups[index % groups.length] ?? [];
     yield {
-      safeAfterMs: safeAfterMs(run, trace, survivors),
+      safeAfterMs: safeAfterMs(trace, survivors),
       answeredAfterMs: trace.answeredAfterMs,
     };
   }
@@ -58,6 +59,7 @@ interface DiskSample {
 }
 
 interface WriteTrace {
+  readonly world: LabWorld;
   readonly salt: string;
   /** Null if the client never sent the write. */
   readonly write: WriteId | null;
@@ -95,7 +97,7 @@ function* traceWrite(run: Run, at: number, salt: string): Generator<null, WriteT
     moments.push({ afterMs, disks });
   }
   const answeredAfterMs = write.outcome?.kind === 'done' ? replyAfterMs : null;
-  return { salt, write: write.id, moments, answeredAfterMs };
+  return { world, salt, write: write.id, moments, answeredAfterMs };
 }
 
 /** Returns a set to which each server is added when its disk changes. */
@@ -110,8 +112,7 @@ function watchDisks({ ensemble }: LabWorld): Set<Sid> {
  * only a few power cuts.
  */
 function safeAfterMs(
-  { setup }: Run,
-  { salt, write, moments }: WriteTrace,
+  { world, salt, write, moments }: WriteTrace,
   survivors: readonly number[],
 ): number | null {
   if (write === null) return null;
@@ -120,7 +121,7 @@ function safeAfterMs(
   while (first < end) {
     const middle = (first + end) >> 1;
     const { ensemble, leader } = restartFromDisks(
-      setup,
+      world,
       moments[middle]?.disks ?? new Map(),
       survivors,
       salt,

@@ -16,6 +16,7 @@ export const RULE_IDS = [
   'epoch',
   'ephemerals',
   'noWayBack',
+  'bothMajorities',
 ] as const;
 
 /**

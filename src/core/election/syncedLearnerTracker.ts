@@ -25,6 +25,9 @@ export class SyncedLearnerTracker {
     const current = peer.quorumVerifier();
     const lastSeen = peer.lastSeenQuorumVerifier();
     const both = lastSeen !== null && lastSeen.version > current.version;
+    if (both && isRuleOff(peer.switches, 'bothMajorities')) {
+      return new SyncedLearnerTracker([lastSeen], peer.switches);
+    }
     return new SyncedLearnerTracker(both ? [current, lastSeen] : [current], peer.switches);
   }
 

@@ -47,6 +47,14 @@ export interface MembershipCommand {
   readonly members: readonly number[];
 }
 
+/**
+ * The lab's commands about members. `join` starts new servers as non-voting followers. `recover` restarts servers with
+ * a configuration that was edited by hand to list only them.
+ */
+export type MembersCommand =
+  | MembershipCommand
+  | { readonly verb: 'join' | 'recover'; readonly members: readonly number[] };
+
 export type NodeKind = 'persistent' | 'ephemeral' | 'sequential';
 
 interface OnPath {
@@ -65,4 +73,4 @@ export type LabCommand =
   | (OnPath & { readonly verb: 'set'; readonly data: string })
   | (OnPath & { readonly verb: 'delete' | 'read' | 'watch' | 'sync' });
 
-export type EnsembleCommand = Fault | LabCommand;
+export type EnsembleCommand = Fault | MembersCommand | LabCommand;

@@ -34,6 +34,9 @@ function changedSetup(is: RunSetup, asked: RunSetup): string | null {
     return 'This run uses read-only mode, which a challenge does not allow.';
   }
   if (is.sasl === true) return 'This run uses SASL, which a challenge does not allow.';
+  if (is.reconfig === true) {
+    return 'This run uses reconfiguration, which a challenge does not allow.';
+  }
   if (serversText(is) !== serversText(asked)) {
     return `This run has ${serversText(is)}, but the challenge has ${serversText(asked)}.`;
   }

@@ -19,6 +19,8 @@ export interface Rule {
   readonly guard?: string;
   readonly voters: number;
   readonly observers?: number;
+  /** Set if the example run changes the members. */
+  readonly reconfig?: true;
   /** The example run's commands. */
   readonly script: readonly (readonly [timeMs: number, command: string])[];
 }
@@ -190,11 +192,29 @@ export const RULES: readonly Rule[] = [
       [1_200, 'read Alice /hello'],
     ],
   },
+  {
+    id: 'bothMajorities',
+    name: 'A membership change needs both majorities',
+    text: 'A change of the voters is committed by a majority of the old voters and a majority of the new ones. Otherwise each of the two could have its own leader.',
+    zooKeeper: 'Leader.propose',
+    voters: 3,
+    reconfig: true,
+    script: [
+      [0, 'start 1 2 3'],
+      [300, 'client Alice 3'],
+      [320, 'join 4 5'],
+      [600, 'partition 1 2 | 3 4 5'],
+      [610, 'add 4 5'],
+      [2_300, 'client Bob 1'],
+      [2_350, 'create Alice /lock Alice ephemeral'],
+      [2_360, 'create Bob /lock Bob ephemeral'],
+    ],
+  },
 ];
 
 /** The rule's example run, with the rule on or off. */
 export const buildRuleExampleRun = (
-  { id, voters, observers = 0, script }: Rule,
+  { id, voters, observers = 0, reconfig, script }: Rule,
   isRuleOn: boolean,
 ): Run => ({
   setup: {
@@ -203,6 +223,7 @@ export const buildRuleExampleRun = (
     seed: 1,
     pace: 'quick',
     withoutRule: isRuleOn ? null : id,
+    ...(reconfig && { reconfig }),
   },
   commands: script.map(([timeMs, command]) => ({
     timeMs,

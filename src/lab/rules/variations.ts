@@ -31,8 +31,10 @@ export function generateRuleVariation(rule: Rule, seed: number): Run {
   const newSids = random.chance(SHUFFLE_PROBABILITY)
     ? [...random.shuffle(voters), ...random.shuffle(observers)]
     : [...voters, ...observers];
-  // The first command starts the servers and `client` connects a client, so both must stay.
-  const removable = commands.filter(({ command }, at) => at > 0 && !command.startsWith('client '));
+  // The first command starts the servers, and later commands name what `client` and `join` add, so these must stay.
+  const removable = commands.filter(
+    ({ command }, at) => at > 0 && !/^(client|join) /.test(command),
+  );
   const removed = random.chance(REMOVE_PROBABILITY) ? random.pick(removable) : null;
   const lines: { timeMs: number; command: string }[] = [];
   let [previousMs, timeMs] = [0, 0];

@@ -8,9 +8,10 @@ import { type Sid, sid as sidOf } from '../../core/wire/ids.ts';
 import { packetTypeName } from '../../core/wire/quorumPackets.ts';
 import type { LabWorld } from '../labWorld.ts';
 import type { RequestResult } from '../labClient.ts';
+import { hasFailed } from '../membership/changeStatus.ts';
 import { readZnodeText } from '../znodeText.ts';
 import { RunTextError } from '../runTextError.ts';
-import { servingLeader } from '../servingLeader.ts';
+import { leadsQuorum, servingLeader } from '../servingLeader.ts';
 import { splitWords } from '../../faults/words.ts';
 import { findLastWrite, readLoggedWrites } from './loggedWrites.ts';
 import type { SceneObserver } from './sceneObserver.ts';
@@ -42,7 +43,7 @@ const FORMS: readonly ConditionForm[] = [
     ({ lab: { ensemble } }) =>
       ensemble.sids.every((sid) => isActive(ensemble, sid) && ensemble.serving(sid)),
   ],
-  ['server SERVER leads', ({ lab }, server) => servingLeader(lab.ensemble) === parseSid(server)],
+  ['server SERVER leads', ({ lab }, server) => leadsQuorum(lab.ensemble, parseSid(server))],
   ['server SERVER believes it leads', ({ lab }, server) => getState(lab, server) === 'LEADING'],
   [
     'server SERVER follows',
@@ -161,6 +162,9 @@ const FORMS: readonly ConditionForm[] = [
     ({ observer }, name, result) =>
       observer.resource?.uses.findLast(({ client }) => client === name)?.result === result,
   ],
+  ['the change is committed', ({ observer }) => observer.change?.kind === 'committed'],
+  ['the change fails', ({ observer: { change } }) => change !== null && hasFailed(change)],
+  ['the new servers have joined', ({ observer }) => observer.change?.kind === 'joined'],
   ['it took less than MS ms', ({ passedMs }, ms) => passedMs < Number(ms)],
   ['it took more than MS ms', ({ passedMs }, ms) => passedMs > Number(ms)],
 ];

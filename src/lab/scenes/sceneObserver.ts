@@ -5,6 +5,7 @@ import type { SessionId, Sid, Zxid } from '../../core/wire/ids.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
 import type { LabClientEvent, LabClientRequest, RequestResult } from '../labClient.ts';
 import type { LabListener } from '../labWorld.ts';
+import type { ChangeStatus } from '../membership/changeStatus.ts';
 import type { Resource } from './resource.ts';
 
 export interface ObservedClient {
@@ -45,6 +46,8 @@ export class SceneObserver implements LabListener {
   readonly clients = new Map<string, ObservedClient>();
   readonly closedSessions = new Set<SessionId>();
   resource: Resource | null = null;
+  /** The status of the latest membership command. */
+  change: ChangeStatus | null = null;
   /** The zxid of the latest proposal. */
   newestZxid: Zxid | null = null;
   /** Counts all events except heartbeats. */
@@ -102,6 +105,10 @@ export class SceneObserver implements LabListener {
     if (event.topic === 'session' && event.type === 'closed') {
       this.closedSessions.add(event.sessionId);
     }
+  }
+
+  membership(status: ChangeStatus): void {
+    this.change = status;
   }
 
   client(name: string, event: LabClientEvent): void {

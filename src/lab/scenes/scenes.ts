@@ -195,9 +195,8 @@ class ScenePlayer {
 
   /** Returns a function that evaluates the condition at the current time. */
   #compile(text: string): () => boolean {
-    const { participantCount, observerCount } = this.#setup;
-    const holds = parseCondition(text, participantCount + observerCount);
     const { world: lab } = this.#playback;
+    const holds = parseCondition(text, lab.serverCount);
     return () =>
       holds({ lab, observer: this.#observer, passedMs: this.#nowMs - this.#sceneStartMs });
   }

@@ -47,6 +47,7 @@ const VARIABLES: Readonly<Record<string, VariableReader>> = {
   lastProcessedZxid: ({ db }) => zxidToString(db.tree.lastProcessedZxid),
   minCommittedLog: ({ db }) => zxidToString(db.minCommittedLog),
   maxCommittedLog: ({ db }) => zxidToString(db.maxCommittedLog),
+  votingMembers: (peer) => formatSet(peer.quorumVerifier().votingMembers.keys()),
   senderWorkerMap: (peer) =>
     formatSet(
       [...peer.quorumVerifier().allMembers.keys()].filter((sid) => peer.connectedToPeer(sid)),

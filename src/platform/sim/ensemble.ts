@@ -18,6 +18,7 @@ import { QuorumPeer } from '../../core/quorum/quorumPeer.ts';
 import { startPeer } from '../../core/quorum/quorumPeerMain.ts';
 import type { PeerOptions, PeerStatus, RunningPeer } from '../../core/quorum/runningPeer.ts';
 import { StandalonePeer } from '../../core/quorum/standalonePeer.ts';
+import type { ConfigStore } from '../../core/storage/configStore.ts';
 import { type SessionId, type Sid, sid as sidOf } from '../../core/wire/ids.ts';
 import type { ViolationListener } from './invariantChecks.ts';
 import { Invariants } from './invariants.ts';
@@ -37,6 +38,8 @@ export interface SimEnsembleOptions extends Partial<SimulationOptions> {
   readonly config?: Partial<PeerConfig>;
   /** The oracle's answer to each server (`oraclePath`). */
   readonly oracle?: (sid: Sid) => boolean;
+  /** Where each server saves its reconfigurations. The default is its disk. */
+  readonly configStore?: (sid: Sid) => ConfigStore;
   /** Called for each invariant violation, after which the run continues. By default the first violation throws. */
   readonly broken?: ViolationListener;
   /** False disables the invariant checks, which allows disks with data from outside this run. */
@@ -68,6 +71,7 @@ export class SimEnsemble {
   readonly #config: Partial<PeerConfig>;
   readonly #switches: RuleSwitches | undefined;
   readonly #oracle: ((sid: Sid) => boolean) | null;
+  readonly #configStore: SimEnsembleOptions['configStore'];
   /** Per-server overrides, applied at its next start. */
   readonly #ownConfigs = new Map<Sid, Partial<PeerConfig>>();
   /** The configuration files of servers that were added later. */
@@ -82,6 +86,7 @@ export class SimEnsemble {
     this.simulation = new Simulation(options.seed, options);
     this.#verifier = parseQuorumVerifier(memberText(rolesOf(options), options.memberLines));
     this.#oracle = options.oracle ?? null;
+    this.#configStore = options.configStore;
     const { disabledRule = null } = options;
     this.#switches = disabledRule === null ? undefined : { disabledRule };
     this.invariants = new Invariants(this.simulation, this.#quorums(), options.broken);
@@ -148,7 +153,7 @@ export class SimEnsemble {
       if (this.#servers.get(sid)?.kind !== 'up') machine.crash();
       const { clock, network, disk, random, probe } = machine.boot();
       const world = { clock, network, disk, random, probe, switches: this.#switches };
-      const peer = startPeer(this.#configOf(sid), world, this.#optionsOf(sid));
+      const peer = startPeer(this.configOf(sid), world, this.#optionsOf(sid));
       this.#servers.set(sid, { kind: 'up', peer });
     }
   }
@@ -173,7 +178,7 @@ export class SimEnsemble {
 
   /** The minimum and maximum session timeout in the server's configuration. */
   sessionTimeoutsMs(sid: Sid | number): readonly [number, number] {
-    const { minSessionTimeoutMs, maxSessionTimeoutMs } = this.#configOf(sidOf(sid));
+    const { minSessionTimeoutMs, maxSessionTimeoutMs } = this.configOf(sidOf(sid));
     return [minSessionTimeoutMs, maxSessionTimeoutMs];
   }
 
@@ -245,7 +250,7 @@ export class SimEnsemble {
     const leaders = this.running.filter(
       (sid) =>
         this.status(sid)?.state === 'LEADING' &&
-        (this.serving(sid) || (this.#established.has(sid) && !this.#configOf(sid).leaderServes)),
+        (this.serving(sid) || (this.#established.has(sid) && !this.configOf(sid).leaderServes)),
     );
     return leaders.length === 1 ? (leaders[0] ?? null) : null;
   }
@@ -315,8 +320,11 @@ export class SimEnsemble {
 
   #optionsOf(sid: Sid): PeerOptions {
     const oracle = this.#oracle;
-    if (oracle === null) return { environment: [] };
-    return { environment: [], oracle: { grants: () => oracle(sid) } };
+    return {
+      environment: [],
+      ...(oracle !== null && { oracle: { grants: () => oracle(sid) } }),
+      ...(this.#configStore !== undefined && { configStore: this.#configStore(sid) }),
+    };
   }
 
   /**
@@ -328,7 +336,8 @@ export class SimEnsemble {
     return new QuorumOracleMaj(verifier, { grants: () => true });
   }
 
-  #configOf(sid: Sid): PeerConfig {
+  /** The settings that the server gets at its next start. */
+  configOf(sid: Sid): PeerConfig {
     return makePeerConfig({
       sid,
       quorumVerifier: this.#joinerConfigs.get(sid) ?? this.#verifier,

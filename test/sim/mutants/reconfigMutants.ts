@@ -12,12 +12,6 @@ const MUTANTS: readonly Mutant[] = [
     to: '[current]',
   },
   {
-    name: 'a reconfiguration needs only the new quorum',
-    file: 'core/election/syncedLearnerTracker.ts',
-    from: BOTH,
-    to: 'both ? [lastSeen] : [current]',
-  },
-  {
     name: 'a new leader chooses its epoch without the new voters',
     file: 'core/quorum/establishment.ts',
     from: 'return SyncedLearnerTracker.of(this.#peer).hasAllQuorumsWith(sids);',

@@ -59,4 +59,9 @@ export const RULE_MUTANTS: Readonly<Record<(typeof RULE_IDS)[number], Mutant>> =
     name: 'a server accepts a client that has seen a later zxid',
     ...turnOff('noWayBack', 'core/server/zooKeeperServer.ts', 'this.world.switches'),
   },
+  bothMajorities: {
+    name: 'a reconfiguration needs only the new quorum',
+    ...turnOff('bothMajorities', 'core/election/syncedLearnerTracker.ts', 'peer.switches'),
+    needsReconfig: true,
+  },
 };

@@ -30,6 +30,7 @@ const DESCRIPTIONS: Readonly<Record<Rule['id'], string>> = {
   ephemerals:
     "Alice's session ended at …. Its ephemeral znode /lock still exists, so Bob cannot create it.",
   noWayBack: `Alice ${WRITTEN} Alice is now connected to server 3. ${MISSING}`,
+  bothMajorities: CREATED_TWICE,
 };
 
 const VARIATION_COUNT = 20;
@@ -43,6 +44,7 @@ const BREAKS_INVARIANT = [
   'flush',
   'epoch',
   'noWayBack',
+  'bothMajorities',
 ];
 
 describe('without the rule', () => {

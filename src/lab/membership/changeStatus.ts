@@ -1,0 +1,65 @@
+/** How far a membership command has come, and the sentence that says so. Pure. */
+
+import { serverList, serverListTitle } from '../../events/sentence.ts';
+
+export type ChangeStatus =
+  /** No request has been sent yet. `noLeader`, `notSynced` and `noSession` are final. */
+  | { readonly kind: 'awaitingLeader' | 'noLeader' | 'awaitingSession' | 'noSession' }
+  | { readonly kind: 'awaitingSync' | 'notSynced'; readonly servers: readonly number[] }
+  | { readonly kind: 'invalid'; readonly problem: string }
+  /** `joined` is the end of a `join`, which sends no request. */
+  | { readonly kind: 'joined'; readonly servers: readonly number[] }
+  | { readonly kind: 'sent' | 'unknown' }
+  | { readonly kind: 'refused'; readonly error: string }
+  | { readonly kind: 'committed'; readonly voters: readonly number[] };
+
+const REFUSALS: Readonly<Record<string, string>> = {
+  NewConfigNoQuorum:
+    'The leader refused the change (NewConfigNoQuorum): fewer than a majority of the new voters follow it. Observers do not count.',
+  ReconfigInProgress:
+    'The leader refused the change (ReconfigInProgress): an earlier one is not committed yet.',
+};
+
+export function describeChange(status: ChangeStatus): string {
+  switch (status.kind) {
+    case 'awaitingLeader':
+      return 'The change is waiting for a leader…';
+    case 'awaitingSync':
+      return `Waiting for ${serverList(status.servers)} to sync with the leader…`;
+    case 'awaitingSession':
+      return 'Connecting to the leader to send the change…';
+    case 'sent':
+      return 'The reconfig request was sent…';
+    case 'noLeader':
+      return 'The members did not change: there is no leader. A reconfig needs a quorum.';
+    case 'notSynced':
+      return `The members did not change: ${serverList(status.servers)} could not sync with the leader.`;
+    case 'noSession':
+      return 'The members did not change: the leader could not open a session for the request.';
+    case 'invalid':
+      return `The members did not change: ${status.problem}`;
+    case 'joined':
+      return status.servers.length === 1
+        ? `${serverListTitle(status.servers)} follows the leader without a vote.`
+        : `${serverListTitle(status.servers)} follow the leader without a vote.`;
+    case 'unknown':
+      return 'The reconfig request got no reply. The change may or may not be committed.';
+    case 'refused':
+      return REFUSALS[status.error] ?? `The leader refused the change (${status.error}).`;
+    case 'committed':
+      return status.voters.length === 1
+        ? `The change is committed. ${serverListTitle(status.voters)} is the only voter.`
+        : `The change is committed. The voters are ${serverList(status.voters)}.`;
+  }
+}
+
+const FAILURES: readonly ChangeStatus['kind'][] = [
+  'noLeader',
+  'notSynced',
+  'noSession',
+  'invalid',
+  'unknown',
+  'refused',
+];
+
+export const hasFailed = ({ kind }: ChangeStatus): boolean => FAILURES.includes(kind);
