@@ -30,7 +30,13 @@ export interface Moment {
 }
 
 /** Without one of these, fewer than a majority of the voters can elect a leader or commit a write. */
-const MAJORITY_RULES: readonly RuleId[] = ['quorum', 'majority', 'observers', 'fix-2959'];
+const MAJORITY_RULES: readonly RuleId[] = [
+  'quorum',
+  'majority',
+  'observers',
+  'bothMajorities',
+  'fix-2959',
+];
 
 export const ignoresMajority = ({ disabledRule }: Moment): boolean =>
   MAJORITY_RULES.some((rule) => rule === disabledRule);

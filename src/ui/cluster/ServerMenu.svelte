@@ -28,7 +28,10 @@
   const items: readonly MenuItem[] = $derived.by(() => {
     if (controls === null || process === 'unavailable') return pageItems;
     const { inject } = controls;
-    const own = serverMenu({ sid, process, faults, clients, inject, onpartition });
+    const own = [
+      ...serverMenu({ sid, process, faults, clients, inject, onpartition }),
+      ...(controls.moreItemsOf?.(server) ?? []),
+    ];
     return pageItems.length === 0 ? own : [...pageItems, 'separator', ...own];
   });
 

@@ -3,6 +3,7 @@
 import type { Fault } from '../../core/ports/command.ts';
 import type { ServerView } from '../../events/serverViews.ts';
 import type { RoomFault } from '../../room/membership/admin.ts';
+import type { MenuItem } from '../design/menuItems.ts';
 
 /** The button on a server that is not running: a link that opens a new tab, or a callback. */
 export type SeatAction = {
@@ -61,4 +62,6 @@ export interface FaultControls {
   processOf(server: ServerView): ProcessStatus;
   /** The names or session ids of the clients that are connected to a server. */
   clientsOf(sid: number): Promise<readonly string[]>;
+  /** Entries below the faults in a server's menu. */
+  moreItemsOf?(server: ServerView): readonly MenuItem[];
 }

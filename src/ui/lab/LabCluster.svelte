@@ -3,6 +3,7 @@
   import Scissors from '@lucide/svelte/icons/scissors';
   import Zap from '@lucide/svelte/icons/zap';
   import { formatFault } from '../../faults/fault.ts';
+  import { countServersAfter, serversUpTo } from '../../lab/membership/serverIds.ts';
   import ClusterView from '../cluster/ClusterView.svelte';
   import FaultList from '../cluster/FaultList.svelte';
   import type { FaultControls } from '../cluster/types.ts';
@@ -10,16 +11,19 @@
   import { pageSize } from '../util/pageSize.svelte.ts';
   import { activeFaults, clientMarks, parseCommands, recentResets } from './labClusterModel.ts';
   import type { LabState } from './labState.svelte.ts';
+  import { membersMenu } from './membersMenu.ts';
 
   interface Props {
     lab: LabState;
     /** `all`: also a row of buttons and the active faults. `menus`: menus and gestures only. `none`: no faults. */
     controls?: 'all' | 'menus' | 'none';
+    /** Adds the membership commands to the servers' menus. */
+    canChangeMembers?: boolean;
     /** Replaces a server's state line, unless the result is empty. */
     linesOf?: ((sid: number) => readonly string[]) | undefined;
   }
 
-  const { lab, controls = 'all', linesOf }: Props = $props();
+  const { lab, controls = 'all', canChangeMembers = false, linesOf }: Props = $props();
 
   /** How long a link that was reset stays marked during playback, in real time. */
   const RESET_MARK_MS = 1_500;
@@ -27,12 +31,11 @@
   const { cluster } = $derived(lab);
   const { playhead, servers } = $derived(cluster);
   const commands = $derived(parseCommands(lab.executedCommands));
-  const active = $derived(
-    activeFaults(
-      commands,
-      servers.map(({ sid }) => sid),
-    ),
+  const initialCount = $derived(lab.run.setup.participantCount + lab.run.setup.observerCount);
+  const nextId = $derived(
+    1 + commands.reduce((count, { command }) => countServersAfter(command, count), initialCount),
   );
+  const active = $derived(activeFaults(commands, serversUpTo(initialCount)));
   const resets = $derived(
     recentResets(commands, playhead.atMs - RESET_MARK_MS / playhead.slowdown),
   );
@@ -50,6 +53,10 @@
     },
     clientsOf: (sid) =>
       Promise.resolve(lab.clients.filter(({ server }) => server === sid).map(({ name }) => name)),
+    moreItemsOf: (server) =>
+      canChangeMembers
+        ? [membersMenu({ server, servers, nextId, execute: (line) => lab.executeAndPlay(line) })]
+        : [],
   };
   const { inject, processOf } = faultControls;
 
@@ -60,7 +67,11 @@
       .filter(({ state, picture }) => (state === 'LEADING' || isStandalone) && picture?.serving)
       .toSorted((a, b) => Number(b.epoch ?? 0) - Number(a.epoch ?? 0))[0],
   );
-  const down = $derived(servers.filter((each) => processOf(each) === 'down').map(({ sid }) => sid));
+  const down = $derived(
+    servers
+      .filter((each) => each.standing !== 'removed' && processOf(each) === 'down')
+      .map(({ sid }) => sid),
+  );
 </script>
 
 {#snippet footer(partition: (sid: number) => void)}

@@ -7,6 +7,7 @@
 <script lang="ts">
   import X from '@lucide/svelte/icons/x';
   import { onDestroy, untrack } from 'svelte';
+  import { describeChange, hasFailed } from '../../lab/membership/changeStatus.ts';
   import { describeViolation } from '../../lab/rules/clientViolation.ts';
   import IconButton from '../design/IconButton.svelte';
   import Notice from '../design/Notice.svelte';
@@ -111,6 +112,15 @@
         This browser cannot store the run, so a reload will lose it. Use Share to keep a copy.
       </p>
     {/if}
+    {#if lab.change !== null}
+      <p
+        class={['chip change small', { danger: hasFailed(lab.change) }]}
+        role="status"
+        data-testid="change-status"
+      >
+        {describeChange(lab.change)}
+      </p>
+    {/if}
     {#if experiment.warning !== null && !isRuleMentioned}
       <p class="chip danger small" data-testid="disabled-rule">{experiment.warning}</p>
     {/if}
@@ -118,7 +128,7 @@
 {/snippet}
 
 {#snippet diagram()}
-  <LabCluster {lab} />
+  <LabCluster {lab} canChangeMembers />
   <Quiz {cluster} />
 {/snippet}
 
@@ -164,6 +174,10 @@
     padding-left: 0.625rem;
     border-radius: var(--radius);
     background: var(--accent-soft);
+  }
+
+  .chip.change {
+    padding-right: 0.625rem;
   }
 
   .chip.danger {

@@ -1,8 +1,14 @@
 /** Converts the commands and clients of a lab run into the faults and client pills of the cluster view. Pure. */
 
-import type { EnsembleCommand } from '../../core/ports/command.ts';
+import type { EnsembleCommand, MembersCommand } from '../../core/ports/command.ts';
 import { isFault, parseRecordedCommand } from '../../faults/command.ts';
-import { applyFault, initialFaultState } from '../../faults/faultState.ts';
+import {
+  applyFault,
+  type FaultState,
+  initialFaultState,
+  withNewServer,
+} from '../../faults/faultState.ts';
+import { listJoiners } from '../../lab/membership/serverIds.ts';
 import type { TimedCommand } from '../../lab/timedCommand.ts';
 import { describeBreak, describeFault } from '../../room/session/faultText.ts';
 import type { ClientMark, ClientMessageMark, ShownFault } from '../cluster/types.ts';
@@ -23,13 +29,26 @@ export const parseCommands = (commands: readonly TimedCommand[]): readonly Parse
     return command === null ? [] : [{ timeMs, command }];
   });
 
+/** `sids` are the servers that the run begins with. */
 export function activeFaults(
   commands: readonly ParsedCommand[],
   sids: readonly number[],
 ): readonly ShownFault[] {
   let state = initialFaultState(sids);
-  for (const { command } of commands) if (isFault(command)) state = applyFault(state, command);
+  for (const { command } of commands) {
+    if (isFault(command)) state = applyFault(state, command);
+    else if ('members' in command) state = withStartedServers(state, command);
+  }
   return state.active.map((fault) => ({ server: fault.server, ...describeFault(fault) }));
+}
+
+function withStartedServers(state: FaultState, command: MembersCommand): FaultState {
+  const servers = command.verb === 'recover' ? command.members : listJoiners(command);
+  const grown = servers
+    .filter((server) => !state.servers.includes(server))
+    .reduce(withNewServer, state);
+  const thawed = command.verb === 'recover' ? applyFault(grown, { verb: 'thaw', servers }) : grown;
+  return applyFault(thawed, { verb: 'start', servers });
 }
 
 /** The links that were reset since `sinceMs`. Servers reconnect at once, so nothing else would show it. */

@@ -7,6 +7,7 @@ import { prefersReducedMotion } from 'svelte/motion';
 import { errorMessage } from '../../core/base/errors.ts';
 import { sid } from '../../core/wire/ids.ts';
 import { findElectionSpans } from '../../events/elections.ts';
+import { parseRecordedCommand } from '../../faults/command.ts';
 import { Membership } from '../../events/membership.ts';
 import type { Timeline } from '../../events/timeline.ts';
 import {
@@ -23,6 +24,7 @@ import type { LabReply, LabRequest } from '../../lab/labMessages.ts';
 import type { RunPosition } from '../../lab/playback.ts';
 import { parseRuleId } from '../../lab/rules/parseRuleId.ts';
 import type { Run } from '../../lab/runText.ts';
+import { UNRESOLVED_EVENT_COUNT } from '../../lab/timedCommand.ts';
 import { ClusterState } from '../state/clusterState.svelte.ts';
 import { clientsAfter } from './clients/clientViews.ts';
 import { type EventBatch, Recording, timeOfPosition } from './recording.svelte.ts';
@@ -82,6 +84,14 @@ export class LabState {
     return countLeading(this.clientEvents, (event) => hasReached(position, event));
   });
   readonly clients = $derived(clientsAfter(this.clientEvents.slice(0, this.clientEventCount)));
+  /** The status of a membership change at the moment shown, until the next command. */
+  readonly change = $derived.by(() => {
+    const { changes } = this.#recording;
+    if (changes.length === 0) return null;
+    const { position } = this;
+    const last = changes.findLast((change) => hasReached(position, change));
+    return last?.commandCount === position.commandCount ? last.status : null;
+  });
 
   readonly #port: LabPort;
   #requestCount = 0;
@@ -128,15 +138,7 @@ export class LabState {
 
   /** Replaces the run. Resolves once `view` is shown, or with `error` set. */
   open(run: Run, branches = createBranches(run), view: RunView | null = null): Promise<void> {
-    return this.#enqueue(() => {
-      const untilMs = (view?.seenMs ?? 0) + MIN_AHEAD_MS;
-      this.#requestedMs = untilMs;
-      this.#pendingView = view;
-      return this.#request(
-        { type: 'open', id: ++this.#requestCount, run, untilMs },
-        () => branches,
-      );
-    });
+    return this.#enqueue(() => this.#open(run, branches, view));
   }
 
   /** Returns to another branch, at the moment where the user left it. */
@@ -151,11 +153,13 @@ export class LabState {
    * the run without a command. Resolves once the command is shown, or with `error` set.
    */
   execute(command: string | null): Promise<void> {
-    return this.#enqueue(() => {
-      const { view, position } = this;
+    return this.#enqueue(async () => {
+      const { view } = this;
       const isPast =
         (this.cluster.playhead.momentMs ?? 0) < this.seenMs ||
-        position.commandCount < this.run.commands.length;
+        view.position.commandCount < this.run.commands.length;
+      if (changesMembers(command) && this.run.setup.reconfig !== true) await this.#enableReconfig();
+      const { position } = this;
       this.#requestedMs = position.timeMs + MIN_AHEAD_MS;
       this.#pendingView = null;
       return this.#request(
@@ -217,6 +221,23 @@ export class LabState {
     if (neededMs + aheadMs / 2 <= this.#requestedMs) return;
     this.#requestedMs = neededMs + aheadMs;
     this.#port.postMessage({ type: 'playUntil', untilMs: this.#requestedMs });
+  }
+
+  #open(run: Run, branches: Branches, view: RunView | null): Promise<void> {
+    const untilMs = (view?.seenMs ?? 0) + MIN_AHEAD_MS;
+    this.#requestedMs = untilMs;
+    this.#pendingView = view;
+    return this.#request({ type: 'open', id: ++this.#requestCount, run, untilMs }, () => branches);
+  }
+
+  /** Replays the run with `reconfig=on`, up to the moment shown. */
+  #enableReconfig(): Promise<void> {
+    const { view, branches } = this;
+    const run = { ...this.run, setup: { ...this.run.setup, reconfig: true } };
+    if (run.setup.participantCount > 1) return this.#open(run, branches, view);
+    // A single server stops being standalone. Its events differ, so only the times remain valid.
+    const commands = run.commands.map((each) => ({ ...each, eventCount: UNRESOLVED_EVENT_COUNT }));
+    return this.#open({ ...run, commands }, branches, { ...view, position: view.position.timeMs });
   }
 
   #createCluster(voterCount: number): ClusterState {
@@ -302,6 +323,9 @@ export class LabState {
     this.#pending?.resolve();
   }
 }
+
+const changesMembers = (line: string | null): boolean =>
+  line !== null && 'members' in (parseRecordedCommand(line) ?? {});
 
 /** A new run opens at its first election. If it will not play by itself, it opens at the election's result. */
 function openingMs(timeline: Timeline, { disks }: Run): number | undefined {

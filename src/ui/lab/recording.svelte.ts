@@ -5,7 +5,12 @@
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { Timeline } from '../../events/timeline.ts';
-import type { LabClientRecord, LabRecord, LabReply } from '../../lab/labMessages.ts';
+import type {
+  LabChangeRecord,
+  LabClientRecord,
+  LabRecord,
+  LabReply,
+} from '../../lab/labMessages.ts';
 import type { RunPosition } from '../../lab/playback.ts';
 import type { ClientViolation } from '../../lab/rules/clientViolation.ts';
 import { type ClientMessage, ClientMessageLog } from './clients/clientMessageLog.ts';
@@ -17,6 +22,7 @@ export class Recording {
   /** How far the run has been recorded. */
   end = START;
   violations: readonly ClientViolation[] = $state.raw([]);
+  changes: readonly LabChangeRecord[] = $state.raw([]);
   /** Grows in place, because a client under load produces tens of thousands. `#version` signals the changes. */
   #clientEvents: LabClientRecord[] = [];
   readonly #messages = new ClientMessageLog();
@@ -32,10 +38,11 @@ export class Recording {
     return this.#version >= 0 ? this.#messages.at(position) : [];
   }
 
-  add({ clientEvents, segments, violations, eventTimes, position }: EventBatch): void {
+  add({ clientEvents, segments, changes, violations, eventTimes, position }: EventBatch): void {
     for (const timeMs of eventTimes) this.#eventTimes.push(timeMs);
     for (const event of clientEvents) this.#clientEvents.push(event);
     this.#messages.add(segments);
+    if (changes.length > 0) this.changes = [...this.changes, ...changes];
     if (clientEvents.length > 0 || segments.length > 0) this.#version++;
     if (violations.length > 0 || this.violations.length > 0) this.violations = violations;
     this.end = position;
@@ -47,6 +54,7 @@ export class Recording {
     this.#eventTimes.length = Math.min(this.#eventTimes.length, position.eventCount);
     this.#clientEvents = this.#clientEvents.filter((event) => hasReached(position, event));
     this.#messages.cut(position);
+    this.changes = this.changes.filter((change) => hasReached(position, change));
     this.#version++;
     this.violations = this.violations.filter(isEarlier);
     this.end = position;

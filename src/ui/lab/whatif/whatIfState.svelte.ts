@@ -73,7 +73,10 @@ export class WhatIfState {
     if (!this.isPaused || this.error !== null) return null;
     const { continuations, continuationCount } = this;
     return {
-      title: questionText(this.fault, this.#lab.run.setup.participantCount),
+      title: questionText(
+        this.fault,
+        this.#lab.cluster.servers.filter(({ standing }) => standing === 'voter').length,
+      ),
       detail:
         continuations.length < continuationCount
           ? `Simulating ${continuationCount} runs…`
