@@ -3,9 +3,18 @@
 import { compareCandidates, findElection } from './candidates.ts';
 import { type Caption, type CaptionText, leadsClaim, pastEvent } from './caption.ts';
 import { leaderCaption, reasonsOf, sidsOf } from './leaderCaption.ts';
+import { formatQuorum, formatTally } from './quorumText.ts';
+import { handoverCaption, WHY_HANDOVER } from './reconfigCaption.ts';
 import { serverList, serverListTitle } from './sentence.ts';
 import { isReadOnly } from './serverViews.ts';
-import { classify, describeVoters, ignoresMajority, type Moment, type Voter } from './situation.ts';
+import {
+  classify,
+  describeVoters,
+  ignoresMajority,
+  membershipOf,
+  type Moment,
+  type Voter,
+} from './situation.ts';
 
 /** While `isPaused`, the caption also mentions steps that pass too quickly to read during playback. */
 export function describeCluster(moment: Moment, isPaused: boolean): Caption {
@@ -34,7 +43,10 @@ function describeSituation(moment: Moment, isPaused: boolean): Caption {
     case 'leaderAway':
       return leaderAwayCaption(situation.leader, situation.followers);
     case 'electing':
-      return electingCaption(situation.voting, voters, moment, isPaused);
+      return (
+        handoverCaption(situation.voting, moment) ??
+        electingCaption(situation.voting, voters, moment, isPaused)
+      );
     case 'noQuorum':
       return withReadOnly(noQuorumCaption(situation.up, voters, moment), voters, moment);
   }
@@ -78,28 +90,35 @@ function startingCaption(
 }
 
 function electedCaption(leader: Voter, moment: Moment): Caption {
-  const { explanations, membership } = moment;
-  const title = `Server ${leader.sid} won the election.`;
+  const { explanations } = moment;
+  const isSuccessor = leader.history.cause?.kind === 'reconfigured';
+  const title = isSuccessor
+    ? `Server ${leader.sid} took over without an election.`
+    : `Server ${leader.sid} won the election.`;
   const election = findElection(explanations, leader.sid, null);
   return {
     title,
     detail: ignoresMajority(moment) ? '' : 'It serves clients once a quorum has synced with it.',
     claims: [title, leadsClaim(leader.sid)],
     summary: { title, detail: '', claims: [leadsClaim(leader.sid)] },
-    why: `Winning the vote is not enough. ${membership.quorumSize} of the ${membership.voterCount} servers must accept the new epoch and store the winner’s log before it can commit anything.`,
+    why: isSuccessor
+      ? WHY_HANDOVER
+      : `Winning the vote is not enough. ${formatQuorum(membershipOf([leader], moment))} must accept the new epoch and store the winner’s log before it can commit anything.`,
     comparison: election,
     reasons: election?.reasons ?? reasonsOf([leader]),
   };
 }
 
 function isolatedCaption(leader: Voter, others: readonly Voter[], moment: Moment): Caption {
-  const { quorumSize, voterCount } = moment.membership;
-  const title = `Server ${leader.sid} has lost its quorum.`;
+  const membership = membershipOf([leader], moment);
+  const isJoint = membership.nextVoters !== null;
+  const title = isJoint
+    ? `Server ${leader.sid} cannot complete the membership change.`
+    : `Server ${leader.sid} has lost its quorum.`;
   const voting = others.filter(({ state }) => state === 'LOOKING');
-  const detail =
-    voting.length >= quorumSize
-      ? `It cannot commit writes, and ${serverList(sidsOf(voting))} are voting.`
-      : 'It cannot commit writes, and will step down unless its followers return.';
+  const detail = membershipOf(voting, moment).isQuorum(sidsOf(voting))
+    ? `It cannot commit writes, and ${serverList(sidsOf(voting))} are voting.`
+    : 'It cannot commit writes, and will step down unless its followers return.';
   return {
     ...(ignoresMajority(moment)
       ? present(
@@ -107,7 +126,7 @@ function isolatedCaption(leader: Voter, others: readonly Voter[], moment: Moment
           'In this run, it may still commit writes.',
         )
       : present(title, detail)),
-    why: `A write needs ${quorumSize} of the ${voterCount} servers. A leader pings its followers regularly, and steps down when too few have answered in time (syncLimit).`,
+    why: `A write needs ${formatQuorum(membership)}. A leader pings its followers regularly, and steps down when too few have answered in time (syncLimit).`,
     reasons: reasonsOf([leader, ...others]),
   };
 }
@@ -175,7 +194,6 @@ function electingCaption(
   isPaused: boolean,
 ): Caption {
   const sids = sidsOf(voting);
-  const { quorumSize, voterCount } = moment.membership;
   // Logs may leave out the very server that leads.
   const isCertain = voters.every(({ health }) => health !== 'unknown');
   const title = isCertain ? 'No leader.' : 'No leader is known.';
@@ -200,14 +218,27 @@ function electingCaption(
     summary: pastEvent(
       former === undefined ? 'The servers started an election.' : departureText(former),
     ),
-    why: `Each server votes for itself, then switches to any better candidate it hears of. The election ends when ${quorumSize} of the ${voterCount} servers agree.`,
+    why: `Each server votes for itself, then switches to any better candidate it hears of. The election ends when ${formatQuorum(membershipOf(voting, moment))} agree.`,
     comparison: compareCandidates(moment.explanations, sids),
     reasons: reasonsOf(voting),
   };
 }
 
 function noQuorumCaption(up: readonly Voter[], voters: readonly Voter[], moment: Moment): Caption {
-  const { quorumSize, voterCount } = moment.membership;
+  const membership = membershipOf(up, moment);
+  if (membership.nextVoters !== null && !ignoresMajority(moment)) {
+    return {
+      ...present(
+        'No quorum.',
+        'An unfinished membership change needs a quorum of both the old and the new voters.',
+      ),
+      why: `The change may have been committed, so a leader needs ${formatQuorum(membership)}. No group of servers that can reach each other has both. In all, ${formatTally(membership, sidsOf(up))} are known to be running.`,
+      reasons: reasonsOf(voters),
+    };
+  }
+  // A server that only the unfinished change would add has no vote yet.
+  const running = up.filter(({ sid }) => membership.isVoter(sid));
+  const { quorumSize, voterCount } = membership;
   const explanation = {
     why: `ZooKeeper works only while a majority of its servers, ${quorumSize} of ${voterCount}, can reach each other. A minority stops serving clients, because the other servers might be accepting writes without it.`,
     reasons: reasonsOf(voters),
@@ -217,11 +248,11 @@ function noQuorumCaption(up: readonly Voter[], voters: readonly Voter[], moment:
   }
   // The servers that this page cannot reach may have a quorum of their own.
   if (voters.some(({ health }) => health === 'unreachable')) {
-    const detail = `Only ${up.length} of ${voterCount} servers can be reached, and a quorum needs ${quorumSize}.`;
-    if (up.length < quorumSize)
+    const detail = `Only ${running.length} of ${voterCount} servers can be reached, and a quorum needs ${quorumSize}.`;
+    if (running.length < quorumSize)
       return { ...present('No quorum in reach.', detail), ...explanation };
   }
-  return { ...present('No quorum.', shortfallText(up, moment)), ...explanation };
+  return { ...present('No quorum.', shortfallText(running, moment)), ...explanation };
 }
 
 function shortfallText(up: readonly Voter[], { membership }: Moment): string {

@@ -20,7 +20,8 @@ import type {
 import type { Port } from '../core/ports/network.ts';
 import { PacketType } from '../core/wire/quorumPackets.ts';
 import type { ServerState } from '../core/wire/serverStates.ts';
-import type { Epoch, Zxid } from '../core/wire/ids.ts';
+import { OpCode } from '../core/wire/opCodes.ts';
+import { type Epoch, epochOf, type Zxid } from '../core/wire/ids.ts';
 import { Membership } from './membership.ts';
 import { MembershipTracker } from './membershipTracker.ts';
 import { type RoleFacts, roleFactsAfter } from './roleFacts.ts';
@@ -116,6 +117,8 @@ export class EnsemblePicture {
   readonly lastRoles = new Map<number, LastRole>();
   write: WritePicture | null = null;
   members: MembershipTracker;
+  /** The ACKs for the newest reconfiguration. The leader's own flush counts as one. */
+  #change: Pick<WritePicture, 'zxid' | 'leader' | 'ackedBy'> | null = null;
   readonly #self: number;
   readonly #isLab: boolean;
   readonly #links = new Map<string, LinkPicture>();
@@ -138,6 +141,15 @@ export class EnsemblePicture {
     return this.members.current;
   }
 
+  /** The servers that have acknowledged the change in flight. Empty if that is unknown, or its leader no longer leads. */
+  get changeAcks(): readonly number[] {
+    const change = this.#change;
+    if (change === null || change.zxid !== this.membership.next?.version) return [];
+    const leader = this.servers.get(change.leader);
+    const isLeading = leader?.state === 'LEADING' && leader.epoch === epochOf(change.zxid);
+    return isLeading ? change.ackedBy : [];
+  }
+
   /** Returns an independent copy. */
   copy(): EnsemblePicture {
     const copy = new EnsemblePicture(this.#self, this.#isLab);
@@ -151,6 +163,7 @@ export class EnsemblePicture {
     for (const [sid, role] of this.lastRoles) copy.lastRoles.set(sid, role);
     copy.#connections = this.#connections;
     copy.write = this.write;
+    copy.#change = this.#change;
     copy.members = this.members.copy();
     return copy;
   }
@@ -177,9 +190,11 @@ export class EnsemblePicture {
       case 'txn':
         readTxn(this.#server(sid), event);
         this.write = writeAfter(this.write, sid, event);
+        this.#readChange(sid, event);
         return;
       case 'packet':
         this.write = writeAfterPacket(this.write, sid, event);
+        this.#readChange(sid, event);
         return;
       case 'connection':
         this.#readConnection(sid, event);
@@ -229,6 +244,18 @@ export class EnsemblePicture {
   get firstHeldMs(): number | null {
     const held = [...this.#cables.values()].filter(({ state }) => state === 'held');
     return held.length === 0 ? null : Math.min(...held.map(({ sinceMs }) => sinceMs));
+  }
+
+  #readChange(sid: number, event: TxnEvent | PacketEvent): void {
+    if (event.type === 'proposed' && event.txnType === OpCode.reconfig) {
+      this.#change = { zxid: event.zxid, leader: sid, ackedBy: [] };
+    }
+    const change = this.#change;
+    if (change?.leader !== sid || event.zxid < change.zxid) return;
+    const isAck = event.type === 'received' && event.packetType === PacketType.ACK;
+    const by = isAck ? Number(event.peer) : event.type === 'flushed' ? sid : null;
+    if (by === null || change.ackedBy.includes(by)) return;
+    this.#change = { ...change, ackedBy: [...change.ackedBy, by] };
   }
 
   #cablesBetween(one: number, other: number): LinkPicture {

@@ -3,6 +3,14 @@
 import { epochOf } from '../core/wire/ids.ts';
 import { type Election, findElection } from './candidates.ts';
 import { type Caption, leadsClaim } from './caption.ts';
+import { formatQuorum } from './quorumText.ts';
+import {
+  type ChangeRemark,
+  nonMembers,
+  pendingChange,
+  recentChange,
+  WHY_HANDOVER,
+} from './reconfigCaption.ts';
 import { serverList, serverListTitle } from './sentence.ts';
 import { ignoresMajority, type Leading, type Moment, type Voter } from './situation.ts';
 import { zxidText } from './zxidText.ts';
@@ -29,24 +37,31 @@ export function leaderCaption(situation: Leading, moment: Moment, isPaused: bool
   const title = `Server ${leader.sid} is the leader.`;
   const claims = [title, leadsClaim(leader.sid)];
   const isFresh = election !== null && isUnchangedSince(election, situation);
-  const remark =
+  const remark: Remark | ChangeRemark | null =
     divergence(situation) ??
     formerLeader(situation, moment) ??
+    pendingChange(leader, moment) ??
     (isPaused ? pendingWrite(situation, moment) : null) ??
-    (isFresh ? null : (joiners(situation, moment) ?? absentees(situation, moment)));
+    (isFresh ? null : (joiners(situation, moment) ?? absentees(situation, moment))) ??
+    recentChange(leader, moment) ??
+    nonMembers(moment);
   if (remark !== null) {
-    const { detail, why, about, summary } = remark;
+    const { detail, why } = remark;
+    const summary = 'summary' in remark ? remark.summary : undefined;
     return {
       title,
       detail,
       claims: [...claims, detail],
       summary: summary === undefined ? undefined : { title, detail: summary, claims },
       why,
-      reasons: reasonsOf(about),
+      reasons: 'about' in remark ? reasonsOf(remark.about) : remark.reasons,
     };
   }
   const explanation = {
-    why: explainElection(leader.sid, election, moment),
+    why:
+      leader.history.cause?.kind === 'reconfigured'
+        ? WHY_HANDOVER
+        : explainElection(leader.sid, election, moment),
     comparison: election,
     reasons: election?.reasons ?? reasonsOf([leader]),
   };
@@ -87,11 +102,15 @@ function victoryText({ winner, runnerUp, decidedBy }: Election): string | null {
 }
 
 function explainElection(leader: number, election: Election | null, moment: Moment): string {
-  const { quorumSize, voterCount } = moment.membership;
-  if (voterCount === 1) return 'A majority of one server is that server, so it elects itself.';
+  // The membership may have changed since the election.
+  const won = election?.reasons.find(({ record }) => record.event.type === 'state');
+  const membership = won?.membership ?? moment.membership;
+  const quorum = formatQuorum(membership);
+  if (membership.allVoters.length === 1)
+    return 'A majority of one server is that server, so it elects itself.';
   return election === null
-    ? `A leader needs the votes of ${quorumSize} of the ${voterCount} servers. This page has no record of the election that server ${leader} won.`
-    : `Server ${leader} won the votes of a quorum, at least ${quorumSize} of the ${voterCount} servers. Servers vote for the candidate with the newest log, so that no committed write is lost.`;
+    ? `A leader needs the votes of ${quorum}. This page has no record of the election that server ${leader} won.`
+    : `Server ${leader} won the votes of a quorum, at least ${quorum}. Servers vote for the candidate with the newest log, so that no committed write is lost.`;
 }
 
 function followersText(followers: readonly Voter[], { membership }: Moment): string {

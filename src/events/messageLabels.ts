@@ -2,6 +2,8 @@
 
 import type { PacketEvent, ProbeRecord } from '../core/ports/probe.ts';
 import { counterOf, epochOf } from '../core/wire/ids.ts';
+import { OpCode } from '../core/wire/opCodes.ts';
+import { peekTxnType } from '../core/wire/txns.ts';
 import { SaslStep } from '../core/wire/quorumAuthPackets.ts';
 import { PacketType } from '../core/wire/quorumPackets.ts';
 import { isMessage, type MessageEvent, packetName } from './messages.ts';
@@ -16,6 +18,15 @@ export function findMessageEvent({ sent, received }: MessageRow): MessageEvent |
   return event !== undefined && isMessage(event) ? event : null;
 }
 
+const proposesReconfig = ({ packetType, data }: PacketEvent): boolean =>
+  packetType === PacketType.PROPOSAL && data !== null && peekTxnType(data) === OpCode.reconfig;
+
+/** The server that leads the new configuration, or null if the payload was not recorded. */
+const readDesignatedLeader = ({ data }: PacketEvent): bigint | null =>
+  data === null || data.length < 8
+    ? null
+    : new DataView(data.buffer, data.byteOffset).getBigInt64(0);
+
 /** `PROPOSAL 0x100000006`, `REQUEST create /app` or `Vote for 3`. */
 export function formatMessageLabel(row: MessageRow): string {
   const event = findMessageEvent(row);
@@ -28,6 +39,7 @@ export function formatMessageLabel(row: MessageRow): string {
   if (event.packetType === PacketType.REQUEST && event.data !== null) {
     return `${name} ${requestText(event.data)}`.trimEnd();
   }
+  if (proposesReconfig(event)) return `${name} reconfig ${zxidText(event.zxid)}`;
   const hasTxn = event.zxid > 0n && counterOf(event.zxid) > 0n && row.kind !== 'ping';
   return hasTxn ? `${name} ${zxidText(event.zxid)}` : name;
 }
@@ -51,7 +63,9 @@ function explainPacket(event: PacketEvent, from: number, to: number): string {
     case PacketType.REQUEST:
       return `Server ${from} forwards a client’s request to server ${to}, because only the leader puts requests in order.`;
     case PacketType.PROPOSAL:
-      return `Server ${from} asks server ${to} to write transaction ${txn} to its log.`;
+      return proposesReconfig(event)
+        ? `Server ${from} asks server ${to} to log a new configuration, ${txn}. It needs a quorum of both the old and the new voters.`
+        : `Server ${from} asks server ${to} to write transaction ${txn} to its log.`;
     case PacketType.ACK:
       return counterOf(zxid) === 0n
         ? `Server ${from} confirms that it has the leader’s history.`
@@ -61,8 +75,12 @@ function explainPacket(event: PacketEvent, from: number, to: number): string {
     case PacketType.INFORM:
       return `Server ${from} sends the committed transaction ${txn} to observer ${to}.`;
     case PacketType.COMMITANDACTIVATE:
-    case PacketType.INFORMANDACTIVATE:
-      return `Server ${from} tells server ${to} that the new configuration in ${txn} is committed and takes effect.`;
+    case PacketType.INFORMANDACTIVATE: {
+      const leader = readDesignatedLeader(event);
+      return leader === null || Number(leader) === from
+        ? `Server ${from} tells server ${to} that the new configuration in ${txn} is committed and takes effect.`
+        : `Server ${from} tells server ${to} that the new configuration in ${txn} is committed, and that server ${leader} leads it.`;
+    }
     case PacketType.PING:
       return `Server ${from} sends server ${to} a heartbeat. A follower’s heartbeat also lists its active sessions.`;
     case PacketType.REVALIDATE:

@@ -5,26 +5,37 @@ import type { ProbeRecord, RoomEvent, SessionEvent, StorageEvent } from '../core
 import { countWithoutRoot } from '../core/tree/paths.ts';
 import { sessionIdToString, type Sid } from '../core/wire/ids.ts';
 import { commandSentence, processSentence } from './commandSentences.ts';
+import type { Membership } from './membership.ts';
+import { jointCommitSentence } from './reconfigSentences.ts';
 import { electionSentence, peerSentence, zabSentence } from './protocolSentences.ts';
 import { counted, makeSentence, reporterName, type Sentence, serverList } from './sentence.ts';
 import { sessionEndText } from './sessionEnd.ts';
 import { zxidText } from './zxidText.ts';
 
-/** Returns the sentence for an event, or null for events without one, such as individual packets and requests. */
-export function narrate({ event, sid }: ProbeRecord): Sentence | null {
+/**
+ * Returns the sentence for an event, or null for events without one, such as individual packets and requests. `known`
+ * is the membership that the server knew before the event, which makes sentences about a reconfiguration more exact.
+ */
+export function narrate(
+  { event, sid }: ProbeRecord,
+  known: Membership | null = null,
+): Sentence | null {
   switch (event.topic) {
     case 'peer':
-      return peerSentence(event, sid);
+      return peerSentence(event, sid, known);
     case 'election':
       return electionSentence(event, sid);
     case 'zab':
       return zabSentence(event, sid);
     case 'txn':
       if (event.type !== 'committed') return null;
-      return makeSentence(
-        'detail',
-        `Server ${sid} committed ${zxidText(event.zxid)} after ${serverList(event.supporters)} had logged it.`,
-        'Leader',
+      return (
+        jointCommitSentence(event, sid, known) ??
+        makeSentence(
+          'detail',
+          `Server ${sid} committed ${zxidText(event.zxid)} after ${serverList(event.supporters)} had logged it.`,
+          'Leader',
+        )
       );
     case 'storage':
       return storageSentence(event, sid);

@@ -3,7 +3,9 @@
 import { unreachable } from '../core/base/assert.ts';
 import type { ElectionEvent, PeerEvent, ZabEvent } from '../core/ports/probe.ts';
 import type { Sid } from '../core/wire/ids.ts';
-import { majorityOf } from './membership.ts';
+import { majorityOf, type Membership } from './membership.ts';
+import { formatQuorum, formatTally } from './quorumText.ts';
+import { membershipSentence, newRoleText } from './reconfigSentences.ts';
 import {
   counted,
   makeSentence,
@@ -15,12 +17,16 @@ import {
 } from './sentence.ts';
 import { zxidText } from './zxidText.ts';
 
-export function peerSentence(event: PeerEvent, self: Sid): Sentence | null {
+export function peerSentence(
+  event: PeerEvent,
+  self: Sid,
+  known: Membership | null,
+): Sentence | null {
   switch (event.type) {
     case 'state':
-      return makeSentence('turn', stateText(event, self), 'QuorumPeer');
+      return makeSentence('turn', stateText(event, self, known), 'QuorumPeer');
     case 'membership':
-      return makeSentence('turn', membershipText(event, self), 'QuorumPeer');
+      return membershipSentence(event, self, known);
     case 'zabState':
       return null;
     case 'serving':
@@ -40,15 +46,6 @@ export function peerSentence(event: PeerEvent, self: Sid): Sentence | null {
   }
 }
 
-function membershipText(
-  { active, next }: Extract<PeerEvent, { type: 'membership' }>,
-  self: Sid,
-): string {
-  return next === null
-    ? `Server ${self} now counts ${serverList(active.voters)} as the voters.`
-    : `Server ${self} now needs two quorums: one of ${serverList(active.voters)}, and one of ${serverList(next.voters)}.`;
-}
-
 function servingText(event: Extract<PeerEvent, { type: 'serving' }>, self: Sid): string {
   if (event.readOnly === true) return `Server ${self} became read-only: ${event.reason}.`;
   if (event.readOnly === false) return `Server ${self} left read-only mode: ${event.reason}.`;
@@ -58,7 +55,11 @@ function servingText(event: Extract<PeerEvent, { type: 'serving' }>, self: Sid):
     : `Server ${self} started serving clients.`;
 }
 
-function stateText({ state, cause }: Extract<PeerEvent, { type: 'state' }>, self: Sid): string {
+function stateText(
+  { state, cause }: Extract<PeerEvent, { type: 'state' }>,
+  self: Sid,
+  known: Membership | null,
+): string {
   switch (cause.kind) {
     case 'started':
       return `Server ${self} started and began looking for a leader.`;
@@ -81,13 +82,20 @@ function stateText({ state, cause }: Extract<PeerEvent, { type: 'state' }>, self
     case 'olderEpoch':
       return `Server ${self} refused to follow server ${cause.leader} in epoch ${cause.epoch}, because it had already accepted epoch ${cause.acceptedEpoch}.`;
     case 'steppedDown':
+      if (known !== null && known.nextVoters !== null) {
+        return `Server ${self} stepped down during a membership change. It was in sync with ${formatTally(known, cause.synced)}, and needed ${formatQuorum(known)}.`;
+      }
+      // With a majority in sync, only a reconfiguration can have blocked it.
+      if (cause.synced.length >= majorityOf(cause.voterCount)) {
+        return `Server ${self} stepped down: ${cause.reason}.`;
+      }
       return `Server ${self} stepped down. It was in sync with ${cause.synced.length} of ${cause.voterCount} voters, counting itself, and a quorum needs ${majorityOf(cause.voterCount)}.`;
     case 'epochNotAgreed':
       return `Server ${self} failed to establish a new epoch: ${cause.reason}.`;
     case 'counterExhausted':
       return `Server ${self} stepped down to force a new epoch, because the zxid counter ran out at ${zxidText(cause.zxid)}.`;
     case 'reconfigured':
-      return `Server ${self} changed to ${state} after a reconfiguration.`;
+      return newRoleText(state, cause.leader, self);
     default:
       return unreachable(cause);
   }

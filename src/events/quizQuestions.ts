@@ -39,18 +39,17 @@ const NO_SIDE = 'No side';
 export interface QuizInput {
   /** The entries that have an explanation, in chronological order. */
   readonly explained: readonly Entry[];
-  readonly membership: Membership;
-  /** The voters that were present before the first entry. */
+  /** The servers that were present before the first entry. */
   readonly hereBefore: readonly number[];
 }
 
 /** Returns the questions to ask during slow playback. */
 export function buildPlaybackQuestions(input: QuizInput): readonly QuizQuestion[] {
-  const { explained, membership } = input;
+  const { explained } = input;
   return [
     ...leaders(explained),
     ...syncs(explained),
-    ...sides(explained, membership),
+    ...sides(explained),
     ...quorumLosses(input),
     ...ephemerals(explained),
   ].sort(byTime);
@@ -106,11 +105,17 @@ function syncs(explained: readonly Entry[]): readonly QuizQuestion[] {
   });
 }
 
+/** Null during a reconfiguration, when an answer depends on which servers have heard of the change. */
+const settledMembership = (why: Entry['why']): Membership | null =>
+  why?.membership.nextVoters === null ? why.membership : null;
+
 /** Asks which side of a partition keeps serving. */
-function sides(explained: readonly Entry[], membership: Membership): readonly QuizQuestion[] {
-  const quorum = membership.quorumSize;
-  return explained.flatMap(({ record: { event }, atMs: fromMs }, index) => {
-    if (event.type !== 'deed' || event.parsed?.verb !== 'partition') return [];
+function sides(explained: readonly Entry[]): readonly QuizQuestion[] {
+  return explained.flatMap(({ record: { event }, atMs: fromMs, why }, index) => {
+    const membership = settledMembership(why);
+    if (event.type !== 'deed' || event.parsed?.verb !== 'partition' || membership === null)
+      return [];
+    const quorum = membership.quorumSize;
     const groups = completeGroups(event.parsed.groups, membership.voters);
     const later = explained.slice(index + 1);
     const end = later.findIndex(({ record }) => record.event.type === 'deed');
@@ -138,20 +143,20 @@ function sides(explained: readonly Entry[], membership: Membership): readonly Qu
 }
 
 /** Asks whether clients can still write after a follower has left or the quorum is lost. */
-function quorumLosses({ explained, membership, hereBefore }: QuizInput): readonly QuizQuestion[] {
-  const here = new PresentVoters(membership, hereBefore);
+function quorumLosses({ explained, hereBefore }: QuizInput): readonly QuizQuestion[] {
+  const here = new Set(hereBefore);
   const questions: QuizQuestion[] = [];
-  const quorum = membership.quorumSize;
   let leader: number | null = null;
-  for (const [index, { record, atMs: fromMs }] of explained.entries()) {
+  for (const [index, { record, atMs: fromMs, why }] of explained.entries()) {
     leader = leaderIn({ record }) ?? leader;
-    const before = here.count;
-    const gone = here.read(record);
-    if (gone === null) continue;
-    const left = here.count;
+    const gone = readPresence(here, record);
+    const membership = settledMembership(why);
+    if (gone === null || membership?.isVoter(gone) !== true) continue;
+    const quorum = membership.quorumSize;
+    const left = membership.countVoters(here);
     const hasQuorum = left >= quorum;
     // Losing the leader interrupts writes even with a quorum, so the answer would be ambiguous.
-    if (leader === null || before < quorum || (hasQuorum && gone === leader)) continue;
+    if (leader === null || left + 1 < quorum || (hasQuorum && gone === leader)) continue;
     const next = explained
       .slice(index + 1)
       .find(({ record: { event: later } }) => later.type === 'presence' || changesService(later));
@@ -173,19 +178,19 @@ function quorumLosses({ explained, membership, hereBefore }: QuizInput): readonl
  * Asks who will succeed a leader that has just replaced another. An election is too fast to ask while it runs, so the
  * question is asked in advance and answered if that leader leaves.
  */
-function successors({ explained, membership, hereBefore }: QuizInput): readonly QuizQuestion[] {
-  const here = new PresentVoters(membership, hereBefore);
-  const quorum = membership.quorumSize;
+function successors({ explained, hereBefore }: QuizInput): readonly QuizQuestion[] {
+  const here = new Set(hereBefore);
   const questions: QuizQuestion[] = [];
   let leader: number | null = null;
   const settle = (untilMs: number, right: string, because: string): void => {
     const last = questions.at(-1);
     if (last?.right === null) questions.splice(-1, 1, { ...last, untilMs, right, because });
   };
-  for (const { record, atMs: fromMs } of explained) {
-    const gone = here.read(record);
-    if (gone !== null && gone === leader && here.count < quorum) {
-      const because = `That leaves ${here.count} of ${membership.voterCount} servers, and an election needs ${quorum}.`;
+  for (const { record, atMs: fromMs, why } of explained) {
+    const gone = readPresence(here, record);
+    const membership = settledMembership(why);
+    if (gone !== null && gone === leader && membership?.isQuorum(here) === false) {
+      const because = `That leaves ${membership.countVoters(here)} of ${membership.voterCount} servers, and an election needs ${membership.quorumSize}.`;
       settle(fromMs, NO_LEADER_CHOICE, because);
     }
     const next = leaderIn({ record });
@@ -251,31 +256,12 @@ const isOf = (event: ProbeEvent, session: SessionId): boolean =>
 const isState = (event: ProbeEvent, state: EventOf<'state'>['state']): boolean =>
   event.topic === 'peer' && event.type === 'state' && event.state === state;
 
-/** Tracks which voters are present while events are read in order. */
-class PresentVoters {
-  readonly #membership: Membership;
-  readonly #present: Set<number>;
-
-  constructor(membership: Membership, initiallyPresent: readonly number[]) {
-    this.#membership = membership;
-    this.#present = new Set(initiallyPresent);
-  }
-
-  get count(): number {
-    return this.#present.size;
-  }
-
-  /** Returns the voter that left with this event, or null. */
-  read({ event, sid }: ProbeRecord): number | null {
-    if (event.type === 'state') this.#add(Number(sid));
-    if (event.type !== 'presence') return null;
-    const peer = Number(event.peer);
-    if (event.state !== 'here') return this.#present.delete(peer) ? peer : null;
-    this.#add(peer);
-    return null;
-  }
-
-  #add(sid: number): void {
-    if (this.#membership.isVoter(sid)) this.#present.add(sid);
-  }
+/** Updates the set of present servers. Returns the one that left with this event, or null. */
+function readPresence(present: Set<number>, { event, sid }: ProbeRecord): number | null {
+  if (event.type === 'state') present.add(Number(sid));
+  if (event.type !== 'presence') return null;
+  const peer = Number(event.peer);
+  if (event.state !== 'here') return present.delete(peer) ? peer : null;
+  present.add(peer);
+  return null;
 }

@@ -16,6 +16,7 @@ import type { Membership } from './membership.ts';
 import { type SessionId, sessionIdToString, type Sid, sidOfSession } from '../core/wire/ids.ts';
 import { classifyMessageEvent } from './messages.ts';
 import { narrate } from './narrator.ts';
+import { formatQuorum, formatTally } from './quorumText.ts';
 import { describeRule } from './rules.ts';
 import { idList, voteText, type Weight } from './sentence.ts';
 import { zxidText } from './zxidText.ts';
@@ -42,6 +43,8 @@ export interface Explanation {
   /** The ZooKeeper class and method that implement the rule. */
   readonly source: string;
   readonly record: ProbeRecord;
+  /** The membership that the reporting server knew before the event. */
+  readonly membership: Membership;
 }
 
 interface Evidence {
@@ -85,7 +88,7 @@ export class Explainer {
     const isPresence = event.topic === 'room' && event.type === 'presence';
     if (isPresence) this.#notePresence(event, record.timeMs);
     if (isPresence && this.#isKnown(event, record.sid)) return null;
-    const narrated = narrate(record);
+    const narrated = narrate(record, membership);
     if (narrated === null) return null;
     const { weight } = narrated;
     const sentence = narrated.text + (isPresence ? this.#remainingVoters(event, membership) : '');
@@ -99,7 +102,19 @@ export class Explainer {
     );
     const lacksPackets = messageTopic === 'packet' && senders.length > 0 && messages.length === 0;
     const id = ++this.#count;
-    const all = { id, sid, weight, sentence, facts, messages, lacksPackets, rule, source, record };
+    const all = {
+      id,
+      sid,
+      weight,
+      sentence,
+      facts,
+      messages,
+      lacksPackets,
+      rule,
+      source,
+      record,
+      membership,
+    };
     const isExpiry = event.topic === 'session' && event.type === 'expired';
     return isExpiry ? this.#expiries.join(all, event) : all;
   }
@@ -123,15 +138,17 @@ export class Explainer {
 
   /** Returns a sentence that counts the remaining voters after one has left, or an empty string for other changes. */
   #remainingVoters({ peer, state }: Presence, membership: Membership): string {
-    if (!membership.isVoter(peer) || (state !== 'closed' && state !== 'crashed')) return '';
+    if (!membership.allVoters.includes(Number(peer)) || (state !== 'closed' && state !== 'crashed'))
+      return '';
     const present = [...this.#presentMs]
       .filter(([sid, presentMs]) => presentMs > (this.#leftMs.get(sid) ?? -Infinity))
       .map(([sid]) => sid);
-    const leftCount = membership.countVoters(present);
-    const { voterCount, quorumSize } = membership;
+    const left = formatTally(membership, present);
+    const needed =
+      membership.nextVoters === null ? membership.quorumSize : formatQuorum(membership);
     return membership.isQuorum(present)
-      ? ` ${leftCount} of ${voterCount} servers remained, still a quorum.`
-      : ` ${leftCount} of ${voterCount} servers remained, and a quorum needs ${quorumSize}.`;
+      ? ` ${left} remained, still a quorum.`
+      : ` ${left} remained, and a quorum needs ${needed}.`;
   }
 }
 

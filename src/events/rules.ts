@@ -83,7 +83,7 @@ const RULES: Readonly<Record<string, RuleDescription>> = {
     source: 'Leader.propose',
   },
   'peer/state/reconfigured': {
-    rule: 'A committed configuration decides which servers vote.',
+    rule: 'A server whose role or leader changes with a configuration restarts that role. The old leader names the new one, and only a server that learns of the change in another way looks for a leader.',
     source: 'QuorumPeer.processReconfig',
   },
   'peer/membership': {

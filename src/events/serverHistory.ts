@@ -59,7 +59,8 @@ function update(history: ServerHistory, { record: { event } }: Explanation): boo
       history.hasStopped = false;
       if (event.cause.kind === 'started') history.leader = null;
       if ('vote' in event.cause) history.leader = Number(event.cause.vote.leader);
-      if ('leader' in event.cause) history.leader = Number(event.cause.leader);
+      if ('leader' in event.cause && event.cause.leader !== undefined)
+        history.leader = Number(event.cause.leader);
       return true;
     case 'established':
       history.isSynced = true;

@@ -16,6 +16,8 @@ export interface ServerView {
   /** `participant` for an active voter. */
   readonly kind: SeatView['kind'];
   readonly standing: Standing;
+  /** What the change in flight does to its vote. */
+  readonly change: 'gainsVote' | 'losesVote' | null;
   /** The membership as this server knows it, which may be outdated. */
   readonly knownMembership: Membership;
   readonly presence: SeatView['presence'];
@@ -38,22 +40,13 @@ interface Viewpoint {
   readonly self: number;
 }
 
-/**
- * Returns a view of each active or proposed voter, present or not, followed by the other known servers. A removed
- * server is left out once it has stopped.
- */
+/** Returns a view of each active or proposed voter, present or not, followed by the others that run or have a seat. */
 export function serverViews(picture: EnsemblePicture, { self }: Viewpoint): readonly ServerView[] {
   const { allVoters } = picture.membership;
-  const viewOf = (sid: number): ServerView => serverView(picture, sid, sid === self);
   const known = new Set([...picture.seats.keys(), ...picture.servers.keys()]);
   const others = [...known].filter((sid) => !allVoters.includes(sid)).sort((a, b) => a - b);
-  return [...allVoters.map(viewOf), ...others.map(viewOf).filter((view) => !hasLeft(view))];
+  return [...allVoters, ...others].map((sid) => serverView(picture, sid, sid === self));
 }
-
-const hasLeft = ({ standing, presence, isSelf }: ServerView): boolean =>
-  standing === 'removed' &&
-  !isSelf &&
-  (presence === 'absent' || presence === 'closed' || presence === 'crashed');
 
 /** Whether the server is running in read-only mode. */
 export const isReadOnly = (server: ServerView, { seats }: EnsemblePicture): boolean =>
@@ -68,11 +61,14 @@ function serverView(picture: EnsemblePicture, sid: number, isSelf: boolean): Ser
   const state = server?.state ?? seat?.state ?? null;
   const isLost = presence === 'silent' || presence === 'cutOff';
   const standing = picture.members.standingOf(sid);
+  const isVoter = standing === 'voter';
+  const willVote = picture.membership.next?.isVoter(sid) ?? isVoter;
   return {
     sid,
     isSelf,
-    kind: standing === 'voter' ? 'participant' : 'observer',
+    kind: isVoter ? 'participant' : 'observer',
     standing,
+    change: willVote === isVoter ? null : willVote ? 'gainsVote' : 'losesVote',
     knownMembership: picture.members.knownTo(sid),
     presence,
     disk: seat?.disk ?? 'none',

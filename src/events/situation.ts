@@ -38,7 +38,7 @@ const MAJORITY_RULES: readonly RuleId[] = [
   'fix-2959',
 ];
 
-export const ignoresMajority = ({ disabledRule }: Moment): boolean =>
+export const ignoresMajority = ({ disabledRule }: Pick<Moment, 'disabledRule'>): boolean =>
   MAJORITY_RULES.some((rule) => rule === disabledRule);
 
 /** `unreachable`: this page has lost contact with it. `unknown`: the recording says nothing about it. */
@@ -77,7 +77,7 @@ export type Situation =
 export function describeVoters(moment: Moment): readonly Voter[] {
   const histories = readHistories(moment.explanations);
   return moment.servers
-    .filter(({ sid }) => moment.membership.isVoter(sid))
+    .filter(({ sid }) => moment.membership.allVoters.includes(sid))
     .map((server) => {
       const history = histories.get(server.sid) ?? emptyHistory();
       const injected = injectedHealth(server.sid, moment);
@@ -126,9 +126,16 @@ function healthOf(server: ServerView, history: ServerHistory, { scene }: Moment)
 
 const isUp = ({ health }: Voter): boolean => health === 'running' || health === 'starting';
 
+/** The quorum that these servers need. A change in flight binds only the servers that have heard of it. */
+export const membershipOf = (group: readonly Voter[], { membership }: Moment): Membership =>
+  group.some(({ knownMembership }) => knownMembership.next !== null)
+    ? membership
+    : membership.withNext(null);
+
 export function classify(moment: Moment, voters: readonly Voter[]): Situation {
-  const { membership, picture } = moment;
-  const isQuorum = (group: readonly Voter[]): boolean => group.length >= membership.quorumSize;
+  const { picture } = moment;
+  const isQuorum = (group: readonly Voter[]): boolean =>
+    membershipOf(group, moment).isQuorum(group.map(({ sid }) => sid));
 
   /** The servers that may be able to exchange messages with `server`, including itself. */
   const reachOf = (server: Voter): readonly Voter[] =>

@@ -63,6 +63,8 @@ export class TxnLabels {
       action: ACTIONS.get(txnType) ?? opName(txnType),
       session: SESSION_TYPES.get(txnType) ?? null,
       ...((payload === null ? null : decodePayload(payload)) ?? { path, value: null }),
+      // It is always `/zookeeper/config`.
+      ...(txnType === OpCode.reconfig && { path: null }),
     };
   }
 

@@ -21,6 +21,7 @@ const WITHOUT_NODE_DATA: ReadonlySet<number> = new Set([
   PacketType.LEADERINFO,
   PacketType.ACKEPOCH,
   PacketType.NEWLEADER,
+  PacketType.COMMITANDACTIVATE,
   PacketType.PING,
   PacketType.REVALIDATE,
 ]);

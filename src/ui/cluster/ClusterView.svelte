@@ -12,6 +12,7 @@
   import ClientPills from './ClientPills.svelte';
   import { Diagram } from './diagram.svelte.ts';
   import FinalizeWait from './FinalizeWait.svelte';
+  import JointQuorum from './JointQuorum.svelte';
   import Legend from './Legend.svelte';
   import LinkDetails from './LinkDetails.svelte';
   import LiveMessages from './LiveMessages.svelte';
@@ -132,6 +133,13 @@
     bind:offsetHeight={diagram.cornerHeight}
   >
     {@render page.corner?.()}
+    {#if cluster.nextVoters !== null}
+      <JointQuorum
+        old={cluster.membership}
+        next={cluster.nextVoters}
+        acks={cluster.picture.changeAcks}
+      />
+    {/if}
   </div>
   <div
     class="canvas"

@@ -50,6 +50,7 @@
   );
   const chipLine = $derived.by(() => {
     if (!status.isRunning) return label;
+    if (status.isMemberLine === true) return lines[0] ?? status.line;
     if (status.line.startsWith('votes')) return lines[0] ?? status.line.replace('server ', '');
     return lines[0] ?? (server.isSelf ? `${label} · this tab` : label);
   });

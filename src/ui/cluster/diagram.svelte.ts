@@ -48,10 +48,9 @@ export class Diagram {
 
   readonly #context = $derived.by(() => {
     const { cluster, faults, links, absenceLabels } = this.#input;
-    const { scene, picture, servers, membership } = cluster;
-    const voters = membership.allVoters;
+    const { scene, picture, servers } = cluster;
     const { directionOf } = this;
-    return { scene, picture, servers, voters, faults, links, absenceLabels, directionOf };
+    return { scene, picture, servers, faults, links, absenceLabels, directionOf };
   });
 
   readonly servers = $derived(
@@ -67,7 +66,8 @@ export class Diagram {
       width: width / pageSize.rem,
       height: height / pageSize.rem,
     });
-    const { voters, servers } = this.#context;
+    const { picture, servers } = this.#context;
+    const voters = picture.membership.allVoters;
     const lineCounts = this.servers.map(
       ({ lines, status }) => lines.length + (status.fault === null ? 0 : 1),
     );

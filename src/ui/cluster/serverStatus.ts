@@ -3,17 +3,18 @@
 import type { ServerState } from '../../core/wire/serverStates.ts';
 import { counterOf, epochOf, SUSPECT_ZXID, type Zxid } from '../../core/wire/ids.ts';
 import { type EnsemblePicture, tally } from '../../events/ensemblePicture.ts';
+import { formatQuorum, formatTally } from '../../events/quorumText.ts';
 import { votesForNobody } from '../../events/sentence.ts';
 import { isReadOnly, type ServerView } from '../../events/serverViews.ts';
 import type { Scene } from '../state/clusterState.svelte.ts';
 import { type DirectionOf, diskFaultOf, hasFault, wasEnded } from './faults.ts';
+import { memberTexts } from './memberTexts.ts';
 import type { Absence, AbsenceLabels, ShownFault } from './types.ts';
 
 export interface StatusContext {
   readonly scene: Scene;
   readonly picture: EnsemblePicture;
   readonly servers: readonly ServerView[];
-  readonly voters: readonly number[];
   readonly faults: readonly ShownFault[];
   readonly directionOf: DirectionOf;
   readonly absenceLabels?: AbsenceLabels | undefined;
@@ -26,6 +27,8 @@ export interface ServerStatus {
   readonly label: string;
   readonly isRunning: boolean;
   readonly line: string;
+  /** True if `line` is about its membership, which even a chip shows. */
+  readonly isMemberLine?: boolean;
   /** Shown after `line`. */
   readonly zxid?: Zxid;
   /** A fault of the disk or the clock, which takes the place of `line`. */
@@ -73,7 +76,12 @@ export function serverStatus(server: ServerView, context: StatusContext): Server
     return { role: null, label: 'No power', isRunning: false, fault, line, summary };
   }
   if (state !== null && !isFrozen) {
-    return { role: state, label: '', isRunning: true, fault, ...roleTexts(server, state, context) };
+    const texts = roleTexts(server, state, context);
+    const member = memberTexts(server, texts.summary, context.picture.membership);
+    const status = { role: state, label: '', isRunning: true, fault, summary: member.summary };
+    return member.line === null
+      ? { ...texts, ...status }
+      : { ...status, line: member.line, isMemberLine: true };
   }
   if (!isFrozen && presence === 'here' && (scene === 'lab' || isServing(server, context))) {
     const texts = isServing(server, context)
@@ -82,18 +90,26 @@ export function serverStatus(server: ServerView, context: StatusContext): Server
     return { role: null, label: 'Running', isRunning: true, fault, ...texts };
   }
   const absence = absenceOf(server, faults);
+  const isOutside =
+    server.change === null && (server.standing === 'removed' || server.standing === 'none');
   const labels = { ...LABELS, ...(scene === 'lab' && LAB_LABELS), ...absenceLabels };
   return {
     role: null,
     label: isFrozen ? 'Frozen' : labels[absence],
     isRunning: false,
     fault,
-    line: absence === 'elsewhere' ? 'for another browser' : formerRole(server, context),
+    line: isOutside
+      ? 'not a member'
+      : absence === 'elsewhere'
+        ? 'for another browser'
+        : formerRole(server, context),
     summary: isFrozen
       ? `Server ${sid} is frozen. It answers nobody, but its connections stay open.`
       : scene === 'room' && labels[absence] === UNKNOWN_LABEL
         ? `This tab has no record of what server ${sid} was doing at this moment.`
-        : absenceSummary(sid, absence, scene),
+        : isOutside
+          ? `Server ${sid} is not a member, so its absence does not affect the quorum.`
+          : absenceSummary(sid, absence, scene),
   };
 }
 
@@ -148,12 +164,13 @@ function withEpoch({ epoch }: ServerView, detail = ''): string {
   return [epoch === null ? '' : `epoch ${epoch}`, detail].filter(Boolean).join(' · ');
 }
 
-function lookingTexts(server: ServerView, { voters, scene }: StatusContext): Texts {
-  const { sid, kind, picture, saved } = server;
+function lookingTexts(server: ServerView, { scene }: StatusContext): Texts {
+  const { sid, picture, saved, knownMembership: known } = server;
+  const { voters } = known;
   const vote = picture?.vote ?? null;
   // Observers and servers with an empty disk send notifications too, but nobody counts them.
   const isCounted = vote !== null && !votesForNobody(vote) && vote.zxid !== SUSPECT_ZXID;
-  if (picture === null || kind === 'observer' || !isCounted) {
+  if (picture === null || !known.allVoters.includes(sid) || !isCounted) {
     const summary = `Server ${sid} is looking for a leader. It does not serve clients until it has one.`;
     if (saved !== null) return { line: 'last zxid', zxid: saved, summary };
     return { line: scene === 'logs' ? '' : 'empty log', summary };
@@ -161,29 +178,34 @@ function lookingTexts(server: ServerView, { voters, scene }: StatusContext): Tex
   const candidate = Number(vote.leader) === sid ? 'itself' : `server ${vote.leader}`;
   // Each server counts the votes that it has received itself, so the numbers can differ.
   const count = tally(picture, voters);
+  if (known.nextVoters !== null) {
+    const agreeing = known.allVoters.filter((voter) => tally(picture, [voter]) === 1);
+    return {
+      line: `votes for ${candidate}`,
+      summary: `Server ${sid} is looking for a leader and votes for ${candidate}. It has seen ${formatTally(known, agreeing)} vote that way, and a leader needs ${formatQuorum(known)}.`,
+    };
+  }
   return {
     line: `votes for ${candidate}${count > 1 ? ` · ${count}/${voters.length}` : ''}`,
-    summary: `Server ${sid} is looking for a leader and votes for ${candidate}. It has seen ${count} of ${voters.length} servers vote that way, and a leader needs ${quorumOf(voters)}.`,
+    summary: `Server ${sid} is looking for a leader and votes for ${candidate}. It has seen ${count} of ${voters.length} servers vote that way, and a leader needs ${known.quorumSize}.`,
   };
 }
 
-const quorumOf = (voters: readonly number[]): number => Math.floor(voters.length / 2) + 1;
-
 /** Whether network faults leave the server without a quorum of voters to talk to. */
-function isCutOff(sid: number, { voters, directionOf }: StatusContext): boolean {
-  const reachable = voters.filter(
+function isCutOff(sid: number, { picture: { membership }, directionOf }: StatusContext): boolean {
+  const reachable = membership.allVoters.filter(
     (voter) => directionOf(sid, voter) !== 'held' && directionOf(voter, sid) !== 'held',
   );
-  return reachable.length < quorumOf(voters);
+  return !membership.isQuorum(reachable);
 }
 
 function leaderTexts(server: ServerView, context: StatusContext): Texts {
-  const { sid, saved, applied, epoch } = server;
-  const { scene, picture, voters } = context;
+  const { sid, saved, applied, epoch, knownMembership: known } = server;
+  const { scene, picture } = context;
   if (scene !== 'logs' && !isServing(server, context)) {
     return {
       line: 'waiting for followers',
-      summary: `Server ${sid} has won the election. It will serve clients once a quorum has synchronized with it.`,
+      summary: `Server ${sid} is the new leader. It will serve clients once a quorum has synchronized with it.`,
     };
   }
   const { write } = picture;
@@ -192,17 +214,18 @@ function leaderTexts(server: ServerView, context: StatusContext): Texts {
     !write.isCommitted &&
     epochOf(write.zxid) === epoch &&
     write.zxid > (applied ?? 0n);
-  const ackCount = voters.filter((voter) => write?.ackedBy.includes(voter)).length;
-  const needed = quorumOf(voters);
+  const ackCount = known.countVoters(write?.ackedBy ?? []);
+  const needed = known.quorumSize;
+  const isJoint = known.nextVoters !== null;
   // Without the events of single writes, only the two zxids show that a write is waiting.
   const isAhead = scene !== 'logs' && (saved ?? 0n) > (applied ?? 0n) && write?.zxid !== saved;
-  const acks = `${Math.min(ackCount, needed)} of ${needed} ACKs`;
+  const acks = isJoint ? 'awaiting ACKs' : `${Math.min(ackCount, needed)} of ${needed} ACKs`;
   const detail = isPending ? acks : isAhead ? 'awaiting ACKs' : '';
   // A card has room for two parts.
   const cutLine = isPending ? `cut off · ${acks}` : withEpoch(server, 'cut off');
   return {
     line: isCutOff(sid, context) ? cutLine : withEpoch(server, detail),
-    summary: `Server ${sid} is the leader. It orders all writes, and commits each one once ${needed} of ${voters.length} servers have logged it.`,
+    summary: `Server ${sid} is the leader. It orders all writes, and commits each one once ${isJoint ? formatQuorum(known) : `${needed} of ${known.voterCount} servers`} have logged it.`,
   };
 }
 

@@ -10,6 +10,7 @@ import {
   NO_LEADER_CHOICE,
   type QuizQuestion,
 } from '../../events/quizQuestions.ts';
+import { formatQuorum, formatTally } from '../../events/quorumText.ts';
 import { findIndexAtTime } from '../../events/rows.ts';
 import { serverViews } from '../../events/serverViews.ts';
 import { zxidText } from '../../events/zxidText.ts';
@@ -58,8 +59,7 @@ export class QuizState {
     const entries = timeline.explained.slice(from, (this.#windowIndex + 2) * WINDOW_COUNT);
     const input = {
       explained: entries.filter(isRareEvent),
-      membership: timeline.membership,
-      hereBefore: from === 0 ? [] : this.#presentVotersAt(entries[0]?.atMs ?? 0),
+      hereBefore: from === 0 ? [] : this.#presentServersAt(entries[0]?.atMs ?? 0),
     };
     return playhead.isLive ? buildLiveQuestions(input) : buildPlaybackQuestions(input);
   });
@@ -126,8 +126,10 @@ export class QuizState {
           row.record.event.zxid === write.zxid,
       );
     if (isPlaying && ((commit?.atMs ?? Infinity) - atMs) * slowdown < MIN_THINKING_MS) return null;
-    const { membership } = timeline;
-    const count = membership.countVoters(write.savedBy);
+    const { membership } = picture;
+    const count = formatTally(membership, write.savedBy);
+    const needed =
+      membership.nextVoters === null ? membership.quorumSize : formatQuorum(membership);
     const isLogged = membership.isQuorum(write.savedBy);
     return {
       kind: 'logged',
@@ -137,8 +139,8 @@ export class QuizState {
       choices: ['Yes', 'No'],
       right: isLogged ? 'Yes' : 'No',
       because: isLogged
-        ? `It is on disk at ${count} of ${membership.voterCount} servers. It is not committed until the leader has their ACKs and decides so.`
-        : `It is on disk at ${count} of ${membership.voterCount} servers. The leader needs ACKs from ${membership.quorumSize} to commit it.`,
+        ? `It is on disk at ${count}. It is not committed until the leader has their ACKs and decides so.`
+        : `It is on disk at ${count}. The leader needs ACKs from ${needed} to commit it.`,
     };
   }
 
@@ -163,10 +165,10 @@ export class QuizState {
     );
   }
 
-  #presentVotersAt(atMs: number): readonly number[] {
+  #presentServersAt(atMs: number): readonly number[] {
     const { timeline } = this.#cluster;
     return serverViews(timeline.pictureAt(atMs), timeline)
-      .filter(({ kind, presence }) => kind === 'participant' && presence === 'here')
+      .filter(({ presence }) => presence === 'here')
       .map(({ sid }) => sid);
   }
 }

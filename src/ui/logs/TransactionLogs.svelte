@@ -39,6 +39,11 @@
   const logs = $derived(rows.flatMap(({ log }) => log ?? []));
   const highlighted = $derived(cluster.highlight.zxids ?? []);
 
+  /** The change in flight. It and the proposals after it need both quorums. */
+  const change = $derived(cluster.nextVoters?.version ?? null);
+  const isJoint = (zxid: Zxid): boolean =>
+    change !== null && zxid >= change && epochOf(zxid) === epochOf(change);
+
   /** Skipped events make a server's row end earlier than its log does. */
   const isSampled = $derived.by(() => {
     if (cluster.version < 0) return false;
@@ -62,7 +67,8 @@
 
   const columns = $derived.by(() => {
     const availableWidth = width / pageSize.rem - NAME_REM;
-    const options = { availableWidth, widthOf, kindOf, pinned: highlighted };
+    const pinned = change === null ? highlighted : [...highlighted, change];
+    const options = { availableWidth, widthOf, kindOf, pinned };
     return chooseColumns(logs, options).map((column) => {
       const [first, last] = rangeOf(column);
       return { column, last, zxid: column.kind === 'txn' ? column.zxid : null, key: first };
@@ -117,6 +123,9 @@
         {#each legend as [state, text] (state)}
           <li><i class={state}></i>{text}</li>
         {/each}
+        {#if columns.some(({ last }) => isJoint(last))}
+          <li><i class="joint"></i>needs both quorums</li>
+        {/if}
       </ul>
     {:else if cluster.isBeforeJoining}
       <p class="small muted">Not known: this tab joined later</p>
@@ -128,8 +137,12 @@
     <thead>
       <tr>
         <th scope="col" style:width="{NAME_REM}rem">zxid</th>
-        {#each columns as { key, column } (key)}
-          <th scope="col" class="zxid" style:width="{widthOf(column)}rem">
+        {#each columns as { key, column, last } (key)}
+          <th
+            scope="col"
+            class={['zxid', { joint: isJoint(last) }]}
+            style:width="{widthOf(column)}rem"
+          >
             {#if column.kind === 'collapsed'}
               <span class="visually-hidden">Earlier transactions</span>
             {:else if column.kind !== 'txn'}
@@ -137,6 +150,7 @@
             {:else}
               <span translate="no">{zxidText(column.zxid)}</span>
             {/if}
+            {#if isJoint(last)}<span class="visually-hidden">needs both quorums</span>{/if}
           </th>
         {/each}
         <td></td>
@@ -224,6 +238,20 @@
   .removed {
     background: var(--danger-soft);
     color: var(--danger);
+  }
+
+  i.joint {
+    height: 0.3125rem;
+    border: 0;
+    border-bottom: 0.1875rem double var(--accent);
+    border-radius: 0;
+    vertical-align: 0.125rem;
+  }
+
+  th.joint span {
+    border-bottom: 0.1875rem double;
+    color: var(--accent);
+    font-weight: 600;
   }
 
   table {

@@ -29,7 +29,9 @@ export function chooseRows(
     log: logs.get(sid) ?? null,
     isStale: presence !== 'here',
   });
-  const observers = servers.filter(({ kind }) => kind === 'observer');
+  const observers = servers.filter(
+    ({ standing, change }) => standing === 'observer' && change === null,
+  );
   if (observers.length <= MAX_OBSERVER_ROW_COUNT) return servers.map(toRow);
   const others = observers.filter(({ isSelf }) => !isSelf);
   const [slowest] = others

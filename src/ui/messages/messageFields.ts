@@ -133,6 +133,8 @@ function payloadFields(type: number, data: Uint8Array): readonly ByteField[] {
         one('protocol version', `0x${view.getInt32(8).toString(16)}`, 8, 4),
         one('config version', String(view.getBigInt64(12)), 12, 8),
       ];
+    case PacketType.COMMITANDACTIVATE:
+      return data.length < 8 ? [] : [one('designated leader', String(view.getBigInt64(0)), 0, 8)];
     case PacketType.LEADERINFO:
       return data.length < 4
         ? []

@@ -9,6 +9,7 @@ import type { Membership } from '../../events/membership.ts';
 import type { Explanation } from '../../events/reasons.ts';
 import type { MessageRow, TimelineRow } from '../../events/rows.ts';
 import { serverViews, type ServerView } from '../../events/serverViews.ts';
+import { ignoresMajority } from '../../events/situation.ts';
 import { type Batch, Timeline } from '../../events/timeline.ts';
 import type { TxnLogs } from '../../events/txnLogs.ts';
 import type { ProbeTopic } from '../../core/ports/probe.ts';
@@ -82,6 +83,10 @@ export class ClusterState {
   );
   /** The members at the shown moment. */
   readonly membership: Membership = $derived(this.picture.membership);
+  /** The proposed voters, while writes need a quorum of them too. Null in a run that switches the majority rule off. */
+  readonly nextVoters: Membership | null = $derived.by(() =>
+    ignoresMajority(this.timeline) ? null : this.membership.nextVoters,
+  );
   readonly servers: readonly ServerView[] = $derived.by(() =>
     serverViews(this.picture, this.timeline),
   );

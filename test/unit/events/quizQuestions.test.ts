@@ -25,7 +25,7 @@ function happened(lines: readonly string[], begin = '@0 start 1 2 3'): QuizInput
   playback.playUntil(30_000);
   const timeline = new Timeline({ self: 1, membership: Membership.ofCount(3), isLab: true });
   timeline.add({ sid: sid(1), records, missedCount: 0 });
-  return { explained: timeline.explained, membership: timeline.membership, hereBefore: [] };
+  return { explained: timeline.explained, hereBefore: [] };
 }
 
 const afterStart = ({ fromMs }: QuizQuestion): boolean => fromMs > 300;

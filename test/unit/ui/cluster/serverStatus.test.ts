@@ -33,7 +33,7 @@ function statusesAt(timeline: Timeline, atMs = Infinity) {
   const picture = timeline.pictureAt(atMs);
   const servers = serverViews(picture, timeline);
   const directionOf = (from: number, to: number) => picture.cable(from, to);
-  const context = { picture, servers, voters: [1, 2, 3], faults: [], directionOf };
+  const context = { picture, servers, faults: [], directionOf };
   return servers.map((server) => serverStatus(server, { ...context, scene: 'lab' }));
 }
 
