@@ -43,6 +43,7 @@ function listWrites(zxid: Zxid, txn: Txn): readonly LoggedWrite[] {
   if (txn.type === OpCode.delete || txn.type === OpCode.deleteContainer) {
     return [{ zxid, path: txn.path, data: null }];
   }
-  if (!('data' in txn)) return [];
+  // Scenes leave out ZooKeeper's own znodes, such as the configuration.
+  if (!('data' in txn) || txn.type === OpCode.reconfig) return [];
   return [{ zxid, path: txn.path, data: decoder.decode(txn.data ?? new Uint8Array()) }];
 }

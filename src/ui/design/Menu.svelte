@@ -5,6 +5,7 @@
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
   import { DropdownMenu } from 'bits-ui';
   import type { Snippet } from 'svelte';
+  import { pageSize } from '../util/pageSize.svelte.ts';
   import type { HTMLButtonAttributes } from 'svelte/elements';
   import type { MenuAction, MenuItem, MenuLink, Submenu } from './menuItems.ts';
 
@@ -60,7 +61,12 @@
             {@render text(item)}<ChevronRight />
           </DropdownMenu.SubTrigger>
           <DropdownMenu.Portal>
-            <DropdownMenu.SubContent class="floating menu" collisionPadding={8}>
+            <!-- A phone has no room beside the menu. -->
+            <DropdownMenu.SubContent
+              class="floating menu"
+              side={pageSize.isNarrow ? 'bottom' : 'right'}
+              collisionPadding={8}
+            >
               {@render entries(item.items)}
             </DropdownMenu.SubContent>
           </DropdownMenu.Portal>
