@@ -94,6 +94,16 @@ describe('a change', () => {
     expect(play(run).serving).toEqual([]);
   });
 
+  it('starts from the run’s own members on data imported from a reconfigured ensemble', () => {
+    // Server 1 lacks both reconfigurations, and gets them in a DIFF.
+    const source = three('@300 client Alice 1', '@390 crash 1', '@400 add 4', '@400 remove 4');
+    const disks = play(source).playback.world.durableDisks([sid(1), sid(2), sid(3)]);
+    expect(play({ ...three('@900 replace 3 4'), disks })).toMatchObject({
+      outcome: 'The change is committed. The voters are servers 1, 2 and 4.',
+      serving: [1, 2, 4],
+    });
+  });
+
   it('lets an earlier client move to a new server', () => {
     const run = three(
       '@300 client Alice 1',
