@@ -2,6 +2,7 @@
 
 import { isAuthKey, readAuthSettings } from '../core/config/authKeys.ts';
 import { ConfigError } from '../core/config/configError.ts';
+import { intendedTlsKey } from '../core/config/tlsSettings.ts';
 import {
   FILE_ONLY_KEYS,
   parseIntegerProperty,
@@ -12,7 +13,11 @@ import {
 } from '../core/config/zooCfgKeys.ts';
 import type { EnsembleArguments } from './commandLine.ts';
 import { readJaas } from '../platform/node/readJaas.ts';
-import { readJavaProperties, readSystemProperties } from './systemProperties.ts';
+import {
+  checkIgnoredProperties,
+  readJavaProperties,
+  readSystemProperties,
+} from './systemProperties.ts';
 import type { ServerSettings } from '../testing/ensembleOptions.ts';
 
 /** Keys that need files, or a separate host for each server. */
@@ -27,7 +32,7 @@ const MINIMUMS: ReadonlyMap<string, number> = new Map([
 /**
  * Merges the settings from `--set` and the environment. `--set` takes precedence, as `zoo.cfg` does for `tabkeeper
  * server`. An unsupported key in the environment only causes a warning, since it may be meant for another program,
- * unless it is an authentication setting.
+ * unless it is an authentication or TLS setting.
  *
  * @throws Error for an invalid value, or an unsupported key in `flags`
  */
@@ -37,9 +42,15 @@ export function readEnsembleSettings(
 ): { readonly settings: ServerSettings; readonly warnings: readonly string[] } {
   const settings: ServerSettings = {};
   const warnings: string[] = [];
+  checkIgnoredProperties(environment);
   const properties = readSystemProperties(environment);
   for (const [key, value] of properties) {
     if (isAuthKey(key)) continue;
+    if (intendedTlsKey(key) !== undefined && !/^false$/i.test(value.trim())) {
+      throw new Error(
+        `${key} is set in the environment, but this ensemble has no TLS; unset it, or use tabkeeper server.`,
+      );
+    }
     const fields = FILE_ONLY_KEYS.has(key) ? null : readSetting(key, value.trim(), null);
     if (fields === null) warnings.push(`${key} in the environment has no effect on this ensemble.`);
     else Object.assign(settings, fields);

@@ -15,7 +15,12 @@ import {
 } from '../core/config/zooCfg.ts';
 import { readJaas } from '../platform/node/readJaas.ts';
 import { readTextFileIfExists, readTextFile } from '../platform/node/textFile.ts';
-import { type Environment, readJavaProperties, readSystemProperties } from './systemProperties.ts';
+import {
+  checkIgnoredProperties,
+  type Environment,
+  readJavaProperties,
+  readSystemProperties,
+} from './systemProperties.ts';
 
 export interface ServerConfig extends ParsedConfig {
   /** The text of `zoo.cfg`, if there is one. */
@@ -43,11 +48,10 @@ export function readConfig(configFile: string, environment: Environment): Server
   const dynamic = findDynamicConfigFile(text);
   const warnings = folders.flatMap(relativeWarning);
   try {
-    const parsed = parseZooCfg(text, {
+    const parsed = parseWithEnvironment(text, environment, {
       myid,
       dynamicConfig:
         dynamic === null ? null : readTextFileIfExists(resolve(dirname(configFile), dynamic)),
-      ...environmentSources(environment),
     });
     const { config, warnings: others } = withJavaFolders(parsed);
     return { ...parsed, config, text, warnings: [...others, ...warnings] };
@@ -85,19 +89,22 @@ export function standaloneConfig(
     ...(tickTime === null ? [] : [`tickTime=${tickTime}`]),
     ...(maxClientCnxns === null ? [] : [`maxClientCnxns=${maxClientCnxns}`]),
   ];
-  return parseZooCfg(lines.join('\n'), {
-    myid: null,
-    dynamicConfig: null,
-    ...environmentSources(environment),
-  });
+  return parseWithEnvironment(lines.join('\n'), environment, { myid: null, dynamicConfig: null });
 }
 
-const environmentSources = (
+function parseWithEnvironment(
+  text: string,
   environment: Environment,
-): Pick<ConfigSources, 'properties' | 'readJaas'> => ({
-  properties: readSystemProperties(environment),
-  readJaas: (settings) => readJaas(settings, readJavaProperties(environment)),
-});
+  files: Pick<ConfigSources, 'myid' | 'dynamicConfig'>,
+): ParsedConfig {
+  const parsed = parseZooCfg(text, {
+    ...files,
+    properties: readSystemProperties(environment),
+    readJaas: (settings) => readJaas(settings, readJavaProperties(environment)),
+  });
+  checkIgnoredProperties(environment, parsed.monitoring);
+  return parsed;
+}
 
 /** Switches to the data folders that Apache ZooKeeper created, if it decoded their names differently. */
 function withJavaFolders({

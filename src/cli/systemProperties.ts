@@ -3,7 +3,10 @@
  * variables named after a property.
  */
 
+import { intendedAuthKey, rejectUnimplemented } from '../core/config/authKeys.ts';
 import { ConfigError } from '../core/config/configError.ts';
+import { intendedRestriction, type MonitoringSettings } from '../core/config/monitoringSettings.ts';
+import { intendedTlsKey } from '../core/config/tlsSettings.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -32,9 +35,7 @@ const WORD = /(["'])(.*?)\1(?!\S)|([^\s=]+=)(["'])(.*?)\4(?!\S)|\S+/gs;
  * @throws ConfigError if the JVM would not start with these flags
  */
 export function readJavaProperties(environment: Environment): ReadonlyMap<string, string> {
-  const properties = new Map(
-    FLAG_VARIABLES.flatMap((name) => parseFlags(name, environment[name] ?? '')),
-  );
+  const properties = readFlags(environment);
   for (const [name, value] of Object.entries(environment)) {
     const dotted = name.replaceAll('_', '.');
     if (value === undefined || toSettingKey(dotted) === null) continue;
@@ -60,12 +61,51 @@ export const listSystemProperties = (
 ): readonly (readonly [name: string, value: string])[] =>
   [...readJavaProperties(environment)].filter(([name]) => toSettingKey(name) !== null);
 
-function toSettingKey(property: string): string | null {
-  const isUnprefixed = UNPREFIXED.some((name) =>
-    name.endsWith('.') ? property.startsWith(name) : property === name,
-  );
-  return isUnprefixed ? property : (/^zookeeper\.(.+)/.exec(property)?.[1] ?? null);
+/**
+ * Looks for security settings among the options and variables that {@link readSystemProperties} leaves out, because
+ * their prefix is missing or in another letter case.
+ *
+ * @throws ConfigError if there is one
+ */
+export function checkIgnoredProperties(
+  environment: Environment,
+  monitoring: MonitoringSettings = { admin: null, prometheus: null },
+): void {
+  const check = (
+    name: string,
+    key: string,
+    value: string,
+    spell: (key: string) => string,
+  ): void => {
+    if (toSettingKey(key) !== null) return;
+    const entry = { key, value: value.trim(), line: null };
+    const securityKey = intendedAuthKey(key) ?? intendedTlsKey(key);
+    const meant = securityKey ?? intendedRestriction(monitoring, entry);
+    if (meant === undefined) return rejectUnimplemented(entry);
+    // No protection is lost by ignoring an authentication or TLS setting that is off.
+    if (securityKey !== undefined && /^false$/i.test(entry.value)) return;
+    const correct = spell(isUnprefixed(meant) ? meant : `zookeeper.${meant}`);
+    throw new ConfigError(null, `${name} is a misspelled security setting; write ${correct}`);
+  };
+  for (const [key, value] of readFlags(environment)) {
+    check(`-D${key}`, key, value, (correct) => `-D${correct}`);
+  }
+  for (const [name, value = ''] of Object.entries(environment)) {
+    const key = name.replaceAll('_', '.');
+    // A variable without a prefix, such as SUPERUSER, belongs to another program.
+    if (toSettingKey(key.toLowerCase()) === null) continue;
+    check(name, key, value, (correct) => correct.replaceAll('.', '_'));
+  }
 }
+
+const isUnprefixed = (property: string): boolean =>
+  UNPREFIXED.some((name) => (name.endsWith('.') ? property.startsWith(name) : property === name));
+
+const toSettingKey = (property: string): string | null =>
+  isUnprefixed(property) ? property : (/^zookeeper\.(.+)/.exec(property)?.[1] ?? null);
+
+const readFlags = (environment: Environment): Map<string, string> =>
+  new Map(FLAG_VARIABLES.flatMap((name) => parseFlags(name, environment[name] ?? '')));
 
 function parseFlags(variable: string, text: string): (readonly [string, string])[] {
   const words = splitWords(text);

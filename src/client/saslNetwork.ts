@@ -4,7 +4,7 @@
  */
 
 import type { ByteQueue } from '../core/base/byteQueue.ts';
-import type { Connection, Network } from '../core/ports/network.ts';
+import type { Connection, ConnectionHandler, Network } from '../core/ports/network.ts';
 import type { Random } from '../core/ports/random.ts';
 import {
   answerChallenge,
@@ -26,8 +26,8 @@ export type { SaslCredentials };
 
 /** Below the xids of the session's own requests. */
 const SASL_XID = 0;
-/** A reply header and the token's length precede the token. */
-const MAX_FRAME_BYTES = 20 + MAX_TOKEN_BYTES;
+const REPLY_HEADER_BYTES = 16;
+const MAX_FRAME_BYTES = REPLY_HEADER_BYTES + LENGTH_BYTES + MAX_TOKEN_BYTES;
 
 /** Returns `network` itself if there are no credentials. Throws if they are incomplete. */
 export function withSasl(
@@ -42,12 +42,7 @@ export function withSasl(
   return {
     listen: (...args) => network.listen(...args),
     connect: (address, port, handler) => {
-      const handshake = new ClientHandshake(
-        () => connection,
-        credentials,
-        random,
-        () => handler.opened(),
-      );
+      const handshake = new ClientHandshake(() => connection, credentials, random, handler);
       const gate = new HandshakeGate(handler, () => connection, handshake);
       const connection = network.connect(address, port, gate);
       return connection;
@@ -56,7 +51,7 @@ export function withSasl(
 }
 
 class ClientHandshake implements Handshake {
-  readonly opened: () => void;
+  readonly #client: ConnectionHandler;
   readonly #connection: () => Connection;
   readonly #credentials: SaslCredentials;
   readonly #random: Random;
@@ -67,21 +62,28 @@ class ClientHandshake implements Handshake {
     connection: () => Connection,
     credentials: SaslCredentials,
     random: Random,
-    opened: () => void,
+    client: ConnectionHandler,
   ) {
     this.#connection = connection;
     this.#credentials = credentials;
     this.#random = random;
-    this.opened = opened;
+    this.#client = client;
+  }
+
+  opened(): void {
+    this.#client.opened();
   }
 
   read(input: ByteQueue): boolean {
     if (input.length < LENGTH_BYTES) return false;
     const length = input.peekInt();
     if (length < 0 || length > MAX_FRAME_BYTES) {
-      // Whatever answered is no ZooKeeper server. The client reports that and tries the next one.
-      if (this.#connectResponse === null) return true;
-      throw new SaslError(`the server sent a reply of ${length} bytes`);
+      const message = `the server sent a reply of ${length} bytes`;
+      if (this.#connectResponse !== null) throw new SaslError(message);
+      // This is no ZooKeeper server, so the client tries the next one. It must not see the frame, which it could accept.
+      this.#connection().close();
+      this.#client.closed({ kind: 'broken', message });
+      return false;
     }
     if (input.length < LENGTH_BYTES + length) return false;
     const frame = input.take(LENGTH_BYTES + length);
@@ -91,8 +93,10 @@ class ClientHandshake implements Handshake {
     return true;
   }
 
-  /** Returns true if the session has expired, so that there is nothing to authenticate. */
+  /** Returns true if the session was refused or has expired, so that there is nothing to authenticate. */
   #begin(frame: Uint8Array): boolean {
+    // A read-only server without local sessions sends an error reply instead of a ConnectResponse.
+    if (frame.length === LENGTH_BYTES + REPLY_HEADER_BYTES) return true;
     if (readConnectResponse(new JuteReader(frame, LENGTH_BYTES)).timeOut <= 0) return true;
     this.#connectResponse = frame;
     this.#send(new Uint8Array(0));

@@ -3,11 +3,13 @@
  */
 
 import { join } from 'node:path';
+import { intendedAuthKey } from '../core/config/authKeys.ts';
 import { parseQuorumVerifier } from '../core/config/configText.ts';
 import { makePeerConfig, withDefaults } from '../core/config/makePeerConfig.ts';
 import type { PeerConfig } from '../core/config/peerConfig.ts';
 import type { LearnerType } from '../core/config/quorumServer.ts';
 import type { QuorumVerifier } from '../core/config/quorumVerifier.ts';
+import { intendedTlsKey } from '../core/config/tlsSettings.ts';
 import type { RunningTest } from './ensembleFilm.ts';
 import type { ProbeTopic, ServerRecord } from '../core/ports/probe.ts';
 import { sid as sidOf } from '../core/wire/ids.ts';
@@ -67,11 +69,22 @@ export interface EnsembleOptions {
 }
 
 /**
- * Warns about an unknown setting name, such as `zoo.cfg`'s `tickTime`. It does not throw, because existing programs may
- * pass such names.
+ * Warns about an unknown setting name, such as `zoo.cfg`'s `tickTime`. Existing programs may pass such names, so it
+ * throws only for a security setting.
  */
 function checkSettings(settings: ServerSettings): void {
   const known = Object.keys(withDefaults({ sid: null, quorumVerifier: null, dataDir: '' }));
+  const given = Object.entries<unknown>(settings).flatMap(([name, value]) => (value ? [name] : []));
+  const tls = given.find(
+    (name) => name === 'secureClientAddress' || intendedTlsKey(name) !== undefined,
+  );
+  if (tls !== undefined) {
+    throw new Error(`${tls} is set, but a test ensemble has no TLS; use tabkeeper server`);
+  }
+  const auth = given.find((name) => !known.includes(name) && intendedAuthKey(name) !== undefined);
+  if (auth !== undefined) {
+    throw new Error(`unknown server setting "${auth}"; see "In tests" in docs/authentication.md`);
+  }
   const unknown = Object.keys(settings).find((name) => !known.includes(name));
   if (unknown === undefined) return;
   const similar = known.filter((name) => name.toLowerCase().startsWith(unknown.toLowerCase()));

@@ -17,7 +17,10 @@ import type { Handshake } from '../../platform/node/tls/handshakeConnection.ts';
 
 /** Jetty's limit for the request line and headers. */
 const MAX_HEADER_BYTES = 8192;
-/** Beyond this the oldest connection is closed, so that stalled ones cannot lock a probe out. */
+/**
+ * Beyond this the oldest connection is closed, so that stalled ones cannot lock a probe out. One that is being answered
+ * is closed only if all are.
+ */
 export const MAX_CONNECTION_COUNT = 128;
 
 /** A probe with the wrong settings fails every few seconds. */
@@ -72,23 +75,28 @@ export async function listenHttp(
   http.timeout = idleTimeoutMs;
 
   const sockets = new Set<Socket>();
+  /** The sockets that have not sent their request yet. */
+  const idle = new Set<Socket>();
+  const forget = (raw: Socket): void => {
+    sockets.delete(raw);
+    idle.delete(raw);
+  };
   const accept = async (raw: Socket): Promise<void> => {
-    const [oldest] = sockets;
-    if (oldest !== undefined && sockets.size >= MAX_CONNECTION_COUNT) {
-      sockets.delete(oldest);
-      oldest.destroy();
-    }
+    const [oldest] = idle.size > 0 ? idle : sockets;
+    if (oldest !== undefined && sockets.size >= MAX_CONNECTION_COUNT) forget(oldest.destroy());
     sockets.add(raw);
+    idle.add(raw);
     // Unlike an idle timeout, a client cannot extend this by sending one byte at a time.
     const deadline = setTimeout(() => raw.destroy(), idleTimeoutMs);
     raw.on('error', () => raw.destroy());
     raw.once('close', () => {
       clearTimeout(deadline);
-      sockets.delete(raw);
+      forget(raw);
     });
     const { socket, certificateSubject } = (await handshake?.run(raw)) ?? { socket: raw };
     awaitingRequest.set(socket, (message) => {
       clearTimeout(deadline);
+      idle.delete(raw);
       return parseRequest(message, certificateSubject ?? null);
     });
     http.emit('connection', socket);

@@ -22,6 +22,10 @@ export function authorize(server: ZooKeeperServer, request: CommandRequest): Den
   }
   const ids = authenticate(server, request.authorization, request);
   if (ids === null) return { status: 401, error: 'Not authenticated' };
+  // As on the client port, every caller also has an `ip` id.
+  if (!server.authentication.accepts([...ids, { scheme: 'ip', id: request.remoteHost }])) {
+    return { status: 401, error: 'Not authenticated with a scheme that this server requires' };
+  }
   const { acl } = server.db.tree.getACL('/');
   const isAllowed =
     server.options.skipACL || PERMISSIONS.every((permission) => checkACL(acl, permission, ids));

@@ -7,6 +7,7 @@ import type { AuthConfig } from './authConfig.ts';
 import { ConfigError } from './configError.ts';
 import type { PropertyEntry } from './javaProperties.ts';
 import {
+  isSimilarKey,
   parseBooleanProperty as boolean,
   parseListProperty as words,
   parseTextProperty as text,
@@ -72,7 +73,7 @@ const REFUSED: readonly { key: RegExp; defaultValue?: RegExp; reason: string }[]
 
 /** Whether {@link readAuthSettings} handles the key, by reading or refusing it. */
 export const isAuthKey = (key: string): boolean =>
-  isSupported(key) || intendedKey(key) !== undefined || refusalOf(key) !== undefined;
+  isSupported(key) || intendedAuthKey(key) !== undefined || refusalOf(key) !== undefined;
 
 /**
  * Reads the authentication settings among the entries. Each key must appear only once.
@@ -94,25 +95,31 @@ export function readAuthSettings(entries: readonly PropertyEntry[]): Partial<Aut
 const isSupported = (key: string): boolean =>
   AUTH_KEYS.has(key) || SUPER_USER_KEY.test(key) || PROVIDER_KEY.test(key);
 
-const withoutPrefix = (key: string): string => key.replace(/^zookeeper\./, '');
+const withoutPrefix = (key: string): string => key.replace(/^zookeeper\./i, '');
 
 const refusalOf = (key: string) => REFUSED.find((each) => each.key.test(withoutPrefix(key)));
 
-/** The supported key that differs from `key` only in letter case or in the prefix `zookeeper.`. */
-function intendedKey(key: string): string | undefined {
+/** The supported key that `key` is, or is a misspelling of. */
+export function intendedAuthKey(key: string): string | undefined {
   const bare = withoutPrefix(key);
   const respelled = bare
     .replace(/^superUser/i, 'superUser')
     .replace(/^authProvider/i, 'authProvider');
   if (isSupported(respelled)) return respelled;
-  return [...AUTH_KEYS.keys()].find((known) => known.toLowerCase() === bare.toLowerCase());
+  return [...AUTH_KEYS.keys()].find((known) => isSimilarKey(known, key));
 }
 
-function checkUnsupported({ key, value, line }: PropertyEntry): void {
-  const intended = intendedKey(key);
+function checkUnsupported(entry: PropertyEntry): void {
+  const { key, line } = entry;
+  const intended = intendedAuthKey(key);
   if (intended !== undefined) {
     throw new ConfigError(line, `${key} is a misspelled security setting; write ${intended}`);
   }
+  rejectUnimplemented(entry);
+}
+
+/** @throws ConfigError if the entry asks for a protection that this server does not implement */
+export function rejectUnimplemented({ key, value, line }: PropertyEntry): void {
   const refusal = refusalOf(key);
   if (refusal === undefined || refusal.defaultValue?.test(value) === true) return;
   throw new ConfigError(

@@ -13,7 +13,7 @@ import {
   readFlag,
   type TlsEndpointSettings,
 } from './tlsSettings.ts';
-import { parseIntegerProperty } from './zooCfgKeys.ts';
+import { isSimilarKey, parseIntegerProperty } from './zooCfgKeys.ts';
 
 export interface HttpSettings {
   readonly host: string;
@@ -52,23 +52,23 @@ const DEFAULT_CLASS = 'org.apache.zookeeper.metrics.impl.DefaultMetricsProvider'
 const DEFAULT_IDLE_TIMEOUT_MS = 30_000;
 const PORT_MAX = 65_535;
 
-/** A misspelling of one of these would leave the AdminServer more open than intended. */
-const SECURITY_KEYS = [
-  'admin.forceHttps',
-  'admin.portUnification',
-  'admin.needClientAuth',
-  'admin.serverAddress',
+/** The keys that can restrict a port, each with the value that does not. */
+const RESTRICTIONS: readonly { key: string; port: keyof MonitoringSettings; open: string }[] = [
+  { key: 'admin.enableServer', port: 'admin', open: 'true' },
+  { key: 'admin.serverAddress', port: 'admin', open: ANY_IPV4_HOST },
+  { key: 'admin.forceHttps', port: 'admin', open: 'false' },
+  { key: 'admin.portUnification', port: 'admin', open: 'false' },
+  { key: 'admin.needClientAuth', port: 'admin', open: 'false' },
+  { key: 'admin.snapshot.enabled', port: 'admin', open: 'true' },
+  { key: 'metricsProvider.httpHost', port: 'prometheus', open: ANY_IPV4_HOST },
 ];
 const KEYS = [
-  ...SECURITY_KEYS,
-  'admin.enableServer',
+  ...RESTRICTIONS.map(({ key }) => key),
   'admin.serverPort',
   'admin.idleTimeout',
   'admin.commandURL',
-  'admin.snapshot.enabled',
   'admin.rateLimiterIntervalInMS',
   'metricsProvider.className',
-  'metricsProvider.httpHost',
   'metricsProvider.httpPort',
   'metricsProvider.exportJvmInfo',
 ];
@@ -76,10 +76,26 @@ const KEYS = [
 export const isMonitoringKey = (key: string): boolean => KEYS.includes(key);
 
 /** @throws ConfigError for a setting that is invalid, or that asks for protection we do not implement */
-export const readMonitoringSettings = (cfg: Entries): MonitoringSettings => ({
-  admin: readAdmin(cfg),
-  prometheus: readPrometheus(cfg),
-});
+export function readMonitoringSettings(cfg: Entries): MonitoringSettings {
+  const settings = { admin: readAdmin(cfg), prometheus: readPrometheus(cfg) };
+  for (const entry of cfg.all()) {
+    const meant = intendedRestriction(settings, entry);
+    if (meant !== undefined && meant !== entry.key) {
+      throw new ConfigError(entry.line, `${entry.key} is not a known key; did you mean ${meant}?`);
+    }
+  }
+  return settings;
+}
+
+/** The correct spelling of the entry's key, if the entry is meant to restrict a port that is open. */
+export const intendedRestriction = (
+  settings: MonitoringSettings,
+  entry: PropertyEntry,
+): string | undefined =>
+  RESTRICTIONS.find(
+    ({ key, port, open }) =>
+      settings[port] !== null && isSimilarKey(key, entry.key) && entry.value.toLowerCase() !== open,
+  )?.key;
 
 function readAdmin(cfg: Entries): AdminSettings | null {
   if (!readFlag(cfg, 'admin.enableServer', cfg.get('admin.serverPort') !== null)) return null;
@@ -107,12 +123,6 @@ function readCommandUrl(entry: PropertyEntry | null): string {
 
 /** As in ZooKeeper, HTTPS uses the `ssl.quorum.*` stores. */
 function readAdminTls(cfg: Entries): HttpSettings['tls'] {
-  for (const { key, line } of cfg.all()) {
-    const meant = SECURITY_KEYS.find((known) => normalize(known) === normalize(key));
-    if (meant !== undefined && meant !== key) {
-      throw new ConfigError(line, `${key} is not a known key; did you mean ${meant}?`);
-    }
-  }
   const forcesHttps = readFlag(cfg, 'admin.forceHttps', false);
   const needsClientAuth = readFlag(cfg, 'admin.needClientAuth', false);
   if (!forcesHttps && !readFlag(cfg, 'admin.portUnification', false)) {

@@ -8,7 +8,7 @@ import { ConfigError } from './configError.ts';
 import { ANY_IPV4_HOST, canonicalHost, isHost, joinHostPort } from './hostPort.ts';
 import type { PropertyEntry } from './javaProperties.ts';
 import type { PeerConfig } from './peerConfig.ts';
-import { parseBooleanProperty, parseIntegerProperty } from './zooCfgKeys.ts';
+import { isSimilarKey, parseBooleanProperty, parseIntegerProperty } from './zooCfgKeys.ts';
 
 export type TlsVersion = 'TLSv1.2' | 'TLSv1.3';
 
@@ -100,7 +100,13 @@ const ENDPOINT_KEYS = [
   'sslProvider',
 ];
 
-export const normalize = (key: string): string => key.replace(/^zookeeper\./, '').toLowerCase();
+const KEYS = [...SWITCHES, ...ENDPOINT_KEYS.flatMap((key) => [`ssl.${key}`, `ssl.quorum.${key}`])];
+
+/** The TLS key that `key` is, or is a misspelling of. */
+export const intendedTlsKey = (key: string): string | undefined =>
+  KEYS.find((known) => isSimilarKey(known, key));
+
+export const normalize = (key: string): string => key.replace(/^zookeeper\./i, '').toLowerCase();
 
 const isX509Provider = ({ key, value }: PropertyEntry): boolean =>
   key.startsWith('authProvider.') &&
@@ -109,7 +115,7 @@ const isX509Provider = ({ key, value }: PropertyEntry): boolean =>
 /** Whether this module handles the entry, which includes rejecting a misspelt key. */
 export const isTlsEntry = (entry: PropertyEntry): boolean =>
   normalize(entry.key).startsWith('ssl.') ||
-  SWITCHES.some((known) => normalize(known) === normalize(entry.key)) ||
+  SWITCHES.some((known) => isSimilarKey(known, entry.key)) ||
   isX509Provider(entry) ||
   // ZooKeeper needs Netty for TLS.
   (entry.key === 'serverCnxnFactory' && entry.value.endsWith('.NettyServerCnxnFactory'));
@@ -157,7 +163,7 @@ export function readTlsSettings(
   adminUsesTls: boolean,
 ): TlsSettings {
   for (const entry of cfg.all()) {
-    const known = SWITCHES.find((key) => normalize(key) === normalize(entry.key));
+    const known = SWITCHES.find((key) => isSimilarKey(key, entry.key));
     if (known !== undefined && known !== entry.key) throw unknownKey(entry, known);
   }
   const sslQuorum = readFlag(cfg, 'sslQuorum', false);
@@ -231,10 +237,7 @@ function rejectUnsupported(cfg: Entries, prefix: Prefix): void {
   const keys = ENDPOINT_KEYS.map((key) => prefix + key);
   for (const entry of entriesOf(cfg, prefix)) {
     if (keys.includes(entry.key)) continue;
-    throw unknownKey(
-      entry,
-      keys.find((key) => normalize(key) === normalize(entry.key)),
-    );
+    throw unknownKey(entry, intendedTlsKey(entry.key));
   }
   for (const entry of [cfg.get(`${prefix}crl`), cfg.get(`${prefix}ocsp`)]) {
     if (entry !== null && parseBooleanProperty(entry)) {

@@ -288,3 +288,8 @@ function words(entry: PropertyEntry): readonly string[] {
 }
 
 export { boolean as parseBooleanProperty, text as parseTextProperty, words as parseListProperty };
+
+const looseKey = (key: string): string => key.replaceAll(/^zookeeper[._]|[._]/gi, '').toLowerCase();
+
+/** Whether two keys differ at most in letter case, dots, underscores and the prefix `zookeeper.`. */
+export const isSimilarKey = (a: string, b: string): boolean => looseKey(a) === looseKey(b);

@@ -9,9 +9,10 @@ import {
   jaasPasswords,
   requiredSchemes,
 } from '../config/authConfig.ts';
-import type { Random } from '../ports/random.ts';
+import type { World } from '../ports/world.ts';
 import { CLIENT_SERVICE, DigestMd5Server } from '../sasl/digestMd5.ts';
 import { SaslError } from '../sasl/directives.ts';
+import type { Id } from '../wire/dataRecords.ts';
 import { ErrorCode } from '../wire/errorCodes.ts';
 import { zxid } from '../wire/ids.ts';
 import { type JuteReader, malformedRecordError } from '../wire/jute.ts';
@@ -21,14 +22,14 @@ const NO_ZXID = zxid(0n);
 
 export class ClientAuthentication {
   readonly #config: AuthConfig;
-  readonly #random: Random;
+  readonly #world: World;
   readonly #requiredSchemes: readonly string[];
   readonly #passwords: ReadonlyMap<string, string>;
   readonly #exchanges = new WeakMap<ServerCnxn, DigestMd5Server>();
 
-  constructor(config: AuthConfig, random: Random) {
+  constructor(config: AuthConfig, world: World) {
     this.#config = config;
-    this.#random = random;
+    this.#world = world;
     this.#requiredSchemes = requiredSchemes(config);
     const passwords = jaasPasswords(config, config.saslServerLoginContext);
     const { saslSuperPassword } = config;
@@ -37,11 +38,16 @@ export class ClientAuthentication {
     this.#passwords = passwords;
   }
 
+  /** Whether one of the ids has a required scheme, or no scheme is required. */
+  accepts(ids: readonly Id[]): boolean {
+    const required = this.#requiredSchemes;
+    return required.length === 0 || ids.some((id) => required.includes(id.scheme));
+  }
+
   /** Whether the client may send requests. If not, answers the request and closes the connection. */
   admit(cnxn: ServerCnxn, xid: number): boolean {
+    if (this.accepts(cnxn.authInfo)) return true;
     const required = this.#requiredSchemes;
-    if (required.length === 0 || cnxn.authInfo.some((id) => required.includes(id.scheme)))
-      return true;
     cnxn.sendReply(xid, NO_ZXID, ErrorCode.SessionClosedRequireSaslAuth, null);
     cnxn.closeAfterReplies('auth_failed', `it did not authenticate with ${required.join(' or ')}`);
     return false;
@@ -62,7 +68,7 @@ export class ClientAuthentication {
   #evaluate(cnxn: ServerCnxn, token: Uint8Array): Uint8Array {
     const exchange =
       this.#exchanges.get(cnxn) ??
-      new DigestMd5Server(CLIENT_SERVICE, this.#passwords, this.#random);
+      new DigestMd5Server(CLIENT_SERVICE, this.#passwords, this.#world.random);
     this.#exchanges.set(cnxn, exchange);
     const answer = exchange.evaluate(token);
     const { user } = exchange;
@@ -74,7 +80,12 @@ export class ClientAuthentication {
 
   #refuse(cnxn: ServerCnxn, xid: number, cause: string): void {
     const isRequired = this.#requiredSchemes.includes('sasl');
-    if (this.#config.allowSaslFailedClients && !isRequired) return reply(cnxn, xid, null);
+    if (this.#config.allowSaslFailedClients && !isRequired) {
+      const { probe } = this.#world;
+      const message = `allowSaslFailedClients keeps a client at ${cnxn.hostAddress} whose SASL authentication failed: ${cause}`;
+      if (probe.watches('peer')) probe.emit({ topic: 'peer', type: 'warning', message });
+      return reply(cnxn, xid, null);
+    }
     // Unlike other error replies, this one has a body. The Java client reads it regardless of the code.
     cnxn.sendRecord((writer) => {
       writer.int(xid);

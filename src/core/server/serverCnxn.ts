@@ -19,11 +19,14 @@ import { ErrorCode } from '../wire/errorCodes.ts';
 import { sessionId, type SessionId, sessionIdToString, type Zxid } from '../wire/ids.ts';
 import { JUTE_MAX_BUFFER_BYTES, JuteError, JuteWriter } from '../wire/jute.ts';
 import { Xid } from '../wire/opCodes.ts';
+import { encodeUtf8 } from '../wire/utf8.ts';
 import { writeWatcherEvent } from '../wire/watchRecords.ts';
 import { CnxnStats } from './cnxnStats.ts';
 import type { ServerCnxnFactory } from './serverCnxnFactory.ts';
 import {
   FLUSH_REPLIES_BYTES,
+  MAX_AUTH_IDS_BYTES,
+  MAX_AUTH_IDS_COUNT,
   MAX_REQUESTS_BEFORE_YIELD,
   maxWaitingBytes,
   SESSIONLESS_CNXN_TIMEOUT_MS,
@@ -82,6 +85,7 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
   #sessionId: SessionId = NO_SESSION;
   #sessionTimeoutMs = SESSIONLESS_CNXN_TIMEOUT_MS;
   #authInfo: readonly Id[];
+  #authInfoBytes = 0;
   /** Length of the frame that is arriving. */
   #frameLength = NO_FRAME;
   #open = true;
@@ -137,8 +141,14 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
 
   addAuthInfo(id: Id): void {
     const known = this.#authInfo.some((one) => one.scheme === id.scheme && one.id === id.id);
+    if (known) return;
     // Copy the list, because requests in flight still refer to the old one.
-    if (!known) this.#authInfo = [...this.#authInfo, id];
+    this.#authInfo = [...this.#authInfo, id];
+    this.#authInfoBytes += encodeUtf8(id.id).length;
+  }
+
+  get exceedsAuthLimit(): boolean {
+    return this.#authInfo.length > MAX_AUTH_IDS_COUNT || this.#authInfoBytes > MAX_AUTH_IDS_BYTES;
   }
 
   setSessionId(id: SessionId): void {
@@ -179,6 +189,8 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
 
   closed(reason: CloseReason): void {
     if (reason.kind !== 'ended' && isFailedHandshake(reason)) {
+      const { server } = this.#factory;
+      if (server !== null) server.serverStats.authFailedCount += 1;
       this.#end('failed_handshake', 'us', reason.message);
       return;
     }

@@ -90,18 +90,26 @@ export class ServerCnxnFactory {
 
   /**
    * Moves the port after a reconfiguration, and keeps the open connections. If the new port cannot be
-   * opened, the server continues without one, because the ensemble may need its vote.
+   * opened, the server continues without one, because the ensemble may need its vote. A server that
+   * accepts only TLS gets no plaintext port.
    */
   moveTo(address: Address): void {
     if (address === this.#clientAddress) return;
+    if (this.#clientAddress === null) {
+      this.#warn(`the reconfigured address ${address} stays closed: this server accepts only TLS`);
+      return;
+    }
     this.#clientAddress = address;
     if (this.#state !== 'listening') return;
     this.#plainListener?.close();
     this.#plainListener = this.#listen(address, false, (reason) => {
-      const { probe } = this.world;
-      const message = `clients cannot connect at the reconfigured address ${address}: ${reason}`;
-      if (probe.watches('peer')) probe.emit({ topic: 'peer', type: 'warning', message });
+      this.#warn(`clients cannot connect at the reconfigured address ${address}: ${reason}`);
     });
+  }
+
+  #warn(message: string): void {
+    const { probe } = this.world;
+    if (probe.watches('peer')) probe.emit({ topic: 'peer', type: 'warning', message });
   }
 
   #listen(

@@ -15,3 +15,9 @@ export const MAX_REQUESTS_BEFORE_YIELD = 128;
 export const FLUSH_REPLIES_BYTES = 64 * 1024;
 /** How long a connection may go without a session (`zookeeper.nio.sessionlessCnxnTimeout`). */
 export const SESSIONLESS_CNXN_TIMEOUT_MS = 10_000;
+/**
+ * Maximum number and total size of a connection's auth ids. Anybody can add `digest` ids, and every
+ * forwarded write carries them. ZooKeeper has no such limit.
+ */
+export const MAX_AUTH_IDS_COUNT = 1_000;
+export const MAX_AUTH_IDS_BYTES = 256 * 1024;

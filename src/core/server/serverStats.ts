@@ -21,6 +21,7 @@ export class ServerStats {
 
   packetsReceivedCount = 0;
   packetsSentCount = 0;
+  /** Failed TLS handshakes. As in ZooKeeper, refused credentials are not counted. */
   authFailedCount = 0;
   /** Flushes that took longer than ZooKeeper's default warning threshold. */
   slowFlushCount = 0;

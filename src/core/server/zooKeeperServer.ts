@@ -81,7 +81,7 @@ export abstract class ZooKeeperServer implements SessionExpirer {
   /** Set only on servers that prepare transactions. */
   protected containerManager: ContainerManager | null = null;
 
-  private readonly authentication: ClientAuthentication;
+  readonly authentication: ClientAuthentication;
   private tracker: SessionTracker | null = null;
   private runState: 'initial' | 'running' | 'shutdown' = 'initial';
   private inProcessCount = 0;
@@ -97,7 +97,7 @@ export abstract class ZooKeeperServer implements SessionExpirer {
     this.db = db;
     this.options = options;
     this.listener = listener;
-    this.authentication = new ClientAuthentication(options.auth, world.random);
+    this.authentication = new ClientAuthentication(options.auth, world);
     this.cnxnFactory = cnxnFactory;
     this.serverStats = new ServerStats(world.clock.now());
     this.counters = db.metrics.counters;
@@ -303,13 +303,13 @@ export abstract class ZooKeeperServer implements SessionExpirer {
 
   private processAuth(cnxn: ServerCnxn, header: RequestHeader, reader: JuteReader): void {
     const ids = this.authenticate(readAuthPacket(reader), cnxn);
-    if (ids === null) {
-      this.serverStats.authFailedCount += 1;
+    for (const id of ids ?? []) cnxn.addAuthInfo(id);
+    if (ids === null || cnxn.exceedsAuthLimit) {
+      const detail = ids === null ? null : 'its credentials are too many or too long';
       cnxn.sendReply(header.xid, zxid(0n), ErrorCode.AuthFailed, null);
-      cnxn.closeAfterReplies('auth_failed');
+      cnxn.closeAfterReplies('auth_failed', detail);
       return;
     }
-    for (const id of ids) cnxn.addAuthInfo(id);
     cnxn.sendReply(header.xid, zxid(0n), ErrorCode.Ok, null);
   }
 

@@ -43,6 +43,7 @@ export class TcpNetwork implements Network {
    * Binds a port ahead of {@link listen}. Until then, connections wait and the port does not keep
    * the process alive. Rejects with the reason that `listen` would pass to `failed`. Resolves with the
    * address to listen on, in which port 0 is replaced by the port that the system chose.
+   * Listening for clients on any other address gives up the reservations.
    */
   reserve(address: Address): Promise<Address> {
     return new Promise((resolve, reject) => {
@@ -74,10 +75,20 @@ export class TcpNetwork implements Network {
           : new HandshakeConnection(this.#nextId(), socket, handshake);
       connection.handle(accept(connection));
     };
+    // A saved reconfiguration has moved the port, possibly to the same number on another interface.
+    if (port === 'client' && !this.#reserved.has(address)) this.#closeReserved();
     const server =
       this.#takeReserved(address, connected) ??
       openPort(address, connected, ({ message }) => failed(message));
     return { close: () => closeServer(server) };
+  }
+
+  #closeReserved(): void {
+    for (const { server, waiting } of this.#reserved.values()) {
+      closeServer(server);
+      for (const socket of waiting) socket.destroy();
+    }
+    this.#reserved.clear();
   }
 
   #takeReserved(address: Address, connected: (socket: Socket) => void): Server | null {

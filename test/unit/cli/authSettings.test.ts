@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { readEnsembleSettings } from '../../../src/cli/ensembleSettings.ts';
-import { readConfig } from '../../../src/cli/serverConfig.ts';
+import { readConfig, standaloneConfig } from '../../../src/cli/serverConfig.ts';
 import { Ensemble } from '../../../src/testing/ensemble.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'tabkeeper-jaas-'));
@@ -199,5 +199,55 @@ test('a test ensemble reads the setting jaasFile, and refuses what it cannot app
   expect(await zk.whoAmI()).toContainEqual({ authScheme: 'sasl', user: 'alice' });
   expect(() => readEnsembleSettings([], { zookeeper_audit_enable: 'true' })).toThrow(
     'cannot apply',
+  );
+});
+
+describe('a security setting under a name that the server would ignore', () => {
+  const args = { clientPort: 2181, dataDir: '/data', tickTime: null, maxClientCnxns: null };
+
+  test.each([
+    [{ JVMFLAGS: '-Denforce.auth.enabled=true' }, 'write -Dzookeeper.enforce.auth.enabled'],
+    [{ SERVER_JVMFLAGS: '-DsslQuorum=true' }, 'write -Dzookeeper.sslQuorum'],
+    [{ JVMFLAGS: '-Dssl.crl=true' }, 'write -Dzookeeper.ssl.crl'],
+    [{ JVMFLAGS: '-DZookeeper.sessionRequireClientSASLAuth=true' }, 'write -Dzookeeper.session'],
+    [{ JVMFLAGS: '-DQuorum.auth.enableSasl=true' }, 'write -Dquorum.auth.enableSasl'],
+    [{ ZOOKEEPER_SSLQUORUM: 'true' }, 'write zookeeper_sslQuorum'],
+    [{ ZOOKEEPER_SECURE_CLIENT_PORT: '2281' }, 'write zookeeper_secureClientPort'],
+    [{ ZOOKEEPER_AUDIT_ENABLE: 'true' }, 'there is no audit log'],
+  ])('stops a server and a test ensemble: %j', (environment, message) => {
+    expect(() => standaloneConfig(args, environment)).toThrow(message);
+    expect(() => readEnsembleSettings([], environment)).toThrow(message);
+  });
+
+  test('stops the server if it restricts a monitoring port that is open', () => {
+    const flags = '-Dadmin.enableServer=false';
+    expect(read('', null, flags).monitoring.admin).toBeNull();
+    expect(() => read('admin.serverPort=8080', null, flags)).toThrow(
+      'write -Dzookeeper.admin.enableServer',
+    );
+  });
+
+  test('is told apart from the settings of other programs, and from one that is off', () => {
+    const environment = {
+      SSL_CERT_FILE: '/ca.pem',
+      SUPERUSER: 'postgres',
+      KERBEROS_REALM: 'EXAMPLE.COM',
+      ZOOKEEPER_HOME: '/zk',
+      ZOOKEEPER_SSL_QUORUM: 'false',
+      JVMFLAGS: '-Djavax.net.ssl.trustStore=/t -Dssl.KeyManagerFactory.algorithm=PKIX',
+    };
+    expect(standaloneConfig(args, environment).warnings).toEqual([]);
+    expect(readEnsembleSettings([], environment).warnings).toEqual([]);
+  });
+});
+
+test.each([
+  { secureClientAddress: '127.0.0.1:0' },
+  { sslQuorum: true },
+  { 'enforce.auth.enabled': true },
+])('a test ensemble refuses the setting %j instead of running unprotected', async (setting) => {
+  const started = Ensemble.start({ settings: { snapCount: 100, ...setting } });
+  await expect(started.then((ensemble) => ensemble.close())).rejects.toThrow(
+    /has no TLS|unknown server setting/,
   );
 });

@@ -38,3 +38,19 @@ test.each([
 ])('--set %s=%s is refused with the reason', (key, value, message) => {
   expect(() => readEnsembleSettings([[key, value]], {})).toThrow(message);
 });
+
+test.each([
+  { zookeeper_secureClientPort: '2281' },
+  { JVMFLAGS: '-Dzookeeper.sslQuorum=true' },
+  { SERVER_JVMFLAGS: '-Dzookeeper.ssl.keyStore.password=hunter2' },
+])('a TLS setting in the environment is refused: %j', (environment) => {
+  expect(() => readEnsembleSettings([], environment)).toThrow(/^(?!.*hunter2).*has no TLS/);
+});
+
+test('settings that ask for no TLS only cause warnings', () => {
+  const { warnings } = readEnsembleSettings([], {
+    zookeeper_sslQuorum: 'false',
+    zookeeper_serverCnxnFactory: 'org.apache.zookeeper.server.NettyServerCnxnFactory',
+  });
+  expect(warnings).toHaveLength(2);
+});

@@ -1,11 +1,14 @@
 /** SASL between the client and simulated servers, and the settings that require authentication. */
 
 import { expect, test } from 'vitest';
+import { readOnlyOptions } from '../../../src/client/readOnlyMode.ts';
 import { type SaslCredentials, withSasl } from '../../../src/client/saslNetwork.ts';
 import { ZooKeeper, type ZooKeeperOptions } from '../../../src/client/zooKeeper.ts';
 import type { PeerConfig } from '../../../src/core/config/peerConfig.ts';
 import { CREATOR_ALL_ACL, Perms } from '../../../src/core/wire/dataRecords.ts';
 import { ErrorCode } from '../../../src/core/wire/errorCodes.ts';
+import { sid } from '../../../src/core/wire/ids.ts';
+import { JuteWriter } from '../../../src/core/wire/jute.ts';
 import { OpCode } from '../../../src/core/wire/opCodes.ts';
 import { ScriptedEnsemble } from '../../sim/scriptedEnsemble.ts';
 
@@ -169,3 +172,49 @@ test.each([
     await settle(alice.exists('/'));
   },
 );
+
+test('the cause of a failed login that the server tolerates is reported', async () => {
+  const { ensemble, client, expectCode } = await start({ allowSaslFailedClients: true });
+  const warnings: string[] = [];
+  ensemble.simulation.subscribe(['peer'], ({ event }) => {
+    if (event.type === 'warning') warnings.push(event.message);
+  });
+  await expectCode(client(WRONG).connected(), ErrorCode.AuthFailed);
+  expect(warnings).toEqual([expect.stringMatching(/SASL authentication failed: .*password/)]);
+});
+
+test('a read-only server without local sessions is retried until it has a leader', async () => {
+  const { ensemble, client, settle } = await start({ readOnlyModeEnabled: true });
+  ensemble.crash(2);
+  ensemble.crash(3);
+  await ensemble.until(() => ensemble.status(1)?.readOnly === true, 'server 1 is read-only');
+  const zk = client(ALICE, readOnlyOptions({ canBeReadOnly: true }));
+  await ensemble.until(() => zk.lossReason !== null || zk.state !== 'connecting', 'a refusal');
+  expect(zk.lossReason).toContain('localSessionsEnabled=true');
+  ensemble.start(2);
+  await settle(zk.connected());
+  expect(await settle(zk.whoAmI())).toContainEqual({ authScheme: 'sasl', user: 'alice' });
+});
+
+test('an oversized ConnectResponse does not open a session without SASL', async () => {
+  const { ensemble, client } = await start();
+  const response = new JuteWriter();
+  // The length, the protocol version and the timeout. Zeros are a valid rest.
+  for (const field of [100_000, 0, 4_000]) response.int(field);
+  response.raw(new Uint8Array(100_000 - 8));
+  const { network } = ensemble.simulation.machine('mock', sid(99)).boot();
+  network.listen(
+    'client',
+    'mock:2181',
+    (connection) => ({
+      opened: () => {},
+      received: () => void connection.write(response.toBytes()),
+      drained: () => {},
+      closed: () => {},
+    }),
+    expect.unreachable,
+  );
+  const zk = client(ALICE, { addresses: ['mock:2181'] });
+  await ensemble.until(() => zk.lossReason !== null || zk.state !== 'connecting', 'a reaction');
+  expect(zk.state).toBe('connecting');
+});

@@ -7,7 +7,7 @@ import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { MAX_CONNECTION_COUNT } from '../../../../src/cli/monitoring/httpListener.ts';
+import { listenHttp, MAX_CONNECTION_COUNT } from '../../../../src/cli/monitoring/httpListener.ts';
 import {
   adminHandshake,
   startAdminServer,
@@ -148,6 +148,13 @@ describe('the AdminServer', () => {
     expect((await run('restore', 'digest root:pw')).status).toBe(503);
   });
 
+  test('sends a snapshot only to a caller with a required scheme', async () => {
+    const { get } = await start('enforce.auth.enabled=true', 'enforce.auth.schemes=digest');
+    const run = (authorization: string) => get('/commands/snap', { headers: { authorization } });
+    expect((await run('ip')).status).toBe(401);
+    expect((await run('digest root:pw')).status).toBe(200);
+  });
+
   test('sends no snapshot if the command is disabled', async () => {
     const { get } = await start('admin.snapshot.enabled=false');
     expect((await get('/commands/snap', { headers: { authorization: 'ip' } })).status).toBe(503);
@@ -177,6 +184,26 @@ describe('a bad HTTP request affects nobody else', () => {
   test('a request that never ends is closed after admin.idleTimeout', async () => {
     const { port } = await start('admin.idleTimeout=50');
     expect(await exchange(port, 'GET /commands/ruok HTTP/1.1\r\n')).not.toContain('200');
+  });
+
+  test('idle connections do not interrupt a download', async () => {
+    let finish = (): void => {};
+    const listener = await listenHttp(
+      { host: HOST, port: 0, idleTimeoutMs: 60_000 },
+      null,
+      (_, response) => {
+        response.write('first ');
+        finish = () => void response.end('last');
+      },
+      expect.unreachable,
+    );
+    onTestFinished(() => listener.close());
+    const download = (await fetch(`http://${listener.address}`)).text().catch(String);
+    const port = Number(listener.address.split(':')[1]);
+    const idle = Array.from({ length: MAX_CONNECTION_COUNT }, () => exchange(port, 'GET'));
+    await Promise.race([download, ...idle]);
+    finish();
+    expect(await download).toBe('first last');
   });
 
   test('stalled connections make room for a probe', async () => {

@@ -33,9 +33,20 @@ test.for([
   ['admin.forceHttps=yes', 'expected true or false'],
   ['admin.forceHttps=true', 'ssl.quorum.keyStore.location is not set'],
   ['admin.forcehttps=true', 'did you mean admin.forceHttps?'],
+  ['zookeeper.admin.enableServer=false', 'did you mean admin.enableServer?'],
+  ['admin.snapshot.Enabled=false', 'did you mean admin.snapshot.enabled?'],
+  ['metricsProvider.httphost=127.0.0.1', 'did you mean metricsProvider.httpHost?'],
   ['admin.needClientAuth=true', 'protects nothing without HTTPS'],
   ['metricsProvider.httpsPort=7443', 'does not support HTTPS'],
   ['metricsProvider.ssl.keyStore.password=hunter2', /^(?!.*hunter2).*does not support HTTPS/],
 ] as const)('%s stops the server', ([line, message]) => {
   expect(() => parse('admin.enableServer=true', PROMETHEUS, line)).toThrow(message);
+});
+
+test.for([
+  ['zookeeper.admin.enableServer=false'],
+  ['metricsProvider.httphost=127.0.0.1'],
+  ['admin.serverPort=9090', 'zookeeper.admin.snapshot.enabled=true'],
+])('a misspelt key that leaves nothing open only causes a warning: %j', (lines) => {
+  expect(parse(...lines).warnings).toHaveLength(1);
 });

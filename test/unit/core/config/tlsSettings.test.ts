@@ -53,6 +53,8 @@ test.each([
 });
 
 test.each([
+  ['ssl.quorum=true', 'did you mean sslQuorum?'],
+  ['Zookeeper.sslQuorum=true', 'did you mean sslQuorum?'],
   ['sslquorum=true', 'did you mean sslQuorum?'],
   ['zookeeper.secureClientPort=2281', 'did you mean secureClientPort?'],
   ['secureClientPortAddress=127.0.0.1', 'secureClientPort is not; add it'],

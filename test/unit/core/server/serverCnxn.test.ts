@@ -324,3 +324,22 @@ describe('order', () => {
     }
   });
 });
+
+test.each([
+  ['count', 999, 1],
+  ['size', 2, 100_000],
+])('the %s of a connection’s auth ids is limited', (_, allowedCount, nameLength) => {
+  const testServer = new TestServer();
+  const [client, other] = [testServer.connect(), testServer.connect()];
+  const addAuth = (index: number): number =>
+    client.call(OpCode.auth, (writer) => {
+      writer.int(0);
+      writer.string('digest');
+      writer.string(`${'u'.repeat(nameLength)}${index}:pw`);
+    }).err;
+  for (let index = 0; index < allowedCount; index++) expect(addAuth(index)).toBe(ErrorCode.Ok);
+  expect(addAuth(0), 'an id that it already has').toBe(ErrorCode.Ok);
+  expect(addAuth(allowedCount)).toBe(ErrorCode.AuthFailed);
+  client.link.untilClosed();
+  expect(other.call(OpCode.exists, read('/')).err).toBe(ErrorCode.Ok);
+});

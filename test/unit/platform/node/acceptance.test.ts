@@ -145,6 +145,25 @@ describe('TCP', () => {
     listener.close();
   });
 
+  test('a reserved port is closed if the server listens for clients elsewhere', async () => {
+    const network = new TcpNetwork();
+    const reserved = Number((await network.reserve('127.0.0.1:0')).split(':')[1]);
+    const listener = network.listen(
+      'client',
+      '127.0.0.1:0',
+      () => expect.unreachable(),
+      expect.unreachable,
+    );
+    const outcome = await new Promise((resolve) => {
+      const socket = connect({ host: '127.0.0.1', port: reserved }, () =>
+        resolve(socket.destroy()),
+      );
+      socket.on('error', resolve);
+    });
+    listener.close();
+    expect(outcome).toHaveProperty('code', 'ECONNREFUSED');
+  });
+
   test('a client that connects to a reserved port is served once somebody listens there', async () => {
     const [port = 0] = await freePorts('127.0.0.1', 1);
     const network = new TcpNetwork();

@@ -311,3 +311,38 @@ describe('the client', () => {
     expect(start({ cert: alice.cert, key })).toThrow('tls.passphrase is wrong or missing');
   });
 });
+
+test('auth_failed_count counts failed TLS handshakes and no refused credentials, as in ZooKeeper', async () => {
+  const { port, plainPort, logs } = await secureServer(WITH_PLAIN_PORT);
+  const mntr = () => text(connectTcp(plainPort, HOST).end('mntr'));
+  const client = await open(plainPort, false);
+  await expect(client.addAuth('unknown', 'x')).rejects.toMatchObject({
+    code: ErrorCode.AuthFailed,
+  });
+  expect(await mntr()).toContain('zk_auth_failed_count\t0\n');
+  const plain = connectTcp(port, HOST).end('ruok');
+  plain.on('error', () => plain.destroy()).resume();
+  await logs('it sent plaintext to a TLS port');
+  expect(await mntr()).toContain('zk_auth_failed_count\t1\n');
+});
+
+test('a reconfiguration opens no plaintext port on a server that has none', async () => {
+  const nextPort = await freePorts();
+  const [port, plainPort] = [nextPort(), nextPort()];
+  const line = `server.1=${HOST}:${nextPort()}:${nextPort()}`;
+  const server = startServer([
+    `${line}\ninitLimit=10\nsyncLimit=5\nstandaloneEnabled=false\nreconfigEnabled=true\nskipACL=yes`,
+    `secureClientPort=${port}\nsecureClientPortAddress=${HOST}`,
+    ...storeLines('ssl', host, ca.cert),
+  ]);
+  await allServe(server);
+  const client = await open(port, as(alice));
+  await client.reconfigure({
+    joiningServers: `${line};${HOST}:${plainPort}`,
+    leavingServers: null,
+    newMembers: null,
+    curConfigId: -1n,
+  });
+  await expect(text(connectTcp(plainPort, HOST).end('ruok'))).rejects.toThrow('ECONNREFUSED');
+  await server.logs('this server accepts only TLS');
+});
