@@ -7,6 +7,7 @@ import { unreachable } from '../core/base/assert.ts';
 import { majorityOf } from '../events/membership.ts';
 import { counted, votesForNobody } from '../events/sentence.ts';
 import type {
+  ConfigView,
   ElectionEvent,
   PeerEvent,
   ProbeEvent,
@@ -71,18 +72,25 @@ function peerMessages(event: PeerEvent): readonly LogMessage[] {
         : error('QuorumPeer', `Stopped after an error: ${event.reason}`);
     case 'warning':
       return warn('QuorumPeer', event.message);
-    case 'membership': {
-      const { version, voters, observers } = event.next ?? event.active;
-      const members = `voters ${voters.join(', ')}; observers ${observers.join(', ') || 'none'}`;
-      const stage = event.next === null ? 'Active' : 'Proposed';
-      return info('QuorumPeer', `${stage} configuration ${zxidToString(version)}: ${members}`);
-    }
+    case 'membership':
+      return [
+        ...configMessage('Active', event.active),
+        ...(event.next === null ? [] : configMessage('Proposed', event.next)),
+      ];
     case 'zabState':
     case 'logged':
       return [];
     default:
       return unreachable(event);
   }
+}
+
+function configMessage(
+  stage: 'Active' | 'Proposed',
+  { version, voters, observers }: ConfigView,
+): readonly LogMessage[] {
+  const members = `voters ${voters.join(', ')}; observers ${observers.join(', ') || 'none'}`;
+  return info('QuorumPeer', `${stage} configuration ${zxidToString(version)}: ${members}`);
 }
 
 function stateMessages({ state, cause }: PeerEvent & { type: 'state' }): readonly LogMessage[] {
@@ -118,11 +126,12 @@ function stateMessages({ state, cause }: PeerEvent & { type: 'state' }): readonl
       const text = `Stepping down: the zxid counter is exhausted at ${zxidToString(cause.zxid)}, so a new epoch must start`;
       return [...info('Leader', text), ...looking];
     }
-    case 'reconfigured':
-      return [
-        ...info('QuorumPeer', `The configuration changed; the state is now ${state}`),
-        ...(state === 'LOOKING' ? looking : []),
-      ];
+    case 'reconfigured': {
+      const text = `The configuration changed; the state is now ${state}`;
+      return cause.leader === undefined
+        ? [...info('QuorumPeer', text), ...looking]
+        : info('QuorumPeer', `${text}, and server ${cause.leader} leads`);
+    }
     default:
       return unreachable(cause);
   }

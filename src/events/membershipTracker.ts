@@ -117,7 +117,7 @@ export class MembershipTracker {
   }
 
   #set(membership: Membership): void {
-    if (this.#isReported) {
+    if (this.#isReported || this.#current.observers !== null) {
       const { voters, observers } = this.#current;
       this.#formerMembers = new Set([...this.#formerMembers, ...voters, ...(observers ?? [])]);
     }

@@ -40,12 +40,12 @@ interface Viewpoint {
   readonly self: number;
 }
 
-/** Returns a view of each active or proposed voter, present or not, followed by the others that run or have a seat. */
+/** Returns a view of each active or proposed voter, present or not, and of every other known server, in order of id. */
 export function serverViews(picture: EnsemblePicture, { self }: Viewpoint): readonly ServerView[] {
-  const { allVoters } = picture.membership;
-  const known = new Set([...picture.seats.keys(), ...picture.servers.keys()]);
-  const others = [...known].filter((sid) => !allVoters.includes(sid)).sort((a, b) => a - b);
-  return [...allVoters, ...others].map((sid) => serverView(picture, sid, sid === self));
+  const { membership, seats, servers } = picture;
+  return [...new Set([...membership.allVoters, ...seats.keys(), ...servers.keys()])]
+    .sort((a, b) => a - b)
+    .map((sid) => serverView(picture, sid, sid === self));
 }
 
 /** Whether the server is running in read-only mode. */

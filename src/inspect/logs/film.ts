@@ -3,7 +3,9 @@
  * omitted. Pure.
  */
 
-import type { LogImportance, ProbeEvent, VoteView } from '../../core/ports/probe.ts';
+import { Membership } from '../../events/membership.ts';
+import { type MemberHistory, membershipAt } from './causes/memberHistory.ts';
+import type { ConfigView, LogImportance, ProbeEvent, VoteView } from '../../core/ports/probe.ts';
 import {
   type Epoch,
   epochOf,
@@ -35,14 +37,28 @@ const LOST_QUORUM = /^Not sufficient followers synced/;
 /** A snapshot that takes this long delays the server noticeably. */
 const SLOW_SNAPSHOT_MS = 1_000;
 
+const LEARNS_MEMBERS: ReadonlySet<LogEvent['type']> = new Set([
+  'reconfigured',
+  'upToDate',
+  'established',
+]);
+
+const toConfigView = ({ version, voters, observers }: Membership): ConfigView => ({
+  version,
+  voters: voters.map((each) => sid(each)),
+  observers: (observers ?? []).map((each) => sid(each)),
+  text: '',
+});
+
 const locationOf = ({ file, line, text }: FactWithFile): LogLineLocation => ({ file, line, text });
 
 /** Returns one batch of replay events for each server. */
 export function buildReplayBatches(
   lanes: readonly ServerLane[],
   clocks: ReadonlyMap<number, ServerClock>,
+  members: MemberHistory | null,
 ): readonly LoggedBatch[] {
-  const ensemble = new Ensemble(lanes);
+  const ensemble = new Ensemble(lanes, members);
   const replays = lanes.map((lane) => new ServerReplay(lane, ensemble));
   const moments = replays
     .flatMap((replay) => {
@@ -71,12 +87,14 @@ export function buildReplayBatches(
 class Ensemble {
   /** The servers that have a log. */
   readonly myids: ReadonlySet<number | null>;
+  readonly members: MemberHistory | null;
   /** The most recent leader. */
   leadership: { readonly leader: number | null; readonly epoch: Epoch } | null = null;
   /** When others first noticed that a server is gone, by its `myid`. */
   readonly #gone = new Map<number, number>();
 
-  constructor(lanes: readonly ServerLane[]) {
+  constructor(lanes: readonly ServerLane[], members: MemberHistory | null) {
+    this.members = members;
     this.myids = new Set(lanes.map(({ myid }) => myid));
   }
 
@@ -111,6 +129,10 @@ class ServerReplay {
   #round = -1n;
   #ownVote: VoteView | null = null;
   #leader: Sid | null = null;
+  /** The leader of its next role, if a reconfiguration starts that role without an election. */
+  #designated: Sid | null = null;
+  /** The configuration that its last `membership` event reported as active. */
+  #active: Membership | null = null;
   /** The last zxid of this server's initial synchronization with the leader. */
   #synced: Zxid | null = null;
   /** Why this server last stopped following or leading. */
@@ -125,8 +147,30 @@ class ServerReplay {
   apply(fact: FactWithFile, atMs: number): void {
     const place = locationOf(fact);
     if (fact.event.type === 'started') this.#start(atMs, place);
+    this.#inferMembership(fact.event, atMs, place);
     for (const event of this.#eventsOf(fact.event, fact.thread)) this.#emit(event, atMs, place);
     this.#lastMs = atMs;
+  }
+
+  /** ZooKeeper does not log its members, so a server gets those of the moment when it reconfigures or has synced. */
+  #inferMembership({ type }: LogEvent, atMs: number, place: LogLineLocation): void {
+    const { members } = this.#ensemble;
+    if (members === null || !LEARNS_MEMBERS.has(type)) return;
+    const membership = membershipAt(members, atMs);
+    if (membership.version <= (this.#active ?? members.initial).version) return;
+    this.#active = membership;
+    const active = toConfigView(membership);
+    this.#emit({ topic: 'peer', type: 'membership', active, next: null }, atMs, place, true);
+  }
+
+  #configuration(event: Extract<LogEvent, { type: 'configuration' }>): readonly ProbeEvent[] {
+    const logged = new Membership(event.voters, event);
+    const before = this.#active;
+    if (event.isActive) this.#active = logged;
+    // The active configuration is logged again before each proposed one.
+    if (this.#active === null || (event.isActive && before?.version === logged.version)) return [];
+    const next = event.isActive ? null : toConfigView(logged);
+    return [{ topic: 'peer', type: 'membership', active: toConfigView(this.#active), next }];
   }
 
   #emit(event: ProbeEvent, atMs: number, place: LogLineLocation, isInferred = false): void {
@@ -166,8 +210,18 @@ class ServerReplay {
       case 'learnerClosed':
       case 'serving':
       case 'awaitsCallback':
+      case 'reconfigured':
+      case 'roleChanged':
       case 'routine':
       case 'unrecognized':
+        return [];
+      case 'configuration':
+        return this.#configuration(event);
+      case 'leaderSuggested':
+        this.#designated = event.leader;
+        return [];
+      case 'reconfigRestart':
+        this.#designated ??= this.#leader;
         return [];
       case 'setting':
         this.#limits[event.name] = event.value;
@@ -245,6 +299,7 @@ class ServerReplay {
   ): readonly ProbeEvent[] {
     switch (event.type) {
       case 'state':
+        this.#designated = event.leader ?? this.#designated;
         return event.state === 'LOOKING' ? this.#look() : this.#takeRole(event.state);
       case 'electionStarted':
         this.#heard.clear();
@@ -308,6 +363,7 @@ class ServerReplay {
     const ended = this.#ended;
     const leader = this.#leader;
     this.#hasStarted = false;
+    this.#designated = null;
     this.#ended = null;
     this.#leader = null;
     const state = { topic: 'peer', type: 'state', state: 'LOOKING' } as const;
@@ -322,6 +378,14 @@ class ServerReplay {
   }
 
   #takeRole(state: 'FOLLOWING' | 'LEADING' | 'OBSERVING'): readonly ProbeEvent[] {
+    const designated = this.#designated;
+    if (designated !== null) {
+      this.#leader = designated;
+      this.#designated = null;
+      this.#ended = null;
+      const cause = { kind: 'reconfigured', leader: designated } as const;
+      return [{ topic: 'peer', type: 'state', state, cause }];
+    }
     const leading = [...this.#heard.values()].find(({ leader }) => leader === this.#self);
     const vote =
       state === 'LEADING' ? (this.#ownVote ?? leading) : (mostVoted(this.#heard) ?? this.#ownVote);

@@ -12,6 +12,8 @@ export interface Incident {
   readonly servers: readonly IncidentServer[];
   /** The number of voters, from the configuration or else from the votes; null if unknown. */
   readonly voterCount: number | null;
+  /** The members at the start, if the logs show that they change. `voterCount` is then that of the start too. */
+  readonly members?: { readonly voters: readonly number[]; readonly observers: readonly number[] };
   /** The period from the first known event to the last; null if there are no events. */
   readonly span: Span | null;
   /**

@@ -26,7 +26,7 @@ import type { NamedBytes } from '../data/dataFiles.ts';
 import { withoutPadding } from '../data/directoryFiles.ts';
 import type { LogSource } from './logReader.ts';
 import { inferDateShifts } from './missingDates.ts';
-import type { OwnedSupportFile } from './supportFiles.ts';
+import { findDynamicVersion, type OwnedSupportFile } from './supportFiles.ts';
 import {
   type Owner,
   findLogOwner,
@@ -94,6 +94,7 @@ export class IncidentHost implements IncidentAnalyzer {
             {
               file,
               parsed: read.parsed,
+              dynamicVersion: findDynamicVersion(path),
               owner: findSupportFileOwner(path, corrections.servers[file] ?? null, found.lanes),
             },
           ],
@@ -102,7 +103,9 @@ export class IncidentHost implements IncidentAnalyzer {
     const clocks = estimateClocks(lanes, corrections.offsetsMs);
     const servers = lanes.map((lane) => summarizeServerLane(lane, clocks));
     const voterCount = voterCountOf(supportFiles, logs);
-    const finding = findCauses(new MergedLog(lanes, clocks, supportFiles, voterCount, this.#ended));
+    const merged = new MergedLog(lanes, clocks, supportFiles, voterCount, this.#ended);
+    const finding = findCauses(merged);
+    const initial = merged.members?.initial;
     return Promise.resolve({
       files: this.#parts.map((part, file) =>
         fileOf(
@@ -113,9 +116,10 @@ export class IncidentHost implements IncidentAnalyzer {
         ),
       ),
       servers,
-      voterCount,
+      voterCount: initial?.voterCount ?? voterCount,
+      ...(initial && { members: { voters: initial.voters, observers: initial.observers ?? [] } }),
       span: mergeSpans(servers.flatMap(({ covered }) => covered)),
-      film: withPauses(buildReplayBatches(lanes, clocks), finding),
+      film: withPauses(buildReplayBatches(lanes, clocks, merged.members), finding),
       finding: withoutFalseAllClear(finding, this.#parts),
     });
   }

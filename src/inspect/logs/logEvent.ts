@@ -11,6 +11,7 @@ export type LogEvent =
   | LinkEvent
   | SyncEvent
   | RoleEndEvent
+  | ReconfigEvent
   | MachineEvent
   | SnapshotEvent
   | ClientEvent
@@ -28,6 +29,7 @@ export type LogEvent =
 
 export type LogEventType = LogEvent['type'];
 export type SyncKind = 'DIFF' | 'TRUNC' | 'SNAP';
+export type MemberRole = 'voter' | 'observer' | 'none';
 export const SETTINGS = ['tickTime', 'initLimit', 'syncLimit'] as const;
 export type Setting = (typeof SETTINGS)[number];
 
@@ -44,7 +46,8 @@ type StartEvent =
   | { readonly type: 'stopped'; readonly reason: string };
 
 type ElectionEvent =
-  | { readonly type: 'state'; readonly state: ServerState }
+  /** `leader` is set if the line names the leader that a reconfiguration chose. */
+  | { readonly type: 'state'; readonly state: ServerState; readonly leader?: Sid }
   | { readonly type: 'electionStarted'; readonly zxid: Zxid }
   /** A received vote. A server also receives its own. */
   | {
@@ -75,7 +78,8 @@ type LinkEvent =
 /** Events from a learner's synchronization with its leader. */
 type SyncEvent =
   | { readonly type: 'leaderReached'; readonly address: string }
-  | { readonly type: 'learnerCame'; readonly learner: Sid }
+  /** `role` is the learner's role in the leader's configuration, if the line gives it. */
+  | { readonly type: 'learnerCame'; readonly learner: Sid; readonly role?: MemberRole }
   | {
       readonly type: 'syncPlanned';
       readonly learner: Sid;
@@ -105,6 +109,22 @@ type RoleEndEvent =
   | { readonly type: 'learnerLost'; readonly reason: string }
   /** Identifies the learner that a handler thread served. */
   | { readonly type: 'learnerClosed'; readonly learner: Sid };
+
+type ReconfigEvent =
+  /** The server activated a configuration with other members. ZooKeeper does not log which. */
+  | { readonly type: 'reconfigured' }
+  /** The server ends its role or its election because of a new configuration. */
+  | { readonly type: 'reconfigRestart' }
+  | { readonly type: 'roleChanged'; readonly role: MemberRole }
+  | { readonly type: 'leaderSuggested'; readonly leader: Sid }
+  /** Only Tabkeeper logs this. */
+  | {
+      readonly type: 'configuration';
+      readonly isActive: boolean;
+      readonly version: Zxid;
+      readonly voters: readonly Sid[];
+      readonly observers: readonly Sid[];
+    };
 
 type MachineEvent =
   | { readonly type: 'flushWasSlow'; readonly tookMs: number }

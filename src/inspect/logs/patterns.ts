@@ -30,6 +30,8 @@ interface Pattern {
 /** The key for messages that start with a number. */
 const ANY_NUMBER = '#';
 
+const CONFIGURATION =
+  /^(?<stage>\w+) configuration (?<version>0x[0-9a-f]+): voters (?<voters>[\d, ]+); observers (?<observers>.*)/;
 const LEARNER_CLOSED = /closing socket to learner (?<learner>\d+)/;
 
 /** Patterns by the first word of the message. Most lines start with none of these words, so they cost one look-up. */
@@ -144,8 +146,13 @@ const PATTERNS: Readonly<Record<string, readonly Pattern[]>> = {
   ],
   Follower: [
     {
-      text: /^Follower sid: (?<learner>\d+) /,
-      read: ({ learner }) => ({ type: 'learnerCame', learner: sidOf(learner) }),
+      text: /^Follower sid: (?<learner>\d+) (?:(?<outside>not in the current config)|: info : \S+:(?<role>participant|observer)\b)?/,
+      read: ({ learner, outside, role }) => ({
+        type: 'learnerCame',
+        learner: sidOf(learner),
+        ...(outside !== undefined && { role: 'none' }),
+        ...(role !== undefined && { role: role === 'observer' ? 'observer' : 'voter' }),
+      }),
     },
   ],
   Synchronizing: [
@@ -213,10 +220,10 @@ const PATTERNS: Readonly<Record<string, readonly Pattern[]>> = {
     {
       // Some layouts put the exception into the same line.
       text: /^Exception when (?:following|observing) the leader(?: (?<thrown>[\w.$]+Exception.*))?/,
-      read: ({ thrown }, entry) => ({
-        type: 'leaderLost',
-        reason: reasonIn(thrown === undefined ? entry.trace : [thrown]),
-      }),
+      read: ({ thrown }, entry) =>
+        fullText(entry).includes('changes proposed in reconfig')
+          ? { type: 'reconfigRestart' }
+          : { type: 'leaderLost', reason: reasonIn(thrown === undefined ? entry.trace : [thrown]) },
     },
   ],
   Shutdown: [
@@ -242,6 +249,33 @@ const PATTERNS: Readonly<Record<string, readonly Pattern[]>> = {
     {
       text: /^Unexpected exception (?:in LearnerHandler|causing shutdown while sock)/,
       read: (_, entry) => ({ type: 'learnerLost', reason: reasonIn(entry.trace) }),
+    },
+  ],
+
+  // Reconfiguration.
+  Restarting: [{ text: /^Restarting Leader Election/, read: () => ({ type: 'reconfigured' }) }],
+  restarting: [{ text: /^restarting leader election/, read: () => ({ type: 'reconfigRestart' }) }],
+  Suggested: [
+    {
+      text: /^Suggested leader: (?<leader>\d+)/,
+      read: ({ leader }) => ({ type: 'leaderSuggested', leader: sidOf(leader) }),
+    },
+  ],
+  Becoming: [
+    { text: /^Becoming an observer/, read: () => ({ type: 'roleChanged', role: 'observer' }) },
+    { text: /^Becoming a voting/, read: () => ({ type: 'roleChanged', role: 'voter' }) },
+    { text: /^Becoming a non-voting/, read: () => ({ type: 'roleChanged', role: 'none' }) },
+  ],
+  // These three are Tabkeeper's own. ZooKeeper has no equivalent to translate them to.
+  Active: [{ text: CONFIGURATION, read: readConfiguration }],
+  Proposed: [{ text: CONFIGURATION, read: readConfiguration }],
+  The: [
+    {
+      text: /^The configuration changed; the state is now (?<state>\w+)(?:, and server (?<leader>\d+) leads)?/,
+      read: ({ state, leader }) =>
+        leader === undefined || !isServerState(state)
+          ? { type: 'reconfigRestart' }
+          : { type: 'state', state, leader: sidOf(leader) },
     },
   ],
 
@@ -437,6 +471,18 @@ function readVote({ peer, state, leader, round, peerEpoch, last }: Groups): LogE
       peerEpoch: epoch(BigInt.asIntN(64, BigInt(peerEpoch ?? 0))),
     },
     round: BigInt(round ?? 0),
+  };
+}
+
+function readConfiguration({ stage, version, voters, observers }: Groups): LogEvent {
+  const sidsOf = (text = ''): readonly Sid[] =>
+    (text.match(/\d+/g) ?? []).map((each) => sidOf(each));
+  return {
+    type: 'configuration',
+    isActive: stage === 'Active',
+    version: zxidOf(version),
+    voters: sidsOf(voters),
+    observers: sidsOf(observers),
   };
 }
 

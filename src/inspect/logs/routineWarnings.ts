@@ -28,7 +28,10 @@ const ROUTINE: readonly RegExp[] = [
   /^Unexpected exception, tries=\d/,
   /^Cannot send TRUNC to peer sid/,
   /^Unhandled scenario for peer sid|^Unhandled proposal scenario/,
-  /^Restarting Leader Election/,
+
+  // A server replaces its election connections when the members change.
+  /^Clobbering already-set QuorumCnxManager/,
+  /^Exception while submitting quorum connection request\s+\S+RejectedExecutionException[^]{0,400}\[(?:Terminated|Shutting down)/,
 
   // These accompany a lost connection between servers, which has an entry of its own.
   /^\*+ GOODBYE /,

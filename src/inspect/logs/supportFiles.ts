@@ -1,5 +1,6 @@
 /** Parses the files other than server logs: `zoo.cfg`, and saved output of `mntr`, `stat`, `srvr` and `cons`. Pure. */
 
+import { type Zxid, zxidFromString } from '../../core/wire/ids.ts';
 import { parseProperties } from '../../core/config/javaProperties.ts';
 import type { CollectorPause } from './collectorLog.ts';
 import type { Owner } from './servers.ts';
@@ -13,6 +14,8 @@ export type SupportFile =
 
 /** A parsed file and the server it belongs to. */
 export interface OwnedSupportFile {
+  /** The version in the name of a `zoo.cfg.dynamic.<version>` file. */
+  readonly dynamicVersion?: Zxid | undefined;
   /** The index in `Incident.files`. */
   readonly file: number;
   readonly owner: Owner;
@@ -113,6 +116,11 @@ function readConfiguration(text: string): ConfigurationFile {
     initLimit,
     syncLimit,
   };
+}
+
+export function findDynamicVersion(path: string): Zxid | undefined {
+  const digits = /\.dynamic\.([0-9a-f]{1,15})$/i.exec(path)?.[1];
+  return digits === undefined ? undefined : zxidFromString(`0x${digits.toLowerCase()}`);
 }
 
 function readStatus(text: string): StatusFile {

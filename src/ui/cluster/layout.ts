@@ -141,7 +141,8 @@ function arrange(
   const rows = rowShape === null ? [] : arrangeRows(observers, rowShape, centreX, width, area);
   const first = rows[0];
   const free = first === undefined ? height : first.y - first.height / 2 - origin.y;
-  const sids = rowShape === null ? [...voters, ...observers] : voters;
+  // In order of id, so that a server keeps its place when it gains or loses its vote.
+  const sids = rowShape === null ? [...voters, ...observers].sort((a, b) => a - b) : voters;
   const size = sizeOf(shape, lineCount);
   // Margins grow with the area, and the polygon stops growing once its links have room for labels.
   const isSmall = sids.length <= 3;

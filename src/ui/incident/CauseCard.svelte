@@ -31,7 +31,7 @@
   const period = $derived([...new Set([cause.span.fromMs, cause.span.toMs].map(timeOfDay))]);
   const labRun = $derived(
     buildLabRun(cause, {
-      voters: replay.cluster.timeline.membership.voters,
+      voters: replay.cluster.timeline.pictureAt(cause.span.fromMs).membership.voters,
       leader: replay.leaderAt(cause.span.fromMs),
     }),
   );

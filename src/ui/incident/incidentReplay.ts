@@ -29,10 +29,13 @@ export class IncidentReplay extends RecordingControls {
   readonly #leaderChanges: ReadonlyMap<number, readonly LeaderChange[]>;
 
   /** Starts at the most likely cause or, without one, where a server last started or stopped serving. */
-  constructor({ span, film, finding: { causes }, servers, voterCount }: Incident) {
+  constructor({ span, film, finding: { causes }, servers, voterCount, members }: Incident) {
     const { fromMs, toMs } = span ?? { fromMs: 0, toMs: 0 };
     const ids = servers.map(({ server }) => server);
-    const membership = guessMembership(ids, film, voterCount ?? ids.length);
+    const membership =
+      members === undefined
+        ? guessMembership(ids, film, voterCount ?? ids.length)
+        : new Membership(members.voters, members);
     const endMs = (): number => toMs;
     const cluster = new ClusterState(0, membership, endMs, endMs, false);
     super(cluster.playhead, fromMs, toMs);
@@ -156,6 +159,9 @@ function toLeaderChanges({ event, timeMs }: ProbeRecord): readonly LeaderChange[
   if (event.type === 'stopped') return [{ atMs: timeMs, leader: null }];
   if (event.type !== 'state') return [];
   const { cause } = event;
+  if (cause.kind === 'reconfigured' && cause.leader !== undefined) {
+    return [{ atMs: timeMs, leader: Number(cause.leader) }];
+  }
   const isElected = cause.kind === 'elected' || cause.kind === 'joined';
   return [{ atMs: timeMs, leader: isElected ? Number(cause.vote.leader) : null }];
 }

@@ -175,7 +175,7 @@ describe('a leader that removes itself', () => {
     expect(headlines.filter((text) => /voting|won the|lost|No quorum/.test(text))).toEqual([]);
     expect(headlines).toContainEqual(expect.stringContaining('took over without an election'));
     expect(captionAt(timeline).why).toContain('names a successor');
-    expect(linesOf(timeline).at(-1)).toBe('not a member');
+    expect(linesOf(timeline)[2]).toBe('not a member');
   });
 
   it('names the proposal and the successor in the messages', async () => {

@@ -107,7 +107,7 @@ export function diagnoseExpiredSessions(
     {
       kind: 'expiredSession',
       // The client's own server may have failed, which only that server's log can rule out.
-      certainty: log.lanes.length >= log.voterCount ? 'certain' : 'likely',
+      certainty: log.lanes.length >= log.voterCountAt(log.endMs) ? 'certain' : 'likely',
       title: `${who} expired.`,
       text:
         back.length > 0

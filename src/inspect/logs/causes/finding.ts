@@ -1,6 +1,6 @@
 /** Runs every diagnosis, ranks the causes and decides the outcome. Pure. */
 
-import { counted } from '../../../events/sentence.ts';
+import { counted, serverList } from '../../../events/sentence.ts';
 import type { Cause, CauseKind, Certainty, Finding, UnexplainedLines } from '../incident.ts';
 import {
   diagnoseExpiredSessions,
@@ -75,8 +75,13 @@ const COLLECT: Readonly<Partial<Record<CauseKind, string>>> = {
 };
 
 export function findCauses(log: MergedLog): Finding {
-  const availability = computeAvailability(log);
-  const { outages } = availability;
+  const { served, outages: all } = computeAvailability(log);
+  // A removed server need not serve. One that never joined has an outage like any other.
+  const outages = all.filter(
+    ({ lane, end, toMs }) =>
+      end === 'serving' || !served.has(lane) || !log.isOutsider(lane.myid, toMs),
+  );
+  const availability = { served, outages };
   const maintenance = new Maintenance(log, outages);
   const found = [
     ...diagnoseFullDisks(log),
@@ -173,9 +178,18 @@ function findDoubt(
 
 function allClear(log: MergedLog): string {
   const names = formatLaneNames(log.lanes);
-  return log.lanes.length < log.voterCount
-    ? `No trouble found: ${names} served clients and logged nothing unexplained, but the logs of the other servers are missing.`
-    : `No trouble found: ${names} served clients and logged nothing unexplained.`;
+  const voterLanes = log.lanes.filter(({ myid }) => !log.lacksVote(myid, log.endMs));
+  const verdict =
+    voterLanes.length < log.voterCountAt(log.endMs)
+      ? `No trouble found: ${names} served clients and logged nothing unexplained, but the logs of the other servers are missing.`
+      : `No trouble found: ${names} served clients and logged nothing unexplained.`;
+  const changes = log.members?.changes ?? [];
+  const last = changes.at(-1);
+  if (last === undefined) return verdict;
+  const count = counted(changes.length, 'reconfiguration');
+  return changes.every(({ isKnown }) => isKnown)
+    ? `${verdict} After ${count}, the voters were ${serverList(last.membership.voters)}.`
+    : `${verdict} The logs show ${count}, but not all of the new members.`;
 }
 
 function adviceFor(causes: readonly Cause[], log: MergedLog): readonly string[] {

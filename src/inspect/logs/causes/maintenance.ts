@@ -1,12 +1,13 @@
 /**
- * Recognizes connection losses caused by normal operation: starting an ensemble, a rolling restart
- * or a shutdown. ZooKeeper logs nothing when it is stopped, so a crash followed by a restart looks
+ * Recognizes connection losses caused by normal operation: starting an ensemble, a rolling restart,
+ * a reconfiguration or a shutdown. ZooKeeper logs nothing when it is stopped, so a crash followed by a restart looks
  * the same. Pure.
  */
 
 import type { Span } from '../incident.ts';
 import { majorityOf } from '../../../events/membership.ts';
 import type { ServerLane } from '../lanes.ts';
+import type { LogEventType } from '../logEvent.ts';
 import {
   groupBy,
   isTimeout,
@@ -26,12 +27,28 @@ export const SHUTDOWN_MS = 30_000;
 /** Servers resend their votes at least this often. */
 const MAX_VOTE_INTERVAL_MS = 60_000;
 const MARGIN_MS = 1_000;
+/** The events around which servers replace their connections because of a new configuration. */
+const RECONFIG_EVENTS = ['reconfigured', 'reconfigRestart', 'configuration'] as const;
+const RECONFIG_MS = 5_000;
 const CLOSED_PORT = /EOF|Connection re(?:set|fused)|ECONNRE(?:SET|FUSED)/;
+
+const LOSSES: ReadonlySet<LogEventType> = new Set([
+  'notReached',
+  'linkBroken',
+  'leaderLost',
+  'learnerLost',
+  'leadershipEnded',
+]);
+
+/** Whether the server is not a member at `atMs`, or is removed soon after, as when an operator stops it first. */
+export const isRetired = (myid: number | null, atMs: number, log: MergedLog): boolean =>
+  log.isOutsider(myid, atMs) || log.isOutsider(myid, atMs + MAX_RESTART_MS);
 
 export class Maintenance {
   readonly #log: MergedLog;
   /** When each server was restarting, by `myid`. */
   readonly #restarts: ReadonlyMap<number, SpanIndex>;
+  readonly #reconfigs: SpanIndex;
   readonly #normalStarts: ReadonlyMap<ServerLane, SpanIndex>;
   /** Received votes, by `pairKey` of the receiver and the sender. */
   readonly #votes: ReadonlyMap<string, readonly Occurrence[]>;
@@ -42,6 +59,12 @@ export class Maintenance {
 
   constructor(log: MergedLog, outages: readonly Outage[]) {
     this.#log = log;
+    this.#reconfigs = new SpanIndex(
+      RECONFIG_EVENTS.flatMap((type): readonly Occurrence[] => log.of(type)).map(({ atMs }) => ({
+        fromMs: atMs - MARGIN_MS,
+        toMs: atMs + RECONFIG_MS,
+      })),
+    );
     const starts = outages.filter(isStartUp);
     const normal = starts.filter((start) => start.end === 'serving' && !isLongOutage(start));
     this.#normalStarts = new Map(
@@ -62,12 +85,13 @@ export class Maintenance {
     }
   }
 
-  /** Whether a start or a stop accounts for this lost or failed connection. */
+  /** Whether a start, a stop or a reconfiguration accounts for this lost or failed connection. */
   explains(loss: Occurrence): boolean {
     const { event, lane, atMs, fact } = loss;
     // This entry represents dropped entries too, and those were never checked.
     if (fact.count > 1) return false;
     const peer = this.#log.peerOf(loss);
+    if (this.#isFromReconfig(loss, peer)) return true;
     switch (event.type) {
       case 'notReached':
         // A vote from the peer is not enough: a firewall or DNS may block only the outgoing
@@ -99,7 +123,30 @@ export class Maintenance {
         (this.#lastCloseMs.get(pairKey(lane, other.myid)) ?? -Infinity) >= atMs - SHUTDOWN_MS &&
         this.#hasShutDown(other, lane, atMs),
     );
-    return stopped.length > 0 && log.voterCount - stopped.length < majorityOf(log.voterCount);
+    const voterCount = log.voterCountAt(atMs);
+    const lostCount = stopped.filter(({ myid }) => !log.lacksVote(myid, atMs)).length;
+    return lostCount > 0 && voterCount - lostCount < majorityOf(voterCount);
+  }
+
+  #isFromReconfig(loss: Occurrence, peer: number | null): boolean {
+    const { event, atMs } = loss;
+    if (!LOSSES.has(event.type)) return false;
+    if (isRetired(peer, atMs, this.#log)) return true;
+    const isClosed =
+      event.type === 'notReached' ? CLOSED_PORT.test(event.reason) : !isTimeout(loss);
+    if (!isClosed) return false;
+    if (this.#reconfigs.overlaps(atMs)) return true;
+    // Not every layout says which learner was lost.
+    return (
+      peer === null &&
+      event.type === 'learnerLost' &&
+      this.#log.lanes.some(
+        (lane) =>
+          this.#log.isOutsider(lane.myid, atMs) &&
+          this.#log.endOf(lane) <= atMs + MARGIN_MS &&
+          this.#log.endOf(lane) >= atMs - MAX_RESTART_MS,
+      )
+    );
   }
 
   #isStarting({ lane, atMs }: Occurrence): boolean {

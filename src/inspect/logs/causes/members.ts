@@ -74,7 +74,18 @@ function shareASession(firsts: readonly Occurrence[], log: MergedLog): boolean {
 }
 
 export function diagnoseMemberLists(log: MergedLog): readonly Cause[] {
-  const unknown = log.of('unknownPeer');
+  // A server that joins or has been removed is expected to be unknown to the others.
+  const memberships =
+    log.members === null
+      ? []
+      : [log.members.initial, ...log.members.changes.map(({ membership }) => membership)];
+  const unknown = log
+    .of('unknownPeer')
+    .filter(
+      ({ event, atMs }) =>
+        !log.isOutsider(Number(event.peer), atMs) ||
+        !memberships.some((each) => each.isVoter(event.peer)),
+    );
   if (unknown.length === 0) return [];
   const lists = log.supportFiles.flatMap(({ parsed }) =>
     parsed.kind === 'configuration' && parsed.members.size > 0 ? [[...parsed.members.keys()]] : [],

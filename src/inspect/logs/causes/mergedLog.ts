@@ -5,6 +5,7 @@ import type { ServerLane, FactWithFile, SilenceWithFile } from '../lanes.ts';
 import type { EndedSession } from '../endedSessions.ts';
 import type { OwnedSupportFile } from '../supportFiles.ts';
 import type { LogEvent, LogEventType } from '../logEvent.ts';
+import { type MemberHistory, membershipAt, readMemberHistory } from './memberHistory.ts';
 import { between, firstBetween, findLastAtOrBefore } from './timeSearch.ts';
 
 /** A log entry with its server and its time on the common clock. */
@@ -41,7 +42,8 @@ export class MergedLog {
   readonly supportFiles: readonly OwnedSupportFile[];
   /** The ended sessions found in the transaction logs; empty if there are no such logs. */
   readonly ended: readonly EndedSession[];
-  readonly voterCount: number;
+  /** Null if the members never change. */
+  readonly members: MemberHistory | null;
   readonly tickMs: number;
   /** How long a server waits for another one before it gives up. */
   readonly syncLimitMs: number;
@@ -50,6 +52,7 @@ export class MergedLog {
   readonly silences: readonly AlignedSilence[];
   /** The time of the last line in any log. */
   readonly endMs: number;
+  readonly #voterCount: number;
   readonly #clocks: ReadonlyMap<number, ServerClock>;
   readonly #byLane: ReadonlyMap<ServerLane, readonly Occurrence[]>;
   /** Entries that only a leader logs. */
@@ -76,7 +79,7 @@ export class MergedLog {
     this.lanes = lanes;
     this.supportFiles = supportFiles;
     this.ended = ended;
-    this.voterCount = voterCount ?? lanes.length;
+    this.#voterCount = voterCount ?? lanes.length;
     this.#clocks = clocks;
     const entries = lanes
       .flatMap((lane) =>
@@ -89,6 +92,7 @@ export class MergedLog {
       )
       .sort((one, other) => one.atMs - other.atMs);
     this.all = entries.filter(({ event }) => event.type !== 'unrecognized');
+    this.members = readMemberHistory(this.all, supportFiles);
     this.#byLeaders = this.all.filter(({ event }) => LEADER_ONLY_EVENTS.has(event.type));
     this.#byLane = new Map(groupBy(this.all, ({ lane }) => lane).map((own) => [own[0].lane, own]));
     this.silences = lanes.flatMap((lane) =>
@@ -137,6 +141,24 @@ export class MergedLog {
     const entries = this.#byType.get(lane === undefined ? type : `${type} ${lane.server}`);
     // The map is keyed by event type, so the cast is safe.
     return (entries ?? []) as unknown as readonly OccurrenceOf<Type>[];
+  }
+
+  voterCountAt(atMs: number): number {
+    return this.members === null ? this.#voterCount : membershipAt(this.members, atMs).voterCount;
+  }
+
+  /** Whether the logs show that the server had no vote at that time. */
+  lacksVote(myid: number | null, atMs: number): boolean {
+    return (
+      myid !== null && this.members !== null && !membershipAt(this.members, atMs).isVoter(myid)
+    );
+  }
+
+  /** Whether the logs show that the server was neither a voter nor an observer at that time. */
+  isOutsider(myid: number | null, atMs: number): boolean {
+    if (myid === null || this.members === null) return false;
+    const membership = membershipAt(this.members, atMs);
+    return !membership.isVoter(myid) && membership.observers?.includes(myid) !== true;
   }
 
   silencesOf(lane: ServerLane): readonly AlignedSilence[] {
@@ -225,8 +247,12 @@ export class MergedLog {
     for (const { event, atMs } of this.entriesOf(lane)) {
       if (event.type === 'electionStarted') votes = new Map();
       else if (event.type === 'vote') votes.set(event.peer, event.vote.leader);
+      else if (event.type === 'leaderSuggested') votes = new Map([[event.leader, event.leader]]);
       else if (event.type === 'state' && event.state !== 'LOOKING') {
-        const leader = event.state === 'LEADING' ? lane.myid : mostFrequent([...votes.values()]);
+        const leader =
+          event.state === 'LEADING'
+            ? lane.myid
+            : (event.leader ?? mostFrequent([...votes.values()]));
         if (leader !== null) leaders.push({ atMs, leader: Number(leader) });
       }
     }

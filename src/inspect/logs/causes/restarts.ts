@@ -16,7 +16,7 @@ import {
   formatLaneNames,
   listSilencesByEnd,
 } from './mergedLog.ts';
-import { SHUTDOWN_MS } from './maintenance.ts';
+import { isRetired, SHUTDOWN_MS } from './maintenance.ts';
 import type { Outage } from './outages.ts';
 import { indexEffectPeriods } from './unexplained.ts';
 import { between, firstBetween, findLastAtOrBefore, SpanIndex } from './timeSearch.ts';
@@ -46,7 +46,6 @@ export function diagnoseOverlappingRestarts(
   outages: readonly Outage[],
 ): readonly Cause[] {
   const absences = log.lanes.flatMap((lane) => absencesOf(lane, log));
-  const mostAbsent = log.voterCount - majorityOf(log.voterCount);
   const causes: Cause[] = [];
   const outagesByLane = log.lanes.map((lane) => ({
     lane,
@@ -60,7 +59,9 @@ export function diagnoseOverlappingRestarts(
       lastToEnd.set(latest.lane, latest);
     const together = log.lanes
       .flatMap((lane) => lastToEnd.get(lane) ?? [])
-      .filter(({ toMs }) => toMs > latest.fromMs);
+      .filter(({ lane, toMs }) => toMs > latest.fromMs && !log.lacksVote(lane.myid, latest.fromMs));
+    const voterCount = log.voterCountAt(latest.fromMs);
+    const mostAbsent = voterCount - majorityOf(voterCount);
     if (together.length < 2 || together.length <= mostAbsent || latest.fromMs < coveredMs) continue;
     const toMs = Math.min(...together.map((each) => each.toMs));
     if (toMs - latest.fromMs < MIN_LOSS_MS) continue;
@@ -199,11 +200,14 @@ export function diagnoseStoppedServers(log: MergedLog, known: readonly Cause[]):
     const isBack = log
       .of('vote')
       .some(({ event, atMs }) => Number(event.peer) === lane.myid && atMs > noticed.atMs);
-    if (isBack) return [];
+    if (isBack || isRetired(lane.myid, noticed.atMs, log)) return [];
+    const unknownChange = log.members?.changes.findLast(
+      ({ isKnown, atMs }) => !isKnown && atMs < noticed.atMs,
+    );
     return [
       {
         kind: 'stoppedServer',
-        certainty: 'likely',
+        certainty: unknownChange === undefined ? 'likely' : 'possible',
         title: `${lane.name} stopped and did not come back.`,
         text: 'Its connections closed and its log ends. ZooKeeper logs nothing when it is shut down or killed.',
         remedy:
@@ -216,7 +220,16 @@ export function diagnoseStoppedServers(log: MergedLog, known: readonly Cause[]):
             noticed,
           ),
         ],
-        against: [],
+        against:
+          unknownChange === undefined
+            ? []
+            : [
+                createGeneralClue(
+                  'An earlier reconfiguration may have removed it. ZooKeeper does not log the new members, so add the zoo.cfg.dynamic files.',
+                  lane,
+                  unknownChange.atMs,
+                ),
+              ],
       },
     ];
   });

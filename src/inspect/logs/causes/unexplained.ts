@@ -27,6 +27,9 @@ const ACCOUNTED_FOR: ReadonlySet<LogEventType> = new Set([
   'sameId',
   'unknownPeer',
   'tooLarge',
+  'reconfigured',
+  'reconfigRestart',
+  'leaderSuggested',
   'tooManyConnections',
 ]);
 

@@ -1,0 +1,167 @@
+/** The diagnosis and the replay of logs in which the members change. */
+
+import { describe, expect, it } from 'vitest';
+import { logMessagesFor } from '../../../../src/cli/logMessages.ts';
+import { Membership } from '../../../../src/events/membership.ts';
+import { Timeline } from '../../../../src/events/timeline.ts';
+import type { Incident } from '../../../../src/inspect/logs/incident.ts';
+import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
+import { recorded } from '../../events/simulatedStory.ts';
+import {
+  reconfig,
+  reconfigurable,
+  untilVoters,
+  voterLines,
+} from '../../platform/sim/traps/reconfigScene.ts';
+import { file, read, serverLog, START } from './serverLogs.ts';
+
+type Lines = readonly string[];
+
+const [ONE = [], TWO = [], THREE = []] = START;
+const LATER = '03:30:00.000 INFO Committing global session 0x100000000000009';
+
+const activates = (time: string): Lines => [
+  `${time}.100 WARN Restarting Leader Election`,
+  `${time}.110 WARN Clobbering already-set QuorumCnxManager (restarting leader election?)`,
+];
+
+const losesLearner = (time: string, learner: number): string =>
+  `${time} ERROR [LearnerHandler-/10.0.0.${learner}:400${learner}] Unexpected exception in LearnerHandler: | java.io.EOFException: null`;
+
+function replayOf({ members, film }: Incident): Timeline {
+  const membership = new Membership(members?.voters ?? [], members);
+  const timeline = new Timeline({ self: 0, membership });
+  for (const batch of film) timeline.add(batch);
+  return timeline;
+}
+
+describe('a leader that removes itself and is then stopped', () => {
+  const handsOver = [...activates('03:10:00'), '03:10:00.120 WARN Suggested leader: 2'];
+  const stopsFollowing =
+    '03:10:00.130 WARN Exception when following the leader | java.lang.Exception: changes proposed in reconfig';
+  const rejoins = [
+    '03:10:00.300 INFO FOLLOWING',
+    '03:10:00.700 INFO Learner received UPTODATE message',
+  ];
+  const readLogs = (): Promise<Incident> =>
+    read(
+      [...ONE, ...handsOver, stopsFollowing, ...rejoins, LATER],
+      [
+        ...TWO,
+        ...handsOver,
+        stopsFollowing,
+        '03:10:00.200 INFO LEADING',
+        '03:10:00.400 INFO [LearnerHandler-/10.0.0.1:4001] Follower sid: 1 : info : zk1:2888:3888:participant;0.0.0.0:2181',
+        '03:10:00.400 INFO [LearnerHandler-/10.0.0.3:4003] Follower sid: 3 not in the current config 100000005',
+        '03:10:00.600 INFO Have quorum of supporters, sids: [[1, 2]]; starting up and setting last processed zxid: 0x200000000',
+        losesLearner('03:12:00.000', 3),
+        LATER,
+      ],
+      [
+        ...THREE,
+        ...handsOver,
+        losesLearner('03:10:00.140', 1),
+        '03:10:00.200 INFO Shutdown called. For the reason Not sufficient followers synced, only synced with sids: [ [] ]',
+        ...rejoins,
+      ],
+    );
+
+  it('is no outage', async () => {
+    expect((await readLogs()).finding).toMatchObject({
+      outcome: 'nothingWrong',
+      summary: expect.stringContaining('After 1 reconfiguration, the voters were servers 1 and 2.'),
+    });
+  });
+
+  it('is replayed as a handover to the new voters', async () => {
+    const timeline = replayOf(await readLogs());
+    const { membership, members } = timeline.pictureAt(Infinity);
+    expect(timeline.initialMembership.voters).toEqual([1, 2, 3]);
+    expect([membership.voters, members.standingOf(3)]).toEqual([[1, 2], 'removed']);
+    expect(timeline.reasonsUntil(Infinity).map(({ sentence }) => sentence)).toContain(
+      'Server 1 began following server 2 under the new configuration, without an election.',
+    );
+  });
+});
+
+describe('a follower that stops after a change that the logs do not describe', () => {
+  const logs = [
+    [...ONE, ...activates('03:10:00')],
+    [...TWO, ...activates('03:10:00'), LATER],
+    [...THREE, ...activates('03:10:00'), losesLearner('03:12:00.000', 1), LATER],
+  ];
+  const readWith = (...voters: readonly number[]): Promise<Incident> =>
+    new IncidentHost().read(
+      [
+        ...logs.map((lines, at) => file(`zk${at + 1}.log`, serverLog(at + 1, lines))),
+        file(
+          'zk3/zoo.cfg.dynamic.100000005',
+          voters.map((id) => `server.${id}=zk${id}:2888:3888:participant;2181\n`).join(''),
+        ),
+      ],
+      () => {},
+    );
+
+  it('is only a possible cause', async () => {
+    expect((await read(...logs)).finding.causes).toMatchObject([
+      {
+        kind: 'stoppedServer',
+        certainty: 'possible',
+        against: [{ text: expect.stringContaining('zoo.cfg.dynamic') }],
+      },
+    ]);
+  });
+
+  it('is no cause if the dynamic file shows that it was removed', async () => {
+    expect((await readWith(2, 3)).finding.outcome).toBe('nothingWrong');
+  });
+
+  it('is a likely cause if the dynamic file still lists it', async () => {
+    expect((await readWith(1, 2, 3)).finding.causes).toMatchObject([
+      { kind: 'stoppedServer', certainty: 'likely' },
+    ]);
+  });
+});
+
+it('follows the members in the logs of tabkeeper server', async () => {
+  const ensemble = await reconfigurable();
+  const records = recorded(ensemble);
+  ensemble.start(ensemble.addServer());
+  await ensemble.untilServing();
+  await reconfig(ensemble, 1, { joiningServers: voterLines(4), leavingServers: '3' });
+  await untilVoters(ensemble, [1, 2, 4]);
+  await ensemble.simulation.sleep(10_000);
+  await ensemble.stop(3);
+  await ensemble.simulation.sleep(40_000);
+  await reconfig(ensemble, 1, { leavingServers: '1' });
+  await untilVoters(ensemble, [2, 4]);
+  const files = ensemble.sids.map((server) => {
+    const lines = records
+      // The scene abandons its clients, so their sessions expire.
+      .filter(({ sid, event }) => sid === server && event.topic !== 'session')
+      .flatMap(({ event, timeMs }) =>
+        logMessagesFor(event, server).map(
+          ({ level, source, text }) =>
+            `${new Date(Date.UTC(2026, 11, 22) + timeMs).toISOString()} ${level} [myid:${server}] ${source}: ${text}\n`,
+        ),
+      );
+    return file(`zk${server}.log`, lines.join(''));
+  });
+  const incident = await new IncidentHost().read(files, () => {});
+  expect(incident.finding).toMatchObject({
+    outcome: 'nothingWrong',
+    summary: expect.stringContaining('After 2 reconfigurations, the voters were servers 2 and 4.'),
+  });
+  const timeline = replayOf(incident);
+  const memberships = timeline.explained.map(({ atMs }) => {
+    const { voters, next } = timeline.pictureAt(atMs).membership;
+    return next === null ? voters.join() : `${voters.join()} to ${next.voters.join()}`;
+  });
+  expect([...new Set(memberships)]).toEqual([
+    '1,2,3',
+    '1,2,3 to 1,2,4',
+    '1,2,4',
+    '1,2,4 to 2,4',
+    '2,4',
+  ]);
+});
