@@ -39,21 +39,22 @@ export function pendingChange(leader: Voter, moment: Moment): ChangeRemark | nul
   const rule = `The change commits once ${formatQuorum(membership)} have logged it.`;
   const progress = `So far, ${formatTally(membership, acks)} have acknowledged it.`;
   return {
-    detail: changeText(membership, next),
+    detail: changeText(membership, next, leader.sid),
     why: acks.length === 0 ? `${rule} ${WHY_BOTH}` : `${rule} ${progress} ${WHY_BOTH}`,
     reasons,
   };
 }
 
-function changeText(old: Membership, next: Membership): string {
+function changeText(old: Membership, next: Membership, leader: number): string {
   const added = next.voters.filter((sid) => !old.isVoter(sid));
   const removed = old.voters.filter((sid) => !next.isVoter(sid));
   if (removed.length === 0) {
     return `It is adding ${serverList(added)} to the voters, and needs both quorums for that.`;
   }
+  const leaving = removed.length === 1 && removed[0] === leader ? 'itself' : serverList(removed);
   return added.length === 0
-    ? `It is removing ${serverList(removed)} from the voters, and needs both quorums for that.`
-    : `It is replacing ${serverList(removed)} with ${serverList(added)}, and needs both quorums for that.`;
+    ? `It is removing ${leaving} from the voters, and needs both quorums for that.`
+    : `It is replacing ${leaving} with ${serverList(added)}, and needs both quorums for that.`;
 }
 
 /** Describes the last change of voters, until a server starts or an election is held. */
