@@ -2,6 +2,7 @@
 
 import type { EnsembleCommand, ProcessVerb } from '../core/ports/command.ts';
 import type { ProbeRecord } from '../core/ports/probe.ts';
+import { epochOf, type Zxid } from '../core/wire/ids.ts';
 import type { Entry } from './causalOrder.ts';
 
 export interface Landmark {
@@ -17,8 +18,17 @@ const action = (label: string): Caption => ({ label, isFault: false });
 
 /** `explained` must be in chronological order. `self` is the viewing page's server, whose view of the others counts. */
 export function findLandmarks(explained: readonly Entry[], self: number): readonly Landmark[] {
-  return explained.flatMap(({ record, atMs }, index) => {
+  const versions = new Set<Zxid>();
+  return explained.flatMap(({ record, atMs, why }, index) => {
     const { event } = record;
+    if (event.type === 'membership' && why?.weight === 'turn') {
+      const { version } = event.active;
+      // A server that only catches up with a change does not show when it happened. Text logs have no proposals.
+      const isCommit = why.membership.next?.version === version || epochOf(version) === 0n;
+      if (!isCommit || versions.has(version)) return [];
+      versions.add(version);
+      return [{ atMs, ...action('Voters change') }];
+    }
     if (event.type === 'presence' && event.byHand !== undefined) {
       if (isSameCommand(record, explained[index - 1]?.record)) return [];
       const isGroup = isSameCommand(record, explained[index + 1]?.record);

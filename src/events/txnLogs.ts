@@ -79,6 +79,10 @@ export class TxnLogs {
       case 'roundStarted':
         // A server first votes for itself, with the last transaction on its disk.
         return set(event.vote.leader === sid ? this.#extend(log, event.vote.zxid, timeMs) : log);
+      case 'syncChosen':
+        // A leader that took over without an election has cast no vote that shows the end of its log.
+        if (log.isServing || !isTxnZxid(event.leaderZxid)) return;
+        return set(this.#extend(log, event.leaderZxid, timeMs));
       case 'loaded':
       case 'truncated':
         return set(this.#reload(log, event.zxid, timeMs));

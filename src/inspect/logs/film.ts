@@ -76,6 +76,7 @@ export function buildReplayBatches(
     ensemble.hear(fact.event, replay.lane, atMs);
     replay.apply(fact, atMs);
   }
+  for (const replay of replays) replay.endIfRemoved(moments);
   return replays.map(({ lane, records }) => ({
     sid: sid(lane.server),
     records,
@@ -150,6 +151,27 @@ class ServerReplay {
     this.#inferMembership(fact.event, atMs, place);
     for (const event of this.#eventsOf(fact.event, fact.thread)) this.#emit(event, atMs, place);
     this.#lastMs = atMs;
+  }
+
+  /** A removed server that is stopped logs nothing, and no restart shows it either. Its leader loses it, though. */
+  endIfRemoved(moments: readonly Moment[]): void {
+    const { members } = this.#ensemble;
+    const lastMs = this.#lastMs;
+    if (members === null || lastMs === null) return;
+    const loss = moments.find(
+      ({ atMs, replay, fact }) => atMs >= lastMs && replay.#lostLearner(fact) === this.#self,
+    );
+    if (loss === undefined || this.records.at(-1)?.event.type === 'stopped') return;
+    const { voters, observers } = membershipAt(members, loss.atMs);
+    if ([...voters, ...(observers ?? [])].includes(Number(this.#self))) return;
+    const reason = 'its log ends, and its leader lost it';
+    const event = { topic: 'peer', type: 'stopped', cause: 'told', reason } as const;
+    this.#emit(event, loss.atMs, locationOf(loss.fact), true);
+  }
+
+  #lostLearner({ event, thread }: FactWithFile): Sid | undefined {
+    if (event.type === 'learnerClosed') return event.learner;
+    return event.type === 'learnerLost' ? this.#learnerOf(thread) : undefined;
   }
 
   /** ZooKeeper does not log its members, so a server gets those of the moment when it reconfigures or has synced. */

@@ -5,6 +5,8 @@ import type { ProbeEvent, ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 import { describeCluster } from '../../../src/events/describeCluster.ts';
 import { formatFilmHeader, formatFilmRecord, readFilm } from '../../../src/events/film/film.ts';
+import { findLandmarks } from '../../../src/events/landmarks.ts';
+import { lastZxid } from '../../../src/events/logRuns.ts';
 import { Membership } from '../../../src/events/membership.ts';
 import { explainMessage, formatMessageLabel } from '../../../src/events/messageLabels.ts';
 import { buildPlaybackQuestions } from '../../../src/events/quizQuestions.ts';
@@ -176,6 +178,14 @@ describe('a leader that removes itself', () => {
     expect(headlines).toContainEqual(expect.stringContaining('took over without an election'));
     expect(captionAt(timeline).why).toContain('names a successor');
     expect(linesOf(timeline)[2]).toBe('not a member');
+  });
+
+  it('has one mark on the timeline, and the successor has a log without the events of single writes', async () => {
+    const { ensemble, records } = await handOver();
+    const timeline = timelineOf(records.filter(({ event }) => event.topic !== 'txn'));
+    expect(findLandmarks(timeline.explained, 0)).toMatchObject([{ label: 'Voters change' }]);
+    const log = timeline.logsAt(Infinity).logs.get(Number(ensemble.leader()));
+    expect(lastZxid(log?.runs ?? [])).toBe(timeline.membership.version);
   });
 
   it('names the proposal and the successor in the messages', async () => {

@@ -75,7 +75,8 @@ describe('a leader that removes itself and is then stopped', () => {
 
   it('is replayed as a handover to the new voters', async () => {
     const timeline = replayOf(await readLogs());
-    const { membership, members } = timeline.pictureAt(Infinity);
+    const { membership, members, servers } = timeline.pictureAt(Infinity);
+    expect([...servers.keys()].toSorted()).toEqual([1, 2]);
     expect(timeline.initialMembership.voters).toEqual([1, 2, 3]);
     expect([membership.voters, members.standingOf(3)]).toEqual([[1, 2], 'removed']);
     expect(timeline.reasonsUntil(Infinity).map(({ sentence }) => sentence)).toContain(
