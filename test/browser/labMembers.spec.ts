@@ -22,9 +22,8 @@ test('a user adds and demotes a server, reloads, and goes back to before the cha
 }) => {
   const status = page.getByTestId('change-status');
   await choose(page, 1, 'members-menu', 'members-new');
-  await expect(status).toContainText('The voters are servers 1, 2, 3 and 4.');
+  await expect(status).toHaveText('The change is committed.');
   await choose(page, 4, 'members-menu', 'members-demote');
-  await expect(status).toContainText('The voters are servers 1, 2 and 3.');
   await expect(member(page, 4)).toHaveAttribute('data-state', 'OBSERVING');
 
   await page.reload();

@@ -9,9 +9,8 @@ export type ChangeStatus =
   | { readonly kind: 'invalid'; readonly problem: string }
   /** `joined` is the end of a `join`, which sends no request. */
   | { readonly kind: 'joined'; readonly servers: readonly number[] }
-  | { readonly kind: 'sent' | 'unknown' }
-  | { readonly kind: 'refused'; readonly error: string }
-  | { readonly kind: 'committed'; readonly voters: readonly number[] };
+  | { readonly kind: 'sent' | 'unknown' | 'committed' }
+  | { readonly kind: 'refused'; readonly error: string };
 
 const REFUSALS: Readonly<Record<string, string>> = {
   NewConfigNoQuorum:
@@ -47,9 +46,7 @@ export function describeChange(status: ChangeStatus): string {
     case 'refused':
       return REFUSALS[status.error] ?? `The leader refused the change (${status.error}).`;
     case 'committed':
-      return status.voters.length === 1
-        ? `The change is committed. ${serverListTitle(status.voters)} is the only voter.`
-        : `The change is committed. The voters are ${serverList(status.voters)}.`;
+      return 'The change is committed.';
   }
 }
 

@@ -151,7 +151,7 @@ export class Operator {
         (server) => !remaining.includes(server),
       );
       this.#host.inject({ verb: 'stop', servers: removed });
-      this.#finish({ kind: 'committed', voters: after.voters });
+      this.#finish({ kind: 'committed' });
     });
   }
 

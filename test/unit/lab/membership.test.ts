@@ -12,6 +12,7 @@ import { servingLeader } from '../../../src/lab/servingLeader.ts';
 import { formatSharedRun, parseSharedRun } from '../../../src/lab/sharedRun.ts';
 import { measureWriteTimings } from '../../../src/lab/writeTimings.ts';
 import { readZnodeText } from '../../../src/lab/znodeText.ts';
+import { serverList } from '../../../src/events/sentence.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 
 const SETTLE_MS = 5_000;
@@ -34,19 +35,21 @@ function play(run: Run) {
   playback.playUntil((run.commands.at(-1)?.timeMs ?? 0) + SETTLE_MS);
   const { ensemble } = playback.world;
   const serving = ensemble.sids.filter((each) => ensemble.serving(each)).map(Number);
-  return { playback, ensemble, statuses, outcome: statuses.at(-1), serving, broken };
+  const voters = serverList([...playback.world.members.votingMembers.keys()]);
+  return { playback, ensemble, voters, statuses, outcome: statuses.at(-1), serving, broken };
 }
 
 describe('a change', () => {
   it('starts a new server, lets it sync, and then makes it a voter', () => {
-    const { statuses, ensemble, broken } = play(
+    const { statuses, voters, ensemble, broken } = play(
       three('@300 client Alice 1', '@350 create Alice /x 42', '@400 add 4'),
     );
     expect(statuses).toEqual([
       'Waiting for server 4 to sync with the leader…',
       'The reconfig request was sent…',
-      'The change is committed. The voters are servers 1, 2, 3 and 4.',
+      'The change is committed.',
     ]);
+    expect(voters).toBe('servers 1, 2, 3 and 4');
     expect(readZnodeText(ensemble, sid(4), '/x')).toBe('42');
     expect(broken).toEqual([]);
   });
@@ -61,7 +64,8 @@ describe('a change', () => {
     [['remove 3', 'add 3'], 'servers 1, 2 and 3', [1, 2, 3]],
   ])('%j leaves %s as the voters', (commands, voters, serving) => {
     expect(play(three(...commands.map((command) => `@400 ${command}`)))).toMatchObject({
-      outcome: `The change is committed. The voters are ${voters}.`,
+      outcome: 'The change is committed.',
+      voters,
       serving,
       broken: [],
     });
@@ -99,7 +103,7 @@ describe('a change', () => {
     const source = three('@300 client Alice 1', '@390 crash 1', '@400 add 4', '@400 remove 4');
     const disks = play(source).playback.world.durableDisks([sid(1), sid(2), sid(3)]);
     expect(play({ ...three('@900 replace 3 4'), disks })).toMatchObject({
-      outcome: 'The change is committed. The voters are servers 1, 2 and 4.',
+      voters: 'servers 1, 2 and 4',
       serving: [1, 2, 4],
     });
   });
@@ -117,8 +121,8 @@ describe('a change', () => {
 
 it('recover restarts the survivors as an ensemble of their own, which can grow again', () => {
   const run = three('@400 add 4 5', '@900 powerOff 3 4 5', '@950 recover 1 2', '@960 add 6');
-  const { outcome, serving, ensemble } = play(run);
-  expect(outcome).toBe('The change is committed. The voters are servers 1, 2 and 6.');
+  const { voters, serving, ensemble } = play(run);
+  expect(voters).toBe('servers 1, 2 and 6');
   expect(serving).toEqual([1, 2, 6]);
   expect(servingLeader(ensemble)).not.toBeNull();
 });
