@@ -58,7 +58,7 @@ export async function runBridge(args: readonly string[]): Promise<void> {
   const table = addresses.map((address, index) => `  server ${index + 1}  ${address}`);
   console.log([`Connect to ${addresses.join(',')}`, '', ...table, ''].join('\n'));
   setTimeout(() => {
-    if (!bridge.reachesRoomServer || voterSids(servers).some((sid) => bridge.isHere(sid))) return;
+    if (!bridge.reachesRoomServer || bridge.voters.some((sid) => bridge.isHere(sid))) return;
     log(
       'WARN',
       'None of the room’s servers is here. Open the room in a tab, or copy its link from Invite again.',
@@ -68,7 +68,7 @@ export async function runBridge(args: readonly string[]): Promise<void> {
 }
 
 /**
- * Returns a function that logs the servers that joined or left since its last call, and opens ports for new observers.
+ * Returns a function that logs the servers that joined or left since its last call, and opens ports for those that were not initial voters.
  */
 function createPresenceLogger(
   voterCount: number,
@@ -84,15 +84,15 @@ function createPresenceLogger(
       else {
         here.add(sid);
         if (sid <= voterCount) log('INFO', `Server ${sid} is here.`, 'room');
-        else void openObserverPort(sid, ports);
+        else void openLaterPort(sid, bridge.voters.includes(sid), ports);
       }
     }
   };
 }
 
-/** An observer's port stays open after it leaves, like a voter's. */
-async function openObserverPort(sid: number, ports: ClientPorts): Promise<void> {
-  const name = `Server ${sid}, an observer,`;
+/** The port stays open after the server leaves, like that of an initial voter. */
+async function openLaterPort(sid: number, isVoter: boolean, ports: ClientPorts): Promise<void> {
+  const name = isVoter ? `Server ${sid}` : `Server ${sid}, an observer,`;
   try {
     log('INFO', `${name} is here. Connect to ${await ports.open(sid)}`, 'room');
   } catch (error) {

@@ -38,6 +38,11 @@ export interface PeerConfig extends AuthConfig {
   readonly standaloneEnabled: boolean;
   readonly reconfigEnabled: boolean;
   /**
+   * Set in rooms, whose observers have fewer rights than their voters. Only the leader's own super user may then
+   * reconfigure, only voters are believed about newer configurations, and the initial one keeps version 0.
+   */
+  readonly restrictedReconfig?: true;
+  /**
    * For two-server ensembles: a file that contains `1` if this server may continue alone. Null for
    * no oracle.
    */

@@ -61,8 +61,8 @@ export class DynamicConfig {
         if (stored !== null) {
           const isNewer = stored.active.version > this.#active.version;
           this.#set(isNewer ? stored.active : this.#active, stored.next);
-          if (isReconfigured(this.#active) || this.#hasNextMembers) this.#emit();
         }
+        if (isReconfigured(this.#active) || this.#hasNextMembers) this.#emit();
         loaded();
       }),
     );

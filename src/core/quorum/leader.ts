@@ -189,7 +189,9 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
     this.#zk.hzxid = this.#newLeaderZxid;
     this.#broadcast = new Broadcast(this, this.probe, this.#newLeaderZxid, this.#peer.switches);
     // An established configuration must outrank the initial one of a joining server (ZOOKEEPER-1783).
-    const { configs } = this.#peer;
+    const { configs, config } = this.#peer;
+    // A room's servers all start with the same members, and older ones among them expect version 0.
+    if (config.restrictedReconfig === true) return;
     if (configs.isEnabled && configs.active.version === 0n && configs.next === null) {
       configs.propose(withVersion(configs.active, this.#newLeaderZxid));
     }

@@ -23,6 +23,7 @@ export function buildServerOptions(config: PeerConfig, sid: Sid): ServerOptions 
     maxContainersPerMinute: config.maxContainersPerMinute,
     maxNeverUsedIntervalMs: config.maxNeverUsedIntervalMs,
     reconfigEnabled: config.reconfigEnabled,
+    restrictedReconfig: config.restrictedReconfig,
     enforceQuota: config.enforceQuota,
     skipACL: config.skipACL,
     superDigest: config.superDigest,

@@ -400,7 +400,18 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
     return this.#vote;
   }
 
-  configReceived(verifier: QuorumVerifier): boolean {
+  /** Adopts a committed configuration that the host has heard of. A server in a role gets it from its leader. */
+  learnConfig(verifier: QuorumVerifier): void {
+    if (this.#lifecycle.kind === 'looking') this.#adoptConfig(verifier);
+  }
+
+  configReceived(verifier: QuorumVerifier, from: Sid): boolean {
+    const { active, next } = this.configs;
+    const isVoter = active.votingMembers.has(from) || next?.votingMembers.has(from) === true;
+    return (isVoter || this.config.restrictedReconfig !== true) && this.#adoptConfig(verifier);
+  }
+
+  #adoptConfig(verifier: QuorumVerifier): boolean {
     const previous = this.configs.active;
     if (!this.configs.activate(verifier)) return false;
     if (this.db.initialized) initConfigInZKDatabase(this.db, verifier);

@@ -44,6 +44,8 @@ export interface ServerOptions {
   /** `znode.container.maxNeverUsedIntervalMs`: when to delete a container that never had a child; 0 for never. */
   readonly maxNeverUsedIntervalMs: number;
   readonly reconfigEnabled: boolean;
+  /** See `PeerConfig.restrictedReconfig`. */
+  readonly restrictedReconfig?: true | undefined;
   /** Whether hard quota limits refuse writes. */
   readonly enforceQuota: boolean;
   readonly skipACL: boolean;

@@ -152,6 +152,11 @@ export class TxnPreparation {
   reconfig(request: Request, body: ReconfigRequest, stamp: TxnStamp): Txn {
     if (!this.#server.options.reconfigEnabled) throw refusal(ErrorCode.ReconfigDisabled);
     this.#checkSession(request);
+    // A forwarded request has no connection here, and carries whatever ids the learner claims.
+    const isLocalSuper = request.cnxn?.authInfo.some(({ scheme }) => scheme === 'super') === true;
+    if (this.#server.options.restrictedReconfig === true && !isLocalSuper) {
+      throw refusal(ErrorCode.NoAuth);
+    }
     const data = this.#server.prepareReconfig(body, stamp.zxid);
     const node = this.pendingTree.node(CONFIG_NODE);
     this.#checkACL(request, node.acl, Perms.WRITE, CONFIG_NODE);

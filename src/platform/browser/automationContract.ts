@@ -62,7 +62,7 @@ export interface Automation {
   start(): void;
   /**
    * Injects or heals a fault, given as a lab command such as `freeze 2`. It expires after `durationMs` (default: a
-   * minute). Rejects with the reason if it is refused.
+   * minute). Rejects with the reason if it is refused. Also takes membership commands, such as `promote 4`.
    */
   fault(line: string, durationMs?: number): Promise<void>;
 }

@@ -41,15 +41,27 @@ export function createRoomControl(
     memory,
     tab,
     sid: server.sid,
-    members: () => roster.members.values(),
-    send: (to, text) => roster.sendControl(to, text),
+    roster,
     leader: () => {
+      // Other tabs' reports lag behind when a leader hands over.
+      const own = server.status();
+      if (own.serving && own.leader !== null) return Number(own.leader);
       const leader = server.members().find(({ state, serving }) => state === 'LEADING' && serving);
       return leader === undefined ? null : Number(leader.sid);
     },
     withoutData: () =>
       server.members().flatMap(({ sid, zxid }) => (zxid === SUSPECT_ZXID ? [Number(sid)] : [])),
     carryOut: (order) => faults.carryOut(order),
+    reconfigure: (request) =>
+      import('../../room/session/reconfigurer.ts').then(
+        ({ reconfigureRoom }) => {
+          const { sid, superCredentials, clients } = server;
+          const { servers } = link;
+          const world = { ...clients.clientWorld, roster, servers, sid, superCredentials };
+          return reconfigureRoom(world, request);
+        },
+        () => `Server ${server.sid} could not load a part of the app. Reload its tab.`,
+      ),
     sessionsAt: async (at) => {
       const found = await sessionsOf(server, at, 'cons').catch(() => []);
       return found.map(sessionIdToString);

@@ -5,6 +5,7 @@
 
 import type { ClaimedSeat, SeatRequest } from '../../room/membership/claimSeat.ts';
 import { getRoomRight, type RoomLink } from '../../room/membership/roomLink.ts';
+import { toRoomMembership } from '../../room/membership/roomMembership.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import { EventLog } from './eventLog.ts';
 import { EventSubscriptions } from '../../room/session/eventSubscriptions.ts';
@@ -62,7 +63,11 @@ export async function joinRoom(link: RoomLink, options: JoinOptions): Promise<Ta
     },
     events: (records, missedCount) => events.add(records, missedCount),
     snapshot: (answer) => server?.directory.snapshotAnswered(answer),
-    tick: () => opened?.tick(server?.report() ?? null),
+    reconfigured: (config) => opened?.roster.voters.learn(toRoomMembership(link.servers, config)),
+    tick: () => {
+      opened?.tick(server?.report() ?? null);
+      server?.tick();
+    },
     dial: (to, port, handler) => opened?.links.dial(to, port, handler) ?? null,
   });
   const leave = () => {

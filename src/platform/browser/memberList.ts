@@ -7,7 +7,6 @@ import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { Member } from '../../room/membership/admin.ts';
 import { seatSid } from '../../room/membership/messages.ts';
 import type { RosterEntry as RosterMember } from '../../room/membership/roster.ts';
-import { seatType, voterSids } from '../../room/membership/seats.ts';
 import { epoch as asEpoch, sid as sidOf, type Zxid, zxid } from '../../core/wire/ids.ts';
 import type { EventLog } from './eventLog.ts';
 import type { RoomSession } from '../../room/session/roomSession.ts';
@@ -20,26 +19,25 @@ export type ServerSelfReport = Pick<
 
 export class MemberList {
   readonly #sid: number;
-  readonly #voterCount: number;
   readonly #session: RoomSession;
   readonly #departed = new Map<number, Member['presence']>();
 
-  constructor(sid: number, voterCount: number, session: RoomSession, events: EventLog) {
+  constructor(sid: number, session: RoomSession, events: EventLog) {
     this.#sid = sid;
-    this.#voterCount = voterCount;
     this.#session = session;
     events.listen((records) => this.#noteDepartures(records));
   }
 
-  /** Returns the members in sid order. `own` is the report of this tab's server. */
+  /** Returns the voters and then the observers, each in sid order. `own` is the report of this tab's server. */
   members(own: ServerSelfReport): readonly Member[] {
     const here = new Map<number, RosterMember>();
     for (const member of this.#session.roster.members.values()) {
       const sid = seatSid(member.state.seat);
       if (sid !== null && member.admitted) here.set(sid, member);
     }
-    const observers = [...here.keys(), this.#sid].filter((sid) => sid > this.#voterCount);
-    const sids = [...voterSids(this.#voterCount), ...observers.sort((a, b) => a - b)];
+    const { voters } = this.#session.roster;
+    const observers = [...here.keys(), this.#sid].filter((sid) => !voters.has(sid));
+    const sids = [...voters.sids, ...observers.sort((a, b) => a - b)];
     return sids.map((sid) =>
       sid === this.#sid ? this.#self(own) : this.#other(sid, here.get(sid) ?? null),
     );
@@ -48,7 +46,7 @@ export class MemberList {
   #self(own: ServerSelfReport): Member {
     return {
       sid: sidOf(this.#sid),
-      kind: seatType(this.#sid, this.#voterCount),
+      kind: this.#kindOf(this.#sid),
       isSelf: true,
       presence: 'here',
       ...own,
@@ -61,8 +59,9 @@ export class MemberList {
     const report = member?.state.report ?? null;
     return {
       sid: sidOf(sid),
-      kind: seatType(sid, this.#voterCount),
+      kind: this.#kindOf(sid),
       isSelf: false,
+      mayVote: member === null ? undefined : this.#session.roster.mayVote(member),
       disk: this.#session.diskOf(sid),
       presence: this.#presence(sid, member),
       state: report?.state ?? null,
@@ -74,6 +73,10 @@ export class MemberList {
       clientCount: report?.clientCount ?? 0,
       link: member === null ? null : this.#session.links.linkTo(member.tab),
     };
+  }
+
+  #kindOf(sid: number): Member['kind'] {
+    return this.#session.roster.voters.has(sid) ? 'participant' : 'observer';
   }
 
   #presence(sid: number, member: RosterMember | null): Member['presence'] {

@@ -7,7 +7,7 @@ import { type Remote, wrap } from 'comlink';
 import type { ServerCondition } from '../../faults/serverCondition.ts';
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Port } from '../../core/ports/network.ts';
-import type { ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
+import type { ConfigView, ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
 import type { SnapshotRequestResult } from '../../core/quorum/runningPeer.ts';
 import { PageClock } from './pageClock.ts';
 import type { Pipe, PipeHandler } from '../../room/transport/pipe.ts';
@@ -29,6 +29,8 @@ export interface ServerWorkerHandler {
   stopped(failure: string | null): void;
   events(records: readonly ProbeRecord[], missedCount: number): void;
   snapshot(answer: SnapshotRequestResult): void;
+  /** The server reports its active configuration, during or after a reconfiguration. */
+  reconfigured(config: ConfigView): void;
   tick(): void;
   /** Connects the server to another one. Returns null if that server is not in the room. */
   dial(to: number, port: Port, handler: PipeHandler): Pipe | null;
@@ -82,6 +84,10 @@ export class ServerWorker {
   /** Resolves when the condition is in force. */
   setCondition(condition: ServerCondition): Promise<void> {
     return this.#reportFailure(this.#remote.setCondition(condition));
+  }
+
+  learnMembers(members: string): void {
+    void this.#reportFailure(this.#remote.learnMembers(members));
   }
 
   takeSnapshot(): void {
@@ -146,6 +152,8 @@ export class ServerWorker {
         return this.#handler.stopped(message.failure);
       case 'events':
         return this.#handler.events(message.records, message.missedCount);
+      case 'reconfigured':
+        return this.#handler.reconfigured(message.config);
       case 'timer':
         return clock.fired(message.timerId);
       case 'tick':

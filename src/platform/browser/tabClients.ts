@@ -19,7 +19,10 @@ const SESSION_TIMEOUT_MS = 10_000;
 /** The pause can be short, because a failed attempt to reach the page's own server is cheap. */
 const RECONNECT_PAUSE_MS = 100;
 
-export interface TabClientsHost extends Pick<Admin, 'status' | 'members' | 'roomEvents' | 'right'> {
+export interface TabClientsHost extends Pick<
+  Admin,
+  'status' | 'members' | 'roomEvents' | 'right' | 'control'
+> {
   readonly sid: number;
   readonly readOnlyMode: boolean;
   dialFromPage(header: PipeHeader, handler: PipeHandler): Pipe;
@@ -81,6 +84,10 @@ export class TabClients implements Pick<Admin, 'status' | 'members' | 'roomEvent
 
   members(): ReturnType<Admin['members']> {
     return this.#server.members();
+  }
+
+  control(): ReturnType<Admin['control']> {
+    return this.#server.control();
   }
 
   roomEvents(): ReturnType<Admin['roomEvents']> {

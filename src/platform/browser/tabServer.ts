@@ -22,7 +22,7 @@ import {
   mayDeleteData,
   getRoomRight,
 } from '../../room/membership/roomLink.ts';
-import { formatRoomMembers, voterSids } from '../../room/membership/seats.ts';
+import { formatRoomMembers } from '../../room/membership/roomMembership.ts';
 import { buildServerReport } from '../../room/membership/serverReport.ts';
 import { newId } from '../../room/membership/signalling.ts';
 import { epoch, sid as sidOf, zxid } from '../../core/wire/ids.ts';
@@ -72,7 +72,8 @@ export interface TabParts {
 export class TabServer implements Admin {
   readonly sid: number;
   readonly shareUrl: string;
-  readonly voterCount: number;
+  /** For this tab's server only. See `reconfigureRoom`. */
+  readonly superCredentials: string;
   readonly right: RoomRight;
   /** Whether the server answers reads while it has no leader. */
   readonly readOnlyMode: boolean;
@@ -116,11 +117,11 @@ export class TabServer implements Admin {
     this.#events = events;
     this.#random = random;
     this.sid = seat.sid;
-    this.voterCount = link.servers;
+    this.superCredentials = `super:${newId(random)}`;
     this.right = getRoomRight(link);
     this.shareUrl = pageUrl + formatRoomQuery(link) + formatRoomLink(toShareableLink(link));
     this.readOnlyMode = link.readOnlyMode === true;
-    this.#members = new MemberList(seat.sid, link.servers, session, events);
+    this.#members = new MemberList(seat.sid, session, events);
     this.directory = this.#openDirectory();
     this.eventSharing = this.#shareEvents();
     this.start();
@@ -143,11 +144,15 @@ export class TabServer implements Admin {
     return sharing;
   }
 
+  get voterCount(): number {
+    return this.#session.roster.voters.sids.length;
+  }
+
   status(): TabServerStatus {
     return {
       sid: sidOf(this.sid),
       ...this.#status,
-      servers: voterSids(this.voterCount).map(sidOf),
+      servers: this.#session.roster.voters.sids.map(sidOf),
       stopped: this.#run.stopReason,
     };
   }
@@ -226,7 +231,8 @@ export class TabServer implements Admin {
     this.#isDiskDeleted = false;
     this.#worker.start({
       sid,
-      members: formatRoomMembers(this.voterCount),
+      members: this.#formatMembers(),
+      superCredentials: this.superCredentials,
       readOnlyMode: this.readOnlyMode,
       databaseName: this.directory.databaseName,
       // If the browser has deleted the disk since, the server must not vote until a leader has synchronised it.
@@ -238,6 +244,18 @@ export class TabServer implements Admin {
     // Report now. The first state change comes only after the election, too late to show that the server is running.
     this.#session.setReport(this.report());
     this.#changed();
+  }
+
+  #formatMembers(): string {
+    return formatRoomMembers(this.#link.servers, this.#session.roster.voters.current, this.sid);
+  }
+
+  /** Called twice a second. A server that has missed a reconfiguration may know none of the current voters. */
+  tick(): void {
+    const isLooking = this.running && this.#status.state === 'LOOKING';
+    if (isLooking && this.#session.roster.voters.isDynamic) {
+      this.#worker.learnMembers(this.#formatMembers());
+    }
   }
 
   /** Whether this tab still owns the disk, meaning that no other tab has opened it since the last start. */

@@ -3,11 +3,14 @@
  * client. The UI and `window.tabkeeper` use it; the browser implements it. Interfaces only.
  */
 
+import type { MembershipCommand } from '../../core/ports/command.ts';
+import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
 import type { ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
 import type { ServerState } from '../../core/wire/serverStates.ts';
 import type { SnapshotRequestResult } from '../../core/quorum/runningPeer.ts';
 import type { Epoch, Sid, Zxid } from '../../core/wire/ids.ts';
 import type { RoomRight } from './roomLink.ts';
+import type { VoterChangePreview } from './voterChange.ts';
 
 /** The current status of this tab's own server. */
 export interface TabServerStatus {
@@ -34,6 +37,8 @@ export interface Member {
   readonly sid: Sid;
   readonly kind: 'participant' | 'observer';
   readonly isSelf: boolean;
+  /** Whether its invite link would allow it to vote. Only known for other tabs that are present. */
+  readonly mayVote?: boolean | undefined;
   /** Where this seat's disk is: not created yet, in this browser, or in another browser (or deleted). */
   readonly disk: 'none' | 'here' | 'elsewhere';
   readonly presence: 'absent' | 'here' | 'closed' | 'crashed' | 'silent' | 'cutOff';
@@ -148,8 +153,13 @@ export interface ControlAdmin {
   /**
    * Injects or removes a fault, given as a line of the fault language such as `freeze 2`. The fault expires after
    * `durationMs` (default: one minute). Resolves with null, or with a message for the user if it was refused.
+   * Membership commands such as `promote 4` are accepted too, and do not expire.
    */
   fault(line: string, durationMs?: number): Promise<string | null>;
+  /** What a membership command would do now. @throws FaultError if it does not apply to the current voters */
+  preview(command: MembershipCommand): VoterChangePreview;
+  /** Has the leader send a `reconfig` request. Resolves with null once it is committed, or with a message for the user. */
+  reconfigure(request: ReconfigRequest): Promise<string | null>;
   /** Removes all faults from this tab's own server. This does not require the control right. */
   endOwnFaults(): void;
   /** Returns the ids (`0x...`) of the sessions connected to that server, or an empty list if it does not respond. */
@@ -169,7 +179,7 @@ export interface Admin {
   /** The room's link without `sid`. Others open it to join. */
   readonly shareUrl: string;
   readonly directory: DirectoryAdmin;
-  /** The number of voters the room was opened for. */
+  /** The current number of voters. */
   readonly voterCount: number;
   status(): TabServerStatus;
   /** All voters by sid, present or not, followed by the observers that are present. */

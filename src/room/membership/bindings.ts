@@ -4,6 +4,7 @@
  */
 
 import type { DiskId } from './messages.ts';
+import type { RoomMembership } from './roomMembership.ts';
 
 /** Whether the room accepts new servers. The setting with the highest number wins. */
 export interface AdmissionSetting {
@@ -29,11 +30,14 @@ export interface HeldDisk {
 }
 
 export interface RoomRecord {
+  /** The initial number of voters. */
   readonly servers: number;
   readonly bindings: Readonly<Record<number, Binding>>;
   readonly held: Readonly<Record<number, HeldDisk>>;
   /** Undefined if the room was never closed. */
   readonly door?: AdmissionSetting;
+  /** Undefined until the room is about to be reconfigured for the first time. */
+  readonly membership?: RoomMembership;
 }
 
 export const emptyRoomRecord = (servers: number): RoomRecord => ({

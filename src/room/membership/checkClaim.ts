@@ -20,14 +20,18 @@ export interface ClaimSituation {
   /** Whether the claimer's invite link allows it to take this seat. */
   readonly isAllowed: boolean;
   readonly isDoorClosed: boolean;
+  /** See `RoomVoters.isDynamic`. */
+  readonly isDynamic: boolean;
 }
 
 /** Returns null if this tab has no objection. */
 export function checkClaim(
   from: TabId,
   claim: Claim,
-  { tab, seat, ownClaim, occupant, bound, isAllowed, isDoorClosed }: ClaimSituation,
+  { tab, seat, ownClaim, occupant, bound, isAllowed, isDoorClosed, isDynamic }: ClaimSituation,
 ): DenyReason | null {
+  // Older builds understand this reason, and give up on all seats.
+  if (isDynamic && claim.canReconfigure !== true) return 'servers';
   if (!isAllowed) return 'rights';
   if (isDoorClosed && bound?.diskId !== claim.diskId) return 'closed';
   if (seatSid(seat) === claim.sid) {

@@ -9,7 +9,7 @@ import type { Claim, DenyReason, DiskId, TabId } from './messages.ts';
 import type { RoomMemory } from './memory.ts';
 import { refusalText } from './refusals.ts';
 import type { RosterEntry, Roster, Verdict } from './roster.ts';
-import { observerSids, seatType, voterSids } from './seats.ts';
+import { allSids, observerSids } from './seats.ts';
 
 /** The seat that this tab's invite link requests, and the seat that the tab had before a reload. */
 export interface SeatRequest {
@@ -90,20 +90,24 @@ export async function claimSeat(
  * Returns the sids to try, in order. If the invite link names a sid, that is the only one. Otherwise the tab's previous
  * seat comes first, then seats with data in this browser, then the rest.
  */
-function candidates(request: SeatRequest, memory: RoomMemory, servers: number): number[] {
+function candidates(
+  request: SeatRequest,
+  memory: RoomMemory,
+  servers: number,
+  voters: readonly number[],
+): number[] {
   if (request.sid !== null) return [request.sid];
   const held = Object.keys(memory.record.held).map(Number);
-  const all = request.observer
-    ? observerSids(servers)
-    : [...voterSids(servers), ...observerSids(servers)];
+  const observers = observerSids(servers).filter((sid) => !voters.includes(sid));
+  const all = request.observer ? observers : allSids(servers);
   const known = all.filter((sid) => held.includes(sid));
   // A free voter's seat comes before an observer's seat for which this browser has data.
   const order = [
     ...(request.lastSid === null ? [] : [request.lastSid]),
-    ...known.filter((sid) => seatType(sid, servers) === 'participant'),
-    ...(request.observer ? [] : voterSids(servers)),
+    ...known.filter((sid) => voters.includes(sid)),
+    ...(request.observer ? [] : voters),
     ...known,
-    ...all,
+    ...observers,
   ];
   return [...new Set(order)].filter((sid) => all.includes(sid));
 }
@@ -136,7 +140,8 @@ class Claimer {
 
   async tryAll(): Promise<{ seat: ClaimedSeat | null; contested: boolean }> {
     let contested = false;
-    for (const sid of candidates(this.#request, this.#memory, this.#servers)) {
+    const { sids: voters } = this.#roster.voters;
+    for (const sid of candidates(this.#request, this.#memory, this.#servers, voters)) {
       const result = await this.#try(sid);
       if (typeof result !== 'string') return { seat: result, contested };
       this.lastDenial = result;
@@ -174,8 +179,10 @@ class Claimer {
       return denied ?? 'held';
     }
     this.#roster.setSeat({ kind: 'holding', sid, diskId, generation });
+    // Only a running server can be promoted, so its seat has had data.
+    const wasPromoted = sid > this.#servers && this.#roster.voters.has(sid);
     // If the room already knows this empty disk, its id was reserved but the disk was never created.
-    const isNewServer = fresh && (bound === null || bound.diskId === diskId);
+    const isNewServer = fresh && !wasPromoted && (bound === null || bound.diskId === diskId);
     return { sid, diskId, generation, fresh, isNewServer, lock };
   }
 

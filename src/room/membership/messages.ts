@@ -24,6 +24,7 @@ import {
   whole,
 } from '../../events/fieldCodec.ts';
 import type { Binding } from './bindings.ts';
+import type { RoomMembership } from './roomMembership.ts';
 
 /** Identifies an open page: 16 random bytes in hex, regenerated on every load. */
 export type TabId = string;
@@ -44,7 +45,7 @@ export type Seat =
 export const seatSid = (seat: Seat): number | null => (seat.kind === 'none' ? null : seat.sid);
 
 export interface MemberState {
-  /** The number of voters according to the tab's invite link. */
+  /** The initial number of voters according to the tab's invite link. */
   readonly servers: number;
   readonly seat: Seat;
   /** Null while the tab's server is stopped. */
@@ -56,6 +57,10 @@ export interface MemberState {
    * builds do not send this field.
    */
   readonly boundVoters?: readonly number[];
+  /** Older builds, which cannot take part in a reconfiguration, do not send it. */
+  readonly canReconfigure?: boolean;
+  /** The membership in the tab's stored record, if it has one. */
+  readonly membership?: RoomMembership | undefined;
 }
 
 /** What a server reports about itself, for display on other pages only. */
@@ -89,6 +94,8 @@ export interface Claim {
   readonly locked: boolean;
   /** See {@link MemberState.proof}. */
   readonly proof?: string | undefined;
+  /** See {@link MemberState.canReconfigure}. */
+  readonly canReconfigure?: boolean;
 }
 
 export type DenyReason =
@@ -98,7 +105,7 @@ export type DenyReason =
   | 'claimed'
   /** The sid belongs to another disk. */
   | 'bound'
-  /** The two links disagree on the room's number of servers. */
+  /** The two links disagree on the room's number of servers, or the claimer's build cannot follow a reconfiguration. */
   | 'servers'
   /** The claimer's link does not let it vote. */
   | 'rights'
@@ -169,6 +176,12 @@ const reportField = shape<ServerReport>({
   clientCount: maybe(nonNegative),
 });
 
+export const membershipField = shape<RoomMembership>({
+  version: hexField,
+  voters: where(listOf(seatNumber, 255), 'at least one voter', ({ length }) => length > 0),
+  removed: listOf(seatNumber, 255),
+});
+
 const stateField = shape<MemberState>({
   servers: nonNegative,
   seat: variants<'kind', Seat>('kind', {
@@ -179,6 +192,8 @@ const stateField = shape<MemberState>({
   report: nullable(reportField),
   proof: maybe(idField),
   boundVoters: maybe(listOf(seatNumber, Infinity)),
+  canReconfigure: maybe(flag),
+  membership: maybe(membershipField),
 });
 
 const claimField = shape<Claim>({
@@ -189,6 +204,7 @@ const claimField = shape<Claim>({
   takeover: flag,
   locked: flag,
   proof: maybe(idField),
+  canReconfigure: maybe(flag),
 });
 
 const signalField = variants<'kind', LinkSignal>('kind', {

@@ -33,6 +33,8 @@ export const rejectedPeerTexts = {
     `Another tab's link says the room has ${theirs} servers, ours says ${ours}: they do not belong together. Open both with the same link.`,
   mayNotVote: (sid: number) =>
     `A tab calls itself server ${sid}, but its link does not let it vote; this server does not talk to it.`,
+  olderBuild: (sid: number) =>
+    `Server ${sid} runs an older version of Tabkeeper, which cannot follow changes of this room's voters; this server does not talk to it. Reload its tab.`,
   otherData: (sid: number) =>
     `A tab calls itself server ${sid} but does not have that server's data; this server does not talk to it.`,
 };

@@ -3,6 +3,7 @@
 import { parseQuorumVerifier } from '../../core/config/configText.ts';
 import { makePeerConfig } from '../../core/config/makePeerConfig.ts';
 import type { PeerConfig } from '../../core/config/peerConfig.ts';
+import { generateDigest } from '../../core/tree/authenticationProviders.ts';
 import { sid } from '../../core/wire/ids.ts';
 import { READ_ONLY_COMMANDS } from './readOnlyCommands.ts';
 
@@ -15,6 +16,8 @@ export function roomConfig(
     readonly sid: number;
     readonly members: string;
     readonly readOnlyMode?: boolean | undefined;
+    /** As `super:password`. Without it, nobody can reconfigure the room while this server leads. */
+    readonly superCredentials?: string | undefined;
   },
   trustEmptyDisk: boolean,
 ): PeerConfig {
@@ -26,6 +29,10 @@ export function roomConfig(
     initLimit: 10,
     syncLimit: 5,
     standaloneEnabled: false,
+    reconfigEnabled: true,
+    restrictedReconfig: true,
+    superDigest:
+      start.superCredentials === undefined ? null : generateDigest(start.superCredentials),
     // Resend election notifications within seconds. ZooKeeper's default of one minute is too long when tabs and links
     // come and go.
     maxNotificationIntervalMs: 4_000,

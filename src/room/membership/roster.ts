@@ -21,7 +21,9 @@ import type {
 } from './messages.ts';
 import type { RetryingMemory } from './retryingMemory.ts';
 import { tooManyTabsText, rejectedPeerTexts } from './refusals.ts';
-import { voterSids } from './seats.ts';
+import { RoomVoters } from './roomVoters.ts';
+import type { RoomMembership } from './roomMembership.ts';
+import type { OccupiedSeat } from './voterChange.ts';
 import type { VotingRight } from './votingRight.ts';
 import type { ChannelKind } from './signalling.ts';
 
@@ -60,6 +62,8 @@ export interface RosterHandler {
   control(member: RosterEntry, text: string): void;
   /** Another tab rejects our server, because it has bound the sid to another disk. */
   refused(member: RosterEntry, sid: number, boundTo: string): void;
+  /** The voters have changed, or have been stored. */
+  votersChanged?(): void;
   /** A message for the user. */
   problem(message: string): void;
 }
@@ -102,6 +106,7 @@ export interface Verdict {
 }
 
 export class Roster {
+  readonly voters: RoomVoters;
   readonly #tab: TabId;
   readonly #servers: number;
   readonly #right: VotingRight;
@@ -111,6 +116,8 @@ export class Roster {
   readonly #handler: RosterHandler;
   readonly #members = new Map<TabId, MutableMember>();
   readonly #watchers = new Set<() => void>();
+  /** Caches {@link mayVote}, which pages ask on every update. A seat arrives together with its proof. */
+  readonly #provenSeats = new WeakMap<Seat, boolean>();
   #seat: Seat = { kind: 'none' };
   #report: ServerReport | null = null;
   /** Our pending claim, to which other tabs can still object. */
@@ -133,6 +140,72 @@ export class Roster {
     this.#memory = memory;
     this.#clock = clock;
     this.#handler = handler;
+    this.voters = new RoomVoters(servers, memory, () => this.#votersChanged());
+  }
+
+  /** The latest report of our own server. */
+  get report(): ServerReport | null {
+    return this.#report;
+  }
+
+  get storedMembership(): RoomMembership | undefined {
+    return this.#memory.record.membership;
+  }
+
+  /** Whether the member's invite link allows it to vote, as far as we can tell. */
+  mayVote({ tab, state: { seat, proof } }: RosterEntry): boolean {
+    const isProven = this.#provenSeats.get(seat) ?? this.#right.isProven(tab, seat, proof);
+    this.#provenSeats.set(seat, isProven);
+    return isProven;
+  }
+
+  /** The seats that we and the admitted members hold. We count as allowed to vote. */
+  occupiedSeats(): readonly OccupiedSeat[] {
+    const seats: OccupiedSeat[] = [];
+    if (this.#seat.kind === 'holding') {
+      const isServing = this.#report?.serving === true;
+      seats.push({ sid: this.#seat.sid, isServing, mayVote: true, canReconfigure: true });
+    }
+    for (const member of this.#members.values()) {
+      const { state, admitted, silent } = member;
+      if (!admitted || state.seat.kind !== 'holding') continue;
+      seats.push({
+        sid: state.seat.sid,
+        isServing: !silent && state.report?.serving === true,
+        mayVote: this.mayVote(member),
+        canReconfigure: state.canReconfigure === true,
+      });
+    }
+    return seats;
+  }
+
+  /** Expels the members that may no longer hold their seats, and tells the others what we have stored. */
+  #votersChanged(): void {
+    for (const member of this.#members.values()) {
+      const problem = member.admitted ? this.#findSeatProblem(member) : null;
+      if (problem === null) continue;
+      member.admitted = false;
+      this.#handler.problem(problem);
+      this.#changed(member);
+    }
+    this.#broadcastState();
+    this.#handler.votersChanged?.();
+    this.wake();
+  }
+
+  /** Returns a message for the user if the member's link or build does not allow it to hold its seat. */
+  #findSeatProblem({ tab, state: { seat, proof, canReconfigure } }: RosterEntry): string | null {
+    if (seat.kind !== 'holding') return null;
+    if (this.voters.isDynamic && canReconfigure !== true)
+      return rejectedPeerTexts.olderBuild(seat.sid);
+    const isAllowed = this.#right.allows(tab, seat, proof, this.voters.sids);
+    return isAllowed ? null : rejectedPeerTexts.mayNotVote(seat.sid);
+  }
+
+  /** Believes only servers that may vote. */
+  #learnVoters({ tab, state: { servers, seat, proof, membership } }: RosterEntry): void {
+    if (membership === undefined || servers !== this.#servers || seat.kind !== 'holding') return;
+    if (this.#right.isProven(tab, seat, proof)) this.voters.learn(membership);
   }
 
   get seat(): Seat {
@@ -212,7 +285,8 @@ export class Roster {
     this.#verdicts = verdicts;
     const asked = [...this.#members.keys()];
     const proof = this.#right.proofFor(this.#tab, { kind: 'claiming', ...claim });
-    for (const tab of asked) this.#send(tab, { type: 'claim', claim: { ...claim, proof } });
+    const sent = { ...claim, proof, canReconfigure: true };
+    for (const tab of asked) this.#send(tab, { type: 'claim', claim: sent });
     return asked;
   }
 
@@ -385,6 +459,7 @@ export class Roster {
     member.state = state;
     member.admitted = member.admitted && sameServer;
     if (!sameServer) member.earlySignals = [];
+    this.#learnVoters(member);
     this.#changed(member);
     if (!member.admitted) void this.#admit(member);
   }
@@ -401,10 +476,8 @@ export class Roster {
     }
     const { seat } = state;
     if (seat.kind !== 'holding') return;
-    if (!this.#right.allows(member.tab, seat, state.proof)) {
-      this.#handler.problem(rejectedPeerTexts.mayNotVote(seat.sid));
-      return;
-    }
+    const problem = this.#findSeatProblem(member);
+    if (problem !== null) return this.#handler.problem(problem);
     const disk: Binding = { diskId: seat.diskId, generation: seat.generation };
     // Refuse a rival for our own seat immediately, before other tabs learn of its disk.
     const own = this.#seat;
@@ -425,6 +498,8 @@ export class Roster {
     );
     if (!isStored) return;
     if (!isSameServer(member.state, state) || this.#members.get(member.tab) !== member) return;
+    // The voters may have changed in the meantime.
+    if (this.#findSeatProblem(member) !== null) return;
     // Read this after the update, because we may have yielded the seat to that tab in the meantime.
     const bound = this.#memory.record.bindings[seat.sid];
     if (bound === undefined || bound.diskId === seat.diskId) {
@@ -450,7 +525,13 @@ export class Roster {
       ownClaim: this.#claim,
       occupant: this.occupantOf(claim.sid, from),
       bound,
-      isAllowed: this.#right.allows(from, { kind: 'claiming', ...claim }, claim.proof),
+      isAllowed: this.#right.allows(
+        from,
+        { kind: 'claiming', ...claim },
+        claim.proof,
+        this.voters.sids,
+      ),
+      isDynamic: this.voters.isDynamic,
       isDoorClosed: this.#memory.record.door?.isClosed === true,
     });
     const member = this.#members.get(from);
@@ -475,7 +556,9 @@ export class Roster {
       seat: this.#seat,
       report: this.#report,
       proof: this.#right.proofFor(this.#tab, this.#seat),
-      boundVoters: voterSids(this.#servers).filter((sid) => sid in this.#memory.record.bindings),
+      boundVoters: this.voters.sids.filter((sid) => sid in this.#memory.record.bindings),
+      canReconfigure: true,
+      membership: this.storedMembership,
     };
     this.#send(to, { type: 'state', state, answer });
   }

@@ -1,19 +1,17 @@
 /**
- * The sids of a room, and the configuration that all its servers share. Pure.
+ * The sids and addresses of a room's seats. Pure.
  *
- * Sids 1 to `servers` vote. The next {@link OBSERVER_SEAT_COUNT} are observer seats. All of them are in the
+ * Sids 1 to `servers` vote at first. The next {@link OBSERVER_SEAT_COUNT} are observer seats. All of them are in the
  * configuration from the start, although most stay empty. ZooKeeper's servers must agree on the member list, so a list
  * that grew with each visitor would need a reconfiguration, and a quorum, whenever a tab opens or closes. An empty
- * observer seat costs nothing: it has no vote, and no server waits for it or sends to it.
+ * observer seat costs nothing: it has no vote, and no server waits for it or sends to it. A reconfiguration changes
+ * which seats vote, but never adds a seat.
  */
 
 export const OBSERVER_SEAT_COUNT = 32;
 
-export type SeatType = 'participant' | 'observer';
-
 export const highestSid = (servers: number): number => servers + OBSERVER_SEAT_COUNT;
-export const seatType = (sid: number, servers: number): SeatType =>
-  sid <= servers ? 'participant' : 'observer';
+export const allSids = (servers: number): number[] => voterSids(highestSid(servers));
 
 export function voterSids(servers: number): number[] {
   return Array.from({ length: servers }, (_, index) => index + 1);
@@ -30,19 +28,4 @@ export const formatSeatHost = (sid: number): string => `tab-${sid}`;
 export function parseSeatAddress(address: string): number | null {
   const match = /^tab-([1-9][0-9]{0,2})(?::[0-9]{1,5})?$/.exec(address);
   return match?.[1] === undefined ? null : Number(match[1]);
-}
-
-/** ZooKeeper's own port numbers. In a room they only distinguish a server's three ports. */
-const QUORUM_PORT = 2888;
-const ELECTION_PORT = 3888;
-const CLIENT_PORT = 2181;
-
-/** The room's members in ZooKeeper's configuration format, identical on every server. */
-export function formatRoomMembers(servers: number): string {
-  return [...voterSids(servers), ...observerSids(servers)]
-    .map((member) => {
-      const type = seatType(member, servers);
-      return `server.${member}=${formatSeatHost(member)}:${QUORUM_PORT}:${ELECTION_PORT}:${type};${CLIENT_PORT}\n`;
-    })
-    .join('');
 }

@@ -1,4 +1,10 @@
-/** Validates what a browser or a data directory has stored about a room. Pure. */
+/**
+ * The format in which a browser or a data directory stores a room's record. Pure.
+ *
+ * Format 2 adds `membership`, and is written only for rooms that have one. Older builds must not open those, because
+ * they would vote with the initial voters. They do not check the format number in a browser, but they refuse a room
+ * whose `servers` differs from their link. So format 2 stores 0 there, and the real number as `initialServers`.
+ */
 
 import {
   anyText,
@@ -10,6 +16,7 @@ import {
   type Field,
 } from '../../events/fieldCodec.ts';
 import type { Binding, AdmissionSetting, HeldDisk, RoomRecord } from './bindings.ts';
+import { membershipField } from './messages.ts';
 
 const doorField = shape<AdmissionSetting>({ isClosed: flag, number, signed: anyText });
 const bindingField = shape<Binding>({ diskId: anyText, generation: number });
@@ -18,16 +25,23 @@ const heldDiskField = shape<HeldDisk>({ diskId: anyText, accepted: flag });
 /** Returns null if the value is not a room record. Invalid entries inside a record are skipped. */
 export function readRoomRecord(value: unknown): RoomRecord | null {
   if (!isObject(value) || !('bindings' in value) || !('held' in value)) return null;
-  const servers = readOrNull(number, value['servers']);
+  const servers = readOrNull(number, value['initialServers'] ?? value['servers']);
   if (servers === null) return null;
   const door = readOrNull(doorField, value['door']);
+  const membership = readOrNull(membershipField, value['membership']);
   return {
     servers,
     bindings: readEntries(bindingField, value['bindings']),
     held: readEntries(heldDiskField, value['held']),
     ...(door === null ? {} : { door }),
+    ...(membership === null ? {} : { membership }),
   };
 }
+
+export const toStoredRecord = (record: RoomRecord): object =>
+  record.membership === undefined
+    ? record
+    : { ...record, format: 2, servers: 0, initialServers: record.servers };
 
 /** Reads the fingerprint that identifies the room's key without revealing it. */
 export const readKeyFingerprint = (value: unknown): string | null =>

@@ -5,7 +5,7 @@
 
 import { deriveSecret } from './derive.ts';
 import { toHex } from './encoding.ts';
-import { type Seat, seatSid, type TabId } from './messages.ts';
+import type { Seat, TabId } from './messages.ts';
 import { getRoomRight, type RoomLink, type RoomSecret, SECRET_BYTES } from './roomLink.ts';
 
 export class VotingRight {
@@ -18,23 +18,30 @@ export class VotingRight {
     this.#servers = link.servers;
   }
 
-  /**
-   * Returns the proof that `tab` may hold the seat. Undefined if we have no voting secret or it is not a voter's seat.
-   */
+  /** Returns the proof that `tab` may vote in that seat. Undefined if we have no voting secret. */
   proofFor(tab: TabId, seat: Seat): string | undefined {
-    const sid = seatSid(seat);
-    if (this.#secret === null || seat.kind === 'none' || sid === null || sid > this.#servers) {
-      return undefined;
-    }
+    if (this.#secret === null || seat.kind === 'none') return undefined;
     return toHex(
-      deriveSecret(this.#secret.seed, `seat ${sid} ${seat.diskId} ${tab}`, SECRET_BYTES),
+      deriveSecret(this.#secret.seed, `seat ${seat.sid} ${seat.diskId} ${tab}`, SECRET_BYTES),
     );
   }
 
-  /** Whether that tab may have this seat. */
-  allows(tab: TabId, seat: Seat, proof: string | undefined): boolean {
+  /** Whether that tab may vote, as far as we can tell. */
+  isProven(tab: TabId, seat: Seat, proof: string | undefined): boolean {
     const expected = this.proofFor(tab, seat);
     return expected === undefined || expected === proof;
+  }
+
+  /** Whether that tab may have this seat. It needs a proof for the seats of the initial voters and of `voters`. */
+  allows(
+    tab: TabId,
+    seat: Seat,
+    proof: string | undefined,
+    voters: readonly number[] = [],
+  ): boolean {
+    if (seat.kind === 'none' || (seat.sid > this.#servers && !voters.includes(seat.sid)))
+      return true;
+    return this.isProven(tab, seat, proof);
   }
 }
 

@@ -7,7 +7,6 @@ import { readObserverZxids, readReport, seatSid } from '../membership/messages.t
 import { tryParseJson } from '../../events/fieldCodec.ts';
 import type { Member as SeatMember } from '../membership/admin.ts';
 import type { RosterEntry } from '../membership/roster.ts';
-import { seatType } from '../membership/seats.ts';
 import { StallDetector } from '../transport/stallDetector.ts';
 import { LinkPair, type LinkPairWorld, type LinkState } from '../transport/linkPair.ts';
 import { AdaptiveTimeout, KeepAliveGapTracker } from '../transport/adaptiveTimeout.ts';
@@ -18,6 +17,7 @@ export interface LinkManagerWorld {
   readonly clock: Clock;
   readonly makeLink: LinkPairWorld['makeLink'];
   newLinkId(): string;
+  isVoter(sid: number): boolean;
   signal(tab: TabId, signal: LinkSignal): void;
   /** Called when another server connects to ours. */
   incoming(from: number, port: Port, pipe: Pipe): PipeHandler;
@@ -48,7 +48,6 @@ interface Linked {
 
 export class LinkManager {
   readonly #world: LinkManagerWorld;
-  readonly #servers: number;
   readonly #links = new Map<TabId, Linked>();
   readonly #members = new Map<TabId, RosterEntry>();
   #sid: number | null = null;
@@ -57,8 +56,7 @@ export class LinkManager {
   /** Simulates a frozen tab: no signals are sent or handled. */
   isMuted = false;
 
-  constructor(servers: number, world: LinkManagerWorld) {
-    this.#servers = servers;
+  constructor(world: LinkManagerWorld) {
     this.#world = world;
   }
 
@@ -79,6 +77,14 @@ export class LinkManager {
     const pair = this.#pair(member.tab, sid, this.#sid);
     this.#links.set(member.tab, { sid, pair });
     if (this.#isWanted(sid, this.#sid)) pair.connect();
+  }
+
+  /** Links a new voter to the observers. Links that are no longer needed stay open. */
+  votersChanged(): void {
+    const self = this.#sid;
+    for (const { sid, pair } of this.#links.values()) {
+      if (self !== null && pair.state === 'down' && this.#isWanted(sid, self)) pair.connect();
+    }
   }
 
   memberGone(tab: TabId, reason: string): void {
@@ -205,7 +211,7 @@ export class LinkManager {
   }
 
   #isObserver(sid: number): boolean {
-    return seatType(sid, this.#servers) === 'observer';
+    return !this.#world.isVoter(sid);
   }
 
   #drop(tab: TabId, reason: string): void {

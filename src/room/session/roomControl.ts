@@ -1,5 +1,5 @@
 /**
- * Sends and executes control orders (faults, disconnecting a bridge) and opens or closes the room to new servers.
+ * Sends and executes control orders (faults, reconfigurations, disconnecting a bridge) and opens or closes the room to new servers.
  * Orders travel over signalling, so they arrive even when a peer link is cut. Each is signed, addressed to one tab, and
  * executed at most once.
  */
@@ -10,6 +10,8 @@ import {
   type Field,
   flag,
   listOf,
+  matching,
+  maybe,
   nullable,
   number,
   oneOf,
@@ -21,20 +23,33 @@ import {
   whole,
 } from '../../events/fieldCodec.ts';
 import { Membership } from '../../events/membership.ts';
-import type { Fault } from '../../core/ports/command.ts';
+import type { Fault, MembershipCommand } from '../../core/ports/command.ts';
+import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
 import type { Random } from '../../core/ports/random.ts';
 import { FaultError, readFault } from '../../faults/fault.ts';
+import { readMembershipCommand, toReconfigRequest } from '../../faults/membershipCommand.ts';
 import type { Bridge, ControlAdmin, FaultPart, RoomFault, TabFault } from '../membership/admin.ts';
 import type { AdmissionSetting } from '../membership/bindings.ts';
 import { ControlKey, isSignedFor, type SignedText } from '../membership/control.ts';
 import type { RoomMemory } from '../membership/memory.ts';
 import { seatSid, type TabId } from '../membership/messages.ts';
 import type { RoomLink } from '../membership/roomLink.ts';
-import type { RosterEntry } from '../membership/roster.ts';
+import type { Roster, RosterEntry } from '../membership/roster.ts';
+import { formatSeatLine, membershipVersion } from '../membership/roomMembership.ts';
 import { newId } from '../membership/signalling.ts';
+import {
+  findOlderBuild,
+  NO_LEADER_TEXT,
+  previewVoterChange,
+  UNKNOWN_OUTCOME_TEXT,
+  type VoterChangePreview,
+  votersAfter,
+} from '../membership/voterChange.ts';
 
 /** Timeout for an answer. Even a hidden tab answers within a second. */
 const ANSWER_TIMEOUT_MS = 5_000;
+/** A reconfiguration may take several requests, each with a timeout in the leader's tab. */
+const RECONFIG_TIMEOUT_MS = 25_000;
 /** Default duration of a fault. */
 const FAULT_MS = 60_000;
 /** Limits on the faults that another tab reports. Both are above anything that a real tab sends. */
@@ -50,14 +65,15 @@ export interface ControlWorld {
   /** This tab and its server. */
   readonly tab: TabId;
   readonly sid: number;
-  members(): Iterable<RosterEntry>;
-  send(tab: TabId, text: string): void;
+  readonly roster: Pick<Roster, 'members' | 'sendControl' | 'voters' | 'occupiedSeats'>;
   /** Returns the leader's sid, or null if there is no leader. */
   leader(): number | null;
   /** The servers that have lost their data and not yet recovered it. */
   withoutData(): readonly number[];
   /** Resolves with null on success, or with a message for the user if the order is refused. */
   carryOut(order: FaultOrder): Promise<string | null>;
+  /** Like `carryOut`, for a reconfiguration. Omitted by members without a server. */
+  readonly reconfigure?: (request: ReconfigRequest) => Promise<string | null>;
   sessionsAt(server: number): Promise<readonly string[]>;
   /** The active faults of this tab's server. */
   ownFaults(): readonly TabFault[];
@@ -78,8 +94,16 @@ export interface FaultOrder {
   readonly servers: readonly number[];
 }
 
+/** A `reconfig` request, with its version in decimal because JSON has no 64-bit numbers. */
+type EncodedReconfig = Omit<ReconfigRequest, 'curConfigId'> & { readonly curConfigId: string };
+
+interface UnsignedOrder extends FaultOrder {
+  /** If present, the other fields are unused. */
+  readonly reconfig?: EncodedReconfig;
+}
+
 /** `nonce` is unique to each order, so a replayed order has no effect. */
-interface Order extends FaultOrder {
+interface Order extends UnsignedOrder {
   readonly to: TabId;
   readonly nonce: string;
 }
@@ -101,11 +125,13 @@ type ControlMessage =
 export class RoomControl implements ControlAdmin {
   readonly #world: ControlWorld;
   readonly #room: string;
-  readonly #membership: Membership;
+  readonly #servers: number;
   readonly #key: ControlKey | null;
   /** Nonces of executed orders. It needs no limit, since only validly signed orders add to it. */
   readonly #executedNonces = new Set<string>();
   readonly #waiting = new Map<string, (refusal: string | null) => void>();
+  /** By nonce. These orders have a long timeout, so they fail early if the recipient leaves. */
+  readonly #reconfigRecipients = new Map<string, TabId>();
   #greeted: ReadonlySet<TabId> = new Set();
   readonly #faults = new Map<TabId, readonly TabFault[]>();
   readonly #bridges = new Map<TabId, string>();
@@ -113,7 +139,7 @@ export class RoomControl implements ControlAdmin {
   constructor(link: RoomLink, world: ControlWorld) {
     this.#world = world;
     this.#room = link.room;
-    this.#membership = Membership.ofCount(link.servers);
+    this.#servers = link.servers;
     this.#key = link.secret?.right === 'control' ? new ControlKey(link.secret.seed) : null;
     this.membersChanged();
   }
@@ -124,7 +150,7 @@ export class RoomControl implements ControlAdmin {
 
   get faults(): readonly RoomFault[] {
     const own = this.#world.ownFaults().map((fault) => ({ ...fault, server: this.#world.sid }));
-    const others = [...this.#world.members()].flatMap(({ tab, state }) => {
+    const others = [...this.#world.roster.members.values()].flatMap(({ tab, state }) => {
       const server = seatSid(state.seat);
       const faults = this.#faults.get(tab) ?? [];
       return server === null ? [] : faults.map((fault) => ({ ...fault, server }));
@@ -155,6 +181,8 @@ export class RoomControl implements ControlAdmin {
     const tabs = this.#tabs();
     const servers = [...tabs.keys()].sort((one, other) => one - other);
     try {
+      const command = readMembershipCommand(line);
+      if (command !== null) return await this.#changeVoters(command);
       const fault = readFault(line, servers);
       if (fault.verb === 'wipe') this.#checkWipe(fault.servers);
       const recipients = recipientsOf(fault, servers, this.#world.leader());
@@ -175,12 +203,50 @@ export class RoomControl implements ControlAdmin {
     }
   }
 
+  preview(command: MembershipCommand): VoterChangePreview {
+    const { roster } = this.#world;
+    const { sids } = roster.voters;
+    const after = votersAfter(this.#servers, sids, command);
+    return previewVoterChange(sids, after, roster.occupiedSeats());
+  }
+
+  #changeVoters(command: MembershipCommand): Promise<string | null> {
+    const { current } = this.#world.roster.voters;
+    const voters = votersAfter(this.#servers, current.voters, command);
+    const observers = current.voters.filter((sid) => !voters.includes(sid));
+    const before = { voters: current.voters, observers: [] };
+    return this.reconfigure(
+      toReconfigRequest(before, { voters, observers }, formatSeatLine, membershipVersion(current)),
+    );
+  }
+
+  async reconfigure(request: ReconfigRequest): Promise<string | null> {
+    if (this.#key === null) return NO_RIGHT;
+    // The leader checks this too, unless it is the older build itself.
+    const refusal = findOlderBuild(this.#world.roster.occupiedSeats());
+    if (refusal !== null) return refusal;
+    const leader = this.#world.leader();
+    const tab = leader === null ? undefined : this.#tabs().get(leader);
+    if (tab === undefined) return NO_LEADER_TEXT;
+    const reconfig = { ...request, curConfigId: String(request.curConfigId) };
+    const order = { line: 'reconfig', by: this.#world.sid, durationMs: 0, servers: [], reconfig };
+    return this.#order(`Server ${leader}`, tab, order);
+  }
+
+  #carryOut(order: UnsignedOrder): Promise<string | null> {
+    const { reconfig } = order;
+    if (reconfig === undefined) return this.#world.carryOut(order);
+    const request = { ...reconfig, curConfigId: BigInt(reconfig.curConfigId) };
+    return this.#world.reconfigure?.(request) ?? Promise.resolve(NO_LEADER_TEXT);
+  }
+
   /** A server without data cannot vote, so the room is lost permanently unless a quorum keeps its data. */
   #checkWipe(servers: readonly number[]): void {
     const wiped = this.faults.flatMap(({ server, state }) => (state === 'empty' ? [server] : []));
     const lost = new Set([...servers, ...wiped, ...this.#world.withoutData()]);
-    const withData = this.#membership.voters.filter((server) => !lost.has(server));
-    if (this.#membership.isQuorum(withData)) return;
+    const membership = new Membership(this.#world.roster.voters.sids);
+    const withData = membership.voters.filter((server) => !lost.has(server));
+    if (membership.isQuorum(withData)) return;
     throw new FaultError(
       'More than half of the voting servers must keep their data, or the room could never elect a leader again.',
     );
@@ -196,14 +262,14 @@ export class RoomControl implements ControlAdmin {
 
   /** Sends this server's current faults to the other tabs. */
   ownFaultsChanged(): void {
-    for (const { tab } of this.#world.members()) this.#sendFaults(tab);
+    for (const { tab } of this.#world.roster.members.values()) this.#sendFaults(tab);
     this.#world.changed();
   }
 
   /** Maps the sid of each server that is present to its tab, or to null for this tab. */
   #tabs(): ReadonlyMap<number, TabId | null> {
     const tabs = new Map<number, TabId | null>([[this.#world.sid, null]]);
-    for (const { tab, state } of this.#world.members()) {
+    for (const { tab, state } of this.#world.roster.members.values()) {
       const sid = seatSid(state.seat);
       if (sid !== null && !tabs.has(sid)) tabs.set(sid, tab);
     }
@@ -211,12 +277,16 @@ export class RoomControl implements ControlAdmin {
   }
 
   /** Resolves with null on success, or with the tab's refusal. `who` names the recipient in messages. */
-  #order(who: string, to: TabId | null, order: FaultOrder): Promise<string | null> {
-    if (to === null || this.#key === null) return this.#world.carryOut(order);
+  #order(who: string, to: TabId | null, order: UnsignedOrder): Promise<string | null> {
+    if (to === null || this.#key === null) return this.#carryOut(order);
     const nonce = newId(this.#world.random);
     const signed = this.#key.sign(JSON.stringify({ ...order, to, nonce } satisfies Order));
     this.#send(to, { kind: 'order', signed });
-    return this.#answerTo(nonce, who);
+    if (order.reconfig === undefined) {
+      return this.#answerTo(nonce, ANSWER_TIMEOUT_MS, `${who} does not answer.`);
+    }
+    this.#reconfigRecipients.set(nonce, to);
+    return this.#answerTo(nonce, RECONFIG_TIMEOUT_MS, UNKNOWN_OUTCOME_TEXT);
   }
 
   async setDoor(isClosed: boolean): Promise<void> {
@@ -239,11 +309,14 @@ export class RoomControl implements ControlAdmin {
 
   /** Exchanges control state with newly seen tabs. */
   membersChanged(): void {
-    const tabs = [...this.#world.members()].map(({ tab }) => tab);
+    const tabs = [...this.#world.roster.members.values()].map(({ tab }) => tab);
     const fresh = tabs.filter((tab) => !this.#greeted.has(tab));
     this.#greeted = new Set(tabs);
     for (const reports of [this.#faults, this.#bridges]) {
       for (const tab of reports.keys()) if (!this.#greeted.has(tab)) reports.delete(tab);
+    }
+    for (const [nonce, tab] of this.#reconfigRecipients) {
+      if (!this.#greeted.has(tab)) this.#waiting.get(nonce)?.(UNKNOWN_OUTCOME_TEXT);
     }
     for (const tab of fresh) {
       this.#sendState(tab);
@@ -290,21 +363,20 @@ export class RoomControl implements ControlAdmin {
       return;
     }
     this.#executedNonces.add(nonce);
-    void this.#world
-      .carryOut(order)
-      .then((refusal) => this.#send(from, { kind: 'answer', nonce, refusal }));
+    void this.#carryOut(order).then((refusal) =>
+      this.#send(from, { kind: 'answer', nonce, refusal }),
+    );
   }
 
-  #answerTo(nonce: string, who: string): Promise<string | null> {
+  #answerTo(nonce: string, timeoutMs: number, timeoutText: string): Promise<string | null> {
     return new Promise((resolve) => {
       const finish = (refusal: string | null): void => {
         timer.cancel();
         this.#waiting.delete(nonce);
+        this.#reconfigRecipients.delete(nonce);
         resolve(refusal);
       };
-      const timer = this.#world.clock.after(ANSWER_TIMEOUT_MS, () =>
-        finish(`${who} does not answer.`),
-      );
+      const timer = this.#world.clock.after(timeoutMs, () => finish(timeoutText));
       this.#waiting.set(nonce, finish);
     });
   }
@@ -320,16 +392,16 @@ export class RoomControl implements ControlAdmin {
     await this.#world.memory.update((record) =>
       isNewer(record.door) ? { ...record, door } : record,
     );
-    for (const { tab } of this.#world.members()) this.#sendDoor(tab, door);
+    for (const { tab } of this.#world.roster.members.values()) this.#sendDoor(tab, door);
     this.#world.changed();
   }
 
   #sendDoor(tab: TabId, { signed }: AdmissionSetting): void {
-    this.#world.send(tab, `{"kind":"door","signed":${signed}}`);
+    this.#world.roster.sendControl(tab, `{"kind":"door","signed":${signed}}`);
   }
 
   #send(tab: TabId, message: ControlMessage): void {
-    this.#world.send(tab, JSON.stringify(message));
+    this.#world.roster.sendControl(tab, JSON.stringify(message));
   }
 }
 
@@ -401,6 +473,14 @@ const orderField = shape<Order>({
   line: anyText,
   durationMs: number,
   servers: listOf(number, Infinity),
+  reconfig: maybe(
+    shape<EncodedReconfig>({
+      joiningServers: nullable(anyText),
+      leavingServers: nullable(anyText),
+      newMembers: nullable(anyText),
+      curConfigId: matching(/^-?\d{1,20}$/),
+    }),
+  ),
 });
 
 const doorField = shape<Pick<AdmissionSetting, 'isClosed' | 'number'>>({

@@ -176,11 +176,16 @@ export class RoomSession {
         },
         control: (member, text) => handler.control(member, text),
         refused: (member, sid, boundTo) => void this.#refused(member, sid, boundTo),
+        votersChanged: () => {
+          this.links.votersChanged();
+          handler.changed();
+        },
         problem: (message) => this.#warn(message),
       },
     );
-    this.links = new LinkManager(link.servers, {
+    this.links = new LinkManager({
       clock,
+      isVoter: (sid) => this.roster.voters.has(sid),
       makeLink: world.makeLink,
       newLinkId: () => newId(world.random),
       signal: (tab, signal) => this.roster.sendLink(tab, signal),

@@ -174,8 +174,65 @@ export class TabEnsemble {
     return this.fault('heal');
   }
 
-  async #add(): Promise<Page> {
-    const tab = await openTab(this.#context, this.url);
+  /** Opens another tab and makes its server a voter, unless `observer` is set. */
+  async addServer({ observer = false } = {}): Promise<Page> {
+    const tab = await this.#add(`${this.url}&observer`);
+    const sid = await seated(tab);
+    await serving(tab);
+    if (!observer) await this.promote(sid);
+    return tab;
+  }
+
+  /** Takes away the server's vote, if it has one, and closes its tab, if that is open. */
+  async removeServer(server: number): Promise<void> {
+    const tabs = this.tabs.filter((tab) => !isFrozen(tab));
+    const all = await Promise.all(tabs.map(status));
+    const tab = tabs[all.findIndex(({ sid }) => sid === server)];
+    const isVoter = all.some(({ servers }) => servers.includes(server));
+    if (isVoter) await this.demote(server);
+    else if (tab === undefined)
+      throw new Error(`server ${server} is neither a voter nor an open tab`);
+    if (tab !== undefined) await closeTab(tab);
+  }
+
+  /** Makes an observer a voter. Rejects with the reason if the room refuses. */
+  promote(server: number): Promise<void> {
+    return this.#changeVoters(`promote ${server}`);
+  }
+
+  /** Makes a voter an observer. Rejects with the reason if the room refuses. */
+  demote(server: number): Promise<void> {
+    return this.#changeVoters(`demote ${server}`);
+  }
+
+  async #changeVoters(line: string): Promise<void> {
+    await this.#waitForVoters();
+    await this.fault(line);
+    await this.#waitForVoters();
+  }
+
+  /** Waits until all tabs agree on the leader and the voters, and know each other's roles. */
+  async #waitForVoters(): Promise<void> {
+    await expect(async () => {
+      const tabs = this.tabs.filter((tab) => !isFrozen(tab));
+      const all = await Promise.all(tabs.map(status));
+      const seen = await Promise.all(
+        tabs.map((tab) => tab.evaluate(() => globalThis.tabkeeper?.members() ?? [])),
+      );
+      const isSettled = ({ sid, servers, state }: AutomationStatus): boolean =>
+        servers.join() === all[0]?.servers.join() &&
+        (servers.includes(sid) ? state !== 'OBSERVING' : state !== 'LEADING') &&
+        seen.every((members) =>
+          members.some((member) => member.sid === sid && member.state === state),
+        );
+      if (commonLeader(all) === null || !all.every(isSettled)) {
+        throw new Error(`the tabs do not agree on a leader and the voters yet: ${describe(all)}`);
+      }
+    }).toPass({ timeout: PATIENCE_MS, intervals: [POLL_INTERVAL_MS] });
+  }
+
+  async #add(url = this.url): Promise<Page> {
+    const tab = await openTab(this.#context, url);
     this.#tabs.add(tab);
     const gone = (): void => void this.#tabs.delete(tab);
     tab.on('close', gone);

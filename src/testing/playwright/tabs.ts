@@ -11,7 +11,12 @@ import type {
 } from '../../platform/browser/automationContract.ts';
 import type { Member } from '../../room/membership/admin.ts';
 import { newRoomLink } from '../../room/membership/control.ts';
-import { formatRoomLink, VOTER_COUNTS, type VoterCount } from '../../room/membership/roomLink.ts';
+import {
+  formatRoomLink,
+  parseRoomLink,
+  VOTER_COUNTS,
+  type VoterCount,
+} from '../../room/membership/roomLink.ts';
 import { highestSid } from '../../room/membership/seats.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 
@@ -170,7 +175,9 @@ async function readRoom(page: Page, sid: number): Promise<Room> {
   });
   // The tab has no seat yet.
   if (room === null) return { members: [], own: null };
-  const voters = room.status.servers.length;
+  // The link has the initial number of voters, which decides how many seats there are.
+  const parsed = parseRoomLink(page.url());
+  const voters = parsed.kind === 'room' ? parsed.link.servers : room.status.servers.length;
   if (sid > highestSid(voters)) {
     throw new Error(
       `this room has no server ${sid}: voters are 1 to ${voters}, observers ${voters + 1} to ${highestSid(voters)}`,

@@ -2,11 +2,15 @@
 
 import type { WatchedEvent, ZooKeeper } from '../../client/zooKeeper.ts';
 import { findForbiddenCharIndex } from '../../core/tree/paths.ts';
+import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
 import type { ACL } from '../../core/wire/dataRecords.ts';
 import { hasCode } from '../../core/wire/errorCodes.ts';
 import { parseAcl } from '../util/acl.ts';
 import type { LongWork } from '../scheduling/longWork.ts';
 import { type Arguments, CommandError, type OptionSpec } from './commandLine.ts';
+
+/** Reconfigures on the console's behalf. Resolves with null, or with the reason for a refusal. */
+export type Reconfigure = (request: ReconfigRequest) => Promise<string | null>;
 
 /** What a command runs with. */
 export interface CommandContext {
@@ -17,6 +21,8 @@ export interface CommandContext {
   readonly watcher: (event: WatchedEvent) => void;
   /** For progress and cancellation. */
   readonly work: LongWork;
+  /** If it is missing, `client` sends the request itself. */
+  readonly reconfigure?: Reconfigure | undefined;
 }
 
 export interface Command {

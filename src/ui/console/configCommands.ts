@@ -1,12 +1,16 @@
 /** The console's commands about the ensemble's configuration: `config` and `reconfig`. */
 
+import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
+import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import { decodeUtf8 } from '../../core/wire/utf8.ts';
-import { type CommandContext, command } from './command.ts';
+import { type CommandContext, command, nullOn } from './command.ts';
 import { type Arguments, CommandError } from './commandLine.ts';
 import { statLines } from './printing.ts';
 
 const RECONFIG_USAGE =
   '[-s] [-v version] [[-file path] | [-members serverID=host:port1:port2;port3[,...]*]] | [-add serverId=host:port1:port2;port3[,...]]* [-remove serverId[,...]*]';
+
+const MAX_READ_RETRY_COUNT = 10;
 
 export const configCommand = command('[-c] [-w] [-s]', { flags: 'cws', wordCount: 0 }, config);
 
@@ -39,8 +43,8 @@ function clientConfig(text: string): string {
   return `${/^version=(.+)$/m.exec(text)?.[1] ?? ''} ${addresses.join(',')}`;
 }
 
-/** A room's servers reject this, since reconfiguration is disabled, as it is by default in ZooKeeper. */
-async function reconfig({ client, print }: CommandContext, { options }: Arguments): Promise<void> {
+async function reconfig(context: CommandContext, { options }: Arguments): Promise<void> {
+  const { print } = context;
   const valueOf = (name: string): string | null => options.get(name)?.toLowerCase() ?? null;
   const [file, members, joining, leaving] = ['file', 'members', 'add', 'remove'].map(valueOf);
   const complete = file ?? members ?? null;
@@ -62,7 +66,7 @@ async function reconfig({ client, print }: CommandContext, { options }: Argument
   if (file !== null) {
     throw new CommandError('The console cannot read files. List the servers with -members.');
   }
-  const { data, stat } = await client.reconfigure({
+  const { data, stat } = await sendReconfig(context, {
     joiningServers: joining ?? null,
     leavingServers: leaving ?? null,
     newMembers: members ?? null,
@@ -70,6 +74,26 @@ async function reconfig({ client, print }: CommandContext, { options }: Argument
   });
   print(`Committed new configuration:\n${data === null ? '' : decodeUtf8(data)}`);
   if (options.has('s')) print(...statLines(stat));
+}
+
+/** Returns the new configuration. */
+async function sendReconfig(
+  { client, reconfigure }: CommandContext,
+  request: ReconfigRequest,
+): ReturnType<CommandContext['client']['getConfig']> {
+  if (reconfigure === undefined) return client.reconfigure(request);
+  const refusal = await reconfigure(request);
+  if (refusal !== null) throw new CommandError(refusal);
+  const read = (): ReturnType<typeof client.getConfig> =>
+    client.sync('/').then(() => client.getConfig());
+  // A server that gets a new role or leader disconnects its clients for a moment.
+  for (let count = 0; count < MAX_READ_RETRY_COUNT; count++) {
+    const reply = await nullOn(ErrorCode.ConnectionLoss, read());
+    if (reply !== null) return reply;
+  }
+  throw new CommandError(
+    'Committed, but the server is still reconnecting. Read the result with config.',
+  );
 }
 
 /** A configuration's version, written in hexadecimal; -1 if none is given. */

@@ -11,7 +11,7 @@ import { inSlices } from '../scheduling/inSlices.ts';
 import { type LongWork, unwatched } from '../scheduling/longWork.ts';
 import { isCancelled } from '../scheduling/work.svelte.ts';
 import { sortedInSlices } from '../znodes/znodeNames.ts';
-import type { CommandContext } from './command.ts';
+import type { CommandContext, Reconfigure } from './command.ts';
 import { CommandError, wordsOf } from './commandLine.ts';
 import { COMMANDS, runCommand } from './commands.ts';
 import { errorText } from './printing.ts';
@@ -27,6 +27,7 @@ export interface ConsoleWorld extends FourLetterWorld {
   readonly home: string;
   /** Opens a session. @throws CommandError if the address is invalid */
   connect(address: string): ZooKeeper;
+  readonly reconfigure?: Reconfigure | undefined;
 }
 
 export interface ConsoleOutput {
@@ -223,6 +224,7 @@ export class ConsoleSession {
       },
       printStderr: output.printStderr,
       watcher: this.#watcher,
+      reconfigure: this.#world.reconfigure,
       work,
     };
   }

@@ -19,13 +19,17 @@ export type ConsoleServer = Pick<Admin, 'status' | 'members' | 'right'> & {
   readonly clientWorld: Pick<World, 'clock' | 'network' | 'random'>;
   /** The console then behaves like `zkCli.sh -r`. */
   readonly readOnlyMode?: boolean;
+  readonly control?: Admin['control'];
 };
 
 export function roomConsole(server: ConsoleServer): ConsoleWorld {
   const addressOf = (sid: number): string => `${formatSeatHost(sid)}:2181`;
   const home = addressOf(Number(server.status().sid));
+  const control = server.right === 'control' ? server.control?.() : undefined;
   return {
     home,
+    // No client of a room may reconfigure, so the control link sends a signed order to the leader instead.
+    reconfigure: control && (async (request) => (await control).reconfigure(request)),
     connect: (address) =>
       openClient(
         server.clientWorld,

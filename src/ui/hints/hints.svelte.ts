@@ -50,7 +50,8 @@ export class Hints {
   #isCheckingTree = false;
 
   readonly #isOn: boolean = $derived.by(() => {
-    const isForViewers = this.#isProjector || this.#server.sid > this.#server.voterCount;
+    const { sid, servers } = this.#server.status();
+    const isForViewers = this.#isProjector || !servers.includes(sid);
     return !this.#isHidden && (this.#isRequested || !isForViewers);
   });
   readonly #step: StepName | null = $derived.by(

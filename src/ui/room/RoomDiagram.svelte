@@ -2,6 +2,7 @@
 <script lang="ts">
   import AppWindow from '@lucide/svelte/icons/app-window';
   import X from '@lucide/svelte/icons/x';
+  import type { MembershipCommand } from '../../core/ports/command.ts';
   import type { ServerView } from '../../events/serverViews.ts';
   import RoomClusterView from '../cluster/RoomClusterView.svelte';
   import type { SeatAction } from '../cluster/types.ts';
@@ -15,6 +16,8 @@
   import PastCard from './PastCard.svelte';
   import type { RoomState } from './roomState.svelte.ts';
   import { isSeatFree } from './serverFrames.svelte.ts';
+  import VoterChangeDialog from './VoterChangeDialog.svelte';
+  import { voterMenu } from './voterChanges.ts';
 
   interface Props {
     room: RoomState;
@@ -25,6 +28,9 @@
   }
 
   const { room, cluster, hints, oncreate }: Props = $props();
+
+  /** The change of the voters that awaits confirmation. */
+  let voterChange: MembershipCommand | null = $state.raw(null);
 
   const { server, frames } = $derived(room);
   const mayOpenSeats = $derived(server.right !== 'watch' && cluster.playhead.isLive);
@@ -53,6 +59,13 @@
   }
 
   function menuItemsOf(view: ServerView): readonly MenuItem[] {
+    // A room that has never had a leader has nothing to reconfigure yet.
+    if (server.right !== 'control' || room.status.epoch === 0n) return seatItemsOf(view);
+    const ask = (command: MembershipCommand): void => void (voterChange = command);
+    return [...seatItemsOf(view), ...voterMenu(view.sid, room.members, ask)];
+  }
+
+  function seatItemsOf(view: ServerView): readonly MenuItem[] {
     if (!mayOpenSeats) return [];
     const { sid } = view;
     const frame = frames.stateOf(sid);
@@ -98,6 +111,9 @@
         : `Run the other ${spellNumber(unusedSids.length)} in this window`}
     </button>
   </p>
+{/if}
+{#if voterChange !== null}
+  <VoterChangeDialog {room} command={voterChange} onclose={() => (voterChange = null)} />
 {/if}
 <BridgeList {server} />
 <Quiz {cluster} />

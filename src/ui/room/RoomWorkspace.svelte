@@ -41,7 +41,7 @@
   // The page's room never changes.
   // svelte-ignore state_referenced_locally
   const { server } = room;
-  const cluster = new ClusterState(server.sid, Membership.ofCount(server.voterCount), nowMs);
+  const cluster = new ClusterState(server.sid, new Membership(server.status().servers), nowMs);
   const seats = new Seats(server.status().sid);
   const sessions = new RoomSessions(server.clients);
   const link = parseRoomLink(server.shareUrl);

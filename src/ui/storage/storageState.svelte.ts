@@ -88,9 +88,12 @@ export class StorageState {
       for (let attempt = 0; attempt < MAX_COPY_ATTEMPTS; attempt++) {
         const members = this.server.members();
         const databases = members
-          .filter(({ kind, disk }) => kind === 'participant' && disk === 'here')
-          .map(({ sid }) => ({
-            sid: Number(sid),
+          .filter(({ kind }) => kind === 'participant')
+          // The lab's voters are numbered from 1, and a reconfigured room's need not be.
+          .map((member, index) => ({ ...member, labSid: index + 1 }))
+          .filter(({ disk }) => disk === 'here')
+          .map(({ sid, labSid }) => ({
+            sid: labSid,
             databaseName: otherDatabaseName(directory.databaseName, Number(sid)),
           }));
         const copying = worker.remote.copyForLab(databases, voterCount, committedZxid(members));

@@ -3,7 +3,11 @@
 import type { UseStore } from 'idb-keyval';
 import type { SessionMemory } from '../../../room/session/roomSession.ts';
 import { emptyRoomRecord, type RoomRecord } from '../../../room/membership/bindings.ts';
-import { readKeyFingerprint, readRoomRecord } from '../../../room/membership/storedRecord.ts';
+import {
+  readKeyFingerprint,
+  readRoomRecord,
+  toStoredRecord,
+} from '../../../room/membership/storedRecord.ts';
 import { completed, createDurableStore } from './diskRecords.ts';
 
 const DATABASE_NAME = 'tabkeeper';
@@ -83,7 +87,8 @@ export class StoredRoomMemory implements SessionMemory {
         after = changes.reduce((record, change) => change(record), before);
         this.#knowsAnotherKey =
           (readKeyFingerprint(reading.result) ?? this.#keyMark) !== this.#keyMark;
-        if (after !== before) records.put({ ...after, keyMark: this.#keyMark }, this.#room);
+        if (after !== before)
+          records.put({ ...toStoredRecord(after), keyMark: this.#keyMark }, this.#room);
       };
       return completed(records.transaction);
     }).finally(closeBatch);

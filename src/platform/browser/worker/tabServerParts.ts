@@ -1,6 +1,7 @@
 /** Provides the ports for one run of a tab's server: an IndexedDB disk, pipes, and a probe that reports to the page. */
 
 import { assert } from '../../../core/base/assert.ts';
+import { parseQuorumVerifier } from '../../../core/config/configText.ts';
 import type { Clock } from '../../../core/ports/clock.ts';
 import type { Disk } from '../../../core/ports/disk.ts';
 import type { Probe, ProbeEvent, ProbeTopic } from '../../../core/ports/probe.ts';
@@ -57,7 +58,7 @@ export class TabServerParts implements ServerParts {
   readonly #context: WorkerContext;
   readonly #batches: BatchingProbe;
   #disk: IndexedDbDisk | null = null;
-  #peer: RunningPeer | null = null;
+  #peer: ReturnType<typeof startMember> | null = null;
   #isClosed = false;
   #cancelSnapshot: CancelSnapshot = () => {};
   #answerSnapshot = (_answer: SnapshotRequestResult): void => {};
@@ -124,6 +125,10 @@ export class TabServerParts implements ServerParts {
     this.#batches.watch(topics, eventsPerSecondCount);
   }
 
+  learnMembers(members: string): void {
+    this.#peer?.learnConfig(parseQuorumVerifier(members));
+  }
+
   takeSnapshot(): Promise<SnapshotRequestResult> {
     return new Promise((resolve) => {
       this.#answerSnapshot = resolve;
@@ -139,6 +144,9 @@ export class TabServerParts implements ServerParts {
   #emit(event: ProbeEvent): void {
     if (event.topic === 'peer') {
       if (event.type === 'stopped') this.#context.exited(event.reason);
+      if (event.type === 'membership') {
+        this.#context.notify({ kind: 'reconfigured', config: event.active });
+      }
       this.#context.clock.soon(() => this.#reportStatus());
     }
     if (this.#batches.watches(event.topic)) this.#batches.emit(event);

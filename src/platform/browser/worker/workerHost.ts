@@ -103,6 +103,10 @@ class WorkerHost implements WorkerApi {
     this.#host.setCondition(condition);
   }
 
+  learnMembers(members: string): void {
+    if (!this.#host.condition.isFrozen) this.#parts?.learnMembers(members);
+  }
+
   watch(topics: readonly ProbeTopic[], eventsPerSecondCount: number): void {
     this.#parts?.watch(topics, eventsPerSecondCount);
   }

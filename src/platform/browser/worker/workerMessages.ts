@@ -7,7 +7,7 @@
  * Comlink ignores them, because they have neither `id` nor `type`.
  */
 
-import type { ProbeRecord, ProbeTopic } from '../../../core/ports/probe.ts';
+import type { ConfigView, ProbeRecord, ProbeTopic } from '../../../core/ports/probe.ts';
 import type { PeerStatus, SnapshotRequestResult } from '../../../core/quorum/runningPeer.ts';
 import type { SessionId } from '../../../core/wire/ids.ts';
 import type { ServerCondition } from '../../../faults/serverCondition.ts';
@@ -25,6 +25,8 @@ export interface WorkerApi {
   stop(): void;
   fault(fault: FaultMessage): void;
   setCondition(condition: ServerCondition): void;
+  /** Gives a server without a leader the room's newest configuration. An outdated one is ignored. */
+  learnMembers(members: string): void;
   /** Selects the topics to report. Per-request events are limited to about `eventsPerSecondCount` per second. */
   watch(topics: readonly ProbeTopic[], eventsPerSecondCount: number): void;
   /** Only one snapshot may be in progress. */
@@ -37,6 +39,7 @@ export interface ServerStartOptions {
   /** The room's `server.N` lines. */
   readonly members: string;
   readonly readOnlyMode?: boolean;
+  readonly superCredentials?: string;
   readonly databaseName: string;
   readonly disk: DiskMeta;
   /** Identifies this run as the owner of the data directory. */
@@ -67,6 +70,7 @@ export type WorkerNotification =
       readonly records: readonly ProbeRecord[];
       readonly missedCount: number;
     }
+  | { readonly kind: 'reconfigured'; readonly config: ConfigView }
   | { readonly kind: 'timer'; readonly timerId: number }
   /** Sent twice a second, unless the server is frozen. */
   | { readonly kind: 'tick' };

@@ -8,7 +8,7 @@ import type { RoomSession } from '../../../room/session/roomSession.ts';
 import type { RoomLink } from '../../../room/membership/roomLink.ts';
 import { nodeClock, nodeRandom } from '../nodeClock.ts';
 
-type Role = Pick<ControlWorld, 'sid' | 'bridgeHost' | 'carryOut' | 'ownFaults'>;
+type Role = Pick<ControlWorld, 'sid' | 'bridgeHost' | 'carryOut' | 'reconfigure' | 'ownFaults'>;
 
 export const createProcessControl = (
   link: RoomLink,
@@ -23,8 +23,7 @@ export const createProcessControl = (
       random: nodeRandom,
       memory,
       tab,
-      members: () => roster.members.values(),
-      send: (to, text) => roster.sendControl(to, text),
+      roster,
       // Only needed to issue commands.
       leader: () => null,
       withoutData: () => [],

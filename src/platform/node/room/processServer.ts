@@ -7,6 +7,8 @@ import { arch, hostname, release, type } from 'node:os';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { askFourLetterWord } from '../../../client/fourLetterWord.ts';
 import { assert } from '../../../core/base/assert.ts';
+import { parseQuorumVerifier } from '../../../core/config/configText.ts';
+import type { Network } from '../../../core/ports/network.ts';
 import type { Probe } from '../../../core/ports/probe.ts';
 import type { PeerStatus } from '../../../core/quorum/runningPeer.ts';
 import { startMember } from '../../../core/quorum/startMember.ts';
@@ -18,7 +20,9 @@ import type { ServerFaults } from '../../../faults/serverFaults.ts';
 import { ServerHost } from '../../../faults/serverHost.ts';
 import type { ServerParts } from '../../../faults/serverInstance.ts';
 import { roomConfig } from '../../../room/membership/roomConfig.ts';
-import { formatSeatHost, formatRoomMembers } from '../../../room/membership/seats.ts';
+import { formatRoomMembers } from '../../../room/membership/roomMembership.ts';
+import { formatSeatHost } from '../../../room/membership/seats.ts';
+import { VOTER_COUNTS } from '../../../room/membership/roomLink.ts';
 import type { FaultyServer } from '../../../room/session/seatFaults.ts';
 import { loopback } from '../../../room/transport/loopback.ts';
 import type { Pipe, PipeHandler } from '../../../room/transport/pipe.ts';
@@ -29,8 +33,9 @@ import { nodeClock, nodeRandom } from '../nodeClock.ts';
 
 export interface ProcessServerOptions {
   readonly sid: number;
-  /** The number of voters. */
-  readonly servers: number;
+  /** The room's newest configuration, as text. */
+  readonly members: () => string;
+  readonly superCredentials: string;
   readonly readOnlyMode?: boolean | undefined;
   readonly probe: Probe;
   /** Connects to another server. Returns null if that server is not in the room. */
@@ -43,6 +48,7 @@ export interface ProcessServerOptions {
 
 interface ProcessParts extends ServerParts {
   readonly pipes: PipeNetwork;
+  learnMembers(): void;
 }
 
 export class ProcessServer implements FaultyServer {
@@ -72,6 +78,17 @@ export class ProcessServer implements FaultyServer {
   /** Null while the server is not running. */
   status(): PeerStatus | null {
     return this.#host.instance?.peer?.status() ?? null;
+  }
+
+  /** Connects clients in this process to the server. Null while it is not running. */
+  get localNetwork(): Network | null {
+    const pipes = this.#host.instance?.parts.pipes;
+    return pipes === undefined ? null : connectLocally(pipes);
+  }
+
+  /** Gives a server without a leader the room's newest configuration. It may know none of the current voters. */
+  learnMembers(): void {
+    if (this.status()?.state === 'LOOKING') this.#host.instance?.parts.learnMembers();
   }
 
   /** Accepts a connection. Returns null if the server is not running. */
@@ -142,9 +159,9 @@ export class ProcessServer implements FaultyServer {
   }
 
   async sessions(): Promise<readonly SessionId[]> {
-    const pipes = this.#host.instance?.parts.pipes;
+    const network = this.localNetwork;
     try {
-      return pipes === undefined ? [] : await listSessions(this.sid, pipes);
+      return network === null ? [] : await listSessions(this.sid, network);
     } catch (error) {
       throw new FaultError(`Server ${this.sid} did not list its sessions: ${errorMessage(error)}`);
     }
@@ -158,11 +175,11 @@ export class ProcessServer implements FaultyServer {
   }
 
   #createParts(faults: ServerFaults): ProcessParts {
-    const { sid, servers, readOnlyMode, probe, dial, openDirectory } = this.#options;
+    const { sid, members, superCredentials, readOnlyMode, probe, dial, openDirectory } =
+      this.#options;
     const { dataDir, isNewServer } = openDirectory();
-    const members = formatRoomMembers(servers);
     const config = {
-      ...roomConfig({ sid, members, readOnlyMode }, isNewServer),
+      ...roomConfig({ sid, members: members(), superCredentials, readOnlyMode }, isNewServer),
       dataDir,
       dataLogDir: dataDir,
     };
@@ -173,33 +190,40 @@ export class ProcessServer implements FaultyServer {
       (header, handler) => dial(header, handler) ?? unreachable(header, handler),
       nodeClock,
     );
+    // Every possible seat, because a removed one can be added again.
+    const seats = parseQuorumVerifier(formatRoomMembers(Math.max(...VOTER_COUNTS))).allMembers;
     const serverAt = new Map(
-      [...verifier.allMembers].flatMap(([member, { quorumAddress, electionAddress }]) => [
+      [...seats].flatMap(([member, { quorumAddress, electionAddress }]) => [
         [quorumAddress, Number(member)],
         [electionAddress, Number(member)],
       ]),
     );
     const network = new FaultyNetwork({ inner: pipes, clock: nodeClock, faults, serverAt });
     const disk = new FileDisk(config);
+    let peer: ReturnType<typeof startMember> | null = null;
     return {
       pipes,
+      learnMembers: () => peer?.learnConfig(parseQuorumVerifier(members())),
       network,
       connections: network,
       random: nodeRandom,
       probe,
       openDisk: () => disk,
       startPeer: (world) =>
-        startMember(config, { sid: self, verifier }, world, { environment: ENVIRONMENT }),
+        (peer = startMember(config, { sid: self, verifier }, world, { environment: ENVIRONMENT })),
       close: () => disk.close(),
     };
   }
 }
 
-/** Sends `dump` to the server. A leader lists all open sessions. */
-async function listSessions(sid: number, pipes: PipeNetwork): Promise<readonly SessionId[]> {
+function connectLocally(pipes: PipeNetwork): Network {
   const connect = (header: PipeHeader, handler: PipeHandler): Pipe =>
     loopback(nodeClock, handler, (pipe) => pipes.incoming(header, pipe));
-  const network = new PipeNetwork(SEATLESS, connect, nodeClock);
+  return new PipeNetwork(SEATLESS, connect, nodeClock);
+}
+
+/** Sends `dump` to the server. A leader lists all open sessions. */
+async function listSessions(sid: number, network: Network): Promise<readonly SessionId[]> {
   const text = await askFourLetterWord({ clock: nodeClock, network }, formatSeatHost(sid), 'dump');
   const ids = text.matchAll(/^\t(0x[\da-f]+)$/gm);
   return [...ids].map(([, id = '0']) => sessionId(BigInt.asIntN(64, BigInt(id))));

@@ -88,6 +88,10 @@ export class RoomBridge implements RoomServers {
     return this.#session.reachesServer;
   }
 
+  get voters(): readonly number[] {
+    return this.#session.roster.voters.sids;
+  }
+
   isHere(sid: number): boolean {
     return this.#session.roster.holderOf(sid) !== null;
   }

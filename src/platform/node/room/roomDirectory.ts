@@ -21,12 +21,17 @@ import type { SessionMemory } from '../../../room/session/roomSession.ts';
 import { emptyRoomRecord, type RoomRecord } from '../../../room/membership/bindings.ts';
 import type { ClaimedSeat } from '../../../room/membership/claimSeat.ts';
 import { tryParseJson } from '../../../events/fieldCodec.ts';
-import { readKeyFingerprint, readRoomRecord } from '../../../room/membership/storedRecord.ts';
+import {
+  readKeyFingerprint,
+  readRoomRecord,
+  toStoredRecord,
+} from '../../../room/membership/storedRecord.ts';
 import { DirectoryLock } from './directoryLock.ts';
 import { explainFolderError } from './folderErrors.ts';
 import { renameFileSync } from '../renameFile.ts';
 import { readTextFileIfExists } from '../textFile.ts';
 
+/** `toStoredRecord` raises the format to 2 for a reconfigured room. */
 const FORMAT = 1;
 
 export interface RoomIdentity {
@@ -181,7 +186,13 @@ export class RoomDirectory implements SessionMemory {
 
   #write(): void {
     const { room, keyMark } = this.#room;
-    const stored = { format: FORMAT, room, keyMark, lastSid: this.#lastSid, ...this.#record };
+    const stored = {
+      format: FORMAT,
+      room,
+      keyMark,
+      lastSid: this.#lastSid,
+      ...toStoredRecord(this.#record),
+    };
     writeDurably(join(this.#folder, 'room.json'), JSON.stringify(stored, null, 2));
   }
 
@@ -211,7 +222,7 @@ const diskFile = (dataDir: string): string => join(dataDir, 'version-2', DISK_FI
 
 function isStored(value: unknown): value is { room: string; lastSid: number | null } {
   if (typeof value !== 'object' || value === null) return false;
-  if (!('format' in value) || value.format !== FORMAT) return false;
+  if (!('format' in value) || (value.format !== FORMAT && value.format !== 2)) return false;
   if (!('room' in value) || typeof value.room !== 'string' || !('lastSid' in value)) return false;
   return value.lastSid === null || typeof value.lastSid === 'number';
 }

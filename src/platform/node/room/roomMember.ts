@@ -6,6 +6,9 @@
 import { EventSharing } from '../../../room/session/eventSharing.ts';
 import { BatchingProbe } from '../../../room/session/batchingProbe.ts';
 import { EventSubscriptions } from '../../../room/session/eventSubscriptions.ts';
+import { reconfigureRoom } from '../../../room/session/reconfigurer.ts';
+import { formatRoomMembers, toRoomMembership } from '../../../room/membership/roomMembership.ts';
+import { NO_LEADER_TEXT } from '../../../room/membership/voterChange.ts';
 import type { RoomControl } from '../../../room/session/roomControl.ts';
 import type { Pipe, PipeHandler } from '../../../room/transport/pipe.ts';
 import { RoomSession } from '../../../room/session/roomSession.ts';
@@ -31,7 +34,7 @@ import { createMemberWorld, formatSignallingLog } from './roomWorld.ts';
 const TICK_MS = 500;
 
 const OBSERVER_WARNING =
-  'Joined as an observer because the room has all its voters. An observer cannot keep the room running alone. To replace a tab’s server, close that tab and pass its id: --sid 3';
+  'Joined as an observer because the room has all its voters. An observer cannot keep the room running alone. To give it a vote, choose “Make it a voter” in its menu on a page with full control. To take over a tab’s server, close that tab and pass its id: --sid 3';
 
 export interface RoomMemberHandler {
   log(level: 'INFO' | 'WARN', text: string): void;
@@ -88,12 +91,12 @@ export class RoomMember {
    */
   async join(): Promise<number> {
     await this.#waitForRoomServer();
-    const { sid, servers } = this.#link;
+    const { sid } = this.#link;
     const observer = this.#link.observer || getRoomRight(this.#link) === 'watch';
     const result = await this.#session.join({ sid, observer, lastSid: this.#directory.lastSid });
     if (result.kind === 'refused') throw new Error(result.reason);
     if (this.#left) throw new Error('Stopped before joining the room.');
-    if (result.seat.sid > servers && !observer && sid === null)
+    if (!this.#session.roster.voters.has(result.seat.sid) && !observer && sid === null)
       this.#handler.log('WARN', OBSERVER_WARNING);
     this.#running = this.#run(result.seat);
     await this.#running.server.launch();
@@ -122,12 +125,16 @@ export class RoomMember {
 
   /** Sends keep-alives, unless the server is frozen. */
   #tick(): void {
-    if (this.#running?.faults.isSilent !== true) this.#session.tick(this.#report());
+    if (this.#running?.faults.isSilent === true) return;
+    this.#session.tick(this.#report());
+    if (this.#session.roster.voters.isDynamic) this.#running?.server.learnMembers();
   }
 
   #run(seat: ClaimedSeat): Running {
     const { sid } = seat;
-    const { links } = this.#session;
+    const { links, roster } = this.#session;
+    const { servers } = this.#link;
+    const superCredentials = `super:${newId(nodeRandom)}`;
     const own = this.#handler.probe(sid);
     const batches = new BatchingProbe(sidOf(sid), nodeClock, (records, missedCount) =>
       sharing.own(records, missedCount),
@@ -153,7 +160,8 @@ export class RoomMember {
     };
     const server = new ProcessServer({
       sid,
-      servers: this.#link.servers,
+      members: () => formatRoomMembers(servers, roster.voters.current, sid),
+      superCredentials,
       readOnlyMode: this.#link.readOnlyMode,
       openDirectory: () => this.#directory.openSeat(seat),
       wipeDirectory: () => this.#directory.wipeSeat(sid),
@@ -172,6 +180,12 @@ export class RoomMember {
     const control: RoomControl = createProcessControl(this.#link, this.#session, {
       sid,
       carryOut: (order) => faults.carryOut(order),
+      reconfigure: async (request) => {
+        const network = server.localNetwork;
+        if (network === null) return NO_LEADER_TEXT;
+        const ports = { clock: nodeClock, random: nodeRandom, network };
+        return reconfigureRoom({ ...ports, roster, servers, sid, superCredentials }, request);
+      },
       ownFaults: () => faults.list,
     });
     return { server, faults, probe, sharing, control };
@@ -185,7 +199,10 @@ export class RoomMember {
   }
 
   #peerEvent(event: ProbeEvent): void {
-    if (this.#running === null) return;
+    if (this.#running === null || this.#left) return;
+    if (event.type === 'membership') {
+      this.#session.roster.voters.learn(toRoomMembership(this.#link.servers, event.active));
+    }
     const hasFailed = event.topic === 'peer' && event.type === 'stopped' && event.cause !== 'told';
     if (hasFailed && !this.#running.server.waitsForDisk()) {
       this.#handler.failed(`The server has stopped: ${event.reason}.`);

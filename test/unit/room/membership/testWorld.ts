@@ -1,6 +1,7 @@
 /** Rooms in memory under virtual time. The test delays, loses or cuts the tabs' signalling. */
 
 import type { Clock } from '../../../../src/core/ports/clock.ts';
+import type { ReconfigRequest } from '../../../../src/core/wire/clientRequests.ts';
 import type { Random } from '../../../../src/core/ports/random.ts';
 import type { RoomRecord } from '../../../../src/room/membership/bindings.ts';
 import { emptyRoomRecord } from '../../../../src/room/membership/bindings.ts';
@@ -148,6 +149,7 @@ export class TestTab {
   readonly roster: Roster;
   readonly control: RoomControl;
   readonly carriedOut: string[] = [];
+  readonly reconfigs: ReconfigRequest[] = [];
   /** Messages from other tabs about the control of the room. */
   readonly controlHeard: string[] = [];
   readonly link: RoomLink;
@@ -191,7 +193,10 @@ export class TestTab {
       room.clock,
       {
         changed: () => this.control.membersChanged(),
-        gone: (_member: RosterEntry, how) => this.departures.push(how),
+        gone: (_member: RosterEntry, how) => {
+          this.departures.push(how);
+          this.control.membersChanged();
+        },
         link: () => {},
         clientLink: () => {},
         control: (member, text) => {
@@ -211,12 +216,15 @@ export class TestTab {
       get sid() {
         return sid();
       },
-      members: () => this.roster.members.values(),
-      send: (to, text) => this.roster.sendControl(to, text),
+      roster: this.roster,
       leader: () => 1,
       withoutData: () => [],
       carryOut: ({ line }) => {
         this.carriedOut.push(line);
+        return Promise.resolve(null);
+      },
+      reconfigure: (request) => {
+        this.reconfigs.push(request);
         return Promise.resolve(null);
       },
       sessionsAt: () => Promise.resolve([]),

@@ -247,8 +247,7 @@ async function watchingPage(): Promise<WatchingPage> {
     memory: session.memory,
     tab: session.tab,
     sid: result.seat.sid,
-    members: () => session.roster.members.values(),
-    send: (to, text) => session.roster.sendControl(to, text),
+    roster: session.roster,
     leader: () => {
       const members = [...session.roster.members.values()];
       const leads = members.find(({ state }) => state.report?.state === 'LEADING');

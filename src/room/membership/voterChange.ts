@@ -1,0 +1,104 @@
+/** Says what a change of a room's voters would do, and why the room would refuse it. Pure. */
+
+import type { MembershipCommand } from '../../core/ports/command.ts';
+import { majorityOf } from '../../events/membership.ts';
+import { FaultError } from '../../faults/fault.ts';
+import { membersAfter } from '../../faults/membershipCommand.ts';
+import { allSids } from './seats.ts';
+
+/** The largest room that an invite link can describe. */
+const MAX_VOTER_COUNT = 7;
+
+/** A seat that a tab or process holds. */
+export interface OccupiedSeat {
+  readonly sid: number;
+  /** Its server is in sync with a leader, and its tab responds. */
+  readonly isServing: boolean;
+  /** Its invite link allows it to vote. */
+  readonly mayVote: boolean;
+  /** False for older builds. */
+  readonly canReconfigure: boolean;
+}
+
+export interface QuorumOutlook {
+  readonly voters: readonly number[];
+  readonly quorumSize: number;
+  /** How many more voters can fail. Negative if there is no quorum. */
+  readonly spareCount: number;
+}
+
+export interface VoterChangePreview {
+  readonly before: QuorumOutlook;
+  readonly after: QuorumOutlook;
+  /** Why the room would refuse the change, or null. */
+  readonly obstacle: string | null;
+}
+
+export const NO_LEADER_TEXT =
+  'The room has no leader at the moment. Changing the voters needs a quorum of the current ones.';
+export const UNKNOWN_OUTCOME_TEXT =
+  'The leader lost its quorum or did not answer, so the change may still take effect. Check the voters once the room has a leader.';
+
+/**
+ * The voters after a command. Every seat stays in a room's configuration, so a removed voter becomes an observer.
+ * @throws FaultError if the command does not apply
+ */
+export function votersAfter(
+  servers: number,
+  voters: readonly number[],
+  command: MembershipCommand,
+): readonly number[] {
+  const seats = allSids(servers);
+  const unknown = command.members.find((sid) => !seats.includes(sid));
+  if (unknown !== undefined) throw new FaultError(`this room has no server ${unknown}.`);
+  const observers = seats.filter((sid) => !voters.includes(sid));
+  return membersAfter({ voters, observers }, command).voters;
+}
+
+export function previewVoterChange(
+  before: readonly number[],
+  after: readonly number[],
+  seats: readonly OccupiedSeat[],
+): VoterChangePreview {
+  const outlooks = { before: assessQuorum(before, seats), after: assessQuorum(after, seats) };
+  const obstacle = findOlderBuild(seats) ?? findObstacle(outlooks.before, outlooks.after, seats);
+  return { ...outlooks, obstacle };
+}
+
+/** Returns the refusal if a server runs a build that would ignore a reconfiguration, or else null. */
+export function findOlderBuild(seats: readonly OccupiedSeat[]): string | null {
+  const older = seats.find(({ canReconfigure }) => !canReconfigure);
+  return older === undefined
+    ? null
+    : `Server ${older.sid} runs an older version of Tabkeeper, which would keep using the old voters. Reload or close its tab, or update its tabkeeper command.`;
+}
+
+function assessQuorum(voters: readonly number[], seats: readonly OccupiedSeat[]): QuorumOutlook {
+  const quorumSize = majorityOf(voters.length);
+  const up = voters.filter((voter) =>
+    seats.some(({ sid, isServing }) => sid === voter && isServing),
+  );
+  return { voters, quorumSize, spareCount: up.length - quorumSize };
+}
+
+function findObstacle(
+  before: QuorumOutlook,
+  after: QuorumOutlook,
+  seats: readonly OccupiedSeat[],
+): string | null {
+  if (before.spareCount < 0) return NO_LEADER_TEXT;
+  if (after.voters.length > MAX_VOTER_COUNT) return `A room has at most ${MAX_VOTER_COUNT} voters.`;
+  for (const sid of after.voters.filter((voter) => !before.voters.includes(voter))) {
+    const seat = seats.find((each) => each.sid === sid);
+    if (seat?.isServing !== true) {
+      return `Server ${sid} must be running and in sync before it can become a voter.`;
+    }
+    if (!seat.mayVote) {
+      return `Server ${sid} joined with a watch-only link, so it cannot vote. Invite it with a link that can join as a server.`;
+    }
+  }
+  const { voters, quorumSize, spareCount } = after;
+  return spareCount < 0
+    ? `The room would lose its quorum: only ${quorumSize + spareCount} of the ${voters.length} new voters would be running, and it would need ${quorumSize}.`
+    : null;
+}

@@ -1,0 +1,176 @@
+/**
+ * Reconfigures a room, in the tab or process of its leader. The leader's server accepts `reconfig` only from its own
+ * super user, whose password is random and never leaves this member. Other members must therefore send a signed order,
+ * which `RoomControl` verifies before it calls this.
+ */
+
+import { ZooKeeper } from '../../client/zooKeeper.ts';
+import { hasSameMembers, parseQuorumVerifier } from '../../core/config/configText.ts';
+import { nextConfig } from '../../core/config/nextConfig.ts';
+import type { World } from '../../core/ports/world.ts';
+import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
+import { ErrorCode, hasCode, KeeperError } from '../../core/wire/errorCodes.ts';
+import { Membership } from '../../events/membership.ts';
+import { seatSid } from '../membership/messages.ts';
+import type { Roster } from '../membership/roster.ts';
+import {
+  formatMemberLines,
+  formatRoomMembers,
+  membershipVersion,
+  type RoomMembership,
+  toRoomMembership,
+} from '../membership/roomMembership.ts';
+import { formatSeatHost } from '../membership/seats.ts';
+import {
+  NO_LEADER_TEXT,
+  previewVoterChange,
+  UNKNOWN_OUTCOME_TEXT,
+} from '../membership/voterChange.ts';
+
+/** Timeout for the voters, or this tab, to store the membership. */
+const STORE_TIMEOUT_MS = 4_000;
+/** Timeout for all requests of one change. It is shorter than the sender's timeout for the answer. */
+const CHANGE_TIMEOUT_MS = 15_000;
+/** A removed observer needs a moment to reconnect as a follower. */
+const FOLLOW_RETRY_MS = 200;
+const MAX_FOLLOW_RETRY_COUNT = 40;
+
+const SETTINGS = { standaloneEnabled: false, multiAddressEnabled: false };
+
+export interface ReconfigurerWorld extends Pick<World, 'clock' | 'network' | 'random'> {
+  readonly roster: Roster;
+  /** The initial number of voters. */
+  readonly servers: number;
+  readonly sid: number;
+  /** As `super:password`. */
+  readonly superCredentials: string;
+}
+
+/** Resolves with null once the change is committed, or with a message for the user. */
+export async function reconfigureRoom(
+  world: ReconfigurerWorld,
+  request: ReconfigRequest,
+): Promise<string | null> {
+  const { roster, servers } = world;
+  if (roster.report?.state !== 'LEADING' || !roster.report.serving) return NO_LEADER_TEXT;
+  const { current } = roster.voters;
+  if (![-1n, membershipVersion(current)].includes(request.curConfigId)) return BAD_VERSION_TEXT;
+  const target = findTarget(servers, current, request);
+  if (target === null) return BAD_ARGUMENTS_TEXT;
+  const { obstacle } = previewVoterChange(current.voters, target.voters, roster.occupiedSeats());
+  if (obstacle !== null) return obstacle;
+  if (!(await keepOlderBuildsOut(world))) return NOT_STORED_TEXT;
+  const client = new ZooKeeper(world, { addresses: [formatSeatHost(world.sid)] });
+  const timer = world.clock.after(CHANGE_TIMEOUT_MS, () => void client.close());
+  try {
+    await client.addAuth('digest', world.superCredentials);
+    const version = await commit(world, client, current, target);
+    // The other tabs then hear of the new voters before the sender gets its answer.
+    await roster.when(() => hasStored(roster.storedMembership, version), STORE_TIMEOUT_MS);
+    return null;
+  } catch (error) {
+    if (error instanceof KeeperError) return explainError(error);
+    throw error;
+  } finally {
+    timer.cancel();
+    void client.close();
+  }
+}
+
+/** Returns null unless the request yields seats of this room, at their own addresses. */
+function findTarget(
+  servers: number,
+  current: RoomMembership,
+  request: ReconfigRequest,
+): RoomMembership | null {
+  try {
+    const active = parseQuorumVerifier(formatRoomMembers(servers, current));
+    const next = nextConfig(active, request, 0n, SETTINGS);
+    const target = toRoomMembership(servers, {
+      version: 0n,
+      voters: [...next.votingMembers.keys()],
+      observers: [...next.observingMembers.keys()],
+    });
+    if (target.voters.length === 0) return null;
+    const expected = parseQuorumVerifier(formatRoomMembers(servers, target));
+    return hasSameMembers(next, expected) ? target : null;
+  } catch (error) {
+    if (error instanceof KeeperError) return null;
+    throw error;
+  }
+}
+
+/**
+ * Makes a quorum of the voters store the room in the format that older builds refuse. Whatever happens to the change
+ * afterwards, older builds can no longer form a quorum of the old voters.
+ */
+function keepOlderBuildsOut({ roster, sid }: ReconfigurerWorld): Promise<boolean> {
+  const { voters } = roster;
+  voters.learn(voters.current);
+  return roster.when(() => {
+    const others = [...roster.members.values()].flatMap(({ admitted, state }) =>
+      admitted && state.membership !== undefined ? (seatSid(state.seat) ?? []) : [],
+    );
+    return (
+      roster.storedMembership !== undefined &&
+      new Membership(voters.sids).isQuorum([sid, ...others])
+    );
+  }, STORE_TIMEOUT_MS);
+}
+
+const hasStored = (stored: RoomMembership | undefined, version: bigint): boolean =>
+  stored !== undefined && membershipVersion(stored) >= version;
+
+/** Returns the version of the new configuration. */
+async function commit(
+  { servers, clock }: ReconfigurerWorld,
+  client: ZooKeeper,
+  current: RoomMembership,
+  target: RoomMembership,
+): Promise<bigint> {
+  const send = async (members: RoomMembership, curConfigId: bigint): Promise<bigint> => {
+    const newMembers = formatMemberLines(servers, members).join(',');
+    const request = { joiningServers: null, leavingServers: null, newMembers, curConfigId };
+    return (await client.reconfigure(request)).stat.mzxid;
+  };
+  /** Returns null if too few of the new voters follow the leader. */
+  const trySend = (curConfigId: bigint): Promise<bigint | null> =>
+    send(target, curConfigId).catch((error: unknown) => {
+      if (hasCode(error, ErrorCode.NewConfigNoQuorum)) return null;
+      throw error;
+    });
+  const committed = await trySend(membershipVersion(current));
+  if (committed !== null) return committed;
+  const promoted = target.voters.filter((sid) => !current.voters.includes(sid));
+  if (promoted.length === 0) throw new KeeperError(ErrorCode.NewConfigNoQuorum, null);
+  // Observers acknowledge nothing. Once removed, they follow without a vote and count towards the new quorum.
+  const removed = [...current.removed, ...promoted];
+  const between = await send({ ...current, removed }, membershipVersion(current));
+  for (let count = 0; count < MAX_FOLLOW_RETRY_COUNT; count++) {
+    await new Promise<void>((resolve) => clock.after(FOLLOW_RETRY_MS, resolve));
+    const version = await trySend(between);
+    if (version !== null) return version;
+  }
+  await send(current, between);
+  throw new KeeperError(ErrorCode.NewConfigNoQuorum, null);
+}
+
+function explainError({ code }: KeeperError): string {
+  switch (code) {
+    case ErrorCode.BadVersion:
+      return BAD_VERSION_TEXT;
+    case ErrorCode.ReconfigInProgress:
+      return 'Another change of the voters is in progress (ReconfigInProgress). Try again in a moment.';
+    case ErrorCode.NewConfigNoQuorum:
+      return 'Too few of the new voters are in sync with the leader (NewConfigNoQuorum).';
+    default:
+      return UNKNOWN_OUTCOME_TEXT;
+  }
+}
+
+const BAD_VERSION_TEXT =
+  'The configuration has another version by now (BadVersion). Check the voters and try again.';
+const BAD_ARGUMENTS_TEXT =
+  'A room needs at least one voter, and its servers have fixed addresses, such as server.4=tab-4:2888:3888:participant;2181 (BadArguments).';
+const NOT_STORED_TEXT =
+  'Too few voters have confirmed that they are ready for the change. Check that they can reach the room server and have free disk space.';
