@@ -3,8 +3,8 @@
 import { compareCandidates, findElection } from './candidates.ts';
 import { type Caption, type CaptionText, leadsClaim, pastEvent } from './caption.ts';
 import { leaderCaption, reasonsOf, sidsOf } from './leaderCaption.ts';
-import { formatQuorum, formatTally } from './quorumText.ts';
-import { handoverCaption, WHY_HANDOVER } from './reconfigCaption.ts';
+import { formatQuorum, formatTally } from './membership.ts';
+import { handoverCaption, twoLeadersCaption, WHY_HANDOVER } from './reconfigCaption.ts';
 import { serverList, serverListTitle } from './sentence.ts';
 import { isReadOnly } from './serverViews.ts';
 import {
@@ -35,7 +35,10 @@ function describeSituation(moment: Moment, isPaused: boolean): Caption {
     case 'starting':
       return startingCaption(situation.starting, voters, moment);
     case 'leading':
-      return withReadOnly(leaderCaption(situation, moment, isPaused), voters, moment);
+      return (
+        twoLeadersCaption(situation.leader, voters, moment) ??
+        withReadOnly(leaderCaption(situation, moment, isPaused), voters, moment)
+      );
     case 'elected':
       return electedCaption(situation.leader, moment);
     case 'isolated':

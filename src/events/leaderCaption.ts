@@ -3,7 +3,7 @@
 import { epochOf } from '../core/wire/ids.ts';
 import { type Election, findElection } from './candidates.ts';
 import { type Caption, leadsClaim } from './caption.ts';
-import { formatQuorum } from './quorumText.ts';
+import { formatQuorum } from './membership.ts';
 import {
   type ChangeRemark,
   nonMembers,

@@ -3,8 +3,7 @@
 import { unreachable } from '../core/base/assert.ts';
 import type { ElectionEvent, PeerEvent, ZabEvent } from '../core/ports/probe.ts';
 import type { Sid } from '../core/wire/ids.ts';
-import { majorityOf, type Membership } from './membership.ts';
-import { formatQuorum, formatTally } from './quorumText.ts';
+import { formatQuorum, formatTally, majorityOf, type Membership } from './membership.ts';
 import { membershipSentence, newRoleText } from './reconfigSentences.ts';
 import {
   counted,

@@ -12,11 +12,10 @@ import type {
   VoteView,
   ZabEvent,
 } from '../core/ports/probe.ts';
-import type { Membership } from './membership.ts';
+import { formatQuorum, formatTally, type Membership } from './membership.ts';
 import { type SessionId, sessionIdToString, type Sid, sidOfSession } from '../core/wire/ids.ts';
 import { classifyMessageEvent } from './messages.ts';
 import { narrate } from './narrator.ts';
-import { formatQuorum, formatTally } from './quorumText.ts';
 import { describeRule } from './rules.ts';
 import { idList, voteText, type Weight } from './sentence.ts';
 import { zxidText } from './zxidText.ts';

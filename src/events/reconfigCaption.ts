@@ -1,8 +1,7 @@
 /** What the headline and "Why?" say while the membership changes, and just after. Pure. */
 
-import type { Caption } from './caption.ts';
-import { Membership } from './membership.ts';
-import { formatQuorum, formatTally } from './quorumText.ts';
+import { type Caption, leadsClaim } from './caption.ts';
+import { formatQuorum, formatTally, Membership } from './membership.ts';
 import type { Explanation } from './reasons.ts';
 import { serverList, serverListTitle } from './sentence.ts';
 import { ignoresMajority, type Moment, type Voter } from './situation.ts';
@@ -108,6 +107,30 @@ export function nonMembers({ servers }: Moment): ChangeRemark | null {
         : `${names} follow it, but are not members.`,
     why: 'A server that is not in the configuration can follow the leader and serve clients, but it does not count towards a quorum. New servers catch up this way before they are added, and removed ones stay like this until they are stopped.',
     reasons: [],
+  };
+}
+
+/** Two leaders that each have a quorum of their own voters. This needs a run with a rule switched off. */
+export function twoLeadersCaption(
+  leader: Voter,
+  others: readonly Voter[],
+  moment: Moment,
+): Caption | null {
+  const rival = others.find(
+    ({ state, isSynced, knownMembership }) =>
+      state === 'LEADING' && isSynced && !knownMembership.hasSameVoters(leader.knownMembership),
+  );
+  if (rival === undefined || moment.disabledRule !== 'bothMajorities') return null;
+  const title = `${serverListTitle([leader.sid, rival.sid])} both lead.`;
+  const detail = 'Each counts a different set of voters.';
+  const votersOf = ({ sid, knownMembership }: Voter): string =>
+    `Server ${sid} needs a majority of ${serverList(knownMembership.voters)}.`;
+  return {
+    title,
+    detail,
+    claims: [title, detail, leadsClaim(leader.sid), leadsClaim(rival.sid)],
+    why: `${votersOf(leader)} ${votersOf(rival)} These majorities need not share a server, so both leaders can commit writes.`,
+    reasons: [leader, rival].flatMap(({ history }) => history.reason ?? []),
   };
 }
 

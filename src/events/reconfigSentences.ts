@@ -3,8 +3,7 @@
 import type { PeerEvent, TxnEvent } from '../core/ports/probe.ts';
 import { epochOf, type Sid } from '../core/wire/ids.ts';
 import type { ServerState } from '../core/wire/serverStates.ts';
-import { Membership } from './membership.ts';
-import { formatTally } from './quorumText.ts';
+import { formatTally, Membership } from './membership.ts';
 import { idList, makeSentence, type Sentence, serverList } from './sentence.ts';
 import { zxidText } from './zxidText.ts';
 

@@ -3,7 +3,7 @@
 import type { ServerState } from '../../core/wire/serverStates.ts';
 import { counterOf, epochOf, SUSPECT_ZXID, type Zxid } from '../../core/wire/ids.ts';
 import { type EnsemblePicture, tally } from '../../events/ensemblePicture.ts';
-import { formatQuorum, formatTally } from '../../events/quorumText.ts';
+import { formatQuorum, formatTally } from '../../events/membership.ts';
 import { votesForNobody } from '../../events/sentence.ts';
 import { isReadOnly, type ServerView } from '../../events/serverViews.ts';
 import type { Scene } from '../state/clusterState.svelte.ts';
@@ -192,7 +192,10 @@ function lookingTexts(server: ServerView, { scene }: StatusContext): Texts {
 }
 
 /** Whether network faults leave the server without a quorum of voters to talk to. */
-function isCutOff(sid: number, { picture: { membership }, directionOf }: StatusContext): boolean {
+function isCutOff(
+  { sid, knownMembership: membership }: ServerView,
+  { directionOf }: StatusContext,
+): boolean {
   const reachable = membership.allVoters.filter(
     (voter) => directionOf(sid, voter) !== 'held' && directionOf(voter, sid) !== 'held',
   );
@@ -224,7 +227,7 @@ function leaderTexts(server: ServerView, context: StatusContext): Texts {
   // A card has room for two parts.
   const cutLine = isPending ? `cut off · ${acks}` : withEpoch(server, 'cut off');
   return {
-    line: isCutOff(sid, context) ? cutLine : withEpoch(server, detail),
+    line: isCutOff(server, context) ? cutLine : withEpoch(server, detail),
     summary: `Server ${sid} is the leader. It orders all writes, and commits each one once ${isJoint ? formatQuorum(known) : `${needed} of ${known.voterCount} servers`} have logged it.`,
   };
 }
@@ -242,7 +245,7 @@ function learnerTexts(server: ServerView, context: StatusContext): Texts {
   const isComparable = leader !== undefined && scene !== 'logs';
   const isCut = isComparable && directionOf(leader.sid, sid) === 'held';
   const lag = isComparable ? lagText(server.applied, leader.applied) : '';
-  const cutLine = isCutOff(sid, context) ? withEpoch(server, 'cut off') : 'leader unreachable';
+  const cutLine = isCutOff(server, context) ? withEpoch(server, 'cut off') : 'leader unreachable';
   return {
     line: isCut ? cutLine : withEpoch(server, lag),
     summary:

@@ -10,7 +10,7 @@ import {
   NO_LEADER_CHOICE,
   type QuizQuestion,
 } from '../../events/quizQuestions.ts';
-import { formatQuorum, formatTally } from '../../events/quorumText.ts';
+import { formatQuorum, formatTally } from '../../events/membership.ts';
 import { findIndexAtTime } from '../../events/rows.ts';
 import { serverViews } from '../../events/serverViews.ts';
 import { zxidText } from '../../events/zxidText.ts';

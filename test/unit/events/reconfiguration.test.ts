@@ -20,7 +20,7 @@ import {
   untilVoters,
   voterLines,
 } from '../platform/sim/traps/reconfigScene.ts';
-import { momentAt } from './labRun.ts';
+import { momentAt, playRun } from './labRun.ts';
 import { recorded } from './simulatedStory.ts';
 
 /** Three voters, restarted so that the recording has their election, and servers that follow without a vote. */
@@ -154,6 +154,15 @@ describe('a change in flight', () => {
     const { membership } = timelineOf(records).pictureAt(Infinity);
     expect([membership.voters, membership.next]).toEqual([[1, 2, 3], null]);
   });
+});
+
+it('names both leaders of a run in which a change needs only the new voters', () => {
+  const timeline = playRun(['@500 join 4 5', '@1500 partition 1 2 | 3 4 5', '@1600 add 4 5'], {
+    settings: 'reconfig=on without=bothMajorities',
+    untilMs: 5_000,
+  });
+  const moment = { ...momentAt(timeline, Infinity), disabledRule: 'bothMajorities' } as const;
+  expect(describeCluster(moment, false).title).toBe('Servers 2 and 3 both lead.');
 });
 
 describe('a leader that removes itself', () => {
