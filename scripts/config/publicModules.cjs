@@ -245,6 +245,7 @@ const PUBLIC_MODULES = {
   'platform/sim': [
     'diskHistory',
     'ensemble',
+    'members',
     'quorums',
     'simClient',
     'simConnection',
@@ -288,6 +289,7 @@ const PUBLIC_MODULES = {
   ],
   'lab/data': ['importData', 'importedEnsemble', 'runFile', 'truncateDataDirectory'],
   'lab/lessons': ['course', 'lesson', 'lessonScripts', 'lessonText', 'mentions', 'timing'],
+  'lab/membership': ['changeStatus', 'serverIds'],
   'lab/rules': ['clientViolation', 'parseRuleId', 'requests', 'rules', 'variations'],
   'lab/scenes': ['resource', 'scenes', 'snapshots'],
   simulate: ['failureText', 'host', 'program', 'results', 'search', 'sourceLines'],
