@@ -1,6 +1,6 @@
 /**
  * Chaos test with real tabs. A seeded schedule opens, closes, crashes, freezes and isolates tabs
- * while three clients write. The replies are then checked. `npm test` runs one seed for half a
+ * while three clients write and the voters change. The replies are then checked. `npm test` runs one seed for half a
  * minute; `npm run chaos` runs longer with a new seed.
  */
 
@@ -20,6 +20,7 @@ import { History } from './history.ts';
 import { describeFault, generateSchedule } from './schedule.ts';
 import { FaultInjector } from './strikes.ts';
 import { TabMonitor } from './tabMonitor.ts';
+import { VoterChanges } from './voterChanges.ts';
 import { FOLDERS, ROOT, Writers } from './writers.ts';
 
 /** Part of the message a page shows when the browser has deleted all of the site's databases. */
@@ -44,6 +45,8 @@ const given = (name: string): number | null => {
 };
 const chaosMs = (given('CHAOS_MINUTES') ?? SHORT_MS / 60_000) * 60_000;
 const voterCount: VoterCount = given('CHAOS_SERVERS') === 5 ? 5 : 3;
+/** The extra tab is an observer at first. */
+const tabCount = voterCount + 1;
 const seed = given('CHAOS_SEED') ?? SHORT_SEED;
 const appFolder = process.env['CHAOS_APP'] ?? 'dist/app';
 
@@ -67,17 +70,19 @@ test(`chaos run, seed ${seed}, ${voterCount} servers`, async ({ launchOptions },
   const strikes = new FaultInjector(
     tabs,
     roomServer,
-    voterCount,
+    tabCount,
     nowMs,
     () => nowMs() - history.lastAcknowledgedMs < SERVED_MS,
   );
-  const witness = new TabMonitor(tabs, voterCount, nowMs);
+  const witness = new TabMonitor(tabs, nowMs);
+  const voterChanges = new VoterChanges(tabs, voterCount, seed, nowMs);
   const schedule = generateSchedule(seed, chaosMs);
   const writers = new Writers(tabs, history, nowMs);
   const run: ChaosRun = {
     seed,
     history,
     strikes,
+    voterChanges,
     witness,
     schedule: schedule.map(describeFault),
   };
@@ -88,8 +93,13 @@ test(`chaos run, seed ${seed}, ${voterCount} servers`, async ({ launchOptions },
     witness.start();
     writers.start(CLIENT_COUNT, seed);
     const isLost = (): boolean => problems.length + history.violations.length > 0;
-    await strikes.run(schedule, startMs + chaosMs, isLost);
-    const { quorumMs, allMs } = await recover(tabs, voterCount);
+    await voterChanges.commitFirst();
+    const endMs = nowMs() + chaosMs;
+    await Promise.all([
+      strikes.run(schedule, endMs, isLost),
+      voterChanges.run(() => isLost() || nowMs() >= endMs),
+    ]);
+    const { quorumMs, allMs } = await recover(tabs);
     await writers.stop();
     const spent = { fromMs: startMs, toMs: nowMs() };
     await readRegisters(tabs, history, nowMs);
@@ -139,7 +149,7 @@ test(`chaos run, seed ${seed}, ${voterCount} servers`, async ({ launchOptions },
 });
 
 async function openAll(tabs: ChaosTabs): Promise<void> {
-  for (let count = 0; count < voterCount; count++) await tabs.open();
+  for (let count = 0; count < tabCount; count++) await tabs.open();
   for (const tab of tabs.all) {
     const serves = (): Promise<boolean> =>
       tab.ask(() => globalThis.tabkeeper?.status().serving === true, null);

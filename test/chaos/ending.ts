@@ -17,34 +17,28 @@ const QUORUM_WITHIN_MS = 60_000;
 /** The session timeout is 10 s, and a new leader restarts it for every session. */
 const ONE_TREE_WITHIN_MS = 60_000;
 const READ_WITHIN_MS = 60_000;
+/** Stops a run in which new tabs do not take the voters' seats from opening ever more. */
+const MAX_TAB_COUNT = 10;
 
 /**
  * Returns how long after the last fault a quorum was serving, and how long until all servers were.
  */
-export async function recover(
-  tabs: ChaosTabs,
-  voterCount: number,
-): Promise<{ quorumMs: number; allMs: number }> {
+export async function recover(tabs: ChaosTabs): Promise<{ quorumMs: number; allMs: number }> {
   const { pulse } = tabs;
   const beganMs = performance.now();
-  const quorumServes = async (): Promise<boolean> => {
-    const seen = await Promise.all(tabs.healthy.map(look));
-    const serving = seen.filter((one) => one.serving && one.sid <= voterCount);
-    return serving.length > voterCount / 2;
-  };
-  await until('a quorum serves', QUORUM_WITHIN_MS, quorumServes, pulse);
-  const quorumMs = performance.now() - beganMs;
+  let quorumMs: number | null = null;
+  // The open tabs may hold observers' seats, so a quorum may need new ones too.
   const seatsAreTaken = async (): Promise<boolean> => {
     const seen = await Promise.all(tabs.healthy.map(look));
-    const missing = voterCount - seen.filter(({ sid }) => sid <= voterCount).length;
-    for (let count = 0; count < missing; count++) {
-      const tab = await tabs.open();
-      const isSeated = async (): Promise<boolean> => (await look(tab)).sid > 0;
-      await until('a new tab has a seat', QUORUM_WITHIN_MS, isSeated, pulse);
-    }
-    return missing <= 0;
+    const serving = seen.find((one) => one.serving);
+    if (serving !== undefined) quorumMs ??= performance.now() - beganMs;
+    if (seen.some(({ sid }) => sid === 0)) return false;
+    const voters = serving?.voters ?? seen.flatMap((one) => one.voters);
+    const isMissing = voters.some((voter) => !seen.some(({ sid }) => sid === voter));
+    if (isMissing && seen.length < MAX_TAB_COUNT) await tabs.open();
+    return serving !== undefined && !isMissing;
   };
-  await until('every voter has a tab again', QUORUM_WITHIN_MS, seatsAreTaken, pulse);
+  await until('a quorum serves and every voter has a tab', QUORUM_WITHIN_MS, seatsAreTaken, pulse);
   const allServe = async (): Promise<boolean> => {
     const seen = await Promise.all(tabs.all.map(look));
     return (
@@ -53,7 +47,8 @@ export async function recover(
     );
   };
   await until('all serve under one leader', QUORUM_WITHIN_MS, allServe, pulse);
-  return { quorumMs, allMs: performance.now() - beganMs };
+  const allMs = performance.now() - beganMs;
+  return { quorumMs: quorumMs ?? allMs, allMs };
 }
 
 /** Adds a final read of every repeatedly written node to the history. */
@@ -124,6 +119,7 @@ export async function compare(tabs: ChaosTabs, history: History): Promise<readon
 
 const NOT_THERE: SessionStatus = {
   sid: 0,
+  voters: [],
   serving: false,
   connected: false,
   leader: null,

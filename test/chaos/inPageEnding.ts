@@ -3,6 +3,7 @@
 export interface SessionStatus {
   /** 0 if the tab has no seat yet. */
   readonly sid: number;
+  readonly voters: readonly number[];
   readonly serving: boolean;
   readonly connected: boolean;
   readonly leader: number | null;
@@ -15,7 +16,7 @@ export interface SessionStatus {
 export function readSessionStatus(): SessionStatus {
   const room = globalThis.tabkeeper;
   if (room === undefined) throw new Error('this tab has no seat yet');
-  const { sid, serving, leader, epoch, stopped } = room.status();
+  const { sid, serving, leader, epoch, servers, stopped } = room.status();
   const events = room.events.flatMap(({ event }) => {
     if (event.topic !== 'storage') return [];
     if (event.type === 'digestMismatch')
@@ -25,6 +26,7 @@ export function readSessionStatus(): SessionStatus {
   });
   return {
     sid,
+    voters: servers,
     serving,
     connected: room.client.state === 'connected',
     leader,
@@ -52,7 +54,9 @@ export async function dumpTree(root: string): Promise<Record<string, NodeDump>> 
     const { data, stat } = await client.getData(path);
     const { children } = await client.getChildren(path);
     const value = new TextDecoder().decode(data ?? new Uint8Array());
-    const fields = Object.entries(stat).map(([name, field]) => `${name} ${field}`);
+    // Each server has its own mtime for the configuration (`config-mtime` in docs/fidelity.md).
+    const shared = path === '/zookeeper/config' ? { ...stat, mtime: 0 } : stat;
+    const fields = Object.entries(shared).map(([name, field]) => `${name} ${field}`);
     const owner = BigInt.asUintN(64, stat.ephemeralOwner).toString(16);
     nodes[path] = { value, owner, text: [`"${value}"`, ...fields].join(', ') };
     return children.map((name) => (path === '/' ? `/${name}` : `${path}/${name}`));

@@ -4,6 +4,7 @@ import type { TestInfo } from '@playwright/test';
 import type { History } from './history.ts';
 import type { FaultInjector } from './strikes.ts';
 import { lengthMs, longestOf, type Note, type Span, type TabMonitor } from './tabMonitor.ts';
+import type { VoterChanges } from './voterChanges.ts';
 
 const AROUND_FAULT_MS = 4_000;
 
@@ -11,6 +12,7 @@ export interface ChaosRun {
   readonly seed: number;
   readonly history: History;
   readonly strikes: FaultInjector;
+  readonly voterChanges: VoterChanges;
   readonly witness: TabMonitor;
   readonly schedule: readonly string[];
 }
@@ -26,7 +28,8 @@ export interface Timing {
   readonly allMs: number;
 }
 
-export function summary({ history, strikes, witness }: ChaosRun, timing: Timing): string {
+export function summary(run: ChaosRun, timing: Timing): string {
+  const { history, strikes, voterChanges, witness } = run;
   const { writing, quorumMs, allMs, answersMs } = timing;
   const { acknowledged, reads, refused, unheard, deposedReads, unjudged } = history.counts;
   const faults = [...strikes.counts].map(([kind, count]) => `${kind} ${count}`).join(', ');
@@ -35,6 +38,7 @@ export function summary({ history, strikes, witness }: ChaosRun, timing: Timing)
   const unforced = longestOf(pauses.map((pause) => witness.longestHealthy(pause)));
   return [
     `${(lengthMs(writing) / 60_000).toFixed(1)} minutes. Faults: ${faults}.`,
+    `Changes of the voters: ${voterChanges.committedCount} of ${voterChanges.notes.length} committed.`,
     `Clients: ${acknowledged} writes acknowledged, ${reads} reads, ${refused} refused, ${unheard} unanswered; ${deposedReads} reads from a deposed leader excluded, ${unjudged} nodes with too many unanswered requests to check.`,
     `A majority of the voters had fault-free tabs for ${(100 * witness.healthyShare(writing)).toFixed(0)} % of the time.`,
     `Longest time without an acknowledged write: ${describeSpan(longest)}; with such a majority throughout: ${describeSpan(unforced)}.`,
@@ -44,12 +48,12 @@ export function summary({ history, strikes, witness }: ChaosRun, timing: Timing)
 }
 
 /** All faults and tab status changes, in chronological order. */
-export const timeline = ({ strikes, witness }: ChaosRun): string =>
-  inOrder(strikes.notes, witness.notes).join('\n');
+export const timeline = ({ strikes, voterChanges, witness }: ChaosRun): string =>
+  inOrder(strikes.notes, voterChanges.notes, witness.notes).join('\n');
 
 export async function report(
   testInfo: TestInfo,
-  { seed, history, strikes, schedule }: ChaosRun,
+  { seed, history, strikes, voterChanges, schedule }: ChaosRun,
   problems: readonly string[],
 ): Promise<void> {
   const paths = new Set(problems.flatMap((text) => text.match(/\/chaos\/\S+/g) ?? []));
@@ -58,7 +62,7 @@ export async function report(
     ({ path, atMs }) => paths.has(path) || atMs > lastMs - AROUND_FAULT_MS,
   );
   console.log([`seed ${seed}: ${problems.length} problems`, ...problems.slice(0, 20)].join('\n  '));
-  console.log(['faults', ...inOrder(strikes.notes)].join('\n  '));
+  console.log(['faults', ...inOrder(strikes.notes, voterChanges.notes)].join('\n  '));
   console.log(['client replies', ...around.slice(-200)].join('\n  '));
   const attach = (name: string, lines: readonly string[]): Promise<void> =>
     testInfo.attach(name, { body: lines.join('\n'), contentType: 'text/plain' });

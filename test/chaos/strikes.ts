@@ -15,8 +15,8 @@ import {
   type TabFaultKind,
 } from './schedule.ts';
 
-/** Tabs beyond the number of voters. Closed tabs are opened again only up to this limit. */
-const MAX_VISITOR_COUNT = 2;
+/** Tabs beyond the usual number. Closed tabs are opened again only up to this limit. */
+const MAX_VISITOR_COUNT = 1;
 /** The longest that a fault waits for clients to be able to write. */
 const WRITABLE_TIMEOUT_MS = 10_000;
 /** A tab that does not reply within this time is assumed not to be the leader. */
@@ -29,7 +29,7 @@ export class FaultInjector {
   readonly counts = new Map<FaultKind, number>();
   readonly #tabs: ChaosTabs;
   readonly #roomServer: RestartableServer;
-  readonly #voterCount: number;
+  readonly #tabCount: number;
   readonly #nowMs: () => number;
   readonly #isServed: () => boolean;
   readonly #pending = new Map<Promise<void>, Fault>();
@@ -38,13 +38,13 @@ export class FaultInjector {
   constructor(
     tabs: ChaosTabs,
     roomServer: RestartableServer,
-    voterCount: number,
+    tabCount: number,
     nowMs: () => number,
     isServed: () => boolean,
   ) {
     this.#tabs = tabs;
     this.#roomServer = roomServer;
-    this.#voterCount = voterCount;
+    this.#tabCount = tabCount;
     this.#nowMs = nowMs;
     this.#isServed = isServed;
   }
@@ -161,7 +161,7 @@ export class FaultInjector {
           tab.trouble = 'closing';
           await this.#tabs.close(tab);
         }
-        return this.#open(this.#voterCount - this.#tabs.all.length);
+        return this.#open(this.#tabCount - this.#tabs.all.length);
       }
       case 'serverAway':
         if (this.#serverAway) return;
@@ -179,7 +179,7 @@ export class FaultInjector {
       }
       case 'killBrowser':
         await this.#tabs.killBrowser();
-        return this.#open(this.#voterCount);
+        return this.#open(this.#tabCount);
     }
   }
 
@@ -217,7 +217,7 @@ export class FaultInjector {
 
   async #open(count: number): Promise<void> {
     for (let opened = 0; opened < count; opened++) {
-      if (this.#tabs.all.length >= this.#voterCount + MAX_VISITOR_COUNT) return;
+      if (this.#tabs.all.length >= this.#tabCount + MAX_VISITOR_COUNT) return;
       await this.#tabs.open();
     }
   }

@@ -35,13 +35,13 @@ interface MajorityChange {
 /** A tab's current state, plus its server and room events since the last poll. */
 interface TabStatus {
   readonly sid: number;
+  readonly voters: readonly number[];
   readonly text: string;
   readonly events: readonly { readonly wallTimeMs: number; readonly text: string }[];
 }
 
 export class TabMonitor {
   readonly #tabs: ChaosTabs;
-  readonly #voterCount: number;
   readonly #nowMs: () => number;
   readonly #notes: Note[] = [];
   readonly #turns: MajorityChange[] = [];
@@ -49,9 +49,8 @@ export class TabMonitor {
   readonly #asked = new WeakSet<ChaosTab>();
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(tabs: ChaosTabs, voterCount: number, nowMs: () => number) {
+  constructor(tabs: ChaosTabs, nowMs: () => number) {
     this.#tabs = tabs;
-    this.#voterCount = voterCount;
     this.#nowMs = nowMs;
   }
 
@@ -90,11 +89,13 @@ export class TabMonitor {
   #look(): void {
     for (const tab of this.#tabs.all) void this.#ask(tab);
     const seats = new Set<number>();
+    let voterCount = 0;
     for (const tab of this.#tabs.healthy) {
-      const sid = this.#seen.get(tab)?.sid ?? 0;
-      if (!tab.isolated && sid > 0 && sid <= this.#voterCount) seats.add(sid);
+      const { sid, voters } = this.#seen.get(tab) ?? GONE;
+      if (!tab.isolated && voters.includes(sid)) seats.add(sid);
+      voterCount = Math.max(voterCount, voters.length);
     }
-    const well = seats.size > this.#voterCount / 2;
+    const well = seats.size > voterCount / 2;
     if (this.#turns.at(-1)?.well !== well) this.#turns.push({ atMs: this.#nowMs(), well });
   }
 
@@ -114,7 +115,7 @@ export class TabMonitor {
   }
 }
 
-const GONE: TabStatus = { sid: 0, text: 'gone', events: [] };
+const GONE: TabStatus = { sid: 0, voters: [], text: 'gone', events: [] };
 
 declare global {
   /** The sequence number of the last event reported from this page. */
@@ -124,12 +125,13 @@ declare global {
 /** Runs in the page. */
 function readTabStatus(): TabStatus {
   const room = globalThis.tabkeeper;
-  if (room === undefined) return { sid: 0, text: 'no seat yet', events: [] };
-  const { sid, state, leader, epoch, serving, stopped } = room.status();
+  if (room === undefined) return { sid: 0, voters: [], text: 'no seat yet', events: [] };
+  const { sid, state, leader, epoch, serving, servers, stopped } = room.status();
   const words = [
     `server ${sid} ${state}`,
     `leader ${leader ?? 'none'}`,
     `epoch ${epoch}`,
+    `voters ${servers.join(' ')}`,
     serving ? 'serves' : 'does not serve',
     `client ${room.client.state}`,
     document.visibilityState,
@@ -143,5 +145,5 @@ function readTabStatus(): TabStatus {
     .filter(({ sequence }) => sequence > told)
     .filter(({ event }) => ['room', 'peer', 'election', 'connection'].includes(event.topic))
     .map(({ wallTimeMs, event }) => ({ wallTimeMs, text: JSON.stringify(event, hex) }));
-  return { sid, text: words.join(', '), events };
+  return { sid, voters: servers, text: words.join(', '), events };
 }
