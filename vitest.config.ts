@@ -109,22 +109,18 @@ const interopWith = (name: string, version: string, files: readonly string[]) =>
 
 const interop = [
   interopWith('interop', '3.9.6', ['**/*']),
-  interopWith('interop-3.8', '3.8.0', [
-    'catchUp',
-    'dataDirectories',
-    'differential/*',
-    'leaders',
-    'reconfig',
-    'sasl/*',
-  ]),
+  interopWith('interop-3.8', '3.8.0', ['dataDirectories', 'differential/*', 'leaders']),
   // Only `npm run conformance` runs these.
   interopWith('interop-3.8-rest', '3.8.0', [
+    'catchUp',
     'clientPort',
     'directoryZip',
     'exitCodes',
     'hostile/*',
     'largeNodes',
+    'reconfig',
     'rollingSwap',
+    'sasl/*',
     'sessions',
     'startOrders',
     'truncatedLogs',

@@ -117,7 +117,10 @@ export class Ensemble {
 
   private constructor(options: EnsembleOptions, verifier: QuorumVerifier) {
     this.#members = new EnsembleMembers(options, verifier);
-    this.#options = { ...options, settings: { ...this.#members.defaultSettings, ...options.settings } };
+    this.#options = {
+      ...options,
+      settings: { ...this.#members.defaultSettings, ...options.settings },
+    };
     this.#waiter = new Waiter(options.timeoutMs ?? SERVING_TIMEOUT_MS, {
       hasFailedServer: () => this.#exitReasons().length > 0,
       describe: () => `${this.#explainMissingQuorum()} (${this.#describe()})`,
@@ -424,6 +427,8 @@ export class Ensemble {
 
   async #discard(servers: readonly number[]): Promise<void> {
     if (servers.length === 0) return;
+    const running = servers.filter((server) => getProcessState(this.#faults, server) === 'running');
+    if (running.length > 0) await this.#changeProcesses({ verb: 'stop', servers: running });
     await this.#changeProcesses({ verb: 'crash', servers });
     for (const server of servers) this.#servers.delete(server);
     const active = this.#faults.active.filter(({ server }) => this.#servers.has(server));

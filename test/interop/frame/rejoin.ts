@@ -1,13 +1,14 @@
-/** Starts a server in an ensemble under write load, avoiding a known bug in 3.8.0. */
+/** Starts a server in an ensemble under write load, avoiding known problems between two Apache servers. */
 
 import type { MixedEnsemble } from './ensemble.ts';
 import type { RecordedLoad } from './load.ts';
 import type { Kind, ServerProcess } from './serverProcess.ts';
 
 /**
- * Resolves when all serve. The load continues meanwhile, unless a 3.8.0 server joins an Apache leader. Such a leader
+ * Resolves when all serve. The load continues meanwhile, unless an Apache server joins an Apache leader. Such a leader
  * sends COMMITs between NEWLEADER and UPTODATE, on which 3.8.0 followers fail and may end with a different tree
- * (ZOOKEEPER-4394). Our leaders do not, so any difference found after this is a real fault.
+ * (ZOOKEEPER-4394). It also sends fuzzy snapshots, after which 3.9.6 followers report digest mismatches. Our leaders do
+ * neither, so any difference found after this is a real fault.
  */
 export async function rejoin(
   ensemble: MixedEnsemble,
@@ -20,7 +21,6 @@ export async function rejoin(
     await ensemble.waitForServing();
   };
   const leader = await ensemble.waitForServing();
-  if (kind === 'apache' && server.version === '3.8.0' && leader.kind === 'apache')
-    await load.pausedDuring(join);
+  if (kind === 'apache' && leader.kind === 'apache') await load.pausedDuring(join);
   else await join();
 }
