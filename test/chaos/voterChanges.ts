@@ -9,6 +9,8 @@ import type { Note } from './tabMonitor.ts';
 import { until } from './until.ts';
 
 const GAP_MS = [1_000, 5_000] as const;
+/** Faults leave only short periods in which the room accepts a change. */
+const RETRY_MS = 300;
 const FIRST_WITHIN_MS = 60_000;
 
 export class VoterChanges {
@@ -32,10 +34,11 @@ export class VoterChanges {
   }
 
   async run(isOver: () => boolean): Promise<void> {
+    let wasCommitted = true;
     while (!isOver()) {
-      const dueMs = this.#nowMs() + this.#random.between(...GAP_MS);
+      const dueMs = this.#nowMs() + (wasCommitted ? this.#random.between(...GAP_MS) : RETRY_MS);
       await until('a change is due', Infinity, () => isOver() || this.#nowMs() >= dueMs);
-      if (!isOver()) await this.#change();
+      if (!isOver()) wasCommitted = await this.#change();
     }
   }
 
