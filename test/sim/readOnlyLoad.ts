@@ -48,7 +48,7 @@ export class ReadOnlyLoad {
     }
     const logged = this.#servers.get(sid);
     if (logged === undefined || status?.readOnly !== true) return;
-    // Read-only servers change nothing, and only a server without a leader is read-only.
+    // Read-only mode: such a server changes nothing, and only a server without a leader is read-only.
     checker.check(
       event.topic !== 'txn' && status.state === 'LOOKING',
       () => `read-only server ${sid} reports ${event.type} while it is ${status.state}`,
