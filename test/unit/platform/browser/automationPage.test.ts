@@ -11,6 +11,7 @@ import { createAutomation } from '../../../../src/platform/browser/automation.ts
 import { EventLog } from '../../../../src/platform/browser/eventLog.ts';
 import { EventSubscriptions } from '../../../../src/room/session/eventSubscriptions.ts';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
+import { ZooKeeper as NodeZooKeeper } from '../../../../src/platform/node/client.ts';
 import { TabEnsemble } from '../../../../src/testing/playwright/tabEnsemble.ts';
 import { SERVER_TOPICS, Simulation } from '../../../../src/platform/sim/simWorld.ts';
 import { Ensemble } from '../../../../src/testing/ensemble.ts';
@@ -169,7 +170,8 @@ describe('the page on the API', () => {
 
   test('names every member of a client, an ensemble and a room of tabs, and no others', () => {
     const client = new Set(declared(section('## The client')));
-    expect([...client].sort()).toEqual(membersOf(ZooKeeper).sort());
+    const members = new Set([...membersOf(ZooKeeper), ...membersOf(NodeZooKeeper)]);
+    expect([...client].sort()).toEqual([...members].sort());
     const ensemble = declared(section('## `tabkeeper/testing`'));
     expect(ensemble.sort()).toEqual(membersOf(Ensemble).sort());
     const tabs = declared(section('## `tabkeeper/playwright`'));
