@@ -46,7 +46,11 @@ const modules: UserConfig = {
   build: { ssr: true, outDir: 'dist/node', sourcemap: true },
   environments: {
     ssr: nodeBuild({ tabkeeper: PROGRAM }, { emptyOutDir: true }),
-    library: nodeBuild({ ...LIBRARY, mark: 'src/cli/markCommand.ts' }, { emptyOutDir: false }),
+    library: nodeBuild(
+      { ...LIBRARY, mark: 'src/cli/markCommand.ts' },
+      // The type declarations and the source maps have the documentation.
+      { emptyOutDir: false, rolldownOptions: { output: { comments: { jsdoc: false } } } },
+    ),
   },
   builder: {
     async buildApp(builder) {

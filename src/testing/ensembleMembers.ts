@@ -10,7 +10,11 @@ import { sid as sidOf } from '../core/wire/ids.ts';
 import { FaultError } from '../faults/fault.ts';
 import { type MemberRole, type Members, toReconfigRequest } from '../faults/membershipCommand.ts';
 import type { ZooKeeper } from '../platform/node/client.ts';
-import { allocateServerLine, type EnsembleOptions, type ServerSettings } from './ensembleOptions.ts';
+import {
+  allocateServerLine,
+  type EnsembleOptions,
+  type ServerSettings,
+} from './ensembleOptions.ts';
 
 export class EnsembleMembers {
   readonly #settings: ServerSettings;
@@ -75,7 +79,9 @@ export class EnsembleMembers {
   /** The configuration file of a joining server: the current members and itself, on free ports. */
   async joinerConfig(server: number): Promise<QuorumVerifier> {
     const line = await allocateServerLine(server);
-    const config = parseQuorumVerifier([...memberLines(this.#verifier.allMembers), line].join('\n'));
+    const config = parseQuorumVerifier(
+      [...memberLines(this.#verifier.allMembers), line].join('\n'),
+    );
     this.#remember(config);
     return config;
   }

@@ -70,7 +70,11 @@ export class TestServer {
       random: nodeRandom,
       probe: this.#createProbe(faults),
       openDisk: () => disk,
-      startPeer: (world) => startPeer(config, world, { environment: [], configStore: this.#configFiles.open(world.clock) }),
+      startPeer: (world) =>
+        startPeer(config, world, {
+          environment: [],
+          configStore: this.#configFiles.open(world.clock),
+        }),
       close: () => disk.close(),
     };
   }

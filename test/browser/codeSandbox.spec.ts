@@ -163,7 +163,9 @@ test('the frame isolates code in Firefox too', async ({ firefox, codeUrl, target
   const tab = await firefox.open(codeUrl);
   await tab.evaluate(storeSecrets);
   // Firefox has no WebSocketStream.
-  const { WebSocketStream: _, ...network } = NETWORK;
+  const network = Object.fromEntries(
+    Object.entries(NETWORK).filter(([name]) => name !== 'WebSocketStream'),
+  );
   const attempts = attemptsFor(target, { ...network, ...DATA });
   expect(await tab.evaluate(runInWorker, workerFor(attempts, 'frame'))).toEqual([]);
   expect([...target.seen]).toEqual([]);

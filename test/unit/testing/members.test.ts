@@ -16,7 +16,10 @@ test('one server grows to three, and the new ones continue when it is removed', 
   await (await ensemble.connect()).create('/kept', 'x');
   expect([await ensemble.addServer(), await ensemble.addServer()]).toEqual([2, 3]);
   await ensemble.removeServer(1);
-  expect([ensemble.servers, ensemble.voters]).toEqual([[2, 3], [2, 3]]);
+  expect([ensemble.servers, ensemble.voters]).toEqual([
+    [2, 3],
+    [2, 3],
+  ]);
   await ensemble.restart(2);
   await ensemble.waitForServing();
   expect(await (await ensemble.connect()).exists('/kept')).not.toBeNull();
@@ -71,7 +74,9 @@ test('updateServerList moves a session off a server that is no longer listed', a
 test('tabkeeper ensemble changes members over HTTP', async () => {
   const url = await serveFaults(await start({ servers: 3 }));
   const post = (path: string, body = '') => fetch(url + path, { method: 'POST', body });
-  expect(await (await post('/faults', 'add 4 5')).json()).toMatchObject({ voters: [1, 2, 3, 4, 5] });
+  expect(await (await post('/faults', 'add 4 5')).json()).toMatchObject({
+    voters: [1, 2, 3, 4, 5],
+  });
   expect(await (await post('/servers/5/demote')).json()).toMatchObject({ voters: [1, 2, 3, 4] });
   expect((await post('/servers/5/demote')).status).toBe(400);
 });

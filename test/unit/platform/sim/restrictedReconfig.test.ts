@@ -4,7 +4,13 @@ import { expect, it, vi } from 'vitest';
 import { parseQuorumVerifier } from '../../../../src/core/config/configText.ts';
 import { ErrorCode } from '../../../../src/core/wire/errorCodes.ts';
 import { sid } from '../../../../src/core/wire/ids.ts';
-import { reconfig, reconfigurable, untilVoters, voterLines, votersOf } from './traps/reconfigScene.ts';
+import {
+  reconfig,
+  reconfigurable,
+  untilVoters,
+  voterLines,
+  votersOf,
+} from './traps/reconfigScene.ts';
 
 // Simulations are CPU-bound, so allow for a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
