@@ -1,6 +1,6 @@
 /** Part of the package test: runs the README's `simulate()` example in each test runner. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { run } from './programs.mjs';
@@ -53,6 +53,8 @@ function expectOutput(scratch, file, code, args, counts) {
   const films = join(cwd, 'tabkeeper-films');
   if (!existsSync(films) || readdirSync(films).length !== 2)
     throw new Error(`${file} did not save two films`);
+  // Other runners in this project would take the file for one of their tests.
+  rmSync(cwd, { recursive: true });
 }
 
 const IMPORT = "import { simulate } from 'tabkeeper/testing';";

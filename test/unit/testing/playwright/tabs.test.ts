@@ -9,7 +9,8 @@ function pageWith(getData: (path: string) => Promise<{ data: Uint8Array | null }
   vi.stubGlobal('tabkeeper', { client });
   const evaluate = (task: (argument: unknown) => unknown, argument: unknown): unknown =>
     task(argument);
-  return { evaluate } as unknown as Page;
+  const url = (): string => `http://localhost/${newLink(3)}`;
+  return { evaluate, url } as unknown as Page;
 }
 
 const failing = (code: number) => (path: string) => Promise.reject(new KeeperError(code, path));
