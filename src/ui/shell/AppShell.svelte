@@ -68,7 +68,7 @@
 
 <div class={['shell', { fillsWindow }]}>
   {#if !isEmbedded}
-    <header class={{ narrow: pageSize.isNarrow }}>
+    <header class={{ narrow: pageSize.isNarrow, tight: pageSize.isTight }}>
       <a class="brand" href={FRONT_URL} {target} translate="no">
         <Logo />
         <span class={{ 'visually-hidden': pageSize.isNarrow && status !== undefined }}>
@@ -163,6 +163,15 @@
     border-radius: 0.4375rem;
     color: var(--text-muted);
     font-weight: 500;
+  }
+
+  .tight nav {
+    gap: 0;
+    margin-left: 0.25rem;
+  }
+
+  .tight nav a {
+    padding-inline: 0.4375rem;
   }
 
   nav a:is(:hover, [aria-current]) {

@@ -1,6 +1,7 @@
 /** The size of the window in rem, which media queries cannot see in projector mode. */
 
 const NARROW_REM = 48;
+const TIGHT_REM = 72;
 const SHORT_REM = 40;
 
 class PageSize {
@@ -8,6 +9,8 @@ class PageSize {
   rem = $state(16);
   /** Too narrow for two panels side by side. */
   isNarrow = $state(false);
+  /** The header's links must move closer together to leave room for a page's buttons. */
+  isTight = $state(false);
   /** Too short for the cluster view with the logs below it. */
   isShort = $state(false);
 
@@ -16,6 +19,7 @@ class PageSize {
       const rem = Number.parseFloat(getComputedStyle(document.documentElement).fontSize);
       this.rem = rem;
       this.isNarrow = innerWidth / rem < NARROW_REM;
+      this.isTight = innerWidth / rem < TIGHT_REM;
       this.isShort = innerHeight / rem < SHORT_REM;
     };
     measure();

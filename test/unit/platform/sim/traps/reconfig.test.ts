@@ -99,7 +99,6 @@ trap(
   [
     'a follower logs a reconfiguration without noting it',
     'a restart forgets the next configuration',
-    'a new leader does not complete the next configuration',
   ],
   async () => {
     const { ensemble } = await proposeWithout(4, 5);
@@ -112,6 +111,22 @@ trap(
     ensemble.start(4, 5);
     await untilVoters(ensemble, [3, 4, 5]);
     expect(countOf(await ensemble.checkTreesEqual(), '/kept-')).toBe(3);
+  },
+);
+
+trap(
+  'a leader that restarts during a reconfiguration finishes it and accepts the next one',
+  ['a new leader does not complete the next configuration'],
+  async () => {
+    const { ensemble } = await proposeWithout(4, 5);
+    for (const sid of ensemble.sids) {
+      ensemble.crash(sid);
+      ensemble.machine(sid).disk.clearFaults();
+    }
+    ensemble.startAll();
+    await ensemble.untilServing();
+    expect(votersOf(ensemble, 3)).toEqual([3, 4, 5]);
+    expect(await reconfig(ensemble, 3, { leavingServers: '5' })).not.toContain('server.5');
   },
 );
 
