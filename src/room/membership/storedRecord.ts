@@ -18,7 +18,7 @@ import {
 import type { Binding, AdmissionSetting, HeldDisk, RoomRecord } from './bindings.ts';
 import { membershipField } from './messages.ts';
 
-const doorField = shape<AdmissionSetting>({ isClosed: flag, number, signed: anyText });
+const admissionField = shape<AdmissionSetting>({ isClosed: flag, number, signed: anyText });
 const bindingField = shape<Binding>({ diskId: anyText, generation: number });
 const heldDiskField = shape<HeldDisk>({ diskId: anyText, accepted: flag });
 
@@ -27,7 +27,7 @@ export function readRoomRecord(value: unknown): RoomRecord | null {
   if (!isObject(value) || !('bindings' in value) || !('held' in value)) return null;
   const servers = readOrNull(number, value['initialServers'] ?? value['servers']);
   if (servers === null) return null;
-  const door = readOrNull(doorField, value['door']);
+  const door = readOrNull(admissionField, value['door']);
   const membership = readOrNull(membershipField, value['membership']);
   return {
     servers,

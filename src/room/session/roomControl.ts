@@ -293,14 +293,14 @@ export class RoomControl implements ControlAdmin {
     if (this.#key === null) throw new Error(NO_RIGHT);
     const last = this.#world.memory.record.door?.number ?? 0;
     const number = Math.max(last + 1, this.#world.clock.wallTime());
-    await this.#receiveDoor(this.#key.sign(JSON.stringify({ isClosed, number })));
+    await this.#receiveAdmission(this.#key.sign(JSON.stringify({ isClosed, number })));
   }
 
   received(from: RosterEntry, text: string): void {
     const message = readOrNull(messageField, tryParseJson(text));
     if (message === null) return;
     if (message.kind === 'order') this.#receiveOrder(from.tab, message.signed);
-    else if (message.kind === 'door') void this.#receiveDoor(message.signed);
+    else if (message.kind === 'door') void this.#receiveAdmission(message.signed);
     else if (message.kind === 'hello') this.#sendState(from.tab);
     else if (message.kind === 'faults') this.#receiveFaults(from.tab, message.faults);
     else if (message.kind === 'bridge') this.#receiveBridge(from.tab, message.host);
@@ -327,7 +327,7 @@ export class RoomControl implements ControlAdmin {
   #sendState(tab: TabId): void {
     const { bridgeHost: host, memory } = this.#world;
     const { door } = memory.record;
-    if (door !== undefined) this.#sendDoor(tab, door);
+    if (door !== undefined) this.#sendAdmission(tab, door);
     if (host !== undefined) this.#send(tab, { kind: 'bridge', host });
     this.#sendFaults(tab);
   }
@@ -382,8 +382,8 @@ export class RoomControl implements ControlAdmin {
   }
 
   /** Stores and forwards a signed admission setting, unless it is outdated or its signature is invalid. */
-  async #receiveDoor(signed: SignedText): Promise<void> {
-    const message = readOrNull(doorField, tryParseJson(signed.text));
+  async #receiveAdmission(signed: SignedText): Promise<void> {
+    const message = readOrNull(admissionField, tryParseJson(signed.text));
     const isNewer = (door: AdmissionSetting | undefined): boolean =>
       message !== null && message.number > (door?.number ?? 0);
     if (message === null || !isNewer(this.#world.memory.record.door)) return;
@@ -392,11 +392,11 @@ export class RoomControl implements ControlAdmin {
     await this.#world.memory.update((record) =>
       isNewer(record.door) ? { ...record, door } : record,
     );
-    for (const { tab } of this.#world.roster.members.values()) this.#sendDoor(tab, door);
+    for (const { tab } of this.#world.roster.members.values()) this.#sendAdmission(tab, door);
     this.#world.changed();
   }
 
-  #sendDoor(tab: TabId, { signed }: AdmissionSetting): void {
+  #sendAdmission(tab: TabId, { signed }: AdmissionSetting): void {
     this.#world.roster.sendControl(tab, `{"kind":"door","signed":${signed}}`);
   }
 
@@ -483,7 +483,7 @@ const orderField = shape<Order>({
   ),
 });
 
-const doorField = shape<Pick<AdmissionSetting, 'isClosed' | 'number'>>({
+const admissionField = shape<Pick<AdmissionSetting, 'isClosed' | 'number'>>({
   isClosed: flag,
   number: whole,
 });
