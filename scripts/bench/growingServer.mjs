@@ -9,7 +9,7 @@ import { quantile } from './table.mjs';
 import { requests, ZkSession } from './zkSession.mjs';
 
 /** Starts the JVM with a small heap, so that its memory use reflects the data. */
-const HEAP = { apache: ['-Xms16m', '-Xmx4g'], tabkeeper: [] };
+const HEAP = { java: ['-Xms16m', '-Xmx4g'], node: [] };
 const BASELINE_MS = 3_000;
 const POLL_MS = 100;
 /** Transactions before the measured snapshot. Sequential writes take a few seconds to reach this. */
@@ -27,7 +27,7 @@ async function start(kind, folder, port, snapCount) {
     'autopurge.purgeInterval=0',
     '4lw.commands.whitelist=srvr,mntr',
   ];
-  const server = new ServerProcess(kind, folder, port, null, HEAP[kind], settings);
+  const server = new ServerProcess(kind, folder, port, null, HEAP[kind.runtime], settings);
   const tookMs = await timed(async () => {
     server.start();
     await server.serving();

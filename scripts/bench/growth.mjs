@@ -8,12 +8,12 @@ import { parseArgs } from 'node:util';
 import { growServer } from './growingServer.mjs';
 import { fillTab, measureRoom } from './growingTabs.mjs';
 import { openBrowser, startServer } from './roomTabs.mjs';
-import { missingForApache } from './serverEnsembles.mjs';
+import { parseKinds } from './serverKinds.mjs';
 import { printTable } from './table.mjs';
 
 const PARTS = { node, tabs, tab };
 
-const { options, parts } = readCommandLine();
+const { options, parts, kinds } = readCommandLine();
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 
 function readCommandLine() {
@@ -33,11 +33,16 @@ function readCommandLine() {
     for (const name of ['znodes', 'tabznodes', 'port']) {
       if (!(Number(values[name]) > 0)) throw new Error(`--${name} must be a positive number`);
     }
-    return { options: values, parts: positionals.length > 0 ? positionals : Object.keys(PARTS) };
+    const chosen = positionals.length > 0 ? positionals : Object.keys(PARTS);
+    return {
+      options: values,
+      parts: chosen,
+      kinds: chosen.includes('node') ? parseKinds(values.kinds) : [],
+    };
   } catch (error) {
     console.error(`${error.message}
 
-npm run bench -- growth [${Object.keys(PARTS).join('] [')}] [--kinds tabkeeper,apache]
+npm run bench -- growth [${Object.keys(PARTS).join('] [')}] [--kinds tabkeeper,apache,<other checkout>]
                         [--rooms <tab counts>] [--znodes <in Node>]
                         [--tabznodes <in a tab>] [--port <first port>]`);
     process.exit(2);
@@ -55,14 +60,12 @@ function printHead(text) {
 }
 
 async function node() {
-  const isMissing = missingForApache().length > 0;
-  const kinds = options.kinds.split(',').filter((kind) => kind !== 'apache' || !isMissing);
   const rows = [];
   for (const [index, kind] of kinds.entries()) {
     const port = Number(options.port) + index * 10;
     const grown = await growServer(kind, port, Number(options.znodes));
     rows.push([
-      kind,
+      kind.name,
       seconds(grown.loadMs),
       formatInteger(grown.addedMb),
       latency(grown.baseline),

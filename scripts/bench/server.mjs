@@ -11,7 +11,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { failOver } from './failOver.mjs';
 import { load } from './load.mjs';
-import { Ensemble, missingForApache, ServerProcess } from './serverEnsembles.mjs';
+import { Ensemble, ServerProcess } from './serverEnsembles.mjs';
+import { parseKinds } from './serverKinds.mjs';
+import { createTls } from './serverTls.mjs';
 import { printTable, quantile, spread } from './table.mjs';
 
 const LOADS = {
@@ -21,7 +23,18 @@ const LOADS = {
   createDelete: { op: 'createDelete', size: 100, title: 'create, delete' },
   mixed: { op: 'mixed', size: 100, title: '70 % getData, 30 % setData' },
 };
-const PARTS = [...Object.keys(LOADS), 'restart', 'failOver', 'standalone', 'snapshot'];
+const TLS_LOADS = {
+  tlsSet100: { ...LOADS.set100, title: 'TLS, setData 100 B' },
+  tlsSet1k: { ...LOADS.set1k, title: 'TLS, setData 1 KB' },
+  tlsGet100: { ...LOADS.get100, title: 'TLS, getData 100 B' },
+};
+const PARTS = [
+  ...Object.keys({ ...LOADS, ...TLS_LOADS }),
+  'restart',
+  'failOver',
+  'standalone',
+  'snapshot',
+];
 const OUTSTANDING = [1, 100, 1000];
 const WARM_UP_MS = 300;
 /** Gives the JIT compilers time before the first measurement. */
@@ -34,13 +47,13 @@ const SNAPSHOT_NODES = 800;
 /** Its snapCount. Sequential writes take a few seconds to reach this. */
 const SNAPSHOT_WRITES = 1000;
 /** Starts the JVM with a small heap when memory is measured. */
-const GROWING_HEAP = { apache: ['-Xms16m', '-Xmx1g'], tabkeeper: [] };
+const GROWING_HEAP = { java: ['-Xms16m', '-Xmx1g'], node: [] };
 
 const options = readOptions();
 const folder = mkdtempSync(join(tmpdir(), 'tabkeeper-bench-'));
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
-const kinds = kindsToMeasure();
+const { kinds } = options;
 let portsUsed = 0;
 
 function readOptions() {
@@ -67,7 +80,7 @@ function readOptions() {
     return {
       only,
       outstanding: values.outstanding.split(',').map(Number),
-      kinds: values.kinds.split(','),
+      kinds: parseKinds(values.kinds),
       forMs: Number(values.seconds) * 1000,
       rounds: Number(values.rounds),
       port: Number(values.port),
@@ -76,22 +89,14 @@ function readOptions() {
   } catch (error) {
     console.error(`${error.message}
 
-npm run bench -- server [--only <parts>] [--outstanding 1,100,1000] [--kinds tabkeeper,apache]
+npm run bench -- server [--only <parts>] [--outstanding 1,100,1000]
+                        [--kinds tabkeeper,apache,<folder of another built checkout>]
                         [--seconds <per measurement>] [--rounds <number>] [--port <first port>]
                         [--profile <folder for V8 CPU profiles of the Tabkeeper servers>]
-Parts: ${PARTS.join(', ')}`);
+Parts: ${PARTS.join(', ')}
+APACHE_VERSION=3.8.0 runs Debian's Apache ZooKeeper instead of 3.9.6.`);
     process.exit(2);
   }
-}
-
-function kindsToMeasure() {
-  const missing = missingForApache();
-  if (missing.length === 0 || !options.kinds.includes('apache')) return options.kinds;
-  console.log(
-    `Skipping Apache ZooKeeper, because this machine lacks ${missing.join(', ')} ` +
-      '(on Debian: apt-get install zookeeper default-jre-headless).',
-  );
-  return options.kinds.filter((kind) => kind !== 'apache');
 }
 
 /** A fresh port range, because closed connections keep their ports busy for a while. */
@@ -100,13 +105,13 @@ function nextPorts() {
   return options.port + portsUsed * 10;
 }
 
-function newEnsemble(kind, runtimeOptions) {
+function newEnsemble(kind, flags, tls) {
   const port = nextPorts();
-  return new Ensemble(kind, join(folder, `${kind}.${port}`), port, runtimeOptions);
+  return new Ensemble(kind, join(folder, `ensemble.${port}`), port, flags, tls);
 }
 
 function profiling(kind) {
-  if (kind !== 'tabkeeper' || options.profile === null) return undefined;
+  if (kind.name !== 'tabkeeper' || options.profile === null) return undefined;
   mkdirSync(options.profile, { recursive: true });
   return ['--cpu-prof', `--cpu-prof-dir=${options.profile}`, '--cpu-prof-interval=200'];
 }
@@ -132,39 +137,35 @@ async function measure(ensemble, point) {
   };
 }
 
-async function throughput(parts) {
-  const ensembles = kinds.map((kind) => newEnsemble(kind, profiling(kind)));
+async function throughput(loads, tls) {
+  const ensembles = kinds.map((kind) => newEnsemble(kind, profiling(kind), tls));
   for (const ensemble of ensembles) {
     await ensemble.start();
-    for (const part of parts) {
-      const warmUp = {
-        ...LOADS[part],
-        outstanding: 100,
-        warmUpMs: FIRST_WARM_UP_MS / parts.length,
-      };
+    for (const each of loads) {
+      const warmUp = { ...each, outstanding: 100, warmUpMs: FIRST_WARM_UP_MS / loads.length };
       await load(ensemble.addresses, { ...warmUp, forMs: 100 });
     }
   }
-  const points = parts.flatMap((part) =>
+  const points = loads.flatMap((each) =>
     options.outstanding.map((outstanding) => ({
-      ...LOADS[part],
+      ...each,
       outstanding,
       warmUpMs: WARM_UP_MS,
       forMs: options.forMs,
-      runs: Object.fromEntries(kinds.map((kind) => [kind, []])),
+      runs: new Map(kinds.map((kind) => [kind, []])),
     })),
   );
   for (let round = 0; round < options.rounds; round++) {
     for (const point of points) {
       for (const ensemble of ensembles) {
-        point.runs[ensemble.kind].push(await measure(ensemble, point));
+        point.runs.get(ensemble.kind).push(await measure(ensemble, point));
       }
     }
     console.log(`round ${round + 1} of ${options.rounds} done, load average ${loadNow()}`);
   }
   printThroughput(points);
   for (const ensemble of ensembles) {
-    console.log(`${ensemble.kind}: ${memoryText(ensemble)} resident after the load`);
+    console.log(`${ensemble.kind.name}: ${memoryText(ensemble)} resident after the load`);
     await ensemble.stop();
   }
 }
@@ -188,18 +189,19 @@ function printThroughput(points) {
     [
       'load',
       'in flight',
-      ...kinds.map((kind) => `${kind} /s`),
-      'ratio',
-      ...kinds.map((kind) => `${kind} p50 / p99 ms`),
-      ...kinds.map((kind) => `${kind} CPU ms for 1,000: leader, follower, client`),
+      ...kinds.map(({ name }) => `${name} /s`),
+      ...kinds.slice(1).map(({ name }) => `ratio to ${name}`),
+      ...kinds.map(({ name }) => `${name} p50 / p99 ms`),
+      ...kinds.map(({ name }) => `${name} CPU ms for 1,000: leader, follower, client`),
     ],
     points.map(({ title, outstanding, runs }) => {
-      const of = kinds.map((kind) => runs[kind]);
+      const of = [...runs.values()];
+      const rates = of.map((each) => median(each, 'perSecond'));
       return [
         title,
         outstanding,
-        ...of.map((each) => formatInteger(median(each, 'perSecond'))),
-        ratio(of.map((each) => median(each, 'perSecond'))),
+        ...rates.map(formatInteger),
+        ...rates.slice(1).map((rate) => (rates[0] / rate).toFixed(2)),
         ...of.map(latency),
         ...of.map((each) => cpu(each).join(', ')),
       ];
@@ -207,13 +209,10 @@ function printThroughput(points) {
   );
 }
 
-/** Tabkeeper's result divided by Apache's, if both were measured. */
-const ratio = ([tabkeeper, apache]) => (apache > 0 ? (tabkeeper / apache).toFixed(2) : '');
-
 async function restart() {
   const rows = [];
   for (const kind of kinds) {
-    const ensemble = newEnsemble(kind, GROWING_HEAP[kind]);
+    const ensemble = newEnsemble(kind, GROWING_HEAP[kind.runtime]);
     await ensemble.start();
     const resident = () => ensemble.servers.map((server) => server.residentMb);
     const idle = resident();
@@ -234,7 +233,7 @@ async function restart() {
       restarts.push(performance.now() - restartMs);
     }
     rows.push([
-      kind,
+      kind.name,
       formatInteger((ZNODES / createMs) * 1000),
       spread(idle),
       spread(full),
@@ -275,7 +274,7 @@ async function failOvers() {
         await killed.serving();
         await sleep(SETTLE_MS);
       }
-      rows.push([kind, signal, spread(outages)]);
+      rows.push([kind.name, signal, spread(outages)]);
     }
     await ensemble.stop();
   }
@@ -296,7 +295,7 @@ async function standalone() {
       took.push(performance.now() - startMs);
       await server.stop('SIGKILL');
     }
-    rows.push([kind, spread(took)]);
+    rows.push([kind.name, spread(took)]);
   }
   console.log(`\nA standalone server with an empty disk, load average ${loadNow()}.`);
   printTable(['server', 'ms from its start to its first answer'], rows);
@@ -308,7 +307,7 @@ async function snapshots() {
   const rows = [];
   for (const kind of kinds) {
     const port = nextPorts();
-    const heap = { apache: ['-Xms2g', '-Xmx2g'], tabkeeper: undefined }[kind];
+    const heap = { java: ['-Xms2g', '-Xmx2g'], node: [] }[kind.runtime];
     const server = new ServerProcess(kind, join(folder, `big.${port}`), port, null, heap, settings);
     server.start();
     await server.serving();
@@ -325,7 +324,12 @@ async function snapshots() {
     }
     const sizesMb = [...server.snapshots().values()].map((bytes) => bytes / 2 ** 20);
     const text = (values) => (values.length === 0 ? '' : spread(values));
-    rows.push([kind, Math.max(...sizesMb).toFixed(0), text(longest.with), text(longest.without)]);
+    rows.push([
+      kind.name,
+      Math.max(...sizesMb).toFixed(0),
+      text(longest.with),
+      text(longest.without),
+    ]);
     await server.stop();
   }
   console.log(`\nSequential writes in rounds of ${options.forMs} ms, load average ${loadNow()}.`);
@@ -336,8 +340,11 @@ const sameEntries = (one, other) =>
   one.size === other.size && [...one].every(([name, size]) => other.get(name) === size);
 
 console.log(`${cpus().length} cores, Node ${process.version}, load average ${loadNow()}.`);
-const loads = options.only.filter((part) => part in LOADS);
-if (loads.length > 0) await throughput(loads);
+const [plainLoads, tlsLoads] = [LOADS, TLS_LOADS].map((loads) =>
+  options.only.flatMap((part) => loads[part] ?? []),
+);
+if (plainLoads.length > 0) await throughput(plainLoads);
+if (tlsLoads.length > 0) await throughput(tlsLoads, createTls(folder));
 if (options.only.includes('restart')) await restart();
 if (options.only.includes('failOver')) await failOvers();
 if (options.only.includes('standalone')) await standalone();

@@ -2,7 +2,6 @@
 import { spawn } from 'node:child_process';
 import {
   closeSync,
-  existsSync,
   mkdirSync,
   openSync,
   readdirSync,
@@ -11,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { connect } from 'node:net';
-import { delimiter, join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const HOST = '127.0.0.1';
@@ -22,51 +21,8 @@ const POLL_MS = 1;
 const ANSWER_MS = 1_000;
 /** The unit of CPU time in `/proc` (`getconf CLK_TCK`). */
 const CPU_TICK_MS = 10;
-const JARS = ['zookeeper.jar', 'slf4j-log4j12.jar', 'log4j-1.2.jar'].map((name) =>
-  join('/usr/share/java', name),
-);
-
-/** The programs and jars that are missing to run Debian's ZooKeeper. */
-export function missingForApache() {
-  const java = (process.env.PATH ?? '')
-    .split(delimiter)
-    .some((folder) => existsSync(join(folder, 'java')));
-  return [...(java ? [] : ['java']), ...JARS.filter((jar) => !existsSync(jar))];
-}
-
-/** The command line of each kind of server, without the path of its zoo.cfg. */
-export const kinds = {
-  tabkeeper: (_folder, options = []) => [
-    process.execPath,
-    ...options,
-    resolve('dist/node/tabkeeper.js'),
-    'server',
-  ],
-  apache: (folder, options = ['-Xms512m', '-Xmx512m']) => {
-    const logging = join(folder, 'log4j.properties');
-    writeFileSync(
-      logging,
-      [
-        'log4j.rootLogger=INFO, FILE',
-        'log4j.appender.FILE=org.apache.log4j.FileAppender',
-        `log4j.appender.FILE.File=${join(folder, 'zk.log')}`,
-        'log4j.appender.FILE.layout=org.apache.log4j.PatternLayout',
-        'log4j.appender.FILE.layout.ConversionPattern=%d{ISO8601} %-5p [%t:%C{1}@%L] %m%n',
-        '',
-      ].join('\n'),
-    );
-    return [
-      'java',
-      ...options,
-      '-XX:+UseSerialGC',
-      '-Djava.net.preferIPv4Stack=true',
-      `-Dlog4j.configuration=file:${logging}`,
-      '-Dzookeeper.jmx.log4j.disable=true',
-      ...['-cp', JARS.join(delimiter)],
-      'org.apache.zookeeper.server.quorum.QuorumPeerMain',
-    ];
-  },
-};
+/** A server's `secureClientPort` is this far above its plain client port. */
+const SECURE_PORT_OFFSET = 5;
 
 /** Sends a four-letter word. Resolves to an empty string on an error or a timeout. */
 function ask({ host, port }, word) {
@@ -125,14 +81,15 @@ export class ServerProcess {
   #child = null;
   #ended = Promise.resolve();
 
-  constructor(kind, folder, basePort, sid, options, settings = []) {
+  /** `kind` is from `parseKinds`. `flags` are for its runtime. */
+  constructor(kind, folder, basePort, sid, flags, settings = []) {
     this.#folder = folder;
     this.address = { host: HOST, port: basePort + (sid ?? 0) };
     mkdirSync(join(folder, 'data'), { recursive: true });
     const config = join(folder, 'zoo.cfg');
     writeFileSync(config, zooCfg(folder, basePort, sid, settings));
     if (sid !== null) writeFileSync(join(folder, 'data', 'myid'), `${sid}\n`);
-    this.#command = { folder, words: [...kinds[kind](folder, options), config] };
+    this.#command = { folder, words: [...kind.command(folder, flags), config] };
   }
 
   start() {
@@ -199,17 +156,29 @@ export class ServerProcess {
 export class Ensemble {
   kind;
   servers;
+  /** Where clients connect. */
+  addresses;
 
-  /** `options` are flags for `node` or `java`. */
-  constructor(kind, folder, basePort, options) {
+  /** `flags` are for `node` or `java`. `tls` is from `createTls`; four-letter words still use the plain ports. */
+  constructor(kind, folder, basePort, flags, tls) {
+    const securePort = (sid) => basePort + sid + SECURE_PORT_OFFSET;
+    const settings = (sid) =>
+      tls === undefined
+        ? []
+        : [
+            ...tls.settings,
+            `secureClientPort=${securePort(sid)}`,
+            `secureClientPortAddress=${HOST}`,
+          ];
     this.kind = kind;
     this.servers = SIDS.map(
-      (sid) => new ServerProcess(kind, join(folder, `server.${sid}`), basePort, sid, options),
+      (sid) =>
+        new ServerProcess(kind, join(folder, `server.${sid}`), basePort, sid, flags, settings(sid)),
     );
-  }
-
-  get addresses() {
-    return this.servers.map((server) => server.address);
+    this.addresses =
+      tls === undefined
+        ? this.servers.map((server) => server.address)
+        : SIDS.map((sid) => ({ host: HOST, port: securePort(sid), tls: tls.client }));
   }
 
   async start() {

@@ -3,6 +3,7 @@
  * frames in which only the xid changes, and only reply headers are parsed.
  */
 import { connect } from 'node:net';
+import { connect as connectTls } from 'node:tls';
 
 const OpCode = { create: 1, delete: 2, getData: 4, setData: 5, closeSession: -11 };
 const NODE_EXISTS = -110;
@@ -53,14 +54,14 @@ export class ZkSession {
   onClosed = () => undefined;
 
   /** Resumes the session if there is one. Rejects if the connection closes first or the session is refused. */
-  connect({ host, port }) {
+  connect({ host, port, tls }) {
     return new Promise((resolve, reject) => {
       this.#unread = null;
       this.#pendingCalls.clear();
       this.#established = resolve;
-      const socket = connect({ host, port, noDelay: true }, () =>
-        socket.write(this.#connectRequest()),
-      );
+      const dial = tls === undefined ? connect : connectTls;
+      const socket = dial({ host, port, ...tls }, () => socket.write(this.#connectRequest()));
+      socket.setNoDelay();
       this.#socket = socket;
       socket.on('data', (bytes) => {
         if (this.#socket === socket) this.#onData(bytes, reject);
