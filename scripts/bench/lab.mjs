@@ -1,16 +1,18 @@
 /**
- * `npm run bench -- lab [rounds]`: measures the lab in Chromium: startup, seeking within a run, computing 100
- * continuations, the frame rate under load, and memory after an hour of virtual time.
+ * `npm run bench -- lab [rounds]`: measures the lab in Chromium: startup, seeking within a run, one more
+ * command, computing 100 continuations, the frame rate under load, and memory after an hour of virtual time.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
 import { gzipSync } from 'node:zlib';
 import { watchFrames } from './inPage.mjs';
 import { askContinuations, measureSeek, loadServers, noteMotion } from './inLab.mjs';
+import { measureCommand } from './labCommand.mjs';
 import { countFromCommandLine, TIMEOUT_MS, startServer } from './roomTabs.mjs';
 import { printTable, spread } from './table.mjs';
 
 const ROUND_COUNT = 5;
+const COMMAND_COUNTS = [100, 1_000];
 const FRAMES_MS = 5_000;
 /** Matches 60 minutes or more, because fast playback can skip a minute between two checks. */
 const HOUR = /^(?:[6-9]\d|\d{3,}) min/;
@@ -76,6 +78,16 @@ async function measureSeeking() {
   return { seeks, continuations };
 }
 
+async function measureCommands() {
+  const times = {};
+  for (const count of COMMAND_COUNTS) {
+    const context = await browser.newContext({ viewport: WINDOW });
+    times[count] = await measureCommand(await context.newPage(), address, count);
+    await context.close();
+  }
+  return times;
+}
+
 async function measureDrawing() {
   const { page, close } = await openLab(loadServers);
   await page.getByTestId('run-menu').click();
@@ -130,6 +142,7 @@ for (let index = 0; index < roundCount; index++) {
   rounds.push({
     opening: await measureStartup(),
     playing: await measureSeeking(),
+    commands: await measureCommands(),
     drawn: await measureDrawing(),
     restingMegabytes: process.platform === 'linux' ? await measureIdleMemory() : null,
     load: loadavg()[0],
@@ -157,6 +170,11 @@ printTable(
     ['the same seek again, ms', of(({ playing }) => playing.seeks[10_000].againMs), ''],
     ['seek to event 100,000, ms', of(({ playing }) => playing.seeks[100_000].firstMs), '1000'],
     ['the same seek again, ms', of(({ playing }) => playing.seeks[100_000].againMs), ''],
+    ...COMMAND_COUNTS.map((count) => [
+      `one more command after ${count.toLocaleString('en')}, ms`,
+      of(({ commands }) => commands[count]),
+      'the same for both',
+    ]),
     ...['powerCut', 'leaderCrashes'].flatMap((fault) => [
       [
         `100 continuations, ${fault}: the first, ms`,

@@ -58,9 +58,15 @@ export class MessagePairs {
       sentMs: null,
       receivedMs: null,
     };
-    if (unpaired === undefined) this.#unpaired.set(key, [row]);
-    else unpaired.push(row);
+    this.awaitOtherEnd(row);
     return { row, isPaired: false, isUnique: false };
+  }
+
+  /** Adds a message of which only one end is known. */
+  awaitOtherEnd(row: MessageRow): void {
+    const unpaired = this.#unpaired.get(row.key);
+    if (unpaired === undefined) this.#unpaired.set(row.key, [row]);
+    else unpaired.splice(unpaired.findLastIndex(({ id }) => id < row.id) + 1, 0, row);
   }
 
   /** Stops waiting for the other end of `row`. If it arrives later, it becomes a separate message. */

@@ -58,16 +58,28 @@ type Presence = Extract<RoomEvent, { type: 'presence' }>;
 
 export class Explainer {
   /** The last vote and the last packet that each server received from each other one. */
-  readonly #lastReceived = new Map<string, ProbeRecord>();
+  #lastReceived = new Map<string, ProbeRecord>();
   /** The last known presence of each server. All tabs see the same, so only the first report gets a sentence. */
-  readonly #presence = new Map<Sid, 'here' | 'closed' | 'crashed'>();
+  #presence = new Map<Sid, 'here' | 'closed' | 'crashed'>();
   /** The `viewer peer` pairs that have lost contact. Both the loss and the recovery get a sentence. */
-  readonly #lostPeers = new Set<string>();
+  #lostPeers = new Set<string>();
   /** When each server was last known to be present, and when it was seen to leave. */
-  readonly #presentMs = new Map<Sid, number>();
-  readonly #leftMs = new Map<Sid, number>();
-  readonly #expiries = new Expiries();
+  #presentMs = new Map<Sid, number>();
+  #leftMs = new Map<Sid, number>();
+  #expiries = new Expiries();
   #count = 0;
+
+  copy(): Explainer {
+    const copy = new Explainer();
+    copy.#lastReceived = new Map(this.#lastReceived);
+    copy.#presence = new Map(this.#presence);
+    copy.#lostPeers = new Set(this.#lostPeers);
+    copy.#presentMs = new Map(this.#presentMs);
+    copy.#leftMs = new Map(this.#leftMs);
+    copy.#expiries = this.#expiries.copy();
+    copy.#count = this.#count;
+    return copy;
+  }
 
   /**
    * Returns the event's explanation. Returns null for individual messages and requests, and for presence changes that
@@ -275,7 +287,13 @@ const NAMED_COUNT = 20;
  */
 class Expiries {
   /** The latest group of expiries, keyed by the server that opened the sessions. */
-  readonly #last = new Map<Sid, ExpiryGroup>();
+  #last = new Map<Sid, ExpiryGroup>();
+
+  copy(): Expiries {
+    const copy = new Expiries();
+    copy.#last = new Map(this.#last);
+    return copy;
+  }
 
   /** Returns `explanation` unchanged, or the group's first explanation (same id) extended by this session. */
   join(explanation: Explanation, { sessionId, timeoutMs }: Expired): Explanation {

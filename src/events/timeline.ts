@@ -7,20 +7,22 @@ import type { RuleId } from '../core/base/ruleSwitches.ts';
 import type { ProbeRecord } from '../core/ports/probe.ts';
 import type { Membership } from './membership.ts';
 import { MembershipTracker } from './membershipTracker.ts';
-import { epochOf, type Sid, sid as sidOf, type Zxid } from '../core/wire/ids.ts';
+import type { Sid, Zxid } from '../core/wire/ids.ts';
 import { type Entry, MIN_EVENT_GAP_MS, sortCausally } from './causalOrder.ts';
 import { Checkpoints } from './checkpoints.ts';
 import { ClockOffsets } from './clockOffsets.ts';
 import { changesPicture, EnsemblePicture } from './ensemblePicture.ts';
+import { EventContext } from './eventContext.ts';
 import { MessagePairs } from './messagePairs.ts';
 import { type MessageEnd, classifyMessageEvent } from './messages.ts';
-import { Explainer, type Explanation } from './reasons.ts';
+import type { Explanation } from './reasons.ts';
 import { findBurstBoundaries } from './timelineScale.ts';
 import { findIndexAtTime, isMark, type MessageRow, type TimelineRow } from './rows.ts';
 import { isRare } from './thinning.ts';
 import { KnownTxns, type TxnFacts } from './txnFacts.ts';
 import { TxnLabels } from './txnLabels.ts';
 import { TxnLogs } from './txnLogs.ts';
+import { UndoLog } from './undoLog.ts';
 
 /** A batch of events from one server. */
 export interface Batch {
@@ -71,8 +73,8 @@ const SMALL_CLOCK_CHANGE_MS = 0.5;
 const FEW_EVENTS_COUNT = 20_000;
 /** Messages with a longer latency are not drawn in flight. */
 const MAX_FLIGHT_MS = 10_000;
-/** Number of recent epochs whose leader is remembered. */
-const MAX_LEADER_COUNT = 64;
+/** Number of entries between two saved contexts, and so the most that `truncate` reads again. */
+const CONTEXT_INTERVAL_COUNT = 256;
 
 const isDecision = ({ why }: Entry): boolean => why !== null && why.weight !== 'detail';
 
@@ -91,11 +93,10 @@ export class Timeline {
   disabledRule: RuleId | null = null;
   readonly self: number;
   readonly isLab: boolean;
-  readonly labels = new TxnLabels();
+  readonly labels: TxnLabels;
   readonly initialMembership: Membership;
   readonly #capacityCount: number;
-  readonly #explainer = new Explainer();
-  readonly #txns = new KnownTxns();
+  readonly #txns: KnownTxns;
   readonly #pictures: Checkpoints<EnsemblePicture>;
   readonly #logs = new Checkpoints(new TxnLogs());
   readonly #clocks: ClockOffsets;
@@ -106,12 +107,13 @@ export class Timeline {
   readonly #missedSinceLastEvent = new Map<number, number>();
   /** The time of each server's last event, by its own clock. */
   readonly #lastEventMs = new Map<number, number>();
-  /** The leader of each epoch. */
-  readonly #leaders = new Map<bigint, number>();
   /** Entries with an explanation that later expiries may extend, by the explanation's id. */
   readonly #expiries = new Map<number, Entry>();
   /** Reads the events as they arrive. The pictures have the membership of each moment. */
-  readonly #members: MembershipTracker;
+  #context: EventContext;
+  /** Only a simulation is ever truncated, so only it fills these two. The context is the one after its entry. */
+  readonly #savedContexts = new WeakMap<Entry, EventContext>();
+  readonly #undoLog: UndoLog | null;
   #pairs = new MessagePairs();
   #pending: Entry[] = [];
   /** The messages that `takeFresh` has not returned yet. */
@@ -137,7 +139,10 @@ export class Timeline {
     this.self = self;
     this.isLab = isLab;
     this.initialMembership = membership;
-    this.#members = new MembershipTracker(self, membership);
+    this.#context = new EventContext(new MembershipTracker(self, membership));
+    this.#undoLog = isLab ? new UndoLog() : null;
+    this.labels = new TxnLabels(this.#undoLog);
+    this.#txns = new KnownTxns(this.#undoLog);
     this.#capacityCount = capacityCount;
     this.#pictures = new Checkpoints(new EnsemblePicture(self, isLab, membership));
     this.#clocks = new ClockOffsets(self);
@@ -145,7 +150,7 @@ export class Timeline {
 
   /** The membership after the newest event. For any other moment, use {@link pictureAt}. */
   get membership(): Membership {
-    return this.#members.current;
+    return this.#context.membership;
   }
 
   /** A counter that increases whenever the timeline changes. */
@@ -268,17 +273,24 @@ export class Timeline {
     };
   }
 
-  /** Returns a new timeline with only the events at or before `atMs`. */
-  until(atMs: number): Timeline {
-    const { self, isLab } = this;
-    const membership = this.initialMembership;
-    const capacityCount = this.#capacityCount;
-    const early = new Timeline({ self, membership, isLab, capacityCount });
-    const count = this.countAt(atMs);
-    const records = this.#entries.slice(0, count).map(({ record }) => record);
-    early.add({ sid: sidOf(self), records, missedCount: 0 });
-    early.#thinnedUntilMs = this.#thinnedUntilMs;
-    return early;
+  /** Removes a simulation's events after `atMs`. The cost depends on how many are removed, not on how many stay. */
+  truncate(atMs: number): void {
+    const undoLog = this.#undoLog;
+    if (undoLog === null) throw new Error('Only the timeline of a simulation can be truncated');
+    this.#orderPending();
+    this.#version++;
+    const fromMs = atMs + MIN_EVENT_GAP_MS / 2;
+    for (const { record, row, end } of this.#removeFrom(fromMs).toReversed()) {
+      undoLog.undo(record);
+      if (row?.type !== 'message') continue;
+      if (row.atMs < fromMs && end === 'received') this.#putBackInFlight(row);
+      else {
+        this.#pairs.forget(row);
+        this.#fresh.delete(row);
+      }
+    }
+    this.#context = this.#restoreContext();
+    this.#thinnedUntilMs = Math.min(this.#thinnedUntilMs, atMs);
   }
 
   /** Returns the ensemble's state at `atMs`. */
@@ -351,9 +363,7 @@ export class Timeline {
   #read(record: ProbeRecord): void {
     this.#txns.read(record);
     this.labels.read(record);
-    this.#noteLeader(record);
-    const why = this.#explainer.read(record, this.#members.knownTo(Number(record.sid)));
-    this.#members.read(record);
+    const why = this.#context.read(record);
     const end = classifyMessageEvent(record);
     const row = end === null ? this.#markOf(record, why) : this.#messageOf(record, end);
     if (row === null && why === null && !changesPicture(record)) return;
@@ -369,6 +379,33 @@ export class Timeline {
     };
     this.#pending.push(entry);
     if (why !== null && record.event.type === 'expired') this.#explainTogether(entry, why);
+    const count = this.#entries.length + this.#pending.length;
+    if (this.isLab && count % CONTEXT_INTERVAL_COUNT === 0) {
+      this.#savedContexts.set(entry, this.#context.copy());
+    }
+  }
+
+  /** Computes the context after the last entry, from the newest saved one. */
+  #restoreContext(): EventContext {
+    const at = this.#entries.findLastIndex((entry) => this.#savedContexts.has(entry));
+    const entry = this.#entries[at];
+    const context =
+      (entry && this.#savedContexts.get(entry)?.copy()) ??
+      new EventContext(new MembershipTracker(this.self, this.initialMembership));
+    for (const { record } of this.#entries.slice(at + 1)) context.read(record);
+    return context;
+  }
+
+  /** Forgets that a message arrived. It gets a new row, so that the views draw it again. */
+  #putBackInFlight(row: MessageRow): void {
+    const inFlight = { ...row, received: null };
+    const sent = this.#entries[findIndexAtTime(this.#entries, row.atMs)];
+    const at = findIndexAtTime(this.#rows, row.atMs);
+    // Its first end may have been evicted.
+    if (sent?.row !== row || this.#rows[at] !== row) return;
+    sent.row = this.#rows[at] = inFlight;
+    this.#pairs.awaitOtherEnd(inFlight);
+    if (this.#fresh.delete(row)) this.#fresh.add(inFlight);
   }
 
   /**
@@ -384,8 +421,12 @@ export class Timeline {
   /** Sessions that expire together share one explanation, which is updated with each of them. */
   #explainTogether(entry: Entry, why: Explanation): void {
     const first = this.#expiries.get(why.id);
-    if (first === undefined) this.#expiries.set(why.id, entry);
-    else {
+    if (first === undefined) {
+      this.#undoLog?.saveEntry(entry.record, this.#expiries, why.id);
+      this.#expiries.set(why.id, entry);
+    } else {
+      const before = first.why;
+      this.#undoLog?.add(entry.record, () => (first.why = before));
       first.why = why;
       entry.why = null;
     }
@@ -394,13 +435,10 @@ export class Timeline {
   readonly #clockMs = ({ sid, timeMs }: ProbeRecord): number =>
     timeMs + this.#clocks.of(Number(sid));
 
-  #noteLeader({ event, sid }: ProbeRecord): void {
-    if (event.topic === 'zab' && event.type === 'established') {
-      this.#leaders.set(event.epoch, Number(sid));
-      const [oldest] = this.#leaders.keys();
-      if (this.#leaders.size > MAX_LEADER_COUNT && oldest !== undefined)
-        this.#leaders.delete(oldest);
-    }
+  #noteServer(sid: number, record: ProbeRecord): void {
+    if (this.#sids.has(sid)) return;
+    this.#sids.add(sid);
+    this.#undoLog?.add(record, () => this.#sids.delete(sid));
   }
 
   #missedBefore({ sid: of, timeMs, event }: ProbeRecord): Entry['missed'] {
@@ -417,9 +455,9 @@ export class Timeline {
   #markOf(record: ProbeRecord, why: Explanation | null): TimelineRow | null {
     const { event } = record;
     const sid = Number(record.sid);
-    const leads = event.topic === 'txn' && this.#leaders.get(BigInt(epochOf(event.zxid))) === sid;
+    const leads = event.topic === 'txn' && this.#context.leaderOf(event.zxid) === sid;
     if (!isMark(record, leads)) return null;
-    this.#sids.add(sid);
+    this.#noteServer(sid, record);
     // The steps of a write are the main content of the message sequence, so they never count as details.
     const isDetail = event.topic !== 'txn' && why?.weight !== 'turn' && why?.weight !== 'step';
     return { type: 'mark', id: this.#nextId++, atMs: NaN, sid, record, isDetail };
@@ -433,7 +471,8 @@ export class Timeline {
       this.#clockMs,
     );
     if (!isPaired) {
-      this.#sids.add(end.from).add(end.to);
+      this.#noteServer(end.from, record);
+      this.#noteServer(end.to, record);
       this.#fresh.add(row);
     } else if (isUnique && !this.isLab && row.sent !== null && row.received !== null) {
       const changeMs = this.#clocks.note(row.from, row.sent.timeMs, row.to, row.received.timeMs);

@@ -6,6 +6,7 @@ import { JuteError } from '../core/wire/jute.ts';
 import { OpCode } from '../core/wire/opCodes.ts';
 import { PacketType } from '../core/wire/quorumPackets.ts';
 import { decodeTxn, txnPaths, peekTxnType } from '../core/wire/txns.ts';
+import type { UndoLog } from './undoLog.ts';
 
 export interface TxnFacts {
   readonly sessionId: SessionId;
@@ -19,25 +20,32 @@ const CARRIES_TXN: ReadonlySet<number> = new Set([PacketType.PROPOSAL, PacketTyp
 
 export class KnownTxns {
   readonly #txns = new Map<Zxid, TxnFacts>();
+  readonly #undoLog: UndoLog | null;
+
+  constructor(undoLog: UndoLog | null = null) {
+    this.#undoLog = undoLog;
+  }
 
   of(zxid: Zxid): TxnFacts | null {
     return this.#txns.get(zxid) ?? null;
   }
 
-  read({ event }: ProbeRecord): void {
+  read(record: ProbeRecord): void {
+    const { event } = record;
     if (event.topic === 'txn' && event.type === 'applied') {
       if (this.#txns.has(event.zxid)) return;
       const paths = event.path === null ? [] : [event.path];
-      this.#note(event.zxid, { sessionId: event.sessionId, paths });
+      this.#note(record, event.zxid, { sessionId: event.sessionId, paths });
     } else if (event.topic === 'packet' && event.data !== null) {
       if (!CARRIES_TXN.has(event.packetType)) return;
       if (!MULTI_NODE_TYPES.has(peekTxnType(event.data) ?? OpCode.error)) return;
       const facts = decodeProposalFacts(event.data);
-      if (facts !== null) this.#note(event.zxid, facts);
+      if (facts !== null) this.#note(record, event.zxid, facts);
     }
   }
 
-  #note(zxid: Zxid, facts: TxnFacts): void {
+  #note(record: ProbeRecord, zxid: Zxid, facts: TxnFacts): void {
+    this.#undoLog?.saveEntry(record, this.#txns, zxid);
     this.#txns.set(zxid, facts);
     if (this.#txns.size <= MAX_TXN_COUNT) return;
     for (const oldest of this.#txns.keys()) {

@@ -6,6 +6,7 @@ import { JuteError } from '../core/wire/jute.ts';
 import { OpCode, opName } from '../core/wire/opCodes.ts';
 import { PacketType } from '../core/wire/quorumPackets.ts';
 import { decodeTxn, peekTxnType } from '../core/wire/txns.ts';
+import type { UndoLog } from './undoLog.ts';
 
 export interface TxnLabel {
   /** `create`, `set`, `new session` */
@@ -20,9 +21,9 @@ export interface TxnLabel {
 /** What is known about one use of a zxid. The payload is decoded only when its label is shown. */
 interface Version {
   readonly proposedMs: number;
-  txnType: number;
-  path: string | null;
-  payload: Uint8Array | null;
+  readonly txnType: number;
+  readonly path: string | null;
+  readonly payload: Uint8Array | null;
 }
 
 export const MAX_LABEL_COUNT = 20_000;
@@ -47,6 +48,11 @@ const SESSION_TYPES: ReadonlyMap<number, TxnLabel['session']> = new Map([
 export class TxnLabels {
   /** A zxid has several versions only if the ensemble has reused an epoch, for example after losing its disks. */
   readonly #versions = new Map<Zxid, readonly Version[]>();
+  readonly #undoLog: UndoLog | null;
+
+  constructor(undoLog: UndoLog | null = null) {
+    this.#undoLog = undoLog;
+  }
 
   get size(): number {
     return this.#versions.size;
@@ -68,42 +74,47 @@ export class TxnLabels {
     };
   }
 
-  read({ event, timeMs }: ProbeRecord): void {
-    if (event.type === 'proposed') this.#propose(event.zxid, event.txnType, timeMs);
-    else if (event.type === 'applied') this.#summarize(event);
+  read(record: ProbeRecord): void {
+    const { event } = record;
+    if (event.type === 'proposed') this.#propose(record, event.zxid, event.txnType);
+    else if (event.type === 'applied') this.#summarize(record, event);
     else if (event.type === 'pingCheck' || event.type === 'syncChosen') {
-      for (const summary of event.recentTxns ?? []) this.#summarize(summary);
+      for (const summary of event.recentTxns ?? []) this.#summarize(record, summary);
     } else if (event.topic === 'packet' && event.data !== null) {
       const { packetType, zxid, data } = event;
       if (packetType !== PacketType.PROPOSAL && packetType !== PacketType.INFORM) return;
       const txnType = peekTxnType(data);
-      if (txnType !== null) this.#latest(zxid, txnType).payload ??= data;
+      if (txnType !== null) this.#complete(record, zxid, { txnType, path: null, payload: data });
     }
   }
 
-  #propose(zxid: Zxid, txnType: number, proposedMs: number): void {
+  #propose(record: ProbeRecord, zxid: Zxid, txnType: number): void {
     // A follower's events can arrive before the leader's, so only a second proposal starts a new version.
     const versions = this.#versions.get(zxid) ?? [];
     if (versions.at(-1)?.proposedMs === -Infinity) return;
-    const version = { proposedMs, txnType, path: null, payload: null };
-    this.#store(zxid, [...versions, version].slice(-MAX_VERSION_COUNT));
+    const version = { proposedMs: record.timeMs, txnType, path: null, payload: null };
+    this.#store(record, zxid, [...versions, version].slice(-MAX_VERSION_COUNT));
   }
 
-  #summarize({ zxid, txnType, path }: TxnSummary): void {
-    const version = this.#latest(zxid, txnType);
+  #summarize(record: ProbeRecord, { zxid, txnType, path }: TxnSummary): void {
     // An applied multi reports the path of one of its operations only.
-    if (txnType !== OpCode.multi) version.path ??= path;
+    const known = { txnType, path: txnType === OpCode.multi ? null : path, payload: null };
+    this.#complete(record, zxid, known);
   }
 
-  #latest(zxid: Zxid, txnType: number): Version {
-    const known = this.#versions.get(zxid)?.at(-1);
-    if (known !== undefined) return known;
-    const version = { proposedMs: -Infinity, txnType, path: null, payload: null };
-    this.#store(zxid, [version]);
-    return version;
+  /** Fills in what the latest version lacks. */
+  #complete(record: ProbeRecord, zxid: Zxid, known: Omit<Version, 'proposedMs'>): void {
+    const versions = this.#versions.get(zxid) ?? [];
+    const last = versions.at(-1);
+    if (last === undefined) return this.#store(record, zxid, [{ proposedMs: -Infinity, ...known }]);
+    const path = last.path ?? known.path;
+    const payload = last.payload ?? known.payload;
+    if (path === last.path && payload === last.payload) return;
+    this.#store(record, zxid, versions.with(-1, { ...last, path, payload }));
   }
 
-  #store(zxid: Zxid, versions: readonly Version[]): void {
+  #store(record: ProbeRecord, zxid: Zxid, versions: readonly Version[]): void {
+    this.#undoLog?.saveEntry(record, this.#versions, zxid);
     this.#versions.set(zxid, versions);
     if (this.#versions.size <= MAX_LABEL_COUNT) return;
     // Evicting many at once keeps this cheap: a Map is slow to find its first key after many deletions.

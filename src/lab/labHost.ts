@@ -1,6 +1,9 @@
 /**
  * Handles the page's requests in the lab Worker. It plays a run in slices, so that a new request can interrupt an old
  * one, and reports the run's events. Pure: the caller supplies the scheduler.
+ *
+ * The page needs events from beyond the moment it shows, and a simulation can be neither rewound nor copied. So a second
+ * simulation, the standby, follows the moment shown in idle time. A command continues the standby, which takes over.
  */
 
 import type { ProbeRecord } from '../core/ports/probe.ts';
@@ -153,8 +156,14 @@ export class LabHost {
   readonly #emit: (reply: LabReply) => void;
   readonly #defer: (task: () => void) => void;
   #recorder: Recorder | null = null;
-  /** A replay up to the position where a requested command will execute. */
-  #branch: { readonly request: CommandRequest; readonly recorder: Recorder } | null = null;
+  /** A silent copy of the recorder's run, in which the next command will execute. */
+  #standby: Recorder | null = null;
+  /** Where the standby should wait, until it is there. */
+  #expected: RunPosition | null = null;
+  /** A command that waits for the standby to reach its position. */
+  #command: CommandRequest | null = null;
+  /** Whether the recorder has yet to reach `#untilMs` and report that. */
+  #isRecording = false;
   #untilMs = 0;
   #isScheduled = false;
 
@@ -170,11 +179,16 @@ export class LabHost {
         this.#open(request);
         break;
       case 'execute':
-        if (this.#recorder === null) return;
-        this.#branch = { request, recorder: new Recorder(this.#recorder.playback.script, true) };
+        if (this.#standby?.playback.hasPassed(request.position) === true) this.#standby = null;
+        this.#command = request;
+        break;
+      case 'prepare':
+        // The standby's clock must not advance, because the command may come earlier in the same idle period.
+        this.#expected = { ...request.position, timeMs: 0 };
         break;
       case 'playUntil':
         this.#untilMs = Math.max(this.#untilMs, request.untilMs);
+        this.#isRecording = true;
         break;
       default:
         // Ignore Comlink's messages, which arrive at the same Worker.
@@ -186,14 +200,25 @@ export class LabHost {
   #open({ id, run: written, untilMs }: Extract<LabRequest, { type: 'open' }>): void {
     try {
       const run = resolvePositions(written);
-      this.#branch = null;
-      this.#recorder = new Recorder(run, false);
-      this.#untilMs = untilMs;
+      this.#record(new Recorder(run, false), untilMs);
       this.#emit({ type: 'started', id, run: withoutDisks(run), position: START });
     } catch (error) {
       if (!(error instanceof RunTextError)) throw error;
       this.#emit({ type: 'refused', id, message: error.message });
     }
+  }
+
+  #record(recorder: Recorder, untilMs: number): void {
+    this.#dropStandby();
+    this.#recorder = recorder;
+    this.#untilMs = untilMs;
+    this.#isRecording = true;
+  }
+
+  #dropStandby(): void {
+    this.#standby = null;
+    this.#expected = null;
+    this.#command = null;
   }
 
   #schedule(): void {
@@ -207,21 +232,28 @@ export class LabHost {
 
   /** Returns true if work remains. */
   #playSlice(): boolean {
-    if (this.#branch !== null) {
-      const { request, recorder } = this.#branch;
-      if (recorder.playback.playTo(request.position, SLICE_COUNT)) this.#execute(request, recorder);
+    const recorder = this.#recorder;
+    if (recorder === null) return false;
+    if (this.#isRecording && this.#command === null) {
+      const isReached = recorder.playUntil(this.#untilMs);
+      this.#isRecording = !isReached;
+      if (isReached || recorder.hasBatch) this.#emit(recorder.take(isReached));
       return true;
     }
-    if (this.#recorder === null) return false;
-    const isReached = this.#recorder.playUntil(this.#untilMs);
-    if (isReached || this.#recorder.hasBatch) this.#emit(this.#recorder.take(isReached));
-    return !isReached;
+    const target = this.#command?.position ?? this.#expected;
+    if (target === null) return false;
+    const standby = (this.#standby ??= new Recorder(recorder.playback.script, true));
+    if (!standby.playback.playTo(target, SLICE_COUNT)) return true;
+    this.#expected = null;
+    if (this.#command !== null) this.#execute(this.#command, standby);
+    return true;
   }
 
   #execute({ id, command, aheadMs }: CommandRequest, recorder: Recorder): void {
     const { playback } = recorder;
     const { position } = playback;
-    this.#branch = null;
+    // Even a refused command may have changed it.
+    this.#dropStandby();
     recorder.isSilent = false;
     try {
       if (command === null) playback.dropLaterCommands();
@@ -231,8 +263,7 @@ export class LabHost {
       this.#emit({ type: 'refused', id, message: error.message });
       return;
     }
-    this.#recorder = recorder;
-    this.#untilMs = position.timeMs + aheadMs;
+    this.#record(recorder, position.timeMs + aheadMs);
     this.#emit({ type: 'started', id, run: withoutDisks(playback.run), position });
   }
 }

@@ -49,6 +49,8 @@ export type LabRequest =
       /** Virtual time to play beyond that position. */
       readonly aheadMs: number;
     }
+  /** Announces that the next `execute` will probably be at or after this position, so that it need not wait for a replay. */
+  | { readonly type: 'prepare'; readonly position: RunPosition }
   /** Continues playing up to `untilMs`. */
   | { readonly type: 'playUntil'; readonly untilMs: number };
 

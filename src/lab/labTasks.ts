@@ -51,9 +51,12 @@ export class LabTasks {
     return this.#run(id, simulateRunOutcome(run), report);
   }
 
-  /** Pass null for `run` to keep reading the previous one, which saves copying and replaying it. */
-  treesAt(run: Run | null, position: RunPosition): ServerTreeComparison {
-    if (run !== null) this.#trees = new TreeReader(run);
+  /**
+   * Pass only what differs from the previous call, which saves copying and replaying: the run, its commands, or null.
+   */
+  treesAt(change: Run | Pick<Run, 'commands'> | null, position: RunPosition): ServerTreeComparison {
+    if (change !== null && 'setup' in change) this.#trees = new TreeReader(change);
+    else if (change !== null) this.#trees?.setCommands(change.commands);
     if (this.#trees === null) throw new Error('The first call of treesAt needs a run.');
     return this.#trees.at(position);
   }

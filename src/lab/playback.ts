@@ -56,6 +56,25 @@ export class Playback {
     return this.#hasDiverged;
   }
 
+  /** Whether `position` can be reached only by a replay from the start. */
+  hasPassed({ eventCount, commandCount }: RunPosition): boolean {
+    return this.world.time.eventCount > eventCount || this.#commandCount > commandCount;
+  }
+
+  /**
+   * Continues with the commands of another run that starts like this one. Returns false, and changes nothing, if that
+   * run would have played differently up to here.
+   */
+  switchCommands(commands: readonly TimedCommand[]): boolean {
+    const executed = this.#commands.slice(0, this.#commandCount);
+    if (!executed.every((each, at) => isSameCommand(each, commands[at]))) return false;
+    const { eventCount, timeMs } = this.position;
+    const next = commands[executed.length];
+    if (next !== undefined && (next.eventCount < eventCount || next.timeMs < timeMs)) return false;
+    this.#commands = [...executed, ...commands.slice(executed.length)];
+    return true;
+  }
+
   /** Plays towards `target` for at most `maxEventCount` events. Returns false if work remains. */
   playTo(target: RunPosition, maxEventCount = Infinity): boolean {
     const { time } = this.world;
@@ -154,6 +173,11 @@ export class Playback {
     return timed;
   }
 }
+
+const isSameCommand = (executed: TimedCommand, other: TimedCommand | undefined): boolean =>
+  executed.command === other?.command &&
+  executed.timeMs === other.timeMs &&
+  executed.eventCount === other.eventCount;
 
 /**
  * Maximum number of events to play when resolving positions, less than a second of work. Later commands keep only their

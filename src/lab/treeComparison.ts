@@ -27,9 +27,9 @@ const SYSTEM_PATH = '/zookeeper';
 
 const decoder = new TextDecoder();
 
-/** Reads the trees at any position of one run. Only moving backwards replays the run from its start. */
+/** Reads the trees at any position of a run. Only moving backwards or changing the past replays it from its start. */
 export class TreeReader {
-  readonly #run: Run;
+  #run: Run;
   #playback: Playback;
 
   constructor(run: Run) {
@@ -37,13 +37,21 @@ export class TreeReader {
     this.#playback = new Playback(run, NO_LISTENER);
   }
 
+  /** Replaces the run's commands, and keeps its setup and initial data. */
+  setCommands(commands: Run['commands']): void {
+    this.#run = { ...this.#run, commands };
+    if (!this.#playback.switchCommands(commands)) this.#restart();
+  }
+
   at(position: RunPosition): ServerTreeComparison {
-    const { eventCount, commandCount } = this.#playback.position;
-    if (position.eventCount < eventCount || position.commandCount < commandCount) {
-      this.#playback = new Playback(this.#run, NO_LISTENER);
-    }
-    this.#playback.playTo(position);
+    if (this.#playback.hasPassed(position)) this.#restart();
+    // The trees change only with events, and a clock that has advanced would rule out a command before its time.
+    this.#playback.playTo({ ...position, timeMs: 0 });
     return compareServerTrees(this.#playback.world.ensemble);
+  }
+
+  #restart(): void {
+    this.#playback = new Playback(this.#run, NO_LISTENER);
   }
 }
 

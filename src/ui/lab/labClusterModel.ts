@@ -1,7 +1,7 @@
 /** Converts the commands and clients of a lab run into the faults and client pills of the cluster view. Pure. */
 
 import type { EnsembleCommand, MembersCommand } from '../../core/ports/command.ts';
-import { isFault, parseRecordedCommand } from '../../faults/command.ts';
+import { isFault } from '../../faults/command.ts';
 import {
   applyFault,
   type FaultState,
@@ -14,6 +14,7 @@ import { describeBreak, describeFault } from '../../room/session/faultText.ts';
 import type { ClientMark, ClientMessageMark, ShownFault } from '../cluster/types.ts';
 import type { ClientMessage } from './clients/clientMessageLog.ts';
 import type { ClientView } from './clients/clientViews.ts';
+import { parseLine } from './parsedLines.ts';
 
 /** The distance between messages that wait at a frozen receiver, as a fraction of the line. */
 const QUEUE_STEP = 0.25;
@@ -25,7 +26,7 @@ export interface ParsedCommand {
 
 export const parseCommands = (commands: readonly TimedCommand[]): readonly ParsedCommand[] =>
   commands.flatMap(({ timeMs, command: line }) => {
-    const command = parseRecordedCommand(line);
+    const command = parseLine(line);
     return command === null ? [] : [{ timeMs, command }];
   });
 

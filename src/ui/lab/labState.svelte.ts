@@ -48,6 +48,8 @@ const MIN_AHEAD_MS = 2_000;
 const MAX_AHEAD_MS = 60_000;
 /** Real time to record ahead, which matters in fast playback. */
 const AHEAD_REAL_MS = 2_000;
+/** Simulated time by which the Worker's standby may lag behind the latest moment shown. */
+const MAX_STANDBY_LAG_MS = 100;
 
 interface PendingRequest {
   readonly id: number;
@@ -100,6 +102,8 @@ export class LabState {
   #queue: Promise<void> = Promise.resolve();
   /** How far the Worker has been asked to play. */
   #requestedMs = 0;
+  /** The moment at which the Worker expects the next command. */
+  #preparedMs = -Infinity;
   /** A time and a view to show as soon as they are recorded. */
   #seekMs: number | null = null;
   #pendingView: RunView | null = null;
@@ -215,12 +219,29 @@ export class LabState {
     const { momentMs, slowdown, isPlaying } = this.cluster.playhead;
     const shownMs = momentMs ?? 0;
     if (shownMs > this.seenMs) this.seenMs = shownMs;
+    this.#prepareCommand(shownMs);
     if (isPlaying) this.#seekMs = null;
     const aheadMs = Math.min(MAX_AHEAD_MS, Math.max(MIN_AHEAD_MS, AHEAD_REAL_MS / slowdown));
     const neededMs = Math.max(shownMs, this.#seekMs ?? 0);
     if (neededMs + aheadMs / 2 <= this.#requestedMs) return;
     this.#requestedMs = neededMs + aheadMs;
     this.#port.postMessage({ type: 'playUntil', untilMs: this.#requestedMs });
+  }
+
+  #prepareCommand(shownMs: number): void {
+    // While a request is pending, the moment shown belongs to a run that the Worker may have replaced.
+    if (this.#pending !== null || shownMs < this.#preparedMs + MAX_STANDBY_LAG_MS) return;
+    this.#preparedMs = shownMs;
+    this.#port.postMessage({ type: 'prepare', position: this.position });
+  }
+
+  /** Ends the pending request, with an error if the Worker refused it. */
+  #settle(error?: Error): void {
+    if (error === undefined) this.#pending?.resolve();
+    else this.#pending?.reject(error);
+    this.#pending = null;
+    this.#preparedMs = -Infinity;
+    this.#prepareCommand(this.cluster.playhead.momentMs ?? 0);
   }
 
   #open(run: Run, branches: Branches, view: RunView | null): Promise<void> {
@@ -269,13 +290,14 @@ export class LabState {
     const pending = this.#pending;
     if (reply.id !== pending?.id) return;
     if (reply.type === 'started') this.#start(reply.run, reply.position, pending);
-    else pending.reject(new Error(reply.message));
+    else this.#settle(new Error(reply.message));
   }
 
   #start(run: Run, position: RunPosition, { disks, toBranches }: PendingRequest): void {
     const { timeline, playhead } = this.cluster;
     if (run.setup.participantCount === timeline.initialMembership.voterCount) {
-      this.cluster.replace(timeline.until(timeOfPosition(timeline, position)));
+      if (hasReached(START, position)) this.cluster.clear();
+      else this.cluster.truncate(timeOfPosition(timeline, position));
     } else {
       this.cluster = this.#createCluster(run.setup.participantCount);
       this.cluster.playhead.slowdown = playhead.slowdown;
@@ -304,7 +326,7 @@ export class LabState {
     this.#startedAt = null;
     this.seenMs = seenMs;
     this.show(position);
-    this.#pending?.resolve();
+    this.#settle();
   }
 
   /** Shows the beginning of a new run, or the effect of a command. */
@@ -320,7 +342,7 @@ export class LabState {
     const firstMs = isNewRun ? openingMs(timeline, this.run) : undefined;
     this.show(firstMs ?? { ...position, commandCount: position.commandCount + 1 });
     if (isPlaying) playhead.play();
-    this.#pending?.resolve();
+    this.#settle();
   }
 }
 

@@ -52,7 +52,8 @@ export class Recording {
   cut(position: RunPosition): void {
     const isEarlier = ({ timeMs }: { timeMs: number }): boolean => timeMs < position.timeMs;
     this.#eventTimes.length = Math.min(this.#eventTimes.length, position.eventCount);
-    this.#clientEvents = this.#clientEvents.filter((event) => hasReached(position, event));
+    const keptCount = countLeading(this.#clientEvents, (event) => hasReached(position, event));
+    this.#clientEvents = this.#clientEvents.slice(0, keptCount);
     this.#messages.cut(position);
     this.changes = this.changes.filter((change) => hasReached(position, change));
     this.#version++;

@@ -55,7 +55,7 @@ const EVERY_MESSAGE: readonly ProbeTopic[] = ['packet', 'txn'];
 const DETAILS: readonly ProbeTopic[] = ['txn', 'request'];
 
 export class ClusterState {
-  /** Replaced when a recording continues differently from some moment on. */
+  /** Replaced when another run is opened. */
   timeline: Timeline;
   readonly playhead: Playhead;
   /** Increases when there are new events to draw, a few times a second at most. */
@@ -124,9 +124,17 @@ export class ClusterState {
     this.#nowMs = nowMs;
   }
 
-  /** Switches to a timeline that differs from some moment on. */
-  replace(timeline: Timeline): void {
-    this.timeline = timeline;
+  /** Removes the events after `atMs`, because a simulation continues differently from there. */
+  truncate(atMs: number): void {
+    this.timeline.truncate(atMs);
+    this.selectedRow = null;
+    this.version++;
+  }
+
+  /** Removes all events. */
+  clear(): void {
+    const { self, initialMembership: membership, isLab } = this.timeline;
+    this.timeline = new Timeline({ self, membership, isLab });
     this.selectedRow = null;
     this.version++;
   }

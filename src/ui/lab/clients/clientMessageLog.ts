@@ -22,7 +22,7 @@ const isDelivered = (position: RunPosition, { delivered }: ClientMessage): boole
 
 export class ClientMessageLog {
   /** In the order of sending. */
-  #entries: Entry[] = [];
+  readonly #entries: Entry[] = [];
   readonly #inFlight = new Map<number, ClientMessage>();
   #oldest = 0;
 
@@ -39,22 +39,29 @@ export class ClientMessageLog {
 
   /** Forgets everything after `position`. */
   cut(position: RunPosition): void {
-    const kept = this.#entries.filter(({ message }) => hasReached(position, message.sent));
-    this.#entries = [];
+    const count = this.#countSent(position);
+    // All messages before this one had been delivered, and stay as they are.
+    this.#oldest = this.#entries[count - 1]?.oldest ?? 0;
+    const recent = this.#entries.splice(this.#oldest).slice(0, count - this.#oldest);
     this.#inFlight.clear();
-    this.#oldest = 0;
-    for (const { message } of kept) {
-      this.#append(isDelivered(position, message) ? message : { ...message, delivered: null });
+    for (const { message, oldest } of recent) {
+      const kept = isDelivered(position, message) ? message : { ...message, delivered: null };
+      this.#entries.push({ message: kept, oldest });
+      if (kept.delivered === null) this.#inFlight.set(kept.id, kept);
     }
   }
 
   /** The messages in flight at `position`, oldest first. */
   at(position: RunPosition): readonly ClientMessage[] {
-    const count = countLeading(this.#entries, ({ message }) => hasReached(position, message.sent));
+    const count = this.#countSent(position);
     return this.#entries
       .slice(this.#entries[count - 1]?.oldest ?? 0, count)
       .map(({ message }) => message)
       .filter((message) => !isDelivered(position, message));
+  }
+
+  #countSent(position: RunPosition): number {
+    return countLeading(this.#entries, ({ message }) => hasReached(position, message.sent));
   }
 
   #append(message: ClientMessage): void {
@@ -64,6 +71,6 @@ export class ClientMessageLog {
       this.#oldest++;
     }
     this.#entries.push({ message, oldest: this.#oldest });
-    if (message.delivered === null) this.#inFlight.set(message.id, message);
+    this.#inFlight.set(message.id, message);
   }
 }

@@ -1,11 +1,11 @@
 /** Derives each client's state at one moment from the run's client events, and describes it. Pure. */
 
 import type { EnsembleCommand } from '../../../core/ports/command.ts';
-import { parseRecordedCommand } from '../../../faults/command.ts';
 import { joinWords } from '../../../faults/words.ts';
 import type { LabClientEvent, LabClientRequest, RequestResult } from '../../../lab/labClient.ts';
 import type { LabClientRecord } from '../../../lab/labMessages.ts';
 import { describeReply, describeRequest } from '../../../lab/rules/requests.ts';
+import { parseLine } from '../parsedLines.ts';
 
 export interface ClientView {
   readonly name: string;
@@ -105,7 +105,7 @@ function findClients(
   off: readonly EnsembleCommand['verb'][],
 ): readonly string[] {
   const names = new Set<string>();
-  for (const command of commands.map(parseRecordedCommand)) {
+  for (const command of commands.map(parseLine)) {
     if (command === null || !('client' in command)) continue;
     if (command.verb === on) names.add(command.client);
     if (off.includes(command.verb)) names.delete(command.client);

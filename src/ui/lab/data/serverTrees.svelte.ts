@@ -11,6 +11,13 @@ interface Moment {
   readonly position: RunPosition;
 }
 
+function changeBetween(sent: Run | null, run: Run): Run | Pick<Run, 'commands'> | null {
+  if (run === sent) return null;
+  const startsAlike =
+    run.disks === sent?.disks && JSON.stringify(run.setup) === JSON.stringify(sent?.setup);
+  return startsAlike ? { commands: run.commands } : run;
+}
+
 export class ServerTrees {
   /** The latest result. It can be behind or ahead of the moment shown. */
   latest: (Moment & { readonly trees: ServerTreeComparison }) | null = $state.raw(null);
@@ -47,7 +54,7 @@ export class ServerTrees {
         const { run, position } = this.#next;
         this.#next = null;
         const worker = (this.#worker ??= this.#startWorker());
-        const reading = worker.remote.treesAt(run === this.#sentRun ? null : run, position);
+        const reading = worker.remote.treesAt(changeBetween(this.#sentRun, run), position);
         this.#sentRun = run;
         this.latest = { run, position, trees: await worker.answer(reading) };
         this.error = null;
