@@ -40,6 +40,7 @@ export class ReadOnlyLoad {
 
   #observe({ sid, event }: ProbeRecord): void {
     const { checker, ensemble, note } = this.#context;
+    if (event.type !== 'serving' && !this.#servers.has(sid)) return;
     const status = ensemble.status(sid);
     if (event.type === 'serving' && event.readOnly === true && status !== null) {
       note('read-only: started');

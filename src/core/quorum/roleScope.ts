@@ -4,8 +4,15 @@
  */
 
 import { assert } from '../base/assert.ts';
+import { LinkedList, type ListEntry } from '../base/linkedList.ts';
 import type { Clock, Timer } from '../ports/clock.ts';
-import type { Connection, ConnectionHandler, Listener, Network } from '../ports/network.ts';
+import type {
+  Address,
+  Connection,
+  ConnectionHandler,
+  Listener,
+  Network,
+} from '../ports/network.ts';
 import type { World } from '../ports/world.ts';
 import type { StorageDone, StorageError } from '../storage/storageError.ts';
 
@@ -13,7 +20,7 @@ export class RoleScope {
   /** The world, with timers, sockets and listeners that end with the role. */
   readonly world: World;
   readonly #diskFailed: (error: StorageError) => void;
-  readonly #timers = new Set<Timer>();
+  readonly #timers = new LinkedList<Timer>();
   readonly #connections = new Set<Connection>();
   readonly #listeners = new Set<Listener>();
   #pendingDiskOpCount = 0;
@@ -68,10 +75,9 @@ export class RoleScope {
     this.#drained = drained;
     for (const listener of this.#listeners) listener.close();
     for (const connection of this.#connections) connection.close();
-    for (const timer of this.#timers) timer.cancel();
+    for (const timer of this.#timers.toArray()) timer.cancel();
     this.#listeners.clear();
     this.#connections.clear();
-    this.#timers.clear();
     this.#notifyIfDrained();
   }
 
@@ -83,25 +89,13 @@ export class RoleScope {
   }
 
   #scopedClock(clock: Clock): Clock {
-    const track = (start: (task: () => void) => Timer, task: () => void): Timer => {
-      if (!this.#open) return NOOP_TIMER;
-      const timer = start(() => {
-        this.#timers.delete(timer);
-        task();
-      });
-      this.#timers.add(timer);
-      return {
-        cancel: () => {
-          this.#timers.delete(timer);
-          timer.cancel();
-        },
-      };
-    };
+    const after = (delayMs: number | null, task: () => void): Timer =>
+      this.#open ? new ScopedTimer(this.#timers, clock, delayMs, task) : NOOP_TIMER;
     return {
       now: () => clock.now(),
       wallTime: () => clock.wallTime(),
-      after: (delayMs, task) => track((run) => clock.after(delayMs, run), task),
-      soon: (task) => track((run) => clock.soon(run), task),
+      after,
+      soon: (task) => after(null, task),
     };
   }
 
@@ -112,7 +106,7 @@ export class RoleScope {
           port,
           address,
           (connection) => {
-            const own = this.#track(connection);
+            const own = new ScopedConnection(this.#connections, connection);
             return this.#untrackWhenClosed(() => connection, accept(own));
           },
           (reason) => {
@@ -133,33 +127,7 @@ export class RoleScope {
           port,
           this.#untrackWhenClosed(() => connection, handler),
         );
-        return this.#track(connection);
-      },
-    };
-  }
-
-  #track(connection: Connection): Connection {
-    this.#connections.add(connection);
-    return {
-      id: connection.id,
-      remoteAddress: connection.remoteAddress,
-      get bufferedBytes() {
-        return connection.bufferedBytes;
-      },
-      write: (bytes) => connection.write(bytes),
-      pause: () => {
-        connection.pause();
-      },
-      resume: () => {
-        connection.resume();
-      },
-      close: () => {
-        this.#connections.delete(connection);
-        connection.close();
-      },
-      destroy: () => {
-        this.#connections.delete(connection);
-        connection.destroy();
+        return new ScopedConnection(this.#connections, connection);
       },
     };
   }
@@ -184,3 +152,66 @@ export class RoleScope {
 }
 
 const NOOP_TIMER: Timer = { cancel: () => undefined };
+
+/** A timer that is listed in `pending` until it fires or is cancelled. */
+class ScopedTimer implements Timer {
+  readonly #entry: ListEntry;
+  readonly #timer: Timer;
+
+  /** A `delayMs` of null means `soon`. */
+  constructor(pending: LinkedList<Timer>, clock: Clock, delayMs: number | null, task: () => void) {
+    const fire = (): void => {
+      this.#entry.remove();
+      task();
+    };
+    this.#timer = delayMs === null ? clock.soon(fire) : clock.after(delayMs, fire);
+    this.#entry = pending.append(this);
+  }
+
+  cancel(): void {
+    this.#entry.remove();
+    this.#timer.cancel();
+  }
+}
+
+/** A connection that is listed in `open` until its owner closes it. */
+class ScopedConnection implements Connection {
+  readonly id: number;
+  readonly remoteAddress: Address;
+  readonly #open: Set<Connection>;
+  readonly #connection: Connection;
+
+  constructor(open: Set<Connection>, connection: Connection) {
+    this.id = connection.id;
+    this.remoteAddress = connection.remoteAddress;
+    this.#open = open;
+    this.#connection = connection;
+    open.add(connection);
+  }
+
+  get bufferedBytes(): number {
+    return this.#connection.bufferedBytes;
+  }
+
+  write(bytes: Uint8Array): boolean {
+    return this.#connection.write(bytes);
+  }
+
+  pause(): void {
+    this.#connection.pause();
+  }
+
+  resume(): void {
+    this.#connection.resume();
+  }
+
+  close(): void {
+    this.#open.delete(this.#connection);
+    this.#connection.close();
+  }
+
+  destroy(): void {
+    this.#open.delete(this.#connection);
+    this.#connection.destroy();
+  }
+}

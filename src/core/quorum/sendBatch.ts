@@ -4,12 +4,12 @@
  */
 
 export interface BatchedStream {
-  /** Passes the data written during the batch to the socket. */
+  /** Passes the data written during the batch to the socket. Does nothing if there is none. */
   flushBatch(): void;
 }
 
 export class SendBatch {
-  readonly #dirty = new Set<BatchedStream>();
+  #dirty: BatchedStream[] = [];
   #depth = 0;
 
   /** While a batch is open, streams buffer their data and register with {@link add}. */
@@ -18,7 +18,7 @@ export class SendBatch {
   }
 
   add(stream: BatchedStream): void {
-    this.#dirty.add(stream);
+    this.#dirty.push(stream);
   }
 
   /** Runs `task`. Its data is sent when the outermost batch ends. */
@@ -33,7 +33,8 @@ export class SendBatch {
   }
 
   #flush(): void {
+    if (this.#dirty.length === 0) return;
     for (const stream of this.#dirty) stream.flushBatch();
-    this.#dirty.clear();
+    this.#dirty = [];
   }
 }

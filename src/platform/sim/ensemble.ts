@@ -76,6 +76,8 @@ export class SimEnsemble {
   readonly #ownConfigs = new Map<Sid, Partial<PeerConfig>>();
   /** The configuration files of servers that were added later. */
   readonly #joinerConfigs = new Map<Sid, QuorumVerifier>();
+  /** Caches {@link configOf}, which client loads ask for on every connection. */
+  readonly #configs = new Map<Sid, PeerConfig>();
   readonly #servers = new Map<Sid, Server>();
   readonly #machines = new Map<Sid, Machine>();
   /** Servers that currently lead an established epoch. */
@@ -113,6 +115,7 @@ export class SimEnsemble {
     const members = memberLines(this.verifier.allMembers);
     const text = [...members, serverLine(sid, 'participant')].join('\n');
     this.#joinerConfigs.set(sid, parseQuorumVerifier(text));
+    this.#configs.delete(sid);
     this.#addMachine(sid);
     return sid;
   }
@@ -129,6 +132,7 @@ export class SimEnsemble {
     assert(this.running.length === 0, 'the whole ensemble is down');
     assert(roles.length === this.sids.length, 'the number of servers stays the same');
     this.#verifier = parseQuorumVerifier(memberText(roles, extraLines));
+    this.#configs.clear();
     this.invariants.changeMembers(this.#quorums());
   }
 
@@ -174,6 +178,7 @@ export class SimEnsemble {
   /** Overrides settings for one server from its next start. */
   configure(sid: Sid | number, config: Partial<PeerConfig>): void {
     this.#ownConfigs.set(sidOf(sid), config);
+    this.#configs.delete(sidOf(sid));
   }
 
   /** The minimum and maximum session timeout in the server's configuration. */
@@ -338,7 +343,9 @@ export class SimEnsemble {
 
   /** The settings that the server gets at its next start. */
   configOf(sid: Sid): PeerConfig {
-    return makePeerConfig({
+    const known = this.#configs.get(sid);
+    if (known !== undefined) return known;
+    const config = makePeerConfig({
       sid,
       quorumVerifier: this.#joinerConfigs.get(sid) ?? this.#verifier,
       dataDir: '/data',
@@ -348,6 +355,8 @@ export class SimEnsemble {
       ...this.#config,
       ...this.#ownConfigs.get(sid),
     });
+    this.#configs.set(sid, config);
+    return config;
   }
 
   #observe(record: ProbeRecord): void {

@@ -4,6 +4,7 @@
  */
 
 import { assert } from '../../core/base/assert.ts';
+import { allocateBytes } from '../../core/base/slab.ts';
 import type {
   Disk,
   DiskError,
@@ -80,7 +81,7 @@ export class OpenDisk implements Disk {
 
   proceed(): void {
     if (this.#medium.stalled) return;
-    for (const [large, state] of this.#background) if (state === 'due') this.#finishLarge(large);
+    if (this.#background.size > 0) this.#finishDueLarge();
     if (this.#working) return;
     for (let head = this.#queue[0]; head !== undefined; head = this.#queue[0]) {
       if (this.#awaitsLarge(head)) return;
@@ -99,8 +100,12 @@ export class OpenDisk implements Disk {
     }
   }
 
+  #finishDueLarge(): void {
+    for (const [large, state] of this.#background) if (state === 'due') this.#finishLarge(large);
+  }
+
   #awaitsLarge(operation: Operation): boolean {
-    if (!('name' in operation)) return false;
+    if (this.#background.size === 0 || !('name' in operation)) return false;
     return [...this.#background.keys()].some(({ name }) => name === operation.name);
   }
 
@@ -196,7 +201,7 @@ export class OpenDisk implements Disk {
 function concatenate(chunks: readonly Uint8Array[]): Uint8Array {
   let length = 0;
   for (const chunk of chunks) length += chunk.length;
-  const bytes = new Uint8Array(length);
+  const bytes = allocateBytes(length);
   let offset = 0;
   for (const chunk of chunks) {
     bytes.set(chunk, offset);

@@ -19,6 +19,7 @@ class ScheduledEvent implements Task, Timer {
   /** The clock of the process that owns the task, or null for the simulation's own tasks. */
   readonly clock: SimClock | null;
   task: (() => void) | null;
+  nextSoon: ScheduledEvent | undefined;
 
   constructor(timeMs: number, order: number, clock: SimClock | null, task: () => void) {
     this.timeMs = timeMs;
@@ -39,9 +40,9 @@ export class SimTime {
   #eventCount = 0;
   #instantCount = 0;
   readonly #heap: ScheduledEvent[] = [];
-  /** Events scheduled with no delay. A FIFO queue is faster for them than the heap. */
-  readonly #soon: ScheduledEvent[] = [];
-  #nextSoon = 0;
+  /** Events scheduled with no delay. A linked queue is faster for them than the heap. */
+  #firstSoon: ScheduledEvent | undefined;
+  #lastSoon: ScheduledEvent | undefined;
 
   get nowMs(): number {
     return this.#nowMs;
@@ -58,30 +59,45 @@ export class SimTime {
   schedule(delayMs: number, task: () => void, clock: SimClock | null = null): Timer {
     if (!(delayMs >= 0)) throw new RangeError(`cannot schedule ${delayMs} ms ahead`);
     const event = new ScheduledEvent(this.#nowMs + delayMs, this.#order++, clock, task);
-    if (delayMs === 0) this.#soon.push(event);
+    if (delayMs === 0) this.#appendSoon(event);
     else push(this.#heap, event);
     return event;
+  }
+
+  #appendSoon(event: ScheduledEvent): void {
+    if (this.#lastSoon === undefined) this.#firstSoon = event;
+    else this.#lastSoon.nextSoon = event;
+    this.#lastSoon = event;
   }
 
   /** Runs the next event and lets its errors propagate. Returns false if there is none. */
   step(): boolean {
     for (;;) {
-      const event = this.#take();
+      const event = this.#peek();
       if (event === undefined) return false;
-      const { task, clock } = event;
-      if (task === null) continue;
-      this.#advance(event.timeMs);
-      this.#count();
-      if (clock === null) task();
-      else clock.perform(event, task);
-      return true;
+      this.#remove(event);
+      if (this.#run(event)) return true;
     }
+  }
+
+  /** Returns false if the event was cancelled. */
+  #run(event: ScheduledEvent): boolean {
+    const { task, clock } = event;
+    if (task === null) return false;
+    this.#advance(event.timeMs);
+    this.#count();
+    if (clock === null) task();
+    else clock.perform(event, task);
+    return true;
   }
 
   /** Runs all events of the next `durationMs` and advances the time by exactly that much. */
   runFor(durationMs: number): void {
     const endMs = this.#nowMs + durationMs;
-    while (this.nextEventMs() <= endMs) this.step();
+    for (let next = this.#peek(); next !== undefined && next.timeMs <= endMs; next = this.#peek()) {
+      this.#remove(next);
+      this.#run(next);
+    }
     this.#advance(endMs);
   }
 
@@ -110,29 +126,26 @@ export class SimTime {
       const next = this.#peek();
       if (next === undefined) return Infinity;
       if (next.task !== null) return next.timeMs;
-      this.#take();
+      this.#remove(next);
     }
   }
 
   /**
-   * Returns the next event. Heap events that are due now were scheduled before those in `#soon`, so they come first.
+   * Returns the next event. Heap events that are due now were scheduled before those without a delay, so they come first.
    */
   #peek(): ScheduledEvent | undefined {
-    const soon = this.#soon[this.#nextSoon];
+    const soon = this.#firstSoon;
     const head = this.#heap[0];
     if (soon === undefined) return head;
     return head !== undefined && before(head, soon) ? head : soon;
   }
 
-  #take(): ScheduledEvent | undefined {
-    const next = this.#peek();
-    if (next === undefined || next !== this.#soon[this.#nextSoon]) return pop(this.#heap);
-    this.#nextSoon++;
-    if (this.#nextSoon === this.#soon.length) {
-      this.#soon.length = 0;
-      this.#nextSoon = 0;
-    }
-    return next;
+  /** Removes the event that `#peek` returned. */
+  #remove(next: ScheduledEvent): void {
+    if (next !== this.#firstSoon) return removeFirst(this.#heap);
+    this.#firstSoon = next.nextSoon;
+    next.nextSoon = undefined;
+    if (this.#firstSoon === undefined) this.#lastSoon = undefined;
   }
 
   #advance(toMs: number): void {
@@ -290,10 +303,9 @@ function push(heap: ScheduledEvent[], event: ScheduledEvent): void {
   heap[index] = event;
 }
 
-function pop(heap: ScheduledEvent[]): ScheduledEvent | undefined {
-  const first = heap[0];
+function removeFirst(heap: ScheduledEvent[]): void {
   const last = heap.pop();
-  if (first === undefined || last === undefined || heap.length === 0) return first;
+  if (last === undefined || heap.length === 0) return;
   let index = 0;
   for (;;) {
     let childIndex = 2 * index + 1;
@@ -309,5 +321,4 @@ function pop(heap: ScheduledEvent[]): ScheduledEvent | undefined {
     index = childIndex;
   }
   heap[index] = last;
-  return first;
 }

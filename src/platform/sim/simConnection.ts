@@ -4,6 +4,7 @@
  */
 
 import { assert } from '../../core/base/assert.ts';
+import type { ListEntry } from '../../core/base/linkedList.ts';
 import { allocateBytes } from '../../core/base/slab.ts';
 import type { Timer } from '../../core/ports/clock.ts';
 import type {
@@ -13,7 +14,7 @@ import type {
   ConnectionHandler,
   Port,
 } from '../../core/ports/network.ts';
-import type { Accept, SimHost } from './simNetwork.ts';
+import type { Accept, SimHost, SimRoute } from './simNetwork.ts';
 
 /** The connect timeout (`cnxTimeout` of ZooKeeper's QuorumCnxManager). */
 export const DIAL_TIMEOUT_MS = 5_000;
@@ -78,6 +79,7 @@ export class SimConnection implements Connection {
   readonly remoteHost: string;
   readonly #host: SimHost;
   readonly #port: Port;
+  readonly #route: SimRoute;
   #other: SimConnection | null = null;
   #state: State = { kind: 'closed' };
 
@@ -90,6 +92,8 @@ export class SimConnection implements Connection {
   /** Segments in flight, in order. The first has a timer unless it is held. */
   #wire: InFlight[] = [];
   #wireTimer: Timer | null = null;
+  /** Its place among the network's connections with segments in flight. */
+  #carrying: ListEntry | null = null;
   /** Bytes that have been sent but not yet read by the other end. */
   #outstandingBytes = 0;
   /** The total number of bytes sent. */
@@ -108,6 +112,7 @@ export class SimConnection implements Connection {
     this.#host = host;
     this.id = id;
     this.#port = port;
+    this.#route = host.network.route(host.name, remoteHost);
     this.remoteHost = remoteHost;
     this.remoteAddress = remoteAddress;
   }
@@ -202,10 +207,8 @@ export class SimConnection implements Connection {
     this.#state = { kind: 'dialling', handler };
     this.#host.connections.add(this);
     const { network, clock } = this.#host;
-    const here = this.#host.name;
-    const there = this.remoteHost;
-    if (!network.blocked(here, there)) {
-      network.time.schedule(network.latencyMs(here, there), () => this.#requestArrives());
+    if (!this.#route.isBlocked) {
+      network.time.schedule(network.drawLatencyMs(this.#route), () => this.#requestArrives());
     }
     clock.after(DIAL_TIMEOUT_MS, () => {
       if (this.#unanswered) this.#refuse(`no answer within ${DIAL_TIMEOUT_MS} ms`);
@@ -266,13 +269,14 @@ export class SimConnection implements Connection {
   #requestArrives(): void {
     const { network, name } = this.#host;
     if (!this.#unanswered) return;
-    const target = network.host(this.remoteHost);
+    const { target, isRefused } = this.#route;
     if (!network.answers(this.remoteHost)) return;
-    const reachable = target?.up === true && !network.refuses(name, this.remoteHost);
+    const reachable = target?.up === true && !isRefused;
     const accept = reachable ? target.listenerFor(this.#port, this.remoteAddress) : undefined;
-    if (target === undefined || accept === undefined) {
-      if (network.blocked(this.remoteHost, name)) return;
-      network.time.schedule(network.latencyMs(this.remoteHost, name), () => {
+    if (target === null || accept === undefined) {
+      const back = network.route(this.remoteHost, name);
+      if (back.isBlocked) return;
+      network.time.schedule(network.drawLatencyMs(back), () => {
         if (this.#unanswered) {
           this.#refuse(
             `connection refused: nobody listens at ${this.remoteAddress} (${this.#port})`,
@@ -350,11 +354,14 @@ export class SimConnection implements Connection {
   #scheduleTransmit(): void {
     if (this.#transmitScheduled || this.#unanswered || this.#state.kind === 'closed') return;
     this.#transmitScheduled = true;
-    this.#host.clock.soon(() => {
-      this.#transmitScheduled = false;
-      this.#transmit();
-    });
+    this.#host.clock.soon(this.#transmitDue);
   }
+
+  /** This and `#segmentDue` run for nearly every message, so each closure is created only once. */
+  readonly #transmitDue = (): void => {
+    this.#transmitScheduled = false;
+    this.#transmit();
+  };
 
   /** Puts as much on the wire as the window allows. */
   #transmit(): void {
@@ -401,7 +408,8 @@ export class SimConnection implements Connection {
       filled += chunk.length;
       taken++;
     }
-    if (taken === this.#queue.length) this.#queue = [];
+    // Unlike `splice` or a new array, `pop` keeps the array's storage for the next write.
+    if (taken === this.#queue.length) while (taken-- > 0) this.#queue.pop();
     else this.#queue.splice(0, taken);
     this.#queuedBytes -= filled;
     return bytes;
@@ -422,9 +430,9 @@ export class SimConnection implements Connection {
   #send(segment: Segment): void {
     if (this.#other === null) return;
     const { network } = this.#host;
-    const last = this.#wire[this.#wire.length - 1];
+    const last = this.#wire.at(-1);
     const leftMs = network.time.nowMs;
-    const dueMs = leftMs + network.latencyMs(this.#host.name, this.remoteHost);
+    const dueMs = leftMs + network.drawLatencyMs(this.#route);
     const inFlight = {
       segment,
       offsetBytes: this.#sentBytes,
@@ -438,34 +446,35 @@ export class SimConnection implements Connection {
       if (courier?.port === this.#port)
         courier.left(this.#describe(inFlight, this.#held), segment.bytes);
     }
-    if (last === undefined) network.carrying.add(this);
+    this.#carrying ??= network.carrying.append(this);
     this.#scheduleWire();
   }
 
   /** Whether a blocked link or a power loss stops delivery. `resumeWire` is called when either ends. */
   get #held(): boolean {
-    const { network, name } = this.#host;
-    return (
-      network.blocked(name, this.remoteHost) || network.host(this.remoteHost)?.answers === false
-    );
+    return this.#route.isBlocked || this.#route.target?.answers === false;
   }
 
   #scheduleWire(): void {
     const head = this.#wire[0];
     const { network } = this.#host;
     if (head === undefined) {
-      network.carrying.delete(this);
+      this.#carrying?.remove();
+      this.#carrying = null;
       return;
     }
     if (this.#wireTimer !== null || this.#held) return;
-    this.#wireTimer = network.time.schedule(Math.max(0, head.dueMs - network.time.nowMs), () => {
-      this.#wireTimer = null;
-      if (this.#held) return;
-      const arrived = this.#wire.shift();
-      if (arrived !== undefined) this.#arriveThere(arrived.segment);
-      this.#scheduleWire();
-    });
+    const delayMs = Math.max(0, head.dueMs - network.time.nowMs);
+    this.#wireTimer = network.time.schedule(delayMs, this.#segmentDue);
   }
+
+  readonly #segmentDue = (): void => {
+    this.#wireTimer = null;
+    if (this.#held) return;
+    const arrived = this.#wire.shift();
+    if (arrived !== undefined) this.#arriveThere(arrived.segment);
+    this.#scheduleWire();
+  };
 
   #arriveThere(segment: Segment): void {
     const other = this.#other;

@@ -95,7 +95,7 @@ export class SimDisk {
   readonly #random: SimRandom;
   readonly #files = new Map<string, SimFile>();
   /** Files with bytes appended since the last flush. */
-  readonly #unflushed = new Set<string>();
+  #unflushed: string[] = [];
   readonly #journal: SimJournal | null;
   /** Files made durable by the current flush. */
   #flushed: readonly string[] = [];
@@ -137,15 +137,15 @@ export class SimDisk {
     const left = this.#journal?.crash();
     for (const [name, file] of this.#files) {
       // With a journal, flushed bytes survive only if they can be recovered from it.
-      const leftBytes = left === undefined ? Infinity : (left.get(name) ?? 0);
+      const leftBytes = left?.get(name) ?? Infinity;
       const isWhole = leftBytes >= file.durableBytes;
       const kept = Math.min(this.#keptBytes(file, unflushed), isWhole ? Infinity : leftBytes);
       if (kept === 0 && file.durableBytes === 0 && !file.durablyNamed) this.#files.delete(name);
       else file.cutTo(kept);
     }
-    this.#unflushed.clear();
+    this.#unflushed = [];
     this.#flushed = [];
-    this.#journal?.restart(this.#files);
+    this.#journal?.restart();
     this.#changed?.({ kind: 'crashed' });
   }
 
@@ -196,7 +196,7 @@ export class SimDisk {
   wipe(): void {
     assert(this.#owner === null, 'wipe a disk only while its server is down');
     this.#files.clear();
-    this.#journal?.restart(this.#files);
+    this.#journal?.restart();
     this.#changed?.({ kind: 'wiped' });
   }
 
@@ -210,7 +210,7 @@ export class SimDisk {
   /** Adds a durable file, as if it had been copied into the data directory. */
   put(name: string, bytes: Uint8Array): void {
     this.#files.set(name, SimFile.durable(bytes.slice()));
-    this.#journal?.commit(this.#files);
+    this.#journal?.commit();
   }
 
   names(): readonly string[] {
@@ -349,38 +349,43 @@ export class SimDisk {
     return file;
   }
 
+  #create(name: string): SimFile {
+    const file = new SimFile();
+    this.#files.set(name, file);
+    return file;
+  }
+
   #change(operation: Operation): void {
     switch (operation.kind) {
       case 'append': {
-        const file = this.#files.get(operation.name) ?? new SimFile();
-        this.#files.set(operation.name, file);
-        this.#unflushed.add(operation.name);
         const { name, bytes } = operation;
+        const file = this.#files.get(name) ?? this.#create(name);
+        if (!this.#unflushed.includes(name)) this.#unflushed.push(name);
         this.#journal?.append({ name, offset: file.sizeBytes, bytes });
         file.append(bytes);
         return;
       }
       case 'flush':
-        this.#flushed = [...this.#unflushed].sort();
-        this.#unflushed.clear();
+        this.#flushed = this.#unflushed.sort();
+        this.#unflushed = [];
         for (const name of this.#flushed) this.#files.get(name)?.makeDurable();
-        this.#journal?.flush(this.#files);
+        this.#journal?.flush();
         return;
       case 'truncate': {
         const file = this.#files.get(operation.name);
         if (file === undefined) return;
         file.cutTo(Math.min(operation.sizeBytes, file.sizeBytes));
         file.makeDurable();
-        this.#journal?.commit(this.#files);
+        this.#journal?.commit();
         return;
       }
       case 'replace':
         this.#files.set(operation.name, SimFile.durable(operation.bytes));
-        this.#journal?.commit(this.#files);
+        this.#journal?.commit();
         return;
       case 'remove':
         this.#files.delete(operation.name);
-        this.#journal?.commit(this.#files);
+        this.#journal?.commit();
         return;
       case 'list':
       case 'read':

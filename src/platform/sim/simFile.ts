@@ -1,5 +1,7 @@
 /** A file of a simulated disk: its bytes, and how many of them would survive a crash. */
 
+import { allocateBytes } from '../../core/base/slab.ts';
+
 export class SimFile {
   #bytes: Uint8Array;
   sizeBytes = 0;
@@ -7,7 +9,7 @@ export class SimFile {
   /** Whether the name itself would survive a crash. */
   durablyNamed = false;
 
-  constructor(bytes: Uint8Array = new Uint8Array(256)) {
+  constructor(bytes: Uint8Array = allocateBytes(256)) {
     this.#bytes = bytes;
   }
 
@@ -22,7 +24,7 @@ export class SimFile {
   append(bytes: Uint8Array): void {
     const neededBytes = this.sizeBytes + bytes.length;
     if (neededBytes > this.#bytes.length) {
-      const grown = new Uint8Array(Math.max(neededBytes, this.#bytes.length * 2));
+      const grown = allocateBytes(Math.max(neededBytes, this.#bytes.length * 2));
       grown.set(this.#bytes.subarray(0, this.sizeBytes));
       this.#bytes = grown;
     }

@@ -4,16 +4,13 @@
  */
 
 import { type JournalAppend, Journal, readPendingAppends } from '../../core/storage/journal.ts';
-import type { SimFile } from './simFile.ts';
-
-type Files = ReadonlyMap<string, SimFile>;
 
 export class SimJournal {
   readonly #bytes: Uint8Array;
   #journal: Journal;
   #committedNumber = 0;
-  /** How many bytes of each file are in the database. */
-  #storedBytes = new Map<string, number>();
+  /** For each file that has grown since the last commit, how many of its bytes are in the database. */
+  readonly #storedBytes = new Map<string, number>();
   #appended: JournalAppend[] = [];
 
   constructor(capacityBytes: number) {
@@ -22,24 +19,29 @@ export class SimJournal {
   }
 
   append(appended: JournalAppend): void {
+    if (!this.#storedBytes.has(appended.name))
+      this.#storedBytes.set(appended.name, appended.offset);
     this.#appended.push(appended);
   }
 
-  flush(files: Files): void {
+  flush(): void {
     const record = this.#journal.add(this.#appended);
-    if (record === null) this.commit(files);
+    if (record === null) this.commit();
     else this.#bytes.set(record.bytes, record.position);
     this.#appended = [];
   }
 
   /** Stores the current contents of all files in the database. */
-  commit(files: Files): void {
+  commit(): void {
     this.#committedNumber = this.#journal.commit();
-    this.#storedBytes = new Map([...files].map(([name, file]) => [name, file.sizeBytes]));
+    this.#storedBytes.clear();
     this.#appended = [];
   }
 
-  /** Returns the recoverable length of each file. A flush in progress leaves half a record in the journal. */
+  /**
+   * Returns the recoverable length of each file that has grown since the last commit. A flush in progress leaves half a
+   * record in the journal.
+   */
   crash(): ReadonlyMap<string, number> {
     const torn = this.#appended.length === 0 ? null : this.#journal.add(this.#appended);
     if (torn !== null) {
@@ -47,15 +49,15 @@ export class SimJournal {
     }
     const left = new Map(this.#storedBytes);
     for (const { name, offset, bytes } of readPendingAppends(this.#bytes, this.#committedNumber)) {
-      if (offset === (left.get(name) ?? 0)) left.set(name, offset + bytes.length);
+      if (offset === left.get(name)) left.set(name, offset + bytes.length);
     }
     return left;
   }
 
   /** After a restart everything is in the database and the journal is empty. */
-  restart(files: Files): void {
+  restart(): void {
     this.#bytes.fill(0);
     this.#journal = new Journal(this.#bytes.length);
-    this.commit(files);
+    this.commit();
   }
 }

@@ -4,6 +4,7 @@
  */
 
 import { assert } from '../../core/base/assert.ts';
+import { LinkedList } from '../../core/base/linkedList.ts';
 import type {
   Address,
   Connection,
@@ -42,6 +43,18 @@ export interface LinkFault {
   readonly delayMs: number;
 }
 
+/** One direction between two machines, with its faults. */
+export interface SimRoute {
+  readonly isLoopback: boolean;
+  /** The receiver's latest process; null if it has never had one. */
+  target: SimHost | null;
+  isBlocked: boolean;
+  /** Whether new connections are refused. */
+  isRefused: boolean;
+  /** Overrides the network's latency. */
+  latencyMs: readonly [number, number] | null;
+}
+
 /** The network shared by all machines. A machine's name is the host part of its addresses. */
 export class SimNetwork {
   readonly time: SimTime;
@@ -49,11 +62,8 @@ export class SimNetwork {
   #options: SimNetworkOptions;
   readonly #hosts = new Map<string, SimHost>();
   readonly #placed = new Set<string>();
-  /** Blocked directions, as `from>to`. */
-  readonly #blocked = new Set<string>();
-  readonly #latencies = new Map<string, readonly [number, number]>();
-  /** Directions in which new connections are refused, as `from>to`. */
-  readonly #refused = new Set<string>();
+  /** By sender, then by receiver. */
+  readonly #routes = new Map<string, Map<string, SimRoute>>();
   readonly #slow = new Set<SimConnection>();
   /** Called when a writer must wait for a slow reader, and when it may continue. */
   congested: ((what: 'waits' | 'goes on') => void) | null = null;
@@ -70,7 +80,7 @@ export class SimNetwork {
       ) => ConnectionHandler)
     | null = null;
   /** @internal Connections with segments in flight, including closed ones. */
-  readonly carrying = new Set<SimConnection>();
+  readonly carrying = new LinkedList<SimConnection>();
 
   constructor(time: SimTime, random: SimRandom, options: SimNetworkOptions = DEFAULT_NETWORK) {
     this.time = time;
@@ -83,6 +93,10 @@ export class SimNetwork {
     assert(this.#hosts.get(name)?.up !== true, `${name} is already attached to the network`);
     const host = new SimHost(this, name, clock);
     this.#hosts.set(name, host);
+    for (const routes of this.#routes.values()) {
+      const route = routes.get(name);
+      if (route !== undefined) route.target = host;
+    }
     this.#resumeWires();
     return host;
   }
@@ -95,41 +109,61 @@ export class SimNetwork {
     return this.#options.cutSegments;
   }
 
-  setLatency(from: string, to: string, latencyMs: readonly [number, number]): void {
-    this.#latencies.set(direction(from, to), latencyMs);
+  /** @internal Returns one direction between two machines. A connection keeps it, to save a lookup per segment. */
+  route(from: string, to: string): SimRoute {
+    const routes = this.#routes.get(from) ?? new Map<string, SimRoute>();
+    const known = routes.get(to);
+    if (known !== undefined) return known;
+    const route: SimRoute = {
+      isLoopback: from === to,
+      target: this.#hosts.get(to) ?? null,
+      isBlocked: false,
+      isRefused: false,
+      latencyMs: null,
+    };
+    this.#routes.set(from, routes.set(to, route));
+    return route;
   }
 
-  latencyMs(from: string, to: string): number {
-    if (from === to) return LOOPBACK_LATENCY_MS;
-    const own = this.#latencies.size > 0 ? this.#latencies.get(direction(from, to)) : undefined;
-    const [low, high] = own ?? this.#options.latencyMs;
-    return this.random.between(low, high);
+  setLatency(from: string, to: string, latencyMs: readonly [number, number]): void {
+    this.route(from, to).latencyMs = latencyMs;
+  }
+
+  /** @internal Draws the delay of one segment. */
+  drawLatencyMs(route: SimRoute): number {
+    if (route.isLoopback) return LOOPBACK_LATENCY_MS;
+    const range = route.latencyMs ?? this.#options.latencyMs;
+    return this.random.between(range[0], range[1]);
   }
 
   /** Silently blocks one direction. Connections stay half open until one side times out. */
   block(from: string, to: string): void {
-    this.#blocked.add(direction(from, to));
+    this.route(from, to).isBlocked = true;
   }
 
   unblock(from: string, to: string): void {
-    if (this.#blocked.delete(direction(from, to))) this.#resumeWires();
+    if (!this.blocked(from, to)) return;
+    this.route(from, to).isBlocked = false;
+    this.#resumeWires();
   }
 
   blocked(from: string, to: string): boolean {
-    return this.#blocked.size > 0 && this.#blocked.has(direction(from, to));
+    return this.route(from, to).isBlocked;
   }
 
   /** Replaces all blocks and per-link delays. A shorter delay also applies to segments in flight. */
   setLinkFaults(faults: readonly LinkFault[]): void {
-    this.#blocked.clear();
-    this.#latencies.clear();
+    for (const route of this.#allRoutes()) {
+      route.isBlocked = false;
+      route.latencyMs = null;
+    }
     for (const { from, to, delayMs } of faults) {
       if (delayMs === Infinity) this.block(from, to);
       else this.setLatency(from, to, [delayMs, delayMs]);
     }
-    for (const connection of this.carrying) {
-      const own = this.#latencies.get(direction(connection.localHost, connection.remoteHost));
-      connection.limitLatency((own ?? this.#options.latencyMs)[1]);
+    for (const connection of this.carrying.toArray()) {
+      const { latencyMs } = this.route(connection.localHost, connection.remoteHost);
+      connection.limitLatency((latencyMs ?? this.#options.latencyMs)[1]);
     }
     this.#resumeWires();
   }
@@ -144,11 +178,7 @@ export class SimNetwork {
 
   /** Refuses new connections from `from` to `to`, as a firewall would. Existing ones stay open. */
   refuse(from: string, to: string): void {
-    this.#refused.add(direction(from, to));
-  }
-
-  refuses(from: string, to: string): boolean {
-    return this.#refused.size > 0 && this.#refused.has(direction(from, to));
+    this.route(from, to).isRefused = true;
   }
 
   /**
@@ -170,9 +200,11 @@ export class SimNetwork {
   heal(): void {
     for (const connection of this.#slow) connection.slowReader(null);
     this.#slow.clear();
-    this.#blocked.clear();
-    this.#refused.clear();
-    this.#latencies.clear();
+    for (const route of this.#allRoutes()) {
+      route.isBlocked = false;
+      route.isRefused = false;
+      route.latencyMs = null;
+    }
     this.#resumeWires();
   }
 
@@ -200,7 +232,11 @@ export class SimNetwork {
 
   /** All segments in flight. */
   onTheWay(): readonly InFlightSegment[] {
-    return [...this.carrying].flatMap((connection) => connection.onTheWay());
+    return this.carrying.toArray().flatMap((connection) => connection.onTheWay());
+  }
+
+  *#allRoutes(): Iterable<SimRoute> {
+    for (const routes of this.#routes.values()) yield* routes.values();
   }
 
   *#connections(): Iterable<SimConnection> {
@@ -208,12 +244,8 @@ export class SimNetwork {
   }
 
   #resumeWires(): void {
-    for (const connection of [...this.carrying]) connection.resumeWire();
+    for (const connection of this.carrying.toArray()) connection.resumeWire();
   }
-}
-
-function direction(from: string, to: string): string {
-  return `${from}>${to}`;
 }
 
 export type Accept = (connection: Connection) => ConnectionHandler;

@@ -37,7 +37,12 @@ export interface SimulationOptions {
 
 export type RecordListener = (record: ProbeRecord) => void;
 
-const NO_LISTENERS: readonly RecordListener[] = [];
+/** Subscribing the same function twice makes two subscriptions. */
+interface Subscription {
+  readonly listener: RecordListener;
+}
+
+const NO_LISTENERS: readonly Subscription[] = [];
 
 export class Simulation {
   readonly seed: number;
@@ -47,7 +52,7 @@ export class Simulation {
   readonly #diskOptions: SimDiskOptions;
   readonly #machines = new Map<string, Machine>();
   /** Listeners by topic. The lists are copied on write, so a listener may unsubscribe during `publish`. */
-  readonly #listeners = new Map<ProbeTopic, readonly RecordListener[]>();
+  readonly #listeners = new Map<ProbeTopic, readonly Subscription[]>();
   /** Set after client code has run, so that its promises settle before time advances. */
   #promisesMayWait = false;
 
@@ -73,8 +78,7 @@ export class Simulation {
 
   /** Calls `listener` with every record of these topics, from any machine, as it happens. */
   subscribe(topics: readonly ProbeTopic[], listener: RecordListener): { close(): void } {
-    // Subscribing the same function twice makes two subscriptions.
-    const mine: RecordListener = (record) => listener(record);
+    const mine: Subscription = { listener };
     for (const topic of topics)
       this.#listeners.set(topic, [...(this.#listeners.get(topic) ?? []), mine]);
     return {
@@ -92,7 +96,7 @@ export class Simulation {
   }
 
   publish(record: ProbeRecord): void {
-    for (const listener of this.#listeners.get(record.event.topic) ?? NO_LISTENERS)
+    for (const { listener } of this.#listeners.get(record.event.topic) ?? NO_LISTENERS)
       listener(record);
   }
 
