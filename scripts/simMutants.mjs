@@ -57,11 +57,9 @@ function readOptions() {
 
 let survived = 0;
 const trapped = await runTraps([]);
-const named = new Map();
-for (const { title, mutants } of trapped)
-  for (const name of mutants) named.set(name, [...(named.get(name) ?? []), title]);
+const trapsOf = ({ name }) => trapped.filter(({ mutants }) => mutants.includes(name));
 
-const wanted = values.traps ? matching.filter(({ name }) => named.has(name)) : matching;
+const wanted = values.traps ? matching.filter((mutant) => trapsOf(mutant).length > 0) : matching;
 for (const mutant of wanted) {
   const outdated = editsOf(mutant).find(
     ({ file, from }) => readFileSync(`src/${file}`, 'utf8').split(from).length !== 2,
@@ -85,10 +83,10 @@ process.exitCode = survived === 0 ? 0 : 1;
 
 /** Each scenario that names the mutant has to fail with it. */
 async function trapLines(mutant) {
-  const titles = named.get(mutant.name) ?? [];
-  if (titles.length === 0) return [];
-  const results = await runTraps([mutation(mutant)], titles);
-  return titles.map((title) => {
+  const traps = trapsOf(mutant);
+  if (traps.length === 0) return [];
+  const results = await runTraps([mutation(mutant)], traps);
+  return traps.map(({ title }) => {
     const failure = results.find((result) => result.title === title)?.failure ?? null;
     return failure === null
       ? { found: false, text: `not detected by the scenario: ${title}` }
@@ -125,12 +123,12 @@ function hunt(runSeed, options) {
   return null;
 }
 
-/** Runs the scenarios with these plugins, and returns the title, mutants and failure of each. */
-async function runTraps(plugins, titles = null) {
-  const pattern = titles?.map((title) => title.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')).join('|');
+/** Runs the scenarios (by default all) with these plugins, and returns the file, title, mutants and failure of each. */
+async function runTraps(plugins, traps = null) {
+  const pattern = traps?.map(({ title }) => title.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')).join('|');
   const vitest = await startVitest(
     'test',
-    [],
+    traps?.map(({ file }) => file) ?? [],
     {
       // Vitest does not pass `plugins` on to the projects of vitest.config.ts, so the mutant would not be applied.
       config: false,
@@ -147,6 +145,7 @@ async function runTraps(plugins, titles = null) {
     const failed = module.errors()[0]?.message;
     if (failed !== undefined && plugins.length === 0) throw new Error(failed);
     return [...module.children.allTests()].map((test) => ({
+      file: module.moduleId,
       title: test.name,
       mutants: test.meta().mutants ?? [],
       failure: test.result().errors?.[0]?.message ?? failed ?? null,

@@ -106,6 +106,13 @@ const MUTANTS: readonly Mutant[] = [
     to: 'const isBlocked = false;',
     isSafe: true,
   },
+  {
+    name: 'a removed server answers every vote',
+    file: 'core/election/fastLeaderElection.ts',
+    from: 'if (!this.#electorate.isCandidate(this.#peer.sid) && !isHelpful) return;',
+    to: '',
+    isSafe: true,
+  },
 ];
 
 export const RECONFIG_MUTANTS = MUTANTS.map((mutant): Mutant => ({

@@ -369,6 +369,17 @@ describe('an accepted connection', () => {
     );
   });
 
+  it('that advertises a new election port is not reported if a reconfiguration may have moved it', () => {
+    const fixture = new Fixture();
+    const three = fixture.server(3, { reconfigEnabled: true });
+    fixture.dial(3, 'tab-5').write(preamble(5, 'tab-5:3888'));
+    fixture.settle();
+    fixture.dial(3, 'tab-5').write(preamble(5, 'tab-5:3889'));
+    fixture.settle();
+    const closed = three.events.filter(({ type }) => type === 'closed');
+    expect(closed).toMatchObject([{ by: 'us' }]);
+  });
+
   it('from a server that has moved is not reported if the older connection has closed', () => {
     const fixture = new Fixture();
     const three = fixture.server(3);

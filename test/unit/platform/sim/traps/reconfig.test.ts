@@ -115,6 +115,52 @@ trap(
 );
 
 trap(
+  'a leader elected during a reconfiguration starts its epoch only once the new voters have accepted it',
+  ['a new leader chooses its epoch without the new voters'],
+  async () => {
+    const { ensemble } = await proposeWithout(4, 5);
+    for (const sid of ensemble.sids) ensemble.crash(sid);
+    // The new voters vote, but cannot write the epoch.
+    const stalling = ensemble.simulation.subscribe(['peer'], ({ sid, event }) => {
+      const follows = event.type === 'state' && event.state === 'FOLLOWING';
+      if (follows && sid > 3n) ensemble.machine(sid).disk.stall();
+    });
+    ensemble.startAll();
+    await ensemble.until(() => ensemble.status(3)?.state === 'LEADING', 'server 3 is elected');
+    await ensemble.simulation.sleep(SETTLE_MS);
+    for (const sid of ensemble.sids) expect(ensemble.status(sid)?.epoch).toBe(1n);
+    stalling.close();
+    for (const sid of [4, 5]) ensemble.machine(sid).disk.release();
+    await untilVoters(ensemble, [3, 4, 5]);
+  },
+);
+
+trap(
+  'two removed servers that find no leader do not flood each other with votes',
+  ['a removed server answers every vote'],
+  async () => {
+    const ensemble = await reconfigurable({ voters: 5 });
+    await reconfig(ensemble, 5, { leavingServers: '1' });
+    await untilVoters(ensemble, [2, 3, 4, 5]);
+    // Server 1 misses the second change, so its votes for server 2 pile up behind the partition.
+    ensemble.partition([1], [2, 3, 4, 5]);
+    await reconfig(ensemble, 5, { leavingServers: '2' });
+    await ensemble.simulation.sleep(SETTLE_MS);
+    for (const sid of [3, 4, 5]) ensemble.crash(sid);
+    await ensemble.simulation.sleep(FLUSH_MS);
+    ensemble.heal();
+    let voteCount = 0;
+    ensemble.simulation.subscribe(['election'], ({ event }) => {
+      if (event.type === 'notificationSent') voteCount++;
+    });
+    await ensemble.simulation.sleep(SETTLE_MS);
+    expect(voteCount).toBeLessThan(200);
+    ensemble.start(3, 4, 5);
+    await ensemble.untilServing();
+  },
+);
+
+trap(
   'a leader that restarts during a reconfiguration finishes it and accepts the next one',
   ['a new leader does not complete the next configuration'],
   async () => {
