@@ -9,6 +9,7 @@ export default defineConfig({
     emptyOutDir: true,
     target: 'node20',
     sourcemap: true,
+    // V8 can inline a module's `const`, but not the `var` that Vite would turn it into.
     rolldownOptions: { checks: { pluginTimings: false }, output: { topLevelVar: false } },
   },
 });

@@ -96,12 +96,19 @@ function entriesOf<Input, Output>(
 ): Pick<Entry<Input, Output>, 'next'> {
   const placed: { readonly at: number; readonly entry: Entry<Input, Output> }[] = [];
   operations.forEach((operation, index) => {
-    const unlinked = { index, operation, previous: null, next: null, match: null };
-    const call: Entry<Input, Output> = { ...unlinked, isReturn: false };
+    const unlinked = (isReturn: boolean): Entry<Input, Output> => ({
+      index,
+      operation,
+      isReturn,
+      previous: null,
+      next: null,
+      match: null,
+    });
+    const call = unlinked(false);
     placed.push({ at: operation.calledAt, entry: call });
     // An operation that never returned has no deadline.
     if (operation.output === null) return;
-    const back: Entry<Input, Output> = { ...unlinked, isReturn: true };
+    const back = unlinked(true);
     call.match = back;
     placed.push({ at: operation.returnedAt, entry: back });
   });

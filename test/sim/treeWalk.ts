@@ -6,6 +6,7 @@ import {
   readGetChildren2Response,
   readGetDataResponse,
 } from '../../src/core/wire/clientResponses.ts';
+import type { Stat } from '../../src/core/wire/dataRecords.ts';
 import { ErrorCode } from '../../src/core/wire/errorCodes.ts';
 import { OpCode } from '../../src/core/wire/opCodes.ts';
 import type { SimEnsemble } from '../../src/platform/sim/ensemble.ts';
@@ -13,10 +14,16 @@ import { ALL_NAMES, authPacket } from './accessRequests.ts';
 import type { ClientChecker } from './clientChecker.ts';
 import { SimClient } from '../../src/platform/sim/simClient.ts';
 import { RunViolation } from '../../src/platform/sim/invariantChecks.ts';
-import type { TreeModel } from './treeModel.ts';
+import { type TreeModel, wrongField } from './treeModel.ts';
 
 const SESSION_TIMEOUT_MS = 8_000;
 const RETRY_MS = 100;
+
+/** A znode's stat, and the server's zxid when it was read. */
+interface Seen {
+  readonly stat: Stat;
+  readonly zxid: Zxid;
+}
 
 export class TreeWalk {
   readonly #ensemble: SimEnsemble;
@@ -24,7 +31,7 @@ export class TreeWalk {
   readonly #checker: ClientChecker;
   readonly sid: Sid;
   readonly #client: SimClient;
-  readonly #seen = new Map<string, { readonly stat: string; readonly zxid: Zxid }>();
+  readonly #seen = new Map<string, Seen>();
   #waiting: string[] = [];
   #done = false;
 
@@ -59,9 +66,11 @@ export class TreeWalk {
   compare(other: TreeWalk): void {
     for (const path of new Set([...this.#seen.keys(), ...other.#seen.keys()])) {
       const [mine, theirs] = [this.#seen.get(path), other.#seen.get(path)];
-      if (mine?.stat === theirs?.stat || this.#hasChanged(path, mine?.zxid, theirs?.zxid)) continue;
+      const isSame =
+        mine !== undefined && theirs !== undefined && wrongField(mine.stat, theirs.stat) === null;
+      if (isSame || this.#hasChanged(path, mine?.zxid, theirs?.zxid)) continue;
       throw new RunViolation(
-        `servers ${this.sid} and ${other.sid} differ at ${path}: ${mine?.stat ?? 'nothing'} and ${theirs?.stat ?? 'nothing'}`,
+        `servers ${this.sid} and ${other.sid} differ at ${path}: ${describe(mine)} and ${describe(theirs)}`,
       );
     }
   }
@@ -101,12 +110,12 @@ export class TreeWalk {
         const node = reply.error === ErrorCode.Ok ? readGetDataResponse(reply.body) : null;
         if (path !== '/') this.#checker.checkNode(path, reply.zxid, node);
         if (node === null) return this.#readNext();
-        this.#readChildren(path, { stat: JSON.stringify(node.stat, plain), zxid: reply.zxid });
+        this.#readChildren(path, { stat: node.stat, zxid: reply.zxid });
       },
     );
   }
 
-  #readChildren(path: string, seen: { readonly stat: string; readonly zxid: Zxid }): void {
+  #readChildren(path: string, seen: Seen): void {
     this.#client.request(
       OpCode.getChildren2,
       (writer) => writeReadRequest(writer, { path, watch: false }),
@@ -130,6 +139,10 @@ export class TreeWalk {
       },
     );
   }
+}
+
+function describe(seen: Seen | undefined): string {
+  return seen === undefined ? 'nothing' : JSON.stringify(seen.stat, plain);
 }
 
 function plain(_key: string, value: unknown): unknown {

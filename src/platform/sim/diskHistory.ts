@@ -22,14 +22,19 @@ export const SNAPSHOT_END = Uint8Array.of(0, 0, 0, 1, 0x2f);
 /** A transaction's checksum and length, used instead of its bytes. */
 export type Fingerprint = number;
 
+export interface LogEntry {
+  readonly zxid: Zxid;
+  readonly fingerprint: Fingerprint;
+}
+
 interface LogFile {
   parsedBytes: number;
   readonly zxids: Zxid[];
 }
 
 export function isCompleteSnapshot(bytes: Uint8Array): boolean {
-  const end = bytes.subarray(-SNAPSHOT_END.length);
-  return SNAPSHOT_END.every((byte, index) => end[index] === byte);
+  const start = bytes.length - SNAPSHOT_END.length;
+  return SNAPSHOT_END.every((byte, index) => bytes[start + index] === byte);
 }
 
 function isCompleteGzipSnapshot(bytes: Uint8Array): boolean {
@@ -42,7 +47,7 @@ function isCompleteGzipSnapshot(bytes: Uint8Array): boolean {
 
 const SNAPSHOT_NAME = /^snapshot\.([0-9a-f]+)(?:\.gz)?$/;
 const snapshotZxidOf = (name: string): Zxid =>
-  zxid(BigInt.asIntN(64, BigInt(`0x${name.replace(SNAPSHOT_NAME, '$1')}`)));
+  zxid(BigInt.asIntN(64, BigInt(`0x${name.split('.')[1]}`)));
 
 export class DiskHistory {
   readonly #disk: SimDisk;
@@ -95,8 +100,8 @@ export class DiskHistory {
   }
 
   /** Reads the files that changed and returns their new transactions. */
-  update(change: DurableChange): ReadonlyMap<Zxid, Fingerprint> {
-    const fresh = new Map<Zxid, Fingerprint>();
+  update(change: DurableChange): readonly LogEntry[] {
+    const fresh: LogEntry[] = [];
     switch (change.kind) {
       case 'flushed':
         for (const name of change.names) this.#readFile(name, fresh);
@@ -114,14 +119,14 @@ export class DiskHistory {
     return fresh;
   }
 
-  #readFile(name: string, fresh: Map<Zxid, Fingerprint>): void {
+  #readFile(name: string, fresh: LogEntry[]): void {
     if (name.startsWith('log.')) this.#readLog(name, fresh);
     else if (name === ACCEPTED_EPOCH_FILE) this.#acceptedEpoch = this.#readEpoch(name);
     else if (name === CURRENT_EPOCH_FILE) this.#currentEpoch = this.#readEpoch(name);
     else if (name.startsWith('snapshot.')) this.#readSnapshotName(name);
   }
 
-  #readAll(fresh: Map<Zxid, Fingerprint>): void {
+  #readAll(fresh: LogEntry[]): void {
     const names = this.#disk.names();
     this.#readSnapshotNames(names);
     this.#acceptedEpoch = this.#readEpoch(ACCEPTED_EPOCH_FILE);
@@ -193,7 +198,7 @@ export class DiskHistory {
     for (const of of log?.zxids ?? []) this.#entries.delete(of);
   }
 
-  #readLog(name: string, fresh: Map<Zxid, Fingerprint>): void {
+  #readLog(name: string, fresh: LogEntry[]): void {
     const bytes = this.#disk.durable(name);
     if (bytes === null) return this.#forget(name);
     const log = this.#logs.get(name) ?? { parsedBytes: LOG_HEADER_BYTES, zxids: [] };
@@ -209,7 +214,7 @@ export class DiskHistory {
       log.zxids.push(of);
       log.parsedBytes = endBytes;
       this.#entries.set(of, fingerprint);
-      fresh.set(of, fingerprint);
+      fresh.push({ zxid: of, fingerprint });
       this.#found(of, bytes.subarray(at + RECORD_HEAD_BYTES, endBytes - 1));
     }
   }

@@ -62,14 +62,14 @@ export class DiskInvariants {
 
   changed(server: WatchedServer, change: DurableChange): void {
     const { sid } = server.machine;
-    for (const [found, fingerprint] of server.history.update(change)) {
+    for (const { zxid: found, fingerprint } of server.history.update(change)) {
       // PrefixConsistency and CommitConsistency: no two disks ever hold different bytes at one zxid.
       const known = this.#logged.get(found);
       this.#checks.that(
         known === undefined || known === fingerprint,
         () => `${sid} and another server have different bytes at ${zxidToString(found)}`,
       );
-      this.#logged.set(found, fingerprint);
+      if (known !== fingerprint) this.#logged.set(found, fingerprint);
       // Integrity: everything on a disk was proposed.
       this.#checks.that(
         this.#history.wasProposed(found),
@@ -87,6 +87,7 @@ export class DiskInvariants {
    * one.
    */
   purged({ machine, history }: WatchedServer, removed: readonly string[]): void {
+    if (removed.length === 0) return;
     const { wholeSnapshots } = history;
     this.#checks.that(
       wholeSnapshots.length >= MIN_SNAPSHOTS_COUNT ||

@@ -128,7 +128,9 @@ export class OpenDisk implements Disk {
 
   /** Lists the files, including those being replaced in the background. */
   #entries(): readonly FileEntry[] {
-    const sizes = new Map(this.#medium.entries().map(({ name, sizeBytes }) => [name, sizeBytes]));
+    const entries = this.#medium.entries();
+    if (this.#background.size === 0) return entries;
+    const sizes = new Map(entries.map(({ name, sizeBytes }) => [name, sizeBytes]));
     for (const { name, bytes } of this.#background.keys()) sizes.set(name, bytes.length);
     return [...sizes].map(([name, sizeBytes]) => ({ name, sizeBytes }));
   }
