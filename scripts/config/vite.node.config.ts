@@ -1,4 +1,10 @@
-import { defineConfig, type EnvironmentOptions, type Plugin, type UserConfig } from 'vite';
+import {
+  defineConfig,
+  type EnvironmentOptions,
+  type Plugin,
+  type Rolldown,
+  type UserConfig,
+} from 'vite';
 import packageJson from '../../package.json' with { type: 'json' };
 import { stripRuleSwitches } from '../vite/stripRuleSwitches.ts';
 
@@ -17,6 +23,7 @@ const PROGRAM = 'src/cli/tabkeeper.ts';
 const nodeBuild = (
   input: Readonly<Record<string, string>>,
   build: UserConfig['build'],
+  output: Rolldown.OutputOptions = {},
 ): EnvironmentOptions => ({
   consumer: 'server',
   // Bundles everything except the packages that are installed along with this one.
@@ -24,7 +31,12 @@ const nodeBuild = (
   build: {
     target: 'node20',
     ...build,
-    rolldownOptions: { ...build?.rolldownOptions, input, checks: { pluginTimings: false } },
+    rolldownOptions: {
+      input,
+      // Vite would turn every top-level `const` and class into a `var`, which V8 cannot treat as a constant.
+      output: { topLevelVar: false, ...output },
+      checks: { pluginTimings: false },
+    },
   },
 });
 
@@ -48,8 +60,9 @@ const modules: UserConfig = {
     ssr: nodeBuild({ tabkeeper: PROGRAM }, { emptyOutDir: true }),
     library: nodeBuild(
       { ...LIBRARY, mark: 'src/cli/markCommand.ts' },
+      { emptyOutDir: false },
       // The type declarations and the source maps have the documentation.
-      { emptyOutDir: false, rolldownOptions: { output: { comments: { jsdoc: false } } } },
+      { comments: { jsdoc: false } },
     ),
   },
   builder: {
@@ -65,7 +78,7 @@ const modules: UserConfig = {
 const commonjs: UserConfig = {
   publicDir: false,
   build: { ssr: true, outDir: 'dist/commonjs', emptyOutDir: true },
-  environments: { ssr: nodeBuild(LIBRARY, { rolldownOptions: { output: { format: 'cjs' } } }) },
+  environments: { ssr: nodeBuild(LIBRARY, {}, { format: 'cjs' }) },
 };
 
 export default defineConfig(({ mode }) => (mode === 'commonjs' ? commonjs : modules));

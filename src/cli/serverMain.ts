@@ -6,6 +6,7 @@
 import { existsSync } from 'node:fs';
 import { arch, hostname, release, type } from 'node:os';
 import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
 import { errorMessage } from '../core/base/errors.ts';
 import { ConfigError, type ConfigWarning, NotAMemberError } from '../core/config/configError.ts';
 import type { PeerConfig } from '../core/config/peerConfig.ts';
@@ -17,6 +18,7 @@ import type { MonitoredPeer } from '../core/quorum/runningPeer.ts';
 import { StandalonePeer } from '../core/quorum/standalonePeer.ts';
 import { RELEASE } from '../core/quorum/startMember.ts';
 import { CONFIG_FILE, type ConfigStore } from '../core/storage/configStore.ts';
+import { useNativeCrc32 } from '../core/tree/crc32.ts';
 import { sid } from '../core/wire/ids.ts';
 import { DynamicConfigFiles } from '../platform/node/dynamicConfigFiles.ts';
 import { FileDisk } from '../platform/node/fileDisk.ts';
@@ -73,6 +75,7 @@ export function runStandalone(args: StandaloneArguments): Promise<void> {
 /** `source` names the configuration in messages. */
 async function run(source: string, read: () => ServerConfig): Promise<void> {
   collectOnOneThread();
+  useNativeCrc32(crc32);
   const parsed = tryConfig(source, read);
   if (parsed === null) return;
   for (const warning of parsed.warnings) log('WARN', warningText(source, warning));

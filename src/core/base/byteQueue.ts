@@ -43,27 +43,32 @@ export class ByteQueue {
   peekInt(offset = 0): number {
     assert(offset + 4 <= this.#length, 'peekInt beyond the end of the queue');
     let index = this.#first;
+    let chunk = this.#head();
     let at = this.#offset + offset;
-    for (; at >= this.#chunk(index).length; index++) at -= this.#chunk(index).length;
     let value = 0;
     for (let i = 0; i < 4; i++, at++) {
-      if (at === this.#chunk(index).length) {
-        index++;
-        at = 0;
-      }
-      value = (value << 8) | (this.#chunk(index)[at] ?? 0);
+      for (; at >= chunk.length; chunk = this.#chunk(++index)) at -= chunk.length;
+      value = (value << 8) | (chunk[at] ?? 0);
     }
     return value;
   }
 
-  /** Removes and returns the first `count` bytes, which must be buffered. */
-  take(count: number): Uint8Array {
+  /**
+   * Removes the first `count` bytes, which must be buffered, and passes their location to `parse`.
+   * Unlike {@link take}, this allocates nothing unless they span chunks.
+   */
+  read<T>(count: number, parse: (bytes: Uint8Array, start: number, end: number) => T): T {
     assert(count <= this.#length, 'take beyond the end of the queue');
     const head = this.#head();
-    if (this.#offset + count > head.length) return this.#takeAcross(count);
-    const piece = head.subarray(this.#offset, this.#offset + count);
+    const start = this.#offset;
+    if (start + count > head.length) return parse(this.#takeAcross(count), 0, count);
     this.#advance(count);
-    return piece;
+    return parse(head, start, start + count);
+  }
+
+  /** Removes and returns the first `count` bytes, which must be buffered. */
+  take(count: number): Uint8Array {
+    return this.read(count, viewOf);
   }
 
   /** Removes and returns the rest of the first chunk; empty if there is none. */
@@ -110,5 +115,8 @@ export class ByteQueue {
     return chunk;
   }
 }
+
+const viewOf = (bytes: Uint8Array, start: number, end: number): Uint8Array =>
+  bytes.subarray(start, end);
 
 const EMPTY = new Uint8Array(0);

@@ -9,19 +9,19 @@
  */
 const SLAB_BYTES = 64 * 1024;
 /** Larger arrays get their own buffer. */
-const MAX_POOLED_BYTES = SLAB_BYTES / 8;
+export const MAX_POOLED_BYTES = SLAB_BYTES / 8;
 
-let slab = new Uint8Array(SLAB_BYTES);
+let slab = new ArrayBuffer(SLAB_BYTES);
 let used = 0;
 
 /** Returns `length` zeroed bytes owned by the caller. The underlying `buffer` may be shared. */
 export function allocateBytes(length: number): Uint8Array {
   if (length > MAX_POOLED_BYTES) return new Uint8Array(length);
   if (used + length > SLAB_BYTES) {
-    slab = new Uint8Array(SLAB_BYTES);
+    slab = new ArrayBuffer(SLAB_BYTES);
     used = 0;
   }
-  const bytes = slab.subarray(used, used + length);
+  const bytes = new Uint8Array(slab, used, length);
   used += length;
   return bytes;
 }

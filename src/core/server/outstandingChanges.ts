@@ -20,7 +20,9 @@ interface Change<S extends StatPersisted | null> {
   readonly stat: S;
   readonly childCount: number;
   readonly acl: readonly ACL[];
-  readonly data: Uint8Array | null;
+  readonly dataLength: number;
+  /** The CRC-32 state after the path and data; 0 if digests are disabled. */
+  readonly contentCrc: number;
   /** The node's contribution to the tree digest; 0 if digests are disabled. */
   readonly nodeDigest: number;
   /** The digest of the whole tree after this change. */

@@ -4,7 +4,7 @@
  * real tree.
  */
 
-import { nodeDigest } from '../tree/treeDigest.ts';
+import { contentCrcOf, nodeDigest } from '../tree/treeDigest.ts';
 import type { ACL, StatPersisted } from '../wire/dataRecords.ts';
 import { ErrorCode, refusal } from '../wire/errorCodes.ts';
 import type { Zxid } from '../wire/ids.ts';
@@ -16,7 +16,8 @@ export interface PendingNode {
   readonly stat: StatPersisted;
   readonly childCount: number;
   readonly acl: readonly ACL[];
-  readonly data: Uint8Array | null;
+  readonly dataLength: number;
+  readonly contentCrc: number;
   readonly nodeDigest: number;
 }
 
@@ -26,6 +27,13 @@ export interface NodeChange {
   readonly childCount?: number;
   readonly acl?: readonly ACL[];
   readonly data?: Uint8Array | null;
+}
+
+/** The fields of a node that is being created. */
+interface NewNode {
+  readonly stat: StatPersisted;
+  readonly acl: readonly ACL[];
+  readonly data: Uint8Array | null;
 }
 
 const NO_ACL: readonly ACL[] = [];
@@ -58,29 +66,41 @@ export class PendingTree {
       stat: node,
       childCount: node.childCount,
       acl: tree.aclOf(node),
-      data: node.data,
+      dataLength: node.dataLength,
+      contentCrc: node.contentCrc,
       nodeDigest: node.digest,
     };
   }
 
-  add(zxid: Zxid, path: string, node: Omit<PendingNode, 'nodeDigest'>): void {
-    const { stat, childCount, acl, data } = node;
-    const digest = this.#digestOf(path, data, stat);
-    const treeDigest = this.#digestAfter(digest);
-    this.#changes.add({ zxid, path, stat, childCount, acl, data, nodeDigest: digest, treeDigest });
+  add(zxid: Zxid, path: string, { stat, acl, data }: NewNode): void {
+    const contentCrc = this.#contentCrcOf(path, data);
+    const digest = this.#digestOf(path, contentCrc, stat);
+    this.#changes.add({
+      zxid,
+      path,
+      stat,
+      childCount: 0,
+      acl,
+      dataLength: data?.length ?? 0,
+      contentCrc,
+      nodeDigest: digest,
+      treeDigest: this.#digestAfter(digest),
+    });
   }
 
   update(zxid: Zxid, path: string, before: PendingNode, change: NodeChange): void {
+    const { data } = change;
     const stat = changedStat(before.stat, change.stat ?? {});
-    const data = change.data === undefined ? before.data : change.data;
-    const digest = this.#digestOf(path, data, stat);
+    const contentCrc = data === undefined ? before.contentCrc : this.#contentCrcOf(path, data);
+    const digest = this.#digestOf(path, contentCrc, stat);
     this.#changes.add({
       zxid,
       path,
       stat,
       childCount: change.childCount ?? before.childCount,
       acl: change.acl ?? before.acl,
-      data,
+      dataLength: data === undefined ? before.dataLength : (data?.length ?? 0),
+      contentCrc,
       nodeDigest: digest,
       treeDigest: this.#digestAfter(digest - before.nodeDigest),
     });
@@ -93,7 +113,8 @@ export class PendingTree {
       stat: null,
       childCount: 0,
       acl: NO_ACL,
-      data: null,
+      dataLength: 0,
+      contentCrc: 0,
       nodeDigest: 0,
       treeDigest: this.#digestAfter(-before.nodeDigest),
     });
@@ -104,8 +125,12 @@ export class PendingTree {
     return this.#changes.last()?.treeDigest ?? this.#server.db.tree.treeDigest();
   }
 
-  #digestOf(path: string, data: Uint8Array | null, stat: StatPersisted): number {
-    return this.#digestEnabled ? nodeDigest(path, data, stat) : 0;
+  #contentCrcOf(path: string, data: Uint8Array | null): number {
+    return this.#digestEnabled ? contentCrcOf(path, data) : 0;
+  }
+
+  #digestOf(path: string, contentCrc: number, stat: StatPersisted): number {
+    return this.#digestEnabled ? nodeDigest(path, contentCrc, stat) : 0;
   }
 
   /** The tree digest after one node's digest has changed by `difference`. */

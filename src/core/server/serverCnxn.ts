@@ -64,6 +64,9 @@ const LENGTH_BYTES = 4;
 const NO_FRAME = -1;
 const NO_SESSION = sessionId(0n);
 
+const withoutLength = (bytes: Uint8Array, start: number, end: number): Uint8Array =>
+  bytes.subarray(start + LENGTH_BYTES, end);
+
 export class ServerCnxn implements ConnectionHandler, ServerWatcher {
   readonly connection: Connection;
   /** The host part of the remote address, for the `ip` scheme and maxClientCnxns. */
@@ -235,10 +238,11 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
   /** Returns false if the next frame is incomplete, or none will come. */
   #readNext(): boolean {
     if (this.#frameLength === NO_FRAME && !this.#readLength()) return false;
-    if (this.#incoming.length < this.#frameLength) return false;
-    const frame = this.#incoming.take(this.#frameLength);
+    const sizeBytes = LENGTH_BYTES + this.#frameLength;
+    if (this.#incoming.length < sizeBytes) return false;
     this.#frameLength = NO_FRAME;
-    this.#readFrame(frame);
+    this.packetReceived(sizeBytes);
+    this.#readFrame(this.#incoming.read(sizeBytes, withoutLength));
     return true;
   }
 
@@ -263,13 +267,11 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
       );
       return false;
     }
-    this.#incoming.take(LENGTH_BYTES);
     this.#frameLength = length;
     return true;
   }
 
   #readFrame(frame: Uint8Array): void {
-    this.packetReceived(LENGTH_BYTES + frame.length);
     try {
       if (this.#server !== null) {
         this.#server.processPacket(this, frame);

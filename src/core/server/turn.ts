@@ -16,7 +16,7 @@ export class EndOfTurnQueue {
     } finally {
       this.#depth -= 1;
       // After an exception, the remaining tasks must not run in a later turn.
-      if (this.#depth === 0) this.#tasks = [];
+      if (this.#depth === 0 && this.#tasks.length > 0) this.#tasks = [];
     }
   }
 

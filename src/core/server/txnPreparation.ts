@@ -96,7 +96,6 @@ export class TxnPreparation {
     });
     this.pendingTree.add(stamp.zxid, path, {
       stat: newStat(stamp, ownerOf(mode, ttl, request)),
-      childCount: 0,
       acl,
       data: body.data,
     });
@@ -139,7 +138,7 @@ export class TxnPreparation {
     validatePath(body.path);
     const node = this.pendingTree.node(body.path);
     this.#checkACL(request, node.acl, Perms.WRITE, body.path);
-    this.#checkQuota(body.path, sizeOf(body.data) - sizeOf(node.data), 0);
+    this.#checkQuota(body.path, sizeOf(body.data) - node.dataLength, 0);
     const version = nextVersion(node.stat.version, body.version, body.path);
     this.pendingTree.update(stamp.zxid, body.path, node, {
       data: body.data,

@@ -4,6 +4,7 @@
  */
 
 import { assert } from '../base/assert.ts';
+import { Queue } from '../base/queue.ts';
 import { zxid as asZxid, zxidToString, type Zxid } from '../wire/ids.ts';
 import { follows } from './zxidOrder.ts';
 
@@ -21,7 +22,7 @@ const NO_ZXID = asZxid(0n);
 export class CommittedLog {
   readonly #limitCount: number;
   readonly #initialCounter: bigint | null;
-  readonly #proposals: CommittedProposal[] = [];
+  readonly #proposals = new Queue<CommittedProposal>();
 
   constructor(commitLogCount: number, initialCounter: bigint | null) {
     this.#limitCount = Math.max(commitLogCount, MIN_COMMIT_LOG_COUNT);
@@ -30,7 +31,7 @@ export class CommittedLog {
 
   /** Holds up to one proposal more than the limit, because ZooKeeper also evicts before it adds. */
   add(zxid: Zxid, bytes: Uint8Array): void {
-    const last = this.#proposals.at(-1);
+    const last = this.#last;
     if (last !== undefined && !follows(last.zxid, zxid, this.#initialCounter)) {
       assert(
         false,
@@ -48,10 +49,14 @@ export class CommittedLog {
 
   /** The oldest zxid; 0 if the log is empty. */
   get min(): Zxid {
-    return this.#proposals[0]?.zxid ?? NO_ZXID;
+    return this.#proposals.peek()?.zxid ?? NO_ZXID;
   }
 
   get max(): Zxid {
-    return this.#proposals.at(-1)?.zxid ?? NO_ZXID;
+    return this.#last?.zxid ?? NO_ZXID;
+  }
+
+  get #last(): CommittedProposal | undefined {
+    return this.#proposals.at(this.#proposals.length - 1);
   }
 }

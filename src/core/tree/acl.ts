@@ -37,10 +37,11 @@ export function fixupACL(
   acls: readonly ACL[] | null,
   optionalSchemes: readonly string[] = [],
 ): readonly ACL[] {
-  const unique = withoutDuplicates(acls ?? []);
-  const fixed = unique.flatMap(
-    (acl) => fixupOne(acl, authInfo, optionalSchemes) ?? throwInvalidACL(path),
-  );
+  const fixed: ACL[] = [];
+  for (const acl of withoutDuplicates(acls ?? [])) {
+    const entries = fixupOne(acl, authInfo, optionalSchemes) ?? throwInvalidACL(path);
+    for (const entry of entries) fixed.push(entry);
+  }
   return fixed.length === 0 ? throwInvalidACL(path) : fixed;
 }
 

@@ -28,6 +28,8 @@ export class ReferenceCountedACLCache {
   readonly #byId = new Map<number, CachedACL>();
   readonly #ids = new Map<string, number>();
   #lastId = 0;
+  /** Most znodes get the same ACL as the one before, and comparing is faster than building a key. */
+  #recentId = OPEN_UNSAFE_ACL_ID;
 
   get size(): number {
     return this.#byId.size;
@@ -36,9 +38,12 @@ export class ReferenceCountedACLCache {
   /** Returns the ACL's id and increments its reference count. Null means the open ACL. */
   convertAcls(acls: readonly ACL[] | null): number {
     if (acls === null) return OPEN_UNSAFE_ACL_ID;
-    const key = keyOf(acls);
-    const id = this.#ids.get(key) ?? this.#insert(this.#lastId + 1, acls, key);
-    return this.useLoaded(id);
+    const recent = this.#byId.get(this.#recentId);
+    if (recent === undefined || !areEqual(recent.acls, acls)) {
+      const key = keyOf(acls);
+      this.#recentId = this.#ids.get(key) ?? this.#insert(this.#lastId + 1, acls, key);
+    }
+    return this.useLoaded(this.#recentId);
   }
 
   /** Adds a reference by snapshot id. Returns that id, or `UNRESOLVED_ACL_ID` if it is unknown. */
@@ -90,6 +95,13 @@ export class ReferenceCountedACLCache {
     if (this.#ids.get(cached.key) === id) this.#ids.delete(cached.key);
   }
 }
+
+const areEqual = (left: readonly ACL[], right: readonly ACL[]): boolean =>
+  left.length === right.length &&
+  left.every(({ perms, id }, index) => {
+    const other = right[index];
+    return other?.perms === perms && other.id.scheme === id.scheme && other.id.id === id.id;
+  });
 
 /** Strings are length-prefixed, so different ACLs cannot produce the same key. */
 function keyOf(acls: readonly ACL[]): string {

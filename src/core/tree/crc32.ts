@@ -29,6 +29,35 @@ function makeTables(): Int32Array {
   return table;
 }
 
+/** Computes a finished CRC-32 that continues from the finished value `crc`, like zlib's `crc32`. */
+export type NativeCrc32 = (bytes: Uint8Array, crc: number) => number;
+
+/** Below this length, calling native code costs more than it saves. */
+const MIN_NATIVE_BYTES = 192;
+let nativeCrc32: NativeCrc32 | null = null;
+
+/** Has {@link crc32Array} use the platform's faster implementation. The results are the same. */
+export function useNativeCrc32(implementation: NativeCrc32 | null): void {
+  nativeCrc32 = implementation;
+}
+
+/** Updates the state with all of `bytes`. */
+export function crc32Array(state: number, bytes: Uint8Array): number {
+  if (nativeCrc32 !== null && bytes.length >= MIN_NATIVE_BYTES)
+    return ~nativeCrc32(bytes, crc32Finish(state));
+  return crc32Bytes(state, bytes, 0, bytes.length);
+}
+
+/** Updates the state with the low 32 bits of `value`, most significant byte first. */
+export function crc32Int(state: number, value: number): number {
+  return (
+    (tables[768 + ((state ^ (value >>> 24)) & 0xff)] ?? 0) ^
+    (tables[512 + (((state >>> 8) ^ (value >>> 16)) & 0xff)] ?? 0) ^
+    (tables[256 + (((state >>> 16) ^ (value >>> 8)) & 0xff)] ?? 0) ^
+    (tables[((state >>> 24) ^ value) & 0xff] ?? 0)
+  );
+}
+
 /** Updates the state with `bytes[start, end)`. The range must be in bounds. */
 // Every index below is in bounds, so `?? 0` only satisfies the compiler and costs nothing.
 export function crc32Bytes(state: number, bytes: Uint8Array, start: number, end: number): number {

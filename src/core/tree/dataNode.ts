@@ -11,6 +11,7 @@ import {
   ACL_ID,
   AVERSION,
   CHILD_COUNT,
+  CONTENT_CRC,
   CTIME,
   CVERSION,
   CZXID,
@@ -162,6 +163,15 @@ export class DataNode implements StatPersisted {
     this.#setInt(DIGEST, value);
   }
 
+  /** The CRC-32 state after the path and data (`contentCrcOf`). Unused if digests are disabled. */
+  get contentCrc(): number {
+    return this.#int(CONTENT_CRC);
+  }
+
+  set contentCrc(value: number) {
+    this.#setInt(CONTENT_CRC, value);
+  }
+
   /** Frozen views with this stamp or a lower one no longer need a copy of this znode. */
   get viewStamp(): number {
     return this.#int(VIEW_STAMP);
@@ -211,7 +221,15 @@ export class DataNode implements StatPersisted {
 
   /** A new array of the children's names, oldest first. */
   get children(): string[] {
-    return this.#childNodes().map(({ path }) => childName(path));
+    return this.childRows.map((row) => childName(this.#store.node(row).path));
+  }
+
+  /** A new array of the children's rows, oldest first. */
+  get childRows(): number[] {
+    const rows: number[] = [];
+    for (let row = this.#int(FIRST_CHILD); row !== NO_ROW; row = this.#store.node(row).#int(NEXT))
+      rows.push(row);
+    return rows;
   }
 
   isChildOf(parent: DataNode): boolean {
@@ -254,19 +272,9 @@ export class DataNode implements StatPersisted {
 
   /** Detaches all children. */
   removeChildren(): void {
-    for (const child of this.#childNodes()) child.#setInt(PARENT, NO_ROW);
+    for (const row of this.childRows) this.#store.node(row).#setInt(PARENT, NO_ROW);
     this.#setInt(FIRST_CHILD, NO_ROW);
     this.#setInt(CHILD_COUNT, 0);
-  }
-
-  #childNodes(): DataNode[] {
-    const nodes: DataNode[] = [];
-    for (let row = this.#int(FIRST_CHILD); row !== NO_ROW;) {
-      const child = this.#store.node(row);
-      nodes.push(child);
-      row = child.#int(NEXT);
-    }
-    return nodes;
   }
 
   /**

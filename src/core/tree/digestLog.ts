@@ -4,6 +4,7 @@
  * callback.
  */
 
+import { lowWord } from '../base/int64.ts';
 import type { TxnDigest } from '../wire/txns.ts';
 import { type Zxid, zxid } from '../wire/ids.ts';
 import type { JuteReader, JuteWriter } from '../wire/jute.ts';
@@ -65,8 +66,7 @@ export class DigestLog {
   /** Called after each applied transaction. */
   applied(at: Zxid, treeDigest: () => bigint): void {
     if (this.#fuzzyUntil !== null) this.#leaveFuzzyState(at, treeDigest());
-    else if (Number(BigInt.asUintN(32, at)) % DIGEST_LOG_INTERVAL === 0)
-      this.#record(at, treeDigest());
+    else if (lowWord(at) % DIGEST_LOG_INTERVAL === 0) this.#record(at, treeDigest());
   }
 
   /**

@@ -8,7 +8,7 @@ import type { DataNode } from './dataNode.ts';
 import { NodeTable } from './nodeTable.ts';
 import { PathIndex } from './pathIndex.ts';
 import { ROOT } from './paths.ts';
-import { AdHash, nodeDigest } from './treeDigest.ts';
+import { AdHash, contentCrcOf, nodeDigest } from './treeDigest.ts';
 
 /** A point-in-time view of the znodes. */
 export interface FrozenView {
@@ -52,6 +52,11 @@ export class NodeHashMap {
     return row === -1 ? undefined : this.#table.node(row);
   }
 
+  /** The znode in `row`, which must be in use. */
+  at(row: number): DataNode {
+    return this.#table.node(row);
+  }
+
   /** Counts the descendants of `path`, which must not be the root. */
   countBelow(path: string): number {
     return this.#table.countPaths(`${path}/`);
@@ -88,11 +93,13 @@ export class NodeHashMap {
    */
   setData(node: DataNode, data: Uint8Array | null): void {
     this.#table.data.set(node, data);
+    if (this.#digestEnabled) node.contentCrc = contentCrcOf(node.path, data);
   }
 
   /** Sets data read from a snapshot; the caller keeps the bytes. */
   loadData(node: DataNode, data: Uint8Array | null): void {
     this.#table.data.load(node, data);
+    if (this.#digestEnabled) node.contentCrc = contentCrcOf(node.path, data);
   }
 
   /** Call before any change to a znode's data, stat, ACL or children. */
@@ -104,7 +111,7 @@ export class NodeHashMap {
 
   /** Call after the change. */
   postChange(node: DataNode): void {
-    if (this.#digestEnabled) node.digest = nodeDigest(node.path, node.data, node);
+    if (this.#digestEnabled) node.digest = nodeDigest(node.path, node.contentCrc, node);
     this.#hash.add(node.digest);
     this.#dataSizeBytes += sizeOf(node);
   }

@@ -26,6 +26,7 @@ export const FIRST_CHILD = 23;
 export const CHILD_COUNT = 24;
 export const PREVIOUS = 25;
 export const NEXT = 26;
+export const CONTENT_CRC = 27;
 /** Row length in 64-bit words. */
 export const ROW_LENGTH = 14;
 

@@ -85,10 +85,12 @@ const isForbidden = (unit: number): boolean =>
   (unit >= 0xd800 && unit <= 0xf8ff) ||
   unit >= 0xfff0;
 
+/** An empty name, `.` or `..`. */
+const FORBIDDEN_NAME = /\/(\.{0,2})(?:\/|$)/;
+
 function nameProblem(path: string): string | null {
-  for (const name of path.slice(1).split('/')) {
-    if (name === '') return 'a path must not contain an empty name (//)';
-    if (name === '.' || name === '..') return `a path must not contain the name ${name}`;
-  }
-  return null;
+  const name = FORBIDDEN_NAME.exec(path)?.[1];
+  if (name === undefined) return null;
+  if (name === '') return 'a path must not contain an empty name (//)';
+  return `a path must not contain the name ${name}`;
 }

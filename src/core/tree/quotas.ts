@@ -26,6 +26,8 @@ export interface QuotaExceeded {
   readonly value: bigint;
 }
 
+const QUOTA_PREFIX = `${QUOTA_ZOOKEEPER}/`;
+
 export class Quotas {
   readonly #nodes: NodeHashMap;
   /** Roots of subtrees with a quota. */
@@ -146,7 +148,7 @@ export class Quotas {
 
 /** Returns `/a` for `/zookeeper/quota/a/<name>`, otherwise null. The root cannot have a quota. */
 function subtreeOf(path: string, name: string): string | null {
-  if (!path.startsWith(`${QUOTA_ZOOKEEPER}/`) || !path.endsWith(`/${name}`)) return null;
+  if (!path.startsWith(QUOTA_PREFIX) || !path.endsWith(`/${name}`)) return null;
   const subtree = path.slice(QUOTA_ZOOKEEPER.length, -(name.length + 1));
   return subtree === '' ? null : subtree;
 }

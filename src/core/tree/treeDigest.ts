@@ -4,50 +4,48 @@
  * write, so it avoids bigints.
  */
 
+import { highWord, joinWords, lowWord } from '../base/int64.ts';
 import type { StatPersisted } from '../wire/dataRecords.ts';
-import { CRC32_START, crc32Bytes, crc32Finish, crc32Text } from './crc32.ts';
+import { CRC32_START, crc32Array, crc32Finish, crc32Int, crc32Text } from './crc32.ts';
 import { ROOT, ZOOKEEPER_NODE_SUBTREE } from './paths.ts';
 
 /** Identifies the digest algorithm. Servers only compare digests of their own version. */
 export const DIGEST_VERSION = 2;
 
-const STAT_BYTES = 60;
 const WORD = 0x1_0000_0000;
-const statBytes = new Uint8Array(STAT_BYTES);
-const statView = new DataView(statBytes.buffer);
+
+/**
+ * The CRC-32 state after a znode's path and data, from which {@link nodeDigest} continues. Keeping
+ * it avoids reading the data again when only the stat changes, as a parent's does for every child.
+ */
+export function contentCrcOf(path: string, data: Uint8Array | null): number {
+  const crc = path === ROOT ? CRC32_START : crc32Text(CRC32_START, path);
+  return data === null ? crc : crc32Array(crc, data);
+}
 
 /**
  * A znode's contribution to the digest, an unsigned 32-bit integer. Znodes under `/zookeeper/`
  * contribute 0, because quota usage is computed per server. `stat` is the persisted form: cversion
  * counts creates, and ephemeralOwner includes the container and TTL markers.
  */
-export function nodeDigest(path: string, data: Uint8Array | null, stat: StatPersisted): number {
+export function nodeDigest(path: string, contentCrc: number, stat: StatPersisted): number {
   if (path.startsWith(ZOOKEEPER_NODE_SUBTREE)) return 0;
-  let crc = path === ROOT ? CRC32_START : crc32Text(CRC32_START, path);
-  if (data !== null) crc = crc32Bytes(crc, data, 0, data.length);
-  writeStat(stat);
-  return crc32Finish(crc32Bytes(crc, statBytes, 0, STAT_BYTES));
+  let crc = crc32Long(contentCrc, stat.czxid);
+  crc = crc32Long(crc, stat.mzxid);
+  crc = crc32Long(crc, stat.pzxid);
+  crc = crc32Time(crc, stat.ctime);
+  crc = crc32Time(crc, stat.mtime);
+  crc = crc32Int(crc, stat.version);
+  crc = crc32Int(crc, stat.cversion);
+  crc = crc32Int(crc, stat.aversion);
+  return crc32Finish(crc32Long(crc, stat.ephemeralOwner));
 }
 
-function writeStat(stat: StatPersisted): void {
-  statView.setBigInt64(0, stat.czxid);
-  statView.setBigInt64(8, stat.mzxid);
-  statView.setBigInt64(16, stat.pzxid);
-  writeTime(24, stat.ctime);
-  writeTime(32, stat.mtime);
-  statView.setInt32(40, stat.version);
-  statView.setInt32(44, stat.cversion);
-  statView.setInt32(48, stat.aversion);
-  statView.setBigInt64(52, stat.ephemeralOwner);
-}
+const crc32Long = (state: number, value: bigint): number =>
+  crc32Int(crc32Int(state, highWord(value)), lowWord(value));
 
-function writeTime(offset: number, milliseconds: number): void {
-  const high = Math.floor(milliseconds / WORD);
-  statView.setInt32(offset, high);
-  statView.setUint32(offset + 4, milliseconds - high * WORD);
-}
-
-const sumView = new DataView(new ArrayBuffer(8));
+const crc32Time = (state: number, milliseconds: number): number =>
+  crc32Int(crc32Int(state, Math.floor(milliseconds / WORD)), milliseconds | 0);
 
 /** A sum modulo 2^64 of unsigned 32-bit numbers (`AdHash`), kept as two words. */
 export class AdHash {
@@ -70,8 +68,6 @@ export class AdHash {
 
   /** The sum as a signed 64-bit number, as in transactions and snapshots. */
   value(): bigint {
-    sumView.setInt32(0, this.#high);
-    sumView.setUint32(4, this.#low);
-    return sumView.getBigInt64(0);
+    return joinWords(this.#high, this.#low);
   }
 }

@@ -20,21 +20,19 @@ import { ROOT } from './paths.ts';
 
 /** The end marker in ZooKeeper's snapshots. It is unambiguous because the root is written as "". */
 export const END_OF_NODES = ROOT;
-const ROOT_NODE_PATH = '';
-const NO_CHILDREN: readonly string[] = [];
 
 /** A node's state at the moment of the snapshot. */
-interface FrozenNode {
+interface FrozenNode extends StatPersisted {
+  readonly path: string;
   readonly data: Uint8Array | null;
   readonly acl: number;
-  readonly stat: StatPersisted;
-  readonly children: readonly string[];
+  readonly childCount: number;
+  readonly childRows: readonly number[];
 }
 
-/** A node whose children are being written. */
+/** Siblings that are being written. */
 interface Level {
-  readonly path: string;
-  readonly children: readonly string[];
+  readonly rows: readonly number[];
   nextIndex: number;
 }
 
@@ -46,10 +44,11 @@ export class TreeSnapshot implements FrozenView {
   readonly digest: ZxidDigest | null;
   readonly #nodes: NodeHashMap;
   readonly #acls: readonly (readonly [number, readonly ACL[]])[];
-  readonly #preserved = new Map<string, FrozenNode>();
-  readonly #levels: Level[] = [];
+  /** By the row that the znode had when the view was opened. A later znode may reuse that row. */
+  readonly #preserved = new Map<number, FrozenNode>();
+  readonly #levels: Level[];
   #nextAcl = 0;
-  #state: 'aclCount' | 'acls' | 'root' | 'nodes' | 'written' | 'ended' = 'aclCount';
+  #state: 'aclCount' | 'acls' | 'nodes' | 'written' | 'ended' = 'aclCount';
 
   /** Use `DataTree.beginSnapshot` to create one. */
   constructor(
@@ -62,6 +61,9 @@ export class TreeSnapshot implements FrozenView {
     this.#acls = acls;
     this.zxid = zxid;
     this.digest = digest;
+    const root = nodes.get(ROOT);
+    assert(root !== undefined, 'a tree must have a root');
+    this.#levels = [{ rows: [root.row], nextIndex: 0 }];
     this.stamp = nodes.nextStamp();
     nodes.openView(this);
   }
@@ -90,13 +92,12 @@ export class TreeSnapshot implements FrozenView {
 
   /** Called by the tree before `node` changes. */
   preserve(node: DataNode): void {
-    this.#preserved.set(node.path, freeze(node));
+    this.#preserved.set(node.row, freeze(node));
   }
 
   #writeOne(writer: JuteWriter): void {
     if (this.#state === 'aclCount') this.#writeAclCount(writer);
     else if (this.#state === 'acls') this.#writeNextAcl(writer);
-    else if (this.#state === 'root') this.#writeNode(ROOT_NODE_PATH, writer);
     else this.#writeNextNode(writer);
   }
 
@@ -108,7 +109,7 @@ export class TreeSnapshot implements FrozenView {
   #writeNextAcl(writer: JuteWriter): void {
     const entry = this.#acls[this.#nextAcl];
     if (entry === undefined) {
-      this.#state = 'root';
+      this.#state = 'nodes';
       return;
     }
     this.#nextAcl++;
@@ -123,47 +124,45 @@ export class TreeSnapshot implements FrozenView {
       this.#state = 'written';
       return;
     }
-    const child = level.children[level.nextIndex];
+    const row = level.rows[level.nextIndex];
     level.nextIndex++;
-    if (child === undefined) this.#levels.pop();
-    else this.#writeNode(`${level.path}/${child}`, writer);
+    if (row === undefined) this.#levels.pop();
+    else this.#writeNode(this.#visit(row), writer);
   }
 
-  #writeNode(path: string, writer: JuteWriter): void {
-    const frozen = this.#preserved.get(path);
+  #visit(row: number): FrozenNode {
+    const frozen = this.#preserved.get(row);
     if (frozen !== undefined) {
-      this.#preserved.delete(path);
-      this.#write(path, frozen, frozen.stat, frozen.children, writer);
-      return;
+      this.#preserved.delete(row);
+      return frozen;
     }
-    const node = this.#nodes.get(path);
-    assert(node !== undefined, `${path} was removed without being preserved`);
+    const node = this.#nodes.at(row);
     this.#nodes.markVisited(this, node);
-    this.#write(path, node, node, childrenOf(node), writer);
+    return node;
   }
 
-  #write(
-    path: string,
-    node: Pick<FrozenNode, 'data' | 'acl'>,
-    stat: StatPersisted,
-    children: readonly string[],
-    writer: JuteWriter,
-  ): void {
-    writer.string(path);
+  #writeNode(node: FrozenNode, writer: JuteWriter): void {
+    writer.string(node.path);
     writer.buffer(node.data);
     writer.long(BigInt(node.acl));
-    writeStatPersisted(writer, stat);
-    if (children.length > 0) this.#levels.push({ path, children, nextIndex: 0 });
-    this.#state = 'nodes';
+    writeStatPersisted(writer, node);
+    if (node.childCount > 0) this.#levels.push({ rows: node.childRows, nextIndex: 0 });
   }
 }
 
-function freeze(node: DataNode): FrozenNode {
-  const { czxid, mzxid, pzxid, ctime, mtime, version, cversion, aversion, ephemeralOwner } = node;
-  const stat = { czxid, mzxid, pzxid, ctime, mtime, version, cversion, aversion, ephemeralOwner };
-  return { data: node.data, acl: node.acl, stat, children: childrenOf(node) };
-}
-
-/** Most nodes have no children and share one empty list. */
-const childrenOf = (node: DataNode): readonly string[] =>
-  node.childCount === 0 ? NO_CHILDREN : node.children;
+const freeze = (node: DataNode): FrozenNode => ({
+  path: node.path,
+  data: node.data,
+  acl: node.acl,
+  czxid: node.czxid,
+  mzxid: node.mzxid,
+  pzxid: node.pzxid,
+  ctime: node.ctime,
+  mtime: node.mtime,
+  version: node.version,
+  cversion: node.cversion,
+  aversion: node.aversion,
+  ephemeralOwner: node.ephemeralOwner,
+  childCount: node.childCount,
+  childRows: node.childRows,
+});

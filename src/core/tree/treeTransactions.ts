@@ -68,7 +68,13 @@ interface Outcome {
   readonly multiResult: readonly ProcessTxnResult[] | null;
 }
 
-const EMPTY_OUTCOME: Outcome = { err: ErrorCode.Ok, path: null, stat: null, multiResult: null };
+const withoutStat = (err: number, path: string | null): Outcome => ({
+  err,
+  path,
+  stat: null,
+  multiResult: null,
+});
+const EMPTY_OUTCOME = withoutStat(ErrorCode.Ok, null);
 
 /** Throws `JuteError`, before changing anything, for a multi with a malformed sub-transaction. */
 export function applyTxnToTree(tree: TreeChanges, header: TxnHeader, txn: Txn): ProcessTxnResult {
@@ -93,12 +99,11 @@ function outcomeOf(tree: TreeChanges, header: TxnHeader, txn: Txn): Outcome {
     case OpCode.createContainer:
       return create(tree, header, txn, CONTAINER_EPHEMERAL_OWNER);
     case OpCode.createTTL:
-      if (!isValidTTL(txn.ttl))
-        return { ...EMPTY_OUTCOME, err: ErrorCode.BadArguments, path: txn.path };
+      if (!isValidTTL(txn.ttl)) return withoutStat(ErrorCode.BadArguments, txn.path);
       return create(tree, header, txn, ttlToEphemeralOwner(txn.ttl));
     case OpCode.delete:
     case OpCode.deleteContainer:
-      return { ...EMPTY_OUTCOME, err: tree.deleteNode(txn.path, header.zxid), path: txn.path };
+      return withoutStat(tree.deleteNode(txn.path, header.zxid), txn.path);
     case OpCode.setData:
     case OpCode.reconfig: {
       const { path, data, version } = txn;
@@ -107,14 +112,14 @@ function outcomeOf(tree: TreeChanges, header: TxnHeader, txn: Txn): Outcome {
     case OpCode.setACL:
       return changed(txn.path, tree.setACL(txn.path, txn.acl, txn.version));
     case OpCode.check:
-      return { ...EMPTY_OUTCOME, path: txn.path };
+      return withoutStat(ErrorCode.Ok, txn.path);
     case OpCode.createSession:
       return EMPTY_OUTCOME;
     case OpCode.closeSession:
       tree.killSession(header.clientId, header.zxid, txn.paths2Delete);
       return EMPTY_OUTCOME;
     case OpCode.error:
-      return { ...EMPTY_OUTCOME, err: txn.err };
+      return withoutStat(txn.err, null);
     case OpCode.multi:
       return multi(tree, header, txn);
     default:

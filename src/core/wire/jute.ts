@@ -4,7 +4,8 @@
  * no input can cause an oversized allocation.
  */
 
-import { allocateBytes } from '../base/slab.ts';
+import { highWord, joinWords, lowWord } from '../base/int64.ts';
+import { allocateBytes, MAX_POOLED_BYTES } from '../base/slab.ts';
 import { decodeUtf8, encodeInto, maxEncodedBytes } from './utf8.ts';
 
 /** Longest frame a client may send: ZooKeeper's default for `jute.maxbuffer`. */
@@ -80,14 +81,15 @@ export class JuteWriter {
   /** A signed 64-bit number. */
   long(value: bigint): void {
     const at = this.#advance(8);
-    this.#view.setBigInt64(at, value);
+    this.#view.setInt32(at, highWord(value));
+    this.#view.setInt32(at + 4, lowWord(value));
   }
 
   /** A 64-bit field of milliseconds, which must be a safe integer. */
   time(milliseconds: number): void {
     const at = this.#advance(8);
     this.#view.setInt32(at, Math.floor(milliseconds / HIGH_WORD));
-    this.#view.setInt32(at + 4, milliseconds % HIGH_WORD);
+    this.#view.setInt32(at + 4, milliseconds | 0);
   }
 
   bool(value: boolean): void {
@@ -179,12 +181,6 @@ export class JuteWriter {
 }
 
 /**
- * Scratch space for combining two ints into a long. It is shared because allocating a `DataView`
- * per reader would cost more than reading most records.
- */
-const longView = new DataView(new ArrayBuffer(8));
-
-/**
  * Reads `bytes` from `offset` to `end`. Every method throws {@link JuteError} instead of reading
  * beyond the end.
  */
@@ -214,9 +210,7 @@ export class JuteReader {
 
   long(): bigint {
     const at = this.#advance(8);
-    longView.setInt32(0, this.#intAt(at));
-    longView.setInt32(4, this.#intAt(at + 4));
-    return longView.getBigInt64(0);
+    return joinWords(this.#intAt(at), this.#intAt(at + 4));
   }
 
   /** A 64-bit field of milliseconds. */
@@ -354,9 +348,10 @@ export const malformedRecordError = (message: string): JuteError =>
 
 const scratch = new JuteWriter();
 
-/** Runs `write` on a shared writer and returns a copy of the output. Not reentrant. */
+/** Runs `write` on a shared writer and returns the output, which the caller owns. Not reentrant. */
 export function toBytes(write: (writer: JuteWriter) => void): Uint8Array {
   scratch.reset();
   write(scratch);
-  return scratch.toBytes();
+  // Small records share the writer's buffer. A large one would keep its unused capacity in memory.
+  return scratch.length <= MAX_POOLED_BYTES ? scratch.take() : scratch.toBytes();
 }

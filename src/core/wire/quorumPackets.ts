@@ -99,7 +99,7 @@ export class QuorumPacketReader {
     const length = this.#raw ? null : measurePacket(this.#queue, this.#maxFieldBytes);
     if (length === null) return null;
     this.#consumed += length;
-    return readQuorumPacket(new JuteReader(this.#queue.take(length)));
+    return this.#queue.read(length, readQuorumPacket);
   }
 
   /** Switches to raw mode for a snapshot, which is then read with {@link takeRaw}. */
@@ -123,7 +123,8 @@ export class QuorumPacketReader {
   }
 }
 
-function readQuorumPacket(reader: JuteReader): QuorumPacket {
+function readQuorumPacket(bytes: Uint8Array, start: number, end: number): QuorumPacket {
+  const reader = new JuteReader(bytes, start, end);
   return {
     type: reader.int(),
     zxid: zxid(reader.long()),

@@ -260,9 +260,10 @@ function readTxn(reader: JuteReader, type: number): Txn {
 }
 
 function readCreateTxn(reader: JuteReader, type: CreateTxn['type']): CreateTxn {
-  const node = readNewNode(reader);
+  const { path, data, acl } = readNewNode(reader);
   const ephemeral = reader.bool();
-  return { type, ...node, ephemeral, parentCVersion: reader.remaining === 0 ? -1 : reader.int() };
+  const parentCVersion = reader.remaining === 0 ? -1 : reader.int();
+  return { type, path, data, acl, ephemeral, parentCVersion };
 }
 
 function readNewNode(reader: JuteReader): Pick<CreateTxn, 'path' | 'data' | 'acl'> {

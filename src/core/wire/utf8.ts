@@ -6,8 +6,10 @@
 
 const REPLACEMENT = '\ufffd';
 const LONE_SURROGATE = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g;
-/** Longest string decoded in one piece; `String.fromCharCode` fails with too many arguments. */
-const PIECE_UNITS = 4096;
+/** The same paths, ACLs and addresses arrive again and again, so short ASCII strings are cached. */
+const MAX_CACHED_BYTES = 64;
+const CACHE_SIZE = 256;
+const cache = new Array<string>(CACHE_SIZE).fill('');
 
 /** The maximum number of bytes for a string of this many UTF-16 units. */
 export const maxEncodedBytes = (unitCount: number): number => unitCount * 3;
@@ -44,16 +46,25 @@ export function encodeUtf8(text: string): Uint8Array {
  * Decodes `bytes` from `start` to `end`. Invalid UTF-8 becomes U+FFFD, as in Java; it never throws.
  */
 export function decodeUtf8(bytes: Uint8Array, start = 0, end = bytes.length): string {
-  let text = '';
-  let pieceStart = start;
-  while (pieceStart < end) {
-    const pieceEnd = Math.min(end, pieceStart + PIECE_UNITS);
-    if (!isAscii(bytes, pieceStart, pieceEnd)) return text + decodeMixed(bytes, pieceStart, end);
-    text += decodeAscii(bytes, pieceStart, pieceEnd);
-    pieceStart = pieceEnd;
-  }
-  return text;
+  if (end - start > MAX_CACHED_BYTES) return decode(bytes, start, end);
+  let hash = 0;
+  for (let at = start; at < end; at++) hash = (hash * 31 + byteAt(bytes, at)) & (CACHE_SIZE - 1);
+  const cached = cache[hash] ?? '';
+  if (equalsAscii(cached, bytes, start, end)) return cached;
+  return (cache[hash] = decode(bytes, start, end));
 }
+
+function equalsAscii(text: string, bytes: Uint8Array, start: number, end: number): boolean {
+  if (text.length !== end - start) return false;
+  for (let i = 0; i < text.length; i++) {
+    const unit = text.charCodeAt(i);
+    if (unit !== bytes[start + i] || unit >= 0x80) return false;
+  }
+  return true;
+}
+
+const decode = (bytes: Uint8Array, start: number, end: number): string =>
+  (isAscii(bytes, start, end) ? decodeAscii : decodeMixed)(bytes, start, end);
 
 function isAscii(bytes: Uint8Array, start: number, end: number): boolean {
   for (let i = start; i < end; i++) if (byteAt(bytes, i) >= 0x80) return false;

@@ -469,20 +469,30 @@ const temporaryName = (name: string): string => `${name}.tmp`;
 
 /** Syncs a large file in steps, since a flush of the log waits for everything in the kernel's queue. */
 async function writeInSteps(file: FileHandle, chunks: readonly Uint8Array[]): Promise<void> {
-  let unsyncedBytes = 0;
+  let step: Uint8Array[] = [];
+  let stepBytes = 0;
   for (const chunk of chunks) {
-    if (unsyncedBytes + chunk.length > SYNC_STEP_BYTES) {
+    if (stepBytes + chunk.length > SYNC_STEP_BYTES) {
+      await writeAll(file, step);
       await file.datasync();
-      unsyncedBytes = 0;
+      step = [];
+      stepBytes = 0;
     }
-    await writeAll(file, chunk);
-    unsyncedBytes += chunk.length;
+    step.push(chunk);
+    stepBytes += chunk.length;
   }
+  await writeAll(file, step);
 }
 
-async function writeAll(file: FileHandle, bytes: Uint8Array): Promise<void> {
-  let written = 0;
-  while (written < bytes.length) written += (await file.write(bytes, written)).bytesWritten;
+/** Hands all chunks to the thread pool at once, because a busy server is slow to start the next write. */
+async function writeAll(file: FileHandle, chunks: readonly Uint8Array[]): Promise<void> {
+  let { bytesWritten } = await file.writev(chunks);
+  // After a partial write, writing the rest either succeeds or reports the error.
+  for (const chunk of chunks) {
+    while (bytesWritten < chunk.length)
+      bytesWritten += (await file.write(chunk, bytesWritten)).bytesWritten;
+    bytesWritten -= chunk.length;
+  }
 }
 
 function toDiskError(file: string, error: unknown): DiskError {

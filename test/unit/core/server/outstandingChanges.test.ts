@@ -30,7 +30,8 @@ const recordOf = (at: bigint, path: string): ChangeRecord => ({
   stat: null,
   childCount: 0,
   acl: [],
-  data: null,
+  dataLength: 0,
+  contentCrc: 0,
   nodeDigest: 0,
   treeDigest: 0n,
 });

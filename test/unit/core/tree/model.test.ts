@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { DataTree } from '../../../../src/core/tree/dataTree.ts';
-import { nodeDigest } from '../../../../src/core/tree/treeDigest.ts';
+import { contentCrcOf, nodeDigest } from '../../../../src/core/tree/treeDigest.ts';
 import type { ACL } from '../../../../src/core/wire/dataRecords.ts';
 import { ErrorCode } from '../../../../src/core/wire/errorCodes.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
@@ -135,7 +135,10 @@ function countedDigest(tree: DataTree, path = ''): bigint {
   const node = tree.getNode(path);
   if (node === null) throw new Error(`${path} is not there`);
   const below = [...node.children].map((name) => countedDigest(tree, `${path}/${name}`));
-  return below.reduce((sum, one) => sum + one, BigInt(nodeDigest(path, node.data, node)));
+  return below.reduce(
+    (sum, one) => sum + one,
+    BigInt(nodeDigest(path, contentCrcOf(path, node.data), node)),
+  );
 }
 
 describe('a tree', () => {

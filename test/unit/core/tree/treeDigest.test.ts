@@ -1,14 +1,19 @@
+import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   CRC32_START,
+  crc32Array,
   crc32Bytes,
   crc32Finish,
+  crc32Int,
   crc32Text,
+  type NativeCrc32,
+  useNativeCrc32,
 } from '../../../../src/core/tree/crc32.ts';
 import { DigestLog, type DigestMismatch } from '../../../../src/core/tree/digestLog.ts';
 import { readZxidDigest, writeZxidDigest } from '../../../../src/core/tree/digestLog.ts';
-import { AdHash, nodeDigest } from '../../../../src/core/tree/treeDigest.ts';
+import { AdHash, contentCrcOf, nodeDigest } from '../../../../src/core/tree/treeDigest.ts';
 import { zxid } from '../../../../src/core/wire/ids.ts';
 import { JuteReader, JuteWriter } from '../../../../src/core/wire/jute.ts';
 import { Replica } from './treeFixture.ts';
@@ -36,6 +41,28 @@ describe('CRC-32', () => {
         expect(crc32Finish(crc32Bytes(state, bytes, at, bytes.length))).toBe(slowCrc32(bytes));
       }),
     );
+  });
+
+  it('of an int is that of its four bytes, most significant first', () => {
+    fc.assert(
+      fc.property(fc.integer(), fc.integer(), (state, value) => {
+        const bytes = Buffer.alloc(4);
+        bytes.writeInt32BE(value);
+        expect(crc32Int(state, value)).toBe(crc32Bytes(state, bytes, 0, 4));
+      }),
+    );
+  });
+
+  it("is the same with zlib's implementation, which only gets long arrays", () => {
+    const native = vi.fn<NativeCrc32>(crc32);
+    useNativeCrc32(native);
+    onTestFinished(() => useNativeCrc32(null));
+    const state = crc32Text(CRC32_START, '/path');
+    for (const length of [0, 100, 1000]) {
+      const bytes = Uint8Array.from({ length: length + 3 }, (_, at) => at * 7).subarray(3);
+      expect(crc32Array(state, bytes)).toBe(crc32Bytes(state, bytes, 0, length));
+    }
+    expect(native).toHaveBeenCalledTimes(1);
   });
 
   it('of text uses its UTF-8 bytes, with a question mark for a lone surrogate', () => {
@@ -77,9 +104,11 @@ describe('the sum of digests', () => {
     const { tree } = new Replica();
     const root = tree.getNode('/');
     if (root === null) throw new Error('no root');
-    expect(nodeDigest('/zookeeper/quota/a', new Uint8Array(3), root)).toBe(0);
-    expect(nodeDigest('/', null, root)).toBe(nodeDigest('', null, root));
-    expect(nodeDigest('/zookeeper', null, root)).not.toBe(0);
+    const digestOf = (path: string, data: Uint8Array | null) =>
+      nodeDigest(path, contentCrcOf(path, data), root);
+    expect(digestOf('/zookeeper/quota/a', new Uint8Array(3))).toBe(0);
+    expect(digestOf('/', null)).toBe(digestOf('', null));
+    expect(digestOf('/zookeeper', null)).not.toBe(0);
   });
 
   it('is 0 and never compared when digests are off', () => {
