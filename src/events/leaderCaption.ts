@@ -1,6 +1,6 @@
 /** The headline of a cluster whose leader has a quorum. Its second sentence gives the most notable fact. Pure. */
 
-import { epochOf } from '../core/wire/ids.ts';
+import { counterOf, epochOf } from '../core/wire/ids.ts';
 import { type Election, findElection } from './candidates.ts';
 import { type Caption, leadsClaim } from './caption.ts';
 import { formatQuorum } from './membership.ts';
@@ -36,7 +36,7 @@ export function leaderCaption(situation: Leading, moment: Moment, isPaused: bool
   const election = findElection(moment.explanations, leader.sid, leader.epoch);
   const title = `Server ${leader.sid} is the leader.`;
   const claims = [title, leadsClaim(leader.sid)];
-  const isFresh = election !== null && isUnchangedSince(election, situation);
+  const isFresh = election !== null && isUnchangedSince(election, situation, moment);
   const remark: Remark | ChangeRemark | null =
     divergence(situation) ??
     formerLeader(situation, moment) ??
@@ -77,11 +77,22 @@ export function leaderCaption(situation: Leading, moment: Moment, isPaused: bool
   return { title, detail, claims: [...claims, detail], ...explanation };
 }
 
-/** Whether exactly the servers that elected the leader follow it, and none of them has had to rejoin. */
-function isUnchangedSince({ voters }: Election, { followers, joining, missing }: Leading): boolean {
+/** Whether exactly the servers that elected the leader have followed it, without rejoining or changing the members. */
+function isUnchangedSince(
+  { voters }: Election,
+  { leader, followers, joining, missing }: Leading,
+  { membership: { version }, explanations }: Moment,
+): boolean {
   const hasVoted = ({ sid }: Voter): boolean => voters.includes(sid);
+  const lastRoleIndex = (server: Voter): number =>
+    explanations.findLastIndex(
+      ({ sid, record: { event } }) =>
+        sid === server.sid && event.type === 'state' && event.state !== 'LOOKING',
+    );
+  const isReconfigured = epochOf(version) === leader.epoch && counterOf(version) !== 0n;
   return (
-    !missing.some(hasVoted) &&
+    !isReconfigured &&
+    !missing.some((voter) => hasVoted(voter) || lastRoleIndex(voter) > lastRoleIndex(leader)) &&
     followers.every((voter) => hasVoted(voter) && voter.history.cause?.kind !== 'joined') &&
     joining.every((voter) => hasVoted(voter) && (voter.picture?.finalizeWait ?? null) !== null)
   );
@@ -160,7 +171,13 @@ function pendingWrite({ leader }: Leading, moment: Moment): Remark | null {
   };
 }
 
-function joiners({ followers, joining }: Leading, { scene, disabledRule }: Moment): Remark | null {
+/** A server that gets a new role or leader from a reconfiguration reconnects, although it had not lost contact. */
+const isChangingRole = ({ state, history }: Voter): boolean =>
+  state === 'OBSERVING' || (state === 'FOLLOWING' && history.cause?.kind === 'reconfigured');
+
+function joiners(situation: Leading, { scene, disabledRule }: Moment): Remark | null {
+  const followers = situation.followers.filter((voter) => !isChangingRole(voter));
+  const joining = situation.joining.filter((voter) => !isChangingRole(voter));
   // Logs do not always record the end of a sync.
   const skipsSync = scene === 'logs' || disabledRule === 'catchUp';
   const syncing = skipsSync ? [] : followers.filter(({ isSynced }) => !isSynced);

@@ -1,5 +1,6 @@
 /** What the headline and "Why?" say while the membership changes, and just after. Pure. */
 
+import { epochOf } from '../core/wire/ids.ts';
 import { type Caption, leadsClaim } from './caption.ts';
 import { formatQuorum, formatTally, Membership } from './membership.ts';
 import type { Explanation } from './reasons.ts';
@@ -25,7 +26,10 @@ const lastReportOf = (sid: number, { explanations }: Moment): Explanation | unde
 export function pendingChange(leader: Voter, moment: Moment): ChangeRemark | null {
   const { membership, picture } = moment;
   const { next } = membership;
-  if (next === null || leader.knownMembership.next === null) return null;
+  if (next === null) return null;
+  // In a room, a follower's events can arrive before the leader's.
+  const isOwn = leader.knownMembership.next !== null || epochOf(next.version) === leader.epoch;
+  if (!isOwn) return null;
   const reasons = [lastReportOf(leader.sid, moment) ?? []].flat();
   if (membership.nextVoters === null || ignoresMajority(moment)) {
     return {
@@ -56,19 +60,29 @@ function changeText(old: Membership, next: Membership, leader: number): string {
     : `It is replacing ${leaving} with ${serverList(added)}, and needs both quorums for that.`;
 }
 
-/** Describes the last change of voters, until a server starts or an election is held. */
+/** Describes the last change of voters, until a server starts or a leader is elected. */
 export function recentChange(leader: Voter, moment: Moment): ChangeRemark | null {
   const { membership, explanations } = moment;
-  const report = lastReportOf(leader.sid, moment);
-  if (report === undefined || membership.next !== null || ignoresMajority(moment)) return null;
-  const joint = report.membership;
-  const isActivation =
-    joint.nextVoters?.version === membership.version &&
-    Membership.reportedIn(report.record.event)?.version === membership.version;
+  if (membership.next !== null || ignoresMajority(moment)) return null;
+  const joint = explanations
+    .flatMap(({ record: { event } }) =>
+      event.type === 'membership' ? (Membership.reportedIn(event) ?? []) : [],
+    )
+    .find((reported) => reported.nextVoters?.version === membership.version);
+  const activations = explanations.filter(
+    ({ record: { event } }) =>
+      event.type === 'membership' && event.active.version === membership.version,
+  );
+  const report = activations.find(({ sid }) => sid === leader.sid) ?? activations[0];
+  if (joint === undefined || report === undefined) return null;
   const isOld = explanations
     .slice(explanations.indexOf(report))
-    .some(({ record: { event } }) => event.type === 'state' && event.cause.kind !== 'reconfigured');
-  if (!isActivation || isOld) return null;
+    .some(
+      ({ sid, record: { event } }) =>
+        event.type === 'state' &&
+        (sid === leader.sid ? event.cause.kind !== 'reconfigured' : event.cause.kind === 'started'),
+    );
+  if (isOld) return null;
   const commit = explanations.findLast(
     ({ record: { event } }) => event.type === 'committed' && event.zxid === membership.version,
   );
