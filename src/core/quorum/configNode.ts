@@ -1,7 +1,7 @@
 /** Converts between configurations and the bytes in `/zookeeper/config`, transactions and NEWLEADER. */
 
 import { ConfigError } from '../config/configError.ts';
-import { parseQuorumVerifier } from '../config/configText.ts';
+import { hasSameMembers, parseQuorumVerifier } from '../config/configText.ts';
 import type { QuorumVerifier } from '../config/quorumVerifier.ts';
 import type { Request } from '../server/request.ts';
 import type { ZKDatabase } from '../storage/zkDatabase.ts';
@@ -26,10 +26,21 @@ const CONFIG_TIME_MS = 0;
  */
 export function initConfigInZKDatabase(db: ZKDatabase, verifier: QuorumVerifier): void {
   db.tree.addConfigNode();
-  // The reconfiguration's own transaction has written it already.
-  if (isReconfigured(verifier) && db.tree.getNode(CONFIG_NODE)?.mzxid === verifier.version) return;
+  // The reconfiguration's own transaction may have written it already. Restored data can have another one at that zxid.
+  const node = db.tree.getNode(CONFIG_NODE);
+  const isWritten = isReconfigured(verifier) && node?.mzxid === verifier.version;
+  if (isWritten && listsMembersOf(node.data, verifier)) return;
   const text = encodeConfig(verifier);
   db.tree.setData(CONFIG_NODE, text, CONFIG_DATA_VERSION, zxid(verifier.version), CONFIG_TIME_MS);
+}
+
+function listsMembersOf(bytes: Uint8Array | null, verifier: QuorumVerifier): boolean {
+  try {
+    return bytes !== null && hasSameMembers(parseQuorumVerifier(decodeUtf8(bytes)), verifier);
+  } catch (error) {
+    if (error instanceof ConfigError) return false;
+    throw error;
+  }
 }
 
 export const encodeConfig = (verifier: QuorumVerifier): Uint8Array =>
@@ -49,7 +60,7 @@ export function decodeConfig(bytes: Uint8Array | null): QuorumVerifier {
 export const proposedConfig = ({ txn }: Request): QuorumVerifier | null =>
   txn?.type === OpCode.reconfig ? decodeConfig(txn.data) : null;
 
-/** Call before a learner logs any transaction. */
+/** Call before a learner logs a transaction that arrived after NEWLEADER. */
 export function saveProposedConfig(configs: DynamicConfig, request: Request): void {
   const config = configs.isEnabled ? proposedConfig(request) : null;
   if (config !== null) configs.propose(config);

@@ -1,8 +1,8 @@
 /**
  * Processes the transactions that a learner receives between DIFF, TRUNC or SNAP and UPTODATE
  * (`Learner.syncWithLeader`). Before NEWLEADER, committed transactions are logged and applied
- * immediately and uncommitted ones are buffered. After NEWLEADER, all are buffered until the server
- * starts at UPTODATE. A gap in the zxids is an error.
+ * immediately, up to the first unknown reconfiguration, and uncommitted ones are buffered. After
+ * NEWLEADER, all are buffered until the server starts at UPTODATE. A gap in the zxids is an error.
  */
 
 import { Queue } from '../base/queue.ts';
@@ -26,8 +26,8 @@ export interface LearnerSyncOptions {
   readonly afterSnapshot: boolean;
   readonly initialCounter: bigint | null;
   readonly nowMs: () => number;
-  /** Called before a committed transaction of the history is logged. */
-  readonly willLog: (request: Request) => void;
+  /** Whether the history must wait for {@link LearnerSync.releaseHistory} from this transaction on. */
+  readonly needsLeaderConfig: (request: Request) => boolean;
 }
 
 export class LearnerSync {
@@ -35,7 +35,9 @@ export class LearnerSync {
   readonly #logs: boolean;
   readonly #initialCounter: bigint | null;
   readonly #nowMs: () => number;
-  readonly #willLog: (request: Request) => void;
+  readonly #needsLeaderConfig: (request: Request) => boolean;
+  /** The committed history that waits for NEWLEADER. It is at most the leader's DIFF. */
+  readonly #held: Request[] = [];
   readonly #proposed = new Queue<Request>();
   readonly #committed: Request[] = [];
   readonly #afterSnapshot: boolean;
@@ -50,9 +52,14 @@ export class LearnerSync {
     this.#afterSnapshot = options.afterSnapshot;
     this.#initialCounter = options.initialCounter;
     this.#nowMs = options.nowMs;
-    this.#willLog = options.willLog;
+    this.#needsLeaderConfig = options.needsLeaderConfig;
     this.#lastQueued = db.tree.lastProcessedZxid;
     this.#lastCommitted = this.#lastQueued;
+  }
+
+  /** Logs and applies the history that was held back. Call once NEWLEADER's configuration is adopted. */
+  releaseHistory(): void {
+    for (const request of this.#held.splice(0)) this.#logAndApply(request);
   }
 
   /**
@@ -146,6 +153,7 @@ export class LearnerSync {
   #acceptCommit(request: Request): void {
     this.#lastCommitted = request.zxid;
     if (this.#isBuffering) this.#committed.push(request);
+    else if (this.#held.length > 0 || this.#needsLeaderConfig(request)) this.#held.push(request);
     else this.#logAndApply(request);
   }
 
@@ -156,7 +164,6 @@ export class LearnerSync {
   #logAndApply(request: Request): void {
     const { header, txn, digest, txnBytes, zxid } = request;
     if (header === null || txnBytes === null) return;
-    this.#willLog(request);
     if (this.#logs) this.#db.append(txnBytes, zxid);
     this.#snapshotIsFuzzy ||= this.#afterSnapshot && this.#logs;
     // After a fuzzy snapshot, digests only match again once everything before NEWLEADER is applied.

@@ -9,13 +9,9 @@ import type { QuorumVerifier } from '../config/quorumVerifier.ts';
 import type { StorageError } from '../storage/storageError.ts';
 import type { SnapshotStreamLoader } from '../storage/zkDatabase.ts';
 import { makeZxid, zxidToString, type Epoch, type Zxid } from '../wire/ids.ts';
+import { OpCode } from '../wire/opCodes.ts';
 import { PacketType, packetTypeName, type QuorumPacket } from '../wire/quorumPackets.ts';
-import {
-  decodeConfig,
-  initConfigInZKDatabase,
-  proposedConfig,
-  saveProposedConfig,
-} from './configNode.ts';
+import { decodeConfig, initConfigInZKDatabase, proposedConfig } from './configNode.ts';
 import { LearnerSync, SyncError } from './learnerSync.ts';
 import type { QuorumStream } from './quorumStream.ts';
 import type { RolePeer } from './role.ts';
@@ -211,7 +207,7 @@ export class Synchronization {
   }
 
   #receiveHistory(afterSnapshot: boolean): void {
-    const { db, config } = this.#peer;
+    const { db, config, configs } = this.#peer;
     this.#peer.needsSnapshot = false;
     initConfigInZKDatabase(db, this.#peer.quorumVerifier());
     const sync = new LearnerSync(db, {
@@ -219,7 +215,9 @@ export class Synchronization {
       afterSnapshot,
       initialCounter: config.initialZxidCounter,
       nowMs: () => this.#scope.world.clock.now(),
-      willLog: (request) => saveProposedConfig(this.#peer.configs, request),
+      // Only NEWLEADER tells whether it is this ensemble's, or came with a restored backup.
+      needsLeaderConfig: ({ txn, zxid }) =>
+        txn?.type === OpCode.reconfig && configs.isEnabled && zxid > configs.active.version,
     });
     this.#phase = { kind: 'receivingHistory', sync };
   }
@@ -243,6 +241,7 @@ export class Synchronization {
       throw new SyncError(`NEWLEADER has zxid ${zxidToString(packet.zxid)} in epoch ${newEpoch}`);
     }
     this.#adoptConfig(packet);
+    sync.releaseHistory();
     this.#stream.hold();
     const { db, epochs } = this.#peer;
     const writeEpoch = this.#scope.diskCallback(() => {
