@@ -212,6 +212,14 @@ export const RULES: readonly Rule[] = [
   },
 ];
 
+/** Says how a run with `without=<id>` differs from ZooKeeper. Lessons can also turn off a bug fix. */
+export function describeDisabledRule(id: string): string {
+  const rule = RULES.find((each) => each.id === id);
+  return rule === undefined
+    ? `This run lacks the fix for ${id.replace('fix-', 'ZOOKEEPER-')}.`
+    : `This run breaks the rule “${rule.name}”.`;
+}
+
 /** The rule's example run, with the rule on or off. */
 export const buildRuleExampleRun = (
   { id, voters, observers = 0, reconfig, script }: Rule,

@@ -4,6 +4,7 @@ import type { ClientViolation } from '../../../lab/rules/clientViolation.ts';
 import { type RequestSummary, summarizeRequests } from '../../../lab/rules/requests.ts';
 import {
   buildRuleExampleRun,
+  describeDisabledRule,
   findRuleForRun,
   getRunEndMs,
   type Rule,
@@ -62,13 +63,10 @@ export class RuleExperiment {
     return RULES.find(({ id }) => id === this.#session.lab.run.setup.withoutRule) ?? null;
   }
 
-  /** Says how the servers on screen differ from ZooKeeper's, if they do. Lessons can also turn off a bug fix. */
+  /** Says how the servers on screen differ from ZooKeeper's, if they do. */
   get warning(): string | null {
     const { withoutRule } = this.#session.lab.run.setup;
-    if (withoutRule === null) return null;
-    return this.#disabledRule === null
-      ? `This run lacks the fix for ${withoutRule.replace('fix-', 'ZOOKEEPER-')}.`
-      : `This run breaks the rule “${this.#disabledRule.name}”.`;
+    return withoutRule === null ? null : describeDisabledRule(withoutRule);
   }
 
   /** The rule that the panel shows. */

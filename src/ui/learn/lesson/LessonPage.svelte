@@ -3,6 +3,7 @@
   import { onDestroy, untrack } from 'svelte';
   import { innerHeight } from 'svelte/reactivity/window';
   import type { Lesson } from '../../../lab/lessons/lesson.ts';
+  import { describeDisabledRule } from '../../../lab/rules/rules.ts';
   import Headline from '../../explain/Headline.svelte';
   import LabCluster from '../../lab/LabCluster.svelte';
   import { startLabWorker } from '../../lab/startLabWorker.ts';
@@ -106,11 +107,7 @@
     {/snippet}
     {#snippet diagram()}
       {#if reader.scene !== null && withoutRule !== null}
-        <p class="tag danger" data-testid="rule-off">
-          {withoutRule.startsWith('fix-')
-            ? `This run has the bug ZOOKEEPER-${withoutRule.slice('fix-'.length)}`
-            : `This run ignores ZooKeeper’s “${withoutRule}” rule`}
-        </p>
+        <p class="tag danger" data-testid="rule-off">{describeDisabledRule(withoutRule)}</p>
       {/if}
       <div class={['picture', { loading: reader.scene === null }]}>
         <div class="cluster"><LabCluster {lab} controls="none" /></div>
