@@ -39,7 +39,7 @@ test('the last server of a read-only room answers reads until a quorum returns',
   const panel = page.getByRole('tabpanel', { name: 'Console' });
   for (const [line, output] of [
     ['get /x', 'kept'],
-    ['set /x lost', 'KeeperErrorCode = Not a read-only call for /x'],
+    ['set /x lost', 'Not a read-only call: /x'],
   ] as const) {
     await page.getByTestId('console-line').fill(line);
     await page.keyboard.press('Enter');

@@ -60,7 +60,7 @@ export function createRoomControl(
           const world = { ...clients.clientWorld, roster, servers, sid, superCredentials };
           return reconfigureRoom(world, request);
         },
-        () => `Server ${server.sid} could not load a part of the app. Reload its tab.`,
+        () => ({ text: `Server ${server.sid} could not load a part of the app. Reload its tab.` }),
       ),
     sessionsAt: async (at) => {
       const found = await sessionsOf(server, at, 'cons').catch(() => []);

@@ -10,7 +10,7 @@ import type { ServerState } from '../../core/wire/serverStates.ts';
 import type { SnapshotRequestResult } from '../../core/quorum/runningPeer.ts';
 import type { Epoch, Sid, Zxid } from '../../core/wire/ids.ts';
 import type { RoomRight } from './roomLink.ts';
-import type { VoterChangePreview } from './voterChange.ts';
+import type { Refusal, VoterChangePreview } from './voterChange.ts';
 
 /** The current status of this tab's own server. */
 export interface TabServerStatus {
@@ -158,8 +158,8 @@ export interface ControlAdmin {
   fault(line: string, durationMs?: number): Promise<string | null>;
   /** What a membership command would do now. @throws FaultError if it does not apply to the current voters */
   preview(command: MembershipCommand): VoterChangePreview;
-  /** Has the leader send a `reconfig` request. Resolves with null once it is committed, or with a message for the user. */
-  reconfigure(request: ReconfigRequest): Promise<string | null>;
+  /** Has the leader send a `reconfig` request. Resolves with null once it is committed. */
+  reconfigure(request: ReconfigRequest): Promise<Refusal | null>;
   /** Removes all faults from this tab's own server. This does not require the control right. */
   endOwnFaults(): void;
   /** Returns the ids (`0x...`) of the sessions connected to that server, or an empty list if it does not respond. */

@@ -1,6 +1,7 @@
 /** Says what a change of a room's voters would do, and why the room would refuse it. Pure. */
 
 import type { MembershipCommand } from '../../core/ports/command.ts';
+import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import { majorityOf } from '../../events/membership.ts';
 import { FaultError } from '../../faults/fault.ts';
 import { membersAfter } from '../../faults/membershipCommand.ts';
@@ -27,17 +28,28 @@ export interface QuorumOutlook {
   readonly spareCount: number;
 }
 
+export interface Refusal {
+  /** A message for the user. */
+  readonly text: string;
+  /** The error that ZooKeeper's client would get, unless only a room refuses this. */
+  readonly code?: number | undefined;
+}
+
 export interface VoterChangePreview {
   readonly before: QuorumOutlook;
   readonly after: QuorumOutlook;
   /** Why the room would refuse the change, or null. */
-  readonly obstacle: string | null;
+  readonly obstacle: Refusal | null;
 }
 
-export const NO_LEADER_TEXT =
-  'The room has no leader at the moment. Changing the voters needs a quorum of the current ones.';
-export const UNKNOWN_OUTCOME_TEXT =
-  'The leader lost its quorum or did not answer, so the change may still take effect. Check the voters once the room has a leader.';
+export const NO_LEADER: Refusal = {
+  code: ErrorCode.ConnectionLoss,
+  text: 'The room has no leader at the moment. Changing the voters needs a quorum of the current ones.',
+};
+export const UNKNOWN_OUTCOME: Refusal = {
+  code: ErrorCode.ConnectionLoss,
+  text: 'The leader lost its quorum or did not answer, so the change may still take effect. Check the voters once the room has a leader.',
+};
 
 /**
  * The voters after a command. Every seat stays in a room's configuration, so a removed voter becomes an observer.
@@ -66,11 +78,13 @@ export function previewVoterChange(
 }
 
 /** Returns the refusal if a server runs a build that would ignore a reconfiguration, or else null. */
-export function findOlderBuild(seats: readonly OccupiedSeat[]): string | null {
+export function findOlderBuild(seats: readonly OccupiedSeat[]): Refusal | null {
   const older = seats.find(({ canReconfigure }) => !canReconfigure);
   return older === undefined
     ? null
-    : `Server ${older.sid} runs an older version of Tabkeeper, which would keep using the old voters. Reload or close its tab, or update its tabkeeper command.`;
+    : {
+        text: `Server ${older.sid} runs an older version of Tabkeeper, which would keep using the old voters. Reload or close its tab, or update its tabkeeper command.`,
+      };
 }
 
 function assessQuorum(voters: readonly number[], seats: readonly OccupiedSeat[]): QuorumOutlook {
@@ -85,20 +99,25 @@ function findObstacle(
   before: QuorumOutlook,
   after: QuorumOutlook,
   seats: readonly OccupiedSeat[],
-): string | null {
-  if (before.spareCount < 0) return NO_LEADER_TEXT;
-  if (after.voters.length > MAX_VOTER_COUNT) return `A room has at most ${MAX_VOTER_COUNT} voters.`;
-  for (const sid of after.voters.filter((voter) => !before.voters.includes(voter))) {
+): Refusal | null {
+  if (before.spareCount < 0) return NO_LEADER;
+  const { voters, quorumSize, spareCount } = after;
+  const code = spareCount < 0 ? ErrorCode.NewConfigNoQuorum : undefined;
+  if (voters.length > MAX_VOTER_COUNT) {
+    return { code, text: `A room has at most ${MAX_VOTER_COUNT} voters.` };
+  }
+  for (const sid of voters.filter((voter) => !before.voters.includes(voter))) {
     const seat = seats.find((each) => each.sid === sid);
     if (seat?.isServing !== true) {
-      return `Server ${sid} must be running and in sync before it can become a voter.`;
+      const text = `Server ${sid} must be running and in sync before it can become a voter.`;
+      return { code, text };
     }
     if (!seat.mayVote) {
-      return `Server ${sid} joined with a watch-only link, so it cannot vote. Invite it with a link that can join as a server.`;
+      const text = `Server ${sid} joined with a watch-only link, so it cannot vote. Invite it with a link that can join as a server.`;
+      return { code, text };
     }
   }
-  const { voters, quorumSize, spareCount } = after;
-  return spareCount < 0
-    ? `The room would lose its quorum: only ${quorumSize + spareCount} of the ${voters.length} new voters would be running, and it would need ${quorumSize}.`
-    : null;
+  if (spareCount >= 0) return null;
+  const text = `The room would lose its quorum: only ${quorumSize + spareCount} of the ${voters.length} new voters would be running, and it would need ${quorumSize}.`;
+  return { code, text };
 }

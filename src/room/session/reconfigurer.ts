@@ -22,9 +22,10 @@ import {
 } from '../membership/roomMembership.ts';
 import { formatSeatHost } from '../membership/seats.ts';
 import {
-  NO_LEADER_TEXT,
+  NO_LEADER,
   previewVoterChange,
-  UNKNOWN_OUTCOME_TEXT,
+  type Refusal,
+  UNKNOWN_OUTCOME,
 } from '../membership/voterChange.ts';
 
 /** Timeout for the voters, or this tab, to store the membership. */
@@ -46,20 +47,20 @@ export interface ReconfigurerWorld extends Pick<World, 'clock' | 'network' | 'ra
   readonly superCredentials: string;
 }
 
-/** Resolves with null once the change is committed, or with a message for the user. */
+/** Resolves with null once the change is committed. */
 export async function reconfigureRoom(
   world: ReconfigurerWorld,
   request: ReconfigRequest,
-): Promise<string | null> {
+): Promise<Refusal | null> {
   const { roster, servers } = world;
-  if (roster.report?.state !== 'LEADING' || !roster.report.serving) return NO_LEADER_TEXT;
+  if (roster.report?.state !== 'LEADING' || !roster.report.serving) return NO_LEADER;
   const { current } = roster.voters;
-  if (![-1n, membershipVersion(current)].includes(request.curConfigId)) return BAD_VERSION_TEXT;
+  if (![-1n, membershipVersion(current)].includes(request.curConfigId)) return BAD_VERSION;
   const target = findTarget(servers, current, request);
-  if (target === null) return BAD_ARGUMENTS_TEXT;
+  if (target === null) return BAD_ARGUMENTS;
   const { obstacle } = previewVoterChange(current.voters, target.voters, roster.occupiedSeats());
   if (obstacle !== null) return obstacle;
-  if (!(await keepOlderBuildsOut(world))) return NOT_STORED_TEXT;
+  if (!(await keepOlderBuildsOut(world))) return NOT_STORED;
   const client = new ZooKeeper(world, { addresses: [formatSeatHost(world.sid)] });
   const timer = world.clock.after(CHANGE_TIMEOUT_MS, () => void client.close());
   try {
@@ -155,22 +156,27 @@ async function commit(
   throw new KeeperError(ErrorCode.NewConfigNoQuorum, null);
 }
 
-function explainError({ code }: KeeperError): string {
+function explainError({ code }: KeeperError): Refusal {
   switch (code) {
     case ErrorCode.BadVersion:
-      return BAD_VERSION_TEXT;
+      return BAD_VERSION;
     case ErrorCode.ReconfigInProgress:
-      return 'Another change of the voters is in progress (ReconfigInProgress). Try again in a moment.';
+      return { code, text: 'Another change of the voters is in progress. Try again in a moment.' };
     case ErrorCode.NewConfigNoQuorum:
-      return 'Too few of the new voters are in sync with the leader (NewConfigNoQuorum).';
+      return { code, text: 'Too few of the new voters are in sync with the leader.' };
     default:
-      return UNKNOWN_OUTCOME_TEXT;
+      return UNKNOWN_OUTCOME;
   }
 }
 
-const BAD_VERSION_TEXT =
-  'The configuration has another version by now (BadVersion). Check the voters and try again.';
-const BAD_ARGUMENTS_TEXT =
-  'A room needs at least one voter, and its servers have fixed addresses, such as server.4=tab-4:2888:3888:participant;2181 (BadArguments).';
-const NOT_STORED_TEXT =
-  'Too few voters have confirmed that they are ready for the change. Check that they can reach the room server and have free disk space.';
+const BAD_VERSION: Refusal = {
+  code: ErrorCode.BadVersion,
+  text: 'The configuration has another version by now. Check the voters and try again.',
+};
+const BAD_ARGUMENTS: Refusal = {
+  code: ErrorCode.BadArguments,
+  text: 'A room needs at least one voter, and its servers have fixed addresses, such as server.4=tab-4:2888:3888:participant;2181.',
+};
+const NOT_STORED: Refusal = {
+  text: 'Too few voters have confirmed that they are ready for the change. Check that they can reach the room server and have free disk space.',
+};

@@ -25,6 +25,7 @@ import {
 import { Membership } from '../../events/membership.ts';
 import type { Fault, MembershipCommand } from '../../core/ports/command.ts';
 import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
+import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import type { Random } from '../../core/ports/random.ts';
 import { FaultError, readFault } from '../../faults/fault.ts';
 import { readMembershipCommand, toReconfigRequest } from '../../faults/membershipCommand.ts';
@@ -39,9 +40,10 @@ import { formatSeatLine, membershipVersion } from '../membership/roomMembership.
 import { newId } from '../membership/signalling.ts';
 import {
   findOlderBuild,
-  NO_LEADER_TEXT,
+  NO_LEADER,
   previewVoterChange,
-  UNKNOWN_OUTCOME_TEXT,
+  type Refusal,
+  UNKNOWN_OUTCOME,
   type VoterChangePreview,
   votersAfter,
 } from '../membership/voterChange.ts';
@@ -72,8 +74,8 @@ export interface ControlWorld {
   withoutData(): readonly number[];
   /** Resolves with null on success, or with a message for the user if the order is refused. */
   carryOut(order: FaultOrder): Promise<string | null>;
-  /** Like `carryOut`, for a reconfiguration. Omitted by members without a server. */
-  readonly reconfigure?: (request: ReconfigRequest) => Promise<string | null>;
+  /** Resolves with null once the change is committed. Omitted by members without a server. */
+  readonly reconfigure?: (request: ReconfigRequest) => Promise<Refusal | null>;
   sessionsAt(server: number): Promise<readonly string[]>;
   /** The active faults of this tab's server. */
   ownFaults(): readonly TabFault[];
@@ -113,7 +115,12 @@ type ReportedFault = TabFault & { readonly leftMs: number };
 
 type ControlMessage =
   | { readonly kind: 'order'; readonly signed: SignedText }
-  | { readonly kind: 'answer'; readonly nonce: string; readonly refusal: string | null }
+  | {
+      readonly kind: 'answer';
+      readonly nonce: string;
+      readonly refusal: string | null;
+      readonly code?: Refusal['code'];
+    }
   | { readonly kind: 'door'; readonly signed: SignedText }
   /** The active faults of the sender's server. */
   | { readonly kind: 'faults'; readonly faults: readonly ReportedFault[] }
@@ -129,7 +136,7 @@ export class RoomControl implements ControlAdmin {
   readonly #key: ControlKey | null;
   /** Nonces of executed orders. It needs no limit, since only validly signed orders add to it. */
   readonly #executedNonces = new Set<string>();
-  readonly #waiting = new Map<string, (refusal: string | null) => void>();
+  readonly #waiting = new Map<string, (refusal: Refusal | null) => void>();
   /** By nonce. These orders have a long timeout, so they fail early if the recipient leaves. */
   readonly #reconfigRecipients = new Map<string, TabId>();
   #greeted: ReadonlySet<TabId> = new Set();
@@ -170,7 +177,7 @@ export class RoomControl implements ControlAdmin {
       durationMs: 0,
       servers: [],
     };
-    return this.#order(`The bridge on ${host}`, tab, order);
+    return textOf(await this.#order(`The bridge on ${host}`, tab, order));
   }
 
   async fault(line: string, durationMs = FAULT_MS): Promise<string | null> {
@@ -182,13 +189,13 @@ export class RoomControl implements ControlAdmin {
     const servers = [...tabs.keys()].sort((one, other) => one - other);
     try {
       const command = readMembershipCommand(line);
-      if (command !== null) return await this.#changeVoters(command);
+      if (command !== null) return textOf(await this.#changeVoters(command));
       const fault = readFault(line, servers);
       if (fault.verb === 'wipe') this.#checkWipe(fault.servers);
       const recipients = recipientsOf(fault, servers, this.#world.leader());
       const order = { line, by: this.#world.sid, durationMs, servers };
       const ask = (sid: number): Promise<string | null> =>
-        this.#order(`Server ${sid}`, tabs.get(sid) ?? null, order);
+        this.#order(`Server ${sid}`, tabs.get(sid) ?? null, order).then(textOf);
       const [first, ...others] = recipients;
       if (fault.verb === 'cut' && first !== undefined) {
         // Ask the leader first, so that the others never cut off an unknown client.
@@ -210,7 +217,7 @@ export class RoomControl implements ControlAdmin {
     return previewVoterChange(sids, after, roster.occupiedSeats());
   }
 
-  #changeVoters(command: MembershipCommand): Promise<string | null> {
+  #changeVoters(command: MembershipCommand): Promise<Refusal | null> {
     const { current } = this.#world.roster.voters;
     const voters = votersAfter(this.#servers, current.voters, command);
     const observers = current.voters.filter((sid) => !voters.includes(sid));
@@ -220,24 +227,24 @@ export class RoomControl implements ControlAdmin {
     );
   }
 
-  async reconfigure(request: ReconfigRequest): Promise<string | null> {
-    if (this.#key === null) return NO_RIGHT;
+  async reconfigure(request: ReconfigRequest): Promise<Refusal | null> {
+    if (this.#key === null) return NO_RIGHT_REFUSAL;
     // The leader checks this too, unless it is the older build itself.
     const refusal = findOlderBuild(this.#world.roster.occupiedSeats());
     if (refusal !== null) return refusal;
     const leader = this.#world.leader();
     const tab = leader === null ? undefined : this.#tabs().get(leader);
-    if (tab === undefined) return NO_LEADER_TEXT;
+    if (tab === undefined) return NO_LEADER;
     const reconfig = { ...request, curConfigId: String(request.curConfigId) };
     const order = { line: 'reconfig', by: this.#world.sid, durationMs: 0, servers: [], reconfig };
     return this.#order(`Server ${leader}`, tab, order);
   }
 
-  #carryOut(order: UnsignedOrder): Promise<string | null> {
+  async #carryOut(order: UnsignedOrder): Promise<Refusal | null> {
     const { reconfig } = order;
-    if (reconfig === undefined) return this.#world.carryOut(order);
+    if (reconfig === undefined) return toRefusal(await this.#world.carryOut(order));
     const request = { ...reconfig, curConfigId: BigInt(reconfig.curConfigId) };
-    return this.#world.reconfigure?.(request) ?? Promise.resolve(NO_LEADER_TEXT);
+    return this.#world.reconfigure?.(request) ?? NO_LEADER;
   }
 
   /** A server without data cannot vote, so the room is lost permanently unless a quorum keeps its data. */
@@ -277,16 +284,16 @@ export class RoomControl implements ControlAdmin {
   }
 
   /** Resolves with null on success, or with the tab's refusal. `who` names the recipient in messages. */
-  #order(who: string, to: TabId | null, order: UnsignedOrder): Promise<string | null> {
+  #order(who: string, to: TabId | null, order: UnsignedOrder): Promise<Refusal | null> {
     if (to === null || this.#key === null) return this.#carryOut(order);
     const nonce = newId(this.#world.random);
     const signed = this.#key.sign(JSON.stringify({ ...order, to, nonce } satisfies Order));
     this.#send(to, { kind: 'order', signed });
     if (order.reconfig === undefined) {
-      return this.#answerTo(nonce, ANSWER_TIMEOUT_MS, `${who} does not answer.`);
+      return this.#answerTo(nonce, ANSWER_TIMEOUT_MS, { text: `${who} does not answer.` });
     }
     this.#reconfigRecipients.set(nonce, to);
-    return this.#answerTo(nonce, RECONFIG_TIMEOUT_MS, UNKNOWN_OUTCOME_TEXT);
+    return this.#answerTo(nonce, RECONFIG_TIMEOUT_MS, UNKNOWN_OUTCOME);
   }
 
   async setDoor(isClosed: boolean): Promise<void> {
@@ -304,7 +311,7 @@ export class RoomControl implements ControlAdmin {
     else if (message.kind === 'hello') this.#sendState(from.tab);
     else if (message.kind === 'faults') this.#receiveFaults(from.tab, message.faults);
     else if (message.kind === 'bridge') this.#receiveBridge(from.tab, message.host);
-    else this.#waiting.get(message.nonce)?.(message.refusal);
+    else this.#waiting.get(message.nonce)?.(toRefusal(message.refusal, message.code));
   }
 
   /** Exchanges control state with newly seen tabs. */
@@ -316,7 +323,7 @@ export class RoomControl implements ControlAdmin {
       for (const tab of reports.keys()) if (!this.#greeted.has(tab)) reports.delete(tab);
     }
     for (const [nonce, tab] of this.#reconfigRecipients) {
-      if (!this.#greeted.has(tab)) this.#waiting.get(nonce)?.(UNKNOWN_OUTCOME_TEXT);
+      if (!this.#greeted.has(tab)) this.#waiting.get(nonce)?.(UNKNOWN_OUTCOME);
     }
     for (const tab of fresh) {
       this.#sendState(tab);
@@ -359,24 +366,26 @@ export class RoomControl implements ControlAdmin {
       return;
     const { nonce } = order;
     if (!isSignedFor(this.#room, signed)) {
-      this.#send(from, { kind: 'answer', nonce, refusal: NO_RIGHT });
+      this.#answer(from, nonce, NO_RIGHT_REFUSAL);
       return;
     }
     this.#executedNonces.add(nonce);
-    void this.#carryOut(order).then((refusal) =>
-      this.#send(from, { kind: 'answer', nonce, refusal }),
-    );
+    void this.#carryOut(order).then((refusal) => this.#answer(from, nonce, refusal));
   }
 
-  #answerTo(nonce: string, timeoutMs: number, timeoutText: string): Promise<string | null> {
+  #answer(to: TabId, nonce: string, refusal: Refusal | null): void {
+    this.#send(to, { kind: 'answer', nonce, refusal: textOf(refusal), code: refusal?.code });
+  }
+
+  #answerTo(nonce: string, timeoutMs: number, onTimeout: Refusal): Promise<Refusal | null> {
     return new Promise((resolve) => {
-      const finish = (refusal: string | null): void => {
+      const finish = (refusal: Refusal | null): void => {
         timer.cancel();
         this.#waiting.delete(nonce);
         this.#reconfigRecipients.delete(nonce);
         resolve(refusal);
       };
-      const timer = this.#world.clock.after(timeoutMs, () => finish(timeoutText));
+      const timer = this.#world.clock.after(timeoutMs, () => finish(onTimeout));
       this.#waiting.set(nonce, finish);
     });
   }
@@ -427,6 +436,11 @@ function recipientsOf(
   return fault.verb === 'expire' ? [leader] : [...new Set([leader, ...servers])];
 }
 
+const textOf = (refusal: Refusal | null): string | null => refusal?.text ?? null;
+
+const toRefusal = (text: string | null, code?: number): Refusal | null =>
+  text === null ? null : { text, code };
+
 const firstRefusal = (answers: readonly (string | null)[]): string | null =>
   answers.find((refusal) => refusal !== null) ?? null;
 
@@ -434,6 +448,7 @@ const firstRefusal = (answers: readonly (string | null)[]): string | null =>
 export const DISCONNECT_BRIDGE_ORDER = 'leave';
 
 const NO_RIGHT = 'This tab’s link does not let it control the room.';
+const NO_RIGHT_REFUSAL: Refusal = { code: ErrorCode.NoAuth, text: NO_RIGHT };
 
 const signedField = shape<SignedText>({ text: anyText, key: anyText, signature: anyText });
 
@@ -459,7 +474,7 @@ const faultField = shape<ReportedFault>({
 
 const messageField = variants<'kind', ControlMessage>('kind', {
   order: { signed: signedField },
-  answer: { nonce: anyText, refusal: nullable(anyText) },
+  answer: { nonce: anyText, refusal: nullable(anyText), code: maybe(number) },
   door: { signed: signedField },
   faults: { faults: listOf(faultField, MAX_FAULT_COUNT) },
   bridge: { host: displayText },

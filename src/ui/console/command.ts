@@ -5,12 +5,13 @@ import { findForbiddenCharIndex } from '../../core/tree/paths.ts';
 import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
 import type { ACL } from '../../core/wire/dataRecords.ts';
 import { hasCode } from '../../core/wire/errorCodes.ts';
+import type { Refusal } from '../../room/membership/voterChange.ts';
 import { parseAcl } from '../util/acl.ts';
 import type { LongWork } from '../scheduling/longWork.ts';
 import { type Arguments, CommandError, type OptionSpec } from './commandLine.ts';
 
 /** Reconfigures on the console's behalf. Resolves with null, or with the reason for a refusal. */
-export type Reconfigure = (request: ReconfigRequest) => Promise<string | null>;
+export type Reconfigure = (request: ReconfigRequest) => Promise<Refusal | null>;
 
 /** What a command runs with. */
 export interface CommandContext {

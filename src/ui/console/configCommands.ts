@@ -1,11 +1,11 @@
 /** The console's commands about the ensemble's configuration: `config` and `reconfig`. */
 
 import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
-import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, KeeperError } from '../../core/wire/errorCodes.ts';
 import { decodeUtf8 } from '../../core/wire/utf8.ts';
 import { type CommandContext, command, nullOn } from './command.ts';
 import { type Arguments, CommandError } from './commandLine.ts';
-import { statLines } from './printing.ts';
+import { reconfigErrorText, statLines } from './printing.ts';
 
 const RECONFIG_USAGE =
   '[-s] [-v version] [[-file path] | [-members serverID=host:port1:port2;port3[,...]*]] | [-add serverId=host:port1:port2;port3[,...]]* [-remove serverId[,...]*]';
@@ -81,9 +81,16 @@ async function sendReconfig(
   { client, reconfigure }: CommandContext,
   request: ReconfigRequest,
 ): ReturnType<CommandContext['client']['getConfig']> {
-  if (reconfigure === undefined) return client.reconfigure(request);
+  if (reconfigure === undefined) {
+    return client.reconfigure(request).catch((error: unknown) => {
+      throw error instanceof KeeperError ? new CommandError(reconfigErrorText(error.code)) : error;
+    });
+  }
   const refusal = await reconfigure(request);
-  if (refusal !== null) throw new CommandError(refusal);
+  if (refusal !== null) {
+    const { code, text } = refusal;
+    throw new CommandError(code === undefined ? text : `${reconfigErrorText(code)}\n${text}`);
+  }
   const read = (): ReturnType<typeof client.getConfig> =>
     client.sync('/').then(() => client.getConfig());
   // A server that gets a new role or leader disconnects its clients for a moment.

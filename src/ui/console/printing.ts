@@ -2,8 +2,7 @@
 
 import { UnreadableReply } from '../../client/outstanding.ts';
 import type { ACL, Stat } from '../../core/wire/dataRecords.ts';
-import type { KeeperError } from '../../core/wire/errorCodes.ts';
-import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, KeeperError } from '../../core/wire/errorCodes.ts';
 import { type Zxid, zxid, zxidToString } from '../../core/wire/ids.ts';
 import { PERMISSIONS } from '../util/acl.ts';
 
@@ -79,6 +78,20 @@ const MESSAGES = new Map<number, string>([
   [ErrorCode.InvalidACL, 'Acl is not valid : '],
   [ErrorCode.NoAuth, 'Insufficient permission : '],
   [ErrorCode.BadArguments, 'Arguments are not valid : '],
+  [ErrorCode.NotReadOnly, 'Not a read-only call: '],
+  [ErrorCode.QuotaExceeded, 'Quota has exceeded : '],
+]);
+
+/** The texts that have no path. The misspelling is zkCli's. */
+const RECONFIG_MESSAGES = new Map<number, string>([
+  [
+    ErrorCode.ReconfigInProgress,
+    'Another reconfiguration is in progress -- concurrent reconfigs not supported (yet)',
+  ],
+  [
+    ErrorCode.NewConfigNoQuorum,
+    'No quorum of new config is connected and up-to-date with the leader of last commmitted config - try invoking reconfiguration after new servers are connected and synced',
+  ],
 ]);
 
 /** ZooKeeper's names of errors. */
@@ -100,6 +113,10 @@ export function errorText(error: KeeperError): string {
   const prefix = MESSAGES.get(error.code);
   return prefix === undefined ? codeText(error) : `${prefix}${error.path ?? 'null'}`;
 }
+
+/** The error of `reconfig`, for which ZooKeeper's client gives an empty path. */
+export const reconfigErrorText = (code: number): string =>
+  RECONFIG_MESSAGES.get(code) ?? MESSAGES.get(code) ?? codeText(new KeeperError(code));
 
 /** `KeeperErrorCode = NoAuth for /a`, or the error's own message if that form would hide the cause. */
 export function codeText(error: KeeperError): string {

@@ -35,7 +35,7 @@
     }
   });
   const obstacle = $derived(
-    preview === null ? 'The voters have changed already.' : preview.obstacle,
+    preview === null ? 'The voters have changed already.' : (preview.obstacle?.text ?? null),
   );
   const risk = $derived(preview === null ? null : describeRisk(preview));
 

@@ -1,16 +1,19 @@
 import { expect, it, vi } from 'vitest';
 import { askFourLetterWord } from '../../../src/client/fourLetterWord.ts';
 import { Op, ZooKeeper } from '../../../src/client/zooKeeper.ts';
+import { ErrorCode, KeeperError } from '../../../src/core/wire/errorCodes.ts';
 import { SimEnsemble } from '../../../src/platform/sim/ensemble.ts';
+import type { Reconfigure } from '../../../src/ui/console/command.ts';
 import { ConsoleSession } from '../../../src/ui/console/console.ts';
+import { errorText } from '../../../src/ui/console/printing.ts';
 import type { LongWork } from '../../../src/ui/scheduling/longWork.ts';
 
 /** A console with three real servers in virtual time, connected to the first. */
-async function consoleOf() {
+async function consoleOf(reconfigure?: Reconfigure) {
   const ensemble = new SimEnsemble({
     seed: 1,
     participantCount: 3,
-    config: { fourLetterWordWhitelist: ['srvr', 'ruok'] },
+    config: { fourLetterWordWhitelist: ['srvr', 'ruok'], reconfigEnabled: true },
   });
   const { simulation } = ensemble;
   ensemble.startAll();
@@ -26,6 +29,7 @@ async function consoleOf() {
   const session = new ConsoleSession(
     {
       home,
+      reconfigure,
       connect: (address) =>
         new ZooKeeper(machine, { addresses: [address], sessionTimeoutMs: 4_000 }),
       servers: () => addresses,
@@ -282,4 +286,42 @@ it('a user can stop a command that waits for a server, and the commands queued b
     '! Not run: quit',
   ]);
   expect(await run('history')).toContain('1 - create /late');
+});
+
+it.each([
+  [ErrorCode.BadVersion, 'version No is not valid : '],
+  [ErrorCode.BadArguments, 'Arguments are not valid : '],
+  [ErrorCode.ConnectionLoss, 'KeeperErrorCode = ConnectionLoss'],
+  [
+    ErrorCode.ReconfigInProgress,
+    'Another reconfiguration is in progress -- concurrent reconfigs not supported (yet)',
+  ],
+  [
+    ErrorCode.NewConfigNoQuorum,
+    'No quorum of new config is connected and up-to-date with the leader of last commmitted config - try invoking reconfiguration after new servers are connected and synced',
+  ],
+])(
+  'reconfig prints a room’s refusal %i as zkCli does, and then explains it',
+  async (code, words) => {
+    const { run } = await consoleOf(() => Promise.resolve({ code, text: 'The reason.' }));
+    await run('ls /');
+    expect(await run('reconfig -remove 3')).toEqual([`! ${words}\nThe reason.`]);
+  },
+);
+
+it('reconfig prints only the reason for a refusal that ZooKeeper does not have', async () => {
+  const { run } = await consoleOf(() => Promise.resolve({ text: 'The reason.' }));
+  await run('ls /');
+  expect(await run('reconfig -remove 3')).toEqual(['! The reason.']);
+});
+
+it('reconfig prints a server’s refusal without a path, as zkCli does', async () => {
+  const { run } = await consoleOf();
+  await run('ls /');
+  expect(await run('reconfig -remove 3')).toEqual(['! Insufficient permission : ']);
+});
+
+it('a write over a hard quota fails with zkCli’s words', () => {
+  const error = new KeeperError(ErrorCode.QuotaExceeded, '/q');
+  expect(errorText(error)).toBe('Quota has exceeded : /q');
 });

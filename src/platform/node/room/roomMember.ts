@@ -8,7 +8,7 @@ import { BatchingProbe } from '../../../room/session/batchingProbe.ts';
 import { EventSubscriptions } from '../../../room/session/eventSubscriptions.ts';
 import { reconfigureRoom } from '../../../room/session/reconfigurer.ts';
 import { formatRoomMembers, toRoomMembership } from '../../../room/membership/roomMembership.ts';
-import { NO_LEADER_TEXT } from '../../../room/membership/voterChange.ts';
+import { NO_LEADER } from '../../../room/membership/voterChange.ts';
 import type { RoomControl } from '../../../room/session/roomControl.ts';
 import type { Pipe, PipeHandler } from '../../../room/transport/pipe.ts';
 import { RoomSession } from '../../../room/session/roomSession.ts';
@@ -182,7 +182,7 @@ export class RoomMember {
       carryOut: (order) => faults.carryOut(order),
       reconfigure: async (request) => {
         const network = server.localNetwork;
-        if (network === null) return NO_LEADER_TEXT;
+        if (network === null) return NO_LEADER;
         const ports = { clock: nodeClock, random: nodeRandom, network };
         return reconfigureRoom({ ...ports, roster, servers, sid, superCredentials }, request);
       },

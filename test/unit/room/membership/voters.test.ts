@@ -82,7 +82,7 @@ describe('an order to reconfigure', () => {
   it('does not promote a tab with a watch-only link', async () => {
     const { room, first } = await threeServers();
     await join(room, WATCH_ONLY);
-    expect(first.control.preview({ verb: 'promote', members: [4] }).obstacle).toContain(
+    expect(first.control.preview({ verb: 'promote', members: [4] }).obstacle?.text).toContain(
       'watch-only',
     );
   });
@@ -158,6 +158,6 @@ describe('the preview of a change', () => {
     [[1, 2, 3, 4], running(1, 2, 3), 'Server 4 must be running'],
     [[1, 2, 3, 4, 5, 6, 7, 8], running(1, 2, 3, 4, 5, 6, 7, 8), 'at most 7'],
   ])('names the obstacle to voters %j', (after, seats, text) => {
-    expect(previewVoterChange([1, 2, 3], after, seats).obstacle).toContain(text);
+    expect(previewVoterChange([1, 2, 3], after, seats).obstacle?.text).toContain(text);
   });
 });

@@ -206,8 +206,16 @@ it('refuses bridged clients, outdated versions and addresses outside the room', 
     await expect(client.reconfigure(request)).rejects.toMatchObject(noAuth);
     await expect(client.setData('/zookeeper/config', '')).rejects.toMatchObject(noAuth);
   }
-  expect(await page.control.reconfigure({ ...request, curConfigId: 7n })).toContain('BadVersion');
+  expect(await page.control.reconfigure({ ...request, curConfigId: 7n })).toMatchObject({
+    code: ErrorCode.BadVersion,
+  });
   const joiningServers = 'server.4=elsewhere:2888:3888;2181';
-  expect(await page.control.reconfigure({ ...request, joiningServers })).toContain('BadArguments');
+  expect(await page.control.reconfigure({ ...request, joiningServers })).toMatchObject({
+    code: ErrorCode.BadArguments,
+  });
+  const newMembers = [1, 4, 5].map((sid) => `server.${sid}=tab-${sid}:2888:3888;2181`).join();
+  expect(
+    await page.control.reconfigure({ ...request, leavingServers: null, newMembers }),
+  ).toMatchObject({ code: ErrorCode.NewConfigNoQuorum });
   expect(page.session.roster.voters.isDynamic).toBe(false);
 });
