@@ -1,12 +1,14 @@
 import { expect, test } from 'vitest';
 import { LinkedList } from '../../../../src/core/base/linkedList.ts';
 
-function listOf(...names) {
-  const list = new LinkedList();
+type Named = LinkedList<{ name: string }>;
+
+function listOf(...names: string[]) {
+  const list: Named = new LinkedList();
   return { list, entries: names.map((name) => list.append({ name })) };
 }
 
-const namesIn = (list) => list.toArray().map(({ name }) => name);
+const namesIn = (list: Named) => list.toArray().map(({ name }) => name);
 
 test.each([
   [0, ['b', 'c', 'd']],
@@ -14,15 +16,15 @@ test.each([
   [2, ['a', 'b', 'd']],
 ])('keeps the order when item %i is removed', (index, expected) => {
   const { list, entries } = listOf('a', 'b', 'c');
-  entries[index].remove();
+  entries[index]?.remove();
   list.append({ name: 'd' });
   expect(namesIn(list)).toEqual(expected);
 });
 
 test('removing an item again leaves the others alone', () => {
   const { list, entries } = listOf('a', 'b', 'c');
-  entries[1].remove();
-  entries[2].remove();
-  entries[1].remove();
+  entries[1]?.remove();
+  entries[2]?.remove();
+  entries[1]?.remove();
   expect(namesIn(list)).toEqual(['a']);
 });
