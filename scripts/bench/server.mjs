@@ -37,8 +37,8 @@ const PARTS = [
 ];
 const OUTSTANDING = [1, 100, 1000];
 const WARM_UP_MS = 300;
-/** Gives the JIT compilers time before the first measurement. */
-const FIRST_WARM_UP_MS = 4000;
+/** Gives the JIT compilers time before the first measurement. Three JVMs on two cores need much longer. */
+const FIRST_WARM_UP_MS = { node: 4000, java: 25_000 };
 const ZNODES = 100_000;
 /** Lets the ensemble settle before its leader is killed, as it would have in production. */
 const SETTLE_MS = 2000;
@@ -141,9 +141,9 @@ async function throughput(loads, tls) {
   const ensembles = kinds.map((kind) => newEnsemble(kind, profiling(kind), tls));
   for (const ensemble of ensembles) {
     await ensemble.start();
+    const warmUpMs = FIRST_WARM_UP_MS[ensemble.kind.runtime] / loads.length;
     for (const each of loads) {
-      const warmUp = { ...each, outstanding: 100, warmUpMs: FIRST_WARM_UP_MS / loads.length };
-      await load(ensemble.addresses, { ...warmUp, forMs: 100 });
+      await load(ensemble.addresses, { ...each, outstanding: 100, warmUpMs, forMs: 100 });
     }
   }
   const points = loads.flatMap((each) =>
