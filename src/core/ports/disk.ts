@@ -38,6 +38,11 @@ export interface FileEntry {
 }
 
 export interface Disk {
+  /**
+   * Set if a flush takes much CPU time. A server then starts a flush of its log only after it has
+   * handled the input that has already arrived (`Clock.soon`), so that more transactions share it.
+   */
+  readonly prefersLargeGroups?: boolean;
   list(done: DiskCallback<readonly FileEntry[]>): void;
   /**
    * Reads up to `length` bytes from `offset`; fewer at the end of the file. The caller owns the

@@ -29,6 +29,8 @@ export class SyncRequestProcessor implements RequestProcessor {
   /** Set while draining `#durable` has yielded to the event loop. */
   #resumeTimer: Timer | null = null;
   #flushScheduled = false;
+  /** Set while a scheduled flush waits for more transactions (`Disk.prefersLargeGroups`). */
+  #flushTimer: Timer | null = null;
   #running = true;
   #idleCallbacks: (() => void)[] = [];
   #txnCount = 0;
@@ -57,6 +59,7 @@ export class SyncRequestProcessor implements RequestProcessor {
     if (isRuleOff(this.#server.world.switches, 'flush')) this.#next?.processRequest(request);
     this.#waiting.push(request);
     if (this.#flushing !== null || this.#flushScheduled) return;
+    if (this.#server.world.disk.prefersLargeGroups === true) return this.#flushSoon();
     // Transactions from the same event form one group.
     this.#flushScheduled = true;
     this.#server.turn.atEnd(this.#flush);
@@ -67,6 +70,7 @@ export class SyncRequestProcessor implements RequestProcessor {
     this.#waiting = [];
     this.#durable.clear();
     this.#resumeTimer?.cancel();
+    this.#flushTimer?.cancel();
     this.#next?.shutdown();
   }
 
@@ -90,8 +94,14 @@ export class SyncRequestProcessor implements RequestProcessor {
     this.#takeSnapshot();
   }
 
+  #flushSoon(): void {
+    this.#flushScheduled = true;
+    this.#flushTimer = this.#server.world.clock.soon(this.#flush);
+  }
+
   readonly #flush = (): void => {
     this.#flushScheduled = false;
+    this.#flushTimer = null;
     if (!this.#running) return;
     const group = this.#waiting;
     this.#waiting = [];
@@ -116,8 +126,9 @@ export class SyncRequestProcessor implements RequestProcessor {
   /** Starts the next flush first, so that the disk works while these requests are answered. */
   #flushed(group: readonly Request[]): void {
     for (const request of group) this.#durable.push(request);
-    if (this.#waiting.some((request) => request.header !== null)) this.#flush();
-    else this.#releaseReads();
+    if (this.#waiting.every((request) => request.header === null)) this.#releaseReads();
+    else if (this.#server.world.disk.prefersLargeGroups === true) this.#flushSoon();
+    else this.#flush();
     if (this.#resumeTimer === null) this.#drainDurable();
   }
 

@@ -16,7 +16,8 @@ export const INITIALIZE_FILE = 'initialize';
  */
 export const INSTALLING_FILE = 'installingSnapshot';
 
-const COMPRESSED = '(?:\\.(?:gz|snappy))?';
+const LOG_NAME = /^log\.([0-9a-fA-F]{1,16})$/;
+const SNAPSHOT_NAME = /^snapshot\.([0-9a-fA-F]{1,16})(?:\.(?:gz|snappy))?$/;
 
 /**
  * A log or a snapshot. `zxid` comes from its name: the first transaction of a log, the last one of
@@ -39,8 +40,8 @@ export interface DataDirectory {
 
 export function readDirectory(entries: readonly FileEntry[]): DataDirectory {
   return {
-    logs: dataFiles(entries, LOG_PREFIX, '').sort(byZxid),
-    snapshots: dataFiles(entries, SNAPSHOT_PREFIX, COMPRESSED).sort(byZxid).reverse(),
+    logs: dataFiles(entries, LOG_NAME).sort(byZxid),
+    snapshots: dataFiles(entries, SNAPSHOT_NAME).sort(byZxid).reverse(),
     hasInitializeFile: entries.some(({ name }) => name === INITIALIZE_FILE),
     hasInstallingFile: entries.some(({ name }) => name === INSTALLING_FILE),
   };
@@ -71,8 +72,7 @@ function hexOf(value: Zxid): string {
   return value.toString(16);
 }
 
-function dataFiles(entries: readonly FileEntry[], prefix: string, suffix: string): DataFile[] {
-  const pattern = new RegExp(`^${prefix}\\.([0-9a-fA-F]{1,16})${suffix}$`);
+function dataFiles(entries: readonly FileEntry[], pattern: RegExp): DataFile[] {
   return entries.flatMap(({ name, sizeBytes }) => {
     const hex = pattern.exec(name)?.[1];
     if (hex === undefined) return [];

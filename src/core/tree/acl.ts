@@ -37,11 +37,10 @@ export function fixupACL(
   acls: readonly ACL[] | null,
   optionalSchemes: readonly string[] = [],
 ): readonly ACL[] {
-  const fixed: ACL[] = [];
-  for (const acl of withoutDuplicates(acls ?? [])) {
-    const entries = fixupOne(acl, authInfo, optionalSchemes) ?? throwInvalidACL(path);
-    for (const entry of entries) fixed.push(entry);
-  }
+  const unique = withoutDuplicates(acls ?? []);
+  const fixed = unique.every((acl) => isAnyone(acl.id))
+    ? unique
+    : unique.flatMap((acl) => fixupOne(acl, authInfo, optionalSchemes) ?? throwInvalidACL(path));
   return fixed.length === 0 ? throwInvalidACL(path) : fixed;
 }
 

@@ -33,7 +33,6 @@ import {
   VERSION,
   VIEW_STAMP,
 } from './nodeRows.ts';
-import { childName } from './paths.ts';
 
 /** Null value for the columns that link to other rows. */
 const NO_ROW = -1;
@@ -221,7 +220,8 @@ export class DataNode implements StatPersisted {
 
   /** A new array of the children's names, oldest first. */
   get children(): string[] {
-    return this.childRows.map((row) => childName(this.#store.node(row).path));
+    const nameStart = this.path.length + 1;
+    return this.childRows.map((row) => this.#store.node(row).path.slice(nameStart));
   }
 
   /** A new array of the children's rows, oldest first. */

@@ -326,8 +326,9 @@ export function readVector<T>(
 ): T[] | null {
   const count = reader.vectorLength(elementBytes);
   if (count === -1) return null;
-  const values: T[] = [];
-  for (let i = 0; i < count; i++) values.push(readElement(reader));
+  // Most vectors have one element, and `push` would allocate room for 17.
+  const values = new Array<T>(count);
+  for (let i = 0; i < count; i++) values[i] = readElement(reader);
   return values;
 }
 

@@ -89,6 +89,7 @@ interface Replacing {
 }
 
 export class FileDisk implements Disk {
+  readonly prefersLargeGroups = true;
   readonly #options: FileDiskOptions;
   readonly #dataFolder: string;
   readonly #logFolder: string;

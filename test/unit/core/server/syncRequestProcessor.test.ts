@@ -21,6 +21,17 @@ const createMany = (client: TestClient, from: number, count: number): void => {
   client.link.write(Buffer.concat(requests));
 };
 
+/** Hands the server a create from each of two clients, with no other event in between. */
+function writeSimultaneously(prefersLargeGroups: boolean) {
+  const testServer = new TestServer();
+  Object.assign(testServer.world.disk, { prefersLargeGroups });
+  const clients = [testServer.connect(), testServer.connect()];
+  const cnxns = [...testServer.factory.cnxns];
+  for (const [index, client] of clients.entries())
+    cnxns[index]?.received(client.request(OpCode.create, create(`/n${index}`)));
+  return { testServer, clients };
+}
+
 describe('group commit', () => {
   test('batches all requests that arrive during a flush into the next one', () => {
     const testServer = new TestServer();
@@ -39,6 +50,20 @@ describe('group commit', () => {
     expect(fsyncTime.count - flushes).toBe(2);
     expect(syncBatchSize.sum - logged).toBe(10);
   });
+
+  test.each([
+    { prefersLargeGroups: false, flushCount: 2 },
+    { prefersLargeGroups: true, flushCount: 1 },
+  ])(
+    'flushes $flushCount times for simultaneous writes of two clients if prefersLargeGroups is $prefersLargeGroups',
+    ({ prefersLargeGroups, flushCount }) => {
+      const { testServer, clients } = writeSimultaneously(prefersLargeGroups);
+      const { fsynctime: fsyncTime } = testServer.server.summaries;
+      const flushes = fsyncTime.count;
+      for (const client of clients) expect(client.reply()).toMatchObject({ xid: 1, err: 0 });
+      expect(fsyncTime.count - flushes).toBe(flushCount);
+    },
+  );
 
   test('answers a large group in order, and lets other events run in between', () => {
     const testServer = new TestServer();
@@ -140,6 +165,19 @@ describe('shutdown', () => {
     testServer.sleep(100);
     expect(tree.nodeCount).toBe(nodeCount);
     expect(tree.getNode('/n899')).toBeNull();
+  });
+
+  test('does not start a flush that was waiting for more transactions', () => {
+    const { testServer, clients } = writeSimultaneously(true);
+    const { db, summaries } = testServer.server;
+    const flushes = summaries.fsynctime.count;
+    let stopped = false;
+    testServer.server.shutdown(() => (stopped = true));
+    expect(stopped).toBe(true);
+    testServer.sleep(100);
+    expect(summaries.fsynctime.count).toBe(flushes);
+    expect(db.tree.getNode('/n0')).toBeNull();
+    for (const client of clients) expect(client.link.frames).toEqual([]);
   });
 
   test('waits for the current flush, and passes no request on afterwards', () => {

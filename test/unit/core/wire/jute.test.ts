@@ -44,6 +44,19 @@ describe('strings', () => {
     );
   });
 
+  it('are not confused with similar ones that were decoded before', () => {
+    const bytes = Array.from({ length: 256 }, (_, byte) => byte);
+    for (const first of [0x61, 0xc3, 0xe9]) {
+      const inputs = bytes.map((second) => Uint8Array.of(first, second));
+      const decoded = inputs.map((input) => {
+        decodeUtf8(encodeUtf8(String.fromCharCode(...input)));
+        return decodeUtf8(input).replaceAll('\ufffd', '');
+      });
+      const standard = inputs.map((input) => new TextDecoder().decode(input));
+      expect(decoded).toEqual(standard.map((value) => value.replaceAll('\ufffd', '')));
+    }
+  });
+
   it('encode a character beyond the BMP as two surrogates, as Java does', () => {
     expect(toHex(encodeUtf8('\u{1f600}'))).toBe('eda0bdedb880');
   });
