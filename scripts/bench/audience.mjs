@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- audience [members]`: connects an audience of clients to three tabs. Measures how long a write
- * takes to reach all of them, the tabs' CPU use, and the recovery after the leader's tab closes.
+ * takes to reach all of them, the tabs' CPU use, and the recovery after the leader's tab closes, and a follower's.
  *
  * The members share one page in a second browser, each with its own connection and session, because hundreds of
  * pages would overload one machine.
@@ -36,6 +36,22 @@ const write = (page, text) =>
 
 const allRead = (audiencePage, text) =>
   audiencePage.evaluate((wanted) => globalThis.tabkeeperClients.allRead('/bench', wanted), text);
+
+/** Closes a tab, and returns the ms until `survivor` has written and until all members have read that. */
+async function measureClosing(tab, survivor, audiencePage, text) {
+  const read = allRead(audiencePage, text);
+  const closedMs = now();
+  await tab.close({ runBeforeUnload: true });
+  for (;;) {
+    try {
+      await write(survivor, text);
+      break;
+    } catch (error) {
+      if (!/connection/i.test(String(error))) throw error;
+    }
+  }
+  return { writtenMs: now() - closedMs, readMs: (await read) - closedMs };
+}
 
 const countsOf = async (audiencePage) => {
   const sids = await audiencePage.evaluate(() => globalThis.tabkeeperClients.servers());
@@ -79,19 +95,12 @@ try {
   const writesMs = now() - writesFromMs;
   const reading = await secondsOf(servers.context, tabs);
 
-  const read = allRead(audiencePage, 'under the next leader');
-  const closedMs = now();
-  await leader.close({ runBeforeUnload: true });
-  for (;;) {
-    try {
-      await write(followers[0], 'under the next leader');
-      break;
-    } catch (error) {
-      if (!/connection/i.test(String(error))) throw error;
-    }
-  }
-  const writtenMs = now() - closedMs;
-  const afterMs = (await read) - closedMs;
+  const failover = await measureClosing(leader, followers[0], audiencePage, 'next leader');
+  const afterFailover = await countsOf(audiencePage);
+
+  const [reopened] = await openTabs(servers.context, server.url + link, 1);
+  const [follower] = (await splitByLeader(followers)).followers;
+  const move = await measureClosing(follower, reopened, audiencePage, 'other followers');
 
   console.log(`${memberCount} members, ${spreadOver}; load ${loadavg()[0].toFixed(1)}\n`);
   const used = (from, to) => to.map((seconds, index) => seconds - from[index]);
@@ -103,9 +112,10 @@ try {
       ['CPU time per server tab while they join, s', spread(used(before, joining), 1)],
       [`a write until all have read it, ms (${WRITE_COUNT} writes)`, spread(readMs)],
       ['CPU use per server tab during the writes, %', spread(busy)],
-      ['leader’s tab closed until the next write, ms', writtenMs.toFixed(0)],
-      ['leader’s tab closed until all have read it, ms', afterMs.toFixed(0)],
-      ['members after the failover', await countsOf(audiencePage)],
+      ['leader’s tab closed until the next write, ms', failover.writtenMs.toFixed(0)],
+      ['leader’s tab closed until all have read it, ms', failover.readMs.toFixed(0)],
+      ['members after the failover', afterFailover],
+      ['a follower’s tab closed until all have read a write, ms', move.readMs.toFixed(0)],
     ],
   );
 } finally {

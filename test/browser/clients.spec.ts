@@ -1,6 +1,6 @@
 /**
- * Clients without a seat, over real WebRTC: they spread across the servers, are counted there, and
- * survive the leader's tab closing.
+ * Clients without a seat, over real WebRTC: they spread across the followers, are counted there, and
+ * survive the closing of the leader's tab or their own server's.
  */
 
 import { cp, mkdtemp, rm } from 'node:fs/promises';
@@ -12,7 +12,7 @@ import { closeTab } from '../../src/testing/playwright/tabs.ts';
 import { openRoom, splitByLeader, write } from './harness/ensemble.ts';
 import { expect, test as base } from './harness/servers.ts';
 
-const CLIENT_COUNT = 12;
+const CLIENT_COUNT = 16;
 
 /**
  * One room server serves both the app and the clients page, because it only relays for its own
@@ -49,36 +49,37 @@ const shownCounts = (page: Page): Promise<number> =>
       texts.reduce((sum, text) => sum + Number(/(\d+)\s+client/.exec(text)?.[1]), 0),
     );
 
-test('clients without a seat spread over the servers, and keep reading after the leader’s tab closes', async ({
-  browser,
-  context,
-  sharedUrl,
-}) => {
-  const { url, pages: tabs } = await openRoom(context, sharedUrl);
-  const { leader, others } = await splitByLeader(tabs);
-  const [staying] = others;
-  if (staying === undefined) throw new Error('there is no other tab');
-  await write(staying, '/said', 'hello hall');
+for (const role of ['leader', 'follower'])
+  test(`clients without a seat spread over the followers, and keep reading after a ${role}’s tab closes`, async ({
+    browser,
+    context,
+    sharedUrl,
+  }) => {
+    const { url, pages: tabs } = await openRoom(context, sharedUrl);
+    const { leader, others } = await splitByLeader(tabs);
+    const [staying, follower] = others;
+    if (staying === undefined || follower === undefined) throw new Error('there is no other tab');
+    await write(staying, '/said', 'hello hall');
 
-  const elsewhere = await browser.newContext({ permissions: ['microphone'] });
-  const clientsPage = await elsewhere.newPage();
-  await clientsPage.goto(`${sharedUrl}clients.html`);
-  await clientsPage.waitForFunction(() => globalThis.tabkeeperClients !== undefined);
-  await clientsPage.evaluate(async ([to, count]) => globalThis.tabkeeperClients?.open(to, count), [
-    url,
-    CLIENT_COUNT,
-  ] as const);
-  const readAll = (): Promise<readonly string[] | undefined> =>
-    clientsPage.evaluate(async () => globalThis.tabkeeperClients?.read('/said'));
-  expect(await readAll()).toEqual(Array(CLIENT_COUNT).fill('hello hall'));
-  const servers = await clientsPage.evaluate(() => globalThis.tabkeeperClients?.servers());
-  expect(new Set(servers).size).toBeGreaterThan(1);
-  for (const each of tabs) await expect.poll(() => shownCounts(each)).toBe(CLIENT_COUNT);
-  await expect(staying.getByTestId('member')).toHaveCount(3);
-  await staying.screenshot({ path: test.info().outputPath('counted.png') });
+    const elsewhere = await browser.newContext({ permissions: ['microphone'] });
+    const clientsPage = await elsewhere.newPage();
+    await clientsPage.goto(`${sharedUrl}clients.html`);
+    await clientsPage.waitForFunction(() => globalThis.tabkeeperClients !== undefined);
+    await clientsPage.evaluate(
+      async ([to, count]) => globalThis.tabkeeperClients?.open(to, count),
+      [url, CLIENT_COUNT] as const,
+    );
+    const readAll = (): Promise<readonly string[] | undefined> =>
+      clientsPage.evaluate(async () => globalThis.tabkeeperClients?.read('/said'));
+    expect(await readAll()).toEqual(Array(CLIENT_COUNT).fill('hello hall'));
+    const servers = await clientsPage.evaluate(() => globalThis.tabkeeperClients?.servers());
+    expect(new Set(servers).size).toBe(2);
+    for (const each of tabs) await expect.poll(() => shownCounts(each)).toBe(CLIENT_COUNT);
+    await expect(staying.getByTestId('member')).toHaveCount(3);
+    await staying.screenshot({ path: test.info().outputPath('counted.png') });
 
-  await closeTab(leader);
-  await expect.poll(() => shownCounts(staying)).toBe(CLIENT_COUNT);
-  expect(await readAll()).toEqual(Array(CLIENT_COUNT).fill('hello hall'));
-  await elsewhere.close();
-});
+    await closeTab(role === 'leader' ? leader : follower);
+    await expect.poll(() => shownCounts(staying)).toBe(CLIENT_COUNT);
+    expect(await readAll()).toEqual(Array(CLIENT_COUNT).fill('hello hall'));
+    await elsewhere.close();
+  });

@@ -138,6 +138,8 @@ export type RoomMessage =
 export type LinkSignal =
   /** The lower sid asks the higher one to open the link. */
   | { readonly kind: 'ask' }
+  /** A busy server will open the link to this client when its turn comes. Older builds ignore this. */
+  | { readonly kind: 'queued' }
   /** simple-peer's offer, answer or candidate, as JSON. */
   | { readonly kind: 'webrtc'; readonly link: string; readonly data: string }
   /** WebRTC does not connect: use a BroadcastChannel instead. */
@@ -209,6 +211,7 @@ const claimField = shape<Claim>({
 
 const signalField = variants<'kind', LinkSignal>('kind', {
   ask: {},
+  queued: {},
   webrtc: { link: idField, data: anyText },
   broadcast: { link: idField },
   broadcastReady: { link: idField },

@@ -1,6 +1,8 @@
 /**
  * A server's peer links to members without a seat, which may use only its client port. The link is the only state kept
  * for a client; after losing it, the client requests a new one from any server.
+ *
+ * Setting up WebRTC is expensive, so a crowd of new clients waits in a queue, which moves as fast as they answer.
  */
 
 import type { Clock } from '../../core/ports/clock.ts';
@@ -17,11 +19,17 @@ import type { Pipe, PipeHandler } from '../transport/pipe.ts';
  * some.
  */
 export const MAX_CLIENT_COUNT = 300;
-/**
- * Maximum concurrent link setups. With more, all of them would hit the WebRTC timeout. Rejected clients retry within a
- * second.
- */
+/** Maximum concurrent link setups. */
 const MAX_OPENING_COUNT = 24;
+/**
+ * Maximum offers that await an answer. On a busy machine more would delay each other, until every setup also starts the
+ * relay and then times out.
+ */
+export const MAX_UNANSWERED_COUNT = 4;
+/** An offer that is unanswered for this long no longer holds up the queue. */
+const ANSWER_TIMEOUT_MS = 1_000;
+/** Minimum interval between keep-alives, unless the server has started or stopped serving. */
+const MIN_KEEP_ALIVE_GAP_MS = 250;
 /** A client that sends no signal for this long during link setup is dropped. */
 const OPENING_SILENCE_MS = 10_000;
 
@@ -38,8 +46,9 @@ export interface ClientLinksWorld {
 
 interface Client {
   readonly pair: LinkPair;
-  /** False until its first link is up. */
-  wasUp: boolean;
+  /** The progress of its first link. It stays `up` afterwards. */
+  stage: 'queued' | 'offered' | 'answered' | 'up';
+  offeredAtMs: number;
   signalledAtMs: number;
   /** The client is in this browser. */
   isNearby: boolean;
@@ -49,6 +58,7 @@ export class ClientLinks {
   readonly #world: ClientLinksWorld;
   readonly #clients = new Map<TabId, Client>();
   readonly #stalls = new StallDetector();
+  #lastKeepAlive = { atMs: -Infinity, isServing: false };
 
   constructor(world: ClientLinksWorld) {
     this.#world = world;
@@ -63,18 +73,28 @@ export class ClientLinks {
     if (client === null) return;
     if (via === 'broadcast') client.isNearby = true;
     client.signalledAtMs = this.#world.clock.now();
-    client.pair.signalled(signal);
+    if (client.stage === 'offered' && signal.kind !== 'ask') client.stage = 'answered';
+    if (client.stage !== 'queued') client.pair.signalled(signal);
+    this.#openQueued();
+    if (client.stage === 'queued') this.#world.signal(tab, { kind: 'queued' });
   }
 
   tick(report: ServerReport | null): void {
     const nowMs = this.#world.clock.now();
+    const isServing = report?.serving === true;
+    const last = this.#lastKeepAlive;
+    // An election changes the report several times, and a message to every client for each change would slow it down.
+    if (isServing === last.isServing && nowMs - last.atMs < MIN_KEEP_ALIVE_GAP_MS) return;
+    this.#lastKeepAlive = { atMs: nowMs, isServing };
     const wasStalled = this.#stalls.at(nowMs);
     const text = JSON.stringify(report);
-    for (const [tab, { pair, wasUp, signalledAtMs }] of [...this.#clients]) {
-      if (!wasUp && nowMs - signalledAtMs >= OPENING_SILENCE_MS) this.#drop(tab, 'no link came up');
+    for (const [tab, { pair, stage, signalledAtMs }] of [...this.#clients]) {
+      const isSilent = stage !== 'up' && nowMs - signalledAtMs >= OPENING_SILENCE_MS;
+      if (isSilent) this.#drop(tab, 'no link came up');
       if (wasStalled) pair.forgiveSilence(nowMs);
       pair.tick(text, nowMs);
     }
+    this.#openQueued();
   }
 
   sayGoodbye(): void {
@@ -82,15 +102,39 @@ export class ClientLinks {
     for (const tab of [...this.#clients.keys()]) this.#drop(tab, 'this tab closed');
   }
 
-  /** Returns null if a limit has been reached. */
+  /** Adds a client to the queue. Returns null if the server is full. */
   #admit(tab: TabId): Client | null {
-    const openingCount = [...this.#clients.values()].filter(isOpening).length;
-    if (this.count >= MAX_CLIENT_COUNT || openingCount >= MAX_OPENING_COUNT) return null;
-    const signalledAtMs = this.#world.clock.now();
-    const client = { pair: this.#pair(tab), wasUp: false, signalledAtMs, isNearby: false };
+    if (this.count >= MAX_CLIENT_COUNT) return null;
+    const client: Client = {
+      pair: this.#pair(tab),
+      stage: 'queued',
+      offeredAtMs: -Infinity,
+      signalledAtMs: this.#world.clock.now(),
+      isNearby: false,
+    };
     this.#clients.set(tab, client);
     this.#world.changed();
     return client;
+  }
+
+  /** Offers links to queued clients in order of arrival, as far as the limits allow. */
+  #openQueued(): void {
+    const nowMs = this.#world.clock.now();
+    const clients = [...this.#clients.values()];
+    const opening = clients.filter(({ stage }) => stage === 'offered' || stage === 'answered');
+    const unanswered = opening.filter(
+      ({ stage, offeredAtMs }) => stage === 'offered' && nowMs - offeredAtMs < ANSWER_TIMEOUT_MS,
+    );
+    const freeCount = Math.min(
+      MAX_OPENING_COUNT - opening.length,
+      MAX_UNANSWERED_COUNT - unanswered.length,
+    );
+    const queued = clients.filter(({ stage }) => stage === 'queued');
+    for (const client of queued.slice(0, Math.max(0, freeCount))) {
+      client.stage = 'offered';
+      client.offeredAtMs = nowMs;
+      client.pair.connect();
+    }
   }
 
   #pair(tab: TabId): LinkPair {
@@ -109,9 +153,12 @@ export class ClientLinks {
       changed: (state, _via, reason) => {
         const client = this.#clients.get(tab);
         if (client === undefined) return;
-        if (state === 'up') client.wasUp = true;
+        if (state === 'up' && client.stage !== 'up') {
+          client.stage = 'up';
+          clock.soon(() => this.#openQueued());
+        }
         // WebRTC may have failed while the relay is still being tried.
-        if (state !== 'down' || !client.wasUp) return;
+        if (state !== 'down' || client.stage !== 'up') return;
         // Deferred, because the client may already be requesting a new link.
         clock.soon(() => this.#dropDead(tab, reason));
       },
@@ -131,8 +178,6 @@ export class ClientLinks {
     this.#world.changed();
   }
 }
-
-const isOpening = ({ wasUp }: Client): boolean => !wasUp;
 
 function refuse(pipe: Pipe): PipeHandler {
   pipe.close();

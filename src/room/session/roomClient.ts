@@ -31,8 +31,10 @@ import { WaitingDials } from '../transport/waitingDials.ts';
 export const ANY_SERVER: Address = 'room';
 /** How long a connection attempt waits for a server to be found. */
 const DIAL_TIMEOUT_MS = 10_000;
-/** Timeout for link setup, after which another server is tried. A busy server admits its clients a few at a time. */
+/** Timeout for link setup, after which another server is tried. It restarts whenever the server confirms our place in its queue. */
 const LINK_TIMEOUT_MS = 8_000;
+/** Minimum interval between requests for a link while in a server's queue. */
+const QUEUED_ASK_MS = 3_000;
 /** How long to wait for a server that has no leader before looking for another one. */
 const ELECTION_WAIT_MS = 2_000;
 const TICK_MS = 500;
@@ -70,6 +72,8 @@ interface Linked {
   heardAtMs: number;
   /** Deadline for its link to come up. */
   giveUpAtMs: number;
+  /** When it last confirmed our place in its queue. */
+  queuedAtMs: number;
 }
 
 export class RoomClient {
@@ -188,7 +192,7 @@ export class RoomClient {
     return pipe;
   }
 
-  /** Connects the pending dials whose server is linked, and starts a search for the others. */
+  /** Connects the pending dials whose server is linked, and starts a search for those that need another. */
   #connectDials(): void {
     for (const [to, dials] of this.#waiting) {
       const linked = this.#links.get(to === ANY ? (this.#home ?? ANY) : to);
@@ -197,11 +201,20 @@ export class RoomClient {
         if (!pipe.closed) pipe.attach(linked.pair.dial(port, pipe.linkHandler));
       }
     }
-    if (this.#isWaiting) this.#search.start();
+    if (this.#needsSearch) this.#search.start();
   }
 
-  get #isWaiting(): boolean {
-    return [...this.#waiting.values()].some((dials) => !dials.isEmpty);
+  /** Every server answers a search, so a whole audience must not start one while it only waits for an election. */
+  get #needsSearch(): boolean {
+    return [...this.#waiting].some(
+      ([to, dials]) => !dials.isEmpty && (to !== ANY || !this.#keepsHome),
+    );
+  }
+
+  /** Whether the server for {@link ANY_SERVER} serves, or may soon. */
+  get #keepsHome(): boolean {
+    const home = this.#links.get(this.#home ?? ANY);
+    return this.#world.clock.now() - (home?.servedAtMs ?? -Infinity) < ELECTION_WAIT_MS;
   }
 
   /** Handles search results. Returns whether the search should continue. */
@@ -215,16 +228,14 @@ export class RoomClient {
       linked.isDialledByNumber ||= to !== ANY;
     }
     this.#connectDials();
-    return this.#isWaiting;
+    return this.#needsSearch;
   }
 
   /**
    * Picks a new server for {@link ANY_SERVER}. Returns null if the current one may recover soon or none is available.
    */
   #newHome(): FoundServer | null {
-    const home = this.#links.get(this.#home ?? ANY);
-    const waitedMs = this.#world.clock.now() - (home?.servedAtMs ?? -Infinity);
-    if (waitedMs < ELECTION_WAIT_MS) return null;
+    if (this.#keepsHome) return null;
     return pickServer(this.#search.found.values(), this.#avoided, this.#world.random);
   }
 
@@ -242,7 +253,10 @@ export class RoomClient {
       clock,
       makeLink,
       newLinkId: () => newId(random),
-      signal: (signal) => this.#signalling.send(tab, { type: 'clientLink', signal }),
+      signal: (signal) => {
+        if (signal.kind === 'ask' && clock.now() - linked.queuedAtMs < QUEUED_ASK_MS) return;
+        this.#signalling.send(tab, { type: 'clientLink', signal });
+      },
       sameBrowser: () => linked.isNearby,
       incoming: (_port, pipe) => {
         pipe.close();
@@ -270,6 +284,7 @@ export class RoomClient {
       servedAtMs: nowMs,
       heardAtMs: nowMs,
       giveUpAtMs: nowMs + LINK_TIMEOUT_MS,
+      queuedAtMs: -Infinity,
     };
     this.#links.set(sid, linked);
     this.#avoided.add(tab);
@@ -304,6 +319,7 @@ export class RoomClient {
       if (this.#avoided.has(tab) && nowMs >= giveUpAtMs) this.#drop(linked, 'no link came up');
       else if (nowMs - heardAtMs >= QUIET_MS) pair.tick('', nowMs);
     }
+    this.#connectDials();
     this.#world.clock.after(TICK_MS, () => this.#tick());
   }
 
@@ -333,8 +349,11 @@ export class RoomClient {
     for (const linked of this.#links.values()) {
       if (linked.tab !== from) continue;
       linked.isNearby ||= isNearby;
-      // The server is alive but busy, and no other server can replace it, so extend the deadline.
-      if (linked.isDialledByNumber) linked.giveUpAtMs = this.#world.clock.now() + LINK_TIMEOUT_MS;
+      const nowMs = this.#world.clock.now();
+      const isQueued = signal.kind === 'queued';
+      if (isQueued) linked.queuedAtMs = nowMs;
+      // The server is alive but busy. Another one would have a queue too, or cannot replace it.
+      if (isQueued || linked.isDialledByNumber) linked.giveUpAtMs = nowMs + LINK_TIMEOUT_MS;
       linked.pair.signalled(signal);
     }
   }

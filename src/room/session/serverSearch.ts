@@ -11,6 +11,8 @@ import { type BackoffOptions, Backoff } from '../transport/backoff.ts';
 
 /** How long to collect replies. Taking the first reply would send every client to the same server. */
 const GATHER_MS = 250;
+/** How much longer to wait if only the leader has replied. The others have the clients, and so may be slower. */
+const LEARNER_WAIT_MS = 2_000;
 /** Backoff between broadcasts. */
 const BACKOFF: BackoffOptions = { firstMs: 500, lastMs: 4_000 };
 
@@ -33,7 +35,7 @@ export class ServerSearch {
   #expectedCount: number | null = null;
   #timer: Timer | null = null;
   readonly #backoff = new Backoff(BACKOFF);
-  #gathering = false;
+  #stage: 'gathering' | 'awaitingLearner' | 'over' = 'over';
 
   constructor(clock: Clock, ask: () => void, answered: () => boolean) {
     this.#clock = clock;
@@ -66,21 +68,34 @@ export class ServerSearch {
     this.#heard.add(tab);
     if (server !== null) this.found.set(server.sid, server);
     if (this.#timer === null) return;
-    if (!this.#gathering || this.#heard.size === this.#expectedCount) this.#enough();
+    const isWaiting =
+      this.#stage === 'awaitingLearner' ? this.#lacksLearner : this.#stage === 'gathering';
+    if (!isWaiting || this.#heard.size === this.#expectedCount) this.#enough();
   }
 
   #begin(): void {
     this.#timer?.cancel();
     this.found.clear();
     this.#heard.clear();
-    this.#gathering = true;
-    this.#timer = this.#clock.after(GATHER_MS, () => this.#enough());
+    this.#stage = 'gathering';
+    this.#timer = this.#clock.after(GATHER_MS, () => {
+      if (!this.#lacksLearner) return this.#enough();
+      this.#stage = 'awaitingLearner';
+      this.#timer = this.#clock.after(LEARNER_WAIT_MS, () => this.#enough());
+    });
     this.#ask();
   }
 
+  /** Whether replies are missing, and none so far came from a server other than the leader. */
+  get #lacksLearner(): boolean {
+    return (
+      this.#heard.size < (this.#expectedCount ?? 0) && [...this.found.values()].every(isLeader)
+    );
+  }
+
   #enough(): void {
-    const isNew = this.#gathering;
-    this.#gathering = false;
+    const isNew = this.#stage !== 'over';
+    this.#stage = 'over';
     if (!this.#answered()) this.stop();
     else if (isNew) this.#pause();
   }
@@ -94,6 +109,9 @@ export class ServerSearch {
 /**
  * Picks two servers at random and returns the first, unless the second has significantly fewer clients. Always picking
  * the least loaded would send all concurrent clients to one server. Servers in `avoided` are a last resort.
+ *
+ * The leader is picked only if no other server has room. It has the most work already, and when it fails its clients
+ * would need new links just while the others hold an election.
  */
 export function pickServer(
   found: Iterable<FoundServer>,
@@ -104,7 +122,8 @@ export function pickServer(
     ({ report }) => report?.serving === true && clientCountOf(report) < MAX_CLIENT_COUNT,
   );
   const good = free.filter(({ tab }) => !avoided.has(tab));
-  const choice = good.length > 0 ? good : free;
+  const learners = good.filter((server) => !isLeader(server));
+  const choice = [learners, good].find(({ length }) => length > 0) ?? free;
   const [first, second] = [one(choice, random), one(choice, random)];
   if (first === null || second === null) return null;
   const totalCount = choice.reduce((sum, { report }) => sum + clientCountOf(report), 0);
@@ -112,6 +131,8 @@ export function pickServer(
   // A smaller difference is random noise. If a whole audience reacted to it, the imbalance would grow.
   return difference > Math.sqrt(totalCount) ? second : first;
 }
+
+const isLeader = ({ report }: FoundServer): boolean => report?.state === 'LEADING';
 
 /** Older versions do not report a client count and accept no clients. */
 const clientCountOf = (report: ServerReport | null): number => report?.clientCount ?? Infinity;

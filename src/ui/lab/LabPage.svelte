@@ -3,7 +3,6 @@
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import GitBranch from '@lucide/svelte/icons/git-branch';
   import ShieldOff from '@lucide/svelte/icons/shield-off';
-  import { untrack } from 'svelte';
   import { innerWidth } from 'svelte/reactivity/window';
   import { errorMessage } from '../../core/base/errors.ts';
   import EmptyState from '../design/EmptyState.svelte';
@@ -34,6 +33,8 @@
 
   /** The width that the header needs for all its buttons. */
   const FULL_HEADER_REM = 66;
+  /** Saving writes the whole run, so it waits until the command has been shown. */
+  const SAVE_DELAY_MS = 300;
 
   const isCompact = $derived((innerWidth.current ?? 0) / pageSize.rem < FULL_HEADER_REM);
   const { lab } = $derived(session);
@@ -69,7 +70,9 @@
 
   // Saves after each command. The moment shown changes with every frame, so it is saved when the page is left.
   $effect(() => {
-    if (lab.branches.all.length > 0) untrack(() => session.save());
+    if (lab.branches.all.length === 0) return undefined;
+    const timer = setTimeout(() => session.save(), SAVE_DELAY_MS);
+    return () => clearTimeout(timer);
   });
 
   async function openDropped(event: DragEvent): Promise<void> {

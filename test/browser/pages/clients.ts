@@ -12,8 +12,8 @@ interface Client {
   readonly zk: ZooKeeper;
 }
 
-/** The longest session timeout that servers allow, because a busy machine may stall this page. */
-const OPTIONS = { addresses: [ANY_SERVER], sessionTimeoutMs: 40_000 };
+/** The options of the audience page. Its long session timeout also helps when a busy machine stalls this page. */
+const OPTIONS = { addresses: [ANY_SERVER], sessionTimeoutMs: 40_000, maxReconnectPauseMs: 300 };
 
 const opened: Client[] = [];
 

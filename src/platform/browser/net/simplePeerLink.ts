@@ -88,7 +88,7 @@ export class SimplePeerLink implements PeerLink {
     this.#connection.addEventListener('icegatheringstatechange', () => this.#maybeHopeless());
     this.#peer.on('signal', (data) => {
       if (isCandidate(data)) this.#candidateCount++;
-      handler.signal(JSON.stringify(data));
+      if (!isActiveTcpCandidate(data)) handler.signal(JSON.stringify(data));
     });
     this.#peer.on('error', (error) => this.#end(error.message));
     this.#peer.on('close', () => this.#end('the link was closed'));
@@ -209,6 +209,10 @@ function offerPromptly(peer: SimplePeer.Instance): void {
 /** A browser's last candidate may be empty, which only means that there are no more. */
 const isCandidate = (signal: SimplePeer.SignalData): boolean =>
   signal.type === 'candidate' && signal.candidate.candidate !== '';
+
+/** Nobody can connect to such a candidate (RFC 6544), so the other side has no use for it. */
+const isActiveTcpCandidate = (signal: SimplePeer.SignalData): boolean =>
+  signal.type === 'candidate' && signal.candidate.candidate.includes(' tcptype active');
 
 function isSignal(value: unknown): value is SimplePeer.SignalData {
   if (typeof value !== 'object' || value === null || !('type' in value)) return false;

@@ -1,6 +1,7 @@
 /** Members without a seat: how they find servers, spread over them, and how much traffic they cause. */
 
 import { describe, expect, it } from 'vitest';
+import { MAX_UNANSWERED_COUNT } from '../../../../src/room/session/clientLinks.ts';
 import { type FoundServer, pickServer } from '../../../../src/room/session/serverSearch.ts';
 import { testRandom } from '../membership/testWorld.ts';
 import { TestClient, TestHall, type TestServer } from './testHall.ts';
@@ -42,6 +43,60 @@ describe('an audience of 200 members without a seat', () => {
     await hall.run(8_000);
     expect(allConnected(clients)).toBe(true);
     expect(third?.clientCount).toBe(CLIENT_COUNT);
+  });
+
+  it('gets one link each from a slow server, a few at a time, however long the queue is', async () => {
+    const [hall] = await hallOf([1]);
+    hall.relay.signalMs = 150;
+    const clients = Array.from({ length: CLIENT_COUNT }, () => new TestClient(hall));
+    let mostUnansweredCount = 0;
+    for (let step = 0; step < 200; step++) {
+      await hall.run(100, 100);
+      const unanswered = [...hall.links.values()].filter((ends) => ends.length === 1);
+      mostUnansweredCount = Math.max(mostUnansweredCount, unanswered.length);
+    }
+    expect(allConnected(clients)).toBe(true);
+    expect(mostUnansweredCount).toBe(MAX_UNANSWERED_COUNT);
+    expect(hall.links.size).toBe(CLIENT_COUNT);
+  });
+
+  it('is not held up for long by members that vanish while they wait', async () => {
+    const [hall] = await hallOf([1]);
+    const vanishing = Array.from({ length: 3 * MAX_UNANSWERED_COUNT }, () => new TestClient(hall));
+    await hall.run(22);
+    expect(hall.links.size).toBe(MAX_UNANSWERED_COUNT);
+    for (const { member } of vanishing) member.leave();
+    const client = new TestClient(hall);
+    await hall.run(5_000, 10);
+    expect(client.isConnected).toBe(true);
+  });
+
+  it('avoids the leader, even if only the leader answers promptly', async () => {
+    const [hall, servers] = await hallOf([1, 2, 3]);
+    for (const [index, server] of servers.entries()) {
+      server.isLeader = index === 0;
+      server.serve(true);
+      if (index > 0) hall.relay.busyUntilMs.set(server.session.tab, hall.time.nowMs + 1_000);
+    }
+    const clients = Array.from({ length: 20 }, () => new TestClient(hall));
+    await hall.run(3_000, 10);
+    expect(allConnected(clients)).toBe(true);
+    expect(counts(servers)[0]).toBe(0);
+  });
+
+  it('waits for an election without signalling', async () => {
+    const [hall, servers] = await hallOf([1]);
+    const clients = Array.from({ length: 20 }, () => new TestClient(hall));
+    await hall.run(2_000, 10);
+    const before = hall.relay.deliveredCount;
+    servers[0]?.serve(false);
+    servers[0]?.hangUp();
+    await hall.run(1_000, 10);
+    expect(clients.some(({ isConnected }) => isConnected)).toBe(false);
+    servers[0]?.serve(true);
+    await hall.run(20);
+    expect(allConnected(clients)).toBe(true);
+    expect(hall.relay.deliveredCount).toBe(before);
   });
 });
 
@@ -163,6 +218,15 @@ describe('the choice of a server for a new client', () => {
   it('requires a server that is running, has a free place and supports such clients', () => {
     expect(picks([server(1), server(2, 300), server(3, 0, false)])).toEqual(new Set());
     expect(picks([server(1), server(2, 299), server(3, 0, false)])).toEqual(new Set([2]));
+  });
+
+  it('falls on the leader only if no other server has room', () => {
+    const leader: FoundServer = {
+      ...server(1),
+      report: { state: 'LEADING', serving: true, zxid: '0', clientCount: 0 },
+    };
+    expect(picks([leader, server(2, 299)])).toEqual(new Set([2]));
+    expect(picks([leader, server(2, 300)])).toEqual(new Set([1]));
   });
 
   it('avoids a server that the client lost before, unless it is the only one', () => {

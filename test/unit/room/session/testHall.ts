@@ -150,6 +150,7 @@ export class TestServer {
   readonly #connections = new Set<Connection>();
   #isServing = false;
   isOpen = true;
+  isLeader = false;
   /** Time between its keep-alives. */
   tickMs = TICK_MS;
   /** It has lost its seat to another tab, after which a page starts over. */
@@ -235,7 +236,8 @@ export class TestServer {
   }
 
   #report(): ServerReport {
-    const state = this.#isServing ? 'FOLLOWING' : 'LOOKING';
+    const role = this.isLeader ? 'LEADING' : 'FOLLOWING';
+    const state = this.#isServing ? role : 'LOOKING';
     return { state, serving: this.#isServing, zxid: '0', clientCount: this.clientCount };
   }
 
