@@ -13,12 +13,8 @@ import { LinkPair, type LinkPairWorld } from '../transport/linkPair.ts';
 import { AdaptiveTimeout } from '../transport/adaptiveTimeout.ts';
 import { GOODBYE } from '../transport/peerLink.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
+import { MAX_CLIENT_COUNT } from './serverSearch.ts';
 
-/**
- * Maximum clients per server. Chromium allows a page about 500 WebRTC connections, and links to other servers need
- * some.
- */
-export const MAX_CLIENT_COUNT = 300;
 /** Maximum concurrent link setups. */
 const MAX_OPENING_COUNT = 24;
 /**

@@ -6,9 +6,13 @@
 import type { Clock, Timer } from '../../core/ports/clock.ts';
 import type { Random } from '../../core/ports/random.ts';
 import type { ServerReport, TabId } from '../membership/messages.ts';
-import { MAX_CLIENT_COUNT } from './clientLinks.ts';
 import { type BackoffOptions, Backoff } from '../transport/backoff.ts';
 
+/**
+ * Maximum clients per server. Chromium allows a page about 500 WebRTC connections, and links to other servers need
+ * some.
+ */
+export const MAX_CLIENT_COUNT = 300;
 /** How long to collect replies. Taking the first reply would send every client to the same server. */
 const GATHER_MS = 250;
 /** How much longer to wait if only the leader has replied. The others have the clients, and so may be slower. */
