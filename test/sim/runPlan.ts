@@ -53,6 +53,8 @@ export interface PlanOptions {
   readonly wide: boolean;
   /** With `wide`, turns on read-only mode for a quarter of the seeds. */
   readonly readOnly: boolean;
+  /** For a quarter of the seeds, flushes wait for more transactions, as they do in Node. */
+  readonly largeGroups: boolean;
   /** Enables dynamic reconfiguration and adds `reconfig` requests. */
   readonly reconfig: boolean;
 }
@@ -63,6 +65,7 @@ const DEFAULT_PLAN_OPTIONS: PlanOptions = {
   extras: true,
   wide: true,
   readOnly: true,
+  largeGroups: true,
   reconfig: false,
 };
 
@@ -75,7 +78,7 @@ const READ_ONLY_MODE = { readOnlyModeEnabled: true, localSessionsEnabled: true }
 export const FINAL_GAP_MS = 300;
 
 export function drawPlan(seed: number, options: Partial<PlanOptions> = {}): RunPlan {
-  const { servers, maxEventCount, extras, wide, readOnly, reconfig } = {
+  const { servers, maxEventCount, extras, wide, readOnly, largeGroups, reconfig } = {
     ...DEFAULT_PLAN_OPTIONS,
     ...options,
   };
@@ -103,8 +106,12 @@ export function drawPlan(seed: number, options: Partial<PlanOptions> = {}): RunP
       ...(isReadOnlyMode ? READ_ONLY_MODE : {}),
     },
     network: drawNetwork(random),
-    // Even seeds use a journal, as a browser tab does. This draws no random numbers.
-    disk: { ...drawDisk(random), ...(seed % 2 === 0 ? { journalBytes: JOURNAL_BYTES } : {}) },
+    // Even seeds use a journal, as a browser tab does. These choices draw no random numbers.
+    disk: {
+      ...drawDisk(random),
+      ...(seed % 2 === 0 ? { journalBytes: JOURNAL_BYTES } : {}),
+      ...(largeGroups && seed % 4 === 1 ? { prefersLargeGroups: true } : {}),
+    },
     clockRates: Array.from({ length: serverCount }, () =>
       random.chance(0.7) ? 1 : random.between(0.97, 1.03),
     ),

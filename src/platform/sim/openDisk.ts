@@ -19,6 +19,7 @@ import type { Operation, ReplaceOperation, SimDisk } from './simDisk.ts';
 const MAX_QUEUED_OPERATIONS_COUNT = 1_000_000;
 
 export class OpenDisk implements Disk {
+  readonly prefersLargeGroups: boolean;
   readonly #medium: SimDisk;
   readonly #clock: SimClock;
   #queue: Operation[] = [];
@@ -28,7 +29,8 @@ export class OpenDisk implements Disk {
   #error: DiskError | null = null;
   #fenced = false;
 
-  constructor(medium: SimDisk, clock: SimClock) {
+  constructor(medium: SimDisk, clock: SimClock, prefersLargeGroups: boolean) {
+    this.prefersLargeGroups = prefersLargeGroups;
     this.#medium = medium;
     this.#clock = clock;
   }

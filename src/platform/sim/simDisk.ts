@@ -23,6 +23,8 @@ export interface SimDiskOptions {
   readonly largeFiles?: { readonly aboveBytes: number; readonly ms: readonly [number, number] };
   /** If set, flushes go to a journal of this size, as in a browser tab. */
   readonly journalBytes?: number;
+  /** See {@link Disk.prefersLargeGroups}. */
+  readonly prefersLargeGroups?: boolean;
 }
 
 /** How much unflushed data survives a crash. `kept` models a killed process on a machine that stays up. */
@@ -118,7 +120,7 @@ export class SimDisk {
   /** Opens the directory for a new process and fences the previous owner. */
   open(clock: SimClock): Disk {
     this.#owner?.fence();
-    const owner = new OpenDisk(this, clock);
+    const owner = new OpenDisk(this, clock, this.#options.prefersLargeGroups === true);
     this.#owner = owner;
     return owner;
   }

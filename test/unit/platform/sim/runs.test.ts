@@ -138,7 +138,8 @@ const REGRESSIONS: readonly (readonly [
 
 for (const [bug, seeds, options = { extras: false }] of REGRESSIONS) {
   test(`regression: ${bug}`, () => {
-    for (const seed of seeds) runPassingSeed(seed, { wide: false, readOnly: false, ...options });
+    const original = { wide: false, readOnly: false, largeGroups: false, ...options };
+    for (const seed of seeds) runPassingSeed(seed, original);
   });
 }
 
