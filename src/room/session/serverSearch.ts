@@ -13,9 +13,9 @@ import { type BackoffOptions, Backoff } from '../transport/backoff.ts';
  * some.
  */
 export const MAX_CLIENT_COUNT = 300;
-/** How long to collect replies. Taking the first reply would send every client to the same server. */
+/** Minimum time to wait for missing replies. Taking the first reply would send every client to the same server. */
 const GATHER_MS = 250;
-/** How much longer to wait if only the leader has replied. The others have the clients, and so may be slower. */
+/** How long to wait for the first reply from a server other than the leader, if the room server knows of tabs. */
 const LEARNER_WAIT_MS = 2_000;
 /** Backoff between broadcasts. */
 const BACKOFF: BackoffOptions = { firstMs: 500, lastMs: 4_000 };
@@ -39,7 +39,8 @@ export class ServerSearch {
   #expectedCount: number | null = null;
   #timer: Timer | null = null;
   readonly #backoff = new Backoff(BACKOFF);
-  #stage: 'gathering' | 'awaitingLearner' | 'over' = 'over';
+  #gathering = false;
+  #askedAtMs = 0;
 
   constructor(clock: Clock, ask: () => void, answered: () => boolean) {
     this.#clock = clock;
@@ -69,37 +70,39 @@ export class ServerSearch {
 
   /** Records a reply. `server` is null if the tab is not a server. */
   heard(tab: TabId, server: FoundServer | null): void {
+    const hadLearner = this.#hasLearner;
     this.#heard.add(tab);
     if (server !== null) this.found.set(server.sid, server);
     if (this.#timer === null) return;
-    const isWaiting =
-      this.#stage === 'awaitingLearner' ? this.#lacksLearner : this.#stage === 'gathering';
-    if (!isWaiting || this.#heard.size === this.#expectedCount) this.#enough();
+    if (!this.#gathering || this.#heard.size === this.#expectedCount) this.#enough();
+    else if (this.#hasLearner && !hadLearner) {
+      // If this reply was slow, the others are probably late rather than lost.
+      const tookMs = this.#clock.now() - this.#askedAtMs;
+      this.#gatherFor(Math.max(GATHER_MS - tookMs, tookMs));
+    }
+  }
+
+  get #hasLearner(): boolean {
+    return ![...this.found.values()].every(isLeader);
   }
 
   #begin(): void {
-    this.#timer?.cancel();
     this.found.clear();
     this.#heard.clear();
-    this.#stage = 'gathering';
-    this.#timer = this.#clock.after(GATHER_MS, () => {
-      if (!this.#lacksLearner) return this.#enough();
-      this.#stage = 'awaitingLearner';
-      this.#timer = this.#clock.after(LEARNER_WAIT_MS, () => this.#enough());
-    });
+    this.#gathering = true;
+    this.#askedAtMs = this.#clock.now();
+    this.#gatherFor((this.#expectedCount ?? 0) > 0 ? LEARNER_WAIT_MS : GATHER_MS);
     this.#ask();
   }
 
-  /** Whether replies are missing, and none so far came from a server other than the leader. */
-  get #lacksLearner(): boolean {
-    return (
-      this.#heard.size < (this.#expectedCount ?? 0) && [...this.found.values()].every(isLeader)
-    );
+  #gatherFor(durationMs: number): void {
+    this.#timer?.cancel();
+    this.#timer = this.#clock.after(durationMs, () => this.#enough());
   }
 
   #enough(): void {
-    const isNew = this.#stage !== 'over';
-    this.#stage = 'over';
+    const isNew = this.#gathering;
+    this.#gathering = false;
     if (!this.#answered()) this.stop();
     else if (isNew) this.#pause();
   }
