@@ -39,10 +39,7 @@ export interface ElectionPeer {
    * if reconfiguration is disabled, or only the version has changed.
    */
   configReceived(verifier: QuorumVerifier, from: Sid): boolean;
-  /**
-   * Called when a LOOKING voter sends its vote while this server has a leader. Only `Leader` uses
-   * this (`reportLookingSid`).
-   */
+  /** Called when a LOOKING voter sends its vote while this server has a leader. */
   lookingPeer(sid: Sid, vote: Vote): void;
   /**
    * Called when the election port cannot be bound. The server cannot vote without it and must stop.

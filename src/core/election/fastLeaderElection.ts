@@ -29,6 +29,9 @@ import {
 /** Time to wait for a better vote once a quorum agrees (`FastLeaderElection.finalizeWait`). */
 export const FINALIZE_WAIT_MS = 200;
 
+/** How long a vote is kept that arrives before this server notices that its leader is gone. */
+const EARLY_VOTE_MS = 500;
+
 export type ElectionConfig = Pick<
   PeerConfig,
   | 'minNotificationIntervalMs'
@@ -72,6 +75,8 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
   #state: State = { kind: 'stopped' };
   /** Whether the last election made this server an observer. */
   #wasObserver = false;
+  /** The latest vote of each voter that was LOOKING while this server was not. */
+  readonly #earlyVotes = new Map<Sid, { received: ReceivedNotification; atMs: number }>();
 
   constructor(
     world: Pick<World, 'clock' | 'random' | 'probe'>,
@@ -109,7 +114,7 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
       this.#peer.serverState() === 'LOOKING',
       'the server must be LOOKING to start an election',
     );
-    const { waiting } = state;
+    const waiting = new Map([...this.#takeEarlyVotes(), ...state.waiting]);
     if (!this.#wasObserver) return this.#startElection(done, waiting);
     this.#wasObserver = false;
     const delayMs =
@@ -154,6 +159,7 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     const looking = this.#peer.serverState() === 'LOOKING';
     const newer = this.#messenger.newerConfig(received);
     if (newer !== null && looking && this.#peer.configReceived(newer, from)) return null;
+    if (!looking) this.#keepEarlyVote(received);
     if (!this.#electorate.isVoter(from)) this.#replyToNonVoter(received);
     else if (looking) this.#receiveWhileLooking(received);
     else if (received.notification.state === 'LOOKING') this.#replyToLookingVoter(received);
@@ -173,6 +179,29 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
       if (state.kind !== 'finalizing' || state.election !== election) return;
       if (this.#everybodyAgrees()) this.#elect(election);
     });
+  }
+
+  /**
+   * Followers lose their leader at slightly different times. ZooKeeper discards the votes that the
+   * last of them have received by then, so they miss those votes until a timeout.
+   */
+  #keepEarlyVote(received: ReceivedNotification): void {
+    const { from, notification } = received;
+    this.#earlyVotes.delete(from);
+    if (!this.#config.finalizeEarly || notification.state !== 'LOOKING') return;
+    if (!this.#electorate.isVoter(from) || notification.electionEpoch <= this.logicalClock) return;
+    this.#earlyVotes.set(from, { received, atMs: this.#world.clock.now() });
+  }
+
+  #takeEarlyVotes(): BufferedMessages {
+    const votes: BufferedMessages = new Map();
+    for (const [from, { received, atMs }] of this.#earlyVotes) {
+      const isRecent = this.#world.clock.now() - atMs < EARLY_VOTE_MS;
+      const isPresent = this.#electorate.isVoter(from) && this.#channel.connectedToPeer(from);
+      if (isRecent && isPresent) votes.set(from, received);
+    }
+    this.#earlyVotes.clear();
+    return votes;
   }
 
   // Replies.

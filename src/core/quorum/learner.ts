@@ -142,6 +142,17 @@ export abstract class Learner implements Role, QuorumStreamOwner {
     });
   }
 
+  /**
+   * Handles the vote of a LOOKING voter. If our leader has switched to a better candidate since we
+   * elected it, it will never open its quorum port. ZooKeeper uses up all its connection attempts.
+   */
+  reportLookingSid(sid: Sid, vote: Vote): void {
+    if (!this.peer.config.finalizeEarly || this.#phase.kind !== 'connecting') return;
+    if (sid !== this.#vote.id || vote.id === sid) return;
+    if (vote.electionEpoch < this.#vote.electionEpoch) return;
+    this.end(`server ${sid} now votes for server ${vote.id}`);
+  }
+
   stop(reason: string, stopped: () => void): void {
     this.#leavePhase();
     this.#stream?.close(reason);

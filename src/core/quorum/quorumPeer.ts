@@ -437,7 +437,7 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
   lookingPeer(sid: Sid, vote: Vote): void {
     if (this.#lifecycle.kind !== 'inRole') return;
     const { role } = this.#lifecycle;
-    if (role instanceof Leader) role.reportLookingSid(sid, vote);
+    role.reportLookingSid(sid, vote);
   }
 
   status(): PeerStatus {

@@ -3,6 +3,7 @@
 import type { RuleSwitches } from '../base/ruleSwitches.ts';
 import type { PeerConfig } from '../config/peerConfig.ts';
 import type { QuorumVerifier } from '../config/quorumVerifier.ts';
+import type { Vote } from '../election/vote.ts';
 import type { StateCause, ZabState } from '../ports/probe.ts';
 import type { World } from '../ports/world.ts';
 import type { Request } from '../server/request.ts';
@@ -67,6 +68,8 @@ export interface Role {
    * stopped.
    */
   unapplied(): Iterable<Request>;
+  /** Handles the vote of a voter that is LOOKING. */
+  reportLookingSid(sid: Sid, vote: Vote): void;
 }
 
 /**

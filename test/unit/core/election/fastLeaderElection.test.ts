@@ -744,6 +744,20 @@ describe('a server that already has a leader', () => {
     expect(fixture.peer.lookingPeers).toEqual([1n]);
   });
 
+  it.each([
+    { afterMs: 100, proposed: 1 },
+    { afterMs: 1_000, proposed: 2 },
+  ])(
+    'votes for server $proposed if it loses its leader $afterMs ms after a better vote arrived',
+    ({ afterMs, proposed }) => {
+      const fixture = settled();
+      fixture.receive(1, { electionEpoch: 6n, zxid: zxid(99n) });
+      fixture.time.runFor(afterMs);
+      fixture.look();
+      expect(fixture.channel.take().at(-1)).toMatchObject({ leader: proposed, round: 6 });
+    },
+  );
+
   it('reports the epoch agreed after the election', () => {
     const fixture = settled();
     if (fixture.peer.vote !== null)

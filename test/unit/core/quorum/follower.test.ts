@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { SNAPSHOT_NEEDED } from '../../../../src/core/quorum/stateSummary.ts';
-import { epoch, sessionId, zxid as asZxid } from '../../../../src/core/wire/ids.ts';
+import { epoch, sessionId, sid, zxid as asZxid } from '../../../../src/core/wire/ids.ts';
 import { decodeInt, decodeLearnerInfo } from '../../../../src/core/wire/learnerPayloads.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
 import { PacketType } from '../../../../src/core/wire/quorumPackets.ts';
@@ -10,6 +10,7 @@ import {
   describe as causeText,
   nodeOf,
   RoleBench,
+  voteFor,
   zxidOf,
   type ScriptedServer,
 } from './roleBench.ts';
@@ -77,6 +78,19 @@ describe('registration', () => {
     bench.until(() => bench.ended !== null, 'the follower disconnects');
     expect(bench.ended).toMatchObject({ kind: 'olderEpoch', epoch: 2n, acceptedEpoch: 3n });
     expect(bench.epochOnDisk('acceptedEpoch')).toBe(3);
+  });
+
+  test('stops connecting when its leader votes for another server in the same round', () => {
+    const bench = new RoleBench({ sid: 1 }).boot();
+    bench.scripted(2);
+    bench.follow(2);
+    const { electionEpoch } = voteFor(2);
+    bench.role?.reportLookingSid(sid(2), voteFor(2));
+    bench.role?.reportLookingSid(sid(3), voteFor(1));
+    bench.role?.reportLookingSid(sid(2), { ...voteFor(1), electionEpoch: electionEpoch - 1n });
+    bench.role?.reportLookingSid(sid(2), voteFor(3));
+    bench.until(() => bench.ended !== null, 'it gives up');
+    expect(bench.ended && causeText(bench.ended)).toContain('server 2 now votes for server 3');
   });
 
   test('tries five times to connect, then gives up', () => {

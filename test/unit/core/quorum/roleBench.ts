@@ -318,7 +318,7 @@ const hexOf = ({ packetType: type, zxid, data }: PacketEvent): string =>
     byte.toString(16).padStart(2, '0'),
   ).join('');
 
-const voteFor = (leader: number): Vote => ({
+export const voteFor = (leader: number): Vote => ({
   version: 2,
   id: asSid(leader),
   zxid: asZxid(0n),
