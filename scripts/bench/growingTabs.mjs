@@ -8,7 +8,9 @@ import {
   newRoomFragment,
   openTabs,
   prepareJournals,
+  readServingMs,
   splitByLeader,
+  waitForSteadyState,
 } from './roomTabs.mjs';
 import { quantile } from './table.mjs';
 
@@ -16,23 +18,33 @@ const MAX_VOTERS = 7;
 const WRITE_COUNT = 200;
 const THROUGHPUT_MS = 3_000;
 
-/** Tabs beyond the voter limit join as observers. */
-export async function measureRoom(context, appUrl, tabCount) {
+/** Opens a new room's tabs at once. Tabs beyond the voter limit join as observers. */
+export async function measureStart(context, appUrl, tabCount) {
   const url = appUrl + newRoomFragment(Math.min(tabCount, MAX_VOTERS));
   await prepareJournals(context, url);
   const openedMs = Date.now();
   const pages = await openTabs(context, url, tabCount);
-  const servingMs = Date.now() - openedMs;
+  return { pages, openedMs, servingMs: (await readServingMs(pages)) - openedMs };
+}
+
+/** Measures the start, and then writes and a failover in the steady state. */
+export async function measureRoom(context, appUrl, tabCount) {
+  const { pages, openedMs, servingMs } = await measureStart(context, appUrl, tabCount);
+  await waitForSteadyState(pages);
+  const steadyMs = Date.now() - openedMs;
   const { leader, followers } = await splitByLeader(pages);
   const [follower] = followers;
   await leader.evaluate(() => localStorage.removeItem('bench/closed'));
   await leader.evaluate(() => globalThis.tabkeeper.client.create('/bench', 'warm'));
-  const p50 = async (page) => quantile(await page.evaluate(writeSequentially, WRITE_COUNT), 0.5);
-  await p50(follower);
+  const write = (page) => page.evaluate(writeSequentially, WRITE_COUNT);
+  await write(follower);
+  const followerMs = await write(follower);
   return {
     servingMs,
-    followerMs: await p50(follower),
-    leaderMs: await p50(leader),
+    steadyMs,
+    followerMs: quantile(followerMs, 0.5),
+    followerP99Ms: quantile(followerMs, 0.99),
+    leaderMs: quantile(await write(leader), 0.5),
     perSecond: await follower.evaluate(measureThroughput, {
       outstanding: 100,
       forMs: THROUGHPUT_MS,

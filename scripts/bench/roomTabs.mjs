@@ -108,6 +108,22 @@ export async function openTabs(context, url, count = serverCountOf(url)) {
   return pages;
 }
 
+/** The time at which the last of the tabs began to serve. */
+export async function readServingMs(pages) {
+  const times = pages.map((page) => page.evaluate(() => globalThis.benchTimes.serving));
+  return Math.max(...(await Promise.all(times)));
+}
+
+/** Waits until every tab shows its live views and all links use WebRTC, as in a room that has been open for a while. */
+export async function waitForSteadyState(pages) {
+  const isSteady = () =>
+    document.querySelector('[data-testid=create]') !== null &&
+    globalThis.tabkeeper.members().every(({ link }) => link === null || link.via === 'webrtc');
+  for (const page of pages) {
+    await page.waitForFunction(isSteady, null, { timeout: 3 * TIMEOUT_MS, polling: 250 });
+  }
+}
+
 /** The leader's tab, and those of followers. */
 export async function splitByLeader(pages) {
   const states = await Promise.all(

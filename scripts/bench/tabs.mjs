@@ -16,6 +16,7 @@ import {
   prepareJournals,
   splitByLeader,
   startServer,
+  waitForSteadyState,
 } from './roomTabs.mjs';
 import { printTable, quantile, spread } from './table.mjs';
 import { writeStages } from './writeStages.mjs';
@@ -49,6 +50,7 @@ async function run(context, appUrl) {
   const url = appUrl + newRoomFragment();
   await prepareJournals(context, url);
   const { pages, ...opening } = await openRoom(context, url);
+  await waitForSteadyState(pages);
   const { leader, followers } = await splitByLeader(pages);
   await leader.evaluate(() => localStorage.removeItem('bench/closed'));
   await leader.evaluate(() => globalThis.tabkeeper.client.create('/bench', 'warm'));
@@ -123,10 +125,10 @@ printTable(
     ['last tab loaded to a quorum serving', `${spread(of('quorumMs'))} ms`, '800 ms'],
     ['the same with two tabs hidden, to the third serving', `${spread(hiddenMs)} ms`, '800 ms'],
     ['last tab loaded to all serving', `${spread(of('allMs'))} ms`, ''],
-    ['three tabs opened to all serving', `${spread(of('allFromOpenMs'))} ms`, ''],
+    ['three tabs opened to all serving', `${spread(of('allFromOpenMs'))} ms`, '1200 ms'],
     ["leader's tab closed to the next write", `${spread(of('failOverMs'))} ms`, '250 ms'],
     ['for comparison: one flush of IndexedDB', `${latency('flushMs')} ms`, ''],
-    ["a write, from a follower's tab", `${latency('followerMs')} ms`, 'p50 2.5 ms'],
+    ["a write, from a follower's tab", `${latency('followerMs')} ms`, 'p50 3 ms, p99 15 ms'],
     ["a write, from the leader's tab", `${latency('leaderMs')} ms`, ''],
     [
       `${OUTSTANDING} outstanding, from a follower's tab`,

@@ -14,6 +14,7 @@ import {
   TIMEOUT_MS,
   splitByLeader,
   startServer,
+  waitForSteadyState,
 } from './roomTabs.mjs';
 import { ownCpuSeconds } from './processors.mjs';
 import { printTable, quantile, spread } from './table.mjs';
@@ -105,6 +106,7 @@ async function busySeconds(session) {
 const server = await startServer();
 const browser = await openBrowser();
 const pages = await openTabs(browser.context, server.url + newRoomFragment());
+await waitForSteadyState(pages);
 const {
   leader,
   followers: [follower],

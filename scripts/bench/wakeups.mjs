@@ -14,6 +14,7 @@ import {
   prepareJournals,
   splitByLeader,
   startServer,
+  waitForSteadyState,
 } from './roomTabs.mjs';
 import { printTable, quantile } from './table.mjs';
 
@@ -84,6 +85,7 @@ const browser = await openBrowser();
 const url = server.url + newRoomFragment();
 await prepareJournals(browser.context, url);
 const pages = await openTabs(browser.context, url);
+await waitForSteadyState(pages);
 const { leader, followers } = await splitByLeader(pages);
 await leader.evaluate(() => globalThis.tabkeeper.client.create('/bench', 'warm'));
 await leader.evaluate(writeSequentially, count / 5);
