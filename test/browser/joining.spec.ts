@@ -216,7 +216,9 @@ test('a tab reports that the browser allows no more WebRTC connections, and stil
   });
   const { first, second } = await twoTabs(context, appUrl);
   await linked(first, 2, 'broadcast');
-  expect((await reasonsIn(second)).join()).toContain('close it and open the room’s link again');
+  await expect
+    .poll(async () => (await reasonsIn(second)).join())
+    .toContain('close it and open the room’s link again');
   const note = second.getByTestId('webrtc-refused');
   await expect(note).toContainText('allows this tab no more WebRTC connections');
   await expect(note).toContainText('Cannot create so many PeerConnections');
@@ -250,8 +252,9 @@ test('a tab knows that it has no network when WebRTC offers only an empty candid
   const { first, second } = await twoTabs(context, appUrl);
   await linked(second, 1, 'broadcast');
   // The tab that notices first tells the other only that it is giving up.
-  const reasons = [...(await reasonsIn(first)), ...(await reasonsIn(second))];
-  expect(reasons).toContain('this browser has no network that WebRTC could use');
+  await expect
+    .poll(async () => [...(await reasonsIn(first)), ...(await reasonsIn(second))])
+    .toContain('this browser has no network that WebRTC could use');
 });
 
 async function twoTabs(

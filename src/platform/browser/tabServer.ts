@@ -135,6 +135,7 @@ export class TabServer implements Admin {
       sid: this.sid,
       now: () => this.#worker.clock.now(),
       linked: () => links.linked(),
+      isSettling: () => this.isSettling,
       send: (to, text) => links.sendEvents(to, text),
       close: (to) => links.closeEvents(to),
       watch: (topics, perSecondCount) =>
@@ -184,6 +185,11 @@ export class TabServer implements Admin {
   /** Whether this tab knows of no other member of the room. */
   get isAlone(): boolean {
     return this.#session.roster.members.size === 0;
+  }
+
+  /** Whether the servers of this browser are starting or electing a leader. */
+  get isSettling(): boolean {
+    return this.#session.isSettling;
   }
 
   /** The room's name, as in its link. */
@@ -388,6 +394,7 @@ export class TabServer implements Admin {
     this.#changePending = true;
     this.#worker.clock.after(CHANGE_INTERVAL_MS, () => {
       this.#changePending = false;
+      this.eventSharing.flush();
       for (const listener of this.#changeListeners) listener();
     });
   }

@@ -13,11 +13,15 @@ export interface EncodedEvent {
   readonly text: string;
 }
 
+/** A record is sent to every other tab, and encoded once. */
+const encodedTexts = new WeakMap<ProbeRecord, string>();
+
 /** Skips records that are too large to send. */
 export const encodeEvents = (records: readonly ProbeRecord[]): readonly EncodedEvent[] =>
   records.flatMap((record) => {
     try {
-      const text = JSON.stringify(recordToJson(record));
+      const text = encodedTexts.get(record) ?? JSON.stringify(recordToJson(record));
+      encodedTexts.set(record, text);
       return text.length < FULL_MESSAGE_LENGTH ? { record, text } : [];
     } catch (error) {
       if (error instanceof InvalidJsonError) return [];

@@ -18,6 +18,8 @@ export interface LinkManagerWorld {
   readonly makeLink: LinkPairWorld['makeLink'];
   newLinkId(): string;
   isVoter(sid: number): boolean;
+  /** Whether the servers of this browser are starting or electing a leader. */
+  isSettling(): boolean;
   signal(tab: TabId, signal: LinkSignal): void;
   /** Called when another server connects to ours. */
   incoming(from: number, port: Port, pipe: Pipe): PipeHandler;
@@ -88,8 +90,10 @@ export class LinkManager {
   }
 
   memberGone(tab: TabId, reason: string): void {
+    const linked = this.#links.get(tab);
     this.#members.delete(tab);
-    this.#drop(tab, reason);
+    this.#links.delete(tab);
+    linked?.pair.peerGone(reason);
   }
 
   signalled(member: RosterEntry, signal: LinkSignal): void {
@@ -142,6 +146,18 @@ export class LinkManager {
       if (wasStalled) pair.forgiveSilence(nowMs);
       pair.tick(this.#isObserver(sid) ? toObservers : text, nowMs);
     }
+    this.upgradeNext();
+  }
+
+  /**
+   * Moves one more link within this browser to WebRTC. If all pairs of a large room tried at once, the machine would be
+   * too busy for them to connect in time.
+   */
+  upgradeNext(): void {
+    if (this.isMuted || this.#world.isSettling()) return;
+    const pairs = [...this.#links.values()].map(({ pair }) => pair);
+    if (pairs.some(({ isUpgrading }) => isUpgrading)) return;
+    pairs.find(({ awaitsUpgrade }) => awaitsUpgrade)?.upgrade();
   }
 
   /**
@@ -176,10 +192,14 @@ export class LinkManager {
       },
       makeLink: this.#world.makeLink,
       sameBrowser: () => this.#members.get(tab)?.reach.has('broadcast') ?? false,
+      defersWebRtc: true,
       incoming: (port, pipe) => this.#world.incoming(sid, port, pipe),
       control: (text) => this.#control(tab, text),
       events: (text) => this.#world.events(tab, sid, text),
-      changed: (state, via, reason) => this.#world.linkChanged(tab, sid, state, via, reason),
+      changed: (state, via, reason) => {
+        this.#world.linkChanged(tab, sid, state, via, reason);
+        if (state === 'up' && via === 'webrtc') this.upgradeNext();
+      },
     };
     return new LinkPair(self > sid, world, new AdaptiveTimeout(), this.#lateness);
   }

@@ -26,6 +26,7 @@ import { VotingRight } from '../membership/votingRight.ts';
 import { newId, Signalling, type SignallingChannel } from '../membership/signalling.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import { ClientLinks } from './clientLinks.ts';
+import { Settling } from './settling.ts';
 import { toTransportFields, LinkManager, type LinkManagerWorld } from './linkManager.ts';
 import type { LinkState } from '../transport/linkPair.ts';
 import type { LinkKind } from '../transport/peerLink.ts';
@@ -134,12 +135,17 @@ export class RoomSession {
   readonly #memory: RetryingMemory;
   readonly #signalling: Signalling;
   readonly #server: RoomServerChannel | null;
+  readonly #settling: Settling;
   readonly #watches = new Map<TabId, () => void>();
+  /** The tabs whose link is up. */
+  readonly #linkedTabs = new Set<TabId>();
   /** Tabs that run an incompatible version. */
   readonly #otherBuilds = new Set<TabId>();
   #contact: ServerContact = null;
   #seat: ClaimedSeat | null = null;
   #accepted = false;
+  /** A change of our server's state waits for the next tick. */
+  #isReportPending = false;
 
   constructor(
     tab: TabId,
@@ -155,6 +161,7 @@ export class RoomSession {
     this.#memory = new RetryingMemory(world.memory, clock, (error) =>
       this.#warn(notStoredText(error)),
     );
+    this.#settling = new Settling(clock, () => handler.changed());
     this.#signalling = new Signalling(tab, sealer, {
       received: (envelope, via) => this.roster.received(envelope, via),
       receivedAgain: (tab, via) => this.roster.addReach(tab, via),
@@ -186,6 +193,7 @@ export class RoomSession {
     this.links = new LinkManager({
       clock,
       isVoter: (sid) => this.roster.voters.has(sid),
+      isSettling: () => this.isSettling,
       makeLink: world.makeLink,
       newLinkId: () => newId(world.random),
       signal: (tab, signal) => this.roster.sendLink(tab, signal),
@@ -234,6 +242,11 @@ export class RoomSession {
 
   get knewRoom(): boolean {
     return this.#world.memory.knewRoom;
+  }
+
+  /** Whether the servers of this browser are starting or electing a leader. */
+  get isSettling(): boolean {
+    return this.#settling.isActive;
   }
 
   get reachesServer(): boolean {
@@ -294,15 +307,24 @@ export class RoomSession {
     return members.some(({ state }) => state.boundVoters?.includes(sid)) ? 'elsewhere' : 'none';
   }
 
-  /** Broadcasts a change of our server's state immediately. */
+  /**
+   * Broadcasts a change of our server's state. The steps of an election wait for the next tick, since a message to
+   * every tab for each of them would slow it down.
+   */
   setReport(report: ServerReport | null): void {
-    this.roster.setReport(report);
+    this.#isReportPending = this.roster.report !== null && report?.serving === false;
+    if (this.#isReportPending) this.roster.noteReport(report);
+    else this.roster.setReport(report);
+    this.#settling.update(this.roster);
     this.clients.tick(report);
   }
 
   /** Called by the Worker's timer twice a second, with our server's report. */
   tick(report: ServerReport | null): void {
-    this.roster.noteReport(report);
+    if (this.#isReportPending) this.roster.setReport(report);
+    else this.roster.noteReport(report);
+    this.#isReportPending = false;
+    this.#settling.update(this.roster);
     this.links.tick(report);
     this.clients.tick(report);
   }
@@ -323,6 +345,7 @@ export class RoomSession {
     this.clients.sayGoodbye();
     this.roster.sayGoodbye();
     this.#signalling.close();
+    this.#settling.close();
     this.#seat?.lock.release();
   }
 
@@ -387,6 +410,7 @@ export class RoomSession {
       );
       this.#watches.set(member.tab, stop);
     }
+    this.#settling.update(this.roster);
     this.links.memberChanged(member);
     if (this.#sharesOurDisk(member)) void this.#resolveSharedDisk();
     this.#handler.changed();
@@ -411,6 +435,7 @@ export class RoomSession {
     this.#watches.get(member.tab)?.();
     this.#watches.delete(member.tab);
     this.links.memberGone(member.tab, DEPARTURES[how]);
+    this.#settling.update(this.roster);
     this.#handler.tabGone(member.tab);
     this.#handler.changed();
     const sid = seatSid(member.state.seat);
@@ -428,11 +453,15 @@ export class RoomSession {
     const link = { peer: sidOf(sid), state, ...toTransportFields(via), reason };
     this.#handler.event({ topic: 'room', type: 'link', ...link });
     const member = this.roster.members.get(tab);
+    const wasUp = this.#linkedTabs.delete(tab);
     if (state === 'up') {
+      this.#linkedTabs.add(tab);
       this.roster.setSilent(tab, false);
       void this.#rememberAccepted();
       this.#handler.linkUp(tab, sid);
-      this.#handler.event({ topic: 'room', type: 'presence', peer: sidOf(sid), state: 'here' });
+      // A link that moves to another transport says nothing new about the tab.
+      if (!wasUp)
+        this.#handler.event({ topic: 'room', type: 'presence', peer: sidOf(sid), state: 'here' });
     } else if (state === 'silent') {
       this.roster.setSilent(tab, true);
       this.#handler.event({ topic: 'room', type: 'presence', peer: sidOf(sid), state });

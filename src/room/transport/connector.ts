@@ -1,8 +1,11 @@
 /**
  * Establishes the link between two tabs, and reconnects when it breaks. The tab with the higher sid initiates. WebRTC
- * is always tried first. If it does not connect in time, tabs of one browser fall back to a BroadcastChannel, and
+ * is tried first. If it does not connect in time, tabs of one browser fall back to a BroadcastChannel, and
  * others try the room server's relay in parallel. While a fallback is in use, WebRTC is retried periodically, except on
  * a busy machine.
+ *
+ * The exception is the first link between two servers of one browser. It starts on a BroadcastChannel, which costs
+ * almost nothing to set up, and moves to WebRTC when its owner calls `upgrade`.
  */
 
 import type { Clock } from '../../core/ports/clock.ts';
@@ -50,6 +53,8 @@ export interface ConnectorWorld {
   signal(signal: LinkSignal): void;
   /** The other tab is in this browser, so a BroadcastChannel can reach it. */
   sameBrowser(): boolean;
+  /** Whether the first link to a tab of this browser is a BroadcastChannel. */
+  readonly defersWebRtc?: boolean;
   changed(state: 'connecting' | 'down', via: LinkKind | null, reason: string): void;
 }
 
@@ -72,6 +77,8 @@ export interface LinkUser {
    * like `lose`.
    */
   ended(reason: string): void;
+  /** The deferred WebRTC attempt has failed, so the link in use stays. */
+  keep(reason: string): void;
 }
 
 type State =
@@ -96,6 +103,8 @@ export class Connector {
   readonly #relay: RelayAttempt;
   readonly #retries = new Backoff(RETRIES);
   readonly #upgrades = new Backoff(UPGRADES);
+  /** True from starting on a BroadcastChannel until the first WebRTC attempt has ended. */
+  #isWebRtcDeferred = false;
 
   constructor(opens: boolean, world: ConnectorWorld, user: LinkUser) {
     this.#opens = opens;
@@ -115,6 +124,11 @@ export class Connector {
     return this.#attempt !== null;
   }
 
+  /** Whether the link is up on a BroadcastChannel, and WebRTC has not been tried yet. */
+  get awaitsUpgrade(): boolean {
+    return this.#opens && this.#isWebRtcDeferred && this.#state.current.kind === 'connected';
+  }
+
   get hasEnded(): boolean {
     return this.#state.current.kind === 'ended';
   }
@@ -132,6 +146,11 @@ export class Connector {
   /** Opens the first link. */
   start(): void {
     if (this.#state.current.kind === 'idle') this.#open();
+  }
+
+  /** Starts the deferred WebRTC attempt. */
+  upgrade(): void {
+    if (this.awaitsUpgrade) this.#open();
   }
 
   /** Handles a signal from the other tab. */
@@ -183,6 +202,7 @@ export class Connector {
     if (link !== attempt && !isRelay) return;
     const relay = this.#relay.take();
     this.#retries.restart();
+    if (link.link.kind === 'webrtc') this.#isWebRtcDeferred = false;
     if (isRelay && attempt !== null) this.#startWebRtcTimeout(attempt);
     else {
       if (link.link.kind === 'webrtc') this.#upgrades.restart();
@@ -217,7 +237,7 @@ export class Connector {
   upgradeLater({ link }: NamedLink): void {
     this.#state.become({ kind: 'connected' });
     if (!this.#opens || link.kind === 'webrtc') return;
-    this.#state.limit(this.#upgrades.next(), () => this.#upgrade());
+    this.#state.limit(this.#upgrades.next(), () => this.#upgradeUnlessBusy());
   }
 
   end(): void {
@@ -237,16 +257,21 @@ export class Connector {
     return this.#user.active()?.link.kind === 'webrtc';
   }
 
-  #upgrade(): void {
-    if (this.#user.isBusy()) this.#state.limit(UPGRADES.firstMs, () => this.#upgrade());
+  #upgradeUnlessBusy(): void {
+    if (this.#user.isBusy()) this.#state.limit(UPGRADES.firstMs, () => this.#upgradeUnlessBusy());
     else this.#open();
   }
 
   #open(): void {
-    if (this.#opens) {
+    if (!this.#opens) return this.#ask();
+    const isFirst = this.#state.current.kind === 'idle';
+    if (isFirst && this.#world.defersWebRtc === true && this.#world.sameBrowser()) {
+      this.#isWebRtcDeferred = true;
+      this.#offerBroadcast('opening');
+    } else {
       this.#relayLater();
       this.#try('webrtc', this.#world.newLinkId(), 'opening');
-    } else this.#ask();
+    }
   }
 
   /** Asks the other tab to initiate the link. Repeats until a link exists, since signals can be lost. */
@@ -341,15 +366,25 @@ export class Connector {
   /** After a failed attempt of this kind, tries the other kind of link or schedules a retry. */
   #without(kind: LinkKind, reason: string): void {
     const active = this.#user.active();
-    if (active !== null) this.upgradeLater(active);
-    else if (kind === 'webrtc' && this.#opens && this.#world.sameBrowser()) {
-      this.#state.become({ kind: 'down' });
-      const attempt = this.#try('broadcast', this.#world.newLinkId(), reason);
-      if (attempt !== null) this.#offerAgain(attempt, BROADCAST_OFFER_COUNT);
+    const wasDeferred = this.#isWebRtcDeferred;
+    this.#isWebRtcDeferred = false;
+    if (active !== null) {
+      // The first retry comes as soon as after any other fallback.
+      if (wasDeferred) this.#upgrades.restart();
+      this.upgradeLater(active);
+      if (wasDeferred) this.#user.keep(reason);
+    } else if (kind === 'webrtc' && this.#opens && this.#world.sameBrowser()) {
+      this.#offerBroadcast(reason);
     } else {
       if (kind === 'webrtc' && this.#opens) this.#startRelay(this.#world.newLinkId());
       this.#retryLater(reason);
     }
+  }
+
+  #offerBroadcast(reason: string): void {
+    this.#state.become({ kind: 'down' });
+    const attempt = this.#try('broadcast', this.#world.newLinkId(), reason);
+    if (attempt !== null) this.#offerAgain(attempt, BROADCAST_OFFER_COUNT);
   }
 
   #offerAgain(attempt: NamedLink, count: number): void {
@@ -367,6 +402,7 @@ export class Connector {
     if (this.#user.active()?.id === id) return;
     // A tab offers this only if it has no link. So the old link is dead at its end, with every socket on it.
     this.#user.lose('the other tab opened a new link');
+    this.#isWebRtcDeferred = this.#state.current.kind === 'asked';
     const attempt = this.#try('broadcast', id, 'opening');
     if (attempt !== null) this.connected(attempt);
   }

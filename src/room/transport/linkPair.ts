@@ -95,6 +95,7 @@ export class LinkPair {
       use: (link, relay) => this.#use(link, relay),
       lose: (reason) => this.#lose(reason),
       ended: (reason) => this.#ended(reason),
+      keep: (reason) => world.changed(this.state, this.via, reason),
     });
   }
 
@@ -105,6 +106,21 @@ export class LinkPair {
   get state(): LinkState {
     if (this.#active !== null) return this.#active.silent ? 'silent' : 'up';
     return this.#connector.isConnecting ? 'connecting' : 'down';
+  }
+
+  /** Whether a link is being set up to replace the one in use. */
+  get isUpgrading(): boolean {
+    return this.#active !== null && this.#connector.isTrying;
+  }
+
+  /** Whether the link has started on a BroadcastChannel and waits for {@link upgrade}. */
+  get awaitsUpgrade(): boolean {
+    return this.#connector.awaitsUpgrade;
+  }
+
+  /** Moves the link to WebRTC, if that connects. */
+  upgrade(): void {
+    this.#connector.upgrade();
   }
 
   /** Opens the link without waiting for a dial. */
@@ -171,7 +187,13 @@ export class LinkPair {
     this.#active?.fallback?.link.sendControl(GOODBYE);
   }
 
-  /** Closes the link and all its sockets with `reason`. Call when the other tab has left or changed its seat. */
+  /** Like {@link end}, for a tab that has left the room. */
+  peerGone(reason: string): void {
+    this.#active?.link.peerGone?.();
+    this.end(reason);
+  }
+
+  /** Closes the link and all its sockets with `reason`. Call when either tab has left or changed its seat. */
   end(reason: string): void {
     if (this.#connector.hasEnded) return;
     const active = this.#active;

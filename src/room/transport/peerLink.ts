@@ -56,6 +56,8 @@ export interface PeerLink {
   signal(data: string): void;
   /** Ends the link and every pipe on it at once. */
   close(): void;
+  /** Tells the link that the other tab is gone, so that `close` can leave expensive clean-up for later. */
+  peerGone?(): void;
 }
 
 /** Why the browser cannot create such a link at the moment. */

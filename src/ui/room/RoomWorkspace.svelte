@@ -15,6 +15,7 @@
   import type { Hints } from '../hints/hints.svelte.ts';
   import HistoryDialog from '../history/HistoryDialog.svelte';
   import MessagesPanel from '../messages/MessagesPanel.svelte';
+  import { frameBudget } from '../scheduling/frameBudget.ts';
   import { pacedDrawing } from '../scheduling/pacedDrawing.ts';
   import { ClusterState } from '../state/clusterState.svelte.ts';
   import { RoomSessions } from '../state/roomSessions.ts';
@@ -114,6 +115,7 @@
 
   onMount(() => {
     room.pace(pacedDrawing);
+    frameBudget.yieldWhile(() => server.isSettling);
     const stops = [cluster.listen(server.roomEvents()), sessions.listen(), hints.listen()];
     return () => {
       for (const stop of stops) stop();

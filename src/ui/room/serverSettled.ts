@@ -1,35 +1,40 @@
 /**
- * Delays a room's live views until its server has settled. Their code is much larger than the rest of the page, and
- * loading it in several tabs at once would slow down the first election.
+ * Delays a room's live views until the servers of this browser have settled. Their code is much larger than the rest
+ * of the page, and loading it in some tabs would slow down the others' start and the first election.
  */
 
 /** Tabs that were opened together have discovered each other by then. */
 const ALONE_MS = 400;
-/** The placeholder is never shown for longer, however busy the machine is. */
-const MAX_WAIT_MS = 2_000;
+/** How long a server that lacks a quorum waits for more tabs to appear. */
+const NO_QUORUM_MS = 2_000;
 
 interface Server {
   readonly isAlone: boolean;
+  /** Ends after a few seconds at the latest. */
+  readonly isSettling: boolean;
   status(): { readonly serving: boolean };
   onChange(listener: () => void): () => void;
 }
 
-/** Resolves when the server is serving, or when it turns out to be alone. */
+/** Resolves when no tab of this browser is about to serve, and this one serves, is alone or has waited long enough. */
 export function whenServerSettled(server: Server): Promise<void> {
   return new Promise((resolve) => {
-    const done = (): void => {
+    let hasWaited = false;
+    const check = (): void => {
+      if (server.isSettling || !(hasWaited || server.status().serving)) return;
       stop();
       clearTimeout(alone);
       clearTimeout(deadline);
       resolve();
     };
-    const check = (): void => {
-      if (server.status().serving) done();
+    const stopWaiting = (): void => {
+      hasWaited = true;
+      check();
     };
     const alone = setTimeout(() => {
-      if (server.isAlone) done();
+      if (server.isAlone) stopWaiting();
     }, ALONE_MS);
-    const deadline = setTimeout(done, MAX_WAIT_MS);
+    const deadline = setTimeout(stopWaiting, NO_QUORUM_MS);
     const stop = server.onChange(check);
     check();
   });

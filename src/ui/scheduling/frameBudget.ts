@@ -124,6 +124,9 @@ class AfterFrame {
 
 /** Time in each frame for the live views. Drawings that do not fit wait for the next frame. */
 const WORK_MS = 4;
+/** The longest that the views wait for an election. Most elections are over by then. */
+const MAX_YIELD_MS = 500;
+const YIELD_STEP_MS = 50;
 
 export class FrameBudget {
   readonly #frames: Frames;
@@ -132,6 +135,7 @@ export class FrameBudget {
   #drawings = new Set<() => void>();
   #lastBeatMs = -Infinity;
   #planned = false;
+  #mustYield = (): boolean => false;
 
   constructor(frames: Frames) {
     this.#frames = frames;
@@ -152,6 +156,11 @@ export class FrameBudget {
     return () => void this.#changed.delete(listener);
   }
 
+  /** Delays each beat while `condition` holds, by at most {@link MAX_YIELD_MS}. */
+  yieldWhile(condition: () => boolean): void {
+    this.#mustYield = condition;
+  }
+
   /**
    * Runs `drawing` at the next beat, which is the next frame if the last beat is long ago. Runs it once if asked twice.
    */
@@ -165,7 +174,11 @@ export class FrameBudget {
     else this.#frames.after(Math.min(waitMs, beatMs), () => this.#nextFrame());
   }
 
-  #nextFrame(): void {
+  #nextFrame(yieldedMs = 0): void {
+    if (yieldedMs < MAX_YIELD_MS && this.#mustYield()) {
+      this.#frames.after(YIELD_STEP_MS, () => this.#nextFrame(yieldedMs + YIELD_STEP_MS));
+      return;
+    }
     const askedMs = this.#frames.now();
     this.#frames.next(() => {
       const cameMs = this.#frames.now();

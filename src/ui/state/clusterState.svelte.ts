@@ -51,6 +51,8 @@ const LIVE_MS = 2_000;
 const MISSED_MS = 1_000;
 /** Interval for updates of an invisible cluster. Screen readers and programs still read it. */
 const HIDDEN_INTERVAL_MS = 1_000;
+/** The largest room in which each server sends events at the frame budget's full rate. */
+const FULL_RATE_SERVER_COUNT = 3;
 const EVERY_MESSAGE: readonly ProbeTopic[] = ['packet', 'txn'];
 const DETAILS: readonly ProbeTopic[] = ['txn', 'request'];
 
@@ -238,7 +240,12 @@ export class ClusterState {
       ...(this.everyMessage && this.#isVisible ? EVERY_MESSAGE : []),
       ...(this.details ? DETAILS : []),
     ];
-    this.#source?.watch(topics, eventsPerSecondCount);
+    // The page decodes the events of all servers, so a larger room gets fewer from each.
+    const share = Math.min(
+      1,
+      FULL_RATE_SERVER_COUNT / untrack(() => this.membership.voters.length),
+    );
+    this.#source?.watch(topics, Math.round(share * eventsPerSecondCount));
   }
 
   /** Uses a timer while the page is hidden, since it has no frames then. */

@@ -112,6 +112,17 @@ describe('drawings', () => {
     expect(other).toHaveBeenCalledOnce();
   });
 
+  it('wait for an election, but no longer than half a second', () => {
+    const screen = new Screen();
+    screen.budget.yieldWhile(() => true);
+    const drawing = screen.drawing(1);
+    screen.budget.draw(drawing);
+    for (let frame = 0; frame < 9; frame++) screen.frameAfter(50);
+    expect(drawing).not.toHaveBeenCalled();
+    screen.frameAfter(50);
+    expect(drawing).toHaveBeenCalledOnce();
+  });
+
   it('wait for the next beat after one has just passed', () => {
     const screen = new Screen();
     screen.budget.draw(screen.drawing(1));

@@ -6,6 +6,7 @@ function openPage({ isAlone }: { isAlone: boolean }) {
   const listeners = new Set<() => void>();
   const server = {
     isAlone,
+    isSettling: false,
     serving: false,
     status: () => ({ serving: server.serving }),
     onChange: (listener: () => void) => {
@@ -19,7 +20,7 @@ function openPage({ isAlone }: { isAlone: boolean }) {
     server.serving = true;
     for (const listener of [...listeners]) listener();
   };
-  return { page, serve };
+  return { page, server, serve };
 }
 
 describe('the live views of a room', () => {
@@ -42,7 +43,19 @@ describe('the live views of a room', () => {
     expect(page.loads).toBe(true);
   });
 
-  it('load after two seconds at the latest', async () => {
+  it('wait for the other tabs of this browser to serve too', async () => {
+    const { page, server, serve } = openPage({ isAlone: false });
+    server.isSettling = true;
+    serve();
+    await vi.advanceTimersByTimeAsync(3_000);
+    expect(page.loads).toBe(false);
+    server.isSettling = false;
+    serve();
+    await vi.advanceTimersByTimeAsync(0);
+    expect(page.loads).toBe(true);
+  });
+
+  it('load after two seconds if no quorum appears', async () => {
     const { page } = openPage({ isAlone: false });
     await vi.advanceTimersByTimeAsync(2_000);
     expect(page.loads).toBe(true);

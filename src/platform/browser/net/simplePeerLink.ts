@@ -29,6 +29,11 @@ const EVENTS_CHANNEL = 2;
  * not to delay the sockets.
  */
 const MAX_EVENTS_BUFFER_BYTES = 128 * 1024;
+/**
+ * How long the connection to a tab that is gone stays open. Closing it blocks the page for up to 100 ms on a busy
+ * machine, just when its server may need it to reach a new leader.
+ */
+const LINGER_MS = 1_000;
 const soon = new SoonQueue();
 const NONE: ReadonlyMap<number, MigratablePipe> = new Map();
 const CLOSED_BY_BROWSER = 'the browser has closed the connection';
@@ -42,6 +47,7 @@ export class SimplePeerLink implements PeerLink {
   readonly #handler: PeerLinkHandler;
   readonly #pipes = new Set<DataChannelPipe>();
   #ended = false;
+  #isPeerGone = false;
   #candidateCount = 0;
 
   /**
@@ -66,7 +72,9 @@ export class SimplePeerLink implements PeerLink {
       },
     });
     if (initiator) offerPromptly(this.#peer);
-    this.#connection.ondatachannel = ({ channel }) => this.#incoming(channel);
+    this.#connection.ondatachannel = ({ channel }) => {
+      if (!this.#ended) this.#incoming(channel);
+    };
     this.#control = this.#connection.createDataChannel('control', {
       negotiated: true,
       id: CONTROL_CHANNEL,
@@ -139,6 +147,15 @@ export class SimplePeerLink implements PeerLink {
     if (this.#ended) return;
     this.#ended = true;
     this.#endPipes('the link was closed');
+    if (this.#isPeerGone) setTimeout(() => this.#destroy(), LINGER_MS);
+    else this.#destroy();
+  }
+
+  peerGone(): void {
+    this.#isPeerGone = true;
+  }
+
+  #destroy(): void {
     this.#peer.destroy();
     // simple-peer closes the connection in a microtask, which no longer runs in a page that is closing.
     this.#connection.close();
