@@ -77,8 +77,8 @@ export class MembershipTracker {
   }
 
   #readConfigs(reported: Membership): void {
-    // Version 0 is the list that a joiner starts with.
-    if (reported.version === 0n || reported.version < this.#current.version) return;
+    // Version 0, a room's initial voters or a joiner's own list, is never adopted. A change proposed on top of it is.
+    if (reported.version < this.#current.version) return;
     const { next } = reported;
     const isOpen = next !== null && epochOf(next.version) >= this.#epoch;
     if (reported.version > this.#current.version) this.#set(reported.withNext(null));

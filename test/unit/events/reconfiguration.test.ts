@@ -129,6 +129,17 @@ describe('a change in flight', () => {
     expect([before.voterCount, committed.membership.voterCount]).toEqual([3, 5]);
   });
 
+  it('is shown in a room, whose initial configuration keeps version 0', async () => {
+    const ensemble = await reconfigurable({ observers: 1, config: { restrictedReconfig: true } });
+    const records = recorded(ensemble);
+    const operator = await operatorOn(ensemble, 3);
+    await ensemble.simulation.sleep(100);
+    ensemble.machine(2).disk.stall();
+    void Promise.allSettled([operator.reconfig({ joiningServers: voterLines(4) })]);
+    await ensemble.simulation.sleep(100);
+    expect(timelineOf(records).membership.nextVoters?.voters).toEqual([1, 2, 3, 4]);
+  });
+
   it('explains a step-down with both counts', async () => {
     const { ensemble, records, crash } = await stallChange(2, 4, 5);
     for (const server of [2, 4, 5]) crash(server);
