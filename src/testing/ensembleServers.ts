@@ -1,0 +1,225 @@
+/** The servers of a test ensemble: creates and discards them, applies faults to them, and follows their events. */
+
+import { callAll, reportToConsole } from '../client/listeners.ts';
+import type { QuorumVerifier } from '../core/config/quorumVerifier.ts';
+import type { Fault, ProcessFault } from '../core/ports/command.ts';
+import type { Address } from '../core/ports/network.ts';
+import type { ProbeRecord, ProbeTopic } from '../core/ports/probe.ts';
+import { sid as sidOf } from '../core/wire/ids.ts';
+import { FaultError, formatFault, readFault } from '../faults/fault.ts';
+import {
+  applyFault,
+  checkProcessFault,
+  completeGroups,
+  type FaultState,
+  getProcessState,
+  hasProcess,
+  initialFaultState,
+  withProcessState,
+} from '../faults/faultState.ts';
+import { getServerCondition } from '../faults/serverCondition.ts';
+import { fileDirectory, memoryDirectory } from './dataDirectory.ts';
+import { EnsembleFilm, FILMED_TOPICS, RARE_TOPICS } from './ensembleFilm.ts';
+import { EnsembleMembers } from './ensembleMembers.ts';
+import { buildTestPeerConfig, type EnsembleOptions } from './ensembleOptions.ts';
+import { describeServers, findLeader, findServing } from './ensembleStatus.ts';
+import { waitUntilListening } from './localPorts.ts';
+import { OpenSessions } from './openSessions.ts';
+import { TestServer } from './testServer.ts';
+import { Waiter } from './waiter.ts';
+
+const SERVING_TIMEOUT_MS = 30_000;
+
+export class EnsembleServers {
+  readonly members: EnsembleMembers;
+  readonly sessions = new OpenSessions();
+  readonly waiter: Waiter;
+  readonly film: EnsembleFilm;
+  readonly #options: EnsembleOptions;
+  readonly #serverAt = new Map<Address, number>();
+  readonly #servers = new Map<number, TestServer>();
+  #faults: FaultState;
+  /** The version of each server's active configuration, once it has been reconfigured. */
+  readonly #versions = new Map<number, bigint>();
+
+  constructor(options: EnsembleOptions, verifier: QuorumVerifier) {
+    this.members = new EnsembleMembers(options, verifier);
+    this.#options = {
+      ...options,
+      settings: { ...this.members.defaultSettings, ...options.settings },
+    };
+    this.waiter = new Waiter(options.timeoutMs ?? SERVING_TIMEOUT_MS, {
+      hasFailedServer: () => this.exitReasons.length > 0,
+      describe: () => describeServers(this),
+    });
+    this.film = new EnsembleFilm(verifier.votingMembers.size, options.filmData ?? false);
+    for (const sid of verifier.allMembers.keys()) this.#create(Number(sid), verifier);
+    this.#faults = initialFaultState(this.ids);
+  }
+
+  get ids(): readonly number[] {
+    return [...this.#servers.keys()];
+  }
+
+  get faults(): FaultState {
+    return this.#faults;
+  }
+
+  configVersionOf(server: number): bigint {
+    return this.#versions.get(server) ?? 0n;
+  }
+
+  clientAddress(server: number): string {
+    const { config } = this.get(server).options;
+    const member = this.members.verifier.allMembers.get(sidOf(server));
+    return member?.clientAddress ?? config.clientAddress ?? '';
+  }
+
+  waitForLeader(): Promise<number> {
+    return this.waiter.until('a leader', () => findLeader(this));
+  }
+
+  async waitForServing(servers: readonly number[] = []): Promise<void> {
+    const wanted = servers.length > 0 ? `server ${servers.join(', ')}` : 'all servers';
+    const serving = await this.waiter.until(`${wanted} to serve`, () => findServing(this, servers));
+    await Promise.all(serving.map((server) => waitUntilListening(this.clientAddress(server))));
+  }
+
+  async restart(server: number): Promise<void> {
+    await Promise.all([
+      this.changeProcesses({ verb: 'crash', servers: [server] }),
+      this.changeProcesses({ verb: 'start', servers: [server] }),
+    ]);
+  }
+
+  /** It follows without a vote, so that it is in sync by the time it gets one. */
+  async startJoiner(server: number): Promise<void> {
+    this.#create(server, await this.members.joinerConfig(server));
+    this.#faults = withProcessState({ ...this.#faults, servers: this.ids }, server, 'stopped');
+    await this.restart(server);
+  }
+
+  partition(groups: readonly (readonly number[])[]): void {
+    for (const server of groups.flat()) this.get(server);
+    const fault = { verb: 'partition', groups: completeGroups(groups, this.ids) } as const;
+    if (fault.groups.length > 1) return this.inject(fault);
+    // A single group only ends the previous partition. The fault language cannot express that, so it is not recorded.
+    this.#faults = applyFault(this.#faults, fault);
+    this.#applyConditions();
+  }
+
+  #create(server: number, verifier: QuorumVerifier): void {
+    this.#noteAddresses(verifier);
+    const config = buildTestPeerConfig(this.#options, server, verifier);
+    const inMemory = this.#options.dataDir === undefined;
+    const directory = inMemory ? memoryDirectory() : fileDirectory(config);
+    const onEvent = (record: ProbeRecord): void => this.#handleEvent(server, record);
+    const [serverAt, watched] = [this.#serverAt, this.#watched];
+    this.#servers.set(
+      server,
+      new TestServer({ sid: server, config, directory, serverAt, watched, onEvent }),
+    );
+  }
+
+  #noteAddresses({ allMembers }: QuorumVerifier): void {
+    for (const [sid, { quorumAddress, electionAddress }] of allMembers) {
+      this.#serverAt.set(quorumAddress, Number(sid)).set(electionAddress, Number(sid));
+    }
+  }
+
+  /** Stops these servers for good. */
+  async discard(servers: readonly number[]): Promise<void> {
+    if (servers.length === 0) return;
+    const running = servers.filter((server) => getProcessState(this.#faults, server) === 'running');
+    if (running.length > 0) await this.changeProcesses({ verb: 'stop', servers: running });
+    await this.changeProcesses({ verb: 'crash', servers });
+    for (const server of servers) this.#servers.delete(server);
+    const active = this.#faults.active.filter(({ server }) => this.#servers.has(server));
+    this.#faults = { servers: this.ids, active };
+  }
+
+  get(number: number): TestServer {
+    const server = this.#servers.get(number);
+    if (server !== undefined) return server;
+    throw new Error(`there is no server ${number}; there are ${this.ids.join(', ')}`);
+  }
+
+  inject(fault: Fault): void {
+    this.#advanceState(fault);
+    this.#applyConditions();
+  }
+
+  async changeProcesses(fault: ProcessFault): Promise<void> {
+    this.#advanceState(fault);
+    const done = fault.servers.map((server) => this.get(server).changeProcess(fault.verb));
+    // Apply the conditions last, so that a frozen server does not resume before it is killed.
+    this.#applyConditions();
+    await Promise.all(done);
+    this.waiter.checkSoon();
+  }
+
+  /** @throws FaultError if the fault is invalid or does not apply; the state is then unchanged */
+  #advanceState(fault: Fault): void {
+    if ('servers' in fault) for (const server of fault.servers) this.get(server);
+    // Round-trip through the fault language, so that method arguments get the same validation as text commands.
+    readFault(formatFault(fault), this.ids);
+    const refusal = 'servers' in fault ? this.#refusalOf(fault) : null;
+    if (refusal !== null) throw new FaultError(refusal);
+    this.film.addFault(fault, this.#faults);
+    this.#faults = applyFault(this.#faults, fault);
+  }
+
+  /**
+   * Returns why the fault cannot be applied, or null. Stopping a server that is already down is allowed, so that a test
+   * can clean up without checking first.
+   */
+  #refusalOf({ verb, servers }: ProcessFault): string | null {
+    const ends = verb === 'stop' || verb === 'crash' || verb === 'powerOff';
+    const checked = servers.filter((server) => !ends || hasProcess(this.#faults, server));
+    return checkProcessFault(this.#faults, { verb, servers: checked });
+  }
+
+  #applyConditions(): void {
+    for (const [number, server] of this.#servers) {
+      server.host.setCondition(getServerCondition(this.#faults, number, 'break'));
+    }
+    this.waiter.checkSoon();
+  }
+
+  get exitReasons(): readonly string[] {
+    return [...this.#servers.values()].flatMap(({ endedBecause }) => endedBecause ?? []);
+  }
+
+  /** Per-write events are costly, so they are recorded only with `test` or `filmData`. */
+  get #watched(): ReadonlySet<ProbeTopic> {
+    const { topics = [], test, filmData = false } = this.#options;
+    const hasMessages = test !== undefined || filmData;
+    return new Set([...topics, ...(hasMessages ? FILMED_TOPICS : RARE_TOPICS)]);
+  }
+
+  #handleEvent(server: number, record: ProbeRecord): void {
+    const { event } = record;
+    this.film.add(record);
+    if (event.topic === 'session') {
+      this.sessions.handleEvent(server, event);
+      this.waiter.checkSoon();
+    }
+    if (event.topic === 'peer') {
+      const one = this.get(server);
+      if (event.type === 'membership') {
+        this.#versions.set(server, event.active.version);
+        this.members.activated(event.active.text);
+        this.#noteAddresses(this.members.verifier);
+      }
+      if (event.type === 'stopped' && one.host.instance !== null) {
+        one.endedBecause = event.reason;
+        this.#faults = withProcessState(this.#faults, server, 'stopped');
+      }
+      this.waiter.checkSoon();
+    }
+    if (event.topic === 'peer' || this.#options.topics?.includes(event.topic) === true) {
+      const { onEvent } = this.#options;
+      if (onEvent !== undefined) callAll([onEvent], reportToConsole, { ...record, server });
+    }
+  }
+}
