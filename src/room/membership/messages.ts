@@ -113,7 +113,9 @@ export type DenyReason =
   | 'closed';
 
 export type RoomMessage =
-  | { readonly type: 'hello' }
+  | { readonly type: 'hello'; readonly canReconfigure?: boolean }
+  /** Tells an older build that it cannot have a seat in this reconfigured room. See {@link encodeEnvelope}. */
+  | { readonly type: 'outdated' }
   | { readonly type: 'state'; readonly state: MemberState; readonly answer: boolean }
   | { readonly type: 'claim'; readonly claim: Claim }
   | {
@@ -220,7 +222,8 @@ const signalField = variants<'kind', LinkSignal>('kind', {
 });
 
 const messageField = variants<'type', RoomMessage>('type', {
-  hello: {},
+  hello: { canReconfigure: maybe(flag) },
+  outdated: {},
   state: { state: stateField, answer: flag },
   claim: { claim: claimField },
   verdict: {
@@ -251,11 +254,14 @@ const envelopeField = where(
 export function incompatibleSender(text: string): TabId | null {
   const json = tryParseJson(text);
   if (!isObject(json)) return null;
-  const { from, protocol = 1 } = json;
-  return protocol === PROTOCOL ? null : readOrNull(idField, from);
+  const { from, message, protocol = 1 } = json;
+  const isForOlderBuild = isObject(message) && message['type'] === 'outdated';
+  return protocol === PROTOCOL || isForOlderBuild ? null : readOrNull(idField, from);
 }
 
-export const encodeEnvelope = (envelope: Envelope): string => JSON.stringify(envelope);
+/** Release 11b265f takes `outdated` for another protocol. It then asks the user to reload, instead of blaming the link. */
+export const encodeEnvelope = (envelope: Envelope): string =>
+  JSON.stringify(envelope.message.type === 'outdated' ? { ...envelope, protocol: 2 } : envelope);
 
 /** Returns null if the text is not a valid envelope. */
 export const decodeEnvelope = (text: string): Envelope | null =>

@@ -240,7 +240,7 @@ export class Roster {
 
   /** Asks every tab in the room for its state. Repeated whenever a channel reconnects. */
   sayHello(): void {
-    this.#send(null, { type: 'hello' });
+    this.#send(null, { type: 'hello', canReconfigure: true });
   }
 
   setSeat(seat: Seat): void {
@@ -367,10 +367,14 @@ export class Roster {
   received(envelope: Envelope, via: ChannelKind): void {
     const { from, message } = envelope;
     if (message.type === 'hello') {
+      if (this.voters.isDynamic && message.canReconfigure !== true) {
+        this.#send(from, { type: 'outdated' });
+      }
       // A known tab repeats `hello` if it missed messages, so always reply with our full state.
       this.#sendState(from, true);
       return;
     }
+    if (message.type === 'outdated') return;
     if (message.type === 'goodbye') {
       this.remove(from, 'closed');
       return;

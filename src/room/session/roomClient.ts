@@ -120,7 +120,7 @@ export class RoomClient {
     this.clientWorld = { clock: world.clock, network, random: world.random };
     this.#search = new ServerSearch(
       world.clock,
-      () => this.#signalling.send(null, { type: 'hello' }),
+      () => this.#signalling.send(null, { type: 'hello', canReconfigure: true }),
       () => this.#found(),
     );
     this.#signalling = new Signalling(tab, sealer, {

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { RoomServerChannel } from '../../../../src/room/session/roomSession.ts';
+import { incompatibleSender } from '../../../../src/room/membership/messages.ts';
 import { INCOMPATIBLE_BUILD_TEXT } from '../../../../src/room/membership/refusals.ts';
 import { Sealer } from '../../../../src/room/membership/sealing.ts';
 import { newId } from '../../../../src/room/membership/signalling.ts';
@@ -60,4 +61,37 @@ test('a tab takes no seat beside incompatible servers, and says what to do', asy
   expect(await joined).toEqual({ kind: 'refused', reason: INCOMPATIBLE_BUILD_TEXT });
   expect(INCOMPATIBLE_BUILD_TEXT).toContain('Reload every tab of the room');
   expect(later.heard.length).toBeGreaterThan(0);
+});
+
+/** Says hello as release 11b265f does, and returns the protocol version of each reply. */
+async function helloFromRelease(hall: TestHall): Promise<readonly unknown[]> {
+  const { link, random, relay } = hall;
+  const [from, sealer] = [newId(random), new Sealer(link.room, link.key, random)];
+  const hello = JSON.stringify({ from, to: null, sequence: 1, message: { type: 'hello' } });
+  const protocols: unknown[] = [];
+  const channel: RoomServerChannel = relay.connect(from, false, {
+    connected: () => channel.send(sealer.seal(hello), null),
+    received: (sealed) => {
+      const envelope = JSON.parse(sealer.open(sealed) ?? '');
+      protocols.push(envelope.protocol ?? 1);
+      // Tabs of one browser receive each other's messages, whoever they are for.
+      expect(incompatibleSender(JSON.stringify(envelope))).toBeNull();
+      return envelope.from;
+    },
+    away: () => {},
+    left: () => {},
+  });
+  await hall.run(100);
+  channel.close();
+  return protocols;
+}
+
+test('a reconfigured room tells an older newcomer that their versions differ, before it asks for a seat', async () => {
+  const hall = new TestHall();
+  const { session } = await hall.open(1);
+  expect(await helloFromRelease(hall)).toEqual([1]);
+  session.roster.voters.learn({ version: '100000007', voters: [1, 2, 4], removed: [] });
+  // The usual answer follows, because an older bridge or phone needs no seat and keeps working.
+  expect(await helloFromRelease(hall)).toEqual([2, 1]);
+  expect((await hall.open(2)).session.seat?.sid).toBe(2);
 });
