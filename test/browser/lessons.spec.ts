@@ -83,6 +83,15 @@ test('the timeline stays within the step, and the lab opens at the same moment',
   await expect(page.locator('[data-testid=member][data-state=LOOKING]')).toHaveCount(2);
 });
 
+test('a lesson names the rule that it switches off, also on a phone', async ({ page, appUrl }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.goto(`${appUrl}learn#lesson=both-majorities`);
+  await expect(page.getByTestId('rule-off')).toHaveText(
+    'This run breaks the rule “A membership change needs both majorities”.',
+  );
+  await expect(page.getByTestId('rule-off')).toBeInViewport({ ratio: 1 });
+});
+
 test('the lessons menu stays on a small screen, and scrolls to its last entry', async ({
   page,
   appUrl,

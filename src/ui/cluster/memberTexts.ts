@@ -32,7 +32,7 @@ export function memberTexts(
   const outdated = `It does not know the current membership yet, and counts ${serverList(known.voters)} as the voters.`;
   if (standing === 'voter' || standing === 'observer') {
     return isBehind
-      ? add(isLearner ? 'has the old member list' : null, outdated)
+      ? add(isLearner ? 'old member list' : null, outdated)
       : { line: null, summary };
   }
   if (standing === 'removed' && isBehind && known.isVoter(sid)) {

@@ -41,7 +41,10 @@
       .map(({ sid }) => Number(sid))
       .filter((sid) => frames.stateOf(sid) === null),
   );
-  const hint = $derived(room.message === null ? hints.current : null);
+  // The two quorums of a change take the hint's place.
+  const hint = $derived(
+    room.message === null && cluster.nextVoters === null ? hints.current : null,
+  );
 
   const isInFrame = (sid: number): boolean => (frames.stateOf(sid) ?? 'closed') !== 'closed';
 

@@ -170,6 +170,7 @@
   .tag {
     align-self: start;
     margin: var(--space-3) var(--space-4) 0;
+    white-space: normal;
   }
 
   .logs {
