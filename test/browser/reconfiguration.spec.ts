@@ -7,6 +7,7 @@ import { read, write } from './harness/ensemble.ts';
 import { withReleasedApp } from './harness/releasedApp.ts';
 import { startRestartableServer } from './harness/restartableServer.ts';
 import { openTab, serving, status } from './harness/room.ts';
+import { checkView } from './harness/screens.ts';
 import { expect, test } from './harness/servers.ts';
 
 const votersOf = async (page: Page): Promise<readonly number[]> => (await status(page)).servers;
@@ -102,6 +103,35 @@ test('the page warns before it changes the voters, and replaces one that is gone
   await elsewhere.close();
 });
 
+test('a room shows both quorums while its first change is in flight', async ({
+  context,
+  appUrl,
+}) => {
+  const ensemble = await TabEnsemble.open(context, appUrl);
+  await ensemble.addServer({ observer: true });
+  const { leader } = await status(await tabOf(ensemble, 1));
+  const page = await tabOf(ensemble, Number(leader));
+  // An observer acknowledges nothing, so three of the four new voters means all three old ones.
+  await ensemble.fault(`hold ${leader === 1 ? 2 : 1} > ${leader}`);
+  await page.bringToFront();
+  const promotion = Promise.allSettled([
+    page.evaluate(() => globalThis.tabkeeper?.fault('promote 4')),
+  ]);
+  await expect(page.getByTestId('quorum')).toHaveText([/2 of 3/, /2 of 4, needs 3/]);
+  await expect(page.getByTestId('hint')).toBeHidden();
+  // The leader waits only for syncLimit.
+  await page.getByTestId('play').click();
+  await checkView(page, 'joint-quorum', { part: '[data-testid=ring]' });
+  await expect(page.getByTestId('joint-quorum')).toBeVisible();
+
+  await ensemble.fault('heal');
+  await promotion;
+  await page.getByTestId('back-to-live').click();
+  await expect(page.getByTestId('why-now')).toContainText(
+    'The voters are now servers 1, 2, 3 and 4.',
+  );
+});
+
 test('the console reconfigures with the control link, and not with a watch-only link', async ({
   context,
   appUrl,
@@ -121,6 +151,7 @@ test('the console reconfigures with the control link, and not with a watch-only 
   const add = (sid: number): string => `reconfig -add server.${sid}=tab-${sid}:2888:3888;2181`;
   await run(watcher, add(3), 'Insufficient permission');
   await run(first, add(3), 'watch-only link');
+  await run(first, `${add(2)} -v 7`, 'version No is not valid');
   await run(first, add(2), 'Committed new configuration');
   await run(watcher, 'config', 'server.2=tab-2:2888:3888:participant');
 });

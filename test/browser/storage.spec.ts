@@ -10,6 +10,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { groupFilesByServer } from '../../src/inspect/data/dataFiles.ts';
 import { Inspection } from '../../src/inspect/data/inspection.ts';
 import { unzip } from '../../src/inspect/data/zipArchive.ts';
+import { TabEnsemble } from '../../src/testing/playwright/tabEnsemble.ts';
 import { openRoom, read, write } from './harness/ensemble.ts';
 import { serving, status } from './harness/room.ts';
 import { checkView } from './harness/screens.ts';
@@ -147,6 +148,31 @@ test('the page says that the leader will undo a restore in an ensemble, and the 
   await expect(effect).toContainText('To roll back the whole ensemble');
   await confirmRestore(page);
   await expect.poll(() => read(page, '/after')).toBe('y');
+});
+
+test('a room keeps its voters when it restores another room’s reconfigured data, and can change them later', async ({
+  context,
+  appUrl,
+}) => {
+  const other = await TabEnsemble.open(context, appUrl, 1);
+  const [source] = other.tabs as [Page];
+  await other.addServer();
+  await write(source, '/theirs', 'yes');
+  await openStorage(source);
+  const archive = await downloadZip(source);
+  for (const tab of other.tabs) await tab.close();
+
+  const room = await TabEnsemble.open(context, appUrl, 1);
+  const [page] = room.tabs as [Page];
+  await openStorage(page);
+  await planRestore(page, upload('theirs.zip', archive));
+  await confirmRestore(page);
+  expect(await read(page, '/theirs')).toBe('yes');
+  expect(await read(page, '/zookeeper/config')).toContain('tab-2:2888:3888:observer');
+  expect(await serving(page)).toMatchObject({ servers: [1] });
+  const joiner = await room.addServer();
+  expect(await serving(joiner)).toMatchObject({ servers: [1, 2] });
+  expect(await read(joiner, '/theirs')).toBe('yes');
 });
 
 test('a user can leave a restored server stopped, and start it manually', async ({
