@@ -44,6 +44,8 @@ const given = (name: string): number | null => {
   return text === undefined ? null : Number(text);
 };
 const chaosMs = (given('CHAOS_MINUTES') ?? SHORT_MS / 60_000) * 60_000;
+/** How long a patient fault lets a change of the voters go first. The short run needs its time for the faults. */
+const changeWaitMs = chaosMs > SHORT_MS ? 3_000 : 0;
 const voterCount: VoterCount = given('CHAOS_SERVERS') === 5 ? 5 : 3;
 /** The extra tab is an observer at first. */
 const tabCount = voterCount + 1;
@@ -67,15 +69,16 @@ test(`chaos run, seed ${seed}, ${voterCount} servers`, async ({ launchOptions },
   const beganMs = performance.now();
   const nowMs = (): number => performance.now() - beganMs;
   const history = new History();
+  const voterChanges = new VoterChanges(tabs, voterCount, seed, nowMs);
   const strikes = new FaultInjector(
     tabs,
     roomServer,
     tabCount,
     nowMs,
     () => nowMs() - history.lastAcknowledgedMs < SERVED_MS,
+    () => voterChanges.nextCommit(changeWaitMs),
   );
   const witness = new TabMonitor(tabs, nowMs);
-  const voterChanges = new VoterChanges(tabs, voterCount, seed, nowMs);
   const schedule = generateSchedule(seed, chaosMs);
   const writers = new Writers(tabs, history, nowMs);
   const run: ChaosRun = {

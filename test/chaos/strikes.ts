@@ -32,6 +32,7 @@ export class FaultInjector {
   readonly #tabCount: number;
   readonly #nowMs: () => number;
   readonly #isServed: () => boolean;
+  readonly #beforePatientFault: () => Promise<void>;
   readonly #pending = new Map<Promise<void>, Fault>();
   #serverAway = false;
 
@@ -41,12 +42,14 @@ export class FaultInjector {
     tabCount: number,
     nowMs: () => number,
     isServed: () => boolean,
+    beforePatientFault: () => Promise<void>,
   ) {
     this.#tabs = tabs;
     this.#roomServer = roomServer;
     this.#tabCount = tabCount;
     this.#nowMs = nowMs;
     this.#isServed = isServed;
+    this.#beforePatientFault = beforePatientFault;
   }
 
   get notes(): readonly Note[] {
@@ -68,6 +71,7 @@ export class FaultInjector {
         const lastMs = dueMs + WRITABLE_TIMEOUT_MS;
         const comes = (): boolean => this.#isServed() || this.#nowMs() >= lastMs;
         await until('clients can write', Infinity, () => ended() || comes());
+        if (!ended()) await this.#beforePatientFault();
         lateMs += this.#nowMs() - dueMs;
       }
       if (ended()) break;

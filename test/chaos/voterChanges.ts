@@ -4,13 +4,16 @@
  */
 
 import { SimRandom } from '../../src/platform/sim/simRandom.ts';
+import { withinTime } from '../browser/harness/withinTime.ts';
 import type { ChaosTabs } from './chaosTabs.ts';
 import type { Note } from './tabMonitor.ts';
 import { until } from './until.ts';
 
-const GAP_MS = [1_000, 5_000] as const;
-/** Faults leave only short periods in which the room accepts a change. */
-const RETRY_MS = 300;
+/** Short, because faults leave the room with a leader only for seconds at a time. */
+const GAP_MS = [0, 500] as const;
+const RETRY_MS = 100;
+/** The asked tab may be frozen before it answers. */
+const ANSWER_WAIT_MS = 5_000;
 const FIRST_WITHIN_MS = 60_000;
 
 export class VoterChanges {
@@ -33,6 +36,12 @@ export class VoterChanges {
     await until('the voters change', FIRST_WITHIN_MS, () => this.#change(), this.#tabs.pulse);
   }
 
+  /** Resolves when another change has been committed, or after `withinMs`. */
+  async nextCommit(withinMs: number): Promise<void> {
+    const [count, lastMs] = [this.committedCount, this.#nowMs() + withinMs];
+    await until('a change', Infinity, () => this.committedCount > count || this.#nowMs() >= lastMs);
+  }
+
   async run(isOver: () => boolean): Promise<void> {
     let wasCommitted = true;
     while (!isOver()) {
@@ -42,7 +51,7 @@ export class VoterChanges {
     }
   }
 
-  /** Returns whether the change was committed. Faults make the room refuse many. */
+  /** Returns whether the change was committed. A fault can interrupt it, and then its outcome is unknown. */
   async #change(): Promise<boolean> {
     const { healthy } = this.#tabs;
     const tab = healthy[Math.floor(this.#random.fraction() * healthy.length)];
@@ -53,9 +62,11 @@ export class VoterChanges {
       aimsAtLeader: this.#random.chance(0.5),
       chance: this.#random.fraction(),
     };
-    const { line, refusal } = await tab
-      .ask(changeVoters, choice)
-      .catch((error: unknown) => ({ line: 'a change', refusal: String(error) }));
+    const asked = tab.ask(findChange, choice).catch(() => null);
+    const line = await withinTime(ANSWER_WAIT_MS, asked, null);
+    if (line === null) return false;
+    const answer = tab.ask(sendChange, line).catch(String);
+    const refusal = await withinTime(ANSWER_WAIT_MS, answer, 'no answer');
     this.notes.push({
       atMs: this.#nowMs(),
       text: `${line} by ${tab.name}: ${refusal ?? 'committed'}`,
@@ -72,21 +83,32 @@ interface Choice {
   readonly chance: number;
 }
 
-/** Runs in the page. */
-async function changeVoters(choice: Choice): Promise<{ line: string; refusal: string | null }> {
+/** Runs in the page. Returns a command that the room should accept, or null while it has no leader or no such change. */
+function findChange({ voterCount, replaces, aimsAtLeader, chance }: Choice): string | null {
   const room = globalThis.tabkeeper;
-  if (room === undefined) throw new Error('this tab has no seat yet');
-  const { servers, leader } = room.status();
-  const voter =
-    (choice.aimsAtLeader ? leader : null) ?? servers[Math.floor(choice.chance * servers.length)];
-  const observer = room.members().find(({ sid }) => !servers.includes(sid))?.sid;
-  let line = `demote ${voter}`;
-  if (servers.length <= choice.voterCount) {
-    if (observer === undefined) throw new Error('there is no observer');
-    line = choice.replaces ? `replace ${voter} ${observer}` : `promote ${observer}`;
+  if (room === undefined) return null;
+  const { servers, leader, serving } = room.status();
+  const up = room
+    .members()
+    .filter((member) => member.presence === 'here' && (member.state ?? 'LOOKING') !== 'LOOKING')
+    .map(({ sid }) => sid);
+  if (!serving || leader === null || !up.includes(leader)) return null;
+  const hasQuorum = (voters: readonly number[]): boolean =>
+    2 * voters.filter((sid) => up.includes(sid)).length > voters.length;
+  if (!hasQuorum(servers)) return null;
+  const observer = up.find((sid) => !servers.includes(sid));
+  const chosen = aimsAtLeader ? leader : servers[Math.floor(chance * servers.length)];
+  if (servers.length > voterCount) {
+    const canGo = (voter: number | undefined): boolean =>
+      hasQuorum(servers.filter((sid) => sid !== voter));
+    return `demote ${[chosen, ...servers].find(canGo)}`;
   }
-  return room.fault(line).then(
-    () => ({ line, refusal: null }),
-    (error: unknown) => ({ line, refusal: String(error) }),
-  );
+  if (observer === undefined) return null;
+  return replaces ? `replace ${chosen} ${observer}` : `promote ${observer}`;
+}
+
+/** Runs in the page. Resolves with null once the change is committed, or with the refusal. */
+async function sendChange(line: string): Promise<string | null> {
+  const room = globalThis.tabkeeper;
+  return room === undefined ? 'no seat' : room.fault(line).then(() => null, String);
 }
