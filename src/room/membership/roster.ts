@@ -300,10 +300,6 @@ export class Roster {
     this.#send(tab, { type: 'link', signal });
   }
 
-  sendClientLink(tab: TabId, signal: LinkSignal): void {
-    this.#send(tab, { type: 'clientLink', signal });
-  }
-
   sendControl(tab: TabId, text: string): void {
     this.#send(tab, { type: 'control', text });
   }

@@ -61,11 +61,16 @@ export class Signalling {
     this.#channels.add(channel);
   }
 
-  /** Sends a message to one tab, or broadcasts it if `to` is null. Only `hello` may be broadcast. */
-  send(to: TabId | null, message: RoomMessage): void {
+  /**
+   * Sends a message to one tab, or broadcasts it if `to` is null. Only `hello` may be broadcast. The message takes every
+   * channel, unless `via` names one.
+   */
+  send(to: TabId | null, message: RoomMessage, via?: ChannelKind): void {
     const envelope = { from: this.tab, to, sequence: ++this.#sequence, message };
     const sealed = this.#sealer.seal(encodeEnvelope(envelope));
-    for (const channel of this.#channels) channel.send(sealed, to);
+    for (const channel of this.#channels) {
+      if (!via || via === channel.kind) channel.send(sealed, to);
+    }
   }
 
   /** Handles an untrusted message from a channel. Returns its sender if it was encrypted with this room's key. */

@@ -33,7 +33,7 @@ export interface ClientLinksWorld {
   readonly clock: Clock;
   readonly makeLink: LinkPairWorld['makeLink'];
   newLinkId(): string;
-  signal(tab: TabId, signal: LinkSignal): void;
+  signal(tab: TabId, signal: LinkSignal, via?: ChannelKind): void;
   /** Called when a client connects to our server's client port. */
   incoming(pipe: Pipe): PipeHandler;
   /** The number of clients has changed. */
@@ -72,7 +72,7 @@ export class ClientLinks {
     if (client.stage === 'offered' && signal.kind !== 'ask') client.stage = 'answered';
     if (client.stage !== 'queued') client.pair.signalled(signal);
     this.#openQueued();
-    if (client.stage === 'queued') this.#world.signal(tab, { kind: 'queued' });
+    if (client.stage === 'queued') this.#signal(tab, { kind: 'queued' });
   }
 
   tick(report: ServerReport | null): void {
@@ -133,13 +133,19 @@ export class ClientLinks {
     }
   }
 
+  #signal(tab: TabId, signal: LinkSignal): void {
+    // A copy on the BroadcastChannel would wake every tab of this browser, and cannot reach a phone.
+    const isRemote = this.#clients.get(tab)?.isNearby === false;
+    this.#world.signal(tab, signal, isRemote ? 'server' : undefined);
+  }
+
   #pair(tab: TabId): LinkPair {
     const { clock, makeLink } = this.#world;
     const world: LinkPairWorld = {
       clock,
       makeLink,
       newLinkId: () => this.#world.newLinkId(),
-      signal: (signal) => this.#world.signal(tab, signal),
+      signal: (signal) => this.#signal(tab, signal),
       sameBrowser: () => this.#clients.get(tab)?.isNearby ?? false,
       incoming: (port, pipe) => (port === 'client' ? this.#world.incoming(pipe) : refuse(pipe)),
       control: (text) => {

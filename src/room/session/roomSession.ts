@@ -208,7 +208,7 @@ export class RoomSession {
       clock,
       makeLink: world.makeLink,
       newLinkId: () => newId(world.random),
-      signal: (to, signal) => this.roster.sendClientLink(to, signal),
+      signal: (to, signal, via) => this.#signalling.send(to, { type: 'clientLink', signal }, via),
       incoming: (pipe) => handler.incoming(SEATLESS, 'client', pipe),
       changed: () => handler.changed(),
     });
