@@ -53,12 +53,12 @@ const PUBLIC_MODULES = {
   ],
   'core/tree': [
     'acl',
-    'authenticationProviders',
     'crc32',
     'dataNode',
     'dataTree',
     'digestLog',
     'ephemeralType',
+    'passwordDigest',
     'paths',
     'quotas',
     'statsTrack',

@@ -3,11 +3,10 @@
  * no provider.
  */
 
-import { _SHA1 as Sha1 } from '@noble/hashes/legacy.js';
-import { utf8ToBytes } from '@noble/hashes/utils.js';
 import type { Id } from '../wire/dataRecords.ts';
 import { decodeUtf8 } from '../wire/utf8.ts';
 import { isIpNetwork, isInIpNetwork } from './ipNetworks.ts';
+import { generateDigest } from './passwordDigest.ts';
 import { isDistinguishedName } from './x509Ids.ts';
 
 interface AuthenticationProvider {
@@ -60,19 +59,6 @@ export const authenticationProvider = (scheme: string): AuthenticationProvider |
   providers.get(scheme) ?? null;
 
 /**
- * Returns `user:base64(sha1("user:password"))`, the id used in ACLs
- * (`DigestAuthenticationProvider.generateDigest`).
- */
-export function generateDigest(idPassword: string): string {
-  const colon = idPassword.indexOf(':');
-  const user = colon === -1 ? idPassword : idPassword.slice(0, colon);
-  // Uses the class rather than the `sha1` wrapper, whose option checks would add to the code that
-  // every tab loads before it can show a room.
-  const hash = new Sha1().update(utf8ToBytes(idPassword)).digest();
-  return `${user}:${base64(hash)}`;
-}
-
-/**
  * The ids granted by the digest credential `user:password`. `superDigest` is the digest of the
  * super user, who passes every check, or null if none is configured.
  */
@@ -85,23 +71,4 @@ export function digestIds(credential: Uint8Array, superDigest: string | null): r
 /** Splits like Java's `split(":")`, which drops trailing empty strings. */
 function splitLikeJava(id: string): string[] {
   return id.replace(/:+$/, '').split(':');
-}
-
-const BASE64_ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
-
-/** Padded Base64 (RFC 4648). `btoa` is a host API, not part of ECMAScript. */
-function base64(bytes: Uint8Array): string {
-  let text = '';
-  for (let at = 0; at < bytes.length; at += 3) text += encodeGroup(bytes.subarray(at, at + 3));
-  return text;
-}
-
-function encodeGroup(bytes: Uint8Array): string {
-  const [first = 0, second = 0, third = 0] = bytes;
-  const bits = (first << 16) | (second << 8) | third;
-  const digits = [18, 12, 6, 0].map((shift) => BASE64_ALPHABET.charAt((bits >> shift) & 0x3f));
-  return digits
-    .slice(0, bytes.length + 1)
-    .join('')
-    .padEnd(4, '=');
 }

@@ -8,7 +8,7 @@ import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Clock } from '../../core/ports/clock.ts';
 import { deriveSecret } from '../membership/derive.ts';
 import { toHex } from '../membership/encoding.ts';
-import { generateDigest } from '../../core/tree/authenticationProviders.ts';
+import { generateDigest } from '../../core/tree/passwordDigest.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
 import { type ACL, Perms } from '../../core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../../core/wire/errorCodes.ts';

@@ -11,7 +11,7 @@ import { toHex } from '../membership/encoding.ts';
 import type { RoomSecret } from '../membership/roomLink.ts';
 import { newId } from '../membership/signalling.ts';
 import { votingSecret } from '../membership/votingRight.ts';
-import { generateDigest } from '../../core/tree/authenticationProviders.ts';
+import { generateDigest } from '../../core/tree/passwordDigest.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
 import { type ACL, ANYONE_ID, Perms } from '../../core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../../core/wire/errorCodes.ts';

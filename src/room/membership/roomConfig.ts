@@ -3,7 +3,7 @@
 import { parseQuorumVerifier } from '../../core/config/configText.ts';
 import { makePeerConfig } from '../../core/config/makePeerConfig.ts';
 import type { PeerConfig } from '../../core/config/peerConfig.ts';
-import { generateDigest } from '../../core/tree/authenticationProviders.ts';
+import { generateDigest } from '../../core/tree/passwordDigest.ts';
 import { sid } from '../../core/wire/ids.ts';
 import { READ_ONLY_COMMANDS } from './readOnlyCommands.ts';
 

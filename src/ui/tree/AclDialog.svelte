@@ -3,7 +3,7 @@
   import Plus from '@lucide/svelte/icons/plus';
   import X from '@lucide/svelte/icons/x';
   import { onMount, untrack } from 'svelte';
-  import { generateDigest } from '../../core/tree/authenticationProviders.ts';
+  import { generateDigest } from '../../core/tree/passwordDigest.ts';
   import { type ACL, Perms } from '../../core/wire/dataRecords.ts';
   import Dialog from '../design/Dialog.svelte';
   import ErrorText from '../design/ErrorText.svelte';

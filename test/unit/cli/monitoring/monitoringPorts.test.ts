@@ -15,7 +15,7 @@ import {
 } from '../../../../src/cli/monitoring/monitoringPorts.ts';
 import { parseZooCfg } from '../../../../src/core/config/zooCfg.ts';
 import { startPeer } from '../../../../src/core/quorum/quorumPeerMain.ts';
-import { generateDigest } from '../../../../src/core/tree/authenticationProviders.ts';
+import { generateDigest } from '../../../../src/core/tree/passwordDigest.ts';
 import { CreateMode } from '../../../../src/core/wire/createModes.ts';
 import { Perms } from '../../../../src/core/wire/dataRecords.ts';
 import { FileDisk } from '../../../../src/platform/node/fileDisk.ts';

@@ -4,8 +4,8 @@ import { checkACL, fixupACL, maskDigestIds } from '../../../../src/core/tree/acl
 import {
   authenticationProvider,
   digestIds,
-  generateDigest,
 } from '../../../../src/core/tree/authenticationProviders.ts';
+import { generateDigest } from '../../../../src/core/tree/passwordDigest.ts';
 import {
   type ACL,
   CREATOR_ALL_ACL,
