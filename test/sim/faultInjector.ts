@@ -30,6 +30,7 @@ export class FaultInjector {
 
   /** Ends the fault phase with a repair of everything, including lasting faults. */
   finish(): void {
+    this.#context.isOver = true;
     const { ensemble } = this.#context;
     for (const sid of ensemble.sids) {
       for (const { lasting } of REPAIRS) lasting?.(ensemble.machine(sid), this.#context);

@@ -29,6 +29,8 @@ export class FaultContext {
   readonly crashTriggers: CrashTriggers;
   /** The leader that was last cut off from everybody. */
   mutedLeader: Sid | null = null;
+  /** Set by the last repair. The event limit can bring it forward, before a fault's delayed step. */
+  isOver = false;
   #repairCount = 0;
   readonly #cancellations: (() => void)[] = [];
 

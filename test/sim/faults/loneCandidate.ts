@@ -116,7 +116,9 @@ class LoneCandidate {
   #bringTogetherByLateVotes(candidate: Sid): void {
     const { currentEpoch, lastZxid } = this.#ensemble.invariants.history(candidate);
     const vote = { id: candidate, zxid: lastZxid, peerEpoch: currentEpoch ?? epoch(0n) };
-    for (const sid of this.#group) if (sid !== candidate) sendStaleVotes(this.#ensemble, sid, vote);
+    // The others' first commit may have been a reconfiguration that removed some of the group.
+    const members = this.#group.filter((sid) => this.#ensemble.verifier.allMembers.has(sid));
+    for (const sid of members) if (sid !== candidate) sendStaleVotes(this.#ensemble, sid, vote);
     const voters = [...this.#ensemble.verifier.votingMembers.keys()];
     this.#start(voters.filter((sid) => !this.#group.includes(sid)));
   }

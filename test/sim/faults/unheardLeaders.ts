@@ -18,7 +18,9 @@ export const muteLeader: DrawnFaultKind<{ readonly powerLossMs: number }> = {
       if (other === leader) continue;
       network.block(ensemble.machine(leader).name, ensemble.machine(other).name);
     }
-    context.after(powerLossMs, () => ensemble.crash(leader, 'silent'));
+    context.after(powerLossMs, () => {
+      if (!context.isOver) ensemble.crash(leader, 'silent');
+    });
     return true;
   },
   repair: healNetwork,

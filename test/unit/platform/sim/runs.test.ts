@@ -69,6 +69,8 @@ test('all checks hold while slow snapshots are written in the background', () =>
   }
 });
 
+const WITH_RECONFIG = { wide: true, readOnly: true, largeGroups: true, reconfig: true };
+
 /**
  * Regression seeds. All but the untruncatable snapshot found bugs in the simulator itself. Each runs without the
  * faults that were added after it was found.
@@ -134,6 +136,8 @@ const REGRESSIONS: readonly (readonly [
     [25_232_126],
     { extras: true, wide: true },
   ],
+  ['a delayed power loss struck after the fault phase', [726_104_628], WITH_RECONFIG],
+  ['a fault sent stale votes from a removed server', [726_114_650, 726_122_923], WITH_RECONFIG],
 ];
 
 for (const [bug, seeds, options = { extras: false }] of REGRESSIONS) {
