@@ -181,6 +181,9 @@ export class Connector {
           this.#failed(this.#attempt, 'the other tab gave up');
         } else if (this.#relay.link?.id === signal.link) this.#relay.end();
         return;
+      case 'queued':
+        // Only concerns a client's search for a server, so `RoomClient` handles it.
+        return;
     }
   }
 

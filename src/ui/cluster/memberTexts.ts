@@ -31,9 +31,7 @@ export function memberTexts(
   const isBehind = known.version < membership.version && !known.hasSameVoters(membership);
   const outdated = `It does not know the current membership yet, and counts ${serverList(known.voters)} as the voters.`;
   if (standing === 'voter' || standing === 'observer') {
-    return isBehind
-      ? add(isLearner ? 'old member list' : null, outdated)
-      : { line: null, summary };
+    return isBehind ? add(isLearner ? 'old member list' : null, outdated) : { line: null, summary };
   }
   if (standing === 'removed' && isBehind && known.isVoter(sid)) {
     return add('removed, but unaware', `It has been removed. ${outdated}`);
