@@ -111,9 +111,11 @@ test('a room shows both quorums while its first change is in flight', async ({
   await ensemble.addServer({ observer: true });
   const { leader } = await status(await tabOf(ensemble, 1));
   const page = await tabOf(ensemble, Number(leader));
+  await page.bringToFront();
+  // The change is in flight for only a few seconds, so the live views must have loaded before it.
+  await expect(page.getByTestId('play')).toBeEnabled();
   // An observer acknowledges nothing, so three of the four new voters means all three old ones.
   await ensemble.fault(`hold ${leader === 1 ? 2 : 1} > ${leader}`);
-  await page.bringToFront();
   const promotion = Promise.allSettled([
     page.evaluate(() => globalThis.tabkeeper?.fault('promote 4')),
   ]);
