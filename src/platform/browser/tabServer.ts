@@ -135,7 +135,7 @@ export class TabServer implements Admin {
       sid: this.sid,
       now: () => this.#worker.clock.now(),
       linked: () => links.linked(),
-      isSettling: () => this.isSettling,
+      isSettling: () => this.postponesUpdates,
       send: (to, text) => links.sendEvents(to, text),
       close: (to) => links.closeEvents(to),
       watch: (topics, perSecondCount) =>
@@ -190,6 +190,11 @@ export class TabServer implements Admin {
   /** Whether the servers of this browser are starting or electing a leader. */
   get isSettling(): boolean {
     return this.#session.isSettling;
+  }
+
+  /** Whether events and live views wait for an election. Up to three tabs can afford to show it as it happens. */
+  get postponesUpdates(): boolean {
+    return this.isSettling && this.#session.roster.members.size >= 3;
   }
 
   /** The room's name, as in its link. */

@@ -115,7 +115,7 @@
 
   onMount(() => {
     room.pace(pacedDrawing);
-    frameBudget.yieldWhile(() => server.isSettling);
+    frameBudget.yieldWhile(() => server.postponesUpdates);
     const stops = [cluster.listen(server.roomEvents()), sessions.listen(), hints.listen()];
     return () => {
       for (const stop of stops) stop();

@@ -58,7 +58,7 @@ export class RoomState {
       this.#scheduleUpdate();
     };
     const stop = this.server.onChange(() => {
-      if (this.server.isSettling) timer ??= setTimeout(refresh, SETTLING_UPDATE_MS);
+      if (this.server.postponesUpdates) timer ??= setTimeout(refresh, SETTLING_UPDATE_MS);
       else refresh();
     });
     return () => {
