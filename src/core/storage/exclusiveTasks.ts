@@ -12,6 +12,11 @@ export class ExclusiveTasks {
   readonly #waiting = new Queue<ExclusiveTask>();
   #running = false;
 
+  /** Whether a task waits for the running one. */
+  get isContended(): boolean {
+    return this.#waiting.length > 0;
+  }
+
   /** Starts the task synchronously if none is running. The task must call `release` when done. */
   run(task: ExclusiveTask): void {
     assert(

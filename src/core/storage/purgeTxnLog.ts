@@ -3,23 +3,29 @@
  */
 
 import { assert } from '../base/assert.ts';
-import type { Disk, DiskCallback } from '../ports/disk.ts';
+import type { Disk } from '../ports/disk.ts';
 import { logsFrom, readDirectory, type DataDirectory, type DataFile } from './dataDirectory.ts';
-import { inSequence } from './diskSteps.ts';
 import { endsWithSeal } from './snapshotEnd.ts';
 import type { StorageDone } from './storageError.ts';
 
 /** Minimum number of snapshots to keep, as in ZooKeeper. */
 const MIN_RETAIN_COUNT = 3;
 
+export interface PurgeProgress {
+  readonly removed: readonly string[];
+  /** False if the purge stopped early, and more files can be removed. */
+  readonly isComplete: boolean;
+}
+
 /**
  * Keeps the newest `retainCount` complete snapshots and every log that may contain transactions
- * after the oldest of them. Passes the names of the removed files to `done`.
+ * after the oldest of them. Asks `shouldStop` after each file that it removes.
  */
 export function purgeTxnLog(
   disk: Disk,
   retainCount: number,
-  done: StorageDone<readonly string[]>,
+  shouldStop: () => boolean,
+  done: StorageDone<PurgeProgress>,
 ): void {
   assert(retainCount >= MIN_RETAIN_COUNT, `retainCount ${retainCount} is below the minimum`);
   disk.list((listed) => {
@@ -28,8 +34,15 @@ export function purgeTxnLog(
     oldestRetained(disk, directory.snapshots, retainCount, (oldest) => {
       if (!oldest.ok) return done(oldest);
       const names = oldest.value === null ? [] : obsolete(directory, oldest.value);
-      const steps = names.map((name) => (next: DiskCallback<void>) => disk.remove(name, next));
-      inSequence(steps, (result) => done(result.ok ? { ok: true, value: names } : result));
+      const remove = (index: number): void => {
+        const name = names[index];
+        if (name === undefined || (index > 0 && shouldStop())) {
+          const value = { removed: names.slice(0, index), isComplete: name === undefined };
+          return done({ ok: true, value });
+        }
+        disk.remove(name, (result) => (result.ok ? remove(index + 1) : done(result)));
+      };
+      remove(0);
     });
   });
 }

@@ -18,7 +18,7 @@ import { loadDatabase, type LoadedState, type LoaderContext } from './databaseLo
 import { applyTxn, createDatabaseState, type DatabaseState } from './databaseState.ts';
 import { ExclusiveTasks } from './exclusiveTasks.ts';
 import { FrozenDatabase } from './frozenDatabase.ts';
-import { purgeTxnLog } from './purgeTxnLog.ts';
+import { purgeTxnLog, type PurgeProgress } from './purgeTxnLog.ts';
 import { installSnapshot } from './snapshotInstallation.ts';
 import { SnapshotStreamLoader } from './snapshotStreamLoader.ts';
 import { SnapshotWriter, type WrittenSnapshot } from './snapshotWriter.ts';
@@ -455,13 +455,28 @@ export class ZKDatabase {
   /**
    * Keeps the newest `retainCount` (at least 3) snapshots and the logs they need, and removes the
    * rest. Passes the names of the removed files to `done`.
+   *
+   * Removing many files can take longer than `initLimit`, so other operations go first. The purge
+   * then lists the files again, since a truncation may have changed which of them are needed.
    */
   purge(retainCount: number, done: StorageDone<readonly string[]>): void {
+    const removed: string[] = [];
+    const resume: StorageDone<PurgeProgress> = (purged) => {
+      if (!purged.ok) return done(purged);
+      for (const name of purged.value.removed) removed.push(name);
+      if (purged.value.isComplete) done({ ok: true, value: removed });
+      else this.#purgeUntilContended(retainCount, resume);
+    };
+    this.#purgeUntilContended(retainCount, resume);
+  }
+
+  #purgeUntilContended(retainCount: number, done: StorageDone<PurgeProgress>): void {
+    const { disk, probe } = this.#context;
+    const shouldStop = (): boolean => this.#exclusive.isContended;
     this.#exclusively(done, (finish) => {
-      purgeTxnLog(this.#context.disk, retainCount, (purged) => {
-        const { probe } = this.#context;
-        if (purged.ok && purged.value.length > 0 && probe.watches('storage')) {
-          probe.emit({ topic: 'storage', type: 'purged', removed: purged.value });
+      purgeTxnLog(disk, retainCount, shouldStop, (purged) => {
+        if (purged.ok && purged.value.removed.length > 0 && probe.watches('storage')) {
+          probe.emit({ topic: 'storage', type: 'purged', removed: purged.value.removed });
         }
         finish(this.#failOnError(purged));
       });

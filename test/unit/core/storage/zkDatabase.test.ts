@@ -527,7 +527,8 @@ describe('history read back from the log', () => {
 });
 
 describe('purging', () => {
-  it('keeps the requested number of snapshots and all logs they need', () => {
+  /** 60 transactions, with a snapshot and a new log after the 5th, the 15th and so on. */
+  function withSnapshots(): StorageWorld {
     const world = loaded();
     for (let round = 0; round < 6; round++) {
       world.write(...createsAfter(z(1, round * 10), 5));
@@ -535,6 +536,11 @@ describe('purging', () => {
       world.db.rollLog();
       world.write(...createsAfter(z(1, round * 10 + 5), 5));
     }
+    return world;
+  }
+
+  it('keeps the requested number of snapshots and all logs they need', () => {
+    const world = withSnapshots();
     world.disk.put('snapshot.10000003a', new Uint8Array(10));
     const removed = world.ok<readonly string[]>((done) => world.db.purge(3, done));
     expect(removed).toEqual([
@@ -551,6 +557,36 @@ describe('purging', () => {
     world.disk.corrupt('snapshot.10000002d', 20);
     expect(world.load()).toMatchObject({ snapshot: 'snapshot.100000023', zxid: z(1, 60) });
     expect(zxidsIn(world.db)).toHaveLength(60);
+  });
+
+  it('lets a learner’s sync read the log first, and then continues', () => {
+    const world = withSnapshots();
+    const fileCount = world.disk.names().length;
+    let removedBeforeReadCount = NaN;
+    const removed = world.ok<readonly string[]>((done) => {
+      world.db.purge(3, done);
+      world.db.proposalsFromTxnLog(z(1, 40), 0, () => {
+        removedBeforeReadCount = fileCount - world.disk.names().length;
+      });
+    });
+    expect(removedBeforeReadCount).toBe(1);
+    expect(removed).toHaveLength(7);
+    expect(world.disk.names()).toHaveLength(fileCount - 7);
+  });
+
+  it('keeps older snapshots if a truncation removes the newest ones meanwhile', () => {
+    const world = withSnapshots();
+    world.ok((done) => {
+      world.db.purge(3, done);
+      world.db.truncateLog(z(1, 38), () => {});
+    });
+    expect(world.disk.names().filter((name) => name.startsWith('snapshot.'))).toEqual([
+      'snapshot.10000000f',
+      'snapshot.100000019',
+      'snapshot.100000023',
+    ]);
+    world.crash();
+    expect(world.load().zxid).toBe(z(1, 38));
   });
 
   it('removes nothing if there are no more snapshots than that', () => {

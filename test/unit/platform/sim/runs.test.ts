@@ -72,7 +72,7 @@ test('all checks hold while slow snapshots are written in the background', () =>
 const WITH_RECONFIG = { wide: true, readOnly: true, largeGroups: true, reconfig: true };
 
 /**
- * Regression seeds. All but the untruncatable snapshot found bugs in the simulator itself. Each runs without the
+ * Regression seeds. All but the untruncatable snapshot and the slow purge found bugs in the simulator itself. Each runs without the
  * faults that were added after it was found.
  */
 const REGRESSIONS: readonly (readonly [
@@ -138,6 +138,7 @@ const REGRESSIONS: readonly (readonly [
   ],
   ['a delayed power loss struck after the fault phase', [726_104_628], WITH_RECONFIG],
   ['a fault sent stale votes from a removed server', [726_114_650, 726_122_923], WITH_RECONFIG],
+  ['a slow purge kept an observer from syncing', [726_125_552], WITH_RECONFIG],
 ];
 
 for (const [bug, seeds, options = { extras: false }] of REGRESSIONS) {
