@@ -1,6 +1,6 @@
 /** The headline with its "Why?", and the Events tab. */
 
-import { createRawSnippet, flushSync } from 'svelte';
+import { createRawSnippet } from 'svelte';
 import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import type { ProbeEvent, ProbeRecord } from '../../src/core/ports/probe.ts';
@@ -43,12 +43,8 @@ async function showHeadline(): Promise<FakeStage> {
   return fake;
 }
 
-/** Waits until the cluster's state has the change, since drawing may be deferred on a busy machine. */
-async function silence(fake: FakeStage, peer: number): Promise<void> {
-  await fake.addEvents([presence(60_000, peer, 'silent')]);
-  await expect.poll(() => fake.cluster.servers[peer - 1]?.presence).toBe('silent');
-  flushSync();
-}
+const silence = (fake: FakeStage, peer: number): Promise<void> =>
+  fake.addEvents([presence(60_000, peer, 'silent')]);
 
 async function showEvents(): Promise<FakeStage> {
   const fake = await afterElection();

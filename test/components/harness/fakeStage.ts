@@ -1,6 +1,7 @@
 /** A cluster view model driven by the test's events and clock. */
 
 import { flushSync } from 'svelte';
+import { vi } from 'vitest';
 import type { Batch } from '../../../src/events/timeline.ts';
 import { Membership } from '../../../src/events/membership.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
@@ -9,6 +10,8 @@ import { Seats } from '../../../src/ui/room/seats.ts';
 import { ClusterState } from '../../../src/ui/state/clusterState.svelte.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 import { drawn } from './shown.svelte.ts';
+
+const DRAW_TIMEOUT_MS = 5_000;
 
 export class FakeStage {
   /** On the events' clock. */
@@ -53,8 +56,11 @@ export class FakeStage {
 
   /** Adds these events and waits until they are drawn. */
   async addEvents(records: readonly ProbeRecord[]): Promise<void> {
+    const { version } = this.cluster;
     this.#listener?.({ sid: sid(1), records, missedCount: 0 });
     await drawn();
+    // The frame budget may have deferred the drawing.
+    await vi.waitUntil(() => this.cluster.version > version, { timeout: DRAW_TIMEOUT_MS });
     flushSync();
   }
 }
