@@ -21,8 +21,10 @@ interface Replayable<State> {
 export class Checkpoints<State extends Replayable<State>> {
   /** The checkpoints in order, each with the number of events applied to it. The first is always at count 0. */
   #stored: { readonly count: number; readonly state: State }[];
+  readonly #initial: State;
 
   constructor(initial: State) {
+    this.#initial = initial;
     this.#stored = [{ count: 0, state: initial }];
   }
 
@@ -51,6 +53,12 @@ export class Checkpoints<State extends Replayable<State>> {
   /** Drops the checkpoints beyond the first `count` events. Call it when the later events change. */
   cut(count: number): void {
     this.#stored = this.#stored.filter((stored) => stored.count <= count);
+  }
+
+  /** Like {@link cut}, for thinned events: the checkpoint at `count` may include evicted events that came later. */
+  cutThinned(count: number): void {
+    if (count > 0) this.cut(count - 1);
+    else this.#stored = [{ count: 0, state: this.#initial }];
   }
 
   /**

@@ -228,7 +228,10 @@ export class Timeline {
       } else this.#messages.forget(row);
     }
     this.#reader.rewindTo(this.#tracks.entries);
-    this.#tracks.thinnedUntilMs = Math.min(this.#tracks.thinnedUntilMs, atMs);
+    if (atMs >= this.#tracks.thinnedUntilMs) return;
+    // Some of the removed events had been evicted already, so their effects could not be undone one by one.
+    this.#tracks.endThinnedAt(atMs);
+    this.#reader.txns.clear();
   }
 
   /** Returns the ensemble's state at `atMs`. */

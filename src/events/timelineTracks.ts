@@ -85,6 +85,13 @@ export class TimelineTracks {
     return later;
   }
 
+  /** Call after removing the entries after `atMs`, if that time is in the thinned part. */
+  endThinnedAt(atMs: number): void {
+    this.thinnedUntilMs = atMs;
+    for (const checkpoints of [this.pictures, this.logs])
+      checkpoints.cutThinned(this.entries.length);
+  }
+
   /** Adds entries that are not earlier than the stored ones. */
   append(entries: readonly Entry[]): void {
     for (const entry of sortCausally(entries, this.entries.at(-1)?.atMs ?? -Infinity)) {

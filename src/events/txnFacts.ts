@@ -30,6 +30,10 @@ export class KnownTxns {
     return this.#txns.get(zxid) ?? null;
   }
 
+  clear(): void {
+    this.#txns.clear();
+  }
+
   read(record: ProbeRecord): void {
     const { event } = record;
     if (event.topic === 'txn' && event.type === 'applied') {

@@ -181,6 +181,8 @@ export class LabHost {
       case 'execute':
         if (this.#standby?.playback.hasPassed(request.position) === true) this.#standby = null;
         this.#command = request;
+        // The page may ask for more while the command waits.
+        this.#untilMs = request.position.timeMs + request.aheadMs;
         break;
       case 'prepare':
         // The standby's clock must not advance, because the command may come earlier in the same idle period.
@@ -200,7 +202,8 @@ export class LabHost {
   #open({ id, run: written, untilMs }: Extract<LabRequest, { type: 'open' }>): void {
     try {
       const run = resolvePositions(written);
-      this.#record(new Recorder(run, false), untilMs);
+      this.#record(new Recorder(run, false));
+      this.#untilMs = untilMs;
       this.#emit({ type: 'started', id, run: withoutDisks(run), position: START });
     } catch (error) {
       if (!(error instanceof RunTextError)) throw error;
@@ -208,10 +211,9 @@ export class LabHost {
     }
   }
 
-  #record(recorder: Recorder, untilMs: number): void {
+  #record(recorder: Recorder): void {
     this.#dropStandby();
     this.#recorder = recorder;
-    this.#untilMs = untilMs;
     this.#isRecording = true;
   }
 
@@ -249,10 +251,10 @@ export class LabHost {
     return true;
   }
 
-  #execute({ id, command, aheadMs }: CommandRequest, recorder: Recorder): void {
+  #execute({ id, command }: CommandRequest, recorder: Recorder): void {
     const { playback } = recorder;
     const { position } = playback;
-    // Even a refused command may have changed it.
+    // Even a refused command may have changed the standby's state.
     this.#dropStandby();
     recorder.isSilent = false;
     try {
@@ -263,7 +265,7 @@ export class LabHost {
       this.#emit({ type: 'refused', id, message: error.message });
       return;
     }
-    this.#record(recorder, position.timeMs + aheadMs);
+    this.#record(recorder);
     this.#emit({ type: 'started', id, run: withoutDisks(playback.run), position });
   }
 }

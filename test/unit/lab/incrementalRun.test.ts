@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { sid } from '../../../src/core/wire/ids.ts';
+import { sid, type Zxid, zxid } from '../../../src/core/wire/ids.ts';
 import { EventContext } from '../../../src/events/eventContext.ts';
+import { lastZxid } from '../../../src/events/logRuns.ts';
 import { Membership } from '../../../src/events/membership.ts';
 import { Timeline } from '../../../src/events/timeline.ts';
 import { LabHost } from '../../../src/lab/labHost.ts';
@@ -34,7 +35,7 @@ const runOf = (seed: number, lines: readonly string[] = []): Run =>
 
 /** A host, and what the lab's page keeps of its replies. */
 class Page {
-  readonly timeline = new Timeline({ self: 0, membership: Membership.ofCount(3), isLab: true });
+  readonly timeline: Timeline;
   readonly recording = new Recording();
   records: LabRecord[] = [];
   run: Run;
@@ -44,7 +45,9 @@ class Page {
     (slice) => this.#slices.push(slice),
   );
 
-  constructor(run: Run, untilMs: number) {
+  constructor(run: Run, untilMs: number, capacityCount = Infinity) {
+    const membership = Membership.ofCount(3);
+    this.timeline = new Timeline({ self: 0, membership, isLab: true, capacityCount });
     this.run = run;
     this.send({ type: 'open', id: 0, run, untilMs });
   }
@@ -78,7 +81,7 @@ class Page {
       commits: timeline.commits,
       sids: timeline.sids,
       membership: timeline.membership,
-      txns: zxids.map((zxid) => [timeline.txn(zxid), timeline.labels.find(zxid)]),
+      txns: zxids.map((each) => [timeline.txn(each), timeline.labels.find(each)]),
       labelCount: timeline.labels.size,
     };
   }
@@ -166,6 +169,28 @@ describe('a run that is built one command at a time', () => {
     expect(second?.timeMs).toBeGreaterThan(first?.timeMs ?? Infinity);
     page.execute('crash 1 2 3', page.positionAt((first?.timeMs ?? 0) + 10));
     expectSameAsReplay(page);
+  });
+
+  it.each([
+    ['thinned', 1_000, ['@500 load alice /load 1', '@1000 rest alice']],
+    ['dropped', 400, Array.from({ length: 200 }, (_, at) => `@${500 + 5 * at} set alice /a ${at}`)],
+  ])('forgets the old future after a command among %s events', (_how, capacityCount, lines) => {
+    const page = new Page(runOf(1, lines), 3_000, capacityCount);
+    expect(page.timeline.thinnedUntilMs).toBeGreaterThan(700);
+    page.execute('crash 1 2', page.positionAt(520));
+    const replayed = new Page(page.run, page.recording.end.timeMs);
+    const lastOf = ({ timeline }: Page): Zxid =>
+      lastZxid(timeline.logsAt(Infinity).logs.get(3)?.runs ?? []);
+    expect(lastOf(page)).toBe(lastOf(replayed));
+    expect(page.timeline.txn(zxid(lastOf(page) + 1n))).toBeNull();
+  });
+
+  it('plays as far as the page asks while a command still waits', () => {
+    const page = new Page(runOf(1), 3_000);
+    const position = page.positionAt(1_000);
+    page.send({ type: 'execute', id: 0, position, command: 'crash 3', aheadMs: AHEAD_MS }, 0);
+    page.send({ type: 'playUntil', untilMs: 20_000 });
+    expect(page.recording.end.timeMs).toBe(20_000);
   });
 
   it.each([100, 1_000])('waits for no replay after %i commands', (count) => {
