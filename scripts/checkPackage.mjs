@@ -130,6 +130,9 @@ function secondReleaseFiles(suffix) {
 }
 
 function types() {
+  if (existsSync(join(installed, 'dist/types/core/quorum'))) {
+    throw new Error('a public declaration file imports those of the server');
+  }
   const inNode = { types: ['node'], module: 'nodenext', moduleResolution: 'nodenext' };
   compile(
     ['types.ts', 'released/program.ts', 'released/tabs.spec.ts', ...secondReleaseFiles('.ts')],

@@ -13,7 +13,8 @@ import { changeMembers } from './changeMembers.ts';
 import { type EnsembleFilm, saveFilmOnFailure } from './ensembleFilm.ts';
 import { allocateQuorumVerifier, checkOptions, type EnsembleOptions } from './ensembleOptions.ts';
 import { EnsembleServers } from './ensembleServers.ts';
-import { type ServerStatus, statusOf } from './ensembleStatus.ts';
+import { statusOf } from './ensembleStatus.ts';
+import type { ServerStatus } from './serverStatus.ts';
 
 export type { ProbeRecord, ProbeTopic, ServerRecord } from '../core/ports/probe.ts';
 export type { ServerState } from '../core/wire/serverStates.ts';
@@ -39,7 +40,7 @@ export type {
 export { simulate, SimulationError } from './simulate.ts';
 export type { RunningTest } from './ensembleFilm.ts';
 export type { EnsembleOptions, ServerSettings } from './ensembleOptions.ts';
-export type { ServerStatus } from './ensembleStatus.ts';
+export type { ServerStatus } from './serverStatus.ts';
 
 /** Another process may take a free port before a server binds it. Each attempt picks new ports. */
 const MAX_START_ATTEMPTS = 3;

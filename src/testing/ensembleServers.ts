@@ -92,7 +92,7 @@ export class EnsembleServers {
     ]);
   }
 
-  /** It follows without a vote, so that it is in sync by the time it gets one. */
+  /** Starts a new server as a non-voting follower, so that it is in sync by the time it gets a vote. */
   async startJoiner(server: number): Promise<void> {
     this.#create(server, await this.members.joinerConfig(server));
     this.#faults = withProcessState({ ...this.#faults, servers: this.ids }, server, 'stopped');

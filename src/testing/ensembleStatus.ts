@@ -1,33 +1,11 @@
 /** Reads the state of a test ensemble: each server's status, who can reach whom, and who leads. */
 
 import { epoch as asEpoch, sid as sidOf, zxid as asZxid, zxidToString } from '../core/wire/ids.ts';
-import type { ServerState } from '../core/wire/serverStates.ts';
 import { majorityOf } from '../events/membership.ts';
 import { type FaultState, getLinkDelayMs, getProcessState } from '../faults/faultState.ts';
 import type { EnsembleMembers } from './ensembleMembers.ts';
+import type { ServerStatus } from './serverStatus.ts';
 import type { TestServer } from './testServer.ts';
-
-/** The current status of a server. */
-export interface ServerStatus {
-  readonly server: number;
-  /** Alias of `server`, as ZooKeeper and `tabkeeper/playwright` name it. */
-  readonly sid: number;
-  readonly running: boolean;
-  readonly state: ServerState;
-  /** Null if the leader is unknown. */
-  readonly leader: number | null;
-  readonly epoch: number;
-  /** The last transaction applied, as `0x` and hex. */
-  readonly zxid: string;
-  /** Whether it answers clients. */
-  readonly serving: boolean;
-  /** Whether {@link Ensemble.freeze} has paused it. */
-  readonly frozen: boolean;
-  /** Why it exited by itself (port in use, disk failure), or null. */
-  readonly endedBecause: string | null;
-  /** Alias of `endedBecause`, as `tabkeeper/playwright` names it. */
-  readonly stopped: string | null;
-}
 
 interface Servers {
   readonly ids: readonly number[];
