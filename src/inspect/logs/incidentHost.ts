@@ -7,7 +7,7 @@ import { withCollectorPauses } from './collectorPauses.ts';
 import { unpackInputFiles, type InputFile, MAX_READ_BYTES } from './contents.ts';
 import { findEndedSessions, type EndedSession } from './endedSessions.ts';
 import { readLines, scanFile, type ScannedFile } from './fileScan.ts';
-import { buildReplayBatches } from './film.ts';
+import { buildReplayBatches } from './replayBatches.ts';
 import type {
   Cause,
   Corrections,

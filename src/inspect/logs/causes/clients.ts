@@ -2,15 +2,9 @@
 
 import { sessionIdToString } from '../../../core/wire/ids.ts';
 import type { Cause, Span } from '../incident.ts';
-import {
-  createLineClue,
-  type OccurrenceOf,
-  type MergedLog,
-  createGeneralClue,
-  sampleEvenly,
-  formatClueSeconds,
-  computeTimeSpan,
-} from './mergedLog.ts';
+import { createLineClue, createGeneralClue, formatClueSeconds } from './clues.ts';
+import { sampleEvenly, computeTimeSpan } from './grouping.ts';
+import type { OccurrenceOf, MergedLog } from './mergedLog.ts';
 import { SpanIndex } from './timeSearch.ts';
 
 const MEGABYTE = 1_000_000;

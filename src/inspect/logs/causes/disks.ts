@@ -3,18 +3,13 @@
 import type { Cause } from '../incident.ts';
 import type { ServerLane } from '../lanes.ts';
 import type { LogEventType } from '../logEvent.ts';
+import { createLineClue, createGeneralClue, formatClueSeconds, formatLaneNames } from './clues.ts';
+import { sampleEvenly, computeTimeSpan, splitIntoBursts } from './grouping.ts';
 import {
-  createLineClue,
   type AlignedSilence,
   type Occurrence,
   type OccurrenceOf,
   type MergedLog,
-  createGeneralClue,
-  sampleEvenly,
-  formatClueSeconds,
-  computeTimeSpan,
-  splitIntoBursts,
-  formatLaneNames,
   listSilencesByEnd,
 } from './mergedLog.ts';
 import type { Availability } from './outages.ts';

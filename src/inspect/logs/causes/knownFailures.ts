@@ -2,19 +2,9 @@
 
 import { type FailureId, FAILURES } from '../failures.ts';
 import type { Cause } from '../incident.ts';
-import {
-  splitIntoBursts,
-  capitalized,
-  createLineClue,
-  groupBy,
-  type MergedLog,
-  formatLaneNames,
-  formatMyids,
-  type Occurrence,
-  type OccurrenceOf,
-  sampleEvenly,
-  computeTimeSpan,
-} from './mergedLog.ts';
+import { capitalized, createLineClue, formatLaneNames, formatMyids } from './clues.ts';
+import { splitIntoBursts, groupBy, sampleEvenly, computeTimeSpan } from './grouping.ts';
+import type { MergedLog, Occurrence, OccurrenceOf } from './mergedLog.ts';
 import type { Availability } from './outages.ts';
 import { firstBetween, SpanIndex } from './timeSearch.ts';
 

@@ -8,13 +8,8 @@ import type { Span } from '../incident.ts';
 import { majorityOf } from '../../../events/membership.ts';
 import type { ServerLane } from '../lanes.ts';
 import type { LogEventType } from '../logEvent.ts';
-import {
-  groupBy,
-  isTimeout,
-  type MergedLog,
-  type Occurrence,
-  type OccurrenceOf,
-} from './mergedLog.ts';
+import { groupBy } from './grouping.ts';
+import { isTimeout, type MergedLog, type Occurrence, type OccurrenceOf } from './mergedLog.ts';
 import { isLongOutage, isStartUp, type Outage } from './outages.ts';
 import { firstBetween, findLastAtOrBefore, SpanIndex } from './timeSearch.ts';
 

@@ -1,16 +1,9 @@
 /** Diagnoses duplicate server ids and member lists that differ. Pure. */
 
 import type { Cause } from '../incident.ts';
-import {
-  createLineClue,
-  type Occurrence,
-  type MergedLog,
-  createGeneralClue,
-  sampleEvenly,
-  computeTimeSpan,
-  formatLaneNames,
-  groupBy,
-} from './mergedLog.ts';
+import { createLineClue, createGeneralClue, formatLaneNames } from './clues.ts';
+import { sampleEvenly, computeTimeSpan, groupBy } from './grouping.ts';
+import type { Occurrence, MergedLog } from './mergedLog.ts';
 
 const UNIQUE_IDS =
   'Give every machine its own id in the file myid, and its own address in the matching server.N line.';

@@ -1,10 +1,11 @@
-/** The entries of all servers on one clock, with the look-ups and helpers that the diagnoses share. Pure. */
+/** The entries of all servers on one clock, with the look-ups that the diagnoses share. Pure. */
 
-import type { Clue, LogLineLocation, ServerClock, Span } from '../incident.ts';
+import type { LogLineLocation, ServerClock, Span } from '../incident.ts';
 import type { ServerLane, FactWithFile, SilenceWithFile } from '../lanes.ts';
 import type { EndedSession } from '../endedSessions.ts';
 import type { OwnedSupportFile } from '../supportFiles.ts';
 import type { LogEvent, LogEventType } from '../logEvent.ts';
+import { groupBy } from './grouping.ts';
 import { type MemberHistory, membershipAt, readMemberHistory } from './memberHistory.ts';
 import { between, firstBetween, findLastAtOrBefore } from './timeSearch.ts';
 
@@ -313,94 +314,6 @@ export const toLineLocation = ({
   text,
 });
 
-/** Creates evidence that refers to a log entry. */
-export const createLineClue = (text: string, { atMs, lane, fact }: Occurrence): Clue => ({
-  text,
-  atMs,
-  server: lane.server,
-  place: toLineLocation(fact),
-});
-
-/** Creates evidence that does not refer to a single line. */
-export const createGeneralClue = (
-  text: string,
-  lane: ServerLane | null = null,
-  atMs: number | null = null,
-): Clue => ({
-  text,
-  atMs,
-  server: lane?.server ?? null,
-  place: null,
-});
-
-export const formatClueSeconds = (ms: number): string =>
-  ms < 10_000 ? `${(ms / 1000).toFixed(1)} s` : `${Math.round(ms / 1000)} s`;
-
-/** Picks evenly spaced items, including the first and the last. */
-export function sampleEvenly<Each>(all: readonly Each[], count = 5): readonly Each[] {
-  if (all.length <= count) return all;
-  return Array.from(
-    { length: count },
-    (_, at) => all[Math.round((at * (all.length - 1)) / (count - 1))],
-  ).filter((each) => each !== undefined);
-}
-
-export const computeTimeSpan = (all: readonly { readonly atMs: number }[]): Span =>
-  all.reduce(
-    ({ fromMs, toMs }, { atMs }) => ({
-      fromMs: Math.min(fromMs, atMs),
-      toMs: Math.max(toMs, atMs),
-    }),
-    { fromMs: Infinity, toMs: -Infinity },
-  );
-
 /** Whether the connection timed out, as opposed to being closed. */
 export const isTimeout = ({ event }: Occurrence): boolean =>
   'reason' in event && /timed out/i.test(event.reason);
-
-/** Groups items by key. Both the groups and their items keep the order of `all`. */
-export function groupBy<Item>(
-  all: readonly Item[],
-  keyOf: (item: Item) => unknown,
-): readonly (readonly [Item, ...Item[]])[] {
-  const groups = new Map<unknown, [Item, ...Item[]]>();
-  for (const item of all) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return [...groups.values()];
-}
-
-/** Splits entries wherever more than `gapMs` passes between two. */
-export function splitIntoBursts<Each extends Occurrence>(
-  all: readonly Each[],
-  gapMs: number,
-): readonly (readonly Each[])[] {
-  const bursts: Each[][] = [];
-  for (const each of all) {
-    const last = bursts.at(-1);
-    if (last !== undefined && each.atMs - (last.at(-1)?.atMs ?? 0) <= gapMs) last.push(each);
-    else bursts.push([each]);
-  }
-  return bursts;
-}
-
-const LIST = new Intl.ListFormat('en-GB');
-
-/** Formats server names for use within a sentence: `server 2`, `servers 1 and 3`. */
-export function formatLaneNames(lanes: readonly ServerLane[]): string {
-  const myids = lanes.flatMap(({ myid, name }) =>
-    myid !== null && name === `Server ${myid}` ? myid : [],
-  );
-  if (myids.length === lanes.length) return formatMyids(myids);
-  return LIST.format(lanes.map(({ name }) => name.replace(/^Server/, 'server')));
-}
-
-export function formatMyids(myids: readonly number[]): string {
-  const distinct = [...new Set(myids)].sort((a, b) => a - b).map(String);
-  return `${distinct.length === 1 ? 'server' : 'servers'} ${LIST.format(distinct)}`;
-}
-
-export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

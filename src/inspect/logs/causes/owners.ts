@@ -3,13 +3,8 @@
 import { type SessionId, sessionIdToString } from '../../../core/wire/ids.ts';
 import type { Successor } from '../endedSessions.ts';
 import type { Cause } from '../incident.ts';
-import {
-  createLineClue,
-  type OccurrenceOf,
-  type MergedLog,
-  createGeneralClue,
-  formatClueSeconds,
-} from './mergedLog.ts';
+import { createLineClue, createGeneralClue, formatClueSeconds } from './clues.ts';
+import type { OccurrenceOf, MergedLog } from './mergedLog.ts';
 
 export function diagnoseLockConflicts(log: MergedLog): readonly Cause[] {
   const successors = new Map(log.ended.map((ended) => [ended.session, ended.successors]));

@@ -6,19 +6,14 @@
 import type { Cause, Clue, Span } from '../incident.ts';
 import type { ServerLane } from '../lanes.ts';
 import { SLOW_DISK_REMEDY } from './disks.ts';
+import { createLineClue, createGeneralClue, formatClueSeconds, formatLaneNames } from './clues.ts';
+import { sampleEvenly, computeTimeSpan, groupBy } from './grouping.ts';
 import {
-  createLineClue,
   type AlignedSilence,
   type Occurrence,
   type OccurrenceOf,
   type MergedLog,
-  createGeneralClue,
-  sampleEvenly,
-  formatClueSeconds,
-  computeTimeSpan,
-  groupBy,
   isTimeout,
-  formatLaneNames,
 } from './mergedLog.ts';
 import { between, firstBetween, SpanIndex } from './timeSearch.ts';
 

@@ -5,13 +5,9 @@ import type { Cause } from '../incident.ts';
 import type { LogEventType } from '../logEvent.ts';
 import { causeFromTable } from './knownFailures.ts';
 import type { Maintenance } from './maintenance.ts';
-import {
-  groupBy,
-  type MergedLog,
-  type Occurrence,
-  createGeneralClue,
-  formatClueSeconds,
-} from './mergedLog.ts';
+import { createGeneralClue, formatClueSeconds } from './clues.ts';
+import { groupBy } from './grouping.ts';
+import type { MergedLog, Occurrence } from './mergedLog.ts';
 import { isLongOutage, isStartUp, type Outage } from './outages.ts';
 import { indexEffectPeriods } from './unexplained.ts';
 import { between, SpanIndex } from './timeSearch.ts';

@@ -3,19 +3,9 @@
 import type { Cause, Span } from '../incident.ts';
 import { majorityOf } from '../../../events/membership.ts';
 import type { ServerLane } from '../lanes.ts';
-import {
-  createLineClue,
-  type Occurrence,
-  type MergedLog,
-  createGeneralClue,
-  sampleEvenly,
-  formatClueSeconds,
-  computeTimeSpan,
-  splitIntoBursts,
-  isTimeout,
-  formatLaneNames,
-  listSilencesByEnd,
-} from './mergedLog.ts';
+import { createLineClue, createGeneralClue, formatClueSeconds, formatLaneNames } from './clues.ts';
+import { sampleEvenly, computeTimeSpan, splitIntoBursts } from './grouping.ts';
+import { type Occurrence, type MergedLog, isTimeout, listSilencesByEnd } from './mergedLog.ts';
 import { isRetired, SHUTDOWN_MS } from './maintenance.ts';
 import type { Outage } from './outages.ts';
 import { indexEffectPeriods } from './unexplained.ts';

@@ -5,7 +5,8 @@ import { FAILURES } from '../failures.ts';
 import type { Cause, CauseKind, Clue, Span } from '../incident.ts';
 import type { ServerLane } from '../lanes.ts';
 import type { StatusLine, StatusFile } from '../supportFiles.ts';
-import { type MergedLog, formatClueSeconds } from './mergedLog.ts';
+import { formatClueSeconds } from './clues.ts';
+import type { MergedLog } from './mergedLog.ts';
 
 /** A healthy server has fewer outstanding requests. */
 const MANY_WAITING_COUNT = 10;

@@ -5,13 +5,8 @@ import type { Cause, UnexplainedLines } from '../incident.ts';
 import type { LogEventType } from '../logEvent.ts';
 import { isHarmlessFlush } from './disks.ts';
 import type { Maintenance } from './maintenance.ts';
-import {
-  groupBy,
-  type MergedLog,
-  type Occurrence,
-  toLineLocation,
-  computeTimeSpan,
-} from './mergedLog.ts';
+import { groupBy, computeTimeSpan } from './grouping.ts';
+import { type MergedLog, type Occurrence, toLineLocation } from './mergedLog.ts';
 import { SpanIndex } from './timeSearch.ts';
 
 /** How long after a failure an entry still counts as one of its effects. */

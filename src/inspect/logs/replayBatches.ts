@@ -5,6 +5,7 @@
 
 import { Membership } from '../../events/membership.ts';
 import { type MemberHistory, membershipAt } from './causes/memberHistory.ts';
+import { toLineLocation } from './causes/mergedLog.ts';
 import type { ConfigView, LogImportance, ProbeEvent, VoteView } from '../../core/ports/probe.ts';
 import {
   type Epoch,
@@ -49,8 +50,6 @@ const toConfigView = ({ version, voters, observers }: Membership): ConfigView =>
   observers: (observers ?? []).map((each) => sid(each)),
   text: '',
 });
-
-const locationOf = ({ file, line, text }: FactWithFile): LogLineLocation => ({ file, line, text });
 
 /** Returns one batch of replay events for each server. */
 export function buildReplayBatches(
@@ -146,7 +145,7 @@ class ServerReplay {
   }
 
   apply(fact: FactWithFile, atMs: number): void {
-    const place = locationOf(fact);
+    const place = toLineLocation(fact);
     if (fact.event.type === 'started') this.#start(atMs, place);
     this.#inferMembership(fact.event, atMs, place);
     for (const event of this.#eventsOf(fact.event, fact.thread)) this.#emit(event, atMs, place);
@@ -166,7 +165,7 @@ class ServerReplay {
     if ([...voters, ...(observers ?? [])].includes(Number(this.#self))) return;
     const reason = 'its log ends, and its leader lost it';
     const event = { topic: 'peer', type: 'stopped', cause: 'told', reason } as const;
-    this.#emit(event, loss.atMs, locationOf(loss.fact), true);
+    this.#emit(event, loss.atMs, toLineLocation(loss.fact), true);
   }
 
   #lostLearner({ event, thread }: FactWithFile): Sid | undefined {
