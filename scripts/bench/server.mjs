@@ -311,7 +311,7 @@ async function snapshots() {
     const server = new ServerProcess(kind, join(folder, `big.${port}`), port, null, heap, settings);
     server.start();
     await server.serving();
-    const [address] = [server.address];
+    const { address } = server;
     const nodes = { op: 'create', size: 500_000, outstanding: 4, count: SNAPSHOT_NODES };
     await load([address], nodes);
     const longest = { with: [], without: [] };

@@ -46,6 +46,8 @@ import type { WorkerStatus } from './worker/workerMessages.ts';
 
 /** Minimum interval between change notifications. Short enough to look immediate, and limits rendering under load. */
 const CHANGE_INTERVAL_MS = 50;
+/** A room with this many tabs can show an election as it happens without slowing it down. */
+const SMALL_ROOM_TAB_COUNT = 3;
 const NOT_RUNNING: WorkerStatus = {
   state: 'LOOKING',
   leader: null,
@@ -135,7 +137,7 @@ export class TabServer implements Admin {
       sid: this.sid,
       now: () => this.#worker.clock.now(),
       linked: () => links.linked(),
-      isSettling: () => this.postponesUpdates,
+      postponesUpdates: () => this.postponesUpdates,
       send: (to, text) => links.sendEvents(to, text),
       close: (to) => links.closeEvents(to),
       watch: (topics, perSecondCount) =>
@@ -192,9 +194,9 @@ export class TabServer implements Admin {
     return this.#session.isSettling;
   }
 
-  /** Whether events and live views wait for an election. Up to three tabs can afford to show it as it happens. */
+  /** Whether shared events and live views wait for an election. */
   get postponesUpdates(): boolean {
-    return this.isSettling && this.#session.roster.members.size >= 3;
+    return this.isSettling && this.#session.roster.members.size + 1 > SMALL_ROOM_TAB_COUNT;
   }
 
   /** The room's name, as in its link. */

@@ -259,7 +259,10 @@ export function incompatibleSender(text: string): TabId | null {
   return protocol === PROTOCOL || isForOlderBuild ? null : readOrNull(idField, from);
 }
 
-/** Release 11b265f takes `outdated` for another protocol. It then asks the user to reload, instead of blaming the link. */
+/**
+ * `outdated` is marked as another protocol version. That makes release 11b265f ask the user to reload, instead of
+ * reporting a wrong invite link.
+ */
 export const encodeEnvelope = (envelope: Envelope): string =>
   JSON.stringify(envelope.message.type === 'outdated' ? { ...envelope, protocol: 2 } : envelope);
 

@@ -2,7 +2,7 @@
  * A server's peer links to members without a seat, which may use only its client port. The link is the only state kept
  * for a client; after losing it, the client requests a new one from any server.
  *
- * Setting up WebRTC is expensive, so a crowd of new clients waits in a queue, which moves as fast as they answer.
+ * Setting up WebRTC is expensive, so new clients wait in a queue, and only a few offers await an answer at a time.
  */
 
 import type { Clock } from '../../core/ports/clock.ts';
@@ -134,7 +134,7 @@ export class ClientLinks {
   }
 
   #signal(tab: TabId, signal: LinkSignal): void {
-    // A copy on the BroadcastChannel would wake every tab of this browser, and cannot reach a phone.
+    // A copy on the BroadcastChannel would wake every tab of this browser, and cannot reach a remote client.
     const isRemote = this.#clients.get(tab)?.isNearby === false;
     this.#world.signal(tab, signal, isRemote ? 'server' : undefined);
   }

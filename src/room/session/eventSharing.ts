@@ -22,9 +22,9 @@ import {
 
 /** The number of past events kept for tabs that join later or have missed some. */
 const HISTORY_COUNT = 400;
-/** Waiting events are sent well before they would drop out of the history. */
+/** Held events are sent well before they would drop out of the history. */
 const MAX_HELD_COUNT = HISTORY_COUNT / 2;
-/** How long events wait for a tab whose views are visible. */
+/** How long events are held back from a tab whose views are visible. */
 const MAX_WATCHED_HOLD_MS = 500;
 /** The number of past events, across all servers, kept for views that open later. */
 const KEPT_COUNT = 4_000;
@@ -45,8 +45,8 @@ export interface SharingWorld {
   readonly sid: number;
   now(): number;
   linked(): ReadonlyMap<TabId, number>;
-  /** Whether the servers of this browser are starting or electing a leader. */
-  isSettling?(): boolean;
+  /** Whether rare events should wait, so that they do not slow down an election in this browser. */
+  postponesUpdates?(): boolean;
   /** Returns false if the text was not sent. */
   send(tab: TabId, text: string): boolean;
   /** Stops exchanging events with that tab. */
@@ -64,7 +64,7 @@ interface PeerStream {
   wants: ReadonlySet<ProbeTopic> | null;
   skippedCount: number;
   lastSent: number;
-  /** Since when events for it have waited because of settling, or null. */
+  /** When we started to hold back its events, or null. */
   heldSinceMs: number | null;
   lastHeard: number;
   /** When we last asked it for lost events. */
@@ -118,7 +118,7 @@ export class EventSharing implements RoomEvents {
     this.#subscribe(tab, sid, true);
   }
 
-  /** Sends the events that need wait no longer. Call it when the room has changed. */
+  /** Sends the held events that are due. Call it when the room has changed. */
   flush(): void {
     for (const [tab, listener] of this.#tabs) {
       if (listener.heldSinceMs !== null) this.#send(tab, listener, []);
@@ -276,9 +276,9 @@ export class EventSharing implements RoomEvents {
     listener.skippedCount += unsent.filter(({ record }) => !isRareRecord(record)).length;
   }
 
-  /** Only rare events can wait, because only they are kept in the history. */
+  /** Only rare events can be held, because only they are kept in the history. */
   #mayHold(listener: PeerStream, events: readonly EncodedEvent[], nowMs: number): boolean {
-    if (this.#world.isSettling?.() !== true || events.length > MAX_HELD_COUNT) return false;
+    if (this.#world.postponesUpdates?.() !== true || events.length > MAX_HELD_COUNT) return false;
     const isWatching = listener.wants !== null && listener.wants.size > 0;
     if (isWatching && nowMs - (listener.heldSinceMs ?? nowMs) >= MAX_WATCHED_HOLD_MS) return false;
     return events.every(({ record }) => isRareRecord(record));

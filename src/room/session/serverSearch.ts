@@ -117,8 +117,8 @@ export class ServerSearch {
  * Picks two servers at random and returns the first, unless the second has significantly fewer clients. Always picking
  * the least loaded would send all concurrent clients to one server. Servers in `avoided` are a last resort.
  *
- * The leader is picked only if no other server has room. It has the most work already, and when it fails its clients
- * would need new links just while the others hold an election.
+ * The leader is picked only if every other server is full or avoided. It has the most work already, and when it fails
+ * its clients would need new links in the middle of an election.
  */
 export function pickServer(
   found: Iterable<FoundServer>,

@@ -227,7 +227,7 @@ function offerPromptly(peer: SimplePeer.Instance): void {
 const isCandidate = (signal: SimplePeer.SignalData): boolean =>
   signal.type === 'candidate' && signal.candidate.candidate !== '';
 
-/** Nobody can connect to such a candidate (RFC 6544), so the other side has no use for it. */
+/** An active TCP candidate accepts no connections (RFC 6544), so it need not be signalled. */
 const isActiveTcpCandidate = (signal: SimplePeer.SignalData): boolean =>
   signal.type === 'candidate' && signal.candidate.candidate.includes(' tcptype active');
 

@@ -46,7 +46,7 @@ class Page {
     this.sharing = new EventSharing({
       sid,
       now: () => pages.nowMs,
-      isSettling: () => pages.isSettling,
+      postponesUpdates: () => pages.isSettling,
       linked: () =>
         new Map(pages.pages.filter((page) => page !== this).map((page) => [page.tab, page.sid])),
       send: (to, text) => pages.deliver(this, to, text),
