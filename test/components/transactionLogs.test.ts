@@ -76,3 +76,19 @@ test('many observers share the row of the one that is furthest behind', async ()
   await expect.poll(() => select('[data-testid=log-row]')).toHaveLength(4);
   expect(select('[data-testid=log-row]:last-child [data-testid=log-cell]')).toHaveLength(2);
 });
+
+test('many new transactions reuse the cells, and a single one gets a new cell that flashes', async () => {
+  const { fake } = await showLogs();
+  const lastCell = () => select('[data-sid="1"] [data-testid=log-cell]').at(-1);
+  async function growTo(count: number): Promise<HTMLElement | undefined> {
+    await fake.addEvents([1, 2, 3].map((server) => seatAt(count, server, count)));
+    await expect.poll(() => lastCell()?.dataset['zxid']).toBe(`0x${nth(count).toString(16)}`);
+    return lastCell();
+  }
+  const first = await growTo(100);
+  expect(await growTo(200)).toBe(first);
+  const flashing = await growTo(201);
+  const next = await growTo(202);
+  expect(next).not.toBe(flashing);
+  expect(select('[data-sid="1"] .flash')).toEqual([next]);
+});

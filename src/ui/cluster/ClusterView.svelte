@@ -54,10 +54,13 @@
     | { readonly type: 'server' | 'partition'; readonly sid: number }
     | { readonly type: 'link'; readonly low: number; readonly high: number };
 
-  const diagram = new Diagram(() => {
-    const { links, absenceLabels, linesOf } = page;
-    return { cluster, faults, clients, links, absenceLabels, linesOf };
-  });
+  const diagram = new Diagram(
+    () => {
+      const { links, absenceLabels, linesOf } = page;
+      return { cluster, faults, links, absenceLabels, linesOf };
+    },
+    () => clients,
+  );
   let selection = $state.raw<Selection | null>(null);
   let countText = $state('');
 

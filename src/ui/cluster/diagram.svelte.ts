@@ -15,7 +15,6 @@ import type { AbsenceLabels, ClientMark, PeerLink, ShownFault } from './types.ts
 interface DiagramInput {
   readonly cluster: ClusterState;
   readonly faults: readonly ShownFault[];
-  readonly clients: readonly ClientMark[];
   readonly links: readonly PeerLink[] | undefined;
   readonly absenceLabels: AbsenceLabels | undefined;
   readonly linesOf: ((sid: number) => readonly string[]) | undefined;
@@ -34,10 +33,13 @@ export class Diagram {
   cornerHeight = $state(0);
 
   readonly #getInput: () => DiagramInput;
+  readonly #getClients: () => readonly ClientMark[];
   readonly #input = $derived.by(() => this.#getInput());
 
-  constructor(getInput: () => DiagramInput) {
+  /** `getClients` is separate because clients change in every frame of playback, and servers do not depend on them. */
+  constructor(getInput: () => DiagramInput, getClients: () => readonly ClientMark[]) {
     this.#getInput = getInput;
+    this.#getClients = getClients;
   }
 
   /** A recording reports held links as events, and a room as faults. */
@@ -77,7 +79,7 @@ export class Diagram {
       voters,
       observers: servers.map(({ sid }) => sid).filter((sid) => !voters.includes(sid)),
       lineCount: Math.max(1, ...lineCounts),
-      clients: this.#input.clients.map(({ id, label, server, status }) => ({
+      clients: this.#getClients().map(({ id, label, server, status }) => ({
         id,
         server,
         width: Math.min(

@@ -113,7 +113,7 @@ export class QuizState {
   /** Asked after the first server has logged a write and before the leader commits it. */
   #commitQuestion(): QuizQuestion | null {
     const { playhead, picture, timeline } = this.#cluster;
-    const { atMs, isLive, isPlaying, slowdown } = playhead;
+    const { viewMs: atMs, isLive, isPlaying, slowdown } = playhead;
     const { write } = picture;
     if (isLive || write === null || write.isCommitted || write.savedBy.length === 0) return null;
     const index = findIndexAtTime(timeline.rows, atMs);

@@ -37,7 +37,7 @@
   );
   const active = $derived(activeFaults(commands, serversUpTo(initialCount)));
   const resets = $derived(
-    recentResets(commands, playhead.atMs - RESET_MARK_MS / playhead.slowdown),
+    recentResets(commands, playhead.viewMs - RESET_MARK_MS / playhead.slowdown),
   );
   const hasResets = $derived(resets.length > 0);
   const faults = $derived(hasResets ? [...active, ...resets] : active);

@@ -81,7 +81,7 @@
 {/snippet}
 {#snippet messagesTab(isActive: boolean)}<MessagesPanel {cluster} {isActive} />{/snippet}
 {#snippet eventsTab(isActive: boolean)}<EventList {cluster} {isActive} />{/snippet}
-{#snippet scriptTab()}<ScriptPanel {lab} />{/snippet}
+{#snippet scriptTab(isActive: boolean)}<ScriptPanel {lab} {isActive} />{/snippet}
 {#snippet whatIfTab(isActive: boolean)}<WhatIfPanel {lab} {whatIf} {isActive} />{/snippet}
 {#snippet rulesTab()}<RulesPanel {experiment} onshow={(atMs) => lab.show(atMs)} />{/snippet}
 

@@ -1,27 +1,43 @@
 <!-- The run's commands in order. Clicking one shows its moment, and those after the moment shown are muted. -->
 <script lang="ts">
+  import { onDestroy } from 'svelte';
+  import { Throttle } from '../scheduling/throttle.ts';
   import { virtualTimeText } from '../util/timeText.ts';
   import type { LabState } from './labState.svelte.ts';
 
   interface Props {
     lab: LabState;
+    isActive: boolean;
   }
 
-  const { lab }: Props = $props();
+  const { lab, isActive }: Props = $props();
 
   /** A generated run can have thousands of commands, so only the pages around the moment shown are rendered. */
   const PAGE_SIZE = 50;
+  /** The interval at which the list follows fast playback while its tab is not selected. */
+  const INACTIVE_PAUSE_MS = 1_000;
 
   let list: HTMLElement;
   let showsAll = $state(false);
+  let executedCount = $state(0);
   const { commands } = $derived(lab.run);
-  const executedCount = $derived(lab.executedCommands.length);
   const page = $derived(Math.floor(executedCount / PAGE_SIZE));
   const firstIndex = $derived(showsAll ? 0 : Math.max(0, page - 1) * PAGE_SIZE);
   const shown = $derived(showsAll ? commands : commands.slice(firstIndex, (page + 2) * PAGE_SIZE));
 
+  const update = new Throttle(() => (executedCount = lab.executedCommands.length));
+  onDestroy(() => update.cancel());
+
+  $effect.pre(() => {
+    void lab.executedCommands;
+    if (isActive || !lab.cluster.playhead.isPlayingFast) update.run();
+    else update.request(INACTIVE_PAUSE_MS);
+  });
+
   // Follows the current command. `scrollIntoView` would also scroll the tab strip, and so switch tabs.
   $effect(() => {
+    // Measuring the row forces a layout.
+    if (!isActive) return;
     const row = list.querySelectorAll('li')[executedCount - firstIndex - 1];
     if (row === undefined) return;
     const minTop = row.offsetTop + row.offsetHeight - list.clientHeight;

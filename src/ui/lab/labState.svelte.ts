@@ -48,6 +48,8 @@ const MIN_AHEAD_MS = 2_000;
 const MAX_AHEAD_MS = 60_000;
 /** Real time to record ahead, which matters in fast playback. */
 const AHEAD_REAL_MS = 2_000;
+/** The lead is refilled in small parts, because receiving a large batch of events takes several frames. */
+const REFILL_FRACTION = 0.1;
 /** Simulated time by which the Worker's standby may lag behind the latest moment shown. */
 const MAX_STANDBY_LAG_MS = 100;
 
@@ -77,20 +79,23 @@ export class LabState {
     return this.#recording.clientEvents;
   }
 
-  readonly #commandCount = $derived(this.cluster.version >= 0 ? this.position.commandCount : 0);
+  /** The position whose state the views show. It trails `position` in fast playback (see `Playhead.viewMs`). */
+  readonly viewPosition = $derived(
+    this.cluster.version >= 0 ? this.positionAt(this.cluster.playhead.viewMs) : START,
+  );
+  readonly #commandCount = $derived(this.viewPosition.commandCount);
   /** The commands up to the moment shown. */
   readonly executedCommands = $derived(this.run.commands.slice(0, this.#commandCount));
   /** The number of client events up to the moment shown. */
-  readonly clientEventCount = $derived.by(() => {
-    const { position } = this;
-    return countLeading(this.clientEvents, (event) => hasReached(position, event));
-  });
+  readonly clientEventCount = $derived(
+    countLeading(this.clientEvents, (event) => hasReached(this.viewPosition, event)),
+  );
   readonly clients = $derived(clientsAfter(this.clientEvents.slice(0, this.clientEventCount)));
   /** The status of a membership change at the moment shown, until the next command. */
   readonly change = $derived.by(() => {
     const { changes } = this.#recording;
     if (changes.length === 0) return null;
-    const { position } = this;
+    const position = this.viewPosition;
     const last = changes.findLast((change) => hasReached(position, change));
     return last?.commandCount === position.commandCount ? last.status : null;
   });
@@ -214,7 +219,7 @@ export class LabState {
     this.#recordAhead();
   }
 
-  /** Marks the moment shown as seen, and asks the Worker for more once half of the lead is used up. */
+  /** Marks the moment shown as seen, and asks the Worker for more once a part of the lead is used up. */
   #recordAhead(): void {
     const { momentMs, slowdown, isPlaying } = this.cluster.playhead;
     const shownMs = momentMs ?? 0;
@@ -223,7 +228,7 @@ export class LabState {
     if (isPlaying) this.#seekMs = null;
     const aheadMs = Math.min(MAX_AHEAD_MS, Math.max(MIN_AHEAD_MS, AHEAD_REAL_MS / slowdown));
     const neededMs = Math.max(shownMs, this.#seekMs ?? 0);
-    if (neededMs + aheadMs / 2 <= this.#requestedMs) return;
+    if (neededMs + aheadMs * (1 - REFILL_FRACTION) <= this.#requestedMs) return;
     this.#requestedMs = neededMs + aheadMs;
     this.#port.postMessage({ type: 'playUntil', untilMs: this.#requestedMs });
   }

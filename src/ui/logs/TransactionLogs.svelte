@@ -69,10 +69,11 @@
     const availableWidth = width / pageSize.rem - NAME_REM;
     const pinned = change === null ? highlighted : [...highlighted, change];
     const options = { availableWidth, widthOf, kindOf, pinned };
-    return chooseColumns(logs, options).map((column) => {
-      const [first, last] = rangeOf(column);
-      return { column, last, zxid: column.kind === 'txn' ? column.zxid : null, key: first };
-    });
+    return chooseColumns(logs, options).map((column) => ({
+      column,
+      last: rangeOf(column)[1],
+      zxid: column.kind === 'txn' ? column.zxid : null,
+    }));
   });
   const grid = $derived(
     rows.map((row) => ({
@@ -107,6 +108,8 @@
     const isSmallStep = newest - before <= MAX_FLASH_COUNT || counterOf(newest) <= MAX_FLASH_COUNT;
     return isSmallStep ? { after: before } : null;
   });
+  const isNew = (zxid: Zxid | null): boolean =>
+    zxid !== null && newZxids !== null && zxid > newZxids.after;
 
   const lastDigits = (zxid: Zxid): string => zxidText(zxid).slice(-2);
 </script>
@@ -137,7 +140,7 @@
     <thead>
       <tr>
         <th scope="col" style:width="{NAME_REM}rem">zxid</th>
-        {#each columns as { key, column, last } (key)}
+        {#each columns as { column, last }, index (index)}
           <th
             scope="col"
             class={['zxid', { joint: isJoint(last) }]}
@@ -160,7 +163,8 @@
       {#each grid as { sid, name, note, isStale, cells } (sid)}
         <tr class={{ stale: isStale }} data-testid="log-row" data-sid={sid}>
           <th scope="row" title={note}>{name}</th>
-          {#each cells as { key, column, zxid, cell } (key)}
+          <!-- Under load every column changes at once, so cells are reused. A new element restarts the flash. -->
+          {#each cells as { column, zxid, cell }, index (isNew(zxid) ? zxid : index)}
             <td>
               {#if cell !== null}
                 <LogCell
@@ -168,7 +172,7 @@
                   state={cell.state}
                   count={cell.count}
                   label={zxid === null ? null : cluster.timeline.labels.find(zxid, cell.writtenMs)}
-                  isNew={zxid !== null && newZxids !== null && zxid > newZxids.after}
+                  isNew={isNew(zxid)}
                   isHighlighted={zxid !== null && highlighted.includes(zxid)}
                 />
               {/if}

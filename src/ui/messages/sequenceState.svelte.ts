@@ -52,7 +52,7 @@ export class SequenceState {
   /** The same without filters. */
   readonly totalCount = $derived(countUntil(this.#allRows, this.#endMs));
   /** The number of `rows` up to the shown moment. */
-  readonly pastCount = $derived.by(() => countUntil(this.rows, this.cluster.playhead.atMs));
+  readonly pastCount = $derived.by(() => countUntil(this.rows, this.cluster.playhead.viewMs));
   /** -1 if no row is selected or it is filtered out. */
   readonly selectedIndex = $derived.by(() => {
     const { selectedRow } = this.cluster;

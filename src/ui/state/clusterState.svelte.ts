@@ -77,7 +77,7 @@ export class ClusterState {
   /** The number of events up to the shown moment. The values below are computed again only when it changes. */
   readonly #pastEventCount: number = $derived.by(() =>
     this.version >= 0 && !this.playhead.isLive
-      ? this.timeline.countAt(this.playhead.atMs)
+      ? this.timeline.countAt(this.playhead.viewMs)
       : Infinity,
   );
   readonly picture: EnsemblePicture = $derived.by(() =>
@@ -231,7 +231,7 @@ export class ClusterState {
    */
   #at<Value>(compute: (atMs: number) => Value): Value {
     const isTracked = this.version >= 0 && this.#pastEventCount >= 0;
-    return compute(isTracked ? untrack(() => this.playhead.atMs) : Infinity);
+    return compute(isTracked ? untrack(() => this.playhead.viewMs) : Infinity);
   }
 
   #watch(): void {

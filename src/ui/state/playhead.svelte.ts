@@ -18,6 +18,10 @@ const MAX_PING_IDLE_MS = 250;
 const READING_MS = 1_500;
 /** Longest time counted for one frame. A hidden tab has no frames, and playing continues where it stopped. */
 const MAX_FRAME_MS = 100;
+/** At this speed and above, a message arrives within a frame, and a busy cluster changes in every frame. */
+const FAST_SLOWDOWN = 10;
+/** The interval at which the views follow fast playback, in real time. */
+const VIEW_INTERVAL_MS = 100;
 
 /** The speeds of the lab. Values below 1 are faster than real time, so that hours can pass in seconds. */
 export const LAB_SPEEDS = [10_000, 1_000, 500, 100, 10, 1, 0.1, 0.01, 0.001] as const;
@@ -36,6 +40,8 @@ export class Playhead {
   readonly #timelineOf: () => Timeline;
   readonly #endMs: (() => number) | null;
   #readingMs = 0;
+  #sampledMs = $state(0);
+  #sinceSampleMs = 0;
 
   constructor(timelineOf: () => Timeline, { endMs }: PlayheadOptions = {}) {
     this.#timelineOf = timelineOf;
@@ -57,6 +63,18 @@ export class Playhead {
   /** The shown moment by the timeline's clock; infinity while live. */
   get atMs(): number {
     return this.momentMs ?? Infinity;
+  }
+
+  get isPlayingFast(): boolean {
+    return this.isPlaying && this.slowdown <= FAST_SLOWDOWN;
+  }
+
+  /**
+   * The moment whose state the views show. It equals `atMs`, except in fast playback, where it follows ten times a
+   * second. Only what moves smoothly, such as the clock and the messages, should read `atMs`.
+   */
+  get viewMs(): number {
+    return this.isPlayingFast ? this.#sampledMs : this.atMs;
   }
 
   /** Goes to the live moment, or to the end of a recording. */
@@ -88,6 +106,7 @@ export class Playhead {
     if (fromMs === null) return;
     this.#readingMs = 0;
     this.#moveTo(fromMs);
+    this.#sample();
     this.isPlaying = true;
   }
 
@@ -97,8 +116,19 @@ export class Playhead {
 
   /** Advances playback by `elapsedMs` of real time. */
   frame(elapsedMs: number): void {
-    if (this.momentMs === null || !this.isPlaying) return;
-    const watchedMs = Math.min(elapsedMs, MAX_FRAME_MS);
+    if (!this.isPlaying) return;
+    this.#advance(Math.min(elapsedMs, MAX_FRAME_MS));
+    this.#sinceSampleMs += elapsedMs;
+    if (!this.isPlayingFast || this.#sinceSampleMs >= VIEW_INTERVAL_MS) this.#sample();
+  }
+
+  #sample(): void {
+    this.#sampledMs = this.atMs;
+    this.#sinceSampleMs = 0;
+  }
+
+  #advance(watchedMs: number): void {
+    if (this.momentMs === null) return;
     if (this.#readingMs > 0) {
       this.#readingMs -= watchedMs;
       return;

@@ -136,12 +136,13 @@
   i {
     position: absolute;
     top: 50%;
-    translate: -50% -50%;
   }
 
   .tick {
     width: 0.1875rem;
     height: 0.625rem;
+    /* There can be hundreds of ticks, and transforms would make the browser process each of them in every frame. */
+    margin: -0.3125rem -0.09375rem;
     border-radius: 0.125rem;
     background: currentcolor;
   }
@@ -163,6 +164,7 @@
     background: currentcolor;
     box-shadow: 0 0 0 1px currentcolor;
     color: var(--accent);
+    translate: -50% -50%;
   }
 
   .disabled .knob {

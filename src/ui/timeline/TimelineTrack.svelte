@@ -33,6 +33,8 @@
 
   /** A room's track changes slowly. */
   const LIVE_PAUSE_MS = 500;
+  /** In fast playback there can be hundreds of marks, and each rebuild moves all of them. */
+  const FAST_PAUSE_MS = 250;
 
   let track: Track | null = $state.raw(null);
 
@@ -50,7 +52,8 @@
     untrack(() => {
       // A shorter range cannot wait, because the old track would reveal what comes later.
       if (track === null || toMs < track.toMs) rebuild.run();
-      else rebuild.request(playhead.hasPresent ? LIVE_PAUSE_MS : 0);
+      else if (playhead.hasPresent) rebuild.request(LIVE_PAUSE_MS);
+      else rebuild.request(playhead.isPlayingFast ? FAST_PAUSE_MS : 0);
     });
   });
 

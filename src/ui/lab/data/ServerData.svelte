@@ -1,6 +1,7 @@
 <!-- The znodes in each server's memory at the moment shown, side by side, with the differences marked. -->
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
+  import type { Attachment } from 'svelte/attachments';
   import ErrorText from '../../design/ErrorText.svelte';
   import type { LabState } from '../labState.svelte.ts';
   import { hasReached } from '../runPosition.ts';
@@ -16,19 +17,22 @@
   const { lab, isActive = true, startWorker = startLabWorker }: Props = $props();
   const id = $props.id();
 
+  /** A long table slows playback, so the rows after these are rendered once the user scrolls to them. */
+  const FIRST_ROW_COUNT = 25;
+
+  let showsAll = $state(false);
   const reader = new ServerTrees(() => startWorker());
   onDestroy(() => reader.stop());
 
   /** Without clients or imported data there are no znodes, and no Worker is needed. */
   const mayHaveData = $derived(lab.run.disks !== undefined || lab.clients.length > 0);
   /** Changes with each event, unlike the position, which changes with each frame. */
-  const stepCount = $derived(
-    lab.cluster.version >= 0 ? lab.position.eventCount + lab.position.commandCount : 0,
-  );
+  const stepCount = $derived(lab.viewPosition.eventCount + lab.viewPosition.commandCount);
 
   $effect(() => {
     const { run } = lab;
-    if (isActive && mayHaveData && stepCount >= 0) untrack(() => reader.request(run, lab.position));
+    if (isActive && mayHaveData && stepCount >= 0)
+      untrack(() => reader.request(run, lab.viewPosition));
   });
 
   const latest = $derived(mayHaveData ? reader.latest : null);
@@ -37,7 +41,7 @@
   const sids = $derived(lab.cluster.servers.map(({ sid }) => sid));
   const isStale = $derived.by(() => {
     if (latest === null) return mayHaveData;
-    const { run, position, cluster } = lab;
+    const { run, viewPosition: position, cluster } = lab;
     if (latest.run !== run || !hasReached(position, latest.position)) return true;
     return !cluster.playhead.isPlaying && !hasReached(latest.position, position);
   });
@@ -46,6 +50,14 @@
     if (latest === null) return mayHaveData ? 'Reading the data…' : 'No znodes yet';
     return runningSids.length === 0 ? 'No server has data in memory right now' : 'No znodes yet';
   });
+
+  const showAllWhenSeen: Attachment = (element) => {
+    const observer = new IntersectionObserver((entries) => {
+      if (entries.some(({ isIntersecting }) => isIntersecting)) showsAll = true;
+    });
+    observer.observe(element);
+    return () => observer.disconnect();
+  };
 
   const differs = (data: readonly (string | null)[]): boolean => new Set(data).size > 1;
   const differingCount = $derived(rows.filter(({ data }) => differs(data)).length);
@@ -81,7 +93,7 @@
           </tr>
         </thead>
         <tbody>
-          {#each rows as { path, data } (path)}
+          {#each showsAll ? rows : rows.slice(0, FIRST_ROW_COUNT) as { path, data } (path)}
             <tr
               class={{
                 differs: differs(data),
@@ -108,6 +120,9 @@
           {/each}
         </tbody>
       </table>
+      {#if !showsAll && rows.length > FIRST_ROW_COUNT}
+        <div class="more" {@attach showAllWhenSeen}></div>
+      {/if}
     </div>
     {#if latest !== null && latest.trees.hiddenCount > 0}
       <p class="muted small">Znodes not shown: {latest.trees.hiddenCount.toLocaleString('en')}</p>
@@ -128,6 +143,7 @@
 
   table {
     table-layout: fixed;
+    isolation: isolate;
   }
 
   th,
@@ -139,6 +155,13 @@
   th:first-child {
     width: 7rem;
     padding-left: 0;
+  }
+
+  /* Stays in view when the table is scrolled sideways. */
+  .more {
+    position: sticky;
+    left: 0;
+    height: 1.875rem;
   }
 
   .empty {

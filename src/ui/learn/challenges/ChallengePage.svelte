@@ -82,7 +82,7 @@
     <ServerData {lab} {isActive} />
   </div>{/snippet}
 {#snippet messages(isActive: boolean)}<MessagesPanel {cluster} {isActive} />{/snippet}
-{#snippet script()}<ScriptPanel {lab} />{/snippet}
+{#snippet script(isActive: boolean)}<ScriptPanel {lab} {isActive} />{/snippet}
 
 <AppShell page="learn" fillsWindow {isEmbedded}>
   {#snippet actions()}<OpenInLab {lab} isDisabled={isOpening} />{/snippet}
