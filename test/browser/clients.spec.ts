@@ -10,6 +10,7 @@ import type { Page } from '@playwright/test';
 import { startRoomServer } from '../../src/roomServer/roomServer.ts';
 import { closeTab } from '../../src/testing/playwright/tabs.ts';
 import { openRoom, splitByLeader, write } from './harness/ensemble.ts';
+import { status } from './harness/room.ts';
 import { expect, test as base } from './harness/servers.ts';
 
 const CLIENT_COUNT = 16;
@@ -73,7 +74,8 @@ for (const role of ['leader', 'follower'])
       clientsPage.evaluate(async () => globalThis.tabkeeperClients?.read('/said'));
     expect(await readAll()).toEqual(Array(CLIENT_COUNT).fill('hello hall'));
     const servers = await clientsPage.evaluate(() => globalThis.tabkeeperClients?.servers());
-    expect(new Set(servers).size).toBe(2);
+    const followers = await Promise.all(others.map(async (tab) => Number((await status(tab)).sid)));
+    expect(new Set(servers)).toEqual(new Set(followers));
     for (const each of tabs) await expect.poll(() => shownCounts(each)).toBe(CLIENT_COUNT);
     await expect(staying.getByTestId('member')).toHaveCount(3);
     await staying.screenshot({ path: test.info().outputPath('counted.png') });

@@ -31,10 +31,8 @@ import { WaitingDials } from '../transport/waitingDials.ts';
 export const ANY_SERVER: Address = 'room';
 /** How long a connection attempt waits for a server to be found. */
 const DIAL_TIMEOUT_MS = 10_000;
-/** Timeout for link setup, after which another server is tried. It restarts whenever the server confirms our place in its queue. */
+/** Timeout for link setup, after which another server is tried. Each `queued` signal restarts it. */
 const LINK_TIMEOUT_MS = 8_000;
-/** Minimum interval between requests for a link while in a server's queue. */
-const QUEUED_ASK_MS = 3_000;
 /** How long to wait for a server that has no leader before looking for another one. */
 const ELECTION_WAIT_MS = 2_000;
 const TICK_MS = 500;
@@ -72,8 +70,6 @@ interface Linked {
   heardAtMs: number;
   /** Deadline for its link to come up. */
   giveUpAtMs: number;
-  /** When it last confirmed our place in its queue. */
-  queuedAtMs: number;
 }
 
 export class RoomClient {
@@ -253,10 +249,7 @@ export class RoomClient {
       clock,
       makeLink,
       newLinkId: () => newId(random),
-      signal: (signal) => {
-        if (signal.kind === 'ask' && clock.now() - linked.queuedAtMs < QUEUED_ASK_MS) return;
-        this.#signalling.send(tab, { type: 'clientLink', signal });
-      },
+      signal: (signal) => this.#signalling.send(tab, { type: 'clientLink', signal }),
       sameBrowser: () => linked.isNearby,
       incoming: (_port, pipe) => {
         pipe.close();
@@ -284,7 +277,6 @@ export class RoomClient {
       servedAtMs: nowMs,
       heardAtMs: nowMs,
       giveUpAtMs: nowMs + LINK_TIMEOUT_MS,
-      queuedAtMs: -Infinity,
     };
     this.#links.set(sid, linked);
     this.#avoided.add(tab);
@@ -349,11 +341,10 @@ export class RoomClient {
     for (const linked of this.#links.values()) {
       if (linked.tab !== from) continue;
       linked.isNearby ||= isNearby;
-      const nowMs = this.#world.clock.now();
-      const isQueued = signal.kind === 'queued';
-      if (isQueued) linked.queuedAtMs = nowMs;
       // The server is alive but busy. Another one would have a queue too, or cannot replace it.
-      if (isQueued || linked.isDialledByNumber) linked.giveUpAtMs = nowMs + LINK_TIMEOUT_MS;
+      if (signal.kind === 'queued' || linked.isDialledByNumber) {
+        linked.giveUpAtMs = this.#world.clock.now() + LINK_TIMEOUT_MS;
+      }
       linked.pair.signalled(signal);
     }
   }

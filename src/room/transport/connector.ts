@@ -1,8 +1,8 @@
 /**
  * Establishes the link between two tabs, and reconnects when it breaks. The tab with the higher sid initiates. WebRTC
- * is tried first. If it does not connect in time, tabs of one browser fall back to a BroadcastChannel, and
- * others try the room server's relay in parallel. While a fallback is in use, WebRTC is retried periodically, except on
- * a busy machine.
+ * is tried first. If it does not connect in time, tabs of one browser fall back to a BroadcastChannel, and others try
+ * the room server's relay in parallel. While a fallback is in use, WebRTC is retried periodically, except on a busy
+ * machine.
  *
  * The exception is the first link between two servers of one browser. It starts on a BroadcastChannel, which costs
  * almost nothing to set up, and moves to WebRTC when its owner calls `upgrade`.
@@ -39,6 +39,8 @@ const UPGRADES: BackoffOptions = { firstMs: 10_000, lastMs: 5 * 60_000 };
 const RETRIES: BackoffOptions = { firstMs: 200, slowFromMs: 3_200, lastMs: 30_000 };
 /** Minimum interval between requests that the other tab initiate the link. */
 const ASK_AGAIN_MS = 500;
+/** Interval between such requests from a client in a server's queue. Either side drops the other if they stop. */
+const QUEUED_ASK_MS = 3_000;
 /**
  * How many times a BroadcastChannel is offered before WebRTC is retried. A busy or frozen tab reads the offers late.
  */
@@ -182,7 +184,10 @@ export class Connector {
         } else if (this.#relay.link?.id === signal.link) this.#relay.end();
         return;
       case 'queued':
-        // Only concerns a client's search for a server, so `RoomClient` handles it.
+        if (this.#state.current.kind === 'asked' || this.#state.current.kind === 'down') {
+          this.#retries.restart();
+          this.#state.limit(QUEUED_ASK_MS, () => this.#open());
+        }
         return;
     }
   }
@@ -236,10 +241,10 @@ export class Connector {
     }
   }
 
-  /** Schedules a WebRTC attempt by the initiator. The fallback link stays in use meanwhile. */
+  /** Schedules a WebRTC attempt by the initiator, unless it is deferred. The fallback link stays in use meanwhile. */
   upgradeLater({ link }: NamedLink): void {
     this.#state.become({ kind: 'connected' });
-    if (!this.#opens || link.kind === 'webrtc') return;
+    if (!this.#opens || link.kind === 'webrtc' || this.#isWebRtcDeferred) return;
     this.#state.limit(this.#upgrades.next(), () => this.#upgradeUnlessBusy());
   }
 
@@ -372,8 +377,6 @@ export class Connector {
     const wasDeferred = this.#isWebRtcDeferred;
     this.#isWebRtcDeferred = false;
     if (active !== null) {
-      // The first retry comes as soon as after any other fallback.
-      if (wasDeferred) this.#upgrades.restart();
       this.upgradeLater(active);
       if (wasDeferred) this.#user.keep(reason);
     } else if (kind === 'webrtc' && this.#opens && this.#world.sameBrowser()) {

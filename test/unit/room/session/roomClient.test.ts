@@ -45,7 +45,7 @@ describe('an audience of 200 members without a seat', () => {
     expect(third?.clientCount).toBe(CLIENT_COUNT);
   });
 
-  it('gets one link each from a slow server, a few at a time, however long the queue is', async () => {
+  it('gets one link each from a slow server, a few at a time', async () => {
     const [hall] = await hallOf([1]);
     hall.relay.signalMs = 150;
     const clients = Array.from({ length: CLIENT_COUNT }, () => new TestClient(hall));
@@ -58,6 +58,16 @@ describe('an audience of 200 members without a seat', () => {
     expect(allConnected(clients)).toBe(true);
     expect(mostUnansweredCount).toBe(MAX_UNANSWERED_COUNT);
     expect(hall.links.size).toBe(CLIENT_COUNT);
+  });
+
+  it('keeps its places in a queue that takes most of a minute', async () => {
+    const [hall] = await hallOf([1]);
+    hall.relay.signalMs = 800;
+    const clients = Array.from({ length: CLIENT_COUNT }, () => new TestClient(hall));
+    await hall.run(55_000, 500);
+    expect(allConnected(clients)).toBe(true);
+    // A client that gives up on its server fails its connection attempt with this reason.
+    expect(clients.flatMap(({ closed }) => closed)).not.toContain('no link came up');
   });
 
   it('is not held up for long by members that vanish while they wait', async () => {

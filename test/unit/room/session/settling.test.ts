@@ -82,8 +82,9 @@ describe('the links of server 3', () => {
   function link(via: ChannelKind) {
     const tab = { isSettling: true, reasons: [] as string[] };
     const made: { readonly kind: LinkKind; readonly handler: PeerLinkHandler }[] = [];
+    const time = new SimTime();
     const links = new LinkManager({
-      clock: new SimClock(new SimTime()),
+      clock: new SimClock(time),
       makeLink: (kind, _id, _opens, handler) => {
         made.push({ kind, handler });
         return {
@@ -113,7 +114,7 @@ describe('the links of server 3', () => {
     for (const sid of [1, 2]) links.memberChanged(member(sid, LOOKING, via));
     for (const { handler } of [...made]) handler.up();
     const inUse = () => ['tab 1', 'tab 2'].map((other) => links.linkTo(other)?.via);
-    return { tab, links, made, inUse, tried: () => made.map(({ kind }) => kind) };
+    return { tab, time, links, made, inUse, tried: () => made.map(({ kind }) => kind) };
   }
 
   it('to other browsers start with WebRTC', () => {
@@ -132,6 +133,26 @@ describe('the links of server 3', () => {
     expect(inUse()).toEqual(['webrtc', 'broadcast']);
     made[3]?.handler.up();
     expect(inUse()).toEqual(['webrtc', 'webrtc']);
+  });
+
+  it('wait for their turn, however long that takes', () => {
+    const { tab, time, links, tried } = link('broadcast');
+    time.runFor(11_000);
+    expect(tried()).toEqual(['broadcast', 'broadcast']);
+    tab.isSettling = false;
+    links.upgradeNext();
+    expect(tried()).toEqual(['broadcast', 'broadcast', 'webrtc']);
+  });
+
+  it('retry WebRTC ten seconds after it has failed', () => {
+    const { tab, time, links, made, tried } = link('broadcast');
+    tab.isSettling = false;
+    links.upgradeNext();
+    made[2]?.handler.hopeless('no network');
+    time.runFor(9_999);
+    expect(tried()).toHaveLength(3);
+    time.runFor(1);
+    expect(tried()).toEqual(['broadcast', 'broadcast', 'webrtc', 'webrtc']);
   });
 
   it('stay on a BroadcastChannel if WebRTC fails, and report why', () => {
