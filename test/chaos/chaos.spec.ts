@@ -33,8 +33,6 @@ const SHORT_SEED = 232;
  * Time allowed for setup, recovery and checking, whatever the run's length or the machine's speed.
  */
 const OVERHEAD_MS = 1_200_000;
-/** Clients count as able to write if a write was acknowledged this recently. */
-const SERVED_MS = 500;
 /** In load-adjusted time (see `Pulse`), like the next limit. */
 const OPENING_WITHIN_MS = 60_000;
 const ENDING_WITHIN_MS = 200_000;
@@ -44,8 +42,6 @@ const given = (name: string): number | null => {
   return text === undefined ? null : Number(text);
 };
 const chaosMs = (given('CHAOS_MINUTES') ?? SHORT_MS / 60_000) * 60_000;
-/** How long a patient fault lets a change of the voters go first. The short run needs its time for the faults. */
-const changeWaitMs = chaosMs > SHORT_MS ? 3_000 : 0;
 const voterCount: VoterCount = given('CHAOS_SERVERS') === 5 ? 5 : 3;
 /** The extra tab is an observer at first. */
 const tabCount = voterCount + 1;
@@ -70,14 +66,7 @@ test(`chaos run, seed ${seed}, ${voterCount} servers`, async ({ launchOptions },
   const nowMs = (): number => performance.now() - beganMs;
   const history = new History();
   const voterChanges = new VoterChanges(tabs, voterCount, seed, nowMs);
-  const strikes = new FaultInjector(
-    tabs,
-    roomServer,
-    tabCount,
-    nowMs,
-    () => nowMs() - history.lastAcknowledgedMs < SERVED_MS,
-    () => voterChanges.nextCommit(changeWaitMs),
-  );
+  const strikes = new FaultInjector(tabs, roomServer, tabCount, nowMs, history);
   const witness = new TabMonitor(tabs, nowMs);
   const schedule = generateSchedule(seed, chaosMs);
   const writers = new Writers(tabs, history, nowMs);

@@ -56,6 +56,7 @@ export class History {
   #newestEpoch = 0;
   /** The time of each write acknowledgement. */
   readonly #acknowledgedMs: number[] = [];
+  readonly #awaitingAcknowledgement: (() => void)[] = [];
 
   /** Nodes that must exist at the end, with their values. */
   get kept(): ReadonlyMap<string, string> {
@@ -93,6 +94,10 @@ export class History {
   /** 0 if there is none yet. */
   get lastAcknowledgedMs(): number {
     return this.#acknowledgedMs.at(-1) ?? 0;
+  }
+
+  nextAcknowledgement(): Promise<void> {
+    return new Promise((resolve) => this.#awaitingAcknowledgement.push(resolve));
   }
 
   called(task: Task, by: string, atMs: number): Call {
@@ -185,6 +190,7 @@ export class History {
   #noteAcknowledged(atMs: number): void {
     this.counts.acknowledged++;
     this.#acknowledgedMs.push(atMs);
+    for (const resolve of this.#awaitingAcknowledgement.splice(0)) resolve();
   }
 
   #noteEpoch({ epoch, epochAfter, lastZxid }: TaskReply): void {

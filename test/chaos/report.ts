@@ -33,11 +33,12 @@ export function summary(run: ChaosRun, timing: Timing): string {
   const { writing, quorumMs, allMs, answersMs } = timing;
   const { acknowledged, reads, refused, unheard, deposedReads, unjudged } = history.counts;
   const faults = [...strikes.counts].map(([kind, count]) => `${kind} ${count}`).join(', ');
+  const faultCount = [...strikes.counts.values()].reduce((sum, count) => sum + count, 0);
   const pauses = history.pauses(writing);
   const longest = longestOf(pauses);
   const unforced = longestOf(pauses.map((pause) => witness.longestHealthy(pause)));
   return [
-    `${(lengthMs(writing) / 60_000).toFixed(1)} minutes. Faults: ${faults}.`,
+    `${(lengthMs(writing) / 60_000).toFixed(1)} minutes. ${faultCount} of ${run.schedule.length} scheduled faults: ${faults}.`,
     `Changes of the voters: ${voterChanges.committedCount} of ${voterChanges.notes.length} committed.`,
     `Clients: ${acknowledged} writes acknowledged, ${reads} reads, ${refused} refused, ${unheard} unanswered; ${deposedReads} reads from a deposed leader excluded, ${unjudged} nodes with too many unanswered requests to check.`,
     `A majority of the voters had fault-free tabs for ${(100 * witness.healthyShare(writing)).toFixed(0)} % of the time.`,

@@ -21,6 +21,11 @@ export function installSlowDisk({
   };
 }
 
+/** Runs in a page. From now on, no Worker of this browser starts another write. */
+export function stallDisks(): void {
+  new BroadcastChannel('stall disks').postMessage(null);
+}
+
 /**
  * Runs in a Worker. From now on, each write transaction starts, and fires its events, `holdMs`
  * late. Code that makes several must wait for each before starting the next.
@@ -45,6 +50,12 @@ export function holdWrites(holdMs: number): void {
     Reflect.deleteProperty(StorageManager.prototype, 'getDirectory');
   }
 
+  let isStalled = false;
+  // In a unit test, an open channel would keep Node running.
+  if ('WorkerGlobalScope' in globalThis) {
+    new BroadcastChannel('stall disks').onmessage = () => (isStalled = true);
+  }
+
   const { prototype } = IDBDatabase;
   const begin = Reflect.get(prototype, 'transaction') as Begin;
   prototype.transaction = function (this: IDBDatabase, stores, mode, options): IDBTransaction {
@@ -66,6 +77,7 @@ export function holdWrites(holdMs: number): void {
       abort: () => soon((transaction) => transaction.abort()),
     };
     setTimeout(() => {
+      if (isStalled) return;
       try {
         real = beginNow();
       } catch (error) {

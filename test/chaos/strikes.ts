@@ -5,6 +5,8 @@ import { type Isolation, isolate, unlink } from './isolation.ts';
 import { withinTime } from '../browser/harness/withinTime.ts';
 import type { ChaosTab } from './chaosTab.ts';
 import type { ChaosTabs } from './chaosTabs.ts';
+import type { History } from './history.ts';
+import { stallDisks } from './slowDisk.ts';
 import { until } from './until.ts';
 import type { Note } from './tabMonitor.ts';
 import {
@@ -17,10 +19,14 @@ import {
 
 /** Tabs beyond the usual number. Closed tabs are opened again only up to this limit. */
 const MAX_VISITOR_COUNT = 1;
+/** Clients count as able to write if a write was acknowledged this recently. */
+const SERVED_MS = 500;
 /** The longest that a fault waits for clients to be able to write. */
 const WRITABLE_TIMEOUT_MS = 10_000;
 /** A tab that does not reply within this time is assumed not to be the leader. */
 const ANSWER_WAIT_MS = 2_000;
+/** How long the disks stall before the browser is killed. Whatever a server acknowledges meanwhile is lost. */
+const STALL_MS = 500;
 /** No fault outlasts the schedule. After it, only reopening tabs remain, each taking up to 60 s. */
 const OVER_WITHIN_MS = 150_000;
 
@@ -31,8 +37,7 @@ export class FaultInjector {
   readonly #roomServer: RestartableServer;
   readonly #tabCount: number;
   readonly #nowMs: () => number;
-  readonly #isServed: () => boolean;
-  readonly #beforePatientFault: () => Promise<void>;
+  readonly #history: History;
   readonly #pending = new Map<Promise<void>, Fault>();
   #serverAway = false;
 
@@ -41,15 +46,13 @@ export class FaultInjector {
     roomServer: RestartableServer,
     tabCount: number,
     nowMs: () => number,
-    isServed: () => boolean,
-    beforePatientFault: () => Promise<void>,
+    history: History,
   ) {
     this.#tabs = tabs;
     this.#roomServer = roomServer;
     this.#tabCount = tabCount;
     this.#nowMs = nowMs;
-    this.#isServed = isServed;
-    this.#beforePatientFault = beforePatientFault;
+    this.#history = history;
   }
 
   get notes(): readonly Note[] {
@@ -67,11 +70,8 @@ export class FaultInjector {
       const dueMs = beganMs + planned.atMs + lateMs;
       const ended = (): boolean => isOver() || this.#nowMs() >= endMs;
       await until('the fault is due', Infinity, () => ended() || this.#nowMs() >= dueMs);
-      if (planned.patient) {
-        const lastMs = dueMs + WRITABLE_TIMEOUT_MS;
-        const comes = (): boolean => this.#isServed() || this.#nowMs() >= lastMs;
-        await until('clients can write', Infinity, () => ended() || comes());
-        if (!ended()) await this.#beforePatientFault();
+      if (planned.patient && !ended()) {
+        await this.#untilWritable(planned.kind);
         lateMs += this.#nowMs() - dueMs;
       }
       if (ended()) break;
@@ -85,6 +85,13 @@ export class FaultInjector {
       void struck.then(() => this.#pending.delete(struck));
     }
     await this.#allOver();
+  }
+
+  async #untilWritable(kind: FaultKind): Promise<void> {
+    const isServed = this.#nowMs() - this.#history.lastAcknowledgedMs < SERVED_MS;
+    // Killing the browser can lose writes only while they flow, and a change of leader interrupts them.
+    if (isServed && kind !== 'killBrowser') return;
+    await withinTime(WRITABLE_TIMEOUT_MS, this.#history.nextAcknowledgement(), undefined);
   }
 
   async #allOver(): Promise<void> {
@@ -182,9 +189,17 @@ export class FaultInjector {
         return this.#open(closing.length);
       }
       case 'killBrowser':
+        await this.#stallDisks();
         await this.#tabs.killBrowser();
         return this.#open(this.#tabCount);
     }
+  }
+
+  async #stallDisks(): Promise<void> {
+    // Any one tab reaches all Workers, but another fault may hit it first.
+    const asked = Promise.allSettled(this.#tabs.healthy.map((tab) => tab.ask(stallDisks, null)));
+    await withinTime(STALL_MS, asked, []);
+    await this.#pass(STALL_MS);
   }
 
   /** An isolated tab keeps running and may be queried. It must never give a wrong reply. */

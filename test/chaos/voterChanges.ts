@@ -36,12 +36,6 @@ export class VoterChanges {
     await until('the voters change', FIRST_WITHIN_MS, () => this.#change(), this.#tabs.pulse);
   }
 
-  /** Resolves when another change has been committed, or after `withinMs`. */
-  async nextCommit(withinMs: number): Promise<void> {
-    const [count, lastMs] = [this.committedCount, this.#nowMs() + withinMs];
-    await until('a change', Infinity, () => this.committedCount > count || this.#nowMs() >= lastMs);
-  }
-
   async run(isOver: () => boolean): Promise<void> {
     let wasCommitted = true;
     while (!isOver()) {
