@@ -202,9 +202,10 @@ export class Roster {
     return isAllowed ? null : rejectedPeerTexts.mayNotVote(seat.sid);
   }
 
-  /** Believes only servers that may vote. */
+  /** Believes only servers that may vote and have their seat's data. Another disk may hold another history. */
   #learnVoters({ tab, state: { servers, seat, proof, membership } }: RosterEntry): void {
     if (membership === undefined || servers !== this.#servers || seat.kind !== 'holding') return;
+    if (compareDisk(this.#memory.record, seat.sid, seat) === 'other') return;
     if (this.#right.isProven(tab, seat, proof)) this.voters.learn(membership);
   }
 

@@ -140,6 +140,45 @@ describe('the new voters', () => {
   });
 });
 
+describe('a tab that took a seat while it could not reach the room', () => {
+  /** Server 3 has left. Another browser takes seat 3 with an empty disk, and is returned before it meets server 1. */
+  async function apart() {
+    const { room, first, second, third } = await threeServers();
+    for (const tab of [second, third]) tab.close();
+    const late = room.open(new TestBrowser(3));
+    late.cutFrom.add(first);
+    await room.clock.run(100);
+    late.claim({ sid: 3 });
+    await room.clock.until(() => late.result !== null);
+    return { room, first, late };
+  }
+
+  it('is neither linked nor believed when it reports voters of its own', async () => {
+    const { room, first, late } = await apart();
+    late.roster.voters.learn(REPLACED);
+    late.cutFrom.clear();
+    late.roster.sayHello();
+    await room.clock.run(200);
+    expect([first.roster.holderOf(3), late.refusals[0]]).toEqual([null, 3]);
+    expect(first.roster.voters.sids).toEqual([1, 2, 3]);
+  });
+
+  it('is not linked if it runs an older version, even in a seat that was never used', async () => {
+    const { room, first } = await apart();
+    first.roster.voters.learn(REPLACED);
+    const seat = { kind: 'holding', sid: 5, diskId: 'd'.repeat(32), generation: 1 } as const;
+    const message = {
+      type: 'state',
+      state: { servers: 3, seat, report: null },
+      answer: false,
+    } as const;
+    first.roster.received({ from: 'e'.repeat(32), to: null, sequence: 1, message }, 'server');
+    await room.clock.run(100);
+    expect(first.roster.holderOf(5)).toBeNull();
+    expect(first.problems).toEqual([expect.stringContaining('Server 5 runs an older version')]);
+  });
+});
+
 describe('the preview of a change', () => {
   const running = (...sids: number[]) =>
     sids.map((sid) => ({ sid, isServing: true, mayVote: true, canReconfigure: true }));
