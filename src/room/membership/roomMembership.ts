@@ -62,7 +62,7 @@ export const formatMemberLines = (
 
 /**
  * The room's members in ZooKeeper's configuration format. The server `self` is always listed, because it would not
- * start otherwise.
+ * start otherwise. If it was removed, the list gets the preceding version, so that the real configuration replaces it.
  */
 export function formatRoomMembers(
   servers: number,
@@ -71,5 +71,7 @@ export function formatRoomMembers(
 ): string {
   const removed = membership.removed.filter((sid) => sid !== self);
   const lines = formatMemberLines(servers, { ...membership, removed });
-  return [...lines, `version=${membership.version}`].join('\n');
+  const version =
+    membershipVersion(membership) - (removed.length < membership.removed.length ? 1n : 0n);
+  return [...lines, `version=${version.toString(16)}`].join('\n');
 }

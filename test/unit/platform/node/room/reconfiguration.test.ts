@@ -196,6 +196,24 @@ it('replaces a voter that is gone, but refuses a change that would lose the quor
   await allServe();
 });
 
+it('a server that starts in a removed seat has the same configuration as the others, and can vote again', async () => {
+  await openRoom(3, 1, 2, 3);
+  const request = {
+    joiningServers: null,
+    leavingServers: '1,4',
+    newMembers: null,
+    curConfigId: -1n,
+  };
+  expect(await page.control.reconfigure(request)).toBeNull();
+  await stop(1);
+  await start(1, 4);
+  const configOn = async (sid: number): Promise<string> =>
+    new TextDecoder().decode((await (await bridgedClient(sid)).getConfig()).data ?? undefined);
+  const config = await configOn(2);
+  expect([await configOn(1), await configOn(4)]).toEqual([config, config]);
+  await vi.waitFor(() => change('promote 1 4', [1, 2, 3, 4]), WITHIN);
+});
+
 it('refuses bridged clients, outdated versions and addresses outside the room', async () => {
   await openRoom(3, 1, 2, 3);
   const request = { joiningServers: null, leavingServers: '3', newMembers: null, curConfigId: -1n };
