@@ -20,6 +20,11 @@ const ROUTINE: readonly RegExp[] = [
   /^Using DIGEST-MD5 for quorum authorization/,
   /^zookeeper\.ssl\.\S+ not specified/,
   /^Got EOF exception while reading the digest/,
+  // The same from `tabkeeper server`, after the name of its zoo.cfg.
+  /: the ensemble cannot tolerate a failure; /,
+  /: \d+ participants tolerate no more failures than /,
+  /: only one server\.N line: /,
+  /: peerType=\w+, but the server\.N line says /,
   // The AdminServer's Jetty.
   /^\S+ contextPath ends with |^Empty contextPath|^\S+ has uncovered http methods/,
 

@@ -163,6 +163,10 @@ describe('the all-clear', () => {
   test.each([
     'WARN maxCnxns is not configured, using default value 0.',
     'WARN Non-optimial configuration, consider an odd number of servers.',
+    'WARN zoo.cfg: 4 participants tolerate no more failures than 3; an odd number is better',
+    'WARN zoo.cfg: the ensemble cannot tolerate a failure; that requires at least 3 participants',
+    'WARN zoo.cfg: only one server.N line: the server runs standalone and ignores it',
+    'WARN zoo.cfg: peerType=observer, but the server.N line says participant, which takes precedence',
     'WARN conf/zoo.cfg is relative. Prepend ./ to indicate that you’re sure!',
     'WARN o.e.j.s.ServletContextHandler@1b{/,null,UNAVAILABLE} contextPath ends with /*',
     'WARN Empty contextPath',
