@@ -1,6 +1,7 @@
 /** Changing the voters of a room of real tabs: from the page, the console and a test. */
 
 import type { Page } from '@playwright/test';
+import { Ensemble } from '../../src/testing/ensemble.ts';
 import { TabEnsemble } from '../../src/testing/playwright/tabEnsemble.ts';
 import { closeTab, seated } from '../../src/testing/playwright/tabs.ts';
 import { read, write } from './harness/ensemble.ts';
@@ -132,6 +133,24 @@ test('a room shows both quorums while its first change is in flight', async ({
   await expect(page.getByTestId('why-now')).toContainText(
     'The voters are now servers 1, 2, 3 and 4.',
   );
+});
+
+test('a film follows the members, and shows logs only if it has recorded the writes', async ({
+  page,
+  appUrl,
+}, testInfo) => {
+  for (const filmData of [true, false]) {
+    const film = testInfo.outputPath(`${filmData}.film.gz`);
+    const ensemble = await Ensemble.start({ filmData, settings: { reconfigEnabled: true } });
+    await ensemble.fault('replace 1 4');
+    await ensemble.saveFilm(film);
+    await ensemble.close();
+    await page.goto(`${appUrl}inspect`);
+    await page.getByTestId('inspect-files').setInputFiles(film);
+    await expect(page.getByTestId('member')).toContainText(['Server 2', 'Server 3', 'Server 4']);
+    await expect(page.getByTestId('member')).toHaveCount(3);
+    await expect(page.getByTestId('logs')).toHaveCount(filmData ? 1 : 0);
+  }
 });
 
 test('the console reconfigures with the control link, and not with a watch-only link', async ({

@@ -29,6 +29,8 @@
     () => endMs,
   );
   const time = new RecordingControls(cluster.playhead, 0, endMs);
+  /** Without per-write events or a room's seats, a log would stay at its server's last sync. */
+  const hasLogs = records.some(({ event }) => event.topic === 'txn' || event.type === 'seat');
   const failures = records.flatMap(({ timeMs, event }) =>
     event.type === 'note' && event.failed ? [{ timeMs, text: event.text }] : [],
   );
@@ -43,6 +45,7 @@
 
 <Workspace
   {cluster}
+  {hasLogs}
   tabs={[
     { id: 'events', label: 'Events', content: events },
     { id: 'messages', label: 'Messages', content: messages },
