@@ -51,13 +51,11 @@ export function pendingChange(leader: Voter, moment: Moment): ChangeRemark | nul
 function changeText(old: Membership, next: Membership, leader: number): string {
   const added = next.voters.filter((sid) => !old.isVoter(sid));
   const removed = old.voters.filter((sid) => !next.isVoter(sid));
-  if (removed.length === 0) {
-    return `It is adding ${serverList(added)} to the voters, and needs both quorums for that.`;
-  }
+  if (removed.length === 0) return `It needs both quorums to give ${serverList(added)} a vote.`;
   const leaving = removed.length === 1 && removed[0] === leader ? 'itself' : serverList(removed);
   return added.length === 0
-    ? `It is removing ${leaving} from the voters, and needs both quorums for that.`
-    : `It is replacing ${leaving} with ${serverList(added)}, and needs both quorums for that.`;
+    ? `It needs both quorums to remove ${leaving} from the voters.`
+    : `It needs both quorums to replace ${leaving} with ${serverList(added)}.`;
 }
 
 /** Describes the last change of voters, until a server starts or a leader is elected. */

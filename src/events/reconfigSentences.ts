@@ -7,6 +7,9 @@ import { formatTally, Membership } from './membership.ts';
 import { idList, makeSentence, type Sentence, serverList } from './sentence.ts';
 import { zxidText } from './zxidText.ts';
 
+/** More observers are left out of a sentence. A room's configuration lists every unused seat as one. */
+const MAX_LISTED_OBSERVER_COUNT = 7;
+
 /** `before` is what the server knew until this event, or null if that is not known. */
 export function membershipSentence(
   event: Extract<PeerEvent, { type: 'membership' }>,
@@ -48,7 +51,9 @@ export function membershipSentence(
 function formatMembers({ voters, observers }: Membership): string {
   const list = (role: string, sids: readonly number[]): readonly string[] =>
     sids.length === 0 ? [] : [`${role}${sids.length === 1 ? '' : 's'} ${idList(sids)}`];
-  return [...list('voter', voters), ...list('observer', observers ?? [])].join('; ');
+  const listed =
+    observers === null || observers.length > MAX_LISTED_OBSERVER_COUNT ? [] : observers;
+  return [...list('voter', voters), ...list('observer', listed)].join('; ');
 }
 
 function proposalText(now: Membership, next: Membership, self: Sid): string {

@@ -25,7 +25,7 @@
       room.health.kind === 'lostQuorum' &&
       room.members.every(({ isSelf, presence }) => isSelf || presence === 'absent'),
   );
-  const observerText = $derived(describeObserver(room.members, room.server.right === 'watch'));
+  const observerText = $derived(describeObserver(room.members, room.server.right));
 
   onMount(() => watchWebRtcRefusal((refusal) => (webRtcRefusal = refusal)));
 </script>

@@ -7,7 +7,7 @@
   import Dialog from '../design/Dialog.svelte';
   import Notice from '../design/Notice.svelte';
   import type { RoomState } from './roomState.svelte.ts';
-  import { describeCommand, describeRisk } from './voterChanges.ts';
+  import { describeCommand, describeRisk } from './voterChangeText.ts';
 
   interface Props {
     room: RoomState;
@@ -68,7 +68,7 @@
           {/each}
         </tr>
         <tr>
-          <th scope="row">Failures it can survive</th>
+          <th scope="row">Tolerated failures</th>
           {#each outlooks as { spareCount }, index (index)}
             <td>{spareCount < 0 ? 'no quorum' : spareCount}</td>
           {/each}

@@ -22,7 +22,8 @@ export function listInviteRoles(url: string): readonly InviteRole[] {
   const control: InviteRole = {
     id: 'control',
     label: 'Full control',
-    description: 'Runs a server. Can inject faults, delete znodes and restore data.',
+    description:
+      'Runs a server. Can inject faults, change the voters, delete znodes and restore data.',
     url,
   };
   const server: InviteRole = {

@@ -105,6 +105,18 @@ describe('a server that joins', () => {
   });
 });
 
+it.each([
+  [2, 'voters 1, 2, 3 and 4; observer 5.'],
+  [9, 'voters 1, 2, 3 and 4.'],
+])('a promotion of one of %i observers is reported as "%s"', async (observers, members) => {
+  const ensemble = await reconfigurable({ observers });
+  const records = recorded(ensemble);
+  await reconfig(ensemble, 3, { joiningServers: voterLines(4) });
+  await untilVoters(ensemble, [1, 2, 3, 4]);
+  const adopted = sentencesOf(timelineOf(records)).findLast((text) => text.includes('adopted'));
+  expect(adopted?.split(': ')[1]).toBe(members);
+});
+
 describe('a change in flight', () => {
   it('is counted against both quorums until it commits', async () => {
     const { ensemble, records } = await stallChange(2, 4, 5);
@@ -114,7 +126,7 @@ describe('a change in flight', () => {
     expect(picture.changeAcks.toSorted()).toEqual([1, 3]);
     expect(linesOf(stalled)[3]).toBe('new voter, pending');
     expect(captionAt(stalled)).toMatchObject({
-      detail: 'It is adding servers 4 and 5 to the voters, and needs both quorums for that.',
+      detail: 'It needs both quorums to give servers 4 and 5 a vote.',
       why: expect.stringContaining('2 of 3 old voters and 2 of 5 new voters have acknowledged it'),
     });
 

@@ -25,7 +25,7 @@ const lastDetail = (timeline: Timeline): string =>
 
 it('a promotion goes from the proposal straight to the new voters', () => {
   expect(detailsSince(playRun(PROMOTION, OPTIONS), 1_000).slice(-2)).toEqual([
-    'It is adding server 4 to the voters, and needs both quorums for that.',
+    'It needs both quorums to give server 4 a vote.',
     'The voters are now servers 1, 2, 3 and 4.',
   ]);
 });
@@ -39,7 +39,7 @@ it('the change is described while the leader’s events are still on their way',
   const arrived = records.filter((each) => each.sid !== sid(3) || each.timeMs < proposedMs);
   timeline.add({ sid: sid(0), records: arrived, missedCount: 0 });
   expect(detailsSince(timeline, proposedMs)).toEqual([
-    'It is adding server 4 to the voters, and needs both quorums for that.',
+    'It needs both quorums to give server 4 a vote.',
     'The voters are now servers 1, 2, 3 and 4.',
   ]);
 });

@@ -142,10 +142,11 @@ describe('with server 3 cut off, the last step', () => {
 it('an observer is told why it has no vote, but only a reason that holds', () => {
   const voter = { isSelf: false };
   const self = { kind: 'observer', isSelf: true } as const;
-  expect(describeObserver(room(voter, voter, voter, self), false)).toContain('seat is taken');
-  expect(describeObserver(room(voter, voter, voter, self), true)).toContain('watch-only link');
-  expect(describeObserver(room(voter, voter, unused, self), false)).toMatch(
+  expect(describeObserver(room(voter, voter, voter, self), 'vote')).toContain('seat is taken');
+  expect(describeObserver(room(voter, voter, voter, self), 'watch')).toContain('watch-only link');
+  expect(describeObserver(room(voter, voter, voter, self), 'control')).toContain('make it a voter');
+  expect(describeObserver(room(voter, voter, unused, self), 'vote')).toMatch(
     /^This tab is an observer/,
   );
-  expect(describeObserver(room(leader, { kind: 'observer' }), false)).toBeNull();
+  expect(describeObserver(room(leader, { kind: 'observer' }), 'vote')).toBeNull();
 });
