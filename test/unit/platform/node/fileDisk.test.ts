@@ -9,9 +9,10 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
+import { type FileHandle, open as openFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { FileDisk } from '../../../../src/platform/node/fileDisk.ts';
 import type { DiskResult } from '../../../../src/core/ports/disk.ts';
 
@@ -57,6 +58,28 @@ test('each flush is answered after its bytes are in the file', async () => {
   }
   await disk.close();
 });
+
+test.each([0, 2, 3, 4, 8])(
+  'a snapshot is complete although its first write took only %i of 9 bytes',
+  async (writtenBytes) => {
+    const file = await openFile(join(folder, 'any'), 'w');
+    await file.close();
+    const writev = vi
+      .spyOn(Object.getPrototypeOf(file) as FileHandle, 'writev')
+      .mockImplementationOnce(async function (this: FileHandle, buffers) {
+        const start = Buffer.concat(buffers as readonly Uint8Array[]).subarray(0, writtenBytes);
+        return { bytesWritten: (await this.write(start)).bytesWritten, buffers };
+      });
+    onTestFinished(() => writev.mockRestore());
+    const disk = open(0);
+    const chunks = ['abc', 'def', 'ghi'].map((text) => Buffer.from(text));
+    const result = await new Promise((resolve) => disk.replace('snapshot.1', chunks, resolve));
+    await disk.close();
+    expect(result).toEqual({ ok: true, value: undefined });
+    expect(writev).toHaveBeenCalledOnce();
+    expect(readFileSync(join(folder, 'version-2', 'snapshot.1'), 'utf8')).toBe('abcdefghi');
+  },
+);
 
 test('a flush does not wait for a snapshot that is being written', async () => {
   const disk = open(0);
