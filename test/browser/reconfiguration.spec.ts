@@ -141,7 +141,11 @@ test('a film follows the members, and shows logs only if it has recorded the wri
 }, testInfo) => {
   for (const filmData of [true, false]) {
     const film = testInfo.outputPath(`${filmData}.film.gz`);
-    const ensemble = await Ensemble.start({ filmData, settings: { reconfigEnabled: true } });
+    const ensemble = await Ensemble.start({
+      servers: 3,
+      filmData,
+      settings: { reconfigEnabled: true },
+    });
     await ensemble.fault('replace 1 4');
     await ensemble.saveFilm(film);
     await ensemble.close();
