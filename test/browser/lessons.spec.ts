@@ -92,6 +92,17 @@ test('a lesson names the rule that it switches off, also on a phone', async ({ p
   await expect(page.getByTestId('rule-off')).toBeInViewport({ ratio: 1 });
 });
 
+test('a lesson shows both quorums once it has switched their rule back on', async ({
+  page,
+  appUrl,
+}) => {
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  await page.goto(`${appUrl}learn#lesson=both-majorities&step=4`);
+  await stopped(page);
+  await page.getByTestId('lesson-next').click();
+  await expect(page.getByTestId('quorum')).toHaveText([/1 of 3, needs 2/, /3 of 5/]);
+});
+
 test('the lessons menu stays on a small screen, and scrolls to its last entry', async ({
   page,
   appUrl,

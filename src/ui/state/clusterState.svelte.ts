@@ -86,9 +86,11 @@ export class ClusterState {
   /** The members at the shown moment. */
   readonly membership: Membership = $derived(this.picture.membership);
   /** The proposed voters, while writes need a quorum of them too. Null in a run that switches the majority rule off. */
-  readonly nextVoters: Membership | null = $derived.by(() =>
-    ignoresMajority(this.timeline) ? null : this.membership.nextVoters,
-  );
+  readonly nextVoters: Membership | null = $derived.by(() => {
+    // Always read it, since the timeline is not reactive and its rule can be switched back on.
+    const { nextVoters } = this.membership;
+    return ignoresMajority(this.timeline) ? null : nextVoters;
+  });
   readonly servers: readonly ServerView[] = $derived.by(() =>
     serverViews(this.picture, this.timeline),
   );
