@@ -74,6 +74,7 @@ async function start(kind: Kind) {
     {
       version: VERSION,
       observers: [ROLES.observer],
+      startOrder: [],
       perServer(sid, sparePort) {
         const own = { admin: sparePort(), metrics: sparePort() };
         ports.set(sid, own);
@@ -92,7 +93,8 @@ async function start(kind: Kind) {
       },
     },
   );
-  await ensemble.waitForServing();
+  // The observer joins last, so that it always gets a snapshot. Before the leader serves, it would get an empty DIFF.
+  await ensemble.gather([ROLES.follower, ROLES.leader, ROLES.observer]);
   const client = newClient(ensemble.addresses(ROLES.leader));
   await client.create('/e', '', { mode: CreateMode.EPHEMERAL });
   // Enough for an entry in the digest log.
