@@ -11,7 +11,8 @@ export type ApacheVersion = (typeof APACHE_VERSIONS)[number];
 /** The version of tests that do not name one. The projects in `vitest.config.ts` set it. */
 export const DEFAULT_VERSION = parseVersion(process.env['APACHE_VERSION'] ?? '3.9.6');
 
-const DEBIAN_JARS = ['zookeeper', 'slf4j-log4j12', 'log4j-1.2', 'commons-cli'].map(
+/** The AdminServer needs the Servlet API, which the manifest of Debian's jar omits. */
+const DEBIAN_JARS = ['zookeeper', 'slf4j-log4j12', 'log4j-1.2', 'commons-cli', 'servlet-api'].map(
   (name) => `/usr/share/java/${name}.jar`,
 );
 /** Both log4j and Logback understand it. */
