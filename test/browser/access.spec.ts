@@ -199,6 +199,34 @@ test('the list of reasons is a single Tab stop, and the arrow keys move through 
   await expect(focused).toHaveCount(1);
 });
 
+test('the Tab key visits only the selected panel, in both directions', async ({
+  context,
+  appUrl,
+}) => {
+  const { pages } = await openRoom(context, appUrl, 1);
+  const [page] = pages as [Page];
+  const tab = page.getByTestId('tab-console');
+  const focused = page.getByRole('tabpanel', { name: 'Console' }).locator(':focus');
+  await expect(page.getByTestId('console-line')).toBeAttached();
+  await tab.click();
+  await page.keyboard.press('Tab');
+  await expect(focused).toHaveCount(1);
+  await page.keyboard.press('Shift+Tab');
+  await expect(tab).toBeFocused();
+
+  await page.getByTestId('play').focus();
+  const anyPanel = page.getByRole('tabpanel').locator(':focus');
+  await expect(async () => {
+    await page.keyboard.press('Shift+Tab');
+    expect(await anyPanel.count()).toBe(1);
+  }).toPass();
+  await expect(focused).toHaveCount(1);
+  await expect(tab).toHaveAttribute('aria-selected', 'true');
+  // Programs use the other panels without selecting them.
+  await page.getByTestId('create').click();
+  await expect(page.getByTestId('create-path')).toBeVisible();
+});
+
 test('the page fits the width of a phone, a laptop and a projector', async ({
   context,
   appUrl,

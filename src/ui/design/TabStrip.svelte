@@ -1,6 +1,6 @@
 <!--
-  Tabs whose panels lie side by side in a scroll-snap strip. The selected tab follows the scroll position, so a swipe,
-  the Tab key or a test that scrolls an element into view all switch tabs.
+  Tabs whose panels lie side by side in a scroll-snap strip. The selected tab follows the scroll position, so a swipe
+  or a test that scrolls an element into view also switches tabs.
 -->
 <script lang="ts">
   import { Tabs } from 'bits-ui';
@@ -20,6 +20,8 @@
   let strip: HTMLElement;
   let stripWidth = $state(0);
   const shownIds = new SvelteSet<string>();
+  /** The panels that the Tab key skips. They are inert only while it is down, because programs click in any panel. */
+  let skippedIds: readonly string[] = $state.raw([]);
 
   const index = $derived(
     Math.max(
@@ -38,6 +40,17 @@
     if (tab !== undefined) active = tab.id;
   }
 
+  function skipOtherPanels({ key }: KeyboardEvent): void {
+    if (key !== 'Tab') return;
+    // The selection follows a new focus only after the next scroll event.
+    const hasFocus = (at: number): boolean => strip.children[at]?.matches(':focus-within') === true;
+    skippedIds = tabs.filter((_, at) => at !== index && !hasFocus(at)).map(({ id }) => id);
+  }
+
+  function stopSkipping(): void {
+    if (skippedIds.length > 0) skippedIds = [];
+  }
+
   $effect(() => {
     shownIds.add(selectedId);
     // A swipe has already scrolled there, and must not be interrupted.
@@ -47,6 +60,12 @@
     if (button && list) list.scrollLeft = button.offsetLeft - list.clientWidth / 2;
   });
 </script>
+
+<svelte:window
+  onkeydowncapture={skipOtherPanels}
+  onkeyupcapture={stopSkipping}
+  onblur={stopSkipping}
+/>
 
 <Tabs.Root bind:value={() => selectedId, (id) => (active = id)}>
   {#snippet child({ props })}
@@ -65,7 +84,12 @@
       </Tabs.List>
       <div class="strip" bind:this={strip} bind:clientWidth={stripWidth} onscroll={followScroll}>
         {#each tabs as { id, content, isLazy } (id)}
-          <div role="tabpanel" id="{uid}-panel-{id}" aria-labelledby="{uid}-tab-{id}">
+          <div
+            role="tabpanel"
+            id="{uid}-panel-{id}"
+            aria-labelledby="{uid}-tab-{id}"
+            inert={skippedIds.includes(id)}
+          >
             {#if isLazy !== true || shownIds.has(id)}{@render content(id === selectedId)}{/if}
           </div>
         {/each}
