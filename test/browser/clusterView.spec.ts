@@ -157,6 +157,12 @@ test('an observer shows the progress of other observers, though it has no link t
     await write(pages[0] ?? observers[0], path, 'x');
     await expectProgress(observers[0], observers[1]);
     await expectProgress(observers[1], observers[0]);
+    for (const page of observers) {
+      await page.bringToFront();
+      await expect(page.getByTestId('log-row').filter({ hasText: `create ${path}` })).toHaveCount(
+        3,
+      );
+    }
   }
 });
 

@@ -274,9 +274,19 @@ export const decodeEnvelope = (text: string): Envelope | null =>
 export const readReport = (json: unknown): ServerReport | undefined =>
   readOrNull(reportField, json) ?? undefined;
 
-/** Reads each observer's zxid by sid. A leader adds these to the report that it sends to observers. */
-export function* readObserverZxids(json: unknown): Iterable<readonly [number, string]> {
-  const observers = isObject(json) ? json['observers'] : undefined;
+/**
+ * The fields of every observer's report that a leader adds to its own for observers, with their keys there. Older builds
+ * send only `observers`.
+ */
+export const FORWARDED_KEYS = { zxid: 'observers', loggedZxid: 'observersLogged' } as const;
+export type ForwardedField = keyof typeof FORWARDED_KEYS;
+
+/** Reads that field of each observer from a leader's report, by sid. */
+export function* readObserverZxids(
+  json: unknown,
+  field: ForwardedField,
+): Iterable<readonly [number, string]> {
+  const observers = isObject(json) ? json[FORWARDED_KEYS[field]] : undefined;
   if (!isObject(observers)) return;
   for (const [sid, value] of Object.entries(observers)) {
     const zxid = readOrNull(hexField, value);

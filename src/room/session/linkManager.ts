@@ -3,7 +3,13 @@
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Port } from '../../core/ports/network.ts';
 import type { LinkSignal, ServerReport, TabId } from '../membership/messages.ts';
-import { readObserverZxids, readReport, seatSid } from '../membership/messages.ts';
+import {
+  FORWARDED_KEYS,
+  type ForwardedField,
+  readObserverZxids,
+  readReport,
+  seatSid,
+} from '../membership/messages.ts';
 import { tryParseJson } from '../../events/fieldCodec.ts';
 import type { Member as SeatMember } from '../membership/admin.ts';
 import type { RosterEntry } from '../membership/roster.ts';
@@ -140,7 +146,11 @@ export class LinkManager {
     const text = JSON.stringify(report);
     const toObservers =
       report?.state === 'LEADING'
-        ? JSON.stringify({ ...report, observers: this.#observerZxids() })
+        ? JSON.stringify({
+            ...report,
+            ...this.#observerZxids('zxid'),
+            ...this.#observerZxids('loggedZxid'),
+          })
         : text;
     for (const { sid, pair } of this.#links.values()) {
       if (wasStalled) pair.forgiveSilence(nowMs);
@@ -162,15 +172,15 @@ export class LinkManager {
 
   /**
    * Observers have no links to each other, and sending their reports through signalling would not scale. So the leader
-   * forwards each observer's zxid.
+   * forwards each observer's zxids.
    */
-  #observerZxids(): Readonly<Record<number, string>> {
+  #observerZxids(field: ForwardedField): Record<string, Record<number, string>> {
     const zxids: Record<number, string> = {};
     for (const [tab, { sid }] of this.#links) {
-      const zxid = this.#members.get(tab)?.state.report?.zxid;
+      const zxid = this.#members.get(tab)?.state.report?.[field];
       if (this.#isObserver(sid) && zxid !== undefined) zxids[sid] = zxid;
     }
-    return zxids;
+    return { [FORWARDED_KEYS[field]]: zxids };
   }
 
   networkChanged(): void {
@@ -213,15 +223,20 @@ export class LinkManager {
     const report = readReport(message);
     if (report === undefined) return;
     this.#world.reported(tab, report);
-    for (const [sid, zxid] of readObserverZxids(message)) this.#applyForwardedZxid(sid, zxid);
+    for (const field of ['zxid', 'loggedZxid'] as const) {
+      for (const [sid, zxid] of readObserverZxids(message, field))
+        this.#applyForwardedZxid(sid, field, zxid);
+    }
   }
 
   /** Applies a zxid forwarded by the leader, unless that server has a link to us and reports it directly. */
-  #applyForwardedZxid(sid: number, zxid: string): void {
+  #applyForwardedZxid(sid: number, field: ForwardedField, zxid: string): void {
     for (const [tab, linked] of this.#links) {
       if (linked.sid !== sid || this.linkTo(tab) !== null) continue;
       const report = this.#members.get(tab)?.state.report ?? null;
-      if (report !== null && report.zxid !== zxid) this.#world.reported(tab, { ...report, zxid });
+      if (report !== null && report[field] !== zxid) {
+        this.#world.reported(tab, { ...report, [field]: zxid });
+      }
     }
   }
 

@@ -58,10 +58,14 @@ describe('the report of a server', () => {
 
 describe('the leader’s report about observers', () => {
   it('gives the zxid of each observer, and leaves out invalid ones', () => {
-    const told = { observers: { 4: '100000003', 5: 'none', 6: 7 } };
-    expect([...readObserverZxids(told)]).toEqual([[4, '100000003']]);
+    const report = {
+      observers: { 4: '100000003', 5: 'none', 6: 7 },
+      observersLogged: { 4: '100000002' },
+    };
+    expect([...readObserverZxids(report, 'zxid')]).toEqual([[4, '100000003']]);
+    expect([...readObserverZxids(report, 'loggedZxid')]).toEqual([[4, '100000002']]);
     for (const other of [{}, null, { observers: null }]) {
-      expect([...readObserverZxids(other)]).toEqual([]);
+      expect([...readObserverZxids(other, 'zxid')]).toEqual([]);
     }
   });
 });
