@@ -27,8 +27,8 @@ interface Browsers {
   readonly firefox: PlainFirefox;
   /** Tests that use this are skipped if it is not installed. */
   readonly webkitTab: PlainWebKit;
-  /** Attaches diagnostics to every failed test. */
-  readonly told: void;
+  /** Attaches diagnostics to every failed test, and closes the contexts that a test has left open. */
+  readonly cleanUp: void;
 }
 
 export const test = base.extend<Browsers, Servers>({
@@ -93,11 +93,17 @@ export const test = base.extend<Browsers, Servers>({
     await tab.close();
   },
   // Depends on `context`, so that it is torn down before the context closes.
-  told: [
+  cleanUp: [
     async ({ browser, context: _context }, use, testInfo) => {
+      const earlier = new Set(browser.contexts());
       await use();
-      const pages = browser.contexts().flatMap((context) => context.pages());
-      await diagnose(pages, testInfo);
+      const contexts = browser.contexts();
+      await diagnose(
+        contexts.flatMap((open) => open.pages()),
+        testInfo,
+      );
+      // Their pages would keep running, and take CPU time from every later test.
+      for (const open of contexts) if (!earlier.has(open)) await open.close();
     },
     { auto: true },
   ],
