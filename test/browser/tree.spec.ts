@@ -333,7 +333,10 @@ test('300,000 children scroll without stuttering', async ({ context, appUrl }, t
   const medianMs = await scrollSmoothly(page.getByRole('tree'), testInfo);
   expect(medianMs).toBeLessThan(STUTTER_MS);
   await page.keyboard.press('End');
-  await expect(page.locator('[aria-selected="true"]')).toHaveCount(1);
+  await expect(page.getByRole('treeitem', { selected: true })).toHaveAttribute(
+    'data-path',
+    '/zookeeper',
+  );
   expect(await rows.count()).toBeLessThan(100);
 });
 
