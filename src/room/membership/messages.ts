@@ -275,13 +275,13 @@ export const readReport = (json: unknown): ServerReport | undefined =>
   readOrNull(reportField, json) ?? undefined;
 
 /**
- * The fields of every observer's report that a leader adds to its own for observers, with their keys there. Older builds
- * send only `observers`.
+ * Maps each observer field that the leader forwards to its key in the leader's report. Older builds send only
+ * `observers`.
  */
 export const FORWARDED_KEYS = { zxid: 'observers', loggedZxid: 'observersLogged' } as const;
 export type ForwardedField = keyof typeof FORWARDED_KEYS;
 
-/** Reads that field of each observer from a leader's report, by sid. */
+/** Reads one forwarded field from a leader's report, as pairs of sid and zxid. */
 export function* readObserverZxids(
   json: unknown,
   field: ForwardedField,

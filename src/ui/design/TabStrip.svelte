@@ -20,7 +20,7 @@
   let strip: HTMLElement;
   let stripWidth = $state(0);
   const shownIds = new SvelteSet<string>();
-  /** The panels that the Tab key skips. They are inert only while it is down, because programs click in any panel. */
+  /** Unselected panels are inert only while Tab is held down, because test scripts must be able to click in them. */
   let skippedIds: readonly string[] = $state.raw([]);
 
   const index = $derived(
