@@ -105,7 +105,6 @@ const PUBLIC_MODULES = {
     'ensemblePicture',
     'eventCodec',
     'explainServerState',
-    'fieldCodec',
     'landmarks',
     'logGrid',
     'logRuns',

@@ -37,7 +37,7 @@ import {
   variants,
   whole,
   zxidField,
-} from './fieldCodec.ts';
+} from '../core/wire/fieldCodec.ts';
 
 /** A topic's events without the `topic` field. A plain `Omit` would merge the members of the union into one type. */
 type Events<Topic extends ProbeTopic> = EachWithoutTopic<Extract<ProbeEvent, { topic: Topic }>>;

@@ -3,7 +3,12 @@
  * header, such as an export of the message sequence, is accepted too. Pure.
  */
 
-import { InvalidJsonError, nonNegative, tryParseJson, readOrNull } from '../fieldCodec.ts';
+import {
+  InvalidJsonError,
+  nonNegative,
+  tryParseJson,
+  readOrNull,
+} from '../../core/wire/fieldCodec.ts';
 import { Membership } from '../membership.ts';
 import { recordFromJson, recordToJson } from '../eventCodec.ts';
 import type { ProbeRecord } from '../../core/ports/probe.ts';

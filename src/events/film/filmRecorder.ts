@@ -3,7 +3,7 @@
  * Elections, crashes and test steps have their own buffer, so they last longer. Pure.
  */
 
-import { MAX_ENCODED_PAYLOAD_BYTES } from '../fieldCodec.ts';
+import { MAX_ENCODED_PAYLOAD_BYTES } from '../../core/wire/fieldCodec.ts';
 import { copyPacketPayload } from '../ownBytes.ts';
 import { isRare } from '../thinning.ts';
 import type { ProbeEvent, ProbeRecord } from '../../core/ports/probe.ts';

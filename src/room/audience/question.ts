@@ -14,7 +14,7 @@ import {
   shape,
   where,
   whole,
-} from '../../events/fieldCodec.ts';
+} from '../../core/wire/fieldCodec.ts';
 
 export const AUDIENCE_PATH = '/hall';
 export const QUESTION_PATH = `${AUDIENCE_PATH}/question`;

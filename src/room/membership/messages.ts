@@ -22,7 +22,7 @@ import {
   variants,
   where,
   whole,
-} from '../../events/fieldCodec.ts';
+} from '../../core/wire/fieldCodec.ts';
 import type { Binding } from './bindings.ts';
 import type { RoomMembership } from './roomMembership.ts';
 

@@ -14,7 +14,7 @@ import {
   readOrNull,
   shape,
   type Field,
-} from '../../events/fieldCodec.ts';
+} from '../../core/wire/fieldCodec.ts';
 import type { Binding, AdmissionSetting, HeldDisk, RoomRecord } from './bindings.ts';
 import { membershipField } from './messages.ts';
 

@@ -7,7 +7,7 @@
  */
 
 import { recordFromJson, isTopic } from '../../events/eventCodec.ts';
-import { InvalidJsonError, isObject, tryParseJson } from '../../events/fieldCodec.ts';
+import { InvalidJsonError, isObject, tryParseJson } from '../../core/wire/fieldCodec.ts';
 import { isRare, EventSampler } from '../../events/thinning.ts';
 import type { ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
 import type { EventBatch, RoomEvents } from '../membership/admin.ts';

@@ -10,7 +10,7 @@ import {
   readReport,
   seatSid,
 } from '../membership/messages.ts';
-import { tryParseJson } from '../../events/fieldCodec.ts';
+import { tryParseJson } from '../../core/wire/fieldCodec.ts';
 import type { Member as SeatMember } from '../membership/admin.ts';
 import type { RosterEntry } from '../membership/roster.ts';
 import { StallDetector } from '../transport/stallDetector.ts';

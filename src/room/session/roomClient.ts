@@ -11,7 +11,7 @@ import type { Address, Network, Port } from '../../core/ports/network.ts';
 import type { World } from '../../core/ports/world.ts';
 import type { Envelope, LinkSignal, ServerReport, TabId } from '../membership/messages.ts';
 import { readReport } from '../membership/messages.ts';
-import { tryParseJson } from '../../events/fieldCodec.ts';
+import { tryParseJson } from '../../core/wire/fieldCodec.ts';
 import type { RoomLink } from '../membership/roomLink.ts';
 import type { Sealer } from '../membership/sealing.ts';
 import { parseSeatAddress } from '../membership/seats.ts';

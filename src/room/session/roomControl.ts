@@ -21,7 +21,7 @@ import {
   shape,
   variants,
   whole,
-} from '../../events/fieldCodec.ts';
+} from '../../core/wire/fieldCodec.ts';
 import { Membership } from '../../events/membership.ts';
 import type { Fault, MembershipCommand } from '../../core/ports/command.ts';
 import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';

@@ -10,7 +10,7 @@
 
 import type { Clock } from '../../core/ports/clock.ts';
 import type { LinkSignal } from '../membership/messages.ts';
-import { tryParseJson } from '../../events/fieldCodec.ts';
+import { tryParseJson } from '../../core/wire/fieldCodec.ts';
 import { type BackoffOptions, Backoff } from './backoff.ts';
 import type { LinkKind, RefusedLink } from './peerLink.ts';
 import { RelayAttempt } from './relayAttempt.ts';

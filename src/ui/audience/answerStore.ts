@@ -3,7 +3,7 @@
 import type { GivenAnswer } from '../../room/audience/answerer.ts';
 import { CryptoRandom } from '../../platform/browser/worker/workerWorld.ts';
 import { fromBase64Url, toBase64Url } from '../../room/membership/encoding.ts';
-import { tryParseJson } from '../../events/fieldCodec.ts';
+import { tryParseJson } from '../../core/wire/fieldCodec.ts';
 import { SECRET_BYTES } from '../../room/membership/roomLink.ts';
 import { mayKeepData } from '../util/siteData.ts';
 

@@ -1,6 +1,6 @@
 /** The share link of the Code page: an exercise, code and a seed, compressed into the fragment. */
 
-import * as codec from '../../events/fieldCodec.ts';
+import * as codec from '../../core/wire/fieldCodec.ts';
 import { compressForLink, decompressFromLink, InvalidRunLinkError } from '../../lab/packedText.ts';
 import { MAX_CODE_LENGTH } from './sandbox/limits.ts';
 

@@ -8,7 +8,7 @@
 import SimplePeer from 'simple-peer';
 import type { Port } from '../../../core/ports/network.ts';
 import type { IceServer } from '../../../room/membership/iceServers.ts';
-import { tryParseJson } from '../../../events/fieldCodec.ts';
+import { tryParseJson } from '../../../core/wire/fieldCodec.ts';
 import type { MigratablePipe } from '../../../room/transport/migratablePipe.ts';
 import {
   MAX_EVENTS_LENGTH,

@@ -6,7 +6,7 @@
 import { rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { tryParseJson } from '../../../events/fieldCodec.ts';
+import { tryParseJson } from '../../../core/wire/fieldCodec.ts';
 import { explainFolderError } from './folderErrors.ts';
 import { isAlive } from '../isAlive.ts';
 import { readTextFileIfExists } from '../textFile.ts';

@@ -20,7 +20,7 @@ import { join } from 'node:path';
 import type { SessionMemory } from '../../../room/session/roomSession.ts';
 import { emptyRoomRecord, type RoomRecord } from '../../../room/membership/bindings.ts';
 import type { ClaimedSeat } from '../../../room/membership/claimSeat.ts';
-import { tryParseJson } from '../../../events/fieldCodec.ts';
+import { tryParseJson } from '../../../core/wire/fieldCodec.ts';
 import {
   readKeyFingerprint,
   readRoomRecord,

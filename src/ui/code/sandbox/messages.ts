@@ -14,7 +14,7 @@ import {
   tryParseJson,
   variants,
   where,
-} from '../../../events/fieldCodec.ts';
+} from '../../../core/wire/fieldCodec.ts';
 import type * as Results from '../../../simulate/results.ts';
 import * as limits from './limits.ts';
 

@@ -13,7 +13,7 @@ import {
   sid,
   type Zxid,
   zxid,
-} from '../core/wire/ids.ts';
+} from './ids.ts';
 
 /** A JSON value does not have the expected shape, or a value is too large to write. */
 export class InvalidJsonError extends Error {
