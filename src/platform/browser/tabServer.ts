@@ -46,8 +46,6 @@ import type { WorkerStatus } from './worker/workerMessages.ts';
 
 /** Minimum interval between change notifications. Short enough to look immediate, and limits rendering under load. */
 const CHANGE_INTERVAL_MS = 50;
-/** A room with this many tabs can show an election as it happens without slowing it down. */
-const SMALL_ROOM_TAB_COUNT = 3;
 const NOT_RUNNING: WorkerStatus = {
   state: 'LOOKING',
   leader: null,
@@ -137,7 +135,6 @@ export class TabServer implements Admin {
       sid: this.sid,
       now: () => this.#worker.clock.now(),
       linked: () => links.linked(),
-      postponesUpdates: () => this.postponesUpdates,
       send: (to, text) => links.sendEvents(to, text),
       close: (to) => links.closeEvents(to),
       watch: (topics, perSecondCount) =>
@@ -182,21 +179,6 @@ export class TabServer implements Admin {
   /** Whether this browser already had data for the room before this tab joined. */
   get knewRoom(): boolean {
     return this.#session.knewRoom;
-  }
-
-  /** Whether this tab knows of no other member of the room. */
-  get isAlone(): boolean {
-    return this.#session.roster.members.size === 0;
-  }
-
-  /** Whether the servers of this browser are starting or electing a leader. */
-  get isSettling(): boolean {
-    return this.#session.isSettling;
-  }
-
-  /** Whether shared events and live views wait for an election. */
-  get postponesUpdates(): boolean {
-    return this.isSettling && this.#session.roster.members.size + 1 > SMALL_ROOM_TAB_COUNT;
   }
 
   /** The room's name, as in its link. */
@@ -401,7 +383,6 @@ export class TabServer implements Admin {
     this.#changePending = true;
     this.#worker.clock.after(CHANGE_INTERVAL_MS, () => {
       this.#changePending = false;
-      this.eventSharing.flush();
       for (const listener of this.#changeListeners) listener();
     });
   }

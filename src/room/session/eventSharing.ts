@@ -1,7 +1,6 @@
 /**
  * Shares probe events between the tabs of a room, so that every page can show all servers. ZooKeeper traffic has
- * priority: when a link is congested, rare events are sent later and frequent ones are dropped and counted. Rare events
- * also wait while this browser's servers start or elect a leader, since every tab would have to decode them then. Each
+ * priority: when a link is congested, rare events are sent later and frequent ones are dropped and counted. Each
  * message carries the sequence number of the previous event, so the receiver detects gaps. A tab that sends anything
  * invalid is ignored from then on.
  */
@@ -22,10 +21,6 @@ import {
 
 /** The number of past events kept for tabs that join later or have missed some. */
 const HISTORY_COUNT = 400;
-/** Held events are sent well before they would drop out of the history. */
-const MAX_HELD_COUNT = HISTORY_COUNT / 2;
-/** How long events are held back from a tab whose views are visible. */
-const MAX_WATCHED_HOLD_MS = 500;
 /** The number of past events, across all servers, kept for views that open later. */
 const KEPT_COUNT = 4_000;
 /**
@@ -45,8 +40,6 @@ export interface SharingWorld {
   readonly sid: number;
   now(): number;
   linked(): ReadonlyMap<TabId, number>;
-  /** Whether rare events should wait, so that they do not slow down an election in this browser. */
-  postponesUpdates?(): boolean;
   /** Returns false if the text was not sent. */
   send(tab: TabId, text: string): boolean;
   /** Stops exchanging events with that tab. */
@@ -64,8 +57,6 @@ interface PeerStream {
   wants: ReadonlySet<ProbeTopic> | null;
   skippedCount: number;
   lastSent: number;
-  /** When we started to hold back its events, or null. */
-  heldSinceMs: number | null;
   lastHeard: number;
   /** When we last asked it for lost events. */
   askedMs: number;
@@ -116,13 +107,6 @@ export class EventSharing implements RoomEvents {
 
   linkUp(tab: TabId, sid: number): void {
     this.#subscribe(tab, sid, true);
-  }
-
-  /** Sends the held events that are due. Call it when the room has changed. */
-  flush(): void {
-    for (const [tab, listener] of this.#tabs) {
-      if (listener.heldSinceMs !== null) this.#send(tab, listener, []);
-    }
   }
 
   tabGone(tab: TabId): void {
@@ -265,23 +249,9 @@ export class EventSharing implements RoomEvents {
     const owed = eventsAfter(this.#history, lastSent).filter(
       ({ record }) => record.sequence < firstNew,
     );
-    const events = [...owed, ...fresh];
-    if (this.#mayHold(listener, events, nowMs)) {
-      listener.heldSinceMs ??= nowMs;
-      return;
-    }
-    listener.heldSinceMs = null;
-    this.#post(tab, listener, events);
+    this.#post(tab, listener, [...owed, ...fresh]);
     const unsent = eventsAfter(fresh, listener.lastSent);
     listener.skippedCount += unsent.filter(({ record }) => !isRareRecord(record)).length;
-  }
-
-  /** Only rare events can be held, because only they are kept in the history. */
-  #mayHold(listener: PeerStream, events: readonly EncodedEvent[], nowMs: number): boolean {
-    if (this.#world.postponesUpdates?.() !== true || events.length > MAX_HELD_COUNT) return false;
-    const isWatching = listener.wants !== null && listener.wants.size > 0;
-    if (isWatching && nowMs - (listener.heldSinceMs ?? nowMs) >= MAX_WATCHED_HOLD_MS) return false;
-    return events.every(({ record }) => isRareRecord(record));
   }
 
   /** Sends the events, stopping at the first message that the link rejects. */
@@ -330,7 +300,6 @@ export class EventSharing implements RoomEvents {
       wants: null,
       skippedCount: 0,
       lastSent: 0,
-      heldSinceMs: null,
       lastHeard: 0,
       askedMs: -Infinity,
       heardLength: 0,

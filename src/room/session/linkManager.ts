@@ -24,8 +24,6 @@ export interface LinkManagerWorld {
   readonly makeLink: LinkPairWorld['makeLink'];
   newLinkId(): string;
   isVoter(sid: number): boolean;
-  /** Whether the servers of this browser are starting or electing a leader. */
-  isSettling(): boolean;
   signal(tab: TabId, signal: LinkSignal): void;
   /** Called when another server connects to ours. */
   incoming(from: number, port: Port, pipe: Pipe): PipeHandler;
@@ -164,7 +162,7 @@ export class LinkManager {
    * too busy for them to connect in time.
    */
   upgradeNext(): void {
-    if (this.isMuted || this.#world.isSettling()) return;
+    if (this.isMuted) return;
     const pairs = [...this.#links.values()].map(({ pair }) => pair);
     if (pairs.some(({ isUpgrading }) => isUpgrading)) return;
     pairs.find(({ awaitsUpgrade }) => awaitsUpgrade)?.upgrade();
@@ -208,7 +206,7 @@ export class LinkManager {
       events: (text) => this.#world.events(tab, sid, text),
       changed: (state, via, reason) => {
         this.#world.linkChanged(tab, sid, state, via, reason);
-        if (state === 'up' && via === 'webrtc') this.upgradeNext();
+        if (state === 'up') this.upgradeNext();
       },
     };
     return new LinkPair(self > sid, world, new AdaptiveTimeout(), this.#lateness);

@@ -26,7 +26,6 @@ import { VotingRight } from '../membership/votingRight.ts';
 import { newId, Signalling, type SignallingChannel } from '../membership/signalling.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import { ClientLinks } from './clientLinks.ts';
-import { Settling } from './settling.ts';
 import { toTransportFields, LinkManager, type LinkManagerWorld } from './linkManager.ts';
 import type { LinkState } from '../transport/linkPair.ts';
 import type { LinkKind } from '../transport/peerLink.ts';
@@ -135,7 +134,6 @@ export class RoomSession {
   readonly #memory: RetryingMemory;
   readonly #signalling: Signalling;
   readonly #server: RoomServerChannel | null;
-  readonly #settling: Settling;
   readonly #watches = new Map<TabId, () => void>();
   /** The tabs whose link is up. */
   readonly #linkedTabs = new Set<TabId>();
@@ -161,7 +159,6 @@ export class RoomSession {
     this.#memory = new RetryingMemory(world.memory, clock, (error) =>
       this.#warn(notStoredText(error)),
     );
-    this.#settling = new Settling(clock, () => handler.changed());
     this.#signalling = new Signalling(tab, sealer, {
       received: (envelope, via) => this.roster.received(envelope, via),
       receivedAgain: (tab, via) => this.roster.addReach(tab, via),
@@ -193,7 +190,6 @@ export class RoomSession {
     this.links = new LinkManager({
       clock,
       isVoter: (sid) => this.roster.voters.has(sid),
-      isSettling: () => this.isSettling,
       makeLink: world.makeLink,
       newLinkId: () => newId(world.random),
       signal: (tab, signal) => this.roster.sendLink(tab, signal),
@@ -242,11 +238,6 @@ export class RoomSession {
 
   get knewRoom(): boolean {
     return this.#world.memory.knewRoom;
-  }
-
-  /** Whether the servers of this browser are starting or electing a leader. */
-  get isSettling(): boolean {
-    return this.#settling.isActive;
   }
 
   get reachesServer(): boolean {
@@ -315,7 +306,6 @@ export class RoomSession {
     this.#isReportPending = this.roster.report !== null && report?.serving === false;
     if (this.#isReportPending) this.roster.noteReport(report);
     else this.roster.setReport(report);
-    this.#settling.update(this.roster);
     this.clients.tick(report);
   }
 
@@ -324,7 +314,6 @@ export class RoomSession {
     if (this.#isReportPending) this.roster.setReport(report);
     else this.roster.noteReport(report);
     this.#isReportPending = false;
-    this.#settling.update(this.roster);
     this.links.tick(report);
     this.clients.tick(report);
   }
@@ -345,7 +334,6 @@ export class RoomSession {
     this.clients.sayGoodbye();
     this.roster.sayGoodbye();
     this.#signalling.close();
-    this.#settling.close();
     this.#seat?.lock.release();
   }
 
@@ -410,7 +398,6 @@ export class RoomSession {
       );
       this.#watches.set(member.tab, stop);
     }
-    this.#settling.update(this.roster);
     this.links.memberChanged(member);
     if (this.#sharesOurDisk(member)) void this.#resolveSharedDisk();
     this.#handler.changed();
@@ -435,7 +422,6 @@ export class RoomSession {
     this.#watches.get(member.tab)?.();
     this.#watches.delete(member.tab);
     this.links.memberGone(member.tab, DEPARTURES[how]);
-    this.#settling.update(this.roster);
     this.#handler.tabGone(member.tab);
     this.#handler.changed();
     const sid = seatSid(member.state.seat);

@@ -8,13 +8,11 @@
   import AppShell from '../shell/AppShell.svelte';
   import { forgetRoom } from '../util/recentRooms.ts';
   import type * as LiveViews from './liveViews.ts';
-  import { waitForLoadingTurn } from './loadingQueue.ts';
   import OwnServer from './OwnServer.svelte';
   import { showRoleIcon } from './roleIcon.ts';
   import RoomNotice from './RoomNotice.svelte';
   import RoomPlaceholder from './RoomPlaceholder.svelte';
   import { RoomState } from './roomState.svelte.ts';
-  import { whenServerSettled } from './serverSettled.ts';
 
   const { server, signallingUrl, isFirstVisit }: JoinedRoom = $props();
 
@@ -43,8 +41,6 @@
 
   function invite(): void {
     isInviting = true;
-    // The user is waiting now, so this skips the queue.
-    void loadViews();
   }
 
   $effect(() => showRoleIcon(server.sid, role));
@@ -55,9 +51,7 @@
   onMount(() => {
     // Frames take voting seats.
     if (server.right !== 'watch') room.frames.restore();
-    void whenServerSettled(server)
-      .then(() => waitForLoadingTurn(server.sid, loadViews))
-      .then(loadViews);
+    void loadViews();
     return room.listen();
   });
 </script>

@@ -1,4 +1,4 @@
-/** The parts of a room that load after its server has started (`serverSettled.ts`, `loadingQueue.ts`). */
+/** The parts of a room that load while its server starts. */
 
 export { quizMenuItem } from '../explain/quizSetting.svelte.ts';
 export { Hints } from '../hints/hints.svelte.ts';

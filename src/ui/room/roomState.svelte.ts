@@ -7,9 +7,6 @@ import { describeHealth, type HealthMessage } from './healthMessage.ts';
 import { assessHealth, type RoomHealth } from './roomHealth.ts';
 import { ServerFrames } from './serverFrames.svelte.ts';
 
-/** Interval between updates while this browser's servers start or elect a leader, which drawing would delay. */
-const SETTLING_UPDATE_MS = 500;
-
 export class RoomState {
   status: TabServerStatus;
   members: readonly Member[];
@@ -48,23 +45,12 @@ export class RoomState {
 
   /** Returns a function that stops listening. */
   listen(): () => void {
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const refresh = (): void => {
-      clearTimeout(timer);
-      timer = undefined;
+    return this.server.onChange(() => {
       this.roomServerProblem = this.server.roomServerProblem;
       const { faults } = this.server.roomControl;
       if (faults.length > 0 || this.faults.length > 0) this.faults = faults;
       this.#scheduleUpdate();
-    };
-    const stop = this.server.onChange(() => {
-      if (this.server.postponesUpdates) timer ??= setTimeout(refresh, SETTLING_UPDATE_MS);
-      else refresh();
     });
-    return () => {
-      stop();
-      clearTimeout(timer);
-    };
   }
 
   /** Lets `paced` throttle updates from now on. It is passed in because its code loads with the live views. */

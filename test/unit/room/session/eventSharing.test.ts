@@ -9,7 +9,6 @@ import { applied } from './appliedEvent.ts';
 class Pages {
   readonly pages: Page[] = [];
   nowMs = 0;
-  isSettling = false;
 
   add(number: number): Page {
     const page = new Page(this, number);
@@ -46,7 +45,6 @@ class Page {
     this.sharing = new EventSharing({
       sid,
       now: () => pages.nowMs,
-      postponesUpdates: () => pages.isSettling,
       linked: () =>
         new Map(pages.pages.filter((page) => page !== this).map((page) => [page.tab, page.sid])),
       send: (to, text) => pages.deliver(this, to, text),
@@ -93,44 +91,6 @@ function two(): { pages: Pages; first: Page; second: Page } {
   const second = pages.add(2);
   return { pages, first, second };
 }
-
-describe('tabs whose servers are starting or electing a leader', () => {
-  it('send their rare events afterwards, in order', () => {
-    const { pages, first, second } = two();
-    pages.isSettling = true;
-    first.happens(warning('one'));
-    pages.nowMs += 5_000;
-    first.happens(warning('two'));
-    first.sharing.flush();
-    expect(second.warningsOf(first)).toEqual([]);
-    pages.isSettling = false;
-    first.sharing.flush();
-    expect(second.warningsOf(first)).toEqual(['one', 'two']);
-    expect(second.missedOf(first)).toBe(0);
-  });
-
-  it('keep a visible tab waiting for half a second at most', () => {
-    const { pages, first, second } = two();
-    second.sharing.watch(['txn'], 2_000);
-    pages.isSettling = true;
-    first.happens(warning('one'));
-    pages.nowMs += 499;
-    first.sharing.flush();
-    expect(second.warningsOf(first)).toEqual([]);
-    pages.nowMs += 1;
-    first.sharing.flush();
-    expect(second.warningsOf(first)).toEqual(['one']);
-  });
-
-  it('lose no events, however many there are', () => {
-    const { pages, first, second } = two();
-    pages.isSettling = true;
-    for (let count = 0; count < 1_000; count++) first.happens(warning(String(count)));
-    pages.isSettling = false;
-    first.sharing.flush();
-    expect(second.warningsOf(first)).toHaveLength(1_000);
-  });
-});
 
 describe('tabs that share their events', () => {
   it('receive every rare event, including earlier ones', () => {
