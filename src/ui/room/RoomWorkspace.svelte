@@ -15,7 +15,6 @@
   import type { Hints } from '../hints/hints.svelte.ts';
   import HistoryDialog from '../history/HistoryDialog.svelte';
   import MessagesPanel from '../messages/MessagesPanel.svelte';
-  import { frameBudget } from '../scheduling/frameBudget.ts';
   import { pacedDrawing } from '../scheduling/pacedDrawing.ts';
   import { ClusterState } from '../state/clusterState.svelte.ts';
   import { RoomSessions } from '../state/roomSessions.ts';
@@ -115,7 +114,6 @@
 
   onMount(() => {
     room.pace(pacedDrawing);
-    frameBudget.yieldWhile(() => server.postponesUpdates);
     const stops = [cluster.listen(server.roomEvents()), sessions.listen(), hints.listen()];
     return () => {
       for (const stop of stops) stop();
