@@ -17,6 +17,8 @@ export interface PipeHeader {
 
 /** The source id of a member without a seat. */
 export const SEATLESS = -1;
+/** The source id of a member without a seat that has proven its link's right to vote. */
+export const TRUSTED_SEATLESS = -2;
 
 /** Whether the connection stays in one tab: from a server to itself, or from its page. It uses no link. */
 export const isLocalPipe = ({ to, from }: PipeHeader): boolean => from === to || from === 0;

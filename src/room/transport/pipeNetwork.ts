@@ -15,7 +15,7 @@ import type {
 import { formatSeatHost, parseSeatAddress } from '../membership/seats.ts';
 import { ByteSocket } from './byteSocket.ts';
 import type { Pipe, PipeHandler } from './pipe.ts';
-import { type PipeHeader, SEATLESS } from './pipeMux.ts';
+import { type PipeHeader, SEATLESS, TRUSTED_SEATLESS } from './pipeMux.ts';
 
 /**
  * How long an incoming connection waits for a listener. A follower often dials its new leader just before the leader
@@ -127,7 +127,8 @@ export class PipeNetwork implements Network {
   }
 }
 
-function remoteOf(from: number): Address {
+export function remoteOf(from: number): Address {
+  if (from === TRUSTED_SEATLESS) return 'trusted-client';
   if (from === SEATLESS) return 'client';
   return from === 0 ? 'page' : formatSeatHost(from);
 }
