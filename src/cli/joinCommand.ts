@@ -1,6 +1,7 @@
 /** `tabkeeper join`: runs one server of a room in this process, until it is stopped. */
 
 import { parseArgs } from 'node:util';
+import { waitForStaleLocks } from '../platform/node/directoryLock.ts';
 import { readInvitation } from '../platform/node/room/invitation.ts';
 import { RoomMember } from '../platform/node/room/roomMember.ts';
 import { log, LogProbe } from './serverLog.ts';
@@ -21,7 +22,9 @@ export async function runJoin(args: readonly string[]): Promise<void> {
       '"join" takes a room’s link in quotes, and a folder for the data: tabkeeper join "http://..." --data my-room',
     );
   }
-  const member = new RoomMember(readInvitation(link, sid), folder, {
+  const invitation = readInvitation(link, sid);
+  await waitForStaleLocks(folder);
+  const member = new RoomMember(invitation, folder, {
     log: (level, text) => log(level, text, 'room'),
     probe: (server) => new LogProbe(sidOf(server), () => undefined),
     failed: (reason) => {

@@ -1,6 +1,7 @@
 /** Where a test server keeps its data across restarts: in memory or in files. */
 
 import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { Disk } from '../core/ports/disk.ts';
 import { MemoryDisk, type MemoryFiles } from '../core/storage/memoryDisk.ts';
 import { FileDisk, type FileDiskOptions } from '../platform/node/fileDisk.ts';
@@ -24,7 +25,7 @@ export function fileDirectory(options: FileDiskOptions): TestDirectory {
     open: () => new FileDisk(options),
     wipe: async () => {
       for (const folder of [options.dataDir, options.dataLogDir]) {
-        await rm(folder, { recursive: true, force: true });
+        await rm(join(folder, 'version-2'), { recursive: true, force: true });
       }
     },
   };

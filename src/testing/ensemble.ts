@@ -9,6 +9,7 @@ import { sessionIdToString } from '../core/wire/ids.ts';
 import { FaultError, readFault } from '../faults/fault.ts';
 import { membersAfter, readMembershipCommand } from '../faults/membershipCommand.ts';
 import { type ConnectOptions, connect, type ZooKeeper } from '../platform/node/client.ts';
+import { waitForStaleLocks } from '../platform/node/directoryLock.ts';
 import { changeMembers } from './changeMembers.ts';
 import { type EnsembleFilm, saveFilmOnFailure } from './ensembleFilm.ts';
 import { allocateQuorumVerifier, checkOptions, type EnsembleOptions } from './ensembleOptions.ts';
@@ -63,10 +64,12 @@ export class Ensemble {
     checkOptions(options);
     let film: EnsembleFilm | null = null;
     if (options.test !== undefined) saveFilmOnFailure(options.test, () => film);
+    if (options.dataDir !== undefined) await waitForStaleLocks(options.dataDir);
     for (let attempt = 1; ; attempt++) {
       const ensemble = new Ensemble(options, await allocateQuorumVerifier(options));
       film = ensemble.#servers.film;
       try {
+        ensemble.#servers.lockDirectories(ensemble.servers);
         await Promise.all(ensemble.servers.map((server) => ensemble.restart(server)));
         await ensemble.waitForServing();
         return ensemble;
@@ -311,6 +314,7 @@ export class Ensemble {
     for (const server of this.servers) if (this.status(server).frozen) this.thaw(server);
     await Promise.all([...this.#clients].map((client) => client.close()));
     await this.#servers.changeProcesses({ verb: 'crash', servers: this.servers });
+    this.#servers.unlockDirectories();
   }
 
   /** Same as {@link close}, for `await using ensemble = await Ensemble.start()`. */

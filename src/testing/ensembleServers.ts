@@ -18,6 +18,7 @@ import {
   withProcessState,
 } from '../faults/faultState.ts';
 import { getServerCondition } from '../faults/serverCondition.ts';
+import { DirectoryLocks } from '../platform/node/directoryLock.ts';
 import { fileDirectory, memoryDirectory } from './dataDirectory.ts';
 import { EnsembleFilm, FILMED_TOPICS, RARE_TOPICS } from './ensembleFilm.ts';
 import { EnsembleMembers } from './ensembleMembers.ts';
@@ -38,6 +39,7 @@ export class EnsembleServers {
   readonly #options: EnsembleOptions;
   readonly #serverAt = new Map<Address, number>();
   readonly #servers = new Map<number, TestServer>();
+  readonly #locks = new DirectoryLocks((reason, folder) => this.#lockLost(reason, folder));
   #faults: FaultState;
   /** The version of each server's active configuration, once it has been reconfigured. */
   readonly #versions = new Map<number, bigint>();
@@ -121,6 +123,32 @@ export class EnsembleServers {
     );
   }
 
+  /** The locks are kept while a server is down, until {@link unlockDirectories}. */
+  lockDirectories(servers: readonly number[]): void {
+    for (const folder of servers.flatMap((server) => this.#foldersOf(server))) {
+      this.#locks.acquire(folder);
+    }
+  }
+
+  unlockDirectories(): void {
+    this.#locks.releaseAll();
+  }
+
+  #foldersOf(server: number): readonly string[] {
+    const { dataDir } = this.#options;
+    const { config } = this.get(server).options;
+    return dataDir === undefined ? [] : [dataDir, config.dataDir, config.dataLogDir];
+  }
+
+  #lockLost(reason: string, folder: string): void {
+    const servers = this.ids.filter(
+      (server) => hasProcess(this.#faults, server) && this.#foldersOf(server).includes(folder),
+    );
+    if (servers.length === 0) return;
+    for (const server of servers) this.get(server).endedBecause = reason;
+    this.changeProcesses({ verb: 'crash', servers }).catch(reportToConsole);
+  }
+
   #noteAddresses({ allMembers }: QuorumVerifier): void {
     for (const [sid, { quorumAddress, electionAddress }] of allMembers) {
       this.#serverAt.set(quorumAddress, Number(sid)).set(electionAddress, Number(sid));
@@ -150,6 +178,7 @@ export class EnsembleServers {
   }
 
   async changeProcesses(fault: ProcessFault): Promise<void> {
+    if (fault.verb === 'start' || fault.verb === 'wipe') this.lockDirectories(fault.servers);
     this.#advanceState(fault);
     const done = fault.servers.map((server) => this.get(server).changeProcess(fault.verb));
     // Apply the conditions last, so that a frozen server does not resume before it is killed.

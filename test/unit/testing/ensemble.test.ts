@@ -128,6 +128,28 @@ describe('a test ensemble', { timeout: LIMIT_MS }, () => {
     expect(await text(await second.connect(), '/kept')).toBe('yes');
   });
 
+  it('gives a directory to one of two ensembles that start at once', async () => {
+    const results = await Promise.allSettled([1, 2].map(() => start({ dataDir: folder })));
+    const refusals = results.flatMap((one) =>
+      one.status === 'rejected' ? [String(one.reason)] : [],
+    );
+    expect(refusals).toEqual([expect.stringContaining(`${folder} is in use by another server`)]);
+  });
+
+  it('keeps the directory of a server that is down and wiped', async () => {
+    await (await start({ dataDir: folder })).wipe(1);
+    await expect(start({ dataDir: join(folder, 'server.1') })).rejects.toThrow('is in use');
+  });
+
+  it('stops a server whose directory is deleted, and can start it again', async () => {
+    const ensemble = await start({ dataDir: folder });
+    rmSync(join(folder, 'server.1'), { recursive: true });
+    await expect.poll(() => ensemble.status(1).running, { timeout: 10_000 }).toBe(false);
+    expect(ensemble.status(1).endedBecause).toContain('it was deleted');
+    await ensemble.restart(1);
+    expect(await ensemble.leader()).toBe(1);
+  });
+
   it('stops serving in the minority side of a partition, and heals', async () => {
     const ensemble = await start({ servers: 3 });
     const former = await ensemble.leader();

@@ -26,7 +26,7 @@ import {
   readRoomRecord,
   toStoredRecord,
 } from '../../../room/membership/storedRecord.ts';
-import { DirectoryLock } from './directoryLock.ts';
+import { DirectoryLocks } from '../directoryLock.ts';
 import { explainFolderError } from './folderErrors.ts';
 import { renameFileSync } from '../renameFile.ts';
 import { readTextFileIfExists } from '../textFile.ts';
@@ -52,7 +52,7 @@ export class RoomDirectory implements SessionMemory {
   readonly lossReason = null;
   readonly #folder: string;
   readonly #room: RoomIdentity;
-  readonly #lock: DirectoryLock;
+  readonly #locks: DirectoryLocks;
   #record: RoomRecord;
   readonly #lost: (reason: string) => void;
   #lastSid: number | null;
@@ -66,17 +66,15 @@ export class RoomDirectory implements SessionMemory {
     this.#folder = folder;
     this.#room = room;
     this.#lost = lost;
-    this.#lock = withFolderErrors(folder, () => {
-      mkdirSync(folder, { recursive: true });
-      return new DirectoryLock(folder, lost);
-    });
+    this.#locks = new DirectoryLocks(lost);
+    withFolderErrors(folder, () => this.#locks.acquire(folder));
     try {
       const stored = this.#read();
       this.knewRoom = stored !== null;
       this.#record = stored?.record ?? emptyRoomRecord(room.servers);
       this.#lastSid = stored?.lastSid ?? null;
     } catch (error) {
-      this.#lock.release();
+      this.#locks.releaseAll();
       throw error;
     }
   }
@@ -97,7 +95,7 @@ export class RoomDirectory implements SessionMemory {
 
   /** Whether this process may still write here. */
   get isOurs(): boolean {
-    return this.#lock.isOurs;
+    return this.#locks.holds(this.#folder);
   }
 
   update(change: (record: RoomRecord) => RoomRecord): Promise<RoomRecord> {
@@ -129,6 +127,7 @@ export class RoomDirectory implements SessionMemory {
 
   #openSeat({ sid, diskId, isNewServer }: ClaimedSeat): { dataDir: string; isNewServer: boolean } {
     const dataDir = this.#dataDir(sid);
+    this.#locks.acquire(dataDir);
     const known = this.#diskMark(sid);
     if (known === null) {
       mkdirSync(join(dataDir, 'version-2'), { recursive: true });
@@ -158,7 +157,7 @@ export class RoomDirectory implements SessionMemory {
   }
 
   close(): void {
-    this.#lock.release();
+    this.#locks.releaseAll();
   }
 
   #read(): { record: RoomRecord; lastSid: number | null } | null {

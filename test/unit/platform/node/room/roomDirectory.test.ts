@@ -1,17 +1,11 @@
 /** The data directory of a process in a room. */
 
-import fs, {
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
+import fs, { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import { hostname, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { DirectoryLocks } from '../../../../../src/platform/node/directoryLock.ts';
 import { RoomDirectory } from '../../../../../src/platform/node/room/roomDirectory.ts';
 import { bindDisk } from '../../../../../src/room/membership/bindings.ts';
 
@@ -114,53 +108,15 @@ describe('a room’s directory cannot be used if it', () => {
   });
 });
 
-describe('the lock of a room’s directory', () => {
-  /** The parent process: it runs, and is not this process. */
-  const owner = (changes: object): void => {
-    mkdirSync(folder, { recursive: true });
-    const text = JSON.stringify({ pid: process.ppid, host: hostname(), sinceMs: 1, ...changes });
-    writeFileSync(join(folder, 'lock'), text);
-  };
-
-  it('keeps a second process out, on this machine and on others', () => {
-    owner({});
-    expect(() => open()).toThrow(`is in use by process ${process.ppid}.`);
-    owner({ host: 'elsewhere' });
-    expect(() => open()).toThrow('of elsewhere');
-  });
-
-  it('is ignored if its process has exited, or has not touched it recently', () => {
-    owner({ pid: 2 ** 22 + 1 });
-    open().close();
-    owner({});
-    utimesSync(join(folder, 'lock'), new Date(0), new Date(0));
-    open().close();
-  });
-
-  it('stays with a process that created it just after this one found none', () => {
-    const { readFileSync: read } = fs;
-    const reading = vi.spyOn(fs, 'readFileSync').mockImplementation((file, options) => {
-      try {
-        return read(file, options);
-      } finally {
-        if (file === join(folder, 'lock')) owner({});
-      }
-    });
-    syncBuiltinESMExports();
-    try {
-      expect(() => open()).toThrow('Another process has just locked');
-    } finally {
-      reading.mockRestore();
-      syncBuiltinESMExports();
-    }
-  });
-
-  it('is lost to a process that took the directory over', () => {
-    const directory = open();
-    expect(directory.isOurs).toBe(true);
-    owner({});
-    expect(directory.isOurs).toBe(false);
-    directory.close();
-    expect(() => open()).toThrow('is in use');
-  });
+it('a room’s directory and its server’s data directory are locked until it is closed', () => {
+  const directory = open();
+  const { dataDir } = directory.openSeat(SEAT);
+  const other = new DirectoryLocks(() => {});
+  expect(() => open()).toThrow(`${folder} is in use`);
+  expect(() => other.acquire(dataDir)).toThrow(`${dataDir} is in use`);
+  expect(directory.isOurs).toBe(true);
+  directory.close();
+  expect(directory.isOurs).toBe(false);
+  other.acquire(dataDir);
+  other.releaseAll();
 });
