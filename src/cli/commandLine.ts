@@ -35,6 +35,7 @@ interface RoomsCommand {
   /** Whether to listen on all network interfaces instead of loopback only. */
   readonly allInterfaces: boolean;
   readonly https: boolean;
+  readonly mayOpenBrowser: boolean;
   /** 0 selects any free port. */
   readonly port: number;
   /** Origins whose pages may embed or open the app. */
@@ -45,6 +46,7 @@ interface RoomsCommand {
 const ROOMS_FLAGS = {
   host: { type: 'boolean' },
   https: { type: 'boolean' },
+  'no-open': { type: 'boolean' },
   port: { type: 'string' },
   embed: { type: 'string', multiple: true },
   ...HOSTING_FLAGS,
@@ -152,8 +154,9 @@ function roomsCommand(values: Values, environmentPort: string | undefined): CliC
   if (port === null) return badPort(values.port === undefined ? 'PORT' : '--port', portText);
   const { host: allInterfaces = false, https = false, embed: embedders = [] } = values;
   const invalid = [...embedders, ...hosting.origins].find((text) => !isOrigin(text));
+  const mayOpenBrowser = values['no-open'] !== true;
   if (invalid === undefined)
-    return { kind: 'rooms', allInterfaces, https, port, embedders, hosting };
+    return { kind: 'rooms', allInterfaces, https, mayOpenBrowser, port, embedders, hosting };
   const flag = embedders.includes(invalid) ? '--embed' : '--allow-origin';
   return bad(
     `${flag} is "${invalid}", but an origin is a scheme, a host and an optional port, such as https://app.example:8443.`,

@@ -1,5 +1,6 @@
 /** Parses and validates the options for hosting a room server. Starts nothing. */
 
+import { toPublicUrl } from '../room/membership/folderUrl.ts';
 import { isIceUrl } from '../room/membership/iceServers.ts';
 import {
   DEFAULT_RELAY_LIMITS,
@@ -15,6 +16,8 @@ export interface HostingOptions {
   readonly turnSecretFile: string | null;
   /** Origins of other sites whose pages may use the rooms. */
   readonly origins: readonly string[];
+  /** The address of a tunnel or proxy, with its final slash. */
+  readonly publicUrl: string | null;
   readonly behindProxy: boolean;
   /** Whether to print the operator's log. */
   readonly logs: boolean;
@@ -25,6 +28,7 @@ export interface HostingOptions {
 
 /** The option definitions for `parseArgs`. */
 export const HOSTING_FLAGS = {
+  'public-url': { type: 'string' },
   stun: { type: 'string', multiple: true },
   turn: { type: 'string', multiple: true },
   'turn-secret-file': { type: 'string' },
@@ -43,6 +47,7 @@ export const HOSTING_FLAGS = {
 type LimitFlag = Extract<keyof typeof HOSTING_FLAGS, `max-${string}`>;
 
 export type HostingValues = Readonly<Partial<Record<LimitFlag, string>>> & {
+  readonly 'public-url'?: string;
   readonly stun?: readonly string[];
   readonly turn?: readonly string[];
   readonly 'turn-secret-file'?: string;
@@ -80,7 +85,9 @@ const LIMITS: Readonly<Record<LimitFlag, Limit>> = {
   'max-relayed-bytes-per-second': streamLimit('bytesPerSecond'),
 };
 
-export const HOSTING_USAGE = `Options for rooms on the internet (see docs/on-the-internet.md):
+export const HOSTING_USAGE = `Options for rooms on the internet (see docs/sharing.md):
+  --public-url <url>
+                    the address of your tunnel or proxy; invite links use it
   --stun <address>  a STUN server for the tabs, such as stun:stun.example.org:3478
   --turn <address>  a TURN server for tabs that cannot connect directly, such as
                     turn:turn.example.org:3478
@@ -88,8 +95,8 @@ export const HOSTING_USAGE = `Options for rooms on the internet (see docs/on-the
                     a file that contains the TURN server's static-auth-secret
   --allow-origin <origin>
                     let pages from this origin use this server's rooms
-  --behind-proxy    trust the X-Forwarded-For and X-Forwarded-Host headers
-  --log             log opened and closed rooms, and refused connections
+  --behind-proxy    trust the X-Forwarded-* and Forwarded headers
+  --log             log opened and closed rooms, as well as refused connections
 ${limitLines()}`;
 
 /** One help line per limit, with its default. */
@@ -115,6 +122,11 @@ export function readHostingOptions(values: HostingValues): HostingOptions | stri
   if (turn.length === 0 && secretFile !== null) {
     return '--turn-secret-file needs --turn, the address of the TURN server.';
   }
+  const { 'public-url': publicText } = values;
+  const publicUrl = publicText === undefined ? null : toPublicUrl(publicText);
+  if (publicText !== undefined && publicUrl === null) {
+    return '--public-url takes an address such as https://rooms.example.org, without a password.';
+  }
   const limits = readLimits(values);
   if (typeof limits === 'string') return limits;
   return {
@@ -122,6 +134,7 @@ export function readHostingOptions(values: HostingValues): HostingOptions | stri
     turnUrls: turn,
     turnSecretFile: secretFile,
     origins: values['allow-origin'] ?? [],
+    publicUrl,
     behindProxy: values['behind-proxy'],
     logs: values.log,
     ...limits,

@@ -8,10 +8,14 @@ export function readyText(localUrl: string, network: readonly string[] | null): 
   if (network.length === 0) {
     return `${READY_PREFIX}:\n\n${formatLinks([localUrl])}\nThis machine is not on a network, so other machines cannot open it.\n`;
   }
-  // Invite links use the page's own address, so those from a page at 127.0.0.1 work on no other machine.
   return `${READY_PREFIX}, here and on the other machines:\n\n${formatLinks(network)}${network.length > 1 ? NETWORK_HINT : ''}
-${localUrl} works too, but only on this machine, and so do the invitations made there.\n`;
+${localUrl} works too, but only on this machine. Its invite links use the network address.\n`;
 }
+
+export const publicUrlText = (url: string, isCodespace: boolean): string =>
+  isCodespace
+    ? `Invite links use this codespace’s address, ${url}\nTo let guests in, set the port’s visibility to Public in the Ports tab.\n`
+    : `Invite links use the public address ${url}\n`;
 
 /** Warns that the port changed. Browsers treat a different port as a different origin, with separate storage. */
 export const formatPortTakenWarning = (requestedPort: number, port: number): string =>

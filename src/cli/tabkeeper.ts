@@ -4,7 +4,6 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { networkInterfaces } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { errorMessage } from '../core/base/errors.ts';
 import { USAGE } from './commandHelp.ts';
@@ -14,7 +13,7 @@ import {
   readCommand,
   repeatedOptionWarnings,
 } from './commandLine.ts';
-import { formatPortTakenWarning, readyText } from './readyText.ts';
+import { formatPortTakenWarning, publicUrlText, readyText } from './readyText.ts';
 
 /** The conventional exit code for a usage error. */
 const EXIT_BAD_USAGE = 2;
@@ -78,7 +77,11 @@ async function serveRooms(command: Extract<CliCommand, { kind: 'rooms' }>): Prom
   const { allInterfaces, https, port: requestedPort, embedders, hosting } = command;
   const { startRoomServer } = await import('../roomServer/roomServer.ts');
   const { selfSignedCertificate } = await import('../roomServer/selfSignedCertificate.ts');
-  const hosts = [LOOPBACK_ADDRESS, ...(allInterfaces ? networkAddresses() : [])];
+  const { listLanAddresses } = await import('../roomServer/lanAddresses.ts');
+  const { findCodespaceUrl, openBrowserIfInteractive } = await import('./desktop.ts');
+  const hosts = [LOOPBACK_ADDRESS, ...listLanAddresses().map(({ address }) => address)];
+  const findPublicUrl = (port: number): string | null =>
+    hosting.publicUrl ?? findCodespaceUrl(process.env, port);
   const server = await startRoomServer({
     appFolder: APP_FOLDER,
     host: allInterfaces ? ALL_INTERFACES : LOOPBACK_ADDRESS,
@@ -90,7 +93,8 @@ async function serveRooms(command: Extract<CliCommand, { kind: 'rooms' }>): Prom
     streamLimits: hosting.streamLimits,
     callers: hosting,
     ice: { ...hosting, turnSecret: readTurnSecret(hosting.turnSecretFile) },
-    ...(hosting.logs ? { log: logRooms } : {}),
+    ...(hosting.logs ? { log: logRooms } : { logRefusal: logRooms }),
+    sharing: { listAddresses: listLanAddresses, report: console.log, publicUrl: findPublicUrl },
   });
   closeOnSignal(() => server.close());
   process.on('SIGUSR2', () => void server.sendAway());
@@ -100,7 +104,10 @@ async function serveRooms(command: Extract<CliCommand, { kind: 'rooms' }>): Prom
     console.log(formatPortTakenWarning(requestedPort, port));
   const network = allInterfaces ? hosts.slice(1).map(link) : null;
   console.log(`\n${readyText(link(LOOPBACK_ADDRESS), network)}`);
+  const publicUrl = findPublicUrl(port);
+  if (publicUrl !== null) console.log(publicUrlText(publicUrl, hosting.publicUrl === null));
   console.log('Ctrl+C stops it. Rooms live on in the tabs that are open.');
+  if (command.mayOpenBrowser) openBrowserIfInteractive(link(LOOPBACK_ADDRESS));
 }
 
 /** @throws Error that omits the file name, in case the secret itself was passed by mistake */
@@ -126,13 +133,6 @@ function closeOnSignal(close: () => Promise<void>): void {
     stopping ??= close().then(() => process.exit(0));
   };
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, stop);
-}
-
-function networkAddresses(): string[] {
-  return Object.values(networkInterfaces())
-    .flatMap((addresses) => addresses ?? [])
-    .filter(({ family, internal }) => family === 'IPv4' && !internal)
-    .map(({ address }) => address);
 }
 
 // Ignore write errors: the reader may exit, as in `tabkeeper ... | head`. A server then continues without a log.

@@ -1,11 +1,12 @@
 /** Determines a request's client address, and whether its origin is allowed. */
 
 import type { IncomingMessage } from 'node:http';
+import { forwardedClient, forwardedHosts } from './forwardedHeaders.ts';
 
 export interface CallerOptions {
   /** Origins of other sites whose pages may use the rooms. */
   readonly origins: readonly string[];
-  /** Whether to trust a reverse proxy's `X-Forwarded-For` and `X-Forwarded-Host` headers. */
+  /** Whether to trust a reverse proxy's `X-Forwarded-*` and `Forwarded` headers. */
   readonly behindProxy: boolean;
 }
 
@@ -14,16 +15,20 @@ const IPV6_NETWORK_GROUPS = 4;
 
 export class Callers {
   readonly #options: CallerOptions;
+  readonly #publicUrl: () => string | null;
 
-  constructor(options: CallerOptions = { origins: [], behindProxy: false }) {
+  constructor(
+    options: CallerOptions = { origins: [], behindProxy: false },
+    publicUrl: () => string | null = () => null,
+  ) {
     this.#options = options;
+    this.#publicUrl = publicUrl;
   }
 
   /** Returns the client's IPv4 address or IPv6 /64 network. */
   addressOf(request: IncomingMessage): string {
-    // Trust only the last entry, which the proxy added. Clients can forge the others.
-    const forwarded = this.#forwarded(request, 'x-forwarded-for')?.split(',').at(-1)?.trim();
-    const address = (forwarded || request.socket.remoteAddress) ?? 'unknown';
+    const forwarded = this.#options.behindProxy ? forwardedClient(request.headers) : undefined;
+    const address = forwarded ?? request.socket.remoteAddress ?? 'unknown';
     const plain = withoutPort(address).replace(/^::ffff:(?=\d+\.)/i, '');
     return plain.includes(':') ? networkOf(plain) : plain;
   }
@@ -38,17 +43,47 @@ export class Callers {
   }
 
   /** Whether the request comes from one of this server's pages or from an allowed origin. */
-  isPage(request: IncomingMessage): boolean {
-    const { origin, host } = request.headers;
-    if (origin === undefined || !URL.canParse(origin)) return false;
-    const requestedHost = this.#forwarded(request, 'x-forwarded-host') ?? host;
-    return new URL(origin).host === requestedHost || this.#options.origins.includes(origin);
+  isPage({ headers }: IncomingMessage): boolean {
+    const { origin, host = '' } = headers;
+    if (origin === undefined) return false;
+    const { behindProxy, origins } = this.#options;
+    const hosts = behindProxy ? forwardedHosts(headers) : [host];
+    return matchesHost(origin, hosts) || origins.includes(origin) || this.#isPublic(origin);
   }
 
-  #forwarded(request: IncomingMessage, name: string): string | undefined {
-    const value = this.#options.behindProxy ? request.headers[name] : undefined;
-    return Array.isArray(value) ? value.join(',') : value;
+  /** Says why an origin is not allowed, and which option allows it. `forPage` fits in a WebSocket close frame. */
+  explainRefusal({ headers }: IncomingMessage): { forPage: string; forLog: string } {
+    const { origin = '', host } = headers;
+    const [cause, other] = matchesHost(origin, forwardedHosts(headers))
+      ? ['a proxy has changed the Host header', '--behind-proxy']
+      : ['this page’s address is not allowed', '--allow-origin for another site'];
+    return {
+      forPage: `${cause}. Start the server with --public-url, or ${other}`,
+      forLog: `a page of ${origin} asked for ${host}. If that address is yours, pass it as --public-url, or use ${other}`,
+    };
   }
+
+  /** Tells guests' devices apart, for display only. Null for a caller on this machine. */
+  deviceOf({ headers, socket }: IncomingMessage): string | null {
+    const forwarded = forwardedClient(headers);
+    const isLocal = forwarded === undefined && socket.remoteAddress === socket.localAddress;
+    if (isLocal && !this.#isPublic(headers.origin)) return null;
+    return `${withoutPort(forwarded ?? socket.remoteAddress ?? '')} ${headers['user-agent']}`;
+  }
+
+  #isPublic(origin: string | undefined): boolean {
+    const url = this.#publicUrl();
+    return url !== null && new URL(url).origin === origin;
+  }
+}
+
+/** Ignores letter case and a default port, as in `Rooms.example:443`. */
+function matchesHost(origin: string, hosts: readonly string[]): boolean {
+  if (!URL.canParse(origin)) return false;
+  const { protocol, host } = new URL(origin);
+  return hosts
+    .map((requested) => `${protocol}//${requested}`)
+    .some((url) => URL.canParse(url) && new URL(url).host === host);
 }
 
 /**

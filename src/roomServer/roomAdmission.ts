@@ -62,14 +62,18 @@ export class RoomAdmission {
       return `this room is full (limit: ${maxClientsPerRoom} in the audience)`;
     }
     if (!isClient && count - clientCount >= maxConnectionsPerRoom) {
-      return `this room is full (limit: ${maxConnectionsPerRoom} tabs)`;
+      return `this room is full (limit: ${maxConnectionsPerRoom} tabs); see --max-tabs-per-room`;
     }
     if (this.#connectionCount >= maxConnectionCount)
-      return 'this server has reached its limit of tabs';
-    if (usage.connections >= shareOf(maxConnectionCount)) return `${SHARE_USED} tabs`;
+      return 'this server has reached its limit of tabs; see --max-tabs';
+    if (usage.connections >= shareOf(maxConnectionCount))
+      return `${SHARE_USED} tabs; see --max-tabs and --behind-proxy`;
     if (open !== undefined) return null;
-    if (this.#rooms.size >= maxRoomCount) return 'this server has reached its limit of rooms';
-    return usage.rooms >= shareOf(maxRoomCount) ? `${SHARE_USED} rooms` : null;
+    if (this.#rooms.size >= maxRoomCount)
+      return 'this server has reached its limit of rooms; see --max-rooms';
+    return usage.rooms >= shareOf(maxRoomCount)
+      ? `${SHARE_USED} rooms; see --max-rooms and --behind-proxy`
+      : null;
   }
 
   /** Records a new connection and returns whether it opened the room. */

@@ -8,7 +8,9 @@ import { createHash } from 'node:crypto';
 /** Each kind of refusal is logged once per period, since refused clients retry immediately. */
 const REFUSAL_PERIOD_MS = 60_000;
 const LABEL_LENGTH = 8;
-const MAX_TEXT_LENGTH = 200;
+const MAX_TEXT_LENGTH = 400;
+/** Callers choose their origin, so without a limit they could fill the terminal with different refusals. */
+const MAX_REFUSALS_PER_PERIOD = 20;
 
 /** Returns the hash that identifies a room in this log and in the TURN server's log. */
 export const roomLabel = (relayName: string): string =>
@@ -16,13 +18,15 @@ export const roomLabel = (relayName: string): string =>
 
 export class RoomLog {
   readonly #write: (line: string) => void;
+  readonly #writeRefusal: (line: string) => void;
   readonly #refusals = new Map<string, { readonly sinceMs: number; count: number }>();
   /** The number of refusals since startup, reported by `/health`. */
   refusedCount = 0;
 
   /** `write` gets one line of text at a time. */
-  constructor(write: (line: string) => void = () => undefined) {
+  constructor(write: (line: string) => void = () => undefined, writeRefusal = write) {
     this.#write = write;
+    this.#writeRefusal = writeRefusal;
   }
 
   opened(relayName: string): void {
@@ -46,8 +50,10 @@ export class RoomLog {
     }
     const more = last === undefined || last.count === 0 ? '' : ` (and ${last.count} more since)`;
     this.#pruneRefusals(nowMs);
+    if (this.#refusals.size >= MAX_REFUSALS_PER_PERIOD) return;
     this.#refusals.set(reason, { sinceMs: nowMs, count: 0 });
-    this.#write(`refused ${address.slice(0, MAX_TEXT_LENGTH)}: ${reason}${more}`);
+    const line = `refused ${address}: ${reason}`.slice(0, MAX_TEXT_LENGTH);
+    this.#writeRefusal(line.replaceAll(/\p{Cc}/gu, '?') + more);
   }
 
   #pruneRefusals(nowMs: number): void {

@@ -6,8 +6,12 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { createServer } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import { SHARING_PATH, type SharingInfo } from '../room/membership/sharingMessages.ts';
+import { type ControlPort, openControlPort } from './controlPort.ts';
+import { listen, type ListenOptions } from './listener.ts';
+import { CHECK_PATH, PublicUrlCheck, UPGRADE_REQUIRED } from './publicUrlCheck.ts';
+import { Sharing, type SharingWorld } from './sharing.ts';
 import type { Certificate } from './selfSignedCertificate.ts';
 import { type CallerOptions, Callers } from './callers.ts';
 import { RoomLog } from './roomLog.ts';
@@ -17,14 +21,8 @@ import { type SecretUrlFile, StaticFiles } from './staticFiles.ts';
 import { StreamRelay } from './streamRelay.ts';
 import type { IceOptions } from './turnCredentials.ts';
 
-export interface RoomServerOptions {
+export interface RoomServerOptions extends ListenOptions {
   readonly appFolder: string;
-  /** `127.0.0.1`, or `0.0.0.0` for the whole network. */
-  readonly host: string;
-  /** The port to listen on, or 0 for any free port. */
-  readonly port: number;
-  /** Whether to try the next ports if this one is taken. */
-  readonly nextIfTaken: boolean;
   /** The certificate for HTTPS, or null for plain HTTP. */
   readonly certificate: Certificate | null;
   readonly relayLimits?: RelayLimits;
@@ -37,18 +35,25 @@ export interface RoomServerOptions {
   readonly ice?: IceOptions | null;
   /** Receives the operator's log, one line at a time (default: no log). */
   readonly log?: (line: string) => void;
+  /** Receives only the log's refusals. Unused if there is a `log`. */
+  readonly logRefusal?: (line: string) => void;
+  /** Lets the app's page on this machine share the server (default: it cannot). */
+  readonly sharing?: Pick<SharingWorld, 'listAddresses' | 'report'> & {
+    /** The initial public address, which may depend on the port. */
+    readonly publicUrl: (port: number) => string | null;
+  };
   /** An extra file to serve to the inspector. */
   readonly shown?: SecretUrlFile;
 }
-
-/** Number of additional ports to try if the requested one is in use. */
-const MAX_PORT_TRY_COUNT = 20;
-const MAX_PORT = 65_535;
 
 /** How long shutdown waits for tabs to close their sockets. A frozen tab never does. */
 const SOCKET_CLOSE_TIMEOUT_MS = 2_000;
 /** How long shutdown waits for responses in flight. Docker kills a process after ten seconds. */
 const RESPONSE_DRAIN_TIMEOUT_MS = 8_000;
+
+const RELAY_PATH = /^\/(signal|relay)\/[0-9a-f]{32}/;
+const NO_UPGRADE =
+  'a WebSocket arrived as plain HTTP. Your proxy must pass on the Upgrade and Connection headers';
 
 export interface RoomServer {
   readonly port: number;
@@ -61,8 +66,12 @@ export interface RoomServer {
 /** @throws Error with a message for the user if no port is free */
 export async function startRoomServer(options: RoomServerOptions): Promise<RoomServer> {
   const files = new StaticFiles(options.appFolder, options.embedders, options.shown);
-  const log = new RoomLog(options.log);
-  const callers = new Callers(options.callers);
+  const log = new RoomLog(options.log, options.log ?? options.logRefusal);
+  let sharing: Sharing | null = null;
+  let control: ControlPort | null = null;
+  const publicUrl = (): string | null => sharing?.publicUrl ?? null;
+  const check = new PublicUrlCheck();
+  const callers = new Callers(options.callers, publicUrl);
   const streams = new StreamRelay(callers, log, options.streamLimits);
   const relay = new SignallingRelay({
     limits: options.relayLimits ?? DEFAULT_RELAY_LIMITS,
@@ -74,8 +83,21 @@ export async function startRoomServer(options: RoomServerOptions): Promise<RoomS
   const responses = new PendingResponses();
   const handle = (request: IncomingMessage, response: ServerResponse) => {
     responses.add(response);
-    if (request.method === 'GET' && request.url === '/health') {
-      sendHealth(response, {
+    const url = normalizeUrl(request);
+    if (url === CHECK_PATH || RELAY_PATH.test(url)) {
+      log.refused(callers.addressOf(request), NO_UPGRADE);
+      response.writeHead(UPGRADE_REQUIRED, { Upgrade: 'websocket' }).end();
+      return;
+    }
+    if (request.method === 'GET' && url === `/${SHARING_PATH}`) {
+      const controlUrl = control?.urlFor(request) ?? null;
+      sendJson(response, { publicUrl: publicUrl(), controlUrl } satisfies SharingInfo);
+      return;
+    }
+    if (request.method === 'GET' && url === '/health') {
+      // Only counts, and nothing that identifies a room or a user.
+      sendJson(response, {
+        status: 'ok',
         rooms: relay.roomCount,
         tabs: relay.connectionCount,
         relayedLinks: streams.linkCount,
@@ -89,14 +111,31 @@ export async function startRoomServer(options: RoomServerOptions): Promise<RoomS
       response.destroy();
     });
   };
-  const server =
-    options.certificate === null
-      ? createServer(handle)
-      : createSecureServer(options.certificate, handle);
-  server.on('upgrade', (request, socket, head) => {
-    if (!streams.upgrade(request, socket, head)) relay.upgrade(request, socket, head);
-  });
-  const port = await listen(server, options);
+  const { certificate } = options;
+  const createAppServer = (): Server => {
+    const server =
+      certificate === null ? createServer(handle) : createSecureServer(certificate, handle);
+    server.on('upgrade', (request, socket, head) => {
+      normalizeUrl(request);
+      if (check.upgrade(request, socket, head) || streams.upgrade(request, socket, head)) return;
+      relay.upgrade(request, socket, head);
+    });
+    return server;
+  };
+  const main = await listen(createAppServer(), options);
+  const { port } = main;
+  if (options.sharing !== undefined) {
+    const world: SharingWorld = {
+      ...options.sharing,
+      scheme: certificate === null ? 'http' : 'https',
+      port,
+      isAlwaysOnLan: options.host === '0.0.0.0',
+      listen: (host) => listen(createAppServer(), { host, port, nextIfTaken: true }),
+      check: (url) => check.run(url),
+    };
+    sharing = new Sharing(world, options.sharing.publicUrl(port));
+    control = await openControlPort(world, sharing, (room) => relay.countDevices(room));
+  }
   return {
     port,
     sendAway: () => relay.sendAway(),
@@ -106,11 +145,15 @@ export async function startRoomServer(options: RoomServerOptions): Promise<RoomS
       await Promise.all([left, waitAtMost(RESPONSE_DRAIN_TIMEOUT_MS, responses.ended())]);
       relay.close();
       streams.close();
-      const closed = new Promise((resolve) => server.close(resolve));
-      server.closeAllConnections();
-      await closed;
+      await Promise.all([control?.close(), sharing?.close(), main.close()]);
     },
   };
+}
+
+/** A proxy that strips the prefix `/zk` and prepends `/` turns `/zk/lab` into `//lab`. */
+function normalizeUrl(request: IncomingMessage): string {
+  request.url = (request.url ?? '/').replace(/^\/+/, '/');
+  return request.url;
 }
 
 const waitAtMost = (limitMs: number, event: Promise<void>): Promise<void> =>
@@ -135,58 +178,11 @@ class PendingResponses {
   }
 }
 
-/**
- * Answers `/health` for load balancers and monitoring. The response contains only counts, and
- * nothing that identifies a room or a user.
- */
-function sendHealth(response: ServerResponse, counts: Readonly<Record<string, number>>): void {
+function sendJson(response: ServerResponse, value: object): void {
   const headers = {
     'Content-Type': 'application/json; charset=utf-8',
     'Cache-Control': 'no-store',
   };
   response.writeHead(200, headers);
-  response.end(`${JSON.stringify({ status: 'ok', ...counts })}\n`);
-}
-
-async function listen(server: Server, options: RoomServerOptions): Promise<number> {
-  const last = options.nextIfTaken
-    ? Math.min(options.port + MAX_PORT_TRY_COUNT, MAX_PORT)
-    : options.port;
-  for (let port = options.port; port <= last; port++) {
-    const result = await tryToListen(server, options.host, port);
-    if (typeof result === 'number') return result;
-    if (result.code !== 'EADDRINUSE') throw new Error(listenErrorText(result, options.host, port));
-  }
-  const ports = last === options.port ? `Port ${last} is` : `Ports ${options.port} to ${last} are`;
-  throw new Error(`${ports} taken. Choose another: npm start -- --port 9000`);
-}
-
-function tryToListen(
-  server: Server,
-  host: string,
-  port: number,
-): Promise<number | NodeJS.ErrnoException> {
-  return new Promise((resolve) => {
-    const failed = (error: NodeJS.ErrnoException) => resolve(error);
-    server.once('error', failed);
-    server.listen(port, host, () => {
-      server.off('error', failed);
-      // Later errors mean that accepting a connection failed, for example for lack of file
-      // descriptors. The server keeps listening.
-      server.on('error', (error) => console.error(`A connection was lost: ${error.message}`));
-      resolve(portOf(server.address()));
-    });
-  });
-}
-
-function portOf(address: AddressInfo | string | null): number {
-  if (address === null || typeof address === 'string') throw new Error('no port to listen on');
-  return address.port;
-}
-
-function listenErrorText(error: NodeJS.ErrnoException, host: string, port: number): string {
-  if (error.code === 'EACCES') {
-    return `Port ${port} needs special rights. Choose one above 1023: npm start -- --port 8080`;
-  }
-  return `Cannot listen on ${host}:${port}: ${error.message}`;
+  response.end(`${JSON.stringify(value)}\n`);
 }

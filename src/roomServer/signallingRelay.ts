@@ -88,20 +88,30 @@ export class SignallingRelay {
   /** Handles an HTTP upgrade. Requests not meant for the relay are answered and closed. */
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     const [, room, client] = PATH.exec(request.url ?? '') ?? [];
-    const address = this.#callers.addressOf(request);
-    if (room === undefined || !this.#callers.isOriginAllowed(request)) {
-      if (room !== undefined) this.#log.refused(address, originRefusalText(request));
-      refuseUpgrade(socket, room === undefined ? '404 Not Found' : '403 Forbidden');
-      return;
-    }
+    if (room === undefined) return refuseUpgrade(socket, '404 Not Found');
     const caller = {
-      address,
+      address: this.#callers.addressOf(request),
+      device: this.#callers.deviceOf(request),
       isPage: this.#callers.isPage(request),
       isClient: client !== undefined,
     };
-    this.#server.handleUpgrade(request, socket, head, (webSocket) =>
-      this.#join(room, caller, webSocket),
-    );
+    this.#server.handleUpgrade(request, socket, head, (webSocket) => {
+      if (this.#callers.isOriginAllowed(request)) return this.#join(room, caller, webSocket);
+      // A page cannot read the status of a failed handshake, but it can read the reason for a close.
+      const { forLog, forPage } = this.#callers.explainRefusal(request);
+      this.#log.refused(caller.address, forLog);
+      webSocket.on('error', () => webSocket.terminate());
+      webSocket.close(POLICY_VIOLATION, forPage);
+    });
+  }
+
+  /** The other devices in a room. Each audience page counts as one, since phones behind one NAT look alike. */
+  countDevices(name: string): number {
+    const room = this.#rooms.get(name);
+    const callers = room === undefined ? [] : connectionsOf(room).map(({ caller }) => caller);
+    const guests = callers.filter(({ device }) => device !== null);
+    return new Set(guests.map((guest) => (guest.isClient && guest.isPage ? guest : guest.device)))
+      .size;
   }
 
   /** Asks every tab to reconnect later and refuses new connections. Resolves when all have left. */
@@ -121,7 +131,8 @@ export class SignallingRelay {
     this.#server.close();
   }
 
-  #join(name: string, { address, isPage, isClient }: Caller, socket: WebSocket): void {
+  #join(name: string, caller: Caller, socket: WebSocket): void {
+    const { address, isClient } = caller;
     // A refused client can still send an invalid frame, and an error without a listener would end the process.
     socket.on('error', (error) => {
       if ('code' in error && error.code === 'WS_ERR_UNSUPPORTED_MESSAGE_LENGTH') {
@@ -142,7 +153,7 @@ export class SignallingRelay {
     const room = this.#rooms.get(name) ?? { tabs: new Map(), clients: new Map() };
     const id = this.#nextConnection;
     this.#nextConnection = (this.#nextConnection + 1) >>> 0 || 1;
-    const connection = new RelayConnection(isPage, socket, this.#limits, {
+    const connection = new RelayConnection(caller, socket, this.#limits, {
       received: (message) => relay(room, id, message),
       violated: (reason) => this.#log.refused(address, reason),
     });
@@ -170,7 +181,7 @@ export class SignallingRelay {
    * WebRTC.
    */
   #sendIceServers(room: string, connection: RelayConnection): void {
-    if (this.#ice === null || !connection.isPage) return;
+    if (this.#ice === null || !connection.caller.isPage) return;
     const servers = buildIceServers(this.#ice, roomLabel(room), Date.now());
     connection.sendText(ICE_MESSAGE_PREFIX + JSON.stringify(servers));
   }
@@ -192,6 +203,8 @@ export class SignallingRelay {
 
 interface Caller {
   readonly address: string;
+  /** Null on this machine. */
+  readonly device: string | null;
   readonly isPage: boolean;
   /** Whether it is a member without a seat. */
   readonly isClient: boolean;
@@ -230,18 +243,18 @@ function relay({ tabs, clients }: RelayRoom, from: number, message: Buffer): voi
 }
 
 class RelayConnection {
-  readonly isPage: boolean;
+  readonly caller: Caller;
   readonly #socket: WebSocket;
   readonly #limits: RelayLimits;
   #isAlive = true;
 
   constructor(
-    isPage: boolean,
+    caller: Caller,
     socket: WebSocket,
     limits: RelayLimits,
     handler: RelayConnectionHandler,
   ) {
-    this.isPage = isPage;
+    this.caller = caller;
     this.#socket = socket;
     this.#limits = limits;
     const { messageBurstCount, messagesPerSecond, bytesPerSecond } = limits;
@@ -299,8 +312,4 @@ class RelayConnection {
     if (this.#socket.bufferedAmount > this.#limits.maxBufferedBytes) this.terminate();
     else this.#socket.send(message);
   }
-}
-
-function originRefusalText({ headers: { origin, host } }: IncomingMessage): string {
-  return `a page of ${origin} asked for ${host}. Allow it with --allow-origin, or let your proxy pass on Host`;
 }

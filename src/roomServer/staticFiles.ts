@@ -35,7 +35,7 @@ const HASHED_FOLDER = '/assets/';
 /**
  * The hash of the only inline script, which preloads a room's files in `index.html`. A test checks that it matches.
  */
-const INLINE_SCRIPT = 'sha256-ZwzB44ewZ5/wAVnXBGWHAj+ZwFdVoMBfvRRuLTQRHLU=';
+const INLINE_SCRIPT = 'sha256-ECFkrxWg7C+ugZNugL3teneDwH+oPecPJkdFHa6ByFY=';
 
 /**
  * The Code page's sandbox is a `srcdoc` frame, which inherits that page's policy. It needs its own inline script, whose

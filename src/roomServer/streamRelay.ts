@@ -112,10 +112,12 @@ export class StreamRelay {
   #refusal(address: string): string | null {
     const { maxLinkCount } = this.#limits;
     if (this.#links.size >= maxLinkCount)
-      return 'this server has reached its limit of relayed links';
+      return 'this server has reached its limit of relayed links; see --max-relayed-links';
     const own = [...this.#links.values()].filter((link) => link.address === address).length;
     const share = Math.max(1, Math.floor(maxLinkCount * ADDRESS_SHARE));
-    return own < share ? null : 'your address already has half of the links this server relays';
+    return own < share
+      ? null
+      : 'your address already has half of the links this server relays; see --max-relayed-links';
   }
 
   #addSecondEnd(name: string, link: Link, socket: WebSocket): void {

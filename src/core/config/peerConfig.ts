@@ -5,6 +5,7 @@ import type { Sid } from '../wire/ids.ts';
 import type { AuthConfig } from './authConfig.ts';
 import type { LearnerType } from './quorumServer.ts';
 import type { QuorumVerifier } from './quorumVerifier.ts';
+import type { WritePolicy } from './writePolicy.ts';
 
 /** Comments give the `zoo.cfg` key where it differs. A tick is `tickTimeMs` long. */
 export interface PeerConfig extends AuthConfig {
@@ -42,6 +43,7 @@ export interface PeerConfig extends AuthConfig {
    * reconfigure, only voters are believed about newer configurations, and the initial one keeps version 0.
    */
   readonly restrictedReconfig?: true;
+  readonly writePolicy?: WritePolicy;
   /**
    * For two-server ensembles: a file that contains `1` if this server may continue alone. Null for
    * no oracle.

@@ -456,6 +456,7 @@ export class LearnerHandler implements QuorumStreamOwner {
         payload: forwarded.payload,
         authInfo: packet.authinfo ?? [],
         owner: this,
+        learner: this.#stream.connection?.remoteAddress ?? 'unknown',
         createTimeMs: this.#master.clock.now(),
       }),
     );

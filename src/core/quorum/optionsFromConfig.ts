@@ -24,6 +24,7 @@ export function buildServerOptions(config: PeerConfig, sid: Sid): ServerOptions 
     maxNeverUsedIntervalMs: config.maxNeverUsedIntervalMs,
     reconfigEnabled: config.reconfigEnabled,
     restrictedReconfig: config.restrictedReconfig,
+    writePolicy: config.writePolicy,
     enforceQuota: config.enforceQuota,
     skipACL: config.skipACL,
     superDigest: config.superDigest,

@@ -1,5 +1,7 @@
 /** A request and its transaction as they pass through the processor chain (`Request`). */
 
+import type { WriteSource } from '../config/writePolicy.ts';
+import type { Address } from '../ports/network.ts';
 import type { TxnHeader, Txn, TxnDigest } from '../wire/txns.ts';
 import type { Id } from '../wire/dataRecords.ts';
 import type { KeeperError } from '../wire/errorCodes.ts';
@@ -31,6 +33,8 @@ export interface RequestInit {
   readonly payload?: Uint8Array;
   readonly authInfo?: readonly Id[];
   readonly owner?: SessionOwner | null;
+  /** The remote address of the learner that forwarded the request. */
+  readonly learner?: Address;
   /** `Clock.now()` when the request arrived, for latencies. */
   readonly createTimeMs: number;
 }
@@ -46,6 +50,7 @@ export class Request {
   readonly payload: Uint8Array;
   readonly authInfo: readonly Id[];
   readonly createTimeMs: number;
+  readonly #learner: Address | null;
   owner: SessionOwner | null;
 
   /**
@@ -77,6 +82,15 @@ export class Request {
     this.authInfo = init.authInfo ?? NO_IDS;
     this.createTimeMs = init.createTimeMs;
     this.owner = init.owner ?? null;
+    this.#learner = init.learner ?? null;
+  }
+
+  /** Null for the server's own requests. */
+  get source(): WriteSource | null {
+    if (this.cnxn === null && this.#learner === null) return null;
+    // A server puts the connection's address first, before any id that the client adds.
+    const [first] = this.authInfo;
+    return { learner: this.#learner, client: first?.scheme === 'ip' ? first.id : null };
   }
 
   /** Makes a request from a committed transaction of the leader, for a learner's processors. */

@@ -4,6 +4,7 @@
  */
 
 import { AUTH_DEFAULTS, type AuthConfig } from '../config/authConfig.ts';
+import type { WritePolicy } from '../config/writePolicy.ts';
 import { JUTE_MAX_BUFFER_BYTES } from '../wire/jute.ts';
 
 export interface ServerOptions {
@@ -46,6 +47,7 @@ export interface ServerOptions {
   readonly reconfigEnabled: boolean;
   /** See `PeerConfig.restrictedReconfig`. */
   readonly restrictedReconfig?: true | undefined;
+  readonly writePolicy?: WritePolicy | undefined;
   /** Whether hard quota limits refuse writes. */
   readonly enforceQuota: boolean;
   readonly skipACL: boolean;

@@ -71,6 +71,7 @@ export function createRoomControl(
     changed: () => server.membersChanged(),
   });
   server.onChange(() => control.membersChanged());
+  worker.setEditors(control.editors);
   return control;
 }
 

@@ -3,7 +3,15 @@
  * as `{ "roomServer": "https://rooms.example.org/" }`.
  */
 
+import { errorMessage } from '../../core/base/errors.ts';
+import { isObject, tryParseJson } from '../../core/wire/fieldCodec.ts';
+import { toFolderUrl } from '../../room/membership/folderUrl.ts';
 import { deriveSignallingUrl } from './net/signallingUrl.ts';
+
+let settingsProblem: string | null = null;
+
+/** A message about the mistake that {@link findRoomServer} found in `tabkeeper.json`, or null. */
+export const getSettingsProblem = (): string | null => settingsProblem;
 
 /** The signalling URL, or null if there is no room server. */
 export const findRoomServer = async (): Promise<string | null> =>
@@ -11,28 +19,32 @@ export const findRoomServer = async (): Promise<string | null> =>
     ? roomServerElsewhere(location.href)
     : deriveSignallingUrl(location);
 
-/** Returns null if none is configured. An invalid file is reported in the browser's console. */
+/** Returns null if none is configured, or the file is invalid. */
 async function roomServerElsewhere(pageUrl: string): Promise<string | null> {
   try {
     const response = await fetch(new URL('tabkeeper.json', pageUrl));
-    return response.ok ? readSettings(await response.json()) : null;
+    if (response.status >= 500) throw new Error(`the host answers with HTTP ${response.status}`);
+    // Some hosts answer with the front page if a file is missing.
+    const isMissing =
+      !response.ok || response.headers.get('Content-Type')?.startsWith('text/html') === true;
+    return isMissing ? null : readSettings(await response.text());
   } catch (error) {
-    reportError(error);
+    settingsProblem = `This site’s tabkeeper.json cannot be used: ${errorMessage(error)}.`;
     return null;
   }
 }
 
-/** @throws Error that describes the expected format */
-function readSettings(settings: unknown): string | null {
-  const isObject = typeof settings === 'object' && settings !== null;
-  const address = isObject && 'roomServer' in settings ? settings.roomServer : null;
+/** @throws Error that describes the mistake */
+function readSettings(text: string): string | null {
+  const settings = tryParseJson(text);
+  if (!isObject(settings)) throw new Error('it is not a valid JSON object in UTF-8');
+  const { roomServer: address = null } = settings;
+  const [firstKey] = Object.keys(settings);
+  if (firstKey !== undefined && !('roomServer' in settings)) {
+    throw new Error(`it has "${firstKey}" instead of "roomServer"`);
+  }
   if (address === null) return null;
-  const url =
-    typeof address === 'string' && URL.canParse(address)
-      ? deriveSignallingUrl({ href: address })
-      : null;
-  if (url !== null) return url;
-  throw new Error(
-    'tabkeeper.json: "roomServer" must be null or an address such as "https://rooms.example.org/".',
-  );
+  const href = typeof address === 'string' ? toFolderUrl(address) : null;
+  if (href !== null) return deriveSignallingUrl({ href });
+  throw new Error('"roomServer" must be null or an address such as "https://rooms.example.org/"');
 }

@@ -42,6 +42,7 @@ export class ServerWorker {
   readonly #remote: Remote<WorkerApi>;
   readonly #mux: PipeMux;
   readonly #handler: ServerWorkerHandler;
+  #editors: readonly number[] | null = null;
 
   constructor(worker: Worker, handler: ServerWorkerHandler) {
     this.#worker = worker;
@@ -84,6 +85,12 @@ export class ServerWorker {
   /** Resolves when the condition is in force. */
   setCondition(condition: ServerCondition): Promise<void> {
     return this.#reportFailure(this.#remote.setCondition(condition));
+  }
+
+  setEditors(editors: readonly number[] | null): void {
+    if (editors?.join() === this.#editors?.join()) return;
+    this.#editors = editors;
+    void this.#reportFailure(this.#remote.setEditors(editors));
   }
 
   learnMembers(members: string): void {

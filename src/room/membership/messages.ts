@@ -138,8 +138,8 @@ export type RoomMessage =
   | { readonly type: 'goodbye' };
 
 export type LinkSignal =
-  /** The lower sid asks the higher one to open the link. */
-  | { readonly kind: 'ask' }
+  /** The lower sid asks the higher one to open the link. A member without a seat adds its `clientProof`. */
+  | { readonly kind: 'ask'; readonly proof?: string | undefined }
   /** A busy server will open the link to this client when its turn comes. Older builds ignore this. */
   | { readonly kind: 'queued' }
   /** simple-peer's offer, answer or candidate, as JSON. */
@@ -212,7 +212,7 @@ const claimField = shape<Claim>({
 });
 
 const signalField = variants<'kind', LinkSignal>('kind', {
-  ask: {},
+  ask: { proof: maybe(idField) },
   queued: {},
   webrtc: { link: idField, data: anyText },
   broadcast: { link: idField },

@@ -7,12 +7,15 @@
 
 import type { Clock } from '../../core/ports/clock.ts';
 import type { LinkSignal, ServerReport, TabId } from '../membership/messages.ts';
+import { clientProof } from '../membership/clientProof.ts';
+import type { RoomSecret } from '../membership/roomLink.ts';
 import type { ChannelKind } from '../membership/signalling.ts';
 import { StallDetector } from '../transport/stallDetector.ts';
 import { LinkPair, type LinkPairWorld } from '../transport/linkPair.ts';
 import { AdaptiveTimeout } from '../transport/adaptiveTimeout.ts';
 import { GOODBYE } from '../transport/peerLink.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
+import { SEATLESS, TRUSTED_SEATLESS } from '../transport/pipeMux.ts';
 import { MAX_CLIENT_COUNT } from './serverSearch.ts';
 
 /** Maximum concurrent link setups. */
@@ -32,10 +35,11 @@ const OPENING_SILENCE_MS = 10_000;
 export interface ClientLinksWorld {
   readonly clock: Clock;
   readonly makeLink: LinkPairWorld['makeLink'];
+  readonly secret?: RoomSecret | null;
   newLinkId(): string;
   signal(tab: TabId, signal: LinkSignal, via?: ChannelKind): void;
   /** Called when a client connects to our server's client port. */
-  incoming(pipe: Pipe): PipeHandler;
+  incoming(pipe: Pipe, from: typeof SEATLESS | typeof TRUSTED_SEATLESS): PipeHandler;
   /** The number of clients has changed. */
   changed(): void;
 }
@@ -65,7 +69,8 @@ export class ClientLinks {
   }
 
   signalled(tab: TabId, signal: LinkSignal, via: ChannelKind): void {
-    const client = this.#clients.get(tab) ?? (signal.kind === 'ask' ? this.#admit(tab) : null);
+    const client =
+      this.#clients.get(tab) ?? (signal.kind === 'ask' ? this.#admit(tab, signal.proof) : null);
     if (client === null) return;
     if (via === 'broadcast') client.isNearby = true;
     client.signalledAtMs = this.#world.clock.now();
@@ -99,10 +104,11 @@ export class ClientLinks {
   }
 
   /** Adds a client to the queue. Returns null if the server is full. */
-  #admit(tab: TabId): Client | null {
+  #admit(tab: TabId, proof: string | undefined): Client | null {
     if (this.count >= MAX_CLIENT_COUNT) return null;
+    const isTrusted = proof !== undefined && proof === clientProof(this.#world.secret ?? null, tab);
     const client: Client = {
-      pair: this.#pair(tab),
+      pair: this.#pair(tab, isTrusted),
       stage: 'queued',
       offeredAtMs: -Infinity,
       signalledAtMs: this.#world.clock.now(),
@@ -139,7 +145,8 @@ export class ClientLinks {
     this.#world.signal(tab, signal, isRemote ? 'server' : undefined);
   }
 
-  #pair(tab: TabId): LinkPair {
+  #pair(tab: TabId, isTrusted: boolean): LinkPair {
+    const from = isTrusted ? TRUSTED_SEATLESS : SEATLESS;
     const { clock, makeLink } = this.#world;
     const world: LinkPairWorld = {
       clock,
@@ -147,7 +154,8 @@ export class ClientLinks {
       newLinkId: () => this.#world.newLinkId(),
       signal: (signal) => this.#signal(tab, signal),
       sameBrowser: () => this.#clients.get(tab)?.isNearby ?? false,
-      incoming: (port, pipe) => (port === 'client' ? this.#world.incoming(pipe) : refuse(pipe)),
+      incoming: (port, pipe) =>
+        port === 'client' ? this.#world.incoming(pipe, from) : refuse(pipe),
       control: (text) => {
         if (text === GOODBYE) this.#drop(tab, 'that client has left');
       },

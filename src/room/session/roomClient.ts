@@ -12,6 +12,7 @@ import type { World } from '../../core/ports/world.ts';
 import type { Envelope, LinkSignal, ServerReport, TabId } from '../membership/messages.ts';
 import { readReport } from '../membership/messages.ts';
 import { tryParseJson } from '../../core/wire/fieldCodec.ts';
+import { clientProof } from '../membership/clientProof.ts';
 import type { RoomLink } from '../membership/roomLink.ts';
 import type { Sealer } from '../membership/sealing.ts';
 import { parseSeatAddress } from '../membership/seats.ts';
@@ -245,11 +246,16 @@ export class RoomClient {
     const { clock, random, makeLink } = this.#world;
     const nowMs = clock.now();
     const timeout = new AdaptiveTimeout(this.#world.forgivenSilenceMs);
+    const proof = clientProof(this.#link.secret, this.#signalling.tab);
     const world: LinkPairWorld = {
       clock,
       makeLink,
       newLinkId: () => newId(random),
-      signal: (signal) => this.#signalling.send(tab, { type: 'clientLink', signal }),
+      signal: (signal) =>
+        this.#signalling.send(tab, {
+          type: 'clientLink',
+          signal: signal.kind === 'ask' ? { ...signal, proof } : signal,
+        }),
       sameBrowser: () => linked.isNearby,
       incoming: (_port, pipe) => {
         pipe.close();

@@ -1,5 +1,6 @@
 <!-- The page on an audience member's phone: the leader, the speaker's question, and a shared counter. -->
 <script lang="ts">
+  import { getSettingsProblem } from '../../platform/browser/roomServerElsewhere.ts';
   import { errorMessage } from '../../core/base/errors.ts';
   import { NO_ANSWER_REASON, UNREACHABLE_REASON } from '../../room/transport/relayConnection.ts';
   import Logo from '../shell/Logo.svelte';
@@ -70,7 +71,9 @@
     {:else}
       <h2>Looking for a server.</h2>
       <p class="muted">
-        {#if roomServerProblem !== null}
+        {#if getSettingsProblem() !== null}
+          {getSettingsProblem()}
+        {:else if roomServerProblem !== null}
           This page needs the room server, but {roomServerProblem}.
           {#if roomServerProblem === NO_ANSWER_REASON || roomServerProblem === UNREACHABLE_REASON}
             Check this phone’s network.

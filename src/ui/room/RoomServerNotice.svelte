@@ -1,5 +1,6 @@
 <!-- Shown while the room server cannot be used. Says who can still join, which address was tried, and what to check. -->
 <script lang="ts">
+  import { getSettingsProblem } from '../../platform/browser/roomServerElsewhere.ts';
   import { NOT_ALLOWED } from '../../room/session/webSocketSignalling.ts';
   import { NO_ANSWER_REASON, UNREACHABLE_REASON } from '../../room/transport/relayConnection.ts';
   import Notice from '../design/Notice.svelte';
@@ -21,8 +22,8 @@
 <Notice {ondismiss} data-testid="room-server-away">
   <strong>Only tabs of this browser can join.</strong>
   {#if url === null}
-    This site has no room server.
-    <a href={docsUrl('hosting')} target="_blank">Host your own</a>
+    {getSettingsProblem() ?? 'This site has no room server.'}
+    <a href={docsUrl('sharing#static-site')} target="_blank">Host your own</a>
   {:else}
     Others need the room server at <code translate="no">{url}</code>, but {problem}. This tab keeps
     trying.

@@ -159,11 +159,12 @@ describe('the limits of a room server', () => {
     await new Tab(port).welcomed();
     expect(await new Tab(port).refused()).toEqual({
       code: 1013,
-      reason: 'this room is full (limit: 1 tabs)',
+      reason: 'this room is full (limit: 1 tabs); see --max-tabs-per-room',
     });
     expect(await new Tab(port, {}, roomOf(2)).refused()).toEqual({
       code: 1013,
-      reason: 'your address already has half of this server’s rooms',
+      reason:
+        'your address already has half of this server’s rooms; see --max-rooms and --behind-proxy',
     });
   });
 
@@ -198,11 +199,15 @@ describe('the limits of a room server', () => {
     });
     places.enter(roomOf(1), 'one');
     places.enter(roomOf(2), 'two');
-    expect(places.refusal(roomOf(3), 'three')).toBe('this server has reached its limit of rooms');
+    expect(places.refusal(roomOf(3), 'three')).toBe(
+      'this server has reached its limit of rooms; see --max-rooms',
+    );
     expect(places.refusal(roomOf(1), 'three')).toBeNull();
     places.enter(roomOf(1), 'one');
     places.enter(roomOf(2), 'two');
-    expect(places.refusal(roomOf(1), 'three')).toBe('this server has reached its limit of tabs');
+    expect(places.refusal(roomOf(1), 'three')).toBe(
+      'this server has reached its limit of tabs; see --max-tabs',
+    );
   });
 
   it('leave room for an audience behind one address when another address uses its whole share', () => {
@@ -228,7 +233,9 @@ describe('the limits of a room server', () => {
   it('stop one room from using up the connections of other rooms at the same address', () => {
     const places = new RoomAdmission({ ...DEFAULT_RELAY_LIMITS, maxConnectionsPerRoom: 3 });
     for (let tab = 0; tab < 3; tab++) places.enter(roomOf(1), 'audience');
-    expect(places.refusal(roomOf(1), 'audience')).toBe('this room is full (limit: 3 tabs)');
+    expect(places.refusal(roomOf(1), 'audience')).toBe(
+      'this room is full (limit: 3 tabs); see --max-tabs-per-room',
+    );
     expect(places.refusal(roomOf(2), 'audience')).toBeNull();
   });
 });
@@ -302,7 +309,7 @@ describe('a room server and its operator:', () => {
     await expect.poll(() => lines, WITHIN).toHaveLength(3);
     expect(lines).toEqual([
       `room ${roomLabel(ROOM)} opened`,
-      `refused 127.0.0.1: a page of https://other.example asked for 127.0.0.1:${port}. Allow it with --allow-origin, or let your proxy pass on Host`,
+      `refused 127.0.0.1: a page of https://other.example asked for 127.0.0.1:${port}. If that address is yours, pass it as --public-url, or use --allow-origin for another site`,
       `room ${roomLabel(ROOM)} closed after 0 min, with at most 1 tab`,
     ]);
     expect(lines.join()).not.toContain(ROOM);
@@ -345,6 +352,7 @@ describe('the options for hosts', () => {
 
   it('add no STUN or TURN server and keep the usual limits by default', () => {
     expect(hostingOf()).toEqual({
+      publicUrl: null,
       stunUrls: [],
       turnUrls: [],
       turnSecretFile: null,

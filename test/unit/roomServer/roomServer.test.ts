@@ -427,7 +427,8 @@ describe('the signalling relay', () => {
     const { port } = await start();
     const other = new Tab(port, ROOM, { Origin: 'https://elsewhere.example' });
     const path = new Tab(port, '/signal/../../x');
-    await expect.poll(() => other.closeCode, WITHIN).toBe(1006);
+    await expect.poll(() => other.closeCode, WITHIN).toBe(1008);
+    expect(other.heard).toEqual([]);
     await expect.poll(() => path.closeCode, WITHIN).toBe(1006);
     const own = new Tab(port, ROOM, { Origin: `http://127.0.0.1:${port}` });
     await expect.poll(() => own.heard[0], WITHIN).toBe('welcome 0 pings');

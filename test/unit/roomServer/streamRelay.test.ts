@@ -124,7 +124,9 @@ describe('the stream relay', () => {
     const refused = new End(port, OTHER_LINK);
     await expect
       .poll(() => refused.closed, WITHIN)
-      .toContain('1013 this server has reached its limit of relayed links');
+      .toContain(
+        '1013 this server has reached its limit of relayed links; see --max-relayed-links',
+      );
     await expect.poll(() => alone.closed, WITHIN).toBe('1000 the other end did not connect');
     await joined(port, OTHER_LINK);
   });
@@ -208,6 +210,8 @@ describe('the stream relay', () => {
     const late = new End(port, OTHER_LINK);
     await expect
       .poll(() => late.closed, WITHIN)
-      .toBe('1013 your address already has half of the links this server relays');
+      .toBe(
+        '1013 your address already has half of the links this server relays; see --max-relayed-links',
+      );
   });
 });

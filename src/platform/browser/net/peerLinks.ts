@@ -67,7 +67,8 @@ function makeWebRtcLink(
   iceServers: readonly IceServer[],
   handler: PeerLinkHandler,
 ): PeerLink | RefusedLink {
-  if (!('RTCPeerConnection' in globalThis)) return { refused: 'this browser has no WebRTC' };
+  // Extensions switch WebRTC off by overwriting the constructor.
+  if (typeof RTCPeerConnection !== 'function') return { refused: 'this browser has no WebRTC' };
   try {
     const link = new SimplePeerLink(opens, iceServers, handler);
     setWebRtcRefusal(null);

@@ -2,6 +2,7 @@
 
 import { assert } from '../../../core/base/assert.ts';
 import { parseQuorumVerifier } from '../../../core/config/configText.ts';
+import type { WritePolicy } from '../../../core/config/writePolicy.ts';
 import type { Clock } from '../../../core/ports/clock.ts';
 import type { Disk } from '../../../core/ports/disk.ts';
 import type { Probe, ProbeEvent, ProbeTopic } from '../../../core/ports/probe.ts';
@@ -22,7 +23,6 @@ import type { PipeHandler } from '../../../room/transport/pipe.ts';
 import type { MuxPipe, PipeHeader, PipeMux } from '../../../room/transport/pipeMux.ts';
 import { PipeNetwork } from '../../../room/transport/pipeNetwork.ts';
 import { IndexedDbDisk } from '../disk/indexedDbDisk.ts';
-import { startJournal } from '../disk/startJournal.ts';
 import { GatedPipes } from './gatedPipes.ts';
 import type { ServerStartOptions, WorkerNotification } from './workerMessages.ts';
 import { acceptPipe, openPipe } from './workerPipes.ts';
@@ -40,6 +40,7 @@ interface WorkerContext {
   readonly clock: Clock;
   readonly faults: ServerFaults;
   readonly mux: PipeMux;
+  readonly writePolicy: WritePolicy;
   readonly notify: (notification: WorkerNotification) => void;
   /** Called when the server has stopped, on request or by itself. */
   readonly exited: (reason: string) => void;
@@ -96,20 +97,19 @@ export class TabServerParts implements ServerParts {
 
   startPeer(world: World): RunningPeer {
     assert(this.#disk !== null, 'the disk is open');
-    const config = roomConfig(this.#options, this.#disk.meta.trustEmpty);
+    const { writePolicy } = this.#context;
+    const config = { ...roomConfig(this.#options, this.#disk.meta.trustEmpty), writePolicy };
     const { sid: self, quorumVerifier: verifier } = config;
     assert(self !== null && verifier !== null, "a tab's server is a member of its room");
     const environment = [['os.name', navigator.userAgent]] as const;
     this.#peer = startMember(config, { sid: self, verifier }, world, { environment });
     this.#pollStatus();
-    void startJournal(this.#disk, this.#options.databaseName);
     return this.#peer;
   }
 
   close(): void {
     this.#isClosed = true;
     this.#peer = null;
-    this.#disk?.close();
     this.#batches.flush();
     // A crashed server never answers.
     this.#answerSnapshot({ kind: 'abandoned' });

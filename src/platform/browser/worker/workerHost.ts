@@ -8,6 +8,7 @@ import type { SnapshotRequestResult } from '../../../core/quorum/runningPeer.ts'
 import type { ServerCondition } from '../../../faults/serverCondition.ts';
 import type { ServerFaults } from '../../../faults/serverFaults.ts';
 import { ServerHost } from '../../../faults/serverHost.ts';
+import { createViewerPolicy } from '../../../room/audience/viewerPolicy.ts';
 import { PipeMux } from '../../../room/transport/pipeMux.ts';
 import { explainStorageError } from '../disk/storageErrors.ts';
 import { NOT_RUNNING, TabServerParts } from './tabServerParts.ts';
@@ -57,6 +58,7 @@ class WorkerHost implements WorkerApi {
   /** True from a start until the page has been notified of the stop. */
   #isActive = false;
   #failure: string | null = null;
+  #editors: readonly number[] | null = null;
 
   constructor(clock: WorkerClock, pipes: MessagePort, notify: Notify) {
     this.#clock = clock;
@@ -103,6 +105,10 @@ class WorkerHost implements WorkerApi {
     this.#host.setCondition(condition);
   }
 
+  setEditors(editors: readonly number[] | null): void {
+    this.#editors = editors;
+  }
+
   learnMembers(members: string): void {
     if (!this.#host.condition.isFrozen) this.#parts?.learnMembers(members);
   }
@@ -125,6 +131,7 @@ class WorkerHost implements WorkerApi {
       clock: this.#clock,
       faults,
       mux: this.#mux,
+      writePolicy: createViewerPolicy(() => this.#editors),
       notify: this.#notify,
       exited: (reason) => {
         const isCurrent = (): boolean => this.#host.instance?.parts === parts;

@@ -25,6 +25,8 @@ export interface WorkerApi {
   stop(): void;
   fault(fault: FaultMessage): void;
   setCondition(condition: ServerCondition): void;
+  /** See `RoomControl.editors`. It also applies to later runs. */
+  setEditors(editors: readonly number[] | null): void;
   /** Gives a server without a leader the room's newest configuration. An outdated one is ignored. */
   learnMembers(members: string): void;
   /** Selects the topics to report. Per-request events are limited to about `eventsPerSecondCount` per second. */

@@ -1,5 +1,6 @@
 /** Parses an invite link that was pasted into a terminal. */
 
+import { toFolderUrl } from '../../../room/membership/folderUrl.ts';
 import { describeLinkFlaw } from '../../../room/membership/linkProblems.ts';
 import {
   formatRoomLink,
@@ -18,12 +19,12 @@ export interface Invitation {
 /** @throws Error that says what is wrong with the link, and what to do */
 export function readInvitation(pasted: string, sid: string | null): Invitation {
   const text = pasted.trim();
-  const [page = ''] = text.split('#');
-  if (!/^https?:/.test(page) || !URL.canParse(page)) {
+  const folder = toFolderUrl(text);
+  if (folder === null) {
     throw new Error(`"${text}" is not a link to a room: it must start with http:// or https://.`);
   }
   const link = checked(parseRoomLink(text), text);
-  const roomServer = new URL('.', page).href.replace(/^http/, 'ws');
+  const roomServer = folder.replace(/^http/, 'ws');
   if (sid === null) return { link, roomServer };
   const withSid = `${formatRoomQuery(link)}${formatRoomLink({ ...link, sid: null })}&sid=${sid}`;
   return { link: checked(parseRoomLink(withSid), text), roomServer };

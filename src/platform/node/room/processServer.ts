@@ -19,6 +19,7 @@ import { HEALTHY, type ServerCondition } from '../../../faults/serverCondition.t
 import type { ServerFaults } from '../../../faults/serverFaults.ts';
 import { ServerHost } from '../../../faults/serverHost.ts';
 import type { ServerParts } from '../../../faults/serverInstance.ts';
+import { createViewerPolicy } from '../../../room/audience/viewerPolicy.ts';
 import { roomConfig } from '../../../room/membership/roomConfig.ts';
 import { formatRoomMembers } from '../../../room/membership/roomMembership.ts';
 import { formatSeatHost } from '../../../room/membership/seats.ts';
@@ -37,6 +38,8 @@ export interface ProcessServerOptions {
   readonly members: () => string;
   readonly superCredentials: string;
   readonly readOnlyMode?: boolean | undefined;
+  /** See `RoomControl.editors`. */
+  readonly editors?: () => readonly number[] | null;
   readonly probe: Probe;
   /** Connects to another server. Returns null if that server is not in the room. */
   readonly dial: (header: PipeHeader, handler: PipeHandler) => Pipe | null;
@@ -182,6 +185,7 @@ export class ProcessServer implements FaultyServer {
       ...roomConfig({ sid, members: members(), superCredentials, readOnlyMode }, isNewServer),
       dataDir,
       dataLogDir: dataDir,
+      writePolicy: createViewerPolicy(() => this.#options.editors?.() ?? null),
     };
     const { sid: self, quorumVerifier: verifier } = config;
     assert(self !== null && verifier !== null, 'a seat is a member of its room');

@@ -1,0 +1,22 @@
+/** A hook with which a server's host refuses writes by where they come from. ZooKeeper has no such hook. */
+
+import type { Address } from '../ports/network.ts';
+
+export interface WriteSource {
+  /** The remote address of the learner that forwarded the request. Null for the leader's own clients. */
+  readonly learner: Address | null;
+  /** The client's host. For a forwarded request, this is only what the learner claims. */
+  readonly client: string | null;
+}
+
+/** A write, or one operation of a multi. */
+export interface ZnodeWrite {
+  readonly op: 'create' | 'delete' | 'setData' | 'setACL';
+  readonly path: string;
+  readonly data?: Uint8Array | null;
+  /** The create mode. */
+  readonly flags?: number;
+}
+
+/** The leader asks this before it validates a write. False gives NoAuth, whatever the ACL and the credentials. */
+export type WritePolicy = (source: WriteSource, write: ZnodeWrite) => boolean;

@@ -1,0 +1,13 @@
+/** How a member without a seat, such as a bridge, proves to a server that its invite link has `vote`. Pure. */
+
+import { deriveSecret } from './derive.ts';
+import { toHex } from './encoding.ts';
+import type { TabId } from './messages.ts';
+import { type RoomSecret, SECRET_BYTES } from './roomLink.ts';
+import { votingSecret } from './votingRight.ts';
+
+/** Undefined without a secret. */
+export const clientProof = (secret: RoomSecret | null, client: TabId): string | undefined =>
+  secret === null
+    ? undefined
+    : toHex(deriveSecret(votingSecret(secret).seed, `client ${client}`, SECRET_BYTES));

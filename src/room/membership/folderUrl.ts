@@ -1,0 +1,25 @@
+/** Normalises the address of a room server as people type it. Pure. */
+
+/**
+ * Returns the folder that serves the app, with its final slash: `https://example.org/zk` and
+ * `https://example.org/zk/index.html` both give `https://example.org/zk/`. Null unless the text is an HTTP(S) URL.
+ */
+export function toFolderUrl(text: string): string | null {
+  if (!/^\s*https?:\/\//i.test(text) || !URL.canParse(text)) return null;
+  const url = new URL(text);
+  const path = url.pathname.replace(/%23.*/, '').replace(/\/(index|[^/]*\.html)$/, '/');
+  url.pathname = path.endsWith('/') ? path : `${path}/`;
+  return new URL('.', url).href;
+}
+
+/** Takes `URL.hostname`. */
+export const isLoopbackHost = (hostname: string): boolean =>
+  /^(localhost|.+\.localhost|127(\.\d+){3}|\[::1\])$/.test(hostname);
+
+/** Like {@link toFolderUrl}, for the address that guests get. It defaults to HTTPS and must not contain a password. */
+export function toPublicUrl(text: string): string | null {
+  const url = toFolderUrl(text.includes('://') ? text : `https://${text.trim()}`);
+  if (url === null || /^\s*(\d*\s*$|\/|https?:(?!\/\/))/.test(text)) return null;
+  const { username, password } = new URL(url);
+  return username === '' && password === '' ? url : null;
+}

@@ -1,0 +1,79 @@
+/** The messages with which the Invite dialog learns and changes where the room server can be reached. Pure. */
+
+import {
+  anyText,
+  flag,
+  listOf,
+  nonNegative,
+  nullable,
+  shape,
+  variants,
+} from '../../core/wire/fieldCodec.ts';
+
+/** Relative to the app's folder. */
+export const SHARING_PATH = 'sharing';
+
+/** The answer to `GET sharing`. */
+export interface SharingInfo {
+  readonly publicUrl: string | null;
+  /** The WebSocket URL of the control port, to which the room's relay name is appended. Null for remote pages. */
+  readonly controlUrl: string | null;
+}
+
+export interface LanAddress {
+  readonly address: string;
+  /** The network interface, such as `en0`. */
+  readonly name: string;
+}
+
+/** The control port sends this whenever it changes. */
+export interface SharingStatus {
+  /** The likeliest first. */
+  readonly addresses: readonly LanAddress[];
+  readonly lanUrl: string | null;
+  readonly publicUrl: string | null;
+  /** With `--host`, the server listens on the network for as long as it runs. */
+  readonly isAlwaysOnLan: boolean;
+  /** Whether the address in use was set in the page rather than on the command line. */
+  readonly isSetByPage: boolean;
+  /** The other devices that are connected to this room. */
+  readonly deviceCount: number;
+}
+
+export type SharingCommand =
+  /** A null address selects the likeliest one. */
+  | { readonly kind: 'shareOnLan'; readonly address: string | null }
+  | { readonly kind: 'setPublicUrl'; readonly url: string }
+  | { readonly kind: 'checkPublicUrl' }
+  | { readonly kind: 'stop' };
+
+export type SharingMessage =
+  | { readonly kind: 'status'; readonly status: SharingStatus }
+  /** Answers a command. `problem` is a message for the user. */
+  | { readonly kind: 'result'; readonly problem: string | null };
+
+export const sharingInfoField = shape<SharingInfo>({
+  publicUrl: nullable(anyText),
+  controlUrl: nullable(anyText),
+});
+
+export const sharingCommandField = variants<'kind', SharingCommand>('kind', {
+  shareOnLan: { address: nullable(anyText) },
+  setPublicUrl: { url: anyText },
+  checkPublicUrl: {},
+  stop: {},
+});
+
+export const sharingMessageField = variants<'kind', SharingMessage>('kind', {
+  status: {
+    status: shape<SharingStatus>({
+      addresses: listOf(shape<LanAddress>({ address: anyText, name: anyText }), Infinity),
+      lanUrl: nullable(anyText),
+      publicUrl: nullable(anyText),
+      isAlwaysOnLan: flag,
+      isSetByPage: flag,
+      deviceCount: nonNegative,
+    }),
+  },
+  result: { problem: nullable(anyText) },
+});

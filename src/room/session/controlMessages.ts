@@ -1,0 +1,140 @@
+/** The messages that `RoomControl` sends over signalling, and their validation. Pure. */
+
+import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
+import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import {
+  anyText,
+  type Field,
+  flag,
+  listOf,
+  matching,
+  maybe,
+  nullable,
+  number,
+  oneOf,
+  primitive,
+  shape,
+  variants,
+} from '../../core/wire/fieldCodec.ts';
+import type { FaultPart, TabFault } from '../membership/admin.ts';
+import type { SignedText } from '../membership/control.ts';
+import type { TabId } from '../membership/messages.ts';
+import type { Refusal } from '../membership/voterChange.ts';
+
+/** Limits on the faults that another tab reports. Both are above anything that a real tab sends. */
+const MAX_FAULT_COUNT = 64;
+const MAX_TEXT_LENGTH = 200;
+
+export interface FaultOrder {
+  /** A line of the fault language. */
+  readonly line: string;
+  /** The server that sent the order. */
+  readonly by: number;
+  /** The fault expires after this time. */
+  readonly durationMs: number;
+  /** The server ids that `line` may refer to. */
+  readonly servers: readonly number[];
+}
+
+/** A `reconfig` request, with its version in decimal because JSON has no 64-bit numbers. */
+type EncodedReconfig = Omit<ReconfigRequest, 'curConfigId'> & { readonly curConfigId: string };
+
+export interface UnsignedOrder extends FaultOrder {
+  /** If present, the other fields are unused. */
+  readonly reconfig?: EncodedReconfig;
+}
+
+/** `nonce` is unique to each order, so a replayed order has no effect. */
+export interface Order extends UnsignedOrder {
+  readonly to: TabId;
+  readonly nonce: string;
+}
+
+/** A fault as sent to other tabs. It includes the remaining time, because the tabs' clocks differ. */
+type ReportedFault = TabFault & { readonly leftMs: number };
+
+export interface SignedSettings extends SignedText {
+  /** If an older build signed this version, the last one that had every setting. */
+  readonly earlier?: SignedText;
+}
+
+/** What a member reports about itself. */
+export type MemberReport =
+  | {
+      readonly kind: 'faults';
+      /** The active faults of the sender's server. */
+      readonly faults: readonly ReportedFault[];
+      /** Older builds, which cannot enforce "Viewers cannot edit", do not send it. */
+      readonly canRestrictViewers?: boolean;
+    }
+  /** The sender is a bridge on the machine with this name. */
+  | { readonly kind: 'bridge'; readonly host: string };
+
+export type ControlMessage =
+  | { readonly kind: 'order'; readonly signed: SignedText }
+  | {
+      readonly kind: 'answer';
+      readonly nonce: string;
+      readonly refusal: string | null;
+      readonly code?: Refusal['code'];
+    }
+  | { readonly kind: 'door'; readonly signed: SignedSettings }
+  | MemberReport
+  /** Requests the settings and the active faults. Sent by a tab that may have just started listening. */
+  | { readonly kind: 'hello' };
+
+export const NO_RIGHT = 'This tab’s link does not let it control the room.';
+export const NO_RIGHT_REFUSAL: Refusal = { code: ErrorCode.NoAuth, text: NO_RIGHT };
+
+const signedFields = { text: anyText, key: anyText, signature: anyText };
+const signedField = shape<SignedText>(signedFields);
+export const signedSettingsField = shape<SignedSettings>({
+  ...signedFields,
+  earlier: maybe(signedField),
+});
+
+/** Text that is only displayed, so it is truncated instead of rejected. */
+const displayText: Field<string> = {
+  write: anyText.write,
+  read: (json) => anyText.read(json).slice(0, MAX_TEXT_LENGTH),
+};
+
+const FAULT_PART = /^(life|sleep|disk|clock|(from|link) \d{1,3}|session 0x[\da-f]{1,16})$/;
+
+const faultField = shape<ReportedFault>({
+  part: primitive(
+    'a fault part',
+    (json): json is FaultPart => typeof json === 'string' && FAULT_PART.test(json),
+  ),
+  state: oneOf('slow', 'full', 'empty', 'held', 'broken'),
+  text: displayText,
+  by: number,
+  endsAtMs: number,
+  leftMs: number,
+});
+
+export const messageField = variants<'kind', ControlMessage>('kind', {
+  order: { signed: signedField },
+  answer: { nonce: anyText, refusal: nullable(anyText), code: maybe(number) },
+  door: { signed: signedSettingsField },
+  faults: { faults: listOf(faultField, MAX_FAULT_COUNT), canRestrictViewers: maybe(flag) },
+  bridge: { host: displayText },
+  hello: {},
+});
+
+export const orderField = shape<Order>({
+  to: anyText,
+  nonce: anyText,
+  by: number,
+  line: anyText,
+  durationMs: number,
+  servers: listOf(number, Infinity),
+  reconfig: maybe(
+    shape<EncodedReconfig>({
+      joiningServers: nullable(anyText),
+      leavingServers: nullable(anyText),
+      newMembers: nullable(anyText),
+      curConfigId: matching(/^-?\d{1,20}$/),
+    }),
+  ),
+});

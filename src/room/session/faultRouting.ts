@@ -1,0 +1,47 @@
+/** Decides which servers of a room must hear of a fault, and in what order. */
+
+import type { Fault } from '../../core/ports/command.ts';
+import { FaultError } from '../../faults/fault.ts';
+
+/** Calls `ask` for each server concerned. Resolves with null, or with the first refusal. */
+export async function routeFault(
+  fault: Fault,
+  servers: readonly number[],
+  leader: number | null,
+  ask: (sid: number) => Promise<string | null>,
+): Promise<string | null> {
+  const recipients = recipientsOf(fault, servers, leader);
+  const [first, ...others] = recipients;
+  if (fault.verb === 'cut' && first !== undefined) {
+    // Ask the leader first, so that the others never cut off an unknown client.
+    const refusal = await ask(first);
+    if (refusal !== null) return refusal;
+    return firstRefusal(await Promise.all(others.map(ask)));
+  }
+  return firstRefusal(await Promise.all(recipients.map(ask)));
+}
+
+/**
+ * Returns the servers that must receive the order. For a client fault, the leader comes first, since it knows all
+ * sessions.
+ */
+function recipientsOf(
+  fault: Fault,
+  servers: readonly number[],
+  leader: number | null,
+): readonly number[] {
+  if ('servers' in fault) return [...new Set(fault.servers)];
+  if ('server' in fault) return [fault.server];
+  if ('between' in fault) return fault.between;
+  if ('way' in fault) return fault.way.both ? [fault.way.from, fault.way.to] : [fault.way.to];
+  if (!('client' in fault)) return servers;
+  if (leader === null) {
+    throw new FaultError(
+      'There is no leader at the moment, and only the leader knows all sessions.',
+    );
+  }
+  return fault.verb === 'expire' ? [leader] : [...new Set([leader, ...servers])];
+}
+
+const firstRefusal = (answers: readonly (string | null)[]): string | null =>
+  answers.find((refusal) => refusal !== null) ?? null;
