@@ -4,10 +4,9 @@
  * share one replay.
  */
 
-import type { SimEnsemble } from '../platform/sim/ensemble.ts';
 import type { Sid } from '../core/wire/ids.ts';
 import { WriteTracker, hasWrite } from './writeTracker.ts';
-import { NO_LISTENER } from './labWorld.ts';
+import { type LabWorld, NO_LISTENER } from './labWorld.ts';
 import { measureLongestOutageMs } from './outages.ts';
 import { type RunPosition, Playback } from './playback.ts';
 import { restartFromDisks, listSurvivorGroups } from './powerCut.ts';
@@ -40,7 +39,7 @@ export interface Continuation {
   readonly leader: number | null;
   /** The longest time without a leader. */
   readonly outageMs: number;
-  /** Whether the final leader has the latest write. Null if the run has no write. */
+  /** Whether the latest write survives. Without a leader, that is once all servers are back. Null if there is none. */
   readonly hasWrite: boolean | null;
 }
 
@@ -65,13 +64,13 @@ function* afterPowerCut({
   const groups = listSurvivorGroups(playback.world);
   for (let index = 0; index < count; index++) {
     const survivors = groups[index % groups.length] ?? [];
-    const { ensemble, leader, outageMs } = restartFromDisks(
+    const { world, leader, outageMs } = restartFromDisks(
       playback.world,
       disks,
       survivors,
       saltOf(index),
     );
-    yield { leader: numberOf(leader), outageMs, hasWrite: leaderHasWrite(ensemble, leader, write) };
+    yield { leader: numberOf(leader), outageMs, hasWrite: survives(write, world, saltOf(index)) };
   }
 }
 
@@ -94,7 +93,7 @@ function* playContinuation(
     from: 'now',
   });
   const leader = servingLeader(ensemble);
-  yield { leader: numberOf(leader), outageMs, hasWrite: leaderHasWrite(ensemble, leader, write) };
+  yield { leader: numberOf(leader), outageMs, hasWrite: survives(write, world, saltOf(index)) };
 }
 
 const numberOf = (sid: Sid | null): number | null => (sid === null ? null : Number(sid));
@@ -119,11 +118,18 @@ export function* playTo(playback: Playback, position: RunPosition): Generator<nu
   while (!playback.playTo(position, SLICE_COUNT)) yield null;
 }
 
-function leaderHasWrite(
-  ensemble: SimEnsemble,
-  leader: Sid | null,
-  write: WriteTracker | null,
-): boolean | null {
+/** An ensemble without a leader is unavailable, which loses nothing. It is judged by what it recovers from its disks. */
+function survives(write: WriteTracker | null, world: LabWorld, salt: string): boolean | null {
   if (write === null) return null;
-  return leader !== null && write.id !== null && hasWrite(ensemble, leader, write.id);
+  const { id } = write;
+  if (id === null) return false;
+  const { ensemble } = world;
+  const leader = servingLeader(ensemble);
+  if (leader !== null) return hasWrite(ensemble, leader, id);
+  const voters = [...world.members.votingMembers.keys()];
+  const copyCount = voters.filter((sid) => hasWrite(ensemble, sid, id)).length;
+  if (copyCount === 0 || copyCount === voters.length) return copyCount > 0;
+  const recovery = restartFromDisks(world, world.durableDisks(), voters.map(Number), salt);
+  // If there is still no leader, nothing has removed the copies.
+  return recovery.leader === null || hasWrite(recovery.ensemble, recovery.leader, id);
 }

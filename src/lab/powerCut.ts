@@ -10,6 +10,7 @@ import { servingLeader } from './servingLeader.ts';
 const ELECTION_TIMEOUT_MS = 60_000;
 
 interface Recovery {
+  readonly world: LabWorld;
   readonly ensemble: SimEnsemble;
   /** Null if no leader was elected. */
   readonly leader: Sid | null;
@@ -34,7 +35,7 @@ export function restartFromDisks(
   world.reroll(salt);
   world.inject({ verb: 'start', servers: survivors });
   time.runUntil(() => servingLeader(ensemble) !== null, ELECTION_TIMEOUT_MS);
-  return { ensemble, leader: servingLeader(ensemble), outageMs: time.nowMs };
+  return { world, ensemble, leader: servingLeader(ensemble), outageMs: time.nowMs };
 }
 
 /** Returns every smallest majority of the world's current voters. */

@@ -50,6 +50,16 @@ test('the headline and the panel count the outcomes of 100 runs from the moment 
   await expect.element(headline).not.toHaveTextContent('What if');
 });
 
+test('a second crash makes the cluster unavailable, but does not lose the write', async () => {
+  const lab = await showWrite(20);
+  await lab.execute('crash 3');
+  lab.show(1_500);
+  await expect
+    .element(headline)
+    .toHaveTextContent(/no leader in all 100 runs.*The last write survives in all 100 runs/);
+  await expect.element(continuations).toHaveTextContent('Unavailable until a quorum is back.');
+});
+
 test('a single server keeps an acknowledged write through a power failure', async () => {
   await showWrite(20, 1);
   await page.getByTestId('what-if-powerCut').click();

@@ -66,7 +66,20 @@ describe('The possible continuations of a moment', () => {
 
   it('report when no leader can be elected', () => {
     const [continuation] = continuations(writing(100, 'crash 1', 'crash 2'), 'nothing', 1);
-    expect(continuation).toMatchObject({ leader: null, outageMs: 5_000, hasWrite: false });
+    expect(continuation).toMatchObject({ leader: null, outageMs: 5_000 });
+  });
+
+  it.each([
+    ['every disk has', () => writing(100, 'crash 3', 'crash 2'), true],
+    ['only a majority has', () => writing(0, 'hold 3 > 2'), true],
+    ['no disk has', () => writing(0, 'crash 3', 'crash 2'), false],
+  ])('judge a write that %s by the disks while there is no leader', (_, start, hasWrite) => {
+    const playback = start();
+    playback.playUntil(1_250);
+    playback.do('crash 1 3');
+    for (const continuation of continuations(playback, 'nothing', 3)) {
+      expect(continuation).toMatchObject({ leader: null, hasWrite });
+    }
   });
 });
 

@@ -8,7 +8,7 @@
   import DurabilityChart from './DurabilityChart.svelte';
   import type { WhatIfState } from './whatIfState.svelte.ts';
   import {
-    describeOutage,
+    describeOutages,
     describeOutcome,
     describeWrite,
     tallyContinuations,
@@ -76,7 +76,7 @@
         {/each}
       </div>
       <p class="muted small">
-        {describeOutage(continuations.map(({ outageMs }) => outageMs))}
+        {describeOutages(continuations)}
         Based on {continuations.length} runs from this moment, each with its own random timing.
       </p>
     {/if}

@@ -8,6 +8,7 @@ import type { RunOutcome } from '../../../lab/outcome.ts';
 import { capitalize } from '../../../lab/rules/clientViolation.ts';
 
 const MAX_VALUE_LENGTH = 24;
+const UNAVAILABLE = 'Unavailable until a quorum is back.';
 
 export function questionText(fault: ContinuationFault, voterCount: number): string {
   if (fault === 'nothing') return 'What if nothing else fails?';
@@ -55,15 +56,29 @@ export function describeContinuations(continuations: readonly Continuation[]): s
       ? `all ${count} runs`
       : `${count} of ${continuations.length} runs`;
   const [leader = null, leaderCount = 0] = countLeaders(continuations)[0] ?? [];
-  if (leader === null) return `There is no leader in ${share(leaderCount)}.`;
-  const leads = `Server ${leader} leads in ${share(leaderCount)}.`;
+  const leads =
+    leader === null
+      ? `There is no leader in ${share(leaderCount)}, so nobody can write.`
+      : `Server ${leader} leads in ${share(leaderCount)}.`;
   const survivalCount = countSurvivals(continuations);
   if (survivalCount === null) return leads;
   if (survivalCount === 0) return `${leads} None of the runs has the last write.`;
+  if (leader === null) {
+    return `${leads} The last write survives in ${share(survivalCount)}: it is on disk when the servers return.`;
+  }
   return `${leads} The last write survives in ${share(survivalCount)}.`;
 }
 
-export function describeOutage(outagesMs: readonly number[]): string {
+/** A run that ends without a leader says nothing about how long its outage would last. */
+export function describeOutages(continuations: readonly Continuation[]): string {
+  const recovered = continuations.filter(({ leader }) => leader !== null);
+  if (recovered.length === 0) return UNAVAILABLE;
+  const outage = describeOutage(recovered.map(({ outageMs }) => outageMs));
+  if (recovered.length === continuations.length) return outage;
+  return `${outage} The runs without a leader stay unavailable.`;
+}
+
+function describeOutage(outagesMs: readonly number[]): string {
   const [minMs, maxMs] = [Math.min(...outagesMs), Math.max(...outagesMs)];
   if (maxMs === 0) return 'No outage.';
   const inSeconds = maxMs >= 1_000;
@@ -75,7 +90,8 @@ export function describeOutage(outagesMs: readonly number[]): string {
 
 /** How a branch ends: `Server 2 leads. /hello is 42. Outage: 0.4 s.` */
 export function describeOutcome({ leader, node, outageMs }: RunOutcome): string {
-  const leads = leader === null ? 'No leader.' : `Server ${leader} leads.`;
+  if (leader === null) return `No leader. ${UNAVAILABLE}`;
+  const leads = `Server ${leader} leads.`;
   return [leads, ...(node === null ? [] : [describeZnode(node)]), describeOutage([outageMs])].join(
     ' ',
   );
