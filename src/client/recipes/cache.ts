@@ -1,6 +1,7 @@
 /** A local copy of a znode and its descendants, kept up to date by a persistent recursive watch. */
 
 import type { GetDataResponse } from '../../core/wire/clientResponses.ts';
+import type { Stat } from '../../core/wire/dataRecords.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import { AddWatchMode } from '../../core/wire/watchTypes.ts';
 import type { Watcher, ZooKeeper } from '../zooKeeper.ts';
@@ -17,7 +18,7 @@ export type CachedTree = ReadonlyMap<string, GetDataResponse>;
 /**
  * Calls `onChange` with a copy of the znodes at and below `path`: once they are loaded, and after they change. Changes
  * in quick succession may be reported together. Survives lost connections and expired sessions, and resolves after the
- * signal aborts.
+ * signal aborts. A descendant that the client may not read is left out, with everything below it.
  */
 export function watchTree(
   connect: Connect,
@@ -49,7 +50,7 @@ export function watchTree(
       // Cleared before the reads, so that a change during them is read in the next round.
       const batch = new Set(stale);
       stale.clear();
-      await refresh(zk, tree, batch, signal);
+      await refresh(zk, path, tree, batch, signal);
       if (reported !== null && isSame(reported, tree)) continue;
       reported = new Map(tree);
       await onChange(reported);
@@ -60,13 +61,16 @@ export function watchTree(
 /** Reads the znodes in `batch` into `tree`, and any descendants that it does not have yet. */
 async function refresh(
   zk: ZooKeeper,
+  root: string,
   tree: Map<string, GetDataResponse>,
   batch: Set<string>,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const read = <T>(operation: () => Promise<T>): Promise<T | null> =>
-    retry(operation, { signal }).catch(nullOn(ErrorCode.NoNode));
   for (const path of batch) {
+    // An unreadable root is an error, because an empty tree would say that it does not exist.
+    const skipped = path === root ? [ErrorCode.NoNode] : [ErrorCode.NoNode, ErrorCode.NoAuth];
+    const read = <T>(operation: () => Promise<T>): Promise<T | null> =>
+      retry(operation, { signal }).catch(nullOn(...skipped));
     const znode = await read(() => zk.getData(path));
     if (znode === null) tree.delete(path);
     else tree.set(path, znode);
@@ -80,8 +84,15 @@ async function refresh(
       if (!tree.has(child)) batch.add(child);
     }
   }
+  // The watch reports changes below an unreadable znode, but its other descendants cannot be listed.
+  const isReachable = (path: string): boolean =>
+    path === root || (tree.has(path) && isReachable(path.slice(0, path.lastIndexOf('/')) || root));
+  for (const path of tree.keys()) if (!isReachable(path)) tree.delete(path);
 }
 
-/** Compares zxids, because a version starts again at 0 when a znode is deleted and recreated. */
 const isSame = (a: CachedTree, b: CachedTree): boolean =>
-  a.size === b.size && [...a].every(([path, { stat }]) => b.get(path)?.stat.mzxid === stat.mzxid);
+  a.size === b.size && [...a].every(([path, { stat }]) => isSameWrite(stat, b.get(path)?.stat));
+
+/** A version starts again at 0 when a znode is recreated, and a restored ensemble uses zxids again. */
+const isSameWrite = (a: Stat, b: Stat | undefined): boolean =>
+  a.mzxid === b?.mzxid && a.mtime === b.mtime;

@@ -2,8 +2,8 @@
 
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import type { ZooKeeper } from '../zooKeeper.ts';
-import type { ZnodeOptions } from './parents.ts';
-import { type Lease, listContenders, type Queue, takeTurn } from './queue.ts';
+import { childPath, type ZnodeOptions } from './parents.ts';
+import { type Lease, leave, listContenders, type Queue, takeTurn } from './queue.ts';
 import { type AbortOptions, fieldOf, isInterruption, nullOn, retry } from './retry.ts';
 import { type Connect, keepSession } from './session.ts';
 
@@ -32,7 +32,16 @@ export function runForLeader(
   lead: (leadership: Leadership) => Promise<void>,
   { id = '', acl, signal: stop }: ElectionOptions = {},
 ): Promise<void> {
-  const queue: Queue = { path, kind: 'latch-', data: id, acl, signal: stop };
+  let currentPrefix = '';
+  const onJoin = (prefix: string): void => void (currentPrefix = prefix);
+  const queue: Queue = { path, kind: 'latch-', data: id, acl, signal: stop, onJoin };
+
+  /** A backup can hold this session with the znode of an earlier term, which would block every candidate. */
+  async function deleteRestoredZnodes(zk: ZooKeeper): Promise<void> {
+    const own = await retry(() => zk.getEphemerals(childPath(path, '_c_')));
+    const restored = own.filter((znode) => !znode.startsWith(currentPrefix));
+    await Promise.all(restored.map((znode) => leave(zk, znode)));
+  }
 
   async function serveTerm(zk: ZooKeeper, lease: Lease): Promise<'resigned' | 'interrupted'> {
     const signal = stop === undefined ? lease.signal : AbortSignal.any([lease.signal, stop]);
@@ -45,6 +54,10 @@ export function runForLeader(
   }
 
   return keepSession(connect, stop, async (zk) => {
+    zk.on('state', (state) => {
+      // If that fails, ending the session deletes them too, and the candidate stands again.
+      if (state === 'connected') deleteRestoredZnodes(zk).catch(() => zk.close());
+    });
     for (;;) {
       const outcome = await takeTurn(zk, queue, (lease) => serveTerm(zk, lease));
       if (outcome === 'resigned') return;

@@ -21,6 +21,8 @@ export interface Lease {
 export interface Queue extends ZnodeOptions, AbortOptions {
   readonly path: string;
   readonly kind: 'lock-' | 'latch-';
+  /** Called with the start of the contender's path, before each znode is created. */
+  readonly onJoin?: (prefix: string) => void;
 }
 
 /** Joins the queue, calls `work` when it is this contender's turn, and leaves the queue. */
@@ -67,6 +69,7 @@ export async function listContenders(zk: ZooKeeper, queue: Queue): Promise<strin
 /** Creates exactly one znode, however often the connection is lost, and returns its path. */
 async function join(zk: ZooKeeper, queue: Queue): Promise<string> {
   const prefix = childPath(queue.path, `_c_${randomUuid()}-${queue.kind}`);
+  queue.onJoin?.(prefix);
   for (;;) {
     try {
       return await createWithParents(zk, prefix, CreateMode.EPHEMERAL_SEQUENTIAL, queue);
@@ -106,7 +109,7 @@ async function waitForTurn(
 }
 
 /** `NoNode` means that an interrupted attempt succeeded. An ended session takes its znodes with it. */
-async function leave(zk: ZooKeeper, znode: string): Promise<void> {
+export async function leave(zk: ZooKeeper, znode: string): Promise<void> {
   await retry(() => zk.delete(znode)).catch(nullOn(ErrorCode.NoNode, ErrorCode.SessionExpired));
 }
 

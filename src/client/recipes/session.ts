@@ -1,4 +1,4 @@
-/** Gives a long-running recipe a session of its own, and a new one whenever that expires. */
+/** Gives a long-running recipe a session of its own, and a new one whenever that is lost. */
 
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import type { ZooKeeper } from '../zooKeeper.ts';
@@ -20,6 +20,7 @@ export async function keepSession(
     if (zk === null) continue;
     if (zk === previous) throw new TypeError(CONNECT_ADVICE);
     previous = zk;
+    closeWhenLost(zk);
     try {
       return await run(zk);
     } catch (error) {
@@ -29,6 +30,20 @@ export async function keepSession(
       await zk.close();
     }
   }
+}
+
+/**
+ * Gives a session up once it has been disconnected for its whole timeout, as Curator does. Servers that were restored
+ * to older data refuse a client that has seen a later zxid, so it would never be told that its session has expired.
+ */
+function closeWhenLost(zk: ZooKeeper): void {
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const follow = (): void => {
+    clearTimeout(timer);
+    if (zk.state === 'disconnected') timer = setTimeout(() => void zk.close(), zk.sessionTimeoutMs);
+  };
+  zk.on('state', follow);
+  follow();
 }
 
 const CONNECT_ADVICE =

@@ -1,7 +1,7 @@
 /** Waits for watches. A watcher is not called when its session expires, so every wait also follows the client's state. */
 
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
-import type { ZooKeeper } from '../zooKeeper.ts';
+import type { Watcher, ZooKeeper } from '../zooKeeper.ts';
 import { abortable, type AbortOptions, nullOn, retry } from './retry.ts';
 
 /** Wakes a loop. A notification that arrives while the loop is busy is kept for its next `wait`. */
@@ -22,6 +22,35 @@ export class Wakeup {
   }
 }
 
+/**
+ * One watcher for all the waits of a client. The client keeps a watcher until its znode changes, so a watcher for each
+ * wait would pile up when waits are given up. Removing one takes a request, which needs a connection.
+ */
+class SharedWatcher {
+  static readonly #byClient = new WeakMap<ZooKeeper, SharedWatcher>();
+  readonly #waits = new Map<string, Set<Wakeup>>();
+
+  static of(zk: ZooKeeper): SharedWatcher {
+    const shared = SharedWatcher.#byClient.get(zk) ?? new SharedWatcher();
+    SharedWatcher.#byClient.set(zk, shared);
+    return shared;
+  }
+
+  readonly watcher: Watcher = ({ path }) => {
+    for (const wakeup of this.#waits.get(path) ?? []) wakeup.notify();
+  };
+
+  /** Returns a function that removes the wait. */
+  add(path: string, wakeup: Wakeup): () => void {
+    const waits = this.#waits.get(path) ?? new Set();
+    this.#waits.set(path, waits.add(wakeup));
+    return () => {
+      waits.delete(wakeup);
+      if (waits.size === 0) this.#waits.delete(path);
+    };
+  }
+}
+
 /** Resolves once the znode does not exist. Rejects with `SessionExpired` if the session ends first. */
 export async function waitForDeletion(
   zk: ZooKeeper,
@@ -30,12 +59,15 @@ export async function waitForDeletion(
 ): Promise<void> {
   const wakeup = new Wakeup();
   const stopListening = zk.on('state', wakeup.notify);
+  const shared = SharedWatcher.of(zk);
+  const stopWatching = shared.add(path, wakeup);
   // Unlike `exists`, `getData` leaves no watch behind on a znode that is already gone.
-  const read = () => zk.getData(path, wakeup.notify).catch(nullOn(ErrorCode.NoNode));
+  const read = () => zk.getData(path, shared.watcher).catch(nullOn(ErrorCode.NoNode));
   try {
     while ((await retry(read, { signal })) !== null) await wakeup.wait(signal);
   } finally {
     stopListening();
+    stopWatching();
   }
 }
 

@@ -113,14 +113,14 @@ export const RECIPE_MUTANTS: readonly RecipeMutant[] = [
     ['only the root is read after a reconnect', '[path, ...tree.keys()]', '[path]'],
     [
       'changes during a read are forgotten',
-      'stale.clear();\n      await refresh(zk, tree, batch, signal);',
-      'await refresh(zk, tree, batch, signal); stale.clear();',
+      'stale.clear();\n      await refresh(zk, path, tree, batch, signal);',
+      'await refresh(zk, path, tree, batch, signal); stale.clear();',
     ],
     ['descendants are not loaded', 'if (!tree.has(child)) batch.add(child);', ''],
     [
       'changes are detected by version',
-      '.stat.mzxid === stat.mzxid',
-      '.stat.version === stat.version',
+      'a.mzxid === b?.mzxid && a.mtime === b.mtime',
+      'a.version === b?.version',
     ],
     [
       'an unchanged tree is reported',

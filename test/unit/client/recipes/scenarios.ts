@@ -160,6 +160,44 @@ const BEHAVIOURS: Readonly<Record<string, Scenario>> = {
     expect(await increment(zk, '/counter')).toBe(-7);
   },
 
+  async 'waits that are given up share one watcher, and the last is still woken'({ connect }) {
+    const [holder, zk] = [await connect(), await connect()];
+    const getData = vi.spyOn(zk, 'getData');
+    const { waiter } = await withLock(holder, '/lock', async () => {
+      for (let count = 1; count <= 3; count++) {
+        const giveUp = new AbortController();
+        const attempt = withLock(zk, '/lock', () => {}, { signal: giveUp.signal });
+        await eventually(() => expect(getData).toHaveResolvedTimes(count));
+        giveUp.abort(new Error('gave up'));
+        await expect(attempt).rejects.toThrow('gave up');
+      }
+      const last = withLock(zk, '/lock', () => 'held');
+      await eventually(() => expect(getData).toHaveResolvedTimes(4));
+      expect(new Set(getData.mock.calls.map(([, watcher]) => watcher)).size).toBe(1);
+      return { waiter: last };
+    });
+    expect(await waiter).toBe('held');
+  },
+
+  async 'a cache leaves out what it may not read, unless that is its root'({ connect }) {
+    const zk = await connect();
+    await zk.addAuth('digest', 'user:password');
+    await zk.create('/config');
+    await zk.create('/config/private', '', { acl: client.CREATOR_ALL_ACL });
+    const stop = new AbortController();
+    let paths: string[] = [];
+    const watching = watchTree(connect, '/config', (tree) => void (paths = [...tree.keys()]), stop);
+    await eventually(() => expect(paths).toEqual(['/config']));
+    await zk.create('/config/private/below');
+    await zk.create('/config/public');
+    await eventually(() => expect(paths).toEqual(['/config', '/config/public']));
+    stop.abort();
+    await watching;
+    await expect(watchTree(connect, '/config/private', () => {})).rejects.toMatchObject({
+      code: ErrorCode.NoAuth,
+    });
+  },
+
   async 'a member and a cache survive the expiry of their sessions'(sessions) {
     const stop = new AbortController();
     const { signal } = stop;
