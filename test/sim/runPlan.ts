@@ -69,9 +69,6 @@ const DEFAULT_PLAN_OPTIONS: PlanOptions = {
   reconfig: false,
 };
 
-/** Small enough to fill up after a few dozen writes. */
-const JOURNAL_BYTES = 16 * 1024;
-
 const READ_ONLY_MODE = { readOnlyModeEnabled: true, localSessionsEnabled: true };
 
 /** Time from the last fault to the end of the fault phase. */
@@ -106,10 +103,9 @@ export function drawPlan(seed: number, options: Partial<PlanOptions> = {}): RunP
       ...(isReadOnlyMode ? READ_ONLY_MODE : {}),
     },
     network: drawNetwork(random),
-    // Even seeds use a journal, as a browser tab does. These choices draw no random numbers.
+    // Choosing large groups draws no random numbers.
     disk: {
       ...drawDisk(random),
-      ...(seed % 2 === 0 ? { journalBytes: JOURNAL_BYTES } : {}),
       ...(largeGroups && seed % 4 === 1 ? { prefersLargeGroups: true } : {}),
     },
     clockRates: Array.from({ length: serverCount }, () =>

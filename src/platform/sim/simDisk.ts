@@ -8,7 +8,6 @@ import type { Disk, DiskError, DiskCallback, FileEntry } from '../../core/ports/
 import { OpenDisk } from './openDisk.ts';
 import type { SimClock, SimTime } from './simClock.ts';
 import { SimFile } from './simFile.ts';
-import { SimJournal } from './simJournal.ts';
 import type { SimRandom } from './simRandom.ts';
 
 export interface SimDiskOptions {
@@ -21,8 +20,6 @@ export interface SimDiskOptions {
   readonly unflushed: UnflushedDataPolicy;
   /** Replacing a file of more than `aboveBytes` takes this long. Operations on other files continue meanwhile. */
   readonly largeFiles?: { readonly aboveBytes: number; readonly ms: readonly [number, number] };
-  /** If set, flushes go to a journal of this size, as in a browser tab. */
-  readonly journalBytes?: number;
   /** See {@link Disk.prefersLargeGroups}. */
   readonly prefersLargeGroups?: boolean;
 }
@@ -98,7 +95,6 @@ export class SimDisk {
   readonly #files = new Map<string, SimFile>();
   /** Files with bytes appended since the last flush. */
   #unflushed: string[] = [];
-  readonly #journal: SimJournal | null;
   /** Files made durable by the current flush. */
   #flushed: readonly string[] = [];
   #options: SimDiskOptions;
@@ -113,8 +109,6 @@ export class SimDisk {
     this.#time = time;
     this.#random = random;
     this.#options = options;
-    const { journalBytes } = options;
-    this.#journal = journalBytes === undefined ? null : new SimJournal(journalBytes);
   }
 
   /** Opens the directory for a new process and fences the previous owner. */
@@ -136,18 +130,13 @@ export class SimDisk {
       const reached = unflushed === 'anyPrefix' ? this.#random.integer(0, queued.length) : 0;
       for (const operation of queued.slice(0, reached)) this.#change(operation);
     }
-    const left = this.#journal?.crash();
     for (const [name, file] of this.#files) {
-      // With a journal, flushed bytes survive only if they can be recovered from it.
-      const leftBytes = left?.get(name) ?? Infinity;
-      const isWhole = leftBytes >= file.durableBytes;
-      const kept = Math.min(this.#keptBytes(file, unflushed), isWhole ? Infinity : leftBytes);
+      const kept = this.#keptBytes(file, unflushed);
       if (kept === 0 && file.durableBytes === 0 && !file.durablyNamed) this.#files.delete(name);
       else file.cutTo(kept);
     }
     this.#unflushed = [];
     this.#flushed = [];
-    this.#journal?.restart();
     this.#changed?.({ kind: 'crashed' });
   }
 
@@ -198,7 +187,6 @@ export class SimDisk {
   wipe(): void {
     assert(this.#owner === null, 'wipe a disk only while its server is down');
     this.#files.clear();
-    this.#journal?.restart();
     this.#changed?.({ kind: 'wiped' });
   }
 
@@ -212,7 +200,6 @@ export class SimDisk {
   /** Adds a durable file, as if it had been copied into the data directory. */
   put(name: string, bytes: Uint8Array): void {
     this.#files.set(name, SimFile.durable(bytes.slice()));
-    this.#journal?.commit();
   }
 
   names(): readonly string[] {
@@ -363,7 +350,6 @@ export class SimDisk {
         const { name, bytes } = operation;
         const file = this.#files.get(name) ?? this.#create(name);
         if (!this.#unflushed.includes(name)) this.#unflushed.push(name);
-        this.#journal?.append({ name, offset: file.sizeBytes, bytes });
         file.append(bytes);
         return;
       }
@@ -371,23 +357,19 @@ export class SimDisk {
         this.#flushed = this.#unflushed.sort();
         this.#unflushed = [];
         for (const name of this.#flushed) this.#files.get(name)?.makeDurable();
-        this.#journal?.flush();
         return;
       case 'truncate': {
         const file = this.#files.get(operation.name);
         if (file === undefined) return;
         file.cutTo(Math.min(operation.sizeBytes, file.sizeBytes));
         file.makeDurable();
-        this.#journal?.commit();
         return;
       }
       case 'replace':
         this.#files.set(operation.name, SimFile.durable(operation.bytes));
-        this.#journal?.commit();
         return;
       case 'remove':
         this.#files.delete(operation.name);
-        this.#journal?.commit();
         return;
       case 'list':
       case 'read':

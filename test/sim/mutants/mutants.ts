@@ -68,18 +68,6 @@ export const MUTANTS: readonly Mutant[] = [
     to: 'acknowledge();',
   },
   {
-    name: 'the journal overwrites records that are not yet in the database',
-    file: 'core/storage/journal.ts',
-    from: 'this.#endBytes += bytes.length;',
-    to: 'this.#endBytes = bytes.length;',
-  },
-  {
-    name: 'the journal reports one record too many as written',
-    file: 'core/storage/journal.ts',
-    from: 'return this.#lastNumber;',
-    to: 'return this.#lastNumber + 1;',
-  },
-  {
     name: 'acceptedEpoch is not written',
     file: 'core/storage/epochFiles.ts',
     from: 'this.#write(ACCEPTED_EPOCH_FILE, value, (result) => {',

@@ -5,7 +5,7 @@
  *     owner                     the id of the only owner that may write
  *     [name, offset, length]    a byte range of a file in ZooKeeper's format
  *     unfinished/<name>         present while a large file is being written
- *     ['journal', 1, 0]         present while the journal may have newer data
+ *     ['journal', 1, 0]         present while the journal of an earlier release may have newer data
  */
 
 import { promisifyRequest, type UseStore } from 'idb-keyval';

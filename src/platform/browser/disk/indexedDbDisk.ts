@@ -4,9 +4,6 @@
  *
  * IndexedDB runs write transactions one at a time, so a large new file is split over several transactions to let other
  * operations run in between.
- *
- * With a journal, a flush appends a journal record instead, and each database transaction also stores the data that
- * is only in the journal. `src/core/storage/journal.ts` explains why nothing is lost.
  */
 
 import { keys, promisifyRequest, type UseStore } from 'idb-keyval';
@@ -31,29 +28,13 @@ import {
   unfinishedKeyRange,
   fileKeyRange,
 } from './diskRecords.ts';
-import type { JournalAppend } from '../../../core/storage/journal.ts';
 import { recoverForServer } from './journalRecovery.ts';
-import { JOURNAL_KEY, journalMark, parseKey } from './recordKeys.ts';
+import { JOURNAL_KEY, parseKey } from './recordKeys.ts';
 import { DiskFile, joinRecords, plannedSegments, type Segment } from './diskFile.ts';
 import { DeletedError, convertStorageError, FencedError } from './diskFailure.ts';
 
 /** How many records of a large file are written per transaction (1 MiB). A log flush may have to wait for one. */
 const SLICE_RECORDS_COUNT = 4;
-
-/** A journal that flushes faster than the database. */
-export interface DiskJournal {
-  /**
-   * Returns a function that writes and flushes these bytes, or null if the journal is full. Call the functions in
-   * order.
-   */
-  add(appended: readonly JournalAppend[]): (() => Promise<void>) | null;
-  /**
-   * Declares that the next database transaction stores everything added so far. Returns the record number to store with
-   * it.
-   */
-  commit(): number;
-  close(): void;
-}
 
 export class IndexedDbDisk implements Disk {
   readonly meta: DiskMeta;
@@ -63,10 +44,6 @@ export class IndexedDbDisk implements Disk {
   readonly #operations: (() => Promise<void>)[] = [];
   /** Large files being written in the background. Each promise resolves when its call completes, and never rejects. */
   readonly #replacing = new Map<string, Promise<void>>();
-  /** The appends since the last flush. */
-  #appended: JournalAppend[] = [];
-  #journal: DiskJournal | null = null;
-  #closed = false;
   #running = false;
   #failure: DiskError | null = null;
 
@@ -121,51 +98,11 @@ export class IndexedDbDisk implements Disk {
   }
 
   append(name: string, bytes: Uint8Array): void {
-    const file = this.#file(name);
-    this.#appended.push({ name, offset: file.sizeBytes, bytes });
-    file.append(bytes);
+    this.#file(name).append(bytes);
   }
 
   flush(done: DiskCallback<void>): void {
-    const appended = this.#appended;
-    const write = this.#journal?.add(appended);
-    if (!write) {
-      this.store(done);
-      return;
-    }
-    this.#appended = [];
-    this.#enqueue('', done, async () => {
-      await this.#replaced(appended);
-      await write();
-    });
-  }
-
-  /** Writes all pending data to the database. */
-  store(done: DiskCallback<void>): void {
     this.#change('', done, () => 'all');
-  }
-
-  /**
-   * Sends flushes to the journal that `begin` returns, or to the database if it returns null. `begin` updates the
-   * database through `write`, which throws if we no longer own the directory. Call this once.
-   */
-  useJournal(
-    begin: (write: (change: StoreMutation) => Promise<void>) => Promise<DiskJournal | null>,
-  ): void {
-    this.#enqueue(
-      '',
-      () => {},
-      async () => {
-        this.#journal = await begin((change) => this.#write(change));
-        if (this.#closed) this.#journal?.close();
-      },
-    );
-  }
-
-  /** Releases the journal for the next owner. Call it after the server has stopped. */
-  close(): void {
-    this.#closed = true;
-    this.#journal?.close();
   }
 
   truncate(name: string, sizeBytes: number, done: DiskCallback<void>): void {
@@ -240,16 +177,14 @@ export class IndexedDbDisk implements Disk {
     file: string,
     done: DiskCallback<void>,
     change: StoreMutation,
-    { writes, number }: Unstored = this.#takeUnstored(),
+    writes: readonly FileRecord[] = this.#takeUnstored(),
   ): void {
     this.#enqueue(file, done, async () => {
-      // With a journal, the record number must be stored even without data, because the journal now reuses its space.
-      if (file === '' && writes.length === 0 && number === null) return;
-      await this.#replaced(writes);
+      if (file === '' && writes.length === 0) return;
+      for (const { name } of writes) await this.#replacing.get(name);
       await this.#write((records) => {
         for (const { name, segment, bytes } of writes)
           records.put(bytes, segmentKey(name, segment));
-        if (number !== null) records.put(journalMark(number), JOURNAL_KEY);
         return change(records);
       });
       for (const { segment } of writes) segment.bytes = null;
@@ -257,16 +192,8 @@ export class IndexedDbDisk implements Disk {
   }
 
   /** Turns all bytes that are not in the database yet into records. */
-  #takeUnstored(): Unstored {
-    this.#appended = [];
-    return {
-      writes: [...this.#files].flatMap(([name, file]) => this.#pending(name, file)),
-      number: this.#journal?.commit() ?? null,
-    };
-  }
-
-  async #replaced(files: readonly { readonly name: string }[]): Promise<void> {
-    for (const { name } of files) await this.#replacing.get(name);
+  #takeUnstored(): readonly FileRecord[] {
+    return [...this.#files].flatMap(([name, file]) => this.#pending(name, file));
   }
 
   #writeBeside(name: string, done: DiskCallback<void>, write: () => Promise<void>): void {
@@ -363,12 +290,10 @@ export class IndexedDbDisk implements Disk {
     try {
       await this.#store('readwrite', (records) => {
         const { transaction } = records;
-        const mark = this.#journal && records.get(JOURNAL_KEY);
         const owner = records.get(OWNER_KEY);
         const asked = change(records);
         owner.onsuccess = () => {
-          // A missing mark means that we closed the journal and a reader has since moved its content to the database.
-          if (owner.result !== this.#owner || (mark !== null && mark.result === undefined)) {
+          if (owner.result !== this.#owner) {
             // We set an owner when we opened the directory, so one without an owner was deleted and recreated.
             refusal = owner.result === undefined ? new DeletedError() : new FencedError();
             transaction.abort();
@@ -439,13 +364,7 @@ export class IndexedDbDisk implements Disk {
  * Issues the requests of a write transaction. Returns `all` if it has issued every request, so that the transaction can
  * commit early, or `more` if request callbacks may issue further ones.
  */
-export type StoreMutation = (records: IDBObjectStore) => 'all' | 'more';
-
-interface Unstored {
-  readonly writes: readonly FileRecord[];
-  /** The number of the last journal record that `writes` covers, or null without a journal. */
-  readonly number: number | null;
-}
+type StoreMutation = (records: IDBObjectStore) => 'all' | 'more';
 
 interface FileRecord {
   readonly name: string;

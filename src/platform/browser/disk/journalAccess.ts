@@ -6,8 +6,7 @@
 /** A subset of `FileSystemSyncAccessHandle`, which exists only in Workers and is missing from the DOM types. */
 export interface JournalAccess {
   read(into: Uint8Array, from: { readonly at: number }): number;
-  write(bytes: Uint8Array, to: { readonly at: number }): number;
-  flush(): void;
+  truncate(sizeBytes: number): void;
   getSize(): number;
   close(): void;
 }
@@ -19,10 +18,7 @@ interface JournalFile extends FileSystemFileHandle {
 /** Delay between attempts to open a file that is in use. A closed page releases it within 40 ms. */
 const RETRY_MS = 20;
 
-/**
- * The fixed size of a journal, which is part of the storage format. It holds about 500 small writes, which take a few
- * milliseconds to move to the database.
- */
+/** The fixed size of a journal, which is part of the storage format. */
 export const JOURNAL_BYTES = 256 * 1024;
 
 /**
@@ -33,14 +29,13 @@ export const JOURNAL_BYTES = 256 * 1024;
  */
 export async function findJournal(
   databaseName: string,
-  create: boolean,
 ): Promise<JournalFile | 'missing' | 'unsupported'> {
   // `navigator.storage` is undefined on plain http, although the DOM types say otherwise.
   const { storage } = navigator as { storage?: StorageManager };
   if (storage === undefined || !('getDirectory' in storage)) return 'unsupported';
   const folder = await storage.getDirectory();
   try {
-    const file = await folder.getFileHandle(fileNameOf(databaseName), { create });
+    const file = await folder.getFileHandle(fileNameOf(databaseName));
     return 'createSyncAccessHandle' in file ? (file as JournalFile) : 'unsupported';
   } catch (error) {
     if (error instanceof DOMException && error.name === 'NotFoundError') return 'missing';

@@ -1,10 +1,11 @@
 /**
- * Copies the data that only a server's journal has into the database. This runs before a data directory is opened or
- * read, so that other code deals only with the database.
+ * Moves the journal that an earlier release left into the database. This runs before a data directory is opened or
+ * read, so that other code deals only with the database. One transaction stores the writes and removes the journal's
+ * mark, and only then is the file emptied, so a crash at any point loses nothing.
  */
 
 import { promisifyRequest, type UseStore } from 'idb-keyval';
-import { type JournalAppend, readPendingAppends } from '../../../core/storage/journal.ts';
+import { type JournalAppend, readPendingAppends } from './journalFormat.ts';
 import { joinRecords } from './diskFile.ts';
 import { completed, segmentKey } from './diskRecords.ts';
 import { JOURNAL_FORMAT, JOURNAL_KEY } from './recordKeys.ts';
@@ -59,14 +60,18 @@ export async function recoverJournal(
   timeoutMs = RELEASE_TIMEOUT_MS,
 ): Promise<Recovery> {
   if ((await markOf(store)) === undefined) return 'done';
-  const file = await findJournal(databaseName, false).catch(throwReadError);
+  const file = await findJournal(databaseName).catch(throwReadError);
   if (file === 'missing') return 'missing';
   if (file === 'unsupported') throw new JournalReadError('this page has no private file system');
   const journal = await openJournal(file, timeoutMs).catch(throwReadError);
   if (journal === null) return 'inUse';
   try {
+    // Another Worker may have moved the journal while we waited for it.
+    if ((await markOf(store)) === undefined) return 'done';
     if (journal.getSize() < JOURNAL_BYTES) return 'missing';
     while (!(await moveToDatabase(journal, store)));
+    // Deleting the file would require closing it first, and a tab of an earlier release could write to it in between.
+    journal.truncate(0);
     return 'done';
   } finally {
     journal.close();

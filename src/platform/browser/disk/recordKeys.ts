@@ -16,12 +16,8 @@ export function parseKey(key: IDBValidKey): { name: string; segment: Segment } |
 }
 
 /**
- * Present while a journal may hold newer data than the database. To a version without journal support it looks like a
- * file that starts at byte 1. That version treats the directory as corrupt and leaves it alone, instead of voting
- * without the newest writes.
+ * Present while the journal of an earlier release may hold newer data than the database. Its value is
+ * `{ format, number }`, where `number` is the last journal record that is in the database.
  */
 export const JOURNAL_KEY: IDBValidKey = [JOURNAL_NAME, 1, 0];
 export const JOURNAL_FORMAT = 1;
-
-/** Builds the value for {@link JOURNAL_KEY}. `number` is the last journal record that is in the database. */
-export const journalMark = (number: number): unknown => ({ format: JOURNAL_FORMAT, number });

@@ -1,7 +1,7 @@
 /**
  * Reads and replaces a server's data directory in IndexedDB from outside the server. Reads run in another Worker while
- * the server runs, in slices so that they do not block its writes, and after its journal has been stored. A replacement
- * is one transaction, and requires the server to be stopped.
+ * the server runs, in slices so that they do not block its writes. A replacement is one transaction, and
+ * requires the server to be stopped.
  */
 
 import { promisifyRequest, type UseStore } from 'idb-keyval';

@@ -1,12 +1,7 @@
-/**
- * The parts of the browser's private file system that a journal uses, for tests in Node. Each file has one access handle
- * at a time. A power cut loses some or all of the writes that were not flushed.
- */
+/** The parts of the browser's private file system that journal recovery uses. A file has one handle at a time. */
 
 import { vi } from 'vitest';
 import type { JournalAccess } from '../../../../src/platform/browser/disk/journalAccess.ts';
-
-const SECTOR_BYTES = 64;
 
 export class PrivateFiles {
   readonly #files = new Map<string, PrivateFile>();
@@ -19,14 +14,9 @@ export class PrivateFiles {
     vi.stubGlobal('navigator', { storage: { getDirectory } });
   }
 
-  get names(): readonly string[] {
-    return [...this.#files.keys()];
-  }
-
-  /** Makes a file that looks as if it had been used before. */
-  prepare(name: string): PrivateFile {
+  add(name: string, bytes: Uint8Array): PrivateFile {
     const file = new PrivateFile();
-    file.durable = new Uint8Array(1);
+    file.durable = bytes;
     this.#files.set(name, file);
     return file;
   }
@@ -35,26 +25,19 @@ export class PrivateFiles {
     this.#files.delete(name);
   }
 
-  readonly #getFileHandle = (name: string, { create }: { create: boolean }): Promise<unknown> => {
+  readonly #getFileHandle = (name: string): Promise<unknown> => {
     if (this.failure !== null) return Promise.reject(this.failure);
-    const file = this.#files.get(name) ?? (create ? new PrivateFile() : null);
-    if (file === null) return Promise.reject(new DOMException('no such file', 'NotFoundError'));
-    this.#files.set(name, file);
+    const file = this.#files.get(name);
+    if (file === undefined)
+      return Promise.reject(new DOMException('no such file', 'NotFoundError'));
     return Promise.resolve({
-      getFile: () => Promise.resolve({ size: file.durable.length }),
       createSyncAccessHandle: () => file.open(),
     });
   };
 }
 
-export class PrivateFile {
+class PrivateFile {
   durable: Uint8Array = new Uint8Array(0);
-  /** Called before each flush. True: the power is cut instead. */
-  cutsPower: () => boolean = () => false;
-  /** Whether a sector that was not flushed is lost in a power cut. */
-  loses: () => boolean = () => false;
-  /** Writes and flushes since the beginning. */
-  flushCount = 0;
   /** How many bytes a read at that position may return. The spec reports a failed read as 0 or a short count. */
   readLimitBytes: (at: number) => number = () => Infinity;
   #isOpen = false;
@@ -64,7 +47,6 @@ export class PrivateFile {
       return Promise.reject(new DOMException('in use', 'NoModificationAllowedError'));
     }
     this.#isOpen = true;
-    let unflushed: { readonly at: number; readonly bytes: Uint8Array }[] = [];
     let isClosed = false;
     const check = (): void => {
       if (isClosed) throw new DOMException('closed', 'InvalidStateError');
@@ -79,18 +61,9 @@ export class PrivateFile {
         into.set(bytes);
         return bytes.length;
       },
-      write: (bytes, { at }) => {
+      truncate: (sizeBytes) => {
         check();
-        unflushed.push({ at, bytes: bytes.slice() });
-        return bytes.length;
-      },
-      flush: () => {
-        check();
-        const isCut = this.cutsPower();
-        for (const { at, bytes } of unflushed) this.#write(bytes, at, isCut);
-        unflushed = [];
-        this.flushCount += 1;
-        if (isCut) throw new DOMException('the power was cut', 'UnknownError');
+        this.durable = this.durable.slice(0, sizeBytes);
       },
       getSize: () => this.durable.length,
       close: () => {
@@ -98,15 +71,5 @@ export class PrivateFile {
         isClosed = true;
       },
     });
-  }
-
-  #write(bytes: Uint8Array, at: number, isCut: boolean): void {
-    const grown = new Uint8Array(Math.max(this.durable.length, at + bytes.length));
-    grown.set(this.durable);
-    for (let from = 0; from < bytes.length; from += SECTOR_BYTES) {
-      if (isCut && this.loses()) continue;
-      grown.set(bytes.subarray(from, from + SECTOR_BYTES), at + from);
-    }
-    this.durable = grown;
   }
 }

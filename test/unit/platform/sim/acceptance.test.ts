@@ -76,9 +76,3 @@ describe('simulated disk that loses all unflushed bytes', () => {
 describe('simulated disk that keeps a random prefix of unflushed bytes', () => {
   diskAcceptance(test, () => Promise.resolve(simDiskHarness('anyPrefix')));
 });
-
-describe('simulated disk with a journal', () => {
-  diskAcceptance(test, () =>
-    Promise.resolve(simDiskHarness('anyPrefix', { journalBytes: 16 * 1024 })),
-  );
-});
