@@ -5,7 +5,6 @@
  */
 
 import { promisifyRequest, type UseStore } from 'idb-keyval';
-import type { NamedBytes } from '../../../inspect/data/dataFiles.ts';
 import { INSTALLING_FILE } from '../../../core/storage/dataDirectory.ts';
 import { joinRecords, type Segment } from './diskFile.ts';
 import {
@@ -37,6 +36,11 @@ const MAX_READS_COUNT = 10;
 const READ_AGAIN_AFTER_MS = 100;
 /** These files are overwritten under the same key, so they are read in the transaction that lists all files. */
 const SMALL_FILES = ['acceptedEpoch', 'currentEpoch', 'currentEpoch.tmp'] as const;
+
+interface FileContent {
+  readonly path: string;
+  readonly bytes: Uint8Array;
+}
 
 export interface StoredFile {
   readonly name: string;
@@ -97,7 +101,7 @@ export class StoredDirectory {
   async read(
     progress: BytesProgress = () => {},
     isWanted: (name: string) => boolean = () => true,
-  ): Promise<readonly NamedBytes[]> {
+  ): Promise<readonly FileContent[]> {
     for (let tries = 0; tries < MAX_READS_COUNT; tries++) {
       if (tries > 0) await new Promise((resolve) => setTimeout(resolve, READ_AGAIN_AFTER_MS));
       const files = await this.#tryRead(await this.#list(), progress, isWanted);
@@ -113,7 +117,7 @@ export class StoredDirectory {
    * back.
    */
   async replace(
-    files: readonly NamedBytes[],
+    files: readonly FileContent[],
     diskId: string,
     owner: string,
     signal: AbortSignal,
@@ -182,7 +186,7 @@ export class StoredDirectory {
     { segments: found, small }: Listing,
     progress: BytesProgress,
     isWanted: (name: string) => boolean,
-  ): Promise<readonly NamedBytes[] | null> {
+  ): Promise<readonly FileContent[] | null> {
     if (found.has(INSTALLING_FILE)) return null;
     this.#clearCacheOnNewEpoch(small);
     const segments = new Map([...found].filter(([name]) => isWanted(name)));
@@ -307,7 +311,7 @@ function* slicesOf(segments: readonly Segment[]): Generator<readonly Segment[]> 
 /** Builds and stores one record at a time. */
 function putAll(
   store: IDBObjectStore,
-  files: readonly NamedBytes[],
+  files: readonly FileContent[],
   progress: BytesProgress,
 ): void {
   const totalBytes = files.reduce((sum, { bytes }) => sum + bytes.length, 0);
@@ -327,7 +331,7 @@ function putAll(
 }
 
 function* recordsOf(
-  files: readonly NamedBytes[],
+  files: readonly FileContent[],
 ): Generator<{ readonly key: IDBValidKey; readonly bytes: Uint8Array }> {
   for (const { path: name, bytes } of files) {
     // An empty file is one empty record.

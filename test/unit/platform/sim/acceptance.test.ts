@@ -1,10 +1,6 @@
 import { describe, test } from 'vitest';
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
-import {
-  DEFAULT_DISK,
-  SimDisk,
-  type SimDiskOptions,
-} from '../../../../src/platform/sim/simDisk.ts';
+import { DEFAULT_DISK, SimDisk } from '../../../../src/platform/sim/simDisk.ts';
 import { SimNetwork } from '../../../../src/platform/sim/simNetwork.ts';
 import { SimRandom } from '../../../../src/platform/sim/simRandom.ts';
 import { diskAcceptance, type DiskHarness } from '../../../acceptance/disk.ts';
@@ -32,12 +28,9 @@ function simNetworkHarness(cutSegments: boolean): NetworkHarness {
   };
 }
 
-function simDiskHarness(
-  unflushed: 'lost' | 'anyPrefix',
-  more: Partial<SimDiskOptions> = {},
-): DiskHarness {
+function simDiskHarness(unflushed: 'lost' | 'anyPrefix'): DiskHarness {
   const time = new SimTime();
-  const medium = new SimDisk(time, new SimRandom(2), { ...DEFAULT_DISK, unflushed, ...more });
+  const medium = new SimDisk(time, new SimRandom(2), { ...DEFAULT_DISK, unflushed });
   let clock = new SimClock(time);
   let disk = medium.open(clock);
   return {
