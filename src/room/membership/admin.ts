@@ -133,6 +133,8 @@ export interface TabFault {
   readonly by: number;
   /** When it expires, by this browser's wall clock. */
   readonly endsAtMs: number;
+  /** Whether it was given a duration of its own. Older versions do not say. */
+  readonly isTimed?: boolean | undefined;
 }
 
 export interface RoomFault extends TabFault {
@@ -152,7 +154,7 @@ export interface ControlAdmin {
   readonly faults: readonly RoomFault[];
   /**
    * Injects or removes a fault, given as a line of the fault language such as `freeze 2`. The fault expires after
-   * `durationMs` (default: one minute). Resolves with null, or with a message for the user if it was refused.
+   * `durationMs` (default: one minute; `Infinity`: the maximum). Resolves with null, or with a message for the user if it was refused.
    * Membership commands such as `promote 4` are accepted too, and do not expire.
    */
   fault(line: string, durationMs?: number): Promise<string | null>;
