@@ -56,6 +56,7 @@ beforeAll(async () => {
       `openssl pkcs12 -export -in ${name}.pem -out ${name}.p12 -passout pass:${PASSWORD}`,
     );
   }
+  await copyStore('keytool.jks', '-deststoretype JKS');
   await copyStore('keytool.p12', '-deststoretype PKCS12');
   await shell(
     `keytool -importcert -noprompt -file ca.pem -keystore trust.p12 -storepass ${PASSWORD}`,
@@ -86,7 +87,7 @@ async function securePair(follower: Kind, leader: Kind, extra: readonly string[]
         'fips-mode=false',
         'serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory',
         `secureClientPortAddress=${HOST}`,
-        ...storeLines('ssl.quorum', 'keytool.p12'),
+        ...storeLines('ssl.quorum', 'keytool.jks'),
         ...storeLines('ssl', 'server.p12'),
         ...extra,
       ],
@@ -195,11 +196,9 @@ test('zkCli.sh connects over TLS, and the x509 super user is honoured across TLS
   expect(Buffer.from((await client.getData('/own')).data ?? []).toString()).toBe('from Java');
 });
 
-test.each([
-  ['old.jks', '-deststoretype JKS', 'old.p12'],
-  ['rc2.p12', '-J-Dkeystore.pkcs12.legacy', 'rc2-new.p12'],
-])('%s stops the server, and the command in its log converts it', async (name, options, target) => {
-  await copyStore(name, options);
+test('a JCEKS store stops the server, and the command in its log converts it', async () => {
+  const [name, target] = ['old.jceks', 'old.p12'];
+  await copyStore(name, '-deststoretype JCEKS');
   const config = ['sslQuorum=true', ...storeLines('ssl.quorum', name)];
   const ensemble = await mixedEnsemble(
     { 1: 'tabkeeper', 2: 'tabkeeper' },

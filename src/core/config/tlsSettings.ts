@@ -261,11 +261,10 @@ function readStore(cfg: Entries, name: string, contents: string): StoreSettings 
   const valueOf = (field: string): string => cfg.get(`${name}.${field}`)?.value ?? '';
   const location = valueOf('location');
   if (location === '') {
-    const message = `${name}.location is not set; TLS needs a PEM or PKCS12 file with ${contents}`;
+    const message = `${name}.location is not set; TLS needs a JKS, PKCS12 or PEM file with ${contents}`;
     throw new ConfigError(null, message);
   }
-  // JKS passes here, because keytool writes PKCS12 whatever the file is called, and Java loads that
-  // as type JKS. The file's content decides.
+  // The file's content decides, because Java also loads a PKCS12 file as type JKS, and the reverse.
   const type = cfg.get(`${name}.type`);
   if (type !== null && !/^(PEM|PKCS12|JKS|)$/i.test(type.value)) {
     throw invalid(type, 'this store type is not supported; convert the store to PKCS12 or PEM');

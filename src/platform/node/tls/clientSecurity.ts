@@ -1,9 +1,16 @@
 /** The `tls` option of `tabkeeper/client`. */
 
-import { createSecureContext, type SecureContext } from 'node:tls';
+import { X509Certificate } from 'node:crypto';
+import {
+  checkServerIdentity,
+  createSecureContext,
+  type PeerCertificate,
+  type SecureContext,
+} from 'node:tls';
 import { errorMessage } from '../../../core/base/errors.ts';
 import type { TransportSecurity } from '../tcpNetwork.ts';
 import { dialTls } from './dialTls.ts';
+import { isIssuedFor } from './hostVerification.ts';
 import type { TlsOptions } from './tlsOptions.ts';
 
 /** Netty's default, which the Java client uses. The session timeout may end an attempt earlier. */
@@ -19,6 +26,11 @@ export function clientSecurity(tls: true | TlsOptions): TransportSecurity {
   const { servername, rejectUnauthorized } = options;
   const connectOptions = {
     secureContext,
+    // The Java client accepts names that Node does not, such as `*.zk-hs`.
+    checkServerIdentity: (host: string, certificate: PeerCertificate) =>
+      isIssuedFor(new X509Certificate(certificate.raw), host)
+        ? undefined
+        : checkServerIdentity(host, certificate),
     ...(servername === undefined ? {} : { servername }),
     ...(rejectUnauthorized === undefined ? {} : { rejectUnauthorized }),
   };

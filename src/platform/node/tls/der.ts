@@ -1,7 +1,15 @@
-/** Reads DER, the encoding of certificates and PKCS12 files (ITU-T X.690). */
+/**
+ * Reads DER, the encoding of certificates and PKCS12 files (ITU-T X.690). Also reads BER's indefinite lengths and
+ * split strings, which Bouncy Castle writes.
+ */
+
+const INDEFINITE_LENGTH = 0x80;
+const CONSTRUCTED = 0x20;
+const END_MARK_BYTES = 2;
+const MAX_DEPTH = 32;
 
 /** The bytes are not the expected DER structure. */
-class DerError extends Error {
+export class DerError extends Error {
   override readonly name = 'DerError';
 }
 
@@ -13,16 +21,25 @@ export class Der {
   readonly encoded: Buffer;
 
   /** Reads the value at the start of `bytes`. */
-  constructor(bytes: Buffer) {
+  constructor(bytes: Buffer, depth = 0) {
     const [tag, first] = bytes;
     if (tag === undefined || first === undefined) throw new DerError('a value is truncated');
+    this.tag = tag;
+    if (first === INDEFINITE_LENGTH) {
+      if (depth > MAX_DEPTH) throw new DerError('its values are nested too deeply');
+      let mark = 2;
+      while (bytes[mark] !== 0 || bytes[mark + 1] !== 0)
+        mark += new Der(bytes.subarray(mark), depth + 1).encoded.length;
+      this.content = bytes.subarray(2, mark);
+      this.encoded = bytes.subarray(0, mark + END_MARK_BYTES);
+      return;
+    }
     const lengthBytes = first < 0x80 ? 0 : first - 0x80;
-    if (first === 0x80 || lengthBytes > 4) throw new DerError('a length is not in DER form');
+    if (lengthBytes > 4) throw new DerError('a length is not in DER form');
     const start = 2 + lengthBytes;
     if (start > bytes.length) throw new DerError('a value is truncated');
     const end = start + (lengthBytes === 0 ? first : bytes.readUIntBE(2, lengthBytes));
     if (end > bytes.length) throw new DerError('a value is truncated');
-    this.tag = tag;
     this.content = bytes.subarray(start, end);
     this.encoded = bytes.subarray(0, end);
   }
@@ -45,6 +62,12 @@ export class Der {
       if (child === undefined) throw new DerError('a value is missing');
       return child;
     }, this);
+  }
+
+  /** The bytes of an octet string. */
+  get octets(): Buffer {
+    if ((this.tag & CONSTRUCTED) === 0) return this.content;
+    return Buffer.concat(this.children.map(({ content }) => content));
   }
 
   /** The content as a non-negative integer. */

@@ -30,15 +30,29 @@ export async function verifyHost(
 }
 
 /** The common name counts only if the certificate has no alternative names (`ZKHostnameVerifier`). */
-function isIssuedFor(certificate: X509Certificate, host: string): boolean {
-  if (!/(^|, )(DNS|IP Address):/.test(certificate.subjectAltName ?? '')) {
-    return certificate.checkHost(host, { subject: 'always' }) !== undefined;
+export function isIssuedFor(certificate: X509Certificate, host: string): boolean {
+  // Node escapes any comma or line break within a name.
+  const altNames = certificate.subjectAltName?.split(', ') ?? [];
+  if (!altNames.some((name) => /^(DNS|IP Address):/.test(name))) {
+    // Node leaves `subject` undefined if it is empty.
+    const parts = (certificate.subject || '').split(/\n| \+ /);
+    return valuesOf(parts, 'CN=').some((name) => matchesName(name, host));
   }
-  const match =
-    isIP(host) === 0
-      ? certificate.checkHost(host, { subject: 'never' })
-      : certificate.checkIP(host);
-  return match !== undefined;
+  if (isIP(host) !== 0) return certificate.checkIP(host) !== undefined;
+  return valuesOf(altNames, 'DNS:').some((name) => matchesName(name, host));
+}
+
+const valuesOf = (names: readonly string[], prefix: string): readonly string[] =>
+  names.filter((name) => name.startsWith(prefix)).map((name) => name.slice(prefix.length));
+
+/** A `*` stands for any text without a dot. OpenSSL also demands two labels after it, which rules out `*.zk-hs`. */
+function matchesName(pattern: string, hostName: string): boolean {
+  const host = hostName.toLowerCase();
+  const [prefix = '', suffix, ...others] = pattern.toLowerCase().split('*');
+  if (suffix === undefined) return host === prefix;
+  const rest = host.slice(prefix.length);
+  if (others.length > 0 || !host.startsWith(prefix) || !rest.endsWith(suffix)) return false;
+  return !rest.slice(0, rest.length - suffix.length).includes('.');
 }
 
 /** The owner of an address controls its reverse record, so the name must resolve back to it. */

@@ -1,17 +1,23 @@
 /** Loads key stores and trust stores. The format is detected from the content. */
 
-import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { createPrivateKey, getCiphers, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { ConfigError } from '../../../core/config/configError.ts';
 import type { StoreSettings } from '../../../core/config/tlsSettings.ts';
 import { readTextFile } from '../textFile.ts';
+import { Der } from './der.ts';
+import { readJks } from './jks.ts';
+import { passwordEncodings } from './passwordEncryption.ts';
+import { decryptKey, readPkcs12 } from './pkcs12.ts';
 import {
-  readPkcs12,
+  IntegrityError,
+  KeyPasswordError,
   type StoreContents,
+  type StoreUse,
   UnsupportedAlgorithmError,
   WrongPasswordError,
-} from './pkcs12.ts';
+} from './storeContents.ts';
 
 export interface KeyStore {
   readonly key: KeyObject;
@@ -19,18 +25,15 @@ export interface KeyStore {
   readonly chain: readonly [X509Certificate, ...X509Certificate[]];
 }
 
-/** By the first four bytes. */
-const JAVA_FORMATS: ReadonlyMap<string, string> = new Map([
-  ['feedfeed', 'JKS'],
-  ['cececece', 'JCEKS'],
-]);
+const JKS_MAGIC = 'feedfeed';
+const JCEKS_MAGIC = 'cececece';
 /** A sequence that starts with the version number, 3. */
 const PKCS12_START = /^30(8[0-4])?(..){0,4}020103/;
 const PEM_BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----[^]*?-----END \1-----/g;
 
 /** @throws ConfigError that names the setting, the file and the cause */
 export function loadKeyStore(store: StoreSettings): KeyStore {
-  const { keys, certificates } = readStore(store);
+  const { keys, certificates } = readStore(store, 'keys');
   const [key] = keys;
   if (key === undefined || keys.length > 1) {
     throw storeError(
@@ -51,48 +54,50 @@ export function loadKeyStore(store: StoreSettings): KeyStore {
 
 /** @throws ConfigError that names the setting, the file and the cause */
 export function loadTrustStore(store: StoreSettings): readonly X509Certificate[] {
-  const { certificates, markedTrusted } = readStore(store);
+  const { certificates, markedTrusted } = readStore(store, 'trust');
   if (certificates.length === 0) throw storeError(store, 'it contains no certificates');
   // Java trusts only the marked ones, but OpenSSL marks none by default.
   return markedTrusted.length > 0 ? markedTrusted : certificates;
 }
 
-function readStore(store: StoreSettings): StoreContents {
+function readStore(store: StoreSettings, use: StoreUse): StoreContents {
   const password = readPassword(store);
   try {
-    return parseStore(store, password);
+    return parseStore(store, password, use);
   } catch (error) {
     if (error instanceof ConfigError) throw error;
     throw storeError(store, describeFailure(store, password, error));
   }
 }
 
-function parseStore(store: StoreSettings, password: string): StoreContents {
+function parseStore(store: StoreSettings, password: string, use: StoreUse): StoreContents {
   const bytes = readFileSync(store.location);
-  const javaFormat = JAVA_FORMATS.get(bytes.toString('hex', 0, 4));
-  if (javaFormat !== undefined) {
-    const problem = `${javaFormat} stores are not supported; convert it with: ${convertCommand(store)}`;
+  const magic = bytes.toString('hex', 0, 4);
+  if (magic === JKS_MAGIC) return readJks(bytes, password, use);
+  if (magic === JCEKS_MAGIC) {
+    const problem = `JCEKS stores are not supported; convert it with: ${convertCommand(store)}`;
     throw storeError(store, problem);
   }
-  if (PKCS12_START.test(bytes.toString('hex', 0, 9))) return readPkcs12(bytes, password);
+  if (PKCS12_START.test(bytes.toString('hex', 0, 9))) return readPkcs12(bytes, password, use);
   // Zero bytes are removed so that UTF-16 is recognized too.
   if (bytes.toString('latin1').replaceAll('\0', '').includes('-----BEGIN ')) {
-    return readPem(readTextFile(store.location), password);
+    return readPem(readTextFile(store.location), password, use);
   }
   throw storeError(
     store,
     /\.bcfks$/i.test(store.location)
       ? 'BCFKS stores are not supported; convert it to PKCS12 or PEM'
-      : 'it is neither a PEM nor a PKCS12 file',
+      : 'it is not a JKS, PKCS12 or PEM file',
   );
 }
 
-function readPem(text: string, password: string): StoreContents {
+function readPem(text: string, password: string, use: StoreUse): StoreContents {
   const blocks = [...text.replace(/\s*[\r\n]\s*/g, '\n').matchAll(PEM_BLOCK)];
   const labelled = (label: string): readonly string[] =>
     blocks.filter((block) => block[1]?.endsWith(label)).map(([block]) => block);
   return {
-    keys: labelled('PRIVATE KEY').map((block) => readPemKey(block, password)),
+    keys:
+      use === 'trust' ? [] : labelled('PRIVATE KEY').map((block) => readPemKey(block, password)),
     certificates: labelled('CERTIFICATE').map((block) => new X509Certificate(block)),
     markedTrusted: [],
   };
@@ -105,8 +110,21 @@ function readPemKey(block: string, passphrase: string): KeyObject {
     return createPrivateKey({ key, passphrase });
   } catch (cause) {
     if (!block.includes('ENCRYPTED')) throw cause;
-    throw new WrongPasswordError('the key cannot be decrypted', { cause });
+    const cipher = /^DEK-Info: *([\w-]+)/m.exec(block)?.[1];
+    if (cipher === undefined) return readLegacyPemKey(block, passphrase);
+    if (getCiphers().includes(cipher.toLowerCase())) throw new WrongPasswordError();
+    throw new Error(`its key is encrypted with ${cipher}, which is not supported; use AES`, {
+      cause,
+    });
   }
+}
+
+/** Node lacks some ciphers that Java reads, and its error does not say whether the password is the cause. */
+function readLegacyPemKey(block: string, password: string): KeyObject {
+  const encrypted = new Der(Buffer.from(block.replace(/-----.*?-----/g, ''), 'base64'));
+  const key = decryptKey(encrypted, passwordEncodings(password));
+  if (key === null) throw new WrongPasswordError();
+  return key;
 }
 
 function readPassword({ name, password, passwordPath }: StoreSettings): string {
@@ -121,14 +139,23 @@ function readPassword({ name, password, passwordPath }: StoreSettings): string {
 }
 
 function describeFailure(store: StoreSettings, password: string, error: unknown): string {
+  const source =
+    store.passwordPath === null
+      ? `${store.name}.password`
+      : `the password in ${store.passwordPath}`;
   if (error instanceof WrongPasswordError) {
-    if (store.passwordPath !== null) return `the password in ${store.passwordPath} is wrong`;
-    return password === ''
-      ? `it is protected by a password; set ${store.name}.password`
-      : `${store.name}.password is wrong`;
+    return password === '' && store.passwordPath === null
+      ? `it is protected by a password; set ${source}`
+      : `either ${source} is wrong, or the file is damaged`;
+  }
+  if (error instanceof IntegrityError) {
+    return `${source} decrypts it, but its integrity check fails; the file is damaged, or the store and its key have different passwords`;
+  }
+  if (error instanceof KeyPasswordError) {
+    return `${source} opens the store, but its key has another password; ZooKeeper needs the same one for both`;
   }
   if (error instanceof UnsupportedAlgorithmError) {
-    return `it is encrypted with an unsupported algorithm (${error.message}); convert it with Java 17 or later: ${convertCommand(store)}`;
+    return `it is encrypted with an unsupported algorithm (${error.message}); encrypt it with AES, for a PKCS12 file with Java 17 or later: ${convertCommand(store)}`;
   }
   return isMissing(error) ? 'there is no such file' : `it cannot be read: ${errorMessage(error)}`;
 }

@@ -5,7 +5,6 @@ command, to which the path of zoo.cfg is appended. It receives the options in JV
 """
 import json
 import os
-import re
 import subprocess
 import types
 from pathlib import Path
@@ -28,9 +27,7 @@ def with_reserved_ports(server_id, *ports_and_type):
 
 def start_server(args):
     config = Path(args[-1])
-    # The key stores are PEM files without a password: see jks.py.
-    text = re.sub(r"(?m)^ssl\.\w+\.password=.*\n", "", config.read_text()).replace(".jks\n", ".pem\n")
-    config.write_text(text + LOOPBACK_ONLY)
+    config.write_text(config.read_text() + LOOPBACK_ONLY)
     flags = " ".join(arg for arg in args if arg.startswith("-D"))
     server_id = (config.parent / "data/myid").read_text()
     with open(LOG_FOLDER / f"server.{server_id}.log", "a") as log:

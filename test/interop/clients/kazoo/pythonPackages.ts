@@ -24,7 +24,15 @@ export async function installPackages(): Promise<string> {
   // Renamed when complete, so that an interrupted installation is never used.
   const partial = mkdtempSync(`${folder}.partial-`);
   try {
-    const install = ['install', '--quiet', '--target', partial, '--requirement', REQUIREMENTS];
+    const install = [
+      'install',
+      '--quiet',
+      '--no-deps',
+      '--target',
+      partial,
+      '--requirement',
+      REQUIREMENTS,
+    ];
     await promisify(execFile)(PYTHON, ['-m', 'pip', ...install]);
     if (!existsSync(folder)) renameSync(partial, folder);
     return folder;

@@ -1,16 +1,20 @@
 /**
- * Key stores and trust stores. The files in `test/golden/tls` are trust stores with one certificate
- * and the password `changeit`, written by keytool 17 and OpenSSL 3. PKCS12 key stores are covered
- * by `test/interop/tls.test.ts`, which has those tools.
+ * Key stores and trust stores. keytool 17 and OpenSSL 3 wrote the files in `test/golden/tls`, with the password
+ * `changeit`. Those named `key-*` have a throwaway key for `CN=server`, and the others one trusted certificate.
  */
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ConfigError } from '../../../../../src/core/config/configError.ts';
 import type { StoreSettings } from '../../../../../src/core/config/tlsSettings.ts';
 import { loadKeyStore, loadTrustStore } from '../../../../../src/platform/node/tls/stores.ts';
+import { Der } from '../../../../../src/platform/node/tls/der.ts';
+import { sampleSize, TEST_SEED } from '../../../seed.ts';
 import { issue } from './certificates.ts';
 import { temporaryFile } from './tlsServers.ts';
+
+const WRONG_PASSWORD = 'either ssl.store.password is wrong, or the file is damaged';
 
 const ca = issue('Test CA', { isCa: true });
 const host = issue('server', { issuer: ca });
@@ -33,12 +37,12 @@ const trustedIn = (settings: StoreSettings) =>
 const chainIn = (settings: StoreSettings) =>
   loadKeyStore(settings).chain.map(({ subject }) => subject);
 
-test.each(['keytool.p12', 'openssl.p12', 'openssl-3des.p12'])(
+test.each(['keytool.jks', 'keytool-rc2.p12', 'keytool.p12', 'openssl.p12', 'openssl-3des.p12'])(
   'the trust store %s opens with its password only',
   (name) => {
     expect(trustedIn(store(golden(name)))).toEqual(['CN=Golden CA']);
     expect(() => trustedIn(store(golden(name), 'hunter2'))).toThrow(
-      new ConfigError(null, `ssl.store.location=${golden(name)}: ssl.store.password is wrong`),
+      new ConfigError(null, `ssl.store.location=${golden(name)}: ${WRONG_PASSWORD}`),
     );
     expect(() => trustedIn(store(golden(name), ''))).toThrow('set ssl.store.password');
   },
@@ -48,21 +52,88 @@ test('the content decides the format, not the file name', () => {
   const renamed = (from: string, to: string) =>
     store(temporaryFile(to, readFileSync(golden(from))));
   expect(trustedIn(renamed('keytool.p12', 'trust.jks'))).toEqual(['CN=Golden CA']);
-  expect(() => trustedIn(renamed('keytool.jks', 'trust.p12'))).toThrow(
-    'JKS stores are not supported',
-  );
+  expect(trustedIn(renamed('keytool.jks', 'trust.p12'))).toEqual(['CN=Golden CA']);
 });
 
 test.each([
-  ['keytool.jks', 'keytool.p12', 'JKS stores are not supported'],
-  ['keytool-rc2.p12', 'keytool-rc2-new.p12', 'unsupported algorithm (RC2)'],
-])('%s is refused with the command that converts it', (name, converted, cause) => {
-  const load = () => trustedIn(store(golden(name)));
-  expect(load).toThrow(cause);
-  expect(load).toThrow(
-    `keytool -importkeystore -srckeystore "${golden(name)}" -destkeystore "${golden(converted)}" -deststoretype PKCS12`,
+  ['key-keytool.jks', 'changeit'],
+  ['key-rc2.p12', 'changeit'],
+  ['key-rc2-128-emoji.p12', 'zoë🔑'],
+  ['key-no-mac.p12', 'changeit'],
+  ['key-empty-password.p12', ''],
+  ['key-md5-des.pem', 'changeit'],
+])('the key store %s opens with its password only', (name, password) => {
+  expect(chainIn(store(golden(name), password))).toEqual(['CN=server']);
+  expect(() => chainIn(store(golden(name), 'hunter2'))).toThrow(WRONG_PASSWORD);
+});
+
+test('a PKCS12 file may have indefinite lengths and split strings', () => {
+  const file = new Der(readFileSync(golden('key-rc2.p12')));
+  const open = (tag: number, ...parts: Buffer[]) =>
+    Buffer.concat([Buffer.of(tag, 0x80), ...parts, Buffer.of(0, 0)]);
+  const split = open(0x24, ...[...file.at(1, 1, 0).content].map((byte) => Buffer.of(4, 1, byte)));
+  const safes = open(0x30, file.at(1, 0).encoded, open(0xa0, split));
+  const bytes = open(0x30, file.at(0).encoded, safes, file.at(2).encoded);
+  expect(chainIn(store(temporaryFile('ber.p12', bytes)))).toEqual(['CN=server']);
+});
+
+test('a key with a password of its own is named as the cause, and does not matter in a trust store', () => {
+  const settings = store(golden('key-other-password.jks'));
+  expect(() => chainIn(settings)).toThrow('opens the store, but its key has another password');
+  expect(trustedIn(settings)).toEqual(['CN=server']);
+});
+
+test.each(['key-keytool.jks', 'key-rc2.p12'])(
+  'damage to %s is not blamed on the password',
+  (name) => {
+    const bytes = readFileSync(golden(name));
+    bytes.fill(0, bytes.length - 18, bytes.length - 16);
+    expect(() => chainIn(store(temporaryFile(name, bytes)))).toThrow(
+      'decrypts it, but its integrity check fails',
+    );
+  },
+);
+
+test('an unsupported cipher or a truncated PEM key is not blamed on the password', () => {
+  expect(() => chainIn(store(golden('key-rc4.p12')))).toThrow('unsupported algorithm');
+  const pem = (type: 'sec1' | 'pkcs8') =>
+    host.privateKey
+      .export({ type, format: 'pem', cipher: 'des-ede3-cbc', passphrase: 'right' })
+      .toString();
+  expect(() => chainIn(pemStore(pem('sec1').replace('DES-EDE3', 'DES'), 'right'))).toThrow(
+    'DES-CBC, which is not supported',
+  );
+  expect(() => chainIn(pemStore(pem('pkcs8').replace(/.*\n(?=-----END)/, ''), 'right'))).toThrow(
+    'truncated',
   );
 });
+
+test.each(['key-keytool.jks', 'key-rc2.p12', 'key-no-mac.p12', 'key-md5-des.pem'])(
+  'after random edits, %s gives the same key or a configuration error',
+  (name) => {
+    const original = readFileSync(golden(name));
+    const { key } = loadKeyStore(store(golden(name)));
+    const file = temporaryFile(name, original);
+    const edit = fc.tuple(fc.nat(original.length), fc.nat(2), fc.uint8Array({ maxLength: 2 }));
+    fc.assert(
+      fc.property(fc.array(edit, { minLength: 1, maxLength: 2 }), (edits) => {
+        const bytes = [...original];
+        for (const [at, count, inserted] of edits) bytes.splice(at, count, ...inserted);
+        writeFileSync(file, Buffer.from(bytes));
+        let loaded;
+        try {
+          loaded = loadKeyStore(store(file));
+        } catch (error) {
+          expect(error).toBeInstanceOf(ConfigError);
+          expect(String(error)).not.toMatch(/changeit|undefined|out of range|call stack/);
+          return;
+        }
+        expect(loaded.key.equals(key)).toBe(true);
+      }),
+      { seed: TEST_SEED, numRuns: sampleSize(150, 5_000) },
+    );
+  },
+);
 
 test('a truncated PKCS12 file is a configuration error', () => {
   const bytes = readFileSync(golden('openssl.p12'));
@@ -101,7 +172,7 @@ test.each(['pkcs8', 'sec1'] as const)('an encrypted %s key needs its password', 
   });
   const text = `${key.toString()}${host.cert}`;
   expect(chainIn(pemStore(text, 'right'))).toEqual(['CN=server']);
-  expect(() => chainIn(pemStore(text, 'hunter2'))).toThrow(/: ssl.store.password is wrong$/);
+  expect(() => chainIn(pemStore(text, 'hunter2'))).toThrow(WRONG_PASSWORD);
 });
 
 test('an unusable store names the cause', () => {
@@ -109,7 +180,7 @@ test('an unusable store names the cause', () => {
   expect(() => chainIn(pemStore(host.cert))).toThrow('it contains 0 private keys');
   expect(() => chainIn(pemStore(host.key + ca.cert))).toThrow('no certificate for its private key');
   expect(() => trustedIn(pemStore(host.key))).toThrow('it contains no certificates');
-  expect(() => trustedIn(pemStore('text'))).toThrow('neither a PEM nor a PKCS12 file');
+  expect(() => trustedIn(pemStore('text'))).toThrow('not a JKS, PKCS12 or PEM file');
   expect(() => trustedIn(store(golden('openssl.p12'), '', 'missing'))).toThrow(
     'ssl.store.passwordPath: there is no such file',
   );
