@@ -193,7 +193,7 @@ function isMalformedInMulti(op: MultiOp): boolean {
 function createTypeOf(op: MultiOp & { readonly flags: number }): CreateType {
   const mode = createModeFromFlags(op.flags);
   if (mode === null) return OpCode.create;
-  if (isContainer(mode) || op.type === OpCode.createContainer) return OpCode.createContainer;
+  if (isContainer(mode)) return OpCode.createContainer;
   return isTTL(mode) ? OpCode.createTTL : OpCode.create;
 }
 

@@ -24,7 +24,6 @@ import type {
 } from '../wire/clientRequests.ts';
 import {
   createModeFromFlags,
-  isContainer,
   isEphemeral,
   isSequential,
   isTTL,
@@ -95,7 +94,7 @@ export class TxnPreparation {
       stat: { cversion: parentCVersion, pzxid: stamp.zxid },
     });
     this.pendingTree.add(stamp.zxid, path, {
-      stat: newStat(stamp, ownerOf(mode, ttl, request)),
+      stat: newStat(stamp, ownerOf(type, mode, ttl, request)),
       acl,
       data: body.data,
     });
@@ -240,10 +239,6 @@ export class TxnPreparation {
     this.pendingTree.remove(zxid, path, node);
   }
 
-  /**
-   * Rejects flags that do not match the operation. ZooKeeper accepts them, which corrupts its
-   * digest permanently.
-   */
   #createMode(type: CreateType, body: CreateRequest, ttl: bigint): CreateMode {
     const mode = createModeFromFlags(body.flags);
     if (mode === null) throw refusal(ErrorCode.BadArguments, body.path);
@@ -252,9 +247,7 @@ export class TxnPreparation {
       throw refusal(ErrorCode.Unimplemented, body.path);
     }
     const matchesType =
-      isTTL(mode) === (type === OpCode.createTTL) &&
-      isContainer(mode) === (type === OpCode.createContainer) &&
-      (!isTTL(mode) || isValidTTL(ttl));
+      isTTL(mode) === (type === OpCode.createTTL) && (!isTTL(mode) || isValidTTL(ttl));
     if (!matchesType) throw refusal(ErrorCode.BadArguments, body.path);
     return mode;
   }
@@ -328,8 +321,9 @@ function nextVersion(current: number, expected: number, path: string): number {
   return (current + 1) | 0;
 }
 
-function ownerOf(mode: CreateMode, ttl: bigint, request: Request): bigint {
-  if (isContainer(mode)) return CONTAINER_EPHEMERAL_OWNER;
+/** As in ZooKeeper, the operation makes a container, not the flag: a plain create with that flag is persistent. */
+function ownerOf(type: CreateType, mode: CreateMode, ttl: bigint, request: Request): bigint {
+  if (type === OpCode.createContainer) return CONTAINER_EPHEMERAL_OWNER;
   if (isTTL(mode)) return ttlToEphemeralOwner(ttl);
   return isEphemeral(mode) ? request.sessionId : 0n;
 }

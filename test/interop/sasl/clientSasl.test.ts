@@ -18,7 +18,7 @@ const KAZOO = fileURLToPath(new URL('kazoo_sasl.py', import.meta.url));
 const ALICE = { username: 'alice', password: 'secret' };
 const WRONG = { ...ALICE, password: 'guess' };
 /** The name is hashed as Latin-1 and the password as UTF-8. */
-const ZOE = { username: 'zoë', password: '密码' };
+const ZOE = { username: 'zoë', password: '密码🔑' };
 
 /** Starts a standalone server and returns its address. */
 async function startServer(kind: Kind, config: readonly string[] = []): Promise<string> {
@@ -29,7 +29,7 @@ async function startServer(kind: Kind, config: readonly string[] = []): Promise<
         'authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
         ...config,
       ],
-      jvmFlags: jaasFlags({ Server: 'user_alice="secret" user_admin="root" "user_zoë"="密码"' }),
+      jvmFlags: jaasFlags({ Server: 'user_alice="secret" user_admin="root" "user_zoë"="密码🔑"' }),
       startOrder: [1],
     },
   );

@@ -73,3 +73,11 @@ test('the client refuses a server that does not know the password', () => {
     /does not know/,
   );
 });
+
+test('names and passwords outside the BMP are standard UTF-8, as in Java', () => {
+  const credentials = { username: '🦓', password: 'zoë🔑密𠮷' };
+  expect(Buffer.from(begin(credentials, credentials).response.token).toString()).toContain(
+    'username="🦓"',
+  );
+  expect(encodeUtf8(credentials.password)).toEqual(new TextEncoder().encode(credentials.password));
+});
