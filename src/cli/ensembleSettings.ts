@@ -13,10 +13,11 @@ import {
 } from '../core/config/zooCfgKeys.ts';
 import type { EnsembleArguments } from './commandLine.ts';
 import { readJaas } from '../platform/node/readJaas.ts';
+import { checkIgnoredSettings } from './ignoredSettings.ts';
 import {
-  checkIgnoredProperties,
   readJavaProperties,
   readSystemProperties,
+  ZOOKEEPER_VARIABLES,
 } from './systemProperties.ts';
 import type { ServerSettings } from '../testing/ensembleOptions.ts';
 
@@ -41,9 +42,14 @@ export function readEnsembleSettings(
   environment: Readonly<Record<string, string | undefined>>,
 ): { readonly settings: ServerSettings; readonly warnings: readonly string[] } {
   const settings: ServerSettings = {};
-  const warnings: string[] = [];
-  checkIgnoredProperties(environment);
-  const properties = readSystemProperties(environment);
+  // Variables such as JAVA_TOOL_OPTIONS are meant for the program under test.
+  const variables = ZOOKEEPER_VARIABLES;
+  const properties = readSystemProperties(environment, variables);
+  const given = new Map([...properties, ...flags]);
+  const monitoring = { admin: null, prometheus: null };
+  const warnings = [
+    ...checkIgnoredSettings(environment, { settings: given, variables, monitoring }),
+  ];
   for (const [key, value] of properties) {
     if (isAuthKey(key)) continue;
     if (intendedTlsKey(key) !== undefined && !/^false$/i.test(value.trim())) {
@@ -61,8 +67,8 @@ export function readEnsembleSettings(
     seen.add(key);
     if (!isAuthKey(key)) Object.assign(settings, readFlag(key, value));
   }
-  const auth = readAuth(new Map([...properties, ...flags]));
-  const jaas = readJaas(auth, readJavaProperties(environment));
+  const auth = readAuth(given);
+  const jaas = readJaas(auth, readJavaProperties(environment, variables));
   return { settings: { ...settings, ...auth, ...jaas }, warnings };
 }
 

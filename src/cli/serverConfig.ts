@@ -15,16 +15,23 @@ import {
 } from '../core/config/zooCfg.ts';
 import { readJaas } from '../platform/node/readJaas.ts';
 import { readTextFileIfExists, readTextFile } from '../platform/node/textFile.ts';
+import { loadEnvironmentFiles } from './environmentFiles.ts';
+import { checkIgnoredSettings, repeatsSecuritySetting } from './ignoredSettings.ts';
 import {
-  checkIgnoredProperties,
   type Environment,
+  listSystemProperties,
   readJavaProperties,
   readSystemProperties,
+  SERVER_VARIABLES,
 } from './systemProperties.ts';
 
 export interface ServerConfig extends ParsedConfig {
   /** The text of `zoo.cfg`, if there is one. */
   readonly text?: string;
+  /** ZooKeeper's system properties, by their Java names. */
+  readonly properties: readonly (readonly [name: string, value: string])[];
+  /** The shell files whose variables were read. */
+  readonly environmentFiles: readonly string[];
 }
 
 /** Arguments of a standalone server, which ZooKeeper starts without a `zoo.cfg`. Null selects the default. */
@@ -47,15 +54,24 @@ export function readConfig(configFile: string, environment: Environment): Server
     dataDir === undefined ? null : readTextFileIfExists(join(resolveJavaFolder(dataDir), 'myid'));
   const dynamic = findDynamicConfigFile(text);
   const warnings = folders.flatMap(relativeWarning);
+  const loaded = loadEnvironmentFiles(configFile, environment);
   try {
-    const parsed = parseWithEnvironment(text, environment, {
+    const parsed = parseWithEnvironment(text, loaded.environment, {
       myid,
-      dynamicConfig:
-        dynamic === null ? null : readTextFileIfExists(resolve(dirname(configFile), dynamic)),
+      dynamicConfig: dynamic === null ? null : readDynamicFile(dynamic, configFile),
     });
     const { config, warnings: others } = withJavaFolders(parsed);
-    return { ...parsed, config, text, warnings: [...others, ...warnings] };
+    return {
+      ...parsed,
+      config,
+      text,
+      environmentFiles: loaded.files,
+      warnings: [...others, ...warnings, ...loaded.warnings.map(environmentWarning)],
+    };
   } catch (error) {
+    if (error instanceof ConfigError && error.line === null && loaded.files.length > 0) {
+      error.message += ` (variables were also read from ${loaded.files.join(', ')})`;
+    }
     // A mistyped folder may be why `myid` was not found.
     if (error instanceof ConfigError && myid === null && error.line === null) {
       for (const { message } of warnings) error.message += `; ${message}`;
@@ -96,15 +112,35 @@ function parseWithEnvironment(
   text: string,
   environment: Environment,
   files: Pick<ConfigSources, 'myid' | 'dynamicConfig'>,
-): ParsedConfig {
+): ServerConfig {
+  const inFile = new Map(parseProperties(text).map(({ key, value }) => [key, value]));
+  const properties = [...readSystemProperties(environment)].filter(
+    ([key, value]) => !repeatsSecuritySetting(inFile, key, value),
+  );
   const parsed = parseZooCfg(text, {
     ...files,
-    properties: readSystemProperties(environment),
+    properties: new Map(properties),
     readJaas: (settings) => readJaas(settings, readJavaProperties(environment)),
   });
-  checkIgnoredProperties(environment, parsed.monitoring);
-  return parsed;
+  const ignored = checkIgnoredSettings(environment, {
+    settings: new Map([...properties, ...inFile]),
+    variables: SERVER_VARIABLES,
+    monitoring: parsed.monitoring,
+  });
+  const warnings = [...parsed.warnings, ...ignored.map(environmentWarning)];
+  return {
+    ...parsed,
+    warnings,
+    properties: listSystemProperties(environment),
+    environmentFiles: [],
+  };
 }
+
+const environmentWarning = (message: string): ConfigWarning => ({ line: null, key: '', message });
+
+/** ZooKeeper resolves the name from the working directory. Earlier releases of Tabkeeper looked beside `zoo.cfg`. */
+const readDynamicFile = (name: string, configFile: string): string | null =>
+  readTextFileIfExists(name) ?? readTextFileIfExists(resolve(dirname(configFile), name));
 
 /** Switches to the data folders that Apache ZooKeeper created, if it decoded their names differently. */
 function withJavaFolders({

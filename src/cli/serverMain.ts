@@ -30,6 +30,7 @@ import {
 } from '../platform/node/garbageCollection.ts';
 import { nodeClock, nodeRandom } from '../platform/node/nodeClock.ts';
 import { OracleFile } from '../platform/node/oracleFile.ts';
+import { checkMisplacedSnapshots } from './misplacedSnapshots.ts';
 import type { HttpListener } from './monitoring/httpListener.ts';
 import { adminHandshake, startAdminServer, startPrometheus } from './monitoring/monitoringPorts.ts';
 import { fileDescriptorCounter } from './monitoring/processMetrics.ts';
@@ -40,7 +41,6 @@ import {
   standaloneConfig,
 } from './serverConfig.ts';
 import { log, LogProbe, logStart } from './serverLog.ts';
-import { listSystemProperties } from './systemProperties.ts';
 import { TcpNetwork } from '../platform/node/tcpNetwork.ts';
 import type { Handshake } from '../platform/node/tls/handshakeConnection.ts';
 import { serverSecurity } from '../platform/node/tls/serverSecurity.ts';
@@ -85,6 +85,9 @@ async function run(source: string, read: () => ServerConfig): Promise<void> {
   }));
   if (security === null) return;
   logStart(parsed.config);
+  for (const file of parsed.environmentFiles) log('INFO', `Read the variables in ${file}`);
+  const misplaced = checkMisplacedSnapshots(parsed.config);
+  if (misplaced !== null) warn(misplaced);
   const network = new TcpNetwork(security.network);
   const config = await tryClientPort(parsed.config, network);
   const disk = config === null ? null : await tryDisk(config);
@@ -128,7 +131,7 @@ function configStoreOf(
 /** As in ZooKeeper, a member of an ensemble carries on without its AdminServer. Any other failure is fatal. */
 async function startMonitoring(
   peer: MonitoredPeer,
-  { config, monitoring: { admin, prometheus }, text }: ServerConfig,
+  { config, monitoring: { admin, prometheus }, text, properties }: ServerConfig,
   handshake: Handshake | null,
 ): Promise<void> {
   if (prometheus !== null) {
@@ -138,7 +141,7 @@ async function startMonitoring(
   if (admin === null) return;
   const host = {
     environment: [['zookeeper.version', RELEASE] as const, ...environment()],
-    properties: listSystemProperties(process.env),
+    properties,
     configText: text ?? null,
   };
   const options = { ...host, settings: admin, handshake, dataDir: config.dataDir };

@@ -1,17 +1,31 @@
 /**
- * Reads Java system properties from the environment: the `-D` options that `zkServer.sh` would pass to the JVM, and
+ * Reads Java system properties from the environment: the `-D` options that a start script would pass to the JVM, and
  * variables named after a property.
  */
 
-import { intendedAuthKey, rejectUnimplemented } from '../core/config/authKeys.ts';
 import { ConfigError } from '../core/config/configError.ts';
-import { intendedRestriction, type MonitoringSettings } from '../core/config/monitoringSettings.ts';
-import { intendedTlsKey } from '../core/config/tlsSettings.ts';
+import { readTextFile } from '../platform/node/textFile.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** In the order in which `zkServer.sh` passes them to Java, where the last value of a property wins. */
-const FLAG_VARIABLES = ['SERVER_JVMFLAGS', 'JVMFLAGS'];
+export const ZOOKEEPER_VARIABLES: readonly string[] = ['SERVER_JVMFLAGS', 'JVMFLAGS'];
+
+/** Adds the variables of the JVM itself, of Debian's service, and of Kafka's and Confluent's scripts. */
+export const SERVER_VARIABLES: readonly string[] = [
+  'JAVA_TOOL_OPTIONS',
+  'JDK_JAVA_OPTIONS',
+  'JAVA_OPTS',
+  'KAFKA_HEAP_OPTS',
+  'KAFKA_JVM_PERFORMANCE_OPTS',
+  'KAFKA_GC_LOG_OPTS',
+  'KAFKA_JMX_OPTS',
+  'KAFKA_LOG4J_OPTS',
+  'KAFKA_OPTS',
+  'EXTRA_ARGS',
+  ...ZOOKEEPER_VARIABLES,
+  '_JAVA_OPTIONS',
+];
 
 /** Settings that have no `zookeeper.` prefix in Java. An entry that ends in a dot is a prefix. */
 const UNPREFIXED = [
@@ -34,8 +48,11 @@ const WORD = /(["'])(.*?)\1(?!\S)|([^\s=]+=)(["'])(.*?)\4(?!\S)|\S+/gs;
  *
  * @throws ConfigError if the JVM would not start with these flags
  */
-export function readJavaProperties(environment: Environment): ReadonlyMap<string, string> {
-  const properties = readFlags(environment);
+export function readJavaProperties(
+  environment: Environment,
+  variables = SERVER_VARIABLES,
+): ReadonlyMap<string, string> {
+  const properties = readFlags(environment, variables);
   for (const [name, value] of Object.entries(environment)) {
     const dotted = name.replaceAll('_', '.');
     if (value === undefined || toSettingKey(dotted) === null) continue;
@@ -46,9 +63,12 @@ export function readJavaProperties(environment: Environment): ReadonlyMap<string
 }
 
 /** Returns the properties that configure ZooKeeper, by their keys in `zoo.cfg`. */
-export function readSystemProperties(environment: Environment): ReadonlyMap<string, string> {
+export function readSystemProperties(
+  environment: Environment,
+  variables = SERVER_VARIABLES,
+): ReadonlyMap<string, string> {
   const settings = new Map<string, string>();
-  for (const [name, value] of readJavaProperties(environment)) {
+  for (const [name, value] of readJavaProperties(environment, variables)) {
     const key = toSettingKey(name);
     if (key !== null) settings.set(key, value);
   }
@@ -61,59 +81,36 @@ export const listSystemProperties = (
 ): readonly (readonly [name: string, value: string])[] =>
   [...readJavaProperties(environment)].filter(([name]) => toSettingKey(name) !== null);
 
-/**
- * Looks for security settings among the options and variables that {@link readSystemProperties} leaves out, because
- * their prefix is missing or in another letter case.
- *
- * @throws ConfigError if there is one
- */
-export function checkIgnoredProperties(
-  environment: Environment,
-  monitoring: MonitoringSettings = { admin: null, prometheus: null },
-): void {
-  const check = (
-    name: string,
-    key: string,
-    value: string,
-    spell: (key: string) => string,
-  ): void => {
-    if (toSettingKey(key) !== null) return;
-    const entry = { key, value: value.trim(), line: null };
-    const securityKey = intendedAuthKey(key) ?? intendedTlsKey(key);
-    const meant = securityKey ?? intendedRestriction(monitoring, entry);
-    if (meant === undefined) return rejectUnimplemented(entry);
-    // No protection is lost by ignoring an authentication or TLS setting that is off.
-    if (securityKey !== undefined && /^false$/i.test(entry.value)) return;
-    const correct = spell(isUnprefixed(meant) ? meant : `zookeeper.${meant}`);
-    throw new ConfigError(null, `${name} is a misspelled security setting; write ${correct}`);
-  };
-  for (const [key, value] of readFlags(environment)) {
-    check(`-D${key}`, key, value, (correct) => `-D${correct}`);
-  }
-  for (const [name, value = ''] of Object.entries(environment)) {
-    const key = name.replaceAll('_', '.');
-    // A variable without a prefix, such as SUPERUSER, belongs to another program.
-    if (toSettingKey(key.toLowerCase()) === null) continue;
-    check(name, key, value, (correct) => correct.replaceAll('.', '_'));
-  }
-}
+export const toPropertyName = (key: string): string =>
+  isUnprefixed(key) ? key : `zookeeper.${key}`;
 
 const isUnprefixed = (property: string): boolean =>
   UNPREFIXED.some((name) => (name.endsWith('.') ? property.startsWith(name) : property === name));
 
-const toSettingKey = (property: string): string | null =>
+export const toSettingKey = (property: string): string | null =>
   isUnprefixed(property) ? property : (/^zookeeper\.(.+)/.exec(property)?.[1] ?? null);
 
-const readFlags = (environment: Environment): Map<string, string> =>
-  new Map(FLAG_VARIABLES.flatMap((name) => parseFlags(name, environment[name] ?? '')));
+export const readFlags = (
+  environment: Environment,
+  variables: readonly string[],
+): Map<string, string> =>
+  new Map(variables.flatMap((name) => parseFlags(name, environment[name] ?? '')));
 
 function parseFlags(variable: string, text: string): (readonly [string, string])[] {
-  const words = splitWords(text);
+  const isShared = !ZOOKEEPER_VARIABLES.includes(variable);
+  const words = splitWords(text).flatMap((word) => {
+    const [, prefix, file] = /^(@|-XX:VMOptionsFile=)(.+)/.exec(word) ?? [];
+    if (file === undefined || (prefix === '@' && !isShared)) return [word];
+    return splitWords(readTextFile(file).replace(/(^|\s)#.*/g, ''));
+  });
   return words.flatMap((word, index) => {
     const [, key, value = ''] = /^-D([^=]+)(?:=(.*))?$/s.exec(word) ?? [];
     if (key !== undefined) return [[key, value] as const];
     const isOption = word.startsWith('-') && word !== '-D';
     if (isOption || OPTION_WITH_ARGUMENT.test(words[index - 1] ?? '')) return [];
+    // Such as `-name zookeeper`, which is for Kafka's script.
+    if (isShared && !word.includes('zookeeper.') && !words[index - 1]?.startsWith('-Dzookeeper.'))
+      return [];
     // The word is not shown, because it may be part of a password.
     throw new ConfigError(
       null,

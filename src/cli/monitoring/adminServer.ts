@@ -61,7 +61,11 @@ function send(
     sendText(response, status, formatJson(body), 'application/json');
     return;
   }
-  response.writeHead(status, { 'Content-Type': 'application/octet-stream' });
+  response.writeHead(status, {
+    'Content-Type': 'application/octet-stream',
+    // A snapshot is loaded only under this name.
+    'Content-Disposition': `attachment; filename="${snapshotFile}"`,
+  });
   pipeline(createReadStream(join(snapshotFolder, snapshotFile)), response, (error) => {
     if (error) warn(`The AdminServer could not send ${snapshotFile}: ${error.message}`);
   });

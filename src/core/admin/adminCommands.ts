@@ -33,7 +33,7 @@ interface Command {
 const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests';
 const NO_TRACING = 'This server has no trace log, so it has no trace mask';
 const NO_RESTORE =
-  'This server cannot restore a snapshot while it runs. Stop it and put the snapshot into an empty data directory';
+  'This server cannot restore a snapshot while it runs. Stop every server, move its version-2 folders away, and copy the snapshot to <dataDir>/version-2/snapshot.<zxid>, where <zxid> is the last_zxid header of the download without 0x';
 
 const ok = (body: JsonObject): CommandResponse => ({ status: 200, body });
 const failure = (status: number, error: string): CommandResponse => ({ status, body: { error } });

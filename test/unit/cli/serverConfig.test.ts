@@ -3,7 +3,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import type { ParsedConfig } from '../../../src/core/config/zooCfg.ts';
 import { readConfig, standaloneConfig } from '../../../src/cli/serverConfig.ts';
 
@@ -108,4 +108,14 @@ test('a port and a folder are a complete configuration', () => {
     snapCount: 500,
     quorumVerifier: null,
   });
+});
+
+test('a relative dynamicConfigFile is found from the working directory', () => {
+  const near = mkdtempSync(join('node_modules', '.dynamic-'));
+  onTestFinished(() => rmSync(near, { recursive: true }));
+  writeFileSync(join(near, 'members'), 'server.7=127.0.0.1:2888:3888');
+  const { config } = read(
+    utf8(`dataDir=/data\ndynamicConfigFile=./${near.replace('\\', '/')}/members`),
+  );
+  expect(config.quorumVerifier?.allMembers.size).toBe(1);
 });

@@ -471,3 +471,49 @@ test('a member whose AdminServer port is in use warns and keeps running', async 
   server.child.kill('SIGTERM');
   expect(await server.ended).toBe(0);
 });
+
+test(
+  'a downloaded snapshot restores the tree under its own name, and is reported under another',
+  { timeout: PATIENCE_MS },
+  async () => {
+    const lines = [
+      ...alone(0),
+      `clientPortAddress=${HOST}`,
+      'admin.serverPort=0',
+      `admin.serverAddress=${HOST}`,
+    ];
+    const start = async (own: string) => {
+      const server = run(lines, {}, own);
+      const admin = await until(
+        'the AdminServer listens',
+        () => /AdminServer listens on \S*:(\d+)/.exec(server.log())?.[1] ?? null,
+      );
+      const clientPort = Number(/binding to port [\d.]+:(\d+)/.exec(server.log())?.[1]);
+      await serving(clientPort);
+      const zk = newClient(clientPort);
+      onTestFinished(() => zk.close());
+      return { ...server, admin, zk };
+    };
+    const original = await start(seat(null));
+    await original.zk.create('/kept');
+    const response = await fetch(`http://${HOST}:${original.admin}/commands/snapshot`, {
+      headers: { Authorization: 'ip' },
+    });
+    const [, name = ''] =
+      /filename="(.+)"/.exec(response.headers.get('Content-Disposition') ?? '') ?? [];
+    const backup = Buffer.from(await response.arrayBuffer());
+    const restoreAs = (file: string) => {
+      const own = seat(null);
+      mkdirSync(join(own, 'version-2'));
+      writeFileSync(join(own, file), backup);
+      return start(own);
+    };
+    const restored = await restoreAs(join('version-2', name));
+    expect(await restored.zk.exists('/kept')).toEqual(await original.zk.exists('/kept'));
+    expect(await restored.zk.create('/kept/new')).toBe('/kept/new');
+    expect(original.log() + restored.log()).not.toContain('WARN');
+    for (const file of [name, join('version-2', 'backup.bin')]) {
+      expect((await restoreAs(file)).log()).toContain(`${file} looks like a snapshot`);
+    }
+  },
+);

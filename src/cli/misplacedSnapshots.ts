@@ -1,0 +1,73 @@
+/** Notices a backup that was copied into a data directory under a name or in a folder from which it is not loaded. */
+
+import { closeSync, type Dirent, openSync, readdirSync, readSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import type { PeerConfig } from '../core/config/peerConfig.ts';
+import { readDirectory } from '../core/storage/dataDirectory.ts';
+
+const SNAPSHOT_MAGIC = 'ZKSN';
+/** A data directory may be a large folder such as a home directory. */
+const MAX_SEARCHED_COUNT = 1_000;
+
+/** Returns a warning if the server has no transactions, but there is a snapshot in or below its folders. */
+export function checkMisplacedSnapshots({
+  dataDir,
+  dataLogDir,
+}: Pick<PeerConfig, 'dataDir' | 'dataLogDir'>): string | null {
+  const folder = join(dataDir, 'version-2');
+  const { snapshots } = dataFilesIn(folder);
+  // An earlier empty start has left `snapshot.0`.
+  const hasData =
+    snapshots.some(({ zxid }) => zxid > 0n) ||
+    dataFilesIn(join(dataLogDir, 'version-2')).logs.length > 0;
+  if (hasData) return null;
+  const loaded = snapshots.map(({ name }) => join(folder, name));
+  const found = filesBelow([dataDir, dataLogDir]).findLast(
+    (file) => !loaded.includes(file) && isSnapshot(file),
+  );
+  if (found === undefined) return null;
+  return `Starting with an empty tree, although ${found} looks like a snapshot. To restore it, stop the server and make it the only file in ${folder}, named snapshot.<zxid in hex, without 0x>`;
+}
+
+const dataFilesIn = (folder: string): ReturnType<typeof readDirectory> =>
+  readDirectory(list(folder).map(({ name }) => ({ name, sizeBytes: 0 })));
+
+function filesBelow(roots: readonly string[]): readonly string[] {
+  const folders = new Set(roots);
+  const files: string[] = [];
+  // The loop also visits the folders that it adds.
+  for (const folder of folders) {
+    for (const entry of list(folder)) {
+      if (folders.size + files.length > MAX_SEARCHED_COUNT) return files;
+      if (entry.isDirectory()) folders.add(join(folder, entry.name));
+      else if (entry.isFile()) files.push(join(folder, entry.name));
+    }
+  }
+  return files;
+}
+
+function isSnapshot(file: string): boolean {
+  if (/^snapshot(\.(0x)?[0-9a-f]+)?(\.gz|\.snappy)?$/i.test(basename(file))) return true;
+  const descriptor = ifAccessible(() => openSync(file, 'r'));
+  if (descriptor === null) return false;
+  try {
+    const start = Buffer.alloc(SNAPSHOT_MAGIC.length);
+    readSync(descriptor, start);
+    return start.toString() === SNAPSHOT_MAGIC;
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+const list = (folder: string): readonly Dirent[] =>
+  ifAccessible(() => readdirSync(folder, { withFileTypes: true })) ?? [];
+
+/** Files that are not the server's, such as those in `lost+found`, must not keep it from starting. */
+function ifAccessible<T>(open: () => T): T | null {
+  try {
+    return open();
+  } catch (error) {
+    if (error instanceof Error && 'code' in error) return null;
+    throw error;
+  }
+}
