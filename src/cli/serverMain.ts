@@ -20,9 +20,9 @@ import { RELEASE } from '../core/quorum/startMember.ts';
 import { CONFIG_FILE, type ConfigStore } from '../core/storage/configStore.ts';
 import { useNativeCrc32 } from '../core/tree/crc32.ts';
 import { sid } from '../core/wire/ids.ts';
+import { DirectoryInUseError, lockUntilExit } from '../platform/node/directoryLock.ts';
 import { DynamicConfigFiles } from '../platform/node/dynamicConfigFiles.ts';
 import { FileDisk } from '../platform/node/fileDisk.ts';
-import { claimFolders } from '../platform/node/folderClaim.ts';
 import {
   collectOnOneThread,
   collectWhenIdle,
@@ -220,15 +220,18 @@ async function tryClientPort(config: PeerConfig, network: TcpNetwork): Promise<P
 async function tryDisk(config: PeerConfig): Promise<Disk | null> {
   const folders = [...new Set([config.dataDir, config.dataLogDir])];
   try {
-    const taken = await claimFolders(folders);
-    if (taken !== null) {
-      return failStartup(
-        EXIT.dataDirectory,
-        `Cannot start: another server uses ${taken}; stop that one, or give each server a dataDir of its own`,
-      );
-    }
+    await lockUntilExit(folders, (reason) => {
+      log('ERROR', reason);
+      process.exit(EXIT.dataDirectory);
+    });
     return new FileDisk(config);
   } catch (error) {
+    if (error instanceof DirectoryInUseError) {
+      return failStartup(
+        EXIT.dataDirectory,
+        `Cannot start: another server uses ${error.folder} (${error.owner}); stop that one, or give each server a dataDir of its own`,
+      );
+    }
     if (!isSystemError(error)) throw error;
     return failStartup(
       EXIT.dataDirectory,

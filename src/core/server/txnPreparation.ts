@@ -4,6 +4,7 @@
  * tree; an invalid one throws a KeeperError.
  */
 
+import type { ZnodeWrite } from '../config/writePolicy.ts';
 import { isRuleOff } from '../base/ruleSwitches.ts';
 import { checkACL, fixupACL } from '../tree/acl.ts';
 import {
@@ -72,6 +73,7 @@ export class TxnPreparation {
     const ttl = 'ttl' in body ? body.ttl : NO_TTL;
     const mode = this.#createMode(type, body, ttl);
     this.#checkCreator(request, mode);
+    this.#checkPolicy(request, 'create', body);
     const parentPath = parentOf(body.path);
     const acl = fixupACL(
       body.path,
@@ -106,6 +108,7 @@ export class TxnPreparation {
 
   delete(request: Request, body: DeleteRequest, stamp: TxnStamp): Txn {
     this.#checkSession(request);
+    this.#checkPolicy(request, 'delete', body);
     const parentPath = parentOfDeleted(body.path);
     const parent = this.pendingTree.node(parentPath);
     this.#checkACL(request, parent.acl, Perms.DELETE, body.path);
@@ -123,6 +126,7 @@ export class TxnPreparation {
    */
   deleteContainer(request: Request, path: string, stamp: TxnStamp): Txn {
     if (request.sessionId !== 0n) throw refusal(ErrorCode.BadArguments, path);
+    this.#checkPolicy(request, 'delete', { path });
     const parentPath = parentOfDeleted(path);
     const node = this.pendingTree.node(path);
     if (node.childCount > 0) throw refusal(ErrorCode.NotEmpty, path);
@@ -134,6 +138,7 @@ export class TxnPreparation {
 
   setData(request: Request, body: SetDataRequest, stamp: TxnStamp): Txn {
     this.#checkSession(request);
+    this.#checkPolicy(request, 'setData', body);
     validatePath(body.path);
     const node = this.pendingTree.node(body.path);
     this.#checkACL(request, node.acl, Perms.WRITE, body.path);
@@ -169,6 +174,7 @@ export class TxnPreparation {
 
   setACL(request: Request, body: SetACLRequest, stamp: TxnStamp): Txn {
     this.#checkSession(request);
+    this.#checkPolicy(request, 'setACL', body);
     validatePath(body.path);
     const acl = fixupACL(
       body.path,
@@ -237,6 +243,14 @@ export class TxnPreparation {
       stat: { pzxid: zxid },
     });
     this.pendingTree.remove(zxid, path, node);
+  }
+
+  #checkPolicy(request: Request, op: ZnodeWrite['op'], body: Omit<ZnodeWrite, 'op'>): void {
+    const { writePolicy } = this.#server.options;
+    if (writePolicy === undefined) return;
+    const { source } = request;
+    if (source === null || writePolicy(source, { ...body, op })) return;
+    throw refusal(ErrorCode.NoAuth, body.path);
   }
 
   #createMode(type: CreateType, body: CreateRequest, ttl: bigint): CreateMode {

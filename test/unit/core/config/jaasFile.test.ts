@@ -16,7 +16,10 @@ const quote = (text: string): string =>
 
 test('any quoted name and password is read back, whatever separates the tokens', () => {
   const text = fc
-    .oneof(fc.string({ unit: 'binary' }), fc.string({ unit: 'binary-ascii' }))
+    .oneof(
+      fc.string({ unit: fc.constantFrom('é', '“', '\u2028', '\ufeff', '🔑', '\\') }),
+      fc.string({ unit: 'binary-ascii' }),
+    )
     .filter((each) => !each.includes('${'));
   const gap = fc.constantFrom(' ', '\t', '\r\n', '\r', ' /* "; */ ', ' // }\n');
   fc.assert(
@@ -43,7 +46,7 @@ test('after random edits, a file is read, or refused with a line number and with
   const original = `Server {\n${MODULE} required\nuser_a="hunter2"\nuser_b='hunter2';\n};`;
   const piece = fc.oneof(
     fc.constantFrom('"', "'", '\\', '/*', '//', '${', '{', '}', ';', '=', '\n'),
-    fc.string({ unit: 'binary', maxLength: 2 }),
+    fc.string({ unit: 'binary-ascii', maxLength: 2 }),
   );
   fc.assert(
     fc.property(

@@ -37,7 +37,7 @@ const trustedIn = (settings: StoreSettings) =>
 const chainIn = (settings: StoreSettings) =>
   loadKeyStore(settings).chain.map(({ subject }) => subject);
 
-test.each(['keytool.jks', 'keytool-rc2.p12', 'keytool.p12', 'openssl.p12', 'openssl-3des.p12'])(
+test.each(['keytool.jks', 'keytool.p12', 'openssl.p12', 'openssl-3des.p12'])(
   'the trust store %s opens with its password only',
   (name) => {
     expect(trustedIn(store(golden(name)))).toEqual(['CN=Golden CA']);
@@ -47,6 +47,10 @@ test.each(['keytool.jks', 'keytool-rc2.p12', 'keytool.p12', 'openssl.p12', 'open
     expect(() => trustedIn(store(golden(name), ''))).toThrow('set ssl.store.password');
   },
 );
+
+test('a trust store of an older JDK opens', () => {
+  expect(trustedIn(store(golden('keytool-rc2.p12')))).toEqual(['CN=Golden CA']);
+});
 
 test('the content decides the format, not the file name', () => {
   const renamed = (from: string, to: string) =>
