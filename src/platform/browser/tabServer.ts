@@ -335,6 +335,7 @@ export class TabServer implements Admin {
 
   /** Called when the room's members change. */
   membersChanged(): void {
+    this.#worker.setEditors(this.roomControl.editors);
     this.#changed();
   }
 

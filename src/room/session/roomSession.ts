@@ -30,7 +30,6 @@ import { toTransportFields, LinkManager, type LinkManagerWorld } from './linkMan
 import type { LinkState } from '../transport/linkPair.ts';
 import type { LinkKind } from '../transport/peerLink.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
-import { SEATLESS } from '../transport/pipeMux.ts';
 import { NO_ANSWER_REASON } from '../transport/relayConnection.ts';
 
 /** Timeout for a room server that does not respond. A missing one is detected at once. */
@@ -100,7 +99,7 @@ export interface RoomSessionHandler {
   event(event: RoomEvent): void;
   /** Something about the members changed. */
   changed(): void;
-  /** `from` is the caller's sid, or {@link SEATLESS}. */
+  /** `from` is the caller's sid, or negative if it has no seat. */
   incoming(from: number, port: Port, pipe: Pipe): PipeHandler;
   /** Whether our server may still write to its disk. */
   ownsDisk(): Promise<boolean>;
@@ -205,7 +204,8 @@ export class RoomSession {
       makeLink: world.makeLink,
       newLinkId: () => newId(world.random),
       signal: (to, signal, via) => this.#signalling.send(to, { type: 'clientLink', signal }, via),
-      incoming: (pipe) => handler.incoming(SEATLESS, 'client', pipe),
+      secret: link.secret,
+      incoming: (pipe, from) => handler.incoming(from, 'client', pipe),
       changed: () => handler.changed(),
     });
     this.#signalling.addChannel(

@@ -86,6 +86,7 @@
 </AppShell>
 {#if isInviting && views !== null}
   <views.InviteDialog
+    {server}
     url={server.shareUrl}
     control={server.right === 'control' ? server.roomControl : null}
     isRoomServerAway={room.roomServerProblem !== null}
