@@ -163,6 +163,7 @@ export class RoomMember {
       members: () => formatRoomMembers(servers, roster.voters.current, sid),
       superCredentials,
       readOnlyMode: this.#link.readOnlyMode,
+      editors: () => control.editors,
       openDirectory: () => this.#directory.openSeat(seat),
       wipeDirectory: () => this.#directory.wipeSeat(sid),
       failed: (reason) => this.#handler.failed(reason),
