@@ -33,6 +33,8 @@
     controls?: View.FaultControls | null;
     clients?: readonly View.ClientMark[];
     seatActionOf?: View.SeatActionOf | undefined;
+    /** A button that asks the user to act on a server, running or not. It replaces any other. */
+    promptOf?: View.SeatActionOf | undefined;
     /** Entries at the top of a server's menu. */
     menuItemsOf?: ((server: ServerView) => readonly MenuItem[]) | undefined;
     /** A word or two for the title bar of a server that is not this tab. */
@@ -91,6 +93,8 @@
   }
 
   function actionOf(server: ServerView, isRunning: boolean): View.SeatAction | null {
+    const prompt = page.promptOf?.(server) ?? null;
+    if (prompt !== null) return prompt;
     if (isRunning) return null;
     const process = controls?.processOf(server);
     if (process !== 'down' && process !== 'frozen') return page.seatActionOf?.(server) ?? null;
