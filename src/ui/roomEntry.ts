@@ -24,7 +24,6 @@ import { mayKeepData } from './util/siteData.ts';
 const REQUIRED_FEATURES: readonly (readonly [name: string, isAvailable: () => boolean])[] = [
   ['Web Workers', () => 'Worker' in globalThis],
   ['IndexedDB', () => typeof indexedDB === 'object'],
-  ['WebRTC', () => 'RTCPeerConnection' in globalThis],
   ['BroadcastChannel', () => 'BroadcastChannel' in globalThis],
 ];
 

@@ -39,8 +39,12 @@ test('the connection check reports on both sides that a browser has no WebRTC', 
   const [page, phone] = [await context.newPage(), await without.newPage()];
   await page.goto(url);
   await phone.goto(url);
-  await expect(phone.getByTestId('answer')).toHaveText('No. This browser has no WebRTC.');
-  await expect(page.getByTestId('answer')).toHaveText('No. The other browser has no WebRTC.');
+  await expect(phone.getByTestId('answer')).toHaveText(
+    'Yes, through the room server. This browser has no WebRTC.',
+  );
+  await expect(page.getByTestId('answer')).toHaveText(
+    'Yes, through the room server. The other browser has no WebRTC.',
+  );
   await without.close();
 });
 

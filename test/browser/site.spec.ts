@@ -184,6 +184,23 @@ siteTest(
   },
 );
 
+siteTest('a mistake in tabkeeper.json is shown on the page', async ({ context, siteUrl }) => {
+  for (const [body, role, problem] of [
+    ['{ "roomServer": null, }', '', 'it is not a valid JSON object'],
+    ['{ "roomserver": null }', '&audience', 'it has "roomserver" instead of "roomServer"'],
+    ['{ "roomServer": 8080 }', '&audience', '"roomServer" must be null or an address'],
+  ] as const) {
+    await context.route('**/tabkeeper.json', (route) => route.fulfill({ body }));
+    const page = await openTab(context, siteUrl + newLink(1) + role);
+    await expect(page.getByText(`tabkeeper.json cannot be used: ${problem}`)).toBeVisible();
+    await page.close();
+  }
+});
+
+siteTest('the site tells GitHub Pages to publish every file', async ({ request, siteUrl }) => {
+  await expect(await request.get(`${siteUrl}.nojekyll`)).toBeOK();
+});
+
 siteTest('each page has link preview metadata', async ({ page, siteUrl }) => {
   for (const name of ['', 'learn.html', 'lab.html', 'code.html', 'inspect.html', 'docs.html']) {
     await page.goto(siteUrl + name);

@@ -3,6 +3,7 @@
 import type { ComponentProps } from 'svelte';
 import { afterEach, expect, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
+import { getRoomRight, parseRoomLink } from '../../src/room/membership/roomLink.ts';
 import InviteDialog from '../../src/ui/room/InviteDialog.svelte';
 import { setProjector } from '../../src/ui/shell/theme.ts';
 import { show } from './harness/shown.svelte.ts';
@@ -13,9 +14,37 @@ const ROOM = `#room=-${SECRET}&servers=3&key=${SECRET}`;
 const code = page.getByRole('img', { name: 'QR code of the link' });
 const field = page.getByRole('textbox', { name: 'Room link' });
 
-function invite(url: string, rest: Partial<ComponentProps<typeof InviteDialog>> = {}): void {
+function invite(
+  shareUrl: string,
+  rest: Partial<ComponentProps<typeof InviteDialog>> = {},
+  olderVoters: readonly number[] = [],
+) {
+  const parsed = parseRoomLink(shareUrl);
+  if (parsed.kind !== 'room') throw new Error(`${shareUrl} is not a room's link`);
+  const roomControl = {
+    isDoorClosed: false,
+    viewersCannotEdit: false,
+    olderVoters,
+    setDoor: (isOn: boolean): Promise<void> =>
+      Promise.resolve(void (roomControl.isDoorClosed = isOn)),
+    setViewersCannotEdit: (isOn: boolean): Promise<void> =>
+      Promise.resolve(void (roomControl.viewersCannotEdit = isOn)),
+  };
+  const server = {
+    shareUrl,
+    right: getRoomRight(parsed.link),
+    onChange: () => () => {},
+    roomControl,
+  };
   const callbacks = { hasPolls: false, onstartpolls: () => {}, onclose: () => {} };
-  show(InviteDialog, { url, control: null, isRoomServerAway: false, ...callbacks, ...rest });
+  // Like a class instance, this is not turned into reactive state.
+  show(InviteDialog, {
+    server: Object.create(server) as typeof server,
+    isRoomServerAway: false,
+    ...callbacks,
+    ...rest,
+  });
+  return roomControl;
 }
 
 afterEach(async () => {
@@ -25,6 +54,10 @@ afterEach(async () => {
 
 test('each role has its own link and QR code, with only that role’s secrets', async () => {
   invite(`${LAN}/${ROOM}&control=${SECRET}`);
+  const reveal = page.getByRole('button', { name: 'Show QR code' });
+  await expect.element(reveal).toBeVisible();
+  await expect.element(code).not.toBeInTheDocument();
+  await reveal.click();
   const codes = new Set<string>();
   for (const [name, ending] of [
     ['Full control', /^&control=[\w-]{22}$/],
@@ -38,6 +71,21 @@ test('each role has its own link and QR code, with only that role’s secrets', 
     codes.add(code.element().innerHTML);
   }
   expect(codes.size).toBe(4);
+});
+
+test('projector mode starts with the watch-only link', async () => {
+  setProjector(true);
+  invite(`${LAN}/${ROOM}&control=${SECRET}`);
+  await expect.element(field).toHaveValue(`${LAN}/${ROOM}&observer`);
+});
+
+test('the dialog says whether viewers can edit, and names a voter that cannot stop them', async () => {
+  invite(`${LAN}/${ROOM}&control=${SECRET}`, {}, [2]);
+  await expect.element(page.getByRole('dialog')).toHaveTextContent('can still edit');
+  await expect.element(page.getByRole('alert')).not.toBeInTheDocument();
+  await page.getByRole('checkbox', { name: 'Viewers cannot edit' }).click();
+  await expect.element(page.getByRole('alert')).toHaveTextContent('Server 2 runs an older version');
+  await expect.element(page.getByRole('dialog')).not.toHaveTextContent('can still edit');
 });
 
 test('polls start only on request, after the dialog has named the znodes that they create', async () => {
@@ -62,14 +110,7 @@ test.each([
 });
 
 test('a tab with full control can close the room and open it again', async () => {
-  const control = {
-    isDoorClosed: false,
-    setDoor: (isClosed: boolean) => Promise.resolve(void (control.isDoorClosed = isClosed)),
-  };
-  const setDoor = vi.spyOn(control, 'setDoor');
-  invite(`${LAN}/${ROOM}&control=${SECRET}`, {
-    control: Object.create(control) as typeof control,
-  });
+  const setDoor = vi.spyOn(invite(`${LAN}/${ROOM}&control=${SECRET}`), 'setDoor');
   const box = page.getByRole('checkbox', { name: 'Close the room to newcomers' });
   await box.click();
   await expect.element(box).toBeChecked();

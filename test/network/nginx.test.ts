@@ -1,4 +1,4 @@
-/** nginx in front of two room servers, with the configuration from docs/on-the-internet.md, on this machine's loopback. */
+/** nginx in front of two room servers, with the configuration from docs/sharing.md, on this machine's loopback. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -54,7 +54,7 @@ afterEach(async () => {
 
 /** Starts nginx with the documented files, substituting this test's ports and certificate. */
 async function startNginx(port: number): Promise<ChildProcess> {
-  const blocks = readFileSync('docs/on-the-internet.md', 'utf8').matchAll(/```nginx\n([^]*?)```/g);
+  const blocks = readFileSync('docs/sharing.md', 'utf8').matchAll(/```nginx\n([^]*?)```/g);
   const [documented = '', limits = 'events {}'] = Array.from(blocks, ([, text]) => text);
   const { key, cert } = selfSignedCertificate(['127.0.0.1'], Date.now());
   mkdirSync(join(folder, 'logs'));

@@ -66,8 +66,9 @@ export function startConnectivityCheck(
   key: Uint8Array,
   onChange: (meeting: ConnectivityState) => void,
 ): () => void {
-  const hasWebRtc = 'RTCPeerConnection' in globalThis;
-  const changed = (meeting: ConnectivityState): void => onChange(hasWebRtc ? meeting : 'noWebRtc');
+  const hasWebRtc = typeof RTCPeerConnection === 'function';
+  const changed = (meeting: ConnectivityState): void =>
+    onChange(!hasWebRtc && meeting === 'otherWithout' ? 'noWebRtc' : meeting);
   const random = new CryptoRandom();
   const sealer = new Sealer('check', key, random);
   /** Regenerated on each connection to the room server, so that the other pages restart too. */

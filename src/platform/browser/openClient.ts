@@ -5,7 +5,7 @@ import { ZooKeeper, type ZooKeeperOptions } from '../../client/zooKeeper.ts';
 import { MAX_QUEUED_BYTES } from '../../room/transport/byteSocket.ts';
 import type { World } from '../../core/ports/world.ts';
 import { mayDeleteData, type RoomRight } from '../../room/membership/roomLink.ts';
-import { ErrorCode, KeeperError } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, hasCode, KeeperError } from '../../core/wire/errorCodes.ts';
 import type { MultiOp, MultiResult } from '../../core/wire/multiRecords.ts';
 import { OpCode } from '../../core/wire/opCodes.ts';
 
@@ -21,13 +21,14 @@ export function openClient(
   right: RoomRight,
 ): ZooKeeper {
   const limited = { ...options, maxReplyBytes: MAX_REPLY_BYTES };
+  if (right === 'watch') return new ViewerClient(world, limited);
   return mayDeleteData(right) ? new ZooKeeper(world, limited) : new KeepingClient(world, limited);
 }
 
-/** The operation is forbidden by this tab's invite link, not by the znode's ACL. */
+/** The operation is refused, and the message says what this tab's invite link has to do with it. */
 export class InvitePermissionError extends KeeperError {
-  constructor(path: string) {
-    super(ErrorCode.NoAuth, path, 'this tab’s link does not let it delete nodes');
+  constructor(path: string, reason = 'this tab’s link does not let it delete nodes') {
+    super(ErrorCode.NoAuth, path, reason);
   }
 }
 
@@ -42,3 +43,28 @@ class KeepingClient extends ZooKeeper {
     return super.multi(ops);
   }
 }
+
+/** The servers answer NoAuth both for "Viewers cannot edit" and for an ACL, so the message must not blame the ACL alone. */
+class ViewerClient extends KeepingClient {
+  override create(...args: Parameters<ZooKeeper['create']>): ReturnType<ZooKeeper['create']> {
+    return super.create(...args).catch(explainNoAuth(args[0]));
+  }
+
+  override setData(...args: Parameters<ZooKeeper['setData']>): ReturnType<ZooKeeper['setData']> {
+    return super.setData(...args).catch(explainNoAuth(args[0]));
+  }
+
+  override setACL(...args: Parameters<ZooKeeper['setACL']>): ReturnType<ZooKeeper['setACL']> {
+    return super.setACL(...args).catch(explainNoAuth(args[0]));
+  }
+}
+
+const explainNoAuth =
+  (path: string) =>
+  (error: unknown): never => {
+    if (!hasCode(error, ErrorCode.NoAuth)) throw error;
+    throw new InvitePermissionError(
+      path,
+      'viewers cannot edit in this room, or an ACL forbids this write',
+    );
+  };

@@ -30,8 +30,8 @@
     direct: ['success', 'Yes. Browsers connect directly.'],
     relayed: ['success', 'Yes, through the room server.'],
     noServer: ['failure', 'No. This page cannot reach the room server.'],
-    noWebRtc: ['failure', 'No. This browser has no WebRTC.'],
-    otherWithout: ['failure', 'No. The other browser has no WebRTC.'],
+    noWebRtc: ['success', 'Yes, through the room server. This browser has no WebRTC.'],
+    otherWithout: ['success', 'Yes, through the room server. The other browser has no WebRTC.'],
   };
 
   let connectivity: ConnectivityState = $state('alone');
@@ -78,11 +78,6 @@
           network. If neither helps:
         </p>
         {@render alternatives()}
-      {:else if tone === 'failure'}
-        <p>
-          Without WebRTC, a browser can join an audience but cannot run a server. Privacy settings
-          and extensions can turn it off. Turn it back on, or use another browser.
-        </p>
       {:else if !isPhone && connectivity === 'alone'}
         {#if isLoopback}
           <p>

@@ -1,6 +1,7 @@
 <!-- Copies a link or a piece of code, and shows it so that it can be copied by hand if the browser refuses. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { copyText } from '../util/copyText.ts';
   import Dialog from './Dialog.svelte';
 
   interface Props {
@@ -13,8 +14,7 @@
 
   const { title, text, testid, onclose, children }: Props = $props();
 
-  // The clipboard is missing on plain HTTP, which this turns into a rejection.
-  const copying = $derived(Promise.resolve(text).then((all) => navigator.clipboard.writeText(all)));
+  const copying = $derived(copyText(text));
 </script>
 
 <Dialog {title} {onclose}>

@@ -6,8 +6,7 @@ export const SECTIONS = [
   {
     title: 'Host',
     pages: [
-      'hosting',
-      'on-the-internet',
+      'sharing',
       'security',
       'server',
       'reconfiguration',
@@ -38,8 +37,15 @@ export interface DocsAddress {
   readonly heading: string | null;
 }
 
+/** Keeps links to the pages of earlier releases working. */
+const MOVED_PAGES: ReadonlyMap<string, string> = new Map([
+  ['hosting', 'sharing'],
+  ['on-the-internet', 'sharing'],
+]);
+
 /** Parses `#docs/<page>#<heading>`. Without a page, it is the first one. */
 export function parseDocsHash(hash: string): DocsAddress {
-  const [, page, heading] = /^#docs\/([^#%]+)(?:(?:#|%23)(.+))?/.exec(hash) ?? [];
-  return { page: page ?? SECTIONS[0].pages[0], heading: heading ?? null };
+  const [, page = SECTIONS[0].pages[0], heading] =
+    /^#docs\/([^#%]+)(?:(?:#|%23)(.+))?/.exec(hash) ?? [];
+  return { page: MOVED_PAGES.get(page) ?? page, heading: heading ?? null };
 }

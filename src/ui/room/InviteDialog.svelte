@@ -1,18 +1,28 @@
 <!-- Hands out the room's link for a chosen role, to copy or to scan. -->
 <script lang="ts">
+  import { onMount } from 'svelte';
+  import { errorMessage } from '../../core/base/errors.ts';
+  import type { TabServer } from '../../platform/browser/tabServer.ts';
   import { AUDIENCE_PATH, COUNTER_PATH } from '../../room/audience/question.ts';
-  import type { ControlAdmin } from '../../room/membership/admin.ts';
   import Dialog from '../design/Dialog.svelte';
   import Notice from '../design/Notice.svelte';
+  import { isProjector } from '../shell/theme.ts';
+  import { copyText } from '../util/copyText.ts';
   import { docsUrl } from '../util/pageUrl.ts';
-  import { type InviteRole, listInviteRoles } from './inviteRoles.ts';
-  import QrCode from './QrCode.svelte';
+  import { type InviteRole, listInviteRoles, moveLink } from './inviteRoles.ts';
+  import SharePanel from './SharePanel.svelte';
+  import { SharingState } from './sharingState.svelte.ts';
+
+  type Settings = Pick<
+    TabServer['roomControl'],
+    'isDoorClosed' | 'viewersCannotEdit' | 'olderVoters'
+  >;
 
   interface Props {
-    /** This tab's link, without its seat. */
-    url: string;
-    /** Null unless this tab has full control. */
-    control: Pick<ControlAdmin, 'isDoorClosed' | 'setDoor'> | null;
+    server: Pick<TabServer, 'shareUrl' | 'right' | 'onChange'> & {
+      readonly roomControl: Settings &
+        Pick<TabServer['roomControl'], 'setDoor' | 'setViewersCannotEdit'>;
+    };
     isRoomServerAway: boolean;
     hasPolls: boolean;
     /** Creates the znodes that an audience's phones read. Null if this tab's link does not allow polls. */
@@ -20,145 +30,155 @@
     onclose: () => void;
   }
 
-  const { url, control, isRoomServerAway, hasPolls, onstartpolls, onclose }: Props = $props();
+  const { server, isRoomServerAway, hasPolls, onstartpolls, onclose }: Props = $props();
   const uid = $props.id();
 
-  const LOOPBACK = /^(localhost|.+\.localhost|127(\.\d+){3}|\[::1\])$/;
+  const sharing = new SharingState();
 
   let field: HTMLInputElement;
-  let chosen: InviteRole | null = $state.raw(null);
-  let copyResult = $state('');
-  let isClosed = $derived(control?.isDoorClosed ?? false);
+  let chosen: InviteRole['id'] | null = $state(null);
+  let copied = $state.raw({ link: '', result: '' });
+  let settings = $state.raw(readSettings());
+  let settingsProblem: string | null = $state(null);
 
-  const roles = $derived(listInviteRoles(url));
-  const role = $derived(chosen ?? roles[0]);
-  const link = $derived(role?.url ?? url);
-  const isLocalOnly = $derived(LOOPBACK.test(new URL(url).hostname));
+  const url = $derived(moveLink(server.shareUrl, sharing.guestUrl));
+  const roles = $derived(listInviteRoles(url, settings.viewersCannotEdit));
+  const ownRole = $derived(roles.find(({ id }) => id === 'control') ?? roles[0]);
+  const hasAudience = $derived(isProjector() || sharing.status?.isSetByPage === true);
+  const roleId = $derived.by(() => chosen ?? (hasAudience ? 'watch' : ownRole?.id));
+  const link = $derived(roles.find(({ id }) => id === roleId)?.url ?? url);
 
-  function choose(next: InviteRole): void {
-    chosen = next;
-    copyResult = '';
+  function readSettings(): Settings {
+    const { isDoorClosed, viewersCannotEdit, olderVoters } = server.roomControl;
+    return { isDoorClosed, viewersCannotEdit, olderVoters };
+  }
+
+  async function save(change: Promise<void>): Promise<void> {
+    settingsProblem = await change.then(() => null, errorMessage);
+    settings = readSettings();
+  }
+
+  function onshared(): void {
+    if (chosen !== 'audience') chosen = 'watch';
+    if (server.right === 'control') void save(server.roomControl.setViewersCannotEdit(true));
   }
 
   async function copy(): Promise<void> {
     field.select();
-    // Pages without HTTPS have no clipboard.
-    if (!('clipboard' in navigator)) {
-      copyResult = 'The link is selected. Press Ctrl+C or ⌘C to copy it.';
-      return;
-    }
-    try {
-      await navigator.clipboard.writeText(link);
-      copyResult = 'Copied.';
-    } catch (error) {
-      copyResult = `The browser blocked copying (${String(error)}). Press Ctrl+C or ⌘C.`;
-    }
+    const result = await copyText(link).then(
+      () => 'Copied.',
+      (error: unknown) => `Copying failed (${errorMessage(error)}). Press Ctrl+C or ⌘C.`,
+    );
+    copied = { link, result };
   }
 
-  async function setClosed(value: boolean): Promise<void> {
-    isClosed = value;
-    await control?.setDoor(value);
-    isClosed = control?.isDoorClosed ?? false;
-  }
+  const hasRoomServer = $derived(!isRoomServerAway);
+  $effect(() => (hasRoomServer ? sharing.connect(server.shareUrl) : undefined));
+  onMount(() => server.onChange(() => (settings = readSettings())));
 </script>
 
 <Dialog title="Invite to this room" isWide {onclose}>
   <div class="columns">
-    <div class="stack choices">
-      <fieldset>
-        <legend class="visually-hidden">What the link allows</legend>
-        {#each roles as each (each.id)}
-          <label class={['pick', { chosen: each.id === role?.id }]}>
-            <input
-              type="radio"
-              name={uid}
-              checked={each.id === role?.id}
-              onchange={() => choose(each)}
-              data-testid="invite-{each.id}"
-            />
-            <strong>{each.label}</strong>
-            <span class="muted small">{each.description}</span>
-          </label>
-        {/each}
-      </fieldset>
-      {#if role?.id === 'audience' && onstartpolls !== null}
-        <Notice>
-          {#if hasPolls}
-            Ask your questions in the Audience tab.
-          {:else}
-            Starting polls creates the znodes <code translate="no">{AUDIENCE_PATH}</code> and
-            <code translate="no">{COUNTER_PATH}</code>, and adds an Audience tab.
-          {/if}
-          {#snippet actions()}
-            <button
-              class="small"
-              disabled={hasPolls}
-              onclick={onstartpolls}
-              data-testid="start-polls"
-            >
-              {hasPolls ? 'Started' : 'Start polls'}
-            </button>
-          {/snippet}
-        </Notice>
-      {/if}
-      <div class="row">
-        <input
-          bind:this={field}
-          class="grow mono"
-          readonly
-          value={link}
-          aria-label="Room link"
-          translate="no"
-          data-testid="room-link"
-          onfocus={() => field.select()}
-        />
-        <button class="primary" onclick={copy}>Copy</button>
-      </div>
-      <p class="muted small">
-        <strong role="status">{copyResult}</strong>
-        No link is read-only: only an ACL stops people from changing a znode.
-        <a href={docsUrl('security#rights')} target="_blank" aria-label="More about rights">More</a>
-      </p>
-      {#if control !== null}
-        <label class="check small">
+    <fieldset>
+      <legend class="visually-hidden">What the link allows</legend>
+      {#each roles as each (each.id)}
+        <label class={['pick', { chosen: each.id === roleId }]}>
           <input
-            type="checkbox"
-            bind:checked={() => isClosed, setClosed}
-            data-testid="close-room"
+            type="radio"
+            name={uid}
+            checked={each.id === roleId}
+            onchange={() => (chosen = each.id)}
+            data-testid="invite-{each.id}"
           />
-          Close the room to newcomers. Servers that were here can still return.
+          <strong>{each.label}</strong>
+          <span class="muted small">{each.description}</span>
         </label>
-      {/if}
-    </div>
-    {#if isRoomServerAway || isLocalOnly}
-      <div class="aside small">
-        {#if isRoomServerAway}
-          <strong>This link works only in this browser.</strong>
-          <p class="muted">Other browsers and phones need a room server to find this tab.</p>
-        {:else}
-          <strong>This link works only on this machine.</strong>
-          <p class="muted">
-            For phones and a QR code, run <code translate="no">npm start -- --host</code> and open the
-            network address that it prints.
-          </p>
-        {/if}
-      </div>
-    {:else}
-      <QrCode text={link} />
-    {/if}
+      {/each}
+    </fieldset>
+
+    <SharePanel
+      {sharing}
+      {link}
+      isFullControl={roleId === 'control'}
+      {isRoomServerAway}
+      {onshared}
+    />
   </div>
+  {#if roleId === 'audience' && onstartpolls !== null}
+    <Notice>
+      {#if hasPolls}
+        Ask your questions in the Audience tab.
+      {:else}
+        Starting polls creates the znodes <code translate="no">{AUDIENCE_PATH}</code> and
+        <code translate="no">{COUNTER_PATH}</code>, and adds an Audience tab.
+      {/if}
+      {#snippet actions()}
+        <button class="small" disabled={hasPolls} onclick={onstartpolls} data-testid="start-polls">
+          {hasPolls ? 'Started' : 'Start polls'}
+        </button>
+      {/snippet}
+    </Notice>
+  {/if}
+  <div class="row">
+    <input
+      bind:this={field}
+      class="grow mono"
+      readonly
+      value={link}
+      aria-label="Room link"
+      translate="no"
+      data-testid="room-link"
+      onfocus={() => field.select()}
+    />
+    <strong class="small" role="status">{copied.link === link ? copied.result : ''}</strong>
+    <button onclick={copy}>Copy</button>
+  </div>
+
+  <div class="row settings small">
+    {#if server.right === 'control'}
+      <label class="check">
+        <input
+          type="checkbox"
+          checked={settings.viewersCannotEdit}
+          onchange={({ currentTarget }) =>
+            save(server.roomControl.setViewersCannotEdit(currentTarget.checked))}
+        />
+        Viewers cannot edit
+      </label>
+      <label class="check">
+        <input
+          type="checkbox"
+          checked={settings.isDoorClosed}
+          onchange={({ currentTarget }) => save(server.roomControl.setDoor(currentTarget.checked))}
+          data-testid="close-room"
+        />
+        Close the room to newcomers
+      </label>
+    {/if}
+    <a href={docsUrl('security#rights')} target="_blank">More about rights</a>
+  </div>
+  {#if settingsProblem !== null}
+    <Notice tone="danger">This browser could not store the setting: {settingsProblem}</Notice>
+  {/if}
+  {#each settings.viewersCannotEdit ? settings.olderVoters : [] as sid (sid)}
+    <Notice tone="danger">
+      Server {sid} runs an older version of Tabkeeper, so viewers can edit whenever it leads. Reload its
+      tab, or update its process.
+    </Notice>
+  {/each}
 </Dialog>
 
 <style>
   .columns {
     display: flex;
     flex-wrap: wrap;
-    gap: var(--space-4) var(--space-6);
-    justify-content: center;
+    gap: var(--space-4);
   }
 
-  .choices {
-    flex: 1 1 20rem;
+  fieldset {
+    display: grid;
+    flex: 1 1 19rem;
+    gap: var(--space-2);
     min-width: 0;
   }
 
@@ -166,11 +186,15 @@
     display: grid;
     grid-template-columns: auto 1fr;
     column-gap: 0.625rem;
+    align-content: center;
     align-items: center;
     padding: var(--space-2) var(--space-3);
+    border: 1px solid var(--border);
+    border-radius: var(--radius-lg);
   }
 
   label.chosen {
+    border-color: var(--accent);
     background: var(--accent-soft);
   }
 
@@ -178,20 +202,7 @@
     grid-column: 2;
   }
 
-  .aside {
-    display: grid;
-    flex: 0 1 16rem;
-    gap: var(--space-1);
-    place-content: center;
-    padding: var(--space-4);
-    border-radius: var(--radius-lg);
-    background: var(--surface-muted);
-    text-align: center;
-    text-wrap: balance;
-  }
-
-  /* A line break after a hyphen would change how the command reads. */
-  code {
-    white-space: nowrap;
+  .settings {
+    column-gap: var(--space-6);
   }
 </style>

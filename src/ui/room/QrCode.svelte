@@ -26,7 +26,7 @@
 <style>
   button {
     flex-direction: column;
-    align-self: start;
+    gap: 0;
     padding: 0;
     border: 0;
     box-shadow: none;
@@ -34,9 +34,13 @@
     cursor: zoom-in;
   }
 
+  button:not(.isEnlarged) {
+    background: none;
+  }
+
   .code {
     display: grid;
-    width: 16rem;
+    width: min(14rem, 32dvh);
     aspect-ratio: 1;
     overflow: hidden;
     border-radius: var(--radius);

@@ -23,7 +23,7 @@
   <strong>Only tabs of this browser can join.</strong>
   {#if url === null}
     {getSettingsProblem() ?? 'This site has no room server.'}
-    <a href={docsUrl('sharing#static-site')} target="_blank">Host your own</a>
+    <a href={docsUrl('sharing#without-a-server')} target="_blank">Host your own</a>
   {:else}
     Others need the room server at <code translate="no">{url}</code>, but {problem}. This tab keeps
     trying.

@@ -15,15 +15,20 @@ export interface InviteRole {
   readonly url: string;
 }
 
-/** The roles that can be derived from this tab's link, most rights first. */
-export function listInviteRoles(url: string): readonly InviteRole[] {
+/** Returns the same invite link at another address of the app, if there is one. */
+export function moveLink(url: string, appUrl: string | null): string {
+  const { search, hash } = new URL(url);
+  return appUrl === null ? url : appUrl + search + hash;
+}
+
+/** The roles that can be derived from this tab's link. */
+export function listInviteRoles(url: string, viewersCannotEdit: boolean): readonly InviteRole[] {
   const parsed = parseRoomLink(url);
   const right = parsed.kind === 'room' ? getRoomRight(parsed.link) : 'watch';
   const control: InviteRole = {
     id: 'control',
     label: 'Full control',
-    description:
-      'Runs a server. Can inject faults, change the voters, delete znodes and restore data.',
+    description: 'Also injects faults and deletes. Give it only to a co-host.',
     url,
   };
   const server: InviteRole = {
@@ -32,21 +37,23 @@ export function listInviteRoles(url: string): readonly InviteRole[] {
     description:
       right === 'unguarded'
         ? 'Runs a server. In this room, every server’s page can delete znodes and restore data.'
-        : 'Runs a server. No faults, and no Delete or Restore in the page.',
+        : 'Runs a server and edits data.',
     url: invitationUrl(url, withoutControl),
   };
   const watch: InviteRole = {
     id: 'watch',
     label: 'Watch only',
-    description: 'Runs an observer, which has no vote. Can still edit znodes.',
+    description: viewersCannotEdit
+      ? 'Sees the cluster and the data.'
+      : 'Sees the cluster, and can still edit the data.',
     url: invitationUrl(url, toObserverLink),
   };
   const audience: InviteRole = {
     id: 'audience',
     label: 'Audience',
-    description: 'A small page for phones. Runs no server, so hundreds can join.',
+    description: 'A small page for phones, with polls.',
     url: invitationUrl(url, toAudienceLink),
   };
-  if (right === 'control') return [control, server, watch, audience];
+  if (right === 'control') return [server, watch, audience, control];
   return right === 'watch' ? [watch, audience] : [server, watch, audience];
 }

@@ -192,7 +192,7 @@ export class NetworkRoom {
 }
 
 /** Launches a separate Chromium that sees only that host's network. */
-async function launchOn(host: Host): Promise<Browser> {
+export async function launchOn(host: Host): Promise<Browser> {
   const folder = mkdtempSync(join(tmpdir(), 'tabkeeper-host-'));
   const program = join(folder, 'chromium.sh');
   const real = installed().executablePath ?? chromium.executablePath();

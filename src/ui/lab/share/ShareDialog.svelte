@@ -9,6 +9,7 @@
   import Dialog from '../../design/Dialog.svelte';
   import ErrorText from '../../design/ErrorText.svelte';
   import Notice from '../../design/Notice.svelte';
+  import { copyText } from '../../util/copyText.ts';
   import { saveFile } from '../../util/saveFile.ts';
   import type { LabState } from '../labState.svelte.ts';
   import { LONGEST_LINK_LENGTH, runAsLink, runAsText } from './runSharing.ts';
@@ -33,7 +34,7 @@
 
   async function copy(content: string, confirmation: string): Promise<void> {
     try {
-      await navigator.clipboard.writeText(content);
+      await copyText(content);
       status = confirmation;
     } catch (error) {
       status = `Copying failed (${errorMessage(error)}). Select the text and copy it by hand.`;

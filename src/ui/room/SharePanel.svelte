@@ -1,0 +1,153 @@
+<!-- The side of the Invite dialog that says who can open the link: the buttons that share the room, or its QR code. -->
+<script lang="ts">
+  import { isLoopbackHost } from '../../room/membership/folderUrl.ts';
+  import type { SharingCommand } from '../../room/membership/sharingMessages.ts';
+  import { docsUrl } from '../util/pageUrl.ts';
+  import QrCode from './QrCode.svelte';
+  import SharedAddress from './SharedAddress.svelte';
+  import type { SharingState } from './sharingState.svelte.ts';
+
+  interface Props {
+    sharing: SharingState;
+    link: string;
+    isFullControl: boolean;
+    isRoomServerAway: boolean;
+    /** Called when the user has shared the room. */
+    onshared: () => void;
+  }
+
+  const { sharing, link, isFullControl, isRoomServerAway, onshared }: Props = $props();
+
+  const STOPPED = {
+    lan: 'Sharing has stopped. Devices with a direct connection stay until they reload; relayed ones are disconnected. Their servers keep their data.',
+    public:
+      'Links no longer use the public address. Devices that have joined stay. Stop your tunnel to keep others out.',
+  };
+
+  let isEnteringAddress = $state(false);
+  let address = $state('');
+  let stopText = $state('');
+  /** The link whose QR code the user has asked for. */
+  let revealedLink = $state('');
+
+  const { status, guestUrl, check } = $derived(sharing);
+  const isLocalOnly = $derived(guestUrl === null && isLoopbackHost(new URL(link).hostname));
+  const isPublic = $derived(status !== null && status.publicUrl !== null);
+  /** The page at a mistyped address could read the link's secrets. */
+  const isUnverified = $derived(isPublic && check?.problem !== null);
+
+  async function share(command: SharingCommand): Promise<void> {
+    if (!(await sharing.change(command))) return;
+    isEnteringAddress = false;
+    stopText = '';
+    onshared();
+  }
+
+  function submit(event: SubmitEvent): void {
+    event.preventDefault();
+    void share({ kind: 'setPublicUrl', url: address });
+  }
+
+  function showForm(isShown: boolean): void {
+    isEnteringAddress = isShown;
+    sharing.problem = null;
+  }
+
+  async function stop(): Promise<void> {
+    const text = isPublic ? STOPPED.public : STOPPED.lan;
+    if (await sharing.change({ kind: 'stop' })) stopText = text;
+  }
+</script>
+
+<div class="share small" data-testid="share-panel">
+  {#if isRoomServerAway}
+    <strong>This link works only in this browser.</strong>
+    <p class="muted">Other browsers and phones need a room server to find this tab.</p>
+  {:else if sharing.isLoading}
+    <p class="muted">Asking the room server…</p>
+  {:else if isEnteringAddress}
+    <form class="stack" onsubmit={submit}>
+      <label class="field">
+        <strong>Public address</strong>
+        <input
+          bind:value={address}
+          {@attach (input) => input.focus()}
+          inputmode="url"
+          placeholder="https://rooms.example.org"
+          maxlength="500"
+          required
+        />
+      </label>
+      <p class="muted">
+        Run a <a href={docsUrl('sharing#from-anywhere')} target="_blank">tunnel or proxy</a> to
+        <span translate="no">{location.host}</span>, and enter its address.
+      </p>
+      <div class="row">
+        <button class="primary">Use this address</button>
+        <button type="button" onclick={() => showForm(false)}>Cancel</button>
+      </div>
+    </form>
+  {:else if isLocalOnly && status === null}
+    <strong>This link works only on this machine.</strong>
+    <p class="muted">
+      For phones and a QR code, run <code translate="no">npm start -- --host</code> and open the network
+      address that it prints.
+    </p>
+  {:else}
+    {#if isLocalOnly}
+      <strong>Only this computer can join</strong>
+      <button class="primary" onclick={() => share({ kind: 'shareOnLan', address: null })}>
+        Share on this network
+      </button>
+      <p class="muted">Devices on your Wi-Fi can then open the link. Your room keeps running.</p>
+    {:else if revealedLink === link || !(isFullControl || isUnverified)}
+      <QrCode text={link} />
+    {:else}
+      {#if isFullControl}<p>Anyone who scans this code gets full control.</p>{/if}
+      <button onclick={() => (revealedLink = link)}>Show QR code</button>
+    {/if}
+    {#if status !== null && guestUrl !== null}
+      <SharedAddress {sharing} {status} {guestUrl} onstop={stop} />
+    {/if}
+    {#if status !== null}
+      <button class="link" onclick={() => showForm(true)}>
+        {isPublic ? 'Change the address…' : 'Use a public address…'}
+      </button>
+    {/if}
+    {#if stopText !== ''}<p role="status">{stopText}</p>{/if}
+  {/if}
+  {#if sharing.problem !== null && !isRoomServerAway}
+    <p class="error" role="alert">{sharing.problem}</p>
+  {/if}
+</div>
+
+<style>
+  .share {
+    display: flex;
+    flex: 1 1 17rem;
+    flex-direction: column;
+    gap: var(--space-2);
+    align-items: center;
+    justify-content: center;
+    min-width: 0;
+    padding: var(--space-3) var(--space-4);
+    border-radius: var(--radius-lg);
+    background: var(--surface-muted);
+    text-align: center;
+    text-wrap: balance;
+    overflow-wrap: anywhere;
+  }
+
+  strong {
+    font-size: var(--text-prose);
+  }
+
+  .row {
+    justify-content: center;
+  }
+
+  /* A line break after a hyphen would change how the command reads. */
+  code {
+    white-space: nowrap;
+  }
+</style>

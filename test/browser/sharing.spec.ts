@@ -1,0 +1,136 @@
+/** Sharing a room from Invite, on this machine. `test/network/demo.test.ts` does it between machines. */
+
+import type { Page } from '@playwright/test';
+import { startRoomServer } from '../../src/roomServer/roomServer.ts';
+import {
+  closeTab,
+  newLink,
+  openTab,
+  read,
+  serving,
+  write,
+} from '../../src/testing/playwright/tabs.ts';
+import { startProxy } from '../unit/roomServer/testProxy.ts';
+import { expect, test as base } from './harness/servers.ts';
+
+const test = base.extend<{ urls: { local: string; proxy: string } }>({
+  urls: async ({}, use) => {
+    const server = await startRoomServer({
+      appFolder: 'dist/app',
+      host: '127.0.0.1',
+      port: 0,
+      nextIfTaken: false,
+      certificate: null,
+      sharing: {
+        // The second listener then takes another port, and so has another origin.
+        listAddresses: () => [{ address: '127.0.0.1', name: 'wlan0' }],
+        publicUrl: () => null,
+        report: () => {},
+      },
+    });
+    const proxy = await startProxy(server.port);
+    await use({ local: `http://127.0.0.1:${server.port}/`, proxy: proxy.url });
+    await proxy.close();
+    await server.close();
+  },
+});
+
+const press = (page: Page, name: string): Promise<void> =>
+  page.getByRole('button', { name, exact: true }).click();
+
+async function openInvite(page: Page, url: string): Promise<void> {
+  await page.goto(url);
+  await page.getByLabel('Room size').selectOption({ label: '1 server' });
+  await page.getByTestId('open-room').click();
+  await serving(page);
+  await write(page, '/talk', 'prepared');
+  await press(page, 'Invite');
+}
+
+/** Returns the link for guests. */
+async function share(page: Page): Promise<string> {
+  await press(page, 'Share on this network');
+  await expect(page.getByLabel('Viewers cannot edit')).toBeChecked();
+  return page.getByTestId('room-link').inputValue();
+}
+
+test(
+  'a guest opens the shared link, and sees the data but cannot edit it',
+  { tag: '@journey' },
+  async ({ page, context, urls }) => {
+    await openInvite(page, urls.local);
+    const link = await share(page);
+    expect(link).not.toContain(urls.local);
+    const guest = await openTab(context, link);
+    await guest.getByRole('treeitem', { name: 'talk' }).click();
+    await expect(guest.getByTestId('data')).toHaveValue('prepared');
+    await guest.getByTestId('data').fill('defaced');
+    await press(guest, 'Save');
+    await expect(guest.getByTestId('problem')).toContainText('Viewers cannot edit');
+    expect(await read(page, '/talk')).toBe('prepared');
+  },
+);
+
+test('after all tabs have closed, the speaker’s observer can write and a viewer’s cannot', async ({
+  page,
+  context,
+  urls,
+}) => {
+  await openInvite(page, urls.local);
+  const [ownLink, guestLink] = [page.url(), await share(page)];
+  await closeTab(page);
+  const speaker = await openTab(context, ownLink);
+  await serving(speaker);
+  const own = await openTab(context, ownLink);
+  expect((await serving(own)).state).toBe('OBSERVING');
+  await write(own, '/own', '');
+  const guest = await openTab(context, guestLink);
+  await serving(guest);
+  await expect(write(guest, '/guest', '')).rejects.toThrow('viewers cannot edit');
+  await speaker.bringToFront();
+  await press(speaker, 'Invite');
+  await speaker.getByLabel('Viewers cannot edit').uncheck();
+  expect(await write(guest, '/guest', '')).toBe('/guest');
+});
+
+test('a public address that does not reach this server gets an explanation instead of a QR code', async ({
+  page,
+  urls,
+  appUrl,
+}) => {
+  await openInvite(page, urls.local);
+  await press(page, 'Use a public address…');
+  await page.getByLabel('Public address').fill(appUrl);
+  await press(page, 'Use this address');
+  await expect(page.getByRole('dialog')).toContainText('Another server answers there.');
+  await expect(page.getByRole('img', { name: 'QR code' })).toBeHidden();
+  await press(page, 'Change the address…');
+  await page.getByLabel('Public address').fill(urls.proxy);
+  await press(page, 'Use this address');
+  await expect(page.getByRole('img', { name: 'QR code' })).toBeVisible();
+});
+
+test('a sub-path opens without its final slash, and a refused page names the option that helps', async ({
+  page,
+  urls,
+}) => {
+  const link = newLink(1);
+  await page.goto(urls.proxy + link, { waitUntil: 'commit' });
+  await expect(page).toHaveURL(`${urls.proxy}/${link}`);
+  await expect(page.getByTestId('room-server-away')).toContainText(
+    '--public-url, or --behind-proxy',
+  );
+});
+
+test('a browser without WebRTC runs a server through the relay', async ({
+  page,
+  browser,
+  appUrl,
+}) => {
+  await openInvite(page, appUrl);
+  const without = await browser.newContext();
+  await without.addInitScript(() => Object.assign(globalThis, { RTCPeerConnection: undefined }));
+  const guest = await openTab(without, page.url());
+  await serving(guest);
+  expect(await read(guest, '/talk')).toBe('prepared');
+});
