@@ -110,7 +110,7 @@ it('the check says on both pages that one browser has no WebRTC, whichever page 
   const later = openWithoutWebRtc();
   vi.advanceTimersByTime(60_000);
   expect(page).toEqual(['alone', 'otherWithout', 'otherWithout']);
-  expect(new Set([...phone, ...later])).toEqual(new Set(['noWebRtc']));
+  for (const states of [phone, later]) expect(states).toEqual(['alone', 'noWebRtc', 'noWebRtc']);
 });
 
 it('the check answers every phone that has read its code', () => {

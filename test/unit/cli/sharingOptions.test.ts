@@ -1,0 +1,40 @@
+/** How the command line and the environment select a public address, and whether a browser opens. */
+
+import { expect, it } from 'vitest';
+import { readCommand } from '../../../src/cli/commandLine.ts';
+import { findCodespaceUrl, findUrlOpener } from '../../../src/cli/desktop.ts';
+import { readInvitation } from '../../../src/platform/node/room/invitation.ts';
+
+it.each([
+  [' Rooms.example ', 'https://rooms.example/'],
+  ['http://rooms.example:81/zk', 'http://rooms.example:81/zk/'],
+  ['https://rooms.example/zk/index.html?a#room=secret', 'https://rooms.example/zk/'],
+])('--public-url "%s" means %s', (text, publicUrl) => {
+  expect(readCommand(['--public-url', text], undefined)).toMatchObject({ hosting: { publicUrl } });
+});
+
+it.each(['', '8080', '/zk', 'https:/a.example', 'ftp://a.example', 'https://me:secret@a.example'])(
+  '--public-url "%s" is refused',
+  (text) => {
+    expect(readCommand(['--public-url', text], undefined).kind).toBe('bad');
+  },
+);
+
+it('join and bridge take a link whose sub-path has no final slash', () => {
+  const link = `https://rooms.example/zk#room=a&servers=3&key=${'A'.repeat(22)}`;
+  expect(readInvitation(link, null).roomServer).toBe('wss://rooms.example/zk/');
+});
+
+it('a codespace’s address comes from its variables', () => {
+  const env = { CODESPACE_NAME: 'talk', GITHUB_CODESPACES_PORT_FORWARDING_DOMAIN: 'app.example' };
+  expect(findCodespaceUrl(env, 8081)).toBe('https://talk-8081.app.example/');
+  expect(findCodespaceUrl({}, 8081)).toBeNull();
+});
+
+it('a browser opens only on a desktop, and not with --no-open', () => {
+  expect(findUrlOpener({ DISPLAY: ':0' }, 'linux')).toBe('xdg-open');
+  expect(findUrlOpener({}, 'linux')).toBeNull();
+  expect(findUrlOpener({ SSH_CONNECTION: 'yes' }, 'darwin')).toBeNull();
+  expect(readCommand([], undefined)).toMatchObject({ mayOpenBrowser: true });
+  expect(readCommand(['--no-open'], undefined)).toMatchObject({ mayOpenBrowser: false });
+});
