@@ -35,7 +35,7 @@ const OPENING_SILENCE_MS = 10_000;
 export interface ClientLinksWorld {
   readonly clock: Clock;
   readonly makeLink: LinkPairWorld['makeLink'];
-  readonly secret?: RoomSecret | null;
+  readonly secret: RoomSecret | null;
   newLinkId(): string;
   signal(tab: TabId, signal: LinkSignal, via?: ChannelKind): void;
   /** Called when a client connects to our server's client port. */
@@ -106,7 +106,7 @@ export class ClientLinks {
   /** Adds a client to the queue. Returns null if the server is full. */
   #admit(tab: TabId, proof: string | undefined): Client | null {
     if (this.count >= MAX_CLIENT_COUNT) return null;
-    const isTrusted = proof !== undefined && proof === clientProof(this.#world.secret ?? null, tab);
+    const isTrusted = proof !== undefined && proof === clientProof(this.#world.secret, tab);
     const client: Client = {
       pair: this.#pair(tab, isTrusted),
       stage: 'queued',

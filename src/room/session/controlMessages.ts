@@ -32,6 +32,8 @@ export interface FaultOrder {
   readonly by: number;
   /** The fault expires after this time. */
   readonly durationMs: number;
+  /** Whether the sender chose that time. */
+  readonly isTimed?: boolean | undefined;
   /** The server ids that `line` may refer to. */
   readonly servers: readonly number[];
 }
@@ -111,6 +113,7 @@ const faultField = shape<ReportedFault>({
   by: number,
   endsAtMs: number,
   leftMs: number,
+  isTimed: maybe(flag),
 });
 
 export const messageField = variants<'kind', ControlMessage>('kind', {
@@ -128,6 +131,7 @@ export const orderField = shape<Order>({
   by: number,
   line: anyText,
   durationMs: number,
+  isTimed: maybe(flag),
   servers: listOf(number, Infinity),
   reconfig: maybe(
     shape<EncodedReconfig>({

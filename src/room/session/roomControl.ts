@@ -152,8 +152,10 @@ export class RoomControl implements ControlAdmin {
     return textOf(await this.#orders.send(`The bridge on ${host}`, tab, order));
   }
 
-  async fault(line: string, durationMs = FAULT_MS): Promise<string | null> {
+  async fault(line: string, wantedMs?: number): Promise<string | null> {
     if (this.#key === null) return NO_RIGHT;
+    const durationMs = wantedMs === Infinity ? MAX_FAULT_MS : (wantedMs ?? FAULT_MS);
+    const timed = Number.isFinite(wantedMs) ? { isTimed: true } : {};
     if (!(durationMs > 0 && durationMs <= MAX_FAULT_MS)) {
       return `A fault lasts 1 to ${MAX_FAULT_MS} ms, not ${durationMs}.`;
     }
@@ -164,7 +166,7 @@ export class RoomControl implements ControlAdmin {
       if (command !== null) return textOf(await this.#changeVoters(command));
       const fault = readFault(line, servers);
       if (fault.verb === 'wipe') this.#checkWipe(fault.servers);
-      const order = { line, by: this.#world.sid, durationMs, servers };
+      const order = { line, by: this.#world.sid, durationMs, servers, ...timed };
       const ask = (sid: number): Promise<string | null> =>
         this.#orders.send(`Server ${sid}`, tabs.get(sid) ?? null, order).then(textOf);
       return await routeFault(fault, servers, this.#world.leader(), ask);

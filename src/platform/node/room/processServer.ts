@@ -39,7 +39,7 @@ export interface ProcessServerOptions {
   readonly superCredentials: string;
   readonly readOnlyMode?: boolean | undefined;
   /** See `RoomControl.editors`. */
-  readonly editors?: () => readonly number[] | null;
+  readonly editors: () => readonly number[] | null;
   readonly probe: Probe;
   /** Connects to another server. Returns null if that server is not in the room. */
   readonly dial: (header: PipeHeader, handler: PipeHandler) => Pipe | null;
@@ -185,7 +185,7 @@ export class ProcessServer implements FaultyServer {
       ...roomConfig({ sid, members: members(), superCredentials, readOnlyMode }, isNewServer),
       dataDir,
       dataLogDir: dataDir,
-      writePolicy: createViewerPolicy(() => this.#options.editors?.() ?? null),
+      writePolicy: createViewerPolicy(this.#options.editors),
     };
     const { sid: self, quorumVerifier: verifier } = config;
     assert(self !== null && verifier !== null, 'a seat is a member of its room');
