@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { Op } from '../../../../../src/client/multi.ts';
 import { ZooKeeper } from '../../../../../src/client/zooKeeper.ts';
 import { CreateMode } from '../../../../../src/core/wire/createModes.ts';
@@ -44,6 +44,7 @@ const SEATS = [
 
 let folder: string;
 let roomServer: RoomServer;
+const disconnects: (() => Promise<void>)[] = [];
 const members: RoomMember[] = [];
 const invite = (link: RoomLink) => ({ link, roomServer: `ws://127.0.0.1:${roomServer.port}/` });
 
@@ -71,6 +72,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
+  await Promise.all(disconnects.map((disconnect) => disconnect()));
   await Promise.all(members.map((member) => member.leave()));
   await roomServer.close();
   rmSync(folder, { recursive: true });
@@ -80,7 +82,7 @@ async function connect(link: RoomLink, sid: number): Promise<ZooKeeper> {
   const world = clientWorld(invite(link), sealer);
   const member = new RoomClient(newId(nodeRandom), link, sealer, world, () => {});
   const client = new ZooKeeper(member.clientWorld, { addresses: [`tab-${sid}`] });
-  onTestFinished(async () => {
+  disconnects.push(async () => {
     await client.close();
     member.leave();
   });
@@ -88,28 +90,31 @@ async function connect(link: RoomLink, sid: number): Promise<ZooKeeper> {
   return client;
 }
 
-it.each([1, 2, 4, 5])('a viewer on server %i reads and watches, but cannot write', async (sid) => {
-  const [editor, client] = await Promise.all([
-    connect(voter, Math.min(sid, 4)),
-    connect(viewer, sid),
-  ]);
-  const path = await editor.create(`/talk-${sid}`, 'prepared');
-  await client.addAuth('ip', 'page');
-  await expect(client.setData(path, '')).rejects.toMatchObject(NO_AUTH);
-  await expect(client.delete(path)).rejects.toMatchObject(NO_AUTH);
-  await expect(client.setACL(path, OPEN_ACL_UNSAFE)).rejects.toMatchObject(NO_AUTH);
-  await expect(client.multi([Op.check(path), Op.delete(path)])).rejects.toMatchObject(NO_AUTH);
-  for (const mode of [CreateMode.PERSISTENT, CreateMode.EPHEMERAL, CreateMode.CONTAINER]) {
-    await expect(client.create('/new', '', { mode })).rejects.toMatchObject(NO_AUTH);
-  }
-  await client.sync();
-  const watcher = vi.fn<() => void>();
-  expect((await client.getData(path, watcher)).stat.version).toBe(0);
-  await editor.setData(path, 'edited');
-  await vi.waitFor(() => expect(watcher).toHaveBeenCalledOnce(), WITHIN);
-});
+it.concurrent.each([1, 2, 4, 5])(
+  'a viewer on server %i reads and watches, but cannot write',
+  async (sid) => {
+    const [editor, client] = await Promise.all([
+      connect(voter, Math.min(sid, 4)),
+      connect(viewer, sid),
+    ]);
+    const path = await editor.create(`/talk-${sid}`, 'prepared');
+    await client.addAuth('ip', 'page');
+    await expect(client.setData(path, '')).rejects.toMatchObject(NO_AUTH);
+    await expect(client.delete(path)).rejects.toMatchObject(NO_AUTH);
+    await expect(client.setACL(path, OPEN_ACL_UNSAFE)).rejects.toMatchObject(NO_AUTH);
+    await expect(client.multi([Op.check(path), Op.delete(path)])).rejects.toMatchObject(NO_AUTH);
+    for (const mode of [CreateMode.PERSISTENT, CreateMode.EPHEMERAL, CreateMode.CONTAINER]) {
+      await expect(client.create('/new', '', { mode })).rejects.toMatchObject(NO_AUTH);
+    }
+    await client.sync();
+    const watcher = vi.fn<() => void>();
+    expect((await client.getData(path, watcher)).stat.version).toBe(0);
+    await editor.setData(path, 'edited');
+    await vi.waitFor(() => expect(watcher).toHaveBeenCalledOnce(), WITHIN);
+  },
+);
 
-it('a made-up secret gives no right, and a viewer’s observer cannot pass one on', async () => {
+it.concurrent('a made-up secret gives no right, and a viewer’s observer cannot pass one on', async () => {
   const madeUp: RoomLink = { ...voter, secret: { right: 'vote', seed: new Uint8Array(16) } };
   for (const client of await Promise.all([connect(madeUp, 4), connect(control, 5)])) {
     await expect(client.create('/new')).rejects.toMatchObject(NO_AUTH);
