@@ -6,7 +6,7 @@
   import type { TxnRow } from '../../inspect/data/txnRow.ts';
   import Zxid from '../design/Zxid.svelte';
   import { listKeys } from '../util/listKeys.ts';
-  import { pageSize } from '../util/pageSize.svelte.ts';
+  import { uniformRows, VirtualList } from '../util/virtualList.svelte.ts';
   import { preciseTimeOfDay } from '../util/timeText.ts';
   import type { DirectoryState } from './directoryState.svelte.ts';
 
@@ -19,40 +19,36 @@
 
   const ROW_REM = 1.875;
 
-  let list: HTMLElement;
-  let height = $state(400);
+  const list = new VirtualList({
+    layout: () => uniformRows(ROW_REM),
+    count: () => directory.matchCount,
+  });
   let text = $state('');
   let type = $state('');
   /** The selected transaction's index among the filtered rows, or -1 if unknown. */
   let selectedRow = -1;
 
-  const rowPixels = $derived(ROW_REM * pageSize.rem);
-  const visibleCount = $derived(Math.ceil(height / rowPixels));
+  const visibleCount = $derived(Math.ceil(list.height / ROW_REM));
   const selectedIndex = $derived(directory.detail?.row.index ?? -1);
 
   // Follows the slider, and keeps the selected row in view when the details below take up space.
   $effect(() => {
-    if (selectedIndex < 0 || height === 0) return;
+    if (selectedIndex < 0 || list.height === 0) return;
     untrack(() => {
       if (directory.matchCount === report.txnCount) selectedRow = selectedIndex;
-      if (selectedRow >= 0) scrollToRow(selectedRow);
+      if (selectedRow >= 0) list.reveal(selectedRow);
     });
   });
 
   $effect(() => {
-    const count = visibleCount;
-    untrack(() => void directory.loadRows(Math.floor(list.scrollTop / rowPixels), count));
+    const [from, count] = [list.from, visibleCount];
+    untrack(() => void directory.loadRows(from, count));
   });
 
   function applyFilter(): void {
-    list.scrollTop = 0;
+    list.scrollTo(0);
     selectedRow = -1;
     void directory.filter(text, type === '' ? null : [type], visibleCount);
-  }
-
-  function scrollToRow(at: number): void {
-    const top = at * rowPixels;
-    list.scrollTop = Math.min(top, Math.max(list.scrollTop, top + rowPixels - height));
   }
 
   async function select(row: TxnRow, at: number): Promise<void> {
@@ -64,7 +60,7 @@
     await directory.loadRows(at, visibleCount);
     const row = directory.rows[at - directory.firstRow];
     if (row === undefined) return;
-    scrollToRow(at);
+    list.reveal(at);
     await select(row, at);
   }
 
@@ -102,8 +98,8 @@
 </div>
 <!-- The focus stays on the grid, because scrolling may remove a clicked row. -->
 <div
-  bind:this={list}
-  bind:clientHeight={height}
+  bind:this={list.element}
+  bind:clientHeight={list.heightPixels}
   class="scroll"
   role="grid"
   tabindex="0"
@@ -113,12 +109,11 @@
     ? `txn:${selectedIndex}`
     : undefined}
   data-testid="txns"
-  onscroll={({ currentTarget }) =>
-    void directory.loadRows(Math.floor(currentTarget.scrollTop / rowPixels), visibleCount)}
-  onfocusin={() => list.focus({ preventScroll: true })}
+  onscroll={list.onscroll}
+  onfocusin={() => list.element?.focus({ preventScroll: true })}
   {onkeydown}
 >
-  <div style:height="{directory.matchCount * rowPixels}px" translate="no">
+  <div style:height="{list.totalHeight}rem" translate="no">
     {#each directory.rows as row, index (row.index)}
       {@const at = directory.firstRow + index}
       <!-- svelte-ignore a11y_click_events_have_key_events (the grid handles the keys) -->
@@ -131,8 +126,8 @@
         aria-selected={row.index === selectedIndex}
         data-testid="txn"
         data-zxid={row.zxid}
-        style:top="{at * rowPixels}px"
-        style:height="{rowPixels}px"
+        style:top="{at * ROW_REM}rem"
+        style:height="{ROW_REM}rem"
         onclick={() => void select(row, at)}
       >
         <span role="gridcell"><Zxid value={zxidFromString(row.zxid)} /></span>

@@ -4,6 +4,7 @@
   import EmptyState from '../design/EmptyState.svelte';
   import { listKeys } from '../util/listKeys.ts';
   import { pageSize } from '../util/pageSize.svelte.ts';
+  import { VirtualList } from '../util/virtualList.svelte.ts';
   import { Lanes, SequenceLayout } from './sequenceLayout.ts';
   import SequenceRow from './SequenceRow.svelte';
   import type { SequenceState } from './sequenceState.svelte.ts';
@@ -23,51 +24,40 @@
   /** Narrower lanes are headed by the server's id alone. */
   const MIN_NAMED_LANE_REM = 4.25;
 
-  let scroller: HTMLElement;
   let widthPixels = $state(0);
-  let heightPixels = $state(0);
-  /** The scroll position. */
-  let top = $state(0);
   /** While live, the list stays at its end until the user scrolls up. */
   let isFollowing = $state(true);
 
   const playhead = $derived(sequence.cluster.playhead);
-  const height = $derived(heightPixels / pageSize.rem);
   const lanes = $derived(new Lanes(sequence.shownSids, widthPixels / pageSize.rem));
   const isDrawn = $derived(isActive && widthPixels > 0);
   const layout = $derived(
     new SequenceLayout(isDrawn ? sequence.rows : [], lanes, sequence.remPerMs),
   );
-  const totalHeight = $derived(layout.heightOf(sequence.count) + 0.5);
-  const maxTop = $derived(Math.max(0, totalHeight - height));
   const isAtEnd = $derived(playhead.isLive && isFollowing);
-  const viewTop = $derived(isAtEnd ? maxTop : Math.min(top, maxTop));
-  const from = $derived(layout.indexAt(viewTop - OVERSCAN_REM));
-  const to = $derived(
-    Math.min(sequence.count, layout.indexAt(viewTop + height + OVERSCAN_REM) + 1),
-  );
+  const list = new VirtualList({
+    layout: () => layout,
+    count: () => sequence.count,
+    overscan: OVERSCAN_REM,
+    padding: 0.5,
+    isAtEnd: () => isAtEnd,
+  });
+  const { from, to, height, maxTop, totalHeight } = $derived(list);
   const visible = $derived(layout.place(from, to));
   /** The row to keep in view while the page shows a past moment. */
   const currentIndex = $derived(playhead.isLive ? null : sequence.pastCount - 1);
 
-  function scrollTo(rem: number): void {
-    scroller.scrollTop = rem * pageSize.rem;
-    top = scroller.scrollTop / pageSize.rem;
-  }
-
   function reveal(index: number): void {
     const [placed] = layout.place(Math.max(0, index), index + 1);
-    if (placed === undefined) return;
-    const lowest = placed.top + placed.height + MARGIN_REM - height;
-    scrollTo(Math.max(lowest, Math.min(top, placed.top - MARGIN_REM)));
+    if (placed !== undefined)
+      list.revealSpan(placed.top - MARGIN_REM, placed.top + placed.height + MARGIN_REM);
   }
 
-  /** The event can arrive after the list is gone, when `scroller` is no longer set. */
-  function onscroll({ currentTarget }: { currentTarget: HTMLElement }): void {
-    const scrolled = currentTarget.scrollTop / pageSize.rem;
-    if (scrolled >= maxTop - 1) isFollowing = true;
-    else if (scrolled < top - 0.1) isFollowing = false;
-    top = scrolled;
+  function onscroll(): void {
+    const before = list.top;
+    list.onscroll();
+    if (list.top >= maxTop - 1) isFollowing = true;
+    else if (list.top < before - 0.1) isFollowing = false;
   }
 
   const onkeydown = listKeys({
@@ -82,7 +72,7 @@
   }
 
   $effect(() => {
-    if (isAtEnd && isDrawn) scrollTo(maxTop);
+    if (isAtEnd && isDrawn) list.scrollTo(maxTop);
   });
 
   $effect(() => {
@@ -100,9 +90,9 @@
 </div>
 <div class="frame">
   <div
-    bind:this={scroller}
+    bind:this={list.element}
     bind:clientWidth={widthPixels}
-    bind:clientHeight={heightPixels}
+    bind:clientHeight={list.heightPixels}
     class="scroll"
     role="listbox"
     tabindex="0"

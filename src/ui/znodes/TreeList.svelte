@@ -4,7 +4,7 @@
   import { untrack } from 'svelte';
   import { parentPath } from '../../core/tree/paths.ts';
   import { listKeys } from '../util/listKeys.ts';
-  import { pageSize } from '../util/pageSize.svelte.ts';
+  import { uniformRows, VirtualList } from '../util/virtualList.svelte.ts';
   import type { ShownTree } from './treeRows.ts';
 
   interface Props {
@@ -30,16 +30,15 @@
     recreated: 'accent',
   } as const;
 
-  let list: HTMLElement;
-  let scrollTop = $state(0);
-  let height = $state(400);
+  const list = new VirtualList({
+    layout: () => uniformRows(ROW_HEIGHT_REM),
+    count: () => tree.rows.length,
+    overscan: OVERSCAN_ROWS * ROW_HEIGHT_REM,
+  });
   let scrolledToPath = '/';
 
-  const rowHeight = $derived(ROW_HEIGHT_REM * pageSize.rem);
-  const firstIndex = $derived(Math.max(0, Math.floor(scrollTop / rowHeight) - OVERSCAN_ROWS));
-  const rows = $derived(
-    tree.rows.slice(firstIndex, firstIndex + Math.ceil(height / rowHeight) + 2 * OVERSCAN_ROWS),
-  );
+  const { from: firstIndex, height } = $derived(list);
+  const rows = $derived(tree.rows.slice(list.from, list.to));
   const selectedIndex = $derived(tree.rows.indexOf(tree.selectedPath));
   const selectedRow = $derived(tree.rows.at(selectedIndex));
 
@@ -47,7 +46,7 @@
   $effect(() => {
     if (tree.selectedPath === scrolledToPath || selectedIndex < 0) return;
     scrolledToPath = tree.selectedPath;
-    untrack(() => scrollTo(selectedIndex));
+    untrack(() => list.reveal(selectedIndex));
   });
 
   // When something below the tree takes its space, a selected row that was in view stays in view.
@@ -56,8 +55,8 @@
     const oldHeight = previousHeight;
     previousHeight = height;
     untrack(() => {
-      const offset = selectedIndex * rowHeight - list.scrollTop;
-      if (height > 0 && offset >= 0 && offset < oldHeight) scrollTo(selectedIndex);
+      const offset = selectedIndex * ROW_HEIGHT_REM - list.top;
+      if (height > 0 && offset >= 0 && offset < oldHeight) list.reveal(selectedIndex);
     });
   });
 
@@ -73,25 +72,19 @@
   $effect(() => () => clearTimeout(settleTimer));
 
   export function focus(): void {
-    list.focus({ preventScroll: true });
+    list.element?.focus({ preventScroll: true });
   }
 
   function onscroll(): void {
     clearTimeout(settleTimer);
     settleTimer = undefined;
-    scrollTop = list.scrollTop;
-  }
-
-  function scrollTo(index: number): void {
-    const top = index * rowHeight;
-    if (top < list.scrollTop) list.scrollTop = top;
-    else if (top + rowHeight > list.scrollTop + height) list.scrollTop = top + rowHeight - height;
+    list.onscroll();
   }
 
   async function go(index: number): Promise<void> {
     const row = tree.rows.at(index);
     if (row === null) return;
-    scrollTo(index);
+    list.reveal(index);
     await tree.select(row.path);
   }
 
@@ -115,7 +108,7 @@
       at: currentIndex,
       count: () => tree.rows.length,
       go,
-      pageLength: () => Math.max(1, Math.floor(height / rowHeight) - 1),
+      pageLength: () => Math.max(1, Math.floor(height / ROW_HEIGHT_REM) - 1),
     },
     { ArrowRight: expand, ArrowLeft: collapse, Enter: toggle, Space: toggle },
   );
@@ -123,8 +116,8 @@
 
 <!-- The list keeps the focus, since scrolling can remove a focused row. -->
 <div
-  bind:this={list}
-  bind:clientHeight={height}
+  bind:this={list.element}
+  bind:clientHeight={list.heightPixels}
   class="scroll"
   role="tree"
   tabindex="0"
@@ -137,7 +130,7 @@
   {onscroll}
   onfocusin={focus}
 >
-  <div class="rows" style:height="{tree.rows.length * rowHeight}px">
+  <div class="rows" style:height="{list.totalHeight}rem">
     {#each rows as { path, name, level, expanded, childCount, ...row }, index (path)}
       {@const mark = tree.markOf?.(path) ?? null}
       {@const summary = tree.summaryOf?.(path) ?? null}
@@ -162,8 +155,8 @@
         aria-expanded={childCount === 0 ? undefined : expanded}
         data-testid="znode"
         data-path={path}
-        style:top="{(firstIndex + index) * rowHeight}px"
-        style:height="{rowHeight}px"
+        style:top="{(firstIndex + index) * ROW_HEIGHT_REM}rem"
+        style:height="{ROW_HEIGHT_REM}rem"
         style:--depth={level - 1}
         onclick={() => void tree.select(path)}
         ondblclick={() => void tree.toggle(path)}
