@@ -7,6 +7,7 @@ import { notFoundPage } from './scripts/vite/notFoundPage.ts';
 import { oneFile } from './scripts/vite/oneFile.ts';
 import { chunksByPage, preloadPage } from './scripts/vite/pageChunks.ts';
 import { sandboxWorker } from './scripts/vite/sandboxWorker.ts';
+import { scriptHashes } from './scripts/vite/scriptHashes.ts';
 import { SIMPLE_PEER_ALIASES } from './scripts/vite/simplePeerAliases.ts';
 import { siteSettings } from './scripts/vite/siteSettings.ts';
 import { stripRuleSwitches } from './scripts/vite/stripRuleSwitches.ts';
@@ -24,7 +25,13 @@ const pagesFolder: UserConfig = { root: 'src', publicDir: '../public' };
 /** The app: `vite`, `vite build`. */
 const app: UserConfig = {
   ...pagesFolder,
-  plugins: [svelte({ configFile: false }), preloadPage, sandboxWorker, manual({ hasImages: true })],
+  plugins: [
+    svelte({ configFile: false }),
+    preloadPage,
+    scriptHashes,
+    sandboxWorker,
+    manual({ hasImages: true }),
+  ],
   build: {
     outDir: '../dist/app',
     emptyOutDir: true,
