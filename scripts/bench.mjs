@@ -5,11 +5,9 @@ const TABS = ['app', 'node', 'chromium'];
 
 /** `needs` are passed to `prepare.mjs`. */
 const BENCHMARKS = {
-  tabs: { needs: TABS, measures: 'startup, writes and failover in real tabs' },
-  wakeups: { needs: TABS, measures: 'browser thread wakeups per write (Linux only)' },
-  growth: { needs: TABS, measures: 'the cost of more tabs and more znodes' },
+  tabs: { needs: TABS, measures: 'startup, idle CPU, writes, failover and memory in real tabs' },
+  growth: { needs: TABS, measures: 'the cost of many znodes' },
   audience: { needs: [...TABS, 'pages'], measures: 'a large audience of clients on three tabs' },
-  ui: { needs: TABS, measures: 'how much the live views slow down a server' },
   lab: { needs: TABS, measures: 'startup and seeking in the lab' },
   code: { needs: TABS, measures: "finding each exercise's bug on the Code page" },
   rooms: { needs: ['app', 'node'], measures: 'the room server with many rooms' },

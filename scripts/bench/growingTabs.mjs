@@ -1,57 +1,12 @@
-/** Measures rooms with more and more tabs, and one tab with many znodes. */
+/** Measures one tab with many znodes. */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { measureThroughput, writeSequentially } from './inPage.mjs';
+import { writeSequentially } from './inPage.mjs';
 import { descendantPids } from './processors.mjs';
-import {
-  closeLeader,
-  newRoomFragment,
-  openTabs,
-  prepareJournals,
-  readServingMs,
-  splitByLeader,
-  waitForSteadyState,
-} from './roomTabs.mjs';
+import { newRoomFragment, openTabs } from './roomTabs.mjs';
 import { quantile } from './table.mjs';
 
-const MAX_VOTERS = 7;
 const WRITE_COUNT = 200;
-const THROUGHPUT_MS = 3_000;
-
-/** Opens a new room's tabs at once. Tabs beyond the voter limit join as observers. */
-export async function measureStart(context, appUrl, tabCount) {
-  const url = appUrl + newRoomFragment(Math.min(tabCount, MAX_VOTERS));
-  await prepareJournals(context, url);
-  const openedMs = Date.now();
-  const pages = await openTabs(context, url, tabCount);
-  return { pages, openedMs, servingMs: (await readServingMs(pages)) - openedMs };
-}
-
-/** Measures the start, and then writes and a failover in the steady state. */
-export async function measureRoom(context, appUrl, tabCount) {
-  const { pages, openedMs, servingMs } = await measureStart(context, appUrl, tabCount);
-  await waitForSteadyState(pages);
-  const steadyMs = Date.now() - openedMs;
-  const { leader, followers } = await splitByLeader(pages);
-  const [follower] = followers;
-  await leader.evaluate(() => localStorage.removeItem('bench/closed'));
-  await leader.evaluate(() => globalThis.tabkeeper.client.create('/bench', 'warm'));
-  const write = (page) => page.evaluate(writeSequentially, WRITE_COUNT);
-  await write(follower);
-  const followerMs = await write(follower);
-  return {
-    servingMs,
-    steadyMs,
-    followerMs: quantile(followerMs, 0.5),
-    followerP99Ms: quantile(followerMs, 0.99),
-    leaderMs: quantile(await write(leader), 0.5),
-    perSecond: await follower.evaluate(measureThroughput, {
-      outstanding: 100,
-      forMs: THROUGHPUT_MS,
-    }),
-    failOverMs: await closeLeader(leader, follower),
-  };
-}
 
 /** The resident memory of the browser's renderer processes. Linux only. */
 function pagesMb() {
@@ -113,7 +68,6 @@ const latencyOf = (tookMs) => ({ p50: quantile(tookMs, 0.5), longest: Math.max(.
 
 export async function fillTab(context, appUrl, znodeCount) {
   const url = appUrl + newRoomFragment(1);
-  await prepareJournals(context, url);
   const [page] = await openTabs(context, url);
   await page.evaluate(() => globalThis.tabkeeper.client.create('/bench', 'warm'));
   await page.evaluate(writeSequentially, WRITE_COUNT);

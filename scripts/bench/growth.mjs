@@ -1,17 +1,17 @@
 /**
- * `npm run bench -- growth [parts]`: measures the cost of more tabs and more znodes. Compare the figures only at
- * a similar load average. The parts are `node` (a server with many znodes, against Apache ZooKeeper), `tabs`
- * (rooms of 3 to 9 tabs) and `tab` (a tab with many znodes).
+ * `npm run bench -- growth [parts]`: measures the cost of many znodes. Compare the figures only at
+ * a similar load average. The parts are `node` (a server with many znodes, against Apache ZooKeeper)
+ * and `tab` (a tab with many znodes).
  */
 import { cpus, loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { growServer } from './growingServer.mjs';
-import { fillTab, measureRoom, measureStart } from './growingTabs.mjs';
+import { fillTab } from './growingTabs.mjs';
 import { openBrowser, startServer } from './roomTabs.mjs';
 import { parseKinds } from './serverKinds.mjs';
 import { printTable } from './table.mjs';
 
-const PARTS = { node, tabs, tab };
+const PARTS = { node, tab };
 
 const { options, parts, kinds } = readCommandLine();
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
@@ -22,8 +22,6 @@ function readCommandLine() {
       allowPositionals: true,
       options: {
         kinds: { type: 'string', default: 'tabkeeper,apache' },
-        rooms: { type: 'string', default: '3,5,7,9' },
-        'start-only': { type: 'boolean', default: false },
         znodes: { type: 'string', default: '1000000' },
         tabznodes: { type: 'string', default: '200000' },
         port: { type: 'string', default: '27000' },
@@ -44,14 +42,13 @@ function readCommandLine() {
     console.error(`${error.message}
 
 npm run bench -- growth [${Object.keys(PARTS).join('] [')}] [--kinds tabkeeper,apache,<other checkout>]
-                        [--rooms <tab counts>] [--start-only] [--znodes <in Node>]
+                        [--znodes <in Node>]
                         [--tabznodes <in a tab>] [--port <first port>]`);
     process.exit(2);
   }
 }
 
 const formatInteger = (value) => Math.round(value).toLocaleString('en-US');
-const tenths = (value) => value.toFixed(1);
 const seconds = (ms) => (ms / 1000).toFixed(1);
 const latency = ({ p50, longest }) => `${p50.toFixed(1)}, ${longest.toFixed(0)}`;
 
@@ -105,27 +102,6 @@ async function inBrowser(measure) {
     await browser.close();
     server.stop();
   }
-}
-
-async function tabs() {
-  const columns = [
-    ['opened to all serving, ms', 'servingMs', formatInteger],
-    ['to WebRTC and live views', 'steadyMs', formatInteger],
-    ['write from a follower, p50 ms', 'followerMs', tenths],
-    ['p99', 'followerP99Ms', formatInteger],
-    ['from the leader, p50', 'leaderMs', tenths],
-    ['writes/s, 100 in flight', 'perSecond', formatInteger],
-    ['leader closed to next write, ms', 'failOverMs', formatInteger],
-  ].slice(0, options['start-only'] ? 1 : undefined);
-  const measure = options['start-only'] ? measureStart : measureRoom;
-  const rows = [];
-  for (const size of options.rooms.split(',').map(Number)) {
-    const room = await inBrowser((context, url) => measure(context, url, size));
-    console.log(`${size} tabs done, load average ${loadNow()}`);
-    rows.push([size, ...columns.map(([, name, format]) => format(room[name]))]);
-  }
-  printHead('Rooms of tabs in one browser.');
-  printTable(['tabs', ...columns.map(([head]) => head)], rows);
 }
 
 async function tab() {

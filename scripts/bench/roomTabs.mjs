@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { keepWriting, recordTimes } from './inPage.mjs';
+import { keepWriting, recordClosing } from './inPage.mjs';
 
 export const TIMEOUT_MS = 30_000;
 const TMPFS = 0x01021994;
@@ -32,59 +32,36 @@ export async function startServer(program = 'dist/node/tabkeeper.js') {
 export const newRoomFragment = (serverCount = 3) =>
   `#room=${randomBytes(6).toString('hex')}&servers=${serverCount}&key=${randomBytes(16).toString('base64url')}`;
 
-/**
- * Starts a browser with a new profile whose pages run `recordTimes`. `disk` describes where the profile is
- * stored.
- */
-export async function openBrowser() {
-  const { chromium } = await import('@playwright/test');
+export async function launchOptions() {
   const { ensureChromium } = await import('../chromium.mjs');
-  const profile = mkdtempSync(join(tmpdir(), 'tabkeeper-bench-'));
-  const inMemory = process.platform === 'linux' && statfsSync(profile).type === TMPFS;
-  const context = await chromium.launchPersistentContext(profile, {
+  return {
     executablePath: await ensureChromium(),
     // Connect over loopback, so that no network is measured. Chromium allows that only with microphone permission.
     args: ['--no-sandbox', '--allow-loopback-in-peer-connection'],
+  };
+}
+
+/** Starts a browser with a new profile whose pages run `recordClosing`. */
+export async function openBrowser() {
+  const { chromium } = await import('@playwright/test');
+  const profile = mkdtempSync(join(tmpdir(), 'tabkeeper-bench-'));
+  if (process.platform === 'linux' && statfsSync(profile).type === TMPFS) {
+    console.warn(
+      `${tmpdir()} is in memory, so flushes cost nothing. Set TMPDIR to a folder on a disk.`,
+    );
+  }
+  const context = await chromium.launchPersistentContext(profile, {
+    ...(await launchOptions()),
     permissions: ['microphone'],
   });
-  await context.addInitScript(recordTimes);
+  await context.addInitScript(recordClosing);
   return {
     context,
-    disk: `${inMemory ? 'a file system in memory (not a disk!)' : 'disk'}: ${tmpdir()}`,
-    version: async () => {
-      const session = await context.newCDPSession(await context.newPage());
-      return (await session.send('Browser.getVersion')).product;
-    },
     close: async () => {
       await context.close();
       rmSync(profile, { recursive: true, force: true });
     },
   };
-}
-
-/**
- * Creates non-empty journal files for a new room, so that its servers use them at once, as in a room older than
- * a minute.
- */
-export async function prepareJournals(context, url) {
-  const page = await context.newPage();
-  await page.route('**/blank', (route) => route.fulfill({ contentType: 'text/html', body: '' }));
-  await page.goto(new URL('blank', url).href);
-  await page.evaluate(
-    async ({ room, serverCount }) => {
-      const folder = await navigator.storage.getDirectory();
-      for (let sid = 1; sid <= serverCount; sid++) {
-        const file = await folder.getFileHandle(`tabkeeper.${room}.${sid}.journal`, {
-          create: true,
-        });
-        const writer = await file.createWritable();
-        await writer.write(new Uint8Array(1));
-        await writer.close();
-      }
-    },
-    { room: /room=(\w+)/.exec(url)[1], serverCount: serverCountOf(url) },
-  );
-  await page.close();
 }
 
 const serverCountOf = (url) => Number(/servers=(\d+)/.exec(url)[1]);
@@ -99,29 +76,13 @@ export async function openTabs(context, url, count = serverCountOf(url)) {
     }),
   );
   for (const page of pages) {
-    await page.waitForFunction(() => globalThis.benchTimes.serving > 0, null, {
+    await page.waitForFunction(() => globalThis.tabkeeper?.status().serving, null, {
       // Loading keeps every core busy, so more tabs take longer.
       timeout: TIMEOUT_MS * Math.ceil(count / 3),
       polling: 50,
     });
   }
   return pages;
-}
-
-/** The time at which the last of the tabs began to serve. */
-export async function readServingMs(pages) {
-  const times = pages.map((page) => page.evaluate(() => globalThis.benchTimes.serving));
-  return Math.max(...(await Promise.all(times)));
-}
-
-/** Waits until every tab shows its live views and all links use WebRTC, as in a room that has been open for a while. */
-export async function waitForSteadyState(pages) {
-  const isSteady = () =>
-    document.querySelector('[data-testid=create]') !== null &&
-    globalThis.tabkeeper.members().every(({ link }) => link === null || link.via === 'webrtc');
-  for (const page of pages) {
-    await page.waitForFunction(isSteady, null, { timeout: 3 * TIMEOUT_MS, polling: 250 });
-  }
 }
 
 /** The leader's tab, and those of followers. */
@@ -135,6 +96,7 @@ export async function splitByLeader(pages) {
 
 /** Closes the leader's tab while `survivor` writes. Returns the ms until the first write under the next leader. */
 export async function closeLeader(leader, survivor) {
+  await survivor.evaluate(() => localStorage.removeItem('bench/closed'));
   await survivor.evaluate(keepWriting);
   await survivor.waitForFunction(() => globalThis.benchWrites.length > 20);
   const epoch = await survivor.evaluate(() => globalThis.benchWrites.at(-1).epoch);

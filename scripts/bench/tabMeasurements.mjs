@@ -1,0 +1,121 @@
+/** The parts of `bench tabs`. Each opens a new room in a new browser, and returns its figures by name. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { measureThroughput, writeSequentially } from './inPage.mjs';
+import {
+  closeLeader,
+  launchOptions,
+  newRoomFragment,
+  openBrowser,
+  openTabs,
+  splitByLeader,
+  TIMEOUT_MS,
+} from './roomTabs.mjs';
+import { quantile } from './table.mjs';
+
+/** Further tabs join as observers. */
+const MAX_VOTERS = 7;
+const IDLE_TAB_COUNT = 3;
+const BEFORE_IDLE_MS = 8_000;
+const IDLE_MS = 10_000;
+const WRITE_COUNT = 300;
+const THROUGHPUT = { outstanding: 100, forMs: 3_000 };
+const MEMORY_LOAD = { outstanding: 10, forMs: 20_000 };
+const MEMORY_SAMPLE_COUNT = 7;
+
+const newRoomUrl = (appUrl, tabCount) => appUrl + newRoomFragment(Math.min(tabCount, MAX_VOTERS));
+
+/** Waits until every tab serves, uses WebRTC for all its links, and shows the cluster and the tree. */
+function waitUntilReady(pages) {
+  const isReady = (linkCount) =>
+    globalThis.tabkeeper?.status().serving &&
+    ['ring', 'znode'].every((id) => document.querySelector(`[data-testid=${id}]`) !== null) &&
+    globalThis.tabkeeper.members().filter(({ link }) => link?.via === 'webrtc').length >= linkCount;
+  const linkCount = Math.min(pages.length - 1, MAX_VOTERS);
+  const options = { timeout: 3 * TIMEOUT_MS, polling: 50 };
+  return Promise.all(pages.map((page) => page.waitForFunction(isReady, linkCount, options)));
+}
+
+/** Opens tabs one after another in a new context, which has an empty cache. */
+async function openInTurn(browser, url, tabCount) {
+  const context = await browser.newContext({
+    viewport: { width: 1366, height: 768 },
+    permissions: ['microphone'],
+  });
+  while (context.pages().length < tabCount) await (await context.newPage()).goto(url);
+  return context;
+}
+
+export async function measureStart(appUrl, tabCount) {
+  const { chromium } = await import('@playwright/test');
+  const browser = await chromium.launch(await launchOptions());
+  try {
+    const session = await browser.newBrowserCDPSession();
+    const cpuSeconds = async () => {
+      const { processInfo } = await session.send('SystemInfo.getProcessInfo');
+      return new Map(processInfo.map(({ id, cpuTime }) => [id, cpuTime]));
+    };
+    /** By process, because the time of one that has exited is no longer reported. */
+    const cpuSecondsSince = async (before) =>
+      [...(await cpuSeconds())].reduce((sum, [id, now]) => sum + now - (before.get(id) ?? 0), 0);
+    // The browser's first page also pays for the browser's own start.
+    await (await openInTurn(browser, 'about:blank', 1)).close();
+    const [beforeStart, startMs] = [await cpuSeconds(), performance.now()];
+    const context = await openInTurn(browser, newRoomUrl(appUrl, tabCount), tabCount);
+    await waitUntilReady(context.pages());
+    const figures = {
+      'all serve, use WebRTC, and show cluster and tree, s': (performance.now() - startMs) / 1000,
+      "the browser's CPU time until then, s": await cpuSecondsSince(beforeStart),
+    };
+    if (tabCount !== IDLE_TAB_COUNT) return figures;
+    await sleep(BEFORE_IDLE_MS);
+    const beforeIdle = await cpuSeconds();
+    await sleep(IDLE_MS);
+    const idleShare = (await cpuSecondsSince(beforeIdle)) / (IDLE_MS / 1000);
+    return { ...figures, 'idle CPU, % of one core': 100 * idleShare };
+  } finally {
+    await browser.close();
+  }
+}
+
+/** Runs `measure` with the leader's and a follower's tab, in a profile whose IndexedDB is on disk. */
+async function inRoom(appUrl, tabCount, measure) {
+  const browser = await openBrowser();
+  try {
+    const pages = await openTabs(browser.context, newRoomUrl(appUrl, tabCount), tabCount);
+    await waitUntilReady(pages);
+    const { leader, followers } = await splitByLeader(pages);
+    await leader.evaluate(() => globalThis.tabkeeper.client.create('/bench', 'warm'));
+    return await measure(leader, followers[0]);
+  } finally {
+    await browser.close();
+  }
+}
+
+export const measureWrites = (appUrl, tabCount) =>
+  inRoom(appUrl, tabCount, async (leader, follower) => {
+    // Gives V8 time to compile.
+    await follower.evaluate(measureThroughput, THROUGHPUT);
+    const tookMs = await follower.evaluate(writeSequentially, WRITE_COUNT);
+    return {
+      "a write from a follower's tab, p50, ms": quantile(tookMs, 0.5),
+      'the same, p99, ms': quantile(tookMs, 0.99),
+      'writes/s, 100 in flight': await follower.evaluate(measureThroughput, THROUGHPUT),
+      "closing the leader's tab until the next write, ms": await closeLeader(leader, follower),
+    };
+  });
+
+/** Samples the live heap and buffers of the leader's page, without its Worker, under steady writes. */
+export const measureMemory = (appUrl, tabCount) =>
+  inRoom(appUrl, tabCount, async (leader, follower) => {
+    const session = await leader.context().newCDPSession(leader);
+    const figures = {};
+    const rates = [];
+    for (let sample = 1; sample <= MEMORY_SAMPLE_COUNT; sample++) {
+      rates.push(await follower.evaluate(measureThroughput, MEMORY_LOAD));
+      await session.send('HeapProfiler.collectGarbage');
+      const heap = await session.send('Runtime.getHeapUsage');
+      const bytes = heap.usedSize + heap.embedderHeapUsedSize + heap.backingStorageSize;
+      figures[`page memory after ${(sample * MEMORY_LOAD.forMs) / 1000} s, MB`] = bytes / 1e6;
+    }
+    return { ...figures, 'writes/s': quantile(rates, 0.5) };
+  });
