@@ -154,18 +154,6 @@ export class LinkManager {
       if (wasStalled) pair.forgiveSilence(nowMs);
       pair.tick(this.#isObserver(sid) ? toObservers : text, nowMs);
     }
-    this.upgradeNext();
-  }
-
-  /**
-   * Moves one more link within this browser to WebRTC. If all pairs of a large room tried at once, the machine would be
-   * too busy for them to connect in time.
-   */
-  upgradeNext(): void {
-    if (this.isMuted) return;
-    const pairs = [...this.#links.values()].map(({ pair }) => pair);
-    if (pairs.some(({ isUpgrading }) => isUpgrading)) return;
-    pairs.find(({ awaitsUpgrade }) => awaitsUpgrade)?.upgrade();
   }
 
   /**
@@ -200,14 +188,11 @@ export class LinkManager {
       },
       makeLink: this.#world.makeLink,
       sameBrowser: () => this.#members.get(tab)?.reach.has('broadcast') ?? false,
-      defersWebRtc: true,
+      startsOnBroadcast: true,
       incoming: (port, pipe) => this.#world.incoming(sid, port, pipe),
       control: (text) => this.#control(tab, text),
       events: (text) => this.#world.events(tab, sid, text),
-      changed: (state, via, reason) => {
-        this.#world.linkChanged(tab, sid, state, via, reason);
-        if (state === 'up') this.upgradeNext();
-      },
+      changed: (state, via, reason) => this.#world.linkChanged(tab, sid, state, via, reason),
     };
     return new LinkPair(self > sid, world, new AdaptiveTimeout(), this.#lateness);
   }

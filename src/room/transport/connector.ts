@@ -5,7 +5,7 @@
  * machine.
  *
  * The exception is the first link between two servers of one browser. It starts on a BroadcastChannel, which costs
- * almost nothing to set up, and moves to WebRTC when its owner calls `upgrade`.
+ * almost nothing to set up, and carries the sockets while WebRTC connects.
  */
 
 import type { Clock } from '../../core/ports/clock.ts';
@@ -19,6 +19,11 @@ import { TimedState } from './timedState.ts';
 
 /** Timeout for a WebRTC attempt. In practice, ICE may never report a failure on its own. */
 const WEBRTC_TIMEOUT_MS = 3_000;
+/**
+ * Timeout for the first attempt between servers of one browser. Tabs that open together are slow to answer, and nothing
+ * waits for the attempt. Older tabs give up after 13 s.
+ */
+const STARTING_TIMEOUT_MS = 12_000;
 /**
  * Extra time that the lower sid allows a WebRTC attempt while another link is in use. The initiator may already be
  * moving sockets to it, and signals if it gives up.
@@ -56,7 +61,7 @@ export interface ConnectorWorld {
   /** The other tab is in this browser, so a BroadcastChannel can reach it. */
   sameBrowser(): boolean;
   /** Whether the first link to a tab of this browser is a BroadcastChannel. */
-  readonly defersWebRtc?: boolean;
+  readonly startsOnBroadcast?: boolean;
   changed(state: 'connecting' | 'down', via: LinkKind | null, reason: string): void;
 }
 
@@ -79,7 +84,7 @@ export interface LinkUser {
    * like `lose`.
    */
   ended(reason: string): void;
-  /** The deferred WebRTC attempt has failed, so the link in use stays. */
+  /** The first WebRTC attempt has failed, so the link in use stays. */
   keep(reason: string): void;
 }
 
@@ -106,7 +111,7 @@ export class Connector {
   readonly #retries = new Backoff(RETRIES);
   readonly #upgrades = new Backoff(UPGRADES);
   /** True from starting on a BroadcastChannel until the first WebRTC attempt has ended. */
-  #isWebRtcDeferred = false;
+  #isStarting = false;
 
   constructor(opens: boolean, world: ConnectorWorld, user: LinkUser) {
     this.#opens = opens;
@@ -126,11 +131,6 @@ export class Connector {
     return this.#attempt !== null;
   }
 
-  /** Whether the link is up on a BroadcastChannel, and WebRTC has not been tried yet. */
-  get awaitsUpgrade(): boolean {
-    return this.#opens && this.#isWebRtcDeferred && this.#state.current.kind === 'connected';
-  }
-
   get hasEnded(): boolean {
     return this.#state.current.kind === 'ended';
   }
@@ -148,11 +148,6 @@ export class Connector {
   /** Opens the first link. */
   start(): void {
     if (this.#state.current.kind === 'idle') this.#open();
-  }
-
-  /** Starts the deferred WebRTC attempt. */
-  upgrade(): void {
-    if (this.awaitsUpgrade) this.#open();
   }
 
   /** Handles a signal from the other tab. */
@@ -210,13 +205,14 @@ export class Connector {
     if (link !== attempt && !isRelay) return;
     const relay = this.#relay.take();
     this.#retries.restart();
-    if (link.link.kind === 'webrtc') this.#isWebRtcDeferred = false;
+    if (link.link.kind === 'webrtc') this.#isStarting = false;
     if (isRelay && attempt !== null) this.#startWebRtcTimeout(attempt);
     else {
       if (link.link.kind === 'webrtc') this.#upgrades.restart();
       this.upgradeLater(link);
     }
     this.#user.use(link, isRelay ? null : relay);
+    if (this.#opens && this.#isStarting && this.#state.current.kind === 'connected') this.#open();
   }
 
   /** Called when this browser cannot reach any peer over the link. Falls back without waiting for the timeout. */
@@ -234,6 +230,7 @@ export class Connector {
   /** Called when the link in use has been lost. */
   lost(kind: LinkKind, reason: string): void {
     const better = this.#attempt;
+    this.#isStarting = false;
     if (better !== null && kind === 'relay') this.#goOnWith(better, reason);
     else {
       if (better !== null) this.drop(better);
@@ -241,10 +238,10 @@ export class Connector {
     }
   }
 
-  /** Schedules a WebRTC attempt by the initiator, unless it is deferred. The fallback link stays in use meanwhile. */
+  /** Schedules a WebRTC attempt by the initiator. The fallback link stays in use meanwhile. */
   upgradeLater({ link }: NamedLink): void {
     this.#state.become({ kind: 'connected' });
-    if (!this.#opens || link.kind === 'webrtc' || this.#isWebRtcDeferred) return;
+    if (!this.#opens || link.kind === 'webrtc' || this.#isStarting) return;
     this.#state.limit(this.#upgrades.next(), () => this.#upgradeUnlessBusy());
   }
 
@@ -265,6 +262,10 @@ export class Connector {
     return this.#user.active()?.link.kind === 'webrtc';
   }
 
+  get #timeoutMs(): number {
+    return this.#isStarting ? STARTING_TIMEOUT_MS : WEBRTC_TIMEOUT_MS;
+  }
+
   #upgradeUnlessBusy(): void {
     if (this.#user.isBusy()) this.#state.limit(UPGRADES.firstMs, () => this.#upgradeUnlessBusy());
     else this.#open();
@@ -273,8 +274,8 @@ export class Connector {
   #open(): void {
     if (!this.#opens) return this.#ask();
     const isFirst = this.#state.current.kind === 'idle';
-    if (isFirst && this.#world.defersWebRtc === true && this.#world.sameBrowser()) {
-      this.#isWebRtcDeferred = true;
+    if (isFirst && this.#world.startsOnBroadcast === true && this.#world.sameBrowser()) {
+      this.#isStarting = true;
       this.#offerBroadcast('opening');
     } else {
       this.#relayLater();
@@ -344,12 +345,12 @@ export class Connector {
   /** Starts the WebRTC timeout for this attempt. */
   #startWebRtcTimeout(attempt: NamedLink): void {
     this.#state.become({ kind: 'trying', attempt });
-    this.#limitWebRtc(attempt, WEBRTC_TIMEOUT_MS);
+    this.#limitWebRtc(attempt, this.#timeoutMs);
   }
 
   #limitWebRtc(attempt: NamedLink, limitMs: number): void {
     const giveUp = (): void =>
-      this.#failed(attempt, `WebRTC found no way within ${WEBRTC_TIMEOUT_MS / 1000} s`);
+      this.#failed(attempt, `WebRTC found no way within ${this.#timeoutMs / 1000} s`);
     this.#state.limit(limitMs, () => {
       if (this.#opens || this.#user.active() === null) giveUp();
       else this.#state.limit(INITIATOR_GRACE_MS, giveUp);
@@ -357,7 +358,7 @@ export class Connector {
   }
 
   #webRtcAnswered(attempt: NamedLink): void {
-    if (!this.#world.sameBrowser()) return;
+    if (!this.#world.sameBrowser() || this.#isStarting) return;
     this.#state.limit(BROADCAST_AFTER_MS, () => {
       if (attempt.link.begun) this.#limitWebRtc(attempt, WEBRTC_TIMEOUT_MS - BROADCAST_AFTER_MS);
       else this.#failed(attempt, 'WebRTC found nobody to talk to');
@@ -374,11 +375,11 @@ export class Connector {
   /** After a failed attempt of this kind, tries the other kind of link or schedules a retry. */
   #without(kind: LinkKind, reason: string): void {
     const active = this.#user.active();
-    const wasDeferred = this.#isWebRtcDeferred;
-    this.#isWebRtcDeferred = false;
+    const wasStarting = this.#isStarting;
+    this.#isStarting = false;
     if (active !== null) {
       this.upgradeLater(active);
-      if (wasDeferred) this.#user.keep(reason);
+      if (wasStarting) this.#user.keep(reason);
     } else if (kind === 'webrtc' && this.#opens && this.#world.sameBrowser()) {
       this.#offerBroadcast(reason);
     } else {
@@ -408,7 +409,7 @@ export class Connector {
     if (this.#user.active()?.id === id) return;
     // A tab offers this only if it has no link. So the old link is dead at its end, with every socket on it.
     this.#user.lose('the other tab opened a new link');
-    this.#isWebRtcDeferred = this.#state.current.kind === 'asked';
+    this.#isStarting = this.#state.current.kind === 'asked';
     const attempt = this.#try('broadcast', id, 'opening');
     if (attempt !== null) this.connected(attempt);
   }

@@ -108,21 +108,6 @@ export class LinkPair {
     return this.#connector.isConnecting ? 'connecting' : 'down';
   }
 
-  /** Whether a link is being set up to replace the one in use. */
-  get isUpgrading(): boolean {
-    return this.#active !== null && this.#connector.isTrying;
-  }
-
-  /** Whether the link has started on a BroadcastChannel and waits for {@link upgrade}. */
-  get awaitsUpgrade(): boolean {
-    return this.#connector.awaitsUpgrade;
-  }
-
-  /** Moves the link to WebRTC, if that connects. */
-  upgrade(): void {
-    this.#connector.upgrade();
-  }
-
   /** Opens the link without waiting for a dial. */
   connect(): void {
     this.#connector.start();

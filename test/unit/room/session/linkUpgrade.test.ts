@@ -70,11 +70,20 @@ describe('the links of server 3', () => {
 
   it('within its browser start on BroadcastChannels, and move to WebRTC at once', () => {
     const { made, inUse, tried } = link('broadcast');
-    expect(tried()).toEqual(['broadcast', 'broadcast', 'webrtc']);
+    expect(tried()).toEqual(['broadcast', 'broadcast', 'webrtc', 'webrtc']);
     made[2]?.handler.up();
     expect(inUse()).toEqual(['webrtc', 'broadcast']);
     made[3]?.handler.up();
     expect(inUse()).toEqual(['webrtc', 'webrtc']);
+  });
+
+  it('give a busy tab twelve seconds to complete the first WebRTC attempt', () => {
+    const { tab, time, made, inUse } = link('broadcast');
+    time.runFor(11_999);
+    made[2]?.handler.up();
+    time.runFor(1);
+    expect(inUse()).toEqual(['webrtc', 'broadcast']);
+    expect(tab.reasons.at(-1)).toBe('WebRTC found no way within 12 s');
   });
 
   it('retry WebRTC ten seconds after it has failed', () => {
