@@ -58,30 +58,12 @@ export function keepWriting() {
   void next();
 }
 
-/**
- * Records frame intervals, tasks longer than 50 ms, and each change of the page's note on how many messages it
- * draws. It runs until the first frame after `forMs`, so a stall at the end lowers the frame rate.
- */
+/** Counts frames until the first one after `forMs`, so a stall at the end lowers the frame rate. */
 export async function watchFrames(forMs) {
-  const longTasks = [];
-  const observer = new PerformanceObserver((list) => {
-    for (const { duration } of list.getEntries()) longTasks.push(duration);
-  });
-  observer.observe({ type: 'longtask' });
-  const frames = [];
-  const notes = [];
-  const note = document.querySelector('[data-testid=drawn]');
   const nextFrame = () => new Promise((resolve) => requestAnimationFrame(resolve));
   const startMs = await nextFrame();
   let lastMs = startMs;
-  while (lastMs - startMs < forMs) {
-    const nowMs = await nextFrame();
-    frames.push(nowMs - lastMs);
-    lastMs = nowMs;
-    const text = note?.textContent.replace(/\s+/g, ' ').trim();
-    if (text !== notes.at(-1)?.text) notes.push({ atMs: nowMs - startMs, text });
-  }
-  for (const { duration } of observer.takeRecords()) longTasks.push(duration);
-  observer.disconnect();
-  return { frames, longTasks, notes, perSecond: (frames.length * 1000) / (lastMs - startMs) };
+  let count = 0;
+  for (; lastMs - startMs < forMs; count++) lastMs = await nextFrame();
+  return { perSecond: (count * 1000) / (lastMs - startMs) };
 }

@@ -135,11 +135,11 @@ test('a server that a fault has crashed is started in one way, which also ends t
   context,
   appUrl,
 }) => {
-  const page = await openTab(context, appUrl + newLink(1));
   // The crash comes before the cluster view loads, which must not show the server's last role.
   let releaseViews = (): void => {};
   const hasCrashed = new Promise<void>((resolve) => (releaseViews = resolve));
-  await page.route('**/assets/views-*.js', (route) => hasCrashed.then(() => route.continue()));
+  await context.route('**/assets/views-*.js', (route) => hasCrashed.then(() => route.continue()));
+  const page = await openTab(context, appUrl + newLink(1));
   await serving(page);
   await page.evaluate(() => globalThis.tabkeeper?.fault('crash 1'));
   releaseViews();

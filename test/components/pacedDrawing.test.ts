@@ -14,6 +14,9 @@ test('a new zxid waits for the next redraw, and a new leader appears at once', a
     () => said,
     draw,
   );
+  changed();
+  await new Promise(requestAnimationFrame);
+  expect(draw).not.toHaveBeenCalled();
   said = room(2n, 'LEADING');
   changed();
   expect(draw).toHaveBeenCalledOnce();

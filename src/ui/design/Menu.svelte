@@ -34,6 +34,11 @@
     class: variant = 'ghost square',
     style,
   }: Props = $props();
+
+  let wasOpened = $state(false);
+  $effect.pre(() => {
+    if (isOpen) wasOpened = true;
+  });
 </script>
 
 {#snippet text({ icon: Glyph, label: name, description }: MenuAction | MenuLink | Submenu)}
@@ -104,19 +109,20 @@
   >
     {#if children === undefined}<Ellipsis />{:else}{@render children()}{/if}
   </DropdownMenu.Trigger>
-  <DropdownMenu.Portal>
-    <DropdownMenu.Content
-      class="floating menu"
-      aria-label={label}
-      {align}
-      {side}
-      sideOffset={4}
-      collisionPadding={8}
-      preventScroll={false}
-    >
-      {@render entries(items)}
-    </DropdownMenu.Content>
-  </DropdownMenu.Portal>
+  <!-- Even closed content takes milliseconds to create. -->
+  {#if wasOpened}<DropdownMenu.Portal>
+      <DropdownMenu.Content
+        class="floating menu"
+        aria-label={label}
+        {align}
+        {side}
+        sideOffset={4}
+        collisionPadding={8}
+        preventScroll={false}
+      >
+        {@render entries(items)}
+      </DropdownMenu.Content>
+    </DropdownMenu.Portal>{/if}
 </DropdownMenu.Root>
 
 <style>

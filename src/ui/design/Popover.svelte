@@ -29,6 +29,12 @@
     testid,
     children,
   }: Props = $props();
+
+  /** Even closed content takes milliseconds to create. */
+  let wasOpened = $state(false);
+  $effect.pre(() => {
+    if (isOpen) wasOpened = true;
+  });
 </script>
 
 <Popover.Root bind:open={isOpen}>
@@ -36,20 +42,20 @@
     <Popover.Trigger>
       {#snippet child({ props })}{@render trigger(props)}{/snippet}
     </Popover.Trigger>
-  {/if}<!-- No white space here, because the trigger may be inside a sentence. --><Popover.Portal>
-    <Popover.Content
-      class="floating padded stack"
-      style="width: {width}"
-      role="dialog"
-      aria-label={label}
-      data-testid={testid}
-      customAnchor={anchor}
-      {side}
-      {align}
-      sideOffset={6}
-      collisionPadding={8}
-    >
-      {@render children()}
-    </Popover.Content>
-  </Popover.Portal>
+  {/if}<!-- No white space here, because the trigger may be inside a sentence. -->{#if wasOpened}<Popover.Portal>
+      <Popover.Content
+        class="floating padded stack"
+        style="width: {width}"
+        role="dialog"
+        aria-label={label}
+        data-testid={testid}
+        customAnchor={anchor}
+        {side}
+        {align}
+        sideOffset={6}
+        collisionPadding={8}
+      >
+        {@render children()}
+      </Popover.Content>
+    </Popover.Portal>{/if}
 </Popover.Root>

@@ -1,4 +1,4 @@
-<!-- The page of a room. The server and the header start first, and the live views load afterwards. -->
+<!-- The page of a room. A placeholder stands in for the live views until their code has loaded. -->
 <script lang="ts">
   import { onMount } from 'svelte';
   import LoadError from '../design/LoadError.svelte';
@@ -7,12 +7,12 @@
   import type { JoinedRoom } from '../pageState.svelte.ts';
   import AppShell from '../shell/AppShell.svelte';
   import { forgetRoom } from '../util/recentRooms.ts';
-  import type * as LiveViews from './liveViews.ts';
   import OwnServer from './OwnServer.svelte';
   import { showRoleIcon } from './roleIcon.ts';
   import RoomNotice from './RoomNotice.svelte';
   import RoomPlaceholder from './RoomPlaceholder.svelte';
   import { RoomState } from './roomState.svelte.ts';
+  import { viewsLoader } from './viewsLoader.svelte.ts';
 
   const { server, signallingUrl, isFirstVisit }: JoinedRoom = $props();
 
@@ -20,8 +20,7 @@
   // svelte-ignore state_referenced_locally
   const room = new RoomState(server);
 
-  let views = $state.raw<typeof LiveViews | null>(null);
-  let hasLoadFailed = $state(false);
+  const { views, hasFailed: hasLoadFailed } = $derived(viewsLoader);
   let isInviting = $state(false);
 
   const role = $derived(room.status.stopped === null ? room.status.state : null);
@@ -33,16 +32,6 @@
     room.health.kind === 'stopped' && room.health.deletedData === 'lost' && !room.isStoppedByFault,
   );
 
-  const loadViews = (): Promise<unknown> =>
-    import('./liveViews.ts').then(
-      (loaded) => (views = loaded),
-      () => (hasLoadFailed = true),
-    );
-
-  function invite(): void {
-    isInviting = true;
-  }
-
   $effect(() => showRoleIcon(server.sid, role));
   $effect(() => {
     if (isDataDeleted) forgetRoom(server.shareUrl);
@@ -51,7 +40,7 @@
   onMount(() => {
     // Frames take voting seats.
     if (server.right !== 'watch') room.frames.restore();
-    void loadViews();
+    viewsLoader.load();
     return room.listen();
   });
 </script>
@@ -66,7 +55,11 @@
   {#snippet status()}<OwnServer status={room.status} isPastShown={room.isPastShown} />{/snippet}
   {#snippet actions()}
     <!-- Without a quorum, the free seats are the primary action. -->
-    <button class={{ primary: room.message === null }} onclick={invite} data-testid="share">
+    <button
+      class={{ primary: room.message === null }}
+      onclick={() => (isInviting = true)}
+      data-testid="share"
+    >
       Invite
     </button>
   {/snippet}
@@ -87,8 +80,6 @@
 {#if isInviting && views !== null}
   <views.InviteDialog
     {server}
-    url={server.shareUrl}
-    control={server.right === 'control' ? server.roomControl : null}
     isRoomServerAway={room.roomServerProblem !== null}
     hasPolls={room.hasPolls || room.isInvitingAudience}
     onstartpolls={server.right === 'watch' ? null : () => (room.isInvitingAudience = true)}

@@ -4,7 +4,7 @@
  * has priority. All views share one budget, so that one cannot use up what another saves.
  */
 
-import { flushSync } from 'svelte';
+import { browserFrames, type Frames } from './browserFrames.ts';
 
 export interface Allowance {
   /** Time between two updates of the views. */
@@ -37,6 +37,10 @@ const LONG_MS = 20;
 /** The views draw less when this many of the last frames were late. A single late frame means nothing. */
 const WINDOW_COUNT = 8;
 const TOO_MANY_COUNT = 3;
+/** A frame that is this slow lowers the allowance by itself, because waiting for more would take seconds. */
+const STALLED_MS = 120;
+/** A pause without drawings that shows that the load has passed. An idle room draws too few frames to count them. */
+const REST_MS = 700;
 /** Number of on-time frames before the allowance rises. It doubles whenever a rise has to be undone. */
 const CALM_COUNT = 40;
 const MAX_CALM_COUNT = 640;
@@ -47,6 +51,8 @@ export interface Frame {
   readonly waitedMs: number;
   /** From the start until everything was drawn. */
   readonly tookMs: number;
+  /** From the previous frame to the request. */
+  readonly idleMs?: number;
 }
 
 /** Chooses the allowance by how late frames come and how long they take. Pure. */
@@ -67,12 +73,13 @@ export class Lateness {
     return this.#level > 0;
   }
 
-  drew({ waitedMs, tookMs }: Frame): void {
+  drew({ waitedMs, tookMs, idleMs = 0 }: Frame): void {
     const late = waitedMs > LATE_MS || tookMs > LONG_MS;
     this.#late.push(late);
     if (this.#late.length > WINDOW_COUNT) this.#late.shift();
-    if (this.#late.filter(Boolean).length >= TOO_MANY_COUNT) this.#reduce();
-    else if (!late && ++this.#calmCount >= this.#neededCount) this.#raise();
+    const isStalled = waitedMs + tookMs > STALLED_MS;
+    if (isStalled || this.#late.filter(Boolean).length >= TOO_MANY_COUNT) this.#reduce();
+    else if (!late && (++this.#calmCount >= this.#neededCount || idleMs >= REST_MS)) this.#raise();
   }
 
   #reduce(): void {
@@ -94,39 +101,8 @@ export class Lateness {
   }
 }
 
-/** The browser's frames and timers. */
-export interface Frames {
-  now(): number;
-  after(delayMs: number, task: () => void): void;
-  next(task: () => void): void;
-  /** Runs `task` once this frame is completely drawn. */
-  drawn(task: () => void): void;
-  /** Runs `drawing` and applies all its effects to the page before it returns. */
-  draw(drawing: () => void): void;
-}
-
-/** Runs tasks right after the current frame. Uses a message, since a timer would fire later. */
-class AfterFrame {
-  readonly #channel = new MessageChannel();
-  #tasks: (() => void)[] = [];
-
-  constructor() {
-    this.#channel.port1.onmessage = () => {
-      for (const task of this.#tasks.splice(0)) task();
-    };
-  }
-
-  add(task: () => void): void {
-    this.#tasks.push(task);
-    this.#channel.port2.postMessage(null);
-  }
-}
-
 /** Time in each frame for the live views. Drawings that do not fit wait for the next frame. */
 const WORK_MS = 4;
-/** The longest that the views wait for an election. Most elections are over by then. */
-const MAX_YIELD_MS = 500;
-const YIELD_STEP_MS = 50;
 
 export class FrameBudget {
   readonly #frames: Frames;
@@ -135,7 +111,6 @@ export class FrameBudget {
   #drawings = new Set<() => void>();
   #lastBeatMs = -Infinity;
   #planned = false;
-  #mustYield = (): boolean => false;
 
   constructor(frames: Frames) {
     this.#frames = frames;
@@ -156,11 +131,6 @@ export class FrameBudget {
     return () => void this.#changed.delete(listener);
   }
 
-  /** Delays each beat while `condition` holds, by at most {@link MAX_YIELD_MS}. */
-  yieldWhile(condition: () => boolean): void {
-    this.#mustYield = condition;
-  }
-
   /**
    * Runs `drawing` at the next beat, which is the next frame if the last beat is long ago. Runs it once if asked twice.
    */
@@ -174,16 +144,17 @@ export class FrameBudget {
     else this.#frames.after(Math.min(waitMs, beatMs), () => this.#nextFrame());
   }
 
-  #nextFrame(yieldedMs = 0): void {
-    if (yieldedMs < MAX_YIELD_MS && this.#mustYield()) {
-      this.#frames.after(YIELD_STEP_MS, () => this.#nextFrame(yieldedMs + YIELD_STEP_MS));
-      return;
-    }
+  #nextFrame(): void {
     const askedMs = this.#frames.now();
+    const idleMs = askedMs - this.#lastBeatMs;
     this.#frames.next(() => {
       const cameMs = this.#frames.now();
       this.#frames.drawn(() =>
-        this.#recordFrame({ waitedMs: cameMs - askedMs, tookMs: this.#frames.now() - cameMs }),
+        this.#recordFrame({
+          waitedMs: cameMs - askedMs,
+          tookMs: this.#frames.now() - cameMs,
+          idleMs,
+        }),
       );
       this.#lastBeatMs = cameMs;
       this.#work();
@@ -220,12 +191,4 @@ export class FrameBudget {
   }
 }
 
-const afterFrame = new AfterFrame();
-
-export const frameBudget = new FrameBudget({
-  now: () => performance.now(),
-  after: (delayMs, task) => void setTimeout(task, delayMs),
-  next: (task) => void requestAnimationFrame(task),
-  drawn: (task) => afterFrame.add(task),
-  draw: (drawing) => flushSync(drawing),
-});
+export const frameBudget = new FrameBudget(browserFrames);

@@ -3,7 +3,8 @@
 import { frameBudget } from './frameBudget.ts';
 
 /**
- * Returns a function that draws at the next beat if `shown` and `current` differ in zxids alone, and otherwise at once.
+ * Returns a function that calls `draw` if `shown` and `current` differ. It does so at the next beat if they differ in
+ * zxids alone or the machine is busy, and otherwise at once.
  */
 export function pacedDrawing(
   shown: () => unknown,
@@ -11,16 +12,16 @@ export function pacedDrawing(
   draw: () => void,
 ): () => void {
   return () => {
-    if (withoutZxids(shown()) === withoutZxids(current())) frameBudget.draw(draw);
+    const [before, now] = [serialize(shown()), serialize(current())];
+    if (before === now) return;
+    if (frameBudget.isShort || withoutZxids(before) === withoutZxids(now)) frameBudget.draw(draw);
     else draw();
   };
 }
 
-const withoutZxids = (state: unknown): string =>
-  JSON.stringify(state, (key, value: unknown) =>
-    key === 'zxid' || key === 'loggedZxid'
-      ? undefined
-      : typeof value === 'bigint'
-        ? String(value)
-        : value,
+const serialize = (state: unknown): string =>
+  JSON.stringify(state, (_key, value: unknown) =>
+    typeof value === 'bigint' ? String(value) : value,
   );
+
+const withoutZxids = (json: string): string => json.replaceAll(/"(zxid|loggedZxid)":[^,}]*/g, '');

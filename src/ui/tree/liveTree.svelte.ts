@@ -140,7 +140,7 @@ export class LiveTree {
     }, FLASH_MS);
   }
 
-  /** Changes are applied a few times a second, and not at all while the page is hidden. */
+  /** Changes are applied a few times a second. */
   #collect({ type, path }: WatchedEvent): void {
     if (type === EventType.None) return;
     const parent = parentPath(path);

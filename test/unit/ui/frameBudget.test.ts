@@ -60,6 +60,15 @@ describe('the drawing budget', () => {
     expect(lateness.isShort).toBe(false);
   });
 
+  it('shrinks after one stalled frame, and grows with the first timely frame after a pause', () => {
+    const lateness = new Lateness();
+    frames(lateness, 300, 1);
+    lateness.drew({ waitedMs: LATE_MS, tookMs: 5, idleMs: 1_000 });
+    expect(lateness.isShort).toBe(true);
+    lateness.drew({ waitedMs: IN_TIME_MS, tookMs: 5, idleMs: 1_000 });
+    expect(lateness.isShort).toBe(false);
+  });
+
   function framesUntilMore(lateness: Lateness): number {
     for (let count = 1; count < 1_000; count++) {
       frames(lateness, IN_TIME_MS, 1);
@@ -112,17 +121,6 @@ describe('drawings', () => {
     expect(other).toHaveBeenCalledOnce();
   });
 
-  it('wait for an election, but no longer than half a second', () => {
-    const screen = new Screen();
-    screen.budget.yieldWhile(() => true);
-    const drawing = screen.drawing(1);
-    screen.budget.draw(drawing);
-    for (let frame = 0; frame < 9; frame++) screen.frameAfter(50);
-    expect(drawing).not.toHaveBeenCalled();
-    screen.frameAfter(50);
-    expect(drawing).toHaveBeenCalledOnce();
-  });
-
   it('wait for the next beat after one has just passed', () => {
     const screen = new Screen();
     screen.budget.draw(screen.drawing(1));
@@ -162,7 +160,7 @@ describe('drawings', () => {
         screen.frameAfter(200);
       }
     };
-    lateBeats(3);
+    lateBeats(1);
     expect(told).toHaveLength(2);
     stop();
     lateBeats(3);
