@@ -49,6 +49,7 @@ const LAYERS = {
     'explain',
     'messages',
     'cluster',
+    'replay',
     'workspace',
     'tree',
     'history',

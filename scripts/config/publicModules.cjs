@@ -42,7 +42,6 @@ const PUBLIC_MODULES = {
     'configStore',
     'dataDirectory',
     'epochFiles',
-    'journal',
     'memoryDisk',
     'snapshotBodyLoader',
     'snapshotFormat',
@@ -193,7 +192,6 @@ const PUBLIC_MODULES = {
     'roomControl',
     'roomSession',
     'seatFaults',
-    'viewerPolicy',
     'webSocketSignalling',
   ],
   'room/transport': [
@@ -298,6 +296,7 @@ const PUBLIC_MODULES = {
   simulate: ['failureText', 'host', 'program', 'results', 'search', 'sourceLines'],
   'simulate/exercises': ['exercises'],
   testing: ['ensemble', 'ensembleOptions'],
+  'events/replay': ['buildReplay', 'replay'],
 };
 
 module.exports = { PUBLIC_MODULES };
