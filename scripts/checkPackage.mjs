@@ -2,8 +2,8 @@
  * Packs the package, installs the tarball in an empty project and uses it there. `--suite` selects the steps:
  *
  * - `package` (`npm run test:package`): the types, publint and attw, every command, the recipes in
- *   docs/testing-with-tabkeeper.md, and the programs and stored data of earlier releases (test/package/released)
- * - `released` (`npm run test:released`): the Playwright specs of release 11b265f, which take minutes
+ *   docs/testing-with-tabkeeper.md, and the programs and data directories of earlier releases (test/package/released)
+ * - `released` (`npm run test:released`): those releases' Playwright specs and browser data. Other arguments select files.
  * - `languages` (`npm run test:languages`): the examples for pytest, JUnit, C and Jest
  *
  * `--only <pattern>` selects steps by name. Later steps use the programs that the `types` step compiles.
@@ -34,7 +34,8 @@ const PROGRAM_LIMIT_MS = 30_000;
 /** Long enough for three pages to load and elect a leader on a busy machine. */
 const TABS_LIMIT_MS = 120_000;
 const RELEASE_CHECK_LIMIT_MS = 120_000;
-const SECOND_RELEASE = 'released/11b265f';
+/** Each has a folder in test/package/released. The files of the first release are beside them. */
+const LATER_RELEASES = ['11b265f', 'bd0756a'];
 const RECIPES = 'docs/testing-with-tabkeeper.md';
 const IN_NODE = 'An ensemble in Node';
 /** The room server's address in the recipes. */
@@ -122,12 +123,11 @@ function compile(files, compilerOptions) {
   run(process.execPath, [join(project, 'node_modules/typescript/bin/tsc'), '-p', '.']);
 }
 
-/** The files recorded for release 11b265f that end in `suffix`, relative to the scratch project. */
-function secondReleaseFiles(suffix) {
-  const folder = join(scratch, SECOND_RELEASE);
-  const names = existsSync(folder) ? readdirSync(folder) : [];
-  return names.filter((name) => name.endsWith(suffix)).map((name) => `${SECOND_RELEASE}/${name}`);
-}
+/** The files of a release that end in `suffix`, relative to the scratch project. */
+const releaseFiles = (release, suffix) =>
+  readdirSync(join(scratch, 'released', release))
+    .filter((name) => name.endsWith(suffix))
+    .map((name) => `released/${release}/${name}`);
 
 function types() {
   if (existsSync(join(installed, 'dist/types/core/quorum'))) {
@@ -135,7 +135,12 @@ function types() {
   }
   const inNode = { types: ['node'], module: 'nodenext', moduleResolution: 'nodenext' };
   compile(
-    ['types.ts', 'released/program.ts', 'released/tabs.spec.ts', ...secondReleaseFiles('.ts')],
+    [
+      'types.ts',
+      'released/program.ts',
+      'released/tabs.spec.ts',
+      ...LATER_RELEASES.flatMap((release) => releaseFiles(release, '.ts')),
+    ],
     inNode,
   );
   compile(['browser/consumer.ts', 'released/browser/page.ts'], {
@@ -302,8 +307,8 @@ const releasedDirectory = () =>
 const releasedFlags = () =>
   run(process.execPath, ['released/flags.mjs'], { timeout: PROGRAM_LIMIT_MS });
 
-function secondReleaseChecks() {
-  for (const file of secondReleaseFiles('.check.mjs')) {
+function releaseChecks(release) {
+  for (const file of releaseFiles(release, '.check.mjs')) {
     run(process.execPath, [file], { timeout: RELEASE_CHECK_LIMIT_MS });
   }
 }
@@ -331,27 +336,27 @@ function withPlaywrightDefaults() {
   }
 }
 
-/** Runs the Playwright specs that `selection` (`testDir`, `testIgnore`) picks from the scratch project. */
-function runSpecs(selection) {
-  const { CHROMIUM_PATH, TEST_REPORT } = process.env;
+/** Runs the Playwright specs in a folder of the scratch project. */
+function runSpecs(testDir, { filters = [], report } = {}) {
+  const { CHROMIUM_PATH } = process.env;
   const config = {
-    ...selection,
+    testDir,
     timeout: 90_000,
     workers: 2,
     fullyParallel: true,
-    reporter: [['list'], ...(TEST_REPORT ? [['json', { outputFile: TEST_REPORT }]] : [])],
+    reporter: [['list'], ...(report ? [['json', { outputFile: report }]] : [])],
     use: { launchOptions: { args: ['--no-sandbox'], executablePath: CHROMIUM_PATH } },
   };
   writeFileSync(
     join(scratch, 'playwright.config.mjs'),
     `export default ${JSON.stringify(config)};`,
   );
-  console.log(run(process.execPath, [playwrightCli, 'test']).trim());
+  console.log(run(process.execPath, [playwrightCli, 'test', ...filters]).trim());
 }
 
-function pageRecipeAndFirstReleaseSpecs() {
+function pageRecipe() {
   writeFileSync(join(scratch, 'recipes/page.js'), recipe('A page as a client of a tab'));
-  runSpecs({ testDir: '.', testIgnore: ['compiled/**', 'defaults/**', `${SECOND_RELEASE}/**`] });
+  runSpecs('recipes');
 }
 
 const PACKAGE_STEPS = [
@@ -372,15 +377,21 @@ const PACKAGE_STEPS = [
   ['a program of 365a8b7', releasedProgram],
   ['a data directory of 365a8b7', releasedDirectory],
   ['the flags of 365a8b7', releasedFlags],
-  ['programs and data of 11b265f', secondReleaseChecks],
+  ...LATER_RELEASES.map((release) => [
+    `programs and data of ${release}`,
+    () => releaseChecks(release),
+  ]),
   ['recipe: tabs with another tool', anyToolRecipe],
   ['recipe: tabs in Playwright, without a configuration', withPlaywrightDefaults],
-  ['tabs: the recipe for pages, specs and stored rooms of 365a8b7', pageRecipeAndFirstReleaseSpecs],
+  ['recipe: a page as a client of a tab', pageRecipe],
 ];
 const SUITES = {
   package: PACKAGE_STEPS,
   released: [
-    ['tabs: specs and stored data of 11b265f', () => runSpecs({ testDir: SECOND_RELEASE })],
+    [
+      'specs and stored data of every release',
+      (_, filters) => runSpecs('released', { filters, report: process.env.TEST_REPORT }),
+    ],
   ],
   languages: [
     ['recipes: tests in other languages', otherLanguages],
@@ -389,21 +400,29 @@ const SUITES = {
 };
 
 try {
-  const { suite, only } = parseArgs({
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
     options: {
       suite: { type: 'string', default: 'package' },
       only: { type: 'string', default: '' },
     },
-  }).values;
+  });
+  const { suite, only } = values;
   const steps = (SUITES[suite] ?? []).filter(([name]) => new RegExp(only).test(name));
   if (steps.length === 0) throw new Error(`no step matches --suite ${suite} --only "${only}"`);
   const packed = pack();
   install(packed);
+  const failures = [];
   for (const [name, step] of steps) {
     const started = performance.now();
-    await step(packed);
-    console.log(`ok ${name} (${((performance.now() - started) / 1000).toFixed(1)} s)`);
+    try {
+      await step(packed, positionals);
+      console.log(`ok ${name} (${((performance.now() - started) / 1000).toFixed(1)} s)`);
+    } catch (error) {
+      failures.push(`FAILED ${name}: ${error.message}`);
+    }
   }
+  if (failures.length > 0) throw new Error(failures.join('\n'));
 } catch (error) {
   console.error(error.message);
   process.exitCode = 1;

@@ -11,7 +11,7 @@ import { join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { brotliCompressSync } from 'node:zlib';
 import { build } from 'vite';
-import { findChromium } from '../../../scripts/chromium.mjs';
+import { ensureChromium } from '../../../scripts/chromium.mjs';
 import { fillTree } from './fillTree.mjs';
 import { exportProfile } from './profile.mjs';
 import { readTree } from './readTree.mjs';
@@ -53,7 +53,7 @@ async function recordDirectory() {
 
 async function recordProfile() {
   const { server, found } = await started(['--port', '0'], /http:\S+/);
-  const executablePath = await findChromium();
+  const executablePath = await ensureChromium();
   const browser = await chromium.launch({ args: ['--no-sandbox'], executablePath });
   const context = await browser.newContext();
   const tab = await context.newPage();

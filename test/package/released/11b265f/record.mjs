@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { findChromium } from '../../../../scripts/chromium.mjs';
+import { ensureChromium } from '../../../../scripts/chromium.mjs';
 import { fillTree } from '../fillTree.mjs';
 import { exportProfile, restoreProfile } from '../profile.mjs';
 import { readTree } from '../readTree.mjs';
@@ -163,7 +163,7 @@ mkdirSync(data);
 await recordJoinFolder();
 await recordFilm();
 const server = await startCommand(program, ['--port', '0'], /http:\S+/);
-const browser = await chromium.launch({ executablePath: await findChromium() });
+const browser = await chromium.launch({ executablePath: await ensureChromium() });
 try {
   const [appUrl] = server.match;
   await recordProfile(browser, appUrl);
