@@ -97,7 +97,7 @@ export class RoomControl implements ControlAdmin {
       clock,
       memory,
       changed: () => world.changed(),
-      stored: () => {
+      forward: () => {
         for (const to of roster.members.keys()) this.#sendSettings(to);
       },
     });

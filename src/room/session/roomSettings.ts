@@ -33,8 +33,8 @@ interface SettingsWorld {
   readonly memory: RoomMemory;
   /** A new version is in force. */
   changed(): void;
-  /** A new version is stored, and should be forwarded. */
-  stored(): void;
+  /** Sends the settings to every other member. */
+  forward(): void;
 }
 
 export class RoomSettings {
@@ -44,6 +44,8 @@ export class RoomSettings {
   #newest: Version | null = null;
   /** The newest version that has `viewersCannotEdit`. */
   #newestComplete: Version | null = null;
+  /** After a failed write, the next message from any member retries it. */
+  #isStored = true;
 
   constructor(room: string, key: ControlKey | null, world: SettingsWorld) {
     this.#room = room;
@@ -83,9 +85,13 @@ export class RoomSettings {
 
   /** Ignores settings that are outdated, or whose signature is invalid. */
   async receive(signed: SignedSettings): Promise<void> {
-    if (!this.#adopt(signed, (text) => isSignedFor(this.#room, text))) return;
-    // Enforcement does not wait for the disk.
-    this.#world.changed();
+    if (this.#adopt(signed, (text) => isSignedFor(this.#room, text))) {
+      // Enforcement must not depend on this member's disk.
+      this.#isStored = false;
+      this.#world.changed();
+      this.#world.forward();
+    }
+    if (this.#isStored) return;
     await this.#world.memory.update((record) => {
       // Another tab of this browser may have stored a newer version.
       this.#adoptStored(record.door);
@@ -93,7 +99,7 @@ export class RoomSettings {
       const { isClosed, number } = this.#newest;
       return { ...record, door: { isClosed, number, signed: JSON.stringify(this.signed) } };
     });
-    this.#world.stored();
+    this.#isStored = this.#world.memory.record.door?.signed === JSON.stringify(this.signed);
     this.#world.changed();
   }
 

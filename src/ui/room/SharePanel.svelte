@@ -21,7 +21,7 @@
   const STOPPED = {
     lan: 'Sharing has stopped. Devices with a direct connection stay until they reload; relayed ones are disconnected. Their servers keep their data.',
     public:
-      'Links no longer use the public address. Devices that have joined stay. Stop your tunnel to keep others out.',
+      'Links no longer use the public address. Devices that joined there stay until they reload. Stop your tunnel to keep others out.',
   };
 
   let isEnteringAddress = $state(false);
@@ -54,7 +54,8 @@
   }
 
   async function stop(): Promise<void> {
-    const text = isPublic ? STOPPED.public : STOPPED.lan;
+    const closesLan = status?.isAlwaysOnLan === false && status.lanUrl !== null;
+    const text = `${closesLan ? STOPPED.lan : ''} ${isPublic ? STOPPED.public : ''}`;
     if (await sharing.change({ kind: 'stop' })) stopText = text;
   }
 </script>

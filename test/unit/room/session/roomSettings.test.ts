@@ -1,10 +1,12 @@
 /** The room's signed settings, also among members of an older version. */
 
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { nodeClock } from '../../../../src/platform/node/nodeClock.ts';
 import { emptyRoomRecord } from '../../../../src/room/membership/bindings.ts';
 import { ControlKey } from '../../../../src/room/membership/control.ts';
 import type { RoomMemory } from '../../../../src/room/membership/memory.ts';
+import type { Roster } from '../../../../src/room/membership/roster.ts';
+import { MemberReports } from '../../../../src/room/session/memberReports.ts';
 import { RoomSettings } from '../../../../src/room/session/roomSettings.ts';
 
 const key = new ControlKey(new Uint8Array(16));
@@ -26,7 +28,7 @@ const open = (memory = newMemory()): RoomSettings =>
     clock: nodeClock,
     memory,
     changed: () => {},
-    stored: () => {},
+    forward: () => {},
   });
 
 it('two quick changes are both stored', async () => {
@@ -37,6 +39,31 @@ it('two quick changes are both stored', async () => {
     settings.change({ viewersCannotEdit: true }),
   ]);
   expect(open(memory)).toMatchObject({ isClosed: true, viewersCannotEdit: true });
+});
+
+it('a setting is in force although the disk is full, and is stored when it is heard again', async () => {
+  const memory = newMemory();
+  vi.spyOn(memory, 'update').mockRejectedValueOnce(new Error('full'));
+  const settings = open(memory);
+  const signed = sign({ number: 1, viewersCannotEdit: true });
+  await expect(settings.receive(signed)).rejects.toThrow('full');
+  expect(settings.viewersCannotEdit).toBe(true);
+  await settings.receive(signed);
+  expect(open(memory).viewersCannotEdit).toBe(true);
+});
+
+it('a voter of an older version is named, but an observer is not', () => {
+  const members = new Map(
+    [2, 3, 4].map((sid) => [
+      `${sid}`,
+      { tab: `${sid}`, admitted: true, state: { seat: { kind: 'holding', sid } } },
+    ]),
+  );
+  const roster = { members, voters: { sids: [1, 2, 3] } } as unknown as Roster;
+  const reports = new MemberReports({ clock: nodeClock, sid: 1, roster, ownFaults: () => [] });
+  for (const report of reports.own()) reports.receive('2', report);
+  for (const tab of ['3', '4']) reports.receive(tab, { kind: 'faults', faults: [] });
+  expect(reports.olderVoters).toEqual([3]);
 });
 
 it('neither a replay nor another key lets viewers edit again', async () => {

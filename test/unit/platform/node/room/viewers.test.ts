@@ -55,7 +55,7 @@ beforeAll(async () => {
   // Only server 1 has the setting at first.
   const room = { room: control.room, servers: control.servers, keyMark: sealer.relayName };
   const memory = new RoomDirectory(join(folder, '1'), room, (reason) => expect.fail(reason));
-  const world = { clock: nodeClock, memory, changed: () => {}, stored: () => {} };
+  const world = { clock: nodeClock, memory, changed: () => {}, forward: () => {} };
   await new RoomSettings(control.room, new ControlKey(secret.seed), world).change({
     viewersCannotEdit: true,
   });
