@@ -7,6 +7,7 @@ import { extname, join, sep } from 'node:path';
 import { pipeline } from 'node:stream';
 import { promisify } from 'node:util';
 import { constants, gzip } from 'node:zlib';
+import { listScriptSources } from './scriptSources.ts';
 
 const TYPES: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
@@ -32,22 +33,10 @@ const GZIP_ACCEPTED = /\bgzip\b(?!\s*;\s*q=0(\.0*)?\s*(,|$))/;
  */
 const HASHED_FOLDER = '/assets/';
 
-/**
- * The hash of the only inline script, which preloads a room's files in `index.html`. A test checks that it matches.
- */
-const INLINE_SCRIPT = 'sha256-ECFkrxWg7C+ugZNugL3teneDwH+oPecPJkdFHa6ByFY=';
-
-/**
- * The Code page's sandbox is a `srcdoc` frame, which inherits that page's policy. It needs its own inline script, whose
- * hash a test checks, and its Worker loads the visitor's code from a blob.
- */
-const CODE_PAGE = 'code.html';
-const SANDBOX_SCRIPTS = `'sha256-Ttg9mDhsQUm9LpY4TN6TLnBpfoVTKByagmUH56Ce4t4=' blob:`;
-
 const policyWith = (scripts: string): string =>
   [
     "default-src 'self'",
-    `script-src 'self' ${scripts}`,
+    `script-src ${scripts}`,
     // Allow WebSockets to the room server at any address, and blobs that other pages of the app pass
     // to the lab.
     "connect-src 'self' blob: ws: wss:",
@@ -110,7 +99,7 @@ export interface SecretUrlFile {
 export class StaticFiles {
   readonly #root: string;
   readonly #headers: Headers;
-  readonly #codePageHeaders: Headers;
+  readonly #embedders: readonly string[];
   readonly #shown: SecretUrlFile | null;
   /** Caches compressed files by path, since many phones may request the same few files at once. */
   readonly #compressed = new Map<string, Compressed>();
@@ -119,8 +108,8 @@ export class StaticFiles {
   constructor(root: string, embedders: readonly string[] = [], shown: SecretUrlFile | null = null) {
     this.#root = root;
     this.#shown = shown;
-    this.#headers = headersFor(embedders, `'${INLINE_SCRIPT}'`);
-    this.#codePageHeaders = headersFor(embedders, SANDBOX_SCRIPTS);
+    this.#embedders = embedders;
+    this.#headers = headersFor(embedders, "'self'");
   }
 
   async serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -142,7 +131,7 @@ export class StaticFiles {
     }
     const type = TYPES[extname(file.path)] ?? 'application/octet-stream';
     const headers = {
-      ...(fileOf(path) === `/${CODE_PAGE}` ? this.#codePageHeaders : this.#headers),
+      ...(extname(file.path) === '.html' ? await this.#pageHeaders(fileOf(path)) : this.#headers),
       'Content-Type': type,
       'Cache-Control': path.startsWith(HASHED_FOLDER)
         ? 'public, max-age=31536000, immutable'
@@ -166,6 +155,13 @@ export class StaticFiles {
     // `pipeline` destroys both streams on an error. The headers are already sent, so the client
     // just sees a truncated response.
     pipeline(createReadStream(file.path), response, () => undefined);
+  }
+
+  /** Reads the hashes for each request, because the app may be rebuilt while the server runs. */
+  async #pageHeaders(page: string): Promise<Headers> {
+    const file = await this.#find('/script-hashes.json');
+    const listed: unknown = file && JSON.parse(await readFile(file.path, 'utf8'));
+    return headersFor(this.#embedders, listScriptSources(page, listed));
   }
 
   #compress({ path, modifiedMs }: FoundFile): Promise<Buffer> {

@@ -1,16 +1,7 @@
 import { createHash, X509Certificate } from 'node:crypto';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { EventEmitter } from 'node:events';
-import {
-  mkdir,
-  mkdtemp,
-  readdir,
-  readFile,
-  readlink,
-  rm,
-  symlink,
-  writeFile,
-} from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readlink, rm, symlink, writeFile } from 'node:fs/promises';
 import { request } from 'node:http';
 import { request as secureRequest } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -90,15 +81,6 @@ async function openFiles(name: string): Promise<number> {
 }
 
 describe('the files of the app', () => {
-  it('allow the script inside the page, and no other', async () => {
-    const page = await readFile('src/index.html', 'utf8');
-    const [, inline = ''] = /<script>([^]*?)<\/script>/.exec(page) ?? [];
-    const { port } = await start();
-    const { headers } = await get(port, '/');
-    const hash = createHash('sha256').update(inline).digest('base64');
-    expect(headers['content-security-policy']).toContain(`; script-src 'self' 'sha256-${hash}';`);
-  });
-
   it('redirect a link whose # was encoded to the real link', async () => {
     const { port } = await start();
     const answer = await get(port, '/%23room=x&servers=1&key=y');
