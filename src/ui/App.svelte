@@ -4,6 +4,7 @@
   import CannotJoin from './room/CannotJoin.svelte';
   import Joining from './room/Joining.svelte';
   import RoomPage from './room/RoomPage.svelte';
+  import Waiting from './room/Waiting.svelte';
 
   interface Props {
     state: PageState;
@@ -16,6 +17,8 @@
 
 {#if page.kind === 'joining'}
   <Joining voterCount={page.voterCount} />
+{:else if page.kind === 'waiting'}
+  <Waiting wait={page} />
 {:else if page.kind === 'room'}
   <RoomPage
     server={page.server}

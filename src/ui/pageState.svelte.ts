@@ -1,6 +1,7 @@
 /** What a tab that was opened with a room's link is showing. */
 
 import type { TabServer } from '../platform/browser/tabServer.ts';
+import type { WaitReason } from '../room/membership/seating.ts';
 
 export interface JoinedRoom {
   readonly server: TabServer;
@@ -14,7 +15,15 @@ export type JoinFailure =
   | { readonly kind: 'unsupported'; readonly missingFeatures: readonly string[] }
   | { readonly kind: 'refused'; readonly reason: string };
 
+export interface RoomWait {
+  readonly reason: WaitReason;
+  readonly signallingUrl: string | null;
+  /** A clause that says why the room server cannot be used, or null. */
+  readonly serverProblem: string | null;
+}
+
 export type Page =
+  | ({ readonly kind: 'waiting' } & RoomWait)
   | { readonly kind: 'joining'; readonly voterCount: number }
   | ({ readonly kind: 'room' } & JoinedRoom)
   | JoinFailure;

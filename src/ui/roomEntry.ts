@@ -14,9 +14,10 @@ import {
   type RoomLink,
   type VoterCount,
 } from '../room/membership/roomLink.ts';
+import { markStartOnce } from '../room/membership/startOnce.ts';
 import App from './App.svelte';
 import { acceptGuests } from './guests/acceptGuests.ts';
-import { type Page, PageState } from './pageState.svelte.ts';
+import { type Page, PageState, type RoomWait } from './pageState.svelte.ts';
 import { isServerFrame, reportToParent } from './room/serverFrames.svelte.ts';
 import { rememberRoom } from './util/recentRooms.ts';
 import { mayKeepData } from './util/siteData.ts';
@@ -27,6 +28,9 @@ const REQUIRED_FEATURES: readonly (readonly [name: string, isAvailable: () => bo
   ['BroadcastChannel', () => 'BroadcastChannel' in globalThis],
 ];
 
+/** The history entry's state until a new room is stored. Without it, a reload would wait for a room that never started. */
+const CREATING_ROOM = 'creating room';
+
 const STORAGE_BLOCKED =
   'This browser does not let this page store data, which a server needs. Open the page in a tab of its own, and allow site data (cookies) for this address.';
 
@@ -35,18 +39,22 @@ export function enterLinkedRoom(href: string, makeWorker: () => Worker): readonl
   const parsed = parseRoomLink(href);
   if (parsed.kind !== 'room') return parsed.kind === 'bad' ? parsed.flaws : [];
   if (isServerFrame()) void runInFrame(parsed.link, makeWorker);
-  else void runInTab(parsed.link, false, makeWorker);
+  else void runInTab(parsed.link, history.state === CREATING_ROOM, makeWorker);
   return [];
 }
 
 /** Generates the link of a new room. */
 export function newRoom(servers: VoterCount, readOnlyMode = false): RoomLink {
-  return { ...newRoomLink(servers, new CryptoRandom()), readOnlyMode };
+  return { ...markStartOnce(newRoomLink(servers, new CryptoRandom())), readOnlyMode };
 }
 
 export function enterNewRoom(link: RoomLink, makeWorker: () => Worker): void {
   // With the link in the address bar, a reload or a copied address leads to this room.
-  history.replaceState(null, '', location.pathname + formatRoomQuery(link) + formatRoomLink(link));
+  history.replaceState(
+    CREATING_ROOM,
+    '',
+    location.pathname + formatRoomQuery(link) + formatRoomLink(link),
+  );
   void runInTab(link, true, makeWorker);
 }
 
@@ -58,22 +66,35 @@ async function runInTab(
   const target = document.querySelector('#app');
   if (target === null) throw new Error('The page has no #app element.');
   const state = new PageState(link.servers);
-  const joining = join(link, isNewRoom, makeWorker);
+  const joining = join(
+    link,
+    isNewRoom,
+    makeWorker,
+    (wait) => (state.page = { kind: 'waiting', ...wait }),
+  );
   mount(App, { target, props: { state } });
   const page = await joining;
   state.page = page;
   if (page.kind !== 'room') return;
+  if (isNewRoom) history.replaceState(null, '');
   acceptGuests(page.server);
   rememberRoom(page.server.shareUrl, Date.now());
 }
 
 /** A frame renders nothing. Its parent page shows the server like any other. */
 async function runInFrame(link: RoomLink, makeWorker: () => Worker): Promise<void> {
-  const page = await join(link, false, makeWorker);
+  const page = await join(link, false, makeWorker, () =>
+    reportToParent('A majority of the room’s servers must be running first.'),
+  );
   reportToParent(page.kind === 'refused' ? page.reason : null);
 }
 
-async function join(link: RoomLink, isNewRoom: boolean, makeWorker: () => Worker): Promise<Page> {
+async function join(
+  link: RoomLink,
+  isNewRoom: boolean,
+  makeWorker: () => Worker,
+  waiting: (wait: RoomWait) => void,
+): Promise<Page> {
   const missingFeatures = REQUIRED_FEATURES.flatMap(([name, has]) => (has() ? [] : [name]));
   if (missingFeatures.length > 0) return { kind: 'unsupported', missingFeatures };
   if (!mayKeepData()) return { kind: 'refused', reason: STORAGE_BLOCKED };
@@ -83,6 +104,8 @@ async function join(link: RoomLink, isNewRoom: boolean, makeWorker: () => Worker
       pageUrl: location.origin + location.pathname,
       signallingUrl,
       makeWorker,
+      isNewRoom,
+      waiting: (reason, serverProblem) => waiting({ reason, signallingUrl, serverProblem }),
       sidStorage: isServerFrame() ? null : sessionStorage,
     });
     globalThis.tabkeeper = createAutomation(server, server.clients, globalThis.tabkeeperFilmData);

@@ -114,7 +114,9 @@ test('a tab that the room server rejects shows why', async ({ browser }) => {
   const note = page.getByTestId('room-server-away');
   await expect(note).toContainText('it says: this room is full');
   await expect(note).not.toContainText('proxy');
-  expect(await reasonsIn(page)).toContain('it says: this room is full (limit: 1 tabs)');
+  expect(await reasonsIn(page)).toContain(
+    'it says: this room is full (limit: 1 tabs); see --max-tabs-per-room',
+  );
   for (const context of contexts) await context.close();
   await server.close();
 });

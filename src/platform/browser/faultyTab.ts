@@ -167,8 +167,9 @@ async function emptyDisk(databaseName: string, diskId: string, owner: string): P
   await createDurableStore(databaseName)('readwrite', (records) => {
     const meta = records.get(META_KEY);
     meta.onsuccess = () => {
-      if (parseDiskMeta(meta.result)?.diskId !== diskId) return;
-      records.put({ diskId, trustEmpty: false } satisfies DiskMeta, META_KEY);
+      const known = parseDiskMeta(meta.result);
+      if (known?.diskId !== diskId) return;
+      records.put({ ...known, trustEmpty: false } satisfies DiskMeta, META_KEY);
     };
     return completed(records.transaction);
   });

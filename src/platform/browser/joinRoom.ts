@@ -12,12 +12,14 @@ import { EventSubscriptions } from '../../room/session/eventSubscriptions.ts';
 import { linkMismatchText } from '../../room/membership/refusals.ts';
 import { explainStorageError } from './disk/storageErrors.ts';
 import { whenNetworkChanges } from './net/networkChanges.ts';
-import { RoomSession, type RoomSessionHandler } from '../../room/session/roomSession.ts';
+import { RoomSession } from '../../room/session/roomSession.ts';
+import type { RoomSessionHandler } from '../../room/session/sessionWorld.ts';
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Random } from '../../core/ports/random.ts';
 import { Sealer } from '../../room/membership/sealing.ts';
 import { newId } from '../../room/membership/signalling.ts';
-import { diskDatabaseName, readDiskMeta } from './disk/diskRecords.ts';
+import type { WaitReason } from '../../room/membership/seating.ts';
+import { browserDisks } from './disk/browserDisks.ts';
 import { StoredRoomMemory } from './disk/roomMemoryStore.ts';
 import { BroadcastSignalling } from './net/broadcastSignalling.ts';
 import { hasLocks, lockSeat, lockTab, watchTab } from './net/browserLocks.ts';
@@ -42,6 +44,10 @@ export interface JoinOptions {
    * tab's own server.
    */
   readonly sidStorage: Storage | null;
+  /** This tab has just created the link. */
+  readonly isNewRoom?: boolean;
+  /** Called repeatedly while the tab waits for a seat. `serverProblem` says why the room server is unusable. */
+  readonly waiting?: (reason: WaitReason, serverProblem: string | null) => void;
 }
 
 /** @throws JoinError */
@@ -91,6 +97,7 @@ export async function joinRoom(link: RoomLink, options: JoinOptions): Promise<Ta
           worker.accept({ port, to: session.seat?.sid ?? 0, from }, pipe),
         ownsDisk: () => server?.ownsDisk() ?? Promise.resolve(false),
         unseated: () => startOver(link, options.sidStorage),
+        waiting: (reason) => options.waiting?.(reason, session.serverProblem),
         events: (tab, sid, text) => server?.eventSharing.received(tab, sid, text),
         control: (member, text) => server?.roomControl.received(member, text),
         linkUp: (tab, sid) => server?.eventSharing.linkUp(tab, sid),
@@ -98,15 +105,12 @@ export async function joinRoom(link: RoomLink, options: JoinOptions): Promise<Ta
       },
     );
     opened = session;
-    // The page's timers run in the Worker, so without it the claim would never time out.
-    const seat = await Promise.race([
-      takeSeat(session, link, options.sidStorage),
-      broken.then(refuse),
-    ]);
-    // A busy browser kills a page that does not handle "pagehide" within half a second, so warn the others early.
-    globalThis.addEventListener('beforeunload', () => session.aboutToLeave());
     whenPageGoes(leave);
     whenNetworkChanges(globalThis, navigator, () => session.networkChanged());
+    // The page's timers run in the Worker, so without it the claim would never time out.
+    const seat = await Promise.race([takeSeat(session, link, options), broken.then(refuse)]);
+    // A busy browser kills a page that does not handle "pagehide" within half a second, so warn the others early.
+    globalThis.addEventListener('beforeunload', () => session.aboutToLeave());
     server = new TabServer(link, {
       pageUrl: options.pageUrl,
       seat,
@@ -151,8 +155,7 @@ async function openSession(
       seat: (sid: number, shouldWait: boolean) => lockSeat(room, sid, shouldWait),
       watch: (other: string, gone: () => void) => watchTab(room, other, gone),
     },
-    diskId: async (sid: number) =>
-      (await readDiskMeta(diskDatabaseName(room, sid)))?.diskId ?? null,
+    disks: browserDisks(room),
     nearby: (received: (sealed: Uint8Array) => void) =>
       new BroadcastSignalling(relayName, tab, received),
   };
@@ -163,13 +166,13 @@ async function openSession(
 async function takeSeat(
   session: RoomSession,
   link: RoomLink,
-  sidStorage: Storage | null,
+  { sidStorage, isNewRoom }: JoinOptions,
 ): Promise<ClaimedSeat> {
   const { knownServers, knowsAnotherKey } = session;
   if (knownServers !== link.servers || knowsAnotherKey) {
     return refuse(linkMismatchText(knownServers, link.servers));
   }
-  const result = await session.join(seatRequestOf(link, sidStorage));
+  const result = await session.join(seatRequestOf(link, sidStorage), isNewRoom);
   if (result.kind === 'refused') return refuse(result.reason);
   sidStorage?.setItem(lastSidKey(link), String(result.seat.sid));
   return result.seat;

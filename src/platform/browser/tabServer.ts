@@ -100,8 +100,6 @@ export class TabServer implements Admin {
     start: () => this.#startWorker(),
     stop: () => this.#worker.stop(),
   });
-  /** Whether the server has run on its disk, in which case it may have acknowledged writes. */
-  #hasRun = false;
   #isDiskDeleted = false;
   /** Null from a start until the server has opened its disk. */
   #stopDeletionWatch: (() => void) | null = null;
@@ -181,6 +179,21 @@ export class TabServer implements Admin {
     return this.#session.knewRoom;
   }
 
+  /** Whether servers with another copy of the room's data are present. */
+  get seesOtherHistory(): boolean {
+    return this.#session.seating.histories.other !== null;
+  }
+
+  /** Gives up this browser's copy of the room. All its tabs then reload. */
+  joinOtherHistory(): Promise<void> {
+    return this.#session.seating.histories.joinOther();
+  }
+
+  /** The sids for which this browser has stored data, including replaced disks. */
+  get storedSids(): readonly number[] {
+    return Object.keys(this.#session.memory.record.held).map(Number);
+  }
+
   /** The room's name, as in its link. */
   get room(): string {
     return this.#link.room;
@@ -217,12 +230,13 @@ export class TabServer implements Admin {
   }
 
   #startWorker(): void {
-    const { sid, diskId, isNewServer } = this.#seat;
+    const { sid, diskId, history } = this.#seat;
     const owner = newId(this.#random);
     this.#diskOwners = [owner];
     // The Worker recreates a deleted disk, so reset the deletion watch.
     this.#stopDeletionWatch?.();
     this.#stopDeletionWatch = null;
+    if (this.#isDiskDeleted) void this.#session.seating.restoreRecord();
     this.#isDiskDeleted = false;
     this.#worker.start({
       sid,
@@ -231,7 +245,7 @@ export class TabServer implements Admin {
       readOnlyMode: this.readOnlyMode,
       databaseName: this.directory.databaseName,
       // If the browser has deleted the disk since, the server must not vote until a leader has synchronised it.
-      disk: { diskId, trustEmpty: isNewServer && !this.#hasRun },
+      disk: { diskId, history, trustEmpty: false },
       owner,
       watched: this.#events.subscriptions.topics,
       eventsPerSecondCount: this.#events.subscriptions.perSecondCount,
@@ -292,7 +306,6 @@ export class TabServer implements Admin {
   statusChanged(status: WorkerStatus): void {
     const before = this.#status;
     this.#status = status;
-    this.#hasRun = true;
     this.#stopDeletionWatch ??= watchForDeletion(
       this.directory.databaseName,
       this.#worker.clock,

@@ -3,6 +3,7 @@
  * a sid to its data, so an unknown peer with an empty disk cannot join under it. Pure values.
  */
 
+import type { History } from './history.ts';
 import type { DiskId } from './messages.ts';
 import type { RoomMembership } from './roomMembership.ts';
 
@@ -19,20 +20,32 @@ export interface Binding {
   readonly diskId: DiskId;
   /** 1 for a sid's first disk. Incremented each time a user reassigns the sid to another disk (`&sid=`). */
   readonly generation: number;
+  /**
+   * The epoch of the leader that granted the seat, or {@link FOUNDING_EPOCH}. Undefined for a seat that was taken
+   * without a grant, by an observer or under an older build.
+   */
+  readonly epoch?: number | undefined;
 }
+
+export const FOUNDING_EPOCH = 0;
+
+/** The disk of each sid. */
+export type Bindings = Readonly<Record<number, Binding>>;
 
 export interface HeldDisk {
   readonly diskId: DiskId;
-  /**
-   * Whether another tab has accepted this disk for the sid. Once it has, the disk id is never reused for an empty disk.
-   */
+  /** False while the id is only reserved. Once the disk may have taken part, its id is never reused for an empty one. */
   readonly accepted: boolean;
 }
 
 export interface RoomRecord {
   /** The initial number of voters. */
   readonly servers: number;
-  readonly bindings: Readonly<Record<number, Binding>>;
+  /** Undefined until this browser starts or joins one, and in the records of older builds. */
+  readonly history?: History;
+  /** The disks of histories that this browser has left. Each is deleted when its seat is needed. */
+  readonly discarded?: readonly DiskId[];
+  readonly bindings: Bindings;
   readonly held: Readonly<Record<number, HeldDisk>>;
   /** Undefined if the room was never closed. */
   readonly door?: AdmissionSetting;
@@ -46,27 +59,43 @@ export const emptyRoomRecord = (servers: number): RoomRecord => ({
   held: {},
 });
 
-/**
- * How a disk compares with the one stored for a sid. It is the same disk (`known`), the sid's first disk (`first`), a
- * disk that a user reassigned the sid to (`newer`), or a different disk that must be refused (`other`).
- */
-export type DiskMatch = 'known' | 'first' | 'newer' | 'other';
-
-export function compareDisk(record: RoomRecord, sid: number, disk: Binding): DiskMatch {
-  const bound = record.bindings[sid];
-  if (bound === undefined) return 'first';
-  if (bound.diskId === disk.diskId) return 'known';
-  return disk.generation > bound.generation ? 'newer' : 'other';
+/** Grants are totally ordered, so all members end up with the same one, in whatever order they hear of them. */
+function supersedes(one: Binding, other: Binding | undefined): boolean {
+  if (other === undefined) return true;
+  if (one.epoch !== other.epoch) return (one.epoch ?? -1) > (other.epoch ?? -1);
+  if (one.generation !== other.generation) return one.generation > other.generation;
+  return one.epoch !== undefined && one.diskId > other.diskId;
 }
+
+export const filterBindings = (
+  bindings: Bindings,
+  keep: (sid: number, binding: Binding) => boolean,
+): Bindings =>
+  Object.fromEntries(
+    Object.entries(bindings).filter(([sid, binding]) => keep(Number(sid), binding)),
+  );
+
+/** Returns `ours` itself if `theirs` has nothing newer. */
+export function mergeBindings(ours: Bindings, theirs: Bindings): Bindings {
+  const newer = filterBindings(theirs, (sid, binding) => supersedes(binding, ours[sid]));
+  return Object.keys(newer).length === 0 ? ours : { ...ours, ...newer };
+}
+
+/** Whether `theirs` has each of our grants by a leader, or a later one. */
+export const knowsGrants = (theirs: Bindings, ours: Bindings): boolean =>
+  Object.entries(ours).every(
+    ([sid, binding]) => !isLeaderGrant(binding) || !supersedes(binding, theirs[Number(sid)]),
+  );
+
+export const isLeaderGrant = ({ epoch = FOUNDING_EPOCH }: Binding): boolean =>
+  epoch > FOUNDING_EPOCH;
+
+/** The sids for which this browser has a disk that has taken part, even if it was replaced since. */
+export const heldSids = ({ held }: RoomRecord): number[] =>
+  Object.entries(held).flatMap(([sid, { accepted }]) => (accepted ? Number(sid) : []));
 
 export function bindDisk(record: RoomRecord, sid: number, binding: Binding): RoomRecord {
   return { ...record, bindings: { ...record.bindings, [sid]: binding } };
-}
-
-export function unbindDisk(record: RoomRecord, sid: number): RoomRecord {
-  const bindings = { ...record.bindings };
-  delete bindings[sid];
-  return { ...record, bindings };
 }
 
 export function setHeldDisk(record: RoomRecord, sid: number, held: HeldDisk): RoomRecord {

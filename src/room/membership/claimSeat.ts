@@ -3,12 +3,20 @@
  * room objects to one and, if the browser has Web Locks, it holds the lock on that sid. Uses no DOM APIs.
  */
 
-import type { Binding, RoomRecord } from './bindings.ts';
-import { bindDisk, setHeldDisk } from './bindings.ts';
-import type { Claim, DenyReason, DiskId, TabId } from './messages.ts';
-import type { RoomMemory } from './memory.ts';
+import {
+  bindDisk,
+  heldSids,
+  isLeaderGrant,
+  removeHeldDisk,
+  type RoomRecord,
+  setHeldDisk,
+} from './bindings.ts';
+import { grantAsFounder, nextBinding } from './grants.ts';
+import { type HistoryId, isOlderBuild, LEGACY_HISTORY } from './history.ts';
+import { type DenyReason, type DiskId, isSeated, UNCONFIRMED } from './messages.ts';
 import { refusalText } from './refusals.ts';
-import type { RosterEntry, Roster, Verdict } from './roster.ts';
+import type { Roster } from './roster.ts';
+import type { SeatDisks, StoredDisk } from './seatDisks.ts';
 import { allSids, observerSids } from './seats.ts';
 
 /** The seat that this tab's invite link requests, and the seat that the tab had before a reload. */
@@ -32,22 +40,14 @@ export interface SeatWorld {
    * an unloading page to release it.
    */
   lock(sid: number, shouldWait: boolean): Promise<SeatLock | null>;
-  /** The disk that this browser has for the sid, or null. */
-  existingDisk(sid: number): Promise<DiskId | null>;
-  newDisk(): DiskId;
+  readonly disks: SeatDisks;
+  newId(): string;
 }
 
 export interface ClaimedSeat {
   readonly sid: number;
   readonly diskId: DiskId;
-  readonly generation: number;
-  /** The disk is empty. */
-  readonly fresh: boolean;
-  /**
-   * The disk is empty and the sid was never used, so the server may vote immediately. Any other empty disk must be
-   * synchronized first.
-   */
-  readonly isNewServer: boolean;
+  readonly history: HistoryId;
   readonly lock: SeatLock;
 }
 
@@ -56,35 +56,38 @@ export type ClaimResult =
   /** `reason` tells the user what went wrong and what to do. */
   | { readonly kind: 'refused'; readonly reason: string };
 
-/**
- * Time for the other tabs to object. Frozen tabs never answer, so silence counts as agreement.
- */
-const VERDICT_TIMEOUT_MS = 700;
-/**
- * How long a tab without a disk waits for objections. Other tabs may be loading too and about to claim the same seat,
- * and a seat taken by two browsers can become unusable for both.
- */
-export const NEWCOMER_WAIT_MS = 4_000;
+/** Why a seat is out of reach: another tab objects, nobody can grant it now, or unrelated data is stored in its place. */
+export type Obstacle = DenyReason | 'ungranted' | 'otherData';
+
+/** Timeout for a grant. The tab then lets go of the seat, and tries again later. */
+const GRANT_TIMEOUT_MS = 10_000;
 /** Maximum passes over the candidates. Contested seats may become free as rival tabs settle on others. */
 const MAX_ROUND_COUNT = 5;
 const ROUND_PAUSE_MS = 150;
 
+/** Claims a seat in the ledger's history. Returns null if the tab has to wait, or the history has changed. */
 export async function claimSeat(
   roster: Roster,
-  memory: RoomMemory,
-  servers: number,
+  history: HistoryId,
   request: SeatRequest,
   world: SeatWorld,
-): Promise<ClaimResult> {
-  const claimer = new Claimer(roster, memory, servers, request, world);
-  for (let round = 0; round < MAX_ROUND_COUNT; round++) {
+): Promise<ClaimResult | null> {
+  const claimer = new Claimer(roster, history, request, world);
+  for (let round = 1; ; round++) {
     const outcome = await claimer.tryAll();
-    if (outcome.seat !== null) return { kind: 'seated', seat: outcome.seat };
-    if (!outcome.contested) break;
+    if ('sid' in outcome) return { kind: 'seated', seat: outcome };
+    const last = outcome.at(-1) ?? 'held';
+    if (last === 'ungranted') return null;
+    if (FINAL_OBSTACLES.has(last) || !outcome.includes('claimed') || round === MAX_ROUND_COUNT) {
+      return { kind: 'refused', reason: refusalText(last, request, roster.view.servers) };
+    }
     await roster.when(() => false, ROUND_PAUSE_MS);
   }
-  return { kind: 'refused', reason: refusalText(claimer.lastDenial, request, servers) };
 }
+
+/** Records that the disk takes part from now on. */
+export const acceptDisk = (record: RoomRecord, sid: number, diskId: DiskId): RoomRecord =>
+  setHeldDisk(record, sid, { diskId, accepted: true });
 
 /**
  * Returns the sids to try, in order. If the invite link names a sid, that is the only one. Otherwise the tab's previous
@@ -92,12 +95,14 @@ export async function claimSeat(
  */
 function candidates(
   request: SeatRequest,
-  memory: RoomMemory,
+  record: RoomRecord,
   servers: number,
   voters: readonly number[],
 ): number[] {
   if (request.sid !== null) return [request.sid];
-  const held = Object.keys(memory.record.held).map(Number);
+  const held = Object.keys(record.held)
+    .map(Number)
+    .filter((sid) => sid in record.bindings);
   const observers = observerSids(servers).filter((sid) => !voters.includes(sid));
   const all = request.observer ? observers : allSids(servers);
   const known = all.filter((sid) => held.includes(sid));
@@ -113,130 +118,196 @@ function candidates(
 }
 
 /** Denials that apply to every seat. */
-const FINAL_DENIALS: ReadonlySet<DenyReason> = new Set(['servers', 'rights', 'closed']);
+const FINAL_OBSTACLES: ReadonlySet<Obstacle> = new Set(['servers', 'rights', 'closed']);
 
 class Claimer {
   readonly #roster: Roster;
-  readonly #memory: RoomMemory;
-  readonly #servers: number;
+  readonly #history: HistoryId;
+  readonly #ledgerKey: string | null;
   readonly #request: SeatRequest;
   readonly #world: SeatWorld;
-  #number = 0;
-  lastDenial: DenyReason = 'held';
 
-  constructor(
-    roster: Roster,
-    memory: RoomMemory,
-    servers: number,
-    request: SeatRequest,
-    world: SeatWorld,
-  ) {
+  constructor(roster: Roster, history: HistoryId, request: SeatRequest, world: SeatWorld) {
     this.#roster = roster;
-    this.#memory = memory;
-    this.#servers = servers;
+    this.#history = history;
+    this.#ledgerKey = roster.ledger.key;
     this.#request = request;
     this.#world = world;
   }
 
-  async tryAll(): Promise<{ seat: ClaimedSeat | null; contested: boolean }> {
-    let contested = false;
-    const { sids: voters } = this.#roster.voters;
-    for (const sid of candidates(this.#request, this.#memory, this.#servers, voters)) {
-      const result = await this.#try(sid);
-      if (typeof result !== 'string') return { seat: result, contested };
-      this.lastDenial = result;
-      if (FINAL_DENIALS.has(result)) return { seat: null, contested: false };
-      contested ||= result === 'claimed';
-    }
-    return { seat: null, contested };
+  /** Whether this browser has moved to another history since we started. */
+  #hasMoved(): boolean {
+    return this.#roster.ledger.key !== this.#ledgerKey;
   }
 
-  async #try(sid: number): Promise<ClaimedSeat | DenyReason> {
-    const existing = await this.#world.existingDisk(sid);
-    const diskId = existing ?? this.#reservedDisk(sid) ?? this.#world.newDisk();
+  async tryAll(): Promise<ClaimedSeat | readonly Obstacle[]> {
+    const { ledger, voters, view } = this.#roster;
+    const obstacles: Obstacle[] = [];
+    const held = heldSids(ledger.record);
+    const hasReplacedDisk = held.some(
+      (sid) => ledger.bindings[sid]?.diskId !== ledger.record.held[sid]?.diskId,
+    );
+    for (const sid of candidates(this.#request, ledger.record, view.servers, voters.sids)) {
+      // Waiting for a vote is more useful than observing, unless the page has stored data to offer.
+      if (obstacles.includes('ungranted') && !held.includes(sid) && !hasReplacedDisk) continue;
+      const result = await this.#try(sid);
+      if (typeof result !== 'string') return result;
+      if (this.#hasMoved()) return ['ungranted'];
+      if (FINAL_OBSTACLES.has(result)) return [result];
+      obstacles.push(result);
+    }
+    return obstacles.includes('ungranted') ? ['ungranted'] : obstacles;
+  }
+
+  async #try(sid: number): Promise<ClaimedSeat | Obstacle> {
+    const { ledger } = this.#roster;
     const takeover = this.#request.sid === sid;
-    const mayHave = ({ bindings }: RoomRecord): boolean =>
-      takeover || (bindings[sid]?.diskId ?? diskId) === diskId;
-    if (!mayHave(this.#memory.record)) return 'bound';
-    const occupant = this.#roster.occupantOf(sid);
-    if (occupant !== null && !mayTry(occupant, diskId, takeover)) {
-      return occupant.state.seat.kind === 'holding' ? 'held' : 'claimed';
+    const bound = ledger.bindings[sid];
+    const ownId = ledger.record.held[sid]?.diskId;
+    if (bound !== undefined && bound.diskId !== ownId && !takeover) return 'bound';
+    const occupied = this.#roster.occupantOf(sid)?.state.seat;
+    if (occupied !== undefined && bound === undefined && !takeover) {
+      return isSeated(occupied) ? 'held' : 'claimed';
     }
     const lock = await this.#world.lock(sid, takeover || sid === this.#request.lastSid);
     if (lock === null) return 'held';
+    const result = await this.#take(sid, takeover, lock);
+    if (typeof result !== 'string') return result;
+    this.#roster.setSeat({ kind: 'none' });
+    lock.release();
+    return result;
+  }
 
-    const fresh = existing === null;
+  async #take(sid: number, takeover: boolean, lock: SeatLock): Promise<ClaimedSeat | Obstacle> {
+    const { ledger, claims } = this.#roster;
+    // Another tab of this browser may have used the seat since we last read the record.
+    const [disk] = await Promise.all([
+      this.#world.disks.read(sid),
+      ledger.updateOnce((record) => record),
+    ]);
+    if (this.#hasMoved()) return 'ungranted';
+    const held = ledger.record.held[sid];
+    const bound = ledger.bindings[sid];
+    const isIntact = held?.accepted === true && held.diskId === disk?.diskId;
+    if (held?.accepted === true && !isIntact)
+      await ledger.updateOnce((record) => removeHeldDisk(record, sid));
+    const fresh = !isIntact || bound?.diskId !== held.diskId;
+    const diskId =
+      held !== undefined && !(fresh && held.accepted) ? held.diskId : this.#world.newId();
+    const seat = { sid, diskId, history: this.#history, lock };
+    const obstacle = fresh ? this.#findObstacle(seat, disk, takeover) : null;
+    if (obstacle !== null) return obstacle;
+
     this.#roster.setSeat({ kind: 'claiming', sid, diskId });
-    const claim = { number: ++this.#number, sid, diskId, fresh, takeover, locked: lock.real };
-    const { denied, bound } = await this.#collectVerdicts(claim);
-    const generation = generationOf(diskId, bound);
-    // A tab that did not receive our claim may have taken this seat in the meantime.
-    const take = (record: RoomRecord): RoomRecord =>
-      mayHave(record) ? withSeat(record, sid, { diskId, generation }) : record;
-    if (denied !== null || !mayHave(await this.#memory.update(take))) {
-      this.#roster.setSeat({ kind: 'none' });
-      lock.release();
-      return denied ?? 'held';
+    const verdict = await claims.ask({ sid, diskId, fresh, takeover, locked: lock.real });
+    if (verdict.denied !== null || this.#hasMoved()) return verdict.denied ?? 'ungranted';
+    if (!fresh) return this.#hold(seat);
+    // States do not list the disks of observers, and those of older builds list none.
+    const isUnlisted = !this.#roster.grants.isNeeded(sid) || this.#followsOldRules();
+    if (verdict.bound !== null && isUnlisted) {
+      ledger.learn({
+        [sid]: { diskId: verdict.bound.diskId, generation: verdict.bound.generation },
+      });
     }
-    this.#roster.setSeat({ kind: 'holding', sid, diskId, generation });
+    return this.#takeWithNewDisk(seat, disk?.hasData === true, takeover);
+  }
+
+  /** Checks whether a new disk has a chance, before the other tabs are asked. */
+  #findObstacle(
+    { sid, diskId }: ClaimedSeat,
+    disk: StoredDisk | null,
+    takeover: boolean,
+  ): Obstacle | null {
+    const { ledger, grants } = this.#roster;
+    const bound = ledger.bindings[sid];
+    if (bound !== undefined && bound.diskId !== diskId && !takeover) return 'bound';
+    if (
+      disk?.hasData === true &&
+      disk.diskId !== diskId &&
+      ledger.record.discarded?.includes(disk.diskId) !== true
+    ) {
+      const isReplaced = bound !== undefined && (disk.history ?? LEGACY_HISTORY) === this.#history;
+      if (!isReplaced) return 'otherData';
+    }
+    const mayRunUnconfirmed = takeover && bound !== undefined && disk?.hasData !== true;
+    const hasChance =
+      !grants.isNeeded(sid) ||
+      grants.isPossible(sid) ||
+      grants.isConfirmed(sid, diskId) ||
+      this.#followsOldRules();
+    return hasChance || mayRunUnconfirmed ? null : 'ungranted';
+  }
+
+  /** Older builds grant nothing, so while one of them votes in an old room, tabs take seats as they do. */
+  #followsOldRules(): boolean {
+    const { activeMembers, voters } = this.#roster;
+    return (
+      this.#history === LEGACY_HISTORY &&
+      activeMembers.some(
+        ({ state }) => isOlderBuild(state) && isSeated(state.seat) && voters.has(state.seat.sid),
+      )
+    );
+  }
+
+  /** `hasOldData`: the new disk will overwrite a replaced or discarded one, which must wait until it has the seat. */
+  async #takeWithNewDisk(
+    seat: ClaimedSeat,
+    hasOldData: boolean,
+    takeover: boolean,
+  ): Promise<ClaimedSeat | Obstacle> {
+    const { sid, diskId, history } = seat;
+    const { ledger, grants, voters, view } = this.#roster;
+    await this.#reserve(seat, takeover && !hasOldData);
+    if (ledger.record.held[sid]?.diskId !== diskId) return 'claimed';
+    const isTaken = (): boolean => (ledger.bindings[sid]?.diskId ?? diskId) !== diskId;
+    if (!grants.isConfirmed(sid, diskId)) {
+      if (takeover && isTaken() && !hasOldData) {
+        await this.#world.disks.create(sid, { diskId, history, trustEmpty: false });
+        if (this.#hasMoved()) return 'ungranted';
+        this.#roster.setSeat({ kind: 'holding', sid, diskId, generation: UNCONFIRMED }, 'takeover');
+        return seat;
+      }
+      this.#roster.setSeat({ kind: 'claiming', sid, diskId }, takeover ? 'takeover' : 'unused');
+      const isDecided = (): boolean =>
+        grants.isConfirmed(sid, diskId) || (isTaken() && !takeover) || this.#hasMoved();
+      await this.#roster.when(isDecided, GRANT_TIMEOUT_MS);
+      if (!grants.isConfirmed(sid, diskId)) return isTaken() && !takeover ? 'held' : 'ungranted';
+    }
+    const bound = ledger.bindings[sid];
     // Only a running server can be promoted, so its seat has had data.
-    const wasPromoted = sid > this.#servers && this.#roster.voters.has(sid);
-    // If the room already knows this empty disk, its id was reserved but the disk was never created.
-    const isNewServer = fresh && !wasPromoted && (bound === null || bound.diskId === diskId);
-    return { sid, diskId, generation, fresh, isNewServer, lock };
+    const wasPromoted = sid > view.servers && voters.has(sid);
+    const trustEmpty = bound?.generation === 1 && !isLeaderGrant(bound) && !wasPromoted;
+    await this.#world.disks.create(sid, { diskId, history, trustEmpty });
+    if (this.#hasMoved()) return 'ungranted';
+    await ledger.updateOnce((record) => acceptDisk(record, sid, diskId));
+    return this.#hold(seat);
   }
 
   /**
-   * If a page reloads before its server has created the disk, the seat is bound to a disk that does not exist. Unless
-   * another server has linked to it, no data can be lost, so this tab reuses the reserved disk id.
+   * Stores the new disk's id before anyone grants it the seat, so that a reload does not waste the grant. Binds it too,
+   * if this browser may.
    */
-  #reservedDisk(sid: number): DiskId | null {
-    const held = this.#memory.record.held[sid];
-    return held === undefined || held.accepted ? null : held.diskId;
-  }
-
-  /** Sends the claim to all tabs. Returns the first denial, and the newest disk that any tab knows for the sid. */
-  async #collectVerdicts(
-    claim: Claim,
-  ): Promise<{ denied: DenyReason | null; bound: Binding | null }> {
-    const waiting = new Set<TabId>();
-    let denied: DenyReason | null = null;
-    let bound: Binding | null = this.#memory.record.bindings[claim.sid] ?? null;
-    const asked = this.#roster.sendClaim(claim, (verdict: Verdict) => {
-      if (verdict.number !== claim.number) return;
-      waiting.delete(verdict.from);
-      denied ??= verdict.denied;
-      bound = newest(bound, verdict.bound);
+  #reserve({ sid, diskId }: ClaimedSeat, mayReplace: boolean): Promise<void> {
+    const needsNoGrant = !this.#roster.grants.isNeeded(sid);
+    const followsOldRules = this.#followsOldRules();
+    return this.#roster.ledger.updateOnce((record) => {
+      const [bound, held] = [record.bindings[sid], record.held[sid]];
+      // Without Web Locks, another tab of this browser may have been faster.
+      if (bound !== undefined && bound.diskId === held?.diskId) return record;
+      const reserved = setHeldDisk(record, sid, { diskId, accepted: false });
+      const mayBind =
+        bound === undefined ? needsNoGrant || followsOldRules : followsOldRules && mayReplace;
+      return mayBind
+        ? bindDisk(reserved, sid, nextBinding(bound, diskId))
+        : grantAsFounder(reserved, sid, diskId);
     });
-    for (const tab of asked) waiting.add(tab);
-    const settled = () => {
-      for (const tab of waiting) if (!this.#roster.members.has(tab)) waiting.delete(tab);
-      return denied !== null || waiting.size === 0;
-    };
-    await this.#roster.when(settled, claim.fresh ? NEWCOMER_WAIT_MS : VERDICT_TIMEOUT_MS);
-    this.#roster.endClaim();
-    return { denied, bound };
   }
-}
 
-const withSeat = (record: RoomRecord, sid: number, disk: Binding): RoomRecord =>
-  setHeldDisk(bindDisk(record, sid, disk), sid, {
-    diskId: disk.diskId,
-    accepted: record.held[sid]?.accepted ?? false,
-  });
-
-function newest(one: Binding | null, other: Binding | null): Binding | null {
-  if (one === null || other === null) return one ?? other;
-  return other.generation > one.generation ? other : one;
-}
-
-function generationOf(diskId: DiskId, bound: Binding | null): number {
-  if (bound === null) return 1;
-  return bound.diskId === diskId ? bound.generation : bound.generation + 1;
-}
-
-/** Whether a claim to an occupied seat can succeed at all. The verdicts decide whether it does. */
-function mayTry(occupant: RosterEntry, diskId: DiskId, takeover: boolean): boolean {
-  const { seat } = occupant.state;
-  return seat.kind === 'holding' && (seat.diskId === diskId || takeover);
+  #hold(seat: ClaimedSeat): ClaimedSeat | Obstacle {
+    const { sid, diskId } = seat;
+    const bound = this.#roster.ledger.bindings[sid];
+    if (bound?.diskId !== diskId || this.#hasMoved()) return 'claimed';
+    this.#roster.setSeat({ kind: 'holding', sid, diskId, generation: bound.generation });
+    return seat;
+  }
 }

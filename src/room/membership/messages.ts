@@ -8,6 +8,7 @@
 import { SERVER_STATES, type ServerState } from '../../core/wire/serverStates.ts';
 import {
   anyText,
+  type Field,
   flag,
   isObject,
   listOf,
@@ -16,6 +17,7 @@ import {
   nonNegative,
   nullable,
   oneOf,
+  primitive,
   tryParseJson,
   readOrNull,
   shape,
@@ -23,13 +25,17 @@ import {
   where,
   whole,
 } from '../../core/wire/fieldCodec.ts';
-import type { Binding } from './bindings.ts';
+import type { Binding, Bindings } from './bindings.ts';
+import type { History } from './history.ts';
 import type { RoomMembership } from './roomMembership.ts';
 
 /** Identifies an open page: 16 random bytes in hex, regenerated on every load. */
 export type TabId = string;
 /** Identifies a data directory for its whole lifetime: 16 random bytes in hex. */
 export type DiskId = string;
+
+/** The generation of a server that runs without any peer links until its takeover is granted. */
+export const UNCONFIRMED = 0;
 
 /** The server that a tab runs. `generation` increases each time a user reassigns the sid to another disk. */
 export type Seat =
@@ -43,6 +49,12 @@ export type Seat =
     };
 
 export const seatSid = (seat: Seat): number | null => (seat.kind === 'none' ? null : seat.sid);
+
+export const isSeated = (seat: Seat): seat is Extract<Seat, { kind: 'holding' }> =>
+  seat.kind === 'holding' && seat.generation !== UNCONFIRMED;
+
+/** Asks for a grant of the seat: only if it is unused, or in place of another disk. */
+export type Application = 'unused' | 'takeover';
 
 export interface MemberState {
   /** The initial number of voters according to the tab's invite link. */
@@ -61,6 +73,15 @@ export interface MemberState {
   readonly canReconfigure?: boolean;
   /** The membership in the tab's stored record, if it has one. */
   readonly membership?: RoomMembership | undefined;
+  /** Null until the tab has chosen one. Older builds send neither this nor the following fields. */
+  readonly history?: History | null;
+  /** The stored bindings of all seats that vote or were granted. */
+  readonly bindings?: Bindings;
+  readonly application?: Application | undefined;
+  /** The tab still links to a voter that has not stored all of its grants. */
+  readonly hasStalePeer?: boolean;
+  /** Set while the tab is ready to start a history: the number of tabs that reached the room server before it. */
+  readonly startRank?: number | undefined;
 }
 
 /** What a server reports about itself, for display on other pages only. */
@@ -186,6 +207,30 @@ export const membershipField = shape<RoomMembership>({
   removed: listOf(seatNumber, 255),
 });
 
+export const historyField = shape<History>({
+  id: idField,
+  isFounder: flag,
+  isOriginal: maybe(flag),
+  hasData: maybe(flag),
+});
+
+const bindingField = shape<Binding>({
+  diskId: idField,
+  generation: nonNegative,
+  epoch: maybe(nonNegative),
+});
+
+const bindingsField: Field<Bindings> = {
+  write: (bindings) => bindings,
+  read: (json) =>
+    Object.fromEntries(
+      Object.entries(primitive('an object', isObject).read(json)).map(([sid, binding]) => [
+        seatNumber.read(Number(sid)),
+        bindingField.read(binding),
+      ]),
+    ),
+};
+
 const stateField = shape<MemberState>({
   servers: nonNegative,
   seat: variants<'kind', Seat>('kind', {
@@ -198,6 +243,11 @@ const stateField = shape<MemberState>({
   boundVoters: maybe(listOf(seatNumber, Infinity)),
   canReconfigure: maybe(flag),
   membership: maybe(membershipField),
+  history: maybe(nullable(historyField)),
+  bindings: maybe(bindingsField),
+  application: maybe(oneOf('unused', 'takeover')),
+  hasStalePeer: maybe(flag),
+  startRank: maybe(nonNegative),
 });
 
 const claimField = shape<Claim>({
@@ -229,7 +279,7 @@ const messageField = variants<'type', RoomMessage>('type', {
   verdict: {
     number: nonNegative,
     denied: nullable(oneOf('held', 'claimed', 'bound', 'servers', 'rights', 'closed')),
-    bound: nullable(shape<Binding>({ diskId: idField, generation: nonNegative })),
+    bound: nullable(bindingField),
   },
   refused: { sid: seatNumber, boundTo: idField },
   link: { signal: signalField },

@@ -3,7 +3,7 @@
 import type { DenyReason } from './messages.ts';
 
 export function refusalText(
-  denial: DenyReason,
+  denial: DenyReason | 'otherData',
   { sid, observer }: { readonly sid: number | null; readonly observer: boolean },
   servers: number,
 ): string {
@@ -14,6 +14,8 @@ export function refusalText(
       return 'The others do not accept this link’s right to vote. Copy the whole link again, or ask for another one.';
     case 'closed':
       return 'This room is closed to newcomers. Ask the person who opened it to let you in.';
+    case 'otherData':
+      return 'Other data of this room is stored in that server’s place, and will not be overwritten. Choose another server.';
     case 'held':
     case 'claimed':
     case 'bound':
@@ -38,6 +40,9 @@ export const rejectedPeerTexts = {
   otherData: (sid: number) =>
     `A tab calls itself server ${sid} but does not have that server's data; this server does not talk to it.`,
 };
+
+export const OTHER_HISTORY_TEXT =
+  'This room was started twice, and servers with the other copy of its data are here too. The two copies do not merge.';
 
 export const tooManyTabsText = (count: number): string =>
   `More than ${count} tabs are open in this room; one more is not listed.`;

@@ -25,11 +25,16 @@ export class RetryingMemory {
     return this.#memory.record;
   }
 
-  /** Resolves with true once the change is stored, or with false if `isNeeded` returns false before a retry. */
+  /** Rejects instead of retrying. */
+  async updateOnce(change: (record: RoomRecord) => RoomRecord): Promise<void> {
+    await this.#memory.update(change);
+  }
+
+  /** Resolves once the change is stored, or if `isNeeded` returns false before a retry. */
   async update(
     change: (record: RoomRecord) => RoomRecord,
     isNeeded: () => boolean = () => true,
-  ): Promise<boolean> {
+  ): Promise<void> {
     for (
       let backoffMs = INITIAL_BACKOFF_MS;
       ;
@@ -38,13 +43,13 @@ export class RetryingMemory {
       try {
         await this.#memory.update(change);
         this.#isFailing = false;
-        return true;
+        return;
       } catch (error) {
         if (!this.#isFailing) this.#failed(error);
         this.#isFailing = true;
       }
       await new Promise<void>((resolve) => this.#clock.after(backoffMs, resolve));
-      if (!isNeeded()) return false;
+      if (!isNeeded()) return;
     }
   }
 }

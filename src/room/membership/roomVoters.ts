@@ -3,25 +3,34 @@
  * that this tab's server has activated, or that another voter reports, wins. It is stored in the room's record.
  */
 
-import type { RetryingMemory } from './retryingMemory.ts';
+import type { Ledger } from './ledger.ts';
 import { initialMembership, isNewerMembership, type RoomMembership } from './roomMembership.ts';
 
 export class RoomVoters {
   readonly #servers: number;
-  readonly #memory: Pick<RetryingMemory, 'record' | 'update'>;
+  readonly #ledger: Ledger;
   readonly #changed: () => void;
   #learned: RoomMembership | undefined;
+  #ledgerKey: string | null = null;
 
-  /** `changed` is called when a newer membership is known, and again when it is stored. */
-  constructor(
-    servers: number,
-    memory: Pick<RetryingMemory, 'record' | 'update'>,
-    changed: () => void,
-  ) {
+  /** `changed` is called when another membership is known. */
+  constructor(servers: number, ledger: Ledger, changed: () => void) {
     this.#servers = servers;
-    this.#memory = memory;
+    this.#ledger = ledger;
     this.#changed = changed;
-    this.#learned = memory.record.membership;
+  }
+
+  /** Call when the ledger has changed. Another history has other voters. */
+  load(): void {
+    const {
+      key,
+      record: { membership },
+    } = this.#ledger;
+    const isNewer = membership !== undefined && isNewerMembership(membership, this.#learned);
+    if (key === this.#ledgerKey && !isNewer) return;
+    this.#ledgerKey = key;
+    this.#learned = membership;
+    this.#changed();
   }
 
   get current(): RoomMembership {
@@ -47,10 +56,8 @@ export class RoomVoters {
     if (!isNewerMembership(membership, this.#learned)) return;
     this.#learned = membership;
     this.#changed();
-    void this.#memory
-      .update((record) =>
-        isNewerMembership(membership, record.membership) ? { ...record, membership } : record,
-      )
-      .then(this.#changed);
+    void this.#ledger.update((record) =>
+      isNewerMembership(membership, record.membership) ? { ...record, membership } : record,
+    );
   }
 }

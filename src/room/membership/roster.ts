@@ -1,16 +1,20 @@
 /**
- * Tracks the other tabs of the room: which seat each holds and whether it has that seat's disk. Also answers their
- * claims to a sid; {@link claimSeat} makes ours. Uses no DOM APIs.
+ * Tracks the other tabs of the room, and exchanges states with them. `Admission` decides which of them our server may
+ * link to, and `Claims` and `Grants` who gets a seat. Uses no DOM APIs.
  */
 
 import type { Clock } from '../../core/ports/clock.ts';
-import type { Binding } from './bindings.ts';
-import { bindDisk, compareDisk } from './bindings.ts';
-import { checkClaim } from './checkClaim.ts';
-import { seatSid } from './messages.ts';
+import { Admission } from './admission.ts';
+import { filterBindings } from './bindings.ts';
+import { Claims } from './claims.ts';
+import { Conditions } from './conditions.ts';
+import { Grants } from './grants.ts';
+import type { HistoryView } from './history.ts';
+import { Ledger } from './ledger.ts';
+import { isSeated, seatSid } from './messages.ts';
 import type {
+  Application,
   Claim,
-  DenyReason,
   Envelope,
   LinkSignal,
   MemberState,
@@ -20,7 +24,7 @@ import type {
   TabId,
 } from './messages.ts';
 import type { RetryingMemory } from './retryingMemory.ts';
-import { tooManyTabsText, rejectedPeerTexts } from './refusals.ts';
+import { tooManyTabsText } from './refusals.ts';
 import { RoomVoters } from './roomVoters.ts';
 import type { RoomMembership } from './roomMembership.ts';
 import type { OccupiedSeat } from './voterChange.ts';
@@ -37,6 +41,10 @@ export interface RosterEntry {
   readonly admitted: boolean;
   /** Its link has been silent for too long. The tab may be frozen, or gone without a goodbye. */
   readonly silent: boolean;
+  /** It belongs to another history of this room. */
+  readonly isForeign: boolean;
+  /** Its last claim, if that was for an empty disk and we had no objection. */
+  readonly freshClaim: Claim | null;
 }
 
 /** How a tab left. */
@@ -47,8 +55,6 @@ export type Departure =
   | 'crashed'
   /** It is unreachable through the room server, and there is no peer link to it. */
   | 'cutOff';
-
-export type RosterMemory = Pick<RetryingMemory, 'record' | 'update'>;
 
 export interface RosterHandler {
   /** A tab is new, or its seat, admission, reach or silence changed. */
@@ -62,7 +68,10 @@ export interface RosterHandler {
   control(member: RosterEntry, text: string): void;
   /** Another tab rejects our server, because it has bound the sid to another disk. */
   refused(member: RosterEntry, sid: number, boundTo: string): void;
-  /** The voters have changed, or have been stored. */
+  /** Our history or its bindings may have changed. Called before any member is admitted under them. */
+  ledgerChanged?(): void;
+  /** The rules have been applied to every member again. */
+  reviewed?(): void;
   votersChanged?(): void;
   /** A message for the user. */
   problem(message: string): void;
@@ -88,6 +97,10 @@ interface MutableMember extends RosterEntry {
   reach: Set<ChannelKind>;
   admitted: boolean;
   silent: boolean;
+  isForeign: boolean;
+  freshClaim: Claim | null;
+  /** Why it was last rejected, so that the user is told only once. */
+  problem: string | null;
   earlySignals: LinkSignal[];
   /** When it last sent `leaving`. */
   leavingMs: number;
@@ -97,50 +110,63 @@ interface MutableMember extends RosterEntry {
   hasAnswered: boolean;
 }
 
-export interface Verdict {
-  readonly from: TabId;
-  readonly number: number;
-  readonly denied: DenyReason | null;
-  /** The disk that the responding tab's browser has bound to the sid. */
-  readonly bound: Binding | null;
-}
-
 export class Roster {
   readonly voters: RoomVoters;
-  readonly #tab: TabId;
+  readonly tab: TabId;
+  readonly ledger: Ledger;
+  readonly claims: Claims;
+  readonly grants: Grants;
+  readonly admission: Admission;
   readonly #servers: number;
   readonly #right: VotingRight;
   readonly #send: (to: TabId | null, message: RoomMessage) => void;
-  readonly #memory: RosterMemory;
   readonly #clock: Clock;
   readonly #handler: RosterHandler;
   readonly #members = new Map<TabId, MutableMember>();
-  readonly #watchers = new Set<() => void>();
+  readonly #conditions: Conditions;
   /** Caches {@link mayVote}, which pages ask on every update. A seat arrives together with its proof. */
   readonly #provenSeats = new WeakMap<Seat, boolean>();
   #seat: Seat = { kind: 'none' };
   #report: ServerReport | null = null;
-  /** Our pending claim, to which other tabs can still object. */
-  #claim: Claim | null = null;
-  #verdicts: ((verdict: Verdict) => void) | null = null;
+  #proof: string | undefined;
+  #application: Application | undefined;
+  #startRank: number | undefined;
+  /** Our state as last broadcast, without the report. */
+  #announced = '';
+  #announcedSources: readonly unknown[] = [];
+  #isReviewing = false;
+  #needsReview = false;
 
   constructor(
     tab: TabId,
     servers: number,
     right: VotingRight,
     send: (to: TabId | null, message: RoomMessage) => void,
-    memory: RosterMemory,
+    memory: RetryingMemory,
     clock: Clock,
     handler: RosterHandler,
   ) {
-    this.#tab = tab;
+    this.tab = tab;
     this.#servers = servers;
     this.#right = right;
     this.#send = send;
-    this.#memory = memory;
     this.#clock = clock;
     this.#handler = handler;
-    this.voters = new RoomVoters(servers, memory, () => this.#votersChanged());
+    this.#conditions = new Conditions(clock);
+    this.ledger = new Ledger(memory, (hasMoved) => {
+      // Our seat must never be announced under another history's name.
+      if (hasMoved) this.#seat = { kind: 'none' };
+      handler.ledgerChanged?.();
+      this.voters.load();
+      this.#review();
+    });
+    this.voters = new RoomVoters(servers, this.ledger, () => {
+      this.#review();
+      handler.votersChanged?.();
+    });
+    this.claims = new Claims(this, right, send);
+    this.grants = new Grants(this, servers);
+    this.admission = new Admission(this, servers, right);
   }
 
   /** The latest report of our own server. */
@@ -149,7 +175,7 @@ export class Roster {
   }
 
   get storedMembership(): RoomMembership | undefined {
-    return this.#memory.record.membership;
+    return this.ledger.record.membership;
   }
 
   /** Whether the member's invite link allows it to vote, as far as we can tell. */
@@ -179,34 +205,45 @@ export class Roster {
     return seats;
   }
 
-  /** Expels the members that may no longer hold their seats, and tells the others what we have stored. */
-  #votersChanged(): void {
-    for (const member of this.#members.values()) {
-      const problem = member.admitted ? this.#findSeatProblem(member) : null;
-      if (problem === null) continue;
-      member.admitted = false;
-      this.#handler.problem(problem);
-      this.#changed(member);
-    }
-    this.#broadcastState();
-    this.#handler.votersChanged?.();
-    this.wake();
+  /** What we know of our history, including what is still being stored. */
+  get view(): HistoryView {
+    const { history, bindings } = this.ledger;
+    return { servers: this.#servers, history, bindings, membership: this.storedMembership };
   }
 
-  /** Returns a message for the user if the member's link or build does not allow it to hold its seat. */
-  #findSeatProblem({ tab, state: { seat, proof, canReconfigure } }: RosterEntry): string | null {
-    if (seat.kind !== 'holding') return null;
-    if (this.voters.isDynamic && canReconfigure !== true)
-      return rejectedPeerTexts.olderBuild(seat.sid);
-    const isAllowed = this.#right.allows(tab, seat, proof, this.voters.sids);
-    return isAllowed ? null : rejectedPeerTexts.mayNotVote(seat.sid);
+  get ownState(): MemberState {
+    const { storedBindings } = this.ledger;
+    return {
+      servers: this.#servers,
+      history: this.ledger.history,
+      membership: this.storedMembership,
+      seat: this.#seat,
+      report: this.#report,
+      proof: this.#proof,
+      boundVoters: this.voters.sids.filter((sid) => sid in storedBindings),
+      canReconfigure: true,
+      bindings: filterBindings(
+        storedBindings,
+        (sid, { epoch }) => epoch !== undefined || sid <= this.#servers || this.voters.has(sid),
+      ),
+      application: this.#application,
+      hasStalePeer: this.admission.hasStalePeer,
+      startRank: this.#startRank,
+    };
   }
 
-  /** Believes only servers that may vote and have their seat's data. Another disk may hold another history. */
-  #learnVoters({ tab, state: { servers, seat, proof, membership } }: RosterEntry): void {
-    if (membership === undefined || servers !== this.#servers || seat.kind !== 'holding') return;
-    if (compareDisk(this.#memory.record, seat.sid, seat) === 'other') return;
-    if (this.#right.isProven(tab, seat, proof)) this.voters.learn(membership);
+  get hasSeat(): boolean {
+    return isSeated(this.#seat);
+  }
+
+  /** Whether other tabs take our word for a history: we have a seat, and a link that allows voting. */
+  get isBelieved(): boolean {
+    return this.hasSeat && this.#right.mayVote;
+  }
+
+  /** The admitted members that are not silent. */
+  get activeMembers(): readonly RosterEntry[] {
+    return [...this.#members.values()].filter(({ admitted, silent }) => admitted && !silent);
   }
 
   get seat(): Seat {
@@ -231,12 +268,12 @@ export class Roster {
     return null;
   }
 
-  /** Returns a tab other than `except` that holds or claims this sid, whether or not it is admitted. */
+  /** Returns a tab of our history other than `except` that holds or claims this sid. An admitted one comes first. */
   occupantOf(sid: number, except: TabId | null = null): RosterEntry | null {
-    for (const member of this.#members.values()) {
-      if (member.tab !== except && seatSid(member.state.seat) === sid) return member;
-    }
-    return null;
+    const occupants = [...this.#members.values()].filter(
+      ({ tab, isForeign, state }) => tab !== except && !isForeign && seatSid(state.seat) === sid,
+    );
+    return occupants.find(({ admitted }) => admitted) ?? occupants[0] ?? null;
   }
 
   /** Asks every tab in the room for its state. Repeated whenever a channel reconnects. */
@@ -244,15 +281,23 @@ export class Roster {
     this.#send(null, { type: 'hello', canReconfigure: true });
   }
 
-  setSeat(seat: Seat): void {
+  setSeat(seat: Seat, application?: Application): void {
     this.#seat = seat;
-    this.#broadcastState();
+    this.#proof = this.#right.proofFor(this.tab, seat);
+    this.#application = application;
+    this.#review();
+  }
+
+  /** See {@link MemberState.startRank}. It is included in later state messages. */
+  noteStartRank(rank: number | undefined): void {
+    this.#startRank = rank;
   }
 
   /** Sets the report of our own server and sends it to all members. */
   setReport(report: ServerReport | null): void {
     this.#report = report;
     this.#broadcastState();
+    this.grants.review();
   }
 
   /** Updates the report without broadcasting it. It is included in later state messages. */
@@ -269,7 +314,9 @@ export class Roster {
   }
 
   #broadcastState(): void {
-    for (const tab of this.#members.keys()) this.#sendState(tab, false);
+    const state = this.ownState;
+    for (const tab of this.#members.keys())
+      this.#send(tab, { type: 'state', state, answer: false });
   }
 
   sayLeaving(): void {
@@ -278,23 +325,6 @@ export class Roster {
 
   sayGoodbye(): void {
     for (const tab of this.#members.keys()) this.#send(tab, { type: 'goodbye' });
-  }
-
-  /** Sends the claim to every tab known now, and passes on their verdicts until {@link endClaim}. */
-  sendClaim(claim: Claim, verdicts: (verdict: Verdict) => void): readonly TabId[] {
-    this.#claim = claim;
-    this.#verdicts = verdicts;
-    const asked = [...this.#members.keys()];
-    const proof = this.#right.proofFor(this.#tab, { kind: 'claiming', ...claim });
-    const sent = { ...claim, proof, canReconfigure: true };
-    for (const tab of asked) this.#send(tab, { type: 'claim', claim: sent });
-    return asked;
-  }
-
-  /** Call when our claim is granted or abandoned. Rival claims no longer affect it. */
-  endClaim(): void {
-    this.#claim = null;
-    this.#verdicts = null;
   }
 
   sendLink(tab: TabId, signal: LinkSignal): void {
@@ -310,12 +340,16 @@ export class Roster {
     if (member === undefined || member.silent === silent) return;
     member.silent = silent;
     this.#changed(member);
+    // Deferred, because the link is still processing this change and a review may end it.
+    this.#clock.soon(() => this.#review());
   }
 
   /** Records that the tab is no longer reachable over this channel. */
   lostReach(tab: TabId, via: ChannelKind): void {
     const member = this.#members.get(tab);
-    if (member !== undefined && member.reach.delete(via)) this.#changed(member);
+    if (member === undefined || !member.reach.delete(via)) return;
+    this.#changed(member);
+    this.#review();
   }
 
   /** Whether the tab recently sent `leaving`. */
@@ -330,7 +364,7 @@ export class Roster {
     const isLeaving = this.isLeaving(tab);
     this.#members.delete(tab);
     this.#handler.gone(member, isLeaving ? 'closed' : how);
-    this.wake();
+    this.#review();
   }
 
   addReach(tab: TabId, via: ChannelKind): void {
@@ -343,22 +377,7 @@ export class Roster {
 
   /** Resolves with true when `condition` holds, or with false after `timeoutMs`. */
   when(condition: () => boolean, timeoutMs: number): Promise<boolean> {
-    return new Promise((resolve) => {
-      if (condition()) {
-        resolve(true);
-        return;
-      }
-      const finish = (held: boolean) => {
-        timer.cancel();
-        this.#watchers.delete(check);
-        resolve(held);
-      };
-      const check = () => {
-        if (condition()) finish(true);
-      };
-      const timer = this.#clock.after(timeoutMs, () => finish(false));
-      this.#watchers.add(check);
-    });
+    return this.#conditions.when(condition, timeoutMs);
   }
 
   received(envelope: Envelope, via: ChannelKind): void {
@@ -400,8 +419,7 @@ export class Roster {
     this.addReach(from, via);
     switch (message.type) {
       case 'verdict':
-        this.#verdicts?.({ ...message, from });
-        this.wake();
+        this.claims.verdictReceived(from, message.number, message);
         break;
       case 'refused':
         this.#handler.refused(member, message.sid, message.boundTo);
@@ -410,7 +428,7 @@ export class Roster {
         this.#receivedLink(member, message.signal);
         break;
       case 'control':
-        this.#handler.control(member, message.text);
+        if (!member.isForeign) this.#handler.control(member, message.text);
         break;
       case 'leaving':
         member.leavingMs = this.#clock.now();
@@ -445,6 +463,9 @@ export class Roster {
         reach: new Set([via]),
         admitted: false,
         silent: false,
+        isForeign: false,
+        freshClaim: null,
+        problem: null,
         earlySignals: [],
         leavingMs: -Infinity,
         stateSequence: sequence,
@@ -460,108 +481,86 @@ export class Roster {
     member.state = state;
     member.admitted = member.admitted && sameServer;
     if (!sameServer) member.earlySignals = [];
-    this.#learnVoters(member);
     this.#changed(member);
-    if (!member.admitted) void this.#admit(member);
+    this.#review();
   }
 
-  /**
-   * Stores the member's disk as the one for its sid, or refuses the member if the sid belongs to another disk. Links to
-   * the member are allowed only after this.
-   */
-  async #admit(member: MutableMember): Promise<void> {
-    const { state, stateSequence } = member;
-    if (state.servers !== this.#servers) {
-      this.#handler.problem(rejectedPeerTexts.otherRoom(state.servers, this.#servers));
-      return;
+  /** Applies the rules to every member, and announces our state if it has changed. */
+  #review(): void {
+    this.#needsReview = true;
+    if (this.#isReviewing) return;
+    this.#isReviewing = true;
+    try {
+      while (this.#needsReview) {
+        this.#needsReview = false;
+        for (const member of this.#members.values()) this.admission.learnFrom(member);
+        // First, so that a member knows our seat before our first signal for a link.
+        this.#announce();
+        for (const member of this.#members.values()) this.#judge(member);
+      }
+    } finally {
+      this.#isReviewing = false;
     }
-    const { seat } = state;
-    if (seat.kind !== 'holding') return;
-    const problem = this.#findSeatProblem(member);
-    if (problem !== null) return this.#handler.problem(problem);
-    const disk: Binding = { diskId: seat.diskId, generation: seat.generation };
-    // Refuse a rival for our own seat immediately, before other tabs learn of its disk.
-    const own = this.#seat;
-    if (
-      own.kind === 'holding' &&
-      own.sid === seat.sid &&
-      compareDisk(this.#memory.record, seat.sid, disk) === 'other'
-    ) {
-      return this.#refuse(member, seat.sid, own);
+    this.grants.review();
+    this.#handler.reviewed?.();
+    this.wake();
+  }
+
+  #announce(): void {
+    const { history, storedBindings } = this.ledger;
+    const sources = [
+      history,
+      storedBindings,
+      this.#seat,
+      this.storedMembership,
+      this.admission.hasStalePeer,
+    ];
+    if (sources.every((source, index) => source === this.#announcedSources[index])) return;
+    this.#announcedSources = sources;
+    const announced = JSON.stringify({ ...this.ownState, report: null });
+    if (announced === this.#announced) return;
+    this.#announced = announced;
+    this.#broadcastState();
+  }
+
+  #judge(member: MutableMember): void {
+    const standing = this.admission.judge(member);
+    const sid = seatSid(member.state.seat);
+    if (standing.kind !== 'rejected') member.problem = null;
+    else if (standing.problem !== member.problem) {
+      member.problem = standing.problem;
+      this.#handler.problem(standing.problem);
+      const boundTo = standing.bound?.diskId;
+      if (boundTo !== undefined && sid !== null)
+        this.#send(member.tab, { type: 'refused', sid, boundTo });
     }
-    const isStored = await this.#memory.update(
-      (stored) => {
-        const match = compareDisk(stored, seat.sid, disk);
-        return match === 'first' || match === 'newer' ? bindDisk(stored, seat.sid, disk) : stored;
-      },
-      // Stop retrying after a newer state message, which triggers its own update.
-      () => this.#members.get(member.tab) === member && member.stateSequence === stateSequence,
-    );
-    if (!isStored) return;
-    if (!isSameServer(member.state, state) || this.#members.get(member.tab) !== member) return;
-    // The voters may have changed in the meantime.
-    if (this.#findSeatProblem(member) !== null) return;
-    // Read this after the update, because we may have yielded the seat to that tab in the meantime.
-    const bound = this.#memory.record.bindings[seat.sid];
-    if (bound === undefined || bound.diskId === seat.diskId) {
-      if (member.admitted) return;
-      member.admitted = true;
-      this.#changed(member);
+    const [admitted, isForeign] = [standing.kind === 'admitted', standing.kind === 'foreign'];
+    if (admitted === member.admitted && isForeign === member.isForeign) return;
+    member.admitted = admitted;
+    member.isForeign = isForeign;
+    this.#needsReview = true;
+    // It may be a tab of this browser that has moved all of us to another history.
+    if (isForeign) void this.ledger.update();
+    this.#changed(member);
+    if (admitted)
       for (const signal of member.earlySignals.splice(0)) this.#handler.link(member, signal);
-      return;
-    }
-    this.#refuse(member, seat.sid, bound);
-  }
-
-  #refuse({ tab }: RosterEntry, sid: number, bound: Binding): void {
-    this.#send(tab, { type: 'refused', sid, boundTo: bound.diskId });
-    this.#handler.problem(rejectedPeerTexts.otherData(sid));
+    else if (member.reach.size === 0) this.remove(member.tab, 'cutOff');
   }
 
   #answerClaim({ from, sequence }: Envelope, claim: Claim): void {
-    const bound = this.#memory.record.bindings[claim.sid] ?? null;
-    const denied = checkClaim(from, claim, {
-      tab: this.#tab,
-      seat: this.#seat,
-      ownClaim: this.#claim,
-      occupant: this.occupantOf(claim.sid, from),
-      bound,
-      isAllowed: this.#right.allows(
-        from,
-        { kind: 'claiming', ...claim },
-        claim.proof,
-        this.voters.sids,
-      ),
-      isDynamic: this.voters.isDynamic,
-      isDoorClosed: this.#memory.record.door?.isClosed === true,
-    });
     const member = this.#members.get(from);
-    if (denied === null && member !== undefined && sequence > member.stateSequence) {
-      const { sid, diskId } = claim;
-      member.stateSequence = sequence;
-      member.state = { ...member.state, seat: { kind: 'claiming', sid, diskId } };
-      member.admitted = false;
-      this.#changed(member);
-    }
-    if (denied === null && this.#claim?.sid === claim.sid) {
-      // The rival claim wins, so abandon ours, even if we never sent it to that tab.
-      this.#verdicts?.({ from, number: this.#claim.number, denied: 'claimed', bound: null });
-      this.wake();
-    }
-    this.#send(from, { type: 'verdict', number: claim.number, denied, bound });
+    if (!this.claims.answer(from, claim) || member === undefined) return;
+    member.freshClaim = claim.fresh ? claim : null;
+    if (sequence < member.stateSequence) return this.#review();
+    const { sid, diskId, proof } = claim;
+    member.stateSequence = sequence;
+    member.state = { ...member.state, seat: { kind: 'claiming', sid, diskId }, proof };
+    member.admitted = false;
+    this.#changed(member);
   }
 
   #sendState(to: TabId, answer: boolean): void {
-    const state: MemberState = {
-      servers: this.#servers,
-      seat: this.#seat,
-      report: this.#report,
-      proof: this.#right.proofFor(this.#tab, this.#seat),
-      boundVoters: this.voters.sids.filter((sid) => sid in this.#memory.record.bindings),
-      canReconfigure: true,
-      membership: this.storedMembership,
-    };
-    this.#send(to, { type: 'state', state, answer });
+    this.#send(to, { type: 'state', state: this.ownState, answer });
   }
 
   #changed(member: RosterEntry): void {
@@ -571,7 +570,7 @@ export class Roster {
 
   /** Checks the conditions of {@link when} again. */
   wake(): void {
-    for (const check of [...this.#watchers]) check();
+    this.#conditions.check();
   }
 }
 

@@ -4,22 +4,27 @@
  * Format 2 adds `membership`, and is written only for rooms that have one. Older builds must not open those, because
  * they would vote with the initial voters. They do not check the format number in a browser, but they refuse a room
  * whose `servers` differs from their link. So format 2 stores 0 there, and the real number as `initialServers`.
+ *
+ * Format 3 adds `history`, `discarded` and the `epoch` of a binding. An older page in the same browser drops these when
+ * it writes the record; the identity is then recovered from the disks.
  */
 
 import {
   anyText,
   flag,
   isObject,
+  listOf,
+  maybe,
   number,
   readOrNull,
   shape,
   type Field,
 } from '../../core/wire/fieldCodec.ts';
 import type { Binding, AdmissionSetting, HeldDisk, RoomRecord } from './bindings.ts';
-import { membershipField } from './messages.ts';
+import { historyField, membershipField } from './messages.ts';
 
 const admissionField = shape<AdmissionSetting>({ isClosed: flag, number, signed: anyText });
-const bindingField = shape<Binding>({ diskId: anyText, generation: number });
+const bindingField = shape<Binding>({ diskId: anyText, generation: number, epoch: maybe(number) });
 const heldDiskField = shape<HeldDisk>({ diskId: anyText, accepted: flag });
 
 /** Returns null if the value is not a room record. Invalid entries inside a record are skipped. */
@@ -29,8 +34,12 @@ export function readRoomRecord(value: unknown): RoomRecord | null {
   if (servers === null) return null;
   const door = readOrNull(admissionField, value['door']);
   const membership = readOrNull(membershipField, value['membership']);
+  const history = readOrNull(historyField, value['history']);
+  const discarded = readOrNull(listOf(anyText, Infinity), value['discarded']);
   return {
     servers,
+    ...(history === null ? {} : { history }),
+    ...(discarded === null ? {} : { discarded }),
     bindings: readEntries(bindingField, value['bindings']),
     held: readEntries(heldDiskField, value['held']),
     ...(door === null ? {} : { door }),
@@ -38,10 +47,15 @@ export function readRoomRecord(value: unknown): RoomRecord | null {
   };
 }
 
-export const toStoredRecord = (record: RoomRecord): object =>
-  record.membership === undefined
-    ? record
-    : { ...record, format: 2, servers: 0, initialServers: record.servers };
+export const RECORD_FORMATS: readonly unknown[] = [1, 2, 3];
+
+export const toStoredRecord = (record: RoomRecord): object => ({
+  ...record,
+  ...(record.membership === undefined
+    ? {}
+    : { format: 2, servers: 0, initialServers: record.servers }),
+  ...(record.history === undefined ? {} : { format: 3 }),
+});
 
 /** Reads the fingerprint that identifies the room's key without revealing it. */
 export const readKeyFingerprint = (value: unknown): string | null =>

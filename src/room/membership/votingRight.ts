@@ -9,6 +9,8 @@ import type { Seat, TabId } from './messages.ts';
 import { getRoomRight, type RoomLink, type RoomSecret, SECRET_BYTES } from './roomLink.ts';
 
 export class VotingRight {
+  /** Whether our own link allows voting. */
+  readonly mayVote: boolean;
   readonly #secret: RoomSecret | null;
   readonly #servers: number;
 
@@ -16,6 +18,7 @@ export class VotingRight {
     this.#secret =
       getRoomRight(link) === 'unguarded' ? null : link.secret && votingSecret(link.secret);
     this.#servers = link.servers;
+    this.mayVote = getRoomRight(link) !== 'watch';
   }
 
   /** Returns the proof that `tab` may vote in that seat. Undefined if we have no voting secret. */

@@ -60,7 +60,23 @@ export async function reconfigureRoom(
   if (target === null) return BAD_ARGUMENTS;
   const { obstacle } = previewVoterChange(current.voters, target.voters, roster.occupiedSeats());
   if (obstacle !== null) return obstacle;
-  if (!(await keepOlderBuildsOut(world))) return NOT_STORED;
+  const newVoters = target.voters.filter((sid) => !current.voters.includes(sid));
+  return roster.grants.whileReconfiguring(newVoters, () => changeVoters(world, current, target));
+}
+
+async function changeVoters(
+  world: ReconfigurerWorld,
+  current: RoomMembership,
+  target: RoomMembership,
+): Promise<Refusal | null> {
+  const { roster } = world;
+  const areGrantsStored = (): boolean =>
+    [current, target].every(({ voters }) => roster.grants.areRecordedBy(voters));
+  const stored = await Promise.all([
+    keepOlderBuildsOut(world),
+    roster.when(areGrantsStored, STORE_TIMEOUT_MS),
+  ]);
+  if (stored.includes(false)) return NOT_STORED;
   const client = new ZooKeeper(world, { addresses: [formatSeatHost(world.sid)] });
   const timer = world.clock.after(CHANGE_TIMEOUT_MS, () => void client.close());
   try {

@@ -10,7 +10,7 @@
 import type { Address, Network, Port } from '../../core/ports/network.ts';
 import type { World } from '../../core/ports/world.ts';
 import type { Envelope, LinkSignal, ServerReport, TabId } from '../membership/messages.ts';
-import { readReport } from '../membership/messages.ts';
+import { isSeated, readReport } from '../membership/messages.ts';
 import { tryParseJson } from '../../core/wire/fieldCodec.ts';
 import { clientProof } from '../membership/clientProof.ts';
 import type { RoomLink } from '../membership/roomLink.ts';
@@ -24,7 +24,7 @@ import { AdaptiveTimeout } from '../transport/adaptiveTimeout.ts';
 import { GOODBYE, type LinkKind } from '../transport/peerLink.ts';
 import { PendingPipe } from '../transport/pendingPipe.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
-import type { RoomServerChannel, SessionWorld } from './roomSession.ts';
+import type { RoomServerChannel, SessionWorld } from './sessionWorld.ts';
 import { type FoundServer, pickServer, ServerSearch } from './serverSearch.ts';
 import { WaitingDials } from '../transport/waitingDials.ts';
 
@@ -337,10 +337,11 @@ export class RoomClient {
     if (message.type !== 'state') return;
     const { seat, servers, proof, report } = message.state;
     const isServer =
-      seat.kind === 'holding' &&
-      servers === this.#link.servers &&
-      this.#right.allows(from, seat, proof);
-    this.#search.heard(from, isServer ? { tab: from, sid: seat.sid, report, isNearby } : null);
+      isSeated(seat) && servers === this.#link.servers && this.#right.allows(from, seat, proof);
+    this.#search.heard(
+      from,
+      isServer ? { tab: from, sid: seat.sid, report, isNearby, view: message.state } : null,
+    );
   }
 
   #signalled(from: TabId, signal: LinkSignal, isNearby: boolean): void {

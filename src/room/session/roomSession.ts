@@ -6,14 +6,11 @@
  * link. In each case `#memberGone` closes its link, so the ZooKeeper server sees the connections close.
  */
 
-import type { Clock } from '../../core/ports/clock.ts';
-import type { Port } from '../../core/ports/network.ts';
-import type { Random } from '../../core/ports/random.ts';
-import type { RoomEvent } from '../../core/ports/probe.ts';
 import type { Member as SeatMember } from '../membership/admin.ts';
-import { bindDisk, setHeldDisk, removeHeldDisk, unbindDisk } from '../membership/bindings.ts';
-import type { ClaimedSeat, ClaimResult, SeatLock, SeatRequest } from '../membership/claimSeat.ts';
-import { claimSeat, NEWCOMER_WAIT_MS } from '../membership/claimSeat.ts';
+import { NEWCOMER_WAIT_MS } from '../membership/claims.ts';
+import type { ClaimedSeat, ClaimResult, SeatRequest } from '../membership/claimSeat.ts';
+import { Seating } from '../membership/seating.ts';
+import { startsOnce } from '../membership/startOnce.ts';
 import type { RoomMemory } from '../membership/memory.ts';
 import { seatSid, type ServerReport, type TabId } from '../membership/messages.ts';
 import { dataLossText, notStoredText, INCOMPATIBLE_BUILD_TEXT } from '../membership/refusals.ts';
@@ -23,13 +20,13 @@ import type { Departure, RosterEntry } from '../membership/roster.ts';
 import { Roster } from '../membership/roster.ts';
 import type { Sealer } from '../membership/sealing.ts';
 import { VotingRight } from '../membership/votingRight.ts';
-import { newId, Signalling, type SignallingChannel } from '../membership/signalling.ts';
+import { newId, Signalling } from '../membership/signalling.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import { ClientLinks } from './clientLinks.ts';
-import { toTransportFields, LinkManager, type LinkManagerWorld } from './linkManager.ts';
+import { toTransportFields, LinkManager } from './linkManager.ts';
 import type { LinkState } from '../transport/linkPair.ts';
 import type { LinkKind } from '../transport/peerLink.ts';
-import type { Pipe, PipeHandler } from '../transport/pipe.ts';
+import type { RoomServerChannel, RoomSessionHandler, SessionWorld } from './sessionWorld.ts';
 import { NO_ANSWER_REASON } from '../transport/relayConnection.ts';
 
 /** Timeout for a room server that does not respond. A missing one is detected at once. */
@@ -45,92 +42,18 @@ const LOCKLESS_WAIT_MS = 300;
 /** Maximum number of incompatible tabs tracked. It is larger than the number of seats in a room. */
 const MAX_OTHER_BUILD_COUNT = 64;
 
-export interface RoomServerHandler {
-  /** Returns the sender if the message was encrypted with this room's key. */
-  received(sealed: Uint8Array): TabId | null;
-  /** Connected to the room server, which has `peerCount` other connections in this room. */
-  connected(peerCount: number): void;
-  /** The room server is unreachable. Reconnection is automatic. */
-  away(reason: string): void;
-  /** A tab has disconnected from the room server. */
-  left(tab: TabId): void;
-}
-
-export interface RoomServerChannel extends SignallingChannel {
-  networkChanged(): void;
-}
-
-/** What was stored about the room on earlier visits. */
-export interface SessionMemory extends RoomMemory {
-  /** The room was joined with another key before, so its servers' disks do not belong to this link. */
-  readonly knowsAnotherKey: boolean;
-  /** This browser or data directory had data of the room before this tab joined. */
-  readonly knewRoom: boolean;
-  /** The reason why all stored data was deleted while this tab joined; null if it was not. */
-  readonly lossReason: string | null;
-}
-
-/** Tracks which seats are taken in this browser or process, and which of its tabs are alive. */
-export interface RoomLocks {
-  /** False if the browser has no Web Locks. Taken seats are then known only from other tabs' replies. */
-  readonly areReal: boolean;
-  /** Returns null if another local tab holds the seat. `shouldWait` gives a reloading page time to release it. */
-  seat(sid: number, shouldWait: boolean): Promise<SeatLock | null>;
-  /** Calls `gone` when that tab closes or crashes. Returns a function that stops watching. */
-  watch(tab: TabId, gone: () => void): () => void;
-}
-
-/** What a session needs from its platform: a browser or Node. */
-export interface SessionWorld {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly memory: SessionMemory;
-  readonly locks: RoomLocks;
-  readonly makeLink: LinkManagerWorld['makeLink'];
-  /** Returns the id of the local disk for that seat, or null if there is none. */
-  diskId(sid: number): Promise<string | null>;
-  /** Opens the signalling channel to the other tabs of this browser. */
-  nearby(received: (sealed: Uint8Array) => void): SignallingChannel;
-  /** Opens the signalling channel to the room server. Null if there is none. */
-  readonly roomServer: ((handler: RoomServerHandler) => RoomServerChannel) | null;
-}
-
-export interface RoomSessionHandler {
-  event(event: RoomEvent): void;
-  /** Something about the members changed. */
-  changed(): void;
-  /** `from` is the caller's sid, or negative if it has no seat. */
-  incoming(from: number, port: Port, pipe: Pipe): PipeHandler;
-  /** Whether our server may still write to its disk. */
-  ownsDisk(): Promise<boolean>;
-  /**
-   * This tab lost its seat, because the sid is bound to another disk, or another tab of this browser took it over with
-   * the same disk.
-   */
-  unseated(): void;
-  /** A message on that tab's event stream. */
-  events(tab: TabId, sid: number, text: string): void;
-  /** A message for `RoomControl`. */
-  control(member: RosterEntry, text: string): void;
-  /** A link to that tab is up (again). */
-  linkUp(tab: TabId, sid: number): void;
-  /** That tab is gone and sends nothing more. */
-  tabGone(tab: TabId): void;
-}
-
 /** The number of other tabs at the room server, or why it is unusable. Null if not known yet. */
 type ServerContact = number | string | null;
 
 export class RoomSession {
   readonly roster: Roster;
+  readonly seating: Seating;
   readonly links: LinkManager;
   /** The peer links to members without a seat. */
   readonly clients: ClientLinks;
   readonly #world: SessionWorld;
   readonly #link: RoomLink;
   readonly #handler: RoomSessionHandler;
-  /** Stores what this tab learns about the room after joining, and retries failed writes. */
-  readonly #memory: RetryingMemory;
   readonly #signalling: Signalling;
   readonly #server: RoomServerChannel | null;
   readonly #watches = new Map<TabId, () => void>();
@@ -139,8 +62,8 @@ export class RoomSession {
   /** Tabs that run an incompatible version. */
   readonly #otherBuilds = new Set<TabId>();
   #contact: ServerContact = null;
-  #seat: ClaimedSeat | null = null;
-  #accepted = false;
+  /** Whether this tab is joining, and may start a history. */
+  #mayStart = false;
   /** A change of our server's state waits for the next tick. */
   #isReportPending = false;
 
@@ -155,7 +78,7 @@ export class RoomSession {
     this.#world = world;
     this.#link = link;
     this.#handler = handler;
-    this.#memory = new RetryingMemory(world.memory, clock, (error) =>
+    const memory = new RetryingMemory(world.memory, clock, (error) =>
       this.#warn(notStoredText(error)),
     );
     this.#signalling = new Signalling(tab, sealer, {
@@ -168,21 +91,41 @@ export class RoomSession {
       link.servers,
       new VotingRight(link),
       (to, message) => this.#signalling.send(to, message),
-      this.#memory,
+      memory,
       clock,
       {
         changed: (member) => this.#memberChanged(member),
         gone: (member, how) => this.#memberGone(member, how),
         link: (member, signal) => this.links.signalled(member, signal),
         clientLink: (from, signal, via) => {
-          if (this.#seat !== null && !this.links.isMuted) this.clients.signalled(from, signal, via);
+          if (this.roster.hasSeat && !this.links.isMuted) this.clients.signalled(from, signal, via);
         },
         control: (member, text) => handler.control(member, text),
-        refused: (member, sid, boundTo) => void this.#refused(member, sid, boundTo),
+        refused: (member, sid, boundTo) => this.seating.refused(member, sid, boundTo),
+        ledgerChanged: () => this.seating.checkSeat(),
+        reviewed: () => {
+          this.seating.review();
+          handler.changed();
+        },
         votersChanged: () => {
           this.links.votersChanged();
           handler.changed();
         },
+        problem: (message) => this.#warn(message),
+      },
+    );
+    this.seating = new Seating(
+      this.roster,
+      {
+        lock: (sid, shouldWait) => world.locks.seat(sid, shouldWait),
+        disks: world.disks,
+        newId: () => newId(world.random),
+      },
+      {
+        linkAs: (sid) => this.links.setSid(sid),
+        ownsDisk: () => handler.ownsDisk(),
+        unseated: () => handler.unseated(),
+        waiting: (reason) => handler.waiting?.(reason),
         problem: (message) => this.#warn(message),
       },
     );
@@ -220,7 +163,7 @@ export class RoomSession {
   }
 
   get seat(): ClaimedSeat | null {
-    return this.#seat;
+    return this.seating.seat;
   }
 
   get memory(): RoomMemory {
@@ -249,12 +192,24 @@ export class RoomSession {
     return typeof this.#contact === 'number' ? null : (this.#contact ?? NO_ANSWER_REASON);
   }
 
-  /** Announces this tab, waits for replies, and claims a seat. */
-  async join(wish: SeatRequest): Promise<ClaimResult> {
+  /**
+   * Announces this tab, waits for replies, and takes a seat as soon as that is safe. `isNewRoom`: this tab has just
+   * created the link.
+   */
+  async join(request: SeatRequest, isNewRoom = false): Promise<ClaimResult> {
+    this.#mayStart = !startsOnce(this.#link) || request.sid !== null;
+    this.#noteStartRank();
+    await this.seating.histories.load();
+    if (isNewRoom) await this.seating.histories.start(true);
     this.roster.sayHello();
     await this.#waitForReplies();
-    if (this.#otherBuilds.size === 0) return this.takeSeat(wish);
+    if (this.#otherBuilds.size === 0) return this.seating.take(request, this.#mayStart);
     return { kind: 'refused', reason: INCOMPATIBLE_BUILD_TEXT };
+  }
+
+  #noteStartRank(): void {
+    if (this.#mayStart && typeof this.#contact === 'number')
+      this.roster.noteStartRank(this.#contact);
   }
 
   #metOtherBuild(tab: TabId): void {
@@ -262,7 +217,7 @@ export class RoomSession {
     this.#otherBuilds.add(tab);
     // Our reply lets that tab detect the version mismatch too.
     this.#signalling.send(tab, { type: 'hello' });
-    if (this.#seat === null) this.roster.wake();
+    if (this.seat === null) this.roster.wake();
     else this.#warn(INCOMPATIBLE_BUILD_TEXT);
   }
 
@@ -274,28 +229,15 @@ export class RoomSession {
     if (lossReason !== null) this.#warn(dataLossText(lossReason));
   }
 
-  async takeSeat(wish: SeatRequest): Promise<ClaimResult> {
-    const result = await claimSeat(this.roster, this.#world.memory, this.#link.servers, wish, {
-      lock: (sid, shouldWait) => this.#world.locks.seat(sid, shouldWait),
-      existingDisk: (sid) => this.#existingDisk(sid),
-      newDisk: () => newId(this.#world.random),
-    });
-    if (result.kind === 'seated') {
-      this.#seat = result.seat;
-      this.#accepted = this.#world.memory.record.held[result.seat.sid]?.accepted ?? false;
-      this.links.setSid(result.seat.sid);
-    }
-    return result;
-  }
-
-  /** Where that seat's disk is, as far as this browser and the tabs in the room know. */
+  /** Where that seat's disk is. A seat that nobody can grant now may have been used without our knowledge. */
   diskOf(sid: number): SeatMember['disk'] {
-    const { bindings, held } = this.#world.memory.record;
-    const bound = bindings[sid];
-    if (bound !== undefined) return held[sid]?.diskId === bound.diskId ? 'here' : 'elsewhere';
-    // The server may have left before we joined, so check the other tabs' bindings too.
-    const members = [...this.roster.members.values()];
-    return members.some(({ state }) => state.boundVoters?.includes(sid)) ? 'elsewhere' : 'none';
+    const { ledger, grants, activeMembers } = this.roster;
+    const bound = ledger.bindings[sid];
+    if (bound !== undefined)
+      return ledger.record.held[sid]?.diskId === bound.diskId ? 'here' : 'elsewhere';
+    // Older builds report only which seats are bound.
+    const isBound = activeMembers.some(({ state }) => state.boundVoters?.includes(sid));
+    return isBound || (grants.isNeeded(sid) && !grants.isPossible(sid)) ? 'elsewhere' : 'none';
   }
 
   /**
@@ -334,7 +276,7 @@ export class RoomSession {
     this.clients.sayGoodbye();
     this.roster.sayGoodbye();
     this.#signalling.close();
-    this.#seat?.lock.release();
+    this.seating.leave();
   }
 
   #warn(message: string): void {
@@ -346,6 +288,7 @@ export class RoomSession {
       received: (sealed) => this.#signalling.received(sealed, 'server'),
       connected: (peerCount) => {
         this.#contact = peerCount;
+        this.#noteStartRank();
         this.#signallingEvent('connected', 'the room server is there');
         this.roster.sayHello();
         // The network problem that cut off the room server may have affected the links too.
@@ -381,16 +324,6 @@ export class RoomSession {
     if (!this.#world.locks.areReal) await this.roster.when(() => false, LOCKLESS_WAIT_MS);
   }
 
-  /** Checks the disk itself, not only the stored record, since a browser may have deleted it. */
-  async #existingDisk(sid: number): Promise<string | null> {
-    const held = this.#world.memory.record.held[sid];
-    if (held === undefined) return null;
-    const diskId = await this.#world.diskId(sid);
-    if (diskId !== null) return diskId;
-    if (held.accepted) await this.#world.memory.update((record) => removeHeldDisk(record, sid));
-    return null;
-  }
-
   #memberChanged(member: RosterEntry): void {
     if (member.reach.has('broadcast') && !this.#watches.has(member.tab)) {
       const stop = this.#world.locks.watch(member.tab, () =>
@@ -399,23 +332,8 @@ export class RoomSession {
       this.#watches.set(member.tab, stop);
     }
     this.links.memberChanged(member);
-    if (this.#sharesOurDisk(member)) void this.#resolveSharedDisk();
+    void this.seating.checkSharedDisk(member);
     this.#handler.changed();
-  }
-
-  /**
-   * Whether the member holds our seat with our disk. Without Web Locks that happens when a tab replies too late and is
-   * assumed gone.
-   */
-  #sharesOurDisk({ state: { seat } }: RosterEntry): boolean {
-    if (seat.kind !== 'holding' || this.#seat === null) return false;
-    return seat.sid === this.#seat.sid && seat.diskId === this.#seat.diskId;
-  }
-
-  /** Gives up the seat unless this tab still owns the disk. */
-  async #resolveSharedDisk(): Promise<void> {
-    if (await this.#handler.ownsDisk()) return;
-    if (this.#seat !== null) this.#leaveSeat(this.#seat);
   }
 
   #memberGone(member: RosterEntry, how: Departure): void {
@@ -443,7 +361,6 @@ export class RoomSession {
     if (state === 'up') {
       this.#linkedTabs.add(tab);
       this.roster.setSilent(tab, false);
-      void this.#rememberAccepted();
       this.#handler.linkUp(tab, sid);
       // A link that moves to another transport says nothing new about the tab.
       if (!wasUp)
@@ -468,39 +385,6 @@ export class RoomSession {
     const link = this.links.linkTo(tab);
     const isLinked = link?.state === 'up' || link?.state === 'silent';
     if (!isLinked || wasLeaving) this.roster.remove(tab, 'cutOff');
-  }
-
-  async #rememberAccepted(): Promise<void> {
-    const seat = this.#seat;
-    if (this.#accepted || seat === null) return;
-    this.#accepted = true;
-    const { sid, diskId } = seat;
-    await this.#memory.update((record) => setHeldDisk(record, sid, { diskId, accepted: true }));
-  }
-
-  async #refused(by: RosterEntry, sid: number, boundTo: string): Promise<void> {
-    const seat = this.#seat;
-    if (seat === null || seat.sid !== sid || this.#accepted) return;
-    // Two tabs took the same seat concurrently. The smaller disk id wins, which both can determine on their own.
-    const rival = by.state.seat.kind === 'holding' && by.state.seat.diskId === boundTo;
-    if (rival && seat.diskId < boundTo) return;
-    this.#seat = null;
-    // The winner may still lose to a third tab. This tab stops listening, and learns the outcome when it rejoins.
-    this.roster.sayGoodbye();
-    this.#signalling.close();
-    const theirs = { diskId: boundTo, generation: seat.generation };
-    await this.#memory.update((record) =>
-      removeHeldDisk(rival ? unbindDisk(record, sid) : bindDisk(record, sid, theirs), sid),
-    );
-    this.#leaveSeat(seat);
-  }
-
-  #leaveSeat(seat: ClaimedSeat): void {
-    this.#seat = null;
-    this.links.setSid(null);
-    this.roster.setSeat({ kind: 'none' });
-    seat.lock.release();
-    this.#handler.unseated();
   }
 }
 

@@ -5,6 +5,12 @@
 
 import type { Clock, Timer } from '../../core/ports/clock.ts';
 import type { Random } from '../../core/ports/random.ts';
+import {
+  compareHistories,
+  historyIdOf,
+  type HistoryView,
+  isOlderBuild,
+} from '../membership/history.ts';
 import type { ServerReport, TabId } from '../membership/messages.ts';
 import { type BackoffOptions, Backoff } from '../transport/backoff.ts';
 
@@ -26,6 +32,8 @@ export interface FoundServer {
   readonly sid: number;
   readonly report: ServerReport | null;
   readonly isNearby: boolean;
+  /** If the room was started twice, clients use the history that newcomers join. */
+  readonly view: HistoryView;
 }
 
 export class ServerSearch {
@@ -72,7 +80,7 @@ export class ServerSearch {
   heard(tab: TabId, server: FoundServer | null): void {
     const hadLearner = this.#hasLearner;
     this.#heard.add(tab);
-    if (server !== null) this.found.set(server.sid, server);
+    if (server !== null) this.#add(server);
     if (this.#timer === null) return;
     if (!this.#gathering || this.#heard.size === this.#expectedCount) this.#enough();
     else if (this.#hasLearner && !hadLearner) {
@@ -80,6 +88,16 @@ export class ServerSearch {
       const tookMs = this.#clock.now() - this.#askedAtMs;
       this.#gatherFor(Math.max(GATHER_MS - tookMs, tookMs));
     }
+  }
+
+  #add(server: FoundServer): void {
+    const rivals = [...this.found.values()].filter(
+      ({ view }) =>
+        ![view, server.view].some(isOlderBuild) && historyIdOf(view) !== historyIdOf(server.view),
+    );
+    if (rivals.some(({ view }) => compareHistories(view, server.view) < 0)) return;
+    for (const { sid } of rivals) this.found.delete(sid);
+    this.found.set(server.sid, server);
   }
 
   get #hasLearner(): boolean {

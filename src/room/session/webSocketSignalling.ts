@@ -5,7 +5,7 @@ import type { IceServer } from '../membership/iceServers.ts';
 import type { TabId } from '../membership/messages.ts';
 import { type BackoffOptions, Backoff } from '../transport/backoff.ts';
 import { RelayConnection, type SocketToRoomServer } from '../transport/relayConnection.ts';
-import type { RoomServerChannel, RoomServerHandler } from './roomSession.ts';
+import type { RoomServerChannel, RoomServerHandler } from './sessionWorld.ts';
 
 const BACKOFF: BackoffOptions = { firstMs: 500, lastMs: 10_000 };
 const CONNECTION_ID_BYTES = 4;

@@ -2,8 +2,10 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { watchWebRtcRefusal } from '../../platform/browser/net/webRtcRefusal.ts';
+  import LoadError from '../design/LoadError.svelte';
   import Notice from '../design/Notice.svelte';
   import { FRONT_URL, NEW_ROOM_HASH } from '../util/pageUrl.ts';
+  import MissingServersNotice from './MissingServersNotice.svelte';
   import { describeObserver } from './observerText.ts';
   import RoomServerNotice from './RoomServerNotice.svelte';
   import type { RoomState } from './roomState.svelte.ts';
@@ -31,7 +33,15 @@
 </script>
 
 <div>
-  {#if trouble !== undefined}
+  {#if room.seesOtherHistory && room.health.kind !== 'stopped'}
+    {#await import('./OtherCopyNotice.svelte') then { default: OtherCopyNotice }}
+      <OtherCopyNotice server={room.server} />
+    {:catch}
+      <LoadError />
+    {/await}
+  {:else if trouble?.action === 'continue'}
+    <MissingServersNotice {room} {signallingUrl} text={trouble.text} />
+  {:else if trouble !== undefined}
     <Notice tone="danger">
       {trouble.text}
       {#snippet actions()}

@@ -10,7 +10,7 @@ export interface HealthMessage extends HeadlineMessage {
   /** The paragraph behind "Why?". */
   readonly why?: string;
   /** Only for a stopped server or lost data. Shown in a notice below the headline. */
-  readonly trouble?: { readonly text: string; readonly action: 'start' | 'newRoom' };
+  readonly trouble?: { readonly text: string; readonly action: 'start' | 'newRoom' | 'continue' };
 }
 
 type Health<Kind> = Extract<RoomHealth, { kind: Kind }>;
@@ -44,8 +44,8 @@ function describeProblem(health: RoomHealth, status: Status): HealthMessage | nu
         tone: 'danger',
         why: explainQuorum(status.servers.length),
         trouble: {
-          text: `This browser does not have the data of ${listServers(health.sids)}, so more tabs will not help. Open the room’s link in a browser that has it. If it was deleted, the room cannot recover.`,
-          action: 'newRoom',
+          text: `This browser does not have the data of ${listServers(health.sids)}, so more tabs will not help. Open the room’s link in a browser that has it.`,
+          action: 'continue',
         },
       };
     case 'stopped':

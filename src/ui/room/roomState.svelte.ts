@@ -13,6 +13,8 @@ export class RoomState {
   /** A clause that says why the room server cannot be used, or null. */
   roomServerProblem: string | null;
   faults: readonly RoomFault[] = $state.raw([]);
+  /** Servers with another copy of the room's data are present. */
+  seesOtherHistory: boolean;
   isRoomServerNoticeDismissed = $state(false);
   isObserverNoticeDismissed = $state(false);
   /** The user has asked for audience polls in the Invite dialog. */
@@ -40,12 +42,14 @@ export class RoomState {
     this.frames = new ServerFrames(server);
     this.status = $state.raw(server.status());
     this.members = $state.raw(server.members());
+    this.seesOtherHistory = $state(server.seesOtherHistory);
     this.roomServerProblem = $state(server.roomServerProblem);
   }
 
   /** Returns a function that stops listening. */
   listen(): () => void {
     return this.server.onChange(() => {
+      this.seesOtherHistory = this.server.seesOtherHistory;
       this.roomServerProblem = this.server.roomServerProblem;
       const { faults } = this.server.roomControl;
       if (faults.length > 0 || this.faults.length > 0) this.faults = faults;

@@ -39,18 +39,29 @@ interface FrameHost {
 
 type FrameState = 'starting' | 'running' | 'closed';
 
+/** Holds `1`, the format's version, followed by `<sid>:open` or `<sid>:closed` for each frame. */
+const storageKey = (room: string): string => `tabkeeper/${room}/frames`;
+
+/** Sets the frames that this tab restores when it next opens the room. */
+export function saveFrames(
+  room: string,
+  states: Readonly<Record<number, FrameState | null>>,
+): void {
+  const entries = Object.entries(states).flatMap(([id, current]) =>
+    current === null ? [] : [`${id}:${current === 'closed' ? 'closed' : 'open'}`],
+  );
+  sessionStorage.setItem(storageKey(room), ['1', ...entries].join(' '));
+}
+
 export class ServerFrames {
   /** Why the last frame could not start. */
   failure: { readonly sid: number; readonly reason: string } | null = $state.raw(null);
   #states: Readonly<Record<number, FrameState | null>> = $state.raw({});
   readonly #host: FrameHost;
   readonly #removers: Record<number, (() => void) | undefined> = {};
-  /** Holds `1`, the format's version, followed by `<sid>:open` or `<sid>:closed` for each frame. */
-  readonly #storageKey: string;
 
   constructor(host: FrameHost) {
     this.#host = host;
-    this.#storageKey = `tabkeeper/${host.room}/frames`;
   }
 
   /** Null unless this window runs the server, or did until the user closed it. */
@@ -60,7 +71,8 @@ export class ServerFrames {
 
   /** Reopens the frames that were open before a reload, except for seats that others have taken since. */
   restore(): void {
-    const [version, ...entries] = sessionStorage.getItem(this.#storageKey)?.split(' ') ?? [];
+    const [version, ...entries] =
+      sessionStorage.getItem(storageKey(this.#host.room))?.split(' ') ?? [];
     if (version !== '1') return;
     for (const member of this.#host.members().filter(isSeatFree)) {
       const sid = Number(member.sid);
@@ -116,9 +128,6 @@ export class ServerFrames {
 
   #setState(sid: number, state: FrameState | null): void {
     this.#states = { ...this.#states, [sid]: state };
-    const entries = Object.entries(this.#states).flatMap(([id, current]) =>
-      current === null ? [] : [`${id}:${current === 'closed' ? 'closed' : 'open'}`],
-    );
-    sessionStorage.setItem(this.#storageKey, ['1', ...entries].join(' '));
+    saveFrames(this.#host.room, this.#states);
   }
 }

@@ -18,6 +18,7 @@
   import WorkBar from '../scheduling/WorkBar.svelte';
   import { sizeText } from '../util/sizeText.ts';
   import RestoreDialog from './RestoreDialog.svelte';
+  import { makeStorageWorker } from './makeStorageWorker.ts';
   import { StorageState } from './storageState.svelte.ts';
   import { describeFiles, sumBytes } from './storedFiles.ts';
   import TryInLabDialog from './TryInLabDialog.svelte';
@@ -35,10 +36,7 @@
   const ICONS = { log: ScrollText, snapshot: Camera, epoch: Hash, other: File };
 
   // svelte-ignore state_referenced_locally (the page's server never changes)
-  const storage = new StorageState(
-    server,
-    () => new Worker(new URL('./storageWorker.ts', import.meta.url), { type: 'module' }),
-  );
+  const storage = new StorageState(server, makeStorageWorker);
   let dialog: 'restore' | 'undo' | 'lab' | null = $state(null);
 
   const files = $derived(storage.listing === null ? [] : describeFiles(storage.listing));

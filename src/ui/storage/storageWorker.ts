@@ -5,6 +5,8 @@ import {
   StoredDirectory,
   type StoredListing,
 } from '../../platform/browser/disk/storedDirectory.ts';
+import { seedRoom } from '../../platform/browser/disk/seedRoom.ts';
+import type { RoomLink } from '../../room/membership/roomLink.ts';
 import { WorkerClock } from '../../platform/browser/worker/workerWorld.ts';
 import { type FileSet, groupFilesByServer, type NamedBytes } from '../../inspect/data/dataFiles.ts';
 import { toApacheLayout } from '../../inspect/data/directoryFiles.ts';
@@ -115,6 +117,25 @@ export class StorageWorker {
     const files = filesToWrite(prepared, epochOrNull(acceptedEpoch));
     await directory.replace(files, diskId, owner, this.#abort.signal, progress);
     return before;
+  }
+
+  /**
+   * Starts the room `link` with the newest data among these directories.
+   * @throws Error with a message for the user if none has usable data
+   */
+  async copyToNewRoom(databaseNames: readonly string[], link: RoomLink): Promise<void> {
+    let newest: PreparedRestore | null = null;
+    let refusal: string | null = null;
+    for (const name of databaseNames) {
+      const [set] = groupFilesByServer(await new StoredDirectory(name).read());
+      if (set === undefined) continue;
+      const prepared = await prepareRestore(set, null, new WorkerClock());
+      refusal ??= prepared.plan.refusal;
+      if ((prepared.plan.started?.zxid ?? 0n) > (newest?.plan.started?.zxid ?? 0n))
+        newest = prepared;
+    }
+    if (newest === null) throw new Error(refusal ?? 'This browser has no data of the room.');
+    await seedRoom(link, filesToWrite(newest, null));
   }
 
   /** Cancels a running restore and rolls it back. */

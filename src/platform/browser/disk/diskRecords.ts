@@ -9,18 +9,15 @@
  */
 
 import { promisifyRequest, type UseStore } from 'idb-keyval';
+import type { DiskMeta } from '../../../room/membership/seatDisks.ts';
 import type { Segment } from './diskFile.ts';
 import { isConnectionLost } from './storageErrors.ts';
+
+export type { DiskMeta };
 
 const STORE = 'records';
 export const META_KEY = 'meta';
 export const OWNER_KEY = 'owner';
-/** Metadata written when the directory is created. */
-export interface DiskMeta {
-  readonly diskId: string;
-  /** True if a directory without files belongs to a new server, false if it has lost its data. */
-  readonly trustEmpty: boolean;
-}
 
 export const diskDatabaseName = (room: string, sid: number): string => `tabkeeper/${room}/${sid}`;
 /** Returns the database name of another server in the same room. */
@@ -103,20 +100,11 @@ const dataLossOf = (event: IDBVersionChangeEvent): string | null =>
     ? String(event.dataLossMessage)
     : null;
 
-/** The directory's metadata, or null if no server ever wrote there. Creates an empty database if there was none. */
-export async function readDiskMeta(databaseName: string): Promise<DiskMeta | null> {
-  return parseDiskMeta(await readKey(databaseName, META_KEY));
-}
-
 /** The `owner` that last opened the directory, which is the only one allowed to write. */
 export function readDiskOwner(databaseName: string): Promise<unknown> {
-  return readKey(databaseName, OWNER_KEY);
-}
-
-function readKey(databaseName: string, key: string): Promise<unknown> {
   const store = createDurableStore(databaseName);
   return store('readonly', (records) => {
-    const request = records.get(key);
+    const request = records.get(OWNER_KEY);
     // The connection closes once its transaction has finished.
     records.transaction.db.close();
     return promisifyRequest<unknown>(request);
@@ -127,7 +115,9 @@ export function parseDiskMeta(value: unknown): DiskMeta | null {
   if (typeof value !== 'object' || value === null) return null;
   if (!('diskId' in value) || typeof value.diskId !== 'string') return null;
   if (!('trustEmpty' in value) || typeof value.trustEmpty !== 'boolean') return null;
-  return { diskId: value.diskId, trustEmpty: value.trustEmpty };
+  const history =
+    'history' in value && typeof value.history === 'string' ? { history: value.history } : {};
+  return { diskId: value.diskId, trustEmpty: value.trustEmpty, ...history };
 }
 
 export function segmentKey(name: string, segment: Segment): IDBValidKey {

@@ -1,7 +1,7 @@
 /** What this browser knows about its rooms, stored in IndexedDB and shared by all its tabs. */
 
 import type { UseStore } from 'idb-keyval';
-import type { SessionMemory } from '../../../room/session/roomSession.ts';
+import type { SessionMemory } from '../../../room/session/sessionWorld.ts';
 import { emptyRoomRecord, type RoomRecord } from '../../../room/membership/bindings.ts';
 import {
   readKeyFingerprint,

@@ -2,7 +2,7 @@
 
 import type { Clock } from '../../../core/ports/clock.ts';
 import type { IceServer } from '../../../room/membership/iceServers.ts';
-import type { SessionWorld } from '../../../room/session/roomSession.ts';
+import type { SessionWorld } from '../../../room/session/sessionWorld.ts';
 import { WebSocketSignalling } from '../../../room/session/webSocketSignalling.ts';
 import type { LinkPairWorld } from '../../../room/transport/linkPair.ts';
 import type { PeerLink, PeerLinkHandler, RefusedLink } from '../../../room/transport/peerLink.ts';

@@ -6,7 +6,8 @@
 import { hostname } from 'node:os';
 import { RoomClient } from '../../../room/session/roomClient.ts';
 import { DISCONNECT_BRIDGE_ORDER, type RoomControl } from '../../../room/session/roomControl.ts';
-import { RoomSession, type SessionMemory } from '../../../room/session/roomSession.ts';
+import { RoomSession } from '../../../room/session/roomSession.ts';
+import type { SessionMemory } from '../../../room/session/sessionWorld.ts';
 import { emptyRoomRecord, type RoomRecord } from '../../../room/membership/bindings.ts';
 import { Sealer } from '../../../room/membership/sealing.ts';
 import { newId } from '../../../room/membership/signalling.ts';
@@ -34,12 +35,7 @@ export class RoomBridge implements RoomServers {
   constructor(invitation: Invitation, handler: RoomBridgeHandler) {
     const { link } = invitation;
     const sealer = new Sealer(link.room, link.key, nodeRandom);
-    const world = createMemberWorld(
-      invitation,
-      sealer,
-      new InMemoryRecord(link.servers),
-      () => null,
-    );
+    const world = createMemberWorld(invitation, sealer, new InMemoryRecord(link.servers));
     this.#session = new RoomSession(newId(nodeRandom), link, sealer, world, {
       event: (event) => {
         if (event.type === 'signalling') handler.log(...formatSignallingLog(event, invitation));
@@ -71,6 +67,7 @@ export class RoomBridge implements RoomServers {
         return Promise.resolve(null);
       },
     });
+    this.#session.seating.follow();
     this.#client = new RoomClient(
       newId(nodeRandom),
       link,

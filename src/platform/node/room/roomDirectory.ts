@@ -4,7 +4,7 @@
  *
  *     room.json    the room, and which server has which disk
  *     lock         the process that uses the directory
- *     server-2/    data directory of server 2; its `version-2/disk.json` has the disk's id
+ *     server-2/    data directory of server 2; its `version-2/disk.json` has the ids of the disk and its history
  */
 
 import {
@@ -17,13 +17,20 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import type { SessionMemory } from '../../../room/session/roomSession.ts';
+import type { SessionMemory } from '../../../room/session/sessionWorld.ts';
 import { emptyRoomRecord, type RoomRecord } from '../../../room/membership/bindings.ts';
+import {
+  type DiskMeta,
+  isDataFile,
+  type SeatDisks,
+  type StoredDisk,
+} from '../../../room/membership/seatDisks.ts';
 import type { ClaimedSeat } from '../../../room/membership/claimSeat.ts';
 import { tryParseJson } from '../../../core/wire/fieldCodec.ts';
 import {
   readKeyFingerprint,
   readRoomRecord,
+  RECORD_FORMATS,
   toStoredRecord,
 } from '../../../room/membership/storedRecord.ts';
 import { DirectoryLocks } from '../directoryLock.ts';
@@ -31,7 +38,7 @@ import { explainFolderError } from './folderErrors.ts';
 import { renameFileSync } from '../renameFile.ts';
 import { readTextFileIfExists } from '../textFile.ts';
 
-/** `toStoredRecord` raises the format to 2 for a reconfigured room. */
+/** `toStoredRecord` raises it. */
 const FORMAT = 1;
 
 export interface RoomIdentity {
@@ -43,11 +50,12 @@ export interface RoomIdentity {
 
 interface DiskMark {
   readonly diskId: string;
+  readonly history?: string | undefined;
   /** True if the seat has never been used, so that an empty directory does not mean that data was lost. */
   readonly isNewServer: boolean;
 }
 
-export class RoomDirectory implements SessionMemory {
+export class RoomDirectory implements SessionMemory, SeatDisks {
   readonly knewRoom: boolean;
   readonly lossReason = null;
   readonly #folder: string;
@@ -100,24 +108,47 @@ export class RoomDirectory implements SessionMemory {
 
   update(change: (record: RoomRecord) => RoomRecord): Promise<RoomRecord> {
     const after = change(this.#record);
-    if (after !== this.#record) {
-      this.#record = after;
-      try {
-        this.#write();
-      } catch (error) {
-        this.#lost(explainFolderError(this.#folder, error).message);
-      }
+    const before = this.#record;
+    this.#record = after;
+    try {
+      if (after !== before) this.#write();
+    } catch (error) {
+      // Other members rely on what this one reports as stored.
+      this.#record = before;
+      const failure = explainFolderError(this.#folder, error);
+      this.#lost(failure.message);
+      return Promise.reject(failure);
     }
     return Promise.resolve(after);
   }
 
-  /** Returns the id of that server's disk, or null if it is not stored here. */
-  diskId(sid: number): string | null {
-    return this.#diskMark(sid)?.diskId ?? null;
+  read(sid: number): Promise<StoredDisk | null> {
+    const mark = this.#diskMark(sid);
+    if (mark === null) return Promise.resolve(null);
+    const { diskId, history, isNewServer: trustEmpty } = mark;
+    const hasData = readdirSync(join(this.#dataDir(sid), 'version-2')).some(isDataFile);
+    return Promise.resolve({ diskId, history, trustEmpty, hasData });
+  }
+
+  /** @throws Error with a message for the user */
+  create(sid: number, meta: DiskMeta): Promise<void> {
+    withFolderErrors(this.#folder, () => this.#create(sid, meta));
+    return Promise.resolve();
+  }
+
+  #create(sid: number, { diskId, history, trustEmpty: isNewServer }: DiskMeta): void {
+    const dataDir = this.#dataDir(sid);
+    this.#locks.acquire(dataDir);
+    if (this.#diskMark(sid)?.diskId !== diskId) this.wipeSeat(sid);
+    mkdirSync(join(dataDir, 'version-2'), { recursive: true });
+    writeDurably(
+      diskFile(dataDir),
+      JSON.stringify({ diskId, history, isNewServer } satisfies DiskMark),
+    );
   }
 
   /**
-   * Creates the server's data directory if needed.
+   * Returns the server's data directory. If it was deleted, it is created again as one that has lost its data.
    *
    * @throws Error with a message for the user
    */
@@ -125,19 +156,16 @@ export class RoomDirectory implements SessionMemory {
     return withFolderErrors(this.#folder, () => this.#openSeat(seat));
   }
 
-  #openSeat({ sid, diskId, isNewServer }: ClaimedSeat): { dataDir: string; isNewServer: boolean } {
+  #openSeat({ sid, diskId, history }: ClaimedSeat): { dataDir: string; isNewServer: boolean } {
     const dataDir = this.#dataDir(sid);
     this.#locks.acquire(dataDir);
     const known = this.#diskMark(sid);
-    if (known === null) {
-      mkdirSync(join(dataDir, 'version-2'), { recursive: true });
-      writeDurably(diskFile(dataDir), JSON.stringify({ diskId, isNewServer } satisfies DiskMark));
-    }
+    if (known === null) this.#create(sid, { diskId, history, trustEmpty: false });
     if (this.#lastSid !== sid) {
       this.#lastSid = sid;
       this.#write();
     }
-    return { dataDir, isNewServer: known?.isNewServer ?? isNewServer };
+    return { dataDir, isNewServer: known?.isNewServer === true };
   }
 
   /**
@@ -221,7 +249,7 @@ const diskFile = (dataDir: string): string => join(dataDir, 'version-2', DISK_FI
 
 function isStored(value: unknown): value is { room: string; lastSid: number | null } {
   if (typeof value !== 'object' || value === null) return false;
-  if (!('format' in value) || (value.format !== FORMAT && value.format !== 2)) return false;
+  if (!('format' in value) || !RECORD_FORMATS.includes(value.format)) return false;
   if (!('room' in value) || typeof value.room !== 'string' || !('lastSid' in value)) return false;
   return value.lastSid === null || typeof value.lastSid === 'number';
 }

@@ -17,6 +17,7 @@ import type { Probe, ProbeEvent, RoomEvent } from '../../../core/ports/probe.ts'
 import type { ClaimedSeat } from '../../../room/membership/claimSeat.ts';
 import type { ServerReport } from '../../../room/membership/messages.ts';
 import { getRoomRight, type RoomLink } from '../../../room/membership/roomLink.ts';
+import type { WaitReason } from '../../../room/membership/seating.ts';
 import { Sealer } from '../../../room/membership/sealing.ts';
 import { buildServerReport } from '../../../room/membership/serverReport.ts';
 import { newId } from '../../../room/membership/signalling.ts';
@@ -36,6 +37,13 @@ const TICK_MS = 500;
 const OBSERVER_WARNING =
   'Joined as an observer because the room has all its voters. An observer cannot keep the room running alone. To give it a vote, choose “Make it a voter” in its menu on a page with full control. To take over a tab’s server, close that tab and pass its id: --sid 3';
 
+const WAITING_TEXTS: Readonly<Record<WaitReason, string>> = {
+  nobody:
+    'Nobody is in this room right now. Waiting until the members that have its data are back.',
+  noQuorum:
+    'Too few of the room’s servers are running to let a new one vote. Waiting until a majority is back.',
+};
+
 export interface RoomMemberHandler {
   log(level: 'INFO' | 'WARN', text: string): void;
   /** Returns the probe that receives this server's events. */
@@ -53,6 +61,7 @@ export class RoomMember {
   readonly #ticking: NodeJS.Timeout;
   #running: Running | null = null;
   #left = false;
+  #waitReason: WaitReason | null = null;
 
   /** @throws Error with a message for the user if the directory cannot be used */
   constructor(invitation: Invitation, folder: string, handler: RoomMemberHandler) {
@@ -65,7 +74,7 @@ export class RoomMember {
     const room = { room: link.room, servers: link.servers, keyMark };
     const directory = new RoomDirectory(folder, room, (reason) => handler.failed(reason));
     this.#directory = directory;
-    const world = createMemberWorld(invitation, sealer, directory, (sid) => directory.diskId(sid));
+    const world = createMemberWorld(invitation, sealer, directory, directory);
     this.#session = new RoomSession(newId(nodeRandom), link, sealer, world, {
       event: (event) => this.#roomEvent(event),
       changed: () => this.#running?.control.membersChanged(),
@@ -76,6 +85,10 @@ export class RoomMember {
       ownsDisk: () => Promise.resolve(directory.isOurs),
       unseated: () =>
         handler.failed('Another member has taken this server’s seat. Restart to get a new one.'),
+      waiting: (reason) => {
+        if (reason !== this.#waitReason) handler.log('INFO', WAITING_TEXTS[reason]);
+        this.#waitReason = reason;
+      },
       events: (tab, sid, text) => this.#running?.sharing.received(tab, sid, text),
       control: (member, text) => this.#running?.control.received(member, text),
       linkUp: (tab, sid) => this.#running?.sharing.linkUp(tab, sid),

@@ -8,9 +8,10 @@ import type { SocketToRoomServer } from '../../../room/transport/relayConnection
 import { RelayLink } from '../../../room/transport/relayLink.ts';
 import { relaySocketOpener } from '../../../room/transport/relaySocket.ts';
 import type { ClientWorld } from '../../../room/session/roomClient.ts';
-import type { SessionMemory, SessionWorld } from '../../../room/session/roomSession.ts';
+import type { SessionMemory, SessionWorld } from '../../../room/session/sessionWorld.ts';
 import { WebSocketSignalling } from '../../../room/session/webSocketSignalling.ts';
 import type { RoomEvent } from '../../../core/ports/probe.ts';
+import type { SeatDisks } from '../../../room/membership/seatDisks.ts';
 import type { Sealer } from '../../../room/membership/sealing.ts';
 import type { Invitation } from './invitation.ts';
 import { nodeClock, nodeRandom } from '../nodeClock.ts';
@@ -23,19 +24,21 @@ import type { Pipe } from '../../../room/transport/pipe.ts';
  */
 const FORGIVEN_SILENCE_MS = 10_000;
 
+const NO_DISKS: SeatDisks = {
+  read: () => Promise.resolve(null),
+  create: () => Promise.reject(new Error('A member without a server has no disks.')),
+};
+
 const SKIPS_TLS_CHECK = process.env['NODE_TLS_REJECT_UNAUTHORIZED'] === '0';
 const CERTIFICATE_HINT =
   ' If its certificate is from tabkeeper --https, set NODE_TLS_REJECT_UNAUTHORIZED=0 first.';
 
-/**
- * Creates the environment for a room member, with or without a server. `diskId` returns null for a disk that is not
- * stored here.
- */
+/** Creates the environment for a room member. One without a server has no `disks`. */
 export const createMemberWorld = (
   invitation: Invitation,
   sealer: Sealer,
   memory: SessionMemory,
-  diskId: (sid: number) => string | null,
+  disks: SeatDisks = NO_DISKS,
 ): SessionWorld => ({
   ...transports(invitation, `signal/${sealer.relayName}`),
   memory,
@@ -45,7 +48,7 @@ export const createMemberWorld = (
     seat: () => Promise.resolve({ real: true, release: () => {} }),
     watch: () => () => {},
   },
-  diskId: (sid) => Promise.resolve(diskId(sid)),
+  disks,
 });
 
 /** Creates the environment for a room client, which does not appear in the member list. */

@@ -105,7 +105,7 @@ async function startController(invitation: Invitation, folder: string): Promise<
   const sealer = new Sealer(link.room, link.key, nodeRandom);
   const room = { room: link.room, servers: link.servers, keyMark: sealer.relayName };
   const directory = new RoomDirectory(folder, room, () => {});
-  const world = createMemberWorld(invitation, sealer, directory, () => null);
+  const world = createMemberWorld(invitation, sealer, directory, directory);
   let control: RoomControl | null = null;
   const session = new RoomSession(newId(nodeRandom), link, sealer, world, {
     event: () => {},

@@ -2,10 +2,10 @@ import 'fake-indexeddb/auto';
 import { promisifyRequest } from 'idb-keyval';
 import { describe, expect, it, onTestFinished, test, vi } from 'vitest';
 import {
-  readDiskMeta,
   createDurableStore,
   unfinishedKey,
 } from '../../../../src/platform/browser/disk/diskRecords.ts';
+import { browserDisks } from '../../../../src/platform/browser/disk/browserDisks.ts';
 import { IndexedDbDisk } from '../../../../src/platform/browser/disk/indexedDbDisk.ts';
 import { StoredDirectory } from '../../../../src/platform/browser/disk/storedDirectory.ts';
 import type { DiskResult } from '../../../../src/core/ports/disk.ts';
@@ -13,7 +13,8 @@ import { diskAcceptance } from '../../../acceptance/disk.ts';
 
 const META = { diskId: 'a'.repeat(32), trustEmpty: true };
 let count = 0;
-const newName = () => `unit/${++count}`;
+const newName = () => `tabkeeper/unit/${++count}`;
+const readNewestDisk = () => browserDisks('unit').read(count);
 
 async function until(condition: () => boolean, what: string): Promise<void> {
   for (let turns = 0; !condition(); turns++) {
@@ -180,14 +181,14 @@ describe('the owner of a directory', () => {
     disk.append('log.1', new Uint8Array([2]));
     const error = { kind: 'failed', message: expect.stringContaining('has deleted') };
     expect(await flushed(disk)).toMatchObject({ ok: false, error });
-    expect(await readDiskMeta(name)).toBeNull();
+    expect(await readNewestDisk()).toBeNull();
   });
 
   it('needs the disk id that the directory was created with', async () => {
     const name = newName();
-    expect(await readDiskMeta(name)).toBeNull();
+    expect(await readNewestDisk()).toBeNull();
     await IndexedDbDisk.open(name, META, 'one');
-    expect(await readDiskMeta(name)).toEqual(META);
+    expect(await readNewestDisk()).toEqual({ ...META, hasData: false });
     const other = { diskId: 'b'.repeat(32), trustEmpty: false };
     await expect(IndexedDbDisk.open(name, other, 'two')).rejects.toThrow('belongs to disk');
     const again = await IndexedDbDisk.open(name, { ...META, trustEmpty: false }, 'three');
@@ -200,6 +201,22 @@ test('reading a directory’s metadata closes the connection that it opened', as
   await IndexedDbDisk.open(name, META, 'owner');
   const close = vi.spyOn(IDBDatabase.prototype, 'close');
   onTestFinished(() => close.mockRestore());
-  expect(await readDiskMeta(name)).toEqual(META);
+  expect(await readNewestDisk()).toEqual({ ...META, hasData: false });
   expect(close.mock.contexts).toMatchObject([{ name }]);
+});
+
+test.each([
+  ['snapshot.0', false],
+  ['acceptedEpoch', false],
+  ['snapshot.a00000001', true],
+  ['log.100000001', true],
+])('a disk with %s has data: %s, until another disk takes its place', async (file, hasData) => {
+  const disk = await IndexedDbDisk.open(newName(), META, 'owner');
+  disk.append(file, new Uint8Array([1]));
+  await new Promise((done) => disk.flush(done));
+  await browserDisks('unit').create(count, META);
+  expect(await readNewestDisk()).toEqual({ ...META, hasData });
+  const next = { diskId: 'b'.repeat(32), history: 'c'.repeat(32), trustEmpty: false };
+  await browserDisks('unit').create(count, next);
+  expect(await readNewestDisk()).toEqual({ ...next, hasData: false });
 });

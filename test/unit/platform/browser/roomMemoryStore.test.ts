@@ -3,7 +3,11 @@
 import 'fake-indexeddb/auto';
 import { afterEach, expect, test, vi } from 'vitest';
 import { StoredRoomMemory } from '../../../../src/platform/browser/disk/roomMemoryStore.ts';
-import { bindDisk, type RoomRecord, unbindDisk } from '../../../../src/room/membership/bindings.ts';
+import {
+  bindDisk,
+  type RoomRecord,
+  filterBindings,
+} from '../../../../src/room/membership/bindings.ts';
 
 let roomCount = 0;
 const newRoom = (): string => `room ${++roomCount}`;
@@ -30,7 +34,14 @@ test('ten tabs that meet each other at once take one turn each, and all they lea
 test('changes that wait together keep their order', async () => {
   const room = newRoom();
   const tab = await openTab(room);
-  const changes = [meet(1), meet(2), (record: RoomRecord) => unbindDisk(record, 1)];
+  const changes = [
+    meet(1),
+    meet(2),
+    (record: RoomRecord) => ({
+      ...record,
+      bindings: filterBindings(record.bindings, (sid) => sid !== 1),
+    }),
+  ];
   await Promise.all(changes.map((change) => tab.update(change)));
   expect(await storedSids(room)).toEqual([2]);
 });

@@ -84,7 +84,7 @@ describe('claiming a seat', () => {
     expect(await seat(room, stranger)).toBe(4);
     const told = room.open(new TestBrowser(3));
     expect(await seat(room, told, { sid: 1 })).toBe(1);
-    expect(told.result).toMatchObject({ seat: { fresh: true, isNewServer: false } });
+    expect(told.browser.disks.get(1)).toMatchObject({ trustEmpty: false });
   });
 
   it('returns the seat to a tab reloaded before it created its disk', async () => {
@@ -92,42 +92,23 @@ describe('claiming a seat', () => {
     const browser = new TestBrowser(3);
     const early = room.open(browser);
     expect(await seat(room, early)).toBe(1);
-    const promised = browser.disks.get(1);
+    const promised = browser.disks.get(1)?.diskId ?? '';
+    browser.record = setHeldDisk(browser.record, 1, { diskId: promised, accepted: false });
     browser.disks.clear();
     early.close();
     const again = room.open(browser);
     expect(await seat(room, again, { lastSid: 1 })).toBe(1);
-    expect(again.result).toMatchObject({
-      seat: { diskId: promised, fresh: true, isNewServer: true },
-    });
+    expect(browser.disks.get(1)).toMatchObject({ diskId: promised, trustEmpty: true });
   });
 
-  it('treats a missing disk as lost if others have linked to its server', async () => {
+  it('treats a missing disk as lost once it was created', async () => {
     const room = new TestRoom(3, 6);
     const browser = new TestBrowser(3);
     const early = room.open(browser);
     await seat(room, early);
-    const diskId = browser.disks.get(1) ?? '';
-    browser.record = setHeldDisk(browser.record, 1, { diskId, accepted: true });
     browser.disks.clear();
     early.close();
     expect(await seat(room, room.open(browser), { lastSid: 1 })).toBe(2);
-  });
-
-  it('refuses an old disk after a user gave its server to another', async () => {
-    const room = new TestRoom(3, 4);
-    const old = new TestBrowser(3);
-    const first = room.open(old);
-    await seat(room, first);
-    const witness = room.open(new TestBrowser(3));
-    await seat(room, witness);
-    first.close();
-    await room.clock.run(HELLO_MS);
-    const heir = room.open(new TestBrowser(3));
-    // The new tab has never met the first disk, so only the witness knows how often the server changed disks.
-    expect(await seat(room, heir, { sid: 1 })).toBe(1);
-    const back = room.open(old);
-    expect(await seat(room, back)).not.toBe(1);
   });
 
   it('says so when the requested server is running', async () => {
@@ -172,7 +153,7 @@ describe('claiming a seat', () => {
 });
 
 describe('two parts of a room that meet late', () => {
-  it('refuse a second disk for a server that they know', async () => {
+  it('keep the one that may have data', async () => {
     const room = new TestRoom(3, 9);
     const home = new TestBrowser(3);
     const one = room.open(home);
@@ -185,9 +166,7 @@ describe('two parts of a room that meet late', () => {
     far.cutFrom.clear();
     far.roster.sayHello();
     await room.clock.run(HELLO_MS);
-    // Both tabs refuse it each time it announces itself.
-    expect(far.refusals.length).toBeGreaterThanOrEqual(2);
-    expect(new Set(far.refusals)).toEqual(new Set([1]));
+    expect([one, two, far].map(({ isUnseated }) => isUnseated)).toEqual([false, false, true]);
     expect(two.roster.holderOf(1)?.tab).toBe(one.signalling.tab);
   });
 });

@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
 import { emptyRoomRecord, type RoomRecord } from '../../../../src/room/membership/bindings.ts';
+import { LEGACY_HISTORY } from '../../../../src/room/membership/history.ts';
 import type { LinkSignal, RoomMessage, Seat } from '../../../../src/room/membership/messages.ts';
 import type { RoomMemory } from '../../../../src/room/membership/memory.ts';
 import { RetryingMemory } from '../../../../src/room/membership/retryingMemory.ts';
@@ -20,7 +21,10 @@ function roster() {
   const passedOn: string[] = [];
   const sent: RoomMessage[] = [];
   const writes: (() => void)[] = [];
-  let record: RoomRecord = emptyRoomRecord(3);
+  let record: RoomRecord = {
+    ...emptyRoomRecord(3),
+    history: { id: LEGACY_HISTORY, isFounder: false },
+  };
   const memory: RoomMemory = {
     get record() {
       return record;
@@ -52,6 +56,7 @@ function roster() {
       problem: () => {},
     },
   );
+  made.ledger.load();
   let last = 0;
   const hear = (message: RoomMessage, sequence = ++last) =>
     made.received({ from: OTHER, to: null, sequence, message }, 'broadcast');
@@ -126,6 +131,7 @@ describe('a tab that says hello while another takes its seat', () => {
   it('learns who holds that seat, even if its own answer is slow', async () => {
     const room = new TestRoom(3, 1);
     const browser = new TestBrowser(3);
+    browser.record = { ...browser.record, history: { id: LEGACY_HISTORY, isFounder: false } };
     const [first, second] = [room.open(browser), room.open(new TestBrowser(3))];
     first.roster.setSeat({ kind: 'claiming', sid: 1, diskId: 'd'.repeat(32) });
     // The seat is taken after the answer to the hello was sent, and before it is read.

@@ -6,7 +6,8 @@ import type { Random } from '../../../../src/core/ports/random.ts';
 import type { RoomRecord } from '../../../../src/room/membership/bindings.ts';
 import { emptyRoomRecord } from '../../../../src/room/membership/bindings.ts';
 import type { ClaimResult, SeatRequest } from '../../../../src/room/membership/claimSeat.ts';
-import { claimSeat } from '../../../../src/room/membership/claimSeat.ts';
+import type { DiskMeta, SeatDisks } from '../../../../src/room/membership/seatDisks.ts';
+import { Seating } from '../../../../src/room/membership/seating.ts';
 import type { RoomMemory } from '../../../../src/room/membership/memory.ts';
 import { RetryingMemory } from '../../../../src/room/membership/retryingMemory.ts';
 import type { Departure, RosterEntry } from '../../../../src/room/membership/roster.ts';
@@ -78,7 +79,14 @@ class TestClock implements Clock {
 /** One browser's storage and locks; its tabs share them. */
 export class TestBrowser {
   readonly locks = new Map<number, string>();
-  readonly disks = new Map<number, string>();
+  readonly disks = new Map<number, DiskMeta>();
+  readonly seatDisks: SeatDisks = {
+    read: async (sid) => {
+      const meta = this.disks.get(sid);
+      return meta === undefined ? null : { ...meta, hasData: false };
+    },
+    create: async (sid, meta) => void this.disks.set(sid, meta),
+  };
   readonly hasLocks: boolean;
   record: RoomRecord;
 
@@ -128,6 +136,9 @@ export class TestRoom {
     const link = { ...this.link, ...changes };
     const tab = new TestTab(this, browser, link, this.#random, bridgeHost);
     this.tabs.push(tab);
+    tab.roster.noteStartRank(this.tabs.length);
+    tab.roster.ledger.load();
+    tab.seating.follow();
     tab.roster.sayHello();
     return tab;
   }
@@ -160,7 +171,8 @@ export class TestTab {
   readonly sealedSent: Uint8Array[] = [];
   open = true;
   result: ClaimResult | null = null;
-  readonly #random: Random;
+  isUnseated = false;
+  readonly seating: Seating;
 
   constructor(
     room: TestRoom,
@@ -171,7 +183,6 @@ export class TestTab {
   ) {
     this.browser = browser;
     this.link = link;
-    this.#random = random;
     this.signalling = new Signalling(newId(random), new Sealer(link.room, link.key, random), {
       received: (envelope, via) => this.roster.received(envelope, via),
       receivedAgain: (tab, via) => this.roster.addReach(tab, via),
@@ -203,7 +214,29 @@ export class TestTab {
           this.controlHeard.push(text);
           this.control.received(member, text);
         },
+        reviewed: () => this.seating.review(),
         refused: (_member, sid) => this.refusals.push(sid),
+        problem: (message) => this.problems.push(message),
+      },
+    );
+    this.seating = new Seating(
+      this.roster,
+      {
+        lock: async (sid) => {
+          await Promise.resolve();
+          if (!browser.hasLocks) return { real: false, release: () => {} };
+          if (browser.locks.has(sid)) return null;
+          browser.locks.set(sid, this.signalling.tab);
+          return { real: true, release: () => void browser.locks.delete(sid) };
+        },
+        disks: browser.seatDisks,
+        newId: () => newId(random),
+      },
+      {
+        linkAs: () => {},
+        ownsDisk: async () => true,
+        unseated: () => (this.isUnseated = true),
+        waiting: () => {},
         problem: (message) => this.problems.push(message),
       },
     );
@@ -241,23 +274,10 @@ export class TestTab {
 
   /** Starts to claim a seat; `result` has the outcome later. */
   claim(wish: Partial<SeatRequest> = {}): void {
-    const { browser } = this;
     const observer = getRoomRight(this.link) === 'watch';
-    const wanted = { sid: null, observer, lastSid: null, ...wish };
-    void claimSeat(this.roster, browser.memory(), this.link.servers, wanted, {
-      lock: async (sid) => {
-        await Promise.resolve();
-        if (!browser.hasLocks) return { real: false, release: () => {} };
-        if (browser.locks.has(sid)) return null;
-        browser.locks.set(sid, this.signalling.tab);
-        return { real: true, release: () => void browser.locks.delete(sid) };
-      },
-      existingDisk: async (sid) => browser.disks.get(sid) ?? null,
-      newDisk: () => newId(this.#random),
-    }).then((result) => {
-      this.result = result;
-      if (result.kind === 'seated') browser.disks.set(result.seat.sid, result.seat.diskId);
-    });
+    void this.seating
+      .take({ sid: null, observer, lastSid: null, ...wish }, true)
+      .then((result) => (this.result = result));
   }
 
   close(): void {

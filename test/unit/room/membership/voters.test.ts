@@ -135,8 +135,9 @@ describe('the new voters', () => {
   it('do not let an empty disk in a promoted seat vote before it has synchronized', async () => {
     const { room, first } = await threeServers();
     first.roster.voters.learn(REPLACED);
-    const { result } = await join(room);
-    expect(result).toMatchObject({ seat: { sid: 4, fresh: true, isNewServer: false } });
+    first.roster.setReport({ ...SERVING, state: 'LEADING', epoch: '1' });
+    const { browser } = await join(room);
+    expect(browser.disks.get(4)).toMatchObject({ trustEmpty: false });
   });
 });
 
@@ -159,7 +160,7 @@ describe('a tab that took a seat while it could not reach the room', () => {
     late.cutFrom.clear();
     late.roster.sayHello();
     await room.clock.run(200);
-    expect([first.roster.holderOf(3), late.refusals[0]]).toEqual([null, 3]);
+    expect([first.roster.holderOf(3), late.roster.holderOf(1)]).toEqual([null, null]);
     expect(first.roster.voters.sids).toEqual([1, 2, 3]);
   });
 

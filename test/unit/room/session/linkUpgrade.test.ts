@@ -24,6 +24,8 @@ const member = (
   reach: new Set([via]),
   admitted: true,
   silent: false,
+  isForeign: false,
+  freshClaim: null,
 });
 
 describe('the links of server 3', () => {

@@ -1,7 +1,7 @@
 /** Two incompatible builds in one room, as after an update between opening two tabs. */
 
 import { expect, test } from 'vitest';
-import type { RoomServerChannel } from '../../../../src/room/session/roomSession.ts';
+import type { RoomServerChannel } from '../../../../src/room/session/sessionWorld.ts';
 import { incompatibleSender } from '../../../../src/room/membership/messages.ts';
 import { INCOMPATIBLE_BUILD_TEXT } from '../../../../src/room/membership/refusals.ts';
 import { Sealer } from '../../../../src/room/membership/sealing.ts';

@@ -209,6 +209,7 @@ describe('the choice of a server for a new client', () => {
     tab: String(sid),
     sid,
     isNearby: false,
+    view: { servers: 3 },
     report: {
       state: 'FOLLOWING',
       serving,

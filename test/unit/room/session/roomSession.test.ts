@@ -40,7 +40,7 @@ it('takes another seat if it hears of a holder while it waits for objections', a
   hall.relay.busyUntilMs.set(holder.session.tab, hall.time.nowMs + 300);
   await hall.run(100);
   hall.relay.busyUntilMs.set(hangs.session.tab, 60_000);
-  const seated = late.session.takeSeat(WISH);
+  const seated = late.session.join(WISH);
   await hall.run(15_000, 10);
   expect(await seated).toMatchObject({ kind: 'seated', seat: { sid: 2 } });
   expect(late.session.links.linkTo(holder.session.tab)).toMatchObject({ state: 'up' });
@@ -66,7 +66,8 @@ it('talks to a newcomer as soon as it can store who that is, and says why it doe
   const hall = new TestHall();
   const stays = await hall.open(1);
   const storing = vi.spyOn(stays.session.memory, 'update').mockRejectedValue(FULL);
-  const comes = await hall.open(2);
+  const comes = new TestServer(hall, 2);
+  void comes.session.join(WISH);
   await hall.run(10_000);
   expect(stays.session.links.linkTo(comes.session.tab)).toBeNull();
   const problems = stays.events.filter(({ type }) => type === 'problem');
@@ -82,24 +83,15 @@ it('forgets a newcomer that it could not store when that tab goes', async () => 
   const hall = new TestHall();
   const stays = await hall.open(1);
   const storing = vi.spyOn(stays.session.memory, 'update').mockRejectedValue(FULL);
-  const goes = await hall.open(2);
+  const goes = new TestServer(hall, 2);
+  void goes.session.join(WISH);
+  await hall.run(1_500);
+  expect(storing).toHaveBeenCalled();
   goes.close();
   await hall.run(10_000);
   storing.mockClear();
   await hall.run(60_000);
   expect(storing).not.toHaveBeenCalled();
-});
-
-it('remembers that others know its disk, even if its storage is full when they meet', async () => {
-  const hall = new TestHall();
-  const first = await hall.open(1);
-  const { memory } = first.session;
-  const store = memory.update.bind(memory);
-  // The first write is about the newcomer.
-  vi.spyOn(memory, 'update').mockImplementationOnce(store).mockRejectedValueOnce(FULL);
-  await hall.open(2);
-  await hall.run(5_000);
-  expect(memory.record.held[1]).toMatchObject({ accepted: true });
 });
 
 it('tells a newcomer that the seat of a voter it never met is kept for another browser', async () => {

@@ -1,7 +1,8 @@
 /** Members that search at the same time get the same answers, and still spread over the servers. */
 
 import { describe, expect, it } from 'vitest';
-import { pickServer } from '../../../../src/room/session/serverSearch.ts';
+import { pickServer, ServerSearch } from '../../../../src/room/session/serverSearch.ts';
+import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
 import { testRandom } from '../membership/testWorld.ts';
 
 const CLIENT_COUNT = 300;
@@ -13,6 +14,7 @@ function spreadOver(clientCounts: readonly number[]): number[] {
     sid: index,
     report: { state: 'FOLLOWING' as const, serving: true, zxid: '0', clientCount },
     isNearby: false,
+    view: { servers: 3 },
   }));
   const picked = clientCounts.map(() => 0);
   for (let count = 0; count < CLIENT_COUNT; count++) {
@@ -21,6 +23,28 @@ function spreadOver(clientCounts: readonly number[]): number[] {
   }
   return picked;
 }
+
+it.each([[[1, 2, 3]], [[2, 1, 3]]])(
+  'a client ignores the servers of a second history, which answer in the order %j',
+  (sids) => {
+    const search = new ServerSearch(
+      new SimClock(new SimTime()),
+      () => {},
+      () => false,
+    );
+    for (const sid of sids) {
+      const history = { id: sid === 2 ? 'b' : 'a', isFounder: false, isOriginal: sid === 2 };
+      search.heard(`tab${sid}`, {
+        tab: `tab${sid}`,
+        sid,
+        report: null,
+        isNearby: false,
+        view: { servers: 3, history },
+      });
+    }
+    expect([...search.found.keys()]).toEqual([2]);
+  },
+);
 
 describe('members that get the same answers from the servers', () => {
   it('spread evenly even if one server has slightly fewer clients', () => {

@@ -6,7 +6,7 @@
 import type {
   RoomServerChannel,
   RoomServerHandler,
-} from '../../../../src/room/session/roomSession.ts';
+} from '../../../../src/room/session/sessionWorld.ts';
 import { RoomSession } from '../../../../src/room/session/roomSession.ts';
 import type {
   LinkKind,
@@ -190,7 +190,7 @@ export class TestServer {
           watch: () => () => {},
         },
         makeLink: (kind, id, opens, handler) => hall.makeLink(kind, id, opens, handler),
-        diskId: async () => null,
+        disks: browser.seatDisks,
         nearby: () => ({ kind: 'broadcast', send: () => {}, close: () => {} }),
         roomServer: (handler) => hall.relay.connect(tab, false, handler),
       },

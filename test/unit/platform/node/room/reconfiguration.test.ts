@@ -97,7 +97,7 @@ function openControlPage() {
   const sealer = new Sealer(link.room, link.key, nodeRandom);
   const room = { room: link.room, servers: link.servers, keyMark: sealer.relayName };
   const directory = new RoomDirectory(join(folder, 'page'), room, () => {});
-  const world = createMemberWorld(invitation, sealer, directory, () => null);
+  const world = createMemberWorld(invitation, sealer, directory, directory);
   const session: RoomSession = new RoomSession(newId(nodeRandom), link, sealer, world, {
     event: () => {},
     changed: () => {},
@@ -109,6 +109,7 @@ function openControlPage() {
     linkUp: () => {},
     tabGone: () => {},
   });
+  session.seating.follow();
   const leader = (): number | null => {
     const all = [...session.roster.members.values()];
     const found = all.find(({ state }) => state.report?.state === 'LEADING');
@@ -160,10 +161,9 @@ const storedRoom = (sid: number): unknown =>
 it('grows from three voters to five and shrinks to three others, which survive a restart', async () => {
   await openRoom(3, 1, 2, 3, 4, 5);
   await (await bridgedClient(1)).create('/kept', 'before');
-  // Older builds accept only format 1.
-  expect(storedRoom(1)).toMatchObject({ format: 1, servers: 3 });
+  expect(storedRoom(1)).toMatchObject({ format: 3, servers: 3 });
   await change('add 4 5', [1, 2, 3, 4, 5]);
-  expect(storedRoom(1)).toMatchObject({ format: 2 });
+  expect(storedRoom(1)).toMatchObject({ format: 3, servers: 0, initialServers: 3 });
   await change('remove 1 2', [3, 4, 5]);
   await stop(1, 2, 3, 4, 5);
   await start(4, 5);
@@ -189,7 +189,7 @@ it('replaces a voter that is gone, but refuses a change that would lose the quor
   await vi.waitFor(() => expect([1, 2]).toContain(page.leader()), WITHIN);
   await allServe();
   expect(await page.control.fault('demote 1')).toContain('would lose its quorum');
-  expect(storedRoom(1)).toMatchObject({ format: 1 });
+  expect(storedRoom(1)).not.toHaveProperty('membership');
   await change('replace 3 4', [1, 2, 4]);
   await stop(1);
   await vi.waitFor(() => expect([2, 4]).toContain(page.leader()), WITHIN);

@@ -13,9 +13,7 @@ const ROOM = { room: 'a', servers: 3, keyMark: 'k' };
 const SEAT = {
   sid: 2,
   diskId: 'd'.repeat(32),
-  generation: 1,
-  fresh: true,
-  isNewServer: true,
+  history: 'e'.repeat(32),
   lock: { real: true, release: () => {} },
 };
 
@@ -28,7 +26,7 @@ afterEach(() => rmSync(join(folder, '..'), { recursive: true }));
 const open = (room = ROOM): RoomDirectory => new RoomDirectory(folder, room, () => {});
 
 describe('the directory of a room', () => {
-  it('writes its files completely when the system accepts only a few bytes per write', () => {
+  it('writes its files completely when the system accepts only a few bytes per write', async () => {
     const first = open();
     const { writeSync } = fs;
     const writeFewBytes = (descriptor: number, data: unknown, offset?: unknown): number => {
@@ -45,29 +43,35 @@ describe('the directory of a room', () => {
     first.close();
 
     const second = open();
-    expect([second.lastSid, second.diskId(2)]).toEqual([2, SEAT.diskId]);
+    expect([second.lastSid, (await second.read(2))?.diskId]).toEqual([2, SEAT.diskId]);
     second.close();
   });
 
   it('remembers the room, the server and its disk', async () => {
     const first = open();
-    expect([first.knewRoom, first.lastSid, first.diskId(2)]).toEqual([false, null, null]);
+    expect([first.knewRoom, first.lastSid, await first.read(2)]).toEqual([false, null, null]);
     const binding = { diskId: SEAT.diskId, generation: 1 };
     await first.update((record) => bindDisk(record, 2, binding));
+    await first.create(2, { ...SEAT, trustEmpty: true });
     expect(first.openSeat(SEAT).isNewServer).toBe(true);
     first.close();
 
     const second = open();
-    expect([second.knewRoom, second.lastSid, second.diskId(2)]).toEqual([true, 2, SEAT.diskId]);
+    expect([second.knewRoom, second.lastSid, (await second.read(2))?.diskId]).toEqual([
+      true,
+      2,
+      SEAT.diskId,
+    ]);
     expect(second.record.bindings).toEqual({ 2: binding });
     second.close();
   });
 
-  it('forgets a disk whose data was deleted', () => {
+  it('forgets a disk whose data was deleted', async () => {
     const directory = open();
     const { dataDir } = directory.openSeat(SEAT);
     rmSync(join(dataDir, 'version-2'), { recursive: true });
-    expect(directory.diskId(2)).toBeNull();
+    expect(await directory.read(2)).toBeNull();
+    expect(directory.openSeat(SEAT).isNewServer).toBe(false);
     directory.close();
   });
 
@@ -102,7 +106,10 @@ describe('a room’s directory cannot be used if it', () => {
     const told: string[] = [];
     const directory = new RoomDirectory(folder, ROOM, (reason) => told.push(reason));
     rmSync(folder, { recursive: true });
-    await directory.update((record) => bindDisk(record, 2, { diskId: SEAT.diskId, generation: 1 }));
+    await expect(
+      directory.update((record) => bindDisk(record, 2, { diskId: SEAT.diskId, generation: 1 })),
+    ).rejects.toThrow('ENOENT');
+    expect(directory.record.bindings).toEqual({});
     expect(told).toEqual([expect.stringContaining(`${folder} cannot be created (ENOENT`)]);
     directory.close();
   });

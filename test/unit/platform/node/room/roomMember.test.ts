@@ -20,6 +20,7 @@ import { type RoomServer, startRoomServer } from '../../../../../src/roomServer/
 import { clientWorld, createMemberWorld } from '../../../../../src/platform/node/room/roomWorld.ts';
 import type { ProbeEvent } from '../../../../../src/core/ports/probe.ts';
 import { seatSid } from '../../../../../src/room/membership/messages.ts';
+import { markStartOnce } from '../../../../../src/room/membership/startOnce.ts';
 import { newRoomLink } from '../../../../../src/room/membership/control.ts';
 import { Sealer } from '../../../../../src/room/membership/sealing.ts';
 import { newId } from '../../../../../src/room/membership/signalling.ts';
@@ -213,7 +214,7 @@ async function watchingPage(): Promise<WatchingPage> {
   const sealer = new Sealer(link.room, link.key, nodeRandom);
   const room = { room: link.room, servers: link.servers, keyMark: sealer.relayName };
   const directory = new RoomDirectory(join(folder, 'page'), room, () => {});
-  const world = createMemberWorld(invitation(), sealer, directory, () => null);
+  const world = createMemberWorld(invitation(), sealer, directory, directory);
   let sharing: EventSharing | null = null;
   let control: RoomControl | null = null;
   const session = new RoomSession(newId(nodeRandom), link, sealer, world, {
@@ -275,6 +276,16 @@ it('a new process takes no seat before it reaches the room server', async () => 
   );
   server = await serve(port);
   expect(await joined).toContain('Connected to the room server.');
+});
+
+it('a process waits for a room that starts only once, and joins when it is there', async () => {
+  const marked = markStartOnce(link);
+  const visitor = open('a', marked);
+  const joined = visitor.member.join();
+  await vi.waitFor(() => expect(visitor.said.join()).toContain('Nobody is in this room'), WITHIN);
+  expect(await open('b', { ...marked, sid: 1 }).member.join()).toBe(1);
+  expect(await joined).toBe(2);
+  await vi.waitFor(() => expect(serves(visitor)).toBe(true), WITHIN);
 });
 
 it('a process refuses a taken seat in words', async () => {

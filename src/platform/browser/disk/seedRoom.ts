@@ -1,0 +1,41 @@
+/** Stores a new room in this browser that starts with the given data. */
+
+import { majorityOf } from '../../../events/membership.ts';
+import { bindDisk, FOUNDING_EPOCH } from '../../../room/membership/bindings.ts';
+import { acceptDisk } from '../../../room/membership/claimSeat.ts';
+import type { RoomLink } from '../../../room/membership/roomLink.ts';
+import { Sealer } from '../../../room/membership/sealing.ts';
+import { voterSids } from '../../../room/membership/seats.ts';
+import { newId } from '../../../room/membership/signalling.ts';
+import { CryptoRandom } from '../worker/workerWorld.ts';
+import { browserDisks } from './browserDisks.ts';
+import { diskDatabaseName } from './diskRecords.ts';
+import { StoredRoomMemory } from './roomMemoryStore.ts';
+import { StoredDirectory } from './storedDirectory.ts';
+
+/** A majority of the seats gets the files. Otherwise the empty ones could elect a leader, which would erase the data. */
+export async function seedRoom(
+  { room, servers, key }: RoomLink,
+  files: Parameters<StoredDirectory['replace']>[0],
+): Promise<void> {
+  const random = new CryptoRandom();
+  const history = { id: newId(random), isFounder: true, isOriginal: true };
+  const memory = await StoredRoomMemory.open(
+    room,
+    servers,
+    new Sealer(room, key, random).relayName,
+  );
+  let { record } = memory;
+  for (const sid of voterSids(majorityOf(servers))) {
+    const diskId = newId(random);
+    await browserDisks(room).create(sid, { diskId, history: history.id, trustEmpty: false });
+    const directory = new StoredDirectory(diskDatabaseName(room, sid));
+    await directory.replace(files, diskId, newId(random), new AbortController().signal);
+    record = acceptDisk(
+      bindDisk(record, sid, { diskId, generation: 1, epoch: FOUNDING_EPOCH }),
+      sid,
+      diskId,
+    );
+  }
+  await memory.update(() => ({ ...record, history }));
+}

@@ -1,0 +1,99 @@
+/**
+ * This tab's history and the disks of its seats, kept in step with the stored record that all tabs of the browser
+ * share. What the tab learns takes effect at once, but it tells others only what it has stored.
+ */
+
+import { type Bindings, mergeBindings, type RoomRecord } from './bindings.ts';
+import { type History, LEGACY_HISTORY } from './history.ts';
+import type { RetryingMemory } from './retryingMemory.ts';
+
+type Change = (record: RoomRecord) => RoomRecord;
+
+export class Ledger {
+  readonly #memory: RetryingMemory;
+  readonly #changed: (hasMoved: boolean) => void;
+  #history: History | null = null;
+  #bindings: Bindings = {};
+  #stored: Bindings = {};
+  #key: string | null = null;
+
+  /** `hasMoved`: this browser now belongs to another history. */
+  constructor(memory: RetryingMemory, changed: (hasMoved: boolean) => void) {
+    this.#memory = memory;
+    this.#changed = changed;
+  }
+
+  get record(): RoomRecord {
+    return this.#memory.record;
+  }
+
+  /** Null until this browser has started or joined one. */
+  get history(): History | null {
+    return this.#history;
+  }
+
+  /** Changes whenever this browser moves to another history. */
+  get key(): string | null {
+    return this.#key;
+  }
+
+  /** Includes bindings that are still being stored. */
+  get bindings(): Bindings {
+    return this.#bindings;
+  }
+
+  get storedBindings(): Bindings {
+    return this.#stored;
+  }
+
+  learn(bindings: Bindings): void {
+    const merged = mergeBindings(this.#bindings, bindings);
+    if (merged === this.#bindings) return;
+    this.#bindings = merged;
+    void this.update();
+    this.#changed(false);
+  }
+
+  /** Stores what we know and then `change`, and retries while `isNeeded`. Also picks up other tabs' changes. */
+  async update(change: Change = (record) => record, isNeeded?: () => boolean): Promise<void> {
+    await this.#memory.update(this.#withinHistory(change), isNeeded);
+    this.load();
+  }
+
+  /** Like {@link update}, but rejects if the storage fails. */
+  async updateOnce(change: Change): Promise<void> {
+    await this.#memory.updateOnce(this.#withinHistory(change));
+    this.load();
+  }
+
+  /** Drops the change if another tab has moved this browser to another history in the meantime. */
+  #withinHistory(change: Change): Change {
+    const [key, history, known] = [this.#key, this.#history, this.#bindings];
+    return (record) => {
+      if (record.history !== undefined && keyOf(record) !== key) return record;
+      if (history === null) return change(record);
+      const bindings = mergeBindings(record.bindings, known);
+      if (record.history !== undefined) {
+        return change(bindings === record.bindings ? record : { ...record, bindings });
+      }
+      // The record was deleted, perhaps with a grant that another tab had made, so we must not grant seats again.
+      return change({ ...record, bindings, history: { ...history, isFounder: false } });
+    };
+  }
+
+  /** Takes over the record as it was last read. */
+  load(): void {
+    const { record } = this.#memory;
+    if (record.history === undefined) return;
+    const isSame = keyOf(record) === this.#key;
+    this.#key = keyOf(record);
+    this.#history = record.history;
+    this.#stored = record.bindings;
+    this.#bindings = mergeBindings(record.bindings, isSame ? this.#bindings : {});
+    this.#changed(!isSame);
+  }
+}
+
+/** The id alone is not enough, because two old histories have the same one. */
+const keyOf = ({ history, discarded = [] }: RoomRecord): string =>
+  `${history?.id} ${history?.id === LEGACY_HISTORY ? discarded.length : ''}`;

@@ -1,0 +1,219 @@
+/** Gets this tab a history and a seat in it, waiting as long as that takes, and gives the seat up when it must. */
+
+import { bindDisk } from './bindings.ts';
+import {
+  acceptDisk,
+  type ClaimedSeat,
+  type ClaimResult,
+  claimSeat,
+  type SeatRequest,
+  type SeatWorld,
+} from './claimSeat.ts';
+import { NEWCOMER_WAIT_MS } from './claims.ts';
+import { nextBinding } from './grants.ts';
+import { isBlank } from './history.ts';
+import { HistoryChoice } from './historyChoice.ts';
+import { type DiskId, isSeated, type TabId } from './messages.ts';
+import { notStoredText, OTHER_HISTORY_TEXT } from './refusals.ts';
+import type { Roster, RosterEntry } from './roster.ts';
+
+const RETRY_MS = 500;
+
+export type WaitReason =
+  /** No server of the room can be reached. */
+  | 'nobody'
+  /** The servers that are here are too few to grant a seat. */
+  | 'noQuorum';
+
+export interface SeatingHandler {
+  /** The sid under which this tab may link to other servers, or null. */
+  linkAs(sid: number | null): void;
+  /** Whether our server may still write to its disk. */
+  ownsDisk(): Promise<boolean>;
+  /** The tab has lost its seat, and has to join again. */
+  unseated(): void;
+  waiting(reason: WaitReason): void;
+  problem(message: string): void;
+}
+
+export class Seating {
+  readonly histories: HistoryChoice;
+  readonly #roster: Roster;
+  readonly #world: SeatWorld;
+  readonly #handler: SeatingHandler;
+  #seat: ClaimedSeat | null = null;
+  /** The ledger's key when we took the seat. */
+  #ledgerKey: string | null = null;
+  /** The silent tab that held our seat when we took it over. */
+  #replacedTab: TabId | undefined;
+  #isFollowing = false;
+  #isStoring = false;
+  #hasReportedOther = false;
+  #hasLeft = false;
+
+  constructor(roster: Roster, world: SeatWorld, handler: SeatingHandler) {
+    this.#roster = roster;
+    this.#world = world;
+    this.#handler = handler;
+    this.histories = new HistoryChoice(roster, world);
+  }
+
+  get seat(): ClaimedSeat | null {
+    return this.#seat;
+  }
+
+  /** `mayStart`: whether this tab may start a history if it finds none. */
+  async take(request: SeatRequest, mayStart: boolean): Promise<ClaimResult> {
+    const roster = this.#roster;
+    const { ledger } = roster;
+    while (!this.#hasLeft) {
+      await this.#chooseHistory(request, mayStart);
+      const { history, key } = ledger;
+      const result =
+        history === null ? null : await claimSeat(roster, history.id, request, this.#world);
+      if (result?.kind === 'seated') {
+        this.#seat = result.seat;
+        this.#ledgerKey = key;
+        this.#replacedTab = roster.holderOf(result.seat.sid)?.tab;
+        if (roster.hasSeat) this.#handler.linkAs(result.seat.sid);
+        this.follow();
+      }
+      if (result !== null) return result;
+      if (ledger.key !== key) continue;
+      const isAnyoneHere = [...roster.members.values()].some(({ state }) => isSeated(state.seat));
+      this.#handler.waiting(isAnyoneHere ? 'noQuorum' : 'nobody');
+      await roster.when(() => this.#hasLeft, RETRY_MS);
+    }
+    return { kind: 'refused', reason: 'Stopped before joining the room.' };
+  }
+
+  async #chooseHistory(request: SeatRequest, mayStart: boolean): Promise<void> {
+    const { ledger, members } = this.#roster;
+    if (ledger.history === null && mayStart) {
+      const isDecided = (): boolean => this.histories.needsReview || !this.#isAnotherStarting();
+      await this.#roster.when(isDecided, NEWCOMER_WAIT_MS);
+    }
+    await this.histories.restartIfUnfounded();
+    await this.histories.review();
+    // A watch-only tab cannot vouch for a history, but it shows that the room has data somewhere.
+    const hasStarted = [...members.values()].some(
+      ({ state }) => state.bindings !== undefined && !isBlank(state),
+    );
+    if (ledger.history === null && mayStart && (!hasStarted || request.sid !== null)) {
+      await this.histories.start(false);
+    }
+  }
+
+  /** Whether another browser is about to take the first seat. The tabs of this one agree through their record. */
+  #isAnotherStarting(): boolean {
+    const { tab: ownTab, members, ownState } = this.#roster;
+    const ownRank = ownState.startRank ?? Infinity;
+    return [...members.values()].some(({ tab, reach, state: { seat, history, startRank } }) => {
+      if (reach.has('broadcast') || seat.kind === 'holding' || startRank === undefined)
+        return false;
+      return history !== null || startRank < ownRank || (startRank === ownRank && tab < ownTab);
+    });
+  }
+
+  /** From now on, moves to the other tabs' history whenever this browser is free to. */
+  follow(): void {
+    this.#isFollowing = true;
+    this.review();
+  }
+
+  /** Gives up the seat if it is no longer ours. */
+  checkSeat(): void {
+    if (this.#seat !== null && this.#hasLost(this.#seat)) this.#leaveSeat();
+  }
+
+  /** Call whenever a member or the ledger has changed. */
+  review(): void {
+    this.checkSeat();
+    if (!this.#isFollowing || this.#hasLeft || this.#isStoring) return;
+    const seat = this.#seat;
+    if (this.histories.needsReview) return void this.#store(() => this.histories.review());
+    if (seat === null) return;
+    if (!this.#roster.hasSeat && this.#roster.grants.isConfirmed(seat.sid, seat.diskId)) {
+      void this.#store(() => this.#confirm(seat));
+    }
+    if (!this.#hasReportedOther && this.histories.other !== null) {
+      this.#hasReportedOther = true;
+      this.#handler.problem(OTHER_HISTORY_TEXT);
+    }
+  }
+
+  #hasLost({ sid, diskId }: ClaimedSeat): boolean {
+    const { ledger, hasSeat } = this.#roster;
+    if (ledger.key !== this.#ledgerKey) return true;
+    if (ledger.bindings[sid]?.diskId === diskId) return false;
+    // A takeover ends if the seat's owner comes back before it is granted.
+    const owner = this.#roster.holderOf(sid);
+    return hasSeat || (owner !== null && owner.tab !== this.#replacedTab);
+  }
+
+  async #store(write: () => Promise<void>): Promise<void> {
+    this.#isStoring = true;
+    try {
+      await write();
+    } catch (error) {
+      this.#handler.problem(notStoredText(error));
+    }
+    await this.#roster.when(() => this.#hasLeft, RETRY_MS);
+    this.#isStoring = false;
+    this.review();
+  }
+
+  async #confirm(seat: ClaimedSeat): Promise<void> {
+    const { sid, diskId } = seat;
+    const { ledger } = this.#roster;
+    await ledger.update((record) => acceptDisk(record, sid, diskId));
+    const bound = ledger.bindings[sid];
+    if (this.#seat !== seat || bound?.diskId !== diskId) return;
+    this.#roster.setSeat({ kind: 'holding', sid, diskId, generation: bound.generation });
+    this.#handler.linkAs(sid);
+  }
+
+  /** Stores our seat again after the browser has deleted its data, so that it is still ours after a reload. */
+  async restoreRecord(): Promise<void> {
+    const { ledger, voters, hasSeat } = this.#roster;
+    const seat = this.#seat;
+    if (seat === null || !hasSeat) return;
+    const membership = voters.isDynamic ? { membership: voters.current } : {};
+    await ledger.update((record) =>
+      acceptDisk({ ...membership, ...record }, seat.sid, seat.diskId),
+    );
+  }
+
+  /**
+   * Gives up the seat if the member runs on our disk and has fenced us. Without Web Locks that happens when a tab
+   * replies too late and is assumed gone.
+   */
+  async checkSharedDisk({ state: { seat } }: RosterEntry): Promise<void> {
+    if (seat.kind !== 'holding' || seat.diskId !== this.#seat?.diskId) return;
+    if (!(await this.#handler.ownsDisk())) this.#leaveSeat();
+  }
+
+  /** Observers take their seats without a grant, so two can end up with the same one. A voter's word then decides. */
+  refused(by: RosterEntry, sid: number, boundTo: DiskId): void {
+    const { ledger, voters, view } = this.#roster;
+    const bound = ledger.bindings[sid];
+    if (this.#seat?.sid !== sid || sid <= view.servers || voters.has(sid)) return;
+    if (by.isForeign || !this.#roster.mayVote(by) || bound?.epoch !== undefined) return;
+    void ledger.update((record) => bindDisk(record, sid, nextBinding(bound, boundTo)));
+  }
+
+  leave(): void {
+    this.#hasLeft = true;
+    this.#seat?.lock.release();
+    this.#roster.wake();
+  }
+
+  #leaveSeat(): void {
+    if (this.#hasLeft) return;
+    this.leave();
+    this.#seat = null;
+    this.#handler.linkAs(null);
+    this.#roster.setSeat({ kind: 'none' });
+    this.#handler.unseated();
+  }
+}

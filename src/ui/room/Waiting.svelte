@@ -1,0 +1,88 @@
+<!-- Shown while this tab cannot safely take a seat. It joins by itself as soon as it can. -->
+<script lang="ts">
+  import type { RoomWait } from '../pageState.svelte.ts';
+  import AppShell from '../shell/AppShell.svelte';
+  import { FRONT_URL, NEW_ROOM_HASH, pageUrl } from '../util/pageUrl.ts';
+  import RoomServerNotice from './RoomServerNotice.svelte';
+
+  interface Props {
+    wait: RoomWait;
+  }
+
+  const { wait }: Props = $props();
+</script>
+
+<AppShell page="room" keepsOpen>
+  <section class="card stack" data-testid="waiting">
+    {#if wait.reason === 'noQuorum'}
+      <h1>Too few of this room’s servers are running</h1>
+      <p>
+        A new server can vote only after a majority has let it in, or it could undo their writes.
+        Keep this tab open, and you will join as soon as they are back.
+      </p>
+    {:else}
+      <h1>
+        {wait.serverProblem === null
+          ? 'Nobody is in this room right now'
+          : 'This tab cannot reach the room'}
+      </h1>
+      <p>
+        Its data is in its members’ browsers. Keep this tab open, and you will join as soon as they
+        are back.
+      </p>
+    {/if}
+    <span class="state" role="status">Waiting for the room</span>
+    {#if wait.serverProblem !== null}
+      <div class="problem">
+        <RoomServerNotice url={wait.signallingUrl} problem={wait.serverProblem} />
+      </div>
+    {/if}
+    <div class="row">
+      <a class="button" href={FRONT_URL + NEW_ROOM_HASH}>Open a room of your own</a>
+      <a class="button" href={pageUrl('learn')} target="_blank">Learn ZooKeeper meanwhile</a>
+    </div>
+    {#if wait.reason === 'nobody'}
+      <span class="muted small" data-testid="unknown-room">
+        Is this your room? Open the link at the address and port where it was written. This one is
+        <span translate="no">{location.origin}</span>.
+      </span>
+    {/if}
+  </section>
+</AppShell>
+
+<style>
+  section {
+    gap: var(--space-4);
+    align-items: center;
+    width: min(40rem, 100% - var(--space-8));
+    margin: 14vh auto var(--space-8);
+    padding: var(--space-8) var(--space-6);
+    text-align: center;
+  }
+
+  h1 {
+    font-size: var(--text-xl);
+  }
+
+  p {
+    color: var(--text-muted);
+    font-size: var(--text-prose);
+  }
+
+  .state {
+    padding: var(--space-1) var(--space-3);
+    border-radius: 1rem;
+    background: var(--looking-soft);
+    color: var(--looking);
+    font-size: var(--text-sm);
+    font-weight: 600;
+  }
+
+  .problem {
+    text-align: left;
+  }
+
+  .row {
+    justify-content: center;
+  }
+</style>
