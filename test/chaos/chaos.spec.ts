@@ -7,8 +7,10 @@
 import { chromium, expect } from '@playwright/test';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { newLink } from '../../src/testing/playwright/tabs.ts';
-import type { VoterCount } from '../../src/room/membership/roomLink.ts';
+import { nodeRandom } from '../../src/platform/node/nodeClock.ts';
+import { newRoomLink } from '../../src/room/membership/control.ts';
+import { markStartOnce } from '../../src/room/membership/startOnce.ts';
+import { formatRoomLink, type VoterCount } from '../../src/room/membership/roomLink.ts';
 import { diagnose } from '../browser/harness/diagnosis.ts';
 import { test } from '../browser/harness/servers.ts';
 import { startRestartableServer } from '../browser/harness/restartableServer.ts';
@@ -59,7 +61,7 @@ test(`chaos run, seed ${seed}, ${voterCount} servers`, async ({ launchOptions },
   const tabs = await ChaosTabs.launch({
     executable: launchOptions.executablePath ?? chromium.executablePath(),
     args: launchOptions.args ?? [],
-    url: roomServer.url + newLink(voterCount),
+    url: roomServer.url + formatRoomLink(markStartOnce(newRoomLink(voterCount, nodeRandom))),
     problem: (text) => problems.push(text),
   });
   const beganMs = performance.now();
@@ -141,7 +143,8 @@ test(`chaos run, seed ${seed}, ${voterCount} servers`, async ({ launchOptions },
 });
 
 async function openAll(tabs: ChaosTabs): Promise<void> {
-  for (let count = 0; count < tabCount; count++) await tabs.open();
+  await tabs.openFirst();
+  for (let count = 1; count < tabCount; count++) await tabs.open();
   for (const tab of tabs.all) {
     const serves = (): Promise<boolean> =>
       tab.ask(() => globalThis.tabkeeper?.status().serving === true, null);

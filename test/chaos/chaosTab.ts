@@ -9,6 +9,8 @@ import type { PlainTab } from '../browser/harness/plainChromium.ts';
 export interface ChaosTab {
   readonly name: string;
   readonly page: Page;
+  /** Tabs of one profile share their storage. */
+  readonly profile: string;
   /** The active fault, or null if the tab can be queried and given a new fault. */
   trouble: string | null;
   /** Cut off from some or all other tabs. It can still be queried. */
@@ -33,14 +35,16 @@ export interface ChaosTab {
 export class OpenTab implements ChaosTab {
   readonly name: string;
   readonly page: Page;
+  readonly profile: string;
   trouble: string | null = 'opening';
   isolated = false;
   readonly #plain: PlainTab;
   readonly #goings = new Set<() => void>();
   #gone = false;
 
-  constructor(name: string, page: Page, plain: PlainTab) {
+  constructor(name: string, profile: string, page: Page, plain: PlainTab) {
     this.name = name;
+    this.profile = profile;
     this.page = page;
     this.#plain = plain;
   }

@@ -1,7 +1,9 @@
 /**
  * Manages a chaos run's browser and tabs: opening, closing, crashing and killing them. Playwright
- * leaves the browser's defaults alone, so tabs are really hidden and frozen. The profile survives
+ * leaves the browser's defaults alone, so tabs are really hidden and frozen. Its data survives
  * browser restarts.
+ *
+ * Each profile is an origin of its own, so it shares no storage, locks or BroadcastChannel with the others.
  */
 
 import { type Browser, type BrowserContext, chromium, type Page } from '@playwright/test';
@@ -18,6 +20,7 @@ import { Pulse } from './pulse.ts';
 import { holdWrites, installSlowDisk } from './slowDisk.ts';
 import { until } from './until.ts';
 
+const MEMBER_PROFILES = ['speaker', 'partner'] as const;
 const LOAD_WITHIN_MS = 60_000;
 /** Much longer than it takes a reply from the other servers to reach a client and the test. */
 const DISK_HOLD_MS = 60;
@@ -43,22 +46,24 @@ export interface ChaosTabsOptions {
 
 export class ChaosTabs {
   readonly #options: ChaosTabsOptions;
-  readonly #profile: string;
+  readonly #folder: string;
   /** Stops at {@link end}. */
   readonly pulse: Pulse;
   /** During a restart, this resolves to the new browser. */
   #running: Promise<Running>;
   #tabs: OpenTab[] = [];
   #count = 0;
+  /** The profile that has each seat's disk. */
+  readonly #owners = new Map<number, string>();
 
   static async launch(options: ChaosTabsOptions): Promise<ChaosTabs> {
-    const profile = await mkdtemp(join(tmpdir(), 'tabkeeper-chaos-'));
-    return new ChaosTabs(options, profile, await start(options, profile));
+    const folder = await mkdtemp(join(tmpdir(), 'tabkeeper-chaos-'));
+    return new ChaosTabs(options, folder, await start(options, folder));
   }
 
-  private constructor(options: ChaosTabsOptions, profile: string, running: Running) {
+  private constructor(options: ChaosTabsOptions, folder: string, running: Running) {
     this.#options = options;
-    this.#profile = profile;
+    this.#folder = folder;
     this.#running = Promise.resolve(running);
     this.pulse = new Pulse(async () => {
       const { blank } = await this.#running;
@@ -76,8 +81,45 @@ export class ChaosTabs {
     return this.#tabs.filter(({ trouble }) => trouble === null);
   }
 
-  async open(): Promise<ChaosTab> {
-    const tab = await this.#newTab();
+  /** Starts the room, as only its first tab may. */
+  async openFirst(): Promise<void> {
+    const tab = await this.#newTab(MEMBER_PROFILES[0]);
+    const url = this.#urlOf(tab.profile);
+    await tab.page.goto(`${url}&sid=1`);
+    await tab.page.waitForFunction(() => globalThis.tabkeeper !== undefined, null, {
+      polling: 100,
+    });
+    await tab.ask((plain) => history.replaceState(null, '', plain), url);
+    tab.trouble = null;
+  }
+
+  /** Opens a tab in a profile that has never seen the room. */
+  openGuest(): Promise<ChaosTab> {
+    return this.open(`guest${this.#count}`);
+  }
+
+  /** Opens a tab in the profile that has the server's disk. */
+  reopen(sid: number): Promise<ChaosTab> {
+    return this.open(this.#owners.get(sid));
+  }
+
+  #emptierProfile(): string {
+    const countOf = (name: string): number =>
+      this.#tabs.filter(({ profile }) => profile === name).length;
+    const [first, second] = MEMBER_PROFILES;
+    return countOf(first) <= countOf(second) ? first : second;
+  }
+
+  #urlOf(profile: string): string {
+    return Object.assign(new URL(this.#options.url), { hostname: `${profile}.localhost` }).href;
+  }
+
+  noteSeat({ profile }: ChaosTab, sid: number): void {
+    this.#owners.set(sid, profile);
+  }
+
+  async open(profile = this.#emptierProfile()): Promise<ChaosTab> {
+    const tab = await this.#newTab(profile);
     await this.load(tab);
     tab.trouble = null;
     return tab;
@@ -87,7 +129,7 @@ export class ChaosTabs {
   async load(tab: ChaosTab): Promise<void> {
     const load = async (): Promise<boolean> => {
       if (tab.gone) return true;
-      await tab.page.goto(this.#options.url, { waitUntil: 'commit' });
+      await tab.page.goto(this.#urlOf(tab.profile), { waitUntil: 'commit' });
       return true;
     };
     await until(`${tab.name} has its page`, LOAD_WITHIN_MS, load, this.pulse);
@@ -117,14 +159,14 @@ export class ChaosTabs {
     await Promise.race([browser.close(), ended]);
     process.kill();
     await ended;
-    await rm(this.#profile, { recursive: true, force: true, maxRetries: 10 });
+    await rm(this.#folder, { recursive: true, force: true, maxRetries: 10 });
   }
 
-  async #newTab(): Promise<OpenTab> {
+  async #newTab(profile: string): Promise<OpenTab> {
     const running = await this.#running;
     const page = await whileItRuns(running, () => running.context.newPage());
     const plain = await whileItRuns(running, () => attach(running, page));
-    const tab = new OpenTab(`tab ${++this.#count}`, page, plain);
+    const tab = new OpenTab(`tab ${++this.#count} (${profile})`, profile, page, plain);
     this.#tabs.push(tab);
     const gone = (): void => {
       tab.noteGone();
@@ -149,7 +191,7 @@ export class ChaosTabs {
     for (const tab of this.#tabs) tab.noteGone();
     this.#tabs = [];
     await ended;
-    return start(this.#options, this.#profile);
+    return start(this.#options, this.#folder);
   }
 }
 
@@ -166,11 +208,8 @@ async function whileItRuns<Result>(
   return Promise.race([action(), gone]);
 }
 
-async function start(
-  { executable, args, url }: ChaosTabsOptions,
-  profile: string,
-): Promise<Running> {
-  const { process, endpoint } = await startChromium(executable, profile, args);
+async function start({ executable, args }: ChaosTabsOptions, folder: string): Promise<Running> {
+  const { process, endpoint } = await startChromium(executable, folder, args);
   const exited = new Promise<void>((resolve) => process.once('exit', () => resolve()));
   const browser = await chromium.connectOverCDP(endpoint, { noDefaults: true });
   const disconnected = new Promise<void>((resolve) =>
@@ -178,7 +217,7 @@ async function start(
   );
   const [context] = browser.contexts();
   if (context === undefined) throw new Error('this Chromium has no window');
-  await context.grantPermissions(['microphone'], { origin: new URL(url).origin });
+  await context.grantPermissions(['microphone']);
   const devTools = await RemoteCalls.connect(endpoint);
   const [first] = context.pages();
   if (first === undefined) throw new Error('this Chromium has no page');

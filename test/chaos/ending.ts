@@ -34,9 +34,9 @@ export async function recover(tabs: ChaosTabs): Promise<{ quorumMs: number; allM
     if (serving !== undefined) quorumMs ??= performance.now() - beganMs;
     if (seen.some(({ sid }) => sid === 0)) return false;
     const voters = serving?.voters ?? seen.flatMap((one) => one.voters);
-    const isMissing = voters.some((voter) => !seen.some(({ sid }) => sid === voter));
-    if (isMissing && seen.length < MAX_TAB_COUNT) await tabs.open();
-    return serving !== undefined && !isMissing;
+    const missing = new Set(voters.filter((voter) => !seen.some(({ sid }) => sid === voter)));
+    if (seen.length < MAX_TAB_COUNT) for (const sid of missing) await tabs.reopen(sid);
+    return serving !== undefined && missing.size === 0;
   };
   await until('a quorum serves and every voter has a tab', QUORUM_WITHIN_MS, seatsAreTaken, pulse);
   const allServe = async (): Promise<boolean> => {

@@ -24,7 +24,7 @@ export type TabFaultKind =
 
 /** Faults that affect the whole room. */
 export type RoomFaultKind =
-  /** An extra tab opens the link, and closes later. */
+  /** A guest opens the link, and closes later. */
   | 'visit'
   /** The room server is gone for a while. */
   | 'serverAway'

@@ -21,7 +21,7 @@ export function installSlowDisk({
   };
 }
 
-/** Runs in a page. From now on, no Worker of this browser starts another write. */
+/** Runs in a page. From now on, no Worker of this profile starts another write. */
 export function stallDisks(): void {
   new BroadcastChannel('stall disks').postMessage(null);
 }
@@ -42,12 +42,6 @@ export function holdWrites(holdMs: number): void {
     error: unknown;
     onsuccess: (() => void) | null;
     onerror: (() => void) | null;
-  }
-
-  // Journal writes reach the disk immediately. Without a journal, every write waits for a
-  // transaction.
-  if ('StorageManager' in globalThis) {
-    Reflect.deleteProperty(StorageManager.prototype, 'getDirectory');
   }
 
   let isStalled = false;

@@ -27,6 +27,7 @@ const WRITABLE_TIMEOUT_MS = 10_000;
 const ANSWER_WAIT_MS = 2_000;
 /** How long the disks stall before the browser is killed. Whatever a server acknowledges meanwhile is lost. */
 const STALL_MS = 500;
+const GUEST_ALONE_MS = 2_000;
 /** No fault outlasts the schedule. After it, only reopening tabs remain, each taking up to 60 s. */
 const OVER_WITHIN_MS = 150_000;
 
@@ -165,7 +166,7 @@ export class FaultInjector {
   async #strikeRoom(kind: RoomFaultKind, lastsMs: number): Promise<void> {
     switch (kind) {
       case 'visit': {
-        const tab = await this.#tabs.open();
+        const tab = await this.#tabs.openGuest();
         await this.#pass(lastsMs);
         // A visitor that has since become a voter is closed like any other.
         if (tab.trouble === null) {
@@ -186,17 +187,24 @@ export class FaultInjector {
         const closing = this.#tabs.healthy;
         for (const tab of closing) tab.trouble = kind;
         await Promise.all(closing.map((tab) => this.#tabs.close(tab)));
-        return this.#open(closing.length);
+        return this.#returnAfterGuest(closing.length, lastsMs);
       }
       case 'killBrowser':
         await this.#stallDisks();
         await this.#tabs.killBrowser();
-        return this.#open(this.#tabCount);
+        return this.#returnAfterGuest(this.#tabCount, lastsMs);
     }
   }
 
+  /** A late guest opens the link before the members are back. */
+  async #returnAfterGuest(count: number, lastsMs: number): Promise<void> {
+    await this.#tabs.openGuest();
+    await this.#pass(Math.min(lastsMs, GUEST_ALONE_MS));
+    await this.#open(count);
+  }
+
   async #stallDisks(): Promise<void> {
-    // Any one tab reaches all Workers, but another fault may hit it first.
+    // Any one tab reaches all Workers of its profile, but another fault may hit it first.
     const asked = Promise.allSettled(this.#tabs.healthy.map((tab) => tab.ask(stallDisks, null)));
     await withinTime(STALL_MS, asked, []);
     await this.#pass(STALL_MS);

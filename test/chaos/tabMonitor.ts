@@ -104,6 +104,7 @@ export class TabMonitor {
     this.#asked.add(tab);
     const seen = await tab.ask(readTabStatus, null).catch(() => GONE);
     this.#asked.delete(tab);
+    this.#tabs.noteSeat(tab, seen.sid);
     const wallAheadMs = Date.now() - this.#nowMs();
     for (const { wallTimeMs, text } of seen.events) {
       this.#notes.push({ atMs: wallTimeMs - wallAheadMs, text: `${tab.name}: ${text}` });
