@@ -1,0 +1,63 @@
+/**
+ * `npm run sim:rooms`: simulates whole rooms (`test/sim/rooms`), and prints the steps of each seed that fails.
+ *
+ *   npm run sim:rooms -- --seeds 10000
+ *   npm run sim:rooms -- --first 17 --seeds 1
+ *   npm run sim:rooms -- --mutants     also checks that the removal of each rule is noticed
+ */
+import { parseArgs } from 'node:util';
+import { ensureDependencies } from './dependencies.mjs';
+
+const ENTRY = 'test/sim/rooms/run.ts';
+const MUTANT_SEED_COUNT = 3000;
+
+const { values } = parseArgs({
+  options: {
+    seeds: { type: 'string', default: '500' },
+    first: { type: 'string', default: process.env.TEST_SEED ?? '1' },
+    mutants: { type: 'boolean', default: false },
+  },
+});
+if (!/^\d+ \d+$/.test(`${values.seeds} ${values.first}`)) {
+  console.error('--seeds and --first each take a whole number.');
+  process.exit(2);
+}
+const [seedCount, first] = [Number(values.seeds), Number(values.first)];
+
+ensureDependencies();
+const { buildSimulator } = await import('./simBuild.mjs');
+const { mutation } = await import('./mutation.mjs');
+const { runRoom, ROOM_MUTANTS } = await import(await buildSimulator([], ENTRY));
+
+const outcomes = [];
+let [writeCount, recoveryCount] = [0, 0];
+for (let seed = first; seed < first + seedCount; seed++) {
+  const { violations, steps, acknowledgedCount, recoveredCount } = await runRoom(seed);
+  writeCount += acknowledgedCount;
+  recoveryCount += recoveredCount;
+  outcomes.push(violations.length === 0);
+  if (violations.length > 0)
+    console.log([`FAILED seed ${seed}: ${violations[0]}`, ...steps].join('\n  '));
+}
+console.log(
+  `${seedCount} seeds from ${first}: ${writeCount} acknowledged writes, ${recoveryCount} recoveries`,
+);
+
+async function findViolation(mutant) {
+  const mutated = await import(await buildSimulator([mutation(mutant)], ENTRY));
+  for (let seed = 1; seed <= MUTANT_SEED_COUNT; seed++) {
+    const [violation] = (await mutated.runRoom(seed)).violations;
+    if (violation !== undefined) return `seed ${seed}, ${violation}`;
+  }
+  return null;
+}
+
+for (const mutant of values.mutants ? ROOM_MUTANTS : []) {
+  const violation = await findViolation(mutant);
+  outcomes.push(violation !== null);
+  console.log(`${mutant.name}: ${violation ?? 'SURVIVED'}`);
+}
+
+const failedCount = outcomes.filter((hasPassed) => !hasPassed).length;
+console.log(`\n${outcomes.length - failedCount} passed, ${failedCount} failed`);
+process.exitCode = failedCount === 0 ? 0 : 1;

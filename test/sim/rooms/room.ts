@@ -1,0 +1,169 @@
+/** A whole room under virtual time, and the checks that must hold at every moment. */
+
+import { SimTime } from '../../../src/platform/sim/simClock.ts';
+import { SimRandom } from '../../../src/platform/sim/simRandom.ts';
+import { LEGACY_HISTORY } from '../../../src/room/membership/history.ts';
+import type { RoomLink, VoterCount } from '../../../src/room/membership/roomLink.ts';
+import {
+  initialMembership,
+  isNewerMembership,
+  type RoomMembership,
+} from '../../../src/room/membership/roomMembership.ts';
+import { markStartOnce } from '../../../src/room/membership/startOnce.ts';
+import { type BrowserDisk, SimBrowser } from './browser.ts';
+import { RoomNetwork } from './network.ts';
+import { SimTab } from './tab.ts';
+
+/** `opened` is made by "Open a room", `plain` by `newLink()`, and `handMade` has no access rights. */
+export type LinkKind = 'opened' | 'plain' | 'handMade';
+
+/** What has really happened in one history, whatever its members believe. */
+export interface HistoryFacts {
+  readonly acknowledged: string[];
+  membership: RoomMembership;
+  /** The voters of changes that were requested and may still be under way. */
+  readonly requestedVoters: (readonly number[])[];
+  /** The disk that has served last in each seat. */
+  readonly disks: Map<number, BrowserDisk>;
+}
+
+export class SimRoom {
+  readonly time = new SimTime();
+  readonly random: SimRandom;
+  readonly network: RoomNetwork;
+  readonly link: RoomLink;
+  readonly browsers: SimBrowser[] = [];
+  readonly tabs: SimTab[] = [];
+  readonly histories = new Map<string, HistoryFacts>();
+  readonly attemptedWrites: string[] = [];
+  /** The seats that a user has asked for with `&sid=`. */
+  readonly requestedSids = new Set<number>();
+  readonly violations: string[] = [];
+  readonly #acknowledged = new Set<string>();
+  #startsOnce: boolean;
+  #isNew = true;
+
+  constructor(seed: number, servers: VoterCount = 3, kind: LinkKind = 'plain') {
+    this.random = new SimRandom(seed, 'room');
+    this.network = new RoomNetwork(this.time, this.random);
+    const link: RoomLink = {
+      room: kind === 'handMade' ? 'demo' : `-${'A'.repeat(22)}`,
+      servers,
+      key: this.random.bytes(16),
+      secret: kind === 'handMade' ? null : { right: 'vote', seed: this.random.bytes(16) },
+      sid: null,
+      observer: false,
+      audience: false,
+    };
+    this.#startsOnce = kind === 'opened';
+    this.link = this.#startsOnce ? markStartOnce(link) : link;
+  }
+
+  addBrowser(): SimBrowser {
+    const browser = new SimBrowser(this, String.fromCharCode(65 + this.browsers.length));
+    this.browsers.push(browser);
+    return browser;
+  }
+
+  open(
+    browser: SimBrowser,
+    changes: Partial<RoomLink> = {},
+    { lastSid = null as number | null } = {},
+  ): SimTab {
+    const link = { ...this.link, ...changes };
+    if (link.sid !== null) {
+      const disk = browser.disks.get(link.sid);
+      // Taking a seat back from the disk that replaced ours overwrites ours.
+      if (disk !== undefined && this.requestedSids.has(link.sid)) browser.givenUp.add(disk);
+      this.requestedSids.add(link.sid);
+    }
+    const tab = new SimTab(this, browser, link, lastSid, this.#isNew && this.#startsOnce);
+    this.#isNew = false;
+    this.tabs.push(tab);
+    return tab;
+  }
+
+  async run(durationMs: number): Promise<void> {
+    const endMs = this.time.nowMs + durationMs;
+    for (;;) {
+      // A tick that is queued from a microtask runs once all promises have settled.
+      await new Promise((resolve) => process.nextTick(resolve));
+      if (this.time.nextEventMs() > endMs) return this.time.advanceTo(endMs);
+      this.time.step();
+    }
+  }
+
+  async until(condition: () => boolean, limitMs: number): Promise<boolean> {
+    for (let ms = 0; ms < limitMs && !condition(); ms += 100) await this.run(100);
+    return condition();
+  }
+
+  factsOf({ seat }: SimTab): HistoryFacts {
+    const id = seat?.history ?? LEGACY_HISTORY;
+    const membership = initialMembership(this.link.servers);
+    const facts = this.histories.get(id) ?? {
+      acknowledged: [],
+      membership,
+      requestedVoters: [],
+      disks: new Map(),
+    };
+    this.histories.set(id, facts);
+    return facts;
+  }
+
+  seated(tab: SimTab): void {
+    this.factsOf(tab);
+    if (this.#startsOnce && this.requestedSids.size === 0 && this.histories.size > 1) {
+      this.violations.push(`started twice: by ${String(tab)}`);
+    }
+  }
+
+  configured(tab: SimTab, membership: RoomMembership): void {
+    const facts = this.factsOf(tab);
+    if (isNewerMembership(membership, facts.membership)) facts.membership = membership;
+  }
+
+  /** Starts a write. If it is acknowledged, its server must have every write that was acknowledged before. */
+  async write(tab: SimTab): Promise<void> {
+    const name = `w${this.attemptedWrites.length + 1}`;
+    const { acknowledged } = this.factsOf(tab);
+    const earlier = [...acknowledged];
+    this.attemptedWrites.push(name);
+    if (!(await tab.write(name))) return;
+    acknowledged.push(name);
+    this.#acknowledged.add(name);
+    this.#requireWrites(tab, earlier, 'forked history');
+    this.checkServed(tab);
+  }
+
+  /** This check does not rely on identities: a disk must keep whatever acknowledged write it has served. */
+  checkServed(tab: SimTab): void {
+    const { disk, sid } = tab;
+    if (!tab.isServing || disk === null || sid === null) return;
+    this.#requireWrites(tab, [...disk.served], 'lost write');
+    for (const name of tab.names) if (this.#acknowledged.has(name)) disk.served.add(name);
+    this.factsOf(tab).disks.set(sid, disk);
+  }
+
+  #requireWrites(tab: SimTab, required: readonly string[], kind: string): void {
+    const { names } = tab;
+    const missing = required.filter((name) => !names.includes(name));
+    if (missing.length > 0) this.violations.push(`${kind}: ${String(tab)} lacks ${missing.join()}`);
+  }
+
+  /** The user chooses "Join the other copy". */
+  joinOther({ browser, session }: SimTab): void {
+    for (const disk of browser.disks.values()) browser.givenUp.add(disk);
+    void session.seating.histories.joinOther();
+  }
+
+  /** Closes all tabs, and leaves the data as an older build would have stored it. */
+  storeAsOlderBuild(): void {
+    for (const tab of this.tabs.slice()) tab.close();
+    for (const browser of this.browsers) browser.storeAsOlderBuild();
+    const [facts] = this.histories.values();
+    this.histories.clear();
+    if (facts !== undefined) this.histories.set(LEGACY_HISTORY, facts);
+    this.#startsOnce = false;
+  }
+}
