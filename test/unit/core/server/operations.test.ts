@@ -480,3 +480,14 @@ describe('reconfig', () => {
     expect(reply.err).toBe(err);
   });
 });
+
+test('a plain create with the container flag makes a persistent znode, as in ZooKeeper', () => {
+  const testServer = new TestServer({
+    server: { containerCheckIntervalMs: 100, maxNeverUsedIntervalMs: 100 },
+  });
+  testServer.connect().call(OpCode.create, create('/plain', CreateMode.CONTAINER));
+  testServer.connect().call(OpCode.createContainer, create('/container'));
+  expect(childrenOf(testServer, '/')).toEqual(['container', 'plain', 'zookeeper']);
+  testServer.sleep(1_000);
+  expect(childrenOf(testServer, '/')).toEqual(['plain', 'zookeeper']);
+});
