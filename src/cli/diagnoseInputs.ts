@@ -128,8 +128,14 @@ class FileRange implements ByteSource {
     });
   }
 
-  arrayBuffer(): Promise<ArrayBuffer> {
-    return new Response(this.stream()).arrayBuffer();
+  async arrayBuffer(): Promise<ArrayBuffer> {
+    const bytes = new Uint8Array(this.size);
+    let at = 0;
+    for await (const chunk of this.#chunks()) {
+      bytes.set(chunk, at);
+      at += chunk.length;
+    }
+    return bytes.buffer;
   }
 
   async *#chunks(): AsyncGenerator<Uint8Array, void> {

@@ -26,6 +26,7 @@ const CERTAINTIES: Readonly<Record<Certainty, string>> = {
 
 const FILE_KINDS: Readonly<Record<FileKind, string>> = {
   log: 'log',
+  client: 'client’s log, not analysed',
   collector: 'GC log',
   status: 'saved status',
   configuration: 'configuration',

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { errorMessage } from '../core/base/errors.ts';
 import { ConfigError, type ConfigWarning, NotAMemberError } from '../core/config/configError.ts';
+import { isDistributed } from '../core/config/makePeerConfig.ts';
 import type { PeerConfig } from '../core/config/peerConfig.ts';
 import type { Oracle } from '../core/config/quorumOracleMaj.ts';
 import type { StopCause } from '../core/ports/probe.ts';
@@ -84,7 +85,10 @@ async function run(source: string, read: () => ServerConfig): Promise<void> {
     admin: adminHandshake(parsed.monitoring.admin, warn),
   }));
   if (security === null) return;
-  logStart(parsed.config);
+  logStart(isDistributed(parsed.config) ? parsed.config : { ...parsed.config, sid: null });
+  if (parsed.config.clientAddress === null && parsed.config.secureClientAddress === null) {
+    warn('No client port is open; set clientPort or secureClientPort');
+  }
   for (const file of parsed.environmentFiles) log('INFO', `Read the variables in ${file}`);
   const misplaced = checkMisplacedSnapshots(parsed.config);
   if (misplaced !== null) warn(misplaced);

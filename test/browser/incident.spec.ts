@@ -5,6 +5,7 @@
 
 import AxeBuilder from '@axe-core/playwright';
 import type { Locator, Page } from '@playwright/test';
+import { zipSync } from 'fflate';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from './harness/servers.ts';
@@ -146,4 +147,17 @@ test('unexplained warnings are listed and counted, and prevent an all-clear', as
   await groups.last().getByRole('button').click();
   await expect(finding.getByTestId('original-lines')).toContainText('zk1.log, line 3');
   await expectAccessible(page);
+});
+
+test('the inspector refuses a zip of logs by its declared size', async ({ page, appUrl }) => {
+  const buffer = Buffer.from(
+    zipSync({ 'logs\\a.log': Buffer.from('a'), 'logs\\b.log': Buffer.from('b') }),
+  );
+  for (const entry of [buffer.indexOf('PK\x01\x02'), buffer.lastIndexOf('PK\x01\x02')])
+    buffer.writeUInt32LE(3 * 1024 ** 3, entry + 24);
+  await page.goto(`${appUrl}inspect`);
+  await page
+    .getByTestId('inspect-files')
+    .setInputFiles({ name: 'logs.zip', mimeType: 'application/zip', buffer });
+  await expect(page.getByText('more than 4 GB of logs')).toBeVisible();
 });

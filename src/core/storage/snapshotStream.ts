@@ -3,11 +3,11 @@
  * directions work in slices. The file's name says whether it is compressed.
  */
 
-import { Gunzip, Gzip } from 'fflate';
-import { errorMessage } from '../base/errors.ts';
+import { Gzip } from 'fflate';
 import type { Disk } from '../ports/disk.ts';
 import { JuteError, malformedRecordError } from '../wire/jute.ts';
 import { type DataFile, isGzipped, isSnappy, SNAPPY_REFUSAL } from './dataDirectory.ts';
+import { GzipError, GzipReader } from './gzipReader.ts';
 import { failure, type StorageDone } from './storageError.ts';
 
 /** A gzip snapshot that would unpack to more is neither read nor written. */
@@ -109,23 +109,22 @@ export function readSnapshotStream<T>(
   readFrom(0);
 }
 
-/** fflate does not verify gzip's checksum, but the snapshot's own seals cover the same bytes. */
+/** The gzip trailer is not verified, because the snapshot's own seals cover the same bytes. */
 function gunzipper(maxBytes: number): (block: Uint8Array, isLast: boolean) => Uint8Array[] {
-  const output: Uint8Array[] = [];
+  const reader = new GzipReader();
   let unpackedBytes = 0;
-  const gunzip = new Gunzip((bytes) => {
-    unpackedBytes += bytes.length;
-    output.push(bytes);
-  });
   return (block, isLast) => {
+    let output;
     try {
-      gunzip.push(block, isLast);
+      output = [...reader.read(block), ...(isLast ? reader.end() : [])];
     } catch (error) {
-      throw malformedRecordError(`its gzip data is damaged (${errorMessage(error)})`);
+      if (!(error instanceof GzipError)) throw error;
+      throw malformedRecordError(`its gzip data is damaged (${error.message})`);
     }
+    for (const bytes of output) unpackedBytes += bytes.length;
     if (unpackedBytes > maxBytes) {
       throw malformedRecordError(`it unpacks to more than ${maxBytes} bytes`);
     }
-    return output.splice(0);
+    return output;
   };
 }

@@ -3,7 +3,8 @@
  * checksum. Also writes the zip of a data directory.
  */
 
-import { inflateSync, Zip, ZipDeflate } from 'fflate';
+import { Inflate, Zip, ZipDeflate } from 'fflate';
+import { INFLATE_STEP_BYTES, joinChunks } from '../../core/storage/gzipReader.ts';
 import { decodeUtf8 } from '../../core/wire/utf8.ts';
 import { CRC32_START, crc32Bytes, crc32Finish } from '../../core/tree/crc32.ts';
 import type { NamedBytes } from './dataFiles.ts';
@@ -41,6 +42,7 @@ const LOCAL_BYTES = 30;
 const ENCRYPTED = 1;
 const STORED = 0;
 const DEFLATED = 8;
+const FIRST_STEP_BYTES = 512;
 /** Sentinels for a value that is stored in a zip64 record instead. */
 const ZIP64_SENTINEL_16 = 0xffff;
 const ZIP64_SENTINEL_32 = 0xffffffff;
@@ -61,12 +63,30 @@ interface Entry {
  * @throws ZipError
  */
 export function* unzip(archive: Uint8Array, limits = ZIP_LIMITS): Generator<NamedBytes> {
+  for (const { path, sizeBytes, chunks } of openZip(archive, limits))
+    yield { path, bytes: joinChunks(chunks(), sizeBytes) };
+}
+
+export interface ZippedFile {
+  readonly path: string;
+  /** As declared. `chunks` never yields more. */
+  readonly sizeBytes: number;
+  /** Unpacks the file in steps, anew for each call. @throws ZipError */
+  readonly chunks: () => Generator<Uint8Array>;
+}
+
+/** Checks the limits and lists the files, without unpacking anything. @throws ZipError */
+export function openZip(archive: Uint8Array, limits = ZIP_LIMITS): readonly ZippedFile[] {
   const view = new DataView(archive.buffer, archive.byteOffset, archive.byteLength);
   const entries = readEntries(archive, view);
   checkEntries(entries, archive.length, limits);
-  for (const entry of entries) {
-    if (!entry.path.endsWith('/')) yield { path: entry.path, bytes: unpack(archive, view, entry) };
-  }
+  return entries
+    .filter(({ path }) => !path.endsWith('/'))
+    .map((entry) => ({
+      path: entry.path,
+      sizeBytes: entry.sizeBytes,
+      chunks: () => unpack(archive, view, entry),
+    }));
 }
 
 /**
@@ -102,7 +122,11 @@ function readEntries(archive: Uint8Array, view: DataView): readonly Entry[] {
     const extraBytes = view.getUint16(offset + 30, true);
     const commentBytes = view.getUint16(offset + 32, true);
     const pathStart = offset + CENTRAL_BYTES;
-    const path = decodeUtf8(archive.subarray(pathStart, pathStart + pathBytes));
+    // Windows PowerShell's Compress-Archive separates folders with backslashes.
+    const path = decodeUtf8(archive.subarray(pathStart, pathStart + pathBytes)).replaceAll(
+      '\\',
+      '/',
+    );
     if ((view.getUint16(offset + 8, true) & ENCRYPTED) !== 0) {
       throw new ZipError(`${quoted(path)} is encrypted.`);
     }
@@ -158,16 +182,14 @@ function checkEntries(entries: readonly Entry[], archiveBytes: number, limits: Z
 /** Nothing is extracted to disk, but a path that escapes the archive suggests a malicious file. */
 function pathProblem(path: string): string | null {
   if (path === '' || path.includes('\0')) return 'is not a valid file name';
-  if (path.includes('\\'))
-    return 'has a backslash in its name, which the zip format does not allow';
   if (path.startsWith('/') || /^[a-z]:/i.test(path) || path.split('/').includes('..')) {
     return 'points outside of the archive';
   }
   return null;
 }
 
-function unpack(archive: Uint8Array, view: DataView, entry: Entry): Uint8Array {
-  const { path, localOffset, packedBytes, sizeBytes, method, crc } = entry;
+function* unpack(archive: Uint8Array, view: DataView, entry: Entry): Generator<Uint8Array> {
+  const { path, localOffset, packedBytes, sizeBytes, crc } = entry;
   const damaged = new ZipError(
     `${quoted(path)} is damaged in the zip, at byte ${localOffset} of it.`,
   );
@@ -180,26 +202,36 @@ function unpack(archive: Uint8Array, view: DataView, entry: Entry): Uint8Array {
     view.getUint16(localOffset + 28, true);
   const packed = archive.subarray(start, start + packedBytes);
   if (packed.length !== packedBytes) throw damaged;
-  const bytes = inflated(packed, entry);
-  if (
-    bytes.length !== sizeBytes ||
-    crc32Finish(crc32Bytes(CRC32_START, bytes, 0, bytes.length)) !== crc
-  ) {
+  let state = CRC32_START;
+  let doneBytes = 0;
+  for (const chunk of inflate(packed, entry)) {
+    doneBytes += chunk.length;
+    if (doneBytes > sizeBytes) break;
+    state = crc32Bytes(state, chunk, 0, chunk.length);
+    yield chunk;
+  }
+  if (doneBytes !== sizeBytes || crc32Finish(state) !== crc) {
     throw new ZipError(
       `${quoted(path)} is damaged in the zip: its checksum (CRC-32) does not match.`,
     );
   }
-  return method === STORED ? bytes.slice() : bytes;
 }
 
-/** Output is capped at the size declared in the central directory. */
-function inflated(packed: Uint8Array, { path, method, sizeBytes }: Entry): Uint8Array {
-  if (method === STORED) return packed;
-  if (method !== DEFLATED) {
+function* inflate(packed: Uint8Array, { path, method }: Entry): Generator<Uint8Array> {
+  if (method !== STORED && method !== DEFLATED) {
     throw new ZipError(`${quoted(path)} uses an unsupported compression method (${method}).`);
   }
+  const output: Uint8Array[] = [];
+  const inflater = new Inflate((bytes) => output.push(bytes));
   try {
-    return inflateSync(packed, { out: new Uint8Array(sizeBytes) });
+    for (let at = 0; at < packed.length;) {
+      // The first step is short, because many callers only want the first bytes.
+      const step = packed.subarray(at, at === 0 ? FIRST_STEP_BYTES : at + INFLATE_STEP_BYTES);
+      at += step.length;
+      if (method === STORED) output.push(step);
+      else inflater.push(step, at === packed.length);
+      yield* output.splice(0);
+    }
   } catch (error) {
     throw new ZipError(`${quoted(path)} is damaged in the zip: it cannot be unpacked.`, {
       cause: error,

@@ -1,19 +1,24 @@
 /** Unpacks the input files without holding large ones in memory, and sets the size limits. */
 
 import { errorMessage } from '../../core/base/errors.ts';
-import { unzip } from '../data/zipArchive.ts';
-import { gunzip } from './gunzip.ts';
+import { joinChunks } from '../../core/storage/gzipReader.ts';
+import { chunksOf, gunzip, GzipError, isGzip } from './gunzip.ts';
+import { openZip, ZIP_LIMITS, type ZippedFile } from '../data/zipArchive.ts';
 
 /** Maximum unpacked size of all files together. Reading that much takes a few minutes. */
 export const MAX_READ_BYTES = 4 * 1024 ** 3;
 /** Maximum compressed size of a zip, which has to be loaded into memory. */
 const MAX_ZIP_BYTES = 512 * 1024 ** 2;
+/** Zips within zips are loaded too. Together, they may exceed the size of the input by this much. */
+const MAX_NESTED_GROWTH_BYTES = 128 * 1024 ** 2;
 /** Maximum nesting depth of zips. Some archives contain themselves. */
 const MAX_DEPTH = 3;
 
 const ZIP_MAGIC = [0x50, 0x4b, 0x03, 0x04] as const;
-const GZIP_MAGIC = [0x1f, 0x8b] as const;
 const MAGIC_BYTES = 4;
+/** A gzip file ends with the size of its content. */
+const GZIP_SIZE_BYTES = 4;
+const GZIP_SAMPLE_BYTES = 16 * 1024;
 
 /**
  * The subset of `Blob` that the reader needs. It can also be implemented for a file on disk that a
@@ -42,45 +47,119 @@ export interface UnpackedInput {
 export async function unpackInputFiles(
   files: readonly InputFile[],
 ): Promise<readonly UnpackedInput[]> {
-  const totalBytes = files.reduce((sum, { content }) => sum + content.size, 0);
-  if (totalBytes > MAX_READ_BYTES) throw tooLargeError();
+  let nestedBytes = 0;
+  let totalBytes = sizeOf(files);
+  const maxNestedBytes = totalBytes + MAX_NESTED_GROWTH_BYTES;
   const all: UnpackedInput[] = [];
-  for (const file of files) all.push(...(await unpack(file, 1)));
+  async function add(inputs: readonly InputFile[], depth: number): Promise<void> {
+    if (totalBytes > MAX_READ_BYTES) throw tooLargeError();
+    for (const { path, content } of inputs) {
+      const start = new Uint8Array(await content.slice(0, MAGIC_BYTES).arrayBuffer());
+      if (!ZIP_MAGIC.every((byte, at) => start[at] === byte)) {
+        all.push({ path, bytes: content, isGzip: isGzip(start) });
+        continue;
+      }
+      if (depth > MAX_DEPTH) throw new Error(`${path} is nested in too many zips.`);
+      if (depth > 1) nestedBytes += content.size;
+      if (nestedBytes > maxNestedBytes)
+        throw new Error(
+          `${path} exceeds the limit for zips within zips. Unpack the outer one first.`,
+        );
+      const entries = await entriesOf({ path, content });
+      totalBytes += sizeOf(entries) - content.size;
+      await add(entries, depth + 1);
+    }
+  }
+  await add(files, 1);
+  for (const input of all) {
+    if (input.isGzip) totalBytes += (await estimateGunzippedBytes(input.bytes)) - input.bytes.size;
+    if (totalBytes > MAX_READ_BYTES) throw tooLargeError();
+  }
   return all;
 }
+
+const sizeOf = (files: readonly InputFile[]): number =>
+  files.reduce((sum, { content }) => sum + content.size, 0);
 
 export const tooLargeError = (): Error =>
   new Error(
     `These are more than ${MAX_READ_BYTES / 1024 ** 3} GB of logs. Leave out those of other days.`,
   );
 
-async function unpack(
-  { path, content }: InputFile,
-  depth: number,
-): Promise<readonly UnpackedInput[]> {
-  const start = new Uint8Array(await content.slice(0, MAGIC_BYTES).arrayBuffer());
-  const startsWith = (magic: readonly number[]): boolean =>
-    magic.every((byte, at) => start[at] === byte);
-  if (!startsWith(ZIP_MAGIC)) return [{ path, bytes: content, isGzip: startsWith(GZIP_MAGIC) }];
-  if (depth > MAX_DEPTH) throw new Error(`${path} is nested in too many zips.`);
+/**
+ * The size that a gzip file declares. A truncated file ends in arbitrary bytes, so the size counts only if the start
+ * of the file expands at a similar rate. Reading enforces the limit for the others.
+ */
+async function estimateGunzippedBytes(packed: ByteSource): Promise<number> {
+  let sampleBytes = 0;
+  try {
+    for await (const chunk of gunzip(chunksOf(packed.slice(0, GZIP_SAMPLE_BYTES).stream())))
+      sampleBytes += chunk.length;
+  } catch (error) {
+    // The sample of a longer file is cut off.
+    if (!(error instanceof GzipError)) throw error;
+  }
+  if (packed.size <= GZIP_SAMPLE_BYTES) return sampleBytes;
+  const declaredBytes = new DataView(
+    await packed.slice(packed.size - GZIP_SIZE_BYTES).arrayBuffer(),
+  ).getUint32(0, true);
+  return declaredBytes / packed.size <= (2 * sampleBytes) / GZIP_SAMPLE_BYTES
+    ? declaredBytes
+    : packed.size;
+}
+
+async function entriesOf({ path, content }: InputFile): Promise<readonly InputFile[]> {
   if (content.size > MAX_ZIP_BYTES) {
     throw new Error(`${path} is larger than ${MAX_ZIP_BYTES / 1024 ** 2} MB. Unpack it first.`);
   }
   const archive = new Uint8Array(await content.arrayBuffer());
-  const all: UnpackedInput[] = [];
-  for (const entry of entriesOf(path, archive)) all.push(...(await unpack(entry, depth + 1)));
-  return all;
+  try {
+    // Entries are streamed, and the caller limits their total size.
+    const entries = openZip(archive, { ...ZIP_LIMITS, entryBytes: Infinity, totalBytes: Infinity });
+    return entries.map((entry) => ({
+      path: `${path}/${entry.path}`,
+      content: zippedRange(path, entry, 0, entry.sizeBytes),
+    }));
+  } catch (error) {
+    throw unpackError(path, error);
+  }
 }
 
-function* entriesOf(path: string, archive: Uint8Array): Generator<InputFile> {
-  try {
-    for (const entry of unzip(archive)) {
-      yield { path: `${path}/${entry.path}`, content: new Blob([entry.bytes.slice()]) };
+const unpackError = (path: string, cause: unknown): Error =>
+  new Error(`${path} cannot be unpacked. ${errorMessage(cause)}`, { cause });
+
+/** A range of a file in a zip, which is unpacked each time it is read. */
+function zippedRange(zipPath: string, file: ZippedFile, from: number, to: number): ByteSource {
+  const size = Math.max(0, to - from);
+  function* read(): Generator<Uint8Array, void> {
+    let at = 0;
+    try {
+      for (const chunk of file.chunks()) {
+        const part = chunk.subarray(Math.max(0, from - at), to - at);
+        if (part.length > 0) yield part;
+        at += chunk.length;
+        // The checksum is verified after the last chunk.
+        if (at >= to && to < file.sizeBytes) return;
+      }
+    } catch (error) {
+      throw unpackError(zipPath, error);
     }
-  } catch (error) {
-    const why = errorMessage(error);
-    throw new Error(`${path} cannot be unpacked. ${why}`, { cause: error });
   }
+  return {
+    size,
+    slice: (start, end = size) =>
+      zippedRange(zipPath, file, from + start, Math.min(to, from + end)),
+    arrayBuffer: () => Promise.resolve(joinChunks(read(), size).buffer),
+    stream() {
+      const chunks = read();
+      const pull = (controller: ReadableStreamDefaultController<Uint8Array>): void => {
+        const next = chunks.next();
+        if (next.done === true) controller.close();
+        else controller.enqueue(next.value);
+      };
+      return new ReadableStream({ pull }, { highWaterMark: 0 });
+    },
+  };
 }
 
 /**
@@ -89,25 +168,10 @@ function* entriesOf(path: string, archive: Uint8Array): Generator<InputFile> {
  * @throws GzipError after the last good chunk of a damaged gzip file
  */
 export function streamContent(
-  { bytes, isGzip }: UnpackedInput,
+  input: UnpackedInput,
   onRead: (sizeBytes: number) => void = () => {},
   fromBytes = 0,
 ): AsyncGenerator<Uint8Array> {
-  const chunks = streamChunks(bytes.slice(fromBytes), onRead);
-  return isGzip ? gunzip(chunks) : chunks;
-}
-
-async function* streamChunks(
-  bytes: ByteSource,
-  onRead: (sizeBytes: number) => void,
-): AsyncGenerator<Uint8Array> {
-  const reader = bytes.stream().getReader();
-  try {
-    for (let next = await reader.read(); !next.done; next = await reader.read()) {
-      onRead(next.value.length);
-      yield next.value;
-    }
-  } finally {
-    await reader.cancel();
-  }
+  const chunks = chunksOf(input.bytes.slice(fromBytes).stream(), onRead);
+  return input.isGzip ? gunzip(chunks) : chunks;
 }

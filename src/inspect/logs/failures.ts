@@ -204,7 +204,10 @@ const TABLE = {
   wrongJava: {
     kind: 'wrongJava',
     certainty: 'likely',
-    patterns: [/NoSuchMethodError|NoClassDefFoundError|UnsupportedClassVersionError/],
+    patterns: [
+      /^(?!Unable to load jetty)/,
+      /NoSuchMethodError|NoClassDefFoundError|UnsupportedClassVersionError/,
+    ],
     title: '{servers} could not load a Java class or method: {reason}.',
     cause: 'The Java version or the class path does not fit this build of ZooKeeper.',
     remedy:
@@ -391,6 +394,15 @@ const TABLE = {
   },
 
   // Refused clients.
+  noClientPort: {
+    kind: 'noClientPort',
+    certainty: 'certain',
+    patterns: [/^No client port is open/],
+    title: '{servers} had no client port, so no client could connect there.',
+    cause: 'Since 3.5, a server starts and votes even if its configuration names no client port.',
+    remedy:
+      'Set clientPort=2181, or end each server.N line with ;2181. In Docker’s image, those lines come from ZOO_SERVERS.',
+  },
   serverLagging: {
     kind: 'clientAhead',
     certainty: 'likely',

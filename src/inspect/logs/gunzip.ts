@@ -1,50 +1,43 @@
-/**
- * Streams the content of a gzip file. Browsers' `DecompressionStream` stops with an error after the first member, but
- * `cat a.gz b.gz` and `gzip >> file` make files with several. Pure.
- */
+/** Applies the gzip reader to streams and to whole files. */
 
-import { Gunzip } from 'fflate';
-import { CRC32_START, crc32Bytes, crc32Finish } from '../../core/tree/crc32.ts';
+import { GzipError, GzipReader, joinChunks } from '../../core/storage/gzipReader.ts';
 
-/** Deflate expands data by a factor of at most about 1000, so one step produces at most 16 MB. */
-const STEP_BYTES = 16 * 1024;
-/** A member ends with the CRC-32 and the size of its content. */
-const TRAILER_BYTES = 8;
+export { GzipError };
 
-/** The data is not gzip, or is damaged or cut off. Everything before that point has been yielded. */
-export class GzipError extends Error {
-  override readonly name = 'GzipError';
+export const isGzip = ([first, second]: Uint8Array): boolean => first === 0x1f && second === 0x8b;
+
+/** @throws GzipError after the last good chunk */
+export async function* gunzip(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const reader = new GzipReader();
+  for await (const chunk of chunks) yield* reader.read(chunk);
+  yield* reader.end();
+  reader.verify();
 }
 
-export async function* gunzip(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  const output: Uint8Array[] = [];
-  let crc = CRC32_START;
-  let tail = new Uint8Array(0);
-  const inflater = new Gunzip((data) => {
-    crc = crc32Bytes(crc, data, 0, data.length);
-    output.push(data);
-  });
-  inflater.onmember = () => {
-    crc = CRC32_START;
-  };
-  function* push(step: Uint8Array, isLast: boolean): Generator<Uint8Array> {
-    try {
-      inflater.push(step, isLast);
-    } catch (error) {
-      yield* output;
-      throw new GzipError('The compressed data is damaged.', { cause: error });
-    }
-    yield* output.splice(0);
+/** Returns null as soon as the content exceeds `maxBytes`. @throws GzipError */
+export async function gunzipUpTo(bytes: Uint8Array, maxBytes: number): Promise<Uint8Array | null> {
+  const chunks: Uint8Array[] = [];
+  let sizeBytes = 0;
+  for await (const chunk of gunzip(chunksOf(new Blob([bytes.slice()]).stream()))) {
+    sizeBytes += chunk.length;
+    if (sizeBytes > maxBytes) return null;
+    chunks.push(chunk);
   }
-  for await (const chunk of chunks) {
-    tail = Uint8Array.from([...tail, ...chunk.subarray(-TRAILER_BYTES)].slice(-TRAILER_BYTES));
-    for (let at = 0; at < chunk.length; at += STEP_BYTES) {
-      yield* push(chunk.subarray(at, at + STEP_BYTES), false);
+  return joinChunks(chunks, sizeBytes);
+}
+
+/** Safari's streams are not iterable. `onRead` receives the size of each chunk. */
+export async function* chunksOf(
+  stream: ReadableStream<Uint8Array>,
+  onRead?: (sizeBytes: number) => void,
+): AsyncGenerator<Uint8Array> {
+  const reader = stream.getReader();
+  try {
+    for (let next = await reader.read(); !next.done; next = await reader.read()) {
+      onRead?.(next.value.length);
+      yield next.value;
     }
+  } finally {
+    await reader.cancel();
   }
-  yield* push(new Uint8Array(0), true);
-  // fflate does not verify trailers. Checking the last one detects a truncated file.
-  const expected =
-    tail.length < TRAILER_BYTES ? null : new DataView(tail.buffer).getUint32(0, true);
-  if (expected !== crc32Finish(crc)) throw new GzipError('The checksum does not match.');
 }

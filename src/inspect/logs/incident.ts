@@ -72,7 +72,14 @@ export interface IncidentFile {
   readonly problem: string | null;
 }
 
-export type FileKind = 'log' | 'collector' | 'status' | 'configuration' | 'data' | 'other';
+export type FileKind =
+  | 'log'
+  | 'client'
+  | 'collector'
+  | 'status'
+  | 'configuration'
+  | 'data'
+  | 'other';
 
 export interface IncidentServer {
   /** Unique in the incident: its `myid`, or an unused number if that is unknown or shared with another server. */
@@ -163,6 +170,8 @@ export type CauseKind =
   | 'failedStart'
   | 'doubledId'
   | 'wrongMembers'
+  | 'splitEnsemble'
+  | 'noClientPort'
   | 'expiredSession'
   | 'twoOwners'
   | 'tooManyConnections'

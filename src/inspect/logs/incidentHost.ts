@@ -44,6 +44,8 @@ interface FilePart {
   readonly read: ScannedFile;
   readonly path: string;
   readonly source: LogSource | null;
+  /** A client's log is listed, but has no `source` to analyse. */
+  readonly isClient?: boolean;
 }
 
 const NO_OWNER: Owner = { server: null, reason: 'nothing shows which server it belongs to' };
@@ -120,7 +122,10 @@ export class IncidentHost implements IncidentAnalyzer {
       ...(initial && { members: { voters: initial.voters, observers: initial.observers ?? [] } }),
       span: mergeSpans(servers.flatMap(({ covered }) => covered)),
       film: withPauses(buildReplayBatches(lanes, clocks, merged.members), finding),
-      finding: withoutFalseAllClear(finding, this.#parts),
+      finding:
+        lanes.length === 0
+          ? withClientHint(finding, this.#parts)
+          : withoutFalseAllClear(finding, this.#parts),
     });
   }
 
@@ -134,6 +139,12 @@ export class IncidentHost implements IncidentAnalyzer {
     const from = Math.max(1, line - beforeCount);
     return { from, lines: await readLines(part.read, from, line + afterCount) };
   }
+}
+
+function withClientHint(finding: Finding, parts: readonly FilePart[]): Finding {
+  const client = parts.find(({ isClient }) => isClient === true);
+  if (client === undefined) return finding;
+  return { ...finding, summary: `${finding.summary} ${client.path} is the log of a client.` };
 }
 
 /**
@@ -175,7 +186,8 @@ function partsOf(read: ScannedFile): readonly FilePart[] {
   return sources.map((source) => ({
     read,
     path: sources.length === 1 ? content.path : `${content.path} (${source.from || 'no name'})`,
-    source,
+    source: source.isClient ? null : source,
+    isClient: source.isClient,
   }));
 }
 
@@ -234,7 +246,7 @@ function ownerOf(
 }
 
 function fileOf(
-  { path, read, source }: FilePart,
+  { path, read, source, isClient = false }: FilePart,
   { server, reason, isRepeated }: FoundOwner,
   log: LogPart | undefined,
   { zoneMinutes }: Corrections,
@@ -242,12 +254,12 @@ function fileOf(
   const { sizeBytes, lineCount, parsed, problem } = read;
   return {
     path,
-    kind: parsed?.kind ?? 'log',
+    kind: parsed?.kind ?? (isClient ? 'client' : 'log'),
     sizeBytes,
     lineCount,
     span: log === undefined ? null : { fromMs: log.source.firstMs, toMs: log.source.lastMs },
     server,
-    serverReason: reason,
+    serverReason: isClient ? 'only the logs of servers are analysed' : reason,
     assumedZoneMinutes: source === null || source.isZoned ? null : zoneMinutes,
     problem: isRepeated
       ? 'It has the same lines as another file.'

@@ -45,6 +45,7 @@ export interface ServerLanes {
 
 /** Maximum overlap between two logs of the same server. Rotated logs may share a few lines. */
 const MAX_OVERLAP_MS = 2_000;
+const STARTED_TOGETHER_MS = 60_000;
 /**
  * Matches rotation suffixes, as in `zookeeper.log.3.gz`, `zookeeper.log.2026-12-22` and
  * `zookeeper-2026-12-22.log`.
@@ -144,8 +145,16 @@ function canBeOneServer(one: LogPart, other: LogPart): boolean {
   if (port !== null && otherPort !== null && port !== otherPort) return false;
   // Without dates, the logs of two days look as if they were written at the same time.
   if (one.source.missingDate === 'date' || other.source.missingDate === 'date') return true;
+  // The log of an idle standalone server is too short for the overlap to tell.
+  const startedTogether =
+    Math.abs(standaloneStartMs(one) - standaloneStartMs(other)) < STARTED_TOGETHER_MS;
+  if (startedTogether && (stemOf(one) !== stemOf(other) || overlapMs(one, other) > 0)) return false;
   return overlapMs(one, other) <= MAX_OVERLAP_MS;
 }
+
+const standaloneStartMs = ({ source }: LogPart): number =>
+  source.facts.find(({ event }) => event.type === 'started' && event.isStandalone === true)
+    ?.timeMs ?? NaN;
 
 function electionPortOf({ source }: LogPart): string | null {
   for (const { event } of source.facts) {

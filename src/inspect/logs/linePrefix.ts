@@ -81,3 +81,25 @@ function parseTimedPrefix(text: string): Prefix | null {
   }
   return /[ \t]/.test(text.charAt(timestamp.end)) ? { ...prefix, end: timestamp.end + 1 } : null;
 }
+
+const DIGITS = /\d+/y;
+
+/**
+ * Returns the length of a prefix of `text` that is like the `known` one, or 0. Numbers may differ, except in the name
+ * of the origin. `grep -A` writes `-` in place of `:`.
+ */
+export function matchKnownPrefix(text: string, known: string, origin: string): number {
+  let at = 0;
+  for (let knownAt = 0; knownAt < known.length;) {
+    const isOrigin = origin !== '' && known.startsWith(origin, knownAt);
+    const number = isOrigin ? undefined : matchAt(DIGITS, known, knownAt)?.[0];
+    const expected = isOrigin ? origin : (number ?? known.charAt(knownAt));
+    const isSame = text.startsWith(expected, at) || (expected === ':' && text[at] === '-');
+    const found =
+      number === undefined ? (isSame ? expected : undefined) : matchAt(DIGITS, text, at)?.[0];
+    if (found === undefined) return 0;
+    at += found.length;
+    knownAt += expected.length;
+  }
+  return at;
+}

@@ -1,9 +1,10 @@
 /** Joins the lines of a log into entries: a message with the exceptions below it. Pure. */
 
-import { isStackFrame, type LogLine, parseLogLine } from './logLine.ts';
+import { matchKnownPrefix } from './linePrefix.ts';
+import { isStackFrame, type LogLine, parseLogLine, withoutColours } from './logLine.ts';
 import { completeTimestamp, RolloverCounter } from './missingDates.ts';
 import { translateTabkeeperMessage } from './tabkeeperMessages.ts';
-import type { Level } from './textLayout.ts';
+import type { LayoutRecord, Level } from './textLayout.ts';
 import type { MissingDate } from './timestamps.ts';
 
 export interface LogEntry {
@@ -23,6 +24,8 @@ export interface LogEntry {
   readonly myid: number | null;
   /** Empty if the layout has none. */
   readonly thread: string;
+  /** Empty if the layout has none. */
+  readonly logger: string;
   /** The message, without the thread and logger names. */
   readonly message: string;
   /** The continuation lines, excluding stack frames. */
@@ -55,6 +58,10 @@ const MAX_ORIGIN_COUNT = 200;
 const UNCAUGHT =
   /^(?:Exception in thread "(.*?)" |Terminating due to |(?=java\.lang\.OutOfMemoryError))/;
 
+const EXCEPTION = /^(?:Caused by: )?(?:[\w$]+\.)*[\w$]*(?:Exception|Error)(?::|$)/;
+/** The lines of one stack trace are logged within this time. */
+const SAME_TRACE_MS = 100;
+
 /** The state for one origin. The lines of several containers may alternate. */
 interface Origin {
   readonly name: string;
@@ -63,6 +70,8 @@ interface Origin {
   open: (LogEntry & { readonly trace: string[] }) | null;
   /** The text received so far of a line that the collector split. */
   partial: string;
+  /** What the collector put before the last entry. */
+  prefix: string;
 }
 
 export class EntryJoiner {
@@ -74,7 +83,7 @@ export class EntryJoiner {
   }
 
   line(text: string, number: number): void {
-    let line = parseLogLine(text);
+    let line = this.#withoutKnownPrefix(parseLogLine(text), text);
     const origin = this.#origin(line.from);
     if (line.isPartial) {
       if (origin.partial.length < MAX_JOINED_CHARACTERS) origin.partial += line.text;
@@ -95,11 +104,26 @@ export class EntryJoiner {
     for (const origin of this.#origins.values()) this.#open(origin, null);
   }
 
+  /** Some prefixes, such as a pod's bare name, are recognizable only before a timestamp, which a stack trace lacks. */
+  #withoutKnownPrefix(line: LogLine, original: string): LogLine {
+    if (line.isPartial || (line.record !== null && !isTraceLine(line.record.message))) return line;
+    const text = withoutColours(original);
+    let best = line;
+    let bestLength = line.record === null ? 0 : text.length - line.text.length;
+    for (const { name, prefix } of this.#origins.values()) {
+      const length = matchKnownPrefix(text, prefix, name);
+      if (length <= bestLength) continue;
+      bestLength = length;
+      best = { ...line, from: name, text: text.slice(length), record: null };
+    }
+    return best;
+  }
+
   #origin(name: string): Origin {
     const known = this.#origins.get(name);
     if (known !== undefined) return known;
     if (name !== '' && this.#origins.size >= MAX_ORIGIN_COUNT) return this.#origin('');
-    const origin = { name, clock: new RolloverCounter(), open: null, partial: '' };
+    const origin = { name, clock: new RolloverCounter(), open: null, partial: '', prefix: '' };
     this.#origins.set(name, origin);
     return origin;
   }
@@ -107,7 +131,7 @@ export class EntryJoiner {
   /** Returns false if the line starts no entry. */
   #startEntry(
     origin: Origin,
-    { record, collectedAt }: LogLine,
+    { record, collectedAt, text: content }: LogLine,
     text: string,
     line: number,
   ): boolean {
@@ -115,17 +139,25 @@ export class EntryJoiner {
     const timestamp =
       record.timestamp === null ? collectedAt : completeTimestamp(record.timestamp, collectedAt);
     if (timestamp === null) return false;
+    const timeMs = origin.clock.next(timestamp);
+    if (origin.open !== null && continuesTrace(origin.open, record, timeMs)) {
+      this.#addToTrace(origin, record.message);
+      return true;
+    }
+    const whole = content.length === text.length ? '' : withoutColours(text);
+    origin.prefix = whole.endsWith(content) ? whole.slice(0, -content.length) : '';
     const translated = translateTabkeeperMessage(record);
     this.#open(origin, {
       from: origin.name,
       line,
       text,
-      timeMs: origin.clock.next(timestamp),
+      timeMs,
       isZoned: timestamp.zoneMinutes !== null,
       missingDate: timestamp.missing,
       level: record.level,
       myid: record.myid,
       thread: translated?.thread ?? record.thread,
+      logger: record.logger,
       message: translated?.message ?? record.message.trimEnd(),
       trace: translated?.exception === undefined ? [] : [translated.exception],
     });
@@ -168,4 +200,19 @@ export class EntryJoiner {
     origin.open = entry;
     if (previous !== null) this.#listener.entry(previous);
   }
+}
+
+const isTraceLine = (message: string): boolean =>
+  isStackFrame(message.trimStart()) || EXCEPTION.test(message);
+
+/** Some appenders repeat the header of an entry before every line of its stack trace. */
+function continuesTrace(
+  open: LogEntry,
+  { level, thread, logger, message }: LayoutRecord,
+  timeMs: number,
+): boolean {
+  const hasSameHeader = level === open.level && thread === open.thread && logger === open.logger;
+  if (!hasSameHeader || Math.abs(timeMs - open.timeMs) > SAME_TRACE_MS) return false;
+  if (isStackFrame(message.trimStart()) || message.startsWith('Caused by: ')) return true;
+  return open.trace.length === 0 && EXCEPTION.test(message) && !EXCEPTION.test(open.message);
 }

@@ -34,7 +34,7 @@ export const SETTINGS = ['tickTime', 'initLimit', 'syncLimit'] as const;
 export type Setting = (typeof SETTINGS)[number];
 
 type StartEvent =
-  | { readonly type: 'started' }
+  | { readonly type: 'started'; readonly isStandalone?: true }
   | { readonly type: 'version'; readonly version: string }
   | { readonly type: 'host'; readonly host: string }
   /** The server bound its election address. */

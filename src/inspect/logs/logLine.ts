@@ -64,6 +64,12 @@ export function parseLogLine(
       continue;
     }
     parsed.record = parseTextLayout(text, parsed.collectedAt !== null);
+    const inner = parsed.record?.message ?? '';
+    // Some collectors give every line a time and a level of their own.
+    if (/^\d{4}-/.test(inner) && parseTextLayout(inner, false) !== null) {
+      parsed.text = text.slice(text.lastIndexOf(inner));
+      continue;
+    }
     const prefix = parsed.record === null ? parsePrefix(text) : null;
     if (prefix === null) break;
     parsed.text = text.slice(prefix.end);
@@ -80,5 +86,5 @@ const STACK_FRAME = /^(?:#011)*(?:at [^\s(]+\(|\.\.\. \d+ )/;
 /** Whether the text, without its indentation, is a line such as `at Class.method(Class.java:1)`. */
 export const isStackFrame = (text: string): boolean => STACK_FRAME.test(text);
 
-const withoutColours = (text: string): string =>
+export const withoutColours = (text: string): string =>
   text.includes('\x1b') ? text.replace(COLOURS, '') : text;

@@ -13,6 +13,7 @@ import {
 import { EntryJoiner, type LogEntry } from './logEntries.ts';
 import { LineSplitter } from './lineSplitter.ts';
 import type { LogLine } from './logLine.ts';
+import { ProcessTraits } from './processTraits.ts';
 import { type MissingDate, type Timestamp, toEpochMs, roundToDays } from './timestamps.ts';
 
 /** A period without any log line. */
@@ -47,6 +48,8 @@ export interface LogSource {
   /** The ids of the servers whose lines are mixed in this source; empty if there is only one. */
   readonly mixedMyids: readonly number[];
   readonly entryCount: number;
+  /** An application wrote it, with a ZooKeeper client and no server. */
+  readonly isClient: boolean;
 }
 
 /** Shorter silences are normal in every log. */
@@ -127,6 +130,7 @@ class SourceReader {
     this.#pauses.push({ ...pause, collectedAt: this.#collectedAt });
   });
   readonly #facts = new FactStore();
+  readonly #traits = new ProcessTraits();
   readonly #silences = new BoundedList<Silence>(MAX_SILENCE_COUNT);
   readonly #myids = new Map<number, number>();
   #pauses: PendingPause[] = [];
@@ -154,6 +158,11 @@ class SourceReader {
     this.#noteMyid(entry);
     if (SERVER_START.test(entry.message)) this.#startedMs = entry.timeMs;
     this.#facts.add(entry);
+    this.#traits.add(entry);
+    if (this.#traits.lacksClientPort(entry)) {
+      // ZooKeeper logs no warning, so this adds the one of `tabkeeper server`.
+      this.#facts.add({ ...entry, level: 'warn', message: 'No client port is open' });
+    }
     this.#previous = entry;
   }
 
@@ -177,6 +186,7 @@ class SourceReader {
       myid: mostFrequent(this.#myids),
       mixedMyids: mixedIn(this.#myids),
       entryCount: this.#entryCount,
+      isClient: this.#traits.isClient,
     };
   }
 

@@ -36,7 +36,10 @@ const LEARNER_CLOSED = /closing socket to learner (?<learner>\d+)/;
 
 /** Patterns by the first word of the message. Most lines start with none of these words, so they cost one look-up. */
 const PATTERNS: Readonly<Record<string, readonly Pattern[]>> = {
-  Starting: [{ text: /^Starting (?:quorum peer|server$)/, read: () => ({ type: 'started' }) }],
+  Starting: [
+    { text: /^Starting quorum peer/, read: () => ({ type: 'started' }) },
+    { text: /^Starting server$/, read: () => ({ type: 'started', isStandalone: true }) },
+  ],
   Server: [
     {
       text: /^Server environment:zookeeper\.version=(?<version>\d+\.\d+\.\d+)/,

@@ -25,7 +25,8 @@ const ROUTINE: readonly RegExp[] = [
   /: \d+ participants tolerate no more failures than /,
   /: only one server\.N line: /,
   /: peerType=\w+, but the server\.N line says /,
-  // The AdminServer's Jetty.
+  // The AdminServer's Jetty, which is optional. Debian's package lacks a part of it.
+  /^Unable to load jetty, not starting JettyAdminServer/,
   /^\S+ contextPath ends with |^Empty contextPath|^\S+ has uncovered http methods/,
 
   // Normal steps of joining a leader. Any other gap in the zxids is not routine.

@@ -34,7 +34,8 @@ const LEVELS: ReadonlyMap<string, Level> = new Map([
 /** Text in brackets. Thread names have brackets of their own: `[QuorumPeer[myid=1](plain=[::]:2181)]`. */
 const BRACKETED = String.raw`\[((?:[^[\]]|\[[^[\]]*\])*)\]`;
 const SEPARATOR = String.raw`[ \t]*(?:[-|:][ \t]+)?`;
-const MYID = String.raw`\[myid[:=]? ?(-?\d*)\]`;
+/** A client puts its server's address here. */
+const MYID = String.raw`\[myid[:=]? ?([\w.:-]*)\]`;
 const LEVEL = String.raw`\[?(${[...LEVELS.keys()].join('|')})\b(?: *\])?`;
 
 /**
@@ -45,6 +46,8 @@ const UP_TO_LEVEL = new RegExp(
   `${SEPARATOR}(?:${MYID}${SEPARATOR})?(?:${BRACKETED}${SEPARATOR})?${LEVEL}:?(?:[ \\t]+|$|(?=\\[))`,
   'y',
 );
+/** Homebrew's layout has the class before the level: `QuorumPeerMain [WARN] `. */
+const CLASS_BEFORE_LEVEL = / +((?:[a-z]\w*\.)*[A-Z][\w$]*)(?= \[[A-Z]{4,5} ?\])/y;
 /** ZooKeeper's own layout: `[thread:Class@12] - `. */
 const THREAD_AND_CLASS = /\[(.{0,400}?):([\w$.?]+)@[\d?]+\] -(?: |$)/y;
 /**
@@ -83,7 +86,8 @@ const COLUMNS = /\| ([^|]*) \| (.*) \| (\S+)$/y;
 export function parseTextLayout(text: string, isTimeOptional: boolean): LayoutRecord | null {
   const leading = parseTime(text, 0);
   const head = matchAt(UP_TO_LEVEL, text, leading?.end ?? 0);
-  if (head === null) return null;
+  if (head === null)
+    return leading === null ? null : parseClassFirst(text, leading.timestamp, leading.end);
   const header: Header = {
     timestamp: leading?.timestamp ?? null,
     level: LEVELS.get(head[3] ?? '') ?? 'debug',
@@ -94,6 +98,21 @@ export function parseTextLayout(text: string, isTimeOptional: boolean): LayoutRe
   };
   parseAfterLevel(text, UP_TO_LEVEL.lastIndex, header);
   return header.timestamp === null && !isTimeOptional ? null : header;
+}
+
+function parseClassFirst(text: string, timestamp: Timestamp, from: number): LayoutRecord | null {
+  const logger = matchAt(CLASS_BEFORE_LEVEL, text, from)?.[1];
+  if (logger === undefined) return null;
+  const level = LEVELS.get(matchAt(UP_TO_LEVEL, text, CLASS_BEFORE_LEVEL.lastIndex)?.[3] ?? '');
+  if (level === undefined) return null;
+  return {
+    timestamp,
+    level,
+    myid: null,
+    thread: '',
+    logger,
+    message: text.slice(UP_TO_LEVEL.lastIndex),
+  };
 }
 
 /** Null for a name that is not a level. */

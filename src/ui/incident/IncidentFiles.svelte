@@ -18,6 +18,7 @@
 
   const KINDS = {
     log: 'server log',
+    client: 'client log',
     collector: 'GC log',
     status: 'status output',
     configuration: 'configuration',

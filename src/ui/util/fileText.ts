@@ -1,5 +1,6 @@
 /** Reads the text of a chosen file, which can be in any Unicode encoding. Refuses all others. */
 
+import { gunzipUpTo, GzipError, isGzip } from '../../inspect/logs/gunzip.ts';
 import { sizeText } from './sizeText.ts';
 
 /** The longest text that Chromium can hold. */
@@ -14,35 +15,15 @@ export async function fileText(bytes: Uint8Array, maxBytes = MAX_TEXT_BYTES): Pr
   return decodeUnicode(isGzip(bytes) ? await decompress(bytes, maxBytes) : bytes);
 }
 
-const isGzip = ([first, second]: Uint8Array): boolean => first === 0x1f && second === 0x8b;
-
 async function decompress(bytes: Uint8Array, maxBytes: number): Promise<Uint8Array> {
-  const compressed = new Blob([bytes.slice()]).stream();
-  const reader = compressed.pipeThrough(new DecompressionStream('gzip')).getReader();
-  const chunks: Uint8Array<ArrayBuffer>[] = [];
-  let sizeBytes = 0;
-  for (;;) {
-    const { done, value } = await next(reader);
-    if (done) return new Uint8Array(await new Blob(chunks).arrayBuffer());
-    chunks.push(value);
-    sizeBytes += value.length;
-    if (sizeBytes <= maxBytes) continue;
-    await reader.cancel();
-    throw new Error(
-      `The file decompresses to more than ${sizeText(maxBytes)}, which is too large.`,
-    );
-  }
-}
-
-async function next(
-  reader: ReadableStreamDefaultReader<Uint8Array<ArrayBuffer>>,
-): Promise<ReadableStreamReadResult<Uint8Array<ArrayBuffer>>> {
   try {
-    return await reader.read();
+    const content = await gunzipUpTo(bytes, maxBytes);
+    if (content !== null) return content;
   } catch (error) {
-    // The stream has no other source, so every error is about these bytes.
+    if (!(error instanceof GzipError)) throw error;
     throw new Error('The gzip file is corrupt or truncated.', { cause: error });
   }
+  throw new Error(`The file decompresses to more than ${sizeText(maxBytes)}, which is too large.`);
 }
 
 function decodeUnicode(bytes: Uint8Array): string {

@@ -1,21 +1,21 @@
 /** Reads the text of a file that may be compressed with gzip, up to a limit, and without holding the rest. */
 
-const GZIP = [0x1f, 0x8b];
+import { chunksOf, gunzip, GzipError, isGzip } from '../../inspect/logs/gunzip.ts';
 
 /** At most the first `maxLength` characters, and the rest of the piece in which they end. */
 export async function beginningOf(file: File, maxLength: number): Promise<string> {
-  const head = new Uint8Array(await file.slice(0, GZIP.length).arrayBuffer());
-  const isPacked = GZIP.every((byte, at) => head[at] === byte);
-  const bytes = isPacked
-    ? file.stream().pipeThrough(new DecompressionStream('gzip'))
-    : file.stream();
-  const reader = bytes.pipeThrough(new TextDecoderStream()).getReader();
+  const head = new Uint8Array(await file.slice(0, 2).arrayBuffer());
+  const chunks = chunksOf(file.stream());
+  const decoder = new TextDecoder();
   let text = '';
-  while (text.length < maxLength) {
-    const { done, value } = await reader.read();
-    if (done) return text;
-    text += value;
+  try {
+    for await (const chunk of isGzip(head) ? gunzip(chunks) : chunks) {
+      text += decoder.decode(chunk, { stream: true });
+      if (text.length >= maxLength) return text;
+    }
+  } catch (error) {
+    if (!(error instanceof GzipError)) throw error;
+    throw new Error(`${file.name} is corrupt or truncated.`, { cause: error });
   }
-  await reader.cancel();
-  return text;
+  return text + decoder.decode();
 }

@@ -5,6 +5,7 @@
 
 import { sizeText } from '../util/sizeText.ts';
 import { errorMessage } from '../../core/base/errors.ts';
+import { gunzipUpTo, GzipError, isGzip } from '../../inspect/logs/gunzip.ts';
 import {
   toEditorJson,
   toEditorText,
@@ -152,50 +153,20 @@ export function textOf(data: Uint8Array): string | null {
   }
 }
 
-const isGzip = (data: Uint8Array): boolean => data[0] === 0x1f && data[1] === 0x8b;
-
 /** The decompressed bytes, or why that failed. */
 async function decompress(data: Uint8Array): Promise<Uint8Array | string> {
-  const chunks: Uint8Array[] = [];
-  let sizeBytes = 0;
-  const reader = pipeBytes(data, new DecompressionStream('gzip')).getReader();
   try {
-    for (;;) {
-      const { done, value } = await reader.read();
-      if (done) return concat(chunks, sizeBytes);
-      sizeBytes += value.length;
-      if (sizeBytes > MAX_DECOMPRESSED_BYTES) {
-        await reader.cancel();
-        return 'This data decompresses to more than 16 MiB, which is too large to show.';
-      }
-      chunks.push(value);
-    }
+    const content = await gunzipUpTo(data, MAX_DECOMPRESSED_BYTES);
+    return content ?? 'This data decompresses to more than 16 MiB, which is too large to show.';
   } catch (error) {
-    // The stream has no other source, so every error is about these bytes.
-    return `This gzip data is corrupt: ${errorMessage(error)}`;
+    if (!(error instanceof GzipError)) throw error;
+    return `This gzip data is corrupt: ${error.message}`;
   }
 }
 
 async function compress(data: Uint8Array): Promise<Uint8Array> {
-  const compressed = new Response(pipeBytes(data, new CompressionStream('gzip')));
-  return new Uint8Array(await compressed.arrayBuffer());
-}
-
-function pipeBytes(
-  data: Uint8Array,
-  transform: CompressionStream | DecompressionStream,
-): ReadableStream<Uint8Array<ArrayBuffer>> {
-  return new Blob([data.slice()]).stream().pipeThrough(transform);
-}
-
-function concat(chunks: readonly Uint8Array[], sizeBytes: number): Uint8Array {
-  const all = new Uint8Array(sizeBytes);
-  let at = 0;
-  for (const chunk of chunks) {
-    all.set(chunk, at);
-    at += chunk.length;
-  }
-  return all;
+  const compressed = new Blob([data.slice()]).stream().pipeThrough(new CompressionStream('gzip'));
+  return new Uint8Array(await new Response(compressed).arrayBuffer());
 }
 
 const PREVIEW_BYTES = 120;

@@ -1,6 +1,6 @@
 /** The versions of Apache ZooKeeper that the tests run, and the Java commands that start them. */
 
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { jarFolder, ZOOKEEPER_POM } from '../../../scripts/mavenJars.mjs';
 
@@ -25,10 +25,10 @@ function parseVersion(text: string): ApacheVersion {
 }
 
 /** The server, the Java client and their libraries. */
-function apacheClassPath(version: ApacheVersion): string {
-  if (version === '3.8.0') return DEBIAN_JARS.join(':');
+function apacheJars(version: ApacheVersion): readonly string[] {
+  if (version === '3.8.0') return DEBIAN_JARS;
   const folder = jarFolder(ZOOKEEPER_POM);
-  if (existsSync(folder)) return join(folder, '*');
+  if (existsSync(folder)) return readdirSync(folder).map((name) => join(folder, name));
   throw new Error(
     `ZooKeeper ${version} is not downloaded. Run node scripts/prepare.mjs zookeeper.`,
   );
@@ -39,6 +39,8 @@ export interface JavaOptions {
   readonly jvmFlags?: readonly string[] | undefined;
   /** In the syntax of that version's logger: log4j for 3.8.0, Logback for 3.9.6. */
   readonly logPattern?: string | undefined;
+  /** Leaves out the Servlet API, as Debian's own start script does, so that Jetty cannot load. */
+  readonly lacksJetty?: boolean | undefined;
   /** Default: `INFO`. */
   readonly logLevel?: 'INFO' | 'ERROR' | 'OFF';
 }
@@ -62,7 +64,9 @@ export function javaCommand(main: string, folder: string, options: JavaOptions =
     '-Dzookeeper.jmx.log4j.disable=true',
     ...(options.jvmFlags ?? []),
     '-cp',
-    apacheClassPath(version),
+    apacheJars(version)
+      .filter((jar) => options.lacksJetty !== true || !jar.includes('servlet-api'))
+      .join(':'),
     main,
   ];
 }

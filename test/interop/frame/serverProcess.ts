@@ -27,6 +27,7 @@ export interface Seat {
   readonly jvmFlags?: readonly string[] | undefined;
   /** The pattern for an Apache server's log. */
   readonly logPattern?: string;
+  readonly lacksJetty?: JavaOptions['lacksJetty'];
 }
 
 export const HOST = '127.0.0.1';
@@ -107,9 +108,14 @@ export class ServerProcess {
     if (this.#closed) throw new Error('cannot start a server after the test has ended');
     if (this.running) throw new Error(`server ${this.sid} is already running`);
     this.#kind = kind;
-    const { folder, environment, logPattern, jvmFlags = [] } = this.seat;
+    const { folder, environment, logPattern, lacksJetty, jvmFlags = [] } = this.seat;
     const out = openSync(this.#logFile(kind), 'a');
-    const command = commandOf(kind, folder, lines, { version: this.version, jvmFlags, logPattern });
+    const command = commandOf(kind, folder, lines, {
+      version: this.version,
+      jvmFlags,
+      logPattern,
+      lacksJetty,
+    });
     // setpriv makes the server die with this process, however it exits.
     this.#child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command, this.#configFile], {
       cwd: folder,

@@ -1,4 +1,4 @@
-/** Incidents to replay on three real servers, step by step, and one healthy run. */
+/** Incidents to replay on three real servers, step by step, and healthy runs. */
 
 import { join } from 'node:path';
 import { Link } from './link.ts';
@@ -15,7 +15,16 @@ const startAll = async (staging: Staging): Promise<void> => {
   await staging.wait(5);
 };
 
+async function serveBriefly(staging: Staging): Promise<void> {
+  await startAll(staging);
+  await staging.stopApplications();
+}
+
 const incidents: Readonly<Record<string, Incident>> = {
+  'healthy-3.8.0-with-jetty': { version: '3.8.0', jetty: 'with', play: serveBriefly },
+  'healthy-3.8.0-without-jetty': { version: '3.8.0', jetty: 'without', play: serveBriefly },
+  'healthy-3.9.6-with-jetty': { version: '3.9.6', jetty: 'with', play: serveBriefly },
+  'healthy-3.9.6-without-jetty': { version: '3.9.6', jetty: 'without', play: serveBriefly },
   'slow-disk': {
     async play(staging) {
       await startAll(staging);

@@ -11,7 +11,7 @@ import { gzipSync } from 'node:zlib';
 const KEPT = fileURLToPath(new URL('../../unit/inspect/logs/incidents/', import.meta.url));
 /** Questions of the staging itself, and what a server says of its machine and its settings. */
 const SILENT =
-  /Processing srvr command|Server environment:java\.(class|library)|zookeeper\.\S+ ?[=:]|Using .* as |JMX|MBean/;
+  /Processing srvr command|Server environment:(java|os|user)\.|zookeeper\.(?!version=)\S+ ?[=:]|Using .* as |JMX|MBean/;
 /** A server repeats some warnings for each of thousands of transactions. */
 const REPEATED = /Current zxid \d+ is <=/;
 const FEW = 5;

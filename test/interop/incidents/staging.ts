@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import type { ApacheVersion } from '../frame/apache.ts';
 import { until } from '../frame/patience.ts';
 import { type PortBlock, reservePorts } from '../frame/ports.ts';
 import { HOST, ServerProcess } from '../frame/serverProcess.ts';
@@ -20,7 +21,8 @@ const CONFIG = [
   'tickTime=1000',
   'initLimit=10',
   'syncLimit=5',
-  'admin.enableServer=false',
+  `admin.serverAddress=${HOST}`,
+  'admin.serverPort=0',
   '4lw.commands.whitelist=*',
 ];
 /** As in the `log4j.properties` that ZooKeeper 3.8 comes with. */
@@ -39,6 +41,10 @@ export interface StagingOptions {
   readonly cuttable?: readonly [number, number];
   /** The third machine believes that it is this server. */
   readonly thirdIs?: number;
+  /** Default: 3.8.0. */
+  readonly version?: ApacheVersion;
+  /** Enables the AdminServer, with or without the libraries that it needs. */
+  readonly jetty?: 'with' | 'without';
 }
 
 export class Staging {
@@ -62,7 +68,12 @@ export class Staging {
     this.#links = links;
   }
 
-  static async open({ cuttable, thirdIs = 3 }: StagingOptions): Promise<Staging> {
+  static async open({
+    cuttable,
+    thirdIs = 3,
+    version = '3.8.0',
+    jetty,
+  }: StagingOptions): Promise<Staging> {
     const block = await reservePorts();
     const folder = mkdtempSync(join(tmpdir(), 'tabkeeper-incident-'));
     const library = buildFaultyDisk(folder);
@@ -84,12 +95,14 @@ export class Staging {
           clientPort: own.clientPort,
           configLines: [
             ...CONFIG,
+            `admin.enableServer=${jetty !== undefined}`,
             `clientPort=${own.clientPort}`,
             `clientPortAddress=${HOST}`,
             ...servers,
           ],
           environment: { LD_PRELOAD: library, FAULTY_DISK: machineFolder },
-          version: '3.8.0',
+          version,
+          lacksJetty: jetty === 'without',
           logPattern: LOG_PATTERN,
         },
         'apache',

@@ -13,7 +13,7 @@ import { Maintenance } from './maintenance.ts';
 import { diagnoseDuplicateIds, diagnoseMemberLists } from './members.ts';
 import { capitalized, formatLaneNames } from './clues.ts';
 import type { MergedLog, Occurrence } from './mergedLog.ts';
-import { type Availability, computeAvailability, isLongOutage } from './outages.ts';
+import { type Availability, computeAvailability, isLongOutage, isStartUp } from './outages.ts';
 import { diagnoseLockConflicts } from './owners.ts';
 import { diagnoseMissingQuorums, diagnoseUnreachablePeers } from './quorum.ts';
 import {
@@ -22,7 +22,9 @@ import {
   diagnoseStoppedServers,
 } from './restarts.ts';
 import { diagnosePeerTimeouts } from './peerTimeouts.ts';
+import { diagnoseSplitEnsemble } from './splitEnsemble.ts';
 import { addStatusEvidence } from './statuses.ts';
+import { SpanIndex } from './timeSearch.ts';
 import { findUnexplained, groupWarnings } from './unexplained.ts';
 
 const CERTAINTIES: readonly Certainty[] = ['certain', 'likely', 'possible'];
@@ -31,6 +33,7 @@ const CERTAINTIES: readonly Certainty[] = ['certain', 'likely', 'possible'];
  * can break the quorum.
  */
 const SERVER_KINDS: readonly CauseKind[] = [
+  'splitEnsemble',
   'fullDisk',
   'doubledId',
   'pause',
@@ -52,6 +55,7 @@ const SERVER_KINDS: readonly CauseKind[] = [
 ];
 /** These mostly affect single clients, so they do not account for lost connections between servers. */
 const CLIENT_KINDS: readonly CauseKind[] = [
+  'noClientPort',
   'largeNode',
   'tooManyConnections',
   'failedTls',
@@ -61,6 +65,13 @@ const CLIENT_KINDS: readonly CauseKind[] = [
   'wrongProtocol',
   'quotaExceeded',
   'expiredSession',
+];
+/** Server failures that an ensemble often rides out. */
+const SURVIVABLE_KINDS: readonly CauseKind[] = [
+  'slowDisk',
+  'wrongMembers',
+  'unresolvedHost',
+  'failedSync',
 ];
 const ORDER = [...SERVER_KINDS, ...CLIENT_KINDS];
 
@@ -92,6 +103,7 @@ export function findCauses(log: MergedLog): Finding {
     ...diagnoseOverlappingRestarts(log, outages),
     ...diagnoseKnownFailures(log, availability),
     ...diagnoseMemberLists(log),
+    ...diagnoseSplitEnsemble(log, availability),
     ...diagnoseLargeRequests(log),
     ...diagnoseConnectionLimits(log),
   ];
@@ -113,7 +125,7 @@ export function findCauses(log: MergedLog): Finding {
   );
 
   const causes = [...addStatusEvidence(found, log)]
-    .sort(byLikelihood)
+    .sort(byCertaintyAndEffect(log, availability))
     .map((cause) => ({ ...cause, servers: [...cause.servers].sort((a, b) => a - b) }));
   const unexplained = groupWarnings(signs);
   const collect = adviceFor(causes, log);
@@ -200,13 +212,22 @@ function adviceFor(causes: readonly Cause[], log: MergedLog): readonly string[] 
   return [...kinds].flatMap((kind) => COLLECT[kind] ?? []);
 }
 
-function byLikelihood(one: Cause, other: Cause): number {
-  return (
+/** A likely cause comes before a certain one only if it took a server out of service and the other did not. */
+function byCertaintyAndEffect(
+  log: MergedLog,
+  { outages }: Availability,
+): (one: Cause, other: Cause) => number {
+  const downtime = new SpanIndex(
+    outages.filter((each) => !isStartUp(each) || each.end !== 'serving' || isLongOutage(each)),
+  );
+  const isMinor = ({ kind, certainty, span }: Cause): boolean =>
+    SURVIVABLE_KINDS.includes(kind)
+      ? certainty !== 'certain' && !downtime.overlaps(span.fromMs, span.toMs + log.syncLimitMs)
+      : CLIENT_KINDS.includes(kind) && kind !== 'noClientPort';
+  return (one, other) =>
     Number(one.certainty === 'possible') - Number(other.certainty === 'possible') ||
-    // A certain but minor client problem must not hide a likely outage.
-    Number(CLIENT_KINDS.includes(one.kind)) - Number(CLIENT_KINDS.includes(other.kind)) ||
+    Number(isMinor(one)) - Number(isMinor(other)) ||
     CERTAINTIES.indexOf(one.certainty) - CERTAINTIES.indexOf(other.certainty) ||
     ORDER.indexOf(one.kind) - ORDER.indexOf(other.kind) ||
-    one.span.fromMs - other.span.fromMs
-  );
+    one.span.fromMs - other.span.fromMs;
 }

@@ -1,11 +1,17 @@
 /** Turns the entries that match a row of the failure table into causes. Pure. */
 
 import { type FailureId, FAILURES } from '../failures.ts';
-import type { Cause } from '../incident.ts';
-import { capitalized, createLineClue, formatLaneNames, formatMyids } from './clues.ts';
+import type { Cause, CauseKind } from '../incident.ts';
+import {
+  capitalized,
+  createGeneralClue,
+  createLineClue,
+  formatLaneNames,
+  formatMyids,
+} from './clues.ts';
 import { splitIntoBursts, groupBy, sampleEvenly, computeTimeSpan } from './grouping.ts';
 import type { MergedLog, Occurrence, OccurrenceOf } from './mergedLog.ts';
-import type { Availability } from './outages.ts';
+import { type Availability, isLongOutage, isStartUp, type Outage } from './outages.ts';
 import { firstBetween, SpanIndex } from './timeSearch.ts';
 
 /** Entries this close together report the same failure. */
@@ -13,6 +19,8 @@ const SAME_FAILURE_MS = 5_000;
 /** See `KnownFailure.tolerated`. */
 const BRIEF_MS = 30_000;
 const BURST_GAP_MS = 60_000;
+/** Failures that do harm by keeping a server from serving. */
+const STOPPING_KINDS: readonly CauseKind[] = ['failedStart', 'cannotBind', 'wrongJava'];
 
 export function diagnoseKnownFailures(
   log: MergedLog,
@@ -34,13 +42,43 @@ export function diagnoseKnownFailures(
           undefined,
     )
     .sort((one, other) => one.atMs - other.atMs);
+  const outages = new Map(
+    log.lanes.map((lane) => [
+      lane,
+      new SpanIndex(availability.outages.filter((each) => each.lane === lane)),
+    ]),
+  );
   // Each server has its own reason for not starting.
   return groupBy(reported, ({ event, lane }) =>
     FAILURES[event.id].kind === 'failedStart' ? `${event.id} ${lane.server}` : event.id,
   ).map((group) => {
     const { id, reason } = (group.at(-1) ?? group[0]).event;
-    return causeFromTable(id, group, log, reason);
+    const cause = causeFromTable(id, group, log, reason);
+    if (
+      !STOPPING_KINDS.includes(cause.kind) ||
+      !group.every((each) => hadNoEffect(each, log, outages.get(each.lane)))
+    )
+      return cause;
+    const against = [
+      createGeneralClue('Clients were served afterwards, without a restart or an outage.'),
+    ];
+    return { ...cause, certainty: 'possible', against };
   });
+}
+
+/** Whether the log shows that the server finished a normal start, or went on opening sessions. */
+function hadNoEffect(
+  { event, lane, atMs }: OccurrenceOf<'failure'>,
+  log: MergedLog,
+  outages: SpanIndex<Outage> | undefined,
+): boolean {
+  if (event.isFatal || firstBetween(log.of('stopped', lane), atMs, atMs + BRIEF_MS) !== undefined)
+    return false;
+  const outage = outages?.find(atMs);
+  if (outage !== undefined)
+    return isStartUp(outage) && outage.end === 'serving' && !isLongOutage(outage);
+  const session = firstBetween(log.of('sessionOpened', lane), atMs + 1);
+  return session !== undefined && outages?.overlaps(atMs, session.atMs) === false;
 }
 
 /**

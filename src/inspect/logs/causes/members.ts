@@ -13,6 +13,8 @@ export function diagnoseDuplicateIds(log: MergedLog): readonly Cause[] {
   for (const lane of log.lanes) {
     const first = log.all.find((each) => each.lane === lane);
     if (lane.myid === null || first === undefined) continue;
+    // A standalone server does not use its id.
+    if (log.of('started', lane).at(-1)?.event.isStandalone === true) continue;
     byMyid.set(lane.myid, [...(byMyid.get(lane.myid) ?? []), first]);
   }
   const met = log.of('sameId');

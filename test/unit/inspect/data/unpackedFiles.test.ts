@@ -55,11 +55,12 @@ test('logs from a zip are kept without their trailing zeros, which do not count 
   expect(() => unpackDirectory(files, 30)).toThrow('more in it than a tab can hold (30 bytes)');
 });
 
-test('a gzip file yields no more bytes than it declares, and a truncated one is refused', () => {
+test('a gzip file that is larger than it declares, or truncated, is refused', () => {
   const lying = gzipSync(zeros(4_000_000));
   new DataView(lying.buffer, lying.byteOffset).setUint32(lying.length - 4, 10, true);
-  const [found] = unpackFiles([{ path: 'snapshot.0.gz', bytes: lying }], { limits: LIMITS });
-  expect(found?.bytes.length).toBe(10);
+  expect(() => unpackFiles([{ path: 'snapshot.0.gz', bytes: lying }])).toThrow(
+    'larger than it declares',
+  );
   expect(() => unpackFiles([{ path: 'snapshot.0.gz', bytes: lying.subarray(0, 9) }])).toThrow(
     'It is cut short.',
   );
@@ -94,4 +95,20 @@ test('the caller chooses which part of each file to keep, and receives progress 
     ['log.3', 1],
   ]);
   expect(done).toEqual([9, 0]);
+});
+
+test('a directory that declares too much is refused before anything is unpacked', () => {
+  const damaged = zipSync({ a: zeros(600), b: zeros(600) }, { level: 0 }).fill(1, 100, 101);
+  const files = [{ path: 'all.zip', bytes: zipSync({ 'inner.zip': damaged }) }];
+  expect(() => unpackDirectory(files, 1_000)).toThrow('more in it than a tab can hold');
+  expect(() => unpackDirectory(files, 2_000)).toThrow('checksum');
+});
+
+test('a large directory that fits only without its padding is complete', () => {
+  const bytes = zeros(40_000_000).fill(1, 0, 35_000_000);
+  const found = unpackDirectory(
+    ['log.1', 'log.2'].map((path) => ({ path, bytes })),
+    75_000_000,
+  );
+  expect(found.map((each) => each.bytes.length)).toEqual([35_000_000, 35_000_000]);
 });

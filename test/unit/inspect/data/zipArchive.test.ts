@@ -64,7 +64,7 @@ describe('an archive from another program', () => {
     ['a/../../b', 'outside of the archive'],
     ['/etc/passwd', 'outside of the archive'],
     ['C:/boot.ini', 'outside of the archive'],
-    ['a\\b', 'a backslash'],
+    ['..\\b', 'outside of the archive'],
     ['a\0b', 'not a valid file name'],
   ])('with a file named %j is rejected with a reason', (path, words) => {
     expect(() => read(zipSync({ [path]: noise(10) }))).toThrow(words);

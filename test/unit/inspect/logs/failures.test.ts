@@ -156,6 +156,10 @@ const EXCERPTS: Readonly<Record<FailureId, readonly (string | readonly string[])
       'First digest mismatch on txn: 1,2,3,4,5, , expected digest is 2,10, actual digest is 11,',
     ),
   ],
+  noClientPort: [
+    '03:12:00.000 INFO [QuorumPeer[myid=1](plain=disabled)(secure=disabled)] LOOKING',
+    ['03:12:00.000 INFO clientPort is not set', '03:12:01.000 INFO Using checkIntervalMs=60000'],
+  ],
   serverLagging: [refusal('0x200000054', '0x200000041')],
   clientAhead: [
     refusal('0x200000054', '0x0'),

@@ -1,6 +1,7 @@
 /** Files as they come from servers: compressed, damaged, in other encodings, or without dates. */
 
 import { gzipSync } from 'node:zlib';
+import { zipSync } from 'fflate';
 import { expect, test } from 'vitest';
 import { gunzip, GzipError } from '../../../../src/inspect/logs/gunzip.ts';
 import type { IncidentInputFile, Incident } from '../../../../src/inspect/logs/incident.ts';
@@ -166,4 +167,53 @@ test('syncLimit and tickTime from a zoo.cfg decide whether a pause is long enoug
     (await read(log, gc, file('zoo.cfg', config))).finding.causes.map(({ kind }) => kind);
   expect(await kindsWith('tickTime=2000\nsyncLimit=5\n')).toEqual([]);
   expect(await kindsWith('tickTime=500\nsyncLimit=2\n')).toEqual(['pause']);
+});
+
+test('a zip with backslashes is read, and shows any line of a long log', async () => {
+  const long =
+    LOG + Array.from({ length: 30_000 }, (_, at) => `${String(at).padEnd(60)}\n`).join('');
+  const host = new IncidentHost();
+  const zip = zipSync({ 'logs\\': new Uint8Array(), 'logs\\zk.log': Buffer.from(long) }).slice();
+  const { files } = await host.read([file('all.zip', zip)], () => {});
+  expect(files).toMatchObject([{ path: 'all.zip/logs/zk.log', kind: 'log', server: 1 }]);
+  const { lines } = await host.linesAround(
+    { file: 0, line: LINES.length + 30_000, text: '' },
+    0,
+    0,
+  );
+  expect(lines).toEqual(['29999'.padEnd(60)]);
+});
+
+test('zips are refused by the size that they declare together, also within a zip', async () => {
+  const zip = Buffer.from(zipSync({ 'zk.log': Buffer.from(LOG) }));
+  zip.writeUInt32LE(3 * 1024 ** 3, zip.lastIndexOf('PK\x01\x02') + 24);
+  const nested = zipSync({ 'a.zip': zip, 'b.zip': zip }).slice();
+  await expect(read(file('a.zip', bytes(zip)), file('b.zip', bytes(zip)))).rejects.toThrow(
+    'more than 4 GB',
+  );
+  await expect(read(file('all.zip', nested))).rejects.toThrow('more than 4 GB');
+  await expect(read(file('a.zip', bytes(zip)))).rejects.toThrow(
+    'a.zip cannot be unpacked. “zk.log” is damaged',
+  );
+});
+
+test('the last bytes of a truncated gzip file are not taken for its size', async () => {
+  const cut = gzipSync(LOG.repeat(20), { level: 0 }).subarray(0, 20_000).fill(0xff, 19_996);
+  const { files } = await read(file('a.log.gz', bytes(cut)), file('b.log', logOf(2)));
+  expect(files[0]?.problem).toContain('cut short');
+});
+
+test.each([
+  '2026-12-22 03:00:00,000 [myid:zk1:2181] - WARN  [main-SendThread(zk1:2181):ClientCnxn$SendThread@1] - Odd',
+  '[2026-12-22 03:00:00,000] WARN Odd (org.apache.zookeeper.ClientCnxn)',
+  '2026-12-22 03:00:00.000 [WARN] Client session timed out, have not heard from server in 7000ms',
+])('a client’s log is not taken for a server’s: %s', async (line) => {
+  const client = file('app.log', `${line}\njava.lang.OutOfMemoryError: Java heap space\n`);
+  expect(await read(client)).toMatchObject({
+    servers: [],
+    files: [{ kind: 'client' }],
+    finding: { causes: [], summary: expect.stringContaining('app.log is the log of a client') },
+  });
+  expect((await read(client, file('zk.log', LOG))).finding.outcome).toBe('nothingWrong');
+  expect((await read(file('embedded.log', `${line}\n${LOG}`))).servers).toHaveLength(1);
 });

@@ -1,7 +1,8 @@
-/** Incidents recorded with real ZooKeeper 3.8.0 servers: the true cause is ranked first, and a healthy run has none. */
+/** Incidents recorded with real ZooKeeper servers: the true cause is ranked first, and a healthy run has none. */
 
-import { openAsBlob, readdirSync } from 'node:fs';
+import { openAsBlob, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
 import type { Incident } from '../../../../src/inspect/logs/incident.ts';
@@ -42,6 +43,20 @@ test('a healthy run has no cause', async () => {
   const { finding } = await incidentOf('healthy');
   expect(finding).toMatchObject({ outcome: 'nothingWrong', causes: [] });
 });
+
+test.each(['3.8.0-with', '3.8.0-without', '3.9.6-with', '3.9.6-without'])(
+  'healthy-%s-jetty blames nothing',
+  async (name) => {
+    const recording = `healthy-${name}-jetty`;
+    const log = gunzipSync(readFileSync(join(INCIDENTS, recording, 'server.1.log.gz'))).toString();
+    expect(log).toContain(
+      name.endsWith('without') ? 'NoClassDefFoundError' : 'Started AdminServer',
+    );
+    const { finding, servers } = await incidentOf(recording);
+    expect(servers[0]?.version).toBe(name.split('-')[0]);
+    expect(finding).toMatchObject({ outcome: 'nothingWrong', causes: [], unexplained: [] });
+  },
+);
 
 test.each([null, 1, 2, 3])(
   'a rolling restart is not reported as a problem (missing log: %s)',

@@ -118,11 +118,27 @@ const WITH_THREADS: Readonly<Record<string, Layout>> = {
     (line, e) => `${iso(e)} stdout P ${line.slice(0, 30)}\n${iso(e)} stdout F ${line.slice(30)}`,
   ),
   'grep -n': collected(own, (line, _, server) => `zk${server}.log:12:${line}`),
+  'grep -n -A': collected(own, (line, e, server) =>
+    line === e.original ? `zk${server}.log:9:${line}` : `zk${server}.log-10-${line}`,
+  ),
+  stern: collected(own, (line, _, server) => `\x1b[32mzk-${server}\x1b[0m zookeeper ${line}`),
+  'a time in brackets': collected(own, (line, e) => `[${iso(e)}] ${line}`),
+  'a time and a name': collected(own, (line, e, server) => `${iso(e)} zk-${server} ${line}`),
+  'a time and a level': collected(own, (line, e) => `${iso(e)} INFO ${line}`),
+  'the header before every line': (e) =>
+    [e.message, ...e.trace]
+      .filter((line) => line !== '')
+      .map((line) => `${iso(e)} [${e.thread}] ${e.level} ${e.logger} - ${line}`)
+      .join('\n'),
   'an indented paste': collected(own, (line) => `    ${line}`),
 };
 
 const WITHOUT_THREADS: Readonly<Record<string, Layout>> = {
   'Kafka and Confluent': text((e) => `[${e.date} ${e.time}] ${e.level} ${e.message} (${e.logger})`),
+  Homebrew: text(
+    (e) =>
+      `${e.date} ${e.time.slice(0, 8)} ${e.logger.replace(/.*\./, '')} [${e.level}] ${e.message}`,
+  ),
   Cloudera: text((e) => `${e.date} ${e.time} ${e.level} ${e.logger}: ${e.message}`),
   'Spring Boot 2': text(
     (e) =>
@@ -146,7 +162,11 @@ describe.each(['cut-link', 'paused-process', 'full-disk'])('%s', (incident) => {
   const verdict = ({ finding, servers }: Incident): object => ({
     myids: servers.map(({ myid }) => myid),
     causes: finding.causes.map(({ kind, certainty, title }) => [kind, certainty, title]),
-    unexplained: finding.unexplained.map(({ level, count }) => [level, count]),
+    unexplained: finding.unexplained.map(({ level, count, exception }) => [
+      level,
+      count,
+      exception,
+    ]),
   });
   const expected = read(own);
 

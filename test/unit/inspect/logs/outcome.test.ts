@@ -301,3 +301,76 @@ test('without thread names, a lost follower is named only by a line that names i
     await titlesWith(lost, '03:12:10.002 INFO Synchronously closing socket to learner 1.'),
   ).toContain('The network to server 1 was cut.');
 });
+
+describe('a cause needs a consequence:', () => {
+  const missingClass = 'WARN Odd | java.lang.NoClassDefFoundError: a/B';
+  const quota = '03:20:00.000 WARN Quota exceeded: /app';
+
+  test.each(['03:00:00.500', '03:10:00.000'])(
+    'an error at %s that the server survives is only possible',
+    async (time) => {
+      const finding = await after([`${time} ${missingClass}`, quota, LATER]);
+      expect(verdicts(finding)).toEqual(['certain quotaExceeded', 'possible wrongJava']);
+    },
+  );
+
+  test.each([
+    [missingClass, 'likely wrongJava'],
+    ['WARN Too busy to snap, skipping', 'likely slowDisk'],
+  ])('%s outranks a certain cause only if an outage follows', async (line, verdict) => {
+    const error = `03:10:00.000 ${line}`;
+    const outage = [
+      '03:10:01.000 INFO LOOKING',
+      '03:10:09.000 INFO Learner received UPTODATE message',
+    ];
+    expect(verdicts(await after([error, quota, LATER]))[0]).toBe('certain quotaExceeded');
+    expect(verdicts(await after([error, ...outage, quota, LATER]))[0]).toBe(verdict);
+  });
+});
+
+describe('one ensemble that clients can reach', () => {
+  const standalone = (second: string): readonly string[] => [
+    `${second}.000 INFO Starting server`,
+    `${second}.900 INFO Using checkIntervalMs=60000`,
+  ];
+
+  test('is not formed by a member that runs standalone', async () => {
+    const dial =
+      '03:00:01.150 WARN Cannot open channel to 1 at election address zk1:3888 | java.net.ConnectException: Connection refused';
+    const { finding } = await read(standalone('03:00:00'), [...TWO, dial]);
+    expect(finding.causes).toMatchObject([
+      { kind: 'splitEnsemble', certainty: 'certain', servers: [1] },
+    ]);
+  });
+
+  test.each([1, 2])('is not formed by standalone servers with the ids 1 and %i', async (myid) => {
+    const finding = await findingIn(
+      file('a.log', serverLog(1, standalone('03:00:00'))),
+      file('b.log', serverLog(myid, standalone('03:00:05'))),
+    );
+    expect(verdicts(finding)).toEqual(['likely splitEnsemble']);
+  });
+
+  test('is not formed by leaders whose quorums share no server', async () => {
+    const alone = (sid: number) => [
+      `03:00:0${sid}.000 INFO Have quorum of supporters, sids: [[${sid}]]; starting up and setting last processed zxid: 0x100000000`,
+    ];
+    expect((await read(alone(1), alone(2))).finding.summary).toBe(
+      'Servers 1 and 2 led separate ensembles.',
+    );
+  });
+
+  test('may have grown from a standalone server', async () => {
+    expect((await read([...standalone('02:59:00'), ...ONE], TWO, THREE)).finding.outcome).toBe(
+      'nothingWrong',
+    );
+  });
+
+  test('may have its client ports in the server.N lines', async () => {
+    const ports = [
+      '02:59:59.000 INFO clientPort is not set',
+      '02:59:59.500 INFO binding to port /0.0.0.0:2181',
+    ];
+    expect((await read([...ports, ...ONE], TWO, THREE)).finding.outcome).toBe('nothingWrong');
+  });
+});
