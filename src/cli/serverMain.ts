@@ -24,11 +24,6 @@ import { sid } from '../core/wire/ids.ts';
 import { DirectoryInUseError, lockUntilExit } from '../platform/node/directoryLock.ts';
 import { DynamicConfigFiles } from '../platform/node/dynamicConfigFiles.ts';
 import { FileDisk } from '../platform/node/fileDisk.ts';
-import {
-  collectOnOneThread,
-  collectWhenIdle,
-  limitNewSpace,
-} from '../platform/node/garbageCollection.ts';
 import { nodeClock, nodeRandom } from '../platform/node/nodeClock.ts';
 import { OracleFile } from '../platform/node/oracleFile.ts';
 import { checkMisplacedSnapshots } from './misplacedSnapshots.ts';
@@ -75,7 +70,6 @@ export function runStandalone(args: StandaloneArguments): Promise<void> {
 
 /** `source` names the configuration in messages. */
 async function run(source: string, read: () => ServerConfig): Promise<void> {
-  collectOnOneThread();
   useNativeCrc32(crc32);
   const parsed = tryConfig(source, read);
   if (parsed === null) return;
@@ -109,8 +103,6 @@ async function run(source: string, read: () => ServerConfig): Promise<void> {
     ...oracleOf(config),
     ...configStoreOf(config, source),
   });
-  limitNewSpace();
-  collectWhenIdle();
   const stop = (): void => peer.stop(() => {});
   process.once('SIGTERM', stop);
   process.once('SIGINT', stop);
