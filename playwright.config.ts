@@ -1,17 +1,54 @@
-/** The tests in real tabs. See docs/internals/tests.md. */
+/** The tests in real tabs. Each test belongs to exactly one project. See docs/internals/tests.md. */
 
-import { defineConfig } from '@playwright/test';
+import { defineConfig, type Project } from '@playwright/test';
 import { chromium, WITHOUT_ADDRESS_BAR } from './test/chromium.ts';
+
+const specs = (...names: readonly string[]): string[] =>
+  names.map((name) => `browser/${name}.spec.ts`);
+
+/** Specs that open no room, or hardly any. */
+const PAGES = specs(
+  'acceptance',
+  'challenges',
+  'check',
+  'chromium',
+  'code*',
+  'incident',
+  'inspect',
+  'lab*',
+  'layout',
+  'lessons',
+  'longLog',
+  'simulate',
+);
+const THIRD_PARTY = specs('kazoo', 'patroni');
+
+/** Matches tags, file names and titles. A retry could hide a write that is lost only now and then. */
+const DURABILITY =
+  /@durability|(?:chaos|killedProcesses)\.spec|acknowledged write|loses? no write|keeps the data|with its data|disk in a page/;
+/** Tests that measure frame times, or need every core for their tabs. */
+const DEMANDING = /\bten tabs|\bmany tabs|seven servers|scrolls smoothly|without stuttering/;
+
+/** Playwright empties the output folder, and projects can run side by side. */
+const project = (name: string, options: Project): Project => ({
+  name,
+  outputDir: `test-results/${name}`,
+  ...options,
+});
 
 export default defineConfig({
   testDir: 'test',
-  // The browser suite includes a short chaos run. `npm run chaos` runs a long one alone.
-  testMatch: [
-    'chaos/**/*.spec.ts',
-    ...(process.env['CHAOS_MINUTES'] === undefined ? ['browser/**/*.spec.ts'] : []),
+  testMatch: ['chaos/**/*.spec.ts', 'browser/**/*.spec.ts'],
+  projects: [
+    project('pages', { testMatch: PAGES, grepInvert: [DURABILITY, DEMANDING] }),
+    project('rooms', {
+      testIgnore: [...PAGES, ...THIRD_PARTY],
+      grepInvert: [DURABILITY, DEMANDING],
+    }),
+    project('demanding', { testIgnore: THIRD_PARTY, grep: DEMANDING, grepInvert: DURABILITY }),
+    project('durability', { testIgnore: THIRD_PARTY, grep: DURABILITY, retries: 0 }),
+    project('third-party', { testMatch: THIRD_PARTY }),
   ],
-  // A subfolder, because Playwright empties it.
-  outputDir: 'test-results/browser',
   globalSetup: './test/browser/harness/buildPages.ts',
   // Starting three tabs is slow on a busy machine. A passing test never waits for these timeouts.
   timeout: 180_000,

@@ -8,46 +8,69 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { SIMPLE_PEER_ALIASES } from './scripts/vite/simplePeerAliases.ts';
 import { chromium } from './test/chromium.ts';
 
-/** Tests that start real servers or browsers can time out on a shared CI machine. */
+/** Tests that start real servers or browsers can time out on a shared CI machine. Durability tests set `retry: 0`. */
 const retry = process.env['CI'] === 'true' ? 1 : 0;
 /** Set by `scripts/runSuites.mjs`, which reads the report. */
 const reportFile = process.env['TEST_REPORT'];
 
-/** These take half a minute or more. If they started last, the other cores would sit idle. */
+/**
+ * The unit tests that `npm test` leaves to CI: they wait for real sockets, processes and timers, or search many seeds, or
+ * use very large inputs. The longest start first, so that no core sits idle at the end.
+ */
 const SLOW_FILES = [
-  'sim/runs',
-  'lessons/lessons',
-  'room/roomMember',
-  'testing/faults',
   'faults/contract/room',
+  'platform/sim/runs',
+  'platform/node/room/*',
+  'platform/sim/largeNodes',
   'faults/contract/node',
-];
+  'cli/serverProcess',
+  'scripts/ruleSwitches',
+  'simulate/search',
+  'testing/{ensemble*,faults}',
+  'cli/monitoring/monitoringPorts',
+  'simulate/exercises/exercises',
+  'lab/incrementalRun',
+  'platform/node/{acceptance,renameFile}',
+  'platform/node/tls/{clientPort,quorum}',
+  'roomServer/streamRelay',
+  'core/tree/manyNodes',
+  'room/transport/movingSockets',
+  'inspect/logs/scaling',
+].map((name) => `test/unit/${name}.test.ts`);
 
-const isSlow = ({ moduleId }: TestSpecification): boolean =>
-  SLOW_FILES.some((name) => moduleId.endsWith(`/${name}.test.ts`));
+function rank({ moduleId }: TestSpecification): number {
+  const index = SLOW_FILES.findIndex((file) => moduleId.endsWith(file));
+  return index === -1 ? SLOW_FILES.length : index;
+}
 
 class SlowFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files);
-    return [...sorted.filter(isSlow), ...sorted.filter((file) => !isSlow(file))];
+    return (await super.sort(files)).sort((one, other) => rank(one) - rank(other));
   }
 }
 
 // The timeouts allow for a busy machine; a passing test never waits for them.
 // `groupOrder` runs the projects one after another when several are selected.
 
-const unit = defineProject({
-  test: {
-    name: 'unit',
-    include: ['test/unit/**/*.test.ts', 'src/**/*.test.ts'],
-    setupFiles: ['test/unit/seed.ts'],
-    // Reloading the sources for each file takes longer than the tests do.
-    isolate: false,
-    testTimeout: 240_000,
-    hookTimeout: 60_000,
-    sequence: { groupOrder: 1 },
-  },
-});
+const unitTests = (name: string, include: string[], exclude: string[] = []) =>
+  defineProject({
+    test: {
+      name,
+      include,
+      exclude,
+      setupFiles: ['test/unit/seed.ts'],
+      // Reloading the sources for each file takes longer than the tests do.
+      isolate: false,
+      testTimeout: 240_000,
+      hookTimeout: 60_000,
+      sequence: { groupOrder: 1 },
+    },
+  });
+
+const unit = [
+  unitTests('unit', ['test/unit/**/*.test.ts', 'src/**/*.test.ts'], SLOW_FILES),
+  unitTests('unit-slow', SLOW_FILES),
+];
 
 /** Single Svelte components in Chromium. */
 const components = defineProject({
@@ -109,15 +132,16 @@ const interopWith = (name: string, version: string, files: readonly string[]) =>
 
 const interop = [
   interopWith('interop', '3.9.6', ['**/*']),
-  interopWith('interop-3.8', '3.8.0', ['dataDirectories', 'differential/*', 'leaders']),
-  // Only `npm run conformance` runs these.
-  interopWith('interop-3.8-rest', '3.8.0', [
+  interopWith('interop-3.8', '3.8.0', [
     'catchUp',
     'clientPort',
+    'dataDirectories',
+    'differential/*',
     'directoryZip',
     'exitCodes',
     'hostile/*',
     'largeNodes',
+    'leaders',
     'reconfig',
     'rollingSwap',
     'sasl/*',
@@ -144,7 +168,7 @@ const network = defineProject({
 
 export default defineConfig({
   test: {
-    projects: [unit, components, ...interop, network],
+    projects: [...unit, components, ...interop, network],
     // For the unit tests, some of which wait for servers. Set here so that `--maxWorkers` overrides it.
     maxWorkers: availableParallelism() + 1,
     sequence: { sequencer: SlowFilesFirst },

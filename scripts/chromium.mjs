@@ -1,66 +1,45 @@
-/** Finds Chromium: CHROMIUM_PATH, then Playwright's, then the system's. Installs one only if there is none. */
-import { existsSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+/** Provides the Chromium that `tabkeeper/playwright` would launch. Installs one only if there is none. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { installWithApt, isRoot } from './apt.mjs';
 import { runVisibly } from './programs.mjs';
 
-const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
-const INSTALL_PATHS = [
-  '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
-  '/Applications/Chromium.app/Contents/MacOS/Chromium',
-  'C:\\Program Files\\Google\\Chrome\\Application\\chrome.exe',
-  'C:\\Program Files (x86)\\Microsoft\\Edge\\Application\\msedge.exe',
-];
+const FINDER = join(import.meta.dirname, '../src/testing/playwright/systemChromium.ts');
 
-const findOnPath = () =>
-  (process.env.PATH ?? '')
-    .split(delimiter)
-    .flatMap((folder) => NAMES.map((name) => join(folder, name)))
-    .find((file) => existsSync(file));
-
-async function findPlaywrightChromium() {
-  const { chromium } = await import('@playwright/test');
-  const file = chromium.executablePath();
-  return file && existsSync(file) ? file : undefined;
-}
-
-/** Returns the path of an installed Chromium, or undefined. Throws if CHROMIUM_PATH does not exist. */
+/** Imports late, because the dependencies may only just have been installed. Node 20 needs Vite to load TypeScript. */
 async function findChromium() {
-  const wanted = process.env.CHROMIUM_PATH;
-  if (wanted) {
-    if (!existsSync(wanted))
-      throw new Error(`CHROMIUM_PATH is ${wanted}, but there is no such file.`);
-    return wanted;
-  }
-  return (
-    (await findPlaywrightChromium()) ??
-    findOnPath() ??
-    INSTALL_PATHS.find((file) => existsSync(file))
-  );
+  const { chromium } = await import('@playwright/test');
+  const { runnerImport } = await import('vite');
+  const { findSystemChromium } = (await runnerImport(FINDER)).module;
+  const playwrightPath = chromium.executablePath();
+  return findSystemChromium(playwrightPath, process.env) ?? playwrightPath;
 }
 
-const run = (command, args) => runVisibly(command, args) === 0;
+/** Not Ubuntu, whose `chromium` package only installs a snap. */
+const isDebian = () =>
+  existsSync('/etc/os-release') && /^ID=debian$/m.test(readFileSync('/etc/os-release', 'utf8'));
 
-const installWithApt = () => {
-  if (!existsSync('/etc/debian_version')) return false;
-  const sudo = process.getuid?.() === 0 ? [] : ['sudo', '-n'];
-  const apt = (...args) => {
-    const [command, ...rest] = [...sudo, 'apt-get', ...args];
-    return run(command, rest);
-  };
-  return apt('update', '-qq') && apt('install', '-y', '-qq', 'chromium');
-};
+const installDebians = () => isDebian() && installWithApt(['chromium']);
+const installPlaywrights = () =>
+  runVisibly('playwright', [
+    'install',
+    'chromium',
+    ...(isRoot() && !isDebian() ? ['--with-deps'] : []),
+  ]) === 0;
 
 /** Returns the path of a Chromium, installing Playwright's or Debian's if necessary. */
 export async function ensureChromium() {
-  const found = await findChromium();
-  if (found) return found;
-  console.log('No Chromium found; installing one (npx playwright install chromium) ...');
-  if (!run('playwright', ['install', 'chromium'])) {
-    console.log('That did not work; trying apt-get install chromium ...');
-    installWithApt();
-  }
-  const installed = await findChromium();
-  if (installed) return installed;
+  const { CHROMIUM_PATH } = process.env;
+  const found = CHROMIUM_PATH || (await findChromium());
+  if (existsSync(found)) return found;
+  if (CHROMIUM_PATH) throw new Error(`CHROMIUM_PATH is ${found}, but there is no such file.`);
+
+  console.log('No Chromium found.');
+  // Debian's package brings the libraries that a fresh machine lacks. Playwright's needs no root.
+  const installers = isRoot()
+    ? [installDebians, installPlaywrights]
+    : [installPlaywrights, installDebians];
+  for (const install of installers) if (await install()) return findChromium();
   throw new Error(
     'No Chromium could be found or installed. Install one and set CHROMIUM_PATH to its executable.',
   );

@@ -3,7 +3,8 @@
  * the others. Ends by repeating the failures and printing `N passed, N failed`.
  */
 import { spawn } from 'node:child_process';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { randomInt } from 'node:crypto';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { ensureChromium } from './chromium.mjs';
 import { ensureDependencies } from './dependencies.mjs';
@@ -13,28 +14,50 @@ import { printSummary, reportFile, resultOf, saveResults, summaryFile } from './
 const { scripts } = JSON.parse(readFileSync('package.json', 'utf8'));
 const CHECKS = Object.keys(scripts).filter((name) => name.startsWith('check:'));
 
-/** A group is a list of stages. The scripts of a stage run in parallel, one per core. */
+/** `npm test` leaves these checks to CI. */
+const SLOW_CHECKS = ['check:svelte', 'check:imports', 'check:unused'];
+
+/** A group is a list of stages. The scripts of a stage run in parallel, one per core, so the longest come first. */
 const GROUPS = {
   check: [CHECKS],
-  quick: [
-    ['build', ...CHECKS],
-    ['test:unit', 'test:package', 'test:journey', 'test:size'],
-  ],
+  quick: [['test:memory', 'test:journey', ...CHECKS.filter((name) => !SLOW_CHECKS.includes(name))]],
   slow: [
-    ['test:clone'],
-    ['test:released'],
-    ['test:recipes', 'test:languages', 'test:git-install'],
-    ['test:components'],
+    // Built once, so that parallel scripts do not write to the same folders.
+    ['build:tests', ...SLOW_CHECKS],
+    // These are not retried, so they have the machine to themselves.
+    ['test:durability'],
+    ['test:rooms', 'test:pages', 'test:released', 'test:components'],
+    ['test:clone', 'test:package', 'test:size'],
+    // These spend much of their time waiting for timeouts.
+    ['test:interop', 'test:network', 'test:git-install', 'test:languages'],
+  ],
+  release: [
+    ['test:unit'],
+    ['sim:mutants'],
+    ['test:recipes'],
     ['test:interop'],
-    ['test:network'],
-    // `quick` has already run this test.
-    ['test:browser -- --grep-invert @journey'],
+    ['test:interop-3.8'],
+    ['test:third-party'],
   ],
 };
 
+/** Makes the suites search fresh seeds, and run in full what they otherwise sample. */
+function releaseEnvironment() {
+  const { TEST_SEED = String(randomInt(1_000_000, 1_000_000_000)) } = process.env;
+  console.log(`To repeat this run, set TEST_SEED=${TEST_SEED}.`);
+  return {
+    TEST_SEED,
+    TEST_FULL: '1',
+    TABKEEPER_DIFFERENTIAL_SEED: TEST_SEED,
+    KAZOO_TESTS: 'all',
+    CURATOR_TESTS: 'all',
+  };
+}
+
 /** Every other script must write a JSON report to `TEST_REPORT`. Without one, these count as one test each. */
 const REPORT_IS_OPTIONAL = [
-  'build',
+  'build:tests',
+  'sim:mutants',
   ...CHECKS,
   'test:size',
   'test:package',
@@ -43,15 +66,18 @@ const REPORT_IS_OPTIONAL = [
   'test:git-install',
 ];
 
-/** Resolves to the exit status and the output, which is captured unless `isLive`. */
-function npmRun(args, env, isLive) {
-  const child = spawn(...resolveCommand('npm', ['run', ...args]), {
+/** Resolves to the exit status and the output, which also goes to `logFile` as it arrives. Without one, it goes to the terminal. */
+function npmRun(script, env, logFile) {
+  const child = spawn(...resolveCommand('npm', ['run', script]), {
     env: { ...process.env, ...env },
-    stdio: isLive ? 'inherit' : ['ignore', 'pipe', 'pipe'],
+    stdio: logFile === undefined ? 'inherit' : ['ignore', 'pipe', 'pipe'],
   });
   const chunks = [];
   for (const stream of [child.stdout, child.stderr]) {
-    stream?.on('data', (chunk) => chunks.push(chunk));
+    stream?.on('data', (chunk) => {
+      chunks.push(chunk);
+      appendFileSync(logFile, chunk);
+    });
   }
   return new Promise((resolve) => {
     child.on('error', (error) => resolve({ status: 1, output: `${error.message}\n` }));
@@ -61,13 +87,17 @@ function npmRun(args, env, isLive) {
   });
 }
 
-async function runScript(commandLine, isAlone) {
-  const [script, ...args] = commandLine.split(' ');
+async function runScript(script, env, isAlone) {
   const report = reportFile(script);
-  rmSync(report, { force: true });
+  const logFile = report.replace(/json$/, 'log');
+  for (const file of [report, logFile]) rmSync(file, { force: true });
   const startMs = performance.now();
   console.log(`== ${script}: started`);
-  const { status, output } = await npmRun([script, ...args], { TEST_REPORT: report }, isAlone);
+  const { status, output } = await npmRun(
+    script,
+    { ...env, TEST_REPORT: report },
+    isAlone ? undefined : logFile,
+  );
   const isByStatus = REPORT_IS_OPTIONAL.includes(script) && !existsSync(report);
   const result = resultOf({ script, status, output, report: isByStatus ? undefined : report });
   const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
@@ -75,11 +105,11 @@ async function runScript(commandLine, isAlone) {
   return result;
 }
 
-async function runStage(stage) {
+async function runStage(stage, env) {
   const queue = [...stage];
   const results = [];
   const work = async () => {
-    while (queue.length > 0) results.push(await runScript(queue.shift(), stage.length === 1));
+    while (queue.length > 0) results.push(await runScript(queue.shift(), env, stage.length === 1));
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));
   return results;
@@ -93,14 +123,16 @@ if (groups.length === 0 || !groups.every((group) => Object.hasOwn(GROUPS, group)
   process.exit(2);
 }
 
+mkdirSync('test-results', { recursive: true });
 for (const group of groups) rmSync(summaryFile(group), { force: true });
 ensureDependencies();
 // Done once here, so that parallel scripts do not each install it.
 if (groups.some((group) => group !== 'check')) process.env.CHROMIUM_PATH = await ensureChromium();
 
 for (const group of groups) {
+  const env = group === 'release' ? releaseEnvironment() : {};
   const results = [];
-  for (const stage of GROUPS[group]) results.push(...(await runStage(stage)));
+  for (const stage of GROUPS[group]) results.push(...(await runStage(stage, env)));
   saveResults(group, results);
 }
 process.exitCode = printSummary(groups);

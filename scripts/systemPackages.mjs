@@ -54,7 +54,10 @@ const PATRONI = {
   'util-linux': ZOOKEEPER['util-linux'],
 };
 
-export const PACKAGE_SETS = [ZOOKEEPER, LANGUAGES, NETWORKS, BROWSER_TESTS, PATRONI];
+const ALL_KAZOO_TESTS = { 'python3-objgraph': '/usr/lib/python3/dist-packages/objgraph.py' };
+
+export const PACKAGE_SETS = [ZOOKEEPER, LANGUAGES, NETWORKS, BROWSER_TESTS];
+export const RELEASE_PACKAGE_SETS = [PATRONI, ALL_KAZOO_TESTS];
 
 export const missingFrom = (packages) =>
   Object.keys(packages).filter((name) => !existsSync(packages[name]));
@@ -62,7 +65,8 @@ export const missingFrom = (packages) =>
 function packageProblem(packages) {
   const missing = missingFrom(packages);
   if (missing.length === 0) return undefined;
-  return `this suite needs the Debian packages ${missing.join(', ')}. To install them, run node scripts/installSystemPackages.mjs as root.`;
+  const flag = RELEASE_PACKAGE_SETS.includes(packages) ? ' --release' : '';
+  return `this suite needs the Debian packages ${missing.join(', ')}. To install them, run node scripts/installSystemPackages.mjs${flag}.`;
 }
 
 function namespaceProblem() {

@@ -11,7 +11,7 @@ export const summaryFile = (group) => resolve(`test-results/${group}.summary.jso
 
 const readJson = (file) => JSON.parse(readFileSync(file, 'utf8'));
 const firstLines = (message = '') => message.split('\n').slice(0, MESSAGE_LINES).join('\n');
-const NO_TESTS = { passed: 0, failed: 0, skipped: 0, failures: [] };
+const NO_TESTS = { passed: 0, failed: 0, skipped: 0, failures: [], flaky: [] };
 
 function writeJson(file, value) {
   mkdirSync(dirname(file), { recursive: true });
@@ -24,30 +24,47 @@ const withFailure = (result, message, count = 1) => ({
   failures: [...result.failures, message],
 });
 
+const describeTest = (test) => `${test.fullName}: ${firstLines(test.failureMessages[0])}`;
+
 function readVitest({ testResults, numPassedTests, numPendingTests, numTodoTests }) {
   const failures = testResults.flatMap(({ name, status, message, assertionResults }) => {
     const failed = assertionResults.filter((test) => test.status === 'failed');
     // A file also fails if it cannot be loaded or if one of its hooks throws.
     if (status === 'failed' && failed.length === 0) return [`${name}: ${firstLines(message)}`];
-    return failed.map((test) => `${test.fullName}: ${firstLines(test.failureMessages[0])}`);
+    return failed.map(describeTest);
   });
+  // A test that passes on a retry keeps the errors of its earlier attempts.
+  const flaky = testResults
+    .flatMap(({ assertionResults }) => assertionResults)
+    .filter((test) => test.status === 'passed' && test.failureMessages.length > 0)
+    .map(describeTest);
   const skipped = numPendingTests + numTodoTests;
-  return { passed: numPassedTests, failed: failures.length, skipped, failures };
+  return {
+    passed: numPassedTests - flaky.length,
+    failed: failures.length,
+    skipped,
+    failures,
+    flaky,
+  };
 }
 
 const specsOf = (suite) => [...(suite.specs ?? []), ...(suite.suites ?? []).flatMap(specsOf)];
 
+const describeSpecs = (suites, matches) =>
+  suites
+    .flatMap(specsOf)
+    .filter(matches)
+    .map((spec) => `${spec.title}: ${firstLines(spec.tests[0]?.results[0]?.error?.message)}`);
+
 const readPlaywright = ({ stats, errors, suites }) => ({
-  passed: stats.expected + stats.flaky,
+  passed: stats.expected,
   failed: stats.unexpected + errors.length,
   skipped: stats.skipped,
   failures: [
     ...errors.map((error) => firstLines(error.message)),
-    ...suites
-      .flatMap(specsOf)
-      .filter((spec) => !spec.ok)
-      .map((spec) => `${spec.title}: ${firstLines(spec.tests[0]?.results[0]?.error?.message)}`),
+    ...describeSpecs(suites, (spec) => !spec.ok),
   ],
+  flaky: describeSpecs(suites, (spec) => spec.tests[0]?.status === 'flaky'),
 });
 
 /** Writes the report of a suite that cannot run on this machine. */
@@ -79,12 +96,13 @@ export function resultOf({ script, status, output, report }) {
     const message = `${result.skipped} skipped, which is not allowed when CI=true`;
     result = withFailure({ ...result, skipped: 0 }, message, result.skipped);
   }
-  return { ...result, failures: result.failures.map((message) => `${script}: ${message}`) };
+  const named = (message) => `${script}: ${message}`;
+  return { ...result, failures: result.failures.map(named), flaky: result.flaky.map(named) };
 }
 
 export const saveResults = (group, results) => writeJson(summaryFile(group), results);
 
-/** Prints the saved failures of these groups and then `N passed, N failed`. Returns the exit status. */
+/** Prints the flaky and failed tests of these groups and then `N passed, N failed`. Returns the exit status. */
 export function printSummary(groups) {
   const results = groups.flatMap((group) =>
     existsSync(summaryFile(group))
@@ -94,9 +112,12 @@ export function printSummary(groups) {
   const [passed, failed, skipped] = ['passed', 'failed', 'skipped'].map((count) =>
     results.reduce((sum, result) => sum + result[count], 0),
   );
+  const flaky = results.flatMap((result) => result.flaky);
+  for (const test of flaky) console.log(`\nFlaky: ${test}`);
   for (const failure of results.flatMap(({ failures }) => failures)) {
     console.log(`\nFailed: ${failure}`);
   }
+  if (flaky.length > 0) console.log(`\n${flaky.length} flaky (needed a retry), not counted below`);
   console.log(`\n${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`);
   return failed > 0 ? 1 : 0;
 }

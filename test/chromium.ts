@@ -1,13 +1,11 @@
 /** Which Chromium the tests start. They never install one: `scripts/chromium.mjs` does. */
 
-import { existsSync } from 'node:fs';
+import { chromium as playwrights } from '@playwright/test';
+import { findSystemChromium } from '../src/testing/playwright/systemChromium.ts';
 
-const SYSTEM_CHROMIUM = '/usr/bin/chromium';
-
-/** CHROMIUM_PATH, else the system's Chromium, else (empty) the one that Playwright installed. */
+/** Launch options for the Chromium that `tabkeeper/playwright` would choose. */
 export function chromium(): { readonly executablePath?: string } {
-  const given = process.env['CHROMIUM_PATH'];
-  const executablePath = given ?? (existsSync(SYSTEM_CHROMIUM) ? SYSTEM_CHROMIUM : undefined);
+  const executablePath = findSystemChromium(playwrights.executablePath(), process.env);
   return executablePath === undefined ? {} : { executablePath };
 }
 

@@ -3,9 +3,9 @@
  * following new writes.
  */
 
-import AxeBuilder from '@axe-core/playwright';
 import type { Page } from '@playwright/test';
 import { newLink } from '../../src/testing/playwright/tabs.ts';
+import { expectAccessible } from './harness/axe.ts';
 import { openAtFollower, openRoom, write } from './harness/ensemble.ts';
 import { status } from './harness/room.ts';
 import { checkView } from './harness/screens.ts';
@@ -60,17 +60,7 @@ async function stepUntil(page: Page, text: string): Promise<void> {
   }
 }
 
-async function expectNoViolations(page: Page): Promise<void> {
-  for (const colorScheme of ['light', 'dark'] as const) {
-    await page.emulateMedia({ colorScheme });
-    const { violations } = await new AxeBuilder({ page })
-      .include('[data-testid="history-view"]')
-      .analyze();
-    expect(
-      violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`),
-    ).toEqual([]);
-  }
-}
+const VIEW = '[data-testid=history-view]';
 
 /** Runs in the page. Corrupts one byte of this text in the log of the room's only server. */
 async function damageLog(text: string): Promise<boolean> {
@@ -155,7 +145,7 @@ test('the history shows who changed a node, what it held before, and how two mom
   await page.getByTestId('compare-path').fill('/nothing');
   await page.getByTestId('compare-run').click();
   await expect(page.getByTestId('compare-counts')).toContainText('No differences');
-  await expectNoViolations(page);
+  await expectAccessible(page, VIEW);
 
   // Stay at this moment, then follow new writes.
   await goTo(page, zxid);
@@ -221,7 +211,7 @@ test('a stopped server still shows its history', async ({ context, appUrl }) => 
   await page.evaluate(() => globalThis.tabkeeper?.stop());
   await expect(page.getByTestId('history-stopped')).toBeVisible();
   await expect(page.getByTestId('history-range')).toContainText('has no leader');
-  await expectNoViolations(page);
+  await expectAccessible(page, VIEW);
   await page.getByTestId('history-scrub').fill('0');
   await expect(znode(page, 'kept')).toHaveCount(0);
   await page.getByTestId('history-stopped').getByRole('button').click();
@@ -235,7 +225,7 @@ test('the history reports that a server has no transactions', async ({ context, 
   await clickHistory(page);
   await expect(page.getByTestId('history-empty')).toContainText('No transaction');
   await expect(page.getByTestId('tab-compare')).toHaveCount(0);
-  await expectNoViolations(page);
+  await expectAccessible(page, VIEW);
 });
 
 test('the history reports where a log is corrupt, and shows everything before it', async ({
@@ -252,7 +242,7 @@ test('the history reports where a log is corrupt, and shows everything before it
   await expect(page.getByTestId('history-damage')).toContainText(/log\..*byte \d+/);
   await expect(znode(page, 'kept')).toHaveCount(1);
   await expect(znode(page, 'hit')).toHaveCount(0);
-  await expectNoViolations(page);
+  await expectAccessible(page, VIEW);
 });
 
 test('the history still begins with the first transaction after a snapshot', async ({

@@ -1,6 +1,5 @@
 /** The lab: watching an election, injecting faults, writing, moving through time, and keeping the run. */
 
-import { AxeBuilder } from '@axe-core/playwright';
 import type { Locator, Page } from '@playwright/test';
 import { executed, isolateLeader, leader, openServing, showOpenDialog } from './harness/lab.ts';
 import { expect, test } from './harness/servers.ts';
@@ -242,24 +241,14 @@ test('the lab opens paused, with a leader elected, for users who prefer reduced 
   await expect(page.getByTestId('time')).toHaveText(text ?? '');
 });
 
-for (const colorScheme of ['light', 'dark'] as const) {
-  test(`a client writes to every server, and the page has no accessibility violations (${colorScheme})`, async ({
-    page,
-    appUrl,
-  }) => {
-    await page.emulateMedia({ colorScheme });
-    await openServing(page, appUrl);
-    await page.getByTestId('add-client').click();
-    await page.getByRole('button', { name: 'Create', exact: true }).click();
-    await expect(page.getByTestId('client-status')).toHaveText('create /hello 42: done');
-    const hello = page.getByTestId('server-data').getByRole('row', { name: '/hello' });
-    await expect(hello).toHaveText(/\/hello\s*42\s*42\s*42/);
-    await page.getByTestId('what-if').click();
-    await expect(page.getByTestId('durability')).toBeVisible();
-    const { violations } = await new AxeBuilder({ page }).analyze();
-    expect(violations.map(({ id, nodes }) => [id, nodes[0]?.html])).toEqual([]);
-  });
-}
+test('a client writes to every server', async ({ page, appUrl }) => {
+  await openServing(page, appUrl);
+  await page.getByTestId('add-client').click();
+  await page.getByRole('button', { name: 'Create', exact: true }).click();
+  await expect(page.getByTestId('client-status')).toHaveText('create /hello 42: done');
+  const hello = page.getByTestId('server-data').getByRole('row', { name: '/hello' });
+  await expect(hello).toHaveText(/\/hello\s*42\s*42\s*42/);
+});
 
 test('a run survives a reload, and can be brought back after a new one replaced it', async ({
   context,

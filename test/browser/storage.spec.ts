@@ -3,7 +3,6 @@
  * zip.
  */
 
-import AxeBuilder from '@axe-core/playwright';
 import type { Page } from '@playwright/test';
 import { gzipSync, zipSync } from 'fflate';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -11,6 +10,7 @@ import { groupFilesByServer } from '../../src/inspect/data/dataFiles.ts';
 import { Inspection } from '../../src/inspect/data/inspection.ts';
 import { unzip } from '../../src/inspect/data/zipArchive.ts';
 import { TabEnsemble } from '../../src/testing/playwright/tabEnsemble.ts';
+import { expectAccessible } from './harness/axe.ts';
 import { openRoom, read, write } from './harness/ensemble.ts';
 import { serving, status } from './harness/room.ts';
 import { checkView } from './harness/screens.ts';
@@ -61,16 +61,6 @@ async function confirmRestore(page: Page): Promise<void> {
   await serving(page);
 }
 
-async function expectNoViolations(page: Page, part: string): Promise<void> {
-  for (const colorScheme of ['light', 'dark'] as const) {
-    await page.emulateMedia({ colorScheme });
-    const { violations } = await new AxeBuilder({ page }).include(part).analyze();
-    expect(
-      violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`),
-    ).toEqual([]);
-  }
-}
-
 test('the storage view lists this server’s files, and adds a new snapshot', async ({
   context,
   appUrl,
@@ -93,7 +83,6 @@ test('the storage view lists this server’s files, and adds a new snapshot', as
   await selectAction(page, 'take-snapshot');
   await expect(page.getByTestId('storage-outcome')).toContainText(/Wrote snapshot\.[0-9a-f]{9}/);
   await expect(snapshots).toHaveCount(before + 1);
-  await expectNoViolations(page, '[data-testid="storage-view"]');
 });
 
 test('the downloaded zip is a complete data directory, and restoring it brings back the old tree', async ({
@@ -120,7 +109,7 @@ test('the downloaded zip is a complete data directory, and restoring it brings b
   // The page learns of a new zxid a moment after the write.
   const loss = `to ${inspection.report.lastZxid}: every write since is lost.`;
   await expect(page.getByTestId('restore-effect')).toContainText(loss);
-  await expectNoViolations(page, '[role=dialog]');
+  await expectAccessible(page, '[role=dialog]');
   await confirmRestore(page);
   expect(await read(page, '/kept')).toBe('yes');
   expect(await read(page, '/later')).toBeNull();

@@ -70,90 +70,106 @@ async function restartAndSync(ensemble: MixedEnsemble, sid: number): Promise<str
 
 for (const leader of KINDS) {
   const follower = OTHER[leader];
-  test(`a ${follower} follower that was down catches up with a ${leader} leader by DIFF from memory, then by SNAP`, async () => {
-    const ensemble = await pair(leader, SHORT_LOGS);
-    await withClient(ensemble.addresses(1), (client) => populateTree(client, '/all'));
-    await ensemble.server(1).kill();
-    await write(ensemble, 3, 'few', FEW_COUNT);
-    expect(await restartAndSync(ensemble, 1)).toBe('DIFF');
-    await expectConsistent(ensemble);
+  test(
+    `a ${follower} follower that was down catches up with a ${leader} leader by DIFF from memory, then by SNAP`,
+    { retry: 0 },
+    async () => {
+      const ensemble = await pair(leader, SHORT_LOGS);
+      await withClient(ensemble.addresses(1), (client) => populateTree(client, '/all'));
+      await ensemble.server(1).kill();
+      await write(ensemble, 3, 'few', FEW_COUNT);
+      expect(await restartAndSync(ensemble, 1)).toBe('DIFF');
+      await expectConsistent(ensemble);
 
-    await ensemble.server(1).kill();
-    await write(ensemble, 3, 'many', BEYOND_MEMORY_COUNT);
-    const owner = newClient(ensemble.addresses(2));
-    await populateTree(owner, '/more');
-    expect(await restartAndSync(ensemble, 1)).toBe('SNAP');
-    await expectConsistent(ensemble);
+      await ensemble.server(1).kill();
+      await write(ensemble, 3, 'many', BEYOND_MEMORY_COUNT);
+      const owner = newClient(ensemble.addresses(2));
+      await populateTree(owner, '/more');
+      expect(await restartAndSync(ensemble, 1)).toBe('SNAP');
+      await expectConsistent(ensemble);
 
-    await ensemble.server(1).kill();
-    rmSync(join(ensemble.server(1).dataDir, 'version-2'), { recursive: true });
-    expect(await restartAndSync(ensemble, 1)).toBe('SNAP');
-    await owner.close();
-    await expectConsistent(ensemble);
-  });
+      await ensemble.server(1).kill();
+      rmSync(join(ensemble.server(1).dataDir, 'version-2'), { recursive: true });
+      expect(await restartAndSync(ensemble, 1)).toBe('SNAP');
+      await owner.close();
+      await expectConsistent(ensemble);
+    },
+  );
 
-  test(`a ${follower} follower that was down catches up with a ${leader} leader by DIFF from its transaction log`, async () => {
-    const ensemble = await pair(leader);
-    await write(ensemble, 1, 'first', FEW_COUNT);
-    await ensemble.server(1).kill();
-    await withClient(ensemble.addresses(2), (client) => populateTree(client, '/all'));
-    await write(ensemble, 3, 'many', BEYOND_MEMORY_COUNT);
-    expect(await restartAndSync(ensemble, 1)).toBe('DIFF');
-    await expectConsistent(ensemble);
-  });
+  test(
+    `a ${follower} follower that was down catches up with a ${leader} leader by DIFF from its transaction log`,
+    { retry: 0 },
+    async () => {
+      const ensemble = await pair(leader);
+      await write(ensemble, 1, 'first', FEW_COUNT);
+      await ensemble.server(1).kill();
+      await withClient(ensemble.addresses(2), (client) => populateTree(client, '/all'));
+      await write(ensemble, 3, 'many', BEYOND_MEMORY_COUNT);
+      expect(await restartAndSync(ensemble, 1)).toBe('DIFF');
+      await expectConsistent(ensemble);
+    },
+  );
 
-  test(`a ${follower} leader with uncommitted transactions is truncated by a ${leader} leader (TRUNC), and its directory works with the other implementation`, async () => {
-    const kinds = { 1: leader, 2: leader, 3: follower };
-    const ensemble = await mixedEnsemble(kinds, { startOrder: [3, 1, 2], config: COMMON });
-    const deposed = await ensemble.waitForServing();
-    expect(deposed.sid).toBe(3);
-    const client = newClient(ensemble.addresses(3), { sessionTimeoutMs: 120_000 });
-    await client.connected();
-    await client.create('/seen-by-all', 's');
+  test(
+    `a ${follower} leader with uncommitted transactions is truncated by a ${leader} leader (TRUNC), and its directory works with the other implementation`,
+    { retry: 0 },
+    async () => {
+      const kinds = { 1: leader, 2: leader, 3: follower };
+      const ensemble = await mixedEnsemble(kinds, { startOrder: [3, 1, 2], config: COMMON });
+      const deposed = await ensemble.waitForServing();
+      expect(deposed.sid).toBe(3);
+      const client = newClient(ensemble.addresses(3), { sessionTimeoutMs: 120_000 });
+      await client.connected();
+      await client.create('/seen-by-all', 's');
 
-    // The others neither read new data nor notice that the leader has gone.
-    ensemble.server(1).signal('SIGSTOP');
-    ensemble.server(2).signal('SIGSTOP');
-    const lost = client.create('/seen-by-one', 'x').then(
-      () => 'acknowledged',
-      () => 'lost',
-    );
-    await until('the leader logs what nobody else has', () => logHolds(deposed, '/seen-by-one'));
-    await deposed.kill();
-    await ensemble.server(1).kill();
-    await ensemble.server(2).kill();
-    expect(await lost).toBe('lost');
+      // The others neither read new data nor notice that the leader has gone.
+      ensemble.server(1).signal('SIGSTOP');
+      ensemble.server(2).signal('SIGSTOP');
+      const lost = client.create('/seen-by-one', 'x').then(
+        () => 'acknowledged',
+        () => 'lost',
+      );
+      await until('the leader logs what nobody else has', () => logHolds(deposed, '/seen-by-one'));
+      await deposed.kill();
+      await ensemble.server(1).kill();
+      await ensemble.server(2).kill();
+      expect(await lost).toBe('lost');
 
-    await ensemble.startInOrder([2, 1]);
-    expect((await ensemble.waitForServing()).kind).toBe(leader);
-    expect(await restartAndSync(ensemble, 3)).toBe('TRUNC');
-    const tree = await expectConsistent(ensemble);
-    expect(tree.has('/seen-by-all')).toBe(true);
-    expect(tree.has('/seen-by-one')).toBe(false);
+      await ensemble.startInOrder([2, 1]);
+      expect((await ensemble.waitForServing()).kind).toBe(leader);
+      expect(await restartAndSync(ensemble, 3)).toBe('TRUNC');
+      const tree = await expectConsistent(ensemble);
+      expect(tree.has('/seen-by-all')).toBe(true);
+      expect(tree.has('/seen-by-one')).toBe(false);
 
-    await deposed.stop();
-    deposed.start(leader);
-    await ensemble.waitForServing();
-    await write(ensemble, 3, 'after', FEW_COUNT);
-    await expectConsistent(ensemble);
-  });
+      await deposed.stop();
+      deposed.start(leader);
+      await ensemble.waitForServing();
+      await write(ensemble, 3, 'after', FEW_COUNT);
+      await expectConsistent(ensemble);
+    },
+  );
 }
 
-test('a tabkeeper follower takes a snapshot from an apache leader if its only snapshot is newer than the leader’s data', async () => {
-  const ensemble = await pair('apache');
-  await withClient(ensemble.addresses(1), (client) => populateTree(client, '/all'));
-  const follower = ensemble.server(1);
-  await follower.kill();
-  await write(ensemble, 3, 'few', FEW_COUNT);
-  keepOneSnapshot(follower, 0x1000n);
-  const since = follower.log().length;
-  expect(await restartAndSync(ensemble, 1)).toBe('SNAP');
-  const said = follower.log().slice(since);
-  expect(said).toMatch(/Receiving TRUNC/);
-  expect(said).toMatch(/no snapshot at or before .* comes back for a snapshot/);
-  const tree = await expectConsistent(ensemble);
-  expect(tree.has('/few/0')).toBe(true);
-});
+test(
+  'a tabkeeper follower takes a snapshot from an apache leader if its only snapshot is newer than the leader’s data',
+  { retry: 0 },
+  async () => {
+    const ensemble = await pair('apache');
+    await withClient(ensemble.addresses(1), (client) => populateTree(client, '/all'));
+    const follower = ensemble.server(1);
+    await follower.kill();
+    await write(ensemble, 3, 'few', FEW_COUNT);
+    keepOneSnapshot(follower, 0x1000n);
+    const since = follower.log().length;
+    expect(await restartAndSync(ensemble, 1)).toBe('SNAP');
+    const said = follower.log().slice(since);
+    expect(said).toMatch(/Receiving TRUNC/);
+    expect(said).toMatch(/no snapshot at or before .* comes back for a snapshot/);
+    const tree = await expectConsistent(ensemble);
+    expect(tree.has('/few/0')).toBe(true);
+  },
+);
 
 /** Leaves the folder as after a SNAP from a lost leader whose last `aheadCount` transactions no other server has. */
 function keepOneSnapshot({ dataDir }: ServerProcess, aheadCount: bigint): void {

@@ -40,41 +40,46 @@ for (const writer of ['apache', 'tabkeeper'] as const) {
     for (const [contents, { config, hasSnapshots }] of Object.entries(CONTENTS)) {
       // A clean stop writes nothing that depends on the snapshot format.
       if (config.length > 1 && ending === 'a clean stop') continue;
-      test(`${contents} of ${writer} after ${ending} open in ${OTHER[writer]}, and back`, async () => {
-        const ensemble = await mixedEnsemble({ 1: writer }, { config: [COMMON, ...config] });
-        const server = ensemble.server(1);
-        await isStandalone(server);
-        // This session and its ephemeral nodes survive every switch. Its only server is listed four
-        // times, because 3.8.0 never answers a client that connects during startup, and each entry
-        // gets a quarter of the timeout.
-        const owner = newClient(Array.from({ length: 4 }, () => server.clientAddress));
-        await populateTree(owner, '/first');
-        await writeMany(server, '/many');
-        if (hasSnapshots) await until('there are snapshots', () => snapshotsOf(server).length > 1);
+      test(
+        `${contents} of ${writer} after ${ending} open in ${OTHER[writer]}, and back`,
+        { retry: 0 },
+        async () => {
+          const ensemble = await mixedEnsemble({ 1: writer }, { config: [COMMON, ...config] });
+          const server = ensemble.server(1);
+          await isStandalone(server);
+          // This session and its ephemeral nodes survive every switch. Its only server is listed four
+          // times, because 3.8.0 never answers a client that connects during startup, and each entry
+          // gets a quarter of the timeout.
+          const owner = newClient(Array.from({ length: 4 }, () => server.clientAddress));
+          await populateTree(owner, '/first');
+          await writeMany(server, '/many');
+          if (hasSnapshots)
+            await until('there are snapshots', () => snapshotsOf(server).length > 1);
 
-        const first = await treeOf(server);
-        await end(server);
-        server.start(OTHER[writer]);
-        await isStandalone(server);
-        await expectTree(server, first);
+          const first = await treeOf(server);
+          await end(server);
+          server.start(OTHER[writer]);
+          await isStandalone(server);
+          await expectTree(server, first);
 
-        await owner.connected();
-        await populateTree(owner, '/second');
-        await writeMany(server, '/more');
-        const second = await treeOf(server);
-        expect(second.size).toBeGreaterThan(first.size);
-        await end(server);
-        server.start(writer);
-        await isStandalone(server);
-        await expectTree(server, second);
-        await owner.connected();
-        await owner.create('/still-the-same-session');
-        const isCompressed = config.some((line) => line === GZIP);
-        expect(snapshotsOf(server).filter((name) => name.endsWith('.gz') !== isCompressed)).toEqual(
-          [],
-        );
-        expectCleanLogs(ensemble.servers);
-      });
+          await owner.connected();
+          await populateTree(owner, '/second');
+          await writeMany(server, '/more');
+          const second = await treeOf(server);
+          expect(second.size).toBeGreaterThan(first.size);
+          await end(server);
+          server.start(writer);
+          await isStandalone(server);
+          await expectTree(server, second);
+          await owner.connected();
+          await owner.create('/still-the-same-session');
+          const isCompressed = config.some((line) => line === GZIP);
+          expect(
+            snapshotsOf(server).filter((name) => name.endsWith('.gz') !== isCompressed),
+          ).toEqual([]);
+          expectCleanLogs(ensemble.servers);
+        },
+      );
     }
   }
 }

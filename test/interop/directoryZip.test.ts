@@ -74,35 +74,39 @@ const CONVERSIONS = {
 } as const;
 
 for (const writer of ['tabkeeper', 'apache'] as const) {
-  test(`a zip of ${writer}'s directory opens in ${OTHER[writer]}, and the trees are equal`, async () => {
-    const ensemble = await mixedEnsemble({ 1: writer }, { config: CONFIG });
-    const server = ensemble.server(1);
-    await isStandalone(server);
-    const owner = newClient(Array.from({ length: 4 }, () => server.clientAddress));
-    await populateTree(owner, '/first');
-    await withClient([server.clientAddress], async (client) => {
-      await client.create('/many');
-      for (let i = 0; i < WRITES_COUNT; i++) await client.create(`/many/${i}`, `${i}`);
-    });
-    await until('there are snapshots', () => filesOf(server).filter(isSnapshot).length > 1);
-    const tree = await treeOf(server);
-    await server.stop();
+  test(
+    `a zip of ${writer}'s directory opens in ${OTHER[writer]}, and the trees are equal`,
+    { retry: 0 },
+    async () => {
+      const ensemble = await mixedEnsemble({ 1: writer }, { config: CONFIG });
+      const server = ensemble.server(1);
+      await isStandalone(server);
+      const owner = newClient(Array.from({ length: 4 }, () => server.clientAddress));
+      await populateTree(owner, '/first');
+      await withClient([server.clientAddress], async (client) => {
+        await client.create('/many');
+        for (let i = 0; i < WRITES_COUNT; i++) await client.create(`/many/${i}`, `${i}`);
+      });
+      await until('there are snapshots', () => filesOf(server).filter(isSnapshot).length > 1);
+      const tree = await treeOf(server);
+      await server.stop();
 
-    const files = await CONVERSIONS[writer](filesOf(server), server.sid);
-    expect(files.filter(isSnapshot).length).toBeGreaterThan(1);
-    rmSync(server.dataDir, { recursive: true });
-    for (const { path, bytes } of files) {
-      const file = join(server.dataDir, path);
-      mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, bytes);
-    }
-    server.start(OTHER[writer]);
-    await isStandalone(server);
-    await expectTree(server, tree);
-    await owner.connected();
-    await owner.create('/still-the-same-session');
-    expectCleanLogs(ensemble.servers);
-  });
+      const files = await CONVERSIONS[writer](filesOf(server), server.sid);
+      expect(files.filter(isSnapshot).length).toBeGreaterThan(1);
+      rmSync(server.dataDir, { recursive: true });
+      for (const { path, bytes } of files) {
+        const file = join(server.dataDir, path);
+        mkdirSync(dirname(file), { recursive: true });
+        writeFileSync(file, bytes);
+      }
+      server.start(OTHER[writer]);
+      await isStandalone(server);
+      await expectTree(server, tree);
+      await owner.connected();
+      await owner.create('/still-the-same-session');
+      expectCleanLogs(ensemble.servers);
+    },
+  );
 }
 
 const isSnapshot = ({ path }: NamedBytes): boolean => /(?:^|\/)snapshot\./.test(path);

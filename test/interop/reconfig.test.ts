@@ -56,7 +56,7 @@ async function untilAllHave(
 }
 
 for (const kind of ['apache', 'tabkeeper'] as const) {
-  test(`servers join, leave and change roles under a ${kind} leader`, async () => {
+  test(`servers join, leave and change roles under a ${kind} leader`, { retry: 0 }, async () => {
     const config = [
       'reconfigEnabled=true',
       `DigestAuthenticationProvider.superDigest=${SUPER_USER.digest}`,

@@ -32,40 +32,44 @@ const endOf = (ends: readonly number[], index: number): number => ends[index] ??
 
 for (const writer of ['apache', 'tabkeeper'] as const) {
   for (const [where, cutAt] of Object.entries(CUTS)) {
-    test(`a ${writer} log truncated ${where} opens in both implementations, and either can continue it`, async () => {
-      const ensemble = await mixedEnsemble({ 1: writer });
-      const server = ensemble.server(1);
-      await isStandalone(server);
-      await write(server, 'before');
-      await server.kill();
-      const log = newestLog(server);
-      truncateSync(log, cutAt(recordEnds(readFileSync(log))));
+    test(
+      `a ${writer} log truncated ${where} opens in both implementations, and either can continue it`,
+      { retry: 0 },
+      async () => {
+        const ensemble = await mixedEnsemble({ 1: writer });
+        const server = ensemble.server(1);
+        await isStandalone(server);
+        await write(server, 'before');
+        await server.kill();
+        const log = newestLog(server);
+        truncateSync(log, cutAt(recordEnds(readFileSync(log))));
 
-      // A server of the writer's implementation gives the expected content, and the other gets the
-      // same files.
-      const files = join(server.dataDir, 'version-2');
-      const kept = join(server.seat.folder, 'kept');
-      cpSync(files, kept, { recursive: true });
-      server.start(writer);
-      await isStandalone(server);
-      const found = await treeOf(server);
-      await server.kill();
-      rmSync(files, { recursive: true });
-      cpSync(kept, files, { recursive: true });
+        // A server of the writer's implementation gives the expected content, and the other gets the
+        // same files.
+        const files = join(server.dataDir, 'version-2');
+        const kept = join(server.seat.folder, 'kept');
+        cpSync(files, kept, { recursive: true });
+        server.start(writer);
+        await isStandalone(server);
+        const found = await treeOf(server);
+        await server.kill();
+        rmSync(files, { recursive: true });
+        cpSync(kept, files, { recursive: true });
 
-      server.start(OTHER[writer]);
-      await isStandalone(server);
-      await expectTree(server, found);
-      expect(found.has('/before/39')).toBe(false);
+        server.start(OTHER[writer]);
+        await isStandalone(server);
+        await expectTree(server, found);
+        expect(found.has('/before/39')).toBe(false);
 
-      await write(server, 'after');
-      const more = await treeOf(server);
-      expect(more.has('/after/39')).toBe(true);
-      await server.kill();
-      server.start(writer);
-      await isStandalone(server);
-      await expectTree(server, more);
-    });
+        await write(server, 'after');
+        const more = await treeOf(server);
+        expect(more.has('/after/39')).toBe(true);
+        await server.kill();
+        server.start(writer);
+        await isStandalone(server);
+        await expectTree(server, more);
+      },
+    );
   }
 }
 

@@ -9,6 +9,7 @@ import type { TabkeeperWorkerFixtures } from '../../../src/testing/playwright/fi
  */
 export default defineConfig<object, TabkeeperWorkerFixtures>({
   ...browser,
+  projects: [{}],
   testDir: '.',
   testMatch: ['lostQuorum.ts', 'secret.ts'],
   outputDir: fileURLToPath(new URL('../../../test-results/failing', import.meta.url)),

@@ -1,7 +1,7 @@
 /** Checks a view on every supported screen, and with axe in both themes. */
 
-import { AxeBuilder } from '@axe-core/playwright';
 import { expect, type Page, test } from '@playwright/test';
+import { expectAccessible } from './axe.ts';
 import { findLayoutProblems } from './layout.ts';
 
 export const PHONE = { width: 390, height: 844 };
@@ -50,21 +50,9 @@ export async function checkView(
       .toEqual([]);
     await saveScreenshot(page, `${view}-${name}`);
   }
-  // The themes differ only in colour.
-  for (const colorScheme of ['dark', 'light'] as const) {
-    await page.emulateMedia({ colorScheme });
-    await page.evaluate(finishTransitions);
-    // The default mode opens another tab for each check, which only pages with frames need.
-    const axe = new AxeBuilder({ page }).setLegacyMode().options({ resultTypes: ['violations'] });
-    if (part !== undefined) axe.include(part);
-    if (colorScheme === 'dark') {
-      axe.withRules(['color-contrast', 'link-in-text-block']);
-      await saveScreenshot(page, `${view}-dark`);
-    }
-    const { violations } = await axe.analyze();
-    const found = violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`));
-    expect.soft(found, `${view} in the ${colorScheme} theme`).toEqual([]);
-  }
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await saveScreenshot(page, `${view}-dark`);
+  await expectAccessible(page, part, view);
 }
 
 async function listProblems(page: Page, isDocument: boolean): Promise<string[]> {
@@ -75,7 +63,9 @@ async function listProblems(page: Page, isDocument: boolean): Promise<string[]> 
 
 async function saveScreenshot(page: Page, name: string): Promise<void> {
   if (SCREENSHOT_FOLDER === undefined) return;
-  await test.step(name, () => page.screenshot({ path: `${SCREENSHOT_FOLDER}/${name}.png` }));
+  await test.step(name, () =>
+    page.screenshot({ animations: 'disabled', path: `${SCREENSHOT_FOLDER}/${name}.png` }),
+  );
 }
 
 /** Runs in the page. Sets projector mode without the settings menu, which an open dialog would cover. */
@@ -84,10 +74,4 @@ async function applySize(size: string): Promise<void> {
   dispatchEvent(new Event('resize'));
   // The panes resize in one frame, their contents are measured in the next, and drawn in the third.
   for (let frame = 0; frame < 4; frame++) await new Promise(requestAnimationFrame);
-}
-
-/** Runs in the page. Contrast must not be measured halfway between the themes. */
-function finishTransitions(): void {
-  for (const animation of document.getAnimations())
-    if (animation instanceof CSSTransition) animation.finish();
 }

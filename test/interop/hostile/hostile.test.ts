@@ -1,6 +1,6 @@
 /**
  * Sends malformed input to all three ports of every server while a client writes continuously. Only
- * the senders' own connections may close. The seed is printed; TABKEEPER_HOSTILE_SEED sets it.
+ * the senders' own connections may close. TEST_SEED sets the seed.
  */
 
 import { readFileSync } from 'node:fs';
@@ -32,10 +32,7 @@ test(
   'malformed bytes on every port do not affect other connections',
   { timeout: 240_000 },
   async () => {
-    const seed = Number(
-      process.env['TABKEEPER_HOSTILE_SEED'] ?? Math.trunc(Math.random() * 2 ** 31),
-    );
-    console.log(`hostile bytes: TABKEEPER_HOSTILE_SEED=${seed}`);
+    const seed = Number(process.env['TEST_SEED'] ?? 1);
     const ensemble = await mixedEnsemble(TABKEEPERS, { config: ['maxClientCnxns=0'] });
     const leader = await ensemble.waitForServing();
     const writer = new WellBehaved(ensemble);

@@ -12,6 +12,7 @@ const FAKE_NPM = `
   const script = process.argv[3];
   const { FAIL, TEST_REPORT } = process.env;
   console.log('output of ' + script);
+  if (process.env.TEST_SEED) console.log('with a fresh seed');
   if (FAIL.split(',').includes(script)) process.exit(1);
   if (script.startsWith('test:')) {
     const fs = require('node:fs');
@@ -44,23 +45,38 @@ function createProject() {
     });
 }
 
-test('the quick and slow groups together run every check and every suite once', () => {
-  const { status, stdout } = createProject()('runSuites.mjs', ['quick', 'slow']);
-  const expected = Object.keys(scripts).filter(
-    (name) => /^(?:build$|check:|test:)/.test(name) && !/:(?:all|busy)$/.test(name),
-  );
-  const ran = [...stdout.matchAll(/^output of (.+)$/gm)].map(([, name]) => name);
-  expect(ran).toHaveLength(expected.length);
-  expect(new Set(ran)).toEqual(new Set(expected));
+const scriptsIn = (stdout: string): string[] =>
+  [...stdout.matchAll(/^output of (.+)$/gm)].map(([, name = '']) => name);
+
+test('CI runs nothing twice, and the release tests run every other suite', () => {
+  const run = createProject();
+  const { status, stdout } = run('runSuites.mjs', ['quick', 'slow']);
+  const inCI = scriptsIn(stdout);
+  expect(inCI).toEqual([...new Set(inCI)]);
   expect(stdout).toMatch(/\n\d+ passed, 0 failed\n$/);
   expect(status).toBe(0);
+
+  const release = run('runSuites.mjs', ['release']).stdout;
+  const ran = [...inCI, ...scriptsIn(release)];
+  const suites = Object.keys(scripts).filter((name) => /^(?:check|test):/.test(name));
+  expect(ran.filter((name) => !(name in scripts))).toEqual([]);
+  expect(suites.filter((name) => !ran.includes(name))).toEqual([
+    'test:all',
+    'test:release',
+    'test:browser',
+    'test:browser:busy',
+  ]);
+  expect([stdout, release].map((output) => output.includes('with a fresh seed'))).toEqual([
+    false,
+    true,
+  ]);
 });
 
 test('it continues after a failure and repeats every failure at the end', () => {
-  const { status, stdout } = createProject()('runSuites.mjs', ['quick'], 'check:lint,test:unit');
-  expect(stdout).toContain('output of test:size');
+  const { status, stdout } = createProject()('runSuites.mjs', ['quick'], 'check:lint,test:memory');
+  expect(stdout).toContain('output of check:format');
   expect(stdout).toContain('Failed: check:lint: exit status 1\noutput of check:lint');
-  expect(stdout).toContain('Failed: test:unit: exit status 1 and no readable report');
+  expect(stdout).toContain('Failed: test:memory: exit status 1 and no readable report');
   expect(stdout).toMatch(/\n\d+ passed, 2 failed\n$/);
   expect(status).toBe(1);
 });

@@ -61,16 +61,34 @@ test('failed Vitest tests and files that failed to load are named', () => {
     failed: 2,
     skipped: 0,
     failures: ['test:x: a.test.ts: bad import', 'test:x: adds: 1 is not 2'],
+    flaky: [],
   });
 });
 
-test('a failed Playwright test is named, and one that passed on retry counts as passed', () => {
+test('a Vitest test that needed a retry is named, and does not count as passed', () => {
+  const assertionResults = [
+    { status: 'passed', fullName: 'adds', failureMessages: [] },
+    { status: 'passed', fullName: 'joins', failureMessages: ['timed out'] },
+  ];
+  expect(read(vitestReport({ testResults: [{ assertionResults }] }))).toMatchObject({
+    passed: 2,
+    failed: 0,
+    flaky: ['test:x: joins: timed out'],
+  });
+});
+
+test('failed and flaky Playwright tests are named, and neither counts as passed', () => {
   const results = [{ error: { message: 'timed out' } }];
-  const suites = [{ suites: [{ specs: [{ title: 'elects', ok: false, tests: [{ results }] }] }] }];
-  expect(read(playwrightReport({ flaky: 1, unexpected: 1 }, suites), { status: 1 })).toEqual({
-    passed: 4,
+  const specs = [
+    { title: 'elects', ok: false, tests: [{ status: 'unexpected', results }] },
+    { title: 'joins', ok: true, tests: [{ status: 'flaky', results }] },
+  ];
+  const report = playwrightReport({ flaky: 1, unexpected: 1 }, [{ suites: [{ specs }] }]);
+  expect(read(report, { status: 1 })).toEqual({
+    passed: 3,
     failed: 1,
     skipped: 0,
     failures: ['test:x: elects: timed out'],
+    flaky: ['test:x: joins: timed out'],
   });
 });

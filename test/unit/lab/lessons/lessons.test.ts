@@ -12,11 +12,11 @@ import {
   type Script,
   type ScriptScene,
 } from '../../../../src/lab/scenes/scenes.ts';
-import { dailySeeds } from '../../platform/sim/dailySeeds.ts';
+import { sampleSize } from '../../seed.ts';
 import { LESSONS } from './readCourse.ts';
 
-/** Each seed replays the whole course, so `npm test` plays four a day. `npm run test:clone` plays all. */
-const SEED_OFFSETS = dailySeeds(100, Number(process.env['LESSON_SEED_DAYS'] ?? 25));
+/** Each seed replays the whole course. */
+const SEED_OFFSETS = Array.from({ length: sampleSize(4, 100) }, (_, index) => index + 1);
 const ABSOLUTE_WORDS = /\b(always|never)\b/i;
 const MAX_SENTENCES_COUNT = 3;
 

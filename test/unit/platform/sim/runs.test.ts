@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { Coverage } from '../../../sim/coverage.ts';
 import { type PlanOptions, drawPlan } from '../../../sim/runPlan.ts';
 import { runPlan, runSeed } from '../../../sim/runSeed.ts';
-import { dailySeeds } from './dailySeeds.ts';
+import { sampleSize, TEST_SEED } from '../../seed.ts';
 import { runPassingSeed } from './runPassingSeed.ts';
 
 // Simulations are CPU-bound, so allow for a busy machine.
@@ -11,16 +11,9 @@ vi.setConfig({ testTimeout: 300_000 });
 const numbersFrom = (first: number, count: number): readonly number[] =>
   Array.from({ length: count }, (_, index) => first + index);
 
-/**
- * Runs seeds 1 to `SIM_SEED_COUNT`, or by default today's share. `SIM_FRESH_COUNT` adds new seeds, starting at
- * `SIM_FIRST_SEED`. To see one in detail: `npm run sim -- --replay 1234`.
- */
-const { SIM_SEED_COUNT, SIM_FIRST_SEED, SIM_FRESH_COUNT } = process.env;
-const KEPT = SIM_SEED_COUNT === undefined ? dailySeeds(280) : numbersFrom(1, +SIM_SEED_COUNT);
-const NEW = numbersFrom(
-  Number(SIM_FIRST_SEED ?? 1_000_000 + Math.floor(Math.random() * 1_000_000_000)),
-  Number(SIM_FRESH_COUNT ?? 0),
-);
+/** To see one seed in detail: `npm run sim -- --replay 1234`. */
+const KEPT = numbersFrom(1, sampleSize(80, 280));
+const NEW = numbersFrom(TEST_SEED, sampleSize(0, 400));
 const SEEDS_PER_TEST = 20;
 
 function runSeeds(seeds: readonly number[]): void {
