@@ -27,13 +27,13 @@ const GROUPS = {
     // These are not retried, so they have the machine to themselves.
     ['test:durability'],
     ['test:rooms', 'test:pages', 'test:released', 'test:components'],
-    ['test:clone', 'test:package', 'test:size'],
+    ['test:clone', 'test:package', 'sim:rooms -- --seeds 100', 'test:size'],
     // These spend much of their time waiting for timeouts.
     ['test:interop', 'test:network', 'test:git-install', 'test:languages'],
   ],
   release: [
     ['test:unit'],
-    ['sim:mutants'],
+    ['sim:mutants', 'sim:rooms -- --seeds 2000 --mutants'],
     ['test:recipes'],
     ['test:interop'],
     ['test:interop-3.8'],
@@ -58,6 +58,7 @@ function releaseEnvironment() {
 const REPORT_IS_OPTIONAL = [
   'build:tests',
   'sim:mutants',
+  'sim:rooms',
   ...CHECKS,
   'test:size',
   'test:package',
@@ -67,8 +68,8 @@ const REPORT_IS_OPTIONAL = [
 ];
 
 /** Resolves to the exit status and the output, which also goes to `logFile` as it arrives. Without one, it goes to the terminal. */
-function npmRun(script, env, logFile) {
-  const child = spawn(...resolveCommand('npm', ['run', script]), {
+function npmRun(args, env, logFile) {
+  const child = spawn(...resolveCommand('npm', ['run', ...args]), {
     env: { ...process.env, ...env },
     stdio: logFile === undefined ? 'inherit' : ['ignore', 'pipe', 'pipe'],
   });
@@ -87,14 +88,15 @@ function npmRun(script, env, logFile) {
   });
 }
 
-async function runScript(script, env, isAlone) {
+async function runScript(commandLine, env, isAlone) {
+  const [script, ...args] = commandLine.split(' ');
   const report = reportFile(script);
   const logFile = report.replace(/json$/, 'log');
   for (const file of [report, logFile]) rmSync(file, { force: true });
   const startMs = performance.now();
   console.log(`== ${script}: started`);
   const { status, output } = await npmRun(
-    script,
+    [script, ...args],
     { ...env, TEST_REPORT: report },
     isAlone ? undefined : logFile,
   );

@@ -1,4 +1,4 @@
-# Runs the quick suites. `.ci/run` runs all of them, and needs root on Debian.
+# Runs the quick suites. `.ci/run` also runs the slow ones, and needs root on Debian.
 name: Test
 
 on:
@@ -11,13 +11,21 @@ permissions:
 
 jobs:
   test:
-    runs-on: ubuntu-latest
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: ubuntu-latest, node: 20 }
+          - { os: ubuntu-latest, node: current }
+          - { os: macos-latest, node: lts/* }
+          - { os: windows-latest, node: lts/* }
+    runs-on: ${{ matrix.os }}
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: ${{ matrix.node }}
           cache: npm
       # Installs the dependencies and finds Chromium by itself.
       - run: npm test

@@ -42,6 +42,7 @@ const PUBLIC_MODULES = {
     'configStore',
     'dataDirectory',
     'epochFiles',
+    'gzipReader',
     'memoryDisk',
     'snapshotBodyLoader',
     'snapshotFormat',
@@ -153,7 +154,7 @@ const PUBLIC_MODULES = {
     'unpackedFiles',
     'zipArchive',
   ],
-  'inspect/logs': ['contents', 'fileScan', 'incident', 'incidentHost'],
+  'inspect/logs': ['contents', 'fileScan', 'gunzip', 'incident', 'incidentHost'],
   'room/audience': ['*'],
   'room/membership': [
     'admin',
