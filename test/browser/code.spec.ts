@@ -36,6 +36,19 @@ test('the search breaks the lock, and its account leads to lines and moments', a
   await expect(page.locator('.cm-line.failed')).toHaveCount(0);
 });
 
+test('the easiest exercise comes first, and its task and the API stay beside the result', async ({
+  page,
+  appUrl,
+}) => {
+  await page.goto(`${appUrl}code`);
+  await expect(page.getByTestId('exercises')).toHaveText('1. A configuration watch');
+  await press(page, 'break-code');
+  await expect(page.getByTestId('task')).toBeInViewport({ ratio: 1 });
+  const opened = page.context().waitForEvent('page');
+  await page.getByRole('link', { name: 'Client API' }).click();
+  await expect((await opened).getByRole('heading', { name: 'The client' })).toBeInViewport();
+});
+
 test('stepping through a run highlights the line that each client waits on', async ({
   page,
   appUrl,
@@ -91,6 +104,7 @@ test('on a phone, the result has its own tab, and its links lead back to the cod
   await page.getByRole('tab', { name: 'Code' }).click();
   await breakCounter(page);
   await expect(resultOf(page)).toBeInViewport();
+  await expect(page.getByTestId('task')).toBeInViewport({ ratio: 1 });
   await page.getByRole('button', { name: /^Line/ }).first().click();
   await expect(page.locator('.cm-line[data-clients]').first()).toBeInViewport();
   expect(errors).toEqual([]);
@@ -189,6 +203,9 @@ test('only the Code page loads the editor', async ({ page, appUrl }) => {
 test('the page works in the single offline file', async ({ page }) => {
   await page.goto(pathToFileURL(resolve('dist/site/tabkeeper.html')).href);
   await page.getByRole('link', { name: 'Write code' }).click();
+  await page.getByTestId('exercises').click();
+  await page.getByTestId('exercise-counter').click();
+  await expect(page.getByTestId('task')).toContainText('/counter');
   await breakCounter(page);
   await page.getByTestId('exercises').click();
   await page.getByTestId('exercise-lock').click();

@@ -56,15 +56,6 @@ const withSources = (description: Description): Exercise => ({
 
 const DESCRIPTIONS: readonly Description[] = [
   {
-    id: 'counter',
-    title: 'A counter',
-    task: 'Add 1 to the number in `/counter`. Every call must count exactly once, whatever happens to the connection.',
-    hint: 'A write that fails with `ConnectionLoss` may have been applied. With `zk.multi()` you can change the counter and, in the same transaction, create a znode named after `id` that a second attempt will find.',
-    provides: [
-      { name: 'id', signature: 'string', description: 'Names this increment, such as Alice-1.' },
-    ],
-  },
-  {
     id: 'config-watch',
     title: 'A configuration watch',
     task: 'Call `apply()` with the text in `/config`, and again whenever it changes. A client may skip a version, but it must end up with the latest one.',
@@ -78,17 +69,22 @@ const DESCRIPTIONS: readonly Description[] = [
     ],
   },
   {
-    id: 'lock',
-    title: 'A lock',
-    task: 'Take the lock at `/lock`, call `work()`, and release the lock. Only one client may work at a time, and every client must get its turn.',
-    hint: 'A `create` that fails with `ConnectionLoss` may have created the znode. Before you create another, call `zk.sync()` and look for it with `zk.getEphemerals()`.',
-    provides: [
-      {
-        name: 'work',
-        signature: '() => Promise<void>',
-        description: 'The work that the lock protects.',
-      },
-    ],
+    id: 'membership',
+    title: 'Group membership',
+    task: 'Register each client as an ephemeral znode, `/members/<name>`. A client that is still running must be listed there once the faults are over.',
+    hint: 'When a session expires, its ephemeral znodes are deleted and `zk` never reconnects. Open a new session with `connect()`, and register again.',
+    // A pause would show the same bug with a longer account.
+    options: {
+      faults: [
+        'lostReply',
+        'lostRequest',
+        'disconnect',
+        'expire',
+        'crashLeader',
+        'partition',
+        'lag',
+      ],
+    },
   },
   {
     id: 'herd',
@@ -113,6 +109,28 @@ const DESCRIPTIONS: readonly Description[] = [
     ],
   },
   {
+    id: 'lock',
+    title: 'A lock',
+    task: 'Take the lock at `/lock`, call `work()`, and release the lock. Only one client may work at a time, and every client must get its turn.',
+    hint: 'A `create` that fails with `ConnectionLoss` may have created the znode. Before you create another, call `zk.sync()` and look for it with `zk.getEphemerals()`.',
+    provides: [
+      {
+        name: 'work',
+        signature: '() => Promise<void>',
+        description: 'The work that the lock protects.',
+      },
+    ],
+  },
+  {
+    id: 'counter',
+    title: 'A counter',
+    task: 'Add 1 to the number in `/counter`. Every call must count exactly once, whatever happens to the connection.',
+    hint: 'A write that fails with `ConnectionLoss` may have been applied. With `zk.multi()` you can change the counter and, in the same transaction, create a znode named after `id` that a second attempt will find.',
+    provides: [
+      { name: 'id', signature: 'string', description: 'Names this increment, such as Alice-1.' },
+    ],
+  },
+  {
     id: 'election',
     title: 'Leader election',
     task: 'Elect a leader, and report it with `startLeading()` and `stopLeading()`. Two clients must never lead at once, and a leader that goes must be replaced.',
@@ -123,24 +141,6 @@ const DESCRIPTIONS: readonly Description[] = [
     ],
     // No election can stop a leader that is paused, or whose server still answers but is cut off from the others.
     options: { faults: ['lostReply', 'lostRequest', 'disconnect', 'expire', 'crashLeader'] },
-  },
-  {
-    id: 'membership',
-    title: 'Group membership',
-    task: 'Register each client as an ephemeral znode, `/members/<name>`. A client that is still running must be listed there once the faults are over.',
-    hint: 'When a session expires, its ephemeral znodes are deleted and `zk` never reconnects. Open a new session with `connect()`, and register again.',
-    // A pause would show the same bug with a longer account.
-    options: {
-      faults: [
-        'lostReply',
-        'lostRequest',
-        'disconnect',
-        'expire',
-        'crashLeader',
-        'partition',
-        'lag',
-      ],
-    },
   },
   {
     id: 'work-queue',
@@ -157,7 +157,7 @@ const DESCRIPTIONS: readonly Description[] = [
   },
 ];
 
-/** The exercises in the order of the menu. The last one is a blank page, whose default export is a whole program. */
+/** The exercises in the order of the menu, easiest first. The last one is a blank page, whose default export is a whole program. */
 export const EXERCISES: readonly Exercise[] = [
   ...DESCRIPTIONS.map(withSources),
   {

@@ -18,6 +18,7 @@
   import { contextOf } from './editor/apiEntries.ts';
   import CodeEditor from './editor/CodeEditor.svelte';
   import type { LineMark } from './editor/lineMarks.ts';
+  import ExerciseTask from './ExerciseTask.svelte';
   import DataTab from './replay/DataTab.svelte';
   import OutputTab from './replay/OutputTab.svelte';
   import type { Replay } from './replay/replay.svelte.ts';
@@ -90,9 +91,6 @@
     if (run.type === 'running' && run.job.mode === 'search') {
       return { title: 'Searching.', detail: 'The first run that fails is replayed here.' };
     }
-    // On a phone, the task would otherwise be hidden in a tab.
-    const { title, task } = session.exercise;
-    if (pageSize.isNarrow) return { title: `${title}.`, detail: task.replaceAll('`', '') };
     return {
       title: 'Three simulated servers.',
       detail: 'Run your code on them, or try to break it.',
@@ -126,6 +124,7 @@
 <Workspace {cluster} {tabs} bind:activeTab asideLabel="Code" asidePercent={49}>
   {#snippet aside()}
     <CodeToolbar {session} onstart={start} />
+    {#if !pageSize.isNarrow}<ExerciseTask task={session.exercise.task} />{/if}
     <div class="notices">{@render notices()}</div>
     <CodeEditor
       bind:this={editor}
@@ -140,6 +139,8 @@
     {#if !pageSize.isNarrow}<div class="result">{@render resultPanel()}</div>{/if}
   {/snippet}
   {#snippet headline()}
+    <!-- On a phone, the code and the result are tabs, and the task must be visible with both. -->
+    {#if pageSize.isNarrow}<ExerciseTask task={session.exercise.task} />{/if}
     {#key cluster}<Headline {cluster} {message} isCompact />{/key}
   {/snippet}
   {#snippet diagram()}

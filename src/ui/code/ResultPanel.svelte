@@ -65,10 +65,13 @@
         {/if}
       </p>
     {:else if run.type !== 'result'}
-      <p class="task"><InlineCode text={exercise.task} /></p>
-      {#if run.type === 'cancelled'}
-        <p class="small muted">Cancelled after {formatCount(run.runCount, 'run')}.</p>
-      {/if}
+      <p class="small muted">
+        {#if run.type === 'cancelled'}
+          Cancelled after {formatCount(run.runCount, 'run')}.
+        {:else}
+          Press <strong>Try to break it</strong> to search for a fault that this code cannot handle.
+        {/if}
+      </p>
     {:else if run.failure !== null}
       <h2 class="error"><X /><span><InlineCode text={run.failure.message} /></span></h2>
       <p class="small muted">

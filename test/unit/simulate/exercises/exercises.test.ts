@@ -37,7 +37,7 @@ async function findFailure(
 }
 
 test('the ids that links and drafts use stay the same', () => {
-  expect(EXERCISES.map(({ id }) => id)).toEqual(Object.keys(BUGS));
+  expect(EXERCISES.map(({ id }) => id).sort()).toEqual(Object.keys(BUGS).sort());
 });
 
 describe.each(EXERCISES)('$id', (exercise) => {
