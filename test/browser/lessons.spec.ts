@@ -57,7 +57,29 @@ test('a lesson from an old link works by keyboard, and Back returns to the quest
   await page.getByTestId('lesson-next').press('Enter');
   await page.getByTestId('lesson-back').press('Enter');
   await expect(page.getByTestId('lesson-answer')).toHaveCount(3);
-  await expect(page.locator('[data-testid=member][data-state=LOOKING]')).toHaveCount(2);
+  await expect(page.locator('[data-testid=member][data-state=LEADING]')).toHaveAttribute(
+    'data-sid',
+    '3',
+  );
+});
+
+test('the reader predicts without hints, and then cuts the leader off', async ({
+  page,
+  appUrl,
+}) => {
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  await page.goto(`${appUrl}learn#lesson=partition`);
+  const headline = page.getByTestId('why-now');
+  await expect(headline).toHaveText('What do you expect?');
+  await expect(page.locator('[data-testid=member].highlight')).toHaveCount(0);
+  await expect(page.getByTestId('lesson-fault')).toHaveCount(0);
+  await answerButton(page, 'The side with the leader').click();
+  await expect(page.getByTestId('verdict')).toHaveText(/^Not quite. ZooKeeper does not do this./);
+  await expect(headline).toHaveText('ZooKeeper does not do this.');
+  await answerButton(page, 'The side with two servers').click();
+  await expect(page.getByTestId('lesson-next')).toHaveText('Cut off server 3');
+  await page.locator('[data-sid="3"]').getByTestId('lesson-fault').click();
+  await expect(page.getByTestId('lesson-words')).toContainText('still believes it leads');
 });
 
 test('the timeline stays within the step, and the lab opens at the same moment', async ({
@@ -80,7 +102,7 @@ test('the timeline stays within the step, and the lab opens at the same moment',
   await expect(time).toHaveText(end);
   await page.getByTestId('open-in-lab').click();
   await expect(page).toHaveURL(/lab\.html/);
-  await expect(page.locator('[data-testid=member][data-state=LOOKING]')).toHaveCount(2);
+  await expect(time).toHaveText(end);
 });
 
 test('a lesson names the rule that it switches off, also on a phone', async ({ page, appUrl }) => {
@@ -188,7 +210,7 @@ test('a teacher’s own lesson opens from a dropped file or a link, and a mistak
   await expect(other.getByRole('heading', title)).toBeVisible();
 });
 
-test('a phone shows a lesson’s servers, text and all answers on one screen', async ({
+test('a phone shows a lesson’s servers, data, text and all answers on one screen', async ({
   page,
   appUrl,
 }) => {
@@ -199,6 +221,8 @@ test('a phone shows a lesson’s servers, text and all answers on one screen', a
   await page.getByTestId('lesson-next').click();
   const answers = page.getByTestId('lesson-answer');
   await expect(answers).toHaveCount(3);
+  await expect(page.getByTestId('lesson-state')).toContainText('42');
+  await expect(page.getByTestId('lesson-state')).toBeInViewport({ ratio: 1 });
   for (const answer of await answers.all()) {
     await expect(answer).toBeInViewport({ ratio: 1 });
   }

@@ -2,6 +2,7 @@
 
 import type { Lesson, LessonAnswer, LessonQuestion } from './lesson.ts';
 import { isAnimated } from './lessonScripts.ts';
+import { describeVerdict } from './prompts.ts';
 
 const WORDS_PER_MINUTE = 200;
 const CLICK_MS = 4_000;
@@ -32,10 +33,10 @@ const questionMs = ({ text, answers }: LessonQuestion): number =>
   readingMs([text, ...answers.map((answer) => answer.text)]) +
   sum(answers.map((answer) => (answer.isRight ? 1 : WRONG_SHARE) * answerMs(answer)));
 
-const answerMs = ({ isRight, explanation, scene }: LessonAnswer): number =>
+const answerMs = (answer: LessonAnswer): number =>
   CLICK_MS +
-  readingMs([isRight ? 'Right.' : 'Not quite.', ...explanation]) +
-  (scene.length > 0 ? MAX_ANIMATION_MS : 0);
+  readingMs([describeVerdict(answer), ...answer.explanation]) +
+  (answer.scene.length > 0 ? MAX_ANIMATION_MS : 0);
 
 const readingMs = (texts: readonly string[]): number =>
   (texts.join(' ').split(' ').length * 60_000) / WORDS_PER_MINUTE;

@@ -6,7 +6,7 @@
   import { countServersAfter, serversUpTo } from '../../lab/membership/serverIds.ts';
   import ClusterView from '../cluster/ClusterView.svelte';
   import FaultList from '../cluster/FaultList.svelte';
-  import type { FaultControls } from '../cluster/types.ts';
+  import type { FaultControls, SeatActionOf } from '../cluster/types.ts';
   import ErrorText from '../design/ErrorText.svelte';
   import { pageSize } from '../util/pageSize.svelte.ts';
   import { activeFaults, clientMarks, parseCommands, recentResets } from './labClusterModel.ts';
@@ -21,9 +21,11 @@
     canChangeMembers?: boolean;
     /** Replaces a server's state line, unless the result is empty. */
     linesOf?: ((sid: number) => readonly string[]) | undefined;
+    /** A button that asks the user to act on a server. */
+    promptOf?: SeatActionOf | undefined;
   }
 
-  const { lab, controls = 'all', canChangeMembers = false, linesOf }: Props = $props();
+  const { lab, controls = 'all', canChangeMembers = false, linesOf, promptOf }: Props = $props();
 
   /** How long a link that was reset stays marked during playback, in real time. */
   const RESET_MARK_MS = 1_500;
@@ -109,6 +111,7 @@
   {faults}
   {clients}
   {linesOf}
+  {promptOf}
   controls={controls === 'none' ? null : faultControls}
   footer={controls === 'all' ? footer : undefined}
 />

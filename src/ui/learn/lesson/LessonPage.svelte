@@ -3,8 +3,11 @@
   import { onDestroy, untrack } from 'svelte';
   import { innerHeight } from 'svelte/reactivity/window';
   import type { Lesson } from '../../../lab/lessons/lesson.ts';
+  import { isHypothetical, NOT_ZOOKEEPER } from '../../../lab/lessons/prompts.ts';
   import { describeDisabledRule } from '../../../lab/rules/rules.ts';
+  import type { SeatActionOf } from '../../cluster/types.ts';
   import Headline from '../../explain/Headline.svelte';
+  import type { HeadlineMessage } from '../../explain/headlineMessage.ts';
   import LabCluster from '../../lab/LabCluster.svelte';
   import { startLabWorker } from '../../lab/startLabWorker.ts';
   import TransactionLogs from '../../logs/TransactionLogs.svelte';
@@ -65,12 +68,36 @@
       (innerHeight.current ?? 0) / pageSize.rem <
         LOGS_BASE_REM + LOG_ROW_REM * lab.run.setup.participantCount,
   );
-  const message = $derived.by(() => {
-    if (reader.scene !== null) return null;
-    return {
-      title: reader.error === null ? 'Starting the servers…' : 'This run cannot be played.',
-    };
+  const message = $derived.by((): HeadlineMessage | null => {
+    const { scene, error, answer } = reader;
+    if (scene === null) {
+      return { title: error === null ? 'Starting the servers…' : 'This run cannot be played.' };
+    }
+    // The usual headline, such as "Server 3 has lost its quorum", would answer the question.
+    if (reader.needsAnswer) return { title: 'What do you expect?' };
+    return answer !== null && isHypothetical(answer)
+      ? { title: NOT_ZOOKEEPER, tone: 'danger' }
+      : null;
   });
+  /** A phone needs the timeline's space to show a question together with its subject. */
+  const hasTimeline = $derived(!pageSize.isNarrow || reader.step?.question === null);
+
+  let panel: LessonPanel | undefined = $state();
+
+  const promptOf: SeatActionOf = ({ sid }) => {
+    const card = reader.prompt?.card;
+    if (card?.sid !== sid || reader.isShowingAnswer || reader.isMoving || reader.isRewound)
+      return null;
+    const onselect = (): void => void panel?.move('next');
+    return { label: card.label, isPrimary: true, testid: 'lesson-fault', onselect };
+  };
+
+  /** A leader's usual line says how many ACKs it still needs, which some questions ask. */
+  function linesOf(sid: number): readonly string[] {
+    const server = cluster.servers.find((each) => each.sid === sid);
+    const isLeading = server?.state === 'LEADING' && server.picture?.serving === true;
+    return reader.needsAnswer && isLeading ? [`leads epoch ${server.epoch}`] : [];
+  }
 
   $effect(() =>
     history.replaceState(null, '', isEmbedded ? `${stepFragment}&embed` : stepFragment),
@@ -83,9 +110,14 @@
 
 <svelte:head><title>{lesson.title} · Tabkeeper</title></svelte:head>
 
-{#snippet board()}
+{#snippet board(part: 'servers' | 'clients' | 'all')}
   {#if reader.snapshot !== null && reader.step !== undefined}
-    <StateBoard snapshot={reader.snapshot} step={reader.step} highlight={cluster.highlight} />
+    <StateBoard
+      snapshot={reader.snapshot}
+      step={reader.step}
+      highlight={cluster.highlight}
+      {part}
+    />
   {/if}
 {/snippet}
 
@@ -93,11 +125,8 @@
   {#snippet actions()}<OpenInLab {lab} isDisabled={reader.scene === null} />{/snippet}
   <Workspace {cluster} hasLogs={hasLogs && !areLogsInPanel}>
     {#snippet aside()}
-      <LessonPanel {lesson} {entry} {reader} {stepFragment} {isEmbedded}>
-        {#if pageSize.isNarrow}
-          {#if resource !== null}<div class="padded"><ResourceCard {resource} /></div>{/if}
-          {@render board()}
-        {/if}
+      <LessonPanel bind:this={panel} {lesson} {entry} {reader} {stepFragment} {isEmbedded}>
+        {#if pageSize.isNarrow}{@render board('clients')}{/if}
         {#if hasLogs && areLogsInPanel}<div class="logs"><TransactionLogs {cluster} /></div>{/if}
       </LessonPanel>
     {/snippet}
@@ -110,19 +139,23 @@
         <p class="tag danger" data-testid="rule-off">{describeDisabledRule(withoutRule)}</p>
       {/if}
       <div class={['picture', { loading: reader.scene === null }]}>
-        <div class="cluster"><LabCluster {lab} controls="none" /></div>
+        <div class="cluster"><LabCluster {lab} controls="none" {promptOf} {linesOf} /></div>
         {#if resource !== null && !pageSize.isNarrow}<div class="resource">
             <ResourceCard {resource} />
           </div>{/if}
       </div>
-      {#if !pageSize.isNarrow}{@render board()}{/if}
+      {#if resource !== null && pageSize.isNarrow}<ResourceCard {resource} isCompact />{/if}
+      {@render board(pageSize.isNarrow ? 'servers' : 'all')}
     {/snippet}
     {#snippet timeline()}
-      <TimelineBar
-        {cluster}
-        time={reader.controls}
-        range={reader.scene ?? { fromMs: 0, toMs: 0 }}
-      />
+      <!-- Hidden, not removed, because it drives the animation. -->
+      <div hidden={!hasTimeline}>
+        <TimelineBar
+          {cluster}
+          time={reader.controls}
+          range={reader.scene ?? { fromMs: 0, toMs: 0 }}
+        />
+      </div>
     {/snippet}
   </Workspace>
 </AppShell>

@@ -48,6 +48,12 @@
   const isPrediction = $derived(
     (step?.question ?? null) !== null && nextStep !== undefined && isAnimated(nextStep),
   );
+  const nextLabel = $derived.by(() => {
+    const { prompt } = reader;
+    if (prompt === null)
+      return isPrediction && reader.answer?.isRight !== false ? 'Run it and see' : 'Next';
+    return reader.isShowingAnswer ? `Rewind: ${prompt.label}` : prompt.label;
+  });
 
   const link = $derived(new URL(stepFragment, location.href).href);
   const embedCode = $derived.by(() => {
@@ -62,7 +68,7 @@
   ];
 
   /** The pressed button may now be disabled or gone, and the new text starts at the top. */
-  async function move(direction: 'next' | 'back'): Promise<void> {
+  export async function move(direction: 'next' | 'back'): Promise<void> {
     reader[direction]();
     await tick();
     heading.parentElement?.scrollTo(0, 0);
@@ -162,7 +168,7 @@
         onclick={() => void move('next')}
         data-testid="lesson-next"
       >
-        {isPrediction && reader.answer?.isRight !== false ? 'Run it and see' : 'Next'}
+        <span class="truncate">{nextLabel}</span>
         <ChevronRight />
       </button>
     {/if}
@@ -193,7 +199,8 @@
 <style>
   .steps {
     display: flex;
-    flex: 0 1 8rem;
+    flex: 1 1 0;
+    max-width: 8rem;
     gap: 0.1875rem;
     min-width: 0;
   }
@@ -204,6 +211,10 @@
     border-radius: 0.125rem;
     background: var(--border);
     transition: background 0.2s;
+  }
+
+  .primary {
+    min-width: 0;
   }
 
   .reached {

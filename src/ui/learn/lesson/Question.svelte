@@ -3,6 +3,7 @@
   import Check from '@lucide/svelte/icons/check';
   import X from '@lucide/svelte/icons/x';
   import type { LessonAnswer, LessonQuestion } from '../../../lab/lessons/lesson.ts';
+  import { describeVerdict } from '../../../lab/lessons/prompts.ts';
   import LessonText from './LessonText.svelte';
 
   interface Props {
@@ -37,7 +38,7 @@
     {#key chosen}
       {#if chosen !== null}
         <div class={['verdict', { right: chosen.isRight }]} data-testid="verdict" {@attach reveal}>
-          <strong>{chosen.isRight ? 'Right.' : 'Not quite.'}</strong>
+          <strong>{describeVerdict(chosen)}</strong>
           <LessonText paragraphs={chosen.explanation} />
         </div>
       {/if}

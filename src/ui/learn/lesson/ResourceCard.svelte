@@ -7,9 +7,11 @@
 
   interface Props {
     resource: Resource;
+    /** Takes a line or two, for a phone. */
+    isCompact?: boolean;
   }
 
-  const { resource }: Props = $props();
+  const { resource, isCompact = false }: Props = $props();
 
   const isDamaged = $derived(
     resource.uses.some(({ result }) => result === 'lost' || result === 'duplicate'),
@@ -21,7 +23,11 @@
   }
 </script>
 
-<section class={{ isDamaged }} aria-label="Outside ZooKeeper" data-testid="lesson-resource">
+<section
+  class={{ isDamaged, isCompact }}
+  aria-label="Outside ZooKeeper"
+  data-testid="lesson-resource"
+>
   <h2>Outside ZooKeeper</h2>
   <p>
     {#if resource.kind === 'job'}<Briefcase />{:else}<FileText />{/if}
@@ -49,6 +55,16 @@
     border-radius: var(--radius-lg);
     background: var(--surface);
     box-shadow: var(--shadow);
+  }
+
+  .isCompact {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 var(--space-2);
+    align-items: center;
+    margin: var(--space-1) var(--space-3);
+    padding: 0.125rem var(--space-2);
+    font-size: var(--text-sm);
   }
 
   .isDamaged {

@@ -156,6 +156,28 @@
     border-radius: 0 0.375rem 0.375rem 0;
   }
 
+  @container (width < 30rem) {
+    .frame {
+      max-height: 7.5rem;
+    }
+
+    th,
+    td {
+      padding-inline: 0.1875rem;
+    }
+
+    tbody,
+    .logged {
+      white-space: normal;
+    }
+
+    .logged {
+      display: inline-block;
+      padding-inline: 0.125rem;
+      line-height: 1.2;
+    }
+  }
+
   @keyframes changed {
     from {
       color: var(--accent);

@@ -9,12 +9,15 @@
     snapshot: SceneSnapshot;
     step: LessonStep;
     highlight: Highlight;
+    /** A phone shows the two parts in different places. */
+    part: 'servers' | 'clients' | 'all';
   }
 
-  const { snapshot, step, highlight }: Props = $props();
+  const { snapshot, step, highlight, part }: Props = $props();
 
   const hasData = $derived(step.views.includes('data'));
-  const clients = $derived(hasData ? snapshot.clients : []);
+  const hasTable = $derived(part !== 'clients' && (hasData || step.variables.length > 0));
+  const clients = $derived(hasData && part !== 'servers' ? snapshot.clients : []);
 
   /** What the client last heard or is waiting for. */
   function describeClient(client: ClientSnapshot): string {
@@ -35,9 +38,12 @@
   }
 </script>
 
-{#if hasData || step.variables.length > 0}
-  <div class="board" data-testid="lesson-state">
-    <ServerTable {snapshot} {hasData} variables={step.variables} {highlight} />
+{#if hasTable || clients.length > 0}
+  <div
+    class={['board', { compact: part === 'servers' }]}
+    data-testid={hasTable ? 'lesson-state' : null}
+  >
+    {#if hasTable}<ServerTable {snapshot} {hasData} variables={step.variables} {highlight} />{/if}
     {#if clients.length > 0}
       <section aria-label="Clients" data-testid="lesson-clients">
         <h2>Clients</h2>
@@ -68,6 +74,10 @@
     border-top: 1px solid var(--border);
     font-size: var(--text-sm);
     line-height: 1.45;
+  }
+
+  .compact {
+    padding-block: var(--space-1);
   }
 
   h2 {

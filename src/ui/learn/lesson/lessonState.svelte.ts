@@ -11,6 +11,7 @@ import {
   type SceneReference,
 } from '../../../lab/lessons/lessonScripts.ts';
 import { findMentions, resolveHighlight } from '../../../lab/lessons/mentions.ts';
+import { type FaultPrompt, findFaultPrompt } from '../../../lab/lessons/prompts.ts';
 import { paceAnimation } from '../../../lab/lessons/timing.ts';
 import type { PlayedScene, PlayedScript, Script } from '../../../lab/scenes/scenes.ts';
 import type { SceneSnapshot } from '../../../lab/scenes/snapshots.ts';
@@ -63,6 +64,17 @@ export class LessonState {
 
   get needsAnswer(): boolean {
     return this.answer === null && (this.step?.question ?? null) !== null;
+  }
+
+  /** The fault that leads to the next step, once the reader may go on. */
+  get prompt(): FaultPrompt | null {
+    const next = this.#lesson.steps[this.stepIndex + 1];
+    return next === undefined || this.needsAnswer ? null : findFaultPrompt(next);
+  }
+
+  /** Whether the picture has moved on from the question, to play the chosen answer. */
+  get isShowingAnswer(): boolean {
+    return this.answer !== null && this.answer.scene.length > 0;
   }
 
   get isOver(): boolean {
@@ -199,10 +211,12 @@ export class LessonState {
   #highlight({ snapshots, newestZxid }: PlayedScene): void {
     const names = snapshots.at(-1)?.clients.map(({ name }) => name) ?? [];
     const { text = [], highlight = null } = this.step ?? {};
-    this.#lab.cluster.highlight =
+    const mentions =
       this.answer === null && highlight !== null
         ? resolveHighlight(highlight, names, newestZxid)
         : findMentions((this.answer?.explanation ?? text).join(' '), names);
+    // A highlighted server would look like the answer.
+    this.#lab.cluster.highlight = this.needsAnswer ? { ...mentions, servers: [] } : mentions;
   }
 
   #pauseAt(atMs: number): void {

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { CHALLENGES } from '../../../../src/lab/challenges/challenges.ts';
 import { buildCourse } from '../../../../src/lab/lessons/course.ts';
 import { parseLesson } from '../../../../src/lab/lessons/lessonText.ts';
+import { findFaultPrompt } from '../../../../src/lab/lessons/prompts.ts';
 import {
   estimateLessonMs,
   MAX_ANIMATION_MS,
@@ -72,6 +73,43 @@ it('does not reveal the right answer by its position', () => {
     const rightHere = scored.filter(({ answers }) => answers[position]?.isRight);
     expect(rightHere.length).toBeGreaterThanOrEqual(3);
   }
+});
+
+it.each(CHAPTERS)(
+  'gains little from always choosing the same position in $title',
+  ({ lessons }) => {
+    const positions = lessons
+      .flatMap(({ lesson }) => lesson.steps)
+      .flatMap(({ question }) => question?.answers.findIndex(({ isRight }) => isRight) ?? []);
+    for (const position of new Set(positions)) {
+      const count = positions.filter((each) => each === position).length;
+      expect(count / positions.length).toBeLessThanOrEqual(0.6);
+    }
+  },
+);
+
+it('has at most one fault of a server in a step of the Basics, which the reader injects', () => {
+  const steps = CHAPTERS[0]?.lessons.flatMap(({ lesson }) => lesson.steps) ?? [];
+  const labels = steps
+    .filter(({ restart }) => restart === null)
+    .flatMap((step) =>
+      step.scene
+        .filter(({ text }) => /^(crash|start|freeze|thaw|partition) \d/.test(text))
+        .map((line) => {
+          expect(line).toBe(step.scene[0]);
+          return findFaultPrompt(step)?.label;
+        }),
+    );
+  expect(labels).toEqual([
+    'Crash server 2',
+    'Crash server 3',
+    'Start server 2',
+    'Crash server 3',
+    'Start server 3',
+    'Cut off server 3',
+    'Freeze server 2',
+    'Resume server 2',
+  ]);
 });
 
 it('names the file of a built-in lesson that has a mistake', () => {

@@ -23,7 +23,7 @@ it('shows a committed write on a crashed server as committed', () => {
 });
 
 it('shows a write that a leader applied when it stepped down as uncommitted', () => {
-  expect(readCopies('partition', 1)).toMatchObject([
+  expect(readCopies('partition', 2)).toMatchObject([
     { data: '43', isUncommitted: false },
     { data: '43', isUncommitted: false },
     { data: '42', isUncommitted: true },
