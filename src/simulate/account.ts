@@ -1,16 +1,28 @@
 /** Puts the moments that explain a failed run into words. Pure. */
 
+import { findBlocker } from './accountBlocker.ts';
 import { isEffect, lastNotifications, pickCalls, SAME_CHANGE_MS } from './accountCalls.ts';
-import { actorName, describeCall, describeStart, labelOf, nameOfError } from './callText.ts';
-import { formatNames, shorten } from './formatValue.ts';
+import {
+  actorName,
+  callerName,
+  describeCall,
+  describeStart,
+  hasSeveralSessions,
+  labelOf,
+  nameOfError,
+  nameWithSession,
+} from './callText.ts';
+import { formatDuration, formatNames, shorten } from './formatValue.ts';
 import type { AccountStep, ZnodeChange } from './results.ts';
 import { findSource } from './sourceLines.ts';
+import { isLaggingRead } from './staleReads.ts';
 import {
   type Call,
   isWrite,
   type SessionChange,
   type Trace,
   type TracedFault,
+  type TracedSession,
   type Verdict,
 } from './trace.ts';
 import { isStuck } from './verdicts.ts';
@@ -28,6 +40,7 @@ export interface AccountInput {
   readonly trace: Trace;
   readonly verdict: Verdict;
   readonly znodes: readonly ZnodeChange[];
+  readonly owners: ReadonlyMap<string, TracedSession | undefined>;
   readonly endMs: number;
   readonly sourceFile: string | null;
 }
@@ -46,21 +59,26 @@ export function buildAccount(input: AccountInput): AccountStep[] {
   const calls = pickCalls(trace, verdict);
   for (const { call } of trace.faults) if (call !== null) calls.delete(call);
   const steps = [
-    ...[...calls].map((call) => callStep(call, isRepeat(call, trace))),
+    ...[...calls].map((call) => callStep(call, trace, isRepeat(call, trace))),
     ...trace.faults.flatMap((fault) => [faultStep(fault), ...triggerSteps(fault, input)]),
-    ...trace.sessions.filter(({ type }) => type !== 'closed').map(sessionStep),
+    ...trace.sessions
+      .filter((change) => isNotable(change, trace))
+      .map((change) => sessionStep(change, trace)),
     ...notificationSteps(trace),
     ...logSteps(input),
   ]
     .filter(({ order }) => order <= verdict.order)
     .sort((one, other) => one.order - other.order);
-  return [...steps, ...finalSteps(input)].map(({ text, timeMs, client, sites }, index) => ({
-    number: index + 1,
-    text: text.replace(UUID, '$1…'),
-    timeMs: Math.min(timeMs, endMs),
-    client,
-    source: sites.map((site) => findSource(site, sourceFile)).find((line) => line !== null) ?? null,
-  }));
+  return [...steps, ...blockerSteps(input), ...finalSteps(input)].map(
+    ({ text, timeMs, client, sites }, index) => ({
+      number: index + 1,
+      text: text.replace(UUID, '$1…'),
+      timeMs: Math.min(timeMs, endMs),
+      client,
+      source:
+        sites.map((site) => findSource(site, sourceFile)).find((line) => line !== null) ?? null,
+    }),
+  );
 }
 
 /** Whether this write repeats one that the server had applied, but whose reply was lost. */
@@ -76,10 +94,13 @@ function isRepeat(call: Call, { faults }: Trace): boolean {
   );
 }
 
-function callStep(call: Call, isAgain = false): Step {
+function callStep(call: Call, trace: Trace, isAgain = false): Step {
   const { order, timeMs } = call.end ?? { order: call.order, timeMs: call.fromMs };
-  const who = isAgain ? `${call.client} tries again and` : actorName(call.client);
-  return { order, timeMs, client: call.client, text: describeCall(call, who), sites: [call.site] };
+  const name = callerName(trace, call);
+  const text = describeCall(call, isAgain ? `${name} tries again and` : name);
+  const step = { order, timeMs, client: call.client, text, sites: [call.site] };
+  if (!trace.faults.some((fault) => isLaggingRead(call, fault))) return step;
+  return { ...step, text: `${text} The reply is from server ${call.server}, which lags.` };
 }
 
 function faultStep({ injected, order, call }: TracedFault): Step {
@@ -99,13 +120,14 @@ function triggerSteps(fault: TracedFault, { trace, verdict }: AccountInput): Ste
   const { kind, toMs } = injected;
   if (call === null || call.kind === 'sleep') return [];
   if (trace.faults.findLast((other) => other.call === call) !== fault) return [];
-  const whole = callStep(call);
+  const whole = callStep(call, trace);
+  const start = describeStart(call, callerName(trace, call));
   const justBefore = { ...whole, order: order - 0.5, timeMs: injected.fromMs };
   if (kind === 'crashLeader' || kind === 'partition' || kind === 'lag') return [whole];
-  if (kind === 'lostRequest') return [{ ...justBefore, text: describeStart(call) }];
+  if (kind === 'lostRequest') return [{ ...justBefore, text: start }];
   if (kind !== 'pause') return [justBefore];
   const isRemote = call.kind === 'remote';
-  const paused = isRemote ? { ...justBefore, text: describeStart(call) } : justBefore;
+  const paused = isRemote ? { ...justBefore, text: start } : justBefore;
   if (verdict.timeMs < toMs) return [paused];
   const text = isRemote
     ? `${call.client} resumes, and the call \`${labelOf(call)}\` arrives late.`
@@ -113,16 +135,49 @@ function triggerSteps(fault: TracedFault, { trace, verdict }: AccountInput): Ste
   return [paused, { ...whole, text, timeMs: toMs, order: call.end?.order ?? verdict.order }];
 }
 
-function sessionStep(change: SessionChange): Step {
+/** A client that opens its own sessions may never use the one that it was given. */
+function isNotable(change: SessionChange, trace: Trace): boolean {
+  if (change.type !== 'expired') return change.type === 'restarted';
+  return (
+    !hasSeveralSessions(trace, change.client, change.order) ||
+    trace.calls.some(({ session }) => session === change.session)
+  );
+}
+
+function sessionStep(change: SessionChange, trace: Trace): Step {
   const { order, timeMs, client } = change;
-  const step = (text: string): Step => ({ order, timeMs, client, text, sites: [] });
+  const isNumbered = change.type !== 'restarted' && hasSeveralSessions(trace, client, order);
+  // The first session is not opened by the client's own code.
+  const sites = isNumbered && change.session.number > 1 ? [change.session.site] : [];
+  const step = (text: string): Step => ({ order, timeMs, client, text, sites });
   if (change.type === 'restarted') {
     return step(`${client} gets \`SessionExpired\` and starts again with a new session.`);
   }
   const paths = formatNames(change.ephemerals.map((path) => `\`${path}\``));
-  if (change.type === 'closed') return step(`${client}'s session closes, which deletes ${paths}.`);
-  if (paths === '') return step(`${client}'s session expires. ${client} does not know yet.`);
-  return step(`${client}'s session expires, which deletes ${paths}. ${client} does not know yet.`);
+  const name = isNumbered ? `${client}'s session ${change.session.number}` : `${client}'s session`;
+  if (change.type === 'closed') return step(`${name} closes, which deletes ${paths}.`);
+  const expiry = paths === '' ? `${name} expires.` : `${name} expires, which deletes ${paths}.`;
+  if (change.state === 'killed')
+    return step(`${expiry} It belonged to the process that was killed.`);
+  if (change.state === 'closed') return step(`${expiry} ${client} had already given it up.`);
+  return step(`${expiry} ${client} does not know yet.`);
+}
+
+function blockerSteps({ trace, verdict, znodes, owners }: AccountInput): Step[] {
+  const blocker = findBlocker(trace, verdict, znodes);
+  if (blocker === null) return [];
+  const { path, isQueued, sinceMs, call } = blocker;
+  const { order, timeMs } = verdict;
+  const duration = formatDuration(Math.round(timeMs - sinceMs));
+  const state = isQueued
+    ? `\`${path}\` blocks the queue: it has been first for ${duration}.`
+    : `\`${path}\` has existed for ${duration}, so nobody can create it.`;
+  const session = owners.get(path) ?? call?.session ?? null;
+  const text =
+    session === null
+      ? state
+      : `${state} ${nameWithSession(trace, session, order)} created it and has not deleted it.`;
+  return [{ order, timeMs, client: session?.client ?? null, text, sites: [call?.site] }];
 }
 
 /** Whom the last change woke up, and the end of the session that caused it, if one did. */
@@ -138,7 +193,7 @@ function notificationSteps(trace: Trace): Step[] {
   );
   const isCause = closed !== undefined && timeMs - closed.timeMs < SAME_CHANGE_MS;
   return [
-    ...(isCause ? [sessionStep(closed)] : []),
+    ...(isCause ? [sessionStep(closed, trace)] : []),
     { order, timeMs, client: null, text, sites: [] },
   ];
 }
@@ -184,7 +239,7 @@ function finalSteps(input: AccountInput): Step[] {
 }
 
 function describeWaiting(client: string, input: AccountInput): Pick<Step, 'text' | 'sites'> {
-  const { trace, znodes, verdict } = input;
+  const { trace, znodes, owners, verdict } = input;
   const last = trace.calls.findLast((call) => call.client === client);
   if (last?.end === null || (last !== undefined && verdict.timeMs - last.fromMs < ACTIVE_MS)) {
     return {
@@ -202,17 +257,19 @@ function describeWaiting(client: string, input: AccountInput): Pick<Step, 'text'
   }
   const path = `\`${watch.call.subject}\``;
   const sites = [watch.call.site];
-  if (trace.statuses.findLast((status) => status.client === client)?.state === 'expired') {
-    return { text: `${client} waits for a watch on ${path}, which ended with the session.`, sites };
+  const { session, subject } = watch.call;
+  const who = session === null ? client : nameWithSession(trace, session, verdict.order);
+  if (session?.state === 'expired') {
+    return { text: `${who} waits for a watch on ${path}, which ended with the session.`, sites };
   }
-  const change = znodes.findLast((each) => each.path === watch.call.subject);
-  const owner = change?.node?.owner ?? null;
-  if (change?.node === null) {
-    return { text: `${client} waits for a watch on ${path}, which is already deleted.`, sites };
+  if (znodes.findLast((each) => each.path === subject)?.node === null) {
+    return { text: `${who} waits for a watch on ${path}, which is already deleted.`, sites };
   }
-  if (owner === null)
-    return { text: `${client} waits for a watch on ${path} that never fires.`, sites };
-  if (owner !== client)
-    return { text: `${client} waits for ${path}, which belongs to ${owner}.`, sites };
-  return { text: `${client} waits for ${path}, which is ${client}'s own znode.`, sites };
+  const owner = owners.get(subject ?? '');
+  if (owner === undefined)
+    return { text: `${who} waits for a watch on ${path} that never fires.`, sites };
+  if (owner === session)
+    return { text: `${who} waits for ${path}, which is ${client}'s own znode.`, sites };
+  const ownerName = nameWithSession(trace, owner, verdict.order);
+  return { text: `${who} waits for ${path}, which belongs to ${ownerName}.`, sites };
 }

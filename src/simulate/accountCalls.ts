@@ -1,5 +1,6 @@
 /** Picks the few calls of a failed run that explain it. Pure. */
 
+import { isLaggingRead } from './staleReads.ts';
 import {
   type Call,
   isWrite,
@@ -51,7 +52,12 @@ function callsAround(fault: TracedFault, calls: readonly Call[], trace: Trace): 
     .slice(0, REACTION_COUNT);
   const firstEffect = reaction.findIndex(isEffect);
   if (firstEffect >= 0) reaction.length = firstEffect + 1;
-  if (scheduled.kind === 'lag') return reaction;
+  if (scheduled.kind === 'lag') {
+    return [
+      ...reaction,
+      ...calls.filter((call) => isLaggingRead(call, fault)).slice(-MEANWHILE_COUNT),
+    ];
+  }
 
   // Even a client that reconnects at once is away until its next call completes.
   const backMs = Math.max(injected.toMs, reaction[0]?.end?.timeMs ?? 0);

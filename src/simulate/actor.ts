@@ -1,9 +1,10 @@
 /** The process of one client, or of the program itself: its timers, its sessions, and the calls that it makes. */
 
 import type { Timer } from '../core/ports/clock.ts';
-import type { SimWorld } from '../platform/sim/simWorld.ts';
+import type { Machine, SimWorld } from '../platform/sim/simWorld.ts';
 import { describeArguments, describeResult, nameOfError } from './callText.ts';
 import { ClientSession } from './clientSession.ts';
+import type { ClientStatus } from './results.ts';
 import type { Run } from './run.ts';
 import { captureSite } from './sourceLines.ts';
 import type { Call } from './trace.ts';
@@ -18,14 +19,25 @@ export class Actor {
   outageEndMs = 0;
   /** The newest is last. Those that have ended are dropped when another opens. */
   sessions: readonly ClientSession[] = [];
+  /** Called with the process that replaces this one after a kill. */
+  onRestart: ((successor: Actor) => void) | null = null;
   readonly #run: Run;
-  readonly #callCounts = new Map<string, number>();
+  readonly #machine: Machine;
+  /** They go on counting after a restart, so that a schedule names each call only once. */
+  readonly #callCounts: Map<string, number>;
   #isPaused = false;
 
-  constructor(run: Run, name: string | null) {
+  constructor(run: Run, name: string | null, killed: Actor | null = null) {
     this.name = name;
     this.#run = run;
-    this.world = run.ensemble.clientMachine().boot();
+    this.#machine = killed === null ? run.ensemble.clientMachine() : killed.#machine;
+    this.#callCounts = killed === null ? new Map() : killed.#callCounts;
+    this.outageEndMs = killed?.outageEndMs ?? 0;
+    this.world = this.#machine.boot();
+  }
+
+  get isKilled(): boolean {
+    return !this.world.clock.alive;
   }
 
   /** Schedules the program's own code. The run is not deadlocked while such a timer is pending. */
@@ -38,13 +50,24 @@ export class Actor {
       if (delayMs === 0) run.countImmediate(null);
       task();
     });
-    run.timers.add(timer);
+    if (!this.isKilled) run.timers.set(timer, this);
     return {
       cancel: () => {
         run.timers.delete(timer);
         timer.cancel();
       },
     };
+  }
+
+  /** Like `kill -9`: its timers never fire, its calls never settle, and its sessions are not closed. */
+  kill(restartAfterMs: number): void {
+    const run = this.#run;
+    for (const session of this.sessions) session.abandon();
+    for (const [timer, actor] of run.timers) if (actor === this) run.timers.delete(timer);
+    this.reportStatus('closed');
+    this.#machine.crash();
+    run.emit(this.name, { type: 'killed' });
+    run.program.after(restartAfterMs, () => this.onRestart?.(new Actor(run, this.name, this)));
   }
 
   wait(durationMs: number): Promise<void> {
@@ -88,12 +111,15 @@ export class Actor {
   }
 
   /** Records the state of the newest session. */
-  reportStatus(): void {
+  reportStatus(
+    state: ClientStatus['state'] | undefined = this.#isPaused
+      ? 'paused'
+      : this.sessions.at(-1)?.zk.state,
+  ): void {
     const { name: client, server } = this;
     const { trace, time } = this.#run;
     this.#run.progress();
-    const state = this.#isPaused ? 'paused' : this.sessions.at(-1)?.zk.state;
-    if (client === null || state === undefined) return;
+    if (client === null || state === undefined || this.isKilled) return;
     trace.statuses.push({ timeMs: time.nowMs, client, state, server });
   }
 
@@ -109,7 +135,7 @@ export class Actor {
     perform: (call: Call) => Promise<Result>,
   ): Promise<Result> {
     const run = this.#run;
-    if (!run.admitCall()) return new Promise(() => {});
+    if (this.isKilled || !run.admitCall()) return new Promise(() => {});
     const count = (this.#callCounts.get(method) ?? 0) + 1;
     this.#callCounts.set(method, count);
     const { timeMs: fromMs, order } = run.moment();
@@ -124,6 +150,8 @@ export class Actor {
       order,
       args: isRecorded ? describeArguments(method, args) : [],
       site: isRecorded ? captureSite() : null,
+      session: null,
+      server: null,
       setsWatch: false,
       end: null,
       lostReply: null,

@@ -3,7 +3,7 @@
 import { errorName, KeeperError } from '../core/wire/errorCodes.ts';
 import { opName } from '../core/wire/opCodes.ts';
 import { formatDuration, formatValue, isError, shorten } from './formatValue.ts';
-import type { Call } from './trace.ts';
+import type { Call, Trace, TracedSession } from './trace.ts';
 
 const MAX_VALUE_LENGTH = 80;
 
@@ -76,9 +76,23 @@ export function labelOf({ kind, method, subject, args }: Call): string {
 
 export const actorName = (client: string | null): string => client ?? 'The program';
 
+/** Whether the client had opened a second session by then, so that its name alone does not say which is meant. */
+export const hasSeveralSessions = ({ opened }: Trace, client: string, order: number): boolean =>
+  opened.some((each) => each.client === client && each.number > 1 && each.order < order);
+
+/** `Alice`, or `Alice (session 2)`. */
+export const nameWithSession = (
+  trace: Trace,
+  { client, number }: TracedSession,
+  order: number,
+): string => (hasSeveralSessions(trace, client, order) ? `${client} (session ${number})` : client);
+
+export const callerName = (trace: Trace, { client, session, order }: Call): string =>
+  session === null ? actorName(client) : nameWithSession(trace, session, order);
+
 /** A sentence that says only that the call was made. */
-export const describeStart = (call: Call): string =>
-  `${actorName(call.client)} calls \`${labelOf(call)}\`.`;
+export const describeStart = (call: Call, who: string): string =>
+  `${who} calls \`${labelOf(call)}\`.`;
 
 /** A sentence that says what the call did. If its reply was lost, that is what the server did. */
 export function describeCall(call: Call, who: string): string {
@@ -87,9 +101,9 @@ export function describeCall(call: Call, who: string): string {
     if (lostReply.ok && call.method in WRITE_SENTENCES) {
       return describeSuccess(who, call, lostReply.path);
     }
-    return describeStart(call);
+    return describeStart(call, who);
   }
-  if (end === null) return describeStart(call);
+  if (end === null) return describeStart(call, who);
   if (end.ok) return describeSuccess(who, call, end.result);
   return `${who} calls \`${labelOf(call)}\`, which fails with \`${nameOfError(end.error)}\`.`;
 }
@@ -118,6 +132,6 @@ const READ_SENTENCES: Readonly<Record<string, Sentence>> = {
 function describeSuccess(who: string, call: Call, result: string | null): string {
   const sentence = WRITE_SENTENCES[call.method] ?? READ_SENTENCES[call.method];
   if (sentence !== undefined) return sentence(who, call, result);
-  if (result === null) return describeStart(call);
+  if (result === null) return describeStart(call, who);
   return `${who} calls \`${labelOf(call)}\` and gets \`${result}\`.`;
 }

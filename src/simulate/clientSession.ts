@@ -7,7 +7,8 @@ import { eventTypeFromInt, eventTypeName } from '../core/wire/watchTypes.ts';
 import type { Actor } from './actor.ts';
 import { ClientLink } from './clientLink.ts';
 import type { Run } from './run.ts';
-import type { Call, SetWatch } from './trace.ts';
+import { captureSite } from './sourceLines.ts';
+import type { Call, SetWatch, TracedSession } from './trace.ts';
 
 /** The methods that send one request each, with the position of their `watch` argument. */
 const REQUEST_METHODS = new Map<keyof ZooKeeper, number | null>([
@@ -60,17 +61,23 @@ export class ClientSession {
   readonly link: ClientLink;
   readonly #run: Run;
   readonly #actor: Actor;
+  /** Null for a session of the program itself. */
+  readonly #traced: TracedSession | null;
   /** The watches that have not fired. Only in a recorded run. */
   #watches: SetWatch[] = [];
 
   constructor(run: Run, actor: Actor, addresses: readonly string[]) {
     this.#run = run;
     this.#actor = actor;
+    this.#traced = actor.name === null ? null : traceSession(run, actor.name);
     this.link = new ClientLink(actor.world, {
       isUnreachable: () => run.time.nowMs < actor.outageEndMs,
       enter: () => run.enter(actor),
       sending: (call) => run.faults.reached(call, 'sending'),
-      replying: (call) => run.faults.reached(call, 'replying'),
+      replying: (call) => {
+        call.server = this.#server;
+        run.faults.reached(call, 'replying');
+      },
       delivered: (call) => run.faults.reached(call, 'delivered'),
       watchFired: (event) => this.#watchFired(event),
     });
@@ -97,6 +104,13 @@ export class ClientSession {
     return ZooKeeper.prototype.close.call(this.zk);
   }
 
+  /** Its process has died, so the session stays open until it expires. */
+  abandon(): void {
+    this.link.cut('reset');
+    this.forgetWatches();
+    if (this.#traced !== null) this.#traced.state = 'killed';
+  }
+
   /** Ends the waits for this session's watches, because the client has moved on. */
   forgetWatches(): void {
     this.#endWatches(() => true);
@@ -114,6 +128,7 @@ export class ClientSession {
     const watch = method === 'addWatch' || (watchAt !== null && Boolean(args[watchAt]));
     return actor.call('request', method, path, args, (call) => {
       this.#run.emit(actor.name, { type: 'request', method, path, watch });
+      call.session = this.#traced;
       call.setsWatch = watch;
       this.link.expect(call);
       const reply = perform();
@@ -126,6 +141,10 @@ export class ClientSession {
       }
       return reply;
     });
+  }
+
+  get #server(): number {
+    return this.#run.addresses.indexOf(this.link.address ?? '') + 1;
   }
 
   /** Tells the run whose code is running when one of the client's own timers fires. */
@@ -149,9 +168,10 @@ export class ClientSession {
   #stateChanged(state: ClientState): void {
     const run = this.#run;
     const actor = this.#actor;
-    if (state === 'connected' && actor.name !== null) {
-      actor.server = run.addresses.indexOf(this.link.address ?? '') + 1;
-      run.sessionOwners.set(this.zk.sessionId, actor.name);
+    if (this.#traced !== null) this.#traced.state = state;
+    if (state === 'connected' && this.#traced !== null) {
+      actor.server = this.#server;
+      run.sessions.set(this.zk.sessionId, this.#traced);
     }
     actor.reportStatus();
     run.emit(actor.name, { type: 'state', state });
@@ -190,4 +210,17 @@ export class ClientSession {
     for (const watch of this.#watches) if (matches(watch.call)) watch.toMs = this.#run.time.nowMs;
     this.#watches = this.#watches.filter(({ toMs }) => toMs === null);
   }
+}
+
+function traceSession(run: Run, client: string): TracedSession {
+  const { opened } = run.trace;
+  const session: TracedSession = {
+    client,
+    number: 1 + (opened.findLast((each) => each.client === client)?.number ?? 0),
+    order: run.nextOrder(),
+    site: run.recorder === null ? null : captureSite(),
+    state: 'connecting',
+  };
+  opened.push(session);
+  return session;
 }

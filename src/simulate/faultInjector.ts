@@ -14,7 +14,9 @@ import type { Call } from './trace.ts';
 const CRASH_DELAY_MS = 2;
 
 /** When a fault that is aimed at a request starts. */
-export type RequestStage = 'sending' | 'replying' | 'delivered';
+type RequestStage = 'sending' | 'replying' | 'delivered';
+/** Null is the start of a sleep or a remote call. `applied` is when a remote service has handled the call. */
+type Stage = RequestStage | 'applied' | null;
 
 const STAGES: Readonly<Record<FaultKind, RequestStage>> = {
   lostRequest: 'sending',
@@ -23,9 +25,15 @@ const STAGES: Readonly<Record<FaultKind, RequestStage>> = {
   lag: 'sending',
   lostReply: 'replying',
   pause: 'replying',
+  kill: 'replying',
   disconnect: 'delivered',
   expire: 'delivered',
 };
+
+function stageOf(kind: FaultKind, call: Call): Stage {
+  if (call.kind === 'request') return STAGES[kind];
+  return kind === 'kill' && call.kind === 'remote' ? 'applied' : null;
+}
 
 type Effect = Pick<InjectedFault, 'label' | 'text'> & { readonly servers?: readonly number[] };
 
@@ -69,13 +77,13 @@ export class FaultInjector {
     return this.#connectionsOf(server)?.get(connection)?.sentOffset(offsetBytes) ?? offsetBytes;
   }
 
-  /** Injects the faults that are aimed at this call. Pass null as the stage for a call that is not a request. */
-  reached(call: Call, stage: RequestStage | null): void {
+  /** Injects the faults that are aimed at this call. */
+  reached(call: Call, stage: Stage): void {
     for (const fault of this.#faults) {
       const { at, client, kind } = fault;
       if (client !== call.client || !('method' in at)) continue;
       if (at.method !== call.method || at.count !== call.count) continue;
-      if (stage !== null && stage !== STAGES[kind]) continue;
+      if (stage !== stageOf(kind, call)) continue;
       if (kind !== 'crashLeader') this.#inject(fault, call);
       else this.#run.time.schedule(CRASH_DELAY_MS, () => this.#inject(fault, call));
     }
@@ -84,7 +92,8 @@ export class FaultInjector {
   #inject(scheduled: ScheduledFault, call: Call | null): void {
     const run = this.#run;
     const actor = run.clients.get(scheduled.client);
-    if (this.isStopped || actor === undefined || !run.trace.running.has(scheduled.client)) return;
+    if (this.isStopped || actor?.isKilled !== false || !run.trace.running.has(scheduled.client))
+      return;
     const { timeMs: fromMs, order } = run.moment();
     const effect = this.#apply(scheduled, actor, call);
     if (effect === null) return;
@@ -133,6 +142,12 @@ export class FaultInjector {
       case 'pause':
         if (!actor.pause(durationMs)) return null;
         return { label: 'Client paused', text: pauseText(client, duration, call) };
+      case 'kill':
+        actor.kill(durationMs);
+        return {
+          label: 'Client killed',
+          text: `${client} is killed, and starts again with a new session after ${duration}. The old session stays open until it expires.`,
+        };
       case 'crashLeader':
         return this.#crashLeader(durationMs);
       case 'partition':

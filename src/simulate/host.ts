@@ -6,21 +6,35 @@ export interface RealIo {
   readonly site: Error;
 }
 
-/** A rejection that was never handled, or an error that an `EventTarget` reported for one of its listeners. */
+/** A rejection that was never handled, or an error of an `EventTarget`'s listener or of a callback such as a tick. */
 export interface Uncaught {
-  readonly origin: 'promise' | 'listener';
+  readonly origin: 'promise' | 'listener' | 'callback';
   readonly error: unknown;
+}
+
+/** Calls `next` once no microtask or tick is left. It is not itself a microtask, so that ticks run first, as after a timer. */
+export type Drain = (next: () => void) => void;
+
+/** The part of Node's `AsyncLocalStorage` that a run uses. */
+export interface AsyncStorage<Value> {
+  run<Result>(value: Value, task: () => Result): Result;
+  getStore(): Value | undefined;
+  disable(): void;
 }
 
 export interface Host {
   /**
    * Calls `run` in a new task, and resolves with the errors that nothing had caught when it ended.
-   * `drain` resolves once the microtask queue is empty. `onIo` is called for real I/O, if the platform can detect it.
+   * `onIo` is called for real I/O, if the platform can detect it.
    */
   isolate(
-    run: (drain: () => Promise<void>) => Promise<void>,
+    run: (drain: Drain) => Promise<void>,
     onIo: ((io: RealIo) => void) | null,
   ): Promise<readonly Uncaught[]>;
+  /** Makes a timer's callback keep the current asynchronous context, if the platform has such a thing. */
+  readonly bind: (task: () => void) => () => void;
+  /** Null if the platform cannot follow a value across `await`. */
+  createStorage<Value>(): AsyncStorage<Value> | null;
   /** Waits in real time. */
   wait(durationMs: number): Promise<void>;
 }
@@ -34,13 +48,14 @@ const wait = (durationMs: number): Promise<void> =>
 /** Drains with a MessageChannel, because browsers delay nested `setTimeout` calls by 4 ms. */
 export const browserHost: Host = {
   wait,
+  bind: (task) => task,
+  createStorage: () => null,
   async isolate(run) {
     const { port1, port2 } = new MessageChannel();
-    const drain = (): Promise<void> =>
-      new Promise((resolve) => {
-        port1.onmessage = () => resolve();
-        port2.postMessage(null);
-      });
+    const drain: Drain = (next) => {
+      port1.onmessage = () => next();
+      port2.postMessage(null);
+    };
     const unhandled = new Map<object, Uncaught>();
     const onUnhandled = (event: PromiseRejectionEvent): void => {
       event.preventDefault();
@@ -51,14 +66,14 @@ export const browserHost: Host = {
       unhandled.set(event, { origin: 'listener', error: event.error });
     };
     const onHandled = ({ promise }: PromiseRejectionEvent): void => void unhandled.delete(promise);
-    await drain();
+    await new Promise<void>(drain);
     addEventListener('unhandledrejection', onUnhandled);
     addEventListener('rejectionhandled', onHandled);
     addEventListener('error', onError);
     try {
       await run(drain);
       // Rejections are reported in tasks of their own.
-      await drain();
+      await new Promise<void>(drain);
       await wait(0);
       return [...unhandled.values()];
     } finally {

@@ -3,7 +3,7 @@
 import { formatValue } from './formatValue.ts';
 import { parseReplay } from './replay.ts';
 import type { FaultKind, Schedule, SimulateOptions } from './results.ts';
-import { FAULT_KINDS, MAX_SEED } from './schedules.ts';
+import { DEFAULT_FAULT_KINDS, FAULT_KINDS, MAX_SEED } from './schedules.ts';
 
 /** The whole-number options. The default `runs` fits into the 5 s that Vitest and Jest give a test. */
 const NUMBERS = {
@@ -48,9 +48,23 @@ export function resolveOptions(program: unknown, options: SimulateOptions): Sett
   if (unknown !== undefined) {
     throw new TypeError(`There is no option "${unknown}". The options are ${NAMES.join(', ')}.`);
   }
-  const { faults = FAULT_KINDS, servers = 3, replay, sourceFile, signal, onProgress } = options;
-  if (!Array.isArray(faults) || !faults.every((kind) => FAULT_KINDS.includes(kind))) {
-    throw invalid('The option faults', `a list of some of ${FAULT_KINDS.join(', ')}`, faults);
+  const {
+    faults = DEFAULT_FAULT_KINDS,
+    servers = 3,
+    replay,
+    sourceFile,
+    signal,
+    onProgress,
+  } = options;
+  if (
+    !Array.isArray(faults) ||
+    !faults.every((kind) => kind === 'default' || FAULT_KINDS.includes(kind))
+  ) {
+    throw invalid(
+      'The option faults',
+      `a list of some of ${FAULT_KINDS.join(', ')}, default`,
+      faults,
+    );
   }
   if (!SERVER_COUNTS.includes(servers)) throw invalid('The option servers', '3, 5 or 7', servers);
   for (const [name, value, type] of [
@@ -70,7 +84,10 @@ export function resolveOptions(program: unknown, options: SimulateOptions): Sett
     seed: wholeNumber(options, 'seed'),
     sessionTimeoutMs: wholeNumber(options, 'sessionTimeoutMs'),
     timeLimitMs: wholeNumber(options, 'timeLimitMs'),
-    faults: FAULT_KINDS.filter((kind) => faults.includes(kind)),
+    faults: FAULT_KINDS.filter(
+      (kind) =>
+        faults.includes(kind) || (faults.includes('default') && DEFAULT_FAULT_KINDS.includes(kind)),
+    ),
     servers,
     replay: replay === undefined ? null : parseReplay(replay),
     sourceFile: sourceFile ?? null,

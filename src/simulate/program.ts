@@ -43,7 +43,8 @@ export interface ProgramContext extends Helpers, ClientApi {
   /**
    * Runs `client` in several processes at once, and resolves with their results. Pass a count (they are named Alice, Bob,
    * Carol and so on) or a list of names. A client's session is closed when its function returns. If the function
-   * rejects with `SessionExpired`, or an error with that `cause`, it is called again with a new session.
+   * rejects with `SessionExpired`, or an error with that `cause`, or if the fault `kill` strikes, it is called again
+   * with a new session.
    */
   readonly clients: <Result>(
     countOrNames: number | readonly string[],
@@ -73,7 +74,7 @@ export interface ClientContext extends Helpers {
 
 /** Something that a client did or received. `timeMs` is virtual time, as `performance.now()` returns it. */
 export type ClientEvent = { readonly client: string; readonly timeMs: number } & (
-  | { readonly type: 'started' | 'finished' }
+  | { readonly type: 'started' | 'finished' | 'killed' }
   /** The client called a method of `zk`, such as `getData`. */
   | {
       readonly type: 'request';

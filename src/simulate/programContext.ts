@@ -62,9 +62,15 @@ function createHelpers(run: Run, actor: Actor): Helpers {
       if (!Number.isFinite(durationMs) || durationMs < 0) {
         throw invalid('The argument of sleep()', 'a number of milliseconds', durationMs);
       }
+      const { owner } = run;
       return actor.call('sleep', 'sleep', null, [durationMs], (call) => {
         run.faults.reached(call, null);
-        return actor.wait(durationMs);
+        // A client may use the program's `sleep`, which must not wake it once it has been killed.
+        return new Promise((resolve) =>
+          actor.after(durationMs, () => {
+            if (owner?.isKilled !== true) resolve();
+          }),
+        );
       });
     },
     random: (low, high) => {
@@ -82,12 +88,12 @@ function createHelpers(run: Run, actor: Actor): Helpers {
     assert: (condition, message) => {
       if (condition) return;
       const text = message === undefined ? 'Assertion failed' : `Assertion failed: ${message}`;
-      run.fail('assertion', text, captureSite());
+      if (run.owner?.isKilled !== true) run.fail('assertion', text, captureSite());
       throw Object.assign(new Error(text), { name: 'AssertionError' });
     },
     // The program may wrap a service once for all its clients, so the caller is looked up at each call.
     remote: (service) =>
-      createRemote(run, service, () => (actor.name === null ? run.current : actor)),
+      createRemote(run, service, () => (actor.name === null ? run.caller : actor)),
   };
 }
 
@@ -107,8 +113,9 @@ function createRemote<Service extends object>(
       run.faults.reached(call, null);
       await travel();
       try {
-        return await method.apply(service, args);
+        return await run.runAs(run.program, () => method.apply(service, args));
       } finally {
+        run.faults.reached(call, 'applied');
         await travel();
       }
     });
@@ -125,7 +132,7 @@ function createRemote<Service extends object>(
 
 async function admin<Result>(run: Run, task: (zk: ZooKeeper) => Result): Promise<Awaited<Result>> {
   if (typeof task !== 'function') throw invalid('The argument of admin()', 'a function', task);
-  const { program, faults, current: caller } = run;
+  const { program, faults, caller } = run;
   faults.adminCount++;
   try {
     let leader: number | null;
@@ -134,7 +141,7 @@ async function admin<Result>(run: Run, task: (zk: ZooKeeper) => Result): Promise
     const session = program.openSession(run.addresses.slice(leader - 1, leader));
     await session.connected();
     try {
-      return await task(session.zk);
+      return await run.runAs(program, () => task(session.zk));
     } finally {
       await session.close();
     }
@@ -169,13 +176,31 @@ function namesFor(run: Run, countOrNames: number | readonly string[]): readonly 
   return countOrNames;
 }
 
-async function runClient<Result>(
+/** Resolves with the result of the client's last process. */
+function runClient<Result>(
   run: Run,
   name: string,
   index: number,
   client: (context: ClientContext) => Result,
 ): Promise<Awaited<Result>> {
-  const actor = new Actor(run, name);
+  return new Promise((resolve, reject) => {
+    const start = (actor: Actor): void => {
+      actor.onRestart = start;
+      run.runAs(actor, () => runProcess(run, actor, { name, index }, client)).then(resolve, reject);
+    };
+    start(new Actor(run, name));
+  });
+}
+
+const never = (): Promise<never> => new Promise(() => {});
+
+/** A promise of the program can wake a killed process's code. Whatever that returns or throws is ignored. */
+async function runProcess<Result>(
+  run: Run,
+  actor: Actor,
+  { name, index }: Pick<ClientContext, 'name' | 'index'>,
+  client: (context: ClientContext) => Result,
+): Promise<Awaited<Result>> {
   const helpers = createHelpers(run, actor);
   run.clients.set(name, actor);
   run.trace.running.add(name);
@@ -184,6 +209,7 @@ async function runClient<Result>(
   for (;;) {
     const opened: ZooKeeper[] = [];
     const connect = async (): Promise<ZooKeeper> => {
+      if (actor.isKilled) return never();
       if (opened.length >= MAX_SESSION_COUNT) {
         throw new RangeError(`A client can open at most ${MAX_SESSION_COUNT} sessions.`);
       }
@@ -196,15 +222,17 @@ async function runClient<Result>(
       const zk = await connect();
       run.emit(name, { type: 'started' });
       const result = await client({ ...helpers, zk, name, index, connect });
+      if (actor.isKilled) return await never();
       run.progress();
       run.trace.running.delete(name);
       run.emit(name, { type: 'finished' });
       await closeSessions();
       return result;
     } catch (error) {
+      if (actor.isKilled) return never();
       if (!isSessionExpiry(error) || !opened.some(({ state }) => state === 'expired')) {
         run.failWith(error, 'client', name);
-        return new Promise<never>(() => {});
+        return never();
       }
       await closeSessions();
       run.trace.sessions.push({ ...run.moment(), client: name, type: 'restarted' });

@@ -9,7 +9,7 @@ import { formatData, shorten } from './formatValue.ts';
 import type { AccountStep, Recording, SourceLine, Wait, ZnodeChange } from './results.ts';
 import type { Run } from './run.ts';
 import { captureSite, findSource } from './sourceLines.ts';
-import type { Call } from './trace.ts';
+import type { Call, TracedSession } from './trace.ts';
 
 const MAX_OUTPUT_COUNT = 1_000;
 const MAX_OUTPUT_LENGTH = 1_000;
@@ -23,6 +23,8 @@ const TAIL_MS = 500;
 
 export class Recorder {
   readonly znodes: ZnodeChange[] = [];
+  /** The session of each ephemeral znode, as of its last change. */
+  readonly owners = new Map<string, TracedSession | undefined>();
   readonly #run: Run;
   readonly #records: ProbeRecord[] = [];
   readonly #film = new FilmRecorder();
@@ -121,7 +123,9 @@ export class Recorder {
       if (path === '/') continue;
       versions.set(path, node.mzxid);
       if (this.#versions.get(path) === node.mzxid) continue;
-      const owner = this.#run.sessionOwners.get(sessionId(node.ephemeralOwner)) ?? null;
+      const session = this.#run.sessions.get(sessionId(node.ephemeralOwner));
+      this.owners.set(path, session);
+      const owner = session?.client ?? null;
       this.znodes.push({ timeMs, path, node: { data: formatData(node.data), owner } });
     }
     for (const [path, version] of this.#versions) {

@@ -11,7 +11,8 @@ export type FaultKind =
   | 'pause'
   | 'crashLeader'
   | 'partition'
-  | 'lag';
+  | 'lag'
+  | 'kill';
 
 /** The options of `simulate()`. */
 export interface SimulateOptions {
@@ -19,8 +20,8 @@ export interface SimulateOptions {
   readonly runs?: number;
   /** Determines every run (default 1). A whole number from 0 to 4,294,967,295. */
   readonly seed?: number;
-  /** The kinds of fault to inject (default: all). */
-  readonly faults?: readonly FaultKind[];
+  /** The kinds of fault to inject. `default` stands for all but `kill`, and is the default. */
+  readonly faults?: readonly (FaultKind | 'default')[];
   /** The size of the ensemble: 3 (the default), 5 or 7. */
   readonly servers?: number;
   /** The clients' session timeout, from 4,000 to 40,000 (default 10,000). */
@@ -53,8 +54,8 @@ export interface Summary {
   readonly seed: number;
   /** How many of the possible runs with exactly one fault were tried. */
   readonly singleFaults: { readonly tried: number; readonly total: number };
-  /** How many faults of each kind were injected. */
-  readonly faults: Readonly<Record<FaultKind, number>>;
+  /** How many faults of each kind were injected. `kill` is listed only if there was one. */
+  readonly faults: Readonly<Record<Exclude<FaultKind, 'kill'>, number> & { kill?: number }>;
   readonly requests: number;
   readonly virtualTimeMs: number;
 }

@@ -8,14 +8,14 @@ import type { SimEnsemble } from '../platform/sim/ensemble.ts';
 import { SERVER_TOPICS } from '../platform/sim/simWorld.ts';
 import { Actor } from './actor.ts';
 import { FaultInjector } from './faultInjector.ts';
-import type { Host, RealIo } from './host.ts';
+import type { AsyncStorage, Drain, Host, RealIo } from './host.ts';
 import type { Settings } from './options.ts';
 import type { ClientEvent, Program } from './program.ts';
 import { createProgramContext, isSessionExpiry } from './programContext.ts';
 import { Recorder } from './recorder.ts';
 import type { FailureKind, Schedule } from './results.ts';
 import { captureSite } from './sourceLines.ts';
-import { type Call, type Moment, Trace, type Verdict } from './trace.ts';
+import { type Call, type Moment, Trace, type TracedSession, type Verdict } from './trace.ts';
 import * as messages from './verdicts.ts';
 import { installVirtualGlobals } from './virtualGlobals.ts';
 
@@ -49,12 +49,12 @@ export class Run {
   readonly faults: FaultInjector;
   readonly program: Actor;
   readonly clients = new Map<string, Actor>();
-  readonly sessionOwners = new Map<SessionId, string>();
+  readonly sessions = new Map<SessionId, TracedSession>();
   /** The sessions that the ensemble has expired or closed. */
   readonly endedSessions = new Set<SessionId>();
   readonly observers = new Set<(event: ClientEvent) => void>();
   /** The pending timers of the program and its clients. */
-  readonly timers = new Set<Timer>();
+  readonly timers = new Map<Timer, Actor>();
   /** The process whose task ran last. Microtasks are drained after each task, so they belong to it too. */
   current: Actor;
   verdict: Verdict | null = null;
@@ -65,6 +65,8 @@ export class Run {
   readonly realIo: RealIo[] = [];
   /** True if the program went on after the run had ended. Only something outside the simulation can cause that. */
   hasResumed = false;
+  /** Only in a run that kills a client, because it slows promises down. */
+  #owners: AsyncStorage<Actor> | null = null;
   #isOver = false;
   #hasEnded = false;
   #needsDrain = false;
@@ -95,7 +97,9 @@ export class Run {
   /** Resolves when the run has ended. `verdict` then says whether it failed. */
   async execute(program: Program, host: Host): Promise<this> {
     const onIo = this.recorder === null ? null : (io: RealIo) => this.#noteIo(io);
-    const turn = previousRun.then(() => host.isolate((drain) => this.#play(program, drain), onIo));
+    const turn = previousRun.then(() =>
+      host.isolate((drain) => this.#play(program, host, drain), onIo),
+    );
     // The caller gets the error from `turn`. Later runs only need to know that this one is over.
     previousRun = Promise.allSettled([turn]);
     const uncaught = (await turn).find(({ error }) => !this.#isFromClosedSession(error));
@@ -106,6 +110,24 @@ export class Run {
       this.verdict = { ...this.moment(), ...messages.thrown(error, origin, client), client, error };
     }
     return this;
+  }
+
+  /**
+   * The process whose code is running. It is not {@link current} if that has resolved a promise of another process, whose
+   * timers must not die with it.
+   */
+  get caller(): Actor {
+    return this.owner ?? this.current;
+  }
+
+  /** Like {@link caller}, but undefined unless it is certain. */
+  get owner(): Actor | undefined {
+    return this.#owners?.getStore();
+  }
+
+  /** Calls `task`, and whatever follows from it, as the code of this process. */
+  runAs<Result>(actor: Actor, task: () => Result): Result {
+    return this.#owners === null ? task() : this.#owners.run(actor, task);
   }
 
   moment(): Moment {
@@ -130,7 +152,9 @@ export class Run {
   emit(client: string | null, fields: EventFields): void {
     if (client === null || this.observers.size === 0) return;
     const event = { ...fields, client, timeMs: this.time.nowMs };
-    for (const observer of [...this.observers]) this.#guard(() => observer(event), 'observer');
+    for (const observer of [...this.observers]) {
+      this.runAs(this.program, () => this.#guard(() => observer(event), 'observer'));
+    }
   }
 
   /** The leader, if every server is serving and no outage is in force. */
@@ -159,7 +183,7 @@ export class Run {
   }
 
   /** Only the first failure counts. */
-  fail(kind: FailureKind, message: string, error: unknown, client = this.current.name): void {
+  fail(kind: FailureKind, message: string, error: unknown, client = this.caller.name): void {
     if (this.#hasEnded) this.hasResumed = true;
     if (this.#isOver) return;
     this.#isOver = true;
@@ -172,34 +196,51 @@ export class Run {
     this.fail(kind, message, error, client);
   }
 
-  async #play(program: Program, drain: () => Promise<void>): Promise<void> {
+  async #play(program: Program, host: Host, drain: Drain): Promise<void> {
     const { time } = this;
     this.world.inject({ verb: 'start', servers: this.ensemble.sids.map(Number) });
     time.runUntil(() => this.stableLeader() !== null, Infinity);
     this.startMs = time.nowMs;
-    const limitMs = time.nowMs + this.settings.timeLimitMs;
-    const silenceMs = DEADLOCK_SILENCE_MS + this.settings.sessionTimeoutMs;
-    const restoreGlobals = this.#installGlobals();
+    if (this.schedule.faults.some(({ kind }) => kind === 'kill'))
+      this.#owners = host.createStorage();
+    const restoreGlobals = this.#installGlobals(host);
     try {
-      this.program.after(0, () => void this.#start(program));
-      while (!this.#isOver) {
-        time.step();
-        if (this.#needsDrain) {
-          this.#needsDrain = false;
-          await drain();
-        }
-        const isIdle = this.timers.size === 0;
-        if (isIdle && time.nowMs > Math.max(this.progressMs, this.faults.endMs) + silenceMs) {
-          this.fail('deadlock', messages.deadlock([...this.trace.running]), null, null);
-        } else if (time.nowMs > limitMs) {
-          this.fail('timeout', messages.timeout(this.settings.timeLimitMs), null, null);
-        }
-      }
+      this.program.after(0, () => void this.runAs(this.program, () => this.#start(program)));
+      await new Promise<void>((resolve, reject) => {
+        const proceed = (): void => {
+          try {
+            if (this.#stepToProgram()) drain(proceed);
+            else resolve();
+          } catch (error) {
+            reject(error);
+          }
+        };
+        drain(proceed);
+      });
     } finally {
       restoreGlobals();
+      this.#owners?.disable();
       this.#isOver = true;
       this.#hasEnded = true;
     }
+  }
+
+  /** Steps the simulator until some of the program's code has run. Returns false if the run is over instead. */
+  #stepToProgram(): boolean {
+    const { time, settings } = this;
+    const silenceMs = DEADLOCK_SILENCE_MS + settings.sessionTimeoutMs;
+    this.#needsDrain = false;
+    while (!this.#needsDrain) {
+      const isIdle = this.timers.size === 0;
+      if (isIdle && time.nowMs > Math.max(this.progressMs, this.faults.endMs) + silenceMs) {
+        this.fail('deadlock', messages.deadlock([...this.trace.running]), null, null);
+      } else if (time.nowMs > this.startMs + settings.timeLimitMs) {
+        this.fail('timeout', messages.timeout(settings.timeLimitMs), null, null);
+      }
+      if (this.#isOver) return false;
+      time.step();
+    }
+    return true;
   }
 
   async #start(program: Program): Promise<void> {
@@ -222,26 +263,28 @@ export class Run {
     const { sessionId, expired, ephemerals } = event;
     if (this.endedSessions.has(sessionId)) return;
     this.endedSessions.add(sessionId);
-    const client = this.sessionOwners.get(sessionId);
-    if (client === undefined || (expired !== true && ephemerals.length === 0)) return;
+    const session = this.sessions.get(sessionId);
+    if (session === undefined || (expired !== true && ephemerals.length === 0)) return;
     const type = expired === true ? 'expired' : 'closed';
-    this.trace.sessions.push({ ...this.moment(), client, type, ephemerals });
+    const { client, state } = session;
+    this.trace.sessions.push({ ...this.moment(), client, type, ephemerals, session, state });
   }
 
   /** A new leader commits its uncommitted log without events, and that log may close sessions. */
   #findEndedSessions(server: number): void {
-    if (this.sessionOwners.size === 0 || this.ensemble.status(server)?.state !== 'LEADING') return;
+    if (this.sessions.size === 0 || this.ensemble.status(server)?.state !== 'LEADING') return;
     const open = this.ensemble.loadedPeer(server)?.db.sessionsWithTimeouts;
-    for (const id of this.sessionOwners.keys()) {
+    for (const id of this.sessions.keys()) {
       if (open?.has(id) === false) this.endedSessions.add(id);
     }
   }
 
-  #installGlobals(): () => void {
+  #installGlobals({ bind }: Host): () => void {
     return installVirtualGlobals({
       random: this.ensemble.simulation.random.fork('globals'),
       now: () => this.#readClock(),
-      after: (delayMs, task) => this.current.after(delayMs, task),
+      time: this.time,
+      after: (delayMs, task) => this.caller.after(delayMs, bind(task)),
       guard: (callback) => this.#guard(callback, 'timer'),
       refuseIo: (what) => {
         this.fail('io', messages.realIo(what), captureSite());

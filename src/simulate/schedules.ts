@@ -9,6 +9,7 @@ export const MAX_SEED = 0xffff_ffff;
 /** In the order of the sweep: those that most often find a bug come first. */
 export const FAULT_KINDS: readonly FaultKind[] = [
   'lostReply',
+  'kill',
   'pause',
   'expire',
   'lostRequest',
@@ -18,15 +19,22 @@ export const FAULT_KINDS: readonly FaultKind[] = [
   'lag',
 ];
 
+/** A kill is opt-in, because a program has to be written for clients that start again at any point. */
+export const DEFAULT_FAULT_KINDS: readonly FaultKind[] = FAULT_KINDS.filter(
+  (kind) => kind !== 'kill',
+);
+
 const MAX_FAULTS_PER_RUN = 5;
 /** One in this many schedules aims at a stale read. */
 const STALE_READ_EVERY = 4;
 /** Longer than `syncLimit` and a tick, so that the ensemble always reacts to a partition. */
 const PARTITION_MS = 15_000;
 const RESTART_MS = 5_000;
+/** Well within the shortest session timeout. */
+const CLIENT_RESTART_MS = 1_000;
 
 /** A client's call, as a target for faults. */
-type Target = Call & { readonly client: string };
+export type Target = Call & { readonly client: string };
 
 export class Schedules {
   readonly #kinds: readonly FaultKind[];
@@ -54,7 +62,7 @@ export class Schedules {
     const groups = new Map<string, Target[]>();
     for (const target of this.#targets) {
       if (this.#kindsFor(target).length === 0) continue;
-      const key = `${target.method} ${target.subject?.replace(/[^/]*\d[^/]*/g, '*')}`;
+      const key = shapeOf(target);
       const group = groups.get(key) ?? [];
       groups.set(key, group);
       group.push(target);
@@ -111,6 +119,8 @@ export class Schedules {
         return Math.round(0.3 * this.#sessionTimeoutMs);
       case 'crashLeader':
         return RESTART_MS;
+      case 'kill':
+        return CLIENT_RESTART_MS;
       case 'partition':
         return PARTITION_MS;
     }
@@ -159,11 +169,17 @@ export class Schedules {
 
   #kindsFor({ kind }: Target): readonly FaultKind[] {
     if (kind === 'request') return this.#kinds;
-    return kind === 'local' ? [] : this.#kinds.filter((each) => each === 'pause');
+    return kind === 'local'
+      ? []
+      : this.#kinds.filter((each) => each === 'pause' || each === 'kill');
   }
 }
 
-const aim = (kind: FaultKind, target: Target, durationMs: number): ScheduledFault => ({
+/** The method and path, without the names that contain a number. */
+export const shapeOf = ({ method, subject }: Call): string =>
+  `${method} ${subject?.replace(/[^/]*\d[^/]*/g, '*')}`;
+
+export const aim = (kind: FaultKind, target: Target, durationMs: number): ScheduledFault => ({
   kind,
   client: target.client,
   at: { method: target.method, count: target.count },

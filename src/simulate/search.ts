@@ -7,7 +7,6 @@ import { resolveOptions, type Settings } from './options.ts';
 import type { Program } from './program.ts';
 import { formatReplay, formatScheduledFault } from './replay.ts';
 import type {
-  FaultKind,
   Progress,
   RecordedRun,
   Schedule,
@@ -16,8 +15,9 @@ import type {
   Summary,
 } from './results.ts';
 import { Run } from './run.ts';
-import { FAULT_KINDS, Schedules } from './schedules.ts';
+import { DEFAULT_FAULT_KINDS, Schedules } from './schedules.ts';
 import { findSource } from './sourceLines.ts';
+import { StaleReads } from './staleReads.ts';
 import type { Verdict } from './trace.ts';
 import { isStuck, NONDETERMINISTIC, realIo } from './verdicts.ts';
 
@@ -27,6 +27,8 @@ import { isStuck, NONDETERMINISTIC, realIo } from './verdicts.ts';
  */
 const WHOLE_SWEEP_SHARE = 0.9;
 const PARTIAL_SWEEP_SHARE = 2 / 3;
+/** At most this share of the runs looks for a client that misses another's write. */
+const STALE_READ_SHARE = 0.2;
 /** Real time in which a stuck program may show that it was waiting for something outside the simulation. */
 const IO_GRACE_MS = 50;
 
@@ -59,10 +61,9 @@ class Search {
   readonly #settings: Settings;
   readonly #host: Host;
   readonly #singleFaults = { tried: 0, total: 0 };
-  readonly #faults = Object.fromEntries(FAULT_KINDS.map((kind) => [kind, 0])) as Record<
-    FaultKind,
-    number
-  >;
+  readonly #faults = Object.fromEntries(DEFAULT_FAULT_KINDS.map((kind) => [kind, 0])) as {
+    -readonly [Kind in keyof Summary['faults']]: number;
+  };
   #runs = 0;
   #requests = 0;
   #virtualTimeMs = 0;
@@ -75,12 +76,13 @@ class Search {
   }
 
   async run(): Promise<SearchResult> {
-    const { replay, seed, runs } = this.#settings;
+    const { replay, seed, runs, faults } = this.#settings;
     if (replay !== null) return this.#replay(replay);
     const first = await this.#try({ seed, faults: [] }, 'noFaults');
     if (first.verdict !== null) return this.#failed(first);
 
     const schedules = new Schedules(first.trace.calls, this.#settings);
+    const staleReads = new StaleReads(first.trace.calls, seed, schedules.usualDurationMs('lag'));
     const singleFaults = schedules.singleFaults();
     this.#singleFaults.total = singleFaults.length;
     const fits = singleFaults.length < runs * WHOLE_SWEEP_SHARE;
@@ -91,10 +93,14 @@ class Search {
       this.#singleFaults.tried++;
       const run = await this.#try(schedule, 'singleFaults');
       if (run.verdict !== null) return this.#failed(run);
+      staleReads.notePassed(run.trace);
     }
+    const staleReadEnd = faults.includes('lag') ? this.#runs + runs * STALE_READ_SHARE : 0;
     while (this.#runs < runs) {
-      const run = await this.#try(schedules.next(), 'schedules');
+      const staleRead = this.#runs < staleReadEnd ? staleReads.next() : null;
+      const run = await this.#try(staleRead ?? schedules.next(), 'schedules');
       if (run.verdict !== null) return this.#failed(await this.#shrink(run, schedules));
+      if (staleRead !== null) staleReads.notePassed(run.trace);
     }
     return { summary: this.#summary(false), failure: null };
   }
@@ -121,7 +127,9 @@ class Search {
     this.#runs++;
     this.#virtualTimeMs += run.time.nowMs;
     for (const { kind } of run.trace.calls) if (kind === 'request') this.#requests++;
-    for (const { scheduled } of run.trace.faults) this.#faults[scheduled.kind]++;
+    for (const { injected } of run.trace.faults) {
+      this.#faults[injected.kind] = (this.#faults[injected.kind] ?? 0) + 1;
+    }
     this.#reportProgress(phase);
     return run;
   }
@@ -196,8 +204,15 @@ async function report(
   if (recorder === null) throw new Error('the run was not recorded');
   const verdict = await finalVerdict(run, host, expected);
   if (verdict === null) return { recording: recorder.finish('A simulated run', []), failure: null };
-  const { znodes, endMs } = recorder;
-  const account = buildAccount({ trace, verdict, znodes, endMs, sourceFile: settings.sourceFile });
+  const { znodes, owners, endMs } = recorder;
+  const account = buildAccount({
+    trace,
+    verdict,
+    znodes,
+    owners,
+    endMs,
+    sourceFile: settings.sourceFile,
+  });
   const { kind, message } = verdict;
   const recording = recorder.finish(message, account);
   const replay = formatReplay(schedule);

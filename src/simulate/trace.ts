@@ -1,5 +1,6 @@
 /** What happened in a run, as the search and the account need it. */
 
+import type { ClientState } from '../client/zooKeeper.ts';
 import type {
   ClientStatus,
   FailureKind,
@@ -12,6 +13,18 @@ import type {
 export interface Moment {
   readonly timeMs: number;
   readonly order: number;
+}
+
+/** One session of a client. */
+export interface TracedSession {
+  readonly client: string;
+  /** Counts this client's sessions, from 1. */
+  readonly number: number;
+  readonly order: number;
+  /** Where it was opened. Only in a recorded run. */
+  readonly site: Error | null;
+  /** What its client believes. */
+  state: ClientState | 'killed';
 }
 
 /** A call of a method of `zk`, of `sleep`, or of a remote service. */
@@ -31,6 +44,9 @@ export interface Call {
   /** Only in a recorded run: the arguments as text, and an error that holds the stack trace. */
   readonly args: readonly string[];
   readonly site: Error | null;
+  /** For a client's request: its session, and the server that replied. */
+  session: TracedSession | null;
+  server: number | null;
   setsWatch: boolean;
   end: (Moment & Outcome) | null;
   /** What the server answered, if the reply was lost. `path` is the znode that it created. */
@@ -59,7 +75,12 @@ export interface TracedFault {
 
 /** A client's session ended, or the client's function was called again. */
 export type SessionChange = Moment & { readonly client: string } & (
-    | { readonly type: 'expired' | 'closed'; readonly ephemerals: readonly string[] }
+    | {
+        readonly type: 'expired' | 'closed';
+        readonly ephemerals: readonly string[];
+        readonly session: TracedSession;
+        readonly state: TracedSession['state'];
+      }
     | { readonly type: 'restarted' }
   );
 
@@ -91,6 +112,7 @@ export class Trace {
   readonly notifications: Notification[] = [];
   /** Only in a recorded run. */
   readonly logs: LoggedLine[] = [];
+  readonly opened: TracedSession[] = [];
   readonly sessions: SessionChange[] = [];
   readonly statuses: ClientStatus[] = [];
   /** The clients whose function has not returned. */
@@ -100,3 +122,8 @@ export class Trace {
 const WRITES = new Set(['create', 'create2', 'setData', 'delete', 'multi', 'setACL']);
 
 export const isWrite = ({ method }: Call): boolean => WRITES.has(method);
+
+export const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/')) || '/';
+
+/** The number at the end of a sequential znode's name. */
+export const SEQUENCE = /\d{10}$/;

@@ -23,7 +23,8 @@ export type Origin =
   | 'timer'
   | 'observer'
   | 'promise'
-  | 'listener';
+  | 'listener'
+  | 'callback';
 
 export const BUSY_WAIT =
   'Endless loop: the program keeps reading the clock, but virtual time passes only while it awaits. Use sleep().';
@@ -54,6 +55,7 @@ export function thrown(
     timer: `A timer of ${who} threw an error: ${text}`,
     observer: `A listener of observe() threw an error: ${text}`,
     listener: `An event listener threw an error: ${text}`,
+    callback: `A callback threw an error: ${text}`,
     promise: `Unhandled promise rejection: ${text}`,
   };
   return { kind: 'error', message: messages[origin] };

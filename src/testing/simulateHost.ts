@@ -3,10 +3,11 @@
  * see its virtual timers.
  */
 
-import { createHook } from 'node:async_hooks';
+import { AsyncLocalStorage, AsyncResource, createHook } from 'node:async_hooks';
 import { runInThisContext } from 'node:vm';
 import { setImmediate, setTimeout } from '../platform/node/realTimers.ts';
-import type { Host, RealIo, Uncaught } from '../simulate/host.ts';
+import { isError } from '../simulate/formatValue.ts';
+import type { Drain, Host, RealIo, Uncaught } from '../simulate/host.ts';
 import { captureSite } from '../simulate/sourceLines.ts';
 
 /** Jest gives tests a copy of `process`, which receives no events. */
@@ -26,11 +27,32 @@ const IO_KINDS: readonly (readonly [RegExp, string])[] = [
 const OUTPUT_FDS = new Set<unknown>([1, 2]);
 const CONSOLE_FRAME = /^\s+at .*\b(console\.\w+|\w*Console\.\w+|node:internal\/console)/m;
 
-/** A tick that is queued from a microtask runs once the microtask queue is empty. */
-const drain = (): Promise<void> => new Promise((resolve) => nextTick(resolve));
+const nextAsyncId = (): number =>
+  new AsyncResource('drain', { requireManualDestroy: true }).asyncId();
+
+/**
+ * Ticks and microtasks can queue each other any number of times, as in a stream. Node does not show its tick queue, but
+ * gives each tick the next async id. So both queues are empty after a round in which no other code took an id.
+ */
+const drain: Drain = (next) => {
+  let lastId = 0;
+  const isUndisturbed = (): boolean => nextAsyncId() <= lastId + 1;
+  void Promise.resolve().then(() => {
+    const wasUndisturbed = isUndisturbed();
+    // A tick that is queued from a microtask runs once the microtask queue is empty.
+    nextTick(() => (wasUndisturbed && isUndisturbed() ? next() : drain(next)));
+    lastId = nextAsyncId();
+  });
+  lastId = nextAsyncId();
+};
 
 export const nodeHost: Host = {
   wait: (durationMs) => new Promise((resolve) => setTimeout(resolve, durationMs)),
+  bind: (task) => {
+    const resource = new AsyncResource('VirtualTimer');
+    return () => resource.runInAsyncScope(task);
+  },
+  createStorage: () => new AsyncLocalStorage(),
 
   isolate: (run, onIo) =>
     new Promise((resolve, reject) => {
@@ -44,7 +66,10 @@ export const nodeHost: Host = {
         const uncaught: Uncaught[] = [];
         const restorers = [
           takeOver('unhandledRejection', (error) => uncaught.push({ origin: 'promise', error })),
-          takeOver('uncaughtException', (error) => uncaught.push({ origin: 'listener', error })),
+          takeOver('uncaughtException', (error) =>
+            uncaught.push({ origin: originOf(error), error }),
+          ),
+          useRealTicks(),
         ];
         hook?.enable();
         const ended = Promise.allSettled([Promise.resolve().then(() => run(drain))]);
@@ -58,6 +83,18 @@ export const nodeHost: Host = {
       setImmediate(() => finish());
     }),
 };
+
+const originOf = (error: unknown): Uncaught['origin'] =>
+  isError(error) && String(error.stack).includes('node:internal/event_target')
+    ? 'listener'
+    : 'callback';
+
+/** Jest's fake timers hold ticks back. Returns a function that restores them. */
+function useRealTicks(): () => void {
+  const original: unknown = Reflect.get(process, 'nextTick');
+  process.nextTick = nextTick;
+  return () => void Reflect.set(process, 'nextTick', original);
+}
 
 function reportIo(
   type: string,

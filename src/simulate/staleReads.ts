@@ -1,0 +1,95 @@
+/**
+ * Aims a lag at each write that another client then reads without `sync`. That read is stale only if its client uses
+ * another follower than the writer, which depends on the seed. So seeds are tried until one does. Pure.
+ */
+
+import { SimRandom } from '../platform/sim/simRandom.ts';
+import type { Schedule } from './results.ts';
+import { aim, shapeOf, type Target } from './schedules.ts';
+import { type Call, isWrite, parentOf, SEQUENCE, type Trace, type TracedFault } from './trace.ts';
+
+/** With three servers, four seeds in nine place the clients as needed. */
+const MAX_ATTEMPT_COUNT = 12;
+const READS = new Set(['getData', 'exists', 'getChildren', 'getACL', 'getAllChildrenNumber']);
+/** The paths of a multi are not traced, so it may have changed any znode. */
+const ANY_PATH = '';
+
+interface Candidate {
+  readonly write: Target;
+  readonly read: Call;
+  attemptCount: number;
+}
+
+export class StaleReads {
+  readonly #random: SimRandom;
+  readonly #lagMs: number;
+  #candidates: Candidate[];
+
+  /** `calls` are those of the run without faults. */
+  constructor(calls: readonly Call[], seed: number, lagMs: number) {
+    this.#random = new SimRandom(seed, 'stale reads');
+    this.#lagMs = lagMs;
+    this.#candidates = findCandidates(calls, lagMs);
+  }
+
+  /** The candidates take turns. Returns null once none is left. */
+  next(): Schedule | null {
+    const candidate = this.#candidates.shift();
+    if (candidate === undefined) return null;
+    if (++candidate.attemptCount < MAX_ATTEMPT_COUNT) this.#candidates.push(candidate);
+    return { seed: this.#random.uint32(), faults: [aim('lag', candidate.write, this.#lagMs)] };
+  }
+
+  /** Drops the candidates whose reader was on a lagging server in this run. */
+  notePassed({ faults: [fault], calls }: Trace): void {
+    if (fault?.scheduled.kind !== 'lag') return;
+    this.#candidates = this.#candidates.filter(
+      ({ write, read }) =>
+        !isSameCall(write, fault.call) ||
+        !calls.some((call) => call.client === read.client && isAtServerOf(fault, call)),
+    );
+  }
+}
+
+/** Whether a server answered this read while the fault made it lag. */
+export function isLaggingRead(call: Call, fault: TracedFault): boolean {
+  const { kind, fromMs, toMs } = fault.injected;
+  const endMs = call.end?.timeMs ?? Infinity;
+  return (
+    kind === 'lag' &&
+    READS.has(call.method) &&
+    isAtServerOf(fault, call) &&
+    fromMs <= endMs &&
+    endMs < toMs
+  );
+}
+
+const isAtServerOf = ({ injected }: TracedFault, { server }: Call): boolean =>
+  server !== null && injected.servers.includes(server);
+
+const isSameCall = (one: Call, other: Call | null): boolean =>
+  one.client === other?.client && one.method === other.method && one.count === other.count;
+
+/** One candidate for each shape of write and read. */
+function findCandidates(calls: readonly Call[], lagMs: number): Candidate[] {
+  const candidates = new Map<string, Candidate>();
+  const lastWrites = new Map<string, Target>();
+  /** A client's own write or `sync` brings its server up to date. */
+  const caughtUp = new Map<string, number>();
+  for (const call of calls.filter((each): each is Target => each.client !== null)) {
+    const path = call.subject?.replace(SEQUENCE, '') ?? ANY_PATH;
+    if (isWrite(call) || call.method === 'sync') caughtUp.set(call.client, call.order);
+    if (isWrite(call) && call.end?.ok === true) {
+      lastWrites.set(path, call);
+      if (call.method !== 'setData') lastWrites.set(parentOf(path), call);
+    }
+    if (!READS.has(call.method)) continue;
+    for (const write of [lastWrites.get(path), lastWrites.get(ANY_PATH)]) {
+      if (write === undefined || call.fromMs - write.fromMs > lagMs) continue;
+      if (write.order <= (caughtUp.get(call.client) ?? -1)) continue;
+      const key = `${shapeOf(write)} ${shapeOf(call)}`;
+      if (!candidates.has(key)) candidates.set(key, { write, read: call, attemptCount: 0 });
+    }
+  }
+  return [...candidates.values()];
+}
