@@ -69,7 +69,8 @@ export function buildAccount(input: AccountInput): AccountStep[] {
   ]
     .filter(({ order }) => order <= verdict.order)
     .sort((one, other) => one.order - other.order);
-  return [...steps, ...blockerSteps(input), ...finalSteps(input)].map(
+  const final = finalSteps(input);
+  return [...steps, ...blockerSteps(input, final), ...final].map(
     ({ text, timeMs, client, sites }, index) => ({
       number: index + 1,
       text: text.replace(UUID, '$1…'),
@@ -163,10 +164,15 @@ function sessionStep(change: SessionChange, trace: Trace): Step {
   return step(`${expiry} ${client} does not know yet.`);
 }
 
-function blockerSteps({ trace, verdict, znodes, owners }: AccountInput): Step[] {
+/** The znode that blocks the clients, unless the final steps already say who waits for it. */
+function blockerSteps(
+  { trace, verdict, znodes, owners }: AccountInput,
+  final: readonly Step[],
+): Step[] {
   const blocker = findBlocker(trace, verdict, znodes);
   if (blocker === null) return [];
   const { path, isQueued, sinceMs, call } = blocker;
+  if (final.some(({ text }) => text.includes(`waits for \`${path}\``))) return [];
   const { order, timeMs } = verdict;
   const duration = formatDuration(Math.round(timeMs - sinceMs));
   const state = isQueued

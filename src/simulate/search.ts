@@ -28,7 +28,7 @@ import { isStuck, NONDETERMINISTIC, realIo } from './verdicts.ts';
 const WHOLE_SWEEP_SHARE = 0.9;
 const PARTIAL_SWEEP_SHARE = 2 / 3;
 /** At most this share of the runs looks for a client that misses another's write. */
-const STALE_READ_SHARE = 0.2;
+const STALE_READ_SHARE = 0.3;
 /** Real time in which a stuck program may show that it was waiting for something outside the simulation. */
 const IO_GRACE_MS = 50;
 

@@ -8,8 +8,8 @@ import type { Schedule } from './results.ts';
 import { aim, shapeOf, type Target } from './schedules.ts';
 import { type Call, isWrite, parentOf, SEQUENCE, type Trace, type TracedFault } from './trace.ts';
 
-/** With three servers, four seeds in nine place the clients as needed. */
-const MAX_ATTEMPT_COUNT = 12;
+/** With three servers, four seeds in nine place the clients as needed, and in some the reader connects too late. */
+const MAX_ATTEMPT_COUNT = 30;
 const READS = new Set(['getData', 'exists', 'getChildren', 'getACL', 'getAllChildrenNumber']);
 /** The paths of a multi are not traced, so it may have changed any znode. */
 const ANY_PATH = '';
@@ -40,13 +40,17 @@ export class StaleReads {
     return { seed: this.#random.uint32(), faults: [aim('lag', candidate.write, this.#lagMs)] };
   }
 
-  /** Drops the candidates whose reader was on a lagging server in this run. */
-  notePassed({ faults: [fault], calls }: Trace): void {
+  /** Drops the candidates whose reader was connected to a server that began to lag in this run. */
+  notePassed({ faults: [fault], statuses }: Trace): void {
     if (fault?.scheduled.kind !== 'lag') return;
+    const wasExposed = ({ client }: Call): boolean => {
+      const status = statuses.findLast(
+        (each) => each.client === client && each.timeMs <= fault.injected.fromMs,
+      );
+      return status?.state === 'connected' && isAtServerOf(fault, status);
+    };
     this.#candidates = this.#candidates.filter(
-      ({ write, read }) =>
-        !isSameCall(write, fault.call) ||
-        !calls.some((call) => call.client === read.client && isAtServerOf(fault, call)),
+      ({ write, read }) => !isSameCall(write, fault.call) || !wasExposed(read),
     );
   }
 }
@@ -64,7 +68,7 @@ export function isLaggingRead(call: Call, fault: TracedFault): boolean {
   );
 }
 
-const isAtServerOf = ({ injected }: TracedFault, { server }: Call): boolean =>
+const isAtServerOf = ({ injected }: TracedFault, { server }: Pick<Call, 'server'>): boolean =>
   server !== null && injected.servers.includes(server);
 
 const isSameCall = (one: Call, other: Call | null): boolean =>
@@ -74,7 +78,7 @@ const isSameCall = (one: Call, other: Call | null): boolean =>
 function findCandidates(calls: readonly Call[], lagMs: number): Candidate[] {
   const candidates = new Map<string, Candidate>();
   const lastWrites = new Map<string, Target>();
-  /** A client's own write or `sync` brings its server up to date. */
+  /** A client's own write or `sync` brings its server up to date, as does opening a session. */
   const caughtUp = new Map<string, number>();
   for (const call of calls.filter((each): each is Target => each.client !== null)) {
     const path = call.subject?.replace(SEQUENCE, '') ?? ANY_PATH;
@@ -86,7 +90,8 @@ function findCandidates(calls: readonly Call[], lagMs: number): Candidate[] {
     if (!READS.has(call.method)) continue;
     for (const write of [lastWrites.get(path), lastWrites.get(ANY_PATH)]) {
       if (write === undefined || call.fromMs - write.fromMs > lagMs) continue;
-      if (write.order <= (caughtUp.get(call.client) ?? -1)) continue;
+      if (write.order <= Math.max(caughtUp.get(call.client) ?? 0, call.session?.order ?? 0))
+        continue;
       const key = `${shapeOf(write)} ${shapeOf(call)}`;
       if (!candidates.has(key)) candidates.set(key, { write, read: call, attemptCount: 0 });
     }

@@ -28,10 +28,9 @@ const handOver =
   };
 
 test.each(Array.from({ length: sampleSize(4, 50) }, (_, index) => index + 1))(
-  "a read that misses another client's write is found soon after the single faults, with seed %i",
+  "a read that misses another client's write is found by the default runs, with seed %i",
   async (seed) => {
     const failure = await failureOf(handOver(false), { seed });
-    expect(failure.run).toBeLessThan(30);
     expect(textOf(failure)).toContain('Bob reads `"old"`');
   },
 );
@@ -70,17 +69,18 @@ test('no znode is blamed in a queue that moves', async () => {
   expect(textOf(await failureOf(queue(false), { timeLimitMs: 20_000 }))).not.toContain('blocks');
 });
 
-test("a znode that blocks its own client's other session is named with both sessions", async () => {
-  const failure = await failureOf(({ clients, CreateMode, ErrorCode }) =>
-    clients(1, async ({ zk, connect }) => {
+test.each([
+  ['polls', /`\/lock` has existed for .* Alice \(session 1\) created it/],
+  ['watches', /Alice \(session 2\) waits for `\/lock`, which belongs to Alice \(session 1\)/],
+])('a client that %s a znode of its other session is told which', async (how, expected) => {
+  const program: Program = ({ clients, CreateMode, ErrorCode }) =>
+    clients(1, async ({ zk, connect, sleep }) => {
       await zk.create('/lock', '', { mode: CreateMode.EPHEMERAL });
       const second = await connect();
-      await second.create('/lock').catch(nullOn(ErrorCode.NodeExists));
-      await new Promise((resolve) => void second.exists('/lock', resolve));
-    }),
-  );
-  expect(failure.account.slice(-2).map(({ text }) => text)).toEqual([
-    expect.stringMatching(/^`\/lock` has existed for .* Alice \(session 1\) created it/),
-    'Alice (session 2) waits for `/lock`, which belongs to Alice (session 1).',
-  ]);
+      while ((await second.create('/lock').catch(nullOn(ErrorCode.NodeExists))) === null) {
+        if (how === 'polls') await sleep(5_000);
+        else await new Promise((resolve) => void second.exists('/lock', resolve));
+      }
+    });
+  expect(textOf(await failureOf(program, { timeLimitMs: 90_000 }))).toMatch(expected);
 });
