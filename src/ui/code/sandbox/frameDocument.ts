@@ -7,7 +7,7 @@ export const FRAME_SANDBOX = 'allow-scripts';
 
 /**
  * Starts a Worker from the text that the page sends, and hands it the page's port. A module Worker would not start here.
- * A `srcdoc` frame also inherits the page's policy, so `src/roomServer/staticFiles.ts` has this script's hash.
+ * A `srcdoc` frame also inherits the page's policy, so `scripts/vite/scriptHashes.ts` adds this script's hash to it.
  */
 export const FRAME_SCRIPT = `onmessage = ({ source, data, ports }) => {
   if (source !== parent) return;
