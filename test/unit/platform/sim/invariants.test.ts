@@ -8,7 +8,7 @@ import {
 } from '../../../../src/platform/sim/invariantChecks.ts';
 import { Invariants } from '../../../../src/platform/sim/invariants.ts';
 import { Simulation } from '../../../../src/platform/sim/simWorld.ts';
-import { epoch, makeZxid, sessionId, sid, zxid } from '../../../../src/core/wire/ids.ts';
+import { epoch, makeZxid, sessionId, sid, type Zxid, zxid } from '../../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
 import { PacketType } from '../../../../src/core/wire/quorumPackets.ts';
 
@@ -94,34 +94,118 @@ function record(entry: bigint, body: number): Uint8Array {
 const HEADER = new Uint8Array(16);
 const WHOLE_SNAPSHOT = new TextDecoder().decode(SNAPSHOT_END);
 
-test('transactions in a new leader’s snapshot count as committed, like those in its log', () => {
-  const { invariants, machine, emit, log, write } = stage();
-  for (const number of [1, 2]) machine(number).world?.disk.append('log.1', HEADER);
-  log(1, at(1, 1));
-  emit(1, {
-    topic: 'zab',
-    type: 'syncChosen',
-    learner: sid(2),
-    sync: 'SNAP',
-    learnerZxid: zxid(0n),
-    leaderZxid: at(1, 1),
-    minCommittedLog: zxid(0n),
-    maxCommittedLog: zxid(0n),
-    proposalCount: 0,
-    reason: 'it has to',
+describe('a new leader commits the transactions in its snapshot', () => {
+  const loaded = (last: Zxid): ProbeEvent => ({
+    topic: 'storage',
+    type: 'loaded',
+    snapshot: null,
+    zxid: last,
+    nodeCount: 1,
+    replayedCount: 0,
+    tookMs: 1,
   });
-  write(2, 'snapshot.100000001', WHOLE_SNAPSHOT);
-  emit(2, {
+  const installed: ProbeEvent = {
     topic: 'storage',
     type: 'snapshotInstalled',
     file: 'snapshot.100000001',
     zxid: at(1, 1),
     sizeBytes: 6,
     superseded: [],
+  };
+
+  /** Server 1 has logged two uncommitted transactions. */
+  function withTail() {
+    const play = stage();
+    play.machine(1).world?.disk.append('log.1', HEADER);
+    for (const counter of [1, 2]) play.log(1, at(1, counter));
+    return {
+      ...play,
+      sendFirstInSnapshot: (): void => {
+        play.emit(1, {
+          topic: 'zab',
+          type: 'syncChosen',
+          learner: sid(2),
+          sync: 'SNAP',
+          learnerZxid: zxid(0n),
+          leaderZxid: at(1, 1),
+          minCommittedLog: zxid(0n),
+          maxCommittedLog: zxid(0n),
+          proposalCount: 0,
+          reason: 'it has to',
+        });
+        play.write(2, 'snapshot.100000001', WHOLE_SNAPSHOT);
+      },
+      committedBy: (leader: number): readonly Zxid[] => {
+        expect(play.invariants.committed).toEqual([]);
+        play.emit(leader, {
+          topic: 'zab',
+          type: 'established',
+          epoch: epoch(3),
+          supporters: [sid(leader), sid(3)],
+        });
+        return play.invariants.committed;
+      },
+    };
+  }
+
+  test.each([
+    ['that it received', installed],
+    ['even if it crashed before it reported the snapshot', loaded(at(1, 1))],
+  ])('%s', (_, event) => {
+    const { emit, sendFirstInSnapshot, committedBy } = withTail();
+    sendFirstInSnapshot();
+    emit(2, event);
+    expect(committedBy(2)).toEqual([at(1, 1)]);
   });
-  expect(invariants.committed).toEqual([]);
-  emit(2, { topic: 'zab', type: 'established', epoch: epoch(2), supporters: [sid(2), sid(3)] });
-  expect(invariants.committed).toEqual([at(1, 1)]);
+
+  test('but not those that the sender logged after it', () => {
+    const { emit, write, sendFirstInSnapshot, committedBy } = withTail();
+    sendFirstInSnapshot();
+    emit(2, installed);
+    write(2, 'snapshot.200000000', WHOLE_SNAPSHOT);
+    expect(committedBy(2)).toEqual([at(1, 1)]);
+  });
+
+  test('that it took of its own log', () => {
+    const { invariants, write, committedBy } = withTail();
+    invariants.mayHaveInSnapshot(sid(1));
+    write(1, 'snapshot.100000002', WHOLE_SNAPSHOT);
+    expect(committedBy(1)).toEqual([at(1, 1), at(1, 2)]);
+  });
+
+  test.each<[string, ProbeEvent]>([
+    ['a truncation', { topic: 'storage', type: 'truncated', zxid: at(1, 1), removed: [] }],
+    ['a restart', loaded(at(1, 1))],
+  ])('but not those of an earlier one that was gone after %s', (_, event) => {
+    const { invariants, emit, write, committedBy } = withTail();
+    write(1, 'snapshot.0', WHOLE_SNAPSHOT);
+    invariants.mayHaveInSnapshot(sid(1));
+    emit(1, event);
+    write(1, 'snapshot.200000000', WHOLE_SNAPSHOT);
+    expect(committedBy(1)).toEqual([at(1, 1)]);
+  });
+});
+
+test('a leader that is established late need not have the commits of a later epoch', () => {
+  const { machine, emit, log, commit } = stage();
+  for (const number of [1, 2]) {
+    machine(number).world?.disk.append('log.1', HEADER);
+    log(number, at(2, 1));
+  }
+  commit(1, at(2, 1), [1, 2]);
+  const supporters = [sid(2), sid(3)];
+  expect(() =>
+    emit(3, { topic: 'zab', type: 'established', epoch: epoch(1), supporters }),
+  ).not.toThrow();
+});
+
+test('a log truncated to the start of an epoch ends with its last transaction', () => {
+  const { machine, emit, log } = stage();
+  machine(2).world?.disk.append('log.1', HEADER);
+  log(2, at(1, 1));
+  emit(2, { topic: 'storage', type: 'truncated', zxid: at(2, 0), removed: [] });
+  const vote = { leader: sid(2), zxid: at(1, 1), peerEpoch: epoch(1) };
+  expect(() => emit(2, { topic: 'election', type: 'roundStarted', round: 1n, vote })).not.toThrow();
 });
 
 test('a violation ends the run, or is reported to a listener while the run continues', () => {

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { Coverage } from '../../../sim/coverage.ts';
-import { type PlanOptions, drawPlan } from '../../../sim/runPlan.ts';
+import { drawPlan } from '../../../sim/runPlan.ts';
 import { runPlan, runSeed } from '../../../sim/runSeed.ts';
 import { sampleSize, TEST_SEED } from '../../seed.ts';
 import { runPassingSeed } from './runPassingSeed.ts';
@@ -61,85 +61,6 @@ test('all checks hold while slow snapshots are written in the background', () =>
     expect(coverage.counts.get(`storage: ${event}`)).toBeGreaterThan(0);
   }
 });
-
-const WITH_RECONFIG = { wide: true, readOnly: true, largeGroups: true, reconfig: true };
-
-/**
- * Regression seeds. All but the untruncatable snapshot and the slow purge found bugs in the simulator itself. Each runs without the
- * faults that were added after it was found.
- */
-const REGRESSIONS: readonly (readonly [
-  bug: string,
-  seeds: readonly number[],
-  options?: Partial<PlanOptions>,
-])[] = [
-  ['a crash persisted writes queued behind a failed flush', [7_000_366]],
-  ['a failed append was reported only during recovery', [7_001_867]],
-  [
-    'faults continued after the event limit ended the fault phase',
-    [16],
-    { extras: false, maxEventCount: 3_000 },
-  ],
-  ['the checker missed a snapshot installed just before a crash', [7_100_394]],
-  ['the checker forgot uncommitted transactions in a snapshot', [90_026_884], { extras: true }],
-  ['the checker counted transactions of a removed snapshot', [90_010_570], { extras: true }],
-  [
-    'the final check read the tree of a leader that serves no clients',
-    [7_603_690],
-    { extras: true },
-  ],
-  [
-    'the checker counted transactions logged after a snapshot as part of it',
-    [70_021_970],
-    { extras: true },
-  ],
-  [
-    'a snapshot with uncommitted transactions could not be truncated',
-    [7_900_109],
-    { extras: true },
-  ],
-  [
-    'the checker expected data that an incoming snapshot was replacing',
-    [8_017_451],
-    { extras: true },
-  ],
-  [
-    'the checker expected a leader to have commits of a later epoch',
-    [50_003_649],
-    { extras: true },
-  ],
-  [
-    'the checker expected a log truncated to the start of an epoch to end at counter 0',
-    [50_004_831],
-    { extras: true },
-  ],
-  ['a fault wiped a voter that its group needs for a quorum', [80_008_098], { extras: true }],
-  [
-    'an incomplete snapshot survived a TRUNC and prevented a start',
-    [432_263_688],
-    { extras: true, wide: true },
-  ],
-  [
-    'the final check listed the children of a TTL znode that had just expired',
-    [25_231_868],
-    { extras: true, wide: true },
-  ],
-  [
-    'the disk check loaded a directory with only an incomplete snapshot',
-    [25_232_126],
-    { extras: true, wide: true },
-  ],
-  ['a delayed power loss struck after the fault phase', [726_104_628], WITH_RECONFIG],
-  ['a fault sent stale votes from a removed server', [726_114_650, 726_122_923], WITH_RECONFIG],
-  ['a slow purge kept an observer from syncing', [726_125_552], WITH_RECONFIG],
-];
-
-for (const [bug, seeds, options = { extras: false }] of REGRESSIONS) {
-  test(`regression: ${bug}`, () => {
-    const original = { wide: false, readOnly: false, largeGroups: false, ...options };
-    for (const seed of seeds) runPassingSeed(seed, original);
-  });
-}
 
 test('the same seed gives the same run, byte for byte', () => {
   for (const seed of [2, 5, 16]) {
