@@ -120,6 +120,11 @@ module.exports = {
       { path: '^src/testing/playwright/' },
       { path: '^src/testing/[^/]+$' },
     ),
+    forbid(
+      'platforms do not import the inspector',
+      { path: '^src/platform/' },
+      { path: '^src/inspect/' },
+    ),
     forbid('no cycles', {}, { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } }),
     forbid(
       'the core imports no package but pure hashes and gzip',

@@ -52,7 +52,7 @@ function modeOf(path: string, options: unknown): CreateMode {
   const { mode: given, ephemeral }: { mode?: unknown; ephemeral?: unknown } = options;
   // Reject `ephemeral: true`, because ignoring it would create a persistent znode that is never deleted. Other unknown
   // fields, even `ttl`, are ignored because they may be the caller's own.
-  const flags = given ?? (ephemeral === true ? 'ephemeral: true' : CreateMode.PERSISTENT);
+  const flags: unknown = given ?? (ephemeral === true ? 'ephemeral: true' : CreateMode.PERSISTENT);
   const mode = typeof flags === 'number' ? createModeFromFlags(flags) : null;
   if (mode !== null) return mode;
   const names = Object.keys(CreateMode).join(', ');

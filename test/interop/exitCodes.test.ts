@@ -195,7 +195,7 @@ async function run(
   const folder = temporaryFolder();
   const config = join(folder, 'zoo.cfg');
   if (lines !== null) writeFileSync(config, `admin.enableServer=false\n${lines.join('\n')}\n`);
-  const [program = '', ...args] = [...commandOf(kind, folder, lines ?? []), config];
+  const [program, ...args] = [...commandOf(kind, folder, lines ?? []), config];
   const child = spawn('setpriv', ['--pdeathsig', 'KILL', program, ...args], { cwd: folder });
   let output = '';
   child.stdout.on('data', (chunk) => (output += String(chunk)));

@@ -50,7 +50,9 @@ const call = (client, method, ...args) =>
 
 /** Prints one line with the result: the values, or the error kind and its path. */
 async function tried(client, method, ...args) {
-  const shown = args.map((arg) => (Buffer.isBuffer(arg) ? `"${arg}"` : String(arg))).join(' ');
+  const shown = args
+    .map((arg) => (Buffer.isBuffer(arg) ? `"${arg.toString()}"` : String(arg)))
+    .join(' ');
   try {
     const results = await call(client, method, ...args);
     say(method, shown, '->', results.map(show).join(' '));

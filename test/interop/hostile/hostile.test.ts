@@ -111,7 +111,7 @@ class WellBehaved {
   async wrote(count: number): Promise<void> {
     const goal = this.#count + count;
     await until(`${count} more writes`, () => {
-      if (this.#failure !== null) throw new Error(`a write failed: ${String(this.#failure)}`);
+      if (this.#failure !== null) throw new Error('a write failed', { cause: this.#failure });
       return this.#count >= goal;
     });
   }

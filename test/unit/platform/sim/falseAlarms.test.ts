@@ -93,24 +93,22 @@ describe('a fault', () => {
       const machine = ensemble.machine(2);
       if (isInstalling) machine.disk.put(INSTALLING_FILE, new TextEncoder().encode('100000001'));
       injector.inject({ kind: 'bitFlip', atMs: 0, target: 2, pick: 1 });
-      machine
-        .boot()
-        .probe.emit({
-          topic: 'storage',
-          type: 'loaded',
-          snapshot: null,
-          zxid: zxid(0x1_0000_0001n),
-          nodeCount: 1,
-          replayedCount: 1,
-          tookMs: 1,
-        });
+      machine.boot().probe.emit({
+        topic: 'storage',
+        type: 'loaded',
+        snapshot: null,
+        zxid: zxid(0x1_0000_0001n),
+        nodeCount: 1,
+        replayedCount: 1,
+        tookMs: 1,
+      });
     };
     await expect(loadOneTransaction(false)).rejects.toThrow(/it had 0x100000002/);
     await loadOneTransaction(true);
   });
 
   test('sends no stale votes from a server that has been removed meanwhile', async () => {
-    const { ensemble, simulation } = await serving();
+    const { ensemble } = await serving();
     const met = vi.fn();
     isolateCandidate(ensemble, { variant: 'lessHistory', pick: 1 }, () => true, met);
     await ensemble.until(
