@@ -300,7 +300,11 @@ export class RoomSession {
         if (isNews) this.#signallingEvent('away', reason);
         for (const tab of [...this.roster.members.keys()]) this.#lostByServer(tab);
       },
-      left: (tab) => this.#lostByServer(tab, this.roster.isLeaving(tab)),
+      left: (tab) => {
+        // Without Web Locks, nothing else reports that a tab of this browser has crashed.
+        if (!this.#world.locks.areReal) this.roster.lostReach(tab, 'broadcast');
+        this.#lostByServer(tab, this.roster.isLeaving(tab));
+      },
     });
     this.#signalling.addChannel(server);
     return server;
@@ -370,6 +374,13 @@ export class RoomSession {
       this.#handler.event({ topic: 'room', type: 'presence', peer: sidOf(sid), state });
     } else if (state === 'down' && member !== undefined && member.reach.size === 0) {
       this.roster.remove(tab, 'cutOff');
+    } else if (
+      state === 'down' &&
+      !this.#world.locks.areReal &&
+      member?.reach.has('server') === false
+    ) {
+      // It may have crashed, and a new tab must be able to take over its disk.
+      this.roster.setSilent(tab, true);
     }
     this.#handler.changed();
   }

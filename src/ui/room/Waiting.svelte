@@ -53,7 +53,7 @@
 <style>
   section {
     gap: var(--space-4);
-    align-items: center;
+    justify-items: center;
     width: min(40rem, 100% - var(--space-8));
     margin: 14vh auto var(--space-8);
     padding: var(--space-8) var(--space-6);

@@ -17,9 +17,17 @@ import type { SimTab } from './tab.ts';
 export interface BrowserDisk {
   meta: DiskMeta;
   readonly files: SimDisk;
+  /** The tab that opened it last, and so has fenced the others. */
+  owner?: SimTab;
   /** The acknowledged writes that its server has served. */
   readonly served: Set<string>;
 }
+
+const NO_LOCKS: RoomLocks = {
+  areReal: false,
+  seat: () => Promise.resolve({ real: false, release: () => {} }),
+  watch: () => () => {},
+};
 
 export class SimBrowser implements Machine {
   readonly name: string;
@@ -31,6 +39,8 @@ export class SimBrowser implements Machine {
   readonly givenUp = new Set<BrowserDisk>();
   readonly #room: SimRoom;
   readonly #storeMs: number;
+  /** Pages on plain HTTP have no Web Locks. */
+  hasLocks = true;
   readonly #seatLocks = new Map<number, SimTab>();
   readonly #watches = new Set<{ tab: string; gone: () => void }>();
 
@@ -102,6 +112,7 @@ export class SimBrowser implements Machine {
     const known = this.disks.get(sid);
     if (known?.meta.diskId === meta.diskId) return Object.assign(known, { meta });
     this.#checkGivenUp(sid, 'overwritten');
+    known?.owner?.crash();
     const disk = {
       meta,
       files: new SimDisk(this.#room.time, this.#room.random),
@@ -112,6 +123,7 @@ export class SimBrowser implements Machine {
   }
 
   locks(tab: SimTab): RoomLocks {
+    if (!this.hasLocks) return NO_LOCKS;
     return {
       areReal: true,
       seat: (sid) => {

@@ -128,7 +128,8 @@ export async function runRoom(seed: number): Promise<RoomRun> {
     plan.pick([1, 3, 3, 3, 3, 3, 5]),
     plan.pick(['opened', 'opened', 'plain', 'handMade']),
   );
-  for (let count = plan.integer(2, 4); count > 0; count--) room.addBrowser();
+  for (let count = plan.integer(2, 4); count > 0; count--)
+    room.addBrowser().hasLocks = plan.chance(0.75);
   const steps: string[] = [];
   while (steps.length < STEP_COUNT && room.violations.length === 0) {
     const action = steps.length < 2 ? open(() => ({})) : plan.pick(WEIGHTED);

@@ -84,7 +84,7 @@ export class SimTab {
         event: () => {},
         changed: () => {},
         incoming: (from, port, pipe) => this.#accept({ port, to: this.sid ?? 0, from }, pipe),
-        ownsDisk: () => Promise.resolve(true),
+        ownsDisk: () => Promise.resolve(this.disk?.owner === this),
         unseated: () => clock.after(20, () => this.reload(null)),
         waiting: (reason) => (this.waitReason = reason),
         events: () => {},
@@ -108,7 +108,7 @@ export class SimTab {
   }
 
   get isServing(): boolean {
-    return this.clock.running && this.#peer?.status().serving === true;
+    return this.clock.running && this.disk?.owner === this && this.#peer?.status().serving === true;
   }
 
   get isLeader(): boolean {
@@ -140,6 +140,7 @@ export class SimTab {
     const { sid } = seat;
     const disk = this.browser.disks.get(sid) as BrowserDisk;
     [this.seat, this.disk, this.waitReason] = [seat, disk, null];
+    disk.owner = this;
     const unreachable = (handler: PipeHandler): Pipe => {
       clock.soon(() => handler.closed('that server is not in the room'));
       return { send: () => {}, close: () => {} };
@@ -179,7 +180,7 @@ export class SimTab {
       this.session.roster.voters.learn(membership);
       this.#room.configured(this, membership);
     }
-    if (event.type === 'stopped')
+    if (event.type === 'stopped' && this.disk?.owner === this)
       this.#room.violations.push(`stopped: ${String(this)}: ${event.reason}`);
     const report = this.#report();
     const summary = `${report?.state} ${report?.serving} ${report?.epoch}`;
@@ -254,7 +255,7 @@ export class SimTab {
     this.clock.end();
     const { tabs, network } = this.#room;
     tabs.splice(tabs.indexOf(this), 1);
-    if (!tabs.some(({ disk }) => disk === this.disk)) this.disk?.files.crash();
+    if (this.disk?.owner === this) this.disk.files.crash();
     network.remove(this);
     this.browser.tabEnded(this);
   }

@@ -150,6 +150,20 @@ describe('a seat', () => {
     expect(a.tabs.map(({ names }) => names)).toEqual([['w1'], ['w1']]);
   });
 
+  it.each(['online', 'noSignalling'] as const)(
+    'of a crashed tab is free again in a browser without Web Locks (%s)',
+    async (connection) => {
+      const { room, a, open, serve } = scene();
+      Object.assign(a, { hasLocks: false, connection });
+      await open(a);
+      const crashed = room.open(a);
+      await serve(crashed);
+      crashed.crash();
+      await room.run(12_000);
+      await serve(await open(a, 2));
+    },
+  );
+
   it('stays with its disk if it is asked for while there is no quorum', async () => {
     const { a, b, c, open, write, close, serve } = scene();
     const [first, ...others] = [await open(a), await open(a), await open(a)];
