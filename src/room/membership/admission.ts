@@ -15,7 +15,7 @@ import type { VotingRight } from './votingRight.ts';
 
 export type Standing =
   | { readonly kind: 'admitted' }
-  /** It has no seat, or one of us has yet to store something. */
+  /** It has no seat, another tab now runs its disk, or one of us has yet to store something. */
   | { readonly kind: 'pending' }
   | { readonly kind: 'foreign' }
   /** `problem` is a message for the user. `bound` is set if the seat belongs to another disk. */
@@ -86,6 +86,7 @@ export class Admission {
       return { kind: 'rejected', problem: rejectedPeerTexts.otherData(seat.sid), bound };
     }
     if (ledger.storedBindings[seat.sid]?.diskId !== seat.diskId) return { kind: 'pending' };
+    if (member.silent && this.#roster.isInUse(seat.diskId)) return { kind: 'pending' };
     // A linked voter that is about to hear of a grant keeps its link. The new disk waits for it instead.
     const willCatchUp = member.admitted && !member.silent && member.reach.size > 0;
     return { kind: this.#isStale(member) && !willCatchUp ? 'pending' : 'admitted' };

@@ -119,7 +119,7 @@ export class Grants {
     if (bound === undefined && sid <= this.#servers && ledger.history?.isFounder === true) {
       return (record) => grantAsFounder(record, sid, diskId);
     }
-    if (bound !== undefined && (!takeover || this.#isInUse(bound.diskId))) return null;
+    if (bound !== undefined && (!takeover || this.#roster.isInUse(bound.diskId))) return null;
     const epoch = this.#leaderEpoch();
     if (epoch === null || this.#reconfigurationCount > 0 || bound?.diskId === diskId) return null;
     // A leader notices only after a timeout that it has lost its quorum.
@@ -129,15 +129,6 @@ export class Grants {
     const binding = { ...nextBinding(bound, diskId), epoch: Math.max(epoch, bound?.epoch ?? 0) };
     return (record) =>
       record.bindings[sid]?.diskId === bound?.diskId ? bindDisk(record, sid, binding) : record;
-  }
-
-  #isInUse(diskId: DiskId): boolean {
-    const others = [...this.#roster.members.values()].flatMap(({ silent, state }) =>
-      silent ? [] : state.seat,
-    );
-    return [this.#roster.seat, ...others].some(
-      (seat) => seat.kind !== 'none' && seat.diskId === diskId,
-    );
   }
 
   #leaderEpoch(): number | null {

@@ -276,6 +276,14 @@ export class Roster {
     return occupants.find(({ admitted }) => admitted) ?? occupants[0] ?? null;
   }
 
+  /** Whether we, or a tab that is not silent, hold or claim a seat with this disk. */
+  isInUse(diskId: DiskId): boolean {
+    const others = [...this.#members.values()].flatMap(({ silent, state }) =>
+      silent ? [] : state.seat,
+    );
+    return [this.#seat, ...others].some((seat) => seat.kind !== 'none' && seat.diskId === diskId);
+  }
+
   /** Asks every tab in the room for its state. Repeated whenever a channel reconnects. */
   sayHello(): void {
     this.#send(null, { type: 'hello', canReconfigure: true });

@@ -5,7 +5,7 @@ import {
   StoredDirectory,
   type StoredListing,
 } from '../../platform/browser/disk/storedDirectory.ts';
-import { seedRoom } from '../../platform/browser/disk/seedRoom.ts';
+import { seedRoom } from '../../platform/browser/seedRoom.ts';
 import type { RoomLink } from '../../room/membership/roomLink.ts';
 import { WorkerClock } from '../../platform/browser/worker/workerWorld.ts';
 import { type FileSet, groupFilesByServer, type NamedBytes } from '../../inspect/data/dataFiles.ts';

@@ -154,7 +154,9 @@ export class SimBrowser implements Machine {
 
   /** Removes what older builds did not store. */
   storeAsOlderBuild(): void {
-    const { history: _history, discarded: _discarded, ...record } = this.record;
+    const record = { ...this.record };
+    delete record.history;
+    delete record.discarded;
     const bindings = Object.entries(record.bindings).map(([sid, { diskId, generation }]) => [
       sid,
       { diskId, generation },

@@ -195,6 +195,8 @@ export class SimTab {
   }
 
   #tick(): void {
+    // A fenced server stops with an error, and its user reloads the page.
+    if (this.disk !== null && this.disk.owner !== this) return void this.reload(null);
     const report = this.#report();
     this.session.tick(report);
     if (report?.state === 'LOOKING' && this.session.roster.voters.isDynamic) {

@@ -198,7 +198,7 @@ describe('a seat', () => {
   it('is not taken over while a voter that cannot hear of it is still linked', async () => {
     const { room, a, b, c, open, close, serve } = scene(5);
     const deaf = await open(b);
-    for (const _ of [2, 3, 4, 5]) await open(a);
+    while (a.tabs.length < 4) await open(a);
     await close(a.tabs.find(({ isLeader }) => !isLeader) as SimTab);
     room.network.setConnection(b, 'noSignalling');
     await serve(await open(c, 2));

@@ -1,17 +1,17 @@
 /** Stores a new room in this browser that starts with the given data. */
 
-import { majorityOf } from '../../../events/membership.ts';
-import { bindDisk, FOUNDING_EPOCH } from '../../../room/membership/bindings.ts';
-import { acceptDisk } from '../../../room/membership/claimSeat.ts';
-import type { RoomLink } from '../../../room/membership/roomLink.ts';
-import { Sealer } from '../../../room/membership/sealing.ts';
-import { voterSids } from '../../../room/membership/seats.ts';
-import { newId } from '../../../room/membership/signalling.ts';
-import { CryptoRandom } from '../worker/workerWorld.ts';
-import { browserDisks } from './browserDisks.ts';
-import { diskDatabaseName } from './diskRecords.ts';
-import { StoredRoomMemory } from './roomMemoryStore.ts';
-import { StoredDirectory } from './storedDirectory.ts';
+import { majorityOf } from '../../events/membership.ts';
+import { bindDisk, FOUNDING_EPOCH } from '../../room/membership/bindings.ts';
+import { acceptDisk } from '../../room/membership/claimSeat.ts';
+import type { RoomLink } from '../../room/membership/roomLink.ts';
+import { Sealer } from '../../room/membership/sealing.ts';
+import { voterSids } from '../../room/membership/seats.ts';
+import { newId } from '../../room/membership/signalling.ts';
+import { CryptoRandom } from './worker/workerWorld.ts';
+import { browserDisks } from './disk/browserDisks.ts';
+import { diskDatabaseName } from './disk/diskRecords.ts';
+import { StoredRoomMemory } from './disk/roomMemoryStore.ts';
+import { StoredDirectory } from './disk/storedDirectory.ts';
 
 /** A majority of the seats gets the files. Otherwise the empty ones could elect a leader, which would erase the data. */
 export async function seedRoom(
