@@ -90,7 +90,7 @@ function connect(room: number): Promise<string> {
   const socket = new WebSocket(url, { rejectUnauthorized: false, headers: { Origin: origin } });
   sockets.push(socket);
   return new Promise((resolve) => {
-    socket.once('message', (data) => resolve(String(data)));
+    socket.once('message', (data: Buffer) => resolve(String(data)));
     socket.once('error', () => resolve(''));
     socket.once('close', () => resolve(''));
   });

@@ -12,10 +12,6 @@ export function toFolderUrl(text: string): string | null {
   return new URL('.', url).href;
 }
 
-/** Takes `URL.hostname`. */
-export const isLoopbackHost = (hostname: string): boolean =>
-  /^(localhost|.+\.localhost|127(\.\d+){3}|\[::1\])$/.test(hostname);
-
 /** Like {@link toFolderUrl}, for the address that guests get. It defaults to HTTPS and must not contain a password. */
 export function toPublicUrl(text: string): string | null {
   const url = toFolderUrl(text.includes('://') ? text : `https://${text.trim()}`);

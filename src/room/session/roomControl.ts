@@ -53,7 +53,10 @@ export interface ControlWorld {
   /** This tab and its server. */
   readonly tab: TabId;
   readonly sid: number;
-  readonly roster: Pick<Roster, 'members' | 'sendControl' | 'voters' | 'occupiedSeats' | 'mayVote'>;
+  readonly roster: Pick<
+    Roster,
+    'members' | 'sendControl' | 'voters' | 'occupiedSeats' | 'mayVote' | 'holderOf'
+  >;
   /** Returns the leader's sid, or null if there is no leader. */
   leader(): number | null;
   /** The servers that have lost their data and not yet recovered it. */
@@ -124,9 +127,13 @@ export class RoomControl implements ControlAdmin {
   get editors(): readonly number[] | null {
     if (!this.viewersCannotEdit) return null;
     const { roster, sid } = this.#world;
-    const admitted = [...roster.members.values()].filter((member) => member.admitted);
-    const proven = admitted.filter((member) => roster.mayVote(member));
-    return [sid, ...proven.flatMap(({ state }) => seatSid(state.seat) ?? [])];
+    const others = [...roster.members.values()].flatMap((member) => {
+      const { seat } = member.state;
+      if (seat.kind !== 'holding') return [];
+      // If two tabs hold one seat, the admitted one has the link.
+      return roster.mayVote(roster.holderOf(seat.sid) ?? member) ? [seat.sid] : [];
+    });
+    return [sid, ...others];
   }
 
   get olderVoters(): readonly number[] {

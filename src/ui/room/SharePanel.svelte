@@ -1,6 +1,5 @@
 <!-- The side of the Invite dialog that says who can open the link: the buttons that share the room, or its QR code. -->
 <script lang="ts">
-  import { isLoopbackHost } from '../../room/membership/folderUrl.ts';
   import type { SharingCommand } from '../../room/membership/sharingMessages.ts';
   import { docsUrl } from '../util/pageUrl.ts';
   import QrCode from './QrCode.svelte';
@@ -18,6 +17,7 @@
 
   const { sharing, link, isFullControl, isRoomServerAway, onshared }: Props = $props();
 
+  const LOOPBACK = /^(localhost|.+\.localhost|127(\.\d+){3}|\[::1\])$/;
   const STOPPED = {
     lan: 'Sharing has stopped. Devices with a direct connection stay until they reload; relayed ones are disconnected. Their servers keep their data.',
     public:
@@ -31,7 +31,7 @@
   let revealedLink = $state('');
 
   const { status, guestUrl, check } = $derived(sharing);
-  const isLocalOnly = $derived(guestUrl === null && isLoopbackHost(new URL(link).hostname));
+  const isLocalOnly = $derived(guestUrl === null && LOOPBACK.test(new URL(link).hostname));
   const isPublic = $derived(status !== null && status.publicUrl !== null);
   /** The page at a mistyped address could read the link's secrets. */
   const isUnverified = $derived(isPublic && check?.problem !== null);

@@ -64,7 +64,7 @@ class Tab {
 
   constructor(port: number, headers: Record<string, string> = {}, room = ROOM) {
     this.socket = new WebSocket(`ws://127.0.0.1:${port}/signal/${room}`, { headers });
-    this.socket.on('message', (data) => this.heard.push(String(data)));
+    this.socket.on('message', (data: Buffer) => this.heard.push(String(data)));
     this.socket.on('close', (code, reason) => (this.ending = { code, reason: String(reason) }));
     this.socket.on('error', () => {});
   }

@@ -43,7 +43,7 @@ async function start({ host = '127.0.0.1', addresses = LAN } = {}) {
   const socket = new WebSocket(controlUrl, { origin });
   const waiting: ((problem: string | null) => void)[] = [];
   let status: SharingStatus | undefined;
-  socket.on('message', (data) => {
+  socket.on('message', (data: Buffer) => {
     const message = sharingMessageField.read(JSON.parse(String(data)));
     if (message.kind === 'status') status = message.status;
     else waiting.shift()?.(message.problem);
