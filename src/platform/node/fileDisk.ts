@@ -11,7 +11,6 @@ import {
   closeSync,
   constants,
   fdatasync,
-  fdatasyncSync,
   ftruncateSync,
   fstatSync,
   mkdirSync,
@@ -30,21 +29,12 @@ import type {
   DiskCallback,
   FileEntry,
 } from '../../core/ports/disk.ts';
-import { monotonicNow, setImmediate } from './realTimers.ts';
+import { setImmediate } from './realTimers.ts';
 import { renameFile } from './renameFile.ts';
 
 /** ZooKeeper extends a log when less preallocated space than this is left (`FilePadding`). */
 const PADDING_MARGIN_BYTES = 4096;
 const VERSION_FOLDER = 'version-2';
-/** A flush faster than this counts as quick: blocking on it costs less than using the thread pool. */
-const QUICK_FLUSH_MS = 1;
-/** After this many quick flushes in a row, the next one is expected to be quick. */
-const QUICK_FLUSHES_COUNT = 8;
-/**
- * The largest flush to block on. A larger one means that the server is busy, so it goes to the
- * thread pool.
- */
-const SMALL_FLUSH_BYTES = 4096;
 /**
  * Larger files are replaced concurrently with other operations. A smaller one takes about as long
  * as a flush.
@@ -97,8 +87,6 @@ export class FileDisk implements Disk {
   readonly #operations: Operation[] = [];
   readonly #replacing = new Map<string, Replacing>();
   #working = false;
-  /** The number of consecutive quick flushes. */
-  #quickFlushCount = 0;
   /** The first I/O error. The state of the device is unknown from then on, so every later operation fails. */
   #broken: DiskError | null = null;
 
@@ -158,8 +146,8 @@ export class FileDisk implements Disk {
       // Socket writes were scheduled earlier for the end of this event loop turn, so messages that
       // other servers are waiting for go out before the flush.
       await endOfTurn();
-      const addedBytes = this.#writePending();
-      if (this.#options.forceSync) await this.#syncAppended(addedBytes);
+      this.#writePending();
+      if (this.#options.forceSync) await this.#syncAppended();
       await this.#syncNewNames();
     });
   }
@@ -341,12 +329,8 @@ export class FileDisk implements Disk {
     return file;
   }
 
-  /**
-   * Writes appended bytes to the kernel, and returns how many. That only copies memory, so it is
-   * done synchronously.
-   */
-  #writePending(): number {
-    let addedBytes = 0;
+  /** Writes appended bytes to the kernel. That only copies memory, so it is done synchronously. */
+  #writePending(): void {
     for (const [name, file] of this.#appended) {
       if (file.pending.length === 0) continue;
       const bytes = file.pending.length === 1 ? file.pending[0] : Buffer.concat(file.pending);
@@ -366,9 +350,7 @@ export class FileDisk implements Disk {
       file.sizeBytes += bytes.length;
       file.allocatedBytes = Math.max(file.allocatedBytes, file.sizeBytes);
       file.dirty = true;
-      addedBytes += bytes.length;
     }
-    return addedBytes;
   }
 
   #preallocate(name: string, file: Appended, addedBytes: number): void {
@@ -382,24 +364,10 @@ export class FileDisk implements Disk {
     ftruncateSync(file.descriptor, file.allocatedBytes);
   }
 
-  /**
-   * The handoff to a thread and back takes a third of the time of a quick flush, so a lightly
-   * loaded server blocks on the flush instead. After a slow flush, whatever its cause, the
-   * following ones use the thread pool.
-   */
-  async #syncAppended(addedBytes: number): Promise<void> {
+  async #syncAppended(): Promise<void> {
     const dirty = [...this.#appended.values()].filter((file) => file.dirty);
-    const startMs = monotonicNow();
     for (const file of dirty) file.dirty = false;
-    const expectsQuickFlush =
-      this.#quickFlushCount >= QUICK_FLUSHES_COUNT && this.#replacing.size === 0;
-    if (expectsQuickFlush && addedBytes <= SMALL_FLUSH_BYTES) {
-      for (const { descriptor } of dirty) fdatasyncSync(descriptor);
-    } else {
-      await Promise.all(dirty.map(({ descriptor }) => syncInThread(descriptor)));
-    }
-    const wasQuick = monotonicNow() - startMs < QUICK_FLUSH_MS;
-    this.#quickFlushCount = wasQuick ? this.#quickFlushCount + 1 : 0;
+    await Promise.all(dirty.map(({ descriptor }) => syncInThread(descriptor)));
   }
 
   async #syncNewNames(): Promise<void> {
