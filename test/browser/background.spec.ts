@@ -109,6 +109,9 @@ test('hidden tabs keep leading and following, and accept a new tab', async ({
   await leader.until('six ticks have gone by', isChecked, 6);
   await create(followers[0], '/hidden');
   expect(await found(followers[1], ['/hidden'])).toEqual(['/hidden']);
+  const isShown = (path: string): boolean =>
+    document.querySelector(`[data-testid=znode][data-path="${path}"]`) !== null;
+  await followers[1].until('the hidden tree shows the znode', isShown, '/hidden');
   const newcomer = await plainBrowser.open(url);
   await serves(newcomer);
   await create(newcomer, '/new');
