@@ -352,7 +352,9 @@ export class Connector {
     const giveUp = (): void =>
       this.#failed(attempt, `WebRTC found no way within ${this.#timeoutMs / 1000} s`);
     this.#state.limit(limitMs, () => {
-      if (this.#opens || this.#user.active() === null) giveUp();
+      // On a busy machine, starting over would only repeat the work.
+      if (this.#isStarting && this.#user.isBusy()) this.#limitWebRtc(attempt, WEBRTC_TIMEOUT_MS);
+      else if (this.#opens || this.#user.active() === null) giveUp();
       else this.#state.limit(INITIATOR_GRACE_MS, giveUp);
     });
   }

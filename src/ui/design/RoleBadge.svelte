@@ -33,8 +33,5 @@
     font-size: var(--text-sm);
     font-weight: 650;
     white-space: nowrap;
-    transition:
-      color 0.25s,
-      background 0.25s;
   }
 </style>

@@ -103,6 +103,9 @@ export class Lateness {
 
 /** Time in each frame for the live views. Drawings that do not fit wait for the next frame. */
 const WORK_MS = 4;
+/** Beats are at least this many frame times apart, so that slow frames cannot fill the page's time. */
+const FRAMES_PER_BEAT = 5;
+const MAX_BEAT_MS = 1_000;
 
 export class FrameBudget {
   readonly #frames: Frames;
@@ -110,6 +113,7 @@ export class FrameBudget {
   readonly #changed = new Set<(allowance: Allowance) => void>();
   #drawings = new Set<() => void>();
   #lastBeatMs = -Infinity;
+  #lastFrameMs = 0;
   #planned = false;
 
   constructor(frames: Frames) {
@@ -138,7 +142,8 @@ export class FrameBudget {
     this.#drawings.add(drawing);
     if (this.#planned) return;
     this.#planned = true;
-    const { beatMs } = this.allowance;
+    const slowBeatMs = Math.min(MAX_BEAT_MS, FRAMES_PER_BEAT * this.#lastFrameMs);
+    const beatMs = Math.max(this.allowance.beatMs, slowBeatMs);
     const waitMs = this.#lastBeatMs + beatMs - this.#frames.now();
     if (waitMs <= 0) this.#nextFrame();
     else this.#frames.after(Math.min(waitMs, beatMs), () => this.#nextFrame());
@@ -163,6 +168,7 @@ export class FrameBudget {
 
   #recordFrame(frame: Frame): void {
     const before = this.allowance;
+    this.#lastFrameMs = frame.waitedMs + frame.tookMs;
     this.#lateness.drew(frame);
     if (this.allowance === before) return;
     for (const listener of this.#changed) listener(this.allowance);
@@ -174,7 +180,8 @@ export class FrameBudget {
     this.#planned = false;
     const startMs = this.#frames.now();
     for (const [index, drawing] of drawings.entries()) {
-      if (index > 0 && this.#frames.now() - startMs >= WORK_MS) {
+      // On a busy machine, a second layout and paint cost more than a long frame.
+      if (index > 0 && !this.isShort && this.#frames.now() - startMs >= WORK_MS) {
         this.#postpone(drawings.slice(index));
         return;
       }

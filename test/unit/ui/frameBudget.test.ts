@@ -121,6 +121,18 @@ describe('drawings', () => {
     expect(other).toHaveBeenCalledOnce();
   });
 
+  it('pause after a very slow frame, for a second at most', () => {
+    const screen = new Screen();
+    screen.budget.draw(screen.drawing(300));
+    screen.frameAfter(10);
+    const next = screen.drawing(1);
+    screen.budget.draw(next);
+    screen.frameAfter(699);
+    expect(next).not.toHaveBeenCalled();
+    screen.frameAfter(1);
+    expect(next).toHaveBeenCalledOnce();
+  });
+
   it('wait for the next beat after one has just passed', () => {
     const screen = new Screen();
     screen.budget.draw(screen.drawing(1));

@@ -88,6 +88,16 @@ describe('the links of server 3', () => {
     expect(tab.reasons.at(-1)).toBe('WebRTC found no way within 12 s');
   });
 
+  it('do not give up the first WebRTC attempt while keep-alives are late', () => {
+    const { time, made, inUse } = link('broadcast');
+    for (let count = 0; count < 10; count++) {
+      time.runFor(2_500);
+      made[0]?.handler.control('null');
+    }
+    made[2]?.handler.up();
+    expect(inUse()).toEqual(['webrtc', 'broadcast']);
+  });
+
   it('retry WebRTC ten seconds after it has failed', () => {
     const { time, made, tried } = link('broadcast');
     for (const index of [2, 3]) made[index]?.handler.hopeless('no network');
