@@ -236,7 +236,6 @@ const PUBLIC_MODULES = {
     'directoryLock',
     'dynamicConfigFiles',
     'fileDisk',
-    'garbageCollection',
     'isAlive',
     'nodeClock',
     'oracleFile',

@@ -3,9 +3,9 @@
  * which guesses were right.
  */
 
-import AxeBuilder from '@axe-core/playwright';
 import type { Browser, Page } from '@playwright/test';
 import { closeTab } from '../../src/testing/playwright/tabs.ts';
+import { expectAccessible } from './harness/axe.ts';
 import { openRoom, splitByLeader } from './harness/ensemble.ts';
 import { newLink, openTab, serving } from './harness/room.ts';
 import { expect, test } from './harness/servers.ts';
@@ -20,12 +20,6 @@ async function invite(speaker: Page): Promise<string> {
   const link = await speaker.getByTestId('room-link').inputValue();
   await speaker.getByRole('button', { name: 'Close', exact: true }).click();
   return link;
-}
-
-/** Accessibility violations in that part of the page. */
-async function findViolations(page: Page, part: string): Promise<string[]> {
-  const { violations } = await new AxeBuilder({ page }).include(part).analyze();
-  return violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`);
 }
 
 const option = (phone: Page, name: string) => phone.getByRole('button', { name, exact: true });
@@ -70,15 +64,15 @@ test('phones guess the next leader, and are connected after the leader’s tab c
   await expect(pollStatus).toContainText('2 answers');
   await speaker.screenshot({ path: testInfo.outputPath('speaker-question.png') });
   await one.screenshot({ path: testInfo.outputPath('phone-question.png') });
-  expect(await findViolations(one, 'body')).toEqual([]);
-  expect(await findViolations(speaker, '[data-testid="speaker"]')).toEqual([]);
+  await expectAccessible(one, 'body');
+  await expectAccessible(speaker, '[data-testid="speaker"]');
   // A phone keeps its answer across a reload.
   await one.reload();
   await expect(option(one, 'Yes')).toHaveAttribute('aria-pressed', 'true');
   await speaker.getByRole('button', { name: 'Mark as correct: No' }).click();
   await expect(one.getByTestId('verdict')).toHaveText('Not this time. The answer is: No.');
   await expect(two.getByTestId('verdict')).toHaveText('You were right!');
-  expect(await findViolations(one, 'body')).toEqual([]);
+  await expectAccessible(one, 'body');
 
   await speaker.getByTestId('ask-leader').click();
   await expect(one.getByTestId('audience-question')).toContainText('Who will lead next?');

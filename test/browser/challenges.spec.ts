@@ -1,7 +1,7 @@
 /** A student tries a challenge, and the teacher opens the link to the solution. */
 
-import { AxeBuilder } from '@axe-core/playwright';
 import type { Locator, Page } from '@playwright/test';
+import { expectAccessible } from './harness/axe.ts';
 import { cutInHalf } from './harness/lessons.ts';
 import { expect, test } from './harness/servers.ts';
 
@@ -29,9 +29,7 @@ test('a player tries a challenge, restarts it and solves it, and can share the s
   await expect(standing).toHaveText('Server 4 leads, and clients can write.');
   await cutInHalf(page);
   await expect(standing).toContainText('Solved with 1 fault.');
-  expect(
-    (await new AxeBuilder({ page }).include('[data-testid=challenge]').analyze()).violations,
-  ).toEqual([]);
+  await expectAccessible(page, '[data-testid=challenge]');
   await page.getByTestId('copy-answer').click();
   await expect(page.getByTestId('answer-link')).toBeVisible();
   const link = await page.evaluate(() => navigator.clipboard.readText());

@@ -1,8 +1,8 @@
 /** The sequence view: reading an election and a write, selecting an arrow, filtering and saving. */
 
-import AxeBuilder from '@axe-core/playwright';
 import type { Page } from '@playwright/test';
 import { readFile } from 'node:fs/promises';
+import { expectAccessible } from './harness/axe.ts';
 import { leaderLeaves, openAtFollower, write } from './harness/ensemble.ts';
 import { scrollSmoothly } from './harness/frames.ts';
 import { status } from './harness/room.ts';
@@ -104,10 +104,7 @@ test('the sequence shows an election and the start of a new leader, explains eve
   await expect(detail.getByRole('row', { name: /type PROPOSAL/ })).toContainText('00 00 00 02');
   await expect(detail.getByRole('row', { name: /path/ })).toContainText('/written');
   await expect(rows.getByRole('option', { selected: true })).toContainText('from server');
-  const { violations } = await new AxeBuilder({ page })
-    .include('[data-testid="sequence"]')
-    .analyze();
-  expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
+  await expectAccessible(page, '[data-testid=sequence]');
 
   // Filters without a match say so, and clearing them brings everything back.
   await page.getByTestId('sequence-session').fill('0xdead');

@@ -1,4 +1,4 @@
-/** Links in the packaged docs also work in `node_modules`, where most of the repository is absent. */
+/** Links in the docs have targets. Those of packaged pages also work in `node_modules`, where most of the repository is absent. */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { matchesGlob } from 'node:path';
@@ -28,9 +28,9 @@ test('the package contains the manual but not the whole repository', () => {
   ]);
 });
 
-test.each([...DOC_PAGES, 'CHANGELOG.md'].filter(isPackaged))(
-  'every link in %s resolves within the package',
+test.each([...DOC_PAGES, 'CHANGELOG.md', 'test/unit/apacheTests.md'])(
+  '%s has no broken links',
   (page) => {
-    expect(brokenLinksOf(page, isPackaged)).toEqual([]);
+    expect(brokenLinksOf(page, isPackaged(page) ? isPackaged : existsSync)).toEqual([]);
   },
 );

@@ -1,15 +1,11 @@
-/** Links in the docs have targets, and the files and names they mention exist. */
+/** The files and names that the docs mention exist. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { brokenLinksOf, DOC_PAGES, proseOf } from './docPages.ts';
+import { DOC_PAGES, proseOf } from './docPages.ts';
 
 const PAGES = [...DOC_PAGES, 'test/unit/apacheTests.md'];
-
-test.each(PAGES)('%s has no broken links', (page) => {
-  expect(brokenLinksOf(page, existsSync)).toEqual([]);
-});
 
 test.each(PAGES)('%s names only files that exist', (page) => {
   const named = [
