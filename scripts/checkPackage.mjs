@@ -27,7 +27,7 @@ import { parseArgs, promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { checkCommands, InstalledProgram } from './packageCommands.mjs';
 import { simulateInJest, simulateInNodeTest, simulateInVitest } from './packageRunners.mjs';
-import { checkDocumentedTypes } from './packageTypes.mjs';
+import { checkDocumentedTypes, checkExactExports } from './packageTypes.mjs';
 import { resolveCommand, run as runAnywhere } from './programs.mjs';
 
 const PROGRAM_LIMIT_MS = 30_000;
@@ -61,7 +61,7 @@ function pack() {
     }),
   );
   console.log(
-    `${packed.filename}: ${Math.round(packed.size / 1024)} KiB, ${packed.entryCount} files`,
+    `${packed.filename}: ${Math.round(packed.size / 1024)} KiB, ${Math.round(packed.unpackedSize / 1024)} KiB unpacked, ${packed.entryCount} files`,
   );
   return packed;
 }
@@ -365,6 +365,7 @@ const PACKAGE_STEPS = [
     'documented types are exported',
     () => checkDocumentedTypes(installed, join(project, 'docs/api.md')),
   ],
+  ['the exports are exactly the typed ones', () => checkExactExports(installed)],
   ['publint and attw', lintPackage],
   ['the client entry points load no server code', clientsAreSmall],
   ['every command', () => checkCommands(new InstalledProgram(scratch))],

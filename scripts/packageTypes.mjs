@@ -1,7 +1,9 @@
-/** Part of the package test: every type that docs/api.md names can be imported from the installed package. */
+/** Part of the package test: the installed package exports every type that docs/api.md names, and no untyped value. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import ts from 'typescript';
+import { run } from './programs.mjs';
 
 /** The declaration files of the package's entries, for Node and for pages. */
 function entryFiles(installed) {
@@ -45,4 +47,36 @@ export function checkDocumentedTypes(installed, apiPage) {
   if (documented.length === 0) throw new Error(`found no type names in ${apiPage}`);
   const missing = documented.filter((name) => !exported.includes(name));
   if (missing.length > 0) throw new Error(`documented but not exported: ${missing.join(', ')}`);
+}
+
+/** Loads the file in another process, because Playwright can be loaded only once. */
+function exportedValues(file) {
+  const module = `await import(${JSON.stringify(pathToFileURL(file))})`;
+  const code = `const module = ${module}; console.log(Object.keys(module.default ?? module).join())`;
+  return run('node', ['--input-type=module', '-e', code], {}).trim().split(',');
+}
+
+export function checkExactExports(installed) {
+  const { exports } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8'));
+  const builds = Object.values(exports)
+    .flatMap((entry) => [entry.import, entry.require, entry.browser])
+    .filter((build) => build !== undefined);
+  const program = ts.createProgram(
+    builds.map(({ types }) => join(installed, types)),
+    { module: ts.ModuleKind.NodeNext, types: [], noLib: true },
+  );
+  const checker = program.getTypeChecker();
+  for (const build of builds) {
+    const module = checker.getSymbolAtLocation(program.getSourceFile(join(installed, build.types)));
+    const typed = checker
+      .getTypeOfSymbol(module)
+      .getProperties()
+      .map(({ name }) => name);
+    const actual = exportedValues(join(installed, build.default));
+    const different = [...typed, ...actual].filter(
+      (name) => typed.includes(name) !== actual.includes(name),
+    );
+    if (different.length > 0)
+      throw new Error(`${build.default} and its types differ in: ${different.join(', ')}`);
+  }
 }

@@ -6,6 +6,7 @@ import {
   type UserConfig,
 } from 'vite';
 import packageJson from '../../package.json' with { type: 'json' };
+import { noticesFile } from '../vite/notices.ts';
 import { stripRuleSwitches } from '../vite/stripRuleSwitches.ts';
 
 const { dependencies, peerDependencies } = packageJson;
@@ -30,11 +31,14 @@ const nodeBuild = (
   resolve: { noExternal: true, external: Object.keys({ ...dependencies, ...peerDependencies }) },
   build: {
     target: 'node20',
+    emitAssets: true,
     ...build,
     rolldownOptions: {
       input,
+      // Otherwise an entry also exports what other chunks need from it.
+      preserveEntrySignatures: 'strict',
       // Vite would turn every top-level `const` and class into a `var`, which V8 cannot treat as a constant.
-      output: { topLevelVar: false, ...output },
+      output: { topLevelVar: false, sourcemapExcludeSources: true, ...output },
       checks: { pluginTimings: false },
     },
   },
@@ -54,14 +58,14 @@ const markFromLibrary: Plugin = {
  */
 const modules: UserConfig = {
   publicDir: false,
-  plugins: [markFromLibrary, stripRuleSwitches(PROGRAM)],
+  plugins: [markFromLibrary, stripRuleSwitches(PROGRAM), noticesFile],
   build: { ssr: true, outDir: 'dist/node', sourcemap: true },
   environments: {
     ssr: nodeBuild({ tabkeeper: PROGRAM }, { emptyOutDir: true }),
     library: nodeBuild(
       { ...LIBRARY, mark: 'src/cli/markCommand.ts' },
       { emptyOutDir: false },
-      // The type declarations and the source maps have the documentation.
+      // The type declarations have the documentation.
       { comments: { jsdoc: false } },
     ),
   },
@@ -76,6 +80,7 @@ const modules: UserConfig = {
 
 /** The library for tools that load only CommonJS, such as Jest: `vite build --mode commonjs`. */
 const commonjs: UserConfig = {
+  plugins: [noticesFile],
   publicDir: false,
   build: { ssr: true, outDir: 'dist/commonjs', emptyOutDir: true },
   environments: { ssr: nodeBuild(LIBRARY, {}, { format: 'cjs' }) },

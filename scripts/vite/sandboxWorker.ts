@@ -5,6 +5,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'vite';
+import { collectNotices } from './notices.ts';
 
 const ID = 'virtual:sandbox-worker';
 const ENTRY = fileURLToPath(new URL('../../src/ui/code/sandbox/worker.ts', import.meta.url));
@@ -17,6 +18,7 @@ export const sandboxWorker: Plugin = {
     const result = await build({
       configFile: false,
       publicDir: false,
+      plugins: [collectNotices],
       logLevel: 'error',
       build: {
         write: false,
