@@ -14,7 +14,7 @@ import { changeMembers } from './changeMembers.ts';
 import { type EnsembleFilm, saveFilmOnFailure } from './ensembleFilm.ts';
 import { allocateQuorumVerifier, checkOptions, type EnsembleOptions } from './ensembleOptions.ts';
 import { EnsembleServers } from './ensembleServers.ts';
-import { statusOf } from './ensembleStatus.ts';
+import { reachableFrom, statusOf } from './ensembleStatus.ts';
 import type { ServerStatus } from './serverStatus.ts';
 
 export type { ProbeRecord, ProbeTopic, ServerRecord } from '../core/ports/probe.ts';
@@ -106,11 +106,15 @@ export class Ensemble {
     return this.#servers.clientAddress(server);
   }
 
-  /** Opens a client session on the ensemble. {@link close} closes it too. */
-  async connect(options: ConnectOptions = {}): Promise<ZooKeeper> {
+  /** Opens a client session on one server or any. {@link close} closes it too. */
+  async connect({
+    server,
+    ...options
+  }: ConnectOptions & { readonly server?: number } = {}): Promise<ZooKeeper> {
     const { juteMaxBufferBytes } = this.#servers.get(this.servers[0] ?? 1).options.config;
     const defaults = { maxReconnectPauseMs: 50, juteMaxBufferBytes };
-    const client = await connect(this.connectString, { ...defaults, ...options });
+    const address = server === undefined ? this.connectString : this.clientAddress(server);
+    const client = await connect(address, { ...defaults, ...options });
     this.#clients.add(client);
     return client;
   }
@@ -122,6 +126,18 @@ export class Ensemble {
   /** Waits until there is a serving leader, and returns its id. */
   async leader(): Promise<number> {
     return this.#servers.waitForLeader();
+  }
+
+  /** Waits for a quorum, and returns the servers that follow the leader and can reach it, including observers. */
+  async followers(): Promise<readonly number[]> {
+    await this.waitForQuorum();
+    const leader = await this.leader();
+    return reachableFrom(this.#servers, leader).filter((server) => server !== leader);
+  }
+
+  /** {@link waitForServing} for all servers, as `tabkeeper/playwright` names it. */
+  async waitForQuorum(): Promise<void> {
+    await this.waitForServing();
   }
 
   /** Waits until these servers are serving under the same leader. Defaults to all running servers that can reach it. */

@@ -20,12 +20,13 @@ const DOWN = {
   epoch: asEpoch(0),
   zxid: asZxid(0n),
   serving: false,
+  readOnly: false,
 } as const;
 
 export function statusOf(servers: Servers, server: number): ServerStatus {
   const { host, endedBecause } = servers.get(server);
   const { instance } = host;
-  const { state, leader, epoch, zxid, serving } = instance?.peer?.status() ?? DOWN;
+  const { state, leader, epoch, zxid, serving, readOnly } = instance?.peer?.status() ?? DOWN;
   return {
     server,
     sid: server,
@@ -35,6 +36,7 @@ export function statusOf(servers: Servers, server: number): ServerStatus {
     epoch: Number(epoch),
     zxid: zxidToString(zxid),
     serving,
+    readOnly: readOnly === true,
     frozen: getProcessState(servers.faults, server) === 'frozen',
     endedBecause,
     stopped: endedBecause,

@@ -19,6 +19,8 @@ export interface ServerStatus {
   readonly zxid: string;
   /** Whether it answers clients. */
   readonly serving: boolean;
+  /** Whether it has no leader and answers only reads. `serving` is then false. */
+  readonly readOnly: boolean;
   /** Whether `Ensemble.freeze` has paused it. */
   readonly frozen: boolean;
   /** Why it exited by itself (port in use, disk failure), or null. */

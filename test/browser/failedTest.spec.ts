@@ -19,7 +19,7 @@ async function filmsOf(file: string, failedCount: number): Promise<readonly stri
     ...resolveCommand('playwright', ['test', file, '--config', config]),
   );
   await expect(run).rejects.toMatchObject({
-    stdout: expect.stringContaining(`${failedCount} failed`),
+    stdout: expect.stringMatching(`server \\d: \\w+, epoch \\d+, zxid 0x[^]*${failedCount} failed`),
   });
   const found = await readdir(RESULTS, { recursive: true });
   return found

@@ -14,7 +14,6 @@ import {
   type Write,
 } from '../unit/faults/contract/runScript.ts';
 import { scriptsFor } from '../unit/faults/contract/scripts.ts';
-import { status } from './harness/room.ts';
 import { test } from './harness/servers.ts';
 
 for (const script of scriptsFor('room').filter(({ inTabs }) => inTabs === true)) {
@@ -24,19 +23,12 @@ for (const script of scriptsFor('room').filter(({ inTabs }) => inTabs === true))
 }
 
 async function platformOf(room: TabEnsemble): Promise<Platform> {
-  const tabs = new Map<number, Page>();
-  for (const tab of room.tabs) tabs.set((await status(tab)).sid, tab);
-  const tabOf = (server: number): Page => {
-    const tab = tabs.get(server);
-    if (tab === undefined) throw new Error(`no tab has server ${server}`);
-    return tab;
-  };
   return {
     name: 'room',
-    leader: (await status(await room.leader())).sid,
+    leader: room.id(await room.leader()),
     fault: (line) => room.fault(line).then(() => null, String),
-    write: (server, limitMs) => timedWrite(tabOf(server), limitMs),
-    connect: (server) => observeClient(tabOf(server)),
+    write: (server, limitMs) => timedWrite(room.tab(server), limitMs),
+    connect: (server) => observeClient(room.tab(server)),
     elapse,
   };
 }

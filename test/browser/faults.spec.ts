@@ -2,8 +2,8 @@
 
 import { expect, test } from './harness/servers.ts';
 import type { Page } from '@playwright/test';
-import { read, write } from '../../src/testing/playwright/tabs.ts';
-import { openTab, seated, sees, serving, status } from './harness/room.ts';
+import { write } from '../../src/testing/playwright/tabs.ts';
+import { openTab, seated, sees, status } from './harness/room.ts';
 
 test('the room replaces a frozen leader, which comes back when it thaws', async ({
   openEnsemble,
@@ -20,8 +20,7 @@ test('the room replaces a frozen leader, which comes back when it thaws', async 
   );
   await expect(witness.getByTestId('why-now')).toContainText(`Server ${sid} is frozen`);
   await expect(leader.getByTestId('heal')).toBeVisible();
-  await expect.poll(async () => (await status(witness)).leader).not.toBe(sid);
-  await serving(witness);
+  expect(await room.leader()).not.toBe(leader);
   await expect(room.fault(`stop ${sid}`)).rejects.toThrow('thaw it first');
 
   await room.thaw(sid);
@@ -34,8 +33,7 @@ test('a user cuts one direction of a link in the diagram, and the audience can o
   context,
 }) => {
   const room = await openEnsemble();
-  const [opener] = room.tabs;
-  if (opener === undefined) throw new Error('no tab is open');
+  const opener = room.tab(1);
   const oneWay = 'Messages from server 1 do not reach server 2';
   await opener.bringToFront();
   await opener.locator('[data-testid=link][data-ends="1-2"]').click();
@@ -89,19 +87,15 @@ test('a powered-off server is silent, and a server with a wiped disk gets all da
     'No power',
   );
   await victim.getByTestId('start').click();
-  await keepsData(victim);
+  await expect(victim).toHaveZnode('/before', 'kept');
 
   await room.wipe(sid);
   await expect(leader.getByTestId('faults')).toContainText('its disk is empty');
-  await expect(room.wipe((await status(leader)).sid)).rejects.toThrow('must keep their data');
+  await expect(room.wipe(leader)).rejects.toThrow('must keep their data');
   expect((await status(victim)).stopped).not.toBeNull();
   await room.fault(`start ${sid}`);
-  await keepsData(victim);
+  await expect(victim).toHaveZnode('/before', 'kept');
 });
-
-/** The tab's client loses its connection together with the server. */
-const keepsData = (tab: Page): Promise<void> =>
-  expect(async () => expect(await read(tab, '/before')).toBe('kept')).toPass();
 
 test('a server’s clock can jump, and broken connections are re-established', async ({
   openEnsemble,
@@ -110,7 +104,7 @@ test('a server’s clock can jump, and broken connections are re-established', a
   const leader = await room.leader();
   const [follower] = await room.followers();
   if (follower === undefined) throw new Error('no tab is a follower');
-  const [first, second] = [(await status(leader)).sid, (await status(follower)).sid];
+  const [first, second] = [room.id(leader), room.id(follower)];
 
   await room.clock(first, 3_600_000);
   await write(leader, '/later', '');
@@ -138,7 +132,7 @@ test('an expired session and a client cut off from the servers both lose their e
   await expect(room.expire('0x99')).rejects.toThrow('Open sessions: 0x');
 
   await room.expire(await ownerOf(follower, '/first'));
-  await expect.poll(() => read(leader, '/first')).toBeNull();
+  await expect(leader).not.toHaveZnode('/first');
 
   let session = '';
   // Until it reconnects, the tab's client still holds the expired session.
@@ -151,7 +145,7 @@ test('an expired session and a client cut off from the servers both lose their e
     .getByRole('menuitem', { name: 'Cut off' })
     .click();
   await expect(leader.getByTestId('faults')).toContainText(`Client ${session} is cut off`);
-  await expect.poll(() => read(leader, '/second'), { timeout: 30_000 }).toBeNull();
+  await expect(leader).not.toHaveZnode('/second', { timeout: 30_000 });
   expect((await status(follower)).serving).toBe(true);
 });
 

@@ -2,39 +2,20 @@
 
 import type { Page } from '@playwright/test';
 import { freeze, thaw } from '../../src/testing/playwright/frozenTab.ts';
-import { read, splitByLeader, write } from './harness/ensemble.ts';
-import { linked, newLink, openTab, seated, serving } from './harness/room.ts';
+import { blockWebRtc } from '../../src/testing/playwright/contexts.ts';
+import { linked, read, write } from '../../src/testing/playwright/tabs.ts';
 import { expect, test } from './harness/servers.ts';
 
-/** Without a TURN server, this policy leaves WebRTC no candidates. */
-function disableWebRtc(): void {
-  globalThis.RTCPeerConnection = class extends RTCPeerConnection {
-    constructor() {
-      super({ iceServers: [], iceTransportPolicy: 'relay' });
-    }
-  };
-}
-
-for (const kind of ['broadcast', 'relay', 'webrtc']) {
+for (const kind of ['broadcast', 'relay', 'webrtc'] as const) {
   test(`a thawed follower reads an acknowledged write after sync, over ${kind}`, async ({
-    browser,
     context,
-    appUrl,
+    openEnsemble,
   }) => {
-    const url = appUrl + newLink(3);
-    const pages: Page[] = [];
-    for (let count = 0; count < 3; count++) {
-      // Contexts share no BroadcastChannel.
-      const own = kind === 'relay' ? await browser.newContext() : context;
-      if (kind !== 'webrtc') await own.addInitScript(disableWebRtc);
-      const page = await openTab(own, url);
-      await seated(page);
-      pages.push(page);
-    }
-    await Promise.all(pages.map(serving));
-    const { leader, others } = await splitByLeader(pages);
-    const [follower] = others as [Page];
-    await linked(follower, await seated(leader), kind);
+    if (kind === 'broadcast') await blockWebRtc(context);
+    const ensemble = await openEnsemble({ transport: kind === 'broadcast' ? 'auto' : kind });
+    const leader = await ensemble.leader();
+    const [follower] = (await ensemble.followers()) as [Page];
+    await linked(follower, ensemble.id(leader), kind);
     await read(follower, '/');
 
     await freeze(follower);
@@ -44,6 +25,5 @@ for (const kind of ['broadcast', 'relay', 'webrtc']) {
     let value: string | null = null;
     await expect(async () => void (value = await read(follower, '/acknowledged'))).toPass();
     expect(value).toBe('yes');
-    if (kind === 'relay') for (const page of pages) await page.context().close();
   });
 }

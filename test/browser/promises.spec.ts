@@ -4,16 +4,8 @@
  */
 
 import type { Page } from '@playwright/test';
-import {
-  crash,
-  leaderLeaves,
-  openRoom,
-  read,
-  servesWithout,
-  splitByLeader,
-  write,
-} from './harness/ensemble.ts';
-import { newLink, openTab, PATIENCE_MS, seated, sees, serving, status } from './harness/room.ts';
+import { openRoom, read, write } from './harness/ensemble.ts';
+import { newLink, openTab, PATIENCE_MS, seated, sees, serving } from './harness/room.ts';
 import { expect, test } from './harness/servers.ts';
 import { canMount, fillStorage } from './harness/profile.ts';
 
@@ -43,39 +35,34 @@ test('a watch set in one tab fires when another tab writes', async ({ context, a
   expect(await fired).toEqual({ type: 3, path: '/watched' });
 });
 
-test('closing and reopening the leader’s tab loses no acknowledged write', async ({
-  context,
-  appUrl,
-}) => {
-  const { url, pages } = await openRoom(context, appUrl);
-  const { leader, others } = await splitByLeader(pages);
-  await write(leader, '/before', '1');
-  const former = await leaderLeaves(leader, others);
-  await write(others[0] as Page, '/while', '2');
+test(
+  'closing and reopening the leader’s tab loses no acknowledged write',
+  { tag: '@durability' },
+  async ({ openEnsemble }) => {
+    const ensemble = await openEnsemble();
+    await write(await ensemble.leader(), '/before', '1');
+    const former = await ensemble.closeLeader();
+    await write(await ensemble.leader(), '/while', '2');
 
-  const reopened = await openTab(context, url);
-  expect(await seated(reopened)).toBe(former);
-  expect((await serving(reopened)).state).toBe('FOLLOWING');
-  await write(reopened, '/after', '3');
-  for (const page of [reopened, ...others]) {
-    expect(await read(page, '/before')).toBe('1');
-    expect(await read(page, '/while')).toBe('2');
-    expect(await read(page, '/after')).toBe('3');
-  }
-});
+    const reopened = await ensemble.reopen();
+    expect(await ensemble.status(reopened)).toMatchObject({ sid: former, state: 'FOLLOWING' });
+    await write(reopened, '/after', '3');
+    for (const page of ensemble.tabs) {
+      expect(await read(page, '/before')).toBe('1');
+      expect(await read(page, '/while')).toBe('2');
+      expect(await read(page, '/after')).toBe('3');
+    }
+  },
+);
 
 test('the other two tabs keep serving when the leader’s renderer crashes', async ({
-  context,
-  appUrl,
+  openEnsemble,
 }) => {
-  const { pages } = await openRoom(context, appUrl);
-  const { leader, others } = await splitByLeader(pages);
-  const former = (await status(leader)).sid;
-  await write(leader, '/kept', 'yes');
-  await crash(leader);
-  for (const page of others) await servesWithout(page, former);
-  expect(await read(others[0] as Page, '/kept')).toBe('yes');
-  await sees(others[1] as Page, former, 'crashed');
+  const ensemble = await openEnsemble();
+  await write(await ensemble.leader(), '/kept', 'yes');
+  const former = await ensemble.crash();
+  await expect(ensemble).toHaveZnode('/kept', 'yes');
+  await sees(await ensemble.leader(), former, 'crashed');
 });
 
 test('a fourth tab observes: it reads, writes through the leader, and has no vote', async ({
@@ -112,18 +99,16 @@ test('the last remaining voter stops serving, and its page says what it is waiti
 });
 
 test('a session without a running tab expires with its ephemeral nodes, and the tab later opens a new one', async ({
-  context,
-  appUrl,
+  openEnsemble,
 }) => {
-  const { pages } = await openRoom(context, appUrl);
-  const { leader: other, others } = await splitByLeader(pages);
-  const [paused] = others as [Page, Page];
+  const ensemble = await openEnsemble();
+  const [paused] = (await ensemble.followers()) as [Page];
   await paused.evaluate(async () => {
     const room = globalThis.tabkeeper;
     await room?.client.create('/mine', 'x', { mode: 1 });
     room?.stop();
   });
-  await expect.poll(() => read(other, '/mine'), { timeout: 60_000 }).toBeNull();
+  await expect(ensemble).not.toHaveZnode('/mine', { timeout: 60_000 });
   await paused.evaluate(() => globalThis.tabkeeper?.start());
   await serving(paused);
   await expect

@@ -35,11 +35,8 @@ test(
   async ({ openEnsemble }) => {
     const ensemble = await openEnsemble(3);
     const former = await ensemble.closeLeader();
-    await ensemble.waitForQuorum();
+    await write(await ensemble.leader(), '/while', 'it was away');
     expect(ensemble.tabs).toHaveLength(2);
-    const [follower] = await ensemble.followers();
-    if (follower === undefined) throw new Error('no tab is a follower');
-    await write(follower, '/while', 'it was away');
 
     const back = await ensemble.reopen();
     expect(await status(back)).toMatchObject({ sid: former, state: 'FOLLOWING' });
@@ -51,8 +48,7 @@ test(
 
 test('the ensemble drops a tab that crashes or that the test closes', async ({ openEnsemble }) => {
   const ensemble = await openEnsemble(5);
-  const crashed = await ensemble.crash();
-  await Promise.all(ensemble.tabs.map((tab) => servesWithout(tab, crashed)));
+  await ensemble.crash();
   const [follower] = await ensemble.followers();
   if (follower === undefined) throw new Error('no tab is a follower');
   await closeTab(follower);
@@ -67,17 +63,13 @@ test('the room replaces a frozen leader, which follows when it thaws', async ({ 
   const { sid } = await status(frozen);
   const others = await ensemble.followers();
   await freeze(frozen);
-  for (const tab of others) await servesWithout(tab, sid);
   for (const tab of others) await sees(tab, sid, 'silent');
   const leader = await ensemble.leader();
   expect(leader).not.toBe(frozen);
   await write(leader, '/while', 'it was frozen');
 
   await thaw(frozen);
-  await expect
-    .poll(async () => (await status(frozen)).state, { timeout: 60_000 })
-    .toBe('FOLLOWING');
-  await serving(frozen);
+  await expect(frozen).toHaveRole('follower');
   expect(await read(frozen, '/while')).toBe('it was frozen');
   expect(await ensemble.leader()).toBe(leader);
   for (const tab of others) await sees(tab, sid, 'here');

@@ -15,12 +15,6 @@ const votersOf = async (page: Page): Promise<readonly number[]> => (await status
 
 const withoutControl = (url: string): string => url.replace(/&control=[\w-]+/, '');
 
-async function tabOf({ tabs }: TabEnsemble, sid: number): Promise<Page> {
-  const tab = tabs[(await Promise.all(tabs.map(seated))).indexOf(sid)];
-  if (tab === undefined) throw new Error(`no tab is server ${sid}`);
-  return tab;
-}
-
 async function choose(page: Page, sid: number, verb: string): Promise<void> {
   await page.bringToFront();
   await page.getByRole('button', { name: `Actions for server ${sid}` }).click();
@@ -54,7 +48,7 @@ test('a room goes from three voters to five and back while a client writes, and 
   appUrl,
 }) => {
   const ensemble = await TabEnsemble.open(context, appUrl);
-  const first = await tabOf(ensemble, 1);
+  const first = ensemble.tab(1);
   const stopWriting = await keepWriting(first);
   await ensemble.addServer();
   const fifth = await ensemble.addServer();
@@ -80,13 +74,13 @@ test('the page warns before it changes the voters, and replaces one that is gone
   appUrl,
 }) => {
   const ensemble = await TabEnsemble.open(context, appUrl);
-  const first = await tabOf(ensemble, 1);
+  const first = ensemble.tab(1);
   await ensemble.addServer({ observer: true });
   await choose(first, 3, 'demote');
   await expect(first.getByTestId('voter-change-risk')).toContainText('reduces fault tolerance');
   await first.keyboard.press('Escape');
 
-  await closeTab(await tabOf(ensemble, 3));
+  await ensemble.closeTab(3);
   await ensemble.waitForQuorum();
   await choose(first, 2, 'demote');
   await expect(first.getByTestId('voter-change-refused')).toContainText('would lose its quorum');
@@ -110,8 +104,8 @@ test('a room shows both quorums while its first change is in flight', async ({
 }) => {
   const ensemble = await TabEnsemble.open(context, appUrl);
   await ensemble.addServer({ observer: true });
-  const { leader } = await status(await tabOf(ensemble, 1));
-  const page = await tabOf(ensemble, Number(leader));
+  const page = await ensemble.leader();
+  const leader = ensemble.id(page);
   await page.bringToFront();
   // The change is in flight for only a few seconds, so the live views must have loaded before it.
   await expect(page.getByTestId('play')).toBeEnabled();

@@ -4,6 +4,7 @@ import { Op } from '../../client/zooKeeper.ts';
 import { FilmRecorder } from '../../events/film/filmRecorder.ts';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { RoomEvents } from '../../room/membership/admin.ts';
+import { isNotice } from '../../room/session/faultText.ts';
 import { type Sid, zxidToString } from '../../core/wire/ids.ts';
 import type { Automation } from './automationContract.ts';
 import type { TabClients } from './tabClients.ts';
@@ -74,6 +75,17 @@ export function createAutomation(
       const refusal = await (await server.control()).fault(line, durationMs);
       if (refusal !== null) throw new Error(refusal);
     },
+    faults: async () =>
+      (await server.control()).faults
+        .filter((fault) => !isNotice(fault))
+        .map(({ server: sid, part, state, text, endsAtMs, isTimed = false }) => ({
+          server: sid,
+          part,
+          state,
+          text,
+          leftMs: endsAtMs - Date.now(),
+          isTimed,
+        })),
   };
 }
 

@@ -42,6 +42,19 @@ export interface AutomationMember {
   } | null;
 }
 
+export interface AutomationFault {
+  readonly server: number;
+  /** `life`, `sleep`, `disk`, `clock`, `from <sid>` or `session <id>`. */
+  readonly part: string;
+  /** `slow`, `full`, `empty`, `held` or `broken`. */
+  readonly state: string;
+  /** A description that follows the server's name, such as `is frozen`. */
+  readonly text: string;
+  readonly leftMs: number;
+  /** Whether it was given a finite duration of its own. */
+  readonly isTimed: boolean;
+}
+
 export interface Automation {
   status(): AutomationStatus;
   members(): readonly AutomationMember[];
@@ -62,9 +75,11 @@ export interface Automation {
   start(): void;
   /**
    * Injects or heals a fault, given as a lab command such as `freeze 2`. It expires after `durationMs` (default: a
-   * minute). Rejects with the reason if it is refused. Also takes membership commands, such as `promote 4`.
+   * minute; `Infinity`: an hour). Rejects with the reason if it is refused. Also takes membership commands, such as `promote 4`.
    */
   fault(line: string, durationMs?: number): Promise<void>;
+  /** The faults in force on all servers. */
+  faults(): Promise<readonly AutomationFault[]>;
 }
 
 declare global {

@@ -60,6 +60,10 @@ export const describeExpiry = (session: string): FaultLabel => ({
   text: `has ended session ${session}`,
 });
 
+/** Whether the label reports a `break` or an `expire`, which are over at once. */
+export const isNotice = ({ part, text }: FaultLabel): boolean =>
+  part.startsWith('link ') || text.startsWith(describeExpiry('').text);
+
 /** Formats a fault as a sentence, such as `Server 2 is frozen, by server 1. Ends in 43 s.` */
 export function formatRoomFault({ server, text, by, endsAtMs }: RoomFault, nowMs: number): string {
   const leftS = Math.max(0, Math.ceil((endsAtMs - nowMs) / 1000));

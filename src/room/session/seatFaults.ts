@@ -20,7 +20,7 @@ import type { ClientFault, Fault, ProcessVerb } from '../../core/ports/command.t
 import type { TabFault } from '../membership/admin.ts';
 import { type SessionId, sessionIdToString } from '../../core/wire/ids.ts';
 import { describeBreak, describeExpiry, describeFault, type FaultLabel } from './faultText.ts';
-import type { FaultOrder } from './roomControl.ts';
+import type { FaultOrder } from './controlMessages.ts';
 
 /** How long pages show an instantaneous fault, such as a broken connection. */
 const NOTICE_MS = 10_000;
@@ -196,12 +196,13 @@ export class SeatFaults {
     this.#notices.set(label.part, lease);
   }
 
-  #lease(label: FaultLabel, { by, durationMs }: FaultOrder, end: () => void): Lease {
+  #lease(label: FaultLabel, { by, durationMs, isTimed }: FaultOrder, end: () => void): Lease {
     const timer = this.#clock.after(durationMs, () => {
       end();
       this.#publish();
     });
-    return { shown: { ...label, by, endsAtMs: this.#clock.wallTime() + durationMs }, timer };
+    const endsAtMs = this.#clock.wallTime() + durationMs;
+    return { shown: { ...label, by, endsAtMs, isTimed }, timer };
   }
 
   #endFault(fault: ActiveFault): void {

@@ -14,13 +14,17 @@ import {
 } from '@playwright/test';
 import { startRoomServer } from '../../roomServer/roomServer.ts';
 import type { VoterCount } from '../../room/membership/roomLink.ts';
-import { attachFilms, type TestStep } from './failedTest.ts';
+import { enableFilmData } from './contexts.ts';
+import type { TestStep } from './failedTest.ts';
 import { findSystemChromium } from './systemChromium.ts';
 import { TabEnsemble } from './tabEnsemble.ts';
+import { type OpenEnsembleOptions, resolveOptions } from './tabOptions.ts';
 import { PATIENCE_MS } from './tabs.ts';
+import { TestRooms } from './testRooms.ts';
 
 export type {
   Automation,
+  AutomationFault,
   AutomationMember,
   AutomationStatus,
 } from '../../platform/browser/automationContract.ts';
@@ -42,7 +46,9 @@ export {
   status,
   write,
 } from './tabs.ts';
-export { expect } from '@playwright/test';
+export { expect } from './matchers.ts';
+export type { ServerRole } from './roomState.ts';
+export type { OpenEnsembleOptions, ServerRef, TabEnsembleOptions } from './tabOptions.ts';
 
 /**
  * Without this flag, Chromium allows WebRTC over 127.0.0.1 only for pages that have a permission such as microphone
@@ -56,8 +62,8 @@ const PLAYWRIGHT_DEFAULT_TIMEOUT_MS = 30_000;
 const TEST_TIMEOUT_MS = 2 * PATIENCE_MS;
 
 export interface TabkeeperFixtures {
-  /** Opens a new room in this test's `context` with this many voters (default 3). Resolves when all of them serve. */
-  readonly openEnsemble: (servers?: VoterCount) => Promise<TabEnsemble>;
+  /** Opens a room with this many voters (default 3), or with these options. Resolves when all servers serve. */
+  readonly openEnsemble: (options?: VoterCount | OpenEnsembleOptions) => Promise<TabEnsemble>;
   /** Include the first bytes of znode data in the film of a failed test (default false). */
   readonly filmData?: boolean;
 }
@@ -73,6 +79,7 @@ export interface TabkeeperWorkerFixtures {
 
 /** The steps of the current test. A Playwright worker runs one test at a time. */
 let steps: TestStep[] = [];
+const rooms = new TestRooms();
 
 export const test: TestType<
   PlaywrightTestArgs & PlaywrightTestOptions & Required<TabkeeperFixtures>,
@@ -91,6 +98,7 @@ export const test: TestType<
         embedders: tabkeeperEmbedders,
       });
       await use(`http://127.0.0.1:${server.port}/`);
+      await rooms.closeShared();
       await server.close();
     },
     { scope: 'worker' },
@@ -129,12 +137,23 @@ export const test: TestType<
   context: async ({ context, filmData }, use, testInfo) => {
     steps = [];
     if (testInfo.timeout === PLAYWRIGHT_DEFAULT_TIMEOUT_MS) testInfo.setTimeout(TEST_TIMEOUT_MS);
-    if (filmData) await context.addInitScript(() => (globalThis.tabkeeperFilmData = true));
+    if (filmData) await enableFilmData(context);
+    await rooms.beforeTest(testInfo);
     await use(context);
-    await attachFilms(context.pages(), steps, testInfo);
+    await rooms.afterTest(context, steps, testInfo);
   },
   openEnsemble: async ({ context, tabkeeperUrl }, use) => {
-    await use((servers) => TabEnsemble.open(context, tabkeeperUrl, servers));
+    await use(async (given, ...more: readonly unknown[]) => {
+      if (typeof more[0] === 'object') {
+        throw new TypeError(
+          'openEnsemble takes one argument, such as { servers: 3, observers: 1 }',
+        );
+      }
+      const { shared, ...options } = resolveOptions(given);
+      return shared
+        ? rooms.openShared(context, tabkeeperUrl, options)
+        : TabEnsemble.open(context, tabkeeperUrl, options);
+    });
   },
 });
 

@@ -5,6 +5,7 @@
  */
 
 import type { CDPSession, Page } from '@playwright/test';
+import { checkTab } from './tabOptions.ts';
 
 interface PausedTab {
   readonly session: CDPSession;
@@ -18,6 +19,7 @@ export const isFrozen = (page: Page): boolean => pausedTabs.has(page);
 
 /** Pauses the tab until {@link thaw}. Calls into the tab block until then. */
 export async function freeze(page: Page): Promise<void> {
+  checkTab(page);
   if (isFrozen(page)) throw new Error('this tab is frozen already');
   const session = await page.context().newCDPSession(page);
   const workers: string[] = [];
@@ -36,6 +38,7 @@ export async function freeze(page: Page): Promise<void> {
 
 /** Resumes the tab. Timeouts that expired in the meantime fire. */
 export async function thaw(page: Page): Promise<void> {
+  checkTab(page);
   const paused = pausedTabs.get(page);
   if (paused === undefined) throw new Error('this tab is not frozen');
   await sendToAll(paused, 'Debugger.disable');

@@ -1,299 +1,321 @@
 /**
- * A room whose tabs are the servers of one ensemble, for Playwright tests: find the leader, close or crash tabs, reopen
- * them.
+ * A room whose tabs are the servers of one ensemble, for Playwright tests: find the leader, close and reopen tabs, inject
+ * faults, change the voters and connect clients.
  */
 
-import { expect, type BrowserContext, type Page } from '@playwright/test';
+import type { BrowserContext, Page } from '@playwright/test';
+import { completeGroups } from '../../faults/faultState.ts';
 import type { AutomationStatus } from '../../platform/browser/automationContract.ts';
+import type { ConnectOptions, ZooKeeper } from '../../platform/node/client.ts';
 import type { VoterCount } from '../../room/membership/roomLink.ts';
-import { isFrozen } from './frozenTab.ts';
-import { closeTab, crash, newLink, openTab, PATIENCE_MS, seated, serving, status } from './tabs.ts';
+import { voterSids } from '../../room/membership/seats.ts';
+import { blockWebRtc, newContextLike } from './contexts.ts';
+import { isFrozen, thaw } from './frozenTab.ts';
+import { reportStep } from './report.ts';
+import { agreesOnVoters, findQuorum, hasTimedOutage, roleOf } from './roomState.ts';
+import { roomsByOwner, RoomTabs } from './roomTabs.ts';
+import { TabFaults } from './tabFaults.ts';
+import {
+  checkOptionNames,
+  isPage,
+  resolveOptions,
+  type ServerRef,
+  type TabEnsembleOptions,
+  wrongArgument,
+} from './tabOptions.ts';
+import { closeTab, crash, newLink, PATIENCE_MS, seated, status } from './tabs.ts';
+import { TestBridge } from './testBridge.ts';
+import { poll, timeoutError, waitForEffect, waitForQuorum, waitForTransport } from './waiting.ts';
 
-export class TabEnsemble {
+/** The ensembles that were opened on each context, so that the fixtures can report on them and close them. */
+export const ensemblesByContext = new WeakMap<BrowserContext, readonly TabEnsemble[]>();
+
+export class TabEnsemble extends TabFaults {
   /** The room's link. Opening it joins the room. */
   readonly url: string;
-  readonly #context: BrowserContext;
-  readonly #tabs = new Set<Page>();
+  readonly #options: Required<TabEnsembleOptions>;
+  readonly #room: RoomTabs;
+  readonly #ownContexts: BrowserContext[] = [];
+  #bridge: TestBridge | null = null;
 
-  private constructor(context: BrowserContext, url: string) {
-    this.#context = context;
+  private constructor(context: BrowserContext, url: string, options: Required<TabEnsembleOptions>) {
+    super((server) => this.#room.resolve(server));
     this.url = url;
+    this.#options = options;
+    this.#room = new RoomTabs(url, () => this.#contextForNewServer(context));
+    roomsByOwner.set(this, this.#room);
+    ensemblesByContext.set(context, [...(ensemblesByContext.get(context) ?? []), this]);
   }
 
-  /** Opens a new room with a tab for each voter, and waits until all serve. `appUrl` ends in a slash. */
+  /** Opens a new room with a tab for each server, and waits until all serve over WebRTC. `appUrl` ends in a slash. */
   static async open(
     context: BrowserContext,
     appUrl: string,
-    servers: VoterCount = 3,
+    options?: VoterCount | TabEnsembleOptions,
   ): Promise<TabEnsemble> {
-    const ensemble = new TabEnsemble(context, appUrl + newLink(servers));
-    for (let count = 0; count < servers; count++) await ensemble.#add();
-    await ensemble.waitForQuorum();
+    const resolved = resolveOptions(options);
+    const { servers, observers, separateContexts, transport, shared } = resolved;
+    if (shared) throw new TypeError('only the fixture openEnsemble can share a room');
+    const ensemble = new TabEnsemble(context, appUrl + newLink(servers), resolved);
+    const room = ensemble.#room;
+    await reportStep(`Open an ensemble of ${servers + observers}`, async () => {
+      for (const sid of voterSids(servers)) await room.add(separateContexts ? `&sid=${sid}` : '');
+      await waitForQuorum(room, 'a quorum');
+      for (let count = 0; count < observers; count++) await room.addSeated('&observer');
+      await waitForTransport(room, transport);
+      await waitForQuorum(room, 'all servers', ({ tabs }) => tabs.length === servers + observers);
+    });
     return ensemble;
   }
 
   /** The open tabs, oldest first. */
   get tabs(): readonly Page[] {
-    return [...this.#tabs];
+    return this.#room.open;
+  }
+
+  /** The ids of the servers, including those whose tab is closed. */
+  get servers(): readonly number[] {
+    return this.#room.sids.filter((sid) => !this.#room.removed.has(sid));
+  }
+
+  /** The server's open tab. */
+  tab(server: ServerRef): Page {
+    return this.#room.tab(server);
+  }
+
+  /** The id of a tab's server, even after the tab has closed. */
+  id(server: ServerRef): number {
+    return this.#room.ownId(server);
+  }
+
+  async status(server: ServerRef): Promise<AutomationStatus> {
+    return status(this.tab(server));
   }
 
   /**
-   * Opens the room in a new tab and waits until it is serving. The tab takes over the seat and data of a server that
-   * has left, or becomes an observer if all voters are present.
-   */
-  async reopen(): Promise<Page> {
-    const tab = await this.#add();
-    await seated(tab);
-    await serving(tab);
-    return tab;
-  }
-
-  /**
-   * Waits until all open tabs serve under the same leader, which may be another member of the room,
-   * such as `tabkeeper join`. Frozen tabs are ignored.
+   * Waits until the tabs serve under one leader, which may be another member of the room, such as `tabkeeper join`. Servers
+   * that a fault keeps from the quorum are skipped, but a fault with a duration of its own is waited out.
    */
   async waitForQuorum(): Promise<void> {
-    await this.#waitForAgreement();
-  }
-
-  /** Waits for a leader and returns its tab. Rejects if the leader is not one of these tabs. */
-  async leader(): Promise<Page> {
-    const { leader, sid } = await this.#waitForAgreement();
-    if (leader !== null) return leader;
-    throw new Error(
-      `the leader, server ${sid}, is not one of these tabs. Use status(tab).leader to get its id`,
+    await reportStep('Wait for a quorum', () =>
+      waitForQuorum(this.#room, 'a quorum', (quorum, room) => !hasTimedOutage(room, quorum)),
     );
   }
 
-  /** The tabs that follow the leader, including observers. Waits until there is a leader. */
-  async followers(): Promise<readonly Page[]> {
-    return (await this.#waitForAgreement()).followers;
+  /** Waits for a leader that has a quorum, and returns its tab. Rejects if the leader is not one of these tabs. */
+  leader(): Promise<Page> {
+    return reportStep('Find the leader', async () => {
+      const { leader } = await waitForQuorum(this.#room, 'a leader');
+      const tab = this.#room.find(leader);
+      if (tab !== undefined) return tab;
+      throw new Error(
+        `the leader, server ${leader}, is not one of these tabs. Use status(tab).leader to get its id`,
+      );
+    });
+  }
+
+  /** The tabs that follow the leader and can reach it, including observers. Waits until there is a leader. */
+  followers(): Promise<readonly Page[]> {
+    return reportStep('Find the followers', async () => {
+      const { leader, tabs } = await waitForQuorum(this.#room, 'a leader');
+      return tabs.filter(({ sid }) => sid !== leader).map(({ sid }) => this.tab(sid));
+    });
+  }
+
+  /** Opens a client session in this process, on one server or any. It is closed when the test ends. */
+  async connect(
+    options: ConnectOptions & { readonly server?: ServerRef } = {},
+  ): Promise<ZooKeeper> {
+    if (typeof options !== 'object' || isPage(options) || options instanceof Promise) {
+      throw wrongArgument('the options', 'an object such as { server: 2 }', options);
+    }
+    const { server, ...rest } = options;
+    const sids = server === undefined ? this.servers : [this.id(server)];
+    return reportStep('Connect a client', () => this.#openBridge().connect(sids, rest));
+  }
+
+  /** TCP addresses of these servers (default: all) for any ZooKeeper client. Restarts do not change them. */
+  async connectString(...servers: readonly ServerRef[]): Promise<string> {
+    const sids = servers.length === 0 ? this.servers : servers.map((server) => this.id(server));
+    return reportStep('Open client ports', () => this.#openBridge().connectString(sids));
   }
 
   /** Closes the leader's tab as a person would. Returns its sid. */
   async closeLeader(): Promise<number> {
-    const leader = await this.leader();
-    const { sid } = await status(leader);
-    await closeTab(leader);
-    return sid;
+    return this.closeTab(await this.leader());
+  }
+
+  /** Closes the server's tab as a person would. Returns its sid. */
+  closeTab(server: ServerRef): Promise<number> {
+    return this.#endTab('Close', server, closeTab);
+  }
+
+  /** Crashes a tab's renderer (default: the leader's), so the other tabs get no notice. Returns its sid. Chromium only. */
+  async crash(server?: ServerRef): Promise<number> {
+    return this.#endTab('Crash', server ?? (await this.leader()), crash);
   }
 
   /**
-   * Crashes a tab's renderer (default: the leader's), so the other tabs get no notice. Returns its
-   * sid. Chromium only.
+   * Opens the room in a new tab and waits until it is serving. The tab takes over the seat and data of a server that
+   * has left (default: any), or becomes an observer if all voters are present.
    */
-  async crash(tab?: Page): Promise<number> {
-    const victim = tab ?? (await this.leader());
-    const { sid } = await status(victim);
-    await crash(victim);
-    return sid;
+  reopen(server?: ServerRef): Promise<Page> {
+    return reportStep('Reopen a tab', async () => {
+      if (server !== undefined && this.#room.find(this.id(server)) !== undefined) {
+        throw new Error(`the tab of server ${this.id(server)} is open; use restart() instead`);
+      }
+      return this.#waitUntilServing(
+        await (server === undefined
+          ? this.#room.addSeated('', this.#room.away[0])
+          : this.restart(server)),
+      );
+    });
+  }
+
+  /** Starts the server with its data, killing it first if it runs, in a new tab if needed. Does not wait for a quorum. */
+  async restart(server: ServerRef): Promise<Page> {
+    const sid = this.id(server);
+    return reportStep(`Restart server ${sid}`, async () => {
+      const tab = this.#room.find(sid);
+      if (tab === undefined) return this.#room.addSeated(`&sid=${sid}`, sid);
+      if (isFrozen(tab)) await thaw(tab);
+      if (roleOf(await this.#room.read(), sid) !== 'down') await this.kill(sid);
+      await this.fault(`start ${sid}`);
+      return tab;
+    });
   }
 
   /**
-   * Injects a fault written as in the lab: `freeze 2`. It expires after `durationMs` (default: one
-   * minute). Rejects with the reason if it is refused.
+   * Injects a fault written as in the lab: `freeze 2`. It ends after `durationMs`, with `Infinity` when it is healed, and by
+   * default as the option `autoHeal` says. Rejects with the reason if it is refused.
    */
   async fault(line: string, durationMs?: number): Promise<void> {
-    const page = this.tabs.find((tab) => !isFrozen(tab));
-    if (page === undefined)
-      throw new Error('injecting a fault needs an open tab that is not frozen');
-    await seated(page);
-    await page.evaluate(([text, ms]) => globalThis.tabkeeper?.fault(text, ms), [
-      line,
-      durationMs,
-    ] as const);
+    if (typeof line !== 'string') throw wrongArgument('a fault', 'text such as "freeze 2"', line);
+    if (durationMs !== undefined && typeof durationMs !== 'number') {
+      throw wrongArgument('durationMs', 'a number or Infinity', durationMs);
+    }
+    const ms = durationMs ?? (this.#options.autoHeal ? undefined : Infinity);
+    await reportStep(line, async () => {
+      // Some commands go to the leader, which a tab outside the quorum may not know.
+      const sender = findQuorum(await this.#room.read())?.tabs[0];
+      const tab =
+        sender === undefined ? this.tabs.find((one) => !isFrozen(one)) : this.tab(sender.sid);
+      if (tab === undefined)
+        throw new Error('injecting a fault needs an open tab that is not frozen');
+      await seated(tab);
+      await tab.evaluate((args) => globalThis.tabkeeper?.fault(...args), [line, ms] as const);
+      await waitForEffect(this.#room, line);
+    });
   }
 
-  /**
-   * Cuts the server's power: it goes silent and loses unflushed data. It restarts when the fault
-   * ends.
-   */
-  powerOff(server: number): Promise<void> {
-    return this.fault(`powerOff ${server}`);
-  }
-
-  /** Kills the server and empties its disk. It restarts when the fault ends. */
-  wipe(server: number): Promise<void> {
-    return this.fault(`wipe ${server}`);
-  }
-
-  /** Sets the server's wall clock forwards or back. Its timeouts do not depend on it. */
-  clock(server: number, jumpMs: number): Promise<void> {
-    return this.fault(`clock ${server} ${jumpMs < 0 ? '' : '+'}${Math.round(jumpMs)}`);
-  }
-
-  /** Breaks the connections between two servers. They may reconnect at once. */
-  break(one: number, other: number): Promise<void> {
-    return this.fault(`break ${one} ${other}`);
-  }
-
-  /** Expires a session as if it had timed out. `session` is its id, such as `client.sessionId`. */
-  expire(session: string | bigint): Promise<void> {
-    return this.fault(`expire ${session}`);
-  }
-
-  /** Disconnects the session's client, and keeps it from reconnecting until the fault ends. */
-  cut(session: string | bigint): Promise<void> {
-    return this.fault(`cut ${session}`);
-  }
-
-  /** Pauses the server. Its page keeps running. */
-  freeze(server: number): Promise<void> {
-    return this.fault(`freeze ${server}`);
-  }
-
-  thaw(server: number): Promise<void> {
-    return this.fault(`thaw ${server}`);
-  }
-
-  /**
-   * Holds the messages between two servers until {@link release}. Applies to both directions unless `oneWay` is set.
-   */
-  hold(from: number, to: number, { oneWay = false } = {}): Promise<void> {
-    return this.fault(`hold ${wayText(from, to, oneWay)}`);
-  }
-
-  release(from: number, to: number, { oneWay = false } = {}): Promise<void> {
-    return this.fault(`release ${wayText(from, to, oneWay)}`);
-  }
-
-  slow(from: number, to: number, latencyMs: number, { oneWay = false } = {}): Promise<void> {
-    return this.fault(`slow ${wayText(from, to, oneWay)} ${latencyMs}`);
-  }
-
-  disk(server: number, state: 'slow' | 'full' | 'normal'): Promise<void> {
-    return this.fault(`disk ${server} ${state}`);
-  }
-
-  partition(...groups: readonly (readonly number[])[]): Promise<void> {
-    return this.fault(`partition ${groups.map((group) => group.join(' ')).join(' | ')}`);
-  }
-
-  /** Ends all faults. */
-  heal(): Promise<void> {
-    return this.fault('heal');
+  /** `partition([leader])`: separates the groups. Servers not named form one more group. Replaces the previous partition. */
+  async partition(...groups: readonly (readonly ServerRef[])[]): Promise<void> {
+    const named: number[][] = [];
+    for (const group of groups) {
+      if (!Array.isArray(group)) throw wrongArgument('a group', 'an array of ids or tabs', group);
+      named.push(await Promise.all(group.map((server: ServerRef) => this.#room.resolve(server))));
+    }
+    const all = named.length > 1 ? named : completeGroups(named, await this.#room.present());
+    await this.fault(`partition ${all.map((group) => group.join(' ')).join(' | ')}`);
   }
 
   /** Opens another tab and makes its server a voter, unless `observer` is set. */
-  async addServer({ observer = false } = {}): Promise<Page> {
-    const tab = await this.#add(`${this.url}&observer`);
-    const sid = await seated(tab);
-    await serving(tab);
-    if (!observer) await this.promote(sid);
-    return tab;
+  addServer(options: { readonly observer?: boolean | undefined } = {}): Promise<Page> {
+    return reportStep('Add a server', async () => {
+      checkOptionNames(options, ['observer']);
+      const tab = await this.#waitUntilServing(await this.#room.addSeated('&observer'));
+      if (options.observer !== true) await this.promote(tab);
+      return tab;
+    });
   }
 
   /** Takes away the server's vote, if it has one, and closes its tab, if that is open. */
-  async removeServer(server: number): Promise<void> {
-    const tabs = this.tabs.filter((tab) => !isFrozen(tab));
-    const all = await Promise.all(tabs.map(status));
-    const tab = tabs[all.findIndex(({ sid }) => sid === server)];
-    const isVoter = all.some(({ servers }) => servers.includes(server));
-    if (isVoter) await this.demote(server);
-    else if (tab === undefined)
-      throw new Error(`server ${server} is neither a voter nor an open tab`);
-    if (tab !== undefined) await closeTab(tab);
+  async removeServer(server: ServerRef): Promise<void> {
+    const sid = await this.#room.resolve(server);
+    await reportStep(`Remove server ${sid}`, async () => {
+      const room = await this.#room.read();
+      const tab = this.#room.find(sid);
+      const isVoter = (findQuorum(room) ?? room).tabs.some(({ servers }) => servers.includes(sid));
+      if (isVoter) await this.demote(sid);
+      else if (tab === undefined)
+        throw new Error(`server ${sid} is neither a voter nor an open tab`);
+      if (tab !== undefined && !isFrozen(tab)) await closeTab(tab);
+      this.#room.removed.add(sid);
+    });
   }
 
   /** Makes an observer a voter. Rejects with the reason if the room refuses. */
-  promote(server: number): Promise<void> {
-    return this.#changeVoters(`promote ${server}`);
+  async promote(server: ServerRef): Promise<void> {
+    await this.#changeVoters(`promote ${await this.#room.resolve(server)}`);
   }
 
   /** Makes a voter an observer. Rejects with the reason if the room refuses. */
-  demote(server: number): Promise<void> {
-    return this.#changeVoters(`demote ${server}`);
+  async demote(server: ServerRef): Promise<void> {
+    await this.#changeVoters(`demote ${await this.#room.resolve(server)}`);
   }
 
-  async #changeVoters(line: string): Promise<void> {
-    await this.#waitForVoters();
-    await this.fault(line);
-    await this.#waitForVoters();
-  }
-
-  /** Waits until all tabs agree on the leader and the voters, and know each other's roles. */
-  async #waitForVoters(): Promise<void> {
-    await expect(async () => {
-      const tabs = this.tabs.filter((tab) => !isFrozen(tab));
-      const all = await Promise.all(tabs.map(status));
-      const seen = await Promise.all(
-        tabs.map((tab) => tab.evaluate(() => globalThis.tabkeeper?.members() ?? [])),
+  /** Ends all faults, reopens closed tabs and closes the clients of {@link connect}. Znodes and voters stay. */
+  reset(): Promise<void> {
+    return reportStep('Reset the ensemble', async () => {
+      for (const tab of this.tabs.filter(isFrozen)) await thaw(tab);
+      for (const sid of this.#room.away) await this.restart(sid);
+      await this.heal();
+      for (const tab of this.tabs) await tab.evaluate(() => globalThis.tabkeeper?.start());
+      await waitForQuorum(
+        this.#room,
+        'all servers',
+        ({ tabs }) => tabs.length === this.tabs.length,
       );
-      const isSettled = ({ sid, servers, state }: AutomationStatus): boolean =>
-        servers.join() === all[0]?.servers.join() &&
-        (servers.includes(sid) ? state !== 'OBSERVING' : state !== 'LEADING') &&
-        seen.every((members) =>
-          members.some((member) => member.sid === sid && member.state === state),
-        );
-      if (commonLeader(all) === null || !all.every(isSettled)) {
-        throw new Error(`the tabs do not agree on a leader and the voters yet: ${describe(all)}`);
-      }
-    }).toPass({ timeout: PATIENCE_MS, intervals: [POLL_INTERVAL_MS] });
+      await waitForTransport(this.#room, this.#options.transport);
+      await this.#bridge?.closeSessions();
+    });
   }
 
-  async #add(url = this.url): Promise<Page> {
-    const tab = await openTab(this.#context, url);
-    this.#tabs.add(tab);
-    const gone = (): void => void this.#tabs.delete(tab);
-    tab.on('close', gone);
-    tab.on('crash', gone);
-    return tab;
+  /** Closes the clients and the tabs. The fixtures do so when the test ends. */
+  async close(): Promise<void> {
+    await this.#bridge?.close();
+    this.#bridge = null;
+    await this.#room.close();
+    await Promise.all(this.#ownContexts.splice(0).map((context) => context.close()));
   }
 
-  async #waitForAgreement(): Promise<Agreement> {
-    let agreement: Agreement | undefined;
-    await expect(async () => {
-      const tabs = this.tabs.filter((tab) => !isFrozen(tab));
-      const all = await Promise.all(tabs.map(status));
-      const sid = commonLeader(all);
-      if (sid === null) throw new Error(`no leader for all tabs yet: ${describe(all)}`);
-      const leader = tabs[all.findIndex((one) => one.sid === sid)] ?? null;
-      if (leader === null) await confirmLeader(tabs, sid);
-      agreement = { sid, leader, followers: tabs.filter((tab) => tab !== leader) };
-    }).toPass({ timeout: PATIENCE_MS, intervals: [POLL_INTERVAL_MS] });
-    if (agreement === undefined) throw new Error('no leader');
-    return agreement;
+  #changeVoters(line: string): Promise<void> {
+    return reportStep('Change the voters', async () => {
+      await waitForQuorum(this.#room, 'the tabs to agree on the voters', agreesOnVoters);
+      await this.fault(line);
+      await waitForQuorum(this.#room, 'the tabs to agree on the new voters', agreesOnVoters);
+    });
+  }
+
+  async #endTab(
+    verb: string,
+    server: ServerRef,
+    end: (tab: Page) => Promise<void>,
+  ): Promise<number> {
+    const sid = await this.#room.resolve(server);
+    const tab = isPage(server) && !roomsByOwner.has(server) ? server : this.tab(sid);
+    await reportStep(`${verb} the tab of server ${sid}`, () => end(tab));
+    return sid;
+  }
+
+  async #waitUntilServing(tab: Page): Promise<Page> {
+    for await (const { tabs } of poll(this.#room, PATIENCE_MS)) {
+      if (!tabs.some(({ sid, serving }) => sid === this.id(tab) && serving)) continue;
+      await waitForTransport(this.#room, this.#options.transport);
+      return tab;
+    }
+    throw await timeoutError(this.#room, `server ${this.id(tab)} to serve`);
+  }
+
+  async #contextForNewServer(first: BrowserContext): Promise<BrowserContext> {
+    if (!this.#options.separateContexts) return first;
+    const context = await newContextLike(first);
+    this.#ownContexts.push(context);
+    if (this.#options.transport === 'relay') await blockWebRtc(context);
+    return context;
+  }
+
+  #openBridge(): TestBridge {
+    return (this.#bridge ??= new TestBridge(this.url, this.#room));
   }
 }
-
-interface Agreement {
-  readonly sid: number;
-  /** Null if the leader is none of the ensemble's tabs. */
-  readonly leader: Page | null;
-  readonly followers: readonly Page[];
-}
-
-const wayText = (from: number, to: number, oneWay: boolean): string =>
-  `${from}${oneWay ? ' >' : ''} ${to}`;
-
-const POLL_INTERVAL_MS = 50;
-
-/** Returns the leader that all tabs serve under, or null. If the leader is one of the tabs, it must report LEADING. */
-function commonLeader(all: readonly AutomationStatus[]): number | null {
-  const [first] = all;
-  if (first === undefined) return null;
-  const { leader, epoch } = first;
-  const agree = all.every(
-    (one) =>
-      one.serving &&
-      one.leader === leader &&
-      one.epoch === epoch &&
-      (one.sid === leader) === (one.state === 'LEADING'),
-  );
-  return agree ? leader : null;
-}
-
-/**
- * Throws unless `leader` is still leading. Followers take a moment to notice that their leader is gone, so this sends a
- * `sync`, which only a live leader answers.
- */
-async function confirmLeader(tabs: readonly Page[], leader: number): Promise<void> {
-  await Promise.all(tabs.map((tab) => tab.evaluate(() => globalThis.tabkeeper?.client.sync('/'))));
-  const answered = commonLeader(await Promise.all(tabs.map(status)));
-  if (answered !== leader) throw new Error(`server ${leader} is no longer the leader`);
-}
-
-const describe = (all: readonly AutomationStatus[]): string =>
-  all
-    .map(({ sid, state, serving: serves }) => `${sid} ${state}${serves ? ', serving' : ''}`)
-    .join('; ') || 'no tab is open';

@@ -11,23 +11,17 @@ import type {
 } from '../../platform/browser/automationContract.ts';
 import type { Member } from '../../room/membership/admin.ts';
 import { newRoomLink } from '../../room/membership/control.ts';
-import {
-  formatRoomLink,
-  parseRoomLink,
-  VOTER_COUNTS,
-  type VoterCount,
-} from '../../room/membership/roomLink.ts';
+import { formatRoomLink, parseRoomLink, type VoterCount } from '../../room/membership/roomLink.ts';
 import { highestSid } from '../../room/membership/seats.ts';
-import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, hasCode, KeeperError } from '../../core/wire/errorCodes.ts';
+import { checkTab, checkVoterCount } from './tabOptions.ts';
 
 /** The timeout for every wait. It is longer than any election takes on a busy machine. */
 export const PATIENCE_MS = 60_000;
 
 /** Returns the URL fragment (`#room=...`) of a new room, with full permissions. */
 export function newLink(servers: VoterCount): string {
-  if (!VOTER_COUNTS.includes(servers)) {
-    throw new Error(`a room has ${VOTER_COUNTS.join(', ')} voting servers, not ${String(servers)}`);
-  }
+  checkVoterCount(servers);
   return formatRoomLink(newRoomLink(servers, { bytes: (length) => randomBytes(length) }));
 }
 
@@ -39,6 +33,7 @@ export async function openTab(context: BrowserContext, url: string): Promise<Pag
 
 /** Waits until the tab has taken a seat. Returns its sid. */
 export async function seated(page: Page): Promise<number> {
+  checkTab(page);
   await page.waitForFunction(() => globalThis.tabkeeper !== undefined, null, {
     timeout: PATIENCE_MS,
   });
@@ -46,7 +41,8 @@ export async function seated(page: Page): Promise<number> {
 }
 
 /** The current status of the tab's server. Rejects while the tab has no seat. */
-export function status(page: Page): Promise<AutomationStatus> {
+export async function status(page: Page): Promise<AutomationStatus> {
+  checkTab(page);
   return page.evaluate(() => {
     if (globalThis.tabkeeper === undefined) throw new Error('this tab has no seat yet');
     return globalThis.tabkeeper.status();
@@ -55,6 +51,7 @@ export function status(page: Page): Promise<AutomationStatus> {
 
 /** Waits until the tab's server answers clients. */
 export async function serving(page: Page): Promise<AutomationStatus> {
+  checkTab(page);
   await page.waitForFunction(() => globalThis.tabkeeper?.status().serving === true, null, {
     timeout: PATIENCE_MS,
   });
@@ -63,6 +60,7 @@ export async function serving(page: Page): Promise<AutomationStatus> {
 
 /** Waits until the tab serves under a leader other than `former`. */
 export async function servesWithout(page: Page, former: number): Promise<void> {
+  checkTab(page);
   await page.waitForFunction(
     (old) => {
       const now = globalThis.tabkeeper?.status();
@@ -73,37 +71,39 @@ export async function servesWithout(page: Page, former: number): Promise<void> {
   );
 }
 
-/** Creates a node through that tab's server. Returns its path. */
+/** Creates a znode through that tab's server. Returns its path. Rejects with a `KeeperError`, as a client does. */
 export function write(page: Page, path: string, text: string): Promise<string> {
-  return page.evaluate(
-    async ([at, data]) => {
-      if (globalThis.tabkeeper === undefined) throw new Error('this tab has no seat yet');
-      return globalThis.tabkeeper.client.create(at, data);
-    },
-    [path, text] as const,
-  );
+  return request(page, { path, text });
 }
 
-/**
- * Reads a node's data through that tab's server, after syncing with the leader. Returns null if the node does not
- * exist.
- */
-export function read(page: Page, path: string): Promise<string | null> {
-  return page.evaluate(
-    async ([at, noNode]) => {
-      const client = globalThis.tabkeeper?.client;
-      if (client === undefined) throw new Error('this tab has no seat yet');
+/** Reads a znode's data through that tab's server, after syncing with the leader. Returns null if it does not exist. */
+export async function read(page: Page, path: string): Promise<string | null> {
+  try {
+    return await request(page, { path });
+  } catch (error) {
+    if (hasCode(error, ErrorCode.NoNode)) return null;
+    throw error;
+  }
+}
+
+/** Playwright passes on only the message of an error in the page, so a `KeeperError` is returned and rebuilt here. */
+async function request(page: Page, znode: { path: string; text?: string }): Promise<string> {
+  checkTab(page);
+  const result = await page.evaluate(async (asked) => {
+    const client = globalThis.tabkeeper?.client;
+    if (client === undefined) throw new Error('this tab has no seat yet');
+    try {
+      if ('text' in asked) return await client.create(asked.path, asked.text);
       await client.sync('/');
-      try {
-        const { data } = await client.getData(at);
-        return new TextDecoder().decode(data ?? new Uint8Array());
-      } catch (error) {
-        if (error instanceof Error && 'code' in error && error.code === noNode) return null;
-        throw error;
-      }
-    },
-    [path, ErrorCode.NoNode] as const,
-  );
+      const { data } = await client.getData(asked.path);
+      return new TextDecoder().decode(data ?? new Uint8Array());
+    } catch (error) {
+      if (!(error instanceof Error && 'code' in error && error.name === 'KeeperError')) throw error;
+      return { code: Number(error.code), message: error.message };
+    }
+  }, znode);
+  if (typeof result === 'string') return result;
+  throw Object.assign(new KeeperError(result.code, znode.path), { message: result.message });
 }
 
 /** The valid presence names. A record is used so that the compiler reports a missing name. */
@@ -129,6 +129,7 @@ function checkWanted(sid: number, name: string, names: object): void {
 
 /** Waits until the tab shows that server as `presence`: `here`, `absent`, `closed`, `crashed`, `silent` or `cutOff`. */
 export async function sees(page: Page, sid: number, presence: string): Promise<void> {
+  checkTab(page);
   checkWanted(sid, presence, PRESENCES);
   await expect
     .poll(
@@ -143,6 +144,7 @@ export async function sees(page: Page, sid: number, presence: string): Promise<v
 
 /** Waits until the tab's link to that server is up and of this kind: `webrtc`, `broadcast`, or `relay`. */
 export async function linked(page: Page, sid: number, via: string): Promise<void> {
+  checkTab(page);
   checkWanted(sid, via, LINK_KINDS);
   await expect
     .poll(
@@ -192,6 +194,7 @@ const describeMissing = (members: readonly AutomationMember[]): string =>
 
 /** Closes the tab as a user would, so the page notifies the other tabs. */
 export async function closeTab(page: Page): Promise<void> {
+  checkTab(page);
   const gone = page.waitForEvent('close');
   await page.close({ runBeforeUnload: true });
   await gone;
@@ -201,6 +204,7 @@ export async function closeTab(page: Page): Promise<void> {
  * Crashes the renderer, as when it runs out of memory. The other tabs get no notice. Chromium only.
  */
 export async function crash(page: Page): Promise<void> {
+  checkTab(page);
   const gone = page.waitForEvent('crash');
   // Playwright rejects because this navigation never ends; the test waits for the crash itself.
   page.goto('chrome://crash').catch(() => undefined);

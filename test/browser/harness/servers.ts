@@ -109,4 +109,4 @@ export const test = base.extend<Browsers, Servers>({
   ],
 });
 
-export { expect } from '@playwright/test';
+export { expect } from '../../../src/testing/playwright/fixtures.ts';

@@ -1,6 +1,6 @@
 /** Exposes each server of a room on a local TCP port, for any ZooKeeper client. */
 
-import { createServer, type Server, type Socket } from 'node:net';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { Network } from '../../../core/ports/network.ts';
 import { formatSeatHost } from '../../../room/membership/seats.ts';
 import { ConfigFilter } from '../configFilter.ts';
@@ -20,10 +20,10 @@ export interface RoomServers {
 export class ClientPorts {
   readonly #firstPort: number;
   readonly #room: RoomServers;
-  readonly #servers = new Map<number, Server>();
+  readonly #servers = new Map<number, { server: Server; listening: Promise<void> }>();
   readonly #sockets = new Set<Socket>();
 
-  /** Server 1 gets `firstPort`, server 2 the next port, and so on. */
+  /** Server 1 gets `firstPort`, server 2 the next port, and so on. With 0, each gets any free port. */
   constructor(firstPort: number, room: RoomServers) {
     this.#firstPort = firstPort;
     this.#room = room;
@@ -35,21 +35,23 @@ export class ClientPorts {
    * @throws Error with a message for the user if the port is in use
    */
   async open(sid: number): Promise<string> {
-    const port = this.#firstPort + sid - 1;
+    const port = this.#firstPort === 0 ? 0 : this.#firstPort + sid - 1;
     if (port > LAST_PORT) throw new Error(`There is no port ${port}. Choose a lower one.`);
-    if (!this.#servers.has(sid)) {
+    let opened = this.#servers.get(sid);
+    if (opened === undefined) {
       const server = this.#newServer(sid);
-      this.#servers.set(sid, server);
-      await listen(server, port).catch((error: unknown) => {
-        this.#servers.delete(sid);
-        throw error;
-      });
+      opened = { server, listening: listen(server, port) };
+      this.#servers.set(sid, opened);
     }
-    return `${HOST}:${port}`;
+    await opened.listening.catch((error: unknown) => {
+      this.#servers.delete(sid);
+      throw error;
+    });
+    return `${HOST}:${port || (opened.server.address() as AddressInfo).port}`;
   }
 
   close(): void {
-    for (const server of this.#servers.values()) server.close();
+    for (const { server } of this.#servers.values()) server.close();
     for (const socket of this.#sockets) socket.destroy();
   }
 

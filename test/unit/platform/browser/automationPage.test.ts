@@ -13,6 +13,7 @@ import { EventSubscriptions } from '../../../../src/room/session/eventSubscripti
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { ZooKeeper as NodeZooKeeper } from '../../../../src/platform/node/client.ts';
 import { TabEnsemble } from '../../../../src/testing/playwright/tabEnsemble.ts';
+import { TabFaults } from '../../../../src/testing/playwright/tabFaults.ts';
 import { SERVER_TOPICS, Simulation } from '../../../../src/platform/sim/simWorld.ts';
 import { Ensemble } from '../../../../src/testing/ensemble.ts';
 import { epoch, sid, zxid } from '../../../../src/core/wire/ids.ts';
@@ -175,7 +176,9 @@ describe('the page on the API', () => {
     const ensemble = declared(section('## `tabkeeper/testing`'));
     expect(ensemble.sort()).toEqual(membersOf(Ensemble).sort());
     const tabs = declared(section('## `tabkeeper/playwright`'));
-    expect(tabs.sort()).toEqual(['open', 'url', ...membersOf(TabEnsemble)].sort());
+    expect(tabs.sort()).toEqual(
+      ['open', 'url', ...membersOf(TabEnsemble), ...membersOf(TabFaults)].sort(),
+    );
   });
 
   test('names every export and every option', () => {
@@ -186,7 +189,11 @@ describe('the page on the API', () => {
       'testing/ensemble.ts',
     ];
     const exported = [...entries, 'testing/playwright/fixtures.ts'].flatMap(exportsOf);
-    const apart = ['client/clientOptions.ts', 'client/createOptions.ts'];
+    const apart = [
+      'client/clientOptions.ts',
+      'client/createOptions.ts',
+      'testing/playwright/tabOptions.ts',
+    ];
     const options = [...entries, ...apart, 'testing/ensembleOptions.ts'].flatMap(optionsOf);
     expect(exported).toEqual(expect.arrayContaining(['Op', 'Stat', 'connectToTab', 'Ensemble']));
     expect(options).toEqual(expect.arrayContaining(['sessionTimeoutMs', 'ttlMs', 'dataDir']));

@@ -1,0 +1,151 @@
+/** What a room's tabs report at one moment, and what follows from it: who can reach whom, and who leads. Pure. */
+
+import { majorityOf } from '../../events/membership.ts';
+import type {
+  AutomationFault,
+  AutomationMember,
+  AutomationStatus,
+} from '../../platform/browser/automationContract.ts';
+
+export interface TabState extends AutomationStatus {
+  readonly members: readonly AutomationMember[];
+}
+
+/** A tab that cannot report. Only `closed` and `frozen` ones are not expected to. */
+export interface SilentTab {
+  readonly sid: number | null;
+  readonly why: 'closed' | 'frozen' | 'without a seat' | 'not answering';
+}
+
+export interface RoomState {
+  readonly tabs: readonly TabState[];
+  readonly silent: readonly SilentTab[];
+  readonly faults: readonly AutomationFault[];
+}
+
+export interface Quorum {
+  readonly leader: number;
+  /** The tabs that no fault keeps from the leader, including its own. */
+  readonly tabs: readonly TabState[];
+  /** Whether all of them serve under it. */
+  readonly isSettled: boolean;
+  /** Whether it depends on members that are not tabs of the ensemble, and that may have gone unnoticed. */
+  readonly needsOthers: boolean;
+}
+
+const stopsServer = ({ part }: AutomationFault): boolean => part === 'life' || part === 'sleep';
+
+const separates = (fault: AutomationFault, one: number, other: number): boolean =>
+  [
+    [one, other],
+    [other, one],
+  ].some(
+    ([to, from]) =>
+      fault.server === to &&
+      (stopsServer(fault) || (fault.state === 'held' && fault.part === `from ${from}`)),
+  );
+
+function canReach({ tabs, silent, faults }: RoomState, one: number, other: number): boolean {
+  const isEnd = (sid: number | null): boolean => sid === one || sid === other;
+  return (
+    !faults.some((fault) => separates(fault, one, other)) &&
+    !tabs.some(({ sid, stopped }) => isEnd(sid) && stopped !== null) &&
+    !silent.some(({ sid, why }) => isEnd(sid) && why === 'frozen')
+  );
+}
+
+/** Whether every tab that can be expected to report has done so. */
+export const isComplete = ({ silent }: RoomState): boolean =>
+  silent.every(({ why }) => why === 'closed' || why === 'frozen');
+
+/** The serving leader and its tabs. As in Node, a leader that has lost its quorum does not count, even before it notices. */
+export function findQuorum(room: RoomState): Quorum | null {
+  const own = room.tabs.map(({ sid }) => sid);
+  const newestFirst = room.tabs.toSorted((one, other) => other.epoch - one.epoch);
+  for (const { sid, serving, leader, epoch, servers, members } of newestFirst) {
+    // If the leader is one of the tabs, only its own report counts.
+    if (!serving || leader === null || (own.includes(leader) && sid !== leader)) continue;
+    const here = members.filter(({ presence }) => presence === 'here').map((member) => member.sid);
+    const reached = [...own, ...here].filter((other) => canReach(room, leader, other));
+    const isQuorum = (sids: readonly number[]): boolean =>
+      sids.includes(leader) &&
+      servers.filter((voter) => sids.includes(voter)).length >= majorityOf(servers.length);
+    if (!reached.includes(sid) || !isQuorum(reached)) continue;
+    const tabs = room.tabs.filter((tab) => reached.includes(tab.sid));
+    const agrees = (tab: TabState): boolean =>
+      tab.serving &&
+      tab.leader === leader &&
+      tab.epoch === epoch &&
+      (tab.sid === leader) === (tab.state === 'LEADING');
+    const needsOthers = !isQuorum(tabs.map((tab) => tab.sid));
+    return { leader, tabs, isSettled: isComplete(room) && tabs.every(agrees), needsOthers };
+  }
+  return null;
+}
+
+/** Whether a fault with a duration of its own keeps a tab from the leader. */
+export const hasTimedOutage = ({ tabs, faults }: RoomState, { leader }: Quorum): boolean =>
+  faults.some((fault) => fault.isTimed && tabs.some(({ sid }) => separates(fault, leader, sid)));
+
+/** Whether the tabs agree on the voters, and know each other's roles. */
+export const agreesOnVoters = ({ tabs }: Quorum): boolean =>
+  tabs.every(
+    ({ sid, servers, state }) =>
+      servers.join() === tabs[0]?.servers.join() &&
+      (servers.includes(sid) ? state !== 'OBSERVING' : state !== 'LEADING') &&
+      tabs.every(({ members }) => members.some((one) => one.sid === sid && one.state === state)),
+  );
+
+/** Describes the links between the tabs that do not use this transport, such as `1 to 2: broadcast`. */
+export const findOtherLinks = (tabs: readonly TabState[], transport: string): readonly string[] =>
+  tabs.flatMap(({ sid, servers, leader, members }) =>
+    tabs.flatMap(({ sid: other }) => {
+      const link = members.find((member) => member.sid === other)?.link;
+      const ends = [sid, other];
+      const isNeeded =
+        ends.every((end) => servers.includes(end)) || ends.some((end) => end === leader);
+      if (other === sid || (link?.state !== 'up' && !isNeeded)) return [];
+      const via = link?.relayed === true ? 'relay' : (link?.via ?? 'not connected');
+      return via === transport ? [] : [`${sid} to ${other}: ${via}`];
+    }),
+  );
+
+export const ROLES = ['leader', 'follower', 'observer', 'looking', 'frozen', 'down'] as const;
+/** `looking` is a running server that does not serve. */
+export type ServerRole = (typeof ROLES)[number];
+
+const ROLE_BY_STATE = {
+  LEADING: 'leader',
+  FOLLOWING: 'follower',
+  OBSERVING: 'observer',
+  LOOKING: 'looking',
+} as const;
+
+/** Returns null if the role is not known. */
+export function roleOf({ tabs, silent, faults }: RoomState, server: number): ServerRole | null {
+  const tab = tabs.find(({ sid }) => sid === server);
+  if (tab === undefined) {
+    const why = silent.find(({ sid }) => sid === server)?.why;
+    return why === 'closed' ? 'down' : why === 'frozen' ? why : null;
+  }
+  const stop = faults.find((fault) => fault.server === server && stopsServer(fault));
+  if (stop?.part === 'sleep') return 'frozen';
+  if (stop !== undefined || tab.stopped !== null) return 'down';
+  return tab.serving ? ROLE_BY_STATE[tab.state] : 'looking';
+}
+
+export const describeFault = ({ server, text }: AutomationFault): string =>
+  `server ${server} ${text}`;
+
+export function describeRoom(room: RoomState): string {
+  const servers = [
+    ...room.tabs.map(({ sid, epoch, zxid, stopped }) => {
+      const reason = stopped === null ? '' : ` (${stopped})`;
+      return `server ${sid}: ${roleOf(room, sid)}, epoch ${epoch}, zxid ${zxid}${reason}`;
+    }),
+    ...room.silent.map(({ sid, why }) => `server ${sid ?? '?'}: its tab is ${why}`),
+  ].sort((one, other) => one.localeCompare(other, 'en', { numeric: true }));
+  const list = (lines: readonly string[]): string =>
+    lines.map((line) => `\n  ${line}`).join('') || ' none';
+  return `Servers:${list(servers)}\nFaults in force:${list(room.faults.map(describeFault))}`;
+}

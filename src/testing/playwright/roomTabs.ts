@@ -1,0 +1,166 @@
+/** The tabs of a test's room: opens them in the right browser context, knows their servers, and reads their state. */
+
+import type { BrowserContext, Page } from '@playwright/test';
+import type { AutomationFault } from '../../platform/browser/automationContract.ts';
+import { FaultExpiry } from './faultExpiry.ts';
+import { isFrozen } from './frozenTab.ts';
+import { reportWarning } from './report.ts';
+import { isComplete, type RoomState, type SilentTab, type TabState } from './roomState.ts';
+import { isPage, type ServerRef, wrongArgument } from './tabOptions.ts';
+import { openTab, seated } from './tabs.ts';
+import { within } from './waiting.ts';
+
+const ANSWER_TIMEOUT_MS = 5_000;
+
+type Report = TabState & { readonly faults: readonly AutomationFault[] };
+
+/** The room of each `TabEnsemble` and of each of its tabs, for the matchers and the fixtures. */
+export const roomsByOwner = new WeakMap<object, RoomTabs>();
+
+export class RoomTabs {
+  readonly #url: string;
+  readonly #contextForNewServer: () => Promise<BrowserContext>;
+  readonly #open = new Set<Page>();
+  /** Includes closed tabs. Oldest first. */
+  readonly #sids = new Map<Page, number>();
+  readonly #expiry = new FaultExpiry(() => void this.read(), reportWarning);
+  /** The servers that are not expected back. */
+  readonly removed = new Set<number>();
+
+  constructor(url: string, contextForNewServer: () => Promise<BrowserContext>) {
+    this.#url = url;
+    this.#contextForNewServer = contextForNewServer;
+  }
+
+  get open(): readonly Page[] {
+    return [...this.#open];
+  }
+
+  /** Every server that has or had a tab. */
+  get sids(): readonly number[] {
+    return [...new Set(this.#sids.values())].sort((one, other) => one - other);
+  }
+
+  /** The servers whose tab has closed or crashed. */
+  get away(): readonly number[] {
+    return this.sids.filter((sid) => this.find(sid) === undefined && !this.removed.has(sid));
+  }
+
+  /** Opens a tab with this ending of the link, in the context that has the data of server `like`, if any. */
+  async add(ending = '', like?: number): Promise<Page> {
+    const [former] = [...this.#sids].findLast(([, sid]) => sid === like) ?? [];
+    const context = former?.context() ?? (await this.#contextForNewServer());
+    const tab = await openTab(context, this.#url + ending);
+    this.#open.add(tab);
+    roomsByOwner.set(tab, this);
+    const gone = (): void => void this.#open.delete(tab);
+    tab.on('close', gone);
+    tab.on('crash', gone);
+    return tab;
+  }
+
+  /** Like {@link add}, and waits for the tab's seat. */
+  async addSeated(ending?: string, like?: number): Promise<Page> {
+    const tab = await this.add(ending, like);
+    const sid = await seated(tab);
+    this.#sids.set(tab, sid);
+    this.removed.delete(sid);
+    return tab;
+  }
+
+  /** Any id is accepted, since the room may have members that the test has opened itself. */
+  id(server: ServerRef): number {
+    const sid = isPage(server) ? this.#sids.get(server) : server;
+    if (sid !== undefined && Number.isInteger(sid) && sid > 0) return sid;
+    throw this.#wrongServer(server);
+  }
+
+  /** Like {@link id}, and also accepts a tab of the room that the test has opened itself. */
+  async resolve(server: ServerRef): Promise<number> {
+    const roomOf = (url: string): string | undefined => /#room=[^&]+/.exec(url)?.[0];
+    const isOther =
+      isPage(server) && !this.#sids.has(server) && roomOf(server.url()) === roomOf(this.#url);
+    return isOther ? seated(server) : this.id(server);
+  }
+
+  /** The id of a server that has or had one of these tabs. */
+  ownId(server: ServerRef): number {
+    const sid = this.id(server);
+    if (!this.sids.includes(sid)) throw this.#wrongServer(server);
+    return sid;
+  }
+
+  find(sid: number): Page | undefined {
+    return this.open.find((tab) => this.#sids.get(tab) === sid);
+  }
+
+  tab(server: ServerRef): Page {
+    const sid = this.ownId(server);
+    const tab = this.find(sid);
+    if (tab === undefined)
+      throw new Error(`the tab of server ${sid} is closed; restart(${sid}) opens it`);
+    return tab;
+  }
+
+  async read(): Promise<RoomState> {
+    const askedMs = Date.now();
+    const answers = await Promise.all(this.open.map((tab) => this.#ask(tab)));
+    const tabs = answers.filter((answer) => 'faults' in answer);
+    const closed = this.sids.filter((sid) => this.find(sid) === undefined);
+    const silent = [
+      ...answers.filter((answer) => 'why' in answer),
+      ...closed.map((sid) => ({ sid, why: 'closed' }) as const),
+    ];
+    // A tab knows its own faults first. For other members, any tab's copy will do.
+    const faults = tabs.flatMap((tab) =>
+      tab.faults.filter(
+        ({ server }) => tab === (tabs.find(({ sid }) => sid === server) ?? tabs[0]),
+      ),
+    );
+    const room = { tabs, silent, faults };
+    if (isComplete(room)) this.#expiry.update(faults, askedMs);
+    return room;
+  }
+
+  /** The servers that are in the room, including other members. */
+  async present(): Promise<readonly number[]> {
+    const { tabs } = await this.read();
+    const others = (tabs[0]?.members ?? []).filter(
+      ({ sid, presence }) => presence === 'here' && !this.sids.includes(sid),
+    );
+    return [...tabs, ...others].map(({ sid }) => sid);
+  }
+
+  async close(): Promise<void> {
+    this.#expiry.stop();
+    await Promise.all(
+      [...new Set([...this.#open, ...this.#sids.keys()])].map((tab) => tab.close()),
+    );
+  }
+
+  async #ask(tab: Page): Promise<Report | SilentTab> {
+    const sid = this.#sids.get(tab) ?? null;
+    if (isFrozen(tab)) return { sid, why: 'frozen' };
+    const report = await within(ANSWER_TIMEOUT_MS, tab.evaluate(reportInPage));
+    if (report instanceof Error) return { sid, why: 'not answering' };
+    if (report === null) return { sid, why: 'without a seat' };
+    this.#sids.set(tab, report.sid);
+    return report;
+  }
+
+  #wrongServer(server: unknown): Error {
+    return wrongArgument(
+      'a server',
+      `an id (${this.sids.join(', ')}) or a tab of this ensemble`,
+      server,
+    );
+  }
+}
+
+async function reportInPage(): Promise<Report | null> {
+  const { tabkeeper } = globalThis;
+  if (tabkeeper === undefined) return null;
+  // `tabkeeperApp` may be an earlier release, which does not list its faults.
+  const faults = Object.hasOwn(tabkeeper, 'faults') ? await tabkeeper.faults() : [];
+  return { ...tabkeeper.status(), members: tabkeeper.members(), faults };
+}

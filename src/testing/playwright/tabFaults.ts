@@ -1,0 +1,107 @@
+/** The methods of `TabEnsemble` that stand for one line of the fault language each. */
+
+import { checkOneOf, checkOptionNames, type ServerRef, wrongArgument } from './tabOptions.ts';
+
+export abstract class TabFaults {
+  readonly #idOf: (server: ServerRef) => Promise<number>;
+
+  protected constructor(idOf: (server: ServerRef) => Promise<number>) {
+    this.#idOf = idOf;
+  }
+
+  abstract fault(line: string, durationMs?: number): Promise<void>;
+
+  /** Kills the server but not its tab, like `kill -9`. It restarts when the fault ends. */
+  async kill(server: ServerRef): Promise<void> {
+    await this.fault(`crash ${await this.#idOf(server)}`);
+  }
+
+  /** Shuts the server down cleanly. It restarts when the fault ends. */
+  async stop(server: ServerRef): Promise<void> {
+    await this.fault(`stop ${await this.#idOf(server)}`);
+  }
+
+  /** Cuts the server's power: it goes silent and loses unflushed data. It restarts when the fault ends. */
+  async powerOff(server: ServerRef): Promise<void> {
+    await this.fault(`powerOff ${await this.#idOf(server)}`);
+  }
+
+  /** Kills the server and empties its disk. It restarts when the fault ends. */
+  async wipe(server: ServerRef): Promise<void> {
+    await this.fault(`wipe ${await this.#idOf(server)}`);
+  }
+
+  /** Pauses the server. Its page keeps running. */
+  async freeze(server: ServerRef): Promise<void> {
+    await this.fault(`freeze ${await this.#idOf(server)}`);
+  }
+
+  async thaw(server: ServerRef): Promise<void> {
+    await this.fault(`thaw ${await this.#idOf(server)}`);
+  }
+
+  async disk(server: ServerRef, state: 'slow' | 'full' | 'normal'): Promise<void> {
+    await this.fault(`disk ${await this.#idOf(server)} ${state}`);
+  }
+
+  /** Sets the server's wall clock forwards or back. Its timeouts do not depend on it. */
+  async clock(server: ServerRef, jumpMs: number): Promise<void> {
+    await this.fault(
+      `clock ${await this.#idOf(server)} ${jumpMs < 0 ? '' : '+'}${Math.round(jumpMs)}`,
+    );
+  }
+
+  /** Holds the messages between two servers until {@link release}. Applies to both directions unless `oneWay` is set. */
+  async hold(from: ServerRef, to: ServerRef, options: Direction = {}): Promise<void> {
+    await this.fault(`hold ${await this.#way(from, to, options)}`);
+  }
+
+  async release(from: ServerRef, to: ServerRef, options: Direction = {}): Promise<void> {
+    await this.fault(`release ${await this.#way(from, to, options)}`);
+  }
+
+  async slow(
+    from: ServerRef,
+    to: ServerRef,
+    latencyMs: number,
+    options: Direction = {},
+  ): Promise<void> {
+    await this.fault(`slow ${await this.#way(from, to, options)} ${latencyMs}`);
+  }
+
+  /** Breaks the connections between two servers. They may reconnect at once. */
+  async break(one: ServerRef, other: ServerRef): Promise<void> {
+    await this.fault(`break ${await this.#way(one, other, {})}`);
+  }
+
+  /** Expires a session as if it had timed out. `session` is its id, such as `client.sessionId`. */
+  async expire(session: string | bigint): Promise<void> {
+    await this.fault(`expire ${formatSession(session)}`);
+  }
+
+  /** Disconnects the session's client, and keeps it from reconnecting until the fault ends. */
+  async cut(session: string | bigint): Promise<void> {
+    await this.fault(`cut ${formatSession(session)}`);
+  }
+
+  /** Ends all faults. */
+  heal(): Promise<void> {
+    return this.fault('heal');
+  }
+
+  async #way(from: ServerRef, to: ServerRef, options: Direction): Promise<string> {
+    checkOptionNames(options, ['oneWay']);
+    const { oneWay = false } = options;
+    checkOneOf('oneWay', [true, false], oneWay);
+    return `${await this.#idOf(from)}${oneWay ? ' >' : ''} ${await this.#idOf(to)}`;
+  }
+}
+
+interface Direction {
+  readonly oneWay?: boolean | undefined;
+}
+
+function formatSession(session: unknown): string {
+  if (typeof session === 'string' || typeof session === 'bigint') return String(session);
+  throw wrongArgument('a session', 'its id, such as client.sessionId', session);
+}

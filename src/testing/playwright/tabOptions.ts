@@ -1,0 +1,94 @@
+/** The options of a room of tabs, and the checks of arguments that a test can get wrong. */
+
+import { inspect } from 'node:util';
+import type { Page } from '@playwright/test';
+import { VOTER_COUNTS, type VoterCount } from '../../room/membership/roomLink.ts';
+import { OBSERVER_SEAT_COUNT } from '../../room/membership/seats.ts';
+
+/** A server, by its id or its tab. */
+export type ServerRef = number | Page;
+
+export interface TabEnsembleOptions {
+  /** The number of voters (default 3). */
+  readonly servers?: VoterCount;
+  /** The number of additional observers (default 0). */
+  readonly observers?: number;
+  /** Requires this transport between the servers. The default, `auto`, waits for WebRTC and warns if a link falls back. */
+  readonly transport?: 'auto' | 'webrtc' | 'relay';
+  /** Gives each server a browser context of its own, like a separate machine (default: only with `relay`). */
+  readonly separateContexts?: boolean;
+  /** With false, faults last until they are healed or the test ends. By default they end after a minute. */
+  readonly autoHeal?: boolean;
+}
+
+export interface OpenEnsembleOptions extends TabEnsembleOptions {
+  /** Keeps the room and its data for the file's next tests that ask for the same options (default false). */
+  readonly shared?: boolean;
+}
+
+export const isPage = (value: unknown): value is Page =>
+  typeof value === 'object' && value !== null && 'mainFrame' in value;
+
+export function wrongArgument(name: string, accepted: string, value: unknown): TypeError {
+  const found =
+    value instanceof Promise ? 'a promise (is an await missing?)' : inspect(value, { depth: -1 });
+  return new TypeError(`${name} must be ${accepted}, not ${found}`);
+}
+
+export function checkTab(tab: unknown): void {
+  // A frame can run a server too.
+  if (typeof tab === 'object' && tab !== null && 'evaluate' in tab) return;
+  throw wrongArgument('the tab', 'a Page, such as ensemble.tab(2)', tab);
+}
+
+export function checkOneOf(name: string, accepted: readonly unknown[], value: unknown): void {
+  if (!accepted.includes(value)) throw wrongArgument(name, `one of ${accepted.join(', ')}`, value);
+}
+
+export function checkOptionNames(options: unknown, names: readonly string[]): void {
+  if (typeof options !== 'object' || options === null) {
+    throw wrongArgument('the options', `an object with ${names.join(', ')}`, options);
+  }
+  for (const name of Object.keys(options)) checkOneOf('an option', names, name);
+}
+
+/** Checks the options, and adds their defaults. */
+export function resolveOptions(
+  given: VoterCount | OpenEnsembleOptions = {},
+): Required<OpenEnsembleOptions> {
+  const options = typeof given === 'object' ? given : { servers: given };
+  checkOptionNames(options, [
+    'servers',
+    'observers',
+    'transport',
+    'separateContexts',
+    'autoHeal',
+    'shared',
+  ]);
+  const {
+    servers = 3,
+    observers = 0,
+    transport = 'auto',
+    autoHeal = true,
+    shared = false,
+  } = options;
+  const { separateContexts = transport === 'relay' } = options;
+  checkVoterCount(servers);
+  checkOneOf('transport', ['auto', 'webrtc', 'relay'], transport);
+  const flags = { separateContexts, autoHeal, shared };
+  for (const [name, value] of Object.entries(flags)) checkOneOf(name, [true, false], value);
+  if (!Number.isInteger(observers) || observers < 0 || observers > OBSERVER_SEAT_COUNT) {
+    throw wrongArgument('observers', `a whole number from 0 to ${OBSERVER_SEAT_COUNT}`, observers);
+  }
+  if (transport === 'relay' && !separateContexts) {
+    throw new TypeError(
+      'the relay needs separateContexts, because tabs of one browser never use it',
+    );
+  }
+  return { servers, observers, transport, ...flags };
+}
+
+export function checkVoterCount(servers: VoterCount): void {
+  if (VOTER_COUNTS.includes(servers)) return;
+  throw new Error(`a room has ${VOTER_COUNTS.join(', ')} voting servers, not ${inspect(servers)}`);
+}

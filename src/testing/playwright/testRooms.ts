@@ -1,0 +1,67 @@
+/** The rooms of a Playwright worker: keeps the shared ones from test to test, and reports on and closes the others. */
+
+import type { BrowserContext, TestInfo } from '@playwright/test';
+import { newContextLike } from './contexts.ts';
+import { attachFilms, type TestStep } from './failedTest.ts';
+import { describeRoom } from './roomState.ts';
+import { roomsByOwner } from './roomTabs.ts';
+import { ensemblesByContext, TabEnsemble } from './tabEnsemble.ts';
+import type { TabEnsembleOptions } from './tabOptions.ts';
+
+const ensemblesOf = (context: BrowserContext): readonly TabEnsemble[] =>
+  ensemblesByContext.get(context) ?? [];
+
+export class TestRooms {
+  /** The context of each shared room, by the room's options. */
+  readonly #shared = new Map<string, BrowserContext>();
+  /** Those that the current test has asked for. */
+  readonly #used = new Set<BrowserContext>();
+  #file = '';
+
+  async beforeTest({ file }: TestInfo): Promise<void> {
+    if (file !== this.#file) await this.closeShared();
+    this.#file = file;
+    this.#used.clear();
+  }
+
+  async openShared(
+    model: BrowserContext,
+    appUrl: string,
+    options: TabEnsembleOptions,
+  ): Promise<TabEnsemble> {
+    const key = JSON.stringify(options);
+    const context = this.#shared.get(key) ?? (await newContextLike(model));
+    this.#shared.set(key, context);
+    this.#used.add(context);
+    return ensemblesOf(context)[0] ?? TabEnsemble.open(context, appUrl, options);
+  }
+
+  async afterTest(
+    context: BrowserContext,
+    steps: readonly TestStep[],
+    testInfo: TestInfo,
+  ): Promise<void> {
+    const ensembles = [context, ...this.#used].flatMap(ensemblesOf);
+    const hasFailed = testInfo.status !== testInfo.expectedStatus;
+    for (const ensemble of ensembles) {
+      // This also reports a fault that has only just run out.
+      const room = await roomsByOwner.get(ensemble)?.read();
+      if (!hasFailed || room === undefined) continue;
+      // Reporters cut a text attachment short, so the state is printed instead.
+      console.log(`The ensemble when "${testInfo.title}" failed:\n${describeRoom(room)}`);
+    }
+    const pages = new Set([...context.pages(), ...ensembles.flatMap(({ tabs }) => tabs)]);
+    await attachFilms([...pages], steps, testInfo);
+    for (const ensemble of ensemblesOf(context)) await ensemble.close();
+    if (hasFailed) await this.closeShared();
+    else for (const ensemble of [...this.#used].flatMap(ensemblesOf)) await ensemble.reset();
+  }
+
+  async closeShared(): Promise<void> {
+    for (const context of this.#shared.values()) {
+      for (const ensemble of ensemblesOf(context)) await ensemble.close();
+      await context.close();
+    }
+    this.#shared.clear();
+  }
+}

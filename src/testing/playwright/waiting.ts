@@ -1,0 +1,120 @@
+/** Waits for a state of a room of tabs, and describes the room if it does not come. */
+
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Page } from '@playwright/test';
+import { errorMessage } from '../../core/base/errors.ts';
+import { reportWarning } from './report.ts';
+import {
+  describeRoom,
+  findOtherLinks,
+  findQuorum,
+  type Quorum,
+  roleOf,
+  type RoomState,
+} from './roomState.ts';
+import { PATIENCE_MS } from './tabs.ts';
+
+/** Every poll is an entry in Playwright's trace, so a long wait polls less often. */
+const FIRST_POLL_MS = 25;
+const LAST_POLL_MS = 250;
+const CONFIRM_TIMEOUT_MS = 5_000;
+/** How long serving tabs get to connect over WebRTC before a fallback is accepted. */
+const WEBRTC_WAIT_PER_TAB_MS = 2_000;
+
+interface Tabs {
+  readonly open: readonly Page[];
+  read(): Promise<RoomState>;
+  tab(sid: number): Page;
+}
+
+/** Resolves with the result, or with the error if `work` fails or takes too long, as calls to a tab under a fault do. */
+export async function within<T>(timeoutMs: number, work: Promise<T>): Promise<T | Error> {
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<Error>((resolve) => {
+    timer = setTimeout(() => resolve(new Error('no answer in time')), timeoutMs);
+  });
+  try {
+    return await Promise.race([work, late]);
+  } catch (error) {
+    return new Error(errorMessage(error));
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** Yields the room's state until the time is up, and at least once. */
+export async function* poll(tabs: Tabs, timeoutMs: number): AsyncGenerator<RoomState> {
+  const endMs = performance.now() + timeoutMs;
+  for (let pauseMs = FIRST_POLL_MS; ; pauseMs = Math.min(1.1 * pauseMs, LAST_POLL_MS)) {
+    yield await tabs.read();
+    if (performance.now() >= endMs) return;
+    await pause(pauseMs);
+  }
+}
+
+/** Waits until the tabs that can reach a leader serve under it, and `isReady` agrees. */
+export async function waitForQuorum(
+  tabs: Tabs,
+  what: string,
+  isReady: (quorum: Quorum, room: RoomState) => boolean = () => true,
+): Promise<Quorum> {
+  for await (const room of poll(tabs, PATIENCE_MS)) {
+    const quorum = findQuorum(room);
+    if (quorum !== null && isReady(quorum, room) && (await isServing(tabs, quorum))) return quorum;
+  }
+  throw await timeoutError(tabs, what);
+}
+
+export const timeoutError = async (tabs: Tabs, what: string): Promise<Error> =>
+  new Error(
+    `Timed out after ${PATIENCE_MS} ms while waiting for ${what}.\n\n${describeRoom(await tabs.read())}`,
+  );
+
+/**
+ * Tabs take a moment to notice that a member has gone. A quorum that depends on other members therefore has to commit a
+ * transaction, which changes nothing.
+ */
+export async function isServing(tabs: Tabs, quorum: Quorum): Promise<boolean> {
+  if (!quorum.isSettled || !quorum.needsOthers) return quorum.isSettled;
+  const commits = quorum.tabs.map(async ({ sid }) =>
+    tabs.tab(sid).evaluate(async () => {
+      await globalThis.tabkeeper?.client.transaction().check('/zookeeper', -1).commit();
+    }),
+  );
+  if ((await within(CONFIRM_TIMEOUT_MS, Promise.any(commits))) instanceof Error) return false;
+  const after = findQuorum(await tabs.read());
+  return after?.leader === quorum.leader && after.isSettled;
+}
+
+/**
+ * Waits until the servers that this fault ends are down, so that a restart cannot overtake it. It reads the room after any
+ * fault, which starts the watch for its expiry.
+ */
+export async function waitForEffect(tabs: Tabs, line: string): Promise<void> {
+  const [verb, ...words] = line.trim().split(/\s+/);
+  const ended = verb === 'crash' || verb === 'stop' ? words.map(Number) : [];
+  for await (const room of poll(tabs, PATIENCE_MS)) {
+    const isEnding = room.tabs.some(
+      ({ sid, stopped }) => ended.includes(sid) && stopped === null && roleOf(room, sid) === 'down',
+    );
+    if (!isEnding) return;
+  }
+  throw await timeoutError(tabs, `"${line}" to take effect`);
+}
+
+export async function waitForTransport(
+  tabs: Tabs,
+  transport: 'auto' | 'webrtc' | 'relay',
+): Promise<void> {
+  const isRequired = transport !== 'auto';
+  const timeoutMs = isRequired ? PATIENCE_MS : WEBRTC_WAIT_PER_TAB_MS * tabs.open.length;
+  let others: readonly string[] = [];
+  for await (const room of poll(tabs, timeoutMs)) {
+    others = findOtherLinks((findQuorum(room) ?? room).tabs, isRequired ? transport : 'webrtc');
+    if (others.length === 0) return;
+  }
+  if (isRequired) throw await timeoutError(tabs, `links over ${transport} (${others.join(', ')})`);
+  reportWarning(
+    `WebRTC did not connect within ${timeoutMs} ms, so the test goes on with a fallback (${others.join(', ')}). To require WebRTC, use openEnsemble({ transport: 'webrtc' }).`,
+  );
+}
