@@ -22,6 +22,6 @@ export function reportStep<T>(title: string, body: () => Promise<T>): Promise<T>
 }
 
 export function reportWarning(description: string): void {
-  console.warn(`Tabkeeper: ${description}`);
+  process.stderr.write(`Tabkeeper: ${description}\n`);
   findTestInfo()?.annotations.push({ type: 'warning', description });
 }

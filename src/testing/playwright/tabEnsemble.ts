@@ -59,7 +59,11 @@ export class TabEnsemble extends TabFaults {
     const ensemble = new TabEnsemble(context, appUrl + newLink(servers), resolved);
     const room = ensemble.#room;
     await reportStep(`Open an ensemble of ${servers + observers}`, async () => {
-      for (const sid of voterSids(servers)) await room.add(separateContexts ? `&sid=${sid}` : '');
+      for (const sid of voterSids(servers)) {
+        const tab = await room.add(separateContexts ? `&sid=${sid}` : '');
+        // The first browser starts the room's history, and the others join it.
+        if (separateContexts && sid === 1) await seated(tab);
+      }
       await waitForQuorum(room, 'a quorum');
       for (let count = 0; count < observers; count++) await room.addSeated('&observer');
       await waitForTransport(room, transport);
@@ -142,7 +146,7 @@ export class TabEnsemble extends TabFaults {
 
   /** Closes the leader's tab as a person would. Returns its sid. */
   async closeLeader(): Promise<number> {
-    return this.closeTab(await this.leader());
+    return await this.closeTab(await this.leader());
   }
 
   /** Closes the server's tab as a person would. Returns its sid. */
@@ -152,7 +156,7 @@ export class TabEnsemble extends TabFaults {
 
   /** Crashes a tab's renderer (default: the leader's), so the other tabs get no notice. Returns its sid. Chromium only. */
   async crash(server?: ServerRef): Promise<number> {
-    return this.#endTab('Crash', server ?? (await this.leader()), crash);
+    return await this.#endTab('Crash', server ?? (await this.leader()), crash);
   }
 
   /**

@@ -48,7 +48,9 @@ export class TestRooms {
       const room = await roomsByOwner.get(ensemble)?.read();
       if (!hasFailed || room === undefined) continue;
       // Reporters cut a text attachment short, so the state is printed instead.
-      console.log(`The ensemble when "${testInfo.title}" failed:\n${describeRoom(room)}`);
+      process.stdout.write(
+        `The ensemble when "${testInfo.title}" failed:\n${describeRoom(room)}\n`,
+      );
     }
     const pages = new Set([...context.pages(), ...ensembles.flatMap(({ tabs }) => tabs)]);
     await attachFilms([...pages], steps, testInfo);
