@@ -104,11 +104,12 @@ export class EntryReader {
 
   /**
    * Events from one source arrive in order. Seats are a separate source, because a view reports the current seats
-   * before it receives past events.
+   * before it receives past events. So is a tab's news of each other tab, which `backdateDepartures` may move.
    */
   #sourceOf({ sid, event }: ProbeRecord): string {
+    const isNews = event.type === 'presence' && event.byHand === undefined && sid !== 0n;
+    if (isNews || event.type === 'seat') return `${sid} ${event.type} ${event.peer}`;
     if (this.#isLab) return 'lab';
-    if (event.type === 'seat') return `${sid} seats`;
     return `${sid} ${event.topic === 'room' ? 'room' : 'server'}`;
   }
 

@@ -7,6 +7,7 @@ import type { RuleId } from '../core/base/ruleSwitches.ts';
 import type { ProbeRecord } from '../core/ports/probe.ts';
 import type { Sid, Zxid } from '../core/wire/ids.ts';
 import { type Entry, MIN_EVENT_GAP_MS } from './causalOrder.ts';
+import { backdateDepartures, isDeparture, MAX_NEWS_DELAY_MS } from './departures.ts';
 import { EnsemblePicture } from './ensemblePicture.ts';
 import { EntryReader } from './entryReader.ts';
 import type { Membership } from './membership.ts';
@@ -68,6 +69,8 @@ export class Timeline {
   readonly #tracks: TimelineTracks;
   #pending: Entry[] = [];
   #version = 0;
+  /** When a tab last reported that a server had left. */
+  #departureMs = -Infinity;
 
   constructor({
     self,
@@ -136,6 +139,12 @@ export class Timeline {
   get commits(): readonly Commit[] {
     this.#orderPending();
     return this.#tracks.commits;
+  }
+
+  /** Every stored event, with causes before their effects. */
+  get entries(): readonly Entry[] {
+    this.#orderPending();
+    return this.#tracks.entries;
   }
 
   /** The entries with an explanation. */
@@ -306,9 +315,14 @@ export class Timeline {
     if (this.#pending.length === 0) return;
     const fresh = this.#pending;
     this.#pending = [];
+    for (const { record, source, clockMs } of fresh) {
+      if (this.self === 0 || source === 'lab' || !isDeparture(record.event)) continue;
+      this.#departureMs = Math.max(this.#departureMs, clockMs);
+    }
     if (this.#messages.takeClockChange(this.#tracks.entries.length)) {
       const all = [...this.#tracks.removeFrom(-Infinity), ...fresh];
       this.#messages.updateClocks(all);
+      if (this.#departureMs > -Infinity) backdateDepartures(all, this.#messages.clockMs);
       this.#tracks.append(all);
       return;
     }
@@ -317,7 +331,11 @@ export class Timeline {
       const receivedMs = end === 'sent' && row?.type === 'message' ? row.receivedMs : null;
       fromMs = Math.min(fromMs, clockMs, receivedMs ?? Infinity);
     }
-    this.#tracks.append([...this.#tracks.removeFrom(fromMs), ...fresh]);
+    const mayMoveDeparture = fromMs <= this.#departureMs;
+    if (mayMoveDeparture) fromMs -= MAX_NEWS_DELAY_MS;
+    const entries = [...this.#tracks.removeFrom(fromMs), ...fresh];
+    if (mayMoveDeparture) backdateDepartures(entries, this.#messages.clockMs);
+    this.#tracks.append(entries);
   }
 }
 

@@ -168,7 +168,7 @@ function arrange(
  * A vertex of a polygon with a flat base, clockwise from the top, stretched to the range from -0.5 to 0.5. Even rows
  * need less height than a regular polygon does.
  */
-function vertex(index: number, count: number, hasEvenRows: boolean): Point {
+export function vertex(index: number, count: number, hasEvenRows: boolean): Point {
   if (count <= 2) return { x: count === 1 ? 0 : index - 0.5, y: 0 };
   const angles = Array.from(
     { length: count },

@@ -6,6 +6,7 @@
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import type { HeadlineMessage } from './headlineMessage.ts';
   import { HeadlineState } from './headlineState.svelte.ts';
+  import ReplayOffers from './ReplayOffers.svelte';
 
   interface Props {
     cluster: ClusterState;
@@ -24,12 +25,17 @@
   const {
     cluster,
     faults = [],
-    message = null,
+    message: pageMessage = null,
     why,
     isCompact = false,
     isBrief = false,
   }: Props = $props();
 
+  const { replays } = $derived(cluster);
+  const message: HeadlineMessage | null = $derived(replays.narration ?? pageMessage);
+  const hasOffers = $derived(
+    !isBrief && !isCompact && cluster.scene !== 'logs' && replays.request === null,
+  );
   const headline = new HeadlineState({
     cluster: () => cluster,
     faults: () => faults,
@@ -37,7 +43,11 @@
     isPaced: () => message === null && !isBrief,
   });
   const shown = $derived(message ?? headline.caption);
-  const hasWhy = $derived(message === null ? headline.caption.why !== '' : why !== undefined);
+  const hasWhy = $derived(
+    message === null
+      ? headline.caption.why !== ''
+      : why !== undefined && replays.narration === null,
+  );
 
   let button: HTMLElement | null = $state(null);
   let isOpen = $state(false);
@@ -56,7 +66,7 @@
   });
 </script>
 
-<div class={['headline', { compact: isCompact, brief: isBrief }]}>
+<div class={['headline', { compact: isCompact, brief: isBrief && replays.narration === null }]}>
   <p>
     <span aria-live="polite" aria-atomic="true" data-testid="why-now">
       <strong class={{ error: message?.tone === 'danger' }}>{shown.title}</strong>
@@ -75,6 +85,7 @@
       </button>
     {/if}
   </p>
+  {#if hasOffers}<ReplayOffers {replays} />{/if}
 </div>
 
 {#if isLoaded}
@@ -92,12 +103,15 @@
 
 <style>
   .headline {
+    display: flex;
     flex: none;
+    gap: var(--space-3);
     container-type: inline-size;
     padding: 0.875rem 1.125rem 0;
   }
 
   p {
+    flex: 1;
     /* Room for the longest caption, so that the diagram below does not move. */
     min-height: 2lh;
     font-size: var(--text-lg);

@@ -18,9 +18,14 @@
     label: TxnLabel | null;
     isNew: boolean;
     isHighlighted: boolean;
+    /** Of the cells of one transaction, only one is reached with the Tab key. */
+    isTabStop: boolean;
+    /** Replays the write. */
+    onselect: (() => void) | null;
   }
 
-  const { column, state, count, label, isNew, isHighlighted }: Props = $props();
+  const { column, state, count, label, isNew, isHighlighted, isTabStop, onselect }: Props =
+    $props();
 
   /** The room for a label, in multiples of its font size. */
   const LABEL_WIDTH_EM = 7.7;
@@ -46,10 +51,13 @@
   });
 </script>
 
-<div
+<svelte:element
+  this={onselect === null ? 'div' : 'button'}
   class={['cell', state, { collapsed: isCollapsed, flash: isNew, highlight: isHighlighted }]}
   style:--color={isCollapsed ? null : epochColor(epochOf(rangeOf(column)[0]))}
-  role="img"
+  role={onselect === null ? 'img' : 'button'}
+  tabindex={onselect === null || isTabStop ? null : -1}
+  onclick={onselect}
   aria-label={title}
   {title}
   translate="no"
@@ -58,7 +66,7 @@
   data-state={state}
 >
   {text}
-</div>
+</svelte:element>
 
 <style>
   .cell {
@@ -66,7 +74,13 @@
 
     display: grid;
     place-items: center;
+    width: 100%;
     height: 1.625rem;
+    min-height: 0;
+    padding: 0;
+    background: none;
+    box-shadow: none;
+    transition: none;
     overflow: hidden;
     border: 0.09375rem solid transparent;
     border-radius: 0.375rem;
@@ -75,6 +89,12 @@
     font-weight: 550;
     white-space: nowrap;
     cursor: default;
+  }
+
+  button.cell:hover {
+    outline: 0.125rem solid var(--accent);
+    outline-offset: 0.0625rem;
+    cursor: pointer;
   }
 
   .highlight {

@@ -15,14 +15,16 @@
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import { pageSize } from '../util/pageSize.svelte.ts';
   import LogCell from './LogCell.svelte';
-  import { chooseRows } from './logRows.ts';
+  import { chooseRows, type LogRow } from './logRows.ts';
   import { STATE_TEXTS } from './logText.ts';
 
   interface Props {
     cluster: ClusterState;
+    /** Shows these rows and highlights these transactions, instead of the cluster's moment. */
+    excerpt?: { readonly rows: readonly LogRow[]; readonly zxids: readonly Zxid[] };
   }
 
-  const { cluster }: Props = $props();
+  const { cluster, excerpt }: Props = $props();
 
   /** Column widths, each including the gap after it. */
   const NAME_REM = 4.25;
@@ -35,9 +37,9 @@
 
   let width = $state(0);
 
-  const rows = $derived(chooseRows(cluster.servers, cluster.txnLogs.logs));
+  const rows = $derived(excerpt?.rows ?? chooseRows(cluster.servers, cluster.txnLogs.logs));
   const logs = $derived(rows.flatMap(({ log }) => log ?? []));
-  const highlighted = $derived(cluster.highlight.zxids ?? []);
+  const highlighted = $derived(excerpt?.zxids ?? cluster.highlight.zxids ?? []);
 
   /** The change in flight. It and the proposals after it need both quorums. */
   const change = $derived(cluster.nextVoters?.version ?? null);
@@ -115,7 +117,12 @@
 </script>
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls) -->
-<section class="scroll" tabindex="0" aria-label="Transaction logs" data-testid="logs">
+<section
+  class="scroll"
+  tabindex="0"
+  aria-label="Transaction logs"
+  data-testid={excerpt === undefined ? 'logs' : 'replay-logs'}
+>
   <header bind:clientWidth={width}>
     <h2>Transaction logs</h2>
     {#if isSampled}
@@ -160,7 +167,7 @@
       </tr>
     </thead>
     <tbody>
-      {#each grid as { sid, name, note, isStale, cells } (sid)}
+      {#each grid as { sid, name, note, isStale, cells }, rowIndex (sid)}
         <tr class={{ stale: isStale }} data-testid="log-row" data-sid={sid}>
           <th scope="row" title={note}>{name}</th>
           <!-- Under load every column changes at once, so cells are reused. A new element restarts the flash. -->
@@ -174,6 +181,11 @@
                   label={zxid === null ? null : cluster.timeline.labels.find(zxid, cell.writtenMs)}
                   isNew={isNew(zxid)}
                   isHighlighted={zxid !== null && highlighted.includes(zxid)}
+                  isTabStop={grid.findIndex((row) => row.cells[index]?.cell) === rowIndex}
+                  onselect={zxid === null || excerpt !== undefined || cell.state === 'unknown'
+                    ? null
+                    : () =>
+                        cluster.replays.open({ kind: 'write', zxid, atMs: cluster.playhead.atMs })}
                 />
               {/if}
             </td>

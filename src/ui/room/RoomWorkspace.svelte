@@ -15,6 +15,7 @@
   import type { Hints } from '../hints/hints.svelte.ts';
   import HistoryDialog from '../history/HistoryDialog.svelte';
   import MessagesPanel from '../messages/MessagesPanel.svelte';
+  import { autoplayElections } from '../replay/autoplay.svelte.ts';
   import { pacedDrawing } from '../scheduling/pacedDrawing.ts';
   import { ClusterState } from '../state/clusterState.svelte.ts';
   import { RoomSessions } from '../state/roomSessions.ts';
@@ -96,6 +97,7 @@
     return () => clearTimeout(timer);
   });
   $effect(() => cluster.setVisible(visibilityState === 'visible'));
+  autoplayElections(cluster, () => visibilityState === 'visible');
   $effect(() => speaker?.update(room.status));
   $effect(() => {
     room.isPastShown = !cluster.playhead.isLive;

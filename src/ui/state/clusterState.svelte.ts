@@ -17,6 +17,7 @@ import type { Zxid } from '../../core/wire/ids.ts';
 import { frameBudget } from '../scheduling/frameBudget.ts';
 import { findJoinMs } from './joinTime.ts';
 import { Playhead } from './playhead.svelte.ts';
+import { Replays } from './replays.svelte.ts';
 
 /** A stream of probe events. */
 export interface EventSource {
@@ -60,6 +61,10 @@ export class ClusterState {
   /** Replaced when another run is opened. */
   timeline: Timeline;
   readonly playhead: Playhead;
+  readonly replays: Replays = new Replays({
+    explained: () => (this.version >= 0 ? this.timeline.explained : []),
+    shownMs: () => this.#at((atMs) => atMs),
+  });
   /** Increases when there are new events to draw, a few times a second at most. */
   version = $state(0);
   /** Whether the servers also send proposals, ACKs, commits and pings. Only done while the cluster is visible. */
@@ -131,6 +136,7 @@ export class ClusterState {
   /** Removes the events after `atMs`, because a simulation continues differently from there. */
   truncate(atMs: number): void {
     this.timeline.truncate(atMs);
+    this.replays.request = null;
     this.selectedRow = null;
     this.version++;
   }
@@ -139,6 +145,7 @@ export class ClusterState {
   clear(): void {
     const { self, initialMembership: membership, isLab } = this.timeline;
     this.timeline = new Timeline({ self, membership, isLab });
+    this.replays.request = null;
     this.selectedRow = null;
     this.version++;
   }

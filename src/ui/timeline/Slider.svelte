@@ -78,7 +78,12 @@
   </div>
   {#each captions as { mark, left }, index (index)}
     {#if mark.onclick === undefined}
-      <span class="caption" style:left="{left}px" style:color={mark.isAlert ? mark.color : null}>
+      <span
+        class="caption"
+        title={mark.title}
+        style:left="{left}px"
+        style:color={mark.isAlert ? mark.color : null}
+      >
         {mark.caption}
       </span>
     {:else}

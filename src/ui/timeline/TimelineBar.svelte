@@ -38,6 +38,8 @@
   let wasLive: boolean | null = $state(null);
 
   const playhead = $derived(cluster.playhead);
+  /** A narrated replay has its own buttons and keys. */
+  const isReplaying = $derived(cluster.replays.request !== null);
   const hasLiveLayout = $derived(wasLive ?? playhead.isLive);
   const controls = $derived.by((): TimeControls => {
     const base = time ?? new LiveControls(cluster);
@@ -75,13 +77,8 @@
     else controls.show(atMs ?? Math.max(controls.seenMs, range === undefined ? playhead.atMs : 0));
   }
 
-  function replay(fromMs: number): void {
-    controls.show(fromMs);
-    playhead.play();
-  }
-
   function onkeydown(event: KeyboardEvent): void {
-    if (isDisabled) return;
+    if (isDisabled || isReplaying) return;
     handleTimeKey(event, controls, () =>
       seek(findNextMark(cluster.timeline, playhead.atMs, faults) ?? controls.nextCommandMs ?? null),
     );
@@ -107,33 +104,34 @@
 
 <section aria-label="Timeline" data-testid="ribbon">
   <div class={['bar', { live: hasLiveLayout }]}>
-    <div class="buttons">
-      <IconButton
-        icon={ChevronLeft}
-        label="Previous step"
-        title="Previous step (Shift+←). Press ← to go back one message."
-        disabled={isDisabled}
-        onclick={() => controls.step('back', 'decision')}
-        data-testid="previous-decision"
-      />
-      <IconButton
-        icon={isRunning ? Pause : Play}
-        label={isRunning ? 'Pause' : 'Play'}
-        title={isRunning ? 'Pause (Space)' : 'Play (Space)'}
-        class="play"
-        disabled={isDisabled}
-        onclick={() => controls.toggle()}
-        data-testid="play"
-      />
-      <IconButton
-        icon={ChevronRight}
-        label="Next step"
-        title="Next step (Shift+→). Press → to go forward one message."
-        disabled={isDisabled || isAtEnd}
-        onclick={() => controls.step('next', 'decision')}
-        data-testid="next-decision"
-      />
-    </div>
+    {#if !isReplaying}<div class="buttons">
+        <IconButton
+          icon={ChevronLeft}
+          label="Previous step"
+          title="Previous step (Shift+←). Press ← to go back one message."
+          disabled={isDisabled}
+          onclick={() => controls.step('back', 'decision')}
+          data-testid="previous-decision"
+        />
+        <IconButton
+          icon={isRunning ? Pause : Play}
+          label={isRunning ? 'Pause' : 'Play'}
+          title={isRunning ? 'Pause (Space)' : 'Play (Space)'}
+          class="play"
+          disabled={isDisabled}
+          onclick={() => controls.toggle()}
+          data-testid="play"
+        />
+        <IconButton
+          icon={ChevronRight}
+          label="Next step"
+          title="Next step (Shift+→). Press → to go forward one message."
+          disabled={isDisabled || isAtEnd}
+          onclick={() => controls.step('next', 'decision')}
+          data-testid="next-decision"
+        />
+      </div>
+    {/if}
     {#key cluster}
       <TimelineTrack
         {cluster}
@@ -142,29 +140,31 @@
         endMs={controls.seenMs}
         valueText={momentText}
         onseek={seek}
-        onreplay={replay}
       />
     {/key}
-    <div class="status">
-      {#if hasLiveLayout}
-        <span class={['badge', { past: !playhead.isLive }]}>Live</span>
-      {:else}
-        <span class="time muted">
-          <span class="mono" translate="no" data-testid="time">{momentText}</span>
-          <span title="Playback jumps over periods in which nothing happens.">skips idle time</span>
-        </span>
-        <select bind:value={playhead.slowdown} aria-label="Speed" data-testid="speed">
-          {#each speedOptions as slowdown (slowdown)}
-            <option value={slowdown}>{speedText(slowdown)}</option>
-          {/each}
-        </select>
-        {#if playhead.hasPresent}
-          <button class="back" onclick={() => playhead.live()} data-testid="back-to-live">
-            Back to live
-          </button>
+    {#if !isReplaying}<div class="status">
+        {#if hasLiveLayout}
+          <span class={['badge', { past: !playhead.isLive }]}>Live</span>
+        {:else}
+          <span class="time muted">
+            <span class="mono" translate="no" data-testid="time">{momentText}</span>
+            <span title="Playback jumps over periods in which nothing happens.">
+              skips idle time
+            </span>
+          </span>
+          <select bind:value={playhead.slowdown} aria-label="Speed" data-testid="speed">
+            {#each speedOptions as slowdown (slowdown)}
+              <option value={slowdown}>{speedText(slowdown)}</option>
+            {/each}
+          </select>
+          {#if playhead.hasPresent}
+            <button class="back" onclick={() => playhead.live()} data-testid="back-to-live">
+              Back to live
+            </button>
+          {/if}
         {/if}
-      {/if}
-    </div>
+      </div>
+    {/if}
   </div>
 </section>
 

@@ -26,10 +26,9 @@
     isDisabled: boolean;
     /** Called with the chosen time, or with null for the right end. */
     onseek: (atMs: number | null) => void;
-    onreplay: (fromMs: number) => void;
   }
 
-  const { cluster, endMs, faults, valueText, isDisabled, onseek, onreplay }: Props = $props();
+  const { cluster, endMs, faults, valueText, isDisabled, onseek }: Props = $props();
 
   /** A room's track changes slowly. */
   const LIVE_PAUSE_MS = 500;
@@ -64,7 +63,7 @@
   /** In the order of their captions' priority, and the newest of each kind first. */
   const marks = $derived.by((): readonly SliderMark[] => {
     if (track === null) return [];
-    const { elections, landmarks, writes, gaps, toMs, joinMs } = track;
+    const { elections, joins, landmarks, writes, gaps, toMs, joinMs } = track;
     const reported = faults
       .filter(({ atMs }) => atMs <= toMs)
       .map((fault) => ({ ...fault, isFault: true }));
@@ -81,16 +80,33 @@
       caption: leader === null ? 'Election' : `Server ${leader} elected`,
       title: 'Replay this election',
       testid: 'election',
-      onclick: isDisabled ? undefined : () => onreplay(fromMs),
+      onclick: isDisabled ? undefined : () => cluster.replays.open({ kind: 'election', fromMs }),
+    }));
+    const joined = joins.toReversed().map(({ sid, fromMs, untilMs }) => ({
+      at: positionOf(untilMs),
+      color: 'var(--follower)',
+      caption: `Server ${sid} joined`,
+      title: 'Replay how it caught up',
+      testid: 'joined',
+      onclick: isDisabled ? undefined : () => cluster.replays.open({ kind: 'join', sid, fromMs }),
     }));
     const beforeJoining =
       joinMs === null
         ? []
-        : [{ at: 0, until: positionOf(joinMs), color: 'var(--wire)', caption: 'Partly known' }];
+        : [
+            {
+              at: 0,
+              until: positionOf(joinMs),
+              color: 'var(--wire)',
+              caption: 'Partly known',
+              title: 'This tab had not joined the room yet.',
+            },
+          ];
     return [
       ...spans.slice(0, 1),
       ...ticks.filter(({ isAlert }) => isAlert),
       ...spans.slice(1),
+      ...joined,
       ...ticks.filter(({ isAlert }) => !isAlert),
       ...writes.map(({ atMs, zxid }) => ({
         at: positionOf(atMs),
@@ -99,7 +115,9 @@
       ...gaps.map((gap, index) => ({
         ...gap,
         color: 'var(--wire)',
-        caption: index === 0 ? 'Some events missing' : undefined,
+        caption: index === 0 ? 'Only a sample recorded' : undefined,
+        title:
+          'There were too many messages for this page to record them all. That does not affect the servers or their data.',
       })),
       ...beforeJoining,
     ];

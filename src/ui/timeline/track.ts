@@ -1,7 +1,12 @@
 /** Selects what the timeline's track shows. The number of marks is bounded, however long the history is. Pure. */
 
 import { MIN_EVENT_GAP_MS } from '../../events/causalOrder.ts';
-import { type ElectionSpan, findElectionSpans } from '../../events/elections.ts';
+import {
+  type ElectionSpan,
+  findElectionSpans,
+  findJoinSpans,
+  type JoinSpan,
+} from '../../events/elections.ts';
 import { findLandmarks, type Landmark } from '../../events/landmarks.ts';
 import { findIndexAtTime } from '../../events/rows.ts';
 import type { Commit, Timeline } from '../../events/timeline.ts';
@@ -19,6 +24,7 @@ export interface Track {
   /** See `findJoinMs`. */
   readonly joinMs: number | null;
   readonly elections: readonly ElectionSpan[];
+  readonly joins: readonly JoinSpan[];
   readonly landmarks: readonly Landmark[];
   readonly writes: readonly Commit[];
   /** The stretches in which events are missing, as positions on the scale. */
@@ -74,6 +80,7 @@ export function buildTrack(timeline: Timeline, toMs: number): Track | null {
     gaps,
     joinMs: findJoinMs(timeline),
     elections: spaceOut(elections, ({ fromMs }) => fromMs),
+    joins: spaceOut(findJoinSpans(explained), ({ untilMs }) => untilMs),
     landmarks: [false, true].flatMap((isFault) =>
       spaceOut(
         landmarks.filter((landmark) => landmark.isFault === isFault),

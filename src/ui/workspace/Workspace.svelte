@@ -1,13 +1,16 @@
 <!--
   The layout of every page that shows a cluster: the headline, the cluster view and the logs in one panel, a second
-  panel beside it, and the timeline below. Where space is short, the logs become a tab.
+  panel beside it, and the timeline below. Where space is short, the logs become a tab. A narrated replay takes the
+  place of the cluster view and the logs.
 -->
 <script lang="ts">
-  import type { Snippet } from 'svelte';
+  import { type Snippet, untrack } from 'svelte';
+  import LoadError from '../design/LoadError.svelte';
   import SplitView from '../design/SplitView.svelte';
   import type { Tab } from '../design/tab.ts';
   import TabStrip from '../design/TabStrip.svelte';
   import TransactionLogs from '../logs/TransactionLogs.svelte';
+  import { ReplayLoader } from '../replay/replayLoader.svelte.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import { pageSize } from '../util/pageSize.svelte.ts';
 
@@ -29,6 +32,8 @@
     asidePercent?: number;
     /** False if the events say nothing about transactions. */
     hasLogs?: boolean;
+    /** Hides the side panel, so that the cluster and the logs fill the screen. */
+    isMaximized?: boolean;
   }
 
   let {
@@ -42,17 +47,24 @@
     asideLabel = 'Task',
     asidePercent = 34,
     hasLogs = true,
+    isMaximized = false,
   }: Props = $props();
 
   /** From this many voters on, their rows would leave too little height for the cluster view. */
   const MANY_VOTERS = 6;
 
+  const loader = new ReplayLoader(() => cluster);
+  const replay = $derived(loader.open);
+  /** Beside an `aside` there is no room for the list of steps. */
+  const hasStepList = $derived(replay !== null && aside === undefined);
   const areLogsInTab = $derived(
-    aside === undefined
-      ? pageSize.isNarrow ||
+    isMaximized
+      ? false
+      : aside === undefined
+        ? pageSize.isNarrow ||
           pageSize.isShort ||
           cluster.timeline.membership.voterCount >= MANY_VOTERS
-      : tabs.length > 0,
+        : tabs.length > 0,
   );
   /** A phone has no room for a third panel. */
   const isAsideInTab = $derived(aside !== undefined && tabs.length > 0 && pageSize.isNarrow);
@@ -62,10 +74,27 @@
     ...(hasLogs && areLogsInTab
       ? tabs.toSpliced(1, 0, { id: 'logs', label: 'Logs', content: logs })
       : tabs),
+    ...(hasStepList ? [{ id: 'replay', label: 'Replay', content: steps }] : []),
   ]);
+
+  $effect(() => {
+    if (!hasStepList) return;
+    const before = untrack(() => activeTab ?? tabs[0]?.id);
+    activeTab = 'replay';
+    return () => {
+      if (activeTab === 'replay') activeTab = before;
+    };
+  });
 </script>
 
 {#snippet logs()}<TransactionLogs {cluster} />{/snippet}
+
+{#snippet steps()}
+  {#if replay !== null}<replay.views.ReplaySteps
+      player={replay.player}
+      hasEvidence={pageSize.isNarrow}
+    />{/if}
+{/snippet}
 
 {#snippet asideContent()}{@render aside?.()}{/snippet}
 
@@ -73,9 +102,18 @@
 
 {#snippet clusterPanel()}
   <section class="panel cluster" aria-label="Cluster" data-testid="stage">
+    {#if replay !== null}<replay.views.ReplayBanner player={replay.player} />{/if}
     {@render headline()}
-    <div class="diagram">{@render diagram()}</div>
-    {#if hasAsidePanel && allTabs.length > 0}
+    {#if loader.hasFailed}<LoadError />{/if}
+    <div class="diagram">
+      {#if replay === null}{@render diagram()}{:else}<replay.views.ReplayDiagram
+          player={replay.player}
+        />{/if}
+    </div>
+    {#if replay !== null}
+      {#if !pageSize.isNarrow}<replay.views.ReplayEvidence player={replay.player} />{/if}
+      {#if !hasStepList}<replay.views.ReplayControls player={replay.player} />{/if}
+    {:else if hasAsidePanel && allTabs.length > 0}
       <div class="below fixed">{@render tabStrip()}</div>
     {:else if hasLogs && !areLogsInTab}
       <div class="below">{@render logs()}</div>
@@ -84,10 +122,26 @@
 {/snippet}
 
 {#snippet sidePanel()}
-  <div class="panel side">{@render (hasAsidePanel ? asideContent : tabStrip)()}</div>
+  <div class="panel side">
+    {@render (hasAsidePanel ? asideContent : tabStrip)()}
+    {#if replay !== null && hasStepList}
+      <replay.views.ReplayControls player={replay.player}>
+        {#if !pageSize.isTight && tabs.some(({ id }) => id === 'messages')}
+          <button
+            class="link"
+            onclick={() => (activeTab = activeTab === 'replay' ? 'messages' : 'replay')}
+          >
+            {activeTab === 'replay' ? 'Show the messages' : 'Show the steps'}
+          </button>
+        {/if}
+      </replay.views.ReplayControls>
+    {/if}
+  </div>
 {/snippet}
 
-<div class={['workspace', { narrow: pageSize.isNarrow }]}>
+<div
+  class={['workspace', { narrow: pageSize.isNarrow, maximized: isMaximized && replay === null }]}
+>
   {#if aside === undefined}
     <SplitView first={clusterPanel} second={sidePanel} firstPercent={65} />
   {:else if pageSize.isNarrow}
@@ -106,7 +160,13 @@
     padding: var(--space-3);
   }
 
+  /* The side panel stays in the page, and keeps what was typed into it. */
+  .maximized > :global(.split > :not(:first-child)) {
+    display: none;
+  }
+
   .cluster {
+    position: relative;
     container-type: inline-size;
   }
 

@@ -1,0 +1,320 @@
+/** Builds the narrated replay of an election, a join or a write from a timeline's events. Pure. */
+
+import type { Zxid } from '../../core/wire/ids.ts';
+import { PacketType } from '../../core/wire/quorumPackets.ts';
+import type { Entry } from '../causalOrder.ts';
+import { findElectionSpans, findJoinSpans, LATE_LEARNER_MS } from '../elections.ts';
+import { serverList } from '../sentence.ts';
+import type { Timeline } from '../timeline.ts';
+import { formatTxnLabel } from '../txnLabels.ts';
+import { zxidText } from '../zxidText.ts';
+import { findCause, findFaultKeys, findLossKeys } from './faultSteps.ts';
+import { findOutages, type Outages } from './outages.ts';
+import type { Replay, ReplayStep, ReplaySubject } from './replay.ts';
+import { ReplayState } from './replayState.ts';
+import { findLeaderFoundKeys, findNoQuorumKeys, findWinKeys } from './resultSteps.ts';
+import { buildSteps, type Excerpt, type KeyEvent, select, sidOf } from './stepBuilder.ts';
+import { durationText, note } from './stepText.ts';
+import { epochKey, joinedKey, reportKey, servingKey, syncKey } from './syncSteps.ts';
+import { findDroppedKeys, findFirstVoteKeys, findRoundKeys, findSwitchKeys } from './voteSteps.ts';
+import { findWriteEvents, findWriteKeys } from './writeSteps.ts';
+
+export { durationText } from './stepText.ts';
+
+/** A longer replay keeps its first `OPENING_STEP_COUNT` steps and its last ones. */
+const MAX_STEP_COUNT = 16;
+const OPENING_STEP_COUNT = 4;
+const MAX_OBSERVER_COUNT = 2;
+
+type Recording = Pick<Excerpt, 'timeline' | 'entries' | 'outages'>;
+
+/** Events after `seenMs` are left out, because the lab simulates ahead of what it has shown. */
+export function buildReplay(timeline: Timeline, subject: ReplaySubject, seenMs = Infinity): Replay {
+  const entries = timeline.entries.slice(0, timeline.countAt(seenMs));
+  const recording = { timeline, entries, outages: findOutages(entries) };
+  const replay =
+    subject.kind === 'write'
+      ? replayWrite(recording, subject.zxid, subject.atMs)
+      : subject.kind === 'join'
+        ? replayJoin(recording, subject.sid, subject.fromMs)
+        : replayElection(recording, subject.fromMs);
+  if (replay === null || replay.steps.length === 0)
+    return notRecorded(timeline, recording.outages, subject);
+  const caveats = [...replay.caveats];
+  if (timeline.disabledRule !== null) {
+    caveats.push(
+      'This run has a rule or a bug fix switched off, so it may break the rules described here.',
+    );
+  }
+  return { ...replay, steps: shorten(replay.steps), caveats };
+}
+
+const nearest = <Span extends { readonly fromMs: number }>(
+  spans: readonly Span[],
+  fromMs: number,
+): Span | undefined =>
+  spans.toSorted(
+    (one, other) => Math.abs(one.fromMs - fromMs) - Math.abs(other.fromMs - fromMs),
+  )[0];
+
+const between = (entries: readonly Entry[], fromMs: number, untilMs: number): readonly Entry[] =>
+  entries.filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs);
+
+/** Draws the voters at `votersMs`, the `needed` servers, and a few others that took part. */
+function cutExcerpt(
+  recording: Recording,
+  fromMs: number,
+  untilMs: number,
+  votersMs: number,
+  needed: readonly number[],
+): Excerpt {
+  const entries = between(recording.entries, fromMs, untilMs);
+  const { membership } = recording.timeline.pictureAt(votersMs);
+  const active = entries.filter(({ record }) => record.event.topic !== 'room').map(sidOf);
+  const count = Math.max(
+    new Set([...membership.allVoters, ...needed]).size,
+    membership.allVoters.length + MAX_OBSERVER_COUNT,
+  );
+  const sids = [...new Set([...membership.allVoters, ...needed, ...active])].slice(0, count);
+  return { ...recording, entries, membership, sids: sids.sort((a, b) => a - b) };
+}
+
+/** The times at which a server that has no majority might get one. */
+const findChanges = ({ entries }: Excerpt, faults: readonly KeyEvent[]): readonly number[] => [
+  ...faults.map(({ entry }) => entry.atMs),
+  ...select(entries, 'state')
+    .filter(({ record }) => record.event.cause.kind === 'started')
+    .map(({ atMs }) => atMs),
+];
+
+function replayElection(recording: Recording, nearMs: number): Replay | null {
+  const { entries, outages } = recording;
+  const span = nearest(findElectionSpans(entries.filter(({ why }) => why !== null)), nearMs);
+  const first = entries.find(({ atMs }) => atMs === span?.fromMs);
+  if (span === undefined || first === undefined) return null;
+  const { leader } = span;
+  const endMs = span.untilMs ?? Infinity;
+  const fromMs = findCause(entries, outages, first).atMs;
+  const during = between(entries, fromMs, endMs);
+  const decision = leader === null ? undefined : select(during, 'state', leader).at(-1);
+  const decidedMs = decision?.record.event.state === 'LEADING' ? decision.atMs : endMs;
+  // The followers finish just after the leader, unless the next fault comes first.
+  const after = between(entries, endMs, endMs + LATE_LEARNER_MS);
+  const nextFault = after.findIndex((entry) => outages.has(entry));
+  const established = select(during, 'established').find(({ atMs }) => atMs === endMs);
+  const finished = select(nextFault < 0 ? after : after.slice(0, nextFault), 'upToDate').filter(
+    (entry) =>
+      entry.record.event.epoch === established?.record.event.epoch &&
+      !select(after, 'roundStarted', sidOf(entry)).some(({ atMs }) => atMs < entry.atMs),
+  );
+  const needed = [sidOf(first), leader ?? sidOf(first)];
+  const excerpt = cutExcerpt(
+    recording,
+    fromMs,
+    finished.at(-1)?.atMs ?? endMs,
+    Math.min(decidedMs, during.at(-1)?.atMs ?? fromMs),
+    needed,
+  );
+  const { membership, sids } = excerpt;
+  const isVoter = (sid: number): boolean => membership.allVoters.includes(sid) || sid === leader;
+  const voting = between(during, fromMs, decidedMs).filter(
+    (entry) => isVoter(sidOf(entry)) || (leader === null && sidOf(entry) === sidOf(first)),
+  );
+  const leading = between(during, decidedMs, endMs).filter((entry) => sidOf(entry) === leader);
+  const syncs = select(leading, 'syncChosen').filter(({ record }) =>
+    isVoter(Number(record.event.learner)),
+  );
+  const isEarly = (entry: Entry): boolean =>
+    syncs.some(({ record }) => record.event.learner === entry.record.sid);
+  const faults = findFaultKeys(excerpt).filter(({ entry }) => entry.atMs < endMs);
+  const steps = buildSteps(excerpt, [
+    ...faults,
+    ...findLossKeys(voting),
+    ...findFirstVoteKeys(excerpt, voting),
+    ...findDroppedKeys(excerpt, voting),
+    ...findRoundKeys(excerpt, voting),
+    ...findSwitchKeys(excerpt, voting),
+    ...findNoQuorumKeys(excerpt, voting, [...findChanges(excerpt, faults), Infinity]),
+    ...findWinKeys(excerpt, voting),
+    ...select(leading, 'epochProposed').map((entry) => epochKey(excerpt, entry)),
+    ...syncs.map((entry) => syncKey(excerpt, entry)),
+    ...(established === undefined
+      ? []
+      : [servingKey(excerpt, established, finished.filter(isEarly))]),
+    ...finished
+      .filter((entry) => !isEarly(entry) && sids.includes(sidOf(entry)))
+      .map((entry) => joinedKey(excerpt, entry)),
+  ]);
+
+  const cause = decision?.record.event.cause;
+  const won = steps.findLast(({ kind }) => kind === 'won');
+  const unreported = (cause !== undefined && 'supporters' in cause ? cause.supporters : [])
+    .map(Number)
+    .filter(
+      (sid) =>
+        sid !== leader &&
+        won?.servers.find((server) => server.sid === sid)?.votes.at(-1) !== leader &&
+        !select(during, 'voteChanged', sid).some(
+          ({ record }) => Number(record.event.vote.leader) === leader,
+        ) &&
+        !faults.some((fault) => fault.sid === sid),
+    );
+  const isLeaderReported =
+    leader === null || (won !== undefined && steps.some(({ kind }) => kind === 'epoch'));
+  return {
+    title:
+      leader === null
+        ? 'An election without a winner so far'
+        : `How server ${leader} became the leader`,
+    summary:
+      leader === null
+        ? 'An unfinished election'
+        : `An election that took ${durationText(endMs - (steps[0]?.atMs ?? fromMs))}`,
+    voters: membership.allVoters,
+    steps,
+    caveats: describeMissing(isLeaderReported ? unreported : [...unreported, leader]),
+  };
+}
+
+function replayJoin(recording: Recording, sid: number, nearMs: number): Replay | null {
+  const { entries, outages } = recording;
+  const span = nearest(
+    findJoinSpans(entries).filter((each) => each.sid === sid),
+    nearMs,
+  );
+  const first = entries.find(({ atMs }) => atMs === span?.fromMs);
+  const last = select(entries, 'upToDate', sid).find(({ atMs }) => atMs === span?.untilMs);
+  if (first === undefined || last === undefined) return null;
+  const leader = Number(last.record.event.leader);
+  // An election among the others has a replay of its own, so this one starts after it.
+  const electedMs =
+    select(entries, 'established').findLast(({ atMs }) => atMs < last.atMs)?.atMs ?? -Infinity;
+  const causeMs = findCause(entries, outages, first).atMs;
+  const excerpt = cutExcerpt(
+    recording,
+    causeMs > electedMs ? causeMs : first.atMs,
+    last.atMs,
+    last.atMs,
+    [sid, leader],
+  );
+  const own = excerpt.entries.filter((entry) => sidOf(entry) === sid);
+  const sync = select(excerpt.entries, 'syncChosen').findLast(
+    ({ record }) => Number(record.event.learner) === sid,
+  );
+  const faults = findFaultKeys(excerpt);
+  const steps = buildSteps(excerpt, [
+    ...faults,
+    ...findLossKeys(own),
+    ...findFirstVoteKeys(excerpt, own),
+    ...findDroppedKeys(excerpt, own),
+    ...findNoQuorumKeys(excerpt, own, findChanges(excerpt, faults)),
+    ...findLeaderFoundKeys(excerpt, own),
+    ...select(own, 'sent')
+      .filter(({ record }) => record.event.packetType === PacketType.ACKEPOCH)
+      .map(reportKey),
+    ...(sync === undefined ? [] : [syncKey(excerpt, sync)]),
+    joinedKey(excerpt, last),
+  ]);
+  return {
+    title: `How server ${sid} caught up`,
+    summary: `Server ${sid} joined in ${durationText(last.atMs - (steps[0]?.atMs ?? first.atMs))}`,
+    voters: excerpt.membership.allVoters,
+    steps,
+    caveats: describeMissing(sync === undefined ? [leader] : []),
+  };
+}
+
+function replayWrite(recording: Recording, zxid: Zxid, byMs: number): Replay | null {
+  const { timeline, entries, outages } = recording;
+  const proposed = select(entries, 'proposed').findLast(
+    ({ atMs, record }) => record.event.zxid === zxid && atMs <= byMs,
+  );
+  if (proposed === undefined) return null;
+  const leader = sidOf(proposed);
+  const own = findWriteEvents(entries, proposed);
+  const [commit] = select(own, 'committed', leader);
+  const leaderEnd = entries.find(
+    (entry) =>
+      commit === undefined &&
+      entry.atMs > proposed.atMs &&
+      (outages.get(entry)?.sid === leader || select([entry], 'state', leader).length > 0),
+  );
+  const [start = proposed] = own;
+  const untilMs = Math.max((own.at(-1) ?? proposed).atMs, leaderEnd?.atMs ?? -Infinity);
+  const excerpt = cutExcerpt(recording, start.atMs, untilMs, proposed.atMs, [leader, sidOf(start)]);
+  const steps = buildSteps(excerpt, [
+    ...findFaultKeys(excerpt),
+    ...findLossKeys(leaderEnd === undefined ? [] : [leaderEnd]),
+    ...findWriteKeys(excerpt, own, leader, zxid),
+  ]);
+  const label = timeline.labels.find(zxid, proposed.record.timeMs);
+  const acked = steps.flatMap(({ kind, sids }) => (kind === 'ack' ? sids : []));
+  return {
+    title: `The path of “${label === null ? zxidText(zxid) : formatTxnLabel(label)}”`,
+    summary:
+      commit === undefined
+        ? 'A proposed write'
+        : `A write that was committed in ${durationText(commit.atMs - start.atMs)}`,
+    voters: excerpt.membership.allVoters,
+    steps,
+    caveats:
+      commit === undefined
+        ? [
+            `No commit by server ${leader} is recorded. A later leader commits the write only if it is in that leader’s log.`,
+          ]
+        : describeMissing(
+            commit.record.event.supporters.map(Number).filter((sid) => !acked.includes(sid)),
+          ),
+  };
+}
+
+const describeMissing = (sids: readonly number[]): readonly string[] =>
+  sids.length === 0
+    ? []
+    : [`Some events of ${serverList(sids)} were not recorded here, so steps are missing.`];
+
+function shorten(steps: readonly ReplayStep[]): readonly ReplayStep[] {
+  const count = steps.length - MAX_STEP_COUNT + 1;
+  const last = steps[OPENING_STEP_COUNT + count - 1];
+  if (count <= 1 || last === undefined) return steps;
+  return steps.toSpliced(OPENING_STEP_COUNT, count, {
+    ...last,
+    kind: 'gap',
+    title: `${count} steps are left out`,
+    detail: 'This is the state after them.',
+    sids: [],
+    messages: [],
+    evidence: note('To see everything', 'Close the replay and step through the timeline.'),
+  });
+}
+
+function notRecorded(timeline: Timeline, outages: Outages, subject: ReplaySubject): Replay {
+  const isWrite = subject.kind === 'write';
+  const atMs = Math.min(isWrite ? subject.atMs : subject.fromMs, timeline.span?.toMs ?? 0);
+  const voters = timeline.pictureAt(atMs).membership.allVoters;
+  const state = new ReplayState(timeline, outages, atMs);
+  const step: ReplayStep = {
+    kind: 'gap',
+    title: isWrite
+      ? `The messages of ${zxidText(subject.zxid)} were not recorded`
+      : 'These events were not recorded',
+    detail: isWrite ? 'Choose a newer write.' : 'There are no steps to show.',
+    evidence: note(
+      'What is recorded',
+      'A tab records the messages of single writes only while it is visible, and only a sample of them under load. Any recording drops its oldest events when it is full.',
+    ),
+    atMs,
+    sids: [],
+    servers: voters.map((sid) => state.server(sid)),
+    messages: [],
+    cutLinks: [],
+    logs: state.logs,
+  };
+  return {
+    title: 'Nothing to replay',
+    summary: 'Events are missing',
+    voters,
+    steps: [step],
+    caveats: [],
+  };
+}

@@ -1,0 +1,173 @@
+/** The steps that lead up to an election: faults, and servers that give up their roles. Pure. */
+
+import type { StateCause } from '../../core/ports/probe.ts';
+import type { Entry } from '../causalOrder.ts';
+import { idList } from '../sentence.ts';
+import type { Outage, Outages } from './outages.ts';
+import type { Absence, StepText } from './replay.ts';
+import { type Excerpt, type KeyEvent, select, sidOf, type StepContext } from './stepBuilder.ts';
+import { NOTES, plural } from './stepText.ts';
+
+/** No timeout of a room or the lab is longer, so an older fault is not the cause. */
+const MAX_NOTICE_MS = 30_000;
+
+const TITLES = {
+  closed: ['{Servers} closes', '{Servers} close'],
+  crashed: ['{Servers} crashes', '{Servers} crash'],
+  stopped: ['{Servers} stops', '{Servers} stop'],
+  poweredOff: ['{Servers} loses power', '{Servers} lose power'],
+  frozen: ['{Servers} freezes', '{Servers} freeze'],
+  silent: ['{Servers} stops responding', '{Servers} stop responding'],
+  resumed: ['{Servers} resumes', '{Servers} resume'],
+} as const;
+
+const closesConnections = (absence: Absence | null): boolean =>
+  absence === 'closed' || absence === 'crashed' || absence === 'stopped';
+
+/** The fault that came last before a server started `looking` and concerns it, or else that event itself. */
+export function findCause(entries: readonly Entry[], outages: Outages, looking: Entry): Entry {
+  const { event } = looking.record;
+  if (event.type !== 'state') return looking;
+  const { cause } = event;
+  if (cause.kind !== 'leaderLost' && cause.kind !== 'steppedDown') return looking;
+  const sid = sidOf(looking);
+  const earlier = entries.filter(
+    ({ atMs }) => atMs < looking.atMs && atMs > looking.atMs - MAX_NOTICE_MS,
+  );
+  const roleMs = select(earlier, 'state', sid).at(-1)?.atMs ?? -Infinity;
+  const inRole = earlier.filter(({ atMs }) => atMs > roleMs);
+  const ofServer = inRole.findLast((entry) => {
+    const outage = outages.get(entry);
+    if (outage === undefined) return false;
+    return cause.kind === 'steppedDown' || [sid, Number(cause.leader)].includes(outage.sid);
+  });
+  const ofNetwork = inRole.findLast((entry) => describeNetwork(entry) !== null);
+  const found = ofServer ?? ofNetwork ?? looking;
+  // One command may stop several servers.
+  return (
+    inRole.find((entry) => outages.has(entry) && entry.record.timeMs === found.record.timeMs) ??
+    found
+  );
+}
+
+export function findFaultKeys({ entries, outages, sids }: Excerpt): readonly KeyEvent[] {
+  return entries.flatMap((entry): KeyEvent | [] => {
+    const outage = outages.get(entry);
+    if (outage !== undefined && sids.includes(outage.sid)) {
+      const variant = `${outage.absence} ${entry.record.timeMs}`;
+      return {
+        entry,
+        kind: 'fault',
+        sid: outage.sid,
+        variant,
+        describe: (step) => describeOutage(outage, sids, step),
+      };
+    }
+    const text = describeNetwork(entry);
+    if (text === null) return [];
+    return {
+      entry,
+      kind: 'fault',
+      variant: String(entry.atMs),
+      describe: () => ({ ...text, sids: [] }),
+    };
+  });
+}
+
+function describeOutage(
+  { absence }: Outage,
+  all: readonly number[],
+  { sids, server }: StepContext,
+): StepText {
+  const [one, many] = TITLES[absence ?? 'resumed'];
+  const title = plural(sids, one, many);
+  if (absence === null) {
+    const detail = 'A server that resumes does not know what it has missed.';
+    return { title, detail, sids, evidence: NOTES.silence };
+  }
+  const leaders = all.filter(
+    (sid) =>
+      server(sid).state === 'LEADING' && (sids.includes(sid) || server(sid).absence === null),
+  );
+  const wasLeader = sids.length === 1 && leaders.join() === sids.join();
+  if (!closesConnections(absence)) {
+    const detail = wasLeader
+      ? 'It was the leader, and to its followers it only seems slow.'
+      : 'The other servers only hear silence.';
+    return { title, detail, sids, evidence: NOTES.silence };
+  }
+  return wasLeader
+    ? {
+        title,
+        detail: 'It was the leader, and nothing can be written without one.',
+        sids,
+        evidence: NOTES.leader,
+      }
+    : { title, detail: 'The size of a majority stays the same.', sids, evidence: NOTES.majority };
+}
+
+function describeNetwork({ record: { event } }: Entry): Omit<StepText, 'sids'> | null {
+  const command = event.type === 'deed' ? event.parsed : undefined;
+  switch (command?.verb) {
+    case 'partition': {
+      const [smallest = []] = command.groups.toSorted((one, other) => one.length - other.length);
+      return {
+        title: 'The network splits',
+        detail: plural(
+          smallest,
+          '{Servers} is cut off from the others.',
+          '{Servers} are cut off from the others.',
+        ),
+        evidence: NOTES.silence,
+      };
+    }
+    case 'hold':
+      return {
+        title: `The link from server ${command.way.from} to server ${command.way.to} is cut`,
+        detail: 'Messages on it no longer arrive.',
+        evidence: NOTES.silence,
+      };
+    case 'break':
+      return {
+        title: `The connections between servers ${idList(command.between)} break`,
+        detail: 'Messages that were on the way are lost.',
+        evidence: NOTES.leader,
+      };
+    case 'heal':
+    case 'release':
+      return {
+        title: command.verb === 'heal' ? 'The network heals' : 'A link heals',
+        detail: 'Messages get through again.',
+        evidence: NOTES.majority,
+      };
+    default:
+      return null;
+  }
+}
+
+/** The events among `entries` at which a server gives up its role. A lost leader is narrated with the first vote. */
+export function findLossKeys(entries: readonly Entry[]): readonly KeyEvent[] {
+  return select(entries, 'state').flatMap((entry): KeyEvent | [] => {
+    const { state, cause } = entry.record.event;
+    const detail = LOSS_DETAILS[cause.kind];
+    if (state !== 'LOOKING' || detail === undefined) return [];
+    const describe = ({ sids }: StepContext): StepText => ({
+      title:
+        cause.kind === 'olderEpoch' || cause.kind === 'reconfigured'
+          ? plural(sids, '{Servers} looks for a leader again', '{Servers} look for a leader again')
+          : plural(sids, '{Servers} steps down', '{Servers} step down'),
+      detail,
+      sids,
+      evidence: NOTES.majority,
+    });
+    return { entry, kind: 'lost', variant: cause.kind, describe };
+  });
+}
+
+const LOSS_DETAILS: Readonly<Partial<Record<StateCause['kind'], string>>> = {
+  steppedDown: 'A leader cannot go on without a majority that follows it.',
+  epochNotAgreed: 'Winning the vote was not enough, because the new epoch was never established.',
+  olderEpoch: 'A server refuses a leader whose epoch is older than one it has accepted.',
+  counterExhausted: 'The epoch has run out of zxids.',
+  reconfigured: 'The members of the ensemble have changed.',
+};

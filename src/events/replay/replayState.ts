@@ -1,0 +1,107 @@
+/**
+ * The servers and their logs as a replay advances. After its start, only a server's own events and the narrated faults
+ * change it, because a room's other reports lag behind. Pure.
+ */
+
+import { type Entry, MIN_EVENT_GAP_MS } from '../causalOrder.ts';
+import { type ServerView, serverViews } from '../serverViews.ts';
+import type { Timeline } from '../timeline.ts';
+import type { TxnLogs } from '../txnLogs.ts';
+import { BallotBox } from './ballotBox.ts';
+import type { Outages } from './outages.ts';
+import type { Absence, ReplayServer } from './replay.ts';
+
+type Role = Omit<ReplayServer, 'sid' | 'votes' | 'ballots'>;
+
+const UNKNOWN: Role = { state: null, absence: 'unknown', isServing: false, leader: null };
+const ABSENCES: Readonly<Record<ServerView['presence'], Absence>> = {
+  absent: 'unknown',
+  here: 'unknown',
+  closed: 'closed',
+  crashed: 'crashed',
+  silent: 'silent',
+  cutOff: 'silent',
+};
+
+export class ReplayState {
+  readonly logs: TxnLogs;
+  readonly #roles = new Map<number, Role>();
+  readonly #boxes = new Map<number, BallotBox>();
+  readonly #outages: Outages;
+  readonly #keepsEarlyVotes: boolean;
+
+  /** The state just before the event at `fromMs`. */
+  constructor(timeline: Timeline, outages: Outages, fromMs: number) {
+    const { entries, self } = timeline;
+    const beforeMs = fromMs - MIN_EVENT_GAP_MS;
+    this.#outages = outages;
+    // Rooms always have `finalizeEarly`. Elsewhere, only a skipped wait reveals it.
+    this.#keepsEarlyVotes =
+      self !== 0 ||
+      entries.some(
+        ({ record: { event } }) => event.type === 'quorumOfVotes' && event.finalizeWaitMs === 0,
+      );
+    this.logs = timeline.logsAt(beforeMs);
+    for (const entry of entries.slice(0, timeline.countAt(beforeMs))) this.#readRole(entry);
+
+    // The event that gave a server its role may be older than the recording.
+    const picture = timeline.pictureAt(beforeMs);
+    for (const { sid, state, presence, disk } of serverViews(picture, timeline)) {
+      if (this.#roles.has(sid)) continue;
+      const first = entries.find(
+        ({ record }) => Number(record.sid) === sid && record.event.topic !== 'room',
+      )?.record.event;
+      const isNew =
+        first?.type === 'loaded'
+          ? self === 0 || first.snapshot === null
+          : first === undefined && picture.seats.has(sid) && disk === 'none';
+      const absence = state !== null ? null : isNew ? 'notStarted' : ABSENCES[presence];
+      const isServing = picture.seats.get(sid)?.serving === true;
+      this.#roles.set(sid, { state, absence, isServing, leader: null });
+    }
+  }
+
+  server(sid: number): ReplayServer {
+    const role = this.#roles.get(sid) ?? UNKNOWN;
+    const box = role.absence === null && !role.isServing ? this.#boxes.get(sid) : undefined;
+    const hasBallots = box !== undefined && box.ballots.size > 0;
+    return {
+      ...role,
+      sid,
+      votes: box?.votes ?? [],
+      ballots: hasBallots ? new Map(box.ballots) : null,
+    };
+  }
+
+  read(entry: Entry): void {
+    this.#readRole(entry);
+    this.logs.read(entry.record);
+  }
+
+  #readRole(entry: Entry): void {
+    const { event } = entry.record;
+    const outage = this.#outages.get(entry);
+    if (outage !== undefined) return this.#update(outage.sid, { absence: outage.absence });
+    if (event.topic === 'room') return;
+    const sid = Number(entry.record.sid);
+    const box = this.#boxes.get(sid) ?? new BallotBox(this.#keepsEarlyVotes);
+    this.#boxes.set(sid, box);
+    box.read(entry.record);
+    if (this.#roles.get(sid)?.absence === 'silent') this.#update(sid, { absence: null });
+    const running = { ...UNKNOWN, absence: null };
+    if (event.type === 'state') {
+      const leader = 'vote' in event.cause ? Number(event.cause.vote.leader) : null;
+      this.#update(sid, { ...running, state: event.state, leader });
+    } else if (event.type === 'roundStarted') this.#update(sid, { ...running, state: 'LOOKING' });
+    else if (event.type === 'established') {
+      this.#update(sid, { absence: null, state: 'LEADING', isServing: true });
+    } else if (event.type === 'upToDate') this.#update(sid, { absence: null, isServing: true });
+    else if (event.type === 'serving') {
+      this.#update(sid, event.serving ? { absence: null, isServing: true } : { isServing: false });
+    }
+  }
+
+  #update(sid: number, change: Partial<Role>): void {
+    this.#roles.set(sid, { ...(this.#roles.get(sid) ?? UNKNOWN), ...change });
+  }
+}

@@ -1,0 +1,136 @@
+/** The steps that end the voting: a server wins, finds an existing leader, or gets no majority. Pure. */
+
+import type { Entry } from '../causalOrder.ts';
+import { formatQuorum, formatTally } from '../membership.ts';
+import { serverList, serverListTitle } from '../sentence.ts';
+import type { StepText } from './replay.ts';
+import {
+  type EntryOf,
+  type Excerpt,
+  type KeyEvent,
+  select,
+  sidOf,
+  type StepContext,
+} from './stepBuilder.ts';
+import { note, NOTES, plural } from './stepText.ts';
+
+/** Timers may fire this much early by the clock that stamps the events. */
+const TIMER_TOLERANCE_MS = 2;
+
+/** The last notification from each supporter before the server took its role. */
+function findSupport({ entries }: Excerpt, decision: EntryOf<'state'>): readonly Entry[] {
+  const { cause } = decision.record.event;
+  if (!('vote' in cause)) return [];
+  return select(entries, 'notificationReceived', sidOf(decision))
+    .filter(
+      ({ atMs, record: { event } }) =>
+        atMs < decision.atMs &&
+        event.vote.leader === cause.vote.leader &&
+        cause.supporters.includes(event.peer),
+    )
+    .reverse();
+}
+
+export function findWinKeys(excerpt: Excerpt, own: readonly Entry[]): readonly KeyEvent[] {
+  return select(own, 'state')
+    .filter(({ record }) => record.event.state === 'LEADING')
+    .map((entry) => ({
+      entry,
+      kind: 'won',
+      variant: String(entry.atMs),
+      describe: (step) => describeWin(excerpt, entry, step),
+    }));
+}
+
+function describeWin(excerpt: Excerpt, decision: EntryOf<'state'>, step: StepContext): StepText {
+  const { entries, membership } = excerpt;
+  const { sid, event, timeMs } = decision.record;
+  const { sids } = step;
+  const earlier = entries.filter(({ atMs }) => atMs < decision.atMs);
+  step.draw(findSupport(excerpt, decision));
+  if (event.cause.kind === 'reconfigured') {
+    const detail = 'The previous leader named it when the members changed.';
+    return { title: `Server ${sid} takes over`, detail, sids, evidence: NOTES.leader };
+  }
+  const supporters = 'supporters' in event.cause ? event.cause.supporters : [];
+  if (supporters.length === 0) {
+    const detail = 'The recording does not say who voted for it.';
+    return { title: `Server ${sid} wins`, detail, sids, evidence: NOTES.majority };
+  }
+  const quorum = select(earlier, 'quorumOfVotes', Number(sid)).at(-1)?.record;
+  const waitMs = quorum?.event.finalizeWaitMs ?? 0;
+  const hasWaited =
+    waitMs > 0 && timeMs - (quorum?.timeMs ?? timeMs) >= waitMs - TIMER_TOLERANCE_MS;
+  const wait = hasWaited
+    ? `Server ${sid} then waited ${waitMs} ms in case a better vote arrived, and none did.`
+    : `Apache ZooKeeper then waits 200 ms for a better vote. Tabkeeper ended that wait early, because every voter still connected agreed.`;
+  const rule = `Nobody announces the result. Each server counts its own ballot box (recvset) until ${formatQuorum(membership)} agree with its vote.`;
+  return {
+    title: membership.isQuorum(supporters)
+      ? `Server ${sid} wins with a majority`
+      : `Server ${sid} wins`,
+    detail: `It has the votes of ${serverList(supporters)}: ${formatTally(membership, supporters)}.`,
+    sids,
+    evidence: note(
+      'How the voting ends',
+      quorum === undefined || event.cause.kind === 'joined' ? rule : `${rule} ${wait}`,
+    ),
+  };
+}
+
+/** A server that was not part of the election learns its result. */
+export function findLeaderFoundKeys(excerpt: Excerpt, own: readonly Entry[]): readonly KeyEvent[] {
+  return select(own, 'state').flatMap((entry): KeyEvent | [] => {
+    const { cause, state } = entry.record.event;
+    if (!('vote' in cause) || state === 'LEADING') return [];
+    const supporters = cause.supporters.map(Number);
+    const describe = ({ sids, draw }: StepContext): StepText => {
+      draw(findSupport(excerpt, entry));
+      return {
+        title: `${serverListTitle(sids)} finds the leader, server ${cause.vote.leader}`,
+        detail:
+          supporters.length === 0
+            ? 'The recording does not say who named it.'
+            : plural(supporters, '{Servers} names it.', '{Servers} name it.'),
+        sids,
+        evidence: cause.kind === 'joined' ? NOTES.existingLeader : NOTES.majority,
+      };
+    };
+    return { entry, kind: 'found', variant: String(entry.atMs), describe };
+  });
+}
+
+/**
+ * A server waits in vain until something changes: another server starts, the network heals or the recording ends.
+ * `changes` are the times of those events. A timeout that only a slow machine caused is not a step.
+ */
+export function findNoQuorumKeys(
+  excerpt: Excerpt,
+  own: readonly Entry[],
+  changes: readonly number[],
+): readonly KeyEvent[] {
+  const { membership } = excerpt;
+  const progress = own.filter(({ record: { event } }) =>
+    ['timedOut', 'roundStarted', 'voteChanged', 'quorumOfVotes', 'state'].includes(event.type),
+  );
+  const timeouts = changes.flatMap((changeMs) => {
+    const before = progress.filter(({ atMs }) => atMs < changeMs);
+    return before[before.findLastIndex(({ record }) => record.event.type !== 'timedOut') + 1] ?? [];
+  });
+  return [...new Set(timeouts)].map((entry) => ({
+    entry,
+    kind: 'noQuorum',
+    variant: String(entry.atMs),
+    describe({ sids, server }) {
+      const { sid, votes, ballots } = server(sidOf(entry));
+      const agreeing = membership.allVoters.filter((voter) => ballots?.get(voter) === votes.at(-1));
+      if (votes.length === 0 || membership.isQuorum(agreeing)) return null;
+      return {
+        title: `Server ${sid} finds no majority`,
+        detail: `Its candidate has ${formatTally(membership, agreeing)}, so it keeps asking and accepts no writes.`,
+        sids,
+        evidence: NOTES.majority,
+      };
+    },
+  }));
+}

@@ -1,0 +1,178 @@
+/** The steps between the vote and the first write: a new epoch, catching up, and serving. Pure. */
+
+import { PacketType } from '../../core/wire/quorumPackets.ts';
+import type { Entry } from '../causalOrder.ts';
+import { counted, serverList } from '../sentence.ts';
+import { zxidText } from '../zxidText.ts';
+import type { Evidence, StepText } from './replay.ts';
+import {
+  type EntryOf,
+  type Excerpt,
+  type KeyEvent,
+  select,
+  sidOf,
+  type StepContext,
+} from './stepBuilder.ts';
+import { NOTES, plural } from './stepText.ts';
+
+const logsOf = (...sids: readonly number[]): Evidence => ({ kind: 'logs', sids, zxids: [] });
+
+/** The packets of these types that the server of `after` sent from then on. */
+const sentAfter = (
+  { entries }: Excerpt,
+  after: Entry,
+  ...types: readonly number[]
+): readonly EntryOf<'sent'>[] =>
+  select(entries, 'sent', sidOf(after)).filter(
+    ({ atMs, record }) => atMs > after.atMs && types.includes(record.event.packetType),
+  );
+
+export const epochKey = (excerpt: Excerpt, entry: EntryOf<'epochProposed'>): KeyEvent => ({
+  entry,
+  kind: 'epoch',
+  describe({ sids, draw }) {
+    draw(sentAfter(excerpt, entry, PacketType.LEADERINFO));
+    return {
+      title: `Server ${sidOf(entry)} proposes epoch ${entry.record.event.epoch}`,
+      detail: 'A server that accepts it refuses any earlier leader.',
+      sids,
+      evidence: NOTES.epoch,
+    };
+  },
+});
+
+/** A learner tells an established leader where its log ends. */
+export const reportKey = (entry: EntryOf<'sent'>): KeyEvent => ({
+  entry,
+  kind: 'epoch',
+  describe({ sids, draw }) {
+    const { peer, zxid } = entry.record.event;
+    draw([entry]);
+    return {
+      title: `Server ${sidOf(entry)} reports where its log ends`,
+      detail:
+        zxid > 0n ? `Its last zxid is ${zxidText(zxid)}.` : 'It has no transactions to build on.',
+      sids,
+      evidence: logsOf(Number(peer), ...sids),
+    };
+  },
+});
+
+export function syncKey(excerpt: Excerpt, entry: EntryOf<'syncChosen'>): KeyEvent {
+  const { learner, sync, proposalCount, learnerZxid } = entry.record.event;
+  return {
+    entry,
+    kind: 'sync',
+    sid: Number(learner),
+    variant: `${sync} ${proposalCount} ${learnerZxid}`,
+    describe({ sids, draw }) {
+      const packets = sentAfter(excerpt, entry, PacketType.DIFF, PacketType.TRUNC, PacketType.SNAP);
+      draw(packets.filter(({ record }) => sids.includes(Number(record.event.peer))));
+      return { ...describeSync(entry, sids), sids, evidence: logsOf(sidOf(entry), ...sids) };
+    },
+  };
+}
+
+function describeSync(
+  { record }: EntryOf<'syncChosen'>,
+  sids: readonly number[],
+): Pick<StepText, 'title' | 'detail'> {
+  const { sync, proposalCount, learnerZxid, leaderZxid, reason } = record.event;
+  const [sender, learners] = [`Server ${record.sid}`, serverList(sids)];
+  const missed = counted(proposalCount, 'missing transaction');
+  if (sync === 'SNAP') {
+    return {
+      title: `${sender} sends ${learners} a snapshot`,
+      detail: reason.includes('never committed')
+        ? 'A copy of the whole tree (SNAP) replaces a log with transactions that were never committed.'
+        : 'It copies the whole tree (SNAP) instead of single transactions.',
+    };
+  }
+  if (sync !== 'DIFF') {
+    return {
+      title: `${sender} tells ${learners} to roll back`,
+      detail:
+        proposalCount === 0
+          ? 'Transactions that the leader has not committed must go (TRUNC).'
+          : `Transactions that the leader does not have must go (TRUNC), and it sends ${missed}.`,
+    };
+  }
+  if (proposalCount > 0) {
+    return {
+      title: `${sender} brings ${learners} up to date`,
+      detail: `It sends ${missed} (DIFF).`,
+    };
+  }
+  return {
+    title: plural(
+      sids,
+      `${sender} checks the log of ${learners}`,
+      `${sender} checks the logs of ${learners}`,
+    ),
+    detail:
+      learnerZxid === leaderZxid || /up to date|is in /.test(reason)
+        ? 'Nothing is missing, so the list of changes (DIFF) is empty.'
+        : 'It answers with a list of changes (DIFF).',
+  };
+}
+
+/** `finished` are the events at which the leader's first followers are up to date. */
+export const servingKey = (
+  excerpt: Excerpt,
+  entry: EntryOf<'established'>,
+  finished: readonly Entry[],
+): KeyEvent => ({
+  entry,
+  kind: 'serving',
+  describe({ sids, draw, include }) {
+    const { epoch, supporters } = entry.record.event;
+    const followers = finished.map(sidOf);
+    draw(
+      sentAfter(excerpt, entry, PacketType.UPTODATE).filter(({ record }) =>
+        followers.includes(Number(record.event.peer)),
+      ),
+    );
+    include(finished);
+    return {
+      title: epoch > 1n ? 'Writes can resume' : 'Writes can begin',
+      detail: excerpt.membership.isQuorum(supporters)
+        ? `A majority has confirmed that it has the log of server ${sidOf(entry)}.`
+        : `Server ${sidOf(entry)} has established epoch ${epoch}.`,
+      sids,
+      evidence: logsOf(...sids, ...followers),
+    };
+  },
+});
+
+/** A learner is up to date with a leader that was serving already. */
+export function joinedKey({ entries, membership }: Excerpt, entry: EntryOf<'upToDate'>): KeyEvent {
+  const isVoter = membership.isVoter(sidOf(entry));
+  const leader = Number(entry.record.event.leader);
+  const describe = ({ sids, draw }: StepContext): StepText => {
+    draw(
+      select(entries, 'received').filter(
+        (each) =>
+          sids.includes(sidOf(each)) &&
+          each.record.event.topic === 'packet' &&
+          each.record.event.packetType === PacketType.UPTODATE,
+      ),
+    );
+    return {
+      title: plural(sids, '{Servers} has caught up', '{Servers} have caught up'),
+      detail: isVoter
+        ? plural(
+            sids,
+            `It follows server ${leader} and can serve clients.`,
+            `They follow server ${leader} and can serve clients.`,
+          )
+        : plural(
+            sids,
+            'It can serve clients, but has no vote.',
+            'They can serve clients, but have no vote.',
+          ),
+      sids,
+      evidence: logsOf(leader, ...sids),
+    };
+  };
+  return { entry, kind: 'joined', variant: String(isVoter), describe };
+}

@@ -1,0 +1,255 @@
+/** The steps of the voting: first votes, dropped connections, new rounds and changed votes. Pure. */
+
+import type { StateCause, VoteView } from '../../core/ports/probe.ts';
+import type { Entry } from '../causalOrder.ts';
+import { serverListTitle, votesForNobody } from '../sentence.ts';
+import { isCounted } from './ballotBox.ts';
+import type { StepText, VoteField } from './replay.ts';
+import {
+  type EntryOf,
+  type Excerpt,
+  type KeyEvent,
+  select,
+  sidOf,
+  type StepContext,
+} from './stepBuilder.ts';
+import { durationText, NOTES, plural } from './stepText.ts';
+
+/** The close reason that `QuorumCnxManager` gives. */
+const DROPPED_REASON = 'the peer has the higher sid and will dial back';
+
+type Casting = EntryOf<'roundStarted' | 'voteChanged'>;
+
+/** The messages in which these servers announce the votes that they have just cast. */
+function findAnnouncements(
+  { entries }: Excerpt,
+  castings: readonly Casting[],
+  step: StepContext,
+): readonly Entry[] {
+  return castings.flatMap((casting) =>
+    select(entries, 'notificationSent', sidOf(casting)).filter(
+      ({ atMs, record: { event } }) =>
+        atMs > casting.atMs &&
+        event.state === 'LOOKING' &&
+        event.vote.leader === casting.record.event.vote.leader &&
+        step.server(Number(event.peer)).absence === null,
+    ),
+  );
+}
+
+/** `own` are the events of the servers whose votes are narrated. */
+export function findFirstVoteKeys(excerpt: Excerpt, own: readonly Entry[]): readonly KeyEvent[] {
+  const states = select(own, 'state');
+  return select(own, 'roundStarted').map((entry) => {
+    const state = states.findLast((each) => sidOf(each) === sidOf(entry) && each.atMs < entry.atMs);
+    const cause = state?.record.event.cause;
+    const { vote } = entry.record.event;
+    return {
+      entry,
+      kind: 'vote',
+      variant: `${cause?.kind === 'started'} ${explainLooking(cause, [])} ${isCounted(vote)} ${votesForNobody(vote)}`,
+      describe: (step) => describeFirstVotes(excerpt, vote, cause, step),
+    };
+  });
+}
+
+function explainLooking(cause: StateCause | undefined, sids: readonly number[]): string {
+  if (cause?.kind !== 'leaderLost') return 'Every voter without a leader begins that way.';
+  const { leader, reason } = cause;
+  // The text is that of `QuorumStream`.
+  const timeoutMs = /^nothing arrived for (\d+) ms/.exec(reason)?.[1];
+  if (timeoutMs === undefined) {
+    return plural(
+      sids,
+      `It has lost its leader, server ${leader}.`,
+      `They have lost their leader, server ${leader}.`,
+    );
+  }
+  const timeout = durationText(Number(timeoutMs));
+  return plural(
+    sids,
+    `It has heard nothing from its leader, server ${leader}, for ${timeout}.`,
+    `They have heard nothing from their leader, server ${leader}, for ${timeout}.`,
+  );
+}
+
+function describeFirstVotes(
+  excerpt: Excerpt,
+  vote: VoteView,
+  cause: StateCause | undefined,
+  step: StepContext,
+): StepText {
+  const { sids } = step;
+  const castings = select(step.entries, 'roundStarted').toSorted(
+    (one, other) => sidOf(one) - sidOf(other),
+  );
+  step.draw(findAnnouncements(excerpt, castings, step));
+  if (!isCounted(vote)) {
+    const title = plural(sids, '{Servers} asks who leads', '{Servers} ask who leads');
+    return votesForNobody(vote)
+      ? { title, detail: 'Only voters propose a leader.', sids, evidence: NOTES.observer }
+      : {
+          title,
+          detail: 'A server that may have lost its data does not vote.',
+          sids,
+          evidence: NOTES.majority,
+        };
+  }
+  return {
+    title:
+      cause?.kind === 'started'
+        ? plural(
+            sids,
+            '{Servers} starts and votes for itself',
+            '{Servers} start and vote for themselves',
+          )
+        : plural(sids, '{Servers} votes for itself', '{Servers} vote for themselves'),
+    detail: explainLooking(cause, sids),
+    sids,
+    evidence: {
+      kind: 'votes',
+      heading: 'A vote names a candidate, and says how new its log is',
+      rows: castings.map(({ record }) => ({
+        label: `Server ${record.sid}’s vote`,
+        vote: record.event.vote,
+      })),
+      decidedBy: null,
+    },
+  };
+}
+
+/** Only the first dropped connection is a step, since the rule is the same for every pair. */
+export function findDroppedKeys({ sids }: Excerpt, own: readonly Entry[]): readonly KeyEvent[] {
+  for (const entry of select(own, 'closed')) {
+    const { event } = entry.record;
+    if (event.topic !== 'connection' || event.reason !== DROPPED_REASON) continue;
+    const [low, high] = [sidOf(entry), Number(event.peer)];
+    if (!sids.includes(high)) continue;
+    const text = {
+      title: `Server ${low} dials server ${high} and hangs up`,
+      detail: `Only the higher id may open the connection, so server ${high} has to call back.`,
+      sids: [low, high],
+      evidence: NOTES.connection,
+    };
+    return [{ entry, kind: 'dropped', describe: () => text }];
+  }
+  return [];
+}
+
+/** The last notification that the server received from the one that changed its mind. */
+const findTrigger = (
+  { entries }: Excerpt,
+  change: EntryOf<'voteChanged' | 'roundAdopted'>,
+): Entry | [] =>
+  select(entries, 'notificationReceived', sidOf(change)).findLast(
+    ({ atMs, record }) => atMs < change.atMs && record.event.peer === change.record.event.from,
+  ) ?? [];
+
+export function findRoundKeys(excerpt: Excerpt, own: readonly Entry[]): readonly KeyEvent[] {
+  return select(own, 'roundAdopted').map((entry) => {
+    const { round } = entry.record.event;
+    const describe = ({ sids, entries, draw }: StepContext): StepText => {
+      draw(select(entries, 'roundAdopted').flatMap((each) => findTrigger(excerpt, each)));
+      return {
+        title: plural(
+          sids,
+          `{Servers} moves to round ${round}`,
+          `{Servers} move to round ${round}`,
+        ),
+        detail: 'A vote from that later round has arrived, so the count starts again.',
+        sids,
+        evidence: NOTES.round,
+      };
+    };
+    return { entry, kind: 'round', variant: String(round), describe };
+  });
+}
+
+/** Of a server's changes in a row, only the last is narrated. Its card lists the others. */
+export function findSwitchKeys(excerpt: Excerpt, own: readonly Entry[]): readonly KeyEvent[] {
+  const changes = new Set(select(own, 'voteChanged'));
+  const latest = new Map<number, EntryOf<'voteChanged'>>();
+  const narrated = new Set<Entry>(changes);
+  for (const entry of excerpt.entries) {
+    const { type } = entry.record.event;
+    if (excerpt.outages.has(entry)) latest.clear();
+    if (type === 'roundStarted' || type === 'timedOut') latest.delete(sidOf(entry));
+    const [change] = narrated.has(entry) ? select([entry], 'voteChanged') : [];
+    if (change === undefined) continue;
+    const previous = latest.get(sidOf(change));
+    if (previous !== undefined) changes.delete(previous);
+    latest.set(sidOf(change), change);
+  }
+  return [...changes].map((entry) => ({
+    entry,
+    kind: 'switch',
+    variant: `${entry.record.event.vote.leader} ${entry.record.event.decidedBy}`,
+    describe: (step) => describeSwitch(excerpt, entry, step),
+  }));
+}
+
+function describeSwitch(
+  excerpt: Excerpt,
+  first: EntryOf<'voteChanged'>,
+  step: StepContext,
+): StepText {
+  const { vote, oldVote, decidedBy } = first.record.event;
+  const { sids } = step;
+  const changes = select(step.entries, 'voteChanged');
+  step.deliver();
+  if (sids.length === 1)
+    step.draw([findTrigger(excerpt, first)].flat().filter((each) => !step.wasDrawn(each)));
+  // Every voter gets the new vote. Those for the candidate are the ones that elect it.
+  step.draw(
+    findAnnouncements(excerpt, changes, step).filter(
+      ({ row }) => row?.type === 'message' && row.to === Number(vote.leader),
+    ),
+  );
+  const title = plural(
+    sids,
+    `{Servers} switches its vote to server ${vote.leader}`,
+    `{Servers} switch their votes to server ${vote.leader}`,
+  );
+  if (decidedBy === 'round') {
+    return {
+      title,
+      detail: 'Votes of the earlier round no longer count.',
+      sids,
+      evidence: NOTES.round,
+    };
+  }
+  if (!isCounted(oldVote)) {
+    return { title, detail: 'Any candidate is better than none.', sids, evidence: NOTES.majority };
+  }
+  const isOwn = oldVote.leader === first.record.sid;
+  const name = serverListTitle([sidOf(first)]);
+  return {
+    title,
+    detail: explainComparison(vote, oldVote, decidedBy),
+    sids,
+    evidence: {
+      kind: 'votes',
+      heading:
+        sids.length === 1
+          ? `${name} compares the votes, left to right`
+          : `${name}, for example, compares the votes from left to right`,
+      rows: [
+        {
+          label: isOwn ? 'Its vote for itself' : `Its vote for server ${oldVote.leader}`,
+          vote: oldVote,
+        },
+        { label: `The vote for server ${vote.leader}`, vote },
+      ],
+      decidedBy,
+    },
+  };
+}
+
+function explainComparison(vote: VoteView, oldVote: VoteView, field: VoteField): string {
+  if (field === 'sid') return 'The logs are tied, so the higher id wins.';
+  if (field === 'peerEpoch')
+    return `Server ${vote.leader} has been in a later epoch, which counts first.`;
+  return vote.zxid > oldVote.zxid
+    ? `Server ${vote.leader} has the newer log, which counts before the id.`
+    : 'In this run the older log wins, which ZooKeeper never allows.';
+}

@@ -1,0 +1,59 @@
+<!-- Marks the cluster view as a replay, and leads out of it. -->
+<script lang="ts">
+  import type { ReplayPlayer } from './replayPlayer.svelte.ts';
+
+  interface Props {
+    player: ReplayPlayer;
+  }
+
+  const { player }: Props = $props();
+</script>
+
+<div data-testid="replay">
+  <p class="grow"><strong>Replay</strong> {player.replay.summary}</p>
+  <button title="Escape" onclick={() => player.close()} data-testid="back-to-live">
+    {player.cluster.playhead.hasPresent ? 'Back to live' : 'End replay'}
+  </button>
+</div>
+
+<style>
+  div {
+    display: flex;
+    flex: none;
+    gap: var(--space-2);
+    align-items: center;
+    padding: 0.4375rem var(--space-3) 0.4375rem 1.125rem;
+    background: var(--looking-soft);
+    color: var(--looking);
+  }
+
+  /* A frame around the whole panel. */
+  div::after {
+    position: absolute;
+    z-index: 3;
+    inset: 0;
+    border: 2px solid;
+    border-radius: calc(var(--radius-lg) - 1px);
+    content: '';
+    pointer-events: none;
+  }
+
+  strong {
+    margin-right: var(--space-1);
+  }
+
+  button {
+    color: var(--text);
+  }
+
+  @container (width < 29rem) {
+    div {
+      padding-block: var(--space-1);
+      font-size: var(--text-sm);
+    }
+
+    div::after {
+      content: none;
+    }
+  }
+</style>

@@ -1,0 +1,247 @@
+<!-- A server in a replay: its role, its vote and its ballot box. -->
+<script lang="ts">
+  import { majorityOf } from '../../events/membership.ts';
+  import type { Absence, ReplayServer } from '../../events/replay/replay.ts';
+  import { type Box, boxStyle } from '../cluster/geometry.ts';
+  import RoleBadge from '../design/RoleBadge.svelte';
+
+  interface Props {
+    server: ReplayServer;
+    servers: readonly ReplayServer[];
+    voters: readonly number[];
+    box: Box;
+    isSelf: boolean;
+    isActing: boolean;
+    isCompact: boolean;
+  }
+
+  const { server, servers, voters, box, isSelf, isActing, isCompact }: Props = $props();
+
+  const ABSENCES: Readonly<Record<Absence, string>> = {
+    closed: 'Closed',
+    crashed: 'Crashed',
+    stopped: 'Stopped',
+    poweredOff: 'No power',
+    frozen: 'Frozen',
+    silent: 'No answer',
+    notStarted: 'Not started',
+    unknown: 'Unknown',
+  };
+  const MAX_OLD_VOTE_COUNT = 3;
+
+  const { sid, state, absence, isServing, leader, votes, ballots } = $derived(server);
+  const role = $derived(absence === null ? state : null);
+  const choice = $derived(role === 'LOOKING' ? votes.at(-1) : leader);
+  const line = $derived.by(() => {
+    if (absence === 'unknown') return 'nothing recorded';
+    if (role === null) return state === 'LEADING' ? 'was the leader' : '';
+    if (role === 'LOOKING') return 'has no leader';
+    if (role !== 'LEADING') {
+      if (leader === null) return '';
+      if (
+        servers.some(
+          (other) => other.sid === leader && other.absence !== null && other.absence !== 'unknown',
+        )
+      ) {
+        return 'has not noticed yet';
+      }
+      return isServing ? `follows server ${leader}` : `joining server ${leader}`;
+    }
+    if (!isServing) return 'no writes yet';
+    const mayFollow = (other: ReplayServer): boolean =>
+      other.absence === 'unknown' ||
+      (other.absence === null && other.state !== 'LOOKING' && (other.leader ?? sid) === sid);
+    const count = servers.filter((other) => voters.includes(other.sid) && mayFollow(other)).length;
+    return count >= majorityOf(voters.length) ? 'puts writes in order' : 'has lost its majority';
+  });
+</script>
+
+<li
+  class={{
+    absent: absence !== null,
+    acting: isActing,
+    compact: isCompact,
+    leader: role === 'LEADING',
+  }}
+  style={boxStyle(box)}
+  data-testid="member"
+  data-sid={sid}
+  data-state={role ?? 'ABSENT'}
+>
+  {#snippet badge()}<RoleBadge
+      state={role}
+      fallback={absence === null ? 'Running' : ABSENCES[absence]}
+    />{/snippet}
+  <div class="title">
+    <strong>Server {sid}</strong>
+    {#if isCompact}{@render badge()}{:else if isSelf}<span class="tag accent">this tab</span>{/if}
+  </div>
+  <div class="body">
+    {#if !isCompact}<div>{@render badge()}</div>{/if}
+    <p class="muted" data-testid="vote">
+      {#if role === 'LOOKING' && choice !== undefined}
+        votes for
+        {#each votes.slice(0, -1).slice(-MAX_OLD_VOTE_COUNT) as old, at (at)}<s>{old}</s>{/each}
+        <b>{choice === sid ? 'itself' : `server ${choice}`}</b>
+      {:else}
+        {line}
+      {/if}
+    </p>
+    {#if ballots !== null}
+      <ul
+        aria-label="Ballot box"
+        title="Its ballot box: the latest vote that it has from each server"
+      >
+        {#each voters as voter (voter)}
+          {@const candidate = ballots.get(voter)}
+          {#key candidate}
+            <li
+              class={{
+                empty: candidate === undefined,
+                agrees: candidate !== undefined && candidate === choice,
+              }}
+              data-testid="ballot"
+            >
+              <small>
+                <span class={{ 'visually-hidden': isCompact && voters.length > 3 }}>from</span>
+                {voter}
+              </small>
+              <b>{candidate ?? '–'}</b>
+            </li>
+          {/key}
+        {/each}
+      </ul>
+    {/if}
+  </div>
+</li>
+
+<style>
+  [data-sid] {
+    position: absolute;
+    overflow: hidden;
+    border: 1px solid var(--border);
+    border-radius: 0.6875rem;
+    background: var(--surface);
+    box-shadow: var(--shadow);
+    white-space: nowrap;
+    transition:
+      top 0.25s,
+      height 0.25s,
+      box-shadow 0.25s;
+  }
+
+  .leader {
+    border-color: var(--leader);
+  }
+
+  .absent {
+    border: 1px dashed var(--wire);
+    box-shadow: none;
+    color: var(--text-muted);
+  }
+
+  .acting {
+    box-shadow: 0 0 0 0.1875rem color-mix(in srgb, var(--looking) 35%, transparent);
+  }
+
+  .title {
+    display: flex;
+    gap: 0.375rem;
+    align-items: center;
+    height: 1.875rem;
+    padding: 0 0.6875rem;
+  }
+
+  :not(.absent, .compact) > .title {
+    background: var(--surface-muted);
+  }
+
+  .body {
+    display: grid;
+    gap: 0.3125rem;
+    padding: 0.5rem 0.6875rem 0;
+  }
+
+  p {
+    height: 1.125rem;
+    font-size: var(--text-sm);
+    line-height: 1.125rem;
+  }
+
+  p b {
+    color: var(--text);
+  }
+
+  s {
+    padding-inline: 0.125rem;
+    background: linear-gradient(to top left, transparent 46%, currentcolor 0 54%, transparent 0);
+    text-decoration: none;
+  }
+
+  ul {
+    display: flex;
+    gap: 0.25rem;
+    margin: 0;
+    padding: 0;
+  }
+
+  ul li {
+    display: grid;
+    flex: 1;
+    place-content: center;
+    height: 3rem;
+    border-radius: 0.375rem;
+    background: var(--surface-muted);
+    font-size: 1.0625rem;
+    line-height: 1.25;
+    text-align: center;
+    animation: counted 0.5s;
+  }
+
+  small {
+    font-size: 0.6875rem;
+  }
+
+  ul .agrees {
+    background: var(--looking-soft);
+    color: var(--looking);
+  }
+
+  ul .empty {
+    border: 1px dashed var(--wire);
+    background: none;
+    color: var(--text-muted);
+    animation: none;
+  }
+
+  @keyframes counted {
+    from {
+      box-shadow: 0 0 0 0.125rem var(--looking);
+    }
+  }
+
+  .compact .title {
+    --text-sm: 0.6875rem;
+
+    gap: 0;
+    justify-content: space-between;
+    height: 1.625rem;
+    padding: 0.125rem 0.25rem 0 0.5rem;
+    font-size: 0.8125rem;
+  }
+
+  .compact .body {
+    gap: 0.0625rem;
+    padding: 0 0.5rem;
+  }
+
+  .compact ul {
+    gap: 0.125rem;
+  }
+
+  .compact ul li {
+    height: 2rem;
+    font-size: var(--text-md);
+    line-height: 1.15;
+  }
+</style>

@@ -1,0 +1,112 @@
+<!-- Back, Pause and Next, with their keys. A presenter's clicker sends Page Up and Page Down, or the arrow keys. -->
+<script lang="ts">
+  import ChevronLeft from '@lucide/svelte/icons/chevron-left';
+  import ChevronRight from '@lucide/svelte/icons/chevron-right';
+  import Pause from '@lucide/svelte/icons/pause';
+  import Play from '@lucide/svelte/icons/play';
+  import { onMount, type Snippet } from 'svelte';
+  import { isPageKey } from '../timeline/timeKeys.ts';
+  import type { ReplayPlayer } from './replayPlayer.svelte.ts';
+
+  interface Props {
+    player: ReplayPlayer;
+    /** Shown after the buttons. Without it there is no list of steps, so the step's number and time are shown. */
+    children?: Snippet;
+  }
+
+  const { player, children }: Props = $props();
+
+  const back = (): void => player.show(player.index - 1);
+  const KEYS: Readonly<Record<string, () => void>> = {
+    ArrowLeft: back,
+    PageUp: back,
+    ArrowRight: () => player.next(),
+    PageDown: () => player.next(),
+    ' ': () => player.toggle(),
+    // A clicker's third button, which blanks a slide show.
+    '.': () => player.toggle(),
+    b: () => player.toggle(),
+    Home: () => player.show(0),
+    End: () => player.show(Infinity),
+    Escape: () => player.close(),
+  };
+
+  let playButton: HTMLElement;
+
+  function onkeydown(event: KeyboardEvent): void {
+    const action = KEYS[event.key];
+    if (action === undefined || !isPageKey(event)) return;
+    event.preventDefault();
+    action();
+  }
+
+  onMount(() => {
+    // The button that opened the replay is gone. A replay that opens by itself must not interrupt typing.
+    const isBusy = document.activeElement?.closest('input, textarea, [role=dialog], [role=menu]');
+    if (!player.request.isAutomatic || !isBusy) playButton.focus({ preventScroll: true });
+  });
+</script>
+
+<svelte:window {onkeydown} />
+
+{#if children === undefined}
+  {#each player.replay.caveats as caveat (caveat)}
+    <p class="caveat small muted" data-testid="replay-caveat">{caveat}</p>
+  {/each}
+{/if}
+<div class="row" role="group" aria-label="Replay">
+  <button
+    title="← or Page Up"
+    disabled={player.index === 0}
+    onclick={back}
+    data-testid="previous-decision"
+  >
+    <ChevronLeft />Back
+  </button>
+  <button
+    bind:this={playButton}
+    class="play"
+    title="Space"
+    onclick={() => player.toggle()}
+    data-testid="play"
+  >
+    {#if player.isPlaying}<Pause />Pause{:else}<Play />{player.isAtEnd ? 'Again' : 'Play'}{/if}
+  </button>
+  <button
+    class="primary"
+    title="→ or Page Down"
+    onclick={() => player.next()}
+    data-testid="next-decision"
+  >
+    {player.isAtEnd ? 'Done' : 'Next'}<ChevronRight />
+  </button>
+  <span class="end">
+    {#if children === undefined}
+      <span class="muted small" data-testid="replay-step" data-kind={player.step.kind}>
+        {player.index + 1} of {player.replay.steps.length} · {player.timeOf(player.step)}
+      </span>
+    {:else}
+      {@render children()}
+    {/if}
+  </span>
+</div>
+
+<style>
+  div {
+    flex: none;
+    padding: 0.625rem var(--space-4);
+    border-top: 1px solid var(--border);
+  }
+
+  .play {
+    min-width: 5.5rem;
+  }
+
+  .end {
+    margin-left: auto;
+  }
+
+  .caveat {
+    padding: var(--space-1) var(--space-4);
+  }
+</style>

@@ -1,0 +1,193 @@
+<!-- The servers at one step of a replay. Its messages move once, and then rest on their way or at their receiver. -->
+<script lang="ts">
+  import type { Attachment } from 'svelte/attachments';
+  import { prefersReducedMotion } from 'svelte/motion';
+  import { explainMessage } from '../../events/messageLabels.ts';
+  import { type Box, pairsOf, pathBetween, type Point } from '../cluster/geometry.ts';
+  import { type Pill, pillLabels, placePill } from '../cluster/labelLayout.ts';
+  import MessagePill from '../cluster/MessagePill.svelte';
+  import { pageSize } from '../util/pageSize.svelte.ts';
+  import ReplayCard from './ReplayCard.svelte';
+  import { layOutReplay } from './replayLayout.ts';
+  import type { ReplayPlayer } from './replayPlayer.svelte.ts';
+
+  interface Props {
+    player: ReplayPlayer;
+  }
+
+  const { player }: Props = $props();
+
+  const MOVE_MS = 900;
+  const MAX_LABEL_COUNT = 6;
+  /** With more servers, only the links in use are drawn. */
+  const MAX_MESH_COUNT = 5;
+  /** A card without a ballot box is this much lower, in rem. */
+  const BALLOTS_HEIGHT = { full: 3.375, compact: 2 };
+
+  let width = $state(0);
+  let height = $state(0);
+
+  const { step, replay } = $derived(player);
+  const serverCount = $derived(step.servers.length);
+  const layout = $derived(
+    layOutReplay(
+      { width: width / pageSize.rem, height: height / pageSize.rem },
+      serverCount,
+      replay.voters.length,
+    ),
+  );
+  const cards = $derived(
+    step.servers.flatMap((server, index) => {
+      const box = layout.boxes[index];
+      const spare =
+        server.ballots === null ? BALLOTS_HEIGHT[layout.isCompact ? 'compact' : 'full'] : 0;
+      return box === undefined ? [] : { server, box: { ...box, height: box.height - spare } };
+    }),
+  );
+  const routes = $derived(
+    step.kind === 'dropped'
+      ? [
+          {
+            ends: step.sids,
+            kind: 'vote' as const,
+            labels: ['Call me back'],
+            title: step.detail,
+            isDelivered: false,
+          },
+        ]
+      : step.messages.map(({ row, isDelivered }) => ({
+          ends: [row.from, row.to],
+          kind: row.kind,
+          labels: step.messages.length > MAX_LABEL_COUNT ? [] : pillLabels(row).slice(-1),
+          title: explainMessage(row),
+          isDelivered,
+        })),
+  );
+  const isCut = (ends: readonly number[]): boolean =>
+    step.cutLinks.some((link) => link.every((sid) => ends.includes(sid)));
+  const links = $derived(
+    pairsOf(cards).flatMap(([one, other]) => {
+      const sids = [one.server.sid, other.server.sid];
+      const isUsed = routes.some(({ ends }) => ends.every((sid) => sids.includes(sid)));
+      const isExpected =
+        serverCount <= MAX_MESH_COUNT && sids.some((sid) => replay.voters.includes(sid));
+      if (!isUsed && !isExpected && !isCut(sids)) return [];
+      const missing = one.server.absence !== null || other.server.absence !== null;
+      return {
+        key: sids.join(),
+        from: one.box,
+        to: other.box,
+        state: { used: isUsed, missing, cut: isCut(sids) },
+      };
+    }),
+  );
+  const pills = $derived.by(() => {
+    const obstacles: Box[] = cards.map(({ box }) => box);
+    return routes.flatMap((route) => {
+      const [from, to] = route.ends.map(
+        (sid) => cards.find(({ server }) => server.sid === sid)?.box,
+      );
+      if (from === undefined || to === undefined) return [];
+      const isTwoWay = routes.some(({ ends }) => ends.toReversed().join() === route.ends.join());
+      const fraction = route.isDelivered ? 1 : isTwoWay || isCut(route.ends) ? 0.15 : 0.5;
+      const pill = placePill({ from, to, labels: route.labels }, fraction, {
+        area: layout.area,
+        obstacles,
+      });
+      if (pill === null) return [];
+      obstacles.push(pill);
+      return { ...route, pill, start: pathBetween(from, to)?.[0] ?? from };
+    });
+  });
+
+  const move =
+    (start: Point, pill: Pill): Attachment<HTMLElement> =>
+    (element) => {
+      if (prefersReducedMotion.current) return;
+      const translate = [start, pill].map(({ x, y }) => `${x}rem ${y}rem`);
+      const animation = element.animate({ translate }, { duration: MOVE_MS, easing: 'ease-out' });
+      return () => animation.cancel();
+    };
+</script>
+
+<div class="frame" bind:clientWidth={width} bind:clientHeight={height} data-testid="ring">
+  {#if width > 0}
+    <div
+      class="canvas"
+      style:width="{layout.area.width}rem"
+      style:height="{layout.area.height}rem"
+      style:scale={layout.scale}
+    >
+      <svg viewBox="0 0 {layout.area.width} {layout.area.height}" aria-hidden="true">
+        {#each links as { key, from, to, state } (key)}
+          <line class={state} x1={from.x} y1={from.y} x2={to.x} y2={to.y} />
+        {/each}
+      </svg>
+      <div aria-hidden="true">
+        {#each pills as { pill, start, kind, title }, index (index)}
+          <MessagePill {pill} {kind} {title} data-testid="message" {@attach move(start, pill)} />
+        {/each}
+      </div>
+      <ul aria-label="Servers" data-testid="members">
+        {#each cards as { server, box } (server.sid)}
+          <ReplayCard
+            {server}
+            {box}
+            servers={step.servers}
+            voters={replay.voters}
+            isSelf={player.cluster.scene === 'room' && server.sid === player.cluster.timeline.self}
+            isActing={step.sids.includes(server.sid)}
+            isCompact={layout.isCompact}
+          />
+        {/each}
+      </ul>
+    </div>
+  {/if}
+</div>
+
+<style>
+  .frame {
+    position: relative;
+    flex: 1;
+    min-height: 8rem;
+    contain: strict;
+  }
+
+  .canvas {
+    position: absolute;
+    transform-origin: 0 0;
+  }
+
+  svg {
+    position: absolute;
+    width: 100%;
+    height: 100%;
+  }
+
+  line {
+    stroke: var(--wire);
+    stroke-width: 0.08;
+  }
+
+  .used {
+    stroke-width: 0.16;
+  }
+
+  .missing {
+    stroke-dasharray: 0.1875 0.375;
+  }
+
+  .cut {
+    stroke: var(--danger);
+    stroke-dasharray: 0.375;
+  }
+
+  /* Messages come out from behind their sender. */
+  ul {
+    position: absolute;
+    z-index: 2;
+    margin: 0;
+    padding: 0;
+    list-style: none;
+  }
+</style>

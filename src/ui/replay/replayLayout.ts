@@ -1,0 +1,61 @@
+/** Places a replay's cards on the same polygon as the live view, as large as they fit. Lengths are in rem. Pure. */
+
+import { type Box, boxAt, crosses, overlaps, pairsOf, type Size } from '../cluster/geometry.ts';
+import { vertex } from '../cluster/layout.ts';
+
+export interface ReplayLayout {
+  /** The factor by which the drawing is enlarged. All other values are from before that. */
+  readonly scale: number;
+  readonly area: Size;
+  /** A compact card has its role in the title bar. */
+  readonly isCompact: boolean;
+  readonly boxes: readonly Box[];
+}
+
+const MARGIN = 0.5;
+const MAX_SPAN: Size = { width: 38, height: 22 };
+const FULL_SCALES = [1.4, 1.2, 1, 0.92];
+const COMPACT_SCALES = [1.2, 1, 0.92, 0.85, 0.78, 0.7, 0.6, 0.5];
+const MIN_SCALE = 0.4;
+
+export function layOutReplay(space: Size, count: number, voterCount: number): ReplayLayout {
+  function arrange(scale: number, isCompact: boolean): ReplayLayout {
+    const area = { width: space.width / scale, height: space.height / scale };
+    const size = isCompact
+      ? { width: Math.max(9.5, 1.5 * voterCount + 1), height: 5.25 }
+      : { width: Math.max(11.5, 2.75 * voterCount + 1), height: 9.5 };
+    const spanX = Math.min(
+      area.width - size.width - 2 * MARGIN,
+      count <= 3 ? 34 : MAX_SPAN.width + count,
+    );
+    const spanY = Math.min(area.height - size.height - 2 * MARGIN, MAX_SPAN.height);
+    const boxes = Array.from({ length: count }, (_, index) => {
+      const { x, y } = vertex(index, count, false);
+      return boxAt(
+        { x: area.width / 2 + x * Math.max(0, spanX), y: area.height / 2 + y * Math.max(0, spanY) },
+        size,
+      );
+    });
+    return { scale, area, isCompact, boxes };
+  }
+
+  function fits({ boxes, isCompact, scale }: ReplayLayout): boolean {
+    // Room for a labelled message between the cards is worth more than larger cards, but not more than legible ones.
+    const gap = !isCompact || scale > 1 ? 4.5 : count <= 3 ? 1.5 : 0.75;
+    return pairsOf(boxes).every(
+      (pair) =>
+        !overlaps(...pair, gap) &&
+        (count > 3 || !boxes.some((box) => !pair.includes(box) && crosses(pair, box))),
+    );
+  }
+
+  const layouts = [
+    ...FULL_SCALES.map((scale) => arrange(scale, false)),
+    ...COMPACT_SCALES.map((scale) => arrange(scale, true)),
+  ];
+  return (
+    layouts.find(
+      (layout) => fits(layout) && layout.boxes.every(({ height }) => height < layout.area.height),
+    ) ?? arrange(MIN_SCALE, true)
+  );
+}
