@@ -42,9 +42,9 @@ function describeSituation(moment: Moment, isPaused: boolean): Caption {
     case 'elected':
       return electedCaption(situation.leader, moment);
     case 'isolated':
-      return isolatedCaption(situation.leader, situation.others, moment);
+      return isolatedCaption(situation.leader, situation.others, voters, moment);
     case 'leaderAway':
-      return leaderAwayCaption(situation.leader, situation.followers);
+      return leaderAwayCaption(situation.leader, situation.followers, voters);
     case 'electing':
       return (
         handoverCaption(situation.voting, moment) ??
@@ -112,7 +112,25 @@ function electedCaption(leader: Voter, moment: Moment): Caption {
   };
 }
 
-function isolatedCaption(leader: Voter, others: readonly Voter[], moment: Moment): Caption {
+function isolatedCaption(
+  leader: Voter,
+  others: readonly Voter[],
+  voters: readonly Voter[],
+  moment: Moment,
+): Caption {
+  // The tab may be gone, and the news of that still on its way.
+  if (
+    moment.scene === 'room' &&
+    !leader.isSelf &&
+    moment.faults.length === 0 &&
+    leader.knownMembership.next === null
+  ) {
+    return {
+      ...present(`Too few servers are in contact with server ${leader.sid}.`, votingText(voters)),
+      why: `Server ${leader.sid} was the leader when it last reported, and a write needs ${formatQuorum(moment.membership)}. It may have stopped, or be cut off from the others.`,
+      reasons: reasonsOf(voters),
+    };
+  }
   const membership = membershipOf([leader], moment);
   const isJoint = membership.nextVoters !== null;
   const title = isJoint
@@ -134,7 +152,22 @@ function isolatedCaption(leader: Voter, others: readonly Voter[], moment: Moment
   };
 }
 
-function leaderAwayCaption(leader: Voter, followers: readonly Voter[]): Caption {
+const lookingSids = (voters: readonly Voter[]): readonly number[] =>
+  sidsOf(voters.filter(({ state }) => state === 'LOOKING'));
+
+/** Empty if none of them is. */
+function votingText(voters: readonly Voter[]): string {
+  const sids = lookingSids(voters);
+  if (sids.length === 0) return '';
+  const names = serverListTitle(sids);
+  return sids.length === 1 ? `${names} is voting.` : `${names} are voting.`;
+}
+
+function leaderAwayCaption(
+  leader: Voter,
+  followers: readonly Voter[],
+  voters: readonly Voter[],
+): Caption {
   const { sid, health, history } = leader;
   const reasons = reasonsOf([leader]);
   const names = serverListTitle(sidsOf(followers));
@@ -160,10 +193,14 @@ function leaderAwayCaption(leader: Voter, followers: readonly Voter[]): Caption 
       reasons: reasonsOf(followers),
     };
   }
+  const hasAnyLeft = voters.some((voter) => voter.state !== null && !followers.includes(voter));
+  const unaware =
+    followers.length === 1 ? `${names} has not noticed yet.` : `${names} have not noticed yet.`;
+  const partly = hasAnyLeft ? `${votingText(voters)} ${unaware}`.trim() : null;
   if (health === 'down' && history.command !== 'powerOff') {
     const title = departureText(leader);
     return {
-      ...present(title, 'Its followers have not noticed yet.'),
+      ...present(title, partly ?? 'Its followers have not noticed yet.'),
       summary: pastEvent(title),
       why: 'Followers start an election as soon as their connection to the leader closes. If it stays open, they wait for a timeout (syncLimit).',
       reasons,
@@ -174,7 +211,7 @@ function leaderAwayCaption(leader: Voter, followers: readonly Voter[]): Caption 
   return {
     ...present(
       health === 'down' ? departureText(leader) : silence,
-      'Its followers will notice when their timeout expires.',
+      partly ?? 'Its followers will notice when their timeout expires.',
     ),
     why: 'A silent leader looks the same as a slow one. Its followers wait for a timeout (syncLimit) before they start an election, and no write can commit in the meantime.',
     reasons,
@@ -206,18 +243,16 @@ function electingCaption(
       health !== 'unknown' &&
       voting.some(({ history }) => history.leader === sid),
   );
-  const favourite = voting.find(({ picture }) => (picture?.finalizeWait ?? null) !== null);
+  const favourite = voting.find(({ picture }) => (picture?.finalizeWait?.waitMs ?? 0) > 0);
   const candidate =
     isPaused && !ignoresMajority(moment) ? favourite?.picture?.vote?.leader : undefined;
-  const names = serverListTitle(sids);
-  const votingText = sids.length === 1 ? `${names} is voting.` : `${names} are voting.`;
   return {
     title,
     detail:
       candidate === undefined
-        ? votingText
+        ? votingText(voting)
         : `A quorum votes for server ${candidate}, and waits in case a better vote arrives.`,
-    claims: [title, ...sids.map((sid) => `Server ${sid} is voting.`)],
+    claims: [title, ...lookingSids(voting).map((sid) => `Server ${sid} is voting.`)],
     summary: pastEvent(
       former === undefined ? 'The servers started an election.' : departureText(former),
     ),

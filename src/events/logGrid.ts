@@ -43,10 +43,13 @@ export interface ColumnOptions {
 
 /** Any number of transactions fit into one column, so the width alone does not limit the work. */
 const MAX_SHOWN_COUNT = 40;
+/** This many of the newest writes come before session transactions, if they are among the last `MAX_SEARCH_COUNT`. */
+const PREFERRED_WRITE_COUNT = 3;
+const MAX_SEARCH_COUNT = 300;
 
 /**
  * Chooses the columns, oldest first. The newest transaction is always shown. Next come the pinned ones, the end of each
- * log and of what it lost, and then as many of the newest as fit. Everything between them is collapsed.
+ * log and of what it lost, the last few writes, and then as many of the newest as fit. Everything between them is collapsed.
  */
 export function chooseColumns(
   logs: readonly ServerLog[],
@@ -82,10 +85,26 @@ export function chooseColumns(
 
   for (const zxid of pinned) if (findRun(all, zxid) !== undefined) tryToShow(zxid);
   for (const zxid of ends) tryToShow(zxid);
+  for (const zxid of findLastWrites(all, newest, kindOf)) tryToShow(zxid);
   let next = findPrevious(all, newest);
   while (next !== null && shown.length < MAX_SHOWN_COUNT && tryToShow(next))
     next = findPrevious(all, next);
   return columnsOf(shown);
+}
+
+function findLastWrites(
+  all: Runs,
+  newest: Zxid,
+  kindOf: (zxid: Zxid) => GroupKind | null,
+): readonly Zxid[] {
+  const writes: Zxid[] = [];
+  let zxid: Zxid | null = newest;
+  for (let count = 0; zxid !== null && count < MAX_SEARCH_COUNT; count++) {
+    if (kindOf(zxid) === null) writes.push(zxid);
+    if (writes.length === PREFERRED_WRITE_COUNT) break;
+    zxid = findPrevious(all, zxid);
+  }
+  return writes;
 }
 
 const descending = (one: Zxid, other: Zxid): number => Number(other - one);

@@ -180,7 +180,8 @@ export function classify(moment: Moment, voters: readonly Voter[]): Situation {
       ),
   );
   if (away !== undefined && (side !== undefined || away.health !== 'down')) {
-    return { kind: 'leaderAway', leader: away, followers };
+    const loyal = followers.filter(({ history }) => (history.leader ?? away.sid) === away.sid);
+    return { kind: 'leaderAway', leader: away, followers: loyal };
   }
   if (side !== undefined) {
     return { kind: 'electing', voting: side.filter(({ health }) => health === 'running') };

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { explainMessage } from '../../events/messageLabels.ts';
   import type { MessageRow } from '../../events/rows.ts';
+  import { counted } from '../../events/sentence.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import type { Box } from './geometry.ts';
   import { type Pill, pillLabels, placePill, type Space } from './labelLayout.ts';
@@ -42,7 +43,10 @@
     const flights = pausedFlights(timeline, picture, playhead.atMs, selectedRow);
     const peer = flights.slice(0, MAX_MESSAGE_COUNT).map(({ row, fraction, queuedCount }) => {
       const hasLabel = row.id === selectedRow?.id || flights.length <= MAX_LABEL_COUNT;
-      const labels = queuedCount > 0 ? [`${queuedCount} held`] : pillLabels(row);
+      const labels =
+        queuedCount > 0
+          ? [`${counted(queuedCount, 'message')} waiting`, `${queuedCount} waiting`]
+          : pillLabels(row);
       const ends = [serverBox(row.from), serverBox(row.to)];
       return { row, isQueue: queuedCount > 0, pill: place(ends, hasLabel ? labels : [], fraction) };
     });

@@ -24,9 +24,12 @@
     /** A word or two for the title bar of a server that is not this tab. */
     tagOf?: ((server: ServerView) => string | null) | undefined;
     corner?: Snippet | undefined;
+    /** Buttons below the diagram. */
+    actions?: Snippet | undefined;
   }
 
-  const { cluster, server, members, seatActionOf, menuItemsOf, tagOf, corner }: Props = $props();
+  const { cluster, server, members, seatActionOf, menuItemsOf, tagOf, corner, actions }: Props =
+    $props();
 
   let control = $state.raw<ControlAdmin | null>(null);
   let faults: readonly RoomFault[] = $state.raw([]);
@@ -86,6 +89,7 @@
   {...isLive && { faults, controls, clients, seatActionOf, menuItemsOf, tagOf }}
 >
   {#snippet footer()}
+    {@render actions?.()}
     {#if refusal !== null}
       <ErrorText testid="fault-refused">
         {refusal}

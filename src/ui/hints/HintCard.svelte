@@ -3,18 +3,28 @@
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import X from '@lucide/svelte/icons/x';
   import IconButton from '../design/IconButton.svelte';
+  import type { Replays } from '../state/replays.svelte.ts';
   import { pageUrl } from '../util/pageUrl.ts';
   import type { Hint, Hints } from './hints.svelte.ts';
+  import { REPLAY_HINT } from './hintSteps.ts';
 
   interface Props {
     hint: Hint;
     hints: Hints;
+    replays: Replays;
     roomUrl: string;
     oncreate: () => void;
   }
 
-  const { hint, hints, roomUrl, oncreate }: Props = $props();
+  const { hint: next, hints, replays, roomUrl, oncreate }: Props = $props();
 
+  let isReplaySkipped = $state(false);
+
+  /** Closing the leader is followed by watching what that did. */
+  const asksToWatch = $derived(
+    next.step === 'return' && replays.election !== null && !isReplaySkipped,
+  );
+  const hint: Hint = $derived(asksToWatch ? { step: 'succession', ...REPLAY_HINT } : next);
   const { step } = $derived(hint);
 </script>
 
@@ -39,7 +49,7 @@
         class="ghost small"
         icon={ChevronRight}
         label="Skip this step"
-        onclick={() => hints.complete(step)}
+        onclick={() => (asksToWatch ? (isReplaySkipped = true) : hints.complete(step))}
       />
     {/if}
     <IconButton class="ghost small" icon={X} label="Hide hints" onclick={() => hints.hide()} />

@@ -26,6 +26,11 @@ export const FINAL_HINT: HintText = {
   action: 'learn',
 };
 
+export const REPLAY_HINT: HintText = {
+  title: 'That was too fast to see',
+  text: 'Press “Watch the election” to see who voted for whom, and why.',
+};
+
 export function listSteps(voterCount: number, mayInjectFaults: boolean): readonly StepName[] {
   return [
     'company',

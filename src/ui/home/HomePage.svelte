@@ -142,7 +142,14 @@
     font-size: clamp(1rem, 1.6cqi, 1.125rem);
   }
 
+  .live:has(:global([data-testid='replay'])) {
+    --evidence-height: 9rem;
+
+    height: 34rem;
+  }
+
   .live {
+    position: relative;
     height: clamp(26.25rem, 48vh, 32rem);
     box-shadow: var(--shadow);
     container-type: inline-size;

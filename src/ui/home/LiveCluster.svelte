@@ -1,4 +1,4 @@
-<!-- Three simulated servers and a client that keeps writing, with a button that crashes the leader. -->
+<!-- Three simulated servers and a client that keeps writing, with a button that crashes the leader and replays the election. -->
 <script lang="ts">
   import Pause from '@lucide/svelte/icons/pause';
   import Play from '@lucide/svelte/icons/play';
@@ -6,12 +6,15 @@
   import Zap from '@lucide/svelte/icons/zap';
   import { onMount } from 'svelte';
   import { prefersReducedMotion } from 'svelte/motion';
+  import { findElectionSpans, findJoinSpans } from '../../events/elections.ts';
   import { createInitialRun } from '../../lab/initialRun.ts';
   import { UNRESOLVED_EVENT_COUNT } from '../../lab/timedCommand.ts';
   import IconButton from '../design/IconButton.svelte';
+  import LoadError from '../design/LoadError.svelte';
   import Headline from '../explain/Headline.svelte';
   import LabCluster from '../lab/LabCluster.svelte';
   import { LabState } from '../lab/labState.svelte.ts';
+  import { ReplayLoader } from '../replay/replayLoader.svelte.ts';
   import { eachFrame } from '../util/eachFrame.ts';
 
   /** Simulated time by which the first election is over. */
@@ -38,6 +41,33 @@
   const leader = $derived(cluster.servers.find(({ state }) => state === 'LEADING'));
   const crashed = $derived(cluster.servers.find(({ presence }) => presence === 'crashed'));
 
+  const loader = new ReplayLoader(() => cluster);
+  const replay = $derived(loader.open);
+  /** The time of the last button's command, until the simulator has reported its outcome. */
+  let commandMs: number | null = $state(null);
+
+  async function executeAndReplay(command: string): Promise<void> {
+    await lab.execute(command);
+    commandMs = playhead.atMs;
+    lab.autoplay();
+  }
+
+  $effect(() => {
+    const sinceMs = commandMs;
+    if (sinceMs === null || cluster.version < 0) return;
+    const { explained } = cluster.timeline;
+    const span = [...findElectionSpans(explained), ...findJoinSpans(explained)].find(
+      ({ untilMs }) => (untilMs ?? -Infinity) > sinceMs,
+    );
+    if (span === undefined) return;
+    commandMs = null;
+    const { fromMs } = span;
+    cluster.replays.open(
+      'sid' in span ? { kind: 'join', sid: span.sid, fromMs } : { kind: 'election', fromMs },
+      true,
+    );
+  });
+
   $effect(() => (playhead.isPlaying ? eachFrame((elapsedMs) => lab.frame(elapsedMs)) : undefined));
 
   onMount(() => {
@@ -47,29 +77,37 @@
   });
 </script>
 
+{#if replay !== null}<replay.views.ReplayBanner player={replay.player} />{/if}
 <Headline {cluster} isCompact />
-<LabCluster {lab} controls="menus" />
-<div class="toolbar">
-  {#if crashed === undefined}
-    <button
-      disabled={leader === undefined}
-      onclick={() => leader !== undefined && lab.executeAndPlay(`crash ${leader.sid}`)}
-      data-testid="crash-leader"
-    >
-      <Zap />Crash the leader
-    </button>
-  {:else}
-    <button onclick={() => lab.executeAndPlay(`start ${crashed.sid}`)}>
-      <RotateCw />Restart server {crashed.sid}
-    </button>
-  {/if}
-  <span class="grow muted small">Simulated, in slow motion</span>
-  <IconButton
-    icon={playhead.isPlaying ? Pause : Play}
-    label={playhead.isPlaying ? 'Pause' : 'Play'}
-    onclick={() => lab.toggle()}
-  />
-</div>
+{#if loader.hasFailed}<LoadError />{/if}
+{#if replay !== null}
+  <replay.views.ReplayDiagram player={replay.player} />
+  <replay.views.ReplayEvidence player={replay.player} />
+  <replay.views.ReplayControls player={replay.player} />
+{:else}
+  <LabCluster {lab} controls="menus" />
+  <div class="toolbar">
+    {#if crashed === undefined}
+      <button
+        disabled={leader === undefined}
+        onclick={() => leader !== undefined && executeAndReplay(`crash ${leader.sid}`)}
+        data-testid="crash-leader"
+      >
+        <Zap />Crash the leader
+      </button>
+    {:else}
+      <button onclick={() => executeAndReplay(`start ${crashed.sid}`)}>
+        <RotateCw />Restart server {crashed.sid}
+      </button>
+    {/if}
+    <span class="grow muted small">Simulated, in slow motion</span>
+    <IconButton
+      icon={playhead.isPlaying ? Pause : Play}
+      label={playhead.isPlaying ? 'Pause' : 'Play'}
+      onclick={() => lab.toggle()}
+    />
+  </div>
+{/if}
 
 <style>
   .toolbar {

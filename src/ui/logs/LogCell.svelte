@@ -4,6 +4,7 @@
 </script>
 
 <script lang="ts">
+  import Plug from '@lucide/svelte/icons/plug';
   import { epochOf } from '../../core/wire/ids.ts';
   import { type CellState, type LogColumn, rangeOf } from '../../events/logGrid.ts';
   import { formatTxnLabel, type TxnLabel } from '../../events/txnLabels.ts';
@@ -16,6 +17,8 @@
     state: CellState;
     count: number;
     label: TxnLabel | null;
+    /** Shows only an icon and the count of its session transactions. */
+    isNarrow: boolean;
     isNew: boolean;
     isHighlighted: boolean;
     /** Of the cells of one transaction, only one is reached with the Tab key. */
@@ -24,8 +27,17 @@
     onselect: (() => void) | null;
   }
 
-  const { column, state, count, label, isNew, isHighlighted, isTabStop, onselect }: Props =
-    $props();
+  const {
+    column,
+    state,
+    count,
+    label,
+    isNarrow,
+    isNew,
+    isHighlighted,
+    isTabStop,
+    onselect,
+  }: Props = $props();
 
   /** The room for a label, in multiples of its font size. */
   const LABEL_WIDTH_EM = 7.7;
@@ -35,7 +47,7 @@
   const countText = $derived(count.toLocaleString('en'));
   const text = $derived.by(() => {
     if (state === 'unknown') return '?';
-    if (column.kind === 'sessions') return `${count} sessions`;
+    if (isNarrow) return countText;
     if (column.kind === 'unlabelled') return `${count} earlier`;
     if (zxid === null) return `… ${count < 10_000 ? countText : COMPACT.format(count)} more`;
     return label === null ? 'transaction' : fitLabel(label, LABEL_WIDTH_EM);
@@ -53,27 +65,33 @@
 
 <svelte:element
   this={onselect === null ? 'div' : 'button'}
-  class={['cell', state, { collapsed: isCollapsed, flash: isNew, highlight: isHighlighted }]}
+  class={[
+    'cell',
+    state,
+    { collapsed: isCollapsed, narrow: isNarrow, flash: isNew, highlight: isHighlighted },
+  ]}
   style:--color={isCollapsed ? null : epochColor(epochOf(rangeOf(column)[0]))}
   role={onselect === null ? 'img' : 'button'}
   tabindex={onselect === null || isTabStop ? null : -1}
   onclick={onselect}
   aria-label={title}
-  {title}
+  title={onselect === null ? title : `${title}. Click to replay it.`}
   translate="no"
   data-testid="log-cell"
   data-zxid={zxid === null ? null : zxidText(zxid)}
   data-state={state}
 >
-  {text}
+  {#if isNarrow && state !== 'unknown'}<Plug />{/if}{text}
 </svelte:element>
 
 <style>
   .cell {
     --color: var(--text-muted);
 
-    display: grid;
-    place-items: center;
+    display: flex;
+    gap: 0;
+    align-items: center;
+    justify-content: center;
     width: 100%;
     height: 1.625rem;
     min-height: 0;
@@ -108,6 +126,7 @@
   }
 
   /* Dimmed with a tint instead of opacity, which would make the label unreadable. */
+  .narrow.committed,
   :global(.stale) .committed:not(.collapsed) {
     background: color-mix(in srgb, var(--color) 16%, var(--surface));
     color: var(--text-muted);

@@ -1,5 +1,6 @@
 <!-- Each server's transaction log at the shown moment: one row per server and one column per zxid. -->
 <script lang="ts">
+  import Plug from '@lucide/svelte/icons/plug';
   import { counterOf, epochOf, type Zxid } from '../../core/wire/ids.ts';
   import {
     type CellState,
@@ -28,7 +29,7 @@
 
   /** Column widths, each including the gap after it. */
   const NAME_REM = 4.25;
-  const COLUMN_REM = { txn: 6.25, collapsed: 5.25, sessions: 5.25, unlabelled: 5.25 } as const;
+  const COLUMN_REM = { txn: 6.25, collapsed: 5.25, sessions: 2.5, unlabelled: 5.25 } as const;
   /** If the log grows by more than this at once, nothing flashes. */
   const MAX_FLASH_COUNT = 3;
 
@@ -65,7 +66,14 @@
     return label.session === null ? null : 'sessions';
   }
 
-  const widthOf = ({ kind }: LogColumn): number => COLUMN_REM[kind];
+  /** Session transactions are narrow and pale, so that the user's writes stand out. */
+  const isMinor = (column: LogColumn): boolean =>
+    column.kind === 'txn'
+      ? kindOf(column.zxid) === 'sessions' && !highlighted.includes(column.zxid)
+      : column.kind === 'sessions';
+
+  const widthOf = (column: LogColumn): number =>
+    COLUMN_REM[isMinor(column) ? 'sessions' : column.kind];
 
   const columns = $derived.by(() => {
     const availableWidth = width / pageSize.rem - NAME_REM;
@@ -73,6 +81,7 @@
     const options = { availableWidth, widthOf, kindOf, pinned };
     return chooseColumns(logs, options).map((column) => ({
       column,
+      isNarrow: isMinor(column),
       last: rangeOf(column)[1],
       zxid: column.kind === 'txn' ? column.zxid : null,
     }));
@@ -133,6 +142,9 @@
         {#each legend as [state, text] (state)}
           <li><i class={state}></i>{text}</li>
         {/each}
+        {#if columns.some(({ isNarrow }) => isNarrow)}
+          <li class="sessions"><Plug />client sessions</li>
+        {/if}
         {#if columns.some(({ last }) => isJoint(last))}
           <li><i class="joint"></i>needs both quorums</li>
         {/if}
@@ -147,7 +159,7 @@
     <thead>
       <tr>
         <th scope="col" style:width="{NAME_REM}rem">zxid</th>
-        {#each columns as { column, last }, index (index)}
+        {#each columns as { column, last, isNarrow }, index (index)}
           <th
             scope="col"
             class={['zxid', { joint: isJoint(last) }]}
@@ -155,6 +167,8 @@
           >
             {#if column.kind === 'collapsed'}
               <span class="visually-hidden">Earlier transactions</span>
+            {:else if isNarrow}
+              <span translate="no">…{lastDigits(last)}</span>
             {:else if column.kind !== 'txn'}
               <span translate="no">…{lastDigits(column.first)}–{lastDigits(column.last)}</span>
             {:else}
@@ -171,11 +185,12 @@
         <tr class={{ stale: isStale }} data-testid="log-row" data-sid={sid}>
           <th scope="row" title={note}>{name}</th>
           <!-- Under load every column changes at once, so cells are reused. A new element restarts the flash. -->
-          {#each cells as { column, zxid, cell }, index (isNew(zxid) ? zxid : index)}
+          {#each cells as { column, zxid, cell, isNarrow }, index (isNew(zxid) ? zxid : index)}
             <td>
               {#if cell !== null}
                 <LogCell
                   {column}
+                  {isNarrow}
                   state={cell.state}
                   count={cell.count}
                   label={zxid === null ? null : cluster.timeline.labels.find(zxid, cell.writtenMs)}
@@ -232,6 +247,12 @@
     border: 1px solid;
     border-radius: 0.1875rem;
     vertical-align: -0.0625rem;
+  }
+
+  .sessions {
+    display: flex;
+    gap: 0.125rem;
+    align-items: center;
   }
 
   .epochs {

@@ -1,7 +1,9 @@
 <!-- A room's cluster view, with the controls that start and close servers, and the current hint or the way back to live. -->
 <script lang="ts">
   import AppWindow from '@lucide/svelte/icons/app-window';
+  import Plus from '@lucide/svelte/icons/plus';
   import X from '@lucide/svelte/icons/x';
+  import type { Snippet } from 'svelte';
   import type { MembershipCommand } from '../../core/ports/command.ts';
   import type { ServerView } from '../../events/serverViews.ts';
   import RoomClusterView from '../cluster/RoomClusterView.svelte';
@@ -25,9 +27,11 @@
     hints: Hints;
     /** Opens the dialog that creates a znode. */
     oncreate: () => void;
+    /** More buttons below the diagram. */
+    children: Snippet;
   }
 
-  const { room, cluster, hints, oncreate }: Props = $props();
+  const { room, cluster, hints, oncreate, children }: Props = $props();
 
   /** The change of the voters that awaits confirmation. */
   let voterChange: MembershipCommand | null = $state.raw(null);
@@ -92,11 +96,30 @@
   {#if room.isPastShown}
     <PastCard onlive={() => cluster.playhead.live()} />
   {:else if hint !== null}
-    <HintCard {hint} {hints} roomUrl={server.shareUrl} {oncreate} />
+    <HintCard replays={cluster.replays} {hint} {hints} roomUrl={server.shareUrl} {oncreate} />
   {/if}
 {/snippet}
 
+{#snippet actions()}
+  {#if mayOpenSeats && room.faults.length === 0}
+    <a
+      class="button small"
+      href={server.shareUrl}
+      target="_blank"
+      rel="noopener"
+      title={room.members.some(isSeatFree)
+        ? 'Opens a tab that takes a free seat.'
+        : 'Opens a tab that joins as an observer. With full control, its ⋯ menu makes it a voter.'}
+      data-testid="add-server"
+    >
+      <Plus />Add a server
+    </a>
+  {/if}
+  {@render children()}
+{/snippet}
+
 <RoomClusterView
+  {actions}
   {cluster}
   {server}
   members={room.members}

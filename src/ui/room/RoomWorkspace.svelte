@@ -17,11 +17,13 @@
   import MessagesPanel from '../messages/MessagesPanel.svelte';
   import { autoplayElections } from '../replay/autoplay.svelte.ts';
   import { pacedDrawing } from '../scheduling/pacedDrawing.ts';
+  import { isProjector } from '../shell/theme.ts';
   import { ClusterState } from '../state/clusterState.svelte.ts';
   import { RoomSessions } from '../state/roomSessions.ts';
   import StorageTab from '../storage/StorageTab.svelte';
   import TimelineBar from '../timeline/TimelineBar.svelte';
   import DataPanel from '../tree/DataPanel.svelte';
+  import { pageSize } from '../util/pageSize.svelte.ts';
   import Workspace from '../workspace/Workspace.svelte';
   import RoomDiagram from './RoomDiagram.svelte';
   import type { RoomState } from './roomState.svelte.ts';
@@ -51,6 +53,8 @@
   const speaker = secret && new SpeakerState(server.clients, server.sid, secret);
 
   let activeTab: string | undefined = $state();
+  /** Whether the side panel is shown in projector mode too. */
+  let wantsPanel = $state(false);
   let visibilityState: DocumentVisibilityState | undefined = $state(document.visibilityState);
   /** The open history dialog, and the znode that it is about. */
   let history: { readonly path: string | null } | null = $state.raw(null);
@@ -65,6 +69,8 @@
   });
   /** A new room has nothing to show before its first leader. */
   const hasLogs = $derived(room.members.some(({ epoch }) => epoch !== null && epoch > 0n));
+  // Projector mode changes the size of a rem.
+  const isOnProjector = $derived(pageSize.rem > 0 && isProjector() && !pageSize.isNarrow);
   const hasAudience = $derived(speaker !== null && (speaker.isOpen || room.isInvitingAudience));
   const openQuestionId = $derived(speaker?.question?.outcome === null && speaker.question.id);
   const tabs: readonly Tab[] = $derived([
@@ -76,8 +82,13 @@
     ...(hasAudience ? [{ id: 'audience', label: 'Audience', content: audience }] : []),
   ]);
 
+  function showTab(id: string): void {
+    activeTab = id;
+    if (id === 'audience' || isOnProjector) wantsPanel = true;
+  }
+
   async function openCreateDialog(): Promise<void> {
-    activeTab = 'data';
+    showTab('data');
     await tick();
     const button = document.querySelector<HTMLElement>('[data-testid=create]');
     // The dialog returns the focus there when it closes.
@@ -108,10 +119,10 @@
     untrack(() => hints.update(members, faults, (sid) => frames.stateOf(sid) === 'running'));
   });
   $effect(() => {
-    if (room.isInvitingAudience && speaker !== null) activeTab = 'audience';
+    if (room.isInvitingAudience && speaker !== null) showTab('audience');
   });
   $effect(() => {
-    if (openQuestionId !== false) activeTab = 'audience';
+    if (openQuestionId !== false) showTab('audience');
   });
 
   onMount(() => {
@@ -176,7 +187,7 @@
 {/snippet}
 {#snippet why()}<p>{message?.why}</p>{/snippet}
 
-<Workspace {cluster} {tabs} {hasLogs} bind:activeTab>
+<Workspace {cluster} {tabs} {hasLogs} isMaximized={isOnProjector && !wantsPanel} bind:activeTab>
   {#snippet headline()}
     <div data-testid="standing" data-standing={room.health.kind}>
       <Headline
@@ -192,7 +203,13 @@
     </div>
   {/snippet}
   {#snippet diagram()}
-    <RoomDiagram {room} {cluster} {hints} oncreate={openCreateDialog} />
+    <RoomDiagram {room} {cluster} {hints} oncreate={openCreateDialog}>
+      {#if isOnProjector}
+        <button class="small" onclick={() => (wantsPanel = !wantsPanel)} data-testid="side-panel">
+          {wantsPanel ? 'Hide the side panel' : 'Show the side panel'}
+        </button>
+      {/if}
+    </RoomDiagram>
   {/snippet}
   {#snippet timeline()}<TimelineBar {cluster} />{/snippet}
 </Workspace>

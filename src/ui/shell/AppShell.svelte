@@ -10,6 +10,7 @@
     type PageName,
     pageUrl,
   } from '../util/pageUrl.ts';
+  import { listRecentRooms } from '../util/recentRooms.ts';
   import Logo from './Logo.svelte';
   import SettingsMenu from './SettingsMenu.svelte';
 
@@ -44,9 +45,11 @@
     children,
   }: Props = $props();
 
+  /** Coming back from another page must not replace the user's room with an empty one. */
+  const roomUrl = listRecentRooms()[0]?.url ?? FRONT_URL + NEW_ROOM_HASH;
   const PAGES = [
     // Tabs opened from a file cannot reliably find each other, so the offline file has no rooms.
-    ...(IS_ONE_FILE ? [] : [{ name: 'room', label: 'Room', href: FRONT_URL + NEW_ROOM_HASH }]),
+    ...(IS_ONE_FILE ? [] : [{ name: 'room', label: 'Room', href: roomUrl }]),
     { name: 'learn', label: 'Learn', href: pageUrl('learn') },
     { name: 'lab', label: 'Lab', href: pageUrl('lab') },
     { name: 'code', label: 'Code', href: pageUrl('code') },
