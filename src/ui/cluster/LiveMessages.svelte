@@ -56,9 +56,10 @@
     nowMs = performance.now();
     const { rows, unreportedCount } = cluster.takeFresh();
     // Off screen, messages are neither drawn nor counted as left out.
-    const [fresh, missedCount] = onScreen.seen ? [rows, unreportedCount] : [[], 0];
+    const [fresh, missedCount] =
+      onScreen.seen && !document.hidden ? [rows, unreportedCount] : [[], 0];
     const active = flights.advance(fresh, missedCount, nowMs, frameBudget.allowance);
-    pills = plan(active);
+    if (active.length > 0 || pills.size > 0) pills = plan(active);
     const { counts } = flights;
     if (active.length > 0 || counts.allCount > 0) frameBudget.draw(draw);
     if (counts.allCount > 0 && nowMs - countedMs < COUNT_INTERVAL_MS) return;

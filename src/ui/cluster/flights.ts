@@ -10,6 +10,9 @@ const COUNT_WINDOW_MS = 1_000;
 /** A message that would have to wait longer than this for its cause is not shown. */
 const MAX_WAIT_MS = 4 * FLIGHT_MS;
 
+/** Pings are shown for this long after any other message. An idle room would otherwise animate forever. */
+const PINGS_SHOWN_MS = 3_000;
+
 export interface Flight {
   readonly row: MessageRow;
   /** Messages of one batch start in the order in which they were sent. */
@@ -75,16 +78,19 @@ export function steppedFraction({ startMs, stepMs }: Flight, nowMs: number): num
 
 export class Flights {
   #flights: Flight[] = [];
+  #lastTrafficMs = -Infinity;
   /** One entry for each recent call of `advance` that had messages. */
   #counts: (MessageCounts & { readonly atMs: number })[] = [];
 
   /** Adds new messages and returns all current flights. `missedCount` messages were sent but not reported. */
   advance(
-    fresh: readonly MessageRow[],
+    rows: readonly MessageRow[],
     missedCount: number,
     nowMs: number,
     { flightCount, beatMs, flightStepMs }: Omit<Allowance, 'eventsPerSecondCount'>,
   ): readonly Flight[] {
+    if (rows.some(({ kind }) => kind !== 'ping')) this.#lastTrafficMs = nowMs;
+    const fresh = nowMs - this.#lastTrafficMs < PINGS_SHOWN_MS ? rows : [];
     this.#flights = this.#flights.filter(({ startMs }) => nowMs - startMs < FLIGHT_MS);
     const share = Math.ceil((flightCount * beatMs) / FLIGHT_MS);
     const active = this.#flights.map(({ row }) => row);

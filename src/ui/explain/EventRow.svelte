@@ -1,6 +1,5 @@
 <!-- One event in the Events tab: its time and sentence, which expand to its evidence. -->
 <script lang="ts">
-  import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import type { HTMLAttributes } from 'svelte/elements';
   import type { Explanation } from '../../events/reasons.ts';
   import Evidence from './Evidence.svelte';
@@ -27,7 +26,6 @@
     <summary class={['pick', reason.weight]} {...summaryProps}>
       <time class="muted" translate="no">{time}</time>
       <span>{reason.sentence}</span>
-      <ChevronRight />
     </summary>
     {#if isOpen}
       <div class="body">
@@ -74,15 +72,21 @@
     font-variant-numeric: tabular-nums;
   }
 
-  summary > :global(svg) {
+  /* A chevron. An icon component would double the cost of a row. */
+  summary::after {
+    content: '';
     align-self: start;
-    margin-top: 0.15em;
-    color: var(--wire);
+    width: 0.45em;
+    height: 0.45em;
+    margin: 0.5em 0.35em 0;
+    border: solid var(--wire);
+    border-width: 1.5px 1.5px 0 0;
+    rotate: 45deg;
     transition: rotate 0.15s;
   }
 
-  [open] > summary > :global(svg) {
-    rotate: 90deg;
+  [open] > summary::after {
+    rotate: 135deg;
   }
 
   .body {

@@ -109,7 +109,11 @@
   });
   $effect(() => cluster.setVisible(visibilityState === 'visible'));
   autoplayElections(cluster, () => visibilityState === 'visible');
-  $effect(() => speaker?.update(room.status));
+  $effect(() => {
+    const update = (): void => speaker?.update(server.status());
+    untrack(update);
+    return server.onChange(update);
+  });
   $effect(() => {
     room.isPastShown = !cluster.playhead.isLive;
     room.hasPolls = speaker?.isOpen ?? false;

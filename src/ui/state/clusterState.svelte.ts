@@ -12,8 +12,9 @@ import { serverViews, type ServerView } from '../../events/serverViews.ts';
 import { ignoresMajority } from '../../events/situation.ts';
 import { type Batch, Timeline } from '../../events/timeline.ts';
 import type { TxnLogs } from '../../events/txnLogs.ts';
-import type { ProbeTopic } from '../../core/ports/probe.ts';
+import type { ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
 import type { Zxid } from '../../core/wire/ids.ts';
+import { PacketType } from '../../core/wire/quorumPackets.ts';
 import { frameBudget } from '../scheduling/frameBudget.ts';
 import { findJoinMs } from './joinTime.ts';
 import { Playhead } from './playhead.svelte.ts';
@@ -56,6 +57,9 @@ const HIDDEN_INTERVAL_MS = 1_000;
 const FULL_RATE_SERVER_COUNT = 3;
 const EVERY_MESSAGE: readonly ProbeTopic[] = ['packet', 'txn'];
 const DETAILS: readonly ProbeTopic[] = ['txn', 'request'];
+
+const isPing = ({ event }: ProbeRecord): boolean =>
+  event.topic === 'packet' && event.packetType === PacketType.PING;
 
 export class ClusterState {
   /** Replaced when another run is opened. */
@@ -201,7 +205,9 @@ export class ClusterState {
     this.timeline.add(batch);
     // Each missing message is two missing events.
     if (this.everyMessage) this.#unreportedCount += Math.ceil(batch.missedCount / 2);
-    this.#drawSoon();
+    this.#drawSoon(
+      this.scene === 'room' && batch.records.length > 0 && batch.records.every(isPing),
+    );
   }
 
   setEveryMessage(everyMessage: boolean): void {
@@ -257,9 +263,9 @@ export class ClusterState {
     this.#source?.watch(topics, Math.round(share * eventsPerSecondCount));
   }
 
-  /** Uses a timer while the page is hidden, since it has no frames then. */
-  #drawSoon(): void {
-    if (this.#isVisible) frameBudget.draw(this.#draw);
+  /** Updates only once a second while the page is hidden, or the servers do nothing but ping. */
+  #drawSoon(isIdle = false): void {
+    if (this.#isVisible && !isIdle) frameBudget.draw(this.#draw);
     else {
       const waitMs = this.#drawnMs + HIDDEN_INTERVAL_MS - performance.now();
       this.#hiddenTimer ??= setTimeout(this.#draw, Math.max(0, waitMs));

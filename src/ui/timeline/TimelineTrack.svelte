@@ -32,6 +32,8 @@
 
   /** A room's track changes slowly. */
   const LIVE_PAUSE_MS = 500;
+  /** Without new marks, a rebuild only moves the old ones by a pixel or two. */
+  const IDLE_PAUSE_MS = 10_000;
   /** In fast playback there can be hundreds of marks, and each rebuild moves all of them. */
   const FAST_PAUSE_MS = 250;
 
@@ -43,12 +45,24 @@
     () => playhead.hasPresent && track !== null && playhead.atMs <= track.toMs,
   );
 
-  const rebuild = new Throttle(() => (track = buildTrack(cluster.timeline, endMs)));
+  /** Changes whenever a mark is added. */
+  function marksKey(): string {
+    const { explained, commits, gaps } = cluster.timeline;
+    return [explained, commits, gaps, faults].map((all) => [all.length, all.at(-1)?.atMs]).join();
+  }
+
+  let builtKey = '';
+  const rebuild = new Throttle(() => {
+    builtKey = marksKey();
+    track = buildTrack(cluster.timeline, endMs);
+  });
 
   $effect(() => {
     if (isFrozen || cluster.version < 0) return rebuild.cancel();
     const toMs = endMs;
     untrack(() => {
+      const isRecent = playhead.isLive && toMs - (track?.toMs ?? -Infinity) < IDLE_PAUSE_MS;
+      if (isRecent && marksKey() === builtKey) return;
       // A shorter range cannot wait, because the old track would reveal what comes later.
       if (track === null || toMs < track.toMs) rebuild.run();
       else if (playhead.hasPresent) rebuild.request(LIVE_PAUSE_MS);

@@ -33,6 +33,15 @@ describe('messages in flight', () => {
     expect(flights.counts).toEqual({ shownCount: 2, allCount: 2 });
   });
 
+  it('include pings only shortly after other messages, so that an idle room is still', () => {
+    const flights = new Flights();
+    const ping: MessageRow = { ...row(2), kind: 'ping' };
+    flights.advance([row(1)], 0, 0, ALLOWANCE);
+    expect(flights.advance([ping], 0, 2_000, ALLOWANCE)).toHaveLength(1);
+    expect(flights.advance([ping], 0, 4_000, ALLOWANCE)).toEqual([]);
+    expect(flights.counts.allCount).toBe(0);
+  });
+
   it('are sampled evenly when there are many, and the rest are counted', () => {
     const flights = new Flights();
     const beat = (number: number) => {
