@@ -62,6 +62,9 @@ test('a newcomer is welcomed, then follows the five hints across tabs', async ({
   await expect(hint(page)).toContainText(`Close the tab of server ${await seated(leader)}`);
 
   const former = await leaderLeaves(leader, [page, other]);
+  await expect(hint(page)).toContainText('Watch the election');
+  await page.getByTestId('watch-election').click();
+  await page.getByTestId('back-to-live').click();
   await expect(hint(page)).toContainText(`Bring server ${former} back`);
   const returned = await openSeat(page, former);
   await expect(hint(returned)).toContainText('Cut a server off');

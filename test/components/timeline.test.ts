@@ -92,9 +92,10 @@ test('the Next button stops at every decision, up to the present', async () => {
   expect(cluster.playhead.isLive).toBe(true);
 });
 
-test('an election can be replayed and paused', async () => {
+test('the past can be played and paused', async () => {
   const { cluster } = await showRoom();
-  await page.getByTestId('election').click();
+  cluster.playhead.show(findElectionSpans(cluster.timeline.explained)[0]?.fromMs ?? NaN);
+  await play.click();
   await expect.poll(() => roles(cluster)[2]).toBe('LOOKING');
   const fromMs = cluster.playhead.atMs;
   await expect.poll(() => cluster.playhead.atMs).toBeGreaterThan(fromMs);

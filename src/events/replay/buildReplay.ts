@@ -105,7 +105,9 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
   const finished = select(nextFault < 0 ? after : after.slice(0, nextFault), 'upToDate').filter(
     (entry) =>
       entry.record.event.epoch === established?.record.event.epoch &&
-      !select(after, 'roundStarted', sidOf(entry)).some(({ atMs }) => atMs < entry.atMs),
+      !select(after, 'state', sidOf(entry)).some(
+        ({ atMs, record }) => atMs < entry.atMs && record.event.state === 'LOOKING',
+      ),
   );
   const needed = [sidOf(first), leader ?? sidOf(first)];
   const excerpt = cutExcerpt(

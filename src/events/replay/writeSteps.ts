@@ -38,7 +38,7 @@ export function findWriteEvents(
   const found = entries.slice(at).filter((entry) => {
     const { event } = entry.record;
     const sid = sidOf(entry);
-    if (event.type === 'state' || event.type === 'loaded') ended.add(sid);
+    if (['state', 'loaded', 'synchronizing'].includes(event.type)) ended.add(sid);
     if (ended.has(sid)) return false;
     if (event.topic === 'packet') {
       return (
@@ -95,7 +95,11 @@ export function findWriteKeys(
       : select(own, 'received', sid).some(
           ({ row }) => row?.type === 'message' && row.kind === 'commit',
         );
-  const applied = select(own, 'applied').filter((entry) => isCommitted(sidOf(entry)));
+  const isSyncing = (entry: Entry): boolean =>
+    excerpt.timeline.pictureAt(entry.atMs).servers.get(sidOf(entry))?.zab === 'SYNCHRONIZATION';
+  const applied = select(own, 'applied').filter(
+    (entry) => isCommitted(sidOf(entry)) && !isSyncing(entry),
+  );
   const appliedByLearners = applied.filter((entry) => sidOf(entry) !== leader);
   return [
     ...keys('forward', sentOfKind(own, 'request'), ({ draw }, entry) => {

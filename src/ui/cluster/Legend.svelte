@@ -49,9 +49,14 @@
       <li><span class="dot" style:background="var(--{kind})"></span>{name}</li>
     {/each}
   </ul>
+  <p class="muted small">
+    Messages wait on a cut link until it heals. Broken connections lose theirs, and can be opened
+    again at once.
+  </p>
   {#if isLive}
     <p class="muted small">
-      Live messages are slowed down so that you can see them. The Messages tab has their real times.
+      Live messages are slowed down so that you can see them, and an idle room’s pings are not
+      drawn. The Messages tab has their real times.
     </p>
   {/if}
 </Popover>

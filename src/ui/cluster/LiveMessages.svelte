@@ -23,6 +23,7 @@
   import { type MovingPill, pillLabels, planFlight, type Space } from './labelLayout.ts';
   import type { ServerBox } from './layout.ts';
   import MessagePill from './MessagePill.svelte';
+  import { isOutdated } from './outdatedMessages.ts';
 
   interface Props {
     cluster: ClusterState;
@@ -58,7 +59,8 @@
     // Off screen, messages are neither drawn nor counted as left out.
     const [fresh, missedCount] =
       onScreen.seen && !document.hidden ? [rows, unreportedCount] : [[], 0];
-    const active = flights.advance(fresh, missedCount, nowMs, frameBudget.allowance);
+    const current = fresh.filter((row) => !isOutdated(row, cluster.servers));
+    const active = flights.advance(current, missedCount, nowMs, frameBudget.allowance);
     if (active.length > 0 || pills.size > 0) pills = plan(active);
     const { counts } = flights;
     if (active.length > 0 || counts.allCount > 0) frameBudget.draw(draw);
@@ -79,15 +81,14 @@
     const labelled: MovingPill[] = [];
     const hasMoved = plannedFor !== servers;
     plannedFor = servers;
-    const stopped = cluster.servers
-      .filter(({ presence }) => presence === 'closed' || presence === 'crashed')
-      .map(({ sid }) => sid);
     return new Map(
       active.map((flight) => {
         const known = hasMoved ? undefined : pills.get(flight);
-        // The animation lags, so the receiver may have stopped in the meantime.
-        const isLost = stopped.includes(flight.row.to);
-        const pill = isLost ? null : known === undefined ? planNew(flight, labelled) : known;
+        const pill = isOutdated(flight.row, cluster.servers)
+          ? null
+          : known === undefined
+            ? planNew(flight, labelled)
+            : known;
         if (pill !== null && pill.label !== null) labelled.push(pill);
         return [flight, pill];
       }),

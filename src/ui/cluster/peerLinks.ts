@@ -38,7 +38,8 @@ function faultOf(a: number, b: number, { directionOf, faults }: LinkContext): st
   const [forward, back] = [directionOf(a, b), directionOf(b, a)];
   if (forward === 'held') return back === 'held' ? 'cut' : `cut ${a} → ${b}`;
   if (back === 'held') return `cut ${b} → ${a}`;
-  if (hasFault(faults, a, `link ${b}`) || hasFault(faults, b, `link ${a}`)) return 'reset';
+  if (hasFault(faults, a, `link ${b}`) || hasFault(faults, b, `link ${a}`))
+    return 'connections broken';
   return forward === 'slow' || back === 'slow' ? 'slow' : null;
 }
 
@@ -77,7 +78,11 @@ export function placeLinkTags(
   for (const link of links) {
     const text = link.fault ?? (link.isRelayed ? 'relay' : null);
     if (text === null) continue;
-    const route = { from: link.from, to: link.to, labels: [text] };
+    const route = {
+      from: link.from,
+      to: link.to,
+      labels: [text, text.replace('connections ', '')],
+    };
     const space = { area, obstacles: [...boxes, ...tags.values()] };
     const pills = TAG_FRACTIONS.flatMap(
       (fraction) => placePill(route, fraction, space) ?? [],

@@ -24,6 +24,12 @@ const choose = (logs: readonly ServerLog[], availableWidth: number, pinned: Zxid
 const describeColumn = (column: LogColumn): number | string =>
   column.kind === 'txn' ? Number(column.zxid - nth(0)) : '…';
 
+it('shows the last write even if many session transactions follow it', () => {
+  const kindOf = (zxid: Zxid) => (zxid === nth(5) ? null : 'sessions');
+  const columns = chooseColumns([logUpTo(100)], { availableWidth: 6, widthOf: () => 1, kindOf });
+  expect(columns.map(describeColumn)).toContain(5);
+});
+
 it('shows every transaction if all fit', () => {
   expect(choose([logUpTo(4), logUpTo(2)], 4).map(describeColumn)).toEqual([1, 2, 3, 4]);
 });

@@ -1,0 +1,180 @@
+/** What the narrated replay says about each kind of election, join and write. */
+
+import { describe, expect, it } from 'vitest';
+import { zxid } from '../../../../src/core/wire/ids.ts';
+import { findElectionSpans, findJoinSpans } from '../../../../src/events/elections.ts';
+import { findCell } from '../../../../src/events/logGrid.ts';
+import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
+import type { Replay, ReplayStep, StepKind } from '../../../../src/events/replay/replay.ts';
+import type { Timeline } from '../../../../src/events/timeline.ts';
+import { playRun } from '../labRun.ts';
+import { deliver, readTabFilm } from './tabFilms.ts';
+
+const WRITE = ['@400 client Alice 1', '@450 create Alice /a 1'];
+const UNCOMMITTED = [
+  '@400 client Alice 3',
+  '@440 partition 3 | 1 2',
+  '@450 create Alice /a 1',
+  '@3000 heal',
+];
+const CREATE = { kind: 'write', zxid: zxid(0x100000002n), atMs: Infinity } as const;
+
+const run = (lines: readonly string[], voterCount = 3): Timeline =>
+  playRun(lines, { voterCount, untilMs: 4_000 });
+
+const election = (timeline: Timeline, index = -1): Replay =>
+  buildReplay(timeline, {
+    kind: 'election',
+    fromMs: findElectionSpans(timeline.explained).at(index)?.fromMs ?? NaN,
+  });
+
+function join(timeline: Timeline, index = -1): Replay {
+  const { sid = NaN, fromMs = NaN } = findJoinSpans(timeline.explained).at(index) ?? {};
+  return buildReplay(timeline, { kind: 'join', sid, fromMs });
+}
+
+const texts = ({ steps }: Replay): string[] =>
+  steps.map(({ title, detail }) => `${title}. ${detail}`);
+const kinds = ({ steps }: Replay): string => steps.map(({ kind }) => kind).join(' ');
+const stepOf = ({ steps }: Replay, kind: StepKind) => steps.findLast((step) => step.kind === kind);
+
+function cellOf(step: ReplayStep | undefined, sid: number): string | undefined {
+  const log = step?.logs.logs.get(sid);
+  return log && findCell(log, { kind: 'txn', zxid: CREATE.zxid }, [log])?.state;
+}
+
+describe('in real tabs', () => {
+  const film = readTabFilm('survivor');
+  const tabs = deliver(film);
+
+  it('closing the leader’s tab takes seven steps, although the news of it came after the votes', () => {
+    const replay = election(tabs, 1);
+    expect(texts(replay)).toEqual([
+      'Server 2 closes. It was the leader, and nothing can be written without one.',
+      'Servers 1 and 3 vote for themselves. They have lost their leader, server 2.',
+      'Server 1 switches its vote to server 3. The logs are tied, so the higher id wins.',
+      'Server 3 wins with a majority. It has the votes of servers 1 and 3: 2 of 3 servers.',
+      'Server 3 proposes epoch 2. A server that accepts it refuses any earlier leader.',
+      'Server 3 checks the log of server 1. Nothing is missing, so the list of changes (DIFF) is empty.',
+      'Writes can resume. A majority has confirmed that it has the log of server 3.',
+    ]);
+    const boxes = stepOf(replay, 'switch')?.servers.map(
+      ({ ballots }) => ballots && Object.fromEntries(ballots),
+    );
+    expect(boxes).toEqual([{ 1: 3, 3: 3 }, null, { 1: 1, 3: 3 }]);
+    expect(replay.caveats).toEqual([]);
+  });
+
+  it('a machine that is ten times slower gives the same steps', () => {
+    const records = film.records.map((record) => ({ ...record, timeMs: 10 * record.timeMs }));
+    expect(texts(election(deliver({ ...film, records }), 1))).toEqual(texts(election(tabs, 1)));
+  });
+
+  it('the first tab waits for a second one', () => {
+    expect(kinds(election(tabs, 0))).toBe('vote noQuorum vote switch won epoch sync serving');
+  });
+
+  it('a silent leader is not called frozen, and followers that notice late share a step', () => {
+    expect(texts(election(tabs, 3))[0]).toMatch('Server 2 stops responding.');
+    expect(kinds(election(tabs, 3))).toBe(kinds(election(tabs, 1)));
+  });
+
+  it('the wait for a better vote is claimed only where the winner waited', () => {
+    const noteOf = (index: number): string =>
+      JSON.stringify(stepOf(election(tabs, index), 'won')?.evidence);
+    expect(noteOf(1)).toMatch('ended that wait early');
+    expect(noteOf(4)).toMatch('Server 2 then waited 200 ms');
+  });
+
+  it('a reopened tab drops its own connection and gets a DIFF, and a new one gets a snapshot', () => {
+    expect(kinds(join(tabs, 1))).toBe('vote dropped found epoch sync joined');
+    expect(texts(join(tabs, 1))).toContain(
+      'Server 3 brings server 2 up to date. It sends 1 missing transaction (DIFF).',
+    );
+    expect(stepOf(join(tabs, 0), 'sync')?.title).toBe('Server 2 sends server 3 a snapshot');
+  });
+
+  it('missing events are named, and no step is made up for them', () => {
+    const records = film.records.filter(({ sid }) => sid !== 1n);
+    const replay = election(deliver({ ...film, self: 3, records }), 1);
+    expect(replay.caveats).toEqual([
+      'Some events of server 1 were not recorded here, so steps are missing.',
+    ]);
+    expect(kinds(replay)).not.toContain('switch');
+    expect(kinds(buildReplay(tabs, CREATE))).toBe('gap');
+  });
+});
+
+describe('in the lab', () => {
+  it.each([
+    ['crash 3', 'Server 3 crashes.', 'have lost their leader'],
+    ['freeze 3', 'Server 3 freezes.', 'heard nothing from their leader, server 3, for 1 s'],
+    ['partition 3 | 1 2', 'The network splits. Server 3 is cut off', 'heard nothing'],
+  ])('an election after “%s” starts with its cause', (command, cause, notice) => {
+    const [first, second] = texts(election(run([`@500 ${command}`]), 1));
+    expect(first).toMatch(cause);
+    expect(second).toMatch(notice);
+  });
+
+  it('a newer log beats a higher id, in a later round', () => {
+    const replay = election(run(['@300 crash 2', ...WRITE, '@500 crash 3', '@1600 start 2']));
+    expect(kinds(replay)).toBe('fault vote noQuorum vote round switch won epoch sync serving');
+    expect(stepOf(replay, 'switch')?.evidence).toMatchObject({
+      decidedBy: 'zxid',
+      rows: [{ vote: { leader: 2n } }, { vote: { leader: 1n, zxid: CREATE.zxid } }],
+    });
+  });
+
+  it('a winner that crashes is followed by another vote', () => {
+    expect(kinds(election(run(['@500 crash 5', '@502 crash 4'], 5)))).toMatch(
+      /won fault vote.* won epoch/,
+    );
+  });
+
+  it('without a quorum, nobody wins', () => {
+    expect(kinds(election(run(['@500 crash 2 3'])))).toBe('fault vote noQuorum');
+  });
+
+  it.each([5, 7])('%i voters that vote alike share steps', (count) => {
+    const replay = election(run([`@500 crash ${count}`], count));
+    expect(replay.steps.length).toBeLessThanOrEqual(9);
+    expect(stepOf(replay, 'switch')?.sids).toHaveLength(count - 2);
+  });
+
+  it('an observer casts no vote, and catches up after the election', () => {
+    const replay = election(
+      playRun(['@0 start 4', '@500 crash 3'], { settings: '1', untilMs: 2_000 }),
+    );
+    expect(texts(replay).at(-1)).toBe(
+      'Server 4 has caught up. It can serve clients, but has no vote.',
+    );
+    expect(replay.steps.filter(({ sids }) => sids.includes(4))).toHaveLength(1);
+  });
+
+  it('the future of a run is not given away', () => {
+    const timeline = run(['@500 crash 3']);
+    const seenMs = stepOf(election(timeline), 'vote')?.atMs;
+    const replay = buildReplay(timeline, { kind: 'election', fromMs: 500 }, seenMs);
+    expect(kinds(replay)).toBe('fault vote');
+  });
+
+  it('a write is on disk before it is committed', () => {
+    const replay = buildReplay(run(WRITE), CREATE);
+    expect(kinds(replay)).toBe('forward propose ack commit apply');
+    expect(replay.steps.map((step) => cellOf(step, 1))).toEqual([
+      undefined,
+      undefined,
+      'logged',
+      'logged',
+      'committed',
+    ]);
+  });
+
+  it('the write of a cut-off leader is never called committed or applied, and TRUNC removes it', () => {
+    const timeline = run(UNCOMMITTED);
+    expect(kinds(buildReplay(timeline, CREATE))).toBe('propose ack lost');
+    const [sync, joined] = join(timeline).steps.slice(-2);
+    expect(sync?.detail).toMatch('(TRUNC)');
+    expect([cellOf(sync, 3), cellOf(joined, 3)]).toEqual(['logged', 'removed']);
+  });
+});

@@ -1,0 +1,233 @@
+/**
+ * The page never contradicts itself: text, cards, messages and logs agree, and a cause comes before its effect. Checked
+ * over simulated fault runs, and over films of real tabs with delayed reports and skewed clocks.
+ */
+
+import fc from 'fast-check';
+import { afterEach, assert, expect, it, vi } from 'vitest';
+import { Tally } from '../../../../src/core/election/tally.ts';
+import { describeCluster } from '../../../../src/events/describeCluster.ts';
+import { findElectionSpans, findJoinSpans } from '../../../../src/events/elections.ts';
+import { findRun, lastZxid } from '../../../../src/events/logRuns.ts';
+import { findMessageEvent } from '../../../../src/events/messageLabels.ts';
+import { BallotBox } from '../../../../src/events/replay/ballotBox.ts';
+import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
+import type { Replay, ReplayStep, ReplaySubject } from '../../../../src/events/replay/replay.ts';
+import type { Moment } from '../../../../src/events/situation.ts';
+import type { Timeline } from '../../../../src/events/timeline.ts';
+import { Playback } from '../../../../src/lab/playback.ts';
+import { parseRun } from '../../../../src/lab/runText.ts';
+import { isOutdated } from '../../../../src/ui/cluster/outdatedMessages.ts';
+import { sampleSize } from '../../seed.ts';
+import { eventTimes, momentAt, playRun, randomFaults } from '../labRun.ts';
+import { deliver, readTabFilm } from './tabFilms.ts';
+
+const SEEDS = Array.from({ length: sampleSize(9, 150) }, (_, index) => index + 1);
+const voterCountOf = (seed: number): number => (seed % 9 === 0 ? 7 : seed % 3 === 0 ? 5 : 3);
+const numbersIn = (text = ''): number[] => text.match(/\d+/g)?.map(Number) ?? [];
+
+afterEach(() => vi.restoreAllMocks());
+
+function allReplays(timeline: Timeline): readonly Replay[] {
+  const { explained, commits } = timeline;
+  const subjects: readonly ReplaySubject[] = [
+    ...findElectionSpans(explained).map((span) => ({ ...span, kind: 'election' as const })),
+    ...findJoinSpans(explained).map((span) => ({ ...span, kind: 'join' as const })),
+    ...commits.map(({ zxid }) => ({ kind: 'write' as const, zxid, atMs: Infinity })),
+  ];
+  return subjects.map((subject) => buildReplay(timeline, subject));
+}
+
+/** Reads the step's text as a user would, and compares it with what is drawn. */
+function checkStep(step: ReplayStep, { voters }: Replay): void {
+  const { title, detail, servers, evidence, messages, logs } = step;
+  const check = (isTrue: boolean, what: string): void =>
+    assert(isTrue, `${what}: “${title}. ${detail}” at ${step.atMs}`);
+  const card = (id: number | undefined) => servers.find(({ sid }) => sid === id);
+  const runsOf = (sid: number) => logs.logs.get(sid)?.runs ?? [];
+  const object = numbersIn(title).at(-1);
+  for (const sid of numbersIn(/^Servers? (\d|, | and )+/.exec(title)?.[0])) {
+    const { state, absence, votes, ballots, isServing, leader } =
+      card(sid) ?? assert.fail(`no card: ${title}`);
+    check((absence !== null) === /close|crash|stop|freeze|power/.test(title), 'presence');
+    if (/for (itself|themselves)/.test(title))
+      check(state === 'LOOKING' && votes.join() === `${sid}`, 'first vote');
+    if (title.includes('switch'))
+      check(votes.at(-1) === object && ballots?.get(sid) === object, 'new vote');
+    if (title.includes('finds the leader')) check(leader === object, 'leader');
+    if (/no majority|down$/.test(title)) check(state === 'LOOKING', 'role');
+    if (/wins|proposes|commits|checks|brings|tells|sends/.test(title))
+      check(state === 'LEADING', 'role');
+    if (/caught up|appl/.test(title)) check(isServing, 'serving');
+    if (title.includes('with a majority')) {
+      check(
+        voters.filter((voter) => ballots?.get(voter) === sid).length > voters.length / 2,
+        'ballots',
+      );
+    }
+    const zxid = evidence.kind === 'logs' ? evidence.zxids[0] : undefined;
+    if (zxid === undefined) continue;
+    const holders = voters.filter((voter) => findRun(runsOf(voter), zxid) !== undefined);
+    if (title.includes('to disk')) check(holders.includes(sid), 'log');
+    if (title.includes('commits')) check(holders.length > voters.length / 2, 'logs');
+  }
+  if (evidence.kind === 'votes' && evidence.decidedBy !== null) {
+    const [old, vote] = evidence.rows.map((row) => row.vote);
+    const isTied = old?.peerEpoch === vote?.peerEpoch && old?.zxid === vote?.zxid;
+    check(detail.includes('tied') === isTied && Number(vote?.leader) === object, 'comparison');
+  }
+  if (step.kind === 'serving') {
+    const [leader = NaN] = step.sids;
+    const followers = servers.filter(
+      (each) =>
+        each.leader === leader &&
+        each.isServing &&
+        step.messages.some(({ row }) => row.to === each.sid),
+    );
+    check(card(leader)?.isServing === true, 'serving');
+    check(
+      followers.every(({ sid }) => lastZxid(runsOf(sid)) === lastZxid(runsOf(leader))),
+      'logs',
+    );
+  }
+  for (const { row, isDelivered } of messages) {
+    const event = findMessageEvent(row);
+    if (event?.topic !== 'election' || isDelivered) continue;
+    check(step.kind !== 'won', 'a vote still flies');
+    check(
+      card(row.from)?.votes.at(-1) === Number(event.vote.leader),
+      'a vote that its sender does not hold',
+    );
+  }
+}
+
+function checkReplay(replay: Replay): void {
+  for (const step of replay.steps) checkStep(step, replay);
+  const times = replay.steps.map(({ atMs }) => atMs);
+  expect(times).toEqual(times.toSorted((a, b) => a - b));
+  const kinds = replay.steps
+    .map(({ kind }) => kind)
+    .filter((kind) => kind !== 'fault')
+    .join(' ');
+  if (kinds.includes('serving')) expect(kinds).toMatch(/won epoch( sync)+ serving( joined)*$/);
+  if (kinds.includes('commit')) expect(kinds).toMatch(/propose( ack)+ commit( apply)*$/);
+}
+
+function checkHeadline(moment: Moment): void {
+  const { title, detail } = describeCluster(moment, true);
+  const text = `${title} ${detail}`;
+  const { servers } = moment;
+  const claims = [
+    [/ervers? (\d|, | and )+ (is|are) voting/, 'LOOKING'],
+    [/ervers? (\d|, | and )+ (ha\w+ not noticed|follows? it)/, 'FOLLOWING'],
+    [/^Server \d (is the (new )?leader|won|has lost its quorum)/, 'LEADING'],
+  ] as const;
+  for (const [pattern, state] of claims) {
+    for (const id of numbersIn(pattern.exec(text)?.[0]))
+      assert(servers.find(({ sid }) => sid === id)?.state === state, text);
+  }
+  if (/Its followers (will|have not) notice/.test(text))
+    assert(
+      servers.every(({ state }) => state !== 'LOOKING'),
+      text,
+    );
+  if (text.includes('waits in case'))
+    assert(
+      servers.some(({ picture }) => picture?.finalizeWait?.waitMs),
+      text,
+    );
+}
+
+it.each(SEEDS)('fault run %i is narrated without a contradiction', (seed) => {
+  const voterCount = voterCountOf(seed);
+  const lines = [
+    '@0 client Alice 1',
+    '@0 create Alice /a 0',
+    '@0 load Alice /a 900',
+    ...randomFaults(seed, voterCount),
+  ];
+  const timeline = playRun(lines, { seed, voterCount, untilMs: 8_000 });
+  for (const replay of allReplays(timeline)) {
+    checkReplay(replay);
+    expect(replay.caveats.join(), replay.title).not.toContain('not recorded');
+  }
+  for (const atMs of eventTimes(timeline)) checkHeadline(momentAt(timeline, atMs));
+});
+
+it.each(SEEDS)(
+  'the ballot boxes of fault run %i are the servers’ own at each quorum and timeout',
+  (seed) => {
+    const count = voterCountOf(seed);
+    const sids = Array.from({ length: count }, (_, index) => index + 1);
+    const started = vi.spyOn(Tally.prototype, 'startElection');
+    const tallies = new Map<bigint, unknown>();
+    const boxes = sids.map(() => new BallotBox(true));
+    const [shown, actual]: [unknown[], unknown[]] = [[], []];
+    const lines = [
+      'tabkeeper run 1',
+      `ensemble ${count} seed=${seed}`,
+      `@0 start ${sids.join(' ')}`,
+      ...randomFaults(seed, count),
+    ];
+    new Playback(parseRun(lines.join('\n')), {
+      client: () => undefined,
+      record(record) {
+        const { sid, event, timeMs } = record;
+        const box = boxes[Number(sid) - 1];
+        box?.read(record);
+        if (event.type === 'roundStarted') tallies.set(sid, started.mock.contexts.at(-1));
+        const tally = tallies.get(sid);
+        if (!(tally instanceof Tally) || !['quorumOfVotes', 'timedOut'].includes(event.type))
+          return;
+        // A server's own vote reaches its box a moment after it is cast.
+        const own = { [Number(sid)]: Number(tally.proposal.id), at: `${sid} ${timeMs}` };
+        shown.push({ ...Object.fromEntries(box?.ballots ?? []), at: own.at });
+        actual.push({
+          ...Object.fromEntries([...tally.recvset].map(([from, { id }]) => [from, Number(id)])),
+          ...own,
+        });
+      },
+    }).playUntil(8_000);
+    expect(actual).not.toEqual([]);
+    expect(shown).toEqual(actual);
+  },
+);
+
+const perServer = (min: number, max: number) =>
+  fc.array(fc.integer({ min, max }), { minLength: 3, maxLength: 3 });
+const DELIVERIES = [
+  {},
+  ...fc.sample(
+    fc.record({ delaysMs: perServer(0, 800), skewsMs: perServer(-5_000, 5_000) }),
+    sampleSize(2, 40),
+  ),
+];
+
+it.each(DELIVERIES)('real tabs are narrated without a contradiction: %j', (delivery) => {
+  for (const name of ['survivor', 'reopened'] as const) {
+    const onReport = (live: Timeline): void => checkHeadline(momentAt(live, Infinity, 'room'));
+    const timeline = deliver(readTabFilm(name), { ...delivery, onReport });
+    const replays = allReplays(timeline);
+    for (const replay of replays) checkReplay(replay);
+    for (const atMs of eventTimes(timeline)) checkHeadline(momentAt(timeline, atMs, 'room'));
+    const closing = replays.find(({ steps }) => steps[0]?.title === 'Server 2 closes');
+    expect(closing?.steps.map(({ kind }) => kind).join(' ')).toBe(
+      'fault vote switch won epoch sync serving',
+    );
+    if (name === 'reopened') continue;
+    const firstVote = momentAt(timeline, closing?.steps[1]?.atMs ?? NaN, 'room');
+    expect(firstVote.servers[1]?.presence).toBe('closed');
+  }
+});
+
+it('live, a vote flies only until the winner is announced', () => {
+  const timeline = deliver(readTabFilm('survivor'));
+  const { fromMs = NaN, untilMs = null } = findElectionSpans(timeline.explained)[1] ?? {};
+  const votes = timeline.rows
+    .filter((row) => row.type === 'message')
+    .filter(({ kind, atMs }) => kind === 'vote' && atMs > fromMs && atMs < (untilMs ?? NaN));
+  const outdatedAt = (atMs: number | null) =>
+    votes.map((row) => isOutdated(row, momentAt(timeline, atMs ?? row.atMs).servers));
+  expect(outdatedAt(null)).toEqual([false, false, false]);
+  expect(outdatedAt(untilMs)).toEqual([true, true, true]);
+});
