@@ -1,19 +1,17 @@
-/** Records the README's animation: three tabs side by side, a write, a failover, and the old leader's return. */
+/** Records the README's animation: three tabs side by side, a write, a failover, and its replay in one of them. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import gifenc from 'gifenc';
 import { PNG } from 'pngjs';
-import {
-  create,
-  openRoom,
-  openTab,
-  SCREENSHOT_OPTIONS,
-  waitForHeadline,
-  waitUntilServing,
-} from './room.mjs';
+import { create, openRoom, SCREENSHOT_OPTIONS, waitForHeadline } from './room.mjs';
 
 const PATH = 'docs/images/failover.gif';
 const TAB = { width: 370, height: 680 };
+/** One tab in the place of all three. */
+const WIDE_TAB = { width: 3 * (TAB.width + 2) + 2 * 14 - 2, height: TAB.height };
+/** The moments of each replay step's movement that become frames. */
+const MOVE_FRAMES_MS = [100, 260, 420, 580];
+const READING_MS = 2_700;
 const FRAME_MS = 160;
 /** A step that took more frames than this is played faster. */
 const MAX_STEP_FRAME_COUNT = 10;
@@ -24,7 +22,7 @@ const UNCHANGED = 255;
 const FONT = 'node_modules/@fontsource-variable/inter/files/inter-latin-wght-normal.woff2';
 
 export async function recordAnimation(context) {
-  const { url, tabs, leader, followers } = await openRoom(context);
+  const { tabs, leader, followers } = await openRoom(context);
   for (const tab of tabs) await tab.setViewportSize(TAB);
   const leaderIndex = tabs.indexOf(leader);
   const frames = [];
@@ -43,18 +41,7 @@ export async function recordAnimation(context) {
     await leader.close({ runBeforeUnload: true });
     await everyTab((tab) => waitForHeadline(tab, 'is the new leader'));
   });
-  await step('Two of three are a quorum, so writes continue', async () => {
-    await create(followers[0], '/still', 'working');
-    await shows('still');
-  });
-  await step('Reopen the tab, and it catches up', async () => {
-    const tab = await openTab(context, url);
-    await tab.setViewportSize(TAB);
-    await tab.getByTestId('member').first().waitFor();
-    tabs[leaderIndex] = tab;
-    await waitUntilServing(tab);
-    await shows('still');
-  });
+  frames.push(...(await recordReplay(followers[0], 'Then watch the election, step by step')));
 
   await everyTab((tab) => tab.close());
   const gif = encodeGif(await compose(await context.newPage(), frames));
@@ -76,6 +63,30 @@ async function record(tabs, caption, action) {
   return [...frames.filter((_, index) => index % stride === 0), last];
 }
 
+/** Steps through the replay, and sets the time of its animations, so that a slow machine gets the same frames. */
+async function recordReplay(tab, caption) {
+  const frames = [];
+  await tab.setViewportSize(WIDE_TAB);
+  await tab.getByTestId('watch-election').click();
+  await tab.getByTestId('play').click();
+  await tab.mouse.move(0, 0);
+  for (const step of await tab.getByTestId('replay-step').all()) {
+    const animations = await step.evaluateHandle(async (button) => {
+      button.click();
+      await new Promise(globalThis.requestAnimationFrame);
+      const started = document.getAnimations();
+      for (const animation of started) animation.pause();
+      return started;
+    });
+    for (const atMs of [...MOVE_FRAMES_MS, READING_MS]) {
+      await animations.evaluate((all, ms) => all.forEach((each) => (each.currentTime = ms)), atMs);
+      const delayMs = atMs === READING_MS ? READING_MS : FRAME_MS;
+      frames.push({ caption, delayMs, windows: [await captureTab(tab)] });
+    }
+  }
+  return frames;
+}
+
 async function captureTab(tab) {
   if (tab === null) return null;
   const image = await tab.screenshot(SCREENSHOT_OPTIONS);
@@ -93,7 +104,7 @@ async function compose(page, frames) {
     @font-face { font-family: Inter; font-weight: 100 900; src: url(data:font/woff2;base64,${readFileSync(FONT, 'base64')}) }
     body { margin: 0; background: #ecedfd; color: #1a1a1e; font: 14px Inter }
     h1 { margin: 0; font: 650 26px/62px Inter; letter-spacing: -0.02em; text-align: center }
-    main { display: grid; grid-template-columns: repeat(3, 1fr); gap: 14px; padding: 0 14px }
+    main { display: grid; grid-auto-flow: column; grid-auto-columns: 1fr; gap: 14px; padding: 0 14px }
     section { overflow: hidden; border: 1px solid #b4b6bd; border-radius: 10px; background: #d9dbe3 }
     section > img { display: block }
     p { display: flex; gap: 8px; align-items: center; width: fit-content; height: 28px; margin: 6px 8px 0;
@@ -122,7 +133,7 @@ async function compose(page, frames) {
 
 /** All frames share one palette, and each stores only the pixels that changed. */
 function encodeGif(pictures) {
-  const samples = pictures.filter(({ delayMs }) => delayMs === HOLD_MS).map(({ data }) => data);
+  const samples = pictures.filter(({ delayMs }) => delayMs >= HOLD_MS).map(({ data }) => data);
   const palette = gifenc.quantize(new Uint8Array(Buffer.concat(samples)), UNCHANGED);
   const nearest = new Map();
   const gif = gifenc.GIFEncoder();

@@ -127,15 +127,9 @@ export async function captureRoom(context) {
   await stepUntil(page, 'ArrowUp', detail.filter({ hasText: 'LEADERINFO' }));
   await save(page, 'sequence');
 
-  await page.getByTestId('tab-events').click();
-  await page.getByTestId('election').last().click();
-  await page.getByRole('button', { name: 'Pause' }).click();
-  await stepUntil(
-    page,
-    'ArrowRight',
-    page.locator('[data-testid=member][data-state=LOOKING]').nth(1),
-  );
-  await stepUntil(page, 'ArrowRight', message(page, 'vote'));
+  await page.getByTestId('watch-election').click();
+  await page.locator('[data-testid=replay-step][data-kind=switch]').click();
+  await page.evaluate(() => document.getAnimations().forEach((animation) => animation.finish()));
   await save(page, 'replay');
 
   await page.getByTestId('back-to-live').click();

@@ -82,6 +82,26 @@ test('projector mode gives the cluster the screen, and replays an election by it
   await expect(page.getByTestId('moment')).toHaveAttribute('aria-valuetext', 'Live');
 });
 
+test('a leader that loses its quorum changes its headline and its card together', async ({
+  context,
+  appUrl,
+}) => {
+  const { leader, page, other } = await openAtFollower(context, appUrl);
+  await expect(leaderCard(leader)).toHaveCount(1);
+  const leaderCount = leader.evaluate(
+    () =>
+      new Promise((resolve) => {
+        new MutationObserver(() => {
+          if (!document.querySelector('[data-testid=why-now]')?.textContent.includes('No quorum'))
+            return;
+          resolve(document.querySelectorAll('[data-testid=member][data-state=LEADING]').length);
+        }).observe(document.body, { subtree: true, childList: true, characterData: true });
+      }),
+  );
+  for (const tab of [page, other]) await tab.close({ runBeforeUnload: true });
+  expect(await leaderCount).toBe(0);
+});
+
 test('Room leads from the lab back to the last room', async ({ page, appUrl }) => {
   const room = (): string | undefined => /room=([^&]+)/.exec(page.url())?.[1];
   await page.goto(`${appUrl}#new`);

@@ -38,6 +38,10 @@ export class BallotBox {
       case 'loaded':
         this.#latest.clear();
         return this.#reset();
+      case 'closed':
+        if (event.topic === 'connection' && event.port === 'election')
+          this.#latest.delete(Number(event.peer));
+        return;
       case 'established':
       case 'upToDate':
         return this.#reset();

@@ -38,7 +38,7 @@ export function findWriteEvents(
   const found = entries.slice(at).filter((entry) => {
     const { event } = entry.record;
     const sid = sidOf(entry);
-    if (['state', 'loaded', 'synchronizing'].includes(event.type)) ended.add(sid);
+    if (['state', 'loaded', 'serving', 'synchronizing'].includes(event.type)) ended.add(sid);
     if (ended.has(sid)) return false;
     if (event.topic === 'packet') {
       return (

@@ -173,9 +173,7 @@
   }
 
   s {
-    padding-inline: 0.125rem;
-    background: linear-gradient(to top left, transparent 46%, currentcolor 0 54%, transparent 0);
-    text-decoration: none;
+    margin-inline: 0.125rem;
   }
 
   ul {

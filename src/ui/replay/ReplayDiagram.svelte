@@ -3,7 +3,7 @@
   import type { Attachment } from 'svelte/attachments';
   import { prefersReducedMotion } from 'svelte/motion';
   import { explainMessage } from '../../events/messageLabels.ts';
-  import { type Box, pairsOf, pathBetween, type Point } from '../cluster/geometry.ts';
+  import { type Box, boxAt, pairsOf, pathBetween, type Point } from '../cluster/geometry.ts';
   import { type Pill, pillLabels, placePill } from '../cluster/labelLayout.ts';
   import MessagePill from '../cluster/MessagePill.svelte';
   import { pageSize } from '../util/pageSize.svelte.ts';
@@ -17,6 +17,7 @@
 
   const { player }: Props = $props();
 
+  const POINT = { width: 0, height: 0 };
   const MOVE_MS = 900;
   const MAX_LABEL_COUNT = 6;
   /** With more servers, only the links in use are drawn. */
@@ -90,10 +91,16 @@
       if (from === undefined || to === undefined) return [];
       const isTwoWay = routes.some(({ ends }) => ends.toReversed().join() === route.ends.join());
       const fraction = route.isDelivered ? 1 : isTwoWay || isCut(route.ends) ? 0.15 : 0.5;
-      const pill = placePill({ from, to, labels: route.labels }, fraction, {
-        area: layout.area,
-        obstacles,
-      });
+      const { labels } = route;
+      const space = { area: layout.area, obstacles };
+      const onLink = placePill({ from, to, labels }, fraction, space);
+      // Between cards that are close together, a label fits only beside the link.
+      const beside = placePill(
+        { from: boxAt(from, POINT), to: boxAt(to, POINT), labels },
+        0.5,
+        space,
+      );
+      const pill = onLink?.label || !beside?.label ? onLink : beside;
       if (pill === null) return [];
       obstacles.push(pill);
       return { ...route, pill, start: pathBetween(from, to)?.[0] ?? from };

@@ -1,6 +1,14 @@
 /** Places a replay's cards on the same polygon as the live view, as large as they fit. Lengths are in rem. Pure. */
 
-import { type Box, boxAt, crosses, overlaps, pairsOf, type Size } from '../cluster/geometry.ts';
+import {
+  type Box,
+  boxAt,
+  crosses,
+  inflate,
+  overlaps,
+  pairsOf,
+  type Size,
+} from '../cluster/geometry.ts';
 import { vertex } from '../cluster/layout.ts';
 
 export interface ReplayLayout {
@@ -13,10 +21,12 @@ export interface ReplayLayout {
 }
 
 const MARGIN = 0.5;
-const MAX_SPAN: Size = { width: 38, height: 22 };
+const MAX_SPAN: Size = { width: 39, height: 22 };
 const FULL_SCALES = [1.4, 1.2, 1, 0.92];
 const COMPACT_SCALES = [1.2, 1, 0.92, 0.85, 0.78, 0.7, 0.6, 0.5];
 const MIN_SCALE = 0.4;
+/** A labelled message, with some room to move. */
+const MESSAGE: Size = { width: 7.5, height: 3 };
 
 export function layOutReplay(space: Size, count: number, voterCount: number): ReplayLayout {
   function arrange(scale: number, isCompact: boolean): ReplayLayout {
@@ -26,7 +36,7 @@ export function layOutReplay(space: Size, count: number, voterCount: number): Re
       : { width: Math.max(11.5, 2.75 * voterCount + 1), height: 9.5 };
     const spanX = Math.min(
       area.width - size.width - 2 * MARGIN,
-      count <= 3 ? 34 : MAX_SPAN.width + count,
+      count <= 3 ? MAX_SPAN.width : MAX_SPAN.width + count,
     );
     const spanY = Math.min(area.height - size.height - 2 * MARGIN, MAX_SPAN.height);
     const boxes = Array.from({ length: count }, (_, index) => {
@@ -41,10 +51,10 @@ export function layOutReplay(space: Size, count: number, voterCount: number): Re
 
   function fits({ boxes, isCompact, scale }: ReplayLayout): boolean {
     // Room for a labelled message between the cards is worth more than larger cards, but not more than legible ones.
-    const gap = !isCompact || scale > 1 ? 4.5 : count <= 3 ? 1.5 : 0.75;
+    const gap = !isCompact || scale > 1 ? MESSAGE : { width: 1.5, height: 0.5 };
     return pairsOf(boxes).every(
       (pair) =>
-        !overlaps(...pair, gap) &&
+        !overlaps(inflate(pair[0], gap), inflate(pair[1], gap)) &&
         (count > 3 || !boxes.some((box) => !pair.includes(box) && crosses(pair, box))),
     );
   }

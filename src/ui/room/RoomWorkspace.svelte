@@ -71,6 +71,8 @@
   const hasLogs = $derived(room.members.some(({ epoch }) => epoch !== null && epoch > 0n));
   // Projector mode changes the size of a rem.
   const isOnProjector = $derived(pageSize.rem > 0 && isProjector() && !pageSize.isNarrow);
+  const ownState = $derived(room.status.stopped === null ? room.status.state : null);
+  const healthKind = $derived(room.health.kind);
   const hasAudience = $derived(speaker !== null && (speaker.isOpen || room.isInvitingAudience));
   const openQuestionId = $derived(speaker?.question?.outcome === null && speaker.question.id);
   const tabs: readonly Tab[] = $derived([
@@ -106,6 +108,10 @@
     };
     addSeatEvents();
     return () => clearTimeout(timer);
+  });
+  $effect(() => {
+    void healthKind;
+    cluster.showOwnState(ownState);
   });
   $effect(() => cluster.setVisible(visibilityState === 'visible'));
   autoplayElections(cluster, () => visibilityState === 'visible');

@@ -15,6 +15,7 @@ import type { TxnLogs } from '../../events/txnLogs.ts';
 import type { ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
 import type { Zxid } from '../../core/wire/ids.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
+import type { ServerState } from '../../core/wire/serverStates.ts';
 import { frameBudget } from '../scheduling/frameBudget.ts';
 import { findJoinMs } from './joinTime.ts';
 import { Playhead } from './playhead.svelte.ts';
@@ -83,6 +84,7 @@ export class ClusterState {
   /** Set by the page's timeline. Other views move through time with it, and so respect its limits. */
   timeControls: { readonly seenMs: number; show(atMs: number): void } | null = $state.raw(null);
 
+  #ownState: ServerState | null | undefined = $state();
   /** The number of events up to the shown moment. The values below are computed again only when it changes. */
   readonly #pastEventCount: number = $derived.by(() =>
     this.version >= 0 && !this.playhead.isLive
@@ -101,7 +103,11 @@ export class ClusterState {
     return ignoresMajority(this.timeline) ? null : nextVoters;
   });
   readonly servers: readonly ServerView[] = $derived.by(() =>
-    serverViews(this.picture, this.timeline),
+    serverViews(this.picture, this.timeline).map((server) =>
+      server.isSelf && this.playhead.isLive && this.#ownState !== undefined
+        ? { ...server, state: this.#ownState }
+        : server,
+    ),
   );
   readonly txnLogs: TxnLogs = $derived.by(() => this.#at((atMs) => this.timeline.logsAt(atMs)));
   /** The explanations up to the shown moment, in order of time. Includes details if these are switched on. */
@@ -208,6 +214,15 @@ export class ClusterState {
     this.#drawSoon(
       this.scene === 'room' && batch.records.length > 0 && batch.records.every(isPing),
     );
+  }
+
+  /**
+   * A room's header and its "No quorum" come from the server's status, which arrives apart from its events. Call this
+   * when they change, so that the cards change in the same frame.
+   */
+  showOwnState(state: ServerState | null): void {
+    this.#ownState = state;
+    untrack(this.#draw);
   }
 
   setEveryMessage(everyMessage: boolean): void {
