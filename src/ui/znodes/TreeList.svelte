@@ -55,6 +55,8 @@
     const oldHeight = previousHeight;
     previousHeight = height;
     untrack(() => {
+      // A scroll event may still be pending.
+      list.onscroll();
       const offset = selectedIndex * ROW_HEIGHT_REM - list.top;
       if (height > 0 && offset >= 0 && offset < oldHeight) list.reveal(selectedIndex);
     });
