@@ -16,7 +16,7 @@ export const SHARING_PATH = 'sharing';
 /** The answer to `GET sharing`. */
 export interface SharingInfo {
   readonly publicUrl: string | null;
-  /** The WebSocket URL of the control port, to which the room's relay name is appended. Null for remote pages. */
+  /** The WebSocket URL of the control port, to which the room's relay name is appended. Null if the page is evidently remote. */
   readonly controlUrl: string | null;
 }
 

@@ -58,7 +58,9 @@ export class SharingState {
     // Any other web server answers with something else.
     const info = readOrNull(sharingInfoField, tryParseJson(await response.text()));
     this.guestUrl = info?.publicUrl ?? null;
-    if (info === null || info.controlUrl === null) return this.#ended(null);
+    // Behind a proxy that adds no headers, the server takes a guest for a local page.
+    const isLocal = ['127.0.0.1', 'localhost'].includes(location.hostname);
+    if (!isLocal || info === null || info.controlUrl === null) return this.#ended(null);
     const { relayName } = new Sealer(parsed.link.room, parsed.link.key, new CryptoRandom());
     const socket = new WebSocket(info.controlUrl + relayName);
     socket.addEventListener('message', ({ data }) => this.#received(String(data)), { signal });
