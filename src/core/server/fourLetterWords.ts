@@ -41,7 +41,7 @@ export const versionText = (packageVersion: string, builtOn: string): string =>
 
 const wordsByInt: ReadonlyMap<number, Word> = new Map(
   WORDS.map((word) => [
-    [...word].reduce((value, letter) => (value << 8) | letter.charCodeAt(0), 0),
+    word.split('').reduce((value, letter) => (value << 8) | letter.charCodeAt(0), 0),
     word,
   ]),
 );

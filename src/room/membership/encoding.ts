@@ -5,7 +5,7 @@
 
 const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
 const VALUES: ReadonlyMap<string, number> = new Map(
-  [...ALPHABET].map((character, index) => [character, index]),
+  ALPHABET.split('').map((character, index) => [character, index]),
 );
 
 /** RFC 4648 section 5, unpadded. */

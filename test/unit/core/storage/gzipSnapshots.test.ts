@@ -35,9 +35,9 @@ const cutInHalf = (world: StorageWorld, name: string): void => {
 describe('a gzip snapshot', () => {
   it('is the plain snapshot, compressed, and loads whatever the setting is', () => {
     const random = new SimRandom(1);
-    const noise = Array.from({ length: 300_000 }, () => random.pick([...'abcdefghijklmnop'])).join(
-      '',
-    );
+    const noise = Array.from({ length: 300_000 }, () =>
+      random.pick('abcdefghijklmnop'.split('')),
+    ).join('');
     const [packed, plain] = [true, false].map((gzipSnapshots) => {
       const world = withSnapshots(0, 1, { gzipSnapshots });
       world.write(createAt(z(1, 1), noise), ...createsAfter(z(1, 1), 3_000));

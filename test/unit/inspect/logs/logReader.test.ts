@@ -80,7 +80,9 @@ test('the reader separates several servers in one file, with their stack traces'
 
 test('the reader accepts UTF-16, which PowerShell writes', () => {
   const text = `\ufeff${DEFAULT}\r\n`;
-  const bytes = new Uint8Array(new Uint16Array([...text].map((each) => each.charCodeAt(0))).buffer);
+  const bytes = new Uint8Array(
+    new Uint16Array(text.split('').map((each) => each.charCodeAt(0))).buffer,
+  );
   expect(sourcesOf(bytes)[0]?.facts).toHaveLength(1);
 });
 
