@@ -4,6 +4,7 @@ import { defineConfig, type UserConfig } from 'vite';
 import { linkPreview } from './scripts/vite/linkPreview.ts';
 import { manual } from './scripts/vite/manual.ts';
 import { notFoundPage } from './scripts/vite/notFoundPage.ts';
+import { collectNotices, noticesFile, noticesInPage } from './scripts/vite/notices.ts';
 import { oneFile } from './scripts/vite/oneFile.ts';
 import { chunksByPage, preloadPage } from './scripts/vite/pageChunks.ts';
 import { sandboxWorker } from './scripts/vite/sandboxWorker.ts';
@@ -31,6 +32,7 @@ const app: UserConfig = {
     scriptHashes,
     sandboxWorker,
     manual({ hasImages: true }),
+    noticesFile,
   ],
   build: {
     outDir: '../dist/app',
@@ -65,6 +67,7 @@ const acceptance: UserConfig = {
 
 /** `tabkeeper/client` for pages: `vite build --mode client`. */
 const client: UserConfig = {
+  plugins: [noticesFile],
   publicDir: false,
   build: {
     outDir: 'dist/browser',
@@ -103,7 +106,13 @@ const file: UserConfig = {
   publicDir: false,
   // A page from a file may not start modules as Workers.
   worker: { format: 'iife' },
-  plugins: [svelte({ configFile: false }), sandboxWorker, manual({ hasImages: false }), ...oneFile],
+  plugins: [
+    svelte({ configFile: false }),
+    sandboxWorker,
+    manual({ hasImages: false }),
+    noticesInPage,
+    ...oneFile,
+  ],
   build: {
     // Beside the site, which is built first and links to it.
     outDir: '../dist/site',
@@ -126,7 +135,7 @@ const shared: UserConfig = {
   resolve: { alias: SIMPLE_PEER_ALIASES },
   worker: {
     format: 'es',
-    plugins: () => [stripRuleSwitches('src/platform/browser/worker/worker.ts')],
+    plugins: () => [stripRuleSwitches('src/platform/browser/worker/worker.ts'), collectNotices],
     // One file each: a running server must not need a chunk that a later deployment has removed.
     rolldownOptions: { output: { codeSplitting: false }, checks: { pluginTimings: false } },
   },
