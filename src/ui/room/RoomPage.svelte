@@ -26,7 +26,9 @@
   const role = $derived(room.status.stopped === null ? room.status.state : null);
   const hints = $derived(views === null ? null : new views.Hints(server));
   const menuItems: readonly MenuItem[] = $derived(
-    views === null || hints === null ? [] : [hints.menuItem, views.quizMenuItem, 'separator'],
+    views === null || hints === null
+      ? []
+      : [hints.menuItem, views.quizMenuItem, views.autoplayMenuItem, 'separator'],
   );
   const isDataDeleted = $derived(
     room.health.kind === 'stopped' && room.health.deletedData === 'lost' && !room.isStoppedByFault,
@@ -56,7 +58,7 @@
   {#snippet actions()}
     <!-- Without a quorum, the free seats are the primary action. -->
     <button
-      class={{ primary: room.message === null }}
+      class={{ primary: room.message === null && !room.isPastShown }}
       onclick={() => (isInviting = true)}
       data-testid="share"
     >
