@@ -47,7 +47,7 @@ export function findFirstVoteKeys(excerpt: Excerpt, own: readonly Entry[]): read
     return {
       entry,
       kind: 'vote',
-      variant: `${cause?.kind === 'started'} ${explainLooking(cause, [])} ${isCounted(vote)} ${votesForNobody(vote)}`,
+      variant: `${cause?.kind === 'started'} ${explainLooking(cause, [])} ${isCounted(vote)} ${vote.leader === entry.record.sid || vote.leader}`,
       describe: (step) => describeFirstVotes(excerpt, vote, cause, step),
     };
   });
@@ -94,6 +94,19 @@ function describeFirstVotes(
           sids,
           evidence: NOTES.majority,
         };
+  }
+  // A text log may lack a server's first vote.
+  if (!sids.includes(Number(vote.leader))) {
+    return {
+      title: plural(
+        sids,
+        `{Servers} votes for server ${vote.leader}`,
+        `{Servers} vote for server ${vote.leader}`,
+      ),
+      detail: 'No earlier vote is recorded.',
+      sids,
+      evidence: NOTES.majority,
+    };
   }
   return {
     title:

@@ -118,6 +118,7 @@
     line-height: 1.3;
     letter-spacing: -0.01em;
     overflow-wrap: anywhere;
+    text-wrap: pretty;
   }
 
   .compact p {

@@ -77,7 +77,7 @@
   });
 </script>
 
-{#if replay !== null}<replay.views.ReplayBanner player={replay.player} />{/if}
+{#if replay !== null}<replay.views.ReplayBanner player={replay.player} label="Simulated" />{/if}
 <Headline {cluster} isCompact />
 {#if loader.hasFailed}<LoadError />{/if}
 {#if replay !== null}

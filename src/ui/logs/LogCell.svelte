@@ -63,6 +63,7 @@
   });
 </script>
 
+<!-- A button's content is only in its description, or a program that looks for "Delete" would find `delete /a` too. -->
 <svelte:element
   this={onselect === null ? 'div' : 'button'}
   class={[
@@ -74,7 +75,7 @@
   role={onselect === null ? 'img' : 'button'}
   tabindex={onselect === null || isTabStop ? null : -1}
   onclick={onselect}
-  aria-label={title}
+  aria-label={onselect === null || zxid === null ? title : `Transaction ${zxidText(zxid)}`}
   title={onselect === null ? title : `${title}. Click to replay it.`}
   translate="no"
   data-testid="log-cell"

@@ -4,13 +4,14 @@
 
   interface Props {
     player: ReplayPlayer;
+    label?: string;
   }
 
-  const { player }: Props = $props();
+  const { player, label = 'Replay' }: Props = $props();
 </script>
 
 <div data-testid="replay">
-  <p class="grow"><strong>Replay</strong> {player.replay.summary}</p>
+  <p class="grow"><strong>{label}</strong> {player.replay.summary}</p>
   <button title="Escape" onclick={() => player.close()} data-testid="back-to-live">
     {player.cluster.playhead.hasPresent ? 'Back to live' : 'End replay'}
   </button>

@@ -17,15 +17,15 @@
 
   const { server, servers, voters, box, isSelf, isActing, isCompact }: Props = $props();
 
-  const ABSENCES: Readonly<Record<Absence, string>> = {
-    closed: 'Closed',
-    crashed: 'Crashed',
-    stopped: 'Stopped',
-    poweredOff: 'No power',
-    frozen: 'Frozen',
-    silent: 'No answer',
-    notStarted: 'Not started',
-    unknown: 'Unknown',
+  const ABSENCES: Readonly<Record<Absence, { label: string; presence: string }>> = {
+    closed: { label: 'Closed', presence: 'closed' },
+    crashed: { label: 'Crashed', presence: 'crashed' },
+    stopped: { label: 'Stopped', presence: 'closed' },
+    poweredOff: { label: 'No power', presence: 'crashed' },
+    frozen: { label: 'Frozen', presence: 'silent' },
+    silent: { label: 'No answer', presence: 'silent' },
+    notStarted: { label: 'Not started', presence: 'absent' },
+    unknown: { label: 'Unknown', presence: 'absent' },
   };
   const MAX_OLD_VOTE_COUNT = 3;
 
@@ -66,11 +66,12 @@
   style={boxStyle(box)}
   data-testid="member"
   data-sid={sid}
+  data-presence={absence === null ? 'here' : ABSENCES[absence].presence}
   data-state={role ?? 'ABSENT'}
 >
   {#snippet badge()}<RoleBadge
       state={role}
-      fallback={absence === null ? 'Running' : ABSENCES[absence]}
+      fallback={absence === null ? 'Running' : ABSENCES[absence].label}
     />{/snippet}
   <div class="title">
     <strong>Server {sid}</strong>

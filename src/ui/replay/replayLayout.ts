@@ -35,7 +35,7 @@ export function layOutReplay(space: Size, count: number, voterCount: number): Re
       ? { width: Math.max(9.5, 1.5 * voterCount + 1), height: 5.25 }
       : { width: Math.max(11.5, 2.75 * voterCount + 1), height: 9.5 };
     const spanX = Math.min(
-      area.width - size.width - 2 * MARGIN,
+      area.width - size.width - 2 * Math.max(MARGIN, 0.03 * area.width),
       count <= 3 ? MAX_SPAN.width : MAX_SPAN.width + count,
     );
     const spanY = Math.min(area.height - size.height - 2 * MARGIN, MAX_SPAN.height);

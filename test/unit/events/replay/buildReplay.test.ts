@@ -1,7 +1,7 @@
 /** What the narrated replay says about each kind of election, join and write. */
 
 import { describe, expect, it } from 'vitest';
-import { zxid } from '../../../../src/core/wire/ids.ts';
+import { sid as toSid, zxid } from '../../../../src/core/wire/ids.ts';
 import { findElectionSpans, findJoinSpans } from '../../../../src/events/elections.ts';
 import { findCell } from '../../../../src/events/logGrid.ts';
 import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
@@ -92,6 +92,19 @@ describe('in real tabs', () => {
       'Server 3 brings server 2 up to date. It sends 1 missing transaction (DIFF).',
     );
     expect(stepOf(join(tabs, 0), 'sync')?.title).toBe('Server 2 sends server 3 a snapshot');
+  });
+
+  it('a first recorded vote for another server, as in a text log, is not called a vote for itself', () => {
+    const records = film.records.map(({ event, ...record }) => ({
+      ...record,
+      event:
+        event.type === 'roundStarted'
+          ? { ...event, vote: { ...event.vote, leader: toSid(3) } }
+          : event,
+    }));
+    expect(texts(election(deliver({ ...film, records }), 1))).toContain(
+      'Server 1 votes for server 3. No earlier vote is recorded.',
+    );
   });
 
   it('missing events are named, and no step is made up for them', () => {
