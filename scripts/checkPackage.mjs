@@ -26,6 +26,7 @@ import { dirname, join, resolve } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { checkCommands, InstalledProgram } from './packageCommands.mjs';
+import { checkNotices } from './packageNotices.mjs';
 import { simulateInJest, simulateInNodeTest, simulateInVitest } from './packageRunners.mjs';
 import { checkDocumentedTypes, checkExactExports } from './packageTypes.mjs';
 import { resolveCommand, run as runAnywhere } from './programs.mjs';
@@ -359,6 +360,14 @@ function pageRecipe() {
   runSpecs('recipes');
 }
 
+/** The examples as the manual tells users to run them. */
+function playwrightExamples() {
+  cpSync(join(installed, 'docs/examples/playwright'), join(scratch, 'cluster-tests'), {
+    recursive: true,
+  });
+  console.log(run(process.execPath, [playwrightCli, 'test', '--config', 'cluster-tests']).trim());
+}
+
 const PACKAGE_STEPS = [
   ['types', types],
   [
@@ -366,6 +375,7 @@ const PACKAGE_STEPS = [
     () => checkDocumentedTypes(installed, join(project, 'docs/api.md')),
   ],
   ['the exports are exactly the typed ones', () => checkExactExports(installed)],
+  ['third-party notices', () => checkNotices(installed)],
   ['publint and attw', lintPackage],
   ['the client entry points load no server code', clientsAreSmall],
   ['every command', () => checkCommands(new InstalledProgram(scratch))],
@@ -385,6 +395,7 @@ const PACKAGE_STEPS = [
   ['recipe: tabs with another tool', anyToolRecipe],
   ['recipe: tabs in Playwright, without a configuration', withPlaywrightDefaults],
   ['recipe: a page as a client of a tab', pageRecipe],
+  ['the Playwright examples', playwrightExamples],
 ];
 const SUITES = {
   package: PACKAGE_STEPS,

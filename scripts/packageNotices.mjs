@@ -1,0 +1,40 @@
+/** Part of the package test: each folder of bundles has the licence texts of the packages in it. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** The app has no source maps, so these stand for its pages, its Workers and its fonts. */
+const IN_APP = [
+  'svelte',
+  'simple-peer',
+  '@codemirror/view',
+  'idb-keyval',
+  'sucrase',
+  '@fontsource-variable/inter',
+  '@fontsource-variable/jetbrains-mono',
+];
+const IN_SERVER = ['@noble/hashes', 'fflate'];
+
+const packagesInMaps = (folder) =>
+  readdirSync(folder, { recursive: true })
+    .filter((file) => file.endsWith('.map'))
+    .flatMap((file) => JSON.parse(readFileSync(join(folder, file), 'utf8')).sources)
+    .flatMap((source) => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(source)?.[1] ?? []);
+
+export function checkNotices(installed) {
+  const dist = join(installed, 'dist');
+  const expected = {
+    app: IN_APP,
+    browser: packagesInMaps(join(dist, 'browser')),
+    node: [...IN_SERVER, ...packagesInMaps(join(dist, 'node'))],
+    commonjs: IN_SERVER,
+  };
+  for (const [folder, names] of Object.entries(expected)) {
+    const file = join(dist, folder, 'THIRD-PARTY-NOTICES.txt');
+    const notices = existsSync(file) ? readFileSync(file, 'utf8').split('\n== ') : [];
+    for (const name of names) {
+      if (!notices.some((text) => text.startsWith(`${name} `) && /copyright/i.test(text))) {
+        throw new Error(`dist/${folder} lacks the licence of ${name}`);
+      }
+    }
+  }
+}
