@@ -140,7 +140,7 @@ export class Grants {
 
   #isQuorum(voters: readonly number[], counts: (state: MemberState) => boolean): boolean {
     const states = this.#roster.activeMembers.map(({ state }) => state);
-    if (this.#roster.hasSeat) states.push(this.#roster.ownState);
+    if (this.#roster.hasSeat) states.push(this.#roster.own.state);
     return new Membership(voters).isQuorum(
       states.filter(counts).flatMap(({ seat }) => seatSid(seat) ?? []),
     );

@@ -5,7 +5,7 @@
 
 import type { Clock } from '../../core/ports/clock.ts';
 import { Admission } from './admission.ts';
-import { filterBindings } from './bindings.ts';
+import { Announcer } from './announcer.ts';
 import { Claims } from './claims.ts';
 import { Conditions } from './conditions.ts';
 import { Grants } from './grants.ts';
@@ -15,6 +15,7 @@ import { isSeated, seatSid } from './messages.ts';
 import type {
   Application,
   Claim,
+  DiskId,
   Envelope,
   LinkSignal,
   MemberState,
@@ -27,55 +28,18 @@ import type { RetryingMemory } from './retryingMemory.ts';
 import { tooManyTabsText } from './refusals.ts';
 import { RoomVoters } from './roomVoters.ts';
 import type { RoomMembership } from './roomMembership.ts';
+import {
+  type Departure,
+  type MutableMember,
+  newMember,
+  type RosterEntry,
+  type RosterHandler,
+} from './rosterEntry.ts';
 import type { OccupiedSeat } from './voterChange.ts';
 import type { VotingRight } from './votingRight.ts';
 import type { ChannelKind } from './signalling.ts';
 
-/** Another tab of the room. */
-export interface RosterEntry {
-  readonly tab: TabId;
-  readonly state: MemberState;
-  /** The channels that have delivered its messages. */
-  readonly reach: ReadonlySet<ChannelKind>;
-  /** Whether the tab holds a seat with the disk that this browser has bound to it. Only then are peer links allowed. */
-  readonly admitted: boolean;
-  /** Its link has been silent for too long. The tab may be frozen, or gone without a goodbye. */
-  readonly silent: boolean;
-  /** It belongs to another history of this room. */
-  readonly isForeign: boolean;
-  /** Its last claim, if that was for an empty disk and we had no objection. */
-  readonly freshClaim: Claim | null;
-}
-
-/** How a tab left. */
-export type Departure =
-  /** It sent `goodbye`. */
-  | 'closed'
-  /** Its browser released its lock, without a goodbye. */
-  | 'crashed'
-  /** It is unreachable through the room server, and there is no peer link to it. */
-  | 'cutOff';
-
-export interface RosterHandler {
-  /** A tab is new, or its seat, admission, reach or silence changed. */
-  changed(member: RosterEntry): void;
-  gone(member: RosterEntry, how: Departure): void;
-  /** A signal from an admitted member, for the link to it. */
-  link(member: RosterEntry, signal: LinkSignal): void;
-  /** A signal from a member without a seat, for the link to it. */
-  clientLink(tab: TabId, signal: LinkSignal, via: ChannelKind): void;
-  /** A control message from a member. */
-  control(member: RosterEntry, text: string): void;
-  /** Another tab rejects our server, because it has bound the sid to another disk. */
-  refused(member: RosterEntry, sid: number, boundTo: string): void;
-  /** Our history or its bindings may have changed. Called before any member is admitted under them. */
-  ledgerChanged?(): void;
-  /** The rules have been applied to every member again. */
-  reviewed?(): void;
-  votersChanged?(): void;
-  /** A message for the user. */
-  problem(message: string): void;
-}
+export type { RosterEntry };
 
 /** Maximum number of tabs tracked. It is well above the 39 seats that a room can have. */
 const MAX_MEMBER_COUNT = 128;
@@ -92,27 +56,10 @@ const MAX_EARLY_SIGNAL_COUNT = 64;
  */
 const LEAVING_MS = 10_000;
 
-interface MutableMember extends RosterEntry {
-  state: MemberState;
-  reach: Set<ChannelKind>;
-  admitted: boolean;
-  silent: boolean;
-  isForeign: boolean;
-  freshClaim: Claim | null;
-  /** Why it was last rejected, so that the user is told only once. */
-  problem: string | null;
-  earlySignals: LinkSignal[];
-  /** When it last sent `leaving`. */
-  leavingMs: number;
-  /** The sequence number of the latest message that set its seat. Older messages that arrive afterwards are ignored. */
-  stateSequence: number;
-  /** Whether it has answered our `hello`. Tabs that joined after us never do. */
-  hasAnswered: boolean;
-}
-
 export class Roster {
   readonly voters: RoomVoters;
   readonly tab: TabId;
+  readonly own: Announcer;
   readonly ledger: Ledger;
   readonly claims: Claims;
   readonly grants: Grants;
@@ -126,14 +73,6 @@ export class Roster {
   readonly #conditions: Conditions;
   /** Caches {@link mayVote}, which pages ask on every update. A seat arrives together with its proof. */
   readonly #provenSeats = new WeakMap<Seat, boolean>();
-  #seat: Seat = { kind: 'none' };
-  #report: ServerReport | null = null;
-  #proof: string | undefined;
-  #application: Application | undefined;
-  #startRank: number | undefined;
-  /** Our state as last broadcast, without the report. */
-  #announced = '';
-  #announcedSources: readonly unknown[] = [];
   #isReviewing = false;
   #needsReview = false;
 
@@ -153,9 +92,10 @@ export class Roster {
     this.#clock = clock;
     this.#handler = handler;
     this.#conditions = new Conditions(clock);
+    this.own = new Announcer(this, right, send);
     this.ledger = new Ledger(memory, (hasMoved) => {
       // Our seat must never be announced under another history's name.
-      if (hasMoved) this.#seat = { kind: 'none' };
+      if (hasMoved) this.own.setSeat({ kind: 'none' });
       handler.ledgerChanged?.();
       this.voters.load();
       this.#review();
@@ -171,7 +111,7 @@ export class Roster {
 
   /** The latest report of our own server. */
   get report(): ServerReport | null {
-    return this.#report;
+    return this.own.report;
   }
 
   get storedMembership(): RoomMembership | undefined {
@@ -188,9 +128,9 @@ export class Roster {
   /** The seats that we and the admitted members hold. We count as allowed to vote. */
   occupiedSeats(): readonly OccupiedSeat[] {
     const seats: OccupiedSeat[] = [];
-    if (this.#seat.kind === 'holding') {
-      const isServing = this.#report?.serving === true;
-      seats.push({ sid: this.#seat.sid, isServing, mayVote: true, canReconfigure: true });
+    if (this.seat.kind === 'holding') {
+      const isServing = this.own.report?.serving === true;
+      seats.push({ sid: this.seat.sid, isServing, mayVote: true, canReconfigure: true });
     }
     for (const member of this.#members.values()) {
       const { state, admitted, silent } = member;
@@ -211,29 +151,8 @@ export class Roster {
     return { servers: this.#servers, history, bindings, membership: this.storedMembership };
   }
 
-  get ownState(): MemberState {
-    const { storedBindings } = this.ledger;
-    return {
-      servers: this.#servers,
-      history: this.ledger.history,
-      membership: this.storedMembership,
-      seat: this.#seat,
-      report: this.#report,
-      proof: this.#proof,
-      boundVoters: this.voters.sids.filter((sid) => sid in storedBindings),
-      canReconfigure: true,
-      bindings: filterBindings(
-        storedBindings,
-        (sid, { epoch }) => epoch !== undefined || sid <= this.#servers || this.voters.has(sid),
-      ),
-      application: this.#application,
-      hasStalePeer: this.admission.hasStalePeer,
-      startRank: this.#startRank,
-    };
-  }
-
   get hasSeat(): boolean {
-    return isSeated(this.#seat);
+    return isSeated(this.seat);
   }
 
   /** Whether other tabs take our word for a history: we have a seat, and a link that allows voting. */
@@ -247,7 +166,7 @@ export class Roster {
   }
 
   get seat(): Seat {
-    return this.#seat;
+    return this.own.seat;
   }
 
   get members(): ReadonlyMap<TabId, RosterEntry> {
@@ -281,7 +200,7 @@ export class Roster {
     const others = [...this.#members.values()].flatMap(({ silent, state }) =>
       silent ? [] : state.seat,
     );
-    return [this.#seat, ...others].some((seat) => seat.kind !== 'none' && seat.diskId === diskId);
+    return [this.seat, ...others].some((seat) => seat.kind !== 'none' && seat.diskId === diskId);
   }
 
   /** Asks every tab in the room for its state. Repeated whenever a channel reconnects. */
@@ -290,27 +209,20 @@ export class Roster {
   }
 
   setSeat(seat: Seat, application?: Application): void {
-    this.#seat = seat;
-    this.#proof = this.#right.proofFor(this.tab, seat);
-    this.#application = application;
+    this.own.setSeat(seat, application);
     this.#review();
-  }
-
-  /** See {@link MemberState.startRank}. It is included in later state messages. */
-  noteStartRank(rank: number | undefined): void {
-    this.#startRank = rank;
   }
 
   /** Sets the report of our own server and sends it to all members. */
   setReport(report: ServerReport | null): void {
-    this.#report = report;
-    this.#broadcastState();
+    this.own.report = report;
+    this.own.broadcast();
     this.grants.review();
   }
 
   /** Updates the report without broadcasting it. It is included in later state messages. */
   noteReport(report: ServerReport | null): void {
-    this.#report = report;
+    this.own.report = report;
   }
 
   /** Records a report that a member sent over its peer link. */
@@ -319,12 +231,6 @@ export class Roster {
     if (member === undefined) return;
     member.state = { ...member.state, report };
     this.#changed(member);
-  }
-
-  #broadcastState(): void {
-    const state = this.ownState;
-    for (const tab of this.#members.keys())
-      this.#send(tab, { type: 'state', state, answer: false });
   }
 
   sayLeaving(): void {
@@ -395,7 +301,7 @@ export class Roster {
         this.#send(from, { type: 'outdated' });
       }
       // A known tab repeats `hello` if it missed messages, so always reply with our full state.
-      this.#sendState(from, true);
+      this.own.sendTo(from, true);
       return;
     }
     if (message.type === 'outdated') return;
@@ -407,7 +313,7 @@ export class Roster {
       // A new peer may have heard an outdated state of ours; send the current one.
       const isNew = !this.#members.has(from);
       this.#receivedState(envelope, message, via);
-      if (message.answer || isNew) this.#sendState(from, false);
+      if (message.answer || isNew) this.own.sendTo(from, false);
       return;
     }
     if (message.type === 'claim') {
@@ -421,7 +327,7 @@ export class Roster {
     const member = this.#members.get(from);
     if (member === undefined) {
       // It knows us, but we missed its state: ask for it.
-      this.#sendState(from, true);
+      this.own.sendTo(from, true);
       return;
     }
     this.addReach(from, via);
@@ -451,7 +357,7 @@ export class Roster {
     }
     if (member.earlySignals.length < MAX_EARLY_SIGNAL_COUNT) member.earlySignals.push(signal);
     // Only servers open links, so we must have missed the tab taking a seat. Ask for its state.
-    if (member.state.seat.kind !== 'holding') this.#sendState(member.tab, true);
+    if (member.state.seat.kind !== 'holding') this.own.sendTo(member.tab, true);
   }
 
   #receivedState(
@@ -465,20 +371,7 @@ export class Roster {
         this.#handler.problem(tooManyTabsText(MAX_MEMBER_COUNT));
         return;
       }
-      member = {
-        tab: from,
-        state,
-        reach: new Set([via]),
-        admitted: false,
-        silent: false,
-        isForeign: false,
-        freshClaim: null,
-        problem: null,
-        earlySignals: [],
-        leavingMs: -Infinity,
-        stateSequence: sequence,
-        hasAnswered: false,
-      };
+      member = newMember(from, state, sequence);
       this.#members.set(from, member);
     }
     member.reach.add(via);
@@ -503,7 +396,7 @@ export class Roster {
         this.#needsReview = false;
         for (const member of this.#members.values()) this.admission.learnFrom(member);
         // First, so that a member knows our seat before our first signal for a link.
-        this.#announce();
+        this.own.broadcastIfChanged();
         for (const member of this.#members.values()) this.#judge(member);
       }
     } finally {
@@ -512,23 +405,6 @@ export class Roster {
     this.grants.review();
     this.#handler.reviewed?.();
     this.wake();
-  }
-
-  #announce(): void {
-    const { history, storedBindings } = this.ledger;
-    const sources = [
-      history,
-      storedBindings,
-      this.#seat,
-      this.storedMembership,
-      this.admission.hasStalePeer,
-    ];
-    if (sources.every((source, index) => source === this.#announcedSources[index])) return;
-    this.#announcedSources = sources;
-    const announced = JSON.stringify({ ...this.ownState, report: null });
-    if (announced === this.#announced) return;
-    this.#announced = announced;
-    this.#broadcastState();
   }
 
   #judge(member: MutableMember): void {
@@ -565,10 +441,6 @@ export class Roster {
     member.state = { ...member.state, seat: { kind: 'claiming', sid, diskId }, proof };
     member.admitted = false;
     this.#changed(member);
-  }
-
-  #sendState(to: TabId, answer: boolean): void {
-    this.#send(to, { type: 'state', state: this.ownState, answer });
   }
 
   #changed(member: RosterEntry): void {

@@ -106,8 +106,8 @@ export class Seating {
 
   /** Whether another browser is about to take the first seat. The tabs of this one agree through their record. */
   #isAnotherStarting(): boolean {
-    const { tab: ownTab, members, ownState } = this.#roster;
-    const ownRank = ownState.startRank ?? Infinity;
+    const { tab: ownTab, members, own } = this.#roster;
+    const ownRank = own.startRank ?? Infinity;
     return [...members.values()].some(({ tab, reach, state: { seat, history, startRank } }) => {
       if (reach.has('broadcast') || seat.kind === 'holding' || startRank === undefined)
         return false;

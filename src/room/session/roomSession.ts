@@ -16,7 +16,7 @@ import { seatSid, type ServerReport, type TabId } from '../membership/messages.t
 import { dataLossText, notStoredText, INCOMPATIBLE_BUILD_TEXT } from '../membership/refusals.ts';
 import type { RoomLink } from '../membership/roomLink.ts';
 import { RetryingMemory } from '../membership/retryingMemory.ts';
-import type { Departure, RosterEntry } from '../membership/roster.ts';
+import type { Departure, RosterEntry } from '../membership/rosterEntry.ts';
 import { Roster } from '../membership/roster.ts';
 import type { Sealer } from '../membership/sealing.ts';
 import { VotingRight } from '../membership/votingRight.ts';
@@ -209,7 +209,7 @@ export class RoomSession {
 
   #noteStartRank(): void {
     if (this.#mayStart && typeof this.#contact === 'number')
-      this.roster.noteStartRank(this.#contact);
+      this.roster.own.startRank = this.#contact;
   }
 
   #metOtherBuild(tab: TabId): void {

@@ -10,7 +10,7 @@ import type { DiskMeta, SeatDisks } from '../../../../src/room/membership/seatDi
 import { Seating } from '../../../../src/room/membership/seating.ts';
 import type { RoomMemory } from '../../../../src/room/membership/memory.ts';
 import { RetryingMemory } from '../../../../src/room/membership/retryingMemory.ts';
-import type { Departure, RosterEntry } from '../../../../src/room/membership/roster.ts';
+import type { Departure, RosterEntry } from '../../../../src/room/membership/rosterEntry.ts';
 import { RoomControl } from '../../../../src/room/session/roomControl.ts';
 import { getRoomRight, type RoomLink } from '../../../../src/room/membership/roomLink.ts';
 import { Roster } from '../../../../src/room/membership/roster.ts';
@@ -136,7 +136,7 @@ export class TestRoom {
     const link = { ...this.link, ...changes };
     const tab = new TestTab(this, browser, link, this.#random, bridgeHost);
     this.tabs.push(tab);
-    tab.roster.noteStartRank(this.tabs.length);
+    tab.roster.own.startRank = this.tabs.length;
     tab.roster.ledger.load();
     tab.seating.follow();
     tab.roster.sayHello();

@@ -1,0 +1,87 @@
+/** What the roster knows of another tab, and what it reports about them. Pure. */
+
+import type { Claim, LinkSignal, MemberState, TabId } from './messages.ts';
+import type { ChannelKind } from './signalling.ts';
+
+/** Another tab of the room. */
+export interface RosterEntry {
+  readonly tab: TabId;
+  readonly state: MemberState;
+  /** The channels that have delivered its messages. */
+  readonly reach: ReadonlySet<ChannelKind>;
+  /** Whether the tab holds a seat with the disk that this browser has bound to it. Only then are peer links allowed. */
+  readonly admitted: boolean;
+  /** Its link has been silent for too long. The tab may be frozen, or gone without a goodbye. */
+  readonly silent: boolean;
+  /** It belongs to another history of this room. */
+  readonly isForeign: boolean;
+  /** Its last claim, if that was for an empty disk and we had no objection. */
+  readonly freshClaim: Claim | null;
+}
+
+/** How a tab left. */
+export type Departure =
+  /** It sent `goodbye`. */
+  | 'closed'
+  /** Its browser released its lock, without a goodbye. */
+  | 'crashed'
+  /** It is unreachable through the room server, and there is no peer link to it. */
+  | 'cutOff';
+
+export interface RosterHandler {
+  /** A tab is new, or its seat, admission, reach or silence changed. */
+  changed(member: RosterEntry): void;
+  gone(member: RosterEntry, how: Departure): void;
+  /** A signal from an admitted member, for the link to it. */
+  link(member: RosterEntry, signal: LinkSignal): void;
+  /** A signal from a member without a seat, for the link to it. */
+  clientLink(tab: TabId, signal: LinkSignal, via: ChannelKind): void;
+  /** A control message from a member. */
+  control(member: RosterEntry, text: string): void;
+  /** Another tab rejects our server, because it has bound the sid to another disk. */
+  refused(member: RosterEntry, sid: number, boundTo: string): void;
+  /** Our history or its bindings may have changed. Called before any member is admitted under them. */
+  ledgerChanged?(): void;
+  /** The rules have been applied to every member again. */
+  reviewed?(): void;
+  votersChanged?(): void;
+  /** A message for the user. */
+  problem(message: string): void;
+}
+
+export interface MutableMember extends RosterEntry {
+  state: MemberState;
+  reach: Set<ChannelKind>;
+  admitted: boolean;
+  silent: boolean;
+  isForeign: boolean;
+  freshClaim: Claim | null;
+  /** Why it was last rejected, so that the user is told only once. */
+  problem: string | null;
+  earlySignals: LinkSignal[];
+  /** When it last sent `leaving`. */
+  leavingMs: number;
+  /** The sequence number of the latest message that set its seat. Older messages that arrive afterwards are ignored. */
+  stateSequence: number;
+  /** Whether it has answered our `hello`. Tabs that joined after us never do. */
+  hasAnswered: boolean;
+}
+
+export const newMember = (
+  tab: TabId,
+  state: MemberState,
+  stateSequence: number,
+): MutableMember => ({
+  tab,
+  state,
+  reach: new Set(),
+  admitted: false,
+  silent: false,
+  isForeign: false,
+  freshClaim: null,
+  problem: null,
+  earlySignals: [],
+  leavingMs: -Infinity,
+  stateSequence,
+  hasAnswered: false,
+});
