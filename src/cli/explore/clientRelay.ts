@@ -1,0 +1,191 @@
+/** Relays one client connection to a server, and injects the run's fault if its request comes by. */
+
+import type { Socket } from 'node:net';
+import { readConnectRequest, readConnectResponse } from '../../core/wire/connectRecords.ts';
+import { JuteReader } from '../../core/wire/jute.ts';
+import { Xid } from '../../core/wire/opCodes.ts';
+import type { Call } from '../../simulate/trace.ts';
+import { Conversation } from './conversation.ts';
+import { dial, FrameSocket } from './frameSocket.ts';
+import type { RunLog } from './runLog.ts';
+import { rewriteConfig } from './wireCalls.ts';
+
+export interface RelayHost {
+  readonly log: RunLog;
+  readonly isAdmin: boolean;
+  /** The address that this client should use in place of a server's own. */
+  publicAddress(address: string): string;
+  /** Calls `onCrashed` with the server's id once it is down. */
+  crashLeader(onCrashed: (server: number) => void): void;
+  fail(error: unknown): void;
+}
+
+export class ClientRelay {
+  readonly #host: RelayHost;
+  readonly #client: FrameSocket;
+  #server: FrameSocket | null = null;
+  #conversation: Conversation | null = null;
+  /** Requests that wait for the handshake, or for a server. */
+  readonly #held: Uint8Array[] = [];
+  /** The unanswered requests that move the session to another server. The client sees none of this. */
+  #reconnecting: Uint8Array[] = [];
+  #unansweredCount = 0;
+  #onIdle: (() => void) | null = null;
+  /** `losing` drops requests, and `silent` drops everything. */
+  #state: 'holding' | 'forwarding' | 'losing' | 'silent' | 'closed' = 'holding';
+
+  /** Holds the client's requests until {@link attach}. */
+  constructor(socket: Socket, host: RelayHost) {
+    this.#host = host;
+    this.#client = new FrameSocket(socket, {
+      received: (frame) => {
+        this.#held.push(frame);
+        this.#flush();
+      },
+      closed: () => this.close(),
+      failed: host.fail,
+    });
+  }
+
+  attach(address: string): void {
+    if (this.#state === 'closed') return;
+    const frames = this.#conversation === null ? [] : this.#conversation.reconnectFrames();
+    if (frames === null) return this.close();
+    this.#server = new FrameSocket(dial(address), {
+      received: (frame) => this.#reply(frame),
+      closed: () => this.close(),
+      failed: this.#host.fail,
+    });
+    this.#reconnecting = frames;
+    this.#continueReconnecting();
+  }
+
+  /** Leaves the server once it has answered everything, without the client noticing. */
+  async detach(): Promise<void> {
+    if (this.#state === 'closed') return;
+    this.#state = 'holding';
+    await new Promise<void>((resolve) => this.#whenIdle(resolve));
+    this.#server?.close();
+  }
+
+  close(): void {
+    this.#state = 'closed';
+    this.#conversation?.end();
+    this.#client.close();
+    this.#server?.close();
+    this.#becameIdle();
+  }
+
+  #continueReconnecting(): void {
+    const [next] = this.#reconnecting;
+    if (next !== undefined) return this.#server?.write(next, null);
+    this.#state = 'forwarding';
+    this.#flush();
+  }
+
+  #flush(): void {
+    while (this.#state !== 'holding' && this.#state !== 'closed') {
+      // Some clients send requests before the handshake's reply, which says whose they are.
+      if (this.#conversation === null && this.#unansweredCount > 0) return;
+      const frame = this.#held.shift();
+      if (frame === undefined) return;
+      if (this.#conversation !== null) this.#request(frame, this.#conversation);
+      else if (this.#isCutOff(readConnectRequest(new JuteReader(frame)).sessionId)) this.close();
+      else this.#send(frame);
+    }
+  }
+
+  #isCutOff(sessionId: bigint): boolean {
+    const { sessions, trace } = this.#host.log;
+    const session = sessions.get(sessionId);
+    return (
+      session?.state === 'open' &&
+      trace.faults.some(
+        ({ scheduled, call }) => scheduled.kind === 'expire' && call?.session === session.traced,
+      )
+    );
+  }
+
+  #request(frame: Uint8Array, conversation: Conversation): void {
+    const { log } = this.#host;
+    const call = conversation.request(frame);
+    if (this.#state !== 'forwarding') return;
+    if (call === null || call !== log.targetCall) return this.#send(frame);
+    // Earlier requests are answered and later ones are lost, so that pipelining does not change the outcome.
+    this.#state = 'losing';
+    if (log.fault?.kind !== 'lostRequest') return this.#send(frame);
+    this.#whenIdle(() => {
+      log.injected(`${call.client}'s connection breaks, and the request is lost.`);
+      this.close();
+    });
+  }
+
+  #send(frame: Uint8Array): void {
+    this.#unansweredCount += 1;
+    this.#server?.write(frame, this.#client);
+  }
+
+  #reply(frame: Uint8Array): void {
+    if (this.#state === 'silent') return;
+    const conversation = this.#conversation;
+    const isAnswer = new JuteReader(frame).int() !== Xid.NOTIFICATION;
+    if (isAnswer && this.#reconnecting.shift() !== undefined) return this.#continueReconnecting();
+    if (conversation === null) this.#handshakeReply(frame);
+    else {
+      const call = conversation.reply(frame);
+      if (call !== null && call === this.#host.log.targetCall)
+        this.#inject(frame, call, conversation);
+      else this.#deliver(frame, call);
+    }
+    if (isAnswer && --this.#unansweredCount === 0) this.#becameIdle();
+    this.#flush();
+  }
+
+  #handshakeReply(frame: Uint8Array): void {
+    const response = readConnectResponse(new JuteReader(frame));
+    this.#deliver(frame, null);
+    if (response.timeOut <= 0) this.close();
+    else this.#conversation = new Conversation(this.#host.log, response, this.#host.isAdmin);
+  }
+
+  #deliver(frame: Uint8Array, call: Call | null): void {
+    const hasConfig = call?.method === 'getConfig' || call?.method === 'reconfig';
+    this.#client.write(
+      hasConfig ? rewriteConfig(frame, this.#host.publicAddress) : frame,
+      this.#server,
+    );
+  }
+
+  #inject(reply: Uint8Array, call: Call, conversation: Conversation): void {
+    const { log } = this.#host;
+    this.#state = 'silent';
+    if (log.fault?.kind === 'expire') {
+      // The client has to notice by itself. The server closes the connection when the session expires.
+      this.#deliver(reply, call);
+      conversation.detach();
+      return log.injected(`${call.client} is cut off from every server.`);
+    }
+    conversation.lose(call);
+    if (log.fault?.kind === 'lostReply') {
+      log.injected(`${call.client}'s connection breaks before the reply arrives.`);
+      return this.close();
+    }
+    this.#host.crashLeader((server) => {
+      log.injected(
+        `The leader, server ${server}, crashes before the reply arrives. Every client loses its connection.`,
+      );
+      this.close();
+    });
+  }
+
+  #whenIdle(task: () => void): void {
+    this.#onIdle = task;
+    if (this.#unansweredCount === 0) this.#becameIdle();
+  }
+
+  #becameIdle(): void {
+    const task = this.#onIdle;
+    this.#onIdle = null;
+    task?.();
+  }
+}

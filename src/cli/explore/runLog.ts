@@ -1,0 +1,136 @@
+/** Records the sessions and calls of one run, as the trace that accounts are built from. */
+
+import type { SessionEvent } from '../../core/ports/probe.ts';
+import { nodeClock } from '../../platform/node/nodeClock.ts';
+import {
+  type Call,
+  isWrite,
+  type Moment,
+  Trace,
+  type TracedSession,
+} from '../../simulate/trace.ts';
+import { type AimedFault, isTarget, type RecordedRequest, RequestCounter } from './targets.ts';
+import type { Watches } from './watches.ts';
+import type { DecodedRequest } from './wireCalls.ts';
+
+/** Later calls are forwarded, but not recorded. */
+export const MAX_CALL_COUNT = 50_000;
+
+export interface Session {
+  /** Null for a session on the admin address. */
+  readonly traced: TracedSession | null;
+  readonly timeoutMs: number;
+  /** Those of its connection, or null while it has none. */
+  watches: Watches | null;
+  lastCall: Call | null;
+  state: 'open' | 'closed' | 'expired';
+}
+
+export class RunLog {
+  readonly trace = new Trace();
+  readonly sessions = new Map<bigint, Session>();
+  /** The requests that a fault can be aimed at. */
+  readonly requests: RecordedRequest[] = [];
+  readonly fault: AimedFault | null;
+  /** The call that `fault` is aimed at, once it has been made. */
+  targetCall: Call | null = null;
+  lastExpiryMs = -Infinity;
+  readonly #counter = new RequestCounter();
+  #order = 0;
+
+  constructor(fault: AimedFault | null) {
+    this.fault = fault;
+  }
+
+  get isFull(): boolean {
+    return this.trace.calls.length >= MAX_CALL_COUNT;
+  }
+
+  moment(): Moment {
+    return { timeMs: nodeClock.now(), order: ++this.#order };
+  }
+
+  findOrAddSession(id: bigint, timeoutMs: number, isAdmin: boolean): Session {
+    const known = this.sessions.get(id);
+    if (known !== undefined) return known;
+    const client = `Client ${this.trace.opened.length + 1}`;
+    const traced: TracedSession | null = isAdmin
+      ? null
+      : { client, number: 1, order: this.#order, site: null, state: 'connected' };
+    if (traced !== null) this.trace.opened.push(traced);
+    const session: Session = { traced, timeoutMs, watches: null, lastCall: null, state: 'open' };
+    this.sessions.set(id, session);
+    return session;
+  }
+
+  /** Every server reports it, and the first report counts. */
+  sessionClosed({ sessionId, expired, ephemerals }: SessionEvent & { type: 'closed' }): void {
+    const session = this.sessions.get(sessionId);
+    if (session?.state !== 'open') return;
+    const type = expired === true ? 'expired' : 'closed';
+    const moment = this.moment();
+    session.state = type;
+    if (type === 'expired') this.lastExpiryMs = moment.timeMs;
+    const { traced } = session;
+    if (traced === null) return;
+    const { client, state } = traced;
+    this.trace.sessions.push({ ...moment, type, client, state, ephemerals, session: traced });
+  }
+
+  addCall(session: Session, { method, subject, args = [], watch = null }: DecodedRequest): Call {
+    const client = session.traced?.client ?? null;
+    const targets =
+      client === null || this.isFull ? null : this.#counter.next(client, method, subject);
+    const { timeMs: fromMs, order } = this.moment();
+    const call: Call = {
+      client,
+      kind: 'request',
+      method,
+      count: targets?.byMethod.count ?? 0,
+      subject,
+      fromMs,
+      order,
+      args,
+      site: null,
+      session: session.traced,
+      server: null,
+      setsWatch: watch !== null,
+      end: null,
+      lostReply: null,
+    };
+    if (targets !== null) {
+      const request = { ...targets, isWrite: isWrite(call) };
+      this.requests.push(request);
+      if (this.fault !== null && isTarget(request, this.fault.target)) this.targetCall = call;
+    }
+    // Curator reads the configuration after every reconnection, which explains nothing.
+    if (method === 'getConfig') return call;
+    if (!this.isFull) this.trace.calls.push(call);
+    session.lastCall = call;
+    return call;
+  }
+
+  /** Records that the run's fault has taken effect. */
+  injected(text: string): void {
+    const { fault, targetCall: call } = this;
+    if (fault === null || call === null || call.client === null) return;
+    const { kind, target: at } = fault;
+    const { client } = call;
+    const { timeMs, order } = this.moment();
+    const durationMs = kind === 'expire' ? Infinity : 0;
+    this.trace.faults.push({
+      scheduled: { kind, client, at, durationMs },
+      injected: {
+        kind,
+        client,
+        servers: [],
+        fromMs: timeMs,
+        toMs: timeMs + durationMs,
+        label: kind,
+        text,
+      },
+      order,
+      call,
+    });
+  }
+}

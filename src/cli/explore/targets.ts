@@ -1,0 +1,115 @@
+/**
+ * Identifies a request across runs, and plans the faults of a search. Pure.
+ *
+ * Session ids, the order of connections and parts of paths change from run to run. So a target reads "the first session
+ * to send its second `create` of `/lock/*`".
+ */
+
+import { shorten } from '../../simulate/formatValue.ts';
+import type { FaultKind } from '../../simulate/results.ts';
+
+/** In the order in which they are tried at a request. */
+export const FAULT_KINDS = [
+  'lostReply',
+  'lostRequest',
+  'crashLeader',
+  'expire',
+] as const satisfies readonly FaultKind[];
+export type ExploreFaultKind = (typeof FAULT_KINDS)[number];
+
+const MAX_PATTERN_LENGTH = 200;
+/** UUIDs, session ids, sequence numbers, timestamps and pids. */
+const GENERATED = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{8,}|\d{4,}/gi;
+const REPLAY = /^v1 (\w+) ([1-9]\d{0,8}):(\w+)#([1-9]\d{0,8})(?: (\S+))?$/;
+
+export interface Target {
+  readonly method: string;
+  /** Null matches any path. */
+  readonly pattern: string | null;
+  /** Counts one session's matching requests, from 1. */
+  readonly count: number;
+  /** Counts the sessions that have reached `count`, from 1. */
+  readonly rank: number;
+}
+
+export interface RecordedRequest {
+  readonly isWrite: boolean;
+  readonly byPath: Target;
+  /** For a path whose random part {@link maskGenerated} does not recognise. */
+  readonly byMethod: Target;
+}
+
+export interface AimedFault {
+  readonly kind: ExploreFaultKind;
+  readonly target: Target;
+}
+
+export interface PlannedFault {
+  readonly kind: ExploreFaultKind;
+  readonly request: RecordedRequest;
+}
+
+export const maskGenerated = (text: string): string => text.replace(GENERATED, '*');
+
+/** Also masks whatever a shell would interpret inside double quotes. */
+const toPattern = (path: string): string =>
+  maskGenerated(path)
+    .replace(/[^\p{L}\p{N}_./-]+/gu, '*')
+    .slice(0, MAX_PATTERN_LENGTH);
+
+/** Numbers the requests of one run. */
+export class RequestCounter {
+  readonly #counts = new Map<string, number>();
+
+  next(client: string, method: string, path: string | null): Omit<RecordedRequest, 'isWrite'> {
+    const byMethod = this.#target(client, method, null);
+    return { byMethod, byPath: path ? this.#target(client, method, toPattern(path)) : byMethod };
+  }
+
+  #target(client: string, method: string, pattern: string | null): Target {
+    const count = this.#increment(`${client} ${method} ${pattern}`);
+    return { method, pattern, count, rank: this.#increment(`#${count} ${method} ${pattern}`) };
+  }
+
+  #increment(key: string): number {
+    const count = (this.#counts.get(key) ?? 0) + 1;
+    this.#counts.set(key, count);
+    return count;
+  }
+}
+
+export const isTarget = ({ byPath, byMethod }: RecordedRequest, target: Target): boolean =>
+  formatTarget(target.pattern === null ? byMethod : byPath) === formatTarget(target);
+
+/** Writes come first. Among them, and among the reads, a loop's later rounds come last. */
+export function planFaults(
+  requests: readonly RecordedRequest[],
+  kinds: readonly ExploreFaultKind[],
+): PlannedFault[] {
+  return [...requests]
+    .sort(
+      (one, other) =>
+        Number(other.isWrite) - Number(one.isWrite) || one.byPath.count - other.byPath.count,
+    )
+    .flatMap((request) => kinds.map((kind) => ({ kind, request })));
+}
+
+const formatTarget = ({ rank, method, count, pattern }: Target): string =>
+  `${rank}:${method}#${count}${pattern === null ? '' : ` ${pattern}`}`;
+
+/** For example `v1 lostReply 1:setData#2 /counter`. */
+export const formatReplay = ({ kind, target }: AimedFault): string =>
+  `v1 ${kind} ${formatTarget(target)}`;
+
+/** @throws Error with a message for the user */
+export function parseReplay(text: string): AimedFault {
+  const [, name, rank, method, count, pattern = null] =
+    REPLAY.exec(text.trim().replace(/\s+/g, ' ')) ?? [];
+  const kind = FAULT_KINDS.find((each) => each === name);
+  if (kind === undefined || method === undefined) {
+    throw new Error(
+      `--replay "${shorten(text, 60)}" cannot be read. Copy the whole value, with its quotes, from a report of tabkeeper explore.`,
+    );
+  }
+  return { kind, target: { method, pattern, count: Number(count), rank: Number(rank) } };
+}

@@ -1,0 +1,190 @@
+/** `tabkeeper explore` as its users run it, on the small programs of scenarios.mjs. */
+
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { gunzipSync } from 'node:zlib';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { readFilm } from '../../../src/events/film/film.ts';
+import { reservePorts } from '../frame/ports.ts';
+import { exploreJson, ExploreProcess } from './exploreProcess.ts';
+
+const SCENARIOS = fileURLToPath(new URL('scenarios.mjs', import.meta.url));
+const scenario = (...args: string[]): string[] => [process.execPath, SCENARIOS, ...args];
+
+async function logOfPass(name: string, ...options: string[]): Promise<string[]> {
+  const explore = new ExploreProcess(scenario(name), ...options);
+  const { status, stdout, stderr } = await explore.ended;
+  expect(status, stdout + stderr).toBe(0);
+  return explore.log;
+}
+
+describe('a failure', () => {
+  test('is reported once, with its account, output, replay value and film', async () => {
+    const explore = new ExploreProcess(scenario('counter'), '--runs', '5');
+    const { status, stdout, stderr } = await explore.ended;
+    const [film = ''] = /\S+\.film\.gz/.exec(stdout) ?? [];
+    expect(stdout.replace(film, 'FILM')).toMatchInlineSnapshot();
+    expect(status).toBe(1);
+    expect(stderr).toContain('Run 3 of 5: lostRequest at setData /n\n');
+    const { records } = readFilm(String(gunzipSync(readFileSync(join(explore.folder, film)))));
+const events = records.map(({ event }) => (event.type === 'note' ? event.text : event.type));
+expect(events.join()).toMatch(/committed.*Client 1's connection breaks.*committed.*status 3/);
+  });
+
+  test('that is a hang says what each session waits for, and who owns it', async () => {
+    const { failures } = await exploreJson(scenario('deadlock'), '--runs', '2');
+    expect(failures).toMatchObject([{ exit: 'timeout', repeated: 2 }]);
+    expect(failures[0]?.account.slice(-2)).toEqual([
+      'Client 1 waits for `/lock/n-0000000000`, which is its own znode.',
+      'Client 2 waits for `/lock/n-0000000001`, which belongs to Client 1.',
+    ]);
+  });
+
+  test('repeats although sessions swap places and paths contain UUIDs', async () => {
+    const { failures } = await exploreJson(scenario('swapping'), '--faults', 'lostReply');
+    expect(failures).toMatchObject([
+      { repeated: 2, replay: 'v1 lostReply 1:exists#1 /careless-*', sameFailure: [] },
+    ]);
+  });
+
+  test('that does not repeat says so', async () => {
+    const { stdout } = await new ExploreProcess(scenario('failsOnce'), '--runs', '2').ended;
+    expect(stdout).toContain('repeated in 0 of 2 reruns.\nIt depends on timing');
+  });
+
+  test('is grouped across parallel jobs', async () => {
+    const report = await exploreJson(scenario('counter'), '--jobs', '2', '--faults', 'lostReply');
+    expect(report.faults).toMatchObject({ possible: 4, injected: 4 });
+    expect(report.failures).toMatchObject([{ repeated: 2, sameFailure: [expect.any(String)] }]);
+  });
+});
+
+describe('faults', () => {
+  test('reach a random path, and count only if they were injected', async () => {
+    const { status, stdout } = await new ExploreProcess(
+      scenario('varying'),
+      '--faults',
+      'lostReply',
+    ).ended;
+    expect(stdout).toContain(
+      'No failure in 3 runs. Injected 1 of 2 possible faults: 1 lostReply.\nMissed 1 fault',
+    );
+    expect(status).toBe(0);
+  });
+
+  test.for([
+    ['lostRequest', 'a,zookeeper'],
+    ['lostReply', 'a,b,zookeeper'],
+  ])('%s hits exactly its request in a pipeline', async ([kind, created]) => {
+    const log = await logOfPass('pipelined', '--replay', `v1 ${kind} 1:create#1 /b`);
+    expect(log[1]).toBe(`fulfilled,rejected,rejected ${created}`);
+  });
+
+  test('expire cuts the client off before its znodes are deleted', async () => {
+    expect(await logOfPass('expiry', '--faults', 'expire', '--runs', '2')).toEqual([
+      'disconnected',
+      'deleted',
+      'expired',
+    ]);
+  });
+
+  test('crashLeader causes an election that admin sessions do not notice', async () => {
+    expect(await logOfPass('busyAdmin', '--faults', 'crashLeader')).toEqual(['epoch 1', 'epoch 2']);
+  });
+});
+
+describe('addresses', () => {
+  const options = ['--runs', '1', '--set', 'maxSessionTimeout=12345'];
+
+  test('{hosts} and /zookeeper/config name the proxy, which passes on four-letter words', async () => {
+    expect(await exploreJson(scenario('addresses', '{hosts}', '--help'), ...options)).toMatchObject(
+      { outcome: 'passed', error: null },
+    );
+  });
+
+  test('--port serves a hard-coded address in every run', async () => {
+    const block = await reservePorts();
+    onTestFinished(() => block.release());
+    const port = String(block.ports[0]);
+    const report = await exploreJson(
+      scenario('pipelined', `127.0.0.1:${port}`),
+      '--port',
+      port,
+      '--runs',
+      '2',
+    );
+    expect(report).toMatchObject({ outcome: 'passed', error: null, faults: { injected: 1 } });
+  });
+
+  test('a port that is in use is an error', async () => {
+    const server = createServer().listen(0, '127.0.0.1');
+    onTestFinished(() => void server.close());
+    await once(server, 'listening');
+    const { port } = server.address() as AddressInfo;
+    const { error } = await exploreJson(['true'], '--port', String(port));
+    expect(error).toContain(`Cannot listen on port ${port}`);
+  });
+});
+
+test.for<[string, string[], ...string[]]>([
+  ['needs a command', []],
+  ['"no-such-command" was not found', ['no-such-command']],
+  ['The command never connected', ['true']],
+  ['connected only to ZOOKEEPER_ADMIN_HOSTS', scenario('adminOnly')],
+  ['connects with TLS', scenario('tls')],
+  ['passed at first, but now fails without any fault', scenario('passesOnce')],
+  ['No fault could be injected', scenario('cached'), '--runs', '2'],
+  ['did not make the request', scenario('counter'), '--replay', 'v1 lostReply 1:delete#1'],
+])('exits with 2 and says: %s', async ([message, command, ...options]) => {
+  expect(await new ExploreProcess(command, ...options).ended).toEqual({
+    status: 2,
+    stdout: '',
+    stderr: expect.stringContaining(message),
+  });
+});
+
+test('a command that fails without faults is shown with the end of its output, as plain text', async () => {
+  const { status, stderr } = await new ExploreProcess(scenario('noisy')).ended;
+  expect(stderr).toMatch(/fails without any fault\. .*\n {2}the end\\u0008\n$/s);
+  expect(stderr.length).toBeLessThan(1_000);
+  expect(status).toBe(2);
+});
+
+describe('no process is left behind', () => {
+  /** A killed orphan stays a zombie in a container without an init process. */
+  const running = (pids: readonly string[]): string[] =>
+    spawnSync('ps', ['-o', 'stat=', '-p', pids.join()], { encoding: 'utf8' }).stdout.match(
+      /^\s*[^Z\s]/gm,
+    ) ?? [];
+
+  test('by Ctrl+C', async () => {
+    const explore = new ExploreProcess(scenario('stubborn'));
+    await expect.poll(() => running(explore.log), { timeout: 60_000 }).toHaveLength(3);
+    explore.child.kill('SIGINT');
+    expect(await explore.ended).toMatchObject({
+      status: 130,
+      stdout: expect.stringContaining('interrupted'),
+    });
+    await expect.poll(() => running(explore.log)).toEqual([]);
+  });
+
+  test('by a timeout', async () => {
+    const explore = new ExploreProcess(
+      ['sh', '-c', 'sleep 300 & echo $! > log; wait'],
+      '--timeout',
+      '1',
+    );
+    expect((await explore.ended).stderr).toContain('still running after');
+    await expect.poll(() => running(explore.log)).toEqual([]);
+  });
+
+  test('by a command that exits before its child', async () => {
+    const explore = new ExploreProcess(scenario('leavesChild'));
+    await explore.ended;
+    await expect.poll(() => running(explore.log)).toEqual([]);
+  });
+});
