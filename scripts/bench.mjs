@@ -14,6 +14,7 @@ const BENCHMARKS = {
   server: { needs: ['node'], measures: 'tabkeeper server against Apache ZooKeeper' },
   testing: { needs: ['node'], measures: 'startup and failover with tabkeeper/testing' },
   simulate: { needs: ['node'], measures: 'runs per second, and the time to find a bug' },
+  explore: { needs: ['node'], measures: 'tabkeeper explore on programs of real clients' },
   history: { needs: [], nodeFlags: ['--expose-gc'], measures: 'reading a long transaction log' },
   incident: { needs: [], measures: 'reading large text logs' },
 };

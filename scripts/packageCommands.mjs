@@ -144,6 +144,18 @@ const CHECKS = {
     });
   },
 
+  explore(program) {
+    const script = program.write(
+      'explored.mjs',
+      `import { connect } from 'tabkeeper/client';
+      const zk = await connect(process.env.ZOOKEEPER_HOSTS);
+      await zk.create('/node');
+      await zk.close();`,
+    );
+    const report = program.run(['explore', '--runs', '2', '--', process.execPath, script], 1);
+    assert.match(report, /--replay "v1 lostReply 1:create#1 \/node"/);
+  },
+
   show: (program) =>
     program.whileRunning(
       ['show', program.write('shown.log', 'a log')],

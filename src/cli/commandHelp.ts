@@ -38,6 +38,20 @@ tabkeeper ensemble [--servers <number>] [--observers <number>] [--port <number>]
                         (default: any free ports)
   --set <key>=<value>   a zoo.cfg setting, such as extendedTypesEnabled=true (repeatable)
 
+tabkeeper explore [<options>] -- <command>
+  Reruns a command with a fault at each of its ZooKeeper requests, and explains the failures.
+  The command connects to ZOOKEEPER_HOSTS, or to an argument {hosts}, and exits with 0 to
+  pass. ZOOKEEPER_ADMIN_HOSTS has no faults, for set-up and checks.
+  --faults <list>       of lostReply, lostRequest, expire and crashLeader, or all
+                        (default: lostReply,lostRequest)
+  --runs <number>       stop after this many runs (default: 1000)
+  --jobs <number>       runs at the same time (default: 1)
+  --timeout <seconds>   for one run (default: derived from the first run)
+  --port <number>       listen on this port and the next two, for hard-coded addresses
+  --set <key>=<value>   a zoo.cfg setting (repeatable)
+  --replay <value>      try only the fault of a reported failure
+  --json                print the result as JSON
+
 tabkeeper show <file>
   Opens the film of a failed test, or a ZooKeeper log, in the inspector.
 

@@ -18,7 +18,7 @@ export type CliCommand =
   | { readonly kind: 'bad'; readonly problem: string };
 
 /** Commands that parse their own arguments, and refuse the options they do not know. */
-const SELF_PARSING_COMMANDS = ['bridge', 'diagnose', 'join', 'mark'] as const;
+const SELF_PARSING_COMMANDS = ['bridge', 'diagnose', 'explore', 'join', 'mark'] as const;
 type SelfParsingCommand = (typeof SELF_PARSING_COMMANDS)[number];
 
 export interface EnsembleArguments {
@@ -93,7 +93,8 @@ export function readCommand(
 ): CliCommand {
   const selfParsing = SELF_PARSING_COMMANDS.find((kind) => kind === args[0]);
   if (selfParsing !== undefined) {
-    const wantsHelp = args.includes('--help') || args.includes('-h');
+    const own = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
+    const wantsHelp = own.includes('--help') || own.includes('-h');
     return wantsHelp ? { kind: 'help' } : { kind: selfParsing, args: args.slice(1) };
   }
   try {

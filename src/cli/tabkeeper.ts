@@ -55,6 +55,10 @@ async function run(command: CliCommand): Promise<void> {
       const { runDiagnose } = await import('./diagnoseCommand.ts');
       return runDiagnose(command.args);
     }
+    case 'explore': {
+      const { runExplore } = await import('./explore/exploreCommand.ts');
+      return runExplore(command.args);
+    }
     case 'join': {
       const { runJoin } = await import('./joinCommand.ts');
       return runJoin(command.args);

@@ -31,8 +31,8 @@ describe('a failure', () => {
     expect(status).toBe(1);
     expect(stderr).toContain('Run 3 of 5: lostRequest at setData /n\n');
     const { records } = readFilm(String(gunzipSync(readFileSync(join(explore.folder, film)))));
-const events = records.map(({ event }) => (event.type === 'note' ? event.text : event.type));
-expect(events.join()).toMatch(/committed.*Client 1's connection breaks.*committed.*status 3/);
+    const events = records.map(({ event }) => (event.type === 'note' ? event.text : event.type));
+    expect(events.join()).toMatch(/committed.*Client 1's connection breaks.*committed.*status 3/);
   });
 
   test('that is a hang says what each session waits for, and who owns it', async () => {
