@@ -127,6 +127,7 @@ export async function captureRoom(context) {
   await stepUntil(page, 'ArrowUp', detail.filter({ hasText: 'LEADERINFO' }));
   await save(page, 'sequence');
 
+  await page.getByTestId('back-to-live').click();
   await page.getByTestId('watch-election').click();
   await page.locator('[data-testid=replay-step][data-kind=switch]').click();
   await page.evaluate(() => document.getAnimations().forEach((animation) => animation.finish()));
@@ -141,6 +142,8 @@ export async function captureRoom(context) {
   await selectConfig(page.getByTestId('tree-view'));
   await waitForHeadline(page, 'leader.');
   await page.getByTestId('member').filter({ hasText: 'in sync' }).nth(1).waitFor();
+  await page.getByTestId('log-cell').filter({ hasText: 'set' }).nth(2).waitFor();
+  await page.getByRole('treeitem', { name: 'hello' }).waitFor();
   await save(page, 'room');
 
   await page.getByTestId('znode-history').click();

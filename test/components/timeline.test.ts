@@ -105,6 +105,14 @@ test('the past can be played and paused', async () => {
   expect(cluster.playhead.atMs).toBe(atMs);
 });
 
+test('an election is offered for replay only while its winner leads', async () => {
+  const { cluster, time } = await createRecording(5_000, 6_000, 7_000);
+  time.show(4_000);
+  await expect.poll(() => cluster.replays.election).not.toBeNull();
+  time.show(8_000);
+  await expect.poll(() => cluster.replays.election).toBeNull();
+});
+
 test('End goes to the next election or command, even beyond the part seen so far', async () => {
   const { cluster, time } = await createRecording(5_000, 7_000);
   // Like the lab, which has simulated further than its timeline reaches.

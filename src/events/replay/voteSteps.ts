@@ -140,7 +140,7 @@ export function findDroppedKeys({ sids }: Excerpt, own: readonly Entry[]): reado
     if (!sids.includes(high)) continue;
     const text = {
       title: `Server ${low} dials server ${high} and hangs up`,
-      detail: `Only the higher id may open the connection, so server ${high} has to call back.`,
+      detail: `Only a connection opened by the higher id, server ${high}, is kept.`,
       sids: [low, high],
       evidence: NOTES.connection,
     };

@@ -78,6 +78,7 @@
     gap: 0 0.6875rem;
     padding: 0.4375rem 0.625rem;
     white-space: normal;
+    text-wrap: pretty;
   }
 
   .number {

@@ -69,6 +69,7 @@ export class ClusterState {
   readonly replays: Replays = new Replays({
     explained: () => (this.version >= 0 ? this.timeline.explained : []),
     shownMs: () => this.#at((atMs) => atMs),
+    isLeading: (id) => this.servers.some(({ sid, state }) => sid === id && state === 'LEADING'),
   });
   /** Increases when there are new events to draw, a few times a second at most. */
   version = $state(0);

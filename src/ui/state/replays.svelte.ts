@@ -18,6 +18,7 @@ interface Source {
   /** The timeline's explained entries. Reactive. */
   explained(): readonly Entry[];
   shownMs(): number;
+  isLeading(sid: number): boolean;
 }
 
 export class Replays {
@@ -28,10 +29,13 @@ export class Replays {
   readonly #source: Source;
   /** The last events of the elections and joins that have been opened. */
   readonly #watched = new SvelteSet<ProbeRecord>();
-  readonly #established = $derived.by(() => this.#findLast(['established']));
+  readonly #established = $derived.by(() => {
+    const last = this.#findLast(['established']);
+    return last !== null && this.#source.isLeading(Number(last.record.sid)) ? last : null;
+  });
   readonly #synced = $derived.by(() => this.#findLast(['established', 'upToDate']));
 
-  /** The last election before the shown moment, until it has been watched. */
+  /** The election of the shown moment's leader, until it has been watched. */
   readonly election = $derived.by(() => {
     const span = this.#findUnwatched(this.#established, findElectionSpans);
     return span && ({ kind: 'election', fromMs: span.fromMs } as const);
