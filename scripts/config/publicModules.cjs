@@ -305,9 +305,6 @@ const PUBLIC_MODULES = {
   'lab/membership': ['changeStatus', 'serverIds'],
   'lab/rules': ['clientViolation', 'parseRuleId', 'requests', 'rules', 'variations'],
   'lab/scenes': ['resource', 'scenes', 'snapshots'],
-<<<<<<< HEAD
-  simulate: ['failureText', 'formatValue', 'host', 'program', 'results', 'search', 'sourceLines'],
-=======
   simulate: [
     'account',
     'callText',
@@ -320,7 +317,6 @@ const PUBLIC_MODULES = {
     'sourceLines',
     'trace',
   ],
->>>>>>> 78590f92 (Add the explore command and its benchmark)
   'simulate/exercises': ['exercises'],
   testing: ['ensemble', 'ensembleFilm', 'ensembleOptions'],
   'events/replay': ['buildReplay', 'replay'],
