@@ -27,7 +27,29 @@ describe('a failure', () => {
     const explore = new ExploreProcess(scenario('counter'), '--runs', '5');
     const { status, stdout, stderr } = await explore.ended;
     const [film = ''] = /\S+\.film\.gz/.exec(stdout) ?? [];
-    expect(stdout.replace(film, 'FILM')).toMatchInlineSnapshot();
+    expect(stdout.replace(film, 'FILM')).toMatchInlineSnapshot(`
+      "Run 2 failed, and the failure repeated in 2 of 2 reruns.
+
+        1. Client 1 sets \`/n\` to \`"1"\`.
+        2. Client 1's connection breaks before the reply arrives. The write is committed, but the call fails with \`ConnectionLoss\`.
+        3. Client 1 reads \`"1"\` from \`/n\`.
+        4. Client 1 tries again and sets \`/n\` to \`"2"\`.
+        5. The program reads \`"3"\` from \`/n\`.
+        6. The command exits with status 3.
+
+      Last output:
+        two increments give 3
+
+      To repeat this run, add --replay "v1 lostReply 1:setData#1 /n"
+      To watch it: npx tabkeeper show FILM
+
+      1 other fault caused the same failure as run 2:
+        --replay "v1 lostReply 1:setData#2 /n"
+
+      1 distinct failure in 5 runs. Injected 4 of 8 possible faults: 2 lostReply, 2 lostRequest.
+      To try them all, add --runs 9
+      "
+    `);
     expect(status).toBe(1);
     expect(stderr).toContain('Run 3 of 5: lostRequest at setData /n\n');
     const { records } = readFilm(String(gunzipSync(readFileSync(join(explore.folder, film)))));
