@@ -61,29 +61,39 @@
     const content = label === null ? 'transaction' : formatTxnLabel(label);
     return `${zxidText(zxid)}: ${content} (${STATE_TEXTS[state]})`;
   });
+  const attributes = $derived({
+    class: [
+      'cell',
+      state,
+      { collapsed: isCollapsed, narrow: isNarrow, flash: isNew, highlight: isHighlighted },
+    ],
+    translate: 'no' as const,
+    'data-testid': 'log-cell',
+    'data-zxid': zxid === null ? null : zxidText(zxid),
+    'data-state': state,
+  });
+  const color = $derived(isCollapsed ? null : epochColor(epochOf(rangeOf(column)[0])));
 </script>
 
-<!-- A button's content is only in its description, or a program that looks for "Delete" would find `delete /a` too. -->
-<svelte:element
-  this={onselect === null ? 'div' : 'button'}
-  class={[
-    'cell',
-    state,
-    { collapsed: isCollapsed, narrow: isNarrow, flash: isNew, highlight: isHighlighted },
-  ]}
-  style:--color={isCollapsed ? null : epochColor(epochOf(rangeOf(column)[0]))}
-  role={onselect === null ? 'img' : 'button'}
-  tabindex={onselect === null || isTabStop ? null : -1}
-  onclick={onselect}
-  aria-label={onselect === null || zxid === null ? title : `Transaction ${zxidText(zxid)}`}
-  title={onselect === null ? title : `${title}. Click to replay it.`}
-  translate="no"
-  data-testid="log-cell"
-  data-zxid={zxid === null ? null : zxidText(zxid)}
-  data-state={state}
->
-  {#if isNarrow && state !== 'unknown'}<Plug />{/if}{text}
-</svelte:element>
+{#snippet content()}{#if isNarrow && state !== 'unknown'}<Plug />{/if}{text}{/snippet}
+
+{#if onselect === null || zxid === null}
+  <div {...attributes} style:--color={color} role="img" aria-label={title} {title}>
+    {@render content()}
+  </div>
+{:else}
+  <!-- The content is not in the name, or a program that looks for "Delete" would find `delete /a` too. -->
+  <button
+    {...attributes}
+    style:--color={color}
+    aria-label="Transaction {zxidText(zxid)}"
+    title="{title}. Click to replay it."
+    tabindex={isTabStop ? null : -1}
+    onclick={onselect}
+  >
+    {@render content()}
+  </button>
+{/if}
 
 <style>
   .cell {
