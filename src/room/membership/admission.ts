@@ -7,7 +7,8 @@ import {
   FOUNDING_EPOCH,
   knowsGrants,
 } from './bindings.ts';
-import { isForeign, isOlderBuild, LEGACY_HISTORY } from './history.ts';
+import { isForeign } from './foreignHistory.ts';
+import { isOlderBuild, LEGACY_HISTORY } from './history.ts';
 import { isSeated, seatSid } from './messages.ts';
 import { rejectedPeerTexts } from './refusals.ts';
 import type { Roster, RosterEntry } from './roster.ts';

@@ -45,10 +45,10 @@ export class Announcer {
 
   get state(): MemberState {
     const { ledger, voters, admission, view } = this.#roster;
-    const { servers, history, membership } = view;
+    const { servers, membership } = view;
     return {
       servers,
-      history,
+      history: ledger.history,
       membership,
       seat: this.#seat,
       report: this.report,

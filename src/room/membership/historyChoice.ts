@@ -3,13 +3,8 @@
 import { majorityOf } from '../../events/membership.ts';
 import { heldSids, type RoomRecord } from './bindings.ts';
 import { acceptDisk, type SeatWorld } from './claimSeat.ts';
-import {
-  compareHistories,
-  historyIdOf,
-  isBlank,
-  LEGACY_HISTORY,
-  listsOurDisks,
-} from './history.ts';
+import { compareHistories, historyIdOf, isBlank, LEGACY_HISTORY } from './history.ts';
+import { listsOurDisks } from './foreignHistory.ts';
 import { isSeated, type MemberState } from './messages.ts';
 import type { Roster, RosterEntry } from './roster.ts';
 import type { StoredDisk } from './seatDisks.ts';

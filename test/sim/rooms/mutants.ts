@@ -3,7 +3,7 @@
 export const ROOM_MUTANTS = [
   {
     name: 'servers of different histories link to each other',
-    file: 'room/membership/history.ts',
+    file: 'room/membership/foreignHistory.ts',
     from: 'if (!isOlderBuild(theirs)) return true;',
     to: 'if (!isOlderBuild(theirs)) return false;',
   },
