@@ -439,7 +439,9 @@ class RoomTab {
 
   constructor(url: string) {
     const socket = new WebSocket(url);
-    this.welcome = new Promise((resolve) => socket.once('message', (data) => resolve(`${data}`)));
+    this.welcome = new Promise((resolve) =>
+      socket.once('message', (data: Buffer) => resolve(data.toString())),
+    );
     this.closeCode = new Promise((resolve) => socket.once('close', resolve));
   }
 }

@@ -1,6 +1,10 @@
 import { describe, test } from 'vitest';
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
-import { DEFAULT_DISK, SimDisk } from '../../../../src/platform/sim/simDisk.ts';
+import {
+  DEFAULT_DISK,
+  SimDisk,
+  type SimDiskOptions,
+} from '../../../../src/platform/sim/simDisk.ts';
 import { SimNetwork } from '../../../../src/platform/sim/simNetwork.ts';
 import { SimRandom } from '../../../../src/platform/sim/simRandom.ts';
 import { diskAcceptance, type DiskHarness } from '../../../acceptance/disk.ts';
@@ -28,9 +32,12 @@ function simNetworkHarness(cutSegments: boolean): NetworkHarness {
   };
 }
 
-function simDiskHarness(unflushed: 'lost' | 'anyPrefix'): DiskHarness {
+function simDiskHarness(
+  unflushed: 'lost' | 'anyPrefix',
+  more: Partial<SimDiskOptions> = {},
+): DiskHarness {
   const time = new SimTime();
-  const medium = new SimDisk(time, new SimRandom(2), { ...DEFAULT_DISK, unflushed });
+  const medium = new SimDisk(time, new SimRandom(2), { ...DEFAULT_DISK, unflushed, ...more });
   let clock = new SimClock(time);
   let disk = medium.open(clock);
   return {
