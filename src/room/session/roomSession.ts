@@ -90,7 +90,12 @@ export class RoomSession {
       this.#signalling.tab,
       link.servers,
       new VotingRight(link),
-      (to, message) => this.#signalling.send(to, message),
+      (to, message) => {
+        // WebRTC's many signals need no second copy through the room server. A failed attempt is retried.
+        const isWebRtc = message.type === 'link' && message.signal.kind === 'webrtc';
+        const isNearby = to !== null && this.#watches.has(to) && world.locks.areReal;
+        this.#signalling.send(to, message, isWebRtc && isNearby ? 'broadcast' : undefined);
+      },
       memory,
       clock,
       {
