@@ -112,6 +112,7 @@ export const CHANGE_SERVERS = Symbol();
 export class ZooKeeper {
   readonly #cnxn: ClientCnxn;
   readonly #hosts: HostProvider;
+  #pendingCount = 0;
   readonly #watches = new WatchRegistry();
   readonly #chroot: Chroot;
   readonly #reportError: ErrorReporter;
@@ -380,12 +381,18 @@ export class ZooKeeper {
     const watcher = watch === true ? this.#defaultWatcher : watch;
     const serverPath = this.#chroot.toServer(path);
     if (!this.#watches.has(type, serverPath, watcher)) throw keeperError(ErrorCode.NoWatcher, path);
-    const shared = watcher !== null && this.#watches.hasOthers(type, serverPath, watcher);
+    // A pending read may add another watcher, which needs the server's watch too.
+    const shared =
+      watcher !== null &&
+      (this.#pendingCount > 0 || this.#watches.hasOthers(type, serverPath, watcher));
     const op = shared ? OpCode.checkWatches : OpCode.removeWatches;
-    await this.#call(op, path, ignoreBody, (writer) =>
+    // Removed with the reply, before the next reply can add a watcher.
+    const remove = (): ReturnType<WatchRegistry['remove']> =>
+      this.#watches.remove(type, serverPath, watcher);
+    const removed = await this.#call(op, path, remove, (writer) =>
       writeRemoveWatchesRequest(writer, { path: serverPath, type }),
     );
-    for (const [event, watchers] of this.#watches.remove(type, serverPath, watcher)) {
+    for (const [event, watchers] of removed) {
       callAll(watchers, this.#reportError, watchedEvent(event, path));
     }
   }
@@ -540,6 +547,7 @@ export class ZooKeeper {
   ): Promise<T> {
     return new Promise((resolve, reject) => {
       const done = (reply: Reply): void => {
+        this.#pendingCount--;
         try {
           resolve(settle(reply));
         } catch (error) {
@@ -549,6 +557,7 @@ export class ZooKeeper {
         }
       };
       this.#cnxn.submit({ type, path, write, done });
+      this.#pendingCount++;
     });
   }
 

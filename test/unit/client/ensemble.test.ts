@@ -84,6 +84,22 @@ describe('clients of a real ensemble', () => {
     },
   );
 
+  it('keep a watch that is being set while another watcher is removed', async () => {
+    const { client, settle } = await ensembleOf(3);
+    const zk = await client();
+    const removed = () => {};
+    const fired: string[] = [];
+    await settle(zk.exists('/a', removed));
+    await settle(
+      Promise.all([
+        zk.exists('/a', ({ name }) => void fired.push(name)),
+        zk.removeWatches('/a', WatcherType.Data, removed),
+      ]),
+    );
+    await settle(zk.create('/a'));
+    expect(fired).toEqual(['NodeCreated']);
+  });
+
   it('need READ permission for exists', async () => {
     const { client, settle, codeOf } = await ensembleOf(3);
     const [owner, other] = [await client(), await client()];
