@@ -187,7 +187,7 @@ export interface Envelope {
 const PROTOCOL = 1;
 
 const idField = matching(/^[0-9a-f]{32}$/);
-const hexField = matching(/^[0-9a-f]{1,16}$/);
+export const hexField = matching(/^[0-9a-f]{1,16}$/);
 const seatNumber = where(whole, 'a server id from 1 to 255', (sid) => sid >= 1 && sid <= 255);
 
 const reportField = shape<ServerReport>({
@@ -323,23 +323,3 @@ export const decodeEnvelope = (text: string): Envelope | null =>
 /** Validates a report that arrived over a peer link. Returns undefined if it is invalid. */
 export const readReport = (json: unknown): ServerReport | undefined =>
   readOrNull(reportField, json) ?? undefined;
-
-/**
- * Maps each observer field that the leader forwards to its key in the leader's report. Older builds send only
- * `observers`.
- */
-export const FORWARDED_KEYS = { zxid: 'observers', loggedZxid: 'observersLogged' } as const;
-export type ForwardedField = keyof typeof FORWARDED_KEYS;
-
-/** Reads one forwarded field from a leader's report, as pairs of sid and zxid. */
-export function* readObserverZxids(
-  json: unknown,
-  field: ForwardedField,
-): Iterable<readonly [number, string]> {
-  const observers = isObject(json) ? json[FORWARDED_KEYS[field]] : undefined;
-  if (!isObject(observers)) return;
-  for (const [sid, value] of Object.entries(observers)) {
-    const zxid = readOrNull(hexField, value);
-    if (zxid !== null) yield [Number(sid), zxid];
-  }
-}

@@ -3,13 +3,8 @@
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Port } from '../../core/ports/network.ts';
 import type { LinkSignal, ServerReport, TabId } from '../membership/messages.ts';
-import {
-  FORWARDED_KEYS,
-  type ForwardedField,
-  readObserverZxids,
-  readReport,
-  seatSid,
-} from '../membership/messages.ts';
+import { FORWARDED_KEYS, type ForwardedField, readObserverZxids } from './forwardedZxids.ts';
+import { readReport, seatSid } from '../membership/messages.ts';
 import { tryParseJson } from '../../core/wire/fieldCodec.ts';
 import type { Member as SeatMember } from '../membership/admin.ts';
 import type { RosterEntry } from '../membership/roster.ts';
