@@ -25,6 +25,9 @@ const ENTRIES = {
 const SMALL_PAGES = { room: ['front', 'audience'], views: ['demo', 'audience', 'inspector'] };
 const LARGE_PAGES = ['demo', 'labPage', 'learnPage', 'codePage', 'inspector', 'films'];
 
+/** Parts of Svelte that the small pages do not use. Its index imports them all, so every page seems to need them. */
+const OPTIONAL_RUNTIME = /\/svelte\/src\/.*\/(blocks\/(await|html)|bindings\/size)\.js$/;
+
 const isEntry = (id: string, files: readonly string[]): boolean =>
   files.some((file) => id.endsWith(`/src/ui/${file}`));
 
@@ -42,6 +45,7 @@ function pagesUsing(id: string, graph: Pick<Rolldown.PluginContext, 'getModuleIn
 function chunkName(id: string, pages: readonly string[]): string | null {
   // The scripts that the HTML files name stay in their own chunks.
   if (pages.length === 0 || isEntry(id, ENTRIES.index)) return null;
+  if (OPTIONAL_RUNTIME.test(id)) return 'svelte';
   if (pages.includes('index')) return 'common';
   const step = pages.includes('room') ? 'room' : pages.includes('views') ? 'views' : null;
   if (step === null) return pages.join('.');
@@ -67,6 +71,8 @@ export const chunksByPage: NonNullable<Rolldown.OutputOptions['codeSplitting']> 
 export const preloadPage: Plugin = {
   name: 'preload-page',
   apply: 'build',
+  // Otherwise the chunk with Svelte's index would import them, and every page would load them.
+  transform: { filter: { id: OPTIONAL_RUNTIME }, handler: () => ({ moduleSideEffects: false }) },
   transformIndexHtml: {
     order: 'post',
     handler: (html, { bundle, path }) => {
