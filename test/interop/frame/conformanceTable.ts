@@ -67,6 +67,14 @@ export const COMPARED: ReadonlyMap<string, string> = new Map([
   ],
   ['exitCodes.test.ts', 'exit codes of servers that cannot start'],
   [
+    'explore/explore.test.ts',
+    'the faults and reports of `tabkeeper explore`, with small Node programs',
+  ],
+  [
+    'explore/realClients.test.ts',
+    '`tabkeeper explore` on buggy and correct programs for kazoo, Curator and node-zookeeper-client',
+  ],
+  [
     'hostile/hostile.test.ts',
     'malformed input on all three ports, which must not affect other connections',
   ],

@@ -84,7 +84,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
     also: [
       {
         file: 'core/server/txnPreparation.ts',
-        from: 'stat: newStat(stamp, ownerOf(mode, ttl, request)),',
+        from: 'stat: newStat(stamp, ownerOf(type, mode, ttl, request)),',
         to: 'stat: newStat(stamp, 0n),',
       },
     ],

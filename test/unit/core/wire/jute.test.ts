@@ -7,7 +7,7 @@ import {
   readStrings,
   toBytes,
 } from '../../../../src/core/wire/jute.ts';
-import { decodeUtf8, encodeUtf8 } from '../../../../src/core/wire/utf8.ts';
+import { decodeUtf8, encodeInto, encodeUtf8 } from '../../../../src/core/wire/utf8.ts';
 import { toHex } from './goldenFiles.ts';
 import { readRequestHeader } from '../../../../src/core/wire/connectRecords.ts';
 import { requestCodecs, responseCodecs } from './recordCodecs.ts';
@@ -58,7 +58,13 @@ describe('strings', () => {
   });
 
   it('encode a character beyond the BMP as two surrogates, as Java does', () => {
-    expect(toHex(encodeUtf8('\u{1f600}'))).toBe('eda0bdedb880');
+    const target = new Uint8Array(6);
+    encodeInto('\u{1f600}', target, 0);
+    expect(toHex(target)).toBe('eda0bdedb880');
+  });
+
+  it('outside jute are standard UTF-8', () => {
+    expect(toHex(encodeUtf8('\u{1f600}'))).toBe('f09f9880');
   });
 
   it('longer than one decoding chunk are decoded completely', () => {

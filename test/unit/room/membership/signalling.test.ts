@@ -1,13 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  decodeEnvelope,
-  readObserverZxids,
-  readReport,
-} from '../../../../src/room/membership/messages.ts';
+import { decodeEnvelope, readReport } from '../../../../src/room/membership/messages.ts';
 import { Sealer } from '../../../../src/room/membership/sealing.ts';
 import type { ChannelKind } from '../../../../src/room/membership/signalling.ts';
 import { newId, Signalling } from '../../../../src/room/membership/signalling.ts';
+import { readObserverZxids } from '../../../../src/room/session/forwardedZxids.ts';
 import { TestBrowser, TestRoom, testRandom } from './testWorld.ts';
 
 const key = testRandom(1).bytes(16);
