@@ -12,7 +12,7 @@ const IDLE_MS = 10 * 60_000;
 const EFFECT =
   'Each side accepts writes that the other never sees. This is harmless only if the logs are from separate installations.';
 const REMEDY =
-  'Back up every data directory and decide whose data to keep, because it cannot be merged. Give all servers the same server.N lines, and start the others with empty version-2 directories.';
+  'Back up every data directory and decide whose data to keep, because it cannot be merged. Stop all servers, give each the same server.N lines and a copy of that version-2 directory, and start them again.';
 
 export const diagnoseSplitEnsemble = (
   log: MergedLog,
