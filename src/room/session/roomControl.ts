@@ -39,8 +39,6 @@ import { MemberReports } from './memberReports.ts';
 import { RoomSettings } from './roomSettings.ts';
 import { SignedOrders } from './signedOrders.ts';
 
-export type { FaultOrder };
-
 /** Default duration of a fault. */
 const FAULT_MS = 60_000;
 /** Maximum duration of a fault. */
