@@ -152,7 +152,7 @@
     {:else if cluster.isBeforeJoining}
       <p class="small muted">Not known: this tab joined later</p>
     {:else}
-      <p class="small muted">Empty until the first write</p>
+      <p class="small muted">No transactions yet</p>
     {/if}
   </header>
   <table>
