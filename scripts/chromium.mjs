@@ -7,10 +7,13 @@ import { runVisibly } from './programs.mjs';
 const FINDER = join(import.meta.dirname, '../src/testing/playwright/systemChromium.ts');
 
 /** Imports late, because the dependencies may only just have been installed. Node 20 needs Vite to load TypeScript. */
-async function findChromium() {
+export async function findChromium() {
   const { chromium } = await import('@playwright/test');
   const { runnerImport } = await import('vite');
+  const { NODE_ENV } = process.env;
   const { findSystemChromium } = (await runnerImport(FINDER)).module;
+  // Vite sets it to `development`, which every build started from here would inherit.
+  if (!NODE_ENV) delete process.env.NODE_ENV;
   const playwrightPath = chromium.executablePath();
   return findSystemChromium(playwrightPath, process.env) ?? playwrightPath;
 }
