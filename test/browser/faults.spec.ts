@@ -28,6 +28,16 @@ test('the room replaces a frozen leader, which comes back when it thaws', async 
   await expect(witness.getByTestId('faults')).toHaveCount(0);
 });
 
+test('a server starts again straight after a crash', async ({ openEnsemble }) => {
+  const tab = (await openEnsemble(1)).tab(1);
+  await tab.evaluate(async () => {
+    await Promise.all(
+      ['crash 1', 'start 1'].map(async (line) => globalThis.tabkeeper?.fault(line)),
+    );
+  });
+  await expect.poll(() => status(tab)).toMatchObject({ epoch: 2, serving: true });
+});
+
 test('a user cuts one direction of a link in the diagram, and the audience can only watch', async ({
   openEnsemble,
   context,

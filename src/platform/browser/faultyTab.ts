@@ -107,11 +107,12 @@ class FaultyTab implements FaultyServer {
 
   crash(): void {
     this.#worker.fault({ type: 'crash' });
+    // Until the Worker answers, the page would take the server for running and ignore a start.
+    this.#server.stop();
   }
 
   restart(): void {
     this.crash();
-    this.#server.stop();
     this.#server.start();
   }
 
