@@ -271,5 +271,5 @@ test('after the tab has crashed during a run, a reload explains it and restores 
   await tab.reload();
   await shows('code-error', 'This tab crashed during the last run');
   await shows('code', 'my draft');
-  await shows('result', 'Write any program');
+  await shows('task', 'Write any program');
 });

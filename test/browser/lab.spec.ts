@@ -81,7 +81,7 @@ const COMMAND_SEQUENCES: readonly (readonly ManualCommand[])[] = [
     onLink('Cut', 'hold 1 2', '[data-testid=link][aria-label$="1 and 2: cut"]'),
     onLink('Heal', 'release 1 2', '[data-testid=partition]'),
     onLink('Slow down', 'slow 1 2 20', listed('is slow')),
-    onLink('Reset connections', 'break 1 2', '[data-testid=ring] :text-is("reset")'),
+    onLink('Reset connections', 'break 1 2', '[data-testid=ring] :text-is("connections broken")'),
   ],
   [onServer('Partition', 'partition 1 | 2 3', '[data-testid=link][aria-label$="1 and 2: cut"]')],
 ];

@@ -29,7 +29,7 @@ test('a user opens a room from the front page, copies its link, and finds it the
   expect(link).toMatch(/#room=[\w-]+&servers=1&key=[\w-]{22}&control=[\w-]{22}$/);
 
   const front = await openTab(context, appUrl);
-  await expect(front.locator(`a[href="${link}"]`)).toBeVisible();
+  await expect(front.getByRole('main').locator(`a[href="${link}"]`)).toBeVisible();
 });
 
 test('a tab that is invited to watch observes, even while voting seats are free', async ({
