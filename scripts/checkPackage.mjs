@@ -144,6 +144,10 @@ function types() {
     ],
     inNode,
   );
+  compilePages();
+}
+
+function compilePages() {
   compile(['browser/consumer.ts', 'released/browser/page.ts'], {
     module: 'esnext',
     moduleResolution: 'bundler',
@@ -400,6 +404,7 @@ const PACKAGE_STEPS = [
 const SUITES = {
   package: PACKAGE_STEPS,
   released: [
+    ['the scripts of the pages', compilePages],
     [
       'specs and stored data of every release',
       (_, filters) => runSpecs('released', { filters, report: process.env.TEST_REPORT }),
