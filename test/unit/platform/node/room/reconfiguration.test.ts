@@ -186,7 +186,11 @@ it('promotes observers that the new quorum needs, and a frozen server finds the 
 it('replaces a voter that is gone, but refuses a change that would lose the quorum', async () => {
   await openRoom(3, 1, 2, 3, 4);
   await stop(3);
-  await vi.waitFor(() => expect([1, 2]).toContain(page.leader()), WITHIN);
+  // A server reports that it has lost its leader only with its next tick.
+  await vi.waitFor(() => {
+    for (const sid of members.keys())
+      expect([1, 2]).toContain(page.session.roster.holderOf(sid)?.state.report?.leader);
+  }, WITHIN);
   await allServe();
   expect(await page.control.fault('demote 1')).toContain('would lose its quorum');
   expect(storedRoom(1)).not.toHaveProperty('membership');
