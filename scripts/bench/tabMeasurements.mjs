@@ -20,7 +20,7 @@ const IDLE_MS = 10_000;
 const WRITE_COUNT = 300;
 const THROUGHPUT = { outstanding: 100, forMs: 3_000 };
 const MEMORY_LOAD = { outstanding: 10, forMs: 20_000 };
-const MEMORY_SAMPLE_COUNT = 6;
+const MEMORY_SAMPLE_COUNT = 13;
 
 const newRoomUrl = (appUrl, tabCount) => appUrl + newRoomFragment(Math.min(tabCount, MAX_VOTERS));
 
