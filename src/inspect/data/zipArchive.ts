@@ -71,7 +71,7 @@ export interface ZippedFile {
   readonly path: string;
   /** As declared. `chunks` never yields more. */
   readonly sizeBytes: number;
-  /** Unpacks the file in steps, anew for each call. @throws ZipError */
+  /** Unpacks the file in steps. Each call starts again. @throws ZipError */
   readonly chunks: () => Generator<Uint8Array>;
 }
 
