@@ -303,7 +303,7 @@ export class Ensemble {
     this.#servers.film.note(text);
   }
 
-  /** Saves the film recorded so far. `npx tabkeeper show FILE` plays it. */
+  /** Saves the film recorded so far. `npx --no-install tabkeeper show FILE` plays it. */
   async saveFilm(file: string, title = 'An ensemble for tests'): Promise<void> {
     await this.#servers.film.save(file, title);
   }

@@ -128,7 +128,9 @@ export function saveFilmOnFailure(test: RunningTest, currentFilm: () => Ensemble
     const film = currentFilm();
     film?.note(failureMessage(test), true);
     await film?.save(file, title);
-    process.stderr.write(`To replay the ensemble's events: npx tabkeeper show ${file}\n`);
+    process.stderr.write(
+      `To replay the ensemble's events: npx --no-install tabkeeper show ${file}\n`,
+    );
   };
   if (test.onTestFailed !== undefined) test.onTestFailed(save);
   else if (test.after !== undefined) test.after(() => (test.passed === true ? undefined : save()));

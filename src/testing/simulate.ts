@@ -54,7 +54,7 @@ export async function simulate(program: Program, options: SimulateOptions = {}):
     );
   }
   throw new SimulationError(
-    `${text}\nTo watch it: npx tabkeeper show ${shortPath(file)}`,
+    `${text}\nTo watch it: npx --no-install tabkeeper show ${shortPath(file)}`,
     failure,
     file,
   );

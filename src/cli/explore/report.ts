@@ -73,7 +73,7 @@ export function formatFailure(failure: Failure): string {
     `To repeat this run, add --replay "${replay}"`,
     film === null
       ? `The film could not be saved: ${filmError}`
-      : `To watch it: npx tabkeeper show ${film}`,
+      : `To watch it: npx --no-install tabkeeper show ${film}`,
     '',
   ].join('\n');
 }

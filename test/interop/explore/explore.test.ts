@@ -41,7 +41,7 @@ describe('a failure', () => {
         two increments give 3
 
       To repeat this run, add --replay "v1 lostReply 1:setData#1 /n"
-      To watch it: npx tabkeeper show FILM
+      To watch it: npx --no-install tabkeeper show FILM
 
       1 other fault caused the same failure as run 2:
         --replay "v1 lostReply 1:setData#2 /n"

@@ -44,7 +44,7 @@ function scriptProblem(name: string, words: readonly string[]): string | undefin
 
 const isMissing = (path: string): boolean => path.includes('/') && !existsSync(path);
 
-const OURS = /^(?:(?:npx |node bin\/)?tabkeeper(?:\.js)?|npm start(?: --)?)(?: |$)/;
+const OURS = /^(?:(?:npx --no-install |node bin\/)?tabkeeper(?:\.js)?|npm start(?: --)?)(?: |$)/;
 
 /** "`tabkeeper server` runs ..." names a command without its arguments; `tabkeeper run 1` begins a file. */
 const isOnlyName = (line: string): boolean => /^tabkeeper(?: \w+$| run )/.test(line);
@@ -55,6 +55,12 @@ function problemOf(line: string): string | undefined {
   const wordsOf = (text: string): string[] => text.match(/"[^"]*"|\S+/g) ?? [];
   const [program, verb, ...rest] = wordsOf(command);
   if (isOnlyName(line)) return undefined;
+  if (
+    /^npx (?:-y |--yes )?tabkeeper|^npm (?:i|install|add) (?:-\S+ )*tabkeeper(?:@| |$)/.test(
+      command,
+    )
+  )
+    return 'this could download a package that is not ours';
   if (OURS.test(command)) return programProblem(wordsOf(command.replace(OURS, '')));
   if (program === 'npm' && verb === 'test') return rest[0];
   if (program === 'npm' && verb === 'run') return scriptProblem(rest[0] ?? '', rest.slice(1));
@@ -72,8 +78,10 @@ test('the docs name only commands and options that exist', () => {
 });
 
 test.each([
-  ['npx tabkeeper --hots'],
-  ['npx tabkeeper join "http://a/#room=b" --dat my-room'],
+  ['npx tabkeeper'],
+  ['npm install --save-dev tabkeeper'],
+  ['npx --no-install tabkeeper --hots'],
+  ['npx --no-install tabkeeper join "http://a/#room=b" --dat my-room'],
   ['npm start -- --hots'],
   ['npm run bench -- tab'],
   ['npm run bench -- server --olny set100'],

@@ -33,7 +33,7 @@ test('a failure rejects with the account, the replay option and a saved film', a
     /^Assertion failed: .*\nFound in run \d+, with 1 fault\.\n\n {2}1\. .*programs\.ts:\d+\)\n/,
   );
   expect(message).toContain(`{ replay: '${failure.replay}' }`);
-  expect(message).toMatch(/npx tabkeeper show tabkeeper-films.[\w-]+\.film\.gz$/);
+  expect(message).toMatch(/npx --no-install tabkeeper show tabkeeper-films.[\w-]+\.film\.gz$/);
   const film = readFilm(gunzipSync(readFileSync(filmFile ?? '')).toString());
   expect(film.title).toBe(failure.message);
 });

@@ -128,7 +128,9 @@ test.each([
   for (const listener of failed) await listener();
 
   const file = join(folder, 'tabkeeper-films', 'no-such-lock.film.gz');
-  expect(said).toHaveBeenCalledWith(expect.stringContaining(`npx tabkeeper show ${file}`));
+  expect(said).toHaveBeenCalledWith(
+    expect.stringContaining(`npx --no-install tabkeeper show ${file}`),
+  );
   expect(told(await filmIn(file))).toEqual(['start 1', 'nobody has it']);
 });
 
