@@ -169,6 +169,7 @@ class DatabaseLoader {
       (record, file) => replay.visit(record, file),
       (scan) => {
         if (!scan.ok) return this.#done(scan);
+        state.tree.finishReplay();
         const { lastZxid: zxid, replayedCount, beyond } = replay;
         const found = { zxid, snapshot, replayedCount, directory, beyond };
         this.#check({ ...state, ...found, lacksSnapshot: snapshot === null }, scan.value);

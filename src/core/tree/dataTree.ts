@@ -361,10 +361,15 @@ export class DataTree {
 
   /**
    * Records the digest of the snapshot this tree was loaded from, which started at `startZxid`. It
-   * is verified once replay reaches the digest's zxid.
+   * is verified once replay passes the digest's zxid, or by {@link finishReplay}.
    */
   expectDigest(expected: ZxidDigest, startZxid: Zxid): void {
     if (this.#digestEnabled) this.#digestLog.expect(expected, startZxid, this.treeDigest());
+  }
+
+  /** Call it when the log has no more transactions to apply to the snapshot. */
+  finishReplay(): void {
+    this.#digestLog.reportUnconfirmed();
   }
 
   /**

@@ -37,6 +37,11 @@ export class DigestLog {
   readonly #entries: ZxidDigest[] = [];
   /** Set after loading a fuzzy snapshot. Digests cannot match until replay reaches this zxid. */
   #fuzzyUntil: ZxidDigest | null = null;
+  /**
+   * A mismatch with a snapshot's digest. ZooKeeper changes the tree before it records the digest, so
+   * a correct snapshot can contain part of the next transaction. That transaction's digest decides.
+   */
+  #unconfirmed: DigestMismatch | null = null;
   #mismatchCount = 0;
 
   constructor(onMismatch: (mismatch: DigestMismatch) => void) {
@@ -75,21 +80,33 @@ export class DigestLog {
    */
   compare(at: Zxid, digest: TxnDigest, treeDigest: () => bigint): void {
     if (this.#fuzzyUntil !== null || digest.version !== DIGEST_VERSION) return;
-    this.#check(at, digest.treeDigest, treeDigest());
+    if (at === this.#unconfirmed?.zxid) return;
+    const actual = treeDigest();
+    if (actual === digest.treeDigest) {
+      this.#unconfirmed = null;
+      return;
+    }
+    this.reportUnconfirmed();
+    this.#report({ zxid: at, expected: digest.treeDigest, actual });
+  }
+
+  /** Reports a mismatch with the snapshot's digest that no later transaction has explained. */
+  reportUnconfirmed(): void {
+    if (this.#unconfirmed !== null) this.#report(this.#unconfirmed);
+    this.#unconfirmed = null;
   }
 
   #leaveFuzzyState(at: Zxid, actual: bigint): void {
     const target = this.#fuzzyUntil;
     if (target === null || at < target.zxid) return;
     this.#fuzzyUntil = null;
-    if (at === target.zxid && target.version === DIGEST_VERSION)
-      this.#check(at, target.treeDigest, actual);
+    if (at === target.zxid && target.version === DIGEST_VERSION && actual !== target.treeDigest)
+      this.#unconfirmed = { zxid: at, expected: target.treeDigest, actual };
   }
 
-  #check(at: Zxid, expected: bigint, actual: bigint): void {
-    if (expected === actual) return;
+  #report(mismatch: DigestMismatch): void {
     this.#mismatchCount++;
-    this.#onMismatch({ zxid: at, expected, actual });
+    this.#onMismatch(mismatch);
   }
 
   #record(at: Zxid, treeDigest: bigint): void {

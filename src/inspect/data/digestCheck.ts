@@ -41,7 +41,8 @@ export function checkDigests(
       progress(from + index);
       timeline.at(part.zxidAt(index) ?? timeline.last);
     }
-    const { lacksBeginning } = timeline.at(timeline.last);
+    const { tree, lacksBeginning } = timeline.at(timeline.last);
+    tree.finishReplay();
     if (lacksBeginning) return { wrongCount: 0, finding: null, isComplete: false };
   }
   const [first] = mismatches;

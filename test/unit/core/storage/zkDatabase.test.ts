@@ -354,6 +354,16 @@ describe('a transaction whose digest differs from the tree’s', () => {
 });
 
 describe('a snapshot', () => {
+  it('with a wrong digest is reported although no transaction follows it', () => {
+    const world = loaded();
+    world.write(createAt(z(1, 1)));
+    world.db.tree.zxidDigest = () => ({ zxid: z(1, 1), version: 2, treeDigest: 12n });
+    world.takeSnapshot();
+    world.crash();
+    world.load();
+    expect(world.eventsOf('digestMismatch')).toMatchObject([{ zxid: z(1, 1), expected: 12n }]);
+  });
+
   it('has no digest if digests are disabled, and another server loads it without a mismatch', () => {
     const world = new StorageWorld({ digestEnabled: false });
     world.load();

@@ -70,6 +70,7 @@ describe.each(directories)('a data directory of Apache ZooKeeper: %s', (director
         tree,
         logs.filter((entry) => entry.header.zxid > zxidOf(file)),
       );
+      tree.finishReplay();
       expect(mismatches).toEqual([]);
       const last = logs.findLast((entry) => entry.digest !== null);
       if (last !== undefined && last.header.zxid >= zxidOf(file) && !directory.includes('diverged'))

@@ -1,13 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { DataTree } from '../../../../src/core/tree/dataTree.ts';
-import type { DigestMismatch } from '../../../../src/core/tree/digestLog.ts';
+import type { DigestMismatch, ZxidDigest } from '../../../../src/core/tree/digestLog.ts';
 import {
   type ACL,
   OPEN_ACL_UNSAFE,
   writeACLs,
   writeStatPersisted,
 } from '../../../../src/core/wire/dataRecords.ts';
+import type { Zxid } from '../../../../src/core/wire/ids.ts';
 import { JuteWriter } from '../../../../src/core/wire/jute.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
 import type { Txn } from '../../../../src/core/wire/txns.ts';
@@ -71,6 +72,10 @@ function crashAndRecover(
   const digest = live.tree.zxidDigest();
   perform(live, waiting);
   perform(live, after);
+  return recover(live, body, startZxid, digest);
+}
+
+function recover(live: Replica, body: Uint8Array, startZxid: Zxid, digest: ZxidDigest | null) {
   const mismatches: DigestMismatch[] = [];
   const { tree } = deserializeTree(body, 0, {
     ...options,
@@ -80,6 +85,7 @@ function crashAndRecover(
   if (digest !== null) tree.expectDigest(digest, startZxid);
   for (const { header, txn, digest: expected } of live.log)
     if (header.zxid > startZxid) tree.processTxn(header, txn, expected);
+  tree.finishReplay();
   return { live, recovered: tree, mismatches };
 }
 
@@ -131,6 +137,22 @@ describe('replaying the log over a fuzzy snapshot', () => {
       { numRuns: 150 },
     );
   });
+
+  it.each([0, 1])(
+    'reports no mismatch if the snapshot caught a transaction before its digest, after %i others',
+    (earlierCount) => {
+      const live = new Replica(options);
+      live.create('/before');
+      const startZxid = live.tree.lastProcessedZxid;
+      if (earlierCount > 0) live.create('/during');
+      const digest = live.tree.zxidDigest();
+      live.create('/being-applied');
+      const body = fuzzySnapshot(live.tree, () => undefined);
+      const { recovered, mismatches } = recover(live, body, startZxid, digest);
+      expect(mismatches).toEqual([]);
+      expect(visible(recovered)).toEqual(visible(live.tree));
+    },
+  );
 
   it('is idempotent as far as clients can see', () => {
     fc.assert(

@@ -142,18 +142,22 @@ describe('a digest mismatch', () => {
     log.compare(zxid(6n), { version: 2, treeDigest: 1n }, () => 2n);
     expect(mismatches).toEqual([]);
     log.applied(zxid(7n), () => 8n);
-    expect(mismatches).toEqual([{ zxid: 7n, expected: 9n, actual: 8n }]);
     log.compare(zxid(8n), { version: 2, treeDigest: 1n }, () => 2n);
-    expect(mismatches.length).toBe(2);
+    expect(mismatches).toEqual([
+      { zxid: 7n, expected: 9n, actual: 8n },
+      { zxid: 8n, expected: 1n, actual: 2n },
+    ]);
   });
 
-  it('in a snapshot is detected immediately unless the snapshot is fuzzy, and ignored if the digest is older than the snapshot', () => {
+  it('in a snapshot is reported when no transaction follows, and ignored if the digest is older than the snapshot', () => {
     const mismatches: DigestMismatch[] = [];
     const log = new DigestLog((mismatch) => mismatches.push(mismatch));
     log.expect({ zxid: zxid(4n), version: 2, treeDigest: 9n }, zxid(5n), 0n);
     log.expect({ zxid: zxid(0n), version: 2, treeDigest: 0n }, zxid(0n), 3n);
+    log.reportUnconfirmed();
     expect(mismatches).toEqual([]);
     log.expect({ zxid: zxid(5n), version: 2, treeDigest: 9n }, zxid(5n), 0n);
+    log.reportUnconfirmed();
     expect(mismatches).toEqual([{ zxid: 5n, expected: 9n, actual: 0n }]);
   });
 });
