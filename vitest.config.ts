@@ -10,7 +10,7 @@ import { chromium } from './test/chromium.ts';
 
 /** Tests that start real servers or browsers can time out on a shared CI machine. Durability tests set `retry: 0`. */
 const retry = process.env['CI'] === 'true' ? 1 : 0;
-/** Set by `scripts/runSuites.mjs`, which reads the report. */
+/** Set by `scripts/suites/runSuites.mjs`, which reads the report. */
 const reportFile = process.env['TEST_REPORT'];
 
 /**

@@ -6,12 +6,12 @@
  * - `chromium`, which is found or installed
  * - a requirement of `systemPackages.mjs`. If it is not met, the command is skipped, or fails when CI=true.
  */
-import { ensureBuilt, PACKAGE_TARGETS, TARGETS } from './build.mjs';
-import { ensureChromium } from './chromium.mjs';
-import { ensureDependencies } from './dependencies.mjs';
-import { runVisibly } from './programs.mjs';
-import { REQUIREMENTS } from './systemPackages.mjs';
-import { reportSkippedSuite } from './testResults.mjs';
+import { ensureBuilt, PACKAGE_TARGETS, TARGETS } from './build/targets.mjs';
+import { ensureChromium } from './setup/chromium.mjs';
+import { ensureDependencies } from './setup/dependencies.mjs';
+import { runVisibly } from './setup/programs.mjs';
+import { REQUIREMENTS } from './setup/systemPackages.mjs';
+import { reportSkippedSuite } from './suites/testResults.mjs';
 
 const words = process.argv.slice(2);
 const separator = words.includes('--') ? words.indexOf('--') : words.length;

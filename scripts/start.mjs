@@ -1,8 +1,8 @@
 /** `npm start`: installs and builds what is missing, then serves the app and the room server on one port. */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { ensureBuilt } from './build.mjs';
-import { ensureDependencies } from './dependencies.mjs';
+import { ensureBuilt } from './build/targets.mjs';
+import { ensureDependencies } from './setup/dependencies.mjs';
 
 process.chdir(join(import.meta.dirname, '..'));
 ensureDependencies();

@@ -1,4 +1,4 @@
-/** Which Chromium the tests start. They never install one: `scripts/chromium.mjs` does. */
+/** Which Chromium the tests start. They never install one: `scripts/setup/chromium.mjs` does. */
 
 import { chromium as playwrights } from '@playwright/test';
 import { findSystemChromium } from '../src/testing/playwright/systemChromium.ts';

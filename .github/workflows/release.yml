@@ -19,7 +19,7 @@ jobs:
     timeout-minutes: 300
     steps:
       - uses: actions/checkout@v6
-      - run: node scripts/installSystemPackages.mjs --release
+      - run: node scripts/setup/installSystemPackages.mjs --release
       - run: npm run test:release
       - uses: actions/upload-artifact@v6
         if: failure()

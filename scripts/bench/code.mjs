@@ -6,7 +6,7 @@ import { printTable, spread } from './table.mjs';
 const roundCount = countFromCommandLine(3, 'npm run bench -- code <rounds>');
 
 const { chromium } = await import('@playwright/test');
-const { ensureChromium } = await import('../chromium.mjs');
+const { ensureChromium } = await import('../setup/chromium.mjs');
 const server = await startServer();
 const browser = await chromium.launch({
   executablePath: await ensureChromium(),

@@ -22,7 +22,7 @@ const WINDOW = { width: 1366, height: 768 };
 const roundCount = countFromCommandLine(ROUND_COUNT, 'npm run bench -- lab <rounds>');
 
 const { chromium } = await import('@playwright/test');
-const { ensureChromium } = await import('../chromium.mjs');
+const { ensureChromium } = await import('../setup/chromium.mjs');
 const server = await startServer();
 const browser = await chromium.launch({
   executablePath: await ensureChromium(),

@@ -33,7 +33,7 @@ export const newRoomFragment = (serverCount = 3) =>
   `#room=${randomBytes(6).toString('hex')}&servers=${serverCount}&key=${randomBytes(16).toString('base64url')}`;
 
 export async function launchOptions() {
-  const { ensureChromium } = await import('../chromium.mjs');
+  const { ensureChromium } = await import('../setup/chromium.mjs');
   return {
     executablePath: await ensureChromium(),
     // Connect over loopback, so that no network is measured. Chromium allows that only with microphone permission.

@@ -4,7 +4,7 @@
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, join, resolve } from 'node:path';
-import { downloadJars, jarFolder, ZOOKEEPER_POM } from '../mavenJars.mjs';
+import { downloadJars, jarFolder, ZOOKEEPER_POM } from '../setup/mavenJars.mjs';
 
 const TABKEEPER_SCRIPT = 'dist/node/tabkeeper.js';
 const DEBIAN_JARS = ['zookeeper', 'slf4j-log4j12', 'log4j-1.2'].map(

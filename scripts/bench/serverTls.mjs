@@ -1,7 +1,7 @@
 /** The certificate and settings for an ensemble that uses mutual TLS with its clients and between its servers. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { run } from '../programs.mjs';
+import { run } from '../setup/programs.mjs';
 
 /**
  * Issues one self-signed certificate, which every server and client presents and trusts. Returns the lines for

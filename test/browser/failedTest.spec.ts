@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { resolveCommand } from '../../scripts/programs.mjs';
+import { resolveCommand } from '../../scripts/setup/programs.mjs';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from './harness/servers.ts';
 

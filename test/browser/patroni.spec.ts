@@ -1,6 +1,6 @@
 /** The demonstration of docs/patroni.md: two PostgreSQL servers whose ZooKeeper is three tabs. */
 
-import { REQUIREMENTS } from '../../scripts/systemPackages.mjs';
+import { REQUIREMENTS } from '../../scripts/setup/systemPackages.mjs';
 import { reservePorts } from '../interop/frame/ports.ts';
 import { leaderLeaves, openRoom, read, splitByLeader } from './harness/ensemble.ts';
 import { PatroniDemo } from './harness/patroniDemo.ts';

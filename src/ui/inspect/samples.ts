@@ -1,4 +1,4 @@
-/** The samples on the Inspect page. `scripts/samples.mjs` records their files from simulated runs. */
+/** The samples on the Inspect page. `scripts/build/samples.mjs` records their files from simulated runs. */
 
 import type { FoundFile } from '../util/droppedFiles.ts';
 

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { downloadJars, jarFolder } from '../../../scripts/mavenJars.mjs';
+import { downloadJars, jarFolder } from '../../../scripts/setup/mavenJars.mjs';
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 

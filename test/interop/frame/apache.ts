@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { jarFolder, ZOOKEEPER_POM } from '../../../scripts/mavenJars.mjs';
+import { jarFolder, ZOOKEEPER_POM } from '../../../scripts/setup/mavenJars.mjs';
 
 /** The reference, from Maven Central, and Debian's package. */
 export const APACHE_VERSIONS = ['3.9.6', '3.8.0'] as const;

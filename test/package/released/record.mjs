@@ -11,7 +11,7 @@ import { join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { brotliCompressSync } from 'node:zlib';
 import { build } from 'vite';
-import { ensureChromium } from '../../../scripts/chromium.mjs';
+import { ensureChromium } from '../../../scripts/setup/chromium.mjs';
 import { fillTree } from './fillTree.mjs';
 import { exportProfile } from './profile.mjs';
 import { readTree } from './readTree.mjs';

@@ -1,4 +1,4 @@
-/** What `scripts/simRecipes.mjs` needs, as one bundle. */
+/** What `scripts/sim/simRecipes.mjs` needs, as one bundle. */
 
 export { search } from '../../../src/simulate/search.ts';
 export { nodeHost } from '../../../src/testing/simulateHost.ts';

@@ -1,4 +1,4 @@
-/** Each mutant removes one of the room's rules. The simulation must notice. See `scripts/mutation.mjs`. */
+/** Each mutant removes one of the room's rules. The simulation must notice. See `scripts/sim/mutation.mjs`. */
 
 export const ROOM_MUTANTS = [
   {

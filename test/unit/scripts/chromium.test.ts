@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 
 test('looking for Chromium does not turn later builds into development builds', () => {
-  const program = `await (await import('./scripts/chromium.mjs')).findChromium(); console.log(String(process.env.NODE_ENV));`;
+  const program = `await (await import('./scripts/setup/chromium.mjs')).findChromium(); console.log(String(process.env.NODE_ENV));`;
   const output = execFileSync(process.execPath, ['--input-type=module', '--eval', program], {
     env: { ...process.env, NODE_ENV: undefined },
     encoding: 'utf8',

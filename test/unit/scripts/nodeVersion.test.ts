@@ -25,7 +25,7 @@ test.each(['18.20.0', '20.18.3', '20.19.0', '21.7.3', '22.12.0', '22.13.0', '24.
 
 test.each([
   ['bin/tabkeeper.js', '--version'],
-  ['scripts/runSuites.mjs', 'no-such-group'],
+  ['scripts/suites/runSuites.mjs', 'no-such-group'],
 ])('%s refuses an old Node before it does anything else', (...args) => {
   expect(runAs('20.18.3', ...args)).toMatchObject({
     status: 1,

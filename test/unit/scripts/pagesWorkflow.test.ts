@@ -11,7 +11,9 @@ const valuesOf = (name: string): readonly string[] =>
 test('GitHub Pages builds the site as the browser tests do, and publishes the same folder', () => {
   const [install, build, ...others] = valuesOf('run');
   expect([install, others]).toEqual(['npm ci --ignore-scripts', []]);
-  expect(textOf('scripts/build.mjs')).toContain(`command: ['${build?.replaceAll(' ', "', '")}']`);
+  expect(textOf('scripts/build/targets.mjs')).toContain(
+    `command: ['${build?.replaceAll(' ', "', '")}']`,
+  );
   const [folder = 'none', ...folders] = valuesOf('path');
   expect(folders).toEqual([]);
   expect(textOf('test/browser/site.spec.ts')).toContain(

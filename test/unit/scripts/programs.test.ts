@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { resolveCommand } from '../../../scripts/programs.mjs';
+import { resolveCommand } from '../../../scripts/setup/programs.mjs';
 
 /** With an empty PATH and no shell, as on Windows, where `npm`, `npx` and `.bin/vite` are not executables. */
 const output = (name: string, ...args: readonly string[]): string =>

@@ -1,4 +1,4 @@
-/** Runs `scripts/runSuites.mjs` in a temporary project whose npm scripts are stand-ins. */
+/** Runs `scripts/suites/runSuites.mjs` in a temporary project whose npm scripts are stand-ins. */
 
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -34,7 +34,7 @@ function createProject() {
     writeFileSync(join(cwd, file), text);
   }
   return (script: string, groups: readonly string[], failing = '') =>
-    spawnSync(process.execPath, [resolve('scripts', script), ...groups], {
+    spawnSync(process.execPath, [resolve('scripts/suites', script), ...groups], {
       cwd,
       encoding: 'utf8',
       env: {

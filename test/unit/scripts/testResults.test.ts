@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { resultOf, type ScriptResult } from '../../../scripts/testResults.mjs';
+import { resultOf, type ScriptResult } from '../../../scripts/suites/testResults.mjs';
 
 const vitestReport = (fields: object = {}): string =>
   JSON.stringify({

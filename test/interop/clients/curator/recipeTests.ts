@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { downloadJars, jarFolder } from '../../../../scripts/mavenJars.mjs';
+import { downloadJars, jarFolder } from '../../../../scripts/setup/mavenJars.mjs';
 
 const SOURCES = fileURLToPath(new URL('recipes/', import.meta.url));
 const POM = join(SOURCES, 'pom.xml');

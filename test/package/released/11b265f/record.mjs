@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ensureChromium } from '../../../../scripts/chromium.mjs';
+import { ensureChromium } from '../../../../scripts/setup/chromium.mjs';
 import { fillTree } from '../fillTree.mjs';
 import { exportProfile, restoreProfile } from '../profile.mjs';
 import { readTree } from '../readTree.mjs';

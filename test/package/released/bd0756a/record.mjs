@@ -7,7 +7,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSy
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ensureChromium } from '../../../../scripts/chromium.mjs';
+import { ensureChromium } from '../../../../scripts/setup/chromium.mjs';
 import {
   exportPrivateFiles,
   openBlankPage,

@@ -6,7 +6,7 @@ const ROOT = fileURLToPath(new URL('../../../../', import.meta.url));
 
 /** Invalid options are rejected before anything is built or run. */
 function refusalOf(...options: readonly string[]): string {
-  const run = spawnSync(process.execPath, ['scripts/sim.mjs', ...options], {
+  const run = spawnSync(process.execPath, ['scripts/sim/sim.mjs', ...options], {
     cwd: ROOT,
     encoding: 'utf8',
   });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { downloadJars, jarFolder } from '../../../../../scripts/mavenJars.mjs';
+import { downloadJars, jarFolder } from '../../../../../scripts/setup/mavenJars.mjs';
 import { getLeader, runForLeader, withLock } from '../../../../../src/client/recipes/recipes.ts';
 import {
   eventually,

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { chromium } from '@playwright/test';
-import { ensureChromium } from '../../../../../scripts/chromium.mjs';
+import { ensureChromium } from '../../../../../scripts/setup/chromium.mjs';
 import { create, openRoom, openTab } from '../../../../../scripts/screenshots/room.mjs';
 
 const executablePath = await ensureChromium();

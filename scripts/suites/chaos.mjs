@@ -9,8 +9,8 @@ import { randomInt } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { ensureDependencies } from './dependencies.mjs';
-import { runVisibly } from './programs.mjs';
+import { ensureDependencies } from '../setup/dependencies.mjs';
+import { runVisibly } from '../setup/programs.mjs';
 
 const SEED_LIMIT = 1_000_000;
 const HELP = `npm run chaos -- [options]
@@ -50,7 +50,7 @@ if (!/^\d+$/.test(seed)) refuse(`--seed must be a whole number, not "${seed}".`)
 if (servers !== '3' && servers !== '5') refuse(`--servers must be 3 or 5, not "${servers}".`);
 
 ensureDependencies();
-const { ensureChromium } = await import('./chromium.mjs');
+const { ensureChromium } = await import('../setup/chromium.mjs');
 const app = mutant === undefined ? null : await buildMutant(mutant);
 console.log(`Chaos run: ${minutes} minutes, ${servers} tabs, seed ${seed}.`);
 const status = runVisibly('playwright', ['test', 'test/chaos'], {
@@ -69,8 +69,8 @@ process.exit(status);
 /** Builds the app with the named mutant and returns the output folder. */
 async function buildMutant(name) {
   const { build } = await import('vite');
-  const { buildSimulator } = await import('./simBuild.mjs');
-  const { mutation } = await import('./mutation.mjs');
+  const { buildSimulator } = await import('../sim/simBuild.mjs');
+  const { mutation } = await import('../sim/mutation.mjs');
   const { MUTANTS } = await import(await buildSimulator());
   const patch = MUTANTS.find((one) => one.name === name);
   if (patch === undefined) refuse(`No mutant is called "${name}".`);

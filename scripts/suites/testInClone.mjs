@@ -6,7 +6,7 @@ import { mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { copySources } from './copySources.mjs';
-import { runVisibly } from './programs.mjs';
+import { runVisibly } from '../setup/programs.mjs';
 
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'tabkeeper-clone-')));
 const cwd = join(scratch, 'My Projects', 'tabkeeper');

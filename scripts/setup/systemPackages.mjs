@@ -66,7 +66,7 @@ function packageProblem(packages) {
   const missing = missingFrom(packages);
   if (missing.length === 0) return undefined;
   const flag = RELEASE_PACKAGE_SETS.includes(packages) ? ' --release' : '';
-  return `this suite needs the Debian packages ${missing.join(', ')}. To install them, run node scripts/installSystemPackages.mjs${flag}.`;
+  return `this suite needs the Debian packages ${missing.join(', ')}. To install them, run node scripts/setup/installSystemPackages.mjs${flag}.`;
 }
 
 function namespaceProblem() {

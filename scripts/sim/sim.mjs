@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { ensureDependencies } from './dependencies.mjs';
+import { ensureDependencies } from '../setup/dependencies.mjs';
 
 /** The progress interval when the output is not a terminal. */
 const LOGGED_PROGRESS_MS = 60_000;

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, rmSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { run } from './programs.mjs';
+import { run } from '../setup/programs.mjs';
 
 const LIMIT_MS = 120_000;
 /** Installed only for this test, because it would double the size of a clone's dependencies. */

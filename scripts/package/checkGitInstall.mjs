@@ -1,6 +1,6 @@
 /**
  * `npm run test:git-install`: installs the package from a git repository, as `npm install git+<address>` does, and uses it. The
- * repository has these sources and no `dist`, so npm has to build the package (`postprepare`, scripts/buildPackage.mjs).
+ * repository has these sources and no `dist`, so npm has to build the package (`postprepare`, scripts/build/buildPackage.mjs).
  * Node and the installing project are in folders with spaces in their names, as is usual on Windows.
  */
 import {
@@ -17,8 +17,8 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, delimiter, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { copySources } from './copySources.mjs';
-import { run } from './programs.mjs';
+import { copySources } from '../suites/copySources.mjs';
+import { run } from '../setup/programs.mjs';
 
 const PROGRAM = `
   import { connect } from 'tabkeeper/client';
@@ -29,7 +29,7 @@ const PROGRAM = `
   await zk.close();
   await ensemble.close();`;
 
-const project = resolve(import.meta.dirname, '..');
+const project = resolve(import.meta.dirname, '../..');
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'tabkeeper-git-')));
 const repository = join(scratch, 'repository');
 const consumer = join(scratch, 'My Project');

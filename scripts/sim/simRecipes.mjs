@@ -6,7 +6,7 @@
  *   npm run sim:recipes -- --only lock --mutants
  */
 import { parseArgs } from 'node:util';
-import { ensureDependencies } from './dependencies.mjs';
+import { ensureDependencies } from '../setup/dependencies.mjs';
 
 const MUTANT_RUNS = 1000;
 const RECIPES = 'src/client/recipes/recipes.ts';

@@ -10,7 +10,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { deflateRawSync } from 'node:zlib';
-import { run } from './programs.mjs';
+import { run } from '../setup/programs.mjs';
 
 /** Long enough for three pages to load and elect a leader on a busy machine. */
 const LIMIT_MS = 120_000;
@@ -166,7 +166,7 @@ const CHECKS = {
     ),
 
   diagnose(program) {
-    const logs = join(import.meta.dirname, '../test/unit/inspect/logs/incidents/slow-disk');
+    const logs = join(import.meta.dirname, '../../test/unit/inspect/logs/incidents/slow-disk');
     const { outcome, causes } = JSON.parse(program.run(['diagnose', logs, '--json']));
     assert.deepEqual([outcome, causes[0].kind], ['found', 'slowDisk']);
   },
@@ -188,7 +188,7 @@ export async function checkCommands(program) {
   assert.deepEqual(
     listed,
     new Set(Object.keys(CHECKS)),
-    'each command in --help needs a check in scripts/packageCommands.mjs',
+    'each command in --help needs a check in scripts/package/packageCommands.mjs',
   );
   for (const check of Object.values(CHECKS)) await check(program);
 }

@@ -12,7 +12,7 @@ const COPY_GOAL = 'org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-d
 const DOWNLOAD_LIMIT_MS = 600_000;
 
 export const ZOOKEEPER_POM = fileURLToPath(
-  new URL('../test/interop/frame/pom.xml', import.meta.url),
+  new URL('../../test/interop/frame/pom.xml', import.meta.url),
 );
 
 /** Named after the pom's content, so a changed pom is downloaded again. */

@@ -1,14 +1,14 @@
 /**
- * Runs groups of npm scripts: `node scripts/runSuites.mjs quick slow`. A failing script does not stop
+ * Runs groups of npm scripts: `node scripts/suites/runSuites.mjs quick slow`. A failing script does not stop
  * the others. Ends by repeating the failures and printing `N passed, N failed`.
  */
 import { spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { ensureChromium } from './chromium.mjs';
-import { ensureDependencies } from './dependencies.mjs';
-import { resolveCommand } from './programs.mjs';
+import { ensureChromium } from '../setup/chromium.mjs';
+import { ensureDependencies } from '../setup/dependencies.mjs';
+import { resolveCommand } from '../setup/programs.mjs';
 import { printSummary, reportFile, resultOf, saveResults, summaryFile } from './testResults.mjs';
 
 const { scripts } = JSON.parse(readFileSync('package.json', 'utf8'));

@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
-import { resolveCommand } from './programs.mjs';
+import { resolveCommand } from '../setup/programs.mjs';
 
 const ROUND_COUNT = 10;
 const args = ['test', `--repeat-each=${ROUND_COUNT}`, '--retries=0', ...process.argv.slice(2)];

@@ -4,8 +4,8 @@
  * script because npm would then ask every user of the package for permission to run it.
  */
 import { existsSync } from 'node:fs';
-import { buildTarget, PACKAGE_TARGETS } from './build.mjs';
-import { ensureDependencies } from './dependencies.mjs';
+import { buildTarget, PACKAGE_TARGETS } from './targets.mjs';
+import { ensureDependencies } from '../setup/dependencies.mjs';
 
 const onlyIfFresh = process.argv.includes('--if-fresh');
 if (!onlyIfFresh) ensureDependencies();

@@ -6,7 +6,7 @@
  *   npm run sim:rooms -- --mutants     also checks that the removal of each rule is noticed
  */
 import { parseArgs } from 'node:util';
-import { ensureDependencies } from './dependencies.mjs';
+import { ensureDependencies } from '../setup/dependencies.mjs';
 
 const ENTRY = 'test/sim/rooms/run.ts';
 const MUTANT_SEED_COUNT = 3000;

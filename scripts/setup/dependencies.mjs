@@ -2,7 +2,7 @@
  * Installs the dependencies if `node_modules` does not match the lock file, so that a fresh clone needs only one
  * command.
  */
-import '../bin/checkNode.cjs';
+import '../../bin/checkNode.cjs';
 import { existsSync, readFileSync } from 'node:fs';
 import { runVisibly } from './programs.mjs';
 

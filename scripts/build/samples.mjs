@@ -2,7 +2,7 @@
  * Records the samples of the Inspect page by running the real servers in the simulator. The seeds are fixed, so the
  * output changes only when the servers do.
  *
- *   node scripts/samples.mjs && npm run format
+ *   node scripts/build/samples.mjs && npm run format
  */
 
 import { writeFileSync } from 'node:fs';
@@ -107,7 +107,7 @@ async function recordDataDirectory() {
 }
 
 function save(name, content) {
-  const url = new URL(`../src/ui/inspect/samples/${name}.json`, import.meta.url);
+  const url = new URL(`../../src/ui/inspect/samples/${name}.json`, import.meta.url);
   writeFileSync(url, `${JSON.stringify(content, null, 2)}\n`);
 }
 

@@ -5,9 +5,9 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { chromium } from '@playwright/test';
-import { ensureChromium } from './chromium.mjs';
-import { recordAnimation } from './screenshots/animation.mjs';
-import { capturePages, capturePreviews, captureRoom } from './screenshots/stills.mjs';
+import { ensureChromium } from '../setup/chromium.mjs';
+import { recordAnimation } from './animation.mjs';
+import { capturePages, capturePreviews, captureRoom } from './stills.mjs';
 
 const LAPTOP = { viewport: { width: 1366, height: 768 } };
 const GROUPS = {

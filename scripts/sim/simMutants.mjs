@@ -10,7 +10,7 @@
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { startVitest } from 'vitest/node';
-import { ensureDependencies } from './dependencies.mjs';
+import { ensureDependencies } from '../setup/dependencies.mjs';
 
 const TRAP_TIMEOUT_MS = 240_000;
 const TRAPS_DIR = 'test/unit/platform/sim/traps';

@@ -29,7 +29,7 @@ import { checkCommands, InstalledProgram } from './packageCommands.mjs';
 import { checkNotices } from './packageNotices.mjs';
 import { simulateInJest, simulateInNodeTest, simulateInVitest } from './packageRunners.mjs';
 import { checkDocumentedTypes, checkExactExports } from './packageTypes.mjs';
-import { resolveCommand, run as runAnywhere } from './programs.mjs';
+import { resolveCommand, run as runAnywhere } from '../setup/programs.mjs';
 
 const PROGRAM_LIMIT_MS = 30_000;
 /** Long enough for three pages to load and elect a leader on a busy machine. */
@@ -44,7 +44,7 @@ const DEFAULT_LINK = 'http://127.0.0.1:8080/';
 /** The size limit of a client entry point, which must not include the server. */
 const CLIENT_LIMIT_BYTES = 150_000;
 const CONSUMER_TOOLS = ['typescript', '@types/node', 'undici-types', '@playwright/test'];
-const project = resolve(import.meta.dirname, '..');
+const project = resolve(import.meta.dirname, '../..');
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'tabkeeper-package-')));
 const installed = join(scratch, 'node_modules/tabkeeper');
 const playwrightCli = join(scratch, 'node_modules/@playwright/test/cli.js');

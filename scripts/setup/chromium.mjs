@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { installWithApt, isRoot } from './apt.mjs';
 import { runVisibly } from './programs.mjs';
 
-const FINDER = join(import.meta.dirname, '../src/testing/playwright/systemChromium.ts');
+const FINDER = join(import.meta.dirname, '../../src/testing/playwright/systemChromium.ts');
 
 /** Imports late, because the dependencies may only just have been installed. Node 20 needs Vite to load TypeScript. */
 export async function findChromium() {

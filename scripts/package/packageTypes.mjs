@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import ts from 'typescript';
-import { run } from './programs.mjs';
+import { run } from '../setup/programs.mjs';
 
 /** The declaration files of the package's entries, for Node and for pages. */
 function entryFiles(installed) {

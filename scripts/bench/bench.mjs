@@ -1,5 +1,5 @@
 /** `npm run bench -- <name> [arguments]`: builds what a benchmark needs and runs `scripts/bench/<name>.mjs`. */
-import { runVisibly } from './programs.mjs';
+import { runVisibly } from '../setup/programs.mjs';
 
 const TABS = ['app', 'node', 'chromium'];
 

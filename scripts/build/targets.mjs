@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runVisibly } from './programs.mjs';
+import { runVisibly } from '../setup/programs.mjs';
 
 const STAMP_FOLDER = 'dist/.stamps';
 const COMMON_SOURCES = [
@@ -32,9 +32,9 @@ export const TARGETS = {
     output: 'dist/commonjs/client.cjs',
   },
   types: {
-    command: ['node', 'scripts/declarations.mjs'],
+    command: ['node', 'scripts/build/declarations.mjs'],
     output: 'dist/commonjs/types/package.json',
-    sources: ['scripts/declarations.mjs'],
+    sources: ['scripts/build/declarations.mjs'],
   },
   pages: {
     command: vite('--mode', 'acceptance'),
