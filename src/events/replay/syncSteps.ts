@@ -34,7 +34,7 @@ export const epochKey = (excerpt: Excerpt, entry: EntryOf<'epochProposed'>): Key
     draw(sentAfter(excerpt, entry, PacketType.LEADERINFO));
     return {
       title: `Server ${sidOf(entry)} proposes epoch ${entry.record.event.epoch}`,
-      detail: 'A server that accepts it refuses any earlier leader.',
+      detail: 'A server that accepts this message (LEADERINFO) refuses any earlier leader.',
       sids,
       evidence: NOTES.epoch,
     };
@@ -133,10 +133,14 @@ export const servingKey = (
       ),
     );
     include(finished);
+    const confirmed =
+      followers.length > 0
+        ? `A majority has the log of server ${sidOf(entry)}, which tells each follower to serve (UPTODATE).`
+        : `A majority has confirmed that it has the log of server ${sidOf(entry)}.`;
     return {
       title: epoch > 1n ? 'Writes can resume' : 'Writes can begin',
       detail: excerpt.membership.isQuorum(supporters)
-        ? `A majority has confirmed that it has the log of server ${sidOf(entry)}.`
+        ? confirmed
         : `Server ${sidOf(entry)} has established epoch ${epoch}.`,
       sids,
       evidence: logsOf(...sids, ...followers),

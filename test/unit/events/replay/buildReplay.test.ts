@@ -54,9 +54,9 @@ describe('in real tabs', () => {
       'Servers 1 and 3 vote for themselves. They have lost their leader, server 2.',
       'Server 1 switches its vote to server 3. The logs are tied, so the higher id wins.',
       'Server 3 wins with a majority. It has the votes of servers 1 and 3: 2 of 3 servers.',
-      'Server 3 proposes epoch 2. A server that accepts it refuses any earlier leader.',
+      'Server 3 proposes epoch 2. A server that accepts this message (LEADERINFO) refuses any earlier leader.',
       'Server 3 checks the log of server 1. Nothing is missing, so the list of changes (DIFF) is empty.',
-      'Writes can resume. A majority has confirmed that it has the log of server 3.',
+      'Writes can resume. A majority has the log of server 3, which tells each follower to serve (UPTODATE).',
     ]);
     const boxes = stepOf(replay, 'switch')?.servers.map(
       ({ ballots }) => ballots && Object.fromEntries(ballots),
