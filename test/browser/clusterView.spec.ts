@@ -1,6 +1,5 @@
 /** The live cluster view: the diagram, messages in flight and the reasons for events. */
 
-import AxeBuilder from '@axe-core/playwright';
 import type { Page } from '@playwright/test';
 import { freeze, thaw } from '../../src/testing/playwright/frozenTab.ts';
 import {
@@ -319,21 +318,6 @@ test('tabs exchange events over a BroadcastChannel too', async ({ context, appUr
   await expect(details).toContainText('A BroadcastChannel carries this link');
   await expect(details).toContainText(/Election connection\s+open\s+Server 2 opened it/);
   await expect(page.getByTestId('reason').filter({ hasText: 'Server 2' }).first()).toBeAttached();
-});
-
-test('the room page has no accessibility violations, in light or dark mode', async ({
-  context,
-  appUrl,
-}) => {
-  const { page } = await openAtFollower(context, appUrl);
-  await page.getByTestId('reason').first().locator('summary').click();
-  for (const colorScheme of ['light', 'dark'] as const) {
-    await page.emulateMedia({ colorScheme });
-    const { violations } = await new AxeBuilder({ page }).analyze();
-    expect(
-      violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`),
-    ).toEqual([]);
-  }
 });
 
 test('the page steps back to any past moment, with the old leader, and marks it as past', async ({

@@ -1,7 +1,7 @@
 /** The hints for a newcomer: each advances when the user has done it, in whichever tab, until they are hidden. */
 
-import AxeBuilder from '@axe-core/playwright';
 import type { Page } from '@playwright/test';
+import { expectAccessible } from './harness/axe.ts';
 import { leaderLeaves, openRoom, splitByLeader } from './harness/ensemble.ts';
 import { newLink, openTab, seated, serving } from './harness/room.ts';
 import { expect, test } from './harness/servers.ts';
@@ -85,8 +85,7 @@ test('hints cover no server, can be skipped, hidden in every tab, and shown agai
   await expectClearOfServers(page);
   // A small tree leaves room for the editor on a phone.
   await expect(page.getByTestId('save')).toBeInViewport();
-  const { violations } = await new AxeBuilder({ page }).include('[data-testid=hint]').analyze();
-  expect(violations).toEqual([]);
+  await expectAccessible(page, '[data-testid=hint]');
 
   // In the past, the way back replaces the hint, and whatever is still live says so.
   await page.getByTestId('play').click();

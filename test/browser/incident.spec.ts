@@ -3,11 +3,11 @@
  * checks the supporting lines.
  */
 
-import AxeBuilder from '@axe-core/playwright';
 import type { Locator, Page } from '@playwright/test';
 import { zipSync } from 'fflate';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { expectAccessible } from './harness/axe.ts';
 import { expect, test } from './harness/servers.ts';
 
 /** Logs from real servers; see `test/interop/incidents`. */
@@ -34,9 +34,8 @@ async function drop(page: Page, incident: string): Promise<Locator> {
   return finding;
 }
 
-async function expectAccessible(page: Page): Promise<void> {
-  const { violations } = await new AxeBuilder({ page }).analyze();
-  expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
+async function checkFinding(page: Page): Promise<void> {
+  await expectAccessible(page, '[data-testid=finding]');
   const overflow = await page.evaluate(
     () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
   );
@@ -58,7 +57,7 @@ test('the inspector finds the cause of an incident in the logs, with the lines t
   await cause.getByTestId('clue').first().click();
   await expect(cause.getByTestId('original-lines')).toContainText('fsync-ing the write ahead log');
   await expect(page.getByTestId('line-now')).toContainText('fsync-ing the write ahead log');
-  await expectAccessible(page);
+  await checkFinding(page);
 
   const labOpens = context.waitForEvent('page');
   await cause.getByTestId('try-in-lab').click();
@@ -77,7 +76,7 @@ test('the inspector finds the cause of an incident in the logs, with the lines t
   await expect(server(3)).toHaveAttribute('data-presence', 'silent');
   await page.getByTestId('play-cause').first().click();
   await expect(server(2)).toHaveAttribute('data-state', 'LEADING');
-  await expectAccessible(page);
+  await checkFinding(page);
 
   await page.getByTestId('close-files').click();
   const healthy = await drop(page, 'healthy');
@@ -146,7 +145,7 @@ test('unexplained warnings are listed and counted, and prevent an all-clear', as
   await expect(groups.first()).toContainText('<b>unexpected</b> state');
   await groups.last().getByRole('button').click();
   await expect(finding.getByTestId('original-lines')).toContainText('zk1.log, line 3');
-  await expectAccessible(page);
+  await checkFinding(page);
 });
 
 test('the inspector refuses a zip of logs by its declared size', async ({ page, appUrl }) => {

@@ -187,6 +187,7 @@ test('a room fits every screen, with each side tab and without a quorum', async 
   ] as const) {
     await page.getByTestId(`tab-${tab}`).click();
     await expect(page.getByTestId(content).first()).toBeVisible();
+    if (tab === 'events') await page.getByTestId(content).first().locator('summary').click();
     await checkView(page, `room-${tab}`, { part: `[id$=panel-${tab}]` });
   }
   await page.getByTestId('tab-data').click();

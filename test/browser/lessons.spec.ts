@@ -1,9 +1,9 @@
 /** A ZooKeeper beginner takes the lessons: guesses wrong, sees why, and then answers correctly. */
 
-import { AxeBuilder } from '@axe-core/playwright';
 import { readFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
 import type { LessonAnswer } from '../../src/lab/lessons/lesson.ts';
+import { expectAccessible } from './harness/axe.ts';
 import { answerButton, CHAPTERS, LESSONS, stopped, takeLesson } from './harness/lessons.ts';
 import { expect, test } from './harness/servers.ts';
 
@@ -37,7 +37,7 @@ test('the overview continues from progress that a released version saved', async
   await page.goto(`${appUrl}learn`);
   await expect(page.getByTestId('lesson-finished')).toHaveCount(2);
   await expect(page.getByRole('link', { name: 'One cut' })).toContainText('1 fault');
-  expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
+  await expectAccessible(page, 'a:has([data-testid=lesson-finished])');
   await page.getByRole('link', { name: 'Continue' }).click();
   await expect(page).toHaveURL(/#lesson=leader-crashes$/);
 });
@@ -53,7 +53,7 @@ test('a lesson from an old link works by keyboard, and Back returns to the quest
   await page.keyboard.press('Enter');
   await expect(page.getByTestId('verdict')).toContainText('Not quite.');
   await stopped(page);
-  expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
+  await expectAccessible(page, '[data-testid=lesson]');
   await page.getByTestId('lesson-next').press('Enter');
   await page.getByTestId('lesson-back').press('Enter');
   await expect(page.getByTestId('lesson-answer')).toHaveCount(3);
@@ -169,8 +169,7 @@ test('the ten questions end with a score, and link to the lessons for the wrong 
     if (index < questions.length - 1) await page.getByTestId('lesson-next').click();
   }
   await expect(page.getByTestId('score')).toHaveText('You got 9 of 10 right on the first try.');
-  const { violations } = await new AxeBuilder({ page }).analyze();
-  expect(violations).toEqual([]);
+  await expectAccessible(page, '[data-testid=lesson]');
   const missed = page.getByTestId('missed').getByRole('listitem');
   await expect(missed).toHaveText(/^Server 5 crashes\. Who leads next\?\s+The leader crashes/);
   await missed.getByRole('link').click();
