@@ -13,6 +13,7 @@ const PAGES = specs(
   'check',
   'chromium',
   'code*',
+  'docs',
   'incident',
   'inspect',
   'lab*',

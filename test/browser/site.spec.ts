@@ -62,7 +62,7 @@ async function startCourse(page: Page): Promise<void> {
   await stopped(page);
 }
 
-/** Opens the manual, a page from its list, and a heading on that page. */
+/** Opens the manual, a page from its list, a heading on that page, and a search result. */
 async function readManual(page: Page): Promise<void> {
   await page.getByTestId('to-docs').click();
   await page.getByRole('navigation', { name: 'Manual' }).getByText('The lab').click();
@@ -71,6 +71,9 @@ async function readManual(page: Page): Promise<void> {
   const name = await link.innerText();
   await link.click();
   await expect(page.getByRole('heading', { name, exact: true })).toBeInViewport();
+  await page.getByRole('searchbox').fill('backup');
+  await page.getByRole('link', { name: 'Backup and restore' }).click();
+  await expect(page.getByRole('heading', { name: 'Backup and restore' })).toBeInViewport();
 }
 
 async function readLog(page: Page): Promise<void> {

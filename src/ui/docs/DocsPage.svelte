@@ -7,20 +7,50 @@
   import Article from './Article.svelte';
   import { parseDocsHash, SECTIONS } from './contents.ts';
   import { PAGES } from './pages.ts';
+  import SearchResults from './SearchResults.svelte';
 
   let hash = $state(location.hash);
+  let query = $state('');
+  let results = $state<{ focusFirst: () => void }>();
 
   const { page: name, heading } = $derived(parseDocsHash(hash));
   const page = $derived(PAGES.get(name));
   const titleOf = (other: string): string => PAGES.get(other)?.title ?? other;
+
+  function closeSearch(): void {
+    query = '';
+  }
+
+  function onhashchange(): void {
+    hash = location.hash;
+    closeSearch();
+  }
+
+  function onkeydown(event: KeyboardEvent): void {
+    if (event.isComposing) return;
+    if (event.key === 'Escape') closeSearch();
+    else if (event.key === 'Enter' || event.key === 'ArrowDown') {
+      event.preventDefault();
+      results?.focusFirst();
+    }
+  }
 </script>
 
-<svelte:window onhashchange={() => (hash = location.hash)} />
+<svelte:window {onhashchange} />
 <svelte:head><title>{page?.title ?? 'Docs'} · Tabkeeper</title></svelte:head>
 
 <AppShell page="docs">
   <div class={['docs', { narrow: pageSize.isNarrow }]}>
     <nav aria-label="Manual">
+      <input
+        type="search"
+        aria-label="Search the manual"
+        placeholder="Search"
+        maxlength="200"
+        bind:value={query}
+        oninput={() => scrollTo(0, 0)}
+        {onkeydown}
+      />
       {#if pageSize.isNarrow}
         <select
           aria-label="Page"
@@ -37,14 +67,21 @@
         {#each SECTIONS as { title, pages } (title)}
           <p>{title}</p>
           {#each pages as other (other)}
-            <a class="pick" href="#docs/{other}" aria-current={other === name ? 'page' : undefined}>
+            <a
+              class="pick"
+              href="#docs/{other}"
+              onclick={closeSearch}
+              aria-current={other === name ? 'page' : undefined}
+            >
               {titleOf(other)}
             </a>
           {/each}
         {/each}
       {/if}
     </nav>
-    {#if page === undefined}
+    {#if query.trim() !== ''}
+      <SearchResults bind:this={results} {query} onchoose={closeSearch} />
+    {:else if page === undefined}
       <EmptyState title="Page not found">The manual has no page called “{name}”.</EmptyState>
     {:else}
       {#await page.load() then content}
@@ -71,6 +108,11 @@
     padding: var(--space-2) var(--space-3) var(--space-6);
     overflow-y: auto;
     border-right: 1px solid var(--border);
+  }
+
+  input {
+    width: 100%;
+    margin-block: var(--space-2);
   }
 
   nav p {

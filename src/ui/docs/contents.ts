@@ -1,24 +1,22 @@
 /** The manual's table of contents, and the addresses of its pages. */
 
 export const SECTIONS = [
-  { title: 'Use', pages: ['guide', 'lab', 'faults', 'after-an-incident', 'troubleshooting'] },
-  { title: 'Teach', pages: ['teaching', 'patroni', 'lessons', 'challenges'] },
+  { title: 'Start here', pages: ['guide', 'sharing', 'troubleshooting'] },
+  { title: 'Learn and teach', pages: ['lab', 'teaching', 'lessons', 'challenges'] },
+  { title: 'Test your code', pages: ['testing-with-tabkeeper', 'simulate', 'faults', 'recipes'] },
   {
-    title: 'Host',
+    title: 'Run a server',
     pages: [
-      'sharing',
-      'security',
       'server',
       'reconfiguration',
       'authentication',
       'tls',
       'monitoring',
+      'after-an-incident',
+      'patroni',
     ],
   },
-  {
-    title: 'Build on it',
-    pages: ['testing-with-tabkeeper', 'simulate', 'recipes', 'api', 'fidelity', 'changelog'],
-  },
+  { title: 'Reference', pages: ['api', 'security', 'fidelity', 'changelog'] },
   {
     title: 'Internals',
     pages: [
