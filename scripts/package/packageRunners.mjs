@@ -1,4 +1,4 @@
-/** Part of the package test: runs the README's `simulate()` example in each test runner. */
+/** Part of the package test: runs the manual's `simulate()` example in each test runner. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, rmSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,9 +11,9 @@ const JEST = 'jest@30';
 
 /** The example has a bug, so its test must fail. So must the second test. The third must pass. */
 function testFile(project, imports, useFakeTimers) {
-  const readme = readFileSync(join(project, 'README.md'), 'utf8');
-  const example = /```js\nimport \{ simulate \}.*\n([^]*?)```/.exec(readme)?.[1];
-  if (example === undefined) throw new Error('README.md has no example of simulate()');
+  const page = readFileSync(join(project, 'docs/simulate.md'), 'utf8');
+  const example = /```js\nimport \{ simulate \}.*\n([^]*?)```/.exec(page)?.[1];
+  if (example === undefined) throw new Error('docs/simulate.md has no example of simulate()');
   return `${imports}
 test('the example', async () => {
 ${example}});

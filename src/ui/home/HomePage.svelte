@@ -65,10 +65,11 @@
     {/if}
     <div class="hero">
       <div class="pitch">
-        <h1>A real ZooKeeper cluster, running in your browser tabs</h1>
+        <h1>A ZooKeeper cluster, running in your browser tabs</h1>
         <p class="lead muted">
-          ZooKeeper keeps shared locks and settings safe when servers fail. Here each tab is a
-          server: close one, watch the others elect a leader, then rewind.
+          ZooKeeper keeps shared locks and settings safe when servers fail. Tabkeeper is an
+          independent implementation in which each tab is a server: close one, watch the others
+          elect a leader, then rewind.
         </p>
         <StartActions {onintent} {onopen} />
       </div>

@@ -29,6 +29,17 @@ test('the table of contents lists every page once', () => {
   expect(SECTIONS.flatMap((section) => section.pages).toSorted()).toEqual([...pages.keys()].sort());
 });
 
+test('the README groups the pages as the app does', () => {
+  const rows = readFileSync('README.md', 'utf8').matchAll(/^\| (.+?) +\| (\[.+)/gm);
+  const groups = Array.from(rows, ([, title, links = '']) => ({
+    title,
+    pages: Array.from(links.matchAll(/\]\((?:docs\/)?(.+?)\.md\)/g), ([, page = '']) =>
+      page.toLowerCase(),
+    ),
+  }));
+  expect(groups).toEqual(SECTIONS);
+});
+
 test('every link between pages leads to a page and a heading that exist', () => {
   const links = [...pages.values()].flatMap((html) =>
     Array.from(html.matchAll(/href="(#[^"]*)"/g), ([, hash = '']) => hash),
