@@ -72,7 +72,6 @@ const client: UserConfig = {
   build: {
     outDir: 'dist/browser',
     emptyOutDir: true,
-    sourcemap: true,
     minify: false,
     lib: { entry: source('platform/browser/client.ts'), formats: ['es'], fileName: 'client' },
     rolldownOptions: { checks: { pluginTimings: false } },

@@ -37,8 +37,9 @@ const nodeBuild = (
       input,
       // Otherwise an entry also exports what other chunks need from it.
       preserveEntrySignatures: 'strict',
+      // The code is not minified, so it needs no source maps. The type declarations have the documentation.
       // Vite would turn every top-level `const` and class into a `var`, which V8 cannot treat as a constant.
-      output: { topLevelVar: false, sourcemapExcludeSources: true, ...output },
+      output: { topLevelVar: false, comments: { jsdoc: false }, ...output },
       checks: { pluginTimings: false },
     },
   },
@@ -59,15 +60,10 @@ const markFromLibrary: Plugin = {
 const modules: UserConfig = {
   publicDir: false,
   plugins: [markFromLibrary, stripRuleSwitches(PROGRAM), noticesFile],
-  build: { ssr: true, outDir: 'dist/node', sourcemap: true },
+  build: { ssr: true, outDir: 'dist/node' },
   environments: {
     ssr: nodeBuild({ tabkeeper: PROGRAM }, { emptyOutDir: true }),
-    library: nodeBuild(
-      { ...LIBRARY, mark: 'src/cli/markCommand.ts' },
-      { emptyOutDir: false },
-      // The type declarations have the documentation.
-      { comments: { jsdoc: false } },
-    ),
+    library: nodeBuild({ ...LIBRARY, mark: 'src/cli/markCommand.ts' }, { emptyOutDir: false }),
   },
   builder: {
     async buildApp(builder) {
