@@ -22,8 +22,6 @@ import type {
   LoggedRecord,
 } from './incident.ts';
 import { type ServerLanes, groupIntoLanes, type LogPart } from './lanes.ts';
-import type { NamedBytes } from '../data/dataFiles.ts';
-import { withoutPadding } from '../data/directoryFiles.ts';
 import type { LogSource } from './logReader.ts';
 import { inferDateShifts } from './missingDates.ts';
 import { findDynamicVersion, type OwnedSupportFile } from './supportFiles.ts';
@@ -35,9 +33,7 @@ import {
   mergeSpans,
 } from './servers.ts';
 import { MINUTE_MS } from './timestamps.ts';
-
-/** Maximum total size of the transaction logs, which are held in memory while they are searched. */
-const MAX_LOG_BYTES = 256 * 1024 ** 2;
+import { TransactionLogs } from './transactionLogs.ts';
 
 /** One entry of `Incident.files`: a whole file, or one server's lines in a shared file. */
 interface FilePart {
@@ -61,16 +57,19 @@ export class IncidentHost implements IncidentAnalyzer {
     let doneBytes = 0;
     let readBytes = 0;
     const parts: FilePart[] = [];
+    const transactionLogs = new TransactionLogs();
     for (const content of contents) {
       const read = await scanFile(content, MAX_READ_BYTES - readBytes, (bytes) => {
         doneBytes += bytes;
         progress(doneBytes, totalBytes);
       });
       readBytes += read.sizeBytes;
-      parts.push(...partsOf(read));
+      const isTransactionLog = read.parsed?.kind === 'data' && read.parsed.isLog;
+      const problem = isTransactionLog ? await transactionLogs.add(content) : read.problem;
+      parts.push(...partsOf({ ...read, problem }));
     }
     this.#parts = withDates(parts);
-    this.#ended = findEndedSessions(await transactionLogs(parts));
+    this.#ended = findEndedSessions(transactionLogs.files);
     return this.correct(NO_CORRECTIONS);
   }
 
@@ -160,24 +159,6 @@ function withoutFalseAllClear(finding: Finding, parts: readonly FilePart[]): Fin
     return { ...finding, outcome: 'cannotTell', summary };
   }
   return finding;
-}
-
-/**
- * Loads the transaction logs without their preallocated padding, up to `MAX_LOG_BYTES` in total.
- */
-async function transactionLogs(parts: readonly FilePart[]): Promise<readonly NamedBytes[]> {
-  const logs: NamedBytes[] = [];
-  let keptBytes = 0;
-  for (const { path, read } of parts) {
-    const { parsed, content, sizeBytes } = read;
-    if (parsed?.kind !== 'data' || !parsed.isLog || content.isGzip || sizeBytes > MAX_LOG_BYTES)
-      continue;
-    const bytes = withoutPadding(new Uint8Array(await content.bytes.arrayBuffer()));
-    keptBytes += bytes.length;
-    if (keptBytes > MAX_LOG_BYTES) break;
-    logs.push({ path, bytes });
-  }
-  return logs;
 }
 
 function partsOf(read: ScannedFile): readonly FilePart[] {

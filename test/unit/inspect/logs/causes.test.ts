@@ -1,5 +1,6 @@
 /** Finds the cause of an incident in the logs of three servers. */
 
+import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { logHeader, writeLogRecord } from '../../../../src/core/storage/txnLogFormat.ts';
 import { sessionId, zxid } from '../../../../src/core/wire/ids.ts';
@@ -258,6 +259,24 @@ test.each([
   expect(gone).toBe(end);
   expect(next).toBeGreaterThanOrEqual(end);
   expect(back).toBeGreaterThan(next);
+
+  const { path, content } = transactionLog(...txns);
+  const packed = { path: `${path}.gz`, content: new Blob([gzipSync(await content.arrayBuffer())]) };
+  const { finding } = await new IncidentHost().read([...logs, packed], () => {});
+  expect(finding.causes, 'from a gzipped log').toEqual(incident.finding.causes);
+});
+
+const MEBIBYTE = new Blob([new Uint8Array(1024 ** 2)]);
+
+test.each([
+  ['log.1', [logHeader(), ...Array.from({ length: 256 }, () => MEBIBYTE)], 'exceed 256 MiB'],
+  ['log.1.gz', [gzipSync(logHeader()).subarray(0, -4)], 'cut short'],
+  ['log.1 (copy)', [logHeader()], 'must be named'],
+])('a transaction log that cannot be read is reported: %s', async (path, parts, problem) => {
+  const logs = START.map((start, at) => file(`zk${at + 1}.log`, serverLog(at + 1, start)));
+  const data = { path, content: new Blob(parts) };
+  const { files } = await new IncidentHost().read([...logs, data], () => {});
+  expect(files.at(-1)?.problem).toContain(problem);
 });
 
 test('a lock that its client releases has only one owner', async () => {
