@@ -187,6 +187,11 @@ function joiners(situation: Leading, { scene, disabledRule }: Moment): Remark | 
   const names = serverListTitle(sidsOf(about));
   const isOne = about.length === 1;
   const hasStarted = first.health === 'starting' || first.history.cause?.kind === 'started';
+  const { cause } = first.history;
+  const looking =
+    cause?.kind === 'leaderLost' && Number(cause.leader) === situation.leader.sid
+      ? `Server ${first.sid} had lost contact with it.`
+      : `Server ${first.sid} was looking for a leader.`;
   const catchingUp = isOne ? `${names} is catching up.` : `${names} are catching up.`;
   const notYet = isOne ? `${names} does not follow it yet.` : `${names} do not follow it yet.`;
   return {
@@ -196,7 +201,7 @@ function joiners(situation: Leading, { scene, disabledRule }: Moment): Remark | 
         ? `Server ${first.sid} found it and asked to catch up.`
         : hasStarted
           ? `Server ${first.sid} has started.`
-          : `Server ${first.sid} had lost contact with it.`,
+          : looking,
     why: 'A server that finds a working leader joins it, and the leader stays. The leader sends the transactions it is missing (DIFF), has it drop uncommitted ones (TRUNC), or sends a snapshot (SNAP).',
     about,
   };

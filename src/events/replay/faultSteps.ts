@@ -85,9 +85,13 @@ function describeOutage(
     const detail = 'A server that resumes does not know what it has missed.';
     return { title, detail, sids, evidence: NOTES.silence };
   }
+  // A tab that opened later lacks the leader's own events, but its followers name it.
+  const leads = (sid: number): boolean =>
+    server(sid).state === null
+      ? all.map(server).some(({ leader, absence: away }) => leader === sid && away === null)
+      : server(sid).state === 'LEADING';
   const leaders = all.filter(
-    (sid) =>
-      server(sid).state === 'LEADING' && (sids.includes(sid) || server(sid).absence === null),
+    (sid) => leads(sid) && (sids.includes(sid) || server(sid).absence === null),
   );
   const wasLeader = sids.length === 1 && leaders.join() === sids.join();
   if (!closesConnections(absence)) {

@@ -202,6 +202,18 @@ describe('where only a part of the cluster is visible', () => {
     return textOf(describeCluster({ ...momentAt(timeline, Infinity, scene), faults }, false));
   }
 
+  it('a looking server whose events have not arrived is not said to have lost contact', () => {
+    const timeline = new Timeline({ self: 1, membership: Membership.ofCount(3) });
+    const others = election.filter((record) => record.sid !== sid(2));
+    timeline.add({
+      sid: sid(1),
+      records: [...others, seat(2, { state: 'LOOKING' })],
+      missedCount: 0,
+    });
+    const { summary } = describeCluster(momentAt(timeline, Infinity, 'room'), false);
+    expect(summary?.detail).toBe('Server 2 was looking for a leader.');
+  });
+
   it('nothing is claimed before the first event', () => {
     expect(headlineOf('room', [])).toBe('Nothing has happened yet.');
   });

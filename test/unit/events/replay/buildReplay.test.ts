@@ -86,6 +86,16 @@ describe('in real tabs', () => {
     expect(noteOf(4)).toMatch('Server 2 then waited 200 ms');
   });
 
+  it('a leader’s reloaded tab, which has lost its own events, knows from its followers that it led', () => {
+    const reloaded = deliver(readTabFilm('reopened'));
+    const causes = findElectionSpans(reloaded.explained).map(
+      (_, at) => texts(election(reloaded, at))[0],
+    );
+    expect(causes.filter((text) => text?.startsWith('Server 2 closes'))).toEqual([
+      'Server 2 closes. It was the leader, and nothing can be written without one.',
+    ]);
+  });
+
   it('a reopened tab drops its own connection and gets a DIFF, and a new one gets a snapshot', () => {
     expect(kinds(join(tabs, 1))).toBe('vote dropped found epoch sync joined');
     expect(texts(join(tabs, 1))).toContain(
