@@ -545,7 +545,7 @@ export class ZooKeeper {
     write: (writer: JuteWriter) => void,
     settle: (reply: Reply) => T,
   ): Promise<T> {
-    return new Promise((resolve, reject) => {
+    return new Promise<T>((resolve, reject) => {
       const done = (reply: Reply): void => {
         this.#pendingCount--;
         try {
@@ -558,7 +558,7 @@ export class ZooKeeper {
       };
       this.#cnxn.submit({ type, path, write, done });
       this.#pendingCount++;
-    });
+    }).catch(throwWithCallers);
   }
 
   #readRequest(path: string, watch: Watch): { path: string; watch: boolean } {
@@ -588,6 +588,16 @@ function wantsWatch(watch: Watch | null): watch is true | Watcher {
   if (watch === false || watch === null) return false;
   if (watch === true || typeof watch === 'function') return true;
   throw badArgument('watch', 'a boolean or a function', watch);
+}
+
+/**
+ * A reply's error has the stack of the socket's callback. Here, V8 knows which functions await the request, which is much
+ * cheaper than recording a stack for every request.
+ */
+function throwWithCallers(error: unknown): never {
+  const engine = Error as { captureStackTrace?: (error: Error) => void };
+  if (error instanceof KeeperError) engine.captureStackTrace?.(error);
+  throw error;
 }
 
 function bodyOf(reply: Reply, path: string | null): JuteReader {
