@@ -19,8 +19,9 @@ const BEFORE_IDLE_MS = 8_000;
 const IDLE_MS = 10_000;
 const WRITE_COUNT = 300;
 const THROUGHPUT = { outstanding: 100, forMs: 3_000 };
-const MEMORY_LOAD = { outstanding: 10, forMs: 20_000 };
-const MEMORY_SAMPLE_COUNT = 13;
+const MEMORY_LOAD = { outstanding: 10, forMs: 30_000 };
+/** Long enough for the timeline to fill on a slow machine, where a page asks for fewer events. */
+const MEMORY_SAMPLE_COUNT = 24;
 
 const newRoomUrl = (appUrl, tabCount) => appUrl + newRoomFragment(Math.min(tabCount, MAX_VOTERS));
 

@@ -68,7 +68,7 @@
   });
 
   const timeOf = ({ record }: Explanation): string =>
-    cluster.scene === 'lab' ? virtualTimeText(record.timeMs) : preciseTimeOfDay(record.wallTimeMs);
+    cluster.timeline.isLab ? virtualTimeText(record.timeMs) : preciseTimeOfDay(record.wallTimeMs);
 
   function jumpTo(reason: Explanation): void {
     const entry = cluster.timeline.explained.findLast(({ why }) => why === reason);

@@ -144,7 +144,7 @@
           <button class="link" onclick={() => sequence.showAll()}>Show all</button>
         {/if}
       </span>
-      {#if cluster.scene === 'room'}
+      {#if cluster.playhead.hasPresent}
         <label class="check" title="Also report the messages of each write, and pings">
           <input
             type="checkbox"

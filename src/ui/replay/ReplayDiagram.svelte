@@ -142,7 +142,8 @@
             {box}
             servers={step.servers}
             voters={replay.voters}
-            isSelf={player.cluster.scene === 'room' && server.sid === player.cluster.timeline.self}
+            isSelf={player.cluster.playhead.hasPresent &&
+              server.sid === player.cluster.timeline.self}
             isActing={step.sids.includes(server.sid)}
             isCompact={layout.isCompact}
           />

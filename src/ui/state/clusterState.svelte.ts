@@ -10,7 +10,7 @@ import type { Explanation } from '../../events/reasons.ts';
 import type { MessageRow, TimelineRow } from '../../events/rows.ts';
 import { serverViews, type ServerView } from '../../events/serverViews.ts';
 import { ignoresMajority } from '../../events/situation.ts';
-import { type Batch, Timeline } from '../../events/timeline.ts';
+import { type Batch, Timeline, type TimelineOptions } from '../../events/timeline.ts';
 import type { TxnLogs } from '../../events/txnLogs.ts';
 import type { ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
 import type { Zxid } from '../../core/wire/ids.ts';
@@ -56,6 +56,8 @@ const MISSED_MS = 1_000;
 const HIDDEN_INTERVAL_MS = 1_000;
 /** The largest room in which each server sends events at the frame budget's full rate. */
 const FULL_RATE_SERVER_COUNT = 3;
+/** A room keeps fewer rows than a recording: every tab has a copy, and evicting rows blocks the thread that carries its peer links. */
+const LIVE_CAPACITY_COUNT = 20_000;
 const EVERY_MESSAGE: readonly ProbeTopic[] = ['packet', 'txn'];
 const DETAILS: readonly ProbeTopic[] = ['txn', 'request'];
 
@@ -104,11 +106,14 @@ export class ClusterState {
     return ignoresMajority(this.timeline) ? null : nextVoters;
   });
   readonly servers: readonly ServerView[] = $derived.by(() =>
-    serverViews(this.picture, this.timeline).map((server) =>
-      server.isSelf && this.playhead.isLive && this.#ownState !== undefined
+    serverViews(this.picture, this.timeline).map((server) => {
+      if (!server.isSelf) return server;
+      // The tab that recorded a film is not the one that plays it.
+      if (!this.playhead.hasPresent) return { ...server, isSelf: false };
+      return this.playhead.isLive && this.#ownState !== undefined
         ? { ...server, state: this.#ownState }
-        : server,
-    ),
+        : server;
+    }),
   );
   readonly txnLogs: TxnLogs = $derived.by(() => this.#at((atMs) => this.timeline.logsAt(atMs)));
   /** The explanations up to the shown moment, in order of time. Includes details if these are switched on. */
@@ -118,6 +123,7 @@ export class ClusterState {
     ),
   );
 
+  readonly #timelineOptions: TimelineOptions;
   readonly #nowMs: () => number;
   #source: EventSource | null = null;
   #isVisible = true;
@@ -139,7 +145,9 @@ export class ClusterState {
     endMs?: () => number,
     isLab = endMs !== undefined,
   ) {
-    this.timeline = new Timeline({ self, membership, isLab });
+    const capacity = endMs === undefined ? { capacityCount: LIVE_CAPACITY_COUNT } : {};
+    this.#timelineOptions = { self, membership, isLab, ...capacity };
+    this.timeline = new Timeline(this.#timelineOptions);
     this.playhead = new Playhead(() => this.timeline, endMs === undefined ? {} : { endMs });
     this.#nowMs = nowMs;
   }
@@ -154,21 +162,21 @@ export class ClusterState {
 
   /** Removes all events. */
   clear(): void {
-    const { self, initialMembership: membership, isLab } = this.timeline;
-    this.timeline = new Timeline({ self, membership, isLab });
+    this.timeline = new Timeline(this.#timelineOptions);
     this.replays.request = null;
     this.selectedRow = null;
     this.version++;
   }
 
   get scene(): Scene {
-    if (this.playhead.hasPresent) return 'room';
+    // Of the recordings, only a film of tabs has a server of its own.
+    if (this.playhead.hasPresent || this.timeline.self !== 0) return 'room';
     return this.timeline.isLab ? 'lab' : 'logs';
   }
 
   /** Whether the shown moment is before this tab joined the room, so that only a part of the state is known. */
   get isBeforeJoining(): boolean {
-    if (this.playhead.isLive || this.scene !== 'room') return false;
+    if (this.playhead.isLive || !this.playhead.hasPresent) return false;
     return this.playhead.atMs < (findJoinMs(this.timeline) ?? -Infinity);
   }
 
@@ -213,7 +221,7 @@ export class ClusterState {
     // Each missing message is two missing events.
     if (this.everyMessage) this.#unreportedCount += Math.ceil(batch.missedCount / 2);
     this.#drawSoon(
-      this.scene === 'room' && batch.records.length > 0 && batch.records.every(isPing),
+      this.playhead.hasPresent && batch.records.length > 0 && batch.records.every(isPing),
     );
   }
 

@@ -1,7 +1,7 @@
 /** A page with only the sequence view, fed any number of generated messages without servers. */
 
 import { mount } from 'svelte';
-import type { Batch } from '../../../src/events/timeline.ts';
+import { type Batch, Timeline } from '../../../src/events/timeline.ts';
 import { Membership } from '../../../src/events/membership.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import MessagesPanel from '../../../src/ui/messages/MessagesPanel.svelte';
@@ -37,7 +37,10 @@ function* batches(count: number): Generator<Batch> {
 
 /** Returns how long it took to ingest the messages, in milliseconds. */
 export async function showSequence(messageCount: number): Promise<number> {
-  const cluster = new ClusterState(1, Membership.ofCount(SERVER_COUNT), () => 0);
+  const membership = Membership.ofCount(SERVER_COUNT);
+  const cluster = new ClusterState(1, membership, () => 0);
+  // As large as a recording's.
+  cluster.timeline = new Timeline({ self: 1, membership });
   let tookMs = 0;
   const heard = new Promise<void>((resolve) => {
     const listen = (listener: (batch: Batch) => void): (() => void) => {
