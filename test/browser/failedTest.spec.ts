@@ -13,13 +13,15 @@ import { expect, test } from './harness/servers.ts';
 const RESULTS = 'test-results/failing';
 
 /** Runs the tests in that file, which all fail, and returns their films. */
-async function filmsOf(file: string, failedCount: number): Promise<readonly string[]> {
+async function filmsOf(file: string, failedCount: number, output = ''): Promise<readonly string[]> {
   const config = 'test/browser/failing/playwright.config.ts';
   const run = promisify(execFile)(
     ...resolveCommand('playwright', ['test', file, '--config', config]),
   );
   await expect(run).rejects.toMatchObject({
-    stdout: expect.stringMatching(`server \\d: \\w+, epoch \\d+, zxid 0x[^]*${failedCount} failed`),
+    stdout: expect.stringMatching(
+      `server \\d: \\w+, epoch \\d+, zxid 0x[^]*${output}[^]*tabkeeper show \\S+what-happened.film.gz[^]*${failedCount} failed`,
+    ),
   });
   const found = await readdir(RESULTS, { recursive: true });
   return found
@@ -31,14 +33,18 @@ test('a test that times out saves a film of its steps, which the inspector plays
   page,
   appUrl,
 }) => {
-  const [film = 'no film'] = await filmsOf('lostQuorum', 1);
+  const [film = 'no film'] = await filmsOf('lostQuorum', 1, 'No leader has a quorum');
 
   await page.goto(new URL('inspect', appUrl).href);
   await page.getByTestId('inspect-files').setInputFiles(film);
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('one of three is a quorum');
   const sentence = page.getByTestId('why-now');
   await expect(sentence).toContainText('The test failed');
-  await expect(page.locator('[data-testid=member][data-presence=closed]')).toHaveCount(2);
+  await expect(page.locator('[data-testid=member][data-presence=closed]')).toHaveText([
+    /Closed/,
+    /Closed/,
+  ]);
+  await expect(page.getByText('this tab', { exact: true })).toHaveCount(0);
   await page.getByTestId('previous-decision').click();
   await expect(sentence).not.toContainText('The test failed');
 });

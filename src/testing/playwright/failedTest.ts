@@ -1,8 +1,9 @@
 /** Attaches a film of each room to a failed test, with the test's steps and errors as notes. */
 
 import { writeFile } from 'node:fs/promises';
+import { relative } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { promisify } from 'node:util';
+import { promisify, stripVTControlCharacters } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { Page, TestInfo } from '@playwright/test';
 import { formatFilmNote } from '../../events/film/film.ts';
@@ -35,6 +36,7 @@ export async function attachFilms(
     const path = testInfo.outputPath(name);
     await writeFile(path, await compress([film, ...notes].join('\n')));
     await testInfo.attach(name, { path, contentType: 'application/gzip' });
+    process.stdout.write(`To watch it: npx --no-install tabkeeper show ${relative('.', path)}\n`);
   }
 }
 
@@ -61,6 +63,6 @@ async function fetchFilm(tabs: readonly Page[], title: string): Promise<string |
   return Promise.race([film, setTimeout(FILM_TIMEOUT_MS, null, { ref: false })]);
 }
 
-/** The message's first line, without ANSI colour codes. */
+/** The message's first line, without ANSI colour codes. The other lines can contain znode data. */
 const firstLine = (message: string): string =>
-  message.replace(/\u001B\[[\d;]*m/g, '').split('\n', 1)[0] ?? '';
+  stripVTControlCharacters(message).split('\n', 1)[0] ?? '';

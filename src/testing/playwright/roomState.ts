@@ -147,5 +147,7 @@ export function describeRoom(room: RoomState): string {
   ].sort((one, other) => one.localeCompare(other, 'en', { numeric: true }));
   const list = (lines: readonly string[]): string =>
     lines.map((line) => `\n  ${line}`).join('') || ' none';
-  return `Servers:${list(servers)}\nFaults in force:${list(room.faults.map(describeFault))}`;
+  const lacksQuorum = room.tabs.length > 0 && isComplete(room) && findQuorum(room) === null;
+  const verdict = lacksQuorum ? 'No leader has a quorum, so writes cannot succeed.\n' : '';
+  return `Servers:${list(servers)}\n${verdict}Faults in force:${list(room.faults.map(describeFault))}`;
 }
