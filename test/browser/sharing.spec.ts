@@ -64,9 +64,13 @@ test(
     const guest = await openTab(context, link);
     await guest.getByRole('treeitem', { name: 'talk' }).click();
     await expect(guest.getByTestId('data')).toHaveValue('prepared');
-    await guest.getByTestId('data').fill('defaced');
-    await press(guest, 'Save');
-    await expect(guest.getByTestId('problem')).toContainText('Viewers cannot edit');
+    await expect(guest.getByTestId('tree-view')).toContainText('Viewers cannot edit');
+    await expect(guest.getByTestId('data')).not.toBeEditable();
+    await expect(guest.getByTestId('create')).toBeDisabled();
+    const overwrite = guest.evaluate(() =>
+      globalThis.tabkeeper?.client.setData('/talk', 'defaced'),
+    );
+    await expect(overwrite).rejects.toThrow('viewers cannot edit');
     expect(await read(page, '/talk')).toBe('prepared');
   },
 );
@@ -91,6 +95,26 @@ test('after all tabs have closed, the speaker’s observer can write and a viewe
   await press(speaker, 'Invite');
   await speaker.getByLabel('Viewers cannot edit').uncheck();
   expect(await write(guest, '/guest', '')).toBe('/guest');
+  await expect(guest.getByTestId('create')).toBeEnabled();
+});
+
+test('a viewer is told to wait while the speaker has no quorum, and then continues', async ({
+  page,
+  context,
+  urls,
+}) => {
+  await openInvite(page, urls.local);
+  const ownLink = page.url();
+  const guest = await openTab(context, await share(page));
+  await serving(guest);
+  await closeTab(page);
+  await expect(guest.getByTestId('missing-servers')).toContainText('resumes by itself');
+  await expect(guest.getByTestId('continue-in-new-room')).toBeHidden();
+  await guest.getByRole('button', { name: 'Gone for good?' }).click();
+  await expect(guest.getByTestId('continue-in-new-room')).toBeVisible();
+  await openTab(context, ownLink);
+  await serving(guest);
+  expect(await read(guest, '/talk')).toBe('prepared');
 });
 
 test('a public address that does not reach this server gets an explanation instead of a QR code', async ({

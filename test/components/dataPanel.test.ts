@@ -53,6 +53,7 @@ async function showTree(isServing = true) {
     members: [],
     sessions,
     isServing,
+    hasStoredData: false,
     onhistory,
   });
   host.style.cssText = 'display: flex; flex-direction: column; height: 36rem';
@@ -71,7 +72,9 @@ async function chooseInMenu(testId: string): Promise<void> {
 
 test('the tab says “No data yet” before the first quorum, and marks the data as stale after losing it', async () => {
   const { client, change, renewSession } = await showTree(false);
-  await expect.element(page.getByTestId('no-data')).toBeVisible();
+  await expect.element(page.getByTestId('no-data')).toHaveTextContent('No data yet');
+  change({ hasStoredData: true });
+  await expect.element(page.getByTestId('no-data')).toHaveTextContent('The data is on disk');
   change({ isServing: true });
   await expect.element(znode('app')).toHaveTextContent('data');
   await expect.element(page.getByTestId('no-data')).not.toBeInTheDocument();

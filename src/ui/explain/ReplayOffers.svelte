@@ -38,7 +38,8 @@
     z-index: 2;
     display: grid;
     flex: none;
-    gap: 0.3125rem;
+    grid-auto-rows: max-content;
+    gap: 0.125rem;
     align-content: start;
     height: 0;
     margin-top: -0.1875rem;
@@ -50,6 +51,7 @@
 
   button.link {
     font-size: var(--text-sm);
+    line-height: 1.1;
   }
 
   .election,
@@ -72,6 +74,10 @@
       font-size: var(--text-sm);
       line-height: 1.2;
       white-space: normal;
+    }
+
+    button:not(.election) {
+      width: 6.5rem;
     }
 
     button :global(svg),

@@ -16,7 +16,10 @@
 
   let isCopying = $state(false);
   let error: string | null = $state(null);
+  let hasAskedToLeave = $state(false);
 
+  /** A speaker often loses the quorum on purpose, so viewers are not urged to leave. */
+  const isWaiting = $derived(room.server.right === 'watch' && !hasAskedToLeave);
   const hasData = $derived(room.status.zxid > 0n || room.server.storedSids.length > 1);
 
   async function copy(): Promise<void> {
@@ -31,25 +34,37 @@
   }
 </script>
 
-<Notice tone="danger" data-testid="missing-servers">
-  {#if room.roomServerProblem !== null && signallingUrl !== null}
-    This tab needs the room server to reach the other browsers, but {room.roomServerProblem}. Start
-    it again or check the network, and the room resumes by itself.
-  {:else}
-    {text}
-  {/if}
-  {#if error !== null}
-    <strong>{error}</strong>
-  {:else if hasData}
-    If the others are gone for good, continue with this browser’s copy. The latest writes may be
-    missing from it.
-  {/if}
-  {#snippet actions()}
-    {#if hasData}
-      <button class="small" disabled={isCopying} onclick={copy} data-testid="continue-in-new-room">
-        Continue in a new room with this data
-      </button>
+{#if isWaiting}
+  <Notice data-testid="missing-servers">
+    The room resumes by itself when this tab can reach enough of its servers again.
+    <button class="link" onclick={() => (hasAskedToLeave = true)}>Gone for good?</button>
+  </Notice>
+{:else}
+  <Notice tone="danger" data-testid="missing-servers">
+    {#if room.roomServerProblem !== null && signallingUrl !== null}
+      This tab needs the room server to reach the other browsers, but {room.roomServerProblem}.
+      Start it again or check the network, and the room resumes by itself.
+    {:else}
+      {text}
     {/if}
-    <a class="button small" href={FRONT_URL + NEW_ROOM_HASH}>Open a new room</a>
-  {/snippet}
-</Notice>
+    {#if error !== null}
+      <strong>{error}</strong>
+    {:else if hasData}
+      If the others are gone for good, continue with this browser’s copy. The latest writes may be
+      missing from it.
+    {/if}
+    {#snippet actions()}
+      {#if hasData}
+        <button
+          class="small"
+          disabled={isCopying}
+          onclick={copy}
+          data-testid="continue-in-new-room"
+        >
+          Continue in a new room with this data
+        </button>
+      {/if}
+      <a class="button small" href={FRONT_URL + NEW_ROOM_HASH}>Open a new room</a>
+    {/snippet}
+  </Notice>
+{/if}

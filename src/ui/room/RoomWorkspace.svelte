@@ -163,6 +163,8 @@
     {sessions}
     isServing={room.health.kind === 'serving'}
     isServerReadOnly={room.status.readOnly === true}
+    mayEdit={server.right !== 'watch' || !room.viewersCannotEdit}
+    hasStoredData={room.status.zxid > 0n}
     highlightedPaths={cluster.highlight.paths}
     onhistory={(path) => (history = { path })}
   />

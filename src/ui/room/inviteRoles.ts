@@ -45,7 +45,7 @@ export function listInviteRoles(url: string, viewersCannotEdit: boolean): readon
     label: 'Watch only',
     description: viewersCannotEdit
       ? 'Sees the cluster and the data.'
-      : 'Sees the cluster, and can still edit the data.',
+      : 'Has no vote, but can still edit until the host forbids it.',
     url: invitationUrl(url, toObserverLink),
   };
   const audience: InviteRole = {

@@ -15,6 +15,7 @@ export class RoomState {
   faults: readonly RoomFault[] = $state.raw([]);
   /** Servers with another copy of the room's data are present. */
   seesOtherHistory: boolean;
+  viewersCannotEdit: boolean;
   isRoomServerNoticeDismissed = $state(false);
   isObserverNoticeDismissed = $state(false);
   /** The user has asked for audience polls in the Invite dialog. */
@@ -43,6 +44,7 @@ export class RoomState {
     this.status = $state.raw(server.status());
     this.members = $state.raw(server.members());
     this.seesOtherHistory = $state(server.seesOtherHistory);
+    this.viewersCannotEdit = $state(server.roomControl.viewersCannotEdit);
     this.roomServerProblem = $state(server.roomServerProblem);
   }
 
@@ -51,7 +53,8 @@ export class RoomState {
     return this.server.onChange(() => {
       this.seesOtherHistory = this.server.seesOtherHistory;
       this.roomServerProblem = this.server.roomServerProblem;
-      const { faults } = this.server.roomControl;
+      const { faults, viewersCannotEdit } = this.server.roomControl;
+      this.viewersCannotEdit = viewersCannotEdit;
       if (faults.length > 0 || this.faults.length > 0) this.faults = faults;
       this.#scheduleUpdate();
     });

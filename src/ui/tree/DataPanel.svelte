@@ -41,6 +41,9 @@
     isServing: boolean;
     /** The server has no leader, but answers reads. */
     isServerReadOnly?: boolean;
+    /** False if the room refuses this tab's writes. */
+    mayEdit?: boolean;
+    hasStoredData?: boolean;
     highlightedPaths?: readonly string[] | undefined;
     onhistory: (path: string) => void;
   }
@@ -54,6 +57,8 @@
     sessions,
     isServing,
     isServerReadOnly = false,
+    mayEdit = true,
+    hasStoredData = false,
     highlightedPaths,
     onhistory,
   }: Props = $props();
@@ -79,6 +84,7 @@
   let dialog: DialogName | null = $state(null);
   let hasServed = $state(false);
   let treeList: TreeList | undefined = $state();
+  const canWrite = $derived(isServing && mayEdit);
   const canRead = $derived(isServing || isServerReadOnly);
   $effect(() => {
     if (canRead) hasServed = true;
@@ -100,13 +106,13 @@
     void tree.reveal(path);
   }
 
-  const isReadOnly = $derived(!isServing || tree.znode?.isDeleted === true);
+  const isReadOnly = $derived(!canWrite || tree.znode?.isDeleted === true);
   const items: readonly MenuItem[] = $derived([
     {
       label: 'Undo',
       description: tree.undo?.description,
       icon: Undo2,
-      isDisabled: !isServing || tree.undo === null,
+      isDisabled: !canWrite || tree.undo === null,
       onselect: onundo,
     },
     'separator',
@@ -147,7 +153,7 @@
 </script>
 
 {#if !hasServed}
-  <EmptyState title="No data yet" testid="no-data">
+  <EmptyState title={hasStoredData ? 'The data is on disk' : 'No data yet'} testid="no-data">
     ZooKeeper serves reads and writes only while a majority of its servers is up.
   </EmptyState>
 {/if}
@@ -174,7 +180,7 @@
           data-testid="search"
         />
       </form>
-      <button disabled={!isServing} onclick={() => open('create')} data-testid="create">
+      <button disabled={!canWrite} onclick={() => open('create')} data-testid="create">
         <Plus />Create a node
       </button>
       <Menu label="More actions" {items} testid="data-menu" />
@@ -187,6 +193,8 @@
       </div>
     {:else if hasServed && !isServing}
       <StaleNotice />
+    {:else if !mayEdit}
+      <p class="notice-row muted small">Viewers cannot edit in this room.</p>
     {/if}
     <SearchResults {search} onchoose={(path) => void tree.reveal(path)} />
     <TreeList bind:this={treeList} {tree} label="Data tree" {highlightedPaths} />
@@ -205,7 +213,7 @@
     {tree}
     {members}
     {sessions}
-    {isServing}
+    {canWrite}
     {canRead}
     {onhistory}
     ondelete={() => open('delete')}

@@ -21,7 +21,7 @@
     tree: TreeState;
     members: readonly Member[];
     sessions: SessionSource;
-    isServing: boolean;
+    canWrite: boolean;
     /** Also true while the server is read-only. */
     canRead: boolean;
     onhistory: (path: string) => void;
@@ -29,7 +29,7 @@
     onacl: () => void;
   }
 
-  const { tree, members, sessions, isServing, canRead, onhistory, ondelete, onacl }: Props =
+  const { tree, members, sessions, canWrite, canRead, onhistory, ondelete, onacl }: Props =
     $props();
 
   let pane: HTMLElement;
@@ -40,7 +40,7 @@
   const znode = $derived(tree.znode);
   const path = $derived(tree.shownPath);
   const owner = $derived(znode?.stat.ephemeralOwner ?? 0n);
-  const isReadOnly = $derived(!isServing || znode?.isDeleted === true);
+  const isReadOnly = $derived(!canWrite || znode?.isDeleted === true);
   const isReadable = $derived(canRead && znode?.isDeleted !== true);
   const watchesData = $derived(tree.watches.has('data', path));
   const watchesChildren = $derived(tree.watches.has('children', path));
@@ -106,7 +106,7 @@
     {:else}
       <DataEditor
         {znode}
-        disabled={!isServing}
+        disabled={!canWrite}
         onsave={(data) => tree.save(data)}
         {heading}
         {actions}
