@@ -269,9 +269,13 @@ test.each([
 const MEBIBYTE = new Blob([new Uint8Array(1024 ** 2)]);
 
 test.each([
-  ['log.1', [logHeader(), ...Array.from({ length: 256 }, () => MEBIBYTE)], 'exceed 256 MiB'],
+  [
+    'log.1',
+    [logHeader().slice(), ...Array.from({ length: 256 }, () => MEBIBYTE)],
+    'exceed 256 MiB',
+  ],
   ['log.1.gz', [gzipSync(logHeader()).subarray(0, -4)], 'cut short'],
-  ['log.1 (copy)', [logHeader()], 'must be named'],
+  ['log.1 (copy)', [logHeader().slice()], 'must be named'],
 ])('a transaction log that cannot be read is reported: %s', async (path, parts, problem) => {
   const logs = START.map((start, at) => file(`zk${at + 1}.log`, serverLog(at + 1, start)));
   const data = { path, content: new Blob(parts) };
