@@ -26,8 +26,10 @@ async function save(page, name) {
     document.activeElement?.blur();
     await document.fonts.ready;
   });
-  const path = `docs/images/${name}.png`;
-  await page.screenshot({ ...SCREENSHOT_OPTIONS, path, animations: 'disabled' });
+  // WebP keeps the package small, but not every chat app shows it.
+  const format = name.startsWith('preview-') ? { type: 'png' } : { type: 'webp', quality: 80 };
+  const path = `docs/images/${name}.${format.type}`;
+  await page.screenshot({ ...SCREENSHOT_OPTIONS, ...format, path, animations: 'disabled' });
   console.log(path);
 }
 
@@ -105,7 +107,7 @@ export async function capturePreviews(context) {
   await showIncident(page);
   await save(page, 'preview-inspect');
   // The build still has the picture from before this run.
-  await page.route('**/room-*.png', (route) => route.fulfill({ path: 'docs/images/room.png' }));
+  await page.route('**/room-*.webp', (route) => route.fulfill({ path: 'docs/images/room.webp' }));
   await page.goto('/docs');
   await page.getByRole('article').getByRole('heading').first().waitFor();
   await save(page, 'preview-docs');
