@@ -62,18 +62,18 @@ async function startCourse(page: Page): Promise<void> {
   await stopped(page);
 }
 
-/** Opens the manual, a page from its list, a heading on that page, and a search result. */
+/** Opens the manual, a search result, a page from its list, and a heading on that page. */
 async function readManual(page: Page): Promise<void> {
   await page.getByTestId('to-docs').click();
+  await page.getByRole('searchbox').fill('backup');
+  await page.getByRole('link', { name: 'Backup and restore' }).click();
+  await expect(page.getByRole('heading', { name: 'Backup and restore' })).toBeInViewport();
   await page.getByRole('navigation', { name: 'Manual' }).getByText('The lab').click();
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('The lab');
   const link = page.getByRole('navigation', { name: 'On this page' }).getByRole('link').last();
   const name = await link.innerText();
   await link.click();
   await expect(page.getByRole('heading', { name, exact: true })).toBeInViewport();
-  await page.getByRole('searchbox').fill('backup');
-  await page.getByRole('link', { name: 'Backup and restore' }).click();
-  await expect(page.getByRole('heading', { name: 'Backup and restore' })).toBeInViewport();
 }
 
 async function readLog(page: Page): Promise<void> {
