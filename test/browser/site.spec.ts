@@ -54,6 +54,8 @@ async function crashTheLeader(page: Page): Promise<void> {
 
 async function openLab(page: Page): Promise<void> {
   await page.getByTestId('to-lab').click();
+  // The front page has a leader too.
+  await expect(page.getByTestId('what-if')).toBeVisible();
   await expect(page.locator('[data-testid=member][data-state=LEADING]')).toHaveCount(1);
 }
 
