@@ -72,6 +72,7 @@ const client: UserConfig = {
   build: {
     outDir: 'dist/browser',
     emptyOutDir: true,
+    sourcemap: 'hidden',
     minify: false,
     lib: { entry: source('platform/browser/client.ts'), formats: ['es'], fileName: 'client' },
     rolldownOptions: { checks: { pluginTimings: false } },

@@ -37,9 +37,14 @@ const nodeBuild = (
       input,
       // Otherwise an entry also exports what other chunks need from it.
       preserveEntrySignatures: 'strict',
-      // The code is not minified, so it needs no source maps. The type declarations have the documentation.
+      // The type declarations have the documentation.
       // Vite would turn every top-level `const` and class into a `var`, which V8 cannot treat as a constant.
-      output: { topLevelVar: false, comments: { jsdoc: false }, ...output },
+      output: {
+        topLevelVar: false,
+        sourcemapExcludeSources: true,
+        comments: { jsdoc: false },
+        ...output,
+      },
       checks: { pluginTimings: false },
     },
   },
@@ -60,7 +65,8 @@ const markFromLibrary: Plugin = {
 const modules: UserConfig = {
   publicDir: false,
   plugins: [markFromLibrary, stripRuleSwitches(PROGRAM), noticesFile],
-  build: { ssr: true, outDir: 'dist/node' },
+  // The package test reads the source maps. They are not shipped, since the code is not minified.
+  build: { ssr: true, outDir: 'dist/node', sourcemap: 'hidden' },
   environments: {
     ssr: nodeBuild({ tabkeeper: PROGRAM }, { emptyOutDir: true }),
     library: nodeBuild({ ...LIBRARY, mark: 'src/cli/markCommand.ts' }, { emptyOutDir: false }),

@@ -175,7 +175,8 @@ function clientIsSmall(entry, forbidden) {
   const files = [...importedFiles(join(installed, entry))];
   const bytes = files.reduce((sum, file) => sum + readFileSync(file).length, 0);
   const sources = files
-    .map((file) => `${file}.map`)
+    // The source maps stay in the project.
+    .map((file) => join(project, `${file.slice(installed.length)}.map`))
     .filter((file) => existsSync(file))
     .flatMap((file) => json(file).sources);
   const unwanted = sources.find((source) => forbidden.test(source));
@@ -379,7 +380,7 @@ const PACKAGE_STEPS = [
     () => checkDocumentedTypes(installed, join(project, 'docs/api.md')),
   ],
   ['the exports are exactly the typed ones', () => checkExactExports(installed)],
-  ['third-party notices', () => checkNotices(installed)],
+  ['third-party notices', () => checkNotices(installed, project)],
   ['publint and attw', lintPackage],
   ['the client entry points load no server code', clientsAreSmall],
   ['every command', () => checkCommands(new InstalledProgram(scratch))],

@@ -8,6 +8,7 @@ const IN_APP = [
   'simple-peer',
   '@codemirror/view',
   'idb-keyval',
+  'minisearch',
   'sucrase',
   '@fontsource-variable/inter',
   '@fontsource-variable/jetbrains-mono',
@@ -20,12 +21,15 @@ const packagesInMaps = (folder) =>
     .flatMap((file) => JSON.parse(readFileSync(join(folder, file), 'utf8')).sources)
     .flatMap((source) => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(source)?.[1] ?? []);
 
-export function checkNotices(installed) {
+/** The source maps are not shipped, so they come from the `project` that was packed. */
+export function checkNotices(installed, project) {
+  const inNode = packagesInMaps(join(project, 'dist/node'));
+  if (inNode.length === 0) throw new Error('dist/node has no source maps to check');
   const dist = join(installed, 'dist');
   const expected = {
     app: IN_APP,
-    browser: packagesInMaps(join(dist, 'browser')),
-    node: [...IN_SERVER, ...packagesInMaps(join(dist, 'node'))],
+    browser: packagesInMaps(join(project, 'dist/browser')),
+    node: [...IN_SERVER, ...inNode],
     commonjs: IN_SERVER,
   };
   for (const [folder, names] of Object.entries(expected)) {
