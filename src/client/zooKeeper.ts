@@ -591,8 +591,8 @@ function wantsWatch(watch: Watch | null): watch is true | Watcher {
 }
 
 /**
- * A reply's error has the stack of the socket's callback. Here, V8 knows which functions await the request, which is much
- * cheaper than recording a stack for every request.
+ * Recaptures the stack in a promise handler, where V8 includes the functions that await the request. This avoids
+ * capturing a stack for requests that succeed.
  */
 function throwWithCallers(error: unknown): never {
   const engine = Error as { captureStackTrace?: (error: Error) => void };

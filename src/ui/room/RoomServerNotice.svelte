@@ -28,8 +28,8 @@
     Others need the room server at <code translate="no">{url}</code>, but {problem}. This tab keeps
     trying.
     {#if problem === NO_ANSWER_REASON || problem === UNREACHABLE_REASON}
-      After it restarts, the host may have to share the room again from Invite. A proxy in between
-      must allow WebSockets.
+      If the room server has restarted, the host may have to share the room again from Invite. A
+      proxy in between must allow WebSockets.
       {#if isLocalHost(new URL(url).hostname) && !isLocalHost(pageHost)}
         Chrome and Edge ask before a public page may connect to your local network: allow it when
         asked, or in this site’s settings. The page must use HTTPS.

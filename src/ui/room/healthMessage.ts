@@ -44,7 +44,7 @@ function describeProblem(health: RoomHealth, status: Status): HealthMessage | nu
         tone: 'danger',
         why: explainQuorum(status.servers.length),
         trouble: {
-          text: `This browser does not have the data of ${listServers(health.sids)}, so more tabs will not help. The room resumes by itself once its link is open in a browser that has it.`,
+          text: `This browser does not have the data of ${listServers(health.sids)}, so more tabs will not help. The room resumes when enough servers are reopened in the browsers that have it.`,
           action: 'continue',
         },
       };

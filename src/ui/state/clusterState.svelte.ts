@@ -169,7 +169,7 @@ export class ClusterState {
   }
 
   get scene(): Scene {
-    // Of the recordings, only a film of tabs has a server of its own.
+    // A film recorded in a tab has that tab's sid. Other recordings have 0.
     if (this.playhead.hasPresent || this.timeline.self !== 0) return 'room';
     return this.timeline.isLab ? 'lab' : 'logs';
   }
