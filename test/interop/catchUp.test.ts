@@ -68,6 +68,34 @@ async function restartAndSync(ensemble: MixedEnsemble, sid: number): Promise<str
   return lastSync(server, since);
 }
 
+/** Leaves server 3 down with a transaction that only it has logged, and a `leader` of the other implementation in its place. */
+async function replaceLeaderThatIsAhead(leader: Kind): Promise<MixedEnsemble> {
+  const kinds = { 1: leader, 2: leader, 3: OTHER[leader] };
+  const ensemble = await mixedEnsemble(kinds, { startOrder: [3, 1, 2], config: COMMON });
+  const deposed = await ensemble.waitForServing();
+  expect(deposed.sid).toBe(3);
+  const client = newClient(ensemble.addresses(3), { sessionTimeoutMs: 120_000 });
+  await client.connected();
+  await client.create('/seen-by-all', 's');
+
+  // The others neither read new data nor notice that the leader has gone.
+  ensemble.server(1).signal('SIGSTOP');
+  ensemble.server(2).signal('SIGSTOP');
+  const lost = client.create('/seen-by-one', 'x').then(
+    () => 'acknowledged',
+    () => 'lost',
+  );
+  await until('the leader logs what nobody else has', () => logHolds(deposed, '/seen-by-one'));
+  await deposed.kill();
+  await ensemble.server(1).kill();
+  await ensemble.server(2).kill();
+  expect(await lost).toBe('lost');
+
+  await ensemble.startInOrder([2, 1]);
+  expect((await ensemble.waitForServing()).kind).toBe(leader);
+  return ensemble;
+}
+
 for (const leader of KINDS) {
   const follower = OTHER[leader];
   test(
@@ -114,29 +142,8 @@ for (const leader of KINDS) {
     `a ${follower} leader with uncommitted transactions is truncated by a ${leader} leader (TRUNC), and its directory works with the other implementation`,
     { retry: 0 },
     async () => {
-      const kinds = { 1: leader, 2: leader, 3: follower };
-      const ensemble = await mixedEnsemble(kinds, { startOrder: [3, 1, 2], config: COMMON });
-      const deposed = await ensemble.waitForServing();
-      expect(deposed.sid).toBe(3);
-      const client = newClient(ensemble.addresses(3), { sessionTimeoutMs: 120_000 });
-      await client.connected();
-      await client.create('/seen-by-all', 's');
-
-      // The others neither read new data nor notice that the leader has gone.
-      ensemble.server(1).signal('SIGSTOP');
-      ensemble.server(2).signal('SIGSTOP');
-      const lost = client.create('/seen-by-one', 'x').then(
-        () => 'acknowledged',
-        () => 'lost',
-      );
-      await until('the leader logs what nobody else has', () => logHolds(deposed, '/seen-by-one'));
-      await deposed.kill();
-      await ensemble.server(1).kill();
-      await ensemble.server(2).kill();
-      expect(await lost).toBe('lost');
-
-      await ensemble.startInOrder([2, 1]);
-      expect((await ensemble.waitForServing()).kind).toBe(leader);
+      const ensemble = await replaceLeaderThatIsAhead(leader);
+      const deposed = ensemble.server(3);
       expect(await restartAndSync(ensemble, 3)).toBe('TRUNC');
       const tree = await expectConsistent(ensemble);
       expect(tree.has('/seen-by-all')).toBe(true);
@@ -147,6 +154,19 @@ for (const leader of KINDS) {
       await ensemble.waitForServing();
       await write(ensemble, 3, 'after', FEW_COUNT);
       await expectConsistent(ensemble);
+    },
+  );
+
+  test(
+    `a ${follower} leader with uncommitted transactions gets a SNAP from a ${leader} leader that has committed in its own epoch`,
+    { retry: 0 },
+    async () => {
+      const ensemble = await replaceLeaderThatIsAhead(leader);
+      await write(ensemble, 2, 'after', FEW_COUNT);
+      expect(await restartAndSync(ensemble, 3)).toBe('SNAP');
+      const tree = await expectConsistent(ensemble);
+      expect(tree.has('/seen-by-all')).toBe(true);
+      expect(tree.has('/seen-by-one')).toBe(false);
     },
   );
 }

@@ -122,14 +122,30 @@ const HARMLESS: readonly Harmless[] = [
   { pattern: /QuorumPeer@\d+: PeerState set to LOOKING/, because: 'it says that a role ended' },
 ];
 
+/**
+ * A leader that cannot send TRUNC across epochs always goes on to log its fallback to SNAP as an error
+ * (`LearnerHandler.syncFollower`). Each such warning explains one error about the same learner. Any other fallback is kept.
+ */
+function withoutExplainedFallbacks(warnings: readonly string[]): readonly string[] {
+  const refusedSids = new Set<string>();
+  return warnings.filter((warning) => {
+    const [, refused] = /Cannot send TRUNC to peer sid: (\d+)/.exec(warning) ?? [];
+    if (refused !== undefined) refusedSids.add(refused);
+    const [, sid] = /Unhandled scenario for peer sid: (\d+) fall back/.exec(warning) ?? [];
+    return sid === undefined || !refusedSids.delete(sid);
+  });
+}
+
 /** Warnings and errors that are not known to be harmless, with their stack traces' first line. */
 function findWarnings(log: string): readonly string[] {
   const lines = log.split('\n');
-  return lines
+  const warnings = lines
     .map((line, i) => [line, /^\d{4}-/.test(lines[i + 1] ?? '') ? '' : ` | ${lines[i + 1] ?? ''}`])
     .filter(([line = '']) => / (WARN|ERROR|FATAL) /.test(line))
-    .map((parts) => parts.join(''))
-    .filter((complaint) => !HARMLESS.some(({ pattern }) => pattern.test(complaint)));
+    .map((parts) => parts.join(''));
+  return withoutExplainedFallbacks(warnings).filter(
+    (complaint) => !HARMLESS.some(({ pattern }) => pattern.test(complaint)),
+  );
 }
 
 /**
