@@ -216,6 +216,20 @@ test('the list follows new events until the user scrolls up, and offers a way ba
   await expect.element(newest).not.toBeInTheDocument();
 });
 
+test('the button that returns to the newest event covers no event', async () => {
+  const fake = await showEvents();
+  const log = page.getByRole('log').element();
+  log.parentElement?.setAttribute('style', 'flex: none; height: 10rem');
+  await fake.addEvents([presence(60_000, 2, 'silent')]);
+  await expect.poll(() => log.scrollTop).toBeGreaterThan(0);
+  log.scrollTo({ top: 0 });
+  const newest = page.getByRole('button', { name: 'Newest' });
+  await expect.element(newest).toBeVisible();
+  expect(newest.element().getBoundingClientRect().top).toBeGreaterThanOrEqual(
+    log.getBoundingClientRect().bottom,
+  );
+});
+
 test('the Events tab answers common questions and defines the terms', async () => {
   await showEvents();
   await page.getByRole('button', { name: 'Common questions' }).click();

@@ -134,7 +134,6 @@
   }
 
   .events {
-    position: relative;
     display: flex;
     flex: 1;
     flex-direction: column;
@@ -154,11 +153,9 @@
   }
 
   .newest {
-    position: absolute;
-    bottom: var(--space-3);
-    left: 50%;
-    translate: -50%;
-    border-radius: 1rem;
-    box-shadow: var(--shadow-lg);
+    flex: none;
+    border-width: 1px 0 0;
+    border-radius: 0;
+    outline-offset: -2px;
   }
 </style>
