@@ -1,16 +1,18 @@
 /** Turns exit statuses and the JSON reports of Vitest and Playwright into one summary. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 
 /** How much the summary repeats of a failed test's message, and of a failed script's output. */
-const MESSAGE_LINES = 6;
+const MESSAGE_LINES = 14;
 const OUTPUT_LINES = 30;
 
 export const reportFile = (script) => resolve(`test-results/${script.replace(':', '-')}.json`);
 export const summaryFile = (group) => resolve(`test-results/${group}.summary.json`);
 
 const readJson = (file) => JSON.parse(readFileSync(file, 'utf8'));
-const firstLines = (message = '') => message.split('\n').slice(0, MESSAGE_LINES).join('\n');
+const firstLines = (message = '') =>
+  stripVTControlCharacters(message).split(/\n+/).slice(0, MESSAGE_LINES).join('\n');
 const NO_TESTS = { passed: 0, failed: 0, skipped: 0, failures: [], flaky: [] };
 
 function writeJson(file, value) {

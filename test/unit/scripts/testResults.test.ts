@@ -92,3 +92,17 @@ test('failed and flaky Playwright tests are named, and neither counts as passed'
     flaky: ['test:x: joins: timed out'],
   });
 });
+
+test('the summary of a failed comparison includes the difference, without colour codes', () => {
+  const message = [
+    'Error: a view',
+    'a view',
+    '\u001B[2mexpect(received).toEqual(expected)\u001B[22m',
+    '- Expected  - 1\n+ Received  + 3',
+    '- Array []\n+ Array [\n+   "a overlaps b",\n+ ]',
+  ].join('\n\n');
+  const specs = [{ title: 'fits', ok: false, tests: [{ results: [{ error: { message } }] }] }];
+  const [failure] = read(playwrightReport({ unexpected: 1 }, [{ specs }]), { status: 1 }).failures;
+  expect(failure).toContain('a overlaps b');
+  expect(failure).not.toContain('\u001B');
+});
