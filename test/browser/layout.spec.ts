@@ -189,6 +189,8 @@ test('a room fits every screen, with each side tab and without a quorum', async 
     await expect(page.getByTestId(content).first()).toBeVisible();
     if (tab === 'events') await page.getByTestId(content).first().locator('summary').click();
     await checkView(page, `room-${tab}`, { part: `[id$=panel-${tab}]` });
+    // Projector mode has hidden the panel in between, and its width has changed.
+    await expect(page.getByTestId(`tab-${tab}`)).toHaveAttribute('aria-selected', 'true');
   }
   await page.getByTestId('tab-data').click();
   await leaderLeaves(leader, [page, other]);

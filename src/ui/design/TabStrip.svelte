@@ -36,6 +36,8 @@
   function followScroll({ currentTarget }: Event): void {
     // A resize can remove the strip while its scroll event is still pending.
     if (currentTarget !== strip) return;
+    // A strip that was hidden returns at its old offset, which at a new width belongs to another panel.
+    if (strip.clientWidth !== stripWidth) return;
     const tab = tabs[scrolledIndex()];
     if (tab !== undefined) active = tab.id;
   }
