@@ -216,6 +216,17 @@ test('the list follows new events until the user scrolls up, and offers a way ba
   await expect.element(newest).not.toBeInTheDocument();
 });
 
+test('a list that was hidden returns at its newest event', async () => {
+  const fake = await showEvents();
+  const log = page.getByRole('log').element();
+  log.setAttribute('style', 'display: none');
+  const count = rows().length;
+  await fake.addEvents([presence(60_000, 2, 'silent')]);
+  await expect.poll(() => rows().length).toBe(count + 1);
+  log.setAttribute('style', 'flex: none; height: 10rem');
+  await expect.poll(() => log.scrollHeight - log.scrollTop - log.clientHeight).toBeLessThan(2);
+});
+
 test('the button that returns to the newest event covers no event', async () => {
   const fake = await showEvents();
   const log = page.getByRole('log').element();

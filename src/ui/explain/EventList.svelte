@@ -38,6 +38,8 @@
   );
 
   let log: HTMLElement;
+  /** Zero while the list is hidden and cannot scroll. */
+  let heightPixels = $state(0);
   let isFollowing = $state(true);
   let lastScrollTop = 0;
 
@@ -56,7 +58,8 @@
   }
 
   $effect(() => {
-    if (isActive && shown.length > 0 && untrack(() => isFollowing)) scrollToNewest();
+    if (isActive && heightPixels > 0 && shown.length > 0 && untrack(() => isFollowing))
+      scrollToNewest();
   });
 
   const summaries = (): readonly HTMLElement[] => [...log.querySelectorAll('summary')];
@@ -97,7 +100,15 @@
 
 <div class="events">
   <!-- The headline announces changes. Reading out every event as well would drown it out. -->
-  <div bind:this={log} class="scroll" role="log" aria-live="off" aria-label="Events" {onscroll}>
+  <div
+    bind:this={log}
+    bind:clientHeight={heightPixels}
+    class="scroll"
+    role="log"
+    aria-live="off"
+    aria-label="Events"
+    {onscroll}
+  >
     {#if matching.length > shown.length}
       <p class="note muted small">To see earlier events, go back on the timeline.</p>
     {/if}
