@@ -219,7 +219,8 @@ function presenceText(
 ): string {
   switch (state) {
     case 'here':
-      return `${name} made contact with server ${peer}.`;
+      // A tab takes its seat before its server starts.
+      return `${name} saw server ${peer} appear in the room.`;
     case 'closed':
       return `Server ${peer} was closed.`;
     case 'crashed':

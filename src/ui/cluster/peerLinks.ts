@@ -97,8 +97,8 @@ export function placeLinkTags(
 
 /** Says what carries a link. */
 export function describeTransport(link: LinkPicture | null, scene: Scene): string {
-  if (scene === 'lab') return 'This link is part of a simulated network.';
-  if (scene === 'logs') return 'These servers talk over TCP.';
+  // A film does not record whether its network was simulated.
+  if (scene !== 'room') return 'This link stands for the TCP connections between the two servers.';
   if (link === null) return 'Neither server has reported a link to the other.';
   if (link.state === 'connecting') return 'The two tabs are still connecting.';
   if (link.state === 'down') return 'The link between the two tabs is down.';
