@@ -12,6 +12,7 @@ import { nodeClock } from '../platform/node/nodeClock.ts';
 import type { Fault } from '../core/ports/command.ts';
 import type { ProbeRecord, ProbeTopic, RoomEvent } from '../core/ports/probe.ts';
 import { sid as sidOf } from '../core/wire/ids.ts';
+import { filmCommand } from './filmCommand.ts';
 
 /** The context that Vitest or `node:test` gives a test. */
 export interface RunningTest {
@@ -128,9 +129,7 @@ export function saveFilmOnFailure(test: RunningTest, currentFilm: () => Ensemble
     const film = currentFilm();
     film?.note(failureMessage(test), true);
     await film?.save(file, title);
-    process.stderr.write(
-      `To replay the ensemble's events: npx --no-install tabkeeper show ${file}\n`,
-    );
+    process.stderr.write(`To replay the ensemble's events: ${filmCommand(file)}\n`);
   };
   if (test.onTestFailed !== undefined) test.onTestFailed(save);
   else if (test.after !== undefined) test.after(() => (test.passed === true ? undefined : save()));

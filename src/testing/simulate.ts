@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { formatFailure } from '../simulate/failureText.ts';
 import type { Program } from '../simulate/program.ts';
 import type { Failure, SimulateOptions, SourceLine, Summary } from '../simulate/results.ts';
+import { filmCommand } from './filmCommand.ts';
 import { saveFilmText } from './ensembleFilm.ts';
 import { nodeHost } from './simulateHost.ts';
 
@@ -53,11 +54,7 @@ export async function simulate(program: Program, options: SimulateOptions = {}):
       null,
     );
   }
-  throw new SimulationError(
-    `${text}\nTo watch it: npx --no-install tabkeeper show ${shortPath(file)}`,
-    failure,
-    file,
-  );
+  throw new SimulationError(`${text}\nTo watch it: ${filmCommand(shortPath(file))}`, failure, file);
 }
 
 const formatSource = ({ file, line }: SourceLine): string =>

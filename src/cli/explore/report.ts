@@ -1,6 +1,7 @@
 /** The result of a search, as `--json` prints it, and its text. Pure. */
 
 import { formatCounted, formatNumber } from '../../simulate/formatValue.ts';
+import { filmCommand } from '../../testing/filmCommand.ts';
 import type { RunResult } from './run.ts';
 import type { ExploreFaultKind } from './targets.ts';
 
@@ -73,7 +74,7 @@ export function formatFailure(failure: Failure): string {
     `To repeat this run, add --replay "${replay}"`,
     film === null
       ? `The film could not be saved: ${filmError}`
-      : `To watch it: npx --no-install tabkeeper show ${film}`,
+      : `To watch it: ${filmCommand(film)}`,
     '',
   ].join('\n');
 }

@@ -7,6 +7,7 @@ import { promisify, stripVTControlCharacters } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { Page, TestInfo } from '@playwright/test';
 import { formatFilmNote } from '../../events/film/film.ts';
+import { filmCommand } from '../filmCommand.ts';
 
 export interface TestStep {
   readonly title: string;
@@ -36,7 +37,7 @@ export async function attachFilms(
     const path = testInfo.outputPath(name);
     await writeFile(path, await compress([film, ...notes].join('\n')));
     await testInfo.attach(name, { path, contentType: 'application/gzip' });
-    process.stdout.write(`To watch it: npx --no-install tabkeeper show ${relative('.', path)}\n`);
+    process.stdout.write(`To watch it: ${filmCommand(relative('.', path))}\n`);
   }
 }
 

@@ -9,6 +9,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { type Film, readFilm } from '../../../src/events/film/film.ts';
 import { Ensemble, type RunningTest } from '../../../src/testing/ensemble.ts';
 import { EnsembleFilm } from '../../../src/testing/ensembleFilm.ts';
+import { filmCommand } from '../../../src/testing/filmCommand.ts';
 import { sid, zxid } from '../../../src/core/wire/ids.ts';
 import { PacketType } from '../../../src/core/wire/quorumPackets.ts';
 
@@ -128,9 +129,7 @@ test.each([
   for (const listener of failed) await listener();
 
   const file = join(folder, 'tabkeeper-films', 'no-such-lock.film.gz');
-  expect(said).toHaveBeenCalledWith(
-    expect.stringContaining(`npx --no-install tabkeeper show ${file}`),
-  );
+  expect(said).toHaveBeenCalledWith(expect.stringContaining(filmCommand(file)));
   expect(told(await filmIn(file))).toEqual(['start 1', 'nobody has it']);
 });
 
