@@ -237,6 +237,7 @@ const PUBLIC_MODULES = {
     'directoryLock',
     'dynamicConfigFiles',
     'fileDisk',
+    'filmCommand',
     'isAlive',
     'nodeClock',
     'oracleFile',

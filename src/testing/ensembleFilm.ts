@@ -12,7 +12,7 @@ import { nodeClock } from '../platform/node/nodeClock.ts';
 import type { Fault } from '../core/ports/command.ts';
 import type { ProbeRecord, ProbeTopic, RoomEvent } from '../core/ports/probe.ts';
 import { sid as sidOf } from '../core/wire/ids.ts';
-import { filmCommand } from './filmCommand.ts';
+import { filmCommand } from '../platform/node/filmCommand.ts';
 
 /** The context that Vitest or `node:test` gives a test. */
 export interface RunningTest {

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { formatFailure } from '../simulate/failureText.ts';
 import type { Program } from '../simulate/program.ts';
 import type { Failure, SimulateOptions, SourceLine, Summary } from '../simulate/results.ts';
-import { filmCommand } from './filmCommand.ts';
+import { filmCommand } from '../platform/node/filmCommand.ts';
 import { saveFilmText } from './ensembleFilm.ts';
 import { nodeHost } from './simulateHost.ts';
 

@@ -7,7 +7,7 @@ import { promisify, stripVTControlCharacters } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { Page, TestInfo } from '@playwright/test';
 import { formatFilmNote } from '../../events/film/film.ts';
-import { filmCommand } from '../filmCommand.ts';
+import { filmCommand } from '../../platform/node/filmCommand.ts';
 
 export interface TestStep {
   readonly title: string;

@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { type Film, readFilm } from '../../../src/events/film/film.ts';
 import { Ensemble, type RunningTest } from '../../../src/testing/ensemble.ts';
 import { EnsembleFilm } from '../../../src/testing/ensembleFilm.ts';
-import { filmCommand } from '../../../src/testing/filmCommand.ts';
+import { filmCommand } from '../../../src/platform/node/filmCommand.ts';
 import { sid, zxid } from '../../../src/core/wire/ids.ts';
 import { PacketType } from '../../../src/core/wire/quorumPackets.ts';
 

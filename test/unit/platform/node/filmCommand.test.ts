@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { filmCommand } from '../../../src/testing/filmCommand.ts';
+import { filmCommand } from '../../../../src/platform/node/filmCommand.ts';
 
 test.each([
   ['linux', 'films/a-test.film.gz', 'films/a-test.film.gz'],
