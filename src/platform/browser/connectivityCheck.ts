@@ -130,14 +130,14 @@ export function startConnectivityCheck(
         links.delete(other);
         if (links.size === 0) changed('alone');
       },
-      received: (sealed) => {
+      received: (sealed, identified) => {
         const word = readWord(tryParseJson(sealer.open(sealed) ?? ''));
-        if (word === null) return null;
+        if (word === null) return;
         const { from, to, signal } = word;
-        if (to !== null && to !== self) return from;
+        identified(from);
+        if (to !== null && to !== self) return;
         if (!links.has(from)) met(from, signal !== NO_WEB_RTC);
         if (signal !== null) links.get(from)?.signal(signal);
-        return from;
       },
     },
   );

@@ -73,23 +73,24 @@ export class Signalling {
     }
   }
 
-  /** Handles an untrusted message from a channel. Returns its sender if it was encrypted with this room's key. */
-  received(sealed: Uint8Array, via: ChannelKind): TabId | null {
+  /** Handles an untrusted message from a channel. First passes its sender to `identified`, if it has this room's key. */
+  received(sealed: Uint8Array, via: ChannelKind, identified?: (sender: TabId) => void): void {
     const text = this.#sealer.open(sealed);
     // Sealed with another key, damaged, or forged.
-    if (text === null) return null;
+    if (text === null) return;
     const incompatibleTab = incompatibleSender(text);
     if (incompatibleTab !== null) {
+      identified?.(incompatibleTab);
       this.#handler.metOtherBuild?.(incompatibleTab);
-      return incompatibleTab;
+      return;
     }
     const envelope = decodeEnvelope(text);
-    if (envelope === null) return null;
+    if (envelope === null) return;
     const { from, to } = envelope;
-    if (from === this.tab || (to !== null && to !== this.tab)) return from;
+    identified?.(from);
+    if (from === this.tab || (to !== null && to !== this.tab)) return;
     if (this.#isNew(envelope)) this.#handler.received(envelope, via);
     else this.#handler.receivedAgain(from, via);
-    return from;
   }
 
   close(): void {

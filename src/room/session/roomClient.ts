@@ -124,12 +124,12 @@ export class RoomClient {
       received: (envelope, via) => this.#received(envelope, via),
       receivedAgain: () => {},
     });
-    const received = (via: ChannelKind) => (sealed: Uint8Array) =>
-      this.#signalling.received(sealed, via);
-    this.#signalling.addChannel(world.nearby(received('broadcast')));
+    this.#signalling.addChannel(
+      world.nearby((sealed) => this.#signalling.received(sealed, 'broadcast')),
+    );
     this.#roomServer =
       world.roomServer?.({
-        received: received('server'),
+        received: (sealed, identified) => this.#signalling.received(sealed, 'server', identified),
         connected: (tabCount) => {
           this.#search.expect(tabCount);
           this.#setServerProblem(null);

@@ -157,7 +157,7 @@ export class RoomSession {
       changed: () => handler.changed(),
     });
     this.#signalling.addChannel(
-      world.nearby((sealed) => void this.#signalling.received(sealed, 'broadcast')),
+      world.nearby((sealed) => this.#signalling.received(sealed, 'broadcast')),
     );
     this.#server = world.roomServer === null ? null : this.#connectServer(world.roomServer);
     if (this.#server === null) this.#contact = 'there is none';
@@ -290,7 +290,7 @@ export class RoomSession {
 
   #connectServer(connect: NonNullable<SessionWorld['roomServer']>): RoomServerChannel {
     const server = connect({
-      received: (sealed) => this.#signalling.received(sealed, 'server'),
+      received: (sealed, identified) => this.#signalling.received(sealed, 'server', identified),
       connected: (peerCount) => {
         this.#contact = peerCount;
         this.#noteStartRank();

@@ -15,8 +15,11 @@ import type { Pipe, PipeHandler } from '../transport/pipe.ts';
 import type { LinkManagerWorld } from './linkManager.ts';
 
 export interface RoomServerHandler {
-  /** Returns the sender if the message was encrypted with this room's key. */
-  received(sealed: Uint8Array): TabId | null;
+  /**
+   * Calls `identified` if the message was encrypted with this room's key, and does so before replying. A reply to an
+   * unknown sender is broadcast, and the room server does not pass broadcasts to clients.
+   */
+  received(sealed: Uint8Array, identified: (sender: TabId) => void): void;
   /** Connected to the room server, which has `peerCount` other connections in this room. */
   connected(peerCount: number): void;
   /** The room server is unreachable. Reconnection is automatic. */

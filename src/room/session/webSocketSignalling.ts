@@ -103,10 +103,10 @@ export class WebSocketSignalling implements RoomServerChannel {
   #received(data: ArrayBuffer): void {
     if (data.byteLength <= CONNECTION_ID_BYTES) return;
     const connection = new DataView(data).getUint32(0);
-    const tab = this.#handler.received(new Uint8Array(data, CONNECTION_ID_BYTES));
-    if (tab === null) return;
-    this.#tabs.set(connection, tab);
-    this.#connections.set(tab, connection);
+    this.#handler.received(new Uint8Array(data, CONNECTION_ID_BYTES), (tab) => {
+      this.#tabs.set(connection, tab);
+      this.#connections.set(tab, connection);
+    });
   }
 
   #left(connection: number): void {

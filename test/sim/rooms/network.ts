@@ -59,7 +59,8 @@ export class RoomNetwork {
       networkChanged: () => {},
       close: () => this.remove(tab),
       send: (sealed, to) => {
-        if (this.#connected.has(tab)) this.#relay(tab, to, (other) => other.received(sealed));
+        if (this.#connected.has(tab))
+          this.#relay(tab, to, (other) => other.received(sealed, () => {}));
       },
     };
   }

@@ -136,7 +136,7 @@ class TestRelay {
     this.#time.schedule(Math.max(this.signalMs, busyMs), () => {
       this.deliveredCount++;
       if (this.#clients.has(to)) this.toClientsCount++;
-      (this.#tabs.get(to) ?? this.#clients.get(to))?.received(sealed);
+      (this.#tabs.get(to) ?? this.#clients.get(to))?.received(sealed, () => {});
     });
   }
 }

@@ -3,6 +3,10 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocketSignalling } from '../../../../src/room/session/webSocketSignalling.ts';
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
+import { encodeEnvelope } from '../../../../src/room/membership/messages.ts';
+import { Sealer } from '../../../../src/room/membership/sealing.ts';
+import { newId, Signalling } from '../../../../src/room/membership/signalling.ts';
+import { testRandom } from '../membership/testWorld.ts';
 
 /** A socket whose other end is the test. */
 class FakeSocket {
@@ -40,13 +44,42 @@ const newest = (): FakeSocket => {
   return socket;
 };
 
+it('a reply goes to the connection of its request, also the first one and after a reconnect', () => {
+  const random = testRandom(1);
+  const sealer = new Sealer('a', random.bytes(16), random);
+  const server: Signalling = new Signalling(newId(random), sealer, {
+    received: ({ from }) => server.send(from, { type: 'hello' }),
+    receivedAgain: () => {},
+  });
+  const socket = new FakeSocket();
+  server.addChannel(
+    new WebSocketSignalling(() => socket, new SimClock(new SimTime()), {
+      received: (sealed, identified) => server.received(sealed, 'server', identified),
+      connected: () => {},
+      away: () => {},
+      left: () => {},
+    }),
+  );
+  const from = newId(random);
+  for (const connection of [7, 8]) {
+    const hello = encodeEnvelope({
+      from,
+      to: null,
+      sequence: connection,
+      message: { type: 'hello' },
+    });
+    socket.says(Uint8Array.of(0, 0, 0, connection, ...sealer.seal(hello)).buffer);
+  }
+  expect(socket.said.map((reply) => (reply as Uint8Array)[3])).toEqual([7, 8]);
+});
+
 describe('the connection to the room server', () => {
   let time: SimTime;
   let told: string[];
   let signalling: WebSocketSignalling;
   const connect = (openSocket: () => FakeSocket): WebSocketSignalling =>
     new WebSocketSignalling(openSocket, new SimClock(time), {
-      received: () => null,
+      received: () => {},
       connected: (peerCount) => told.push(`connected ${peerCount}`),
       away: (reason) => told.push(reason),
       left: () => {},
