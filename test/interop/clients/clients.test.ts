@@ -40,8 +40,15 @@ test.for(APACHE_VERSIONS)(
     const commands = readFileSync(`${HERE}zkcli.txt`, 'utf8');
     const [theirs, ours] = await ofBothKinds(async (ensemble) => {
       const run = start(...zkCliCommand(version, ensemble.server(1).clientAddress));
-      run.child.stdin.end(commands);
-      const printed = await textOf(run.child.stdout);
+      // Another thread prints the events, and `printwatches off` must not overtake the last one.
+      const pauseAt = commands.indexOf('printwatches');
+      run.child.stdin.write(commands.slice(0, pauseAt));
+      let printed = '';
+      for await (const line of createInterface({ input: run.child.stdout })) {
+        printed += `${line}\n`;
+        if (line.includes('PersistentWatchRemoved')) run.child.stdin.end(commands.slice(pauseAt));
+      }
+      expect(printed).toContain('PersistentWatchRemoved');
       return { ...withEventsApart(printed), errors: normalised(await run.complaints) };
     });
     expect(ours).toEqual(theirs);
