@@ -6,7 +6,7 @@ import { ClientPorts } from '../platform/node/room/clientPorts.ts';
 import { readInvitation } from '../platform/node/room/invitation.ts';
 import { RoomBridge } from '../platform/node/room/roomBridge.ts';
 import { log } from './serverLog.ts';
-import { observerSids, voterSids } from '../room/membership/seats.ts';
+import { observerSids, voterSids } from '../room/membership/seats/seats.ts';
 import { exitAfterFlush } from './exitAfterFlush.ts';
 
 const DEFAULT_PORT = '2181';

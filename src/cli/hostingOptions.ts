@@ -1,7 +1,7 @@
 /** Parses and validates the options for hosting a room server. Starts nothing. */
 
-import { toPublicUrl } from '../room/membership/folderUrl.ts';
-import { isIceUrl } from '../room/membership/iceServers.ts';
+import { toPublicUrl } from '../room/membership/invites/folderUrl.ts';
+import { isIceUrl } from '../room/membership/signalling/iceServers.ts';
 import {
   DEFAULT_RELAY_LIMITS,
   DEFAULT_STREAM_LIMITS,

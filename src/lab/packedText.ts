@@ -1,7 +1,7 @@
 /** Compresses text and encodes it as base64url, for use in a link. */
 
-import { fromBase64Url, toBase64Url } from '../room/membership/encoding.ts';
-import { trimPastedLink } from '../room/membership/pastedLink.ts';
+import { fromBase64Url, toBase64Url } from '../room/membership/invites/encoding.ts';
+import { trimPastedLink } from '../room/membership/invites/pastedLink.ts';
 import { MAX_RUN_LENGTH } from './runLimits.ts';
 
 /** Thrown if a link cannot be decoded. The message is user-facing. */

@@ -7,7 +7,10 @@ import { randomUUID } from 'node:crypto';
 import { createServer, type IncomingMessage } from 'node:http';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { readOrNull, tryParseJson } from '../core/wire/fieldCodec.ts';
-import { sharingCommandField, type SharingMessage } from '../room/membership/sharingMessages.ts';
+import {
+  sharingCommandField,
+  type SharingMessage,
+} from '../room/membership/signalling/sharingMessages.ts';
 import { hasProxyHeaders } from './forwardedHeaders.ts';
 import { listen } from './listener.ts';
 import type { Sharing } from './sharing.ts';

@@ -1,7 +1,7 @@
 /** Lists this machine's network addresses, starting with the one that a phone nearby most likely reaches. */
 
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
-import type { LanAddress } from '../room/membership/sharingMessages.ts';
+import type { LanAddress } from '../room/membership/signalling/sharingMessages.ts';
 
 type InterfaceInfo = Pick<NetworkInterfaceInfo, 'address' | 'family' | 'internal' | 'mac'>;
 

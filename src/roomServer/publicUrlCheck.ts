@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { WebSocket, WebSocketServer } from 'ws';
-import { SHARING_PATH } from '../room/membership/sharingMessages.ts';
+import { SHARING_PATH } from '../room/membership/signalling/sharingMessages.ts';
 import { asBuffer } from './webSocketRequest.ts';
 
 export const CHECK_PATH = `/${SHARING_PATH}/check`;

@@ -7,7 +7,7 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { createServer } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { setTimeout as delay } from 'node:timers/promises';
-import { SHARING_PATH, type SharingInfo } from '../room/membership/sharingMessages.ts';
+import { SHARING_PATH, type SharingInfo } from '../room/membership/signalling/sharingMessages.ts';
 import { type ControlPort, openControlPort } from './controlPort.ts';
 import { listen, type ListenOptions } from './listener.ts';
 import { CHECK_PATH, PublicUrlCheck, UPGRADE_REQUIRED } from './publicUrlCheck.ts';

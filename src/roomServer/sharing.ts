@@ -1,12 +1,12 @@
 /** Where guests reach the room server: a listener on the LAN that opens and closes at run time, or a public address. */
 
 import { errorMessage } from '../core/base/errors.ts';
-import { toPublicUrl } from '../room/membership/folderUrl.ts';
+import { toPublicUrl } from '../room/membership/invites/folderUrl.ts';
 import type {
   LanAddress,
   SharingCommand,
   SharingStatus,
-} from '../room/membership/sharingMessages.ts';
+} from '../room/membership/signalling/sharingMessages.ts';
 import type { Listener } from './listener.ts';
 
 export interface SharingWorld {

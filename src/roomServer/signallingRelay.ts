@@ -6,7 +6,7 @@
  * and receive only messages addressed to them.
  *
  * A tab sends binary messages that start with the receiver's connection number (4 bytes, big-endian; 0 broadcasts),
- * and the text `ping` (`src/room/membership/relayHeartbeat.ts`). It receives the texts `welcome <number of others>
+ * and the text `ping` (`src/room/membership/signalling/relayHeartbeat.ts`). It receives the texts `welcome <number of others>
  * pings`, `left <connection>` and `ice <servers>`, and other tabs' binary messages, which start with the sender's
  * connection number.
  */
@@ -20,7 +20,7 @@ import {
   ICE_MESSAGE_PREFIX,
   PING,
   PONG,
-} from '../room/membership/relayHeartbeat.ts';
+} from '../room/membership/signalling/relayHeartbeat.ts';
 import { TokenBucket } from './tokenBucket.ts';
 import type { Callers } from './callers.ts';
 import type { RoomLog } from './roomLog.ts';

@@ -5,7 +5,7 @@
  */
 
 import { createHmac } from 'node:crypto';
-import type { IceServer } from '../room/membership/iceServers.ts';
+import type { IceServer } from '../room/membership/signalling/iceServers.ts';
 
 export interface IceOptions {
   /** `stun:host:port` */

@@ -3,7 +3,7 @@
  * small, and loads only the code for what is shown.
  */
 
-import type { LinkFlaw, VoterCount } from '../room/membership/roomLink.ts';
+import type { LinkFlaw, VoterCount } from '../room/membership/invites/roomLink.ts';
 import './app.css';
 import { startPage } from './shell/startPage.ts';
 import { NEW_ROOM_HASH } from './util/pageUrl.ts';

@@ -1,7 +1,7 @@
 /** What a tab that was opened with a room's link is showing. */
 
 import type { TabServer } from '../platform/browser/tabServer.ts';
-import type { WaitReason } from '../room/membership/seating.ts';
+import type { WaitReason } from '../room/membership/seats/seating.ts';
 
 export interface JoinedRoom {
   readonly server: TabServer;

@@ -5,7 +5,7 @@ import { createAutomation } from '../platform/browser/automation.ts';
 import { JoinError, joinRoom } from '../platform/browser/joinRoom.ts';
 import { findRoomServer } from '../platform/browser/roomServerElsewhere.ts';
 import { CryptoRandom } from '../platform/browser/worker/workerWorld.ts';
-import { newRoomLink } from '../room/membership/control.ts';
+import { newRoomLink } from '../room/membership/invites/control.ts';
 import {
   formatRoomLink,
   formatRoomQuery,
@@ -13,8 +13,8 @@ import {
   parseRoomLink,
   type RoomLink,
   type VoterCount,
-} from '../room/membership/roomLink.ts';
-import { markStartOnce } from '../room/membership/startOnce.ts';
+} from '../room/membership/invites/roomLink.ts';
+import { markStartOnce } from '../room/membership/invites/startOnce.ts';
 import App from './App.svelte';
 import { acceptGuests } from './guests/acceptGuests.ts';
 import { type Page, PageState, type RoomWait } from './pageState.svelte.ts';

@@ -6,9 +6,9 @@
 
 import { chromium, expect } from '@playwright/test';
 import { nodeRandom } from '../../src/platform/node/nodeClock.ts';
-import { newRoomLink } from '../../src/room/membership/control.ts';
-import { markStartOnce } from '../../src/room/membership/startOnce.ts';
-import { formatRoomLink, type VoterCount } from '../../src/room/membership/roomLink.ts';
+import { newRoomLink } from '../../src/room/membership/invites/control.ts';
+import { markStartOnce } from '../../src/room/membership/invites/startOnce.ts';
+import { formatRoomLink, type VoterCount } from '../../src/room/membership/invites/roomLink.ts';
 import { diagnose } from '../browser/harness/diagnosis.ts';
 import { test } from '../browser/harness/servers.ts';
 import { startRestartableServer } from '../browser/harness/restartableServer.ts';

@@ -4,7 +4,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
 import AudiencePage from '../../src/ui/audience/AudiencePage.svelte';
 import { AudienceState } from '../../src/ui/audience/audienceState.svelte.ts';
-import { parseRoomLink } from '../../src/room/membership/roomLink.ts';
+import { parseRoomLink } from '../../src/room/membership/invites/roomLink.ts';
 import { show } from './harness/shown.svelte.ts';
 
 const LINK = 'http://here/#room=rMrJ2xYq&servers=3&key=AAAAAAAAAAAAAAAAAAAAAA&audience';

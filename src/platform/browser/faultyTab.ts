@@ -4,11 +4,11 @@ import { errorMessage } from '../../core/base/errors.ts';
 import { askFourLetterWord } from '../../client/fourLetterWord.ts';
 import { FaultError } from '../../faults/fault.ts';
 import type { ServerCondition } from '../../faults/serverCondition.ts';
-import type { RoomLink } from '../../room/membership/roomLink.ts';
+import type { RoomLink } from '../../room/membership/invites/roomLink.ts';
 import { RoomControl } from '../../room/session/roomControl.ts';
 import type { RoomSession } from '../../room/session/roomSession.ts';
 import { type FaultyServer, SeatFaults } from '../../room/session/seatFaults.ts';
-import { formatSeatHost } from '../../room/membership/seats.ts';
+import { formatSeatHost } from '../../room/membership/seats/seats.ts';
 import { type SessionId, sessionId, sessionIdToString, SUSPECT_ZXID } from '../../core/wire/ids.ts';
 import {
   completed,

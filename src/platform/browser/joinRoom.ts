@@ -3,22 +3,22 @@
  * closes.
  */
 
-import type { ClaimedSeat, SeatRequest } from '../../room/membership/claimSeat.ts';
-import { getRoomRight, type RoomLink } from '../../room/membership/roomLink.ts';
-import { toRoomMembership } from '../../room/membership/roomMembership.ts';
+import type { ClaimedSeat, SeatRequest } from '../../room/membership/seats/claimSeat.ts';
+import { getRoomRight, type RoomLink } from '../../room/membership/invites/roomLink.ts';
+import { toRoomMembership } from '../../room/membership/seats/roomMembership.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import { EventLog } from './eventLog.ts';
 import { EventSubscriptions } from '../../room/session/eventSubscriptions.ts';
-import { linkMismatchText } from '../../room/membership/refusals.ts';
+import { linkMismatchText } from '../../room/membership/seats/refusals.ts';
 import { explainStorageError } from './disk/storageErrors.ts';
 import { whenNetworkChanges } from './net/networkChanges.ts';
 import { RoomSession } from '../../room/session/roomSession.ts';
 import type { RoomSessionHandler } from '../../room/session/sessionWorld.ts';
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Random } from '../../core/ports/random.ts';
-import { Sealer } from '../../room/membership/sealing.ts';
-import { newId } from '../../room/membership/signalling.ts';
-import type { WaitReason } from '../../room/membership/seating.ts';
+import { Sealer } from '../../room/membership/signalling/sealing.ts';
+import { newId } from '../../room/membership/signalling/signalling.ts';
+import type { WaitReason } from '../../room/membership/seats/seating.ts';
 import { browserDisks } from './disk/browserDisks.ts';
 import { StoredRoomMemory } from './disk/roomMemoryStore.ts';
 import { BroadcastSignalling } from './net/broadcastSignalling.ts';

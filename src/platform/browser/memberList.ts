@@ -5,8 +5,8 @@
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { Member } from '../../room/membership/admin.ts';
-import { seatSid } from '../../room/membership/messages.ts';
-import type { RosterEntry as RosterMember } from '../../room/membership/roster.ts';
+import { seatSid } from '../../room/membership/signalling/messages.ts';
+import type { RosterEntry as RosterMember } from '../../room/membership/seats/roster.ts';
 import { epoch as asEpoch, sid as sidOf, type Zxid, zxid } from '../../core/wire/ids.ts';
 import type { EventLog } from './eventLog.ts';
 import type { RoomSession } from '../../room/session/roomSession.ts';

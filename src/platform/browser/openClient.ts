@@ -4,7 +4,7 @@ import { checkedOps } from '../../client/checkedOps.ts';
 import { ZooKeeper, type ZooKeeperOptions } from '../../client/zooKeeper.ts';
 import { MAX_QUEUED_BYTES } from '../../room/transport/byteSocket.ts';
 import type { World } from '../../core/ports/world.ts';
-import { mayDeleteData, type RoomRight } from '../../room/membership/roomLink.ts';
+import { mayDeleteData, type RoomRight } from '../../room/membership/invites/roomLink.ts';
 import { ErrorCode, hasCode, KeeperError } from '../../core/wire/errorCodes.ts';
 import type { MultiOp, MultiResult } from '../../core/wire/multiRecords.ts';
 import { OpCode } from '../../core/wire/opCodes.ts';

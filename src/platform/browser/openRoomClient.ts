@@ -1,9 +1,9 @@
 /** Opens a {@link RoomClient} in a browser. It needs no Worker, storage or lock, so it starts quickly on a phone. */
 
 import { RoomClient } from '../../room/session/roomClient.ts';
-import type { RoomLink } from '../../room/membership/roomLink.ts';
-import { Sealer } from '../../room/membership/sealing.ts';
-import { newId, type SignallingChannel } from '../../room/membership/signalling.ts';
+import type { RoomLink } from '../../room/membership/invites/roomLink.ts';
+import { Sealer } from '../../room/membership/signalling/sealing.ts';
+import { newId, type SignallingChannel } from '../../room/membership/signalling/signalling.ts';
 import { createRoomTransports } from './net/peerLinks.ts';
 import { BroadcastSignalling } from './net/broadcastSignalling.ts';
 import { CryptoRandom, WorkerClock } from './worker/workerWorld.ts';

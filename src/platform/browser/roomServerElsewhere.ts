@@ -5,7 +5,7 @@
 
 import { errorMessage } from '../../core/base/errors.ts';
 import { isObject, tryParseJson } from '../../core/wire/fieldCodec.ts';
-import { toFolderUrl } from '../../room/membership/folderUrl.ts';
+import { toFolderUrl } from '../../room/membership/invites/folderUrl.ts';
 import { deriveSignallingUrl } from './net/signallingUrl.ts';
 
 let settingsProblem: string | null = null;

@@ -1,12 +1,12 @@
 /** Stores a new room in this browser that starts with the given data. */
 
 import { majorityOf } from '../../events/membership.ts';
-import { bindDisk, FOUNDING_EPOCH } from '../../room/membership/bindings.ts';
-import { acceptDisk } from '../../room/membership/claimSeat.ts';
-import type { RoomLink } from '../../room/membership/roomLink.ts';
-import { Sealer } from '../../room/membership/sealing.ts';
-import { voterSids } from '../../room/membership/seats.ts';
-import { newId } from '../../room/membership/signalling.ts';
+import { bindDisk, FOUNDING_EPOCH } from '../../room/membership/seats/bindings.ts';
+import { acceptDisk } from '../../room/membership/seats/claimSeat.ts';
+import type { RoomLink } from '../../room/membership/invites/roomLink.ts';
+import { Sealer } from '../../room/membership/signalling/sealing.ts';
+import { voterSids } from '../../room/membership/seats/seats.ts';
+import { newId } from '../../room/membership/signalling/signalling.ts';
 import { CryptoRandom } from './worker/workerWorld.ts';
 import { browserDisks } from './disk/browserDisks.ts';
 import { diskDatabaseName } from './disk/diskRecords.ts';

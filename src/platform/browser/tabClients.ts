@@ -5,7 +5,7 @@ import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Random } from '../../core/ports/random.ts';
 import type { World } from '../../core/ports/world.ts';
 import type { Admin } from '../../room/membership/admin.ts';
-import { formatSeatHost } from '../../room/membership/seats.ts';
+import { formatSeatHost } from '../../room/membership/seats/seats.ts';
 import { RenewingClient } from './renewingClient.ts';
 import { openClient } from './openClient.ts';
 import type { Pipe, PipeHandler } from '../../room/transport/pipe.ts';

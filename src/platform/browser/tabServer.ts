@@ -12,19 +12,19 @@ import type {
   RoomEvents,
   TabServerStatus,
 } from '../../room/membership/admin.ts';
-import type { ClaimedSeat } from '../../room/membership/claimSeat.ts';
-import type { ServerReport } from '../../room/membership/messages.ts';
-import type { RoomLink, RoomRight } from '../../room/membership/roomLink.ts';
+import type { ClaimedSeat } from '../../room/membership/seats/claimSeat.ts';
+import type { ServerReport } from '../../room/membership/signalling/messages.ts';
+import type { RoomLink, RoomRight } from '../../room/membership/invites/roomLink.ts';
 import {
   formatRoomLink,
   formatRoomQuery,
   toShareableLink,
   mayDeleteData,
   getRoomRight,
-} from '../../room/membership/roomLink.ts';
-import { formatRoomMembers } from '../../room/membership/roomMembership.ts';
-import { buildServerReport } from '../../room/membership/serverReport.ts';
-import { newId } from '../../room/membership/signalling.ts';
+} from '../../room/membership/invites/roomLink.ts';
+import { formatRoomMembers } from '../../room/membership/seats/roomMembership.ts';
+import { buildServerReport } from '../../room/membership/signalling/serverReport.ts';
+import { newId } from '../../room/membership/signalling/signalling.ts';
 import { epoch, sid as sidOf, zxid } from '../../core/wire/ids.ts';
 import type { EventLog } from './eventLog.ts';
 import { createRoomControl } from './faultyTab.ts';

@@ -6,8 +6,8 @@
 
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Clock } from '../../core/ports/clock.ts';
-import { deriveSecret } from '../membership/derive.ts';
-import { toHex } from '../membership/encoding.ts';
+import { deriveSecret } from '../membership/invites/derive.ts';
+import { toHex } from '../membership/invites/encoding.ts';
 import { generateDigest } from '../../core/tree/passwordDigest.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
 import { type ACL, Perms } from '../../core/wire/dataRecords.ts';

@@ -6,11 +6,11 @@
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Random } from '../../core/ports/random.ts';
-import { deriveSecret } from '../membership/derive.ts';
-import { toHex } from '../membership/encoding.ts';
-import type { RoomSecret } from '../membership/roomLink.ts';
-import { newId } from '../membership/signalling.ts';
-import { votingSecret } from '../membership/votingRight.ts';
+import { deriveSecret } from '../membership/invites/derive.ts';
+import { toHex } from '../membership/invites/encoding.ts';
+import type { RoomSecret } from '../membership/invites/roomLink.ts';
+import { newId } from '../membership/signalling/signalling.ts';
+import { votingSecret } from '../membership/invites/votingRight.ts';
 import { generateDigest } from '../../core/tree/passwordDigest.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
 import { type ACL, ANYONE_ID, Perms } from '../../core/wire/dataRecords.ts';

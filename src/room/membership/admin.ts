@@ -9,8 +9,8 @@ import type { ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
 import type { ServerState } from '../../core/wire/serverStates.ts';
 import type { SnapshotRequestResult } from '../../core/quorum/runningPeer.ts';
 import type { Epoch, Sid, Zxid } from '../../core/wire/ids.ts';
-import type { RoomRight } from './roomLink.ts';
-import type { Refusal, VoterChangePreview } from './voterChange.ts';
+import type { RoomRight } from './invites/roomLink.ts';
+import type { Refusal, VoterChangePreview } from './seats/voterChange.ts';
 
 /** The current status of this tab's own server. */
 export interface TabServerStatus {

@@ -6,10 +6,10 @@
  */
 
 import type { Clock } from '../../core/ports/clock.ts';
-import type { LinkSignal, ServerReport, TabId } from '../membership/messages.ts';
-import { clientProof } from '../membership/clientProof.ts';
-import type { RoomSecret } from '../membership/roomLink.ts';
-import type { ChannelKind } from '../membership/signalling.ts';
+import type { LinkSignal, ServerReport, TabId } from '../membership/signalling/messages.ts';
+import { clientProof } from '../membership/invites/clientProof.ts';
+import type { RoomSecret } from '../membership/invites/roomLink.ts';
+import type { ChannelKind } from '../membership/signalling/signalling.ts';
 import { StallDetector } from '../transport/stallDetector.ts';
 import { LinkPair, type LinkPairWorld } from '../transport/linkPair.ts';
 import { AdaptiveTimeout } from '../transport/adaptiveTimeout.ts';

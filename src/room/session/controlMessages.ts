@@ -17,9 +17,9 @@ import {
   variants,
 } from '../../core/wire/fieldCodec.ts';
 import type { FaultPart, TabFault } from '../membership/admin.ts';
-import type { SignedText } from '../membership/control.ts';
-import type { TabId } from '../membership/messages.ts';
-import type { Refusal } from '../membership/voterChange.ts';
+import type { SignedText } from '../membership/invites/control.ts';
+import type { TabId } from '../membership/signalling/messages.ts';
+import type { Refusal } from '../membership/seats/voterChange.ts';
 
 /** Limits on the faults that another tab reports. Both are above anything that a real tab sends. */
 const MAX_FAULT_COUNT = 64;

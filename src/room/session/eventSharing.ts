@@ -10,7 +10,7 @@ import { InvalidJsonError, isObject, tryParseJson } from '../../core/wire/fieldC
 import { isRare, EventSampler } from '../../events/thinning.ts';
 import type { ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
 import type { EventBatch, RoomEvents } from '../membership/admin.ts';
-import type { TabId } from '../membership/messages.ts';
+import type { TabId } from '../membership/signalling/messages.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import {
   eventsAfter,

@@ -1,7 +1,7 @@
 /** The observers' zxids that a leader forwards in its keep-alives. Pure. */
 
 import { isObject, readOrNull } from '../../core/wire/fieldCodec.ts';
-import { hexField } from '../membership/messages.ts';
+import { hexField } from '../membership/signalling/messages.ts';
 
 /**
  * Maps each observer field that the leader forwards to its key in the leader's report. Older builds send only

@@ -2,12 +2,12 @@
 
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Port } from '../../core/ports/network.ts';
-import type { LinkSignal, ServerReport, TabId } from '../membership/messages.ts';
+import type { LinkSignal, ServerReport, TabId } from '../membership/signalling/messages.ts';
 import { FORWARDED_KEYS, type ForwardedField, readObserverZxids } from './forwardedZxids.ts';
-import { readReport, seatSid } from '../membership/messages.ts';
+import { readReport, seatSid } from '../membership/signalling/messages.ts';
 import { tryParseJson } from '../../core/wire/fieldCodec.ts';
 import type { Member as SeatMember } from '../membership/admin.ts';
-import type { RosterEntry } from '../membership/roster.ts';
+import type { RosterEntry } from '../membership/seats/roster.ts';
 import { StallDetector } from '../transport/stallDetector.ts';
 import { LinkPair, type LinkPairWorld, type LinkState } from '../transport/linkPair.ts';
 import { AdaptiveTimeout, KeepAliveGapTracker } from '../transport/adaptiveTimeout.ts';

@@ -2,8 +2,8 @@
 
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Bridge, RoomFault, TabFault } from '../membership/admin.ts';
-import { seatSid, type TabId } from '../membership/messages.ts';
-import type { Roster } from '../membership/roster.ts';
+import { seatSid, type TabId } from '../membership/signalling/messages.ts';
+import type { Roster } from '../membership/seats/roster.ts';
 import type { MemberReport } from './controlMessages.ts';
 
 interface ReportsWorld {

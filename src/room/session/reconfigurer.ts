@@ -11,22 +11,22 @@ import type { World } from '../../core/ports/world.ts';
 import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
 import { ErrorCode, hasCode, KeeperError } from '../../core/wire/errorCodes.ts';
 import { Membership } from '../../events/membership.ts';
-import { seatSid } from '../membership/messages.ts';
-import type { Roster } from '../membership/roster.ts';
+import { seatSid } from '../membership/signalling/messages.ts';
+import type { Roster } from '../membership/seats/roster.ts';
 import {
   formatMemberLines,
   formatRoomMembers,
   membershipVersion,
   type RoomMembership,
   toRoomMembership,
-} from '../membership/roomMembership.ts';
-import { formatSeatHost } from '../membership/seats.ts';
+} from '../membership/seats/roomMembership.ts';
+import { formatSeatHost } from '../membership/seats/seats.ts';
 import {
   NO_LEADER,
   previewVoterChange,
   type Refusal,
   UNKNOWN_OUTCOME,
-} from '../membership/voterChange.ts';
+} from '../membership/seats/voterChange.ts';
 
 /** Timeout for the voters, or this tab, to store the membership. */
 const STORE_TIMEOUT_MS = 4_000;

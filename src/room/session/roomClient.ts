@@ -9,15 +9,20 @@
 
 import type { Address, Network, Port } from '../../core/ports/network.ts';
 import type { World } from '../../core/ports/world.ts';
-import type { Envelope, LinkSignal, ServerReport, TabId } from '../membership/messages.ts';
-import { isSeated, readReport } from '../membership/messages.ts';
+import type {
+  Envelope,
+  LinkSignal,
+  ServerReport,
+  TabId,
+} from '../membership/signalling/messages.ts';
+import { isSeated, readReport } from '../membership/signalling/messages.ts';
 import { tryParseJson } from '../../core/wire/fieldCodec.ts';
-import { clientProof } from '../membership/clientProof.ts';
-import type { RoomLink } from '../membership/roomLink.ts';
-import type { Sealer } from '../membership/sealing.ts';
-import { parseSeatAddress } from '../membership/seats.ts';
-import { type ChannelKind, newId, Signalling } from '../membership/signalling.ts';
-import { VotingRight } from '../membership/votingRight.ts';
+import { clientProof } from '../membership/invites/clientProof.ts';
+import type { RoomLink } from '../membership/invites/roomLink.ts';
+import type { Sealer } from '../membership/signalling/sealing.ts';
+import { parseSeatAddress } from '../membership/seats/seats.ts';
+import { type ChannelKind, newId, Signalling } from '../membership/signalling/signalling.ts';
+import { VotingRight } from '../membership/invites/votingRight.ts';
 import { ByteSocket } from '../transport/byteSocket.ts';
 import { LinkPair, type LinkPairWorld } from '../transport/linkPair.ts';
 import { AdaptiveTimeout } from '../transport/adaptiveTimeout.ts';

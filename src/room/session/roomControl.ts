@@ -12,12 +12,12 @@ import type { Random } from '../../core/ports/random.ts';
 import { FaultError, readFault } from '../../faults/fault.ts';
 import { readMembershipCommand, toReconfigRequest } from '../../faults/membershipCommand.ts';
 import type { Bridge, ControlAdmin, RoomFault, TabFault } from '../membership/admin.ts';
-import { ControlKey } from '../membership/control.ts';
-import type { RoomMemory } from '../membership/memory.ts';
-import { seatSid, type TabId } from '../membership/messages.ts';
-import type { RoomLink } from '../membership/roomLink.ts';
-import type { Roster, RosterEntry } from '../membership/roster.ts';
-import { formatSeatLine, membershipVersion } from '../membership/roomMembership.ts';
+import { ControlKey } from '../membership/invites/control.ts';
+import type { RoomMemory } from '../membership/seats/memory.ts';
+import { seatSid, type TabId } from '../membership/signalling/messages.ts';
+import type { RoomLink } from '../membership/invites/roomLink.ts';
+import type { Roster, RosterEntry } from '../membership/seats/roster.ts';
+import { formatSeatLine, membershipVersion } from '../membership/seats/roomMembership.ts';
 import {
   findOlderBuild,
   NO_LEADER,
@@ -25,7 +25,7 @@ import {
   type Refusal,
   type VoterChangePreview,
   votersAfter,
-} from '../membership/voterChange.ts';
+} from '../membership/seats/voterChange.ts';
 import {
   type ControlMessage,
   type FaultOrder,

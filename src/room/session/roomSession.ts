@@ -7,20 +7,24 @@
  */
 
 import type { Member as SeatMember } from '../membership/admin.ts';
-import { NEWCOMER_WAIT_MS } from '../membership/claims.ts';
-import type { ClaimedSeat, ClaimResult, SeatRequest } from '../membership/claimSeat.ts';
-import { Seating } from '../membership/seating.ts';
-import { startsOnce } from '../membership/startOnce.ts';
-import type { RoomMemory } from '../membership/memory.ts';
-import { seatSid, type ServerReport, type TabId } from '../membership/messages.ts';
-import { dataLossText, notStoredText, INCOMPATIBLE_BUILD_TEXT } from '../membership/refusals.ts';
-import type { RoomLink } from '../membership/roomLink.ts';
-import { RetryingMemory } from '../membership/retryingMemory.ts';
-import type { Departure, RosterEntry } from '../membership/rosterEntry.ts';
-import { Roster } from '../membership/roster.ts';
-import type { Sealer } from '../membership/sealing.ts';
-import { VotingRight } from '../membership/votingRight.ts';
-import { newId, Signalling } from '../membership/signalling.ts';
+import { NEWCOMER_WAIT_MS } from '../membership/seats/claims.ts';
+import type { ClaimedSeat, ClaimResult, SeatRequest } from '../membership/seats/claimSeat.ts';
+import { Seating } from '../membership/seats/seating.ts';
+import { startsOnce } from '../membership/invites/startOnce.ts';
+import type { RoomMemory } from '../membership/seats/memory.ts';
+import { seatSid, type ServerReport, type TabId } from '../membership/signalling/messages.ts';
+import {
+  dataLossText,
+  notStoredText,
+  INCOMPATIBLE_BUILD_TEXT,
+} from '../membership/seats/refusals.ts';
+import type { RoomLink } from '../membership/invites/roomLink.ts';
+import { RetryingMemory } from '../membership/seats/retryingMemory.ts';
+import type { Departure, RosterEntry } from '../membership/seats/rosterEntry.ts';
+import { Roster } from '../membership/seats/roster.ts';
+import type { Sealer } from '../membership/signalling/sealing.ts';
+import { VotingRight } from '../membership/invites/votingRight.ts';
+import { newId, Signalling } from '../membership/signalling/signalling.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import { ClientLinks } from './clientLinks.ts';
 import { toTransportFields, LinkManager } from './linkManager.ts';

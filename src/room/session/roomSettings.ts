@@ -5,9 +5,9 @@
 
 import type { Clock } from '../../core/ports/clock.ts';
 import { flag, maybe, readOrNull, shape, tryParseJson, whole } from '../../core/wire/fieldCodec.ts';
-import type { AdmissionSetting } from '../membership/bindings.ts';
-import { type ControlKey, isSignedFor, type SignedText } from '../membership/control.ts';
-import type { RoomMemory } from '../membership/memory.ts';
+import type { AdmissionSetting } from '../membership/seats/bindings.ts';
+import { type ControlKey, isSignedFor, type SignedText } from '../membership/invites/control.ts';
+import type { RoomMemory } from '../membership/seats/memory.ts';
 import { NO_RIGHT, type SignedSettings, signedSettingsField } from './controlMessages.ts';
 
 interface Settings {

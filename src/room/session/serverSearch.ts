@@ -10,8 +10,8 @@ import {
   historyIdOf,
   type HistoryView,
   isOlderBuild,
-} from '../membership/history.ts';
-import type { ServerReport, TabId } from '../membership/messages.ts';
+} from '../membership/seats/history.ts';
+import type { ServerReport, TabId } from '../membership/signalling/messages.ts';
 import { type BackoffOptions, Backoff } from '../transport/backoff.ts';
 
 /**

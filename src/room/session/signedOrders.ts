@@ -3,10 +3,10 @@
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Random } from '../../core/ports/random.ts';
 import { readOrNull, tryParseJson } from '../../core/wire/fieldCodec.ts';
-import { type ControlKey, isSignedFor, type SignedText } from '../membership/control.ts';
-import type { TabId } from '../membership/messages.ts';
-import { newId } from '../membership/signalling.ts';
-import { type Refusal, UNKNOWN_OUTCOME } from '../membership/voterChange.ts';
+import { type ControlKey, isSignedFor, type SignedText } from '../membership/invites/control.ts';
+import type { TabId } from '../membership/signalling/messages.ts';
+import { newId } from '../membership/signalling/signalling.ts';
+import { type Refusal, UNKNOWN_OUTCOME } from '../membership/seats/voterChange.ts';
 import {
   type ControlMessage,
   NO_RIGHT_REFUSAL,

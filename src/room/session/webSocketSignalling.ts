@@ -1,8 +1,8 @@
 /** Carries encrypted signalling messages through the room server, and reconnects with backoff. */
 
 import type { Clock, Timer } from '../../core/ports/clock.ts';
-import type { IceServer } from '../membership/iceServers.ts';
-import type { TabId } from '../membership/messages.ts';
+import type { IceServer } from '../membership/signalling/iceServers.ts';
+import type { TabId } from '../membership/signalling/messages.ts';
 import { type BackoffOptions, Backoff } from '../transport/backoff.ts';
 import { RelayConnection, type SocketToRoomServer } from '../transport/relayConnection.ts';
 import type { RoomServerChannel, RoomServerHandler } from './sessionWorld.ts';

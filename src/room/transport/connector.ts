@@ -9,7 +9,7 @@
  */
 
 import type { Clock } from '../../core/ports/clock.ts';
-import type { LinkSignal } from '../membership/messages.ts';
+import type { LinkSignal } from '../membership/signalling/messages.ts';
 import { tryParseJson } from '../../core/wire/fieldCodec.ts';
 import { type BackoffOptions, Backoff } from './backoff.ts';
 import type { LinkKind, RefusedLink } from './peerLink.ts';

@@ -5,7 +5,7 @@
 
 import type { Port } from '../../core/ports/network.ts';
 import { BROADCAST_OFFERS_MS, Connector, type ConnectorWorld } from './connector.ts';
-import type { LinkSignal } from '../membership/messages.ts';
+import type { LinkSignal } from '../membership/signalling/messages.ts';
 import {
   GOODBYE,
   type LinkKind,

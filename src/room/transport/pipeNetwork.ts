@@ -12,7 +12,7 @@ import type {
   Network,
   Port,
 } from '../../core/ports/network.ts';
-import { formatSeatHost, parseSeatAddress } from '../membership/seats.ts';
+import { formatSeatHost, parseSeatAddress } from '../membership/seats/seats.ts';
 import { ByteSocket } from './byteSocket.ts';
 import type { Pipe, PipeHandler } from './pipe.ts';
 import { type PipeHeader, SEATLESS, TRUSTED_SEATLESS } from './pipeMux.ts';

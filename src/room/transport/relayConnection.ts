@@ -4,8 +4,13 @@
  */
 
 import type { Clock, Timer } from '../../core/ports/clock.ts';
-import { type IceServer, readIceServers } from '../membership/iceServers.ts';
-import { ANSWERS_PINGS, ICE_MESSAGE_PREFIX, PING, PONG } from '../membership/relayHeartbeat.ts';
+import { type IceServer, readIceServers } from '../membership/signalling/iceServers.ts';
+import {
+  ANSWERS_PINGS,
+  ICE_MESSAGE_PREFIX,
+  PING,
+  PONG,
+} from '../membership/signalling/relayHeartbeat.ts';
 
 /**
  * Timeout for the room server's welcome. It normally arrives within a second, but the browser would keep trying for

@@ -4,7 +4,7 @@
  */
 
 import type { Port } from '../../core/ports/network.ts';
-import { utf8 } from '../membership/derive.ts';
+import { utf8 } from '../membership/invites/derive.ts';
 import { MAX_PIPE_MESSAGE_BYTES } from './pipe.ts';
 import type { PipeFrame } from './pipeMux.ts';
 

@@ -9,8 +9,8 @@
 
 import { Queue } from '../../core/base/queue.ts';
 import type { Random } from '../../core/ports/random.ts';
-import { toHex } from '../membership/encoding.ts';
-import { FrameCipher } from '../membership/frameCipher.ts';
+import { toHex } from '../membership/invites/encoding.ts';
+import { FrameCipher } from '../membership/signalling/frameCipher.ts';
 import { FramedLink } from './framedLink.ts';
 import type { PeerLink, PeerLinkHandler } from './peerLink.ts';
 import type { PipeFrame } from './pipeMux.ts';

@@ -13,7 +13,7 @@ import {
   type TestType,
 } from '@playwright/test';
 import { startRoomServer } from '../../roomServer/roomServer.ts';
-import type { VoterCount } from '../../room/membership/roomLink.ts';
+import type { VoterCount } from '../../room/membership/invites/roomLink.ts';
 import { enableFilmData } from './contexts.ts';
 import type { TestStep } from './failedTest.ts';
 import { findSystemChromium } from './systemChromium.ts';
@@ -28,7 +28,7 @@ export type {
   AutomationMember,
   AutomationStatus,
 } from '../../platform/browser/automationContract.ts';
-export type { VoterCount } from '../../room/membership/roomLink.ts';
+export type { VoterCount } from '../../room/membership/invites/roomLink.ts';
 export { freeze, thaw } from './frozenTab.ts';
 export { TabEnsemble } from './tabEnsemble.ts';
 export {

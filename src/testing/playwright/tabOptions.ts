@@ -2,8 +2,8 @@
 
 import { inspect } from 'node:util';
 import type { Page } from '@playwright/test';
-import { VOTER_COUNTS, type VoterCount } from '../../room/membership/roomLink.ts';
-import { OBSERVER_SEAT_COUNT } from '../../room/membership/seats.ts';
+import { VOTER_COUNTS, type VoterCount } from '../../room/membership/invites/roomLink.ts';
+import { OBSERVER_SEAT_COUNT } from '../../room/membership/seats/seats.ts';
 
 /** A server, by its id or its tab. */
 export type ServerRef = number | Page;

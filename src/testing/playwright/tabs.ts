@@ -10,9 +10,13 @@ import type {
   AutomationStatus,
 } from '../../platform/browser/automationContract.ts';
 import type { Member } from '../../room/membership/admin.ts';
-import { newRoomLink } from '../../room/membership/control.ts';
-import { formatRoomLink, parseRoomLink, type VoterCount } from '../../room/membership/roomLink.ts';
-import { highestSid } from '../../room/membership/seats.ts';
+import { newRoomLink } from '../../room/membership/invites/control.ts';
+import {
+  formatRoomLink,
+  parseRoomLink,
+  type VoterCount,
+} from '../../room/membership/invites/roomLink.ts';
+import { highestSid } from '../../room/membership/seats/seats.ts';
 import { ErrorCode, hasCode, KeeperError } from '../../core/wire/errorCodes.ts';
 import { checkTab, checkVoterCount } from './tabOptions.ts';
 

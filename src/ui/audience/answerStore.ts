@@ -2,9 +2,9 @@
 
 import type { GivenAnswer } from '../../room/audience/answerer.ts';
 import { CryptoRandom } from '../../platform/browser/worker/workerWorld.ts';
-import { fromBase64Url, toBase64Url } from '../../room/membership/encoding.ts';
+import { fromBase64Url, toBase64Url } from '../../room/membership/invites/encoding.ts';
 import { tryParseJson } from '../../core/wire/fieldCodec.ts';
-import { SECRET_BYTES } from '../../room/membership/roomLink.ts';
+import { SECRET_BYTES } from '../../room/membership/invites/roomLink.ts';
 import { mayKeepData } from '../util/siteData.ts';
 
 export class AnswerStore {

@@ -6,7 +6,7 @@ import { ZooKeeper } from '../../client/zooKeeper.ts';
 import { Answerer } from '../../room/audience/answerer.ts';
 import type { PollQuestion } from '../../room/audience/question.ts';
 import { ANY_SERVER, type RoomClient } from '../../room/session/roomClient.ts';
-import type { RoomLink } from '../../room/membership/roomLink.ts';
+import type { RoomLink } from '../../room/membership/invites/roomLink.ts';
 import { AnswerStore } from './answerStore.ts';
 
 /** The maximum that a room's servers allow, so that the answer of a phone that sleeps briefly still counts. */

@@ -2,7 +2,7 @@
 
 import { mount } from 'svelte';
 import { findRoomServer } from '../../platform/browser/roomServerElsewhere.ts';
-import { type LinkFlaw, parseRoomLink } from '../../room/membership/roomLink.ts';
+import { type LinkFlaw, parseRoomLink } from '../../room/membership/invites/roomLink.ts';
 import AudiencePage from './AudiencePage.svelte';
 import { AudienceState } from './audienceState.svelte.ts';
 

@@ -6,8 +6,8 @@ import { Asker, type QuestionDraft } from '../../room/audience/asker.ts';
 import { NodeFollower } from '../../room/audience/nodeFollower.ts';
 import { AUDIENCE_PATH, type PollQuestion } from '../../room/audience/question.ts';
 import type { TabServerStatus } from '../../room/membership/admin.ts';
-import type { RoomSecret } from '../../room/membership/roomLink.ts';
-import { formatSeatHost } from '../../room/membership/seats.ts';
+import type { RoomSecret } from '../../room/membership/invites/roomLink.ts';
+import { formatSeatHost } from '../../room/membership/seats/seats.ts';
 
 export class SpeakerState {
   /** Somebody has invited an audience to this room. */

@@ -9,9 +9,9 @@
     startConnectivityCheck,
   } from '../../platform/browser/connectivityCheck.ts';
   import { deriveSignallingUrl } from '../../platform/browser/net/signallingUrl.ts';
-  import { fromBase64Url, toBase64Url } from '../../room/membership/encoding.ts';
-  import { trimPastedLink } from '../../room/membership/pastedLink.ts';
-  import { SECRET_BYTES } from '../../room/membership/roomLink.ts';
+  import { fromBase64Url, toBase64Url } from '../../room/membership/invites/encoding.ts';
+  import { trimPastedLink } from '../../room/membership/invites/pastedLink.ts';
+  import { SECRET_BYTES } from '../../room/membership/invites/roomLink.ts';
   import AppShell from '../shell/AppShell.svelte';
   import { FRONT_URL, NEW_ROOM_HASH, pageUrl } from '../util/pageUrl.ts';
 

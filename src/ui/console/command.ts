@@ -5,7 +5,7 @@ import { findForbiddenCharIndex } from '../../core/tree/paths.ts';
 import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
 import type { ACL } from '../../core/wire/dataRecords.ts';
 import { hasCode } from '../../core/wire/errorCodes.ts';
-import type { Refusal } from '../../room/membership/voterChange.ts';
+import type { Refusal } from '../../room/membership/seats/voterChange.ts';
 import { parseAcl } from '../util/acl.ts';
 import type { LongWork } from '../scheduling/longWork.ts';
 import { type Arguments, CommandError, type OptionSpec } from './commandLine.ts';

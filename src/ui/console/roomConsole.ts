@@ -6,7 +6,7 @@ import { askFourLetterWord } from '../../client/fourLetterWord.ts';
 import { readOnlyOptions } from '../../client/readOnlyMode.ts';
 import type { World } from '../../core/ports/world.ts';
 import type { Admin } from '../../room/membership/admin.ts';
-import { formatSeatHost, parseSeatAddress } from '../../room/membership/seats.ts';
+import { formatSeatHost, parseSeatAddress } from '../../room/membership/seats/seats.ts';
 import { validatePath } from './command.ts';
 import { CommandError } from './commandLine.ts';
 import type { ConsoleWorld } from './console.ts';

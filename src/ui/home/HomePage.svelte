@@ -2,8 +2,8 @@
 <script lang="ts">
   import ArrowRight from '@lucide/svelte/icons/arrow-right';
   import type { Component } from 'svelte';
-  import type { LinkProblem } from '../../room/membership/linkProblems.ts';
-  import type { VoterCount } from '../../room/membership/roomLink.ts';
+  import type { LinkProblem } from '../../room/membership/invites/linkProblems.ts';
+  import type { VoterCount } from '../../room/membership/invites/roomLink.ts';
   import ErrorText from '../design/ErrorText.svelte';
   import LoadError from '../design/LoadError.svelte';
   import AppShell from '../shell/AppShell.svelte';

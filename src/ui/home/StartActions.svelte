@@ -1,6 +1,6 @@
 <!-- The front page's two actions, and the kind of room to open. -->
 <script lang="ts">
-  import type { VoterCount } from '../../room/membership/roomLink.ts';
+  import type { VoterCount } from '../../room/membership/invites/roomLink.ts';
   import ErrorText from '../design/ErrorText.svelte';
   import { learnUrl } from '../util/learnLinks.ts';
 

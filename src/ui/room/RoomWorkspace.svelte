@@ -2,7 +2,7 @@
 <script lang="ts">
   import { onMount, type Snippet, tick, untrack } from 'svelte';
   import { Membership } from '../../events/membership.ts';
-  import { parseRoomLink } from '../../room/membership/roomLink.ts';
+  import { parseRoomLink } from '../../room/membership/invites/roomLink.ts';
   import SpeakerPanel from '../audience/SpeakerPanel.svelte';
   import { SpeakerState } from '../audience/speakerState.svelte.ts';
   import ConsolePanel from '../console/ConsolePanel.svelte';

@@ -1,6 +1,6 @@
 <!-- The side of the Invite dialog that says who can open the link: the buttons that share the room, or its QR code. -->
 <script lang="ts">
-  import type { SharingCommand } from '../../room/membership/sharingMessages.ts';
+  import type { SharingCommand } from '../../room/membership/signalling/sharingMessages.ts';
   import { docsUrl } from '../util/pageUrl.ts';
   import QrCode from './QrCode.svelte';
   import SharedAddress from './SharedAddress.svelte';

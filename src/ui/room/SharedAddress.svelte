@@ -1,7 +1,7 @@
 <!-- Below the QR code of a shared room: its address, whether that works, and how many devices have joined. -->
 <script lang="ts">
   import Check from '@lucide/svelte/icons/check';
-  import type { SharingStatus } from '../../room/membership/sharingMessages.ts';
+  import type { SharingStatus } from '../../room/membership/signalling/sharingMessages.ts';
   import type { SharingState } from './sharingState.svelte.ts';
 
   interface Props {

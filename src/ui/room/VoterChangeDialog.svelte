@@ -3,7 +3,7 @@
   import type { MembershipCommand } from '../../core/ports/command.ts';
   import { FaultError } from '../../faults/fault.ts';
   import { formatMembershipCommand } from '../../faults/membershipCommand.ts';
-  import type { VoterChangePreview } from '../../room/membership/voterChange.ts';
+  import type { VoterChangePreview } from '../../room/membership/seats/voterChange.ts';
   import Dialog from '../design/Dialog.svelte';
   import Notice from '../design/Notice.svelte';
   import type { RoomState } from './roomState.svelte.ts';

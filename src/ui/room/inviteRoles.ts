@@ -5,8 +5,8 @@ import {
   toAudienceLink,
   toObserverLink,
   withoutControl,
-} from '../../room/membership/invitations.ts';
-import { getRoomRight, parseRoomLink } from '../../room/membership/roomLink.ts';
+} from '../../room/membership/invites/invitations.ts';
+import { getRoomRight, parseRoomLink } from '../../room/membership/invites/roomLink.ts';
 
 export interface InviteRole {
   readonly id: 'control' | 'server' | 'watch' | 'audience';

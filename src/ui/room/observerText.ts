@@ -1,7 +1,7 @@
 /** Tells the user why this tab's server has no vote. Pure. */
 
 import type { Member } from '../../room/membership/admin.ts';
-import type { RoomRight } from '../../room/membership/roomLink.ts';
+import type { RoomRight } from '../../room/membership/invites/roomLink.ts';
 
 /** Null if this tab's server is a voter. */
 export function describeObserver(members: readonly Member[], right: RoomRight): string | null {

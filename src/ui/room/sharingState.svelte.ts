@@ -3,15 +3,15 @@
 import { errorMessage } from '../../core/base/errors.ts';
 import { readOrNull, tryParseJson } from '../../core/wire/fieldCodec.ts';
 import { CryptoRandom } from '../../platform/browser/worker/workerWorld.ts';
-import { parseRoomLink } from '../../room/membership/roomLink.ts';
-import { Sealer } from '../../room/membership/sealing.ts';
+import { parseRoomLink } from '../../room/membership/invites/roomLink.ts';
+import { Sealer } from '../../room/membership/signalling/sealing.ts';
 import {
   SHARING_PATH,
   type SharingCommand,
   sharingInfoField,
   sharingMessageField,
   type SharingStatus,
-} from '../../room/membership/sharingMessages.ts';
+} from '../../room/membership/signalling/sharingMessages.ts';
 
 const NO_CONTROL = 'This page cannot reach the room server’s control port.';
 

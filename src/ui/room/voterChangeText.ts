@@ -2,7 +2,7 @@
 
 import type { MembershipCommand } from '../../core/ports/command.ts';
 import { counted } from '../../events/sentence.ts';
-import type { VoterChangePreview } from '../../room/membership/voterChange.ts';
+import type { VoterChangePreview } from '../../room/membership/seats/voterChange.ts';
 
 export function describeCommand({ verb, members: [first, second] }: MembershipCommand): {
   readonly title: string;

@@ -3,7 +3,7 @@
 import { askFourLetterWord } from '../../client/fourLetterWord.ts';
 import type { World } from '../../core/ports/world.ts';
 import type { Admin, Member } from '../../room/membership/admin.ts';
-import { formatSeatHost } from '../../room/membership/seats.ts';
+import { formatSeatHost } from '../../room/membership/seats/seats.ts';
 import { sidOfSession, zxid, zxidToString } from '../../core/wire/ids.ts';
 import { type SessionEnding, SessionEndings } from './sessionEndings.ts';
 import { type Holder, SessionHolders } from './sessionHolders.ts';

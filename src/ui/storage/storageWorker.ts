@@ -6,7 +6,7 @@ import {
   type StoredListing,
 } from '../../platform/browser/disk/storedDirectory.ts';
 import { seedRoom } from '../../platform/browser/seedRoom.ts';
-import type { RoomLink } from '../../room/membership/roomLink.ts';
+import type { RoomLink } from '../../room/membership/invites/roomLink.ts';
 import { WorkerClock } from '../../platform/browser/worker/workerWorld.ts';
 import { type FileSet, groupFilesByServer, type NamedBytes } from '../../inspect/data/dataFiles.ts';
 import { toApacheLayout } from '../../inspect/data/directoryFiles.ts';

@@ -3,7 +3,7 @@
   import { onMount, untrack } from 'svelte';
   import type { World } from '../../core/ports/world.ts';
   import type { Member } from '../../room/membership/admin.ts';
-  import { formatSeatHost } from '../../room/membership/seats.ts';
+  import { formatSeatHost } from '../../room/membership/seats/seats.ts';
   import Dialog from '../design/Dialog.svelte';
   import Zxid from '../design/Zxid.svelte';
   import { isBehind, readCopy, type ServerCopy } from './serverCopies.ts';

@@ -3,7 +3,7 @@
 import type { BrowserContext, Page } from '@playwright/test';
 import { TabEnsemble } from '../../../src/testing/playwright/tabEnsemble.ts';
 import { servesWithout, status } from '../../../src/testing/playwright/tabs.ts';
-import type { VoterCount } from '../../../src/room/membership/roomLink.ts';
+import type { VoterCount } from '../../../src/room/membership/invites/roomLink.ts';
 
 export { crash, read, servesWithout, write } from '../../../src/testing/playwright/tabs.ts';
 

@@ -5,7 +5,7 @@ import { openRoomClient } from '../../../src/platform/browser/openRoomClient.ts'
 import { ZooKeeper } from '../../../src/client/zooKeeper.ts';
 import { ANY_SERVER, type RoomClient } from '../../../src/room/session/roomClient.ts';
 import { ErrorCode, KeeperError } from '../../../src/core/wire/errorCodes.ts';
-import { parseRoomLink } from '../../../src/room/membership/roomLink.ts';
+import { parseRoomLink } from '../../../src/room/membership/invites/roomLink.ts';
 
 interface Client {
   readonly member: RoomClient;

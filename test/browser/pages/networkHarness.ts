@@ -9,8 +9,8 @@ import { createPeerLinkFactory } from '../../../src/platform/browser/net/peerLin
 import type { PeerLink, PeerLinkHandler } from '../../../src/room/transport/peerLink.ts';
 import { CryptoRandom, WorkerClock } from '../../../src/platform/browser/worker/workerWorld.ts';
 import type { PipeFrame } from '../../../src/room/transport/pipeMux.ts';
-import type { LinkSignal } from '../../../src/room/membership/messages.ts';
-import { newId } from '../../../src/room/membership/signalling.ts';
+import type { LinkSignal } from '../../../src/room/membership/signalling/messages.ts';
+import { newId } from '../../../src/room/membership/signalling/signalling.ts';
 import { LinkedTab } from '../../acceptance/linkedTab.ts';
 import type { LossyHarness } from '../../acceptance/lossyLink.ts';
 import type { NetworkHarness } from '../../acceptance/network.ts';

@@ -2,13 +2,13 @@
 
 import type { SimClock } from '../../../src/platform/sim/simClock.ts';
 import { SimDisk } from '../../../src/platform/sim/simDisk.ts';
-import { emptyRoomRecord, type RoomRecord } from '../../../src/room/membership/bindings.ts';
+import { emptyRoomRecord, type RoomRecord } from '../../../src/room/membership/seats/bindings.ts';
 import {
   type DiskMeta,
   isDataFile,
   type SeatDisks,
-} from '../../../src/room/membership/seatDisks.ts';
-import { readRoomRecord, toStoredRecord } from '../../../src/room/membership/storedRecord.ts';
+} from '../../../src/room/membership/seats/seatDisks.ts';
+import { readRoomRecord, toStoredRecord } from '../../../src/room/membership/seats/storedRecord.ts';
 import type { RoomLocks, SessionMemory } from '../../../src/room/session/sessionWorld.ts';
 import type { Machine } from './network.ts';
 import type { SimRoom } from './room.ts';

@@ -3,13 +3,13 @@
 export const ROOM_MUTANTS = [
   {
     name: 'servers of different histories link to each other',
-    file: 'room/membership/foreignHistory.ts',
+    file: 'room/membership/seats/foreignHistory.ts',
     from: 'if (!isOlderBuild(theirs)) return true;',
     to: 'if (!isOlderBuild(theirs)) return false;',
   },
   {
     name: 'any member gives out a seat that it believes unused',
-    file: 'room/membership/historyChoice.ts',
+    file: 'room/membership/seats/historyChoice.ts',
     from: '...target.history, isFounder: false',
     to: '...target.history, isFounder: true',
   },
@@ -21,12 +21,12 @@ export const ROOM_MUTANTS = [
   },
   {
     name: 'a browser with data moves to another history by itself',
-    file: 'room/membership/history.ts',
+    file: 'room/membership/seats/history.ts',
     from: '.length <= servers / 2',
     to: '.length <= servers',
     also: [
       {
-        file: 'room/membership/historyChoice.ts',
+        file: 'room/membership/seats/historyChoice.ts',
         from: '(disk) => disk.hasData',
         to: '() => false',
       },

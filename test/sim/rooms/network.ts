@@ -3,7 +3,7 @@
 import type { Port } from '../../../src/core/ports/network.ts';
 import type { SimClock, SimTime } from '../../../src/platform/sim/simClock.ts';
 import type { SimRandom } from '../../../src/platform/sim/simRandom.ts';
-import type { SignallingChannel } from '../../../src/room/membership/signalling.ts';
+import type { SignallingChannel } from '../../../src/room/membership/signalling/signalling.ts';
 import type {
   RoomServerChannel,
   RoomServerHandler,

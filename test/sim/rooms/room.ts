@@ -2,14 +2,14 @@
 
 import { SimTime } from '../../../src/platform/sim/simClock.ts';
 import { SimRandom } from '../../../src/platform/sim/simRandom.ts';
-import { LEGACY_HISTORY } from '../../../src/room/membership/history.ts';
-import type { RoomLink, VoterCount } from '../../../src/room/membership/roomLink.ts';
+import { LEGACY_HISTORY } from '../../../src/room/membership/seats/history.ts';
+import type { RoomLink, VoterCount } from '../../../src/room/membership/invites/roomLink.ts';
 import {
   initialMembership,
   isNewerMembership,
   type RoomMembership,
-} from '../../../src/room/membership/roomMembership.ts';
-import { markStartOnce } from '../../../src/room/membership/startOnce.ts';
+} from '../../../src/room/membership/seats/roomMembership.ts';
+import { markStartOnce } from '../../../src/room/membership/invites/startOnce.ts';
 import { type BrowserDisk, SimBrowser } from './browser.ts';
 import { RoomNetwork } from './network.ts';
 import { SimTab } from './tab.ts';

@@ -7,18 +7,18 @@ import { startMember } from '../../../src/core/quorum/startMember.ts';
 import { KeeperError } from '../../../src/core/wire/errorCodes.ts';
 import { sid as sidOf } from '../../../src/core/wire/ids.ts';
 import { SimClock } from '../../../src/platform/sim/simClock.ts';
-import type { ClaimedSeat } from '../../../src/room/membership/claimSeat.ts';
+import type { ClaimedSeat } from '../../../src/room/membership/seats/claimSeat.ts';
 import { roomConfig } from '../../../src/room/membership/roomConfig.ts';
-import { getRoomRight, type RoomLink } from '../../../src/room/membership/roomLink.ts';
+import { getRoomRight, type RoomLink } from '../../../src/room/membership/invites/roomLink.ts';
 import {
   formatMemberLines,
   formatRoomMembers,
   toRoomMembership,
-} from '../../../src/room/membership/roomMembership.ts';
-import type { Sealer } from '../../../src/room/membership/sealing.ts';
-import type { WaitReason } from '../../../src/room/membership/seating.ts';
-import { buildServerReport } from '../../../src/room/membership/serverReport.ts';
-import { newId } from '../../../src/room/membership/signalling.ts';
+} from '../../../src/room/membership/seats/roomMembership.ts';
+import type { Sealer } from '../../../src/room/membership/signalling/sealing.ts';
+import type { WaitReason } from '../../../src/room/membership/seats/seating.ts';
+import { buildServerReport } from '../../../src/room/membership/signalling/serverReport.ts';
+import { newId } from '../../../src/room/membership/signalling/signalling.ts';
 import { reconfigureRoom } from '../../../src/room/session/reconfigurer.ts';
 import { RoomSession } from '../../../src/room/session/roomSession.ts';
 import { loopback } from '../../../src/room/transport/loopback.ts';

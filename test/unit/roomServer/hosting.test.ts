@@ -15,7 +15,7 @@ import {
 import { RoomLog, roomLabel } from '../../../src/roomServer/roomLog.ts';
 import { RoomAdmission } from '../../../src/roomServer/roomAdmission.ts';
 import { type RoomServer, startRoomServer } from '../../../src/roomServer/roomServer.ts';
-import { readIceServers } from '../../../src/room/membership/iceServers.ts';
+import { readIceServers } from '../../../src/room/membership/signalling/iceServers.ts';
 
 /** Generous, for busy machines. */
 const WITHIN = { timeout: 20_000 };

@@ -12,8 +12,11 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { type RoomServer, startRoomServer } from '../../../src/roomServer/roomServer.ts';
 import { DEFAULT_RELAY_LIMITS } from '../../../src/roomServer/relayLimits.ts';
-import { decodeEnvelope, encodeEnvelope } from '../../../src/room/membership/messages.ts';
-import { Sealer } from '../../../src/room/membership/sealing.ts';
+import {
+  decodeEnvelope,
+  encodeEnvelope,
+} from '../../../src/room/membership/signalling/messages.ts';
+import { Sealer } from '../../../src/room/membership/signalling/sealing.ts';
 import { testRandom } from '../room/membership/testWorld.ts';
 import { TEST_SEED } from '../seed.ts';
 

@@ -9,7 +9,7 @@ import {
   sharingInfoField,
   sharingMessageField,
   type SharingStatus,
-} from '../../../src/room/membership/sharingMessages.ts';
+} from '../../../src/room/membership/signalling/sharingMessages.ts';
 import { Callers } from '../../../src/roomServer/callers.ts';
 import { listLanAddresses } from '../../../src/roomServer/lanAddresses.ts';
 import { RoomLog } from '../../../src/roomServer/roomLog.ts';

@@ -5,7 +5,7 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { parseRoomLink } from '../../../src/room/membership/roomLink.ts';
+import { parseRoomLink } from '../../../src/room/membership/invites/roomLink.ts';
 import { parseSubtree } from '../../../src/ui/tree/subtreeFile.ts';
 
 interface KeptNode {

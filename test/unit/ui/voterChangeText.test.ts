@@ -1,7 +1,7 @@
 /** What a room's page says before it changes the voters. */
 
 import { expect, it } from 'vitest';
-import { previewVoterChange } from '../../../src/room/membership/voterChange.ts';
+import { previewVoterChange } from '../../../src/room/membership/seats/voterChange.ts';
 import { describeRisk } from '../../../src/ui/room/voterChangeText.ts';
 
 function riskOf(before: number[], after: number[], down: number[]): string | null {

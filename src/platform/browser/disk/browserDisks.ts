@@ -1,7 +1,7 @@
 /** Reads and creates the data directories of a room's seats in IndexedDB, before their servers start. */
 
 import { promisifyRequest } from 'idb-keyval';
-import type { SeatDisks } from '../../../room/membership/seatDisks.ts';
+import type { SeatDisks } from '../../../room/membership/seats/seatDisks.ts';
 import {
   completed,
   createDurableStore,

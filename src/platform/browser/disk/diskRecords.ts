@@ -9,7 +9,7 @@
  */
 
 import { promisifyRequest, type UseStore } from 'idb-keyval';
-import type { DiskMeta } from '../../../room/membership/seatDisks.ts';
+import type { DiskMeta } from '../../../room/membership/seats/seatDisks.ts';
 import type { Segment } from './diskFile.ts';
 import { isConnectionLost } from './storageErrors.ts';
 

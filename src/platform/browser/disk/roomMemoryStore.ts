@@ -2,12 +2,12 @@
 
 import type { UseStore } from 'idb-keyval';
 import type { SessionMemory } from '../../../room/session/sessionWorld.ts';
-import { emptyRoomRecord, type RoomRecord } from '../../../room/membership/bindings.ts';
+import { emptyRoomRecord, type RoomRecord } from '../../../room/membership/seats/bindings.ts';
 import {
   readKeyFingerprint,
   readRoomRecord,
   toStoredRecord,
-} from '../../../room/membership/storedRecord.ts';
+} from '../../../room/membership/seats/storedRecord.ts';
 import { completed, createDurableStore } from './diskRecords.ts';
 
 const DATABASE_NAME = 'tabkeeper';

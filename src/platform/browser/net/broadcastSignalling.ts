@@ -3,8 +3,8 @@
  * Every message there wakes every tab, so two tabs that have heard each other continue on a channel of their own.
  */
 
-import type { TabId } from '../../../room/membership/messages.ts';
-import type { SignallingChannel } from '../../../room/membership/signalling.ts';
+import type { TabId } from '../../../room/membership/signalling/messages.ts';
+import type { SignallingChannel } from '../../../room/membership/signalling/signalling.ts';
 
 /** Further tabs are reached on the room's channel. */
 const MAX_PAIR_COUNT = 256;

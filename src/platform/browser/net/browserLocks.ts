@@ -1,7 +1,7 @@
 /** Uses Web Locks, where available, to track which sids are in use in this browser and which of its tabs are alive. */
 
-import type { SeatLock } from '../../../room/membership/claimSeat.ts';
-import type { TabId } from '../../../room/membership/messages.ts';
+import type { SeatLock } from '../../../room/membership/seats/claimSeat.ts';
+import type { TabId } from '../../../room/membership/signalling/messages.ts';
 
 /** How long to wait for a reloading page to release its lock. That takes 22-36 ms (measured); the rest is margin. */
 const RELEASE_TIMEOUT_MS = 1_000;

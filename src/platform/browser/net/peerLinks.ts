@@ -1,7 +1,7 @@
 /** How a page reaches other tabs: signalling through the room server, and peer links over WebRTC, BroadcastChannel or the relay. */
 
 import type { Clock } from '../../../core/ports/clock.ts';
-import type { IceServer } from '../../../room/membership/iceServers.ts';
+import type { IceServer } from '../../../room/membership/signalling/iceServers.ts';
 import type { SessionWorld } from '../../../room/session/sessionWorld.ts';
 import { WebSocketSignalling } from '../../../room/session/webSocketSignalling.ts';
 import type { LinkPairWorld } from '../../../room/transport/linkPair.ts';

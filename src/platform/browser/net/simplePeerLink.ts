@@ -7,7 +7,7 @@
 
 import SimplePeer from 'simple-peer';
 import type { Port } from '../../../core/ports/network.ts';
-import type { IceServer } from '../../../room/membership/iceServers.ts';
+import type { IceServer } from '../../../room/membership/signalling/iceServers.ts';
 import { tryParseJson } from '../../../core/wire/fieldCodec.ts';
 import type { MigratablePipe } from '../../../room/transport/migratablePipe.ts';
 import {

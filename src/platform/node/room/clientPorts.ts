@@ -2,7 +2,7 @@
 
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { Network } from '../../../core/ports/network.ts';
-import { formatSeatHost } from '../../../room/membership/seats.ts';
+import { formatSeatHost } from '../../../room/membership/seats/seats.ts';
 import { ConfigFilter } from '../configFilter.ts';
 
 /** Loopback only, because these ports do not ask for the room's key. */

@@ -1,14 +1,14 @@
 /** Parses an invite link that was pasted into a terminal. */
 
-import { toFolderUrl } from '../../../room/membership/folderUrl.ts';
-import { describeLinkFlaw } from '../../../room/membership/linkProblems.ts';
+import { toFolderUrl } from '../../../room/membership/invites/folderUrl.ts';
+import { describeLinkFlaw } from '../../../room/membership/invites/linkProblems.ts';
 import {
   formatRoomLink,
   formatRoomQuery,
   type ParsedLink,
   parseRoomLink,
   type RoomLink,
-} from '../../../room/membership/roomLink.ts';
+} from '../../../room/membership/invites/roomLink.ts';
 
 export interface Invitation {
   readonly link: RoomLink;

@@ -5,7 +5,7 @@
 
 import { type ControlWorld, RoomControl } from '../../../room/session/roomControl.ts';
 import type { RoomSession } from '../../../room/session/roomSession.ts';
-import type { RoomLink } from '../../../room/membership/roomLink.ts';
+import type { RoomLink } from '../../../room/membership/invites/roomLink.ts';
 import { nodeClock, nodeRandom } from '../nodeClock.ts';
 
 type Role = Pick<ControlWorld, 'sid' | 'bridgeHost' | 'carryOut' | 'reconfigure' | 'ownFaults'>;

@@ -18,21 +18,21 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import type { SessionMemory } from '../../../room/session/sessionWorld.ts';
-import { emptyRoomRecord, type RoomRecord } from '../../../room/membership/bindings.ts';
+import { emptyRoomRecord, type RoomRecord } from '../../../room/membership/seats/bindings.ts';
 import {
   type DiskMeta,
   isDataFile,
   type SeatDisks,
   type StoredDisk,
-} from '../../../room/membership/seatDisks.ts';
-import type { ClaimedSeat } from '../../../room/membership/claimSeat.ts';
+} from '../../../room/membership/seats/seatDisks.ts';
+import type { ClaimedSeat } from '../../../room/membership/seats/claimSeat.ts';
 import { tryParseJson } from '../../../core/wire/fieldCodec.ts';
 import {
   readKeyFingerprint,
   readRoomRecord,
   RECORD_FORMATS,
   toStoredRecord,
-} from '../../../room/membership/storedRecord.ts';
+} from '../../../room/membership/seats/storedRecord.ts';
 import { DirectoryLocks } from '../directoryLock.ts';
 import { explainFolderError } from './folderErrors.ts';
 import { renameFileSync } from '../renameFile.ts';

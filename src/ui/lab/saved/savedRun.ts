@@ -7,7 +7,7 @@ import type { Disks } from '../../../lab/labWorld.ts';
 import type { RunPosition } from '../../../lab/playback.ts';
 import { parseRun, type Run } from '../../../lab/runText.ts';
 import { RunTextError } from '../../../lab/runTextError.ts';
-import { fromBase64Url, toBase64Url } from '../../../room/membership/encoding.ts';
+import { fromBase64Url, toBase64Url } from '../../../room/membership/invites/encoding.ts';
 
 export interface SavedRun {
   /** The run of the current branch. */

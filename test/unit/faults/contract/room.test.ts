@@ -17,11 +17,11 @@ import { RoomDirectory } from '../../../../src/platform/node/room/roomDirectory.
 import { RoomMember } from '../../../../src/platform/node/room/roomMember.ts';
 import { startRoomServer } from '../../../../src/roomServer/roomServer.ts';
 import { clientWorld, createMemberWorld } from '../../../../src/platform/node/room/roomWorld.ts';
-import { newRoomLink } from '../../../../src/room/membership/control.ts';
-import { seatSid, type ServerReport } from '../../../../src/room/membership/messages.ts';
-import { Sealer } from '../../../../src/room/membership/sealing.ts';
-import { formatSeatHost } from '../../../../src/room/membership/seats.ts';
-import { newId } from '../../../../src/room/membership/signalling.ts';
+import { newRoomLink } from '../../../../src/room/membership/invites/control.ts';
+import { seatSid, type ServerReport } from '../../../../src/room/membership/signalling/messages.ts';
+import { Sealer } from '../../../../src/room/membership/signalling/sealing.ts';
+import { formatSeatHost } from '../../../../src/room/membership/seats/seats.ts';
+import { newId } from '../../../../src/room/membership/signalling/signalling.ts';
 import { CLIENT_OPTIONS, realClients } from './realClients.ts';
 import { type Platform, runScript } from './runScript.ts';
 import { scriptsFor } from './scripts.ts';

@@ -7,7 +7,7 @@ import type {
   RefusedLink,
 } from '../../../../src/room/transport/peerLink.ts';
 import type { PipeHandler } from '../../../../src/room/transport/pipe.ts';
-import type { LinkSignal } from '../../../../src/room/membership/messages.ts';
+import type { LinkSignal } from '../../../../src/room/membership/signalling/messages.ts';
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
 
 const TICK_MS = 500;

@@ -7,7 +7,7 @@ import {
   bindDisk,
   type RoomRecord,
   filterBindings,
-} from '../../../../src/room/membership/bindings.ts';
+} from '../../../../src/room/membership/seats/bindings.ts';
 
 let roomCount = 0;
 const newRoom = (): string => `room ${++roomCount}`;

@@ -7,7 +7,7 @@ import { HEALTHY } from '../../../../src/faults/serverCondition.ts';
 import { ServerWorker } from '../../../../src/platform/browser/serverWorker.ts';
 import { serveOnPorts } from '../../../../src/platform/browser/worker/workerHost.ts';
 import type { WorkerPorts } from '../../../../src/platform/browser/worker/workerMessages.ts';
-import { formatRoomMembers } from '../../../../src/room/membership/roomMembership.ts';
+import { formatRoomMembers } from '../../../../src/room/membership/seats/roomMembership.ts';
 
 const FROZEN = { ...HEALTHY, isFrozen: true };
 const CRASHED = 'This server was crashed.';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import { setHeldDisk } from '../../../../src/room/membership/bindings.ts';
+import { setHeldDisk } from '../../../../src/room/membership/seats/bindings.ts';
 import type { TestTab } from './testWorld.ts';
 import { TestBrowser, TestRoom } from './testWorld.ts';
 

@@ -1,15 +1,18 @@
 /** The rights in a room's link. Editing a link or repeating others' messages gives a tab no more. */
 
 import { describe, expect, it } from 'vitest';
-import { newRoomLink } from '../../../../src/room/membership/control.ts';
-import { toObserverLink, withoutControl } from '../../../../src/room/membership/invitations.ts';
+import { newRoomLink } from '../../../../src/room/membership/invites/control.ts';
+import {
+  toObserverLink,
+  withoutControl,
+} from '../../../../src/room/membership/invites/invitations.ts';
 import {
   formatRoomLink,
   parseRoomLink,
   getRoomRight,
   type RoomLink,
-} from '../../../../src/room/membership/roomLink.ts';
-import type { SeatRequest } from '../../../../src/room/membership/claimSeat.ts';
+} from '../../../../src/room/membership/invites/roomLink.ts';
+import type { SeatRequest } from '../../../../src/room/membership/seats/claimSeat.ts';
 import { TestBrowser, testRandom, TestRoom, type TestTab } from './testWorld.ts';
 
 async function seat(

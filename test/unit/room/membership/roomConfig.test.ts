@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { roomConfig } from '../../../../src/room/membership/roomConfig.ts';
-import { formatRoomMembers } from '../../../../src/room/membership/roomMembership.ts';
-import { OBSERVER_SEAT_COUNT } from '../../../../src/room/membership/seats.ts';
+import { formatRoomMembers } from '../../../../src/room/membership/seats/roomMembership.ts';
+import { OBSERVER_SEAT_COUNT } from '../../../../src/room/membership/seats/seats.ts';
 
 const configOf = (servers: number, sid: number) =>
   roomConfig({ sid, members: formatRoomMembers(servers) }, true);

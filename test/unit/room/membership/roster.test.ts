@@ -2,13 +2,20 @@
 
 import { describe, expect, it } from 'vitest';
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
-import { emptyRoomRecord, type RoomRecord } from '../../../../src/room/membership/bindings.ts';
-import { LEGACY_HISTORY } from '../../../../src/room/membership/history.ts';
-import type { LinkSignal, RoomMessage, Seat } from '../../../../src/room/membership/messages.ts';
-import type { RoomMemory } from '../../../../src/room/membership/memory.ts';
-import { RetryingMemory } from '../../../../src/room/membership/retryingMemory.ts';
-import { Roster } from '../../../../src/room/membership/roster.ts';
-import { VotingRight } from '../../../../src/room/membership/votingRight.ts';
+import {
+  emptyRoomRecord,
+  type RoomRecord,
+} from '../../../../src/room/membership/seats/bindings.ts';
+import { LEGACY_HISTORY } from '../../../../src/room/membership/seats/history.ts';
+import type {
+  LinkSignal,
+  RoomMessage,
+  Seat,
+} from '../../../../src/room/membership/signalling/messages.ts';
+import type { RoomMemory } from '../../../../src/room/membership/seats/memory.ts';
+import { RetryingMemory } from '../../../../src/room/membership/seats/retryingMemory.ts';
+import { Roster } from '../../../../src/room/membership/seats/roster.ts';
+import { VotingRight } from '../../../../src/room/membership/invites/votingRight.ts';
 import { TestBrowser, TestRoom, type TestTab } from './testWorld.ts';
 
 const OTHER = 'b'.repeat(32);

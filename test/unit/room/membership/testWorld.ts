@@ -3,20 +3,20 @@
 import type { Clock } from '../../../../src/core/ports/clock.ts';
 import type { ReconfigRequest } from '../../../../src/core/wire/clientRequests.ts';
 import type { Random } from '../../../../src/core/ports/random.ts';
-import type { RoomRecord } from '../../../../src/room/membership/bindings.ts';
-import { emptyRoomRecord } from '../../../../src/room/membership/bindings.ts';
-import type { ClaimResult, SeatRequest } from '../../../../src/room/membership/claimSeat.ts';
-import type { DiskMeta, SeatDisks } from '../../../../src/room/membership/seatDisks.ts';
-import { Seating } from '../../../../src/room/membership/seating.ts';
-import type { RoomMemory } from '../../../../src/room/membership/memory.ts';
-import { RetryingMemory } from '../../../../src/room/membership/retryingMemory.ts';
-import type { Departure, RosterEntry } from '../../../../src/room/membership/rosterEntry.ts';
+import type { RoomRecord } from '../../../../src/room/membership/seats/bindings.ts';
+import { emptyRoomRecord } from '../../../../src/room/membership/seats/bindings.ts';
+import type { ClaimResult, SeatRequest } from '../../../../src/room/membership/seats/claimSeat.ts';
+import type { DiskMeta, SeatDisks } from '../../../../src/room/membership/seats/seatDisks.ts';
+import { Seating } from '../../../../src/room/membership/seats/seating.ts';
+import type { RoomMemory } from '../../../../src/room/membership/seats/memory.ts';
+import { RetryingMemory } from '../../../../src/room/membership/seats/retryingMemory.ts';
+import type { Departure, RosterEntry } from '../../../../src/room/membership/seats/rosterEntry.ts';
 import { RoomControl } from '../../../../src/room/session/roomControl.ts';
-import { getRoomRight, type RoomLink } from '../../../../src/room/membership/roomLink.ts';
-import { Roster } from '../../../../src/room/membership/roster.ts';
-import { Sealer } from '../../../../src/room/membership/sealing.ts';
-import { newId, Signalling } from '../../../../src/room/membership/signalling.ts';
-import { VotingRight } from '../../../../src/room/membership/votingRight.ts';
+import { getRoomRight, type RoomLink } from '../../../../src/room/membership/invites/roomLink.ts';
+import { Roster } from '../../../../src/room/membership/seats/roster.ts';
+import { Sealer } from '../../../../src/room/membership/signalling/sealing.ts';
+import { newId, Signalling } from '../../../../src/room/membership/signalling/signalling.ts';
+import { VotingRight } from '../../../../src/room/membership/invites/votingRight.ts';
 
 /** A seeded generator (mulberry32): tests must be the same every time. */
 export function testRandom(seed: number): Random {

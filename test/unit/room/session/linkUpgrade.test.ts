@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
-import type { Seat, ServerReport } from '../../../../src/room/membership/messages.ts';
-import type { RosterEntry } from '../../../../src/room/membership/roster.ts';
-import type { ChannelKind } from '../../../../src/room/membership/signalling.ts';
+import type { Seat, ServerReport } from '../../../../src/room/membership/signalling/messages.ts';
+import type { RosterEntry } from '../../../../src/room/membership/seats/roster.ts';
+import type { ChannelKind } from '../../../../src/room/membership/signalling/signalling.ts';
 import { LinkManager } from '../../../../src/room/session/linkManager.ts';
 import type { LinkKind, PeerLinkHandler } from '../../../../src/room/transport/peerLink.ts';
 

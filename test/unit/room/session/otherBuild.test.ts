@@ -2,10 +2,10 @@
 
 import { expect, test } from 'vitest';
 import type { RoomServerChannel } from '../../../../src/room/session/sessionWorld.ts';
-import { incompatibleSender } from '../../../../src/room/membership/messages.ts';
-import { INCOMPATIBLE_BUILD_TEXT } from '../../../../src/room/membership/refusals.ts';
-import { Sealer } from '../../../../src/room/membership/sealing.ts';
-import { newId } from '../../../../src/room/membership/signalling.ts';
+import { incompatibleSender } from '../../../../src/room/membership/signalling/messages.ts';
+import { INCOMPATIBLE_BUILD_TEXT } from '../../../../src/room/membership/seats/refusals.ts';
+import { Sealer } from '../../../../src/room/membership/signalling/sealing.ts';
+import { newId } from '../../../../src/room/membership/signalling/signalling.ts';
 import { TestHall, TestServer } from './testHall.ts';
 
 /** A tab of a later build. It answers everybody in its own protocol, and says hello when it connects. */

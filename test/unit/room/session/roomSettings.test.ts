@@ -2,10 +2,10 @@
 
 import { expect, it, vi } from 'vitest';
 import { nodeClock } from '../../../../src/platform/node/nodeClock.ts';
-import { emptyRoomRecord } from '../../../../src/room/membership/bindings.ts';
-import { ControlKey } from '../../../../src/room/membership/control.ts';
-import type { RoomMemory } from '../../../../src/room/membership/memory.ts';
-import type { Roster } from '../../../../src/room/membership/roster.ts';
+import { emptyRoomRecord } from '../../../../src/room/membership/seats/bindings.ts';
+import { ControlKey } from '../../../../src/room/membership/invites/control.ts';
+import type { RoomMemory } from '../../../../src/room/membership/seats/memory.ts';
+import type { Roster } from '../../../../src/room/membership/seats/roster.ts';
 import { MemberReports } from '../../../../src/room/session/memberReports.ts';
 import { RoomSettings } from '../../../../src/room/session/roomSettings.ts';
 

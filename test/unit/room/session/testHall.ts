@@ -19,14 +19,14 @@ import { ANY_SERVER, RoomClient } from '../../../../src/room/session/roomClient.
 import type { Connection, Port } from '../../../../src/core/ports/network.ts';
 import type { RoomEvent } from '../../../../src/core/ports/probe.ts';
 import type { Random } from '../../../../src/core/ports/random.ts';
-import type { ServerReport, TabId } from '../../../../src/room/membership/messages.ts';
-import type { RoomLink } from '../../../../src/room/membership/roomLink.ts';
-import { Sealer } from '../../../../src/room/membership/sealing.ts';
-import { newId } from '../../../../src/room/membership/signalling.ts';
+import type { ServerReport, TabId } from '../../../../src/room/membership/signalling/messages.ts';
+import type { RoomLink } from '../../../../src/room/membership/invites/roomLink.ts';
+import { Sealer } from '../../../../src/room/membership/signalling/sealing.ts';
+import { newId } from '../../../../src/room/membership/signalling/signalling.ts';
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
 import { TestBrowser, testRandom } from '../membership/testWorld.ts';
 // Loaded in advance: virtual time does not wait for files.
-import '../../../../src/room/membership/refusals.ts';
+import '../../../../src/room/membership/seats/refusals.ts';
 
 const TICK_MS = 500;
 const SIGNAL_MS = 5;

@@ -3,9 +3,9 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocketSignalling } from '../../../../src/room/session/webSocketSignalling.ts';
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
-import { encodeEnvelope } from '../../../../src/room/membership/messages.ts';
-import { Sealer } from '../../../../src/room/membership/sealing.ts';
-import { newId, Signalling } from '../../../../src/room/membership/signalling.ts';
+import { encodeEnvelope } from '../../../../src/room/membership/signalling/messages.ts';
+import { Sealer } from '../../../../src/room/membership/signalling/sealing.ts';
+import { newId, Signalling } from '../../../../src/room/membership/signalling/signalling.ts';
 import { testRandom } from '../membership/testWorld.ts';
 
 /** A socket whose other end is the test. */

@@ -17,7 +17,7 @@ import type {
   RelaySocketHandler,
 } from '../../../../src/room/transport/relaySocket.ts';
 import type { Port } from '../../../../src/core/ports/network.ts';
-import { newId } from '../../../../src/room/membership/signalling.ts';
+import { newId } from '../../../../src/room/membership/signalling/signalling.ts';
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
 import { SimRandom } from '../../../../src/platform/sim/simRandom.ts';
 import { LinkedTab } from '../../../acceptance/linkedTab.ts';

@@ -12,11 +12,11 @@ import { RoomBridge } from '../../../../../src/platform/node/room/roomBridge.ts'
 import { RoomDirectory } from '../../../../../src/platform/node/room/roomDirectory.ts';
 import { RoomMember } from '../../../../../src/platform/node/room/roomMember.ts';
 import { createMemberWorld } from '../../../../../src/platform/node/room/roomWorld.ts';
-import { newRoomLink } from '../../../../../src/room/membership/control.ts';
-import { seatSid } from '../../../../../src/room/membership/messages.ts';
-import type { VoterCount } from '../../../../../src/room/membership/roomLink.ts';
-import { Sealer } from '../../../../../src/room/membership/sealing.ts';
-import { newId } from '../../../../../src/room/membership/signalling.ts';
+import { newRoomLink } from '../../../../../src/room/membership/invites/control.ts';
+import { seatSid } from '../../../../../src/room/membership/signalling/messages.ts';
+import type { VoterCount } from '../../../../../src/room/membership/invites/roomLink.ts';
+import { Sealer } from '../../../../../src/room/membership/signalling/sealing.ts';
+import { newId } from '../../../../../src/room/membership/signalling/signalling.ts';
 import { RoomControl } from '../../../../../src/room/session/roomControl.ts';
 import { RoomSession } from '../../../../../src/room/session/roomSession.ts';
 import { type RoomServer, startRoomServer } from '../../../../../src/roomServer/roomServer.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { DirectoryLocks } from '../../../../../src/platform/node/directoryLock.ts';
 import { RoomDirectory } from '../../../../../src/platform/node/room/roomDirectory.ts';
-import { bindDisk } from '../../../../../src/room/membership/bindings.ts';
+import { bindDisk } from '../../../../../src/room/membership/seats/bindings.ts';
 
 const ROOM = { room: 'a', servers: 3, keyMark: 'k' };
 const SEAT = {

@@ -19,11 +19,11 @@ import { RoomMember } from '../../../../../src/platform/node/room/roomMember.ts'
 import { type RoomServer, startRoomServer } from '../../../../../src/roomServer/roomServer.ts';
 import { clientWorld, createMemberWorld } from '../../../../../src/platform/node/room/roomWorld.ts';
 import type { ProbeEvent } from '../../../../../src/core/ports/probe.ts';
-import { seatSid } from '../../../../../src/room/membership/messages.ts';
-import { markStartOnce } from '../../../../../src/room/membership/startOnce.ts';
-import { newRoomLink } from '../../../../../src/room/membership/control.ts';
-import { Sealer } from '../../../../../src/room/membership/sealing.ts';
-import { newId } from '../../../../../src/room/membership/signalling.ts';
+import { seatSid } from '../../../../../src/room/membership/signalling/messages.ts';
+import { markStartOnce } from '../../../../../src/room/membership/invites/startOnce.ts';
+import { newRoomLink } from '../../../../../src/room/membership/invites/control.ts';
+import { Sealer } from '../../../../../src/room/membership/signalling/sealing.ts';
+import { newId } from '../../../../../src/room/membership/signalling/signalling.ts';
 import { sessionIdToString } from '../../../../../src/core/wire/ids.ts';
 import { reservePorts } from '../../../../interop/frame/ports.ts';
 

@@ -16,11 +16,14 @@ import { clientWorld } from '../../../../../src/platform/node/room/roomWorld.ts'
 import { Answerer } from '../../../../../src/room/audience/answerer.ts';
 import { Asker } from '../../../../../src/room/audience/asker.ts';
 import { answersPath, COUNTER_PATH } from '../../../../../src/room/audience/question.ts';
-import { ControlKey, newRoomLink } from '../../../../../src/room/membership/control.ts';
-import { toObserverLink, withoutControl } from '../../../../../src/room/membership/invitations.ts';
-import type { RoomLink } from '../../../../../src/room/membership/roomLink.ts';
-import { Sealer } from '../../../../../src/room/membership/sealing.ts';
-import { newId } from '../../../../../src/room/membership/signalling.ts';
+import { ControlKey, newRoomLink } from '../../../../../src/room/membership/invites/control.ts';
+import {
+  toObserverLink,
+  withoutControl,
+} from '../../../../../src/room/membership/invites/invitations.ts';
+import type { RoomLink } from '../../../../../src/room/membership/invites/roomLink.ts';
+import { Sealer } from '../../../../../src/room/membership/signalling/sealing.ts';
+import { newId } from '../../../../../src/room/membership/signalling/signalling.ts';
 import { RoomClient } from '../../../../../src/room/session/roomClient.ts';
 import { RoomSettings } from '../../../../../src/room/session/roomSettings.ts';
 import { type RoomServer, startRoomServer } from '../../../../../src/roomServer/roomServer.ts';

@@ -1,6 +1,6 @@
 /** The messages that explain conflicts between the tabs of a room and how to resolve them. Pure. */
 
-import type { DenyReason } from './messages.ts';
+import type { DenyReason } from '../signalling/messages.ts';
 
 export function refusalText(
   denial: DenyReason | 'otherData',

@@ -1,7 +1,7 @@
 /** What the roster knows of another tab, and what it reports about them. Pure. */
 
-import type { Claim, LinkSignal, MemberState, TabId } from './messages.ts';
-import type { ChannelKind } from './signalling.ts';
+import type { Claim, LinkSignal, MemberState, TabId } from '../signalling/messages.ts';
+import type { ChannelKind } from '../signalling/signalling.ts';
 
 /** Another tab of the room. */
 export interface RosterEntry {

@@ -13,7 +13,7 @@ import { NEWCOMER_WAIT_MS } from './claims.ts';
 import { nextBinding } from './grants.ts';
 import { isBlank } from './history.ts';
 import { HistoryChoice } from './historyChoice.ts';
-import { type DiskId, isSeated, type TabId } from './messages.ts';
+import { type DiskId, isSeated, type TabId } from '../signalling/messages.ts';
 import { notStoredText, OTHER_HISTORY_TEXT } from './refusals.ts';
 import type { Roster, RosterEntry } from './roster.ts';
 

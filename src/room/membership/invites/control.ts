@@ -9,7 +9,7 @@
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { getPublicKey, hashes, sign, verify } from '@noble/secp256k1';
-import type { Random } from '../../core/ports/random.ts';
+import type { Random } from '../../../core/ports/random.ts';
 import { deriveSecret, utf8 } from './derive.ts';
 import { fromBase64Url, toBase64Url } from './encoding.ts';
 import { type RoomLink, SECRET_BYTES, type VoterCount } from './roomLink.ts';

@@ -8,9 +8,9 @@ import type {
   Seat,
   ServerReport,
   TabId,
-} from './messages.ts';
+} from '../signalling/messages.ts';
 import type { Roster } from './roster.ts';
-import type { VotingRight } from './votingRight.ts';
+import type { VotingRight } from '../invites/votingRight.ts';
 
 export class Announcer {
   report: ServerReport | null = null;

@@ -1,6 +1,6 @@
 /** Lets asynchronous code wait until a condition on changing state holds. */
 
-import type { Clock } from '../../core/ports/clock.ts';
+import type { Clock } from '../../../core/ports/clock.ts';
 
 export class Conditions {
   readonly #clock: Clock;

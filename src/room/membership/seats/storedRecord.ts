@@ -19,9 +19,9 @@ import {
   readOrNull,
   shape,
   type Field,
-} from '../../core/wire/fieldCodec.ts';
+} from '../../../core/wire/fieldCodec.ts';
 import type { Binding, AdmissionSetting, HeldDisk, RoomRecord } from './bindings.ts';
-import { historyField, membershipField } from './messages.ts';
+import { historyField, membershipField } from '../signalling/messages.ts';
 
 const admissionField = shape<AdmissionSetting>({ isClosed: flag, number, signed: anyText });
 const bindingField = shape<Binding>({ diskId: anyText, generation: number, epoch: maybe(number) });

@@ -8,7 +8,7 @@ import {
   nullable,
   shape,
   variants,
-} from '../../core/wire/fieldCodec.ts';
+} from '../../../core/wire/fieldCodec.ts';
 
 /** Relative to the app's folder. */
 export const SHARING_PATH = 'sharing';

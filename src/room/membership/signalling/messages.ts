@@ -5,7 +5,7 @@
  * a recorded message cannot be replayed to a tab that did not exist then.
  */
 
-import { SERVER_STATES, type ServerState } from '../../core/wire/serverStates.ts';
+import { SERVER_STATES, type ServerState } from '../../../core/wire/serverStates.ts';
 import {
   anyText,
   type Field,
@@ -24,10 +24,10 @@ import {
   variants,
   where,
   whole,
-} from '../../core/wire/fieldCodec.ts';
-import type { Binding, Bindings } from './bindings.ts';
-import type { History } from './history.ts';
-import type { RoomMembership } from './roomMembership.ts';
+} from '../../../core/wire/fieldCodec.ts';
+import type { Binding, Bindings } from '../seats/bindings.ts';
+import type { History } from '../seats/history.ts';
+import type { RoomMembership } from '../seats/roomMembership.ts';
 
 /** Identifies an open page: 16 random bytes in hex, regenerated on every load. */
 export type TabId = string;

@@ -4,7 +4,7 @@
  */
 
 import { xchacha20poly1305 } from '@noble/ciphers/chacha.js';
-import { deriveSecret } from './derive.ts';
+import { deriveSecret } from '../invites/derive.ts';
 
 const KEY_BYTES = 32;
 const NONCE_BYTES = 24;

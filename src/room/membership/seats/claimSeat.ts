@@ -13,7 +13,7 @@ import {
 } from './bindings.ts';
 import { grantAsFounder, nextBinding } from './grants.ts';
 import { type HistoryId, isOlderBuild, LEGACY_HISTORY } from './history.ts';
-import { type DenyReason, type DiskId, isSeated, UNCONFIRMED } from './messages.ts';
+import { type DenyReason, type DiskId, isSeated, UNCONFIRMED } from '../signalling/messages.ts';
 import { refusalText } from './refusals.ts';
 import type { Roster } from './roster.ts';
 import type { SeatDisks, StoredDisk } from './seatDisks.ts';

@@ -10,7 +10,7 @@
 
 import { fromBase64Url, toBase64Url } from './encoding.ts';
 import { trimPastedLink } from './pastedLink.ts';
-import { highestSid } from './seats.ts';
+import { highestSid } from '../seats/seats.ts';
 
 export const VOTER_COUNTS = [1, 3, 5, 7] as const;
 export type VoterCount = (typeof VOTER_COUNTS)[number];

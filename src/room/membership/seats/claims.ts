@@ -5,9 +5,14 @@
 
 import type { Binding } from './bindings.ts';
 import { isOlderBuild, LEGACY_HISTORY } from './history.ts';
-import { type Claim, type DenyReason, type RoomMessage, type TabId } from './messages.ts';
+import {
+  type Claim,
+  type DenyReason,
+  type RoomMessage,
+  type TabId,
+} from '../signalling/messages.ts';
 import type { Roster, RosterEntry } from './roster.ts';
-import type { VotingRight } from './votingRight.ts';
+import type { VotingRight } from '../invites/votingRight.ts';
 
 /** Time for the other tabs to object. Frozen tabs never answer, so silence counts as agreement. */
 const VERDICT_TIMEOUT_MS = 700;

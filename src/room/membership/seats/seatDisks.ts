@@ -1,7 +1,7 @@
 /** The data directories of one browser or folder, as the room layer sees them: at most one for each sid. */
 
 import type { HistoryId } from './history.ts';
-import type { DiskId } from './messages.ts';
+import type { DiskId } from '../signalling/messages.ts';
 
 /** Stored with a directory when it is created. */
 export interface DiskMeta {

@@ -5,7 +5,7 @@
 
 import { deriveSecret } from './derive.ts';
 import { toHex } from './encoding.ts';
-import type { Seat, TabId } from './messages.ts';
+import type { Seat, TabId } from '../signalling/messages.ts';
 import { getRoomRight, type RoomLink, type RoomSecret, SECRET_BYTES } from './roomLink.ts';
 
 export class VotingRight {

@@ -2,7 +2,7 @@
 
 import type { Binding, Bindings } from './bindings.ts';
 import { historyIdOf, type HistoryView, isOlderBuild, LEGACY_HISTORY } from './history.ts';
-import type { MemberState } from './messages.ts';
+import type { MemberState } from '../signalling/messages.ts';
 import { voterSids } from './seats.ts';
 
 /** Whether the tab belongs to another history than ours. `ownSid` is our seat, if we have one. */

@@ -2,7 +2,7 @@
 
 import { deriveSecret } from './derive.ts';
 import { toHex } from './encoding.ts';
-import type { TabId } from './messages.ts';
+import type { TabId } from '../signalling/messages.ts';
 import { type RoomSecret, SECRET_BYTES } from './roomLink.ts';
 import { votingSecret } from './votingRight.ts';
 

@@ -1,7 +1,7 @@
 /** Builds the status report that a server sends to the other tabs of its room. Pure. */
 
-import type { PeerStatus } from '../../core/quorum/runningPeer.ts';
-import type { Epoch, Zxid } from '../../core/wire/ids.ts';
+import type { PeerStatus } from '../../../core/quorum/runningPeer.ts';
+import type { Epoch, Zxid } from '../../../core/wire/ids.ts';
 import type { ServerReport } from './messages.ts';
 
 /** `clientCount` is the number of seatless clients connected to the server. */

@@ -1,10 +1,10 @@
 /** Says what a change of a room's voters would do, and why the room would refuse it. Pure. */
 
-import type { MembershipCommand } from '../../core/ports/command.ts';
-import { ErrorCode } from '../../core/wire/errorCodes.ts';
-import { majorityOf } from '../../events/membership.ts';
-import { FaultError } from '../../faults/fault.ts';
-import { membersAfter } from '../../faults/membershipCommand.ts';
+import type { MembershipCommand } from '../../../core/ports/command.ts';
+import { ErrorCode } from '../../../core/wire/errorCodes.ts';
+import { majorityOf } from '../../../events/membership.ts';
+import { FaultError } from '../../../faults/fault.ts';
+import { membersAfter } from '../../../faults/membershipCommand.ts';
 import { allSids } from './seats.ts';
 
 /** The largest room that an invite link can describe. */

@@ -4,7 +4,7 @@
  */
 
 import type { History } from './history.ts';
-import type { DiskId } from './messages.ts';
+import type { DiskId } from '../signalling/messages.ts';
 import type { RoomMembership } from './roomMembership.ts';
 
 /** Whether the room accepts new servers. The setting with the highest number wins. */

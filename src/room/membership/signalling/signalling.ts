@@ -3,8 +3,8 @@
  * for the others. The first copy to arrive is delivered and duplicates are dropped. Pure: channels are passed in.
  */
 
-import type { Random } from '../../core/ports/random.ts';
-import { toHex } from './encoding.ts';
+import type { Random } from '../../../core/ports/random.ts';
+import { toHex } from '../invites/encoding.ts';
 import type { Envelope, RoomMessage, TabId } from './messages.ts';
 import { decodeEnvelope, encodeEnvelope, incompatibleSender } from './messages.ts';
 import type { Sealer } from './sealing.ts';

@@ -1,11 +1,11 @@
 /** Decides which history this browser belongs to. It leaves one by itself only if none of its disks has data. */
 
-import { majorityOf } from '../../events/membership.ts';
+import { majorityOf } from '../../../events/membership.ts';
 import { heldSids, type RoomRecord } from './bindings.ts';
 import { acceptDisk, type SeatWorld } from './claimSeat.ts';
 import { compareHistories, historyIdOf, isBlank, LEGACY_HISTORY } from './history.ts';
 import { listsOurDisks } from './foreignHistory.ts';
-import { isSeated, type MemberState } from './messages.ts';
+import { isSeated, type MemberState } from '../signalling/messages.ts';
 import type { Roster, RosterEntry } from './roster.ts';
 import type { StoredDisk } from './seatDisks.ts';
 

@@ -4,7 +4,7 @@
  * docs/internals/architecture.md for why this is safe.
  */
 
-import { Membership } from '../../events/membership.ts';
+import { Membership } from '../../../events/membership.ts';
 import {
   bindDisk,
   type Binding,
@@ -14,7 +14,12 @@ import {
   type RoomRecord,
 } from './bindings.ts';
 import { isOlderBuild } from './history.ts';
-import { type Application, type DiskId, type MemberState, seatSid } from './messages.ts';
+import {
+  type Application,
+  type DiskId,
+  type MemberState,
+  seatSid,
+} from '../signalling/messages.ts';
 import type { Roster, RosterEntry } from './roster.ts';
 
 export class Grants {

@@ -9,10 +9,10 @@ import {
 } from './bindings.ts';
 import { isForeign } from './foreignHistory.ts';
 import { isOlderBuild, LEGACY_HISTORY } from './history.ts';
-import { isSeated, seatSid } from './messages.ts';
+import { isSeated, seatSid } from '../signalling/messages.ts';
 import { rejectedPeerTexts } from './refusals.ts';
 import type { Roster, RosterEntry } from './roster.ts';
-import type { VotingRight } from './votingRight.ts';
+import type { VotingRight } from '../invites/votingRight.ts';
 
 export type Standing =
   | { readonly kind: 'admitted' }

@@ -1,6 +1,6 @@
 /** Stores changes to a room's record and retries with exponential backoff, since storage may be full for a while. */
 
-import type { Clock } from '../../core/ports/clock.ts';
+import type { Clock } from '../../../core/ports/clock.ts';
 import type { RoomRecord } from './bindings.ts';
 import type { RoomMemory } from './memory.ts';
 

@@ -1,7 +1,7 @@
 /** The messages that explain an invalid invite link and how to fix it. Pure. */
 
 import { type LinkFlaw, VOTER_COUNTS } from './roomLink.ts';
-import { highestSid, OBSERVER_SEAT_COUNT } from './seats.ts';
+import { highestSid, OBSERVER_SEAT_COUNT } from '../seats/seats.ts';
 
 /** A problem with an invite link. `message` and `remedy` are complete sentences for the user. */
 export interface LinkProblem {

@@ -7,7 +7,7 @@ import {
   readOrNull,
   shape,
   where,
-} from '../../core/wire/fieldCodec.ts';
+} from '../../../core/wire/fieldCodec.ts';
 
 /** An entry of `RTCConfiguration.iceServers`. */
 export interface IceServer {

@@ -3,7 +3,7 @@
  * link only to servers with the same identity. Pure.
  */
 
-import type { MemberState } from './messages.ts';
+import type { MemberState } from '../signalling/messages.ts';
 
 /** 16 random bytes in hex. */
 export type HistoryId = string;

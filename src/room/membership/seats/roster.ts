@@ -3,7 +3,7 @@
  * link to, and `Claims` and `Grants` who gets a seat. Uses no DOM APIs.
  */
 
-import type { Clock } from '../../core/ports/clock.ts';
+import type { Clock } from '../../../core/ports/clock.ts';
 import { Admission } from './admission.ts';
 import { Announcer } from './announcer.ts';
 import { Claims } from './claims.ts';
@@ -11,7 +11,7 @@ import { Conditions } from './conditions.ts';
 import { Grants } from './grants.ts';
 import type { HistoryView } from './history.ts';
 import { Ledger } from './ledger.ts';
-import { isSeated, seatSid } from './messages.ts';
+import { isSeated, seatSid } from '../signalling/messages.ts';
 import type {
   Application,
   Claim,
@@ -23,7 +23,7 @@ import type {
   Seat,
   ServerReport,
   TabId,
-} from './messages.ts';
+} from '../signalling/messages.ts';
 import type { RetryingMemory } from './retryingMemory.ts';
 import { tooManyTabsText } from './refusals.ts';
 import { RoomVoters } from './roomVoters.ts';
@@ -36,8 +36,8 @@ import {
   type RosterHandler,
 } from './rosterEntry.ts';
 import type { OccupiedSeat } from './voterChange.ts';
-import type { VotingRight } from './votingRight.ts';
-import type { ChannelKind } from './signalling.ts';
+import type { VotingRight } from '../invites/votingRight.ts';
+import type { ChannelKind } from '../signalling/signalling.ts';
 
 export type { RosterEntry };
 

@@ -4,9 +4,9 @@
  */
 
 import { xchacha20poly1305 } from '@noble/ciphers/chacha.js';
-import type { Random } from '../../core/ports/random.ts';
-import { deriveSecret, utf8 } from './derive.ts';
-import { toHex } from './encoding.ts';
+import type { Random } from '../../../core/ports/random.ts';
+import { deriveSecret, utf8 } from '../invites/derive.ts';
+import { toHex } from '../invites/encoding.ts';
 
 const VERSION = 1;
 const NONCE_BYTES = 24;
