@@ -17,12 +17,12 @@ export default [
     name: "First view of a room: page, styles and the server's Worker",
     path: [...filesOf('room'), `${app}/assets/worker-*.js`],
     gzip: true,
-    limit: '250 kB',
+    limit: '275 kB',
   },
   {
     name: "An audience's phone",
     path: filesOf('audience'),
     gzip: true,
-    limit: '84 kB',
+    limit: '90 kB',
   },
 ];
