@@ -1,5 +1,6 @@
 <!-- The clients, each as a pill with a line to its server. -->
 <script lang="ts">
+  import TimeoutRing from '../design/TimeoutRing.svelte';
   import { angleOf, boxAt, boxStyle, distance, pointAt } from './geometry.ts';
   import type { Layout } from './layout.ts';
   import type { ClientMark } from './types.ts';
@@ -8,12 +9,13 @@
     clients: readonly ClientMark[];
     layout: Layout;
     highlighted: readonly string[];
+    now: () => number;
   }
 
-  const { clients, layout, highlighted }: Props = $props();
+  const { clients, layout, highlighted, now }: Props = $props();
 </script>
 
-{#each clients as { id, label, server: sid, isConnected, status, isFailed } (id)}
+{#each clients as { id, label, server: sid, isConnected, status, isFailed, timeout } (id)}
   {@const box = layout.clients.boxes.get(id)}
   {@const server = layout.servers.find((each) => each.sid === sid)}
   {@const { shape } = layout.clients}
@@ -39,6 +41,9 @@
       <b class="truncate" translate={status === null ? null : 'no'}>{label}</b>
       {#if status}
         <span class={shape === 'name' ? 'visually-hidden' : 'status truncate'}>{status}</span>
+      {/if}
+      {#if timeout !== undefined}
+        <span class="timeout"><TimeoutRing {...timeout} {now} label="Session timeout" /></span>
       {/if}
     </p>
     <span class="visually-hidden">
@@ -68,6 +73,7 @@
   }
 
   p {
+    position: relative;
     display: flex;
     align-items: center;
     min-width: 0;
@@ -103,6 +109,18 @@
     padding: 0.125rem 0.375rem;
     font-size: var(--text-xs);
     line-height: 1rem;
+  }
+
+  /* On the pill's edge, so that the pill keeps its size and place. */
+  .timeout {
+    position: absolute;
+    right: 0;
+    bottom: calc(100% - 0.1875rem);
+    display: flex;
+    padding: 0.0625rem 0.375rem 0.0625rem 0.125rem;
+    border: 1px solid var(--danger);
+    border-radius: 1rem;
+    background: var(--surface);
   }
 
   .failed {

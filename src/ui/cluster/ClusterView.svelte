@@ -154,7 +154,12 @@
     style:height="{layout.area.height}rem"
     style:scale={layout.scale === 1 ? null : layout.scale}
   >
-    <ClientPills {clients} {layout} highlighted={cluster.highlight.clients ?? []} />
+    <ClientPills
+      {clients}
+      {layout}
+      highlighted={cluster.highlight.clients ?? []}
+      now={() => cluster.nowMs}
+    />
     <ul aria-label="Servers" data-testid="members">
       {#each diagram.servers as { server, status, lines } (server.sid)}
         {@const box = layout.servers.find(({ sid }) => sid === server.sid)}

@@ -46,6 +46,8 @@ export interface ClientMark {
   /** A named client's state in a few words, possibly empty. Null for a number of clients. */
   readonly status: string | null;
   readonly isFailed: boolean;
+  /** Set while its session is running out. `endsAtMs` is by the clock of `ClusterState.nowMs`. */
+  readonly timeout?: { readonly endsAtMs: number; readonly timeoutMs: number } | undefined;
   readonly messages: readonly ClientMessageMark[];
 }
 
