@@ -95,6 +95,10 @@ export class TestBrowser {
     this.hasLocks = hasLocks;
   }
 
+  store(record: RoomRecord): void {
+    this.record = record;
+  }
+
   memory(): RoomMemory {
     const read = () => this.record;
     return {
@@ -103,7 +107,7 @@ export class TestBrowser {
       },
       update: async (change) => {
         await Promise.resolve();
-        this.record = change(this.record);
+        this.store(change(this.record));
         return this.record;
       },
     };

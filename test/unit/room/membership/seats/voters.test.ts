@@ -1,10 +1,10 @@
 /** Who may change a room's voters, and how tabs learn of the change. */
 
 import { describe, expect, it } from 'vitest';
-import { ControlKey, newRoomLink } from '../../../../src/room/membership/invites/control.ts';
-import type { RoomLink } from '../../../../src/room/membership/invites/roomLink.ts';
-import { previewVoterChange } from '../../../../src/room/membership/seats/voterChange.ts';
-import { TestBrowser, testRandom, TestRoom, type TestTab } from './testWorld.ts';
+import { ControlKey, newRoomLink } from '../../../../../src/room/membership/invites/control.ts';
+import type { RoomLink } from '../../../../../src/room/membership/invites/roomLink.ts';
+import { previewVoterChange } from '../../../../../src/room/membership/seats/voterChange.ts';
+import { TestBrowser, testRandom, TestRoom, type TestTab } from '../testWorld.ts';
 
 const SERVING = { state: 'FOLLOWING', serving: true, zxid: '0' } as const;
 const WATCH_ONLY = { secret: null };

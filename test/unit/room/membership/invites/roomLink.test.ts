@@ -1,18 +1,21 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { fromBase64Url, toBase64Url } from '../../../../src/room/membership/invites/encoding.ts';
-import { newRoomLink } from '../../../../src/room/membership/invites/control.ts';
+import { fromBase64Url, toBase64Url } from '../../../../../src/room/membership/invites/encoding.ts';
+import { newRoomLink } from '../../../../../src/room/membership/invites/control.ts';
 import {
   toAudienceLink,
   invitationUrl,
   withoutControl,
-} from '../../../../src/room/membership/invites/invitations.ts';
+} from '../../../../../src/room/membership/invites/invitations.ts';
 import {
   type LinkProblem,
   describeLinkFlaw,
-} from '../../../../src/room/membership/invites/linkProblems.ts';
-import { formatRoomLink, parseRoomLink } from '../../../../src/room/membership/invites/roomLink.ts';
-import { testRandom } from './testWorld.ts';
+} from '../../../../../src/room/membership/invites/linkProblems.ts';
+import {
+  formatRoomLink,
+  parseRoomLink,
+} from '../../../../../src/room/membership/invites/roomLink.ts';
+import { testRandom } from '../testWorld.ts';
 
 const KEY = 'AAECAwQFBgcICQoLDA0ODw';
 

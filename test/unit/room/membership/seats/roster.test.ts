@@ -1,22 +1,22 @@
 /** Which messages of a member a roster passes on, and when. */
 
 import { describe, expect, it } from 'vitest';
-import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
+import { SimClock, SimTime } from '../../../../../src/platform/sim/simClock.ts';
 import {
   emptyRoomRecord,
   type RoomRecord,
-} from '../../../../src/room/membership/seats/bindings.ts';
-import { LEGACY_HISTORY } from '../../../../src/room/membership/seats/history.ts';
+} from '../../../../../src/room/membership/seats/bindings.ts';
+import { LEGACY_HISTORY } from '../../../../../src/room/membership/seats/history.ts';
 import type {
   LinkSignal,
   RoomMessage,
   Seat,
-} from '../../../../src/room/membership/signalling/messages.ts';
-import type { RoomMemory } from '../../../../src/room/membership/seats/memory.ts';
-import { RetryingMemory } from '../../../../src/room/membership/seats/retryingMemory.ts';
-import { Roster } from '../../../../src/room/membership/seats/roster.ts';
-import { VotingRight } from '../../../../src/room/membership/invites/votingRight.ts';
-import { TestBrowser, TestRoom, type TestTab } from './testWorld.ts';
+} from '../../../../../src/room/membership/signalling/messages.ts';
+import type { RoomMemory } from '../../../../../src/room/membership/seats/memory.ts';
+import { RetryingMemory } from '../../../../../src/room/membership/seats/retryingMemory.ts';
+import { Roster } from '../../../../../src/room/membership/seats/roster.ts';
+import { VotingRight } from '../../../../../src/room/membership/invites/votingRight.ts';
+import { TestBrowser, TestRoom, type TestTab } from '../testWorld.ts';
 
 const OTHER = 'b'.repeat(32);
 const CLAIMING: Seat = { kind: 'claiming', sid: 2, diskId: 'd'.repeat(32) };

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import { setHeldDisk } from '../../../../src/room/membership/seats/bindings.ts';
-import type { TestTab } from './testWorld.ts';
-import { TestBrowser, TestRoom } from './testWorld.ts';
+import { setHeldDisk } from '../../../../../src/room/membership/seats/bindings.ts';
+import type { TestTab } from '../testWorld.ts';
+import { TestBrowser, TestRoom } from '../testWorld.ts';
 
 const HELLO_MS = 100;
 /** Virtual time still costs real work: each message is sealed and opened. */

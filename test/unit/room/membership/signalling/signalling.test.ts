@@ -1,11 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { decodeEnvelope, readReport } from '../../../../src/room/membership/signalling/messages.ts';
-import { Sealer } from '../../../../src/room/membership/signalling/sealing.ts';
-import type { ChannelKind } from '../../../../src/room/membership/signalling/signalling.ts';
-import { newId, Signalling } from '../../../../src/room/membership/signalling/signalling.ts';
-import { readObserverZxids } from '../../../../src/room/session/forwardedZxids.ts';
-import { TestBrowser, TestRoom, testRandom } from './testWorld.ts';
+import {
+  decodeEnvelope,
+  readReport,
+} from '../../../../../src/room/membership/signalling/messages.ts';
+import { Sealer } from '../../../../../src/room/membership/signalling/sealing.ts';
+import type { ChannelKind } from '../../../../../src/room/membership/signalling/signalling.ts';
+import { newId, Signalling } from '../../../../../src/room/membership/signalling/signalling.ts';
+import { readObserverZxids } from '../../../../../src/room/session/forwardedZxids.ts';
+import { TestBrowser, TestRoom, testRandom } from '../testWorld.ts';
 
 const key = testRandom(1).bytes(16);
 
