@@ -27,6 +27,7 @@ async function platformOf(room: TabEnsemble): Promise<Platform> {
     name: 'room',
     leader: room.id(await room.leader()),
     fault: (line) => room.fault(line).then(() => null, String),
+    tabs: { close: (server) => room.closeTab(server), reopen: (server) => room.restart(server) },
     write: (server, limitMs) => timedWrite(room.tab(server), limitMs),
     connect: (server) => observeClient(room.tab(server)),
     elapse,

@@ -4,7 +4,6 @@ import { Op } from '../../client/zooKeeper.ts';
 import { FilmRecorder } from '../../events/film/filmRecorder.ts';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { RoomEvents } from '../../room/membership/admin.ts';
-import { isNotice } from '../../room/session/faultText.ts';
 import { type Sid, zxidToString } from '../../core/wire/ids.ts';
 import type { Automation } from './automationContract.ts';
 import type { TabClients } from './tabClients.ts';
@@ -77,14 +76,15 @@ export function createAutomation(
     },
     faults: async () =>
       (await server.control()).faults
-        .filter((fault) => !isNotice(fault))
-        .map(({ server: sid, part, state, text, endsAtMs, isTimed = false }) => ({
+        .filter(({ isNotice }) => isNotice !== true)
+        .map(({ server: sid, part, state, text, endsAtMs, isTimed = false, delayMs }) => ({
           server: sid,
           part,
           state,
           text,
           leftMs: endsAtMs - Date.now(),
           isTimed,
+          ...(delayMs === undefined ? {} : { delayMs }),
         })),
   };
 }

@@ -53,6 +53,8 @@ export interface AutomationFault {
   readonly leftMs: number;
   /** Whether it was given a finite duration of its own. */
   readonly isTimed: boolean;
+  /** The delay of a slow link. */
+  readonly delayMs?: number;
 }
 
 export interface Automation {

@@ -29,12 +29,17 @@ export function createRoomControl(
   worker: ServerWorker,
   server: TabServer,
 ): RoomControl {
-  const { roster, links, tab, memory } = session;
+  const { roster, links, tab, memory, sharedFaults } = session;
   const { clock } = worker;
-  const faults: SeatFaults = new SeatFaults(new FaultyTab(server, worker), clock, () => {
-    links.isMuted = faults.isSilent;
-    control.ownFaultsChanged();
-  });
+  const faults: SeatFaults = new SeatFaults(
+    new FaultyTab(server, worker),
+    sharedFaults,
+    clock,
+    () => {
+      links.isMuted = faults.isSilent;
+      control.ownFaultsChanged();
+    },
+  );
   const control: RoomControl = new RoomControl(link, {
     clock,
     random: new CryptoRandom(),
@@ -42,6 +47,7 @@ export function createRoomControl(
     tab,
     sid: server.sid,
     roster,
+    sharedFaults,
     leader: () => {
       // Other tabs' reports lag behind when a leader hands over.
       const own = server.status();
@@ -51,7 +57,7 @@ export function createRoomControl(
     },
     withoutData: () =>
       server.members().flatMap(({ sid, zxid }) => (zxid === SUSPECT_ZXID ? [Number(sid)] : [])),
-    carryOut: (order) => faults.carryOut(order),
+    carryOut: (order, share) => faults.carryOut(order, share),
     reconfigure: (request) =>
       import('../../room/session/reconfigurer.ts').then(
         ({ reconfigureRoom }) => {
@@ -72,6 +78,8 @@ export function createRoomControl(
   });
   server.onChange(() => control.membersChanged());
   worker.setEditors(control.editors);
+  // Deferred, because `server` is still being constructed. Its Worker gets no connection before the next task.
+  queueMicrotask(() => faults.start());
   return control;
 }
 

@@ -135,6 +135,10 @@ export interface TabFault {
   readonly endsAtMs: number;
   /** Whether it was given a duration of its own. Older versions do not say. */
   readonly isTimed?: boolean | undefined;
+  /** The delay of a slow link. Older versions do not say. */
+  readonly delayMs?: number | undefined;
+  /** It reports a `break` or an `expire`, which are over at once. */
+  readonly isNotice?: boolean | undefined;
 }
 
 export interface RoomFault extends TabFault {
@@ -150,7 +154,7 @@ export interface Bridge {
 
 /** The operations that require the room's control right. */
 export interface ControlAdmin {
-  /** The active faults of all servers. */
+  /** The active faults of all servers, including those whose tab is closed. */
   readonly faults: readonly RoomFault[];
   /**
    * Injects or removes a fault, given as a line of the fault language such as `freeze 2`. The fault expires after

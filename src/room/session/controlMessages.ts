@@ -38,12 +38,36 @@ export interface FaultOrder {
   readonly servers: readonly number[];
 }
 
+/** A network, disk or clock fault, or its end, as it is signed and passed from member to member. */
+export interface FaultCommand extends FaultOrder {
+  /** The member that gave it. */
+  readonly tab: TabId;
+  /** Orders the commands: that member's wall clock, raised above every number it had seen. */
+  readonly number: number;
+  /** The disks of the observers among `servers`. A later holder of such a seat is another server. */
+  readonly observers: readonly { readonly sid: number; readonly diskId: string }[];
+  /** For a clock jump, the offset that it adds to. */
+  readonly clockOffsetMs: number;
+}
+
+/** Older versions ignore this message. */
+export interface PassedFault {
+  readonly kind: 'fault';
+  /** A {@link FaultCommand}. */
+  readonly signed: SignedText;
+  /** The time since it was given, because the members' clocks differ. */
+  readonly ageMs: number;
+  readonly healedBy: readonly number[];
+}
+
 /** A `reconfig` request, with its version in decimal because JSON has no 64-bit numbers. */
 type EncodedReconfig = Omit<ReconfigRequest, 'curConfigId'> & { readonly curConfigId: string };
 
 export interface UnsignedOrder extends FaultOrder {
   /** If present, the other fields are unused. */
   readonly reconfig?: EncodedReconfig;
+  /** The {@link FaultCommand}, if the fault outlives a tab. Older versions neither send nor read it. */
+  readonly command?: SignedText;
 }
 
 /** `nonce` is unique to each order, so a replayed order has no effect. */
@@ -114,6 +138,8 @@ const faultField = shape<ReportedFault>({
   endsAtMs: number,
   leftMs: number,
   isTimed: maybe(flag),
+  delayMs: maybe(number),
+  isNotice: maybe(flag),
 });
 
 export const messageField = variants<'kind', ControlMessage>('kind', {
@@ -125,14 +151,34 @@ export const messageField = variants<'kind', ControlMessage>('kind', {
   hello: {},
 });
 
-export const orderField = shape<Order>({
-  to: anyText,
-  nonce: anyText,
+const faultOrderFields = {
   by: number,
   line: anyText,
   durationMs: number,
   isTimed: maybe(flag),
   servers: listOf(number, Infinity),
+};
+
+export const faultCommandField = shape<FaultCommand>({
+  ...faultOrderFields,
+  tab: anyText,
+  number,
+  observers: listOf(shape({ sid: number, diskId: anyText }), Infinity),
+  clockOffsetMs: number,
+});
+
+export const passedFaultField = shape<PassedFault>({
+  kind: oneOf('fault'),
+  signed: signedField,
+  ageMs: number,
+  healedBy: listOf(number, MAX_FAULT_COUNT),
+});
+
+export const orderField = shape<Order>({
+  ...faultOrderFields,
+  to: anyText,
+  nonce: anyText,
+  command: maybe(signedField),
   reconfig: maybe(
     shape<EncodedReconfig>({
       joiningServers: nullable(anyText),

@@ -3,12 +3,18 @@
 import type { Fault } from '../../core/ports/command.ts';
 import { FaultError } from '../../faults/fault.ts';
 
+interface Delivery {
+  ask(sid: number): Promise<string | null>;
+  /** Called once nobody can refuse the fault for the whole room. */
+  accepted(): void;
+}
+
 /** Calls `ask` for each server concerned. Resolves with null, or with the first refusal. */
 export async function routeFault(
   fault: Fault,
   servers: readonly number[],
   leader: number | null,
-  ask: (sid: number) => Promise<string | null>,
+  { ask, accepted }: Delivery,
 ): Promise<string | null> {
   const recipients = recipientsOf(fault, servers, leader);
   const [first, ...others] = recipients;
@@ -16,8 +22,10 @@ export async function routeFault(
     // Ask the leader first, so that the others never cut off an unknown client.
     const refusal = await ask(first);
     if (refusal !== null) return refusal;
+    accepted();
     return firstRefusal(await Promise.all(others.map(ask)));
   }
+  accepted();
   return firstRefusal(await Promise.all(recipients.map(ask)));
 }
 

@@ -2,12 +2,13 @@
 
 import type { ActiveFault, ProcessState } from '../../faults/faultState.ts';
 import type { RoomFault, TabFault } from '../membership/admin.ts';
+import type { SharedFaults } from './sharedFaults.ts';
 
 /**
  * `text` is displayed after the server's name. Tabs of other versions check `part` and `state`, so their values must
  * not change.
  */
-export type FaultLabel = Pick<TabFault, 'part' | 'state' | 'text'>;
+export type FaultLabel = Pick<TabFault, 'part' | 'state' | 'text' | 'delayMs' | 'isNotice'>;
 
 const PROCESS_LABELS: Readonly<Record<Exclude<ProcessState, 'running'>, FaultLabel>> = {
   frozen: { part: 'sleep', state: 'broken', text: 'is frozen' },
@@ -35,7 +36,12 @@ export function describeFault(fault: ActiveFault): FaultLabel {
       const { from, delayMs } = fault;
       return delayMs === Infinity
         ? { part: `from ${from}`, state: 'held', text: `hears nothing from server ${from}` }
-        : { part: `from ${from}`, state: 'slow', text: `hears server ${from} ${delayMs} ms late` };
+        : {
+            part: `from ${from}`,
+            state: 'slow',
+            text: `hears server ${from} ${delayMs} ms late`,
+            delayMs,
+          };
     }
     case 'partition': {
       const { from } = fault;
@@ -52,17 +58,32 @@ export const describeBreak = (other: number): FaultLabel => ({
   part: `link ${other}`,
   state: 'broken',
   text: `lost its connections with server ${other}`,
+  isNotice: true,
 });
 
 export const describeExpiry = (session: string): FaultLabel => ({
   part: `session ${session}`,
   state: 'broken',
   text: `has ended session ${session}`,
+  isNotice: true,
 });
 
-/** Whether the label reports a `break` or an `expire`, which are over at once. */
-export const isNotice = ({ part, text }: FaultLabel): boolean =>
-  part.startsWith('link ') || text.startsWith(describeExpiry('').text);
+/** Older versions do not mark their notices. These are their labels. */
+export const isOlderNotice = ({ part, text }: FaultLabel): boolean =>
+  part.startsWith('link ') || text.startsWith('has ended session');
+
+/** One server's shared faults. Pages expect one fault per component, so a partition hides a delay on the same link. */
+export function listSharedFaults(shared: SharedFaults, server: number): readonly TabFault[] {
+  const byPart = new Map<TabFault['part'], TabFault>();
+  for (const { fault, command, endsAtMs } of shared.inForce) {
+    if (fault.server !== server) continue;
+    const ends = fault.kind === 'partition' ? [server, fault.from] : [];
+    if (!ends.every((sid) => shared.isOfInterest(sid))) continue;
+    const shown = { ...describeFault(fault), by: command.by, isTimed: command.isTimed, endsAtMs };
+    if (fault.kind !== 'delay' || !byPart.has(shown.part)) byPart.set(shown.part, shown);
+  }
+  return [...byPart.values()];
+}
 
 /** Formats a fault as a sentence, such as `Server 2 is frozen, by server 1. Ends in 43 s.` */
 export function formatRoomFault({ server, text, by, endsAtMs }: RoomFault, nowMs: number): string {

@@ -3,8 +3,9 @@
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Bridge, RoomFault, TabFault } from '../membership/admin.ts';
 import { seatSid, type TabId } from '../membership/signalling/messages.ts';
-import type { Roster } from '../membership/seats/roster.ts';
+import type { Roster, RosterEntry } from '../membership/seats/roster.ts';
 import type { MemberReport } from './controlMessages.ts';
+import { isOlderNotice } from './faultText.ts';
 
 interface ReportsWorld {
   readonly clock: Clock;
@@ -31,7 +32,15 @@ export class MemberReports {
       const faults = this.#faults.get(tab) ?? [];
       return server === null ? [] : faults.map((fault) => ({ ...fault, server }));
     });
-    return [...own, ...others].sort((one, other) => one.server - other.server);
+    return [...own, ...others];
+  }
+
+  /** Whether {@link faults} has that server's own word. */
+  hasReportOf(server: number): boolean {
+    const { sid, roster } = this.#world;
+    const reports = ({ tab, state }: RosterEntry): boolean =>
+      seatSid(state.seat) === server && this.#faults.has(tab);
+    return server === sid || [...roster.members.values()].some(reports);
   }
 
   get bridges(): readonly Bridge[] {
@@ -67,7 +76,11 @@ export class MemberReports {
     const nowMs = this.#world.clock.wallTime();
     this.#faults.set(
       tab,
-      report.faults.map(({ leftMs, ...fault }) => ({ ...fault, endsAtMs: nowMs + leftMs })),
+      report.faults.map(({ leftMs, ...fault }) => ({
+        ...fault,
+        endsAtMs: nowMs + leftMs,
+        isNotice: fault.isNotice ?? isOlderNotice(fault),
+      })),
     );
   }
 

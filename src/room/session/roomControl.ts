@@ -6,7 +6,7 @@
 import type { Clock } from '../../core/ports/clock.ts';
 import { tryParseJson, readOrNull } from '../../core/wire/fieldCodec.ts';
 import { Membership } from '../../events/membership.ts';
-import type { MembershipCommand } from '../../core/ports/command.ts';
+import type { Fault, MembershipCommand } from '../../core/ports/command.ts';
 import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
 import type { Random } from '../../core/ports/random.ts';
 import { FaultError, readFault } from '../../faults/fault.ts';
@@ -14,7 +14,7 @@ import { readMembershipCommand, toReconfigRequest } from '../../faults/membershi
 import type { Bridge, ControlAdmin, RoomFault, TabFault } from '../membership/admin.ts';
 import { ControlKey } from '../membership/invites/control.ts';
 import type { RoomMemory } from '../membership/seats/memory.ts';
-import { seatSid, type TabId } from '../membership/signalling/messages.ts';
+import type { TabId } from '../membership/signalling/messages.ts';
 import type { RoomLink } from '../membership/invites/roomLink.ts';
 import type { Roster, RosterEntry } from '../membership/seats/roster.ts';
 import { formatSeatLine, membershipVersion } from '../membership/seats/roomMembership.ts';
@@ -28,21 +28,23 @@ import {
 } from '../membership/seats/voterChange.ts';
 import {
   type ControlMessage,
+  faultCommandField,
   type FaultOrder,
   messageField,
   NO_RIGHT,
   NO_RIGHT_REFUSAL,
   type UnsignedOrder,
 } from './controlMessages.ts';
+import { outlivesTab } from './faultCommands.ts';
+import { listSharedFaults } from './faultText.ts';
 import { routeFault } from './faultRouting.ts';
 import { MemberReports } from './memberReports.ts';
 import { RoomSettings } from './roomSettings.ts';
+import { MAX_FAULT_MS, type SharedFaults } from './sharedFaults.ts';
 import { SignedOrders } from './signedOrders.ts';
 
 /** Default duration of a fault. */
 const FAULT_MS = 60_000;
-/** Maximum duration of a fault. */
-const MAX_FAULT_MS = 60 * 60_000;
 
 export interface ControlWorld {
   readonly clock: Clock;
@@ -55,12 +57,13 @@ export interface ControlWorld {
     Roster,
     'members' | 'sendControl' | 'voters' | 'occupiedSeats' | 'mayVote' | 'holderOf'
   >;
+  readonly sharedFaults: SharedFaults;
   /** Returns the leader's sid, or null if there is no leader. */
   leader(): number | null;
   /** The servers that have lost their data and not yet recovered it. */
   withoutData(): readonly number[];
-  /** Resolves with null on success, or with a message for the user if the order is refused. */
-  carryOut(order: FaultOrder): Promise<string | null>;
+  /** Resolves with null on success, or with a message for the user if the order is refused. See `SeatFaults`. */
+  carryOut(order: FaultOrder, share: () => void): Promise<string | null>;
   /** Resolves with null once the change is committed. Omitted by members without a server. */
   readonly reconfigure?: (request: ReconfigRequest) => Promise<Refusal | null>;
   sessionsAt(server: number): Promise<readonly string[]>;
@@ -139,7 +142,13 @@ export class RoomControl implements ControlAdmin {
   }
 
   get faults(): readonly RoomFault[] {
-    return this.#reports.faults;
+    const { sharedFaults } = this.#world;
+    const absent = [...new Set(sharedFaults.inForce.map(({ fault }) => fault.server))]
+      .filter((server) => !this.#reports.hasReportOf(server))
+      .flatMap((server) =>
+        listSharedFaults(sharedFaults, server).map((fault) => ({ ...fault, server })),
+      );
+    return [...this.#reports.faults, ...absent].sort((one, other) => one.server - other.server);
   }
 
   get bridges(): readonly Bridge[] {
@@ -164,21 +173,54 @@ export class RoomControl implements ControlAdmin {
     if (!(durationMs > 0 && durationMs <= MAX_FAULT_MS)) {
       return `A fault lasts 1 to ${MAX_FAULT_MS} ms, not ${durationMs}.`;
     }
-    const tabs = this.#tabs();
-    const servers = [...tabs.keys()].sort((one, other) => one - other);
+    const named = new Set([...this.#world.sharedFaults.servers, ...this.#tabs().keys()]);
+    const servers = [...named].sort((one, other) => one - other);
     try {
       const command = readMembershipCommand(line);
       if (command !== null) return textOf(await this.#changeVoters(command));
       const fault = readFault(line, servers);
       if (fault.verb === 'wipe') this.#checkWipe(fault.servers);
       const order = { line, by: this.#world.sid, durationMs, servers, ...timed };
-      const ask = (sid: number): Promise<string | null> =>
-        this.#orders.send(`Server ${sid}`, tabs.get(sid) ?? null, order).then(textOf);
-      return await routeFault(fault, servers, this.#world.leader(), ask);
+      return await this.#inject(fault, order, this.#key);
     } catch (error) {
       if (error instanceof FaultError) return error.message;
       throw error;
     }
+  }
+
+  async #inject(fault: Fault, order: FaultOrder, key: ControlKey): Promise<string | null> {
+    const { sharedFaults } = this.#world;
+    const command = outlivesTab(fault) ? sharedFaults.prepare(order) : null;
+    const signed = command === null ? null : key.sign(JSON.stringify(command));
+    const sent = signed === null ? order : { ...order, command: signed };
+    return routeFault(fault, order.servers, this.#world.leader(), {
+      accepted: () => {
+        if (command === null) return;
+        sharedFaults.add(command, signed);
+        sharedFaults.announce(command);
+      },
+      ask: async (sid) => {
+        const tab = this.#tabs().get(sid);
+        if (tab !== undefined) return textOf(await this.#orders.send(`Server ${sid}`, tab, sent));
+        return command !== null || fault.verb === 'break'
+          ? null
+          : `Server ${sid} is not in the room. Open its tab to start it.`;
+      },
+    });
+  }
+
+  /** The order's signature covers its command. An older version sends none, so this member gives it instead. */
+  #share(order: UnsignedOrder): void {
+    const { sharedFaults } = this.#world;
+    if (order.command !== undefined) {
+      const command = readOrNull(faultCommandField, tryParseJson(order.command.text));
+      if (command === null)
+        throw new FaultError(`Server ${this.#world.sid} cannot read this fault.`);
+      return sharedFaults.add(command, order.command);
+    }
+    const command = sharedFaults.prepare(order);
+    sharedFaults.add(command, this.#key?.sign(JSON.stringify(command)) ?? null);
+    sharedFaults.announce(command);
   }
 
   preview(command: MembershipCommand): VoterChangePreview {
@@ -213,7 +255,8 @@ export class RoomControl implements ControlAdmin {
 
   async #carryOut(order: UnsignedOrder): Promise<Refusal | null> {
     const { reconfig } = order;
-    if (reconfig === undefined) return toRefusal(await this.#world.carryOut(order));
+    if (reconfig === undefined)
+      return toRefusal(await this.#world.carryOut(order, () => this.#share(order)));
     const request = { ...reconfig, curConfigId: BigInt(reconfig.curConfigId) };
     return this.#world.reconfigure?.(request) ?? NO_LEADER;
   }
@@ -248,8 +291,7 @@ export class RoomControl implements ControlAdmin {
   #tabs(): ReadonlyMap<number, TabId | null> {
     const tabs = new Map<number, TabId | null>([[this.#world.sid, null]]);
     for (const { tab, state } of this.#world.roster.members.values()) {
-      const sid = seatSid(state.seat);
-      if (sid !== null && !tabs.has(sid)) tabs.set(sid, tab);
+      if (state.seat.kind === 'holding' && !tabs.has(state.seat.sid)) tabs.set(state.seat.sid, tab);
     }
     return tabs;
   }
@@ -265,6 +307,7 @@ export class RoomControl implements ControlAdmin {
       case 'door':
         return void this.#settings.receive(message.signed);
       case 'hello':
+        this.#orders.resend(tab);
         this.#sendSettings(tab);
         return this.#sendReports(tab);
       case 'faults':

@@ -26,6 +26,7 @@ import type { Sealer } from '../membership/signalling/sealing.ts';
 import { VotingRight } from '../membership/invites/votingRight.ts';
 import { newId, Signalling } from '../membership/signalling/signalling.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
+import { SharedFaults } from './sharedFaults.ts';
 import { ClientLinks } from './clientLinks.ts';
 import { toTransportFields, LinkManager } from './linkManager.ts';
 import type { LinkState } from '../transport/linkPair.ts';
@@ -53,6 +54,7 @@ export class RoomSession {
   readonly roster: Roster;
   readonly seating: Seating;
   readonly links: LinkManager;
+  readonly sharedFaults: SharedFaults;
   /** The peer links to members without a seat. */
   readonly clients: ClientLinks;
   readonly #world: SessionWorld;
@@ -109,10 +111,13 @@ export class RoomSession {
         clientLink: (from, signal, via) => {
           if (this.roster.hasSeat && !this.links.isMuted) this.clients.signalled(from, signal, via);
         },
-        control: (member, text) => handler.control(member, text),
+        control: (member, text) => {
+          if (!this.sharedFaults.received(member, text)) handler.control(member, text);
+        },
         refused: (member, sid, boundTo) => this.seating.refused(member, sid, boundTo),
         ledgerChanged: () => this.seating.checkSeat(),
         reviewed: () => {
+          this.sharedFaults.membersChanged();
           this.seating.review();
           handler.changed();
         },
@@ -123,6 +128,7 @@ export class RoomSession {
         problem: (message) => this.#warn(message),
       },
     );
+    this.sharedFaults = new SharedFaults(link.room, this.roster, clock);
     this.seating = new Seating(
       this.roster,
       {
@@ -285,6 +291,7 @@ export class RoomSession {
     this.clients.sayGoodbye();
     this.roster.sayGoodbye();
     this.#signalling.close();
+    this.sharedFaults.close();
     this.seating.leave();
   }
 
@@ -344,6 +351,8 @@ export class RoomSession {
       );
       this.#watches.set(member.tab, stop);
     }
+    // First, so that a server knows its faults before it has a link.
+    this.sharedFaults.membersChanged();
     this.links.memberChanged(member);
     void this.seating.checkSharedDisk(member);
     this.#handler.changed();

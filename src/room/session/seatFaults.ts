@@ -1,6 +1,6 @@
 /**
- * The faults of one server in a room. It applies each command to its own copy of the fault state and keeps the entries
- * that belong to this server. Every entry expires, so that a forgotten fault cannot ruin a room.
+ * Enforces the faults of one server in a room: its part of the shared faults, and those of its process, which end with
+ * the tab. Every fault expires, so that a forgotten one cannot ruin a room.
  */
 
 import { FaultError, readFault } from '../../faults/fault.ts';
@@ -16,11 +16,19 @@ import {
 import { getServerCondition, type ServerCondition } from '../../faults/serverCondition.ts';
 import { tryParseSessionId, findSession } from '../../faults/sessionNames.ts';
 import type { Clock, Timer } from '../../core/ports/clock.ts';
-import type { ClientFault, Fault, ProcessVerb } from '../../core/ports/command.ts';
+import type { ClientFault, ProcessVerb } from '../../core/ports/command.ts';
 import type { TabFault } from '../membership/admin.ts';
 import { type SessionId, sessionIdToString } from '../../core/wire/ids.ts';
-import { describeBreak, describeExpiry, describeFault, type FaultLabel } from './faultText.ts';
+import {
+  describeBreak,
+  describeExpiry,
+  describeFault,
+  type FaultLabel,
+  listSharedFaults,
+} from './faultText.ts';
+import { outlivesTab } from './faultCommands.ts';
 import type { FaultOrder } from './controlMessages.ts';
+import type { SharedFaults } from './sharedFaults.ts';
 
 /** How long pages show an instantaneous fault, such as a broken connection. */
 const NOTICE_MS = 10_000;
@@ -55,28 +63,36 @@ interface Lease {
 
 export class SeatFaults {
   readonly #server: FaultyServer;
+  readonly #shared: SharedFaults;
   readonly #clock: Clock;
   readonly #changed: () => void;
-  readonly #active = new Map<ActiveFault, Lease>();
+  #process: (Lease & { readonly fault: ActiveFault }) | null = null;
   readonly #notices = new Map<TabFault['part'], Lease>();
   /** Resolves when the last change has taken effect. */
   #settled = Promise.resolve();
 
   /** `clock` must keep running while the server is frozen. */
-  constructor(server: FaultyServer, clock: Clock, changed: () => void) {
+  constructor(server: FaultyServer, shared: SharedFaults, clock: Clock, changed: () => void) {
+    this.#shared = shared;
     this.#server = server;
     this.#clock = clock;
     this.#changed = changed;
   }
 
-  /** The faults to display. Pages expect one fault per component, so a partition hides a delay on the same link. */
+  /** Enforces the shared faults from now on. Call it before the server handles its first message. */
+  start(): void {
+    this.#shared.onChange(() => this.#publish());
+    if (this.#shared.inForce.length > 0) this.#publish();
+  }
+
+  /** The faults to display, one per component. */
   get list(): readonly TabFault[] {
-    const byPart = new Map<TabFault['part'], TabFault>();
-    for (const { shown } of this.#notices.values()) byPart.set(shown.part, shown);
-    for (const [{ kind }, { shown }] of this.#active) {
-      if (kind !== 'delay' || !byPart.has(shown.part)) byPart.set(shown.part, shown);
-    }
-    return [...byPart.values()];
+    const all = [
+      ...[...this.#notices.values()].map(({ shown }) => shown),
+      ...listSharedFaults(this.#shared, this.#server.sid),
+      ...(this.#process === null ? [] : [this.#process.shown]),
+    ];
+    return [...new Map(all.map((shown) => [shown.part, shown])).values()];
   }
 
   /** Whether the server is frozen or powered off, in which case its tab must not send keep-alives either. */
@@ -84,14 +100,18 @@ export class SeatFaults {
     return this.#condition.isFrozen;
   }
 
-  /** Resolves with the reason if the command is refused, otherwise with null. */
-  async carryOut(order: FaultOrder): Promise<string | null> {
+  /**
+   * Resolves with the reason if the command is refused, and otherwise with null once it has taken effect. `share` adds
+   * it to the shared faults.
+   */
+  async carryOut(order: FaultOrder, share: () => void): Promise<string | null> {
     try {
       const fault = readFault(order.line, order.servers);
       if ('client' in fault) await this.#injectClientFault(fault, order);
-      else if ('servers' in fault) await this.#changeProcess(fault.verb, order);
-      else if (fault.verb === 'heal') this.end();
-      else this.#inject(fault, order);
+      if ('servers' in fault) await this.#changeProcess(fault.verb, order);
+      if (fault.verb === 'break') this.#break(fault.between, order);
+      if (outlivesTab(fault)) share();
+      if (fault.verb === 'heal') this.#endUnshared();
       await this.#settled;
       return null;
     } catch (error) {
@@ -100,21 +120,23 @@ export class SeatFaults {
     }
   }
 
-  /** Removes all faults immediately. This is what `heal` does in a room. */
+  /** Removes all faults of this server immediately. */
   end(): void {
+    this.#shared.healOwn(this.#server.sid);
+    this.#endUnshared();
+  }
+
+  #endUnshared(): void {
     for (const { timer } of this.#notices.values()) timer.cancel();
     this.#notices.clear();
-    for (const fault of [...this.#active.keys()]) this.#endFault(fault);
+    this.#endProcessFault();
     this.#publish();
   }
 
-  #inject(fault: Fault, order: FaultOrder): void {
-    if (fault.verb === 'break') {
-      const other = fault.between.find((each) => each !== this.#server.sid) ?? this.#server.sid;
-      this.#server.break(other);
-      this.#notify(describeBreak(other), order);
-    }
-    this.#adopt(applyFault(this.#stateOf(order.servers), fault), order);
+  #break(between: readonly number[], order: FaultOrder): void {
+    const other = between.find((each) => each !== this.#server.sid) ?? this.#server.sid;
+    this.#server.break(other);
+    this.#notify(describeBreak(other), order);
   }
 
   async #changeProcess(verb: ProcessVerb, order: FaultOrder): Promise<void> {
@@ -122,13 +144,22 @@ export class SeatFaults {
     if (verb === 'wipe') await server.wipe();
     const fault = { verb, servers: [server.sid] };
     const process = this.#observeProcess(verb);
-    const before = withProcessState(this.#stateOf(order.servers), server.sid, process);
+    const before = withProcessState(this.#state, server.sid, process);
     const refusal = checkProcessFault(before, fault);
     if (refusal !== null) throw new FaultError(refusal.replace(/^server/, 'Server'));
     // `powerOff` only freezes the process, which keeps its connections open. It is killed when the power returns.
     if (verb === 'start') this.#startAfter(process);
     else if (verb === 'stop' || verb === 'crash') server[verb]();
-    this.#adopt(applyFault(before, fault), order);
+    const after = applyFault(before, fault).active.find(({ kind }) => kind === 'process');
+    this.#process?.timer.cancel();
+    this.#process =
+      after === undefined
+        ? null
+        : {
+            fault: after,
+            ...this.#lease(describeFault(after), order, () => this.#endProcessFault()),
+          };
+    this.#publish();
   }
 
   /**
@@ -136,7 +167,7 @@ export class SeatFaults {
    * its page may stop or start it.
    */
   #observeProcess(verb: ProcessVerb): ProcessState {
-    const recorded = getProcessState(this.#stateOf([]), this.#server.sid);
+    const recorded = getProcessState(this.#state, this.#server.sid);
     if (recorded === 'poweredOff') return recorded;
     if (!this.#server.running) return 'stopped';
     // `running` is still true during a shutdown, which must not block `start`.
@@ -165,26 +196,18 @@ export class SeatFaults {
       this.#server.expire(session);
       this.#notify(describeExpiry(client), order);
     }
-    this.#inject({ ...fault, client }, order);
   }
 
-  #stateOf(servers: readonly number[]): FaultState {
-    return { servers, active: [...this.#active.keys()] };
+  /** Only this server's entries. */
+  get #state(): FaultState {
+    const { sid } = this.#server;
+    const all = [...this.#shared.inForce, ...(this.#process === null ? [] : [this.#process])];
+    const active = all.map(({ fault }) => fault).filter(({ server }) => server === sid);
+    return { servers: [sid], active };
   }
 
   get #condition(): ServerCondition {
-    return getServerCondition(this.#stateOf([]), this.#server.sid, 'hold');
-  }
-
-  /** Applies the entries of the state that belong to this server. New entries expire after the order's duration. */
-  #adopt({ active }: FaultState, order: FaultOrder): void {
-    for (const fault of [...this.#active.keys()]) if (!active.includes(fault)) this.#forget(fault);
-    for (const fault of active) {
-      if (fault.server !== this.#server.sid || this.#active.has(fault)) continue;
-      const lease = this.#lease(describeFault(fault), order, () => this.#endFault(fault));
-      this.#active.set(fault, lease);
-    }
-    this.#publish();
+    return getServerCondition(this.#state, this.#server.sid, 'hold');
   }
 
   #notify(label: FaultLabel, order: FaultOrder): void {
@@ -194,6 +217,7 @@ export class SeatFaults {
       this.#notices.delete(label.part),
     );
     this.#notices.set(label.part, lease);
+    this.#publish();
   }
 
   #lease(label: FaultLabel, { by, durationMs, isTimed }: FaultOrder, end: () => void): Lease {
@@ -205,14 +229,12 @@ export class SeatFaults {
     return { shown: { ...label, by, endsAtMs, isTimed }, timer };
   }
 
-  #endFault(fault: ActiveFault): void {
-    this.#forget(fault);
-    if (fault.kind === 'process') this.#startAfter(fault.state);
-  }
-
-  #forget(fault: ActiveFault): void {
-    this.#active.get(fault)?.timer.cancel();
-    this.#active.delete(fault);
+  #endProcessFault(): void {
+    if (this.#process === null) return;
+    const state = getProcessState(this.#state, this.#server.sid);
+    this.#process.timer.cancel();
+    this.#process = null;
+    this.#startAfter(state);
   }
 
   #publish(): void {

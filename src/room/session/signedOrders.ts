@@ -28,15 +28,22 @@ interface OrdersWorld {
   carryOut(order: UnsignedOrder): Promise<Refusal | null>;
 }
 
+interface PendingOrder {
+  readonly to: TabId;
+  readonly signed: SignedText;
+  /** The outcome if the recipient leaves before it answers. */
+  readonly onLeave: Refusal | null;
+  finish(refusal: Refusal | null): void;
+}
+
 export class SignedOrders {
   readonly #room: string;
   readonly #key: ControlKey | null;
   readonly #world: OrdersWorld;
   /** Nonces of executed orders. It needs no limit, since only validly signed orders add to it. */
   readonly #executedNonces = new Set<string>();
-  readonly #waiting = new Map<string, (refusal: Refusal | null) => void>();
-  /** By nonce. These orders have a long timeout, so they fail early if the recipient leaves. */
-  readonly #reconfigRecipients = new Map<string, TabId>();
+  /** By nonce. */
+  readonly #pending = new Map<string, PendingOrder>();
 
   constructor(room: string, key: ControlKey | null, world: OrdersWorld) {
     this.#room = room;
@@ -49,21 +56,37 @@ export class SignedOrders {
     if (to === null || this.#key === null) return this.#world.carryOut(order);
     const nonce = newId(this.#world.random);
     const signed = this.#key.sign(JSON.stringify({ ...order, to, nonce } satisfies Order));
-    this.#world.send(to, { kind: 'order', signed });
-    if (order.reconfig === undefined) {
-      return this.#answerTo(nonce, ANSWER_TIMEOUT_MS, { text: `${who} does not answer.` });
+    const isReconfig = order.reconfig !== undefined;
+    const noAnswer = isReconfig ? UNKNOWN_OUTCOME : { text: `${who} does not answer.` };
+    // A shared fault reaches that server when it returns.
+    const onLeave = order.command === undefined ? noAnswer : null;
+    return new Promise((resolve) => {
+      const finish = (refusal: Refusal | null): void => {
+        timer.cancel();
+        this.#pending.delete(nonce);
+        resolve(refusal);
+      };
+      const timeoutMs = isReconfig ? RECONFIG_TIMEOUT_MS : ANSWER_TIMEOUT_MS;
+      const timer = this.#world.clock.after(timeoutMs, () => finish(noAnswer));
+      this.#pending.set(nonce, { to, signed, onLeave, finish });
+      this.#world.send(to, { kind: 'order', signed });
+    });
+  }
+
+  /** Repeats the unanswered orders to a tab that has only just started to listen. */
+  resend(tab: TabId): void {
+    for (const { to, signed } of this.#pending.values()) {
+      if (to === tab) this.#world.send(to, { kind: 'order', signed });
     }
-    this.#reconfigRecipients.set(nonce, to);
-    return this.#answerTo(nonce, RECONFIG_TIMEOUT_MS, UNKNOWN_OUTCOME);
   }
 
   answered(nonce: string, refusal: Refusal | null): void {
-    this.#waiting.get(nonce)?.(refusal);
+    this.#pending.get(nonce)?.finish(refusal);
   }
 
   membersChanged(present: ReadonlySet<TabId>): void {
-    for (const [nonce, tab] of this.#reconfigRecipients) {
-      if (!present.has(tab)) this.answered(nonce, UNKNOWN_OUTCOME);
+    for (const { to, onLeave, finish } of this.#pending.values()) {
+      if (!present.has(to)) finish(onLeave);
     }
   }
 
@@ -86,19 +109,6 @@ export class SignedOrders {
       nonce,
       refusal: refusal?.text ?? null,
       code: refusal?.code,
-    });
-  }
-
-  #answerTo(nonce: string, timeoutMs: number, onTimeout: Refusal): Promise<Refusal | null> {
-    return new Promise((resolve) => {
-      const finish = (refusal: Refusal | null): void => {
-        timer.cancel();
-        this.#waiting.delete(nonce);
-        this.#reconfigRecipients.delete(nonce);
-        resolve(refusal);
-      };
-      const timer = this.#world.clock.after(timeoutMs, () => finish(onTimeout));
-      this.#waiting.set(nonce, finish);
     });
   }
 }

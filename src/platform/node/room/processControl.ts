@@ -12,7 +12,7 @@ type Role = Pick<ControlWorld, 'sid' | 'bridgeHost' | 'carryOut' | 'reconfigure'
 
 export const createProcessControl = (
   link: RoomLink,
-  { roster, memory, tab }: RoomSession,
+  { roster, memory, tab, sharedFaults }: RoomSession,
   role: Role,
 ): RoomControl =>
   new RoomControl(
@@ -24,6 +24,7 @@ export const createProcessControl = (
       memory,
       tab,
       roster,
+      sharedFaults,
       // Only needed to issue commands.
       leader: () => null,
       withoutData: () => [],

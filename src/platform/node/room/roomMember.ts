@@ -115,6 +115,7 @@ export class RoomMember {
     if (!this.#session.roster.voters.has(result.seat.sid) && !observer && sid === null)
       this.#handler.log('WARN', OBSERVER_WARNING);
     this.#running = this.#run(result.seat);
+    this.#running.faults.start();
     await this.#running.server.launch();
     this.#session.setReport(this.#report());
     return result.seat.sid;
@@ -148,7 +149,7 @@ export class RoomMember {
 
   #run(seat: ClaimedSeat): Running {
     const { sid } = seat;
-    const { links, roster } = this.#session;
+    const { links, roster, sharedFaults } = this.#session;
     const { servers } = this.#link;
     const superCredentials = `super:${newId(nodeRandom)}`;
     const own = this.#handler.probe(sid);
@@ -187,7 +188,7 @@ export class RoomMember {
       dial: ({ to, port }, handler) => links.dial(to, port, handler),
     });
     const faultLog = new FaultLog(sid);
-    const faults: SeatFaults = new SeatFaults(server, nodeClock, () => {
+    const faults: SeatFaults = new SeatFaults(server, sharedFaults, nodeClock, () => {
       const lines = faultLog.linesFor(faults.list, nodeClock.wallTime());
       for (const line of lines) this.#handler.log('WARN', line);
       links.isMuted = faults.isSilent;
@@ -196,7 +197,7 @@ export class RoomMember {
     });
     const control: RoomControl = createProcessControl(this.#link, this.#session, {
       sid,
-      carryOut: (order) => faults.carryOut(order),
+      carryOut: (order, share) => faults.carryOut(order, share),
       reconfigure: async (request) => {
         const network = server.localNetwork;
         if (network === null) return NO_LEADER;

@@ -47,7 +47,10 @@ async function startRoom(): Promise<Platform> {
   onTestFinished(() => roomServer.close());
   const link = newRoomLink(3, nodeRandom);
   const invitation = { link, roomServer: `ws://127.0.0.1:${roomServer.port}/` };
-  for (const name of ['a', 'b', 'c']) await startMember(invitation, join(folder, name));
+  const leavers = new Map<number, () => Promise<void>>();
+  const open = async (sid: number) =>
+    leavers.set(sid, await startMember(invitation, join(folder, `${sid}`), sid));
+  for (const sid of [1, 2, 3]) await open(sid);
 
   const { control, reports, leader } = await startController(invitation, join(folder, 'page'));
   await expect
@@ -69,6 +72,7 @@ async function startRoom(): Promise<Platform> {
     name: 'room',
     leader: leader() ?? 0,
     fault: (line) => control.fault(line, FAULT_MS),
+    tabs: { close: async (sid) => leavers.get(sid)?.(), reopen: open },
     ...realClients((server) => {
       const options = { ...CLIENT_OPTIONS, addresses: [formatSeatHost(server)] };
       const client = new ZooKeeper(guest.clientWorld, options);
@@ -78,18 +82,22 @@ async function startRoom(): Promise<Platform> {
   };
 }
 
-async function startMember(invitation: Invitation, folder: string): Promise<void> {
+/** Returns a function that makes it leave. */
+async function startMember(invitation: Invitation, folder: string, sid: number) {
   const failures: string[] = [];
   const member = new RoomMember(invitation, folder, {
     log: () => {},
     probe: () => ({ watches: () => false, emit: () => {} }),
     failed: (reason) => failures.push(reason),
   });
+  let left: Promise<void> | undefined;
+  const leave = () => (left ??= member.leave());
   onTestFinished(async () => {
-    await member.leave();
+    await leave();
     expect(failures).toEqual([]);
   });
-  await member.join();
+  expect(await member.join()).toBe(sid);
+  return leave;
 }
 
 interface Controller {
@@ -146,6 +154,7 @@ async function startController(invitation: Invitation, folder: string): Promise<
     sid: joined.seat.sid,
     roster: session.roster,
     leader,
+    sharedFaults: session.sharedFaults,
     withoutData: () => [],
     carryOut: () => Promise.resolve(null),
     sessionsAt: () => Promise.resolve([]),

@@ -1,7 +1,7 @@
 /** Runs a fault script on any platform. It only observes what clients can see. */
 
 import assert from 'node:assert/strict';
-import type { Expectation, FaultScript, PlatformName, Role } from './scripts.ts';
+import type { Expectation, FaultScript, PlatformName, Role, TabChange } from './scripts.ts';
 
 export interface Write {
   /** From the request to its acknowledgement. */
@@ -25,6 +25,8 @@ export interface Platform {
   readonly leader: number;
   /** Resolves with the reason if the fault is refused, otherwise with null. */
   fault(line: string): Promise<string | null>;
+  /** Omitted where servers have no tab. */
+  readonly tabs?: Record<TabChange['tabs'], (server: number) => Promise<unknown>>;
   /** Creates a znode through this server only. Null if that fails or takes longer than the limit. */
   write(server: number, limitMs: number): Promise<Write | null>;
   connect(server: number): Promise<ObservedClient>;
@@ -48,6 +50,7 @@ export async function runScript({ steps }: FaultScript, platform: Platform): Pro
   for (const [index, step] of steps.entries()) {
     const label = `step ${index + 1}, ${JSON.stringify(step)}`;
     if (typeof step === 'string') assert.equal(await run.fault(step), null, label);
+    else if ('tabs' in step) await run.changeTabs(step, label);
     else await run.check(step, label);
   }
 }
@@ -66,6 +69,13 @@ class ScriptRun {
   fault(line: string): Promise<string | null> {
     const names: Record<string, string | number> = { ...this.#servers, client: this.#client.name };
     return this.#platform.fault(line.replace(/\w+/g, (word) => String(names[word] ?? word)));
+  }
+
+  async changeTabs({ tabs: change, of }: TabChange, label: string): Promise<void> {
+    const { tabs } = this.#platform;
+    const line = `${change === 'close' ? 'stop' : 'start'} ${of.join(' ')}`;
+    if (tabs === undefined) assert.equal(await this.fault(line), null, label);
+    else await Promise.all(of.map((role) => tabs[change](this.#servers[role])));
   }
 
   async check(expected: Expectation, label: string): Promise<void> {

@@ -4,6 +4,8 @@
  * Each script starts with three healthy servers: `L` is the leader, `A` and `B` follow. `client` is a client of `A`.
  */
 
+import { generateScripts } from './generatedScripts.ts';
+
 export type Role = 'L' | 'A' | 'B';
 export type PlatformName = 'lab' | 'node' | 'room';
 
@@ -25,10 +27,16 @@ export type Expectation =
       readonly ignoredOn: readonly PlatformName[];
     };
 
+/** Closes or reopens these servers' tabs, all at once. Where servers have no tab, they stop and start. */
+export interface TabChange {
+  readonly tabs: 'close' | 'reopen';
+  readonly of: readonly Role[];
+}
+
 export interface FaultScript {
   readonly title: string;
   /** A string is a fault, which must be accepted. */
-  readonly steps: readonly (string | Expectation)[];
+  readonly steps: readonly (string | TabChange | Expectation)[];
   /** For a difference that docs/faults.md lists: the platforms that behave like this. */
   readonly only?: readonly PlatformName[];
   /** Also runs in real browser tabs, which is slow. */
@@ -38,6 +46,9 @@ export interface FaultScript {
 const ALL = { writable: ['L', 'A', 'B'] } as const;
 const WITHOUT_A = { writable: ['L', 'B'] } as const;
 const WITHOUT_B = { writable: ['L', 'A'] } as const;
+
+const close = (...of: Role[]): TabChange => ({ tabs: 'close', of });
+const reopen = (...of: Role[]): TabChange => ({ tabs: 'reopen', of });
 
 const refused = (
   line: string,
@@ -222,6 +233,48 @@ export const FAULT_SCRIPTS: readonly FaultScript[] = [
     title: 'a client that is cut off learns only after heal that its session has expired',
     steps: ['cut client', 'expire client', { client: 'staysAway' }, 'heal', { client: 'expires' }],
   },
+  {
+    title: 'a partition covers a server whose tab is closed',
+    steps: [close('A'), 'partition A | L B', reopen('A'), WITHOUT_A, 'heal', ALL],
+  },
+  {
+    title: 'a reopened tab still delays what it receives',
+    steps: ['slow L > A 300', close('A'), reopen('A'), { slowWrite: 'A', atLeastMs: 290 }],
+    inTabs: true,
+  },
+  {
+    title: 'disk and clock faults outlive two tabs that reopen at once',
+    steps: [
+      'disk A slow',
+      'clock A +3600000',
+      close('A', 'B'),
+      'disk B slow',
+      'clock B +3600000',
+      'clock L +3600000',
+      reopen('A', 'B'),
+      { slowWrite: 'L', atLeastMs: 45 },
+      { clockAheadHours: 1 },
+    ],
+  },
+  {
+    title: 'a disk is still full when its tab reopens',
+    only: ['room'],
+    steps: [close('A'), 'disk A full', reopen('A'), WITHOUT_A, 'heal', ALL],
+  },
+  {
+    title: 'reopening a tab starts its server, which no command can',
+    only: ['room'],
+    steps: [
+      'crash A',
+      close('A'),
+      reopen('A'),
+      ALL,
+      close('B'),
+      WITHOUT_B,
+      refused('start B', 'Open its tab'),
+    ],
+  },
+  ...generateScripts(),
 ];
 
 export const scriptsFor = (platform: PlatformName): readonly FaultScript[] =>

@@ -101,9 +101,10 @@ describe('control of the room', () => {
 
   it('names the existing servers when a command has a wrong number', async () => {
     const { opener } = await twoServers();
-    expect(await opener.control.fault('stop 3')).toContain(
-      'there is no server 3: this ensemble has 1 to 2',
+    expect(await opener.control.fault('stop 4')).toContain(
+      'there is no server 4: this ensemble has 1 to 3',
     );
+    expect(await opener.control.fault('stop 3')).toContain('Server 3 is not in the room');
   });
 
   it('refuses to wipe disks without which no leader could be elected', async () => {

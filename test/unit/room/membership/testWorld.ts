@@ -11,6 +11,7 @@ import { Seating } from '../../../../src/room/membership/seats/seating.ts';
 import type { RoomMemory } from '../../../../src/room/membership/seats/memory.ts';
 import { RetryingMemory } from '../../../../src/room/membership/seats/retryingMemory.ts';
 import type { Departure, RosterEntry } from '../../../../src/room/membership/seats/rosterEntry.ts';
+import { SharedFaults } from '../../../../src/room/session/sharedFaults.ts';
 import { RoomControl } from '../../../../src/room/session/roomControl.ts';
 import { getRoomRight, type RoomLink } from '../../../../src/room/membership/invites/roomLink.ts';
 import { Roster } from '../../../../src/room/membership/seats/roster.ts';
@@ -254,6 +255,7 @@ export class TestTab {
         return sid();
       },
       roster: this.roster,
+      sharedFaults: new SharedFaults(link.room, this.roster, room.clock),
       leader: () => 1,
       withoutData: () => [],
       carryOut: ({ line }) => {

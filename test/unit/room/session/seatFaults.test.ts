@@ -5,6 +5,8 @@ import { HEALTHY, type ServerCondition } from '../../../../src/faults/serverCond
 import { type FaultyServer, SeatFaults } from '../../../../src/room/session/seatFaults.ts';
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
 import { type SessionId, sessionId, sessionIdToString } from '../../../../src/core/wire/ids.ts';
+import { SharedFaults } from '../../../../src/room/session/sharedFaults.ts';
+import { fakeRoster } from './fakeRoster.ts';
 
 const CLIENT = sessionId(0x100002f3a8d0000n);
 
@@ -52,9 +54,14 @@ class FakeServer implements FaultyServer {
 function serverWithFaults() {
   const time = new SimTime();
   const server = new FakeServer();
-  const faults = new SeatFaults(server, new SimClock(time), () => {});
-  const order = (line: string, durationMs = 60_000): Promise<string | null> =>
-    faults.carryOut({ line, by: 1, durationMs, servers: [1, 2, 3] });
+  const clock = new SimClock(time);
+  const shared = new SharedFaults('room', fakeRoster(server.sid), clock);
+  const faults = new SeatFaults(server, shared, clock, () => {});
+  faults.start();
+  const order = (line: string, durationMs = 60_000): Promise<string | null> => {
+    const given = { line, by: 1, durationMs, servers: [1, 2, 3] };
+    return faults.carryOut(given, () => shared.add(shared.prepare(given), null));
+  };
   return { time, server, faults, order };
 }
 

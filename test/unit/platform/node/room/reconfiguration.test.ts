@@ -123,6 +123,7 @@ function openControlPage() {
     sid: 0,
     roster: session.roster,
     leader,
+    sharedFaults: session.sharedFaults,
     withoutData: () => [],
     carryOut: () => Promise.resolve(null),
     sessionsAt: () => Promise.resolve([]),

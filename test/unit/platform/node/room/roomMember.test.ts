@@ -254,6 +254,7 @@ async function watchingPage(): Promise<WatchingPage> {
       const leads = members.find(({ state }) => state.report?.state === 'LEADING');
       return leads === undefined ? null : seatSid(leads.state.seat);
     },
+    sharedFaults: session.sharedFaults,
     withoutData: () => [],
     carryOut: () => Promise.resolve(null),
     sessionsAt: () => Promise.resolve([]),
