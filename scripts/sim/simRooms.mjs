@@ -52,8 +52,29 @@ async function findViolation(mutant) {
   return null;
 }
 
+/** The test must fail by an assertion of its own, not because the mutant could not be applied. */
+async function runDirectedTest(mutant) {
+  const { startVitest } = await import('vitest/node');
+  const options = {
+    config: false,
+    include: ['test/unit/room/membership/seats/*.test.ts'],
+    testNamePattern: mutant.test,
+    testTimeout: 240_000,
+    isolate: false,
+    maxWorkers: 1,
+    watch: false,
+    reporters: [{}],
+  };
+  const vitest = await startVitest('test', [], options, { plugins: [mutation(mutant)] });
+  const [failed] = vitest.state
+    .getTestModules()
+    .flatMap((module) => [...module.children.allTests('failed')]);
+  await vitest.close();
+  return failed?.result().errors[0].message ?? null;
+}
+
 for (const mutant of values.mutants ? ROOM_MUTANTS : []) {
-  const violation = await findViolation(mutant);
+  const violation = await (mutant.test === undefined ? findViolation : runDirectedTest)(mutant);
   outcomes.push(violation !== null);
   console.log(`${mutant.name}: ${violation ?? 'SURVIVED'}`);
 }

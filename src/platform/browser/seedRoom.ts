@@ -1,8 +1,7 @@
 /** Stores a new room in this browser that starts with the given data. */
 
 import { majorityOf } from '../../events/membership.ts';
-import { bindDisk, FOUNDING_EPOCH } from '../../room/membership/seats/bindings.ts';
-import { acceptDisk } from '../../room/membership/seats/claimSeat.ts';
+import { acceptDisk, bindDisk, FOUNDING_EPOCH } from '../../room/membership/seats/bindings.ts';
 import type { RoomLink } from '../../room/membership/invites/roomLink.ts';
 import { Sealer } from '../../room/membership/signalling/sealing.ts';
 import { voterSids } from '../../room/membership/seats/seats.ts';

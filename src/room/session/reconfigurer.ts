@@ -12,6 +12,7 @@ import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
 import { ErrorCode, hasCode, KeeperError } from '../../core/wire/errorCodes.ts';
 import { Membership } from '../../events/membership.ts';
 import { seatSid } from '../membership/signalling/messages.ts';
+import { areGrantsRecorded } from '../membership/seats/grantRules.ts';
 import type { Roster } from '../membership/seats/roster.ts';
 import {
   formatMemberLines,
@@ -71,7 +72,7 @@ async function changeVoters(
 ): Promise<Refusal | null> {
   const { roster } = world;
   const areGrantsStored = (): boolean =>
-    [current, target].every(({ voters }) => roster.grants.areRecordedBy(voters));
+    [current, target].every(({ voters }) => areGrantsRecorded(roster.view, voters));
   const stored = await Promise.all([
     keepOlderBuildsOut(world),
     roster.when(areGrantsStored, STORE_TIMEOUT_MS),

@@ -9,6 +9,7 @@
 import type { Member as SeatMember } from '../membership/admin.ts';
 import { NEWCOMER_WAIT_MS } from '../membership/seats/claims.ts';
 import type { ClaimedSeat, ClaimResult, SeatRequest } from '../membership/seats/claimSeat.ts';
+import { locateDisk } from '../membership/seats/seatChoice.ts';
 import { Seating } from '../membership/seats/seating.ts';
 import { startsOnce } from '../membership/invites/startOnce.ts';
 import type { RoomMemory } from '../membership/seats/memory.ts';
@@ -244,15 +245,8 @@ export class RoomSession {
     if (lossReason !== null) this.#warn(dataLossText(lossReason));
   }
 
-  /** Where that seat's disk is. A seat that nobody can grant now may have been used without our knowledge. */
   diskOf(sid: number): SeatMember['disk'] {
-    const { ledger, grants, activeMembers } = this.roster;
-    const bound = ledger.bindings[sid];
-    if (bound !== undefined)
-      return ledger.record.held[sid]?.diskId === bound.diskId ? 'here' : 'elsewhere';
-    // Older builds report only which seats are bound.
-    const isBound = activeMembers.some(({ state }) => state.boundVoters?.includes(sid));
-    return isBound || (grants.isNeeded(sid) && !grants.isPossible(sid)) ? 'elsewhere' : 'none';
+    return locateDisk(this.roster.view, this.memory.record, sid);
   }
 
   /**

@@ -5,12 +5,8 @@
 
 import type { Clock, Timer } from '../../core/ports/clock.ts';
 import type { Random } from '../../core/ports/random.ts';
-import {
-  compareHistories,
-  historyIdOf,
-  type HistoryView,
-  isOlderBuild,
-} from '../membership/seats/history.ts';
+import { compareHistories, type HistoryView } from '../membership/seats/history.ts';
+import { areDifferentHistories } from '../membership/seats/olderVersions.ts';
 import type { ServerReport, TabId } from '../membership/signalling/messages.ts';
 import { type BackoffOptions, Backoff } from '../transport/backoff.ts';
 
@@ -91,9 +87,8 @@ export class ServerSearch {
   }
 
   #add(server: FoundServer): void {
-    const rivals = [...this.found.values()].filter(
-      ({ view }) =>
-        ![view, server.view].some(isOlderBuild) && historyIdOf(view) !== historyIdOf(server.view),
+    const rivals = [...this.found.values()].filter(({ view }) =>
+      areDifferentHistories(view, server.view),
     );
     if (rivals.some(({ view }) => compareHistories(view, server.view) < 0)) return;
     for (const { sid } of rivals) this.found.delete(sid);

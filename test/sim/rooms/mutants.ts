@@ -1,17 +1,86 @@
-/** Each mutant removes one of the room's rules. The simulation must notice. See `scripts/sim/mutation.mjs`. */
+/** Each mutant removes one of the room's rules. The test that it names must notice, or else the random seeds. See `scripts/sim/mutation.mjs`. */
+
+const removal = (test: string, module: string, from: string, to: string) => ({
+  name: `without "${test}"`,
+  test,
+  file: `room/membership/seats/${module}.ts`,
+  from,
+  to,
+});
 
 export const ROOM_MUTANTS = [
+  removal(
+    'a founder whose record was deleted gives out no more seats',
+    'ledger',
+    '{ ...history, isFounder: false }',
+    'history',
+  ),
+  removal(
+    'a first disk that the leader let in abstains',
+    'grantRules',
+    ' && !isLeaderGrant(bound)',
+    '',
+  ),
+  removal(
+    'do not let an empty disk in a promoted seat vote',
+    'grantRules',
+    ' && !isLeaderGrant(bound) && !wasPromoted',
+    '',
+  ),
+  removal(
+    'a new disk waits until a majority has stored its grant',
+    'grantRules',
+    '!isLeaderGrant(bound) ||',
+    'true ||',
+  ),
+  removal(
+    'a leader that has lost its quorum grants nothing',
+    'grantRules',
+    '!isQuorum(view, view.voters, serves)',
+    'false',
+  ),
+  removal(
+    'an observer is granted its seat before it is promoted',
+    'grants',
+    'of newVoters',
+    'of []',
+  ),
+  removal(
+    'no seat is granted during a reconfiguration',
+    'grantRules',
+    'view.isReconfiguring',
+    'false',
+  ),
+  removal(
+    'a voter that has missed a grant gets no link',
+    'admission',
+    '!willCatchUp &&',
+    'false &&',
+  ),
+  removal(
+    'a voter does not count for a grant while it links to one that lacks it',
+    'grantRules',
+    'state.hasStalePeer !== true',
+    'true',
+  ),
   {
     name: 'servers of different histories link to each other',
-    file: 'room/membership/seats/foreignHistory.ts',
-    from: 'if (!isOlderBuild(theirs)) return true;',
-    to: 'if (!isOlderBuild(theirs)) return false;',
+    file: 'room/membership/seats/admission.ts',
+    from: 'history?.id !== view.history.id',
+    to: 'false',
   },
   {
     name: 'any member gives out a seat that it believes unused',
     file: 'room/membership/seats/historyChoice.ts',
-    from: '...target.history, isFounder: false',
-    to: '...target.history, isFounder: true',
+    from: '(target), isFounder: false',
+    to: '(target), isFounder: true',
+    also: [
+      {
+        file: 'room/membership/seats/recordInvariants.ts',
+        from: '!after.history.isFounder',
+        to: 'true',
+      },
+    ],
   },
   {
     name: 'a visitor starts a room that was made with "Open a room"',

@@ -2,7 +2,7 @@
 
 import { SimTime } from '../../../src/platform/sim/simClock.ts';
 import { SimRandom } from '../../../src/platform/sim/simRandom.ts';
-import { LEGACY_HISTORY } from '../../../src/room/membership/seats/history.ts';
+import { LEGACY_HISTORY } from '../../../src/room/membership/seats/olderVersions.ts';
 import type { RoomLink, VoterCount } from '../../../src/room/membership/invites/roomLink.ts';
 import {
   initialMembership,

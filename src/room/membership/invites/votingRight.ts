@@ -35,15 +35,9 @@ export class VotingRight {
     return expected === undefined || expected === proof;
   }
 
-  /** Whether that tab may have this seat. It needs a proof for the seats of the initial voters and of `voters`. */
-  allows(
-    tab: TabId,
-    seat: Seat,
-    proof: string | undefined,
-    voters: readonly number[] = [],
-  ): boolean {
-    if (seat.kind === 'none' || (seat.sid > this.#servers && !voters.includes(seat.sid)))
-      return true;
+  /** Whether that tab may have this seat. It needs a proof for the seats of the initial voters. */
+  allows(tab: TabId, seat: Seat, proof: string | undefined): boolean {
+    if (seat.kind === 'none' || seat.sid > this.#servers) return true;
     return this.isProven(tab, seat, proof);
   }
 }

@@ -1,5 +1,6 @@
 /** Builds the state that this tab reports to the others, and sends it to all of them when it changes. */
 
+import { hasStalePeer } from './admission.ts';
 import { filterBindings } from './bindings.ts';
 import type {
   Application,
@@ -9,14 +10,14 @@ import type {
   ServerReport,
   TabId,
 } from '../signalling/messages.ts';
-import type { Roster } from './roster.ts';
+import type { RosterView } from './rosterView.ts';
 import type { VotingRight } from '../invites/votingRight.ts';
 
 export class Announcer {
   report: ServerReport | null = null;
   /** See {@link MemberState.startRank}. */
   startRank: number | undefined;
-  readonly #roster: Roster;
+  readonly #view: () => RosterView;
   readonly #right: VotingRight;
   readonly #send: (to: TabId, message: RoomMessage) => void;
   #seat: Seat = { kind: 'none' };
@@ -27,8 +28,12 @@ export class Announcer {
   /** What it was built from. Comparing these first saves building it for every message that arrives. */
   #sources: readonly unknown[] = [];
 
-  constructor(roster: Roster, right: VotingRight, send: (to: TabId, message: RoomMessage) => void) {
-    this.#roster = roster;
+  constructor(
+    view: () => RosterView,
+    right: VotingRight,
+    send: (to: TabId, message: RoomMessage) => void,
+  ) {
+    this.#view = view;
     this.#right = right;
     this.#send = send;
   }
@@ -39,28 +44,28 @@ export class Announcer {
 
   setSeat(seat: Seat, application?: Application): void {
     this.#seat = seat;
-    this.#proof = this.#right.proofFor(this.#roster.tab, seat);
+    this.#proof = this.#right.proofFor(this.#view().tab, seat);
     this.#application = application;
   }
 
   get state(): MemberState {
-    const { ledger, voters, admission, view } = this.#roster;
-    const { servers, membership } = view;
+    const view = this.#view();
+    const { servers, history, membership, voters, storedBindings } = view;
     return {
       servers,
-      history: ledger.history,
+      history,
       membership,
       seat: this.#seat,
       report: this.report,
       proof: this.#proof,
-      boundVoters: voters.sids.filter((sid) => sid in ledger.storedBindings),
+      boundVoters: voters.filter((sid) => sid in storedBindings),
       canReconfigure: true,
       bindings: filterBindings(
-        ledger.storedBindings,
-        (sid, { epoch }) => epoch !== undefined || sid <= servers || voters.has(sid),
+        storedBindings,
+        (sid, { epoch }) => epoch !== undefined || sid <= servers || voters.includes(sid),
       ),
       application: this.#application,
-      hasStalePeer: admission.hasStalePeer,
+      hasStalePeer: hasStalePeer(view),
       startRank: this.startRank,
     };
   }
@@ -72,18 +77,18 @@ export class Announcer {
 
   broadcast(): void {
     const { state } = this;
-    for (const tab of this.#roster.members.keys())
+    for (const { tab } of this.#view().members)
       this.#send(tab, { type: 'state', state, answer: false });
   }
 
   broadcastIfChanged(): void {
-    const { ledger, admission, storedMembership } = this.#roster;
+    const view = this.#view();
     const sources = [
-      ledger.history,
-      ledger.storedBindings,
-      this.#seat,
-      storedMembership,
-      admission.hasStalePeer,
+      view.history,
+      view.storedBindings,
+      view.seat,
+      view.membership,
+      hasStalePeer(view),
     ];
     if (sources.every((source, index) => source === this.#sources[index])) return;
     this.#sources = sources;

@@ -60,7 +60,7 @@ export const emptyRoomRecord = (servers: number): RoomRecord => ({
 });
 
 /** Grants are totally ordered, so all members end up with the same one, in whatever order they hear of them. */
-function supersedes(one: Binding, other: Binding | undefined): boolean {
+export function supersedes(one: Binding, other: Binding | undefined): boolean {
   if (other === undefined) return true;
   if (one.epoch !== other.epoch) return (one.epoch ?? -1) > (other.epoch ?? -1);
   if (one.generation !== other.generation) return one.generation > other.generation;
@@ -101,6 +101,10 @@ export function bindDisk(record: RoomRecord, sid: number, binding: Binding): Roo
 export function setHeldDisk(record: RoomRecord, sid: number, held: HeldDisk): RoomRecord {
   return { ...record, held: { ...record.held, [sid]: held } };
 }
+
+/** Records that the disk takes part from now on. */
+export const acceptDisk = (record: RoomRecord, sid: number, diskId: DiskId): RoomRecord =>
+  setHeldDisk(record, sid, { diskId, accepted: true });
 
 /** Forgets a disk that this browser no longer has (storage cleared or evicted). */
 export function removeHeldDisk(record: RoomRecord, sid: number): RoomRecord {

@@ -3,21 +3,17 @@
  * room objects to one and, if the browser has Web Locks, it holds the lock on that sid. Uses no DOM APIs.
  */
 
-import {
-  bindDisk,
-  heldSids,
-  isLeaderGrant,
-  removeHeldDisk,
-  type RoomRecord,
-  setHeldDisk,
-} from './bindings.ts';
-import { grantAsFounder, nextBinding } from './grants.ts';
-import { type HistoryId, isOlderBuild, LEGACY_HISTORY } from './history.ts';
+import { acceptDisk, heldSids, removeHeldDisk } from './bindings.ts';
+import { isConfirmed, mayVoteEmpty } from './grantRules.ts';
+import type { HistoryId } from './history.ts';
 import { type DenyReason, type DiskId, isSeated, UNCONFIRMED } from '../signalling/messages.ts';
 import { refusalText } from './refusals.ts';
 import type { Roster } from './roster.ts';
-import type { SeatDisks, StoredDisk } from './seatDisks.ts';
-import { allSids, observerSids } from './seats.ts';
+import { occupantOf } from './rosterView.ts';
+import { findObstacle, isTakenByClaim, listCandidates, reserveDisk } from './seatChoice.ts';
+import type { SeatDisks } from './seatDisks.ts';
+
+type ClaimRoster = Pick<Roster, 'view' | 'ledger' | 'claims' | 'setSeat' | 'when'>;
 
 /** The seat that this tab's invite link requests, and the seat that the tab had before a reload. */
 export interface SeatRequest {
@@ -67,7 +63,7 @@ const ROUND_PAUSE_MS = 150;
 
 /** Claims a seat in the ledger's history. Returns null if the tab has to wait, or the history has changed. */
 export async function claimSeat(
-  roster: Roster,
+  roster: ClaimRoster,
   history: HistoryId,
   request: SeatRequest,
   world: SeatWorld,
@@ -85,49 +81,17 @@ export async function claimSeat(
   }
 }
 
-/** Records that the disk takes part from now on. */
-export const acceptDisk = (record: RoomRecord, sid: number, diskId: DiskId): RoomRecord =>
-  setHeldDisk(record, sid, { diskId, accepted: true });
-
-/**
- * Returns the sids to try, in order. If the invite link names a sid, that is the only one. Otherwise the tab's previous
- * seat comes first, then seats with data in this browser, then the rest.
- */
-function candidates(
-  request: SeatRequest,
-  record: RoomRecord,
-  servers: number,
-  voters: readonly number[],
-): number[] {
-  if (request.sid !== null) return [request.sid];
-  const held = Object.keys(record.held)
-    .map(Number)
-    .filter((sid) => sid in record.bindings);
-  const observers = observerSids(servers).filter((sid) => !voters.includes(sid));
-  const all = request.observer ? observers : allSids(servers);
-  const known = all.filter((sid) => held.includes(sid));
-  // A free voter's seat comes before an observer's seat for which this browser has data.
-  const order = [
-    ...(request.lastSid === null ? [] : [request.lastSid]),
-    ...known.filter((sid) => voters.includes(sid)),
-    ...(request.observer ? [] : voters),
-    ...known,
-    ...observers,
-  ];
-  return [...new Set(order)].filter((sid) => all.includes(sid));
-}
-
 /** Denials that apply to every seat. */
 const FINAL_OBSTACLES: ReadonlySet<Obstacle> = new Set(['servers', 'rights', 'closed']);
 
 class Claimer {
-  readonly #roster: Roster;
+  readonly #roster: ClaimRoster;
   readonly #history: HistoryId;
   readonly #ledgerKey: string | null;
   readonly #request: SeatRequest;
   readonly #world: SeatWorld;
 
-  constructor(roster: Roster, history: HistoryId, request: SeatRequest, world: SeatWorld) {
+  constructor(roster: ClaimRoster, history: HistoryId, request: SeatRequest, world: SeatWorld) {
     this.#roster = roster;
     this.#history = history;
     this.#ledgerKey = roster.ledger.key;
@@ -141,13 +105,13 @@ class Claimer {
   }
 
   async tryAll(): Promise<ClaimedSeat | readonly Obstacle[]> {
-    const { ledger, voters, view } = this.#roster;
+    const { ledger, view } = this.#roster;
     const obstacles: Obstacle[] = [];
     const held = heldSids(ledger.record);
     const hasReplacedDisk = held.some(
       (sid) => ledger.bindings[sid]?.diskId !== ledger.record.held[sid]?.diskId,
     );
-    for (const sid of candidates(this.#request, ledger.record, view.servers, voters.sids)) {
+    for (const sid of listCandidates(view, ledger.record, this.#request)) {
       // Waiting for a vote is more useful than observing, unless the page has stored data to offer.
       if (obstacles.includes('ungranted') && !held.includes(sid) && !hasReplacedDisk) continue;
       const result = await this.#try(sid);
@@ -165,7 +129,7 @@ class Claimer {
     const bound = ledger.bindings[sid];
     const ownId = ledger.record.held[sid]?.diskId;
     if (bound !== undefined && bound.diskId !== ownId && !takeover) return 'bound';
-    const occupied = this.#roster.occupantOf(sid)?.state.seat;
+    const occupied = occupantOf(this.#roster.view, sid)?.state.seat;
     if (occupied !== undefined && bound === undefined && !takeover) {
       return isSeated(occupied) ? 'held' : 'claimed';
     }
@@ -195,58 +159,22 @@ class Claimer {
     const diskId =
       held !== undefined && !(fresh && held.accepted) ? held.diskId : this.#world.newId();
     const seat = { sid, diskId, history: this.#history, lock };
-    const obstacle = fresh ? this.#findObstacle(seat, disk, takeover) : null;
+    const obstacle = fresh
+      ? findObstacle(this.#roster.view, ledger.record, seat, disk, takeover)
+      : null;
     if (obstacle !== null) return obstacle;
 
     this.#roster.setSeat({ kind: 'claiming', sid, diskId });
     const verdict = await claims.ask({ sid, diskId, fresh, takeover, locked: lock.real });
     if (verdict.denied !== null || this.#hasMoved()) return verdict.denied ?? 'ungranted';
     if (!fresh) return this.#hold(seat);
-    // States do not list the disks of observers, and those of older builds list none.
-    const isUnlisted = !this.#roster.grants.isNeeded(sid) || this.#followsOldRules();
-    if (verdict.bound !== null && isUnlisted) {
+    // States do not list the disks of such seats.
+    if (verdict.bound !== null && isTakenByClaim(this.#roster.view, sid)) {
       ledger.learn({
         [sid]: { diskId: verdict.bound.diskId, generation: verdict.bound.generation },
       });
     }
     return this.#takeWithNewDisk(seat, disk?.hasData === true, takeover);
-  }
-
-  /** Checks whether a new disk has a chance, before the other tabs are asked. */
-  #findObstacle(
-    { sid, diskId }: ClaimedSeat,
-    disk: StoredDisk | null,
-    takeover: boolean,
-  ): Obstacle | null {
-    const { ledger, grants } = this.#roster;
-    const bound = ledger.bindings[sid];
-    if (bound !== undefined && bound.diskId !== diskId && !takeover) return 'bound';
-    if (
-      disk?.hasData === true &&
-      disk.diskId !== diskId &&
-      ledger.record.discarded?.includes(disk.diskId) !== true
-    ) {
-      const isReplaced = bound !== undefined && (disk.history ?? LEGACY_HISTORY) === this.#history;
-      if (!isReplaced) return 'otherData';
-    }
-    const mayRunUnconfirmed = takeover && bound !== undefined && disk?.hasData !== true;
-    const hasChance =
-      !grants.isNeeded(sid) ||
-      grants.isPossible(sid) ||
-      grants.isConfirmed(sid, diskId) ||
-      this.#followsOldRules();
-    return hasChance || mayRunUnconfirmed ? null : 'ungranted';
-  }
-
-  /** Older builds grant nothing, so while one of them votes in an old room, tabs take seats as they do. */
-  #followsOldRules(): boolean {
-    const { activeMembers, voters } = this.#roster;
-    return (
-      this.#history === LEGACY_HISTORY &&
-      activeMembers.some(
-        ({ state }) => isOlderBuild(state) && isSeated(state.seat) && voters.has(state.seat.sid),
-      )
-    );
   }
 
   /** `hasOldData`: the new disk will overwrite a replaced or discarded one, which must wait until it has the seat. */
@@ -256,11 +184,12 @@ class Claimer {
     takeover: boolean,
   ): Promise<ClaimedSeat | Obstacle> {
     const { sid, diskId, history } = seat;
-    const { ledger, grants, voters, view } = this.#roster;
-    await this.#reserve(seat, takeover && !hasOldData);
+    const { ledger } = this.#roster;
+    await ledger.updateOnce(reserveDisk(this.#roster.view, seat, takeover && !hasOldData));
     if (ledger.record.held[sid]?.diskId !== diskId) return 'claimed';
+    const isGranted = (): boolean => isConfirmed(this.#roster.view, sid, diskId);
     const isTaken = (): boolean => (ledger.bindings[sid]?.diskId ?? diskId) !== diskId;
-    if (!grants.isConfirmed(sid, diskId)) {
+    if (!isGranted()) {
       if (takeover && isTaken() && !hasOldData) {
         await this.#world.disks.create(sid, { diskId, history, trustEmpty: false });
         if (this.#hasMoved()) return 'ungranted';
@@ -268,39 +197,15 @@ class Claimer {
         return seat;
       }
       this.#roster.setSeat({ kind: 'claiming', sid, diskId }, takeover ? 'takeover' : 'unused');
-      const isDecided = (): boolean =>
-        grants.isConfirmed(sid, diskId) || (isTaken() && !takeover) || this.#hasMoved();
+      const isDecided = (): boolean => isGranted() || (isTaken() && !takeover) || this.#hasMoved();
       await this.#roster.when(isDecided, GRANT_TIMEOUT_MS);
-      if (!grants.isConfirmed(sid, diskId)) return isTaken() && !takeover ? 'held' : 'ungranted';
+      if (!isGranted()) return isTaken() && !takeover ? 'held' : 'ungranted';
     }
-    const bound = ledger.bindings[sid];
-    // Only a running server can be promoted, so its seat has had data.
-    const wasPromoted = sid > view.servers && voters.has(sid);
-    const trustEmpty = bound?.generation === 1 && !isLeaderGrant(bound) && !wasPromoted;
+    const trustEmpty = mayVoteEmpty(this.#roster.view, sid);
     await this.#world.disks.create(sid, { diskId, history, trustEmpty });
     if (this.#hasMoved()) return 'ungranted';
     await ledger.updateOnce((record) => acceptDisk(record, sid, diskId));
     return this.#hold(seat);
-  }
-
-  /**
-   * Stores the new disk's id before anyone grants it the seat, so that a reload does not waste the grant. Binds it too,
-   * if this browser may.
-   */
-  #reserve({ sid, diskId }: ClaimedSeat, mayReplace: boolean): Promise<void> {
-    const needsNoGrant = !this.#roster.grants.isNeeded(sid);
-    const followsOldRules = this.#followsOldRules();
-    return this.#roster.ledger.updateOnce((record) => {
-      const [bound, held] = [record.bindings[sid], record.held[sid]];
-      // Without Web Locks, another tab of this browser may have been faster.
-      if (bound !== undefined && bound.diskId === held?.diskId) return record;
-      const reserved = setHeldDisk(record, sid, { diskId, accepted: false });
-      const mayBind =
-        bound === undefined ? needsNoGrant || followsOldRules : followsOldRules && mayReplace;
-      return mayBind
-        ? bindDisk(reserved, sid, nextBinding(bound, diskId))
-        : grantAsFounder(reserved, sid, diskId);
-    });
   }
 
   #hold(seat: ClaimedSeat): ClaimedSeat | Obstacle {

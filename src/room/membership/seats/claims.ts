@@ -1,17 +1,17 @@
 /**
  * Keeps two tabs from running the same server. A tab claims a sid, every other tab checks the claim against its own
- * knowledge, and the claim succeeds if none objects. Which disk may vote does not depend on this; see `Grants`.
+ * knowledge, and the claim succeeds if none objects. Which disk may vote does not depend on this; see `grantRules.ts`.
  */
 
 import type { Binding } from './bindings.ts';
-import { isOlderBuild, LEGACY_HISTORY } from './history.ts';
+import { findObjection } from './objections.ts';
 import {
   type Claim,
   type DenyReason,
   type RoomMessage,
   type TabId,
 } from '../signalling/messages.ts';
-import type { Roster, RosterEntry } from './roster.ts';
+import type { Roster } from './roster.ts';
 import type { VotingRight } from '../invites/votingRight.ts';
 
 /** Time for the other tabs to object. Frozen tabs never answer, so silence counts as agreement. */
@@ -25,15 +25,21 @@ export interface Verdict {
   readonly bound: Binding | null;
 }
 
+type ClaimsRoster = Pick<Roster, 'tab' | 'view' | 'members' | 'when' | 'wake'>;
+
 export class Claims {
-  readonly #roster: Roster;
+  readonly #roster: ClaimsRoster;
   readonly #right: VotingRight;
   readonly #send: (to: TabId, message: RoomMessage) => void;
   #count = 0;
   /** Our pending claim, to which other tabs can still object. */
   #own: { readonly claim: Claim; readonly verdicts: Map<TabId, Verdict> } | null = null;
 
-  constructor(roster: Roster, right: VotingRight, send: (to: TabId, message: RoomMessage) => void) {
+  constructor(
+    roster: ClaimsRoster,
+    right: VotingRight,
+    send: (to: TabId, message: RoomMessage) => void,
+  ) {
     this.#roster = roster;
     this.#right = right;
     this.#send = send;
@@ -75,8 +81,10 @@ export class Claims {
       this.#send(from, { type: 'verdict', number, denied: null, bound: null });
       return false;
     }
-    const bound = this.#roster.ledger.bindings[sid] ?? null;
-    const denied = this.#findObjection(from, claim, bound);
+    const { view } = this.#roster;
+    const bound = view.bindings[sid] ?? null;
+    const mayVote = this.#right.isProven(from, { kind: 'claiming', ...claim }, claim.proof);
+    const denied = findObjection(view, { tab: from, mayVote }, claim, this.#own?.claim ?? null);
     if (denied === null && this.#own?.claim.sid === sid) {
       // The rival claim wins, so abandon ours, even if we never sent it to that tab.
       this.verdictReceived(from, this.#own.claim.number, { denied: 'claimed', bound: null });
@@ -84,55 +92,4 @@ export class Claims {
     this.#send(from, { type: 'verdict', number, denied, bound });
     return denied === null;
   }
-
-  #findObjection(from: TabId, claim: Claim, bound: Binding | null): DenyReason | null {
-    const { tab, seat, voters, ledger } = this.#roster;
-    const isOwner = bound?.diskId === claim.diskId;
-    // Older builds understand this reason, and give up on all seats.
-    if (voters.isDynamic && claim.canReconfigure !== true) return 'servers';
-    if (!this.#right.allows(from, { kind: 'claiming', ...claim }, claim.proof, voters.sids))
-      return 'rights';
-    if (ledger.history !== null && ledger.record.door?.isClosed === true && !isOwner)
-      return 'closed';
-    if (
-      seat.kind !== 'none' &&
-      seat.sid === claim.sid &&
-      !(isOwner && seat.diskId !== claim.diskId)
-    ) {
-      if (this.#own === null) return 'held';
-      if (comesFirst(this.#own.claim.fresh, tab, claim.fresh, from)) return 'claimed';
-    }
-    const occupant = this.#roster.occupantOf(claim.sid, from);
-    if (occupant !== null && !mayReplace(occupant, claim, isOwner)) return 'held';
-    if (isOwner) return null;
-    return (bound !== null && !claim.takeover) || this.#cannotWait(from, claim) ? 'bound' : null;
-  }
-
-  /** An older build would start its server without a grant, so it gets no seat unless one will follow. */
-  #cannotWait(from: TabId, { sid, fresh }: Claim): boolean {
-    const { members, ledger, grants, hasSeat } = this.#roster;
-    const state = members.get(from)?.state;
-    if (state === undefined || !isOlderBuild(state) || !fresh || !hasSeat) return false;
-    return ledger.history?.id !== LEGACY_HISTORY && grants.isNeeded(sid) && !grants.isPossible(sid);
-  }
-}
-
-/** Breaks a tie between two claims to one sid. A tab with an existing disk wins; otherwise the smaller tab id wins. */
-function comesFirst(fresh: boolean, tab: TabId, otherFresh: boolean, other: TabId): boolean {
-  return fresh === otherFresh ? tab < other : !fresh;
-}
-
-/**
- * Whether the claimer may replace the occupant. If both have the same disk they are in the same browser, and the
- * occupant counts as gone if it is silent or the claimer holds the lock. If the occupant is still claiming the seat,
- * the two tabs resolve the conflict themselves.
- */
-function mayReplace(
-  { state: { seat }, silent }: RosterEntry,
-  claim: Claim,
-  isOwner: boolean,
-): boolean {
-  if (seat.kind !== 'holding') return true;
-  if (seat.diskId === claim.diskId) return claim.locked || silent;
-  return isOwner || (claim.takeover && silent);
 }

@@ -4,12 +4,10 @@
  */
 
 import type { MemberState } from '../signalling/messages.ts';
+import { historyIdOf } from './olderVersions.ts';
 
 /** 16 random bytes in hex. */
 export type HistoryId = string;
-
-/** Shared by all disks of a room that were created before histories had an identity. New histories never use it. */
-export const LEGACY_HISTORY: HistoryId = '0'.repeat(32);
 
 export interface History {
   readonly id: HistoryId;
@@ -23,12 +21,6 @@ export interface History {
 
 /** What one browser knows of its history. */
 export type HistoryView = Pick<MemberState, 'servers' | 'history' | 'bindings' | 'membership'>;
-
-export const isOlderBuild = ({ history }: HistoryView): boolean => history === undefined;
-
-/** Older builds send no identity. Null for a tab that has not chosen a history yet. */
-export const historyIdOf = ({ history }: HistoryView): HistoryId | null =>
-  history === undefined ? LEGACY_HISTORY : (history?.id ?? null);
 
 /**
  * Whether no server of that browser can have been part of a quorum. A browser stores a voter's disk before it links to

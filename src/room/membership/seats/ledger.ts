@@ -4,7 +4,9 @@
  */
 
 import { type Bindings, mergeBindings, type RoomRecord } from './bindings.ts';
-import { type History, LEGACY_HISTORY } from './history.ts';
+import type { History } from './history.ts';
+import { historyKey } from './olderVersions.ts';
+import { checkRecordChange } from './recordInvariants.ts';
 import type { RetryingMemory } from './retryingMemory.ts';
 
 type Change = (record: RoomRecord) => RoomRecord;
@@ -67,10 +69,11 @@ export class Ledger {
   }
 
   /** Drops the change if another tab has moved this browser to another history in the meantime. */
-  #withinHistory(change: Change): Change {
+  #withinHistory(unchecked: Change): Change {
+    const change: Change = (record) => checkRecordChange(record, unchecked(record));
     const [key, history, known] = [this.#key, this.#history, this.#bindings];
     return (record) => {
-      if (record.history !== undefined && keyOf(record) !== key) return record;
+      if (record.history !== undefined && historyKey(record) !== key) return record;
       if (history === null) return change(record);
       const bindings = mergeBindings(record.bindings, known);
       if (record.history !== undefined) {
@@ -85,15 +88,11 @@ export class Ledger {
   load(): void {
     const { record } = this.#memory;
     if (record.history === undefined) return;
-    const isSame = keyOf(record) === this.#key;
-    this.#key = keyOf(record);
+    const isSame = historyKey(record) === this.#key;
+    this.#key = historyKey(record);
     this.#history = record.history;
     this.#stored = record.bindings;
     this.#bindings = mergeBindings(record.bindings, isSame ? this.#bindings : {});
     this.#changed(!isSame);
   }
 }
-
-/** The id alone is not enough, because two old histories have the same one. */
-const keyOf = ({ history, discarded = [] }: RoomRecord): string =>
-  `${history?.id} ${history?.id === LEGACY_HISTORY ? discarded.length : ''}`;

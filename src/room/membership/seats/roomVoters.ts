@@ -7,7 +7,7 @@ import type { Ledger } from './ledger.ts';
 import { initialMembership, isNewerMembership, type RoomMembership } from './roomMembership.ts';
 
 export class RoomVoters {
-  readonly #servers: number;
+  readonly #initial: RoomMembership;
   readonly #ledger: Ledger;
   readonly #changed: () => void;
   #learned: RoomMembership | undefined;
@@ -15,7 +15,7 @@ export class RoomVoters {
 
   /** `changed` is called when another membership is known. */
   constructor(servers: number, ledger: Ledger, changed: () => void) {
-    this.#servers = servers;
+    this.#initial = initialMembership(servers);
     this.#ledger = ledger;
     this.#changed = changed;
   }
@@ -34,7 +34,7 @@ export class RoomVoters {
   }
 
   get current(): RoomMembership {
-    return this.#learned ?? initialMembership(this.#servers);
+    return this.#learned ?? this.#initial;
   }
 
   /** The voters' ids in ascending order. */

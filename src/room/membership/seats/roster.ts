@@ -1,21 +1,21 @@
 /**
- * Tracks the other tabs of the room, and exchanges states with them. `Admission` decides which of them our server may
- * link to, and `Claims` and `Grants` who gets a seat. Uses no DOM APIs.
+ * Tracks the other tabs of the room, and exchanges states with them. It applies the seat rules, which are pure
+ * functions of its {@link RosterView}. Uses no DOM APIs.
  */
 
 import type { Clock } from '../../../core/ports/clock.ts';
-import { Admission } from './admission.ts';
+import { believedReport, isRelevant, judge, ungrantedSeat } from './admission.ts';
 import { Announcer } from './announcer.ts';
 import { Claims } from './claims.ts';
 import { Conditions } from './conditions.ts';
 import { Grants } from './grants.ts';
-import type { HistoryView } from './history.ts';
+import * as older from './olderVersions.ts';
+import type { RosterView } from './rosterView.ts';
 import { Ledger } from './ledger.ts';
 import { isSeated, seatSid } from '../signalling/messages.ts';
 import type {
   Application,
   Claim,
-  DiskId,
   Envelope,
   LinkSignal,
   MemberState,
@@ -63,16 +63,15 @@ export class Roster {
   readonly ledger: Ledger;
   readonly claims: Claims;
   readonly grants: Grants;
-  readonly admission: Admission;
   readonly #servers: number;
   readonly #right: VotingRight;
   readonly #send: (to: TabId | null, message: RoomMessage) => void;
   readonly #clock: Clock;
   readonly #handler: RosterHandler;
   readonly #members = new Map<TabId, MutableMember>();
+  /** The values of `#members`. It is replaced, never changed, so views can share it. */
+  #memberList: readonly RosterEntry[] = [];
   readonly #conditions: Conditions;
-  /** Caches {@link mayVote}, which pages ask on every update. A seat arrives together with its proof. */
-  readonly #provenSeats = new WeakMap<Seat, boolean>();
   #isReviewing = false;
   #needsReview = false;
 
@@ -92,7 +91,7 @@ export class Roster {
     this.#clock = clock;
     this.#handler = handler;
     this.#conditions = new Conditions(clock);
-    this.own = new Announcer(this, right, send);
+    this.own = new Announcer(() => this.view, right, send);
     this.ledger = new Ledger(memory, (hasMoved) => {
       // Our seat must never be announced under another history's name.
       if (hasMoved) this.own.setSeat({ kind: 'none' });
@@ -105,8 +104,7 @@ export class Roster {
       handler.votersChanged?.();
     });
     this.claims = new Claims(this, right, send);
-    this.grants = new Grants(this, servers);
-    this.admission = new Admission(this, servers, right);
+    this.grants = new Grants(() => this.view, this.ledger);
   }
 
   /** The latest report of our own server. */
@@ -119,10 +117,8 @@ export class Roster {
   }
 
   /** Whether the member's invite link allows it to vote, as far as we can tell. */
-  mayVote({ tab, state: { seat, proof } }: RosterEntry): boolean {
-    const isProven = this.#provenSeats.get(seat) ?? this.#right.isProven(tab, seat, proof);
-    this.#provenSeats.set(seat, isProven);
-    return isProven;
+  mayVote(member: RosterEntry): boolean {
+    return member.mayVote;
   }
 
   /** The seats that we and the admitted members hold. We count as allowed to vote. */
@@ -138,31 +134,36 @@ export class Roster {
       seats.push({
         sid: state.seat.sid,
         isServing: !silent && state.report?.serving === true,
-        mayVote: this.mayVote(member),
-        canReconfigure: state.canReconfigure === true,
+        mayVote: member.mayVote,
+        canReconfigure: !older.cannotReconfigure(state),
       });
     }
     return seats;
   }
 
-  /** What we know of our history, including what is still being stored. */
-  get view(): HistoryView {
-    const { history, bindings } = this.ledger;
-    return { servers: this.#servers, history, bindings, membership: this.storedMembership };
+  /** Read it again after every change or `await`. */
+  get view(): RosterView {
+    const { history, bindings, storedBindings, record } = this.ledger;
+    return {
+      tab: this.tab,
+      servers: this.#servers,
+      mayVote: this.#right.mayVote,
+      seat: this.seat,
+      report: this.report,
+      history,
+      bindings,
+      storedBindings,
+      membership: record.membership,
+      voters: this.voters.sids,
+      isDynamic: this.voters.isDynamic,
+      isReconfiguring: this.grants.isReconfiguring,
+      isClosed: record.door?.isClosed === true,
+      members: this.#memberList,
+    };
   }
 
   get hasSeat(): boolean {
     return isSeated(this.seat);
-  }
-
-  /** Whether other tabs take our word for a history: we have a seat, and a link that allows voting. */
-  get isBelieved(): boolean {
-    return this.hasSeat && this.#right.mayVote;
-  }
-
-  /** The admitted members that are not silent. */
-  get activeMembers(): readonly RosterEntry[] {
-    return [...this.#members.values()].filter(({ admitted, silent }) => admitted && !silent);
   }
 
   get seat(): Seat {
@@ -185,22 +186,6 @@ export class Roster {
       if (member.admitted && seatSid(member.state.seat) === sid) return member;
     }
     return null;
-  }
-
-  /** Returns a tab of our history other than `except` that holds or claims this sid. An admitted one comes first. */
-  occupantOf(sid: number, except: TabId | null = null): RosterEntry | null {
-    const occupants = [...this.#members.values()].filter(
-      ({ tab, isForeign, state }) => tab !== except && !isForeign && seatSid(state.seat) === sid,
-    );
-    return occupants.find(({ admitted }) => admitted) ?? occupants[0] ?? null;
-  }
-
-  /** Whether we, or a tab that is not silent, hold or claim a seat with this disk. */
-  isInUse(diskId: DiskId): boolean {
-    const others = [...this.#members.values()].flatMap(({ silent, state }) =>
-      silent ? [] : state.seat,
-    );
-    return [this.seat, ...others].some((seat) => seat.kind !== 'none' && seat.diskId === diskId);
   }
 
   /** Asks every tab in the room for its state. Repeated whenever a channel reconnects. */
@@ -277,6 +262,7 @@ export class Roster {
     if (member === undefined) return;
     const isLeaving = this.isLeaving(tab);
     this.#members.delete(tab);
+    this.#memberList = [...this.#members.values()];
     this.#handler.gone(member, isLeaving ? 'closed' : how);
     this.#review();
   }
@@ -297,7 +283,7 @@ export class Roster {
   received(envelope: Envelope, via: ChannelKind): void {
     const { from, message } = envelope;
     if (message.type === 'hello') {
-      if (this.voters.isDynamic && message.canReconfigure !== true) {
+      if (older.isLockedOut(this.view, message)) {
         this.#send(from, { type: 'outdated' });
       }
       // A known tab repeats `hello` if it missed messages, so always reply with our full state.
@@ -373,17 +359,25 @@ export class Roster {
       }
       member = newMember(from, state, sequence);
       this.#members.set(from, member);
+      this.#memberList = [...this.#members.values()];
     }
     member.reach.add(via);
     member.hasAnswered ||= answer;
     if (sequence < member.stateSequence) return this.wake();
     member.stateSequence = sequence;
     const sameServer = isSameServer(member.state, state);
-    member.state = state;
+    this.#setState(member, state);
     member.admitted = member.admitted && sameServer;
     if (!sameServer) member.earlySignals = [];
     this.#changed(member);
     this.#review();
+  }
+
+  #setState(member: MutableMember, state: MemberState): void {
+    const isProven =
+      member.mayVote && state.proof === member.state.proof && isSameServer(member.state, state);
+    member.state = state;
+    member.mayVote = isProven || this.#right.isProven(member.tab, state.seat, state.proof);
   }
 
   /** Applies the rules to every member, and announces our state if it has changed. */
@@ -394,7 +388,7 @@ export class Roster {
     try {
       while (this.#needsReview) {
         this.#needsReview = false;
-        for (const member of this.#members.values()) this.admission.learnFrom(member);
+        for (const member of this.#members.values()) this.#learnFrom(member);
         // First, so that a member knows our seat before our first signal for a link.
         this.own.broadcastIfChanged();
         for (const member of this.#members.values()) this.#judge(member);
@@ -407,8 +401,16 @@ export class Roster {
     this.wake();
   }
 
+  #learnFrom(member: RosterEntry): void {
+    if (!isRelevant(this.view, member)) return;
+    const { bindings, membership } = believedReport(this.view, member);
+    this.ledger.learn(bindings);
+    if (membership !== undefined) this.voters.learn(membership);
+    this.ledger.learn(ungrantedSeat(this.view, member));
+  }
+
   #judge(member: MutableMember): void {
-    const standing = this.admission.judge(member);
+    const standing = judge(this.view, member);
     const sid = seatSid(member.state.seat);
     if (standing.kind !== 'rejected') member.problem = null;
     else if (standing.problem !== member.problem) {
@@ -438,7 +440,7 @@ export class Roster {
     if (sequence < member.stateSequence) return this.#review();
     const { sid, diskId, proof } = claim;
     member.stateSequence = sequence;
-    member.state = { ...member.state, seat: { kind: 'claiming', sid, diskId }, proof };
+    this.#setState(member, { ...member.state, seat: { kind: 'claiming', sid, diskId }, proof });
     member.admitted = false;
     this.#changed(member);
   }

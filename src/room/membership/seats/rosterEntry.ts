@@ -7,6 +7,8 @@ import type { ChannelKind } from '../signalling/signalling.ts';
 export interface RosterEntry {
   readonly tab: TabId;
   readonly state: MemberState;
+  /** Whether its invite link allows it to vote, as far as we can tell. */
+  readonly mayVote: boolean;
   /** The channels that have delivered its messages. */
   readonly reach: ReadonlySet<ChannelKind>;
   /** Whether the tab holds a seat with the disk that this browser has bound to it. Only then are peer links allowed. */
@@ -51,6 +53,7 @@ export interface RosterHandler {
 
 export interface MutableMember extends RosterEntry {
   state: MemberState;
+  mayVote: boolean;
   reach: Set<ChannelKind>;
   admitted: boolean;
   silent: boolean;
@@ -74,6 +77,7 @@ export const newMember = (
 ): MutableMember => ({
   tab,
   state,
+  mayVote: false,
   reach: new Set(),
   admitted: false,
   silent: false,

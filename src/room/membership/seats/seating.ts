@@ -1,8 +1,7 @@
 /** Gets this tab a history and a seat in it, waiting as long as that takes, and gives the seat up when it must. */
 
-import { bindDisk } from './bindings.ts';
+import { acceptDisk, mergeBindings } from './bindings.ts';
 import {
-  acceptDisk,
   type ClaimedSeat,
   type ClaimResult,
   claimSeat,
@@ -10,7 +9,7 @@ import {
   type SeatWorld,
 } from './claimSeat.ts';
 import { NEWCOMER_WAIT_MS } from './claims.ts';
-import { nextBinding } from './grants.ts';
+import { isConfirmed, nextBinding } from './grantRules.ts';
 import { isBlank } from './history.ts';
 import { HistoryChoice } from './historyChoice.ts';
 import { type DiskId, isSeated, type TabId } from '../signalling/messages.ts';
@@ -133,7 +132,7 @@ export class Seating {
     const seat = this.#seat;
     if (this.histories.needsReview) return void this.#store(() => this.histories.review());
     if (seat === null) return;
-    if (!this.#roster.hasSeat && this.#roster.grants.isConfirmed(seat.sid, seat.diskId)) {
+    if (!this.#roster.hasSeat && isConfirmed(this.#roster.view, seat.sid, seat.diskId)) {
       void this.#store(() => this.#confirm(seat));
     }
     if (!this.#hasReportedOther && this.histories.other !== null) {
@@ -198,8 +197,12 @@ export class Seating {
     const { ledger, voters, view } = this.#roster;
     const bound = ledger.bindings[sid];
     if (this.#seat?.sid !== sid || sid <= view.servers || voters.has(sid)) return;
-    if (by.isForeign || !this.#roster.mayVote(by) || bound?.epoch !== undefined) return;
-    void ledger.update((record) => bindDisk(record, sid, nextBinding(bound, boundTo)));
+    if (by.isForeign || !by.mayVote || bound?.epoch !== undefined) return;
+    const theirs = { [sid]: nextBinding(bound, boundTo) };
+    void ledger.update((record) => ({
+      ...record,
+      bindings: mergeBindings(record.bindings, theirs),
+    }));
   }
 
   leave(): void {

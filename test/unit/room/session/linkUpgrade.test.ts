@@ -22,6 +22,7 @@ const member = (
   tab: `tab ${sid}`,
   state: { servers: 3, seat, report },
   reach: new Set([via]),
+  mayVote: true,
   admitted: true,
   silent: false,
   isForeign: false,

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { setHeldDisk } from '../../../../../src/room/membership/seats/bindings.ts';
+import { occupantOf } from '../../../../../src/room/membership/seats/rosterView.ts';
 import type { TestTab } from '../testWorld.ts';
 import { TestBrowser, TestRoom } from '../testWorld.ts';
 
@@ -136,7 +137,7 @@ describe('claiming a seat', () => {
     const witness = room.open(new TestBrowser(3));
     await seat(room, witness);
     crashed.crash();
-    expect(witness.roster.occupantOf(1)).not.toBeNull();
+    expect(occupantOf(witness.roster.view, 1)).not.toBeNull();
     expect(await seat(room, room.open(browser))).toBe(1);
   });
 

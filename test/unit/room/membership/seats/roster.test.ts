@@ -6,7 +6,7 @@ import {
   emptyRoomRecord,
   type RoomRecord,
 } from '../../../../../src/room/membership/seats/bindings.ts';
-import { LEGACY_HISTORY } from '../../../../../src/room/membership/seats/history.ts';
+import { LEGACY_HISTORY } from '../../../../../src/room/membership/seats/olderVersions.ts';
 import type {
   LinkSignal,
   RoomMessage,

@@ -1,0 +1,140 @@
+/**
+ * Rules 2 and 3: who may give a seat to a new disk, and when that disk may take part. See "Seats" in
+ * docs/internals/architecture.md for why this is safe. Pure.
+ */
+
+import { Membership } from '../../../events/membership.ts';
+import { type DiskId, isSeated, type MemberState, seatSid } from '../signalling/messages.ts';
+import { findProblem, hasStalePeer, mayHold } from './admission.ts';
+import {
+  bindDisk,
+  type Binding,
+  type Bindings,
+  FOUNDING_EPOCH,
+  isLeaderGrant,
+  knowsGrants,
+  mergeBindings,
+  type RoomRecord,
+} from './bindings.ts';
+import * as older from './olderVersions.ts';
+import type { RosterEntry } from './rosterEntry.ts';
+import { activeMembers, isBelieved, isInUse, type RosterView } from './rosterView.ts';
+
+export type Grant =
+  | { readonly by: 'founder'; readonly sid: number; readonly diskId: DiskId }
+  | {
+      readonly by: 'leader';
+      readonly sid: number;
+      readonly binding: Binding;
+      readonly replaces: Binding | undefined;
+    };
+
+/** The seat that we give to this member now, if it has applied for one. */
+export function decideGrant(view: RosterView, member: RosterEntry): Grant | null {
+  const { seat } = member.state;
+  const application = member.state.application ?? older.impliedApplication(member);
+  if (application === undefined || seat.kind === 'none' || member.isForeign) return null;
+  if (!isBelieved(view) || view.isClosed) return null;
+  const { sid, diskId } = seat;
+  if (findProblem(view, member) !== null || !mayHold(view, member, sid)) return null;
+  const bound = view.bindings[sid];
+  if (bound === undefined && sid <= view.servers && view.history?.isFounder === true) {
+    return { by: 'founder', sid, diskId };
+  }
+  if (bound !== undefined && (application === 'unused' || isInUse(view, bound.diskId))) return null;
+  const epoch = leaderEpoch(view);
+  if (epoch === null || bound?.diskId === diskId) return null;
+  // It is unclear which majority would count.
+  if (view.isReconfiguring) return null;
+  // A leader notices only after a timeout that it has lost its quorum.
+  const serves = (one: VoterState): boolean =>
+    seatSid(one.seat) !== sid && one.report?.serving === true;
+  if (!isQuorum(view, view.voters, serves)) return null;
+  const binding = { ...nextBinding(bound, diskId), epoch: Math.max(epoch, bound?.epoch ?? 0) };
+  return { by: 'leader', sid, binding, replaces: bound };
+}
+
+/** The record may have changed since the decision, in which case the grant lapses. */
+export function applyGrant(record: RoomRecord, grant: Grant): RoomRecord {
+  if (grant.by === 'founder') return grantAsFounder(record, grant.sid, grant.diskId);
+  const { sid, binding, replaces } = grant;
+  const bound = record.bindings[sid];
+  if (bound?.diskId !== replaces?.diskId || bound?.epoch !== replaces?.epoch) return record;
+  return { ...record, bindings: mergeBindings(record.bindings, { [sid]: binding }) };
+}
+
+/** Gives an unused voter's seat to the disk, if the record is the founder's. */
+export function grantAsFounder(record: RoomRecord, sid: number, diskId: DiskId): RoomRecord {
+  if (record.history?.isFounder !== true || sid > record.servers || sid in record.bindings)
+    return record;
+  return bindDisk(record, sid, { diskId, generation: 1, epoch: FOUNDING_EPOCH });
+}
+
+/** The leader's grant for an observer that is about to be promoted, which may have taken its seat without asking. */
+export function promotionGrant(view: RosterView, sid: number): Bindings {
+  const [bound, epoch] = [view.bindings[sid], leaderEpoch(view)];
+  if (bound === undefined || epoch === null) return {};
+  return { [sid]: { ...bound, epoch: Math.max(epoch, bound.epoch ?? 0) } };
+}
+
+/** The binding that replaces `bound`. */
+export const nextBinding = (bound: Binding | undefined, diskId: DiskId): Binding => ({
+  ...bound,
+  diskId,
+  generation: (bound?.generation ?? 0) + 1,
+});
+
+/** Whether those who could give the seat to a new disk are in the room. */
+export function isGrantPossible(view: RosterView, sid: number): boolean {
+  const hasFounder =
+    view.history?.isFounder === true ||
+    activeMembers(view).some(({ state, mayVote }) => state.history?.isFounder === true && mayVote);
+  if (hasFounder && sid <= view.servers && !(sid in view.bindings)) return true;
+  return isQuorum(view, view.voters, ({ seat }) => seatSid(seat) !== sid);
+}
+
+/** Whether a majority of `voters` has stored every leader's grant that we know, as have all the voters they link to. */
+export const areGrantsRecorded = (view: RosterView, voters: readonly number[]): boolean =>
+  isQuorum(
+    view,
+    voters,
+    (state) =>
+      knowsGrants(state.bindings ?? view.bindings, view.bindings) && state.hasStalePeer !== true,
+  );
+
+/** Whether the new disk has the seat and may link to the other servers. */
+export function isConfirmed(view: RosterView, sid: number, diskId: DiskId): boolean {
+  const bound = view.bindings[sid];
+  if (bound?.diskId !== diskId) return false;
+  return !isLeaderGrant(bound) || areGrantsRecorded(view, view.voters);
+}
+
+/** Whether the seat's new disk may vote before it is synchronized, because the seat has never had data. */
+export function mayVoteEmpty(view: RosterView, sid: number): boolean {
+  const bound = view.bindings[sid];
+  // Only a running server can be promoted.
+  const wasPromoted = sid > view.servers && view.voters.includes(sid);
+  return bound?.generation === 1 && !isLeaderGrant(bound) && !wasPromoted;
+}
+
+function leaderEpoch({ report }: RosterView): number | null {
+  const { state, serving, epoch } = report ?? {};
+  return state === 'LEADING' && serving === true && epoch !== undefined
+    ? parseInt(epoch, 16)
+    : null;
+}
+
+type VoterState = Pick<MemberState, 'seat' | 'report' | 'bindings' | 'hasStalePeer'>;
+
+function isQuorum(
+  view: RosterView,
+  voters: readonly number[],
+  counts: (state: VoterState) => boolean,
+): boolean {
+  const { seat, report, storedBindings: bindings } = view;
+  const states: VoterState[] = activeMembers(view).map(({ state }) => state);
+  if (isSeated(seat)) states.push({ seat, report, bindings, hasStalePeer: hasStalePeer(view) });
+  return new Membership(voters).isQuorum(
+    voters.filter((sid) => states.some((state) => seatSid(state.seat) === sid && counts(state))),
+  );
+}

@@ -1,0 +1,58 @@
+/** Decides whether to object to another tab's claim to a seat. Pure. */
+
+import type { Claim, DenyReason, TabId } from '../signalling/messages.ts';
+import { isGrantPossible } from './grantRules.ts';
+import * as older from './olderVersions.ts';
+import type { RosterEntry } from './rosterEntry.ts';
+import { isVotingSeat, needsGrant, occupantOf, type RosterView } from './rosterView.ts';
+
+/** `ownClaim` is ours, while other tabs can still object to it. */
+export function findObjection(
+  view: RosterView,
+  claimer: Pick<RosterEntry, 'tab' | 'mayVote'>,
+  claim: Claim,
+  ownClaim: Claim | null,
+): DenyReason | null {
+  const { seat } = view;
+  const { sid, diskId } = claim;
+  const bound = view.bindings[sid];
+  const isOwner = bound?.diskId === diskId;
+  // Older builds understand this reason, and give up on all seats.
+  if (older.isLockedOut(view, claim)) return 'servers';
+  if (isVotingSeat(view, sid) && !claimer.mayVote) return 'rights';
+  if (view.history !== null && view.isClosed && !isOwner) return 'closed';
+  if (seat.kind !== 'none' && seat.sid === sid && !(isOwner && seat.diskId !== diskId)) {
+    if (ownClaim === null) return 'held';
+    if (comesFirst(ownClaim.fresh, view.tab, claim.fresh, claimer.tab)) return 'claimed';
+  }
+  const occupant = occupantOf(view, sid, claimer.tab);
+  if (occupant !== null && !mayReplace(occupant, claim, isOwner)) return 'held';
+  if (isOwner) return null;
+  if (bound !== undefined && !claim.takeover) return 'bound';
+  const state = view.members.find(({ tab }) => tab === claimer.tab)?.state;
+  const wouldRunUngranted =
+    older.wouldSkipGrant(view, state, claim) &&
+    needsGrant(view, sid) &&
+    !isGrantPossible(view, sid);
+  return wouldRunUngranted ? 'bound' : null;
+}
+
+/** Breaks a tie between two claims to one sid. A tab with an existing disk wins; otherwise the smaller tab id wins. */
+function comesFirst(fresh: boolean, tab: TabId, otherFresh: boolean, other: TabId): boolean {
+  return fresh === otherFresh ? tab < other : !fresh;
+}
+
+/**
+ * Whether the claimer may replace the occupant. If both have the same disk they are in the same browser, and the
+ * occupant counts as gone if it is silent or the claimer holds the lock. If the occupant is still claiming the seat,
+ * the two tabs resolve the conflict themselves.
+ */
+function mayReplace(
+  { state: { seat }, silent }: RosterEntry,
+  claim: Claim,
+  isOwner: boolean,
+): boolean {
+  if (seat.kind !== 'holding') return true;
+  if (seat.diskId === claim.diskId) return claim.locked || silent;
+  return isOwner || (claim.takeover && silent);
+}

@@ -1,0 +1,74 @@
+/** What one tab knows of its room at one moment. The seat rules are pure functions of this value. */
+
+import {
+  type DiskId,
+  isSeated,
+  type Seat,
+  seatSid,
+  type ServerReport,
+  type TabId,
+} from '../signalling/messages.ts';
+import type { Bindings } from './bindings.ts';
+import type { History } from './history.ts';
+import type { RoomMembership } from './roomMembership.ts';
+import type { RosterEntry } from './rosterEntry.ts';
+
+export interface RosterView {
+  readonly tab: TabId;
+  /** The initial number of voters. */
+  readonly servers: number;
+  /** Whether our own link allows voting. */
+  readonly mayVote: boolean;
+  readonly seat: Seat;
+  readonly report: ServerReport | null;
+  readonly history: History | null;
+  /** Includes bindings that are still being stored. */
+  readonly bindings: Bindings;
+  readonly storedBindings: Bindings;
+  /** As stored. `voters` may be newer. */
+  readonly membership: RoomMembership | undefined;
+  readonly voters: readonly number[];
+  /** The room has been reconfigured, or is about to be. */
+  readonly isDynamic: boolean;
+  /** This tab is running a reconfiguration. */
+  readonly isReconfiguring: boolean;
+  /** The room is closed to new servers. */
+  readonly isClosed: boolean;
+  readonly members: readonly RosterEntry[];
+}
+
+/** Whether other tabs take our word for a history: we have a seat, and a link that allows voting. */
+export const isBelieved = ({ seat, mayVote }: RosterView): boolean => isSeated(seat) && mayVote;
+
+/** The admitted members that are not silent. */
+export const activeMembers = ({ members }: RosterView): readonly RosterEntry[] =>
+  members.filter(({ admitted, silent }) => admitted && !silent);
+
+export const holdsVote = ({ voters }: RosterView, seat: Seat): boolean =>
+  isSeated(seat) && voters.includes(seat.sid);
+
+/** Whether anyone may count this seat's vote. Stale members still count those of the initial voters. */
+export const isVotingSeat = ({ servers, voters }: RosterView, sid: number): boolean =>
+  sid <= servers || voters.includes(sid);
+
+/** Only an observer's unused seat can be taken without a grant. */
+export const needsGrant = (view: RosterView, sid: number): boolean =>
+  isVotingSeat(view, sid) || sid in view.bindings;
+
+/** Returns a tab of our history other than `except` that holds or claims this sid. An admitted one comes first. */
+export function occupantOf(
+  { members }: RosterView,
+  sid: number,
+  except: TabId | null = null,
+): RosterEntry | null {
+  const occupants = members.filter(
+    ({ tab, isForeign, state }) => tab !== except && !isForeign && seatSid(state.seat) === sid,
+  );
+  return occupants.find(({ admitted }) => admitted) ?? occupants[0] ?? null;
+}
+
+/** Whether we, or a tab that is not silent, hold or claim a seat with this disk. */
+export function isInUse({ seat, members }: RosterView, diskId: DiskId): boolean {
+  const uses = (one: Seat): boolean => one.kind !== 'none' && one.diskId === diskId;
+  return uses(seat) || members.some(({ silent, state }) => !silent && uses(state.seat));
+}

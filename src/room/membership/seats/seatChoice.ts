@@ -1,0 +1,101 @@
+/** Which seats a tab tries, and whether a new disk has a chance in one. Pure. */
+
+import type { DiskId } from '../signalling/messages.ts';
+import { bindDisk, type RoomRecord, setHeldDisk } from './bindings.ts';
+import type { Obstacle, SeatRequest } from './claimSeat.ts';
+import { grantAsFounder, isConfirmed, isGrantPossible, nextBinding } from './grantRules.ts';
+import * as older from './olderVersions.ts';
+import { needsGrant, type RosterView } from './rosterView.ts';
+import type { StoredDisk } from './seatDisks.ts';
+import { allSids, observerSids } from './seats.ts';
+
+interface NewDisk {
+  readonly sid: number;
+  readonly diskId: DiskId;
+}
+
+/**
+ * Returns the sids to try, in order. If the invite link names a sid, that is the only one. Otherwise the tab's previous
+ * seat comes first, then seats with data in this browser, then the rest.
+ */
+export function listCandidates(
+  { servers, voters }: RosterView,
+  record: RoomRecord,
+  request: SeatRequest,
+): number[] {
+  if (request.sid !== null) return [request.sid];
+  const held = Object.keys(record.held)
+    .map(Number)
+    .filter((sid) => sid in record.bindings);
+  const observers = observerSids(servers).filter((sid) => !voters.includes(sid));
+  const all = request.observer ? observers : allSids(servers);
+  const known = all.filter((sid) => held.includes(sid));
+  // A free voter's seat comes before an observer's seat for which this browser has data.
+  const order = [
+    ...(request.lastSid === null ? [] : [request.lastSid]),
+    ...known.filter((sid) => voters.includes(sid)),
+    ...(request.observer ? [] : voters),
+    ...known,
+    ...observers,
+  ];
+  return [...new Set(order)].filter((sid) => all.includes(sid));
+}
+
+/** Checks a new disk before the other tabs are asked. `stored` is what this browser has in its place. */
+export function findObstacle(
+  view: RosterView,
+  { discarded = [] }: RoomRecord,
+  { sid, diskId }: NewDisk,
+  stored: StoredDisk | null,
+  takeover: boolean,
+): Obstacle | null {
+  const bound = view.bindings[sid];
+  if (bound !== undefined && bound.diskId !== diskId && !takeover) return 'bound';
+  if (stored?.hasData === true && stored.diskId !== diskId && !discarded.includes(stored.diskId)) {
+    const isReplaced = bound !== undefined && older.historyOfDisk(stored) === view.history?.id;
+    if (!isReplaced) return 'otherData';
+  }
+  const mayRunUnconfirmed = takeover && bound !== undefined && stored?.hasData !== true;
+  const hasChance =
+    isTakenByClaim(view, sid) || isGrantPossible(view, sid) || isConfirmed(view, sid, diskId);
+  return hasChance || mayRunUnconfirmed ? null : 'ungranted';
+}
+
+/** Whether a claim without objections is enough to take the seat. */
+export const isTakenByClaim = (view: RosterView, sid: number): boolean =>
+  !needsGrant(view, sid) || older.followsOldRules(view);
+
+/**
+ * Notes the new disk's id before anyone grants it the seat, so that a reload does not waste the grant. Binds it too,
+ * if this browser may.
+ */
+export function reserveDisk(
+  view: RosterView,
+  { sid, diskId }: NewDisk,
+  mayReplace: boolean,
+): (record: RoomRecord) => RoomRecord {
+  const bindsUnused = isTakenByClaim(view, sid);
+  const bindsUsed = mayReplace && older.followsOldRules(view);
+  return (record) => {
+    const [bound, held] = [record.bindings[sid], record.held[sid]];
+    // Without Web Locks, another tab of this browser may have been faster.
+    if (held?.diskId === diskId && held.accepted) return record;
+    if (bound !== undefined && bound.diskId === held?.diskId) return record;
+    const reserved = setHeldDisk(record, sid, { diskId, accepted: false });
+    return (bound === undefined ? bindsUnused : bindsUsed)
+      ? bindDisk(reserved, sid, nextBinding(bound, diskId))
+      : grantAsFounder(reserved, sid, diskId);
+  };
+}
+
+/** Where that seat's disk is. A seat that nobody can grant now may have been used without our knowledge. */
+export function locateDisk(
+  view: RosterView,
+  { held }: RoomRecord,
+  sid: number,
+): 'here' | 'elsewhere' | 'none' {
+  const bound = view.bindings[sid];
+  if (bound !== undefined) return held[sid]?.diskId === bound.diskId ? 'here' : 'elsewhere';
+  const isOutOfReach = needsGrant(view, sid) && !isGrantPossible(view, sid);
+  return isOutOfReach || older.isReportedBound(view, sid) ? 'elsewhere' : 'none';
+}
