@@ -22,6 +22,7 @@ import { PacketType } from '../core/wire/quorumPackets.ts';
 import type { ServerState } from '../core/wire/serverStates.ts';
 import { OpCode } from '../core/wire/opCodes.ts';
 import { type Epoch, epochOf, type Zxid } from '../core/wire/ids.ts';
+import { type BallotBox, ballotBoxAfter, EMPTY_BOX } from './ballotBox.ts';
 import { Membership } from './membership.ts';
 import { MembershipTracker } from './membershipTracker.ts';
 import { type RoleFacts, roleFactsAfter } from './roleFacts.ts';
@@ -46,8 +47,7 @@ export interface ServerPicture {
   round: bigint;
   /** The server's current vote, or null outside an election. */
   vote: VoteView | null;
-  /** The notifications of this round that it has received, by sender, including its own vote. */
-  readonly heard: Map<number, VoteView>;
+  box: BallotBox;
   finalizeWait: FinalizeWait | null;
   /** Null if the start of its current role, or events since, were not seen. */
   role: RoleFacts | null;
@@ -96,7 +96,7 @@ const unknown = (): ServerPicture => ({
   loggedZxid: null,
   round: 0n,
   vote: null,
-  heard: new Map(),
+  box: EMPTY_BOX,
   finalizeWait: null,
   role: null,
   isOutOfReach: false,
@@ -154,7 +154,7 @@ export class EnsemblePicture {
   copy(): EnsemblePicture {
     const copy = new EnsemblePicture(this.#self, this.#isLab);
     for (const [sid, server] of this.servers) {
-      copy.servers.set(sid, { ...server, heard: new Map(server.heard) });
+      copy.servers.set(sid, { ...server });
     }
     for (const [sid, how] of this.gone) copy.gone.set(sid, how);
     for (const [sid, seat] of this.seats) copy.seats.set(sid, seat);
@@ -181,6 +181,7 @@ export class EnsemblePicture {
         else readPeer(this.#server(sid), event);
         return;
       case 'election':
+        this.#server(sid).box = ballotBoxAfter(this.#server(sid).box, record);
         readElection(this.#server(sid), sid, event, record.timeMs);
         return;
       case 'zab':
@@ -398,15 +399,15 @@ const linkKey = (one: number, other: number): string =>
   `${Math.min(one, other)}-${Math.max(one, other)}`;
 
 /** Counts the received votes that agree with the server's own vote. Observers' notifications do not count. */
-export function tally({ vote, heard }: ServerPicture, voters: readonly number[]): number {
+export function tally({ vote, box }: ServerPicture, voters: readonly number[]): number {
   if (vote === null) return 0;
-  return voters.filter((voter) => heard.get(voter)?.leader === vote.leader).length;
+  return voters.filter((voter) => box.ballots.get(voter) === Number(vote.leader)).length;
 }
 
 function endElection(server: ServerPicture): void {
   server.vote = null;
   server.finalizeWait = null;
-  server.heard.clear();
+  server.box = EMPTY_BOX;
 }
 
 function readPeer(server: ServerPicture, event: PeerEvent): void {
@@ -448,23 +449,14 @@ function readElection(
       // A server first votes for itself, with the last transaction on its disk.
       if (event.vote.leader === BigInt(sid)) server.zxid = server.loggedZxid = event.vote.zxid;
       server.finalizeWait = null;
-      server.heard.clear();
-      server.heard.set(sid, event.vote);
       return;
     case 'roundAdopted':
       server.round = event.round;
       server.finalizeWait = null;
-      server.heard.clear();
       return;
     case 'voteChanged':
       server.vote = event.vote;
       server.finalizeWait = null;
-      server.heard.set(sid, event.vote);
-      return;
-    case 'notificationReceived':
-      if (server.vote !== null && (event.round === server.round || event.state !== 'LOOKING')) {
-        server.heard.set(Number(event.peer), event.vote);
-      }
       return;
     case 'quorumOfVotes':
       server.finalizeWait = { sinceMs: timeMs, waitMs: event.finalizeWaitMs };
@@ -473,6 +465,7 @@ function readElection(
       server.role = roleFactsAfter(server.role, event);
       endElection(server);
       return;
+    case 'notificationReceived':
     case 'notificationSent':
     case 'timedOut':
     case 'notReached':

@@ -7,11 +7,13 @@
 import { parseRecordedCommand } from '../faults/command.ts';
 import type { EnsembleCommand } from '../core/ports/command.ts';
 import type {
+  Ballot,
   ConfigView,
   ProbeEvent,
   ProbeRecord,
   ProbeTopic,
   SeatView,
+  SessionExpiry,
   StateCause,
   TxnSummary,
   VoteView,
@@ -38,6 +40,7 @@ import {
   whole,
   zxidField,
 } from '../core/wire/fieldCodec.ts';
+import { withCauseCode } from './olderEvents.ts';
 
 /** A topic's events without the `topic` field. A plain `Omit` would merge the members of the union into one type. */
 type Events<Topic extends ProbeTopic> = EachWithoutTopic<Extract<ProbeEvent, { topic: Topic }>>;
@@ -56,7 +59,7 @@ const stateCause = variants<'kind', StateCause>('kind', {
   started: {},
   elected: backing,
   joined: backing,
-  leaderLost: { leader: sidField, ...reason },
+  leaderLost: { leader: sidField, ...reason, timeoutMs: maybe(number) },
   olderEpoch: { leader: sidField, epoch: epochField, acceptedEpoch: epochField },
   steppedDown: {
     ...reason,
@@ -82,7 +85,11 @@ const seat = shape<SeatView>({
   epoch: nullable(epochField),
 });
 
-const notification = { peer: sidField, state: serverState, vote, round: int64 };
+const recvset = maybe(listOf(shape<Ballot>({ voter: sidField, leader: sidField })));
+const expiries = maybe(
+  listOf(shape<SessionExpiry>({ sessionId: sessionField, timeoutMs: number, leftMs: number })),
+);
+const notification = { recvset, peer: sidField, state: serverState, vote, round: int64 };
 const packet = {
   connection: whole,
   peer: sidField,
@@ -121,9 +128,10 @@ const TOPICS: { readonly [Topic in ProbeTopic]: Field<Events<Topic>> } = {
     logged: { text, weight: oneOf('turn', 'step', 'detail') },
   }),
   election: variants('type', {
-    roundStarted: { round: int64, vote },
-    roundAdopted: { from: sidField, oldRound: int64, round: int64 },
+    roundStarted: { recvset, round: int64, vote },
+    roundAdopted: { recvset, from: sidField, oldRound: int64, round: int64 },
     voteChanged: {
+      recvset,
       from: sidField,
       oldVote: vote,
       vote,
@@ -131,11 +139,11 @@ const TOPICS: { readonly [Topic in ProbeTopic]: Field<Events<Topic>> } = {
     },
     notificationSent: notification,
     notificationReceived: notification,
-    quorumOfVotes: { ...backing, finalizeWaitMs: number },
-    decided: { ...backing, state: serverState, tookMs: number },
-    timedOut: { nextWaitMs: number, action: oneOf('resend', 'connectAll') },
-    ignored: { from: sidField, ...reason },
-    notReached: { peer: sidField, address: text, ...reason },
+    quorumOfVotes: { recvset, ...backing, finalizeWaitMs: number },
+    decided: { recvset, ...backing, state: serverState, tookMs: number },
+    timedOut: { recvset, nextWaitMs: number, action: oneOf('resend', 'connectAll') },
+    ignored: { recvset, from: sidField, ...reason },
+    notReached: { recvset, peer: sidField, address: text, ...reason },
   }),
   connection: variants('type', {
     opened: {
@@ -153,6 +161,7 @@ const TOPICS: { readonly [Topic in ProbeTopic]: Field<Events<Topic>> } = {
       by: oneOf('us', 'them', 'fault'),
       remote: maybe(text),
       detail: maybe(text),
+      cause: maybe(oneOf('lowerSid')),
     },
   }),
   packet: variants('type', { sent: packet, received: packet }),
@@ -173,6 +182,7 @@ const TOPICS: { readonly [Topic in ProbeTopic]: Field<Events<Topic>> } = {
       minCommittedLog: zxidField,
       maxCommittedLog: zxidField,
       proposalCount: whole,
+      cause: maybe(oneOf('prefix', 'uncommitted')),
       recentTxns,
       ...reason,
     },
@@ -183,9 +193,9 @@ const TOPICS: { readonly [Topic in ProbeTopic]: Field<Events<Topic>> } = {
     },
     newLeaderAcked: { learner: sidField, supporters: sids },
     established: { ...ofEpoch, supporters: sids },
-    upToDate: { leader: sidField, ...ofEpoch, zxid: zxidField },
+    upToDate: { leader: sidField, ...ofEpoch, zxid: zxidField, timeoutMs: maybe(number) },
     learnerDropped: { learner: sidField, ...reason },
-    pingCheck: { synced: sids, voterCount: whole, recentTxns },
+    pingCheck: { synced: sids, voterCount: whole, expiries, recentTxns },
   }),
   txn: variants('type', {
     proposed: ofTxn,
@@ -294,7 +304,7 @@ export function recordFromJson(json: unknown): ProbeRecord {
   const field = topics.get(topic);
   if (field === undefined) throw new InvalidJsonError('Expected a known topic');
   const event = { topic, ...field.read(json['event']) } as ProbeEvent;
-  return { ...head.read(json), event: withParsedCommand(event) };
+  return { ...head.read(json), event: withParsedCommand(withCauseCode(event)) };
 }
 
 /**

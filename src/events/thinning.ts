@@ -98,7 +98,9 @@ export class EventSampler {
   }
 
   #newWindow(nowMs: number): void {
-    const isQuiet = this.#count < this.#windowCount / 4 || nowMs > this.#windowEndMs + WINDOW_MS;
+    const isQuiet = this.#count < this.#windowCount / 4;
+    // The load is over. Halving the step would lose the next dozen single writes.
+    if (nowMs > this.#windowEndMs + WINDOW_MS) this.#step = 1n;
     if (isQuiet && this.#step > 1n) this.#step /= 2n;
     this.#windowEndMs = nowMs + WINDOW_MS;
     this.#count = 0;

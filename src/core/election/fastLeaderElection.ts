@@ -8,6 +8,7 @@
 import { assert } from '../base/assert.ts';
 import type { PeerConfig } from '../config/peerConfig.ts';
 import type { Timer } from '../ports/clock.ts';
+import type { ElectionEvent } from '../ports/probe.ts';
 import type { World } from '../ports/world.ts';
 import type { Notification } from '../wire/electionMessages.ts';
 import type { Sid } from '../wire/ids.ts';
@@ -88,7 +89,9 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     this.#peer = peer;
     this.#channel = channel;
     this.#config = config;
-    this.#messenger = new Messenger(world.probe, peer, channel);
+    this.#messenger = new Messenger(world.probe, peer, channel, () =>
+      this.#election() === null ? null : this.#tally.ballots(),
+    );
     this.#electorate = new Electorate(peer);
     this.#tally = new Tally(peer.sid, this.#electorate, peer.switches);
   }
@@ -158,11 +161,13 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     if (typeof received === 'string') return received;
     const looking = this.#peer.serverState() === 'LOOKING';
     const newer = this.#messenger.newerConfig(received);
+    if (newer !== null || !looking) this.#messenger.reportReceipt();
     if (newer !== null && looking && this.#peer.configReceived(newer, from)) return null;
     if (!looking) this.#keepEarlyVote(received);
     if (!this.#electorate.isVoter(from)) this.#replyToNonVoter(received);
     else if (looking) this.#receiveWhileLooking(received);
     else if (received.notification.state === 'LOOKING') this.#replyToLookingVoter(received);
+    this.#messenger.reportReceipt();
     return null;
   }
 
@@ -255,7 +260,7 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     const { probe } = this.#world;
     if (probe.watches('election')) {
       const vote = voteView(this.#tally.proposal);
-      probe.emit({ topic: 'election', type: 'roundStarted', round: this.logicalClock, vote });
+      this.#emit({ topic: 'election', type: 'roundStarted', round: this.logicalClock, vote });
     }
     this.#broadcast();
     for (const received of waiting.values()) {
@@ -302,14 +307,16 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     if (notification.electionEpoch > this.#tally.logicalClock) {
       this.#adoptRound(from, notification);
     } else if (this.#tally.beatsProposal(notification)) {
+      this.#tally.count(from, notification);
       this.#changeProposal(from, proposalFromNotification(notification), null);
       this.#broadcast();
-    } else if (this.#tally.hasMissedOurVote(from, notification)) {
+    } else {
+      const hasMissedOurVote = this.#tally.hasMissedOurVote(from, notification);
+      this.#tally.count(from, notification);
       // Reply immediately. ZooKeeper waits for its receive timeout, which never fires if the other
       // server resends at a slightly shorter interval.
-      this.#replyIfVoter(from);
+      if (hasMissedOurVote) this.#replyIfVoter(from);
     }
-    this.#tally.count(from, notification);
     this.#checkQuorum(election);
   }
 
@@ -325,10 +332,12 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
   #adoptRound(from: Sid, notification: Notification): void {
     const oldRound = this.#tally.logicalClock;
     const round = notification.electionEpoch;
+    this.#messenger.reportReceipt();
     this.#tally.adoptRound(round);
+    this.#tally.count(from, notification);
     const { probe } = this.#world;
     if (probe.watches('election')) {
-      probe.emit({ topic: 'election', type: 'roundAdopted', from, oldRound, round });
+      this.#emit({ topic: 'election', type: 'roundAdopted', from, oldRound, round });
     }
     const theirs = proposalFromNotification(notification);
     const ours = this.#electorate.initialProposal();
@@ -350,7 +359,7 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     if (!tracker.hasAllQuorums()) return;
     const { probe } = this.#world;
     if (probe.watches('election')) {
-      probe.emit({
+      this.#emit({
         topic: 'election',
         type: 'quorumOfVotes',
         vote: voteView(this.#tally.proposal),
@@ -390,6 +399,7 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     kind: ElectionOutcome['kind'],
     { vote, supporters }: ConfirmedLeader,
   ): void {
+    this.#messenger.reportReceipt();
     this.cancel();
     this.#channel.electionEnded();
     const state = vote.id === this.#peer.sid ? 'LEADING' : this.#electorate.learningState();
@@ -397,7 +407,7 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     const tookMs = this.#world.clock.now() - election.startedMs;
     const { probe } = this.#world;
     if (probe.watches('election')) {
-      probe.emit({
+      this.#emit({
         topic: 'election',
         type: 'decided',
         vote: voteView(vote),
@@ -428,7 +438,7 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     const { probe } = this.#world;
     if (probe.watches('election')) {
       const nextWaitMs = election.notTimeoutMs;
-      probe.emit({ topic: 'election', type: 'timedOut', nextWaitMs, action });
+      this.#emit({ topic: 'election', type: 'timedOut', nextWaitMs, action });
     }
     if (this.#oracleGrantsQuorum()) this.#elect(election);
     else this.#awaitNotification(election);
@@ -446,7 +456,7 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     this.#tally.proposal = proposal;
     const { probe } = this.#world;
     if (sameProposal(old, proposal) || !probe.watches('election')) return;
-    probe.emit({
+    this.#emit({
       topic: 'election',
       type: 'voteChanged',
       from,
@@ -463,6 +473,11 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
   #sendProposal(to: Iterable<Sid>): void {
     const { proposal, logicalClock } = this.#tally;
     this.#messenger.send(to, proposal, logicalClock, 'LOOKING');
+  }
+
+  #emit(event: ElectionEvent): void {
+    this.#messenger.reportReceipt();
+    this.#world.probe.emit({ ...event, recvset: this.#tally.ballots() });
   }
 
   #election(): Election | null {

@@ -6,7 +6,7 @@
 import { ConfigError } from '../config/configError.ts';
 import { parseQuorumVerifier } from '../config/configText.ts';
 import type { QuorumVerifier } from '../config/quorumVerifier.ts';
-import type { Probe } from '../ports/probe.ts';
+import type { Ballot, Probe } from '../ports/probe.ts';
 import type { ServerState } from '../wire/serverStates.ts';
 import {
   decodeNotification,
@@ -29,16 +29,27 @@ export class Messenger {
   readonly #probe: Probe;
   readonly #peer: ElectionPeer;
   readonly #channel: ElectionChannel;
+  /** Returns null outside an election. */
+  readonly #recvset: () => readonly Ballot[] | null;
   /** The last encoded message. It is usually the next one sent, so the probe need not decode it. */
   #latest: { readonly message: Uint8Array; readonly notification: Notification } | null = null;
+  /** The message that is being processed, until its receipt has been reported. */
+  #unreported: ReceivedNotification | null = null;
 
-  constructor(probe: Probe, peer: ElectionPeer, channel: ElectionChannel) {
+  constructor(
+    probe: Probe,
+    peer: ElectionPeer,
+    channel: ElectionChannel,
+    recvset: () => readonly Ballot[] | null,
+  ) {
+    this.#recvset = recvset;
     this.#probe = probe;
     this.#peer = peer;
     this.#channel = channel;
   }
 
   send(to: Iterable<Sid>, proposal: LeaderProposal, round: bigint, state: ServerState): void {
+    this.reportReceipt();
     const notification: Notification = {
       version: 2,
       state,
@@ -61,18 +72,26 @@ export class Messenger {
     this.#emit('notificationSent', to, notification);
   }
 
-  /** Decodes a message. Returns an error message if it is malformed. */
+  /** Decodes a message. Returns an error message if it is malformed. Otherwise call {@link reportReceipt} next. */
   read(from: Sid, message: Uint8Array): ReceivedNotification | string {
     try {
       const notification = decodeNotification(message);
       if (from !== this.#peer.sid && this.#probe.watches('election')) {
-        this.#emit('notificationReceived', from, notification);
+        this.#unreported = { from, notification };
       }
       return { from, notification };
     } catch (error) {
       if (error instanceof JuteError) return error.message;
       throw error;
     }
+  }
+
+  /** Reports the last message once: after its vote has been counted, and before anything that it causes. */
+  reportReceipt(): void {
+    if (this.#unreported === null) return;
+    const { from, notification } = this.#unreported;
+    this.#unreported = null;
+    this.#emit('notificationReceived', from, notification, this.#recvset());
   }
 
   /**
@@ -103,6 +122,7 @@ export class Messenger {
 
   /** Reports to the probe why a notification was ignored. */
   ignored(from: Sid, reason: string): void {
+    this.reportReceipt();
     if (!this.#probe.watches('election')) return;
     this.#probe.emit({ topic: 'election', type: 'ignored', from, reason });
   }
@@ -111,8 +131,17 @@ export class Messenger {
     type: 'notificationSent' | 'notificationReceived',
     peer: Sid,
     { state, leader, zxid, peerEpoch, electionEpoch }: Notification,
+    recvset: readonly Ballot[] | null = null,
   ): void {
     const vote = { leader, zxid, peerEpoch };
-    this.#probe.emit({ topic: 'election', type, peer, state, vote, round: electionEpoch });
+    this.#probe.emit({
+      topic: 'election',
+      type,
+      peer,
+      state,
+      vote,
+      round: electionEpoch,
+      ...(recvset && { recvset }),
+    });
   }
 }

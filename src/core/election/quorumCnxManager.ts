@@ -253,7 +253,13 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
     if (!this.#config.quorumLearnerRequireSasl) connection.write(this.#preamble());
     if (sid > this.#peer.sid) {
       connection.close();
-      this.#emitClosed(connection, sid, 'the peer has the higher sid and will dial back', 'us');
+      this.#emitClosed(
+        connection,
+        sid,
+        'the peer has the higher sid and will dial back',
+        'us',
+        'lowerSid',
+      );
       return null;
     }
     return this.#createWorker(sid, connection, new ByteQueue());
@@ -453,7 +459,13 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
     });
   }
 
-  #emitClosed(connection: Connection, peer: Sid | null, reason: string, by: EndedBy): void {
+  #emitClosed(
+    connection: Connection,
+    peer: Sid | null,
+    reason: string,
+    by: EndedBy,
+    cause?: 'lowerSid',
+  ): void {
     const { probe } = this.#world;
     if (!probe.watches('connection')) return;
     probe.emit({
@@ -464,6 +476,7 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
       ...(peer === null ? {} : { peer }),
       reason,
       by,
+      ...(cause && { cause }),
       remote: connection.remoteAddress,
     });
   }

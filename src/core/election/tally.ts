@@ -4,6 +4,7 @@
  */
 
 import { isRuleOff, type RuleSwitches } from '../base/ruleSwitches.ts';
+import type { Ballot } from '../ports/probe.ts';
 import type { Notification } from '../wire/electionMessages.ts';
 import { SUSPECT_ZXID, type Sid } from '../wire/ids.ts';
 import type { ElectionOutcome } from './electionPeer.ts';
@@ -52,6 +53,11 @@ export class Tally {
 
   get recvset(): ReadonlyMap<Sid, Vote> {
     return this.#recvset;
+  }
+
+  /** A copy of `recvset` for events. */
+  ballots(): readonly Ballot[] {
+    return [...this.#recvset].map(([voter, { id }]) => ({ voter, leader: id }));
   }
 
   get outOfElection(): ReadonlyMap<Sid, Vote> {

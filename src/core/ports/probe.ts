@@ -60,6 +60,12 @@ export interface VoteView {
   readonly peerEpoch: Epoch;
 }
 
+/** One entry of a server's `recvset`. */
+export interface Ballot {
+  readonly voter: Sid;
+  readonly leader: Sid;
+}
+
 /** One configuration of the ensemble. */
 export interface ConfigView {
   readonly version: Zxid;
@@ -112,7 +118,13 @@ export type StateCause =
   | { readonly kind: 'started' }
   | { readonly kind: 'elected'; readonly vote: VoteView; readonly supporters: readonly Sid[] }
   | { readonly kind: 'joined'; readonly vote: VoteView; readonly supporters: readonly Sid[] }
-  | { readonly kind: 'leaderLost'; readonly leader: Sid; readonly reason: string }
+  | {
+      readonly kind: 'leaderLost';
+      readonly leader: Sid;
+      readonly reason: string;
+      /** Set if the leader was silent for this long. */
+      readonly timeoutMs?: number;
+    }
   /** The server has accepted a later epoch than the leader's, so it refuses to follow. */
   | {
       readonly kind: 'olderEpoch';
@@ -135,7 +147,11 @@ export type StateCause =
   | { readonly kind: 'reconfigured'; readonly leader?: Sid };
 
 /** `FastLeaderElection`. `round` is ZooKeeper's logical clock (electionEpoch). */
-export type ElectionEvent = { readonly topic: 'election' } & (
+export type ElectionEvent = {
+  readonly topic: 'election';
+  /** The votes that the server has counted in this round. Absent in older versions, in text logs and outside elections. */
+  readonly recvset?: readonly Ballot[];
+} & (
   | { readonly type: 'roundStarted'; readonly round: bigint; readonly vote: VoteView }
   | {
       readonly type: 'roundAdopted';
@@ -207,6 +223,8 @@ export type ConnectionEvent = { readonly topic: 'connection' } & (
       readonly remote?: string;
       /** Why this server refused a client, in more detail. */
       readonly detail?: string;
+      /** `lowerSid`: only the server with the higher sid may open an election connection. */
+      readonly cause?: 'lowerSid';
     }
 );
 
@@ -242,6 +260,16 @@ export interface TxnSummary {
   readonly path: string | null;
 }
 
+/** The learner's log is a `prefix` of the leader's history (perhaps all of it), or ends with `uncommitted` transactions. */
+export type SyncCause = 'prefix' | 'uncommitted';
+
+/** When the leader will expire a session, unless it hears from its client. */
+export interface SessionExpiry {
+  readonly sessionId: SessionId;
+  readonly timeoutMs: number;
+  readonly leftMs: number;
+}
+
 /** Discovery, synchronisation, broadcast (`Leader`, `LearnerHandler`, `Learner`). */
 export type ZabEvent = { readonly topic: 'zab' } & (
   | {
@@ -265,6 +293,8 @@ export type ZabEvent = { readonly topic: 'zab' } & (
       readonly proposalCount: number;
       /** The ZooKeeper rule that applied, in words. */
       readonly reason: string;
+      /** Absent for any other cause. */
+      readonly cause?: SyncCause;
       /** The last few committed transactions. Absent in older versions and in text logs. */
       readonly recentTxns?: readonly TxnSummary[];
     }
@@ -277,12 +307,21 @@ export type ZabEvent = { readonly topic: 'zab' } & (
     }
   | { readonly type: 'newLeaderAcked'; readonly learner: Sid; readonly supporters: readonly Sid[] }
   | { readonly type: 'established'; readonly epoch: Epoch; readonly supporters: readonly Sid[] }
-  | { readonly type: 'upToDate'; readonly leader: Sid; readonly epoch: Epoch; readonly zxid: Zxid }
+  | {
+      readonly type: 'upToDate';
+      readonly leader: Sid;
+      readonly epoch: Epoch;
+      readonly zxid: Zxid;
+      /** How long the learner will wait for a silent leader (`syncLimit`). */
+      readonly timeoutMs?: number;
+    }
   | { readonly type: 'learnerDropped'; readonly learner: Sid; readonly reason: string }
   | {
       readonly type: 'pingCheck';
       readonly synced: readonly Sid[];
       readonly voterCount: number;
+      /** The few sessions that expire first. Absent if there are none. */
+      readonly expiries?: readonly SessionExpiry[];
       /** The last few transactions committed since the previous check. Absent if there are none. */
       readonly recentTxns?: readonly TxnSummary[];
     }

@@ -43,6 +43,10 @@ import { RoleScope } from './roleScope.ts';
 import { SendBatch } from './sendBatch.ts';
 import type { StateSummary } from './stateSummary.ts';
 import { summarizeRecentTxns } from './recentTxns.ts';
+import { LeaderSessionTracker } from './leaderSessionTracker.ts';
+
+/** A room sends the leader's check to every tab on each tick, so it must stay small. */
+const REPORTED_EXPIRY_COUNT = 12;
 
 /**
  * The highest zxid counter. Reaching it forces an election; it is never proposed (ZOOKEEPER-1277).
@@ -334,7 +338,16 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
   }
 
   #emitPingCheck(synced: readonly Sid[], voterCount: number): void {
-    const event = { topic: 'zab', type: 'pingCheck', synced, voterCount } as const;
+    const tracker = this.#zk.isRunning() ? this.#zk.sessionTracker : null;
+    const expiries =
+      tracker instanceof LeaderSessionTracker ? tracker.firstExpiries(REPORTED_EXPIRY_COUNT) : [];
+    const event = {
+      topic: 'zab',
+      type: 'pingCheck',
+      synced,
+      voterCount,
+      ...(expiries.length > 0 && { expiries }),
+    } as const;
     const recentTxns = summarizeRecentTxns(this.db.committedLog, this.#lastSummarized);
     this.#lastSummarized = this.db.maxCommittedLog;
     this.probe.emit(recentTxns.length === 0 ? event : { ...event, recentTxns });

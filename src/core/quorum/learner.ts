@@ -247,8 +247,9 @@ export abstract class Learner implements Role, QuorumStreamOwner {
     // A learner sends no bulk data.
   }
 
-  closed(reason: string): void {
-    this.end(reason);
+  closed(reason: string, timeoutMs?: number): void {
+    if (timeoutMs === undefined) this.end(reason);
+    else this.#end({ kind: 'leaderLost', leader: this.#vote.id, reason, timeoutMs });
   }
 
   raw(bytes: Uint8Array): void {
@@ -397,6 +398,7 @@ export abstract class Learner implements Role, QuorumStreamOwner {
         leader: this.#vote.id,
         epoch: newEpoch,
         zxid: this.zk.lastProcessedZxid,
+        timeoutMs: this.peer.config.syncLimit * this.peer.config.tickTimeMs,
       });
     }
     if (sync.snapshotIsFuzzy) this.#replaceSnapshot();

@@ -96,8 +96,8 @@ export function connectToLeader(
         drained: () => {
           owner.drained();
         },
-        closed: (reason) => {
-          if (isConnected) owner.closed(reason);
+        closed: (reason, timeoutMs) => {
+          if (isConnected) owner.closed(reason, timeoutMs);
           else retryOrFail(reason);
         },
       },

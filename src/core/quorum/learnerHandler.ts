@@ -378,6 +378,7 @@ export class LearnerHandler implements QuorumStreamOwner {
       maxCommittedLog: db.maxCommittedLog,
       proposalCount: plan.proposals.length,
       reason: plan.reason,
+      ...(plan.cause && { cause: plan.cause }),
       recentTxns: summarizeRecentTxns(db.committedLog),
     });
   }

@@ -46,9 +46,9 @@ export interface QuorumStreamOwner {
   drained(): void;
   /**
    * Called when the peer closes the stream, the connection fails or the protocol is violated. No
-   * callbacks follow. Not called after a local `close`.
+   * callbacks follow. Not called after a local `close`. `timeoutMs` is set after a read timeout.
    */
-  closed(reason: string): void;
+  closed(reason: string, timeoutMs?: number): void;
 }
 
 /** Shared by all streams of one role. */
@@ -374,7 +374,7 @@ export class QuorumStream implements ConnectionHandler {
     const limitMs = this.#readTimeoutMs;
     const leftMs = this.#lastReceivedMs + limitMs - this.#clock.now();
     if (leftMs <= 0) {
-      this.#fail(`nothing arrived for ${limitMs} ms`, 'us');
+      this.#fail(`nothing arrived for ${limitMs} ms`, 'us', limitMs);
       return;
     }
     this.#readTimer = this.#clock.after(leftMs, () => {
@@ -383,12 +383,12 @@ export class QuorumStream implements ConnectionHandler {
   }
 
   /** Aborts the connection and notifies the owner. */
-  #fail(reason: string, by: EndedBy): void {
+  #fail(reason: string, by: EndedBy, timeoutMs?: number): void {
     if (!this.#open) return;
     const connection = this.#connection;
     this.#end(reason, by);
     connection?.destroy();
-    this.#owner.closed(reason);
+    this.#owner.closed(reason, timeoutMs);
   }
 
   #end(reason: string, by: EndedBy): void {

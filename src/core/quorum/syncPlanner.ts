@@ -6,6 +6,7 @@
 
 import { unreachable } from '../base/assert.ts';
 import { isRuleOff, type RuleSwitches } from '../base/ruleSwitches.ts';
+import type { SyncCause } from '../ports/probe.ts';
 import type { CommittedProposal } from '../storage/committedLog.ts';
 import type { LoggedHistory } from '../storage/txnLogProposals.ts';
 import { counterOf, epochOf, zxidToString } from '../wire/ids.ts';
@@ -39,6 +40,7 @@ export interface SyncPlan {
   readonly lastQueuedZxid: Zxid;
   /** A readable explanation of the choice, in which `it` is the learner. */
   readonly reason: string;
+  readonly cause?: SyncCause;
 }
 
 export type SyncDecision =
@@ -68,6 +70,7 @@ export function planSync(input: SyncInput, switches?: RuleSwitches): SyncDecisio
       opZxid: peerLastZxid,
       proposals: [],
       lastQueuedZxid: peerLastZxid,
+      cause: 'prefix',
       reason: 'it is already up to date',
     });
   }
@@ -77,6 +80,7 @@ export function planSync(input: SyncInput, switches?: RuleSwitches): SyncDecisio
       opZxid: maxCommittedLog,
       proposals: [],
       lastQueuedZxid: maxCommittedLog,
+      cause: 'uncommitted',
       reason: `it is ahead of ${zxidToString(maxCommittedLog)}, the last transaction that was committed`,
     });
   }
@@ -178,6 +182,7 @@ function planFromHistory(
       opZxid: maxCommittedLog,
       proposals,
       lastQueuedZxid,
+      cause: 'prefix',
       reason: `its last transaction is in ${source}`,
     };
   }
@@ -185,10 +190,9 @@ function planFromHistory(
     return snapshot(lastProcessedZxid, `its last transaction is not in ${source}`);
   }
   if (epochOf(next.zxid) !== epochOf(peerLastZxid)) {
-    return snapshot(
-      lastProcessedZxid,
-      'it has transactions of an older epoch that were never committed, and TRUNC cannot cross an epoch',
-    );
+    const reason =
+      'it has transactions of an older epoch that were never committed, and TRUNC cannot cross an epoch';
+    return { ...snapshot(lastProcessedZxid, reason), cause: 'uncommitted' };
   }
   if (gap !== null) return snapshot(lastProcessedZxid, gap);
   return {
@@ -196,6 +200,7 @@ function planFromHistory(
     opZxid: common,
     proposals,
     lastQueuedZxid,
+    cause: 'uncommitted',
     reason: `it has transactions after ${zxidToString(common)} that were never committed`,
   };
 }

@@ -3,6 +3,7 @@
  * in buckets of one tick.
  */
 
+import type { SessionExpiry } from '../ports/probe.ts';
 import type { World } from '../ports/world.ts';
 import { ErrorCode, refusal } from '../wire/errorCodes.ts';
 import { type SessionId, sessionId as asSessionId, sessionIdToString } from '../wire/ids.ts';
@@ -147,6 +148,18 @@ export class SessionTrackerImpl implements SessionTracker {
     return this.#expiryQueue
       .buckets()
       .map(([expiryMs, sessions]) => [expiryMs, [...sessions].map(({ id }) => id)]);
+  }
+
+  /** The `count` sessions that expire first, for events. */
+  firstExpiries(count: number): readonly SessionExpiry[] {
+    const first: SessionExpiry[] = [];
+    for (const [expiryMs, sessions] of this.#expiryQueue.buckets()) {
+      for (const { id, timeoutMs } of sessions) {
+        if (first.length === count) return first;
+        first.push({ sessionId: id, timeoutMs, leftMs: expiryMs - this.#world.clock.now() });
+      }
+    }
+    return first;
   }
 
   dumpLines(): readonly string[] {

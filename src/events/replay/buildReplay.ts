@@ -303,7 +303,7 @@ function notRecorded(timeline: Timeline, outages: Outages, subject: ReplaySubjec
     detail: isWrite ? 'Choose a newer write.' : 'There are no steps to show.',
     evidence: note(
       'What is recorded',
-      'A tab records the messages of single writes only while it is visible, and only a sample of them under load. A tab that closes may not report its last events, and a full recording drops its oldest.',
+      'A tab records writes from when it opens, and only a sample under load. A full recording drops its oldest events.',
     ),
     atMs,
     sids: [],

@@ -7,7 +7,7 @@ import { type Entry, MIN_EVENT_GAP_MS } from '../causalOrder.ts';
 import { type ServerView, serverViews } from '../serverViews.ts';
 import type { Timeline } from '../timeline.ts';
 import type { TxnLogs } from '../txnLogs.ts';
-import { BallotBox } from './ballotBox.ts';
+import { type BallotBox, ballotBoxAfter, EMPTY_BOX } from '../ballotBox.ts';
 import type { Outages } from './outages.ts';
 import type { Absence, ReplayServer } from './replay.ts';
 
@@ -28,19 +28,12 @@ export class ReplayState {
   readonly #roles = new Map<number, Role>();
   readonly #boxes = new Map<number, BallotBox>();
   readonly #outages: Outages;
-  readonly #keepsEarlyVotes: boolean;
 
   /** The state just before the event at `fromMs`. */
   constructor(timeline: Timeline, outages: Outages, fromMs: number) {
     const { entries, self } = timeline;
     const beforeMs = fromMs - MIN_EVENT_GAP_MS;
     this.#outages = outages;
-    // Rooms always have `finalizeEarly`. Elsewhere, only a skipped wait reveals it.
-    this.#keepsEarlyVotes =
-      self !== 0 ||
-      entries.some(
-        ({ record: { event } }) => event.type === 'quorumOfVotes' && event.finalizeWaitMs === 0,
-      );
     this.logs = timeline.logsAt(beforeMs);
     for (const entry of entries.slice(0, timeline.countAt(beforeMs))) this.#readRole(entry);
 
@@ -69,7 +62,7 @@ export class ReplayState {
       ...role,
       sid,
       votes: box?.votes ?? [],
-      ballots: hasBallots ? new Map(box.ballots) : null,
+      ballots: hasBallots ? box.ballots : null,
     };
   }
 
@@ -84,9 +77,7 @@ export class ReplayState {
     if (outage !== undefined) return this.#update(outage.sid, { absence: outage.absence });
     if (event.topic === 'room') return;
     const sid = Number(entry.record.sid);
-    const box = this.#boxes.get(sid) ?? new BallotBox(this.#keepsEarlyVotes);
-    this.#boxes.set(sid, box);
-    box.read(entry.record);
+    this.#boxes.set(sid, ballotBoxAfter(this.#boxes.get(sid) ?? EMPTY_BOX, entry.record));
     if (this.#roles.get(sid)?.absence === 'silent') this.#update(sid, { absence: null });
     const running = { ...UNKNOWN, absence: null };
     if (event.type === 'state') {

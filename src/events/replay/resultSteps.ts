@@ -125,9 +125,12 @@ export function findNoQuorumKeys(
       const { sid, votes, ballots } = server(sidOf(entry));
       const agreeing = membership.allVoters.filter((voter) => ballots?.get(voter) === votes.at(-1));
       if (votes.length === 0 || membership.isQuorum(agreeing)) return null;
+      const isCountKnown = 'recvset' in entry.record.event;
       return {
         title: `Server ${sid} finds no majority`,
-        detail: `Its candidate has ${formatTally(membership, agreeing)}, so it keeps asking and accepts no writes.`,
+        detail: isCountKnown
+          ? `Its candidate has ${formatTally(membership, agreeing)}, so it keeps asking and accepts no writes.`
+          : 'It keeps asking and accepts no writes.',
         sids,
         evidence: NOTES.majority,
       };

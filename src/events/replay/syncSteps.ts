@@ -77,15 +77,16 @@ function describeSync(
   { record }: EntryOf<'syncChosen'>,
   sids: readonly number[],
 ): Pick<StepText, 'title' | 'detail'> {
-  const { sync, proposalCount, learnerZxid, leaderZxid, reason } = record.event;
+  const { sync, proposalCount, learnerZxid, leaderZxid, cause } = record.event;
   const [sender, learners] = [`Server ${record.sid}`, serverList(sids)];
   const missed = counted(proposalCount, 'missing transaction');
   if (sync === 'SNAP') {
     return {
       title: `${sender} sends ${learners} a snapshot`,
-      detail: reason.includes('never committed')
-        ? 'A copy of the whole tree (SNAP) replaces a log with transactions that were never committed.'
-        : 'It copies the whole tree (SNAP) instead of single transactions.',
+      detail:
+        cause === 'uncommitted'
+          ? 'A copy of the whole tree (SNAP) replaces a log with transactions that were never committed.'
+          : 'It copies the whole tree (SNAP) instead of single transactions.',
     };
   }
   if (sync !== 'DIFF') {
@@ -110,7 +111,7 @@ function describeSync(
       `${sender} checks the logs of ${learners}`,
     ),
     detail:
-      learnerZxid === leaderZxid || /up to date|is in /.test(reason)
+      learnerZxid === leaderZxid || cause === 'prefix'
         ? 'Nothing is missing, so the list of changes (DIFF) is empty.'
         : 'It answers with a list of changes (DIFF).',
   };

@@ -3,7 +3,7 @@
 import type { StateCause, VoteView } from '../../core/ports/probe.ts';
 import type { Entry } from '../causalOrder.ts';
 import { serverListTitle, votesForNobody } from '../sentence.ts';
-import { isCounted } from './ballotBox.ts';
+import { isCounted } from '../ballotBox.ts';
 import type { StepText, VoteField } from './replay.ts';
 import {
   type EntryOf,
@@ -14,9 +14,6 @@ import {
   type StepContext,
 } from './stepBuilder.ts';
 import { durationText, NOTES, plural } from './stepText.ts';
-
-/** The close reason that `QuorumCnxManager` gives. */
-const DROPPED_REASON = 'the peer has the higher sid and will dial back';
 
 type Casting = EntryOf<'roundStarted' | 'voteChanged'>;
 
@@ -55,9 +52,7 @@ export function findFirstVoteKeys(excerpt: Excerpt, own: readonly Entry[]): read
 
 function explainLooking(cause: StateCause | undefined, sids: readonly number[]): string {
   if (cause?.kind !== 'leaderLost') return 'Every voter without a leader begins that way.';
-  const { leader, reason } = cause;
-  // The text is that of `QuorumStream`.
-  const timeoutMs = /^nothing arrived for (\d+) ms/.exec(reason)?.[1];
+  const { leader, timeoutMs } = cause;
   if (timeoutMs === undefined) {
     return plural(
       sids,
@@ -65,7 +60,7 @@ function explainLooking(cause: StateCause | undefined, sids: readonly number[]):
       `They have lost their leader, server ${leader}.`,
     );
   }
-  const timeout = durationText(Number(timeoutMs));
+  const timeout = durationText(timeoutMs);
   return plural(
     sids,
     `It has heard nothing from its leader, server ${leader}, for ${timeout}.`,
@@ -135,7 +130,7 @@ function describeFirstVotes(
 export function findDroppedKeys({ sids }: Excerpt, own: readonly Entry[]): readonly KeyEvent[] {
   for (const entry of select(own, 'closed')) {
     const { event } = entry.record;
-    if (event.topic !== 'connection' || event.reason !== DROPPED_REASON) continue;
+    if (event.topic !== 'connection' || event.cause !== 'lowerSid') continue;
     const [low, high] = [sidOf(entry), Number(event.peer)];
     if (!sids.includes(high)) continue;
     const text = {

@@ -54,6 +54,8 @@ const LIVE_MS = 2_000;
 const MISSED_MS = 1_000;
 /** Interval for updates of an invisible cluster. Screen readers and programs still read it. */
 const HIDDEN_INTERVAL_MS = 1_000;
+/** Enough for every event of writes at a human pace, also on the leader of a large room. */
+const MIN_EVENTS_PER_SECOND_COUNT = 200;
 /** The largest room in which each server sends events at the frame budget's full rate. */
 const FULL_RATE_SERVER_COUNT = 3;
 /** A room keeps fewer rows than a recording: every tab has a copy, and evicting rows blocks the thread that carries its peer links. */
@@ -75,7 +77,7 @@ export class ClusterState {
   });
   /** Increases when there are new events to draw, a few times a second at most. */
   version = $state(0);
-  /** Whether the servers also send proposals, ACKs, commits and pings. Only done while the cluster is visible. */
+  /** Whether the servers also send proposals, ACKs, commits and pings. */
   everyMessage = $state(true);
   details = $state(false);
   missedCount = $state(0);
@@ -239,7 +241,7 @@ export class ClusterState {
     this.#watch();
   }
 
-  /** Events of single writes are requested only while the cluster is visible. */
+  /** A hidden cluster is drawn less often, and gets a smaller sample of the writes under load. */
   setVisible(isVisible: boolean): void {
     if (isVisible === this.#isVisible) return;
     this.#isVisible = isVisible;
@@ -275,16 +277,14 @@ export class ClusterState {
 
   #watch(): void {
     const { eventsPerSecondCount } = frameBudget.allowance;
-    const topics = [
-      ...(this.everyMessage && this.#isVisible ? EVERY_MESSAGE : []),
-      ...(this.details ? DETAILS : []),
-    ];
+    const topics = [...(this.everyMessage ? EVERY_MESSAGE : []), ...(this.details ? DETAILS : [])];
     // The page decodes the events of all servers, so a larger room gets fewer from each.
     const share = Math.min(
       1,
       FULL_RATE_SERVER_COUNT / untrack(() => this.membership.voters.length),
     );
-    this.#source?.watch(topics, Math.round(share * eventsPerSecondCount));
+    const allowedCount = this.#isVisible ? Math.round(share * eventsPerSecondCount) : 0;
+    this.#source?.watch(topics, Math.max(MIN_EVENTS_PER_SECOND_COUNT, allowedCount));
   }
 
   /** Updates only once a second while the page is hidden, or the servers do nothing but ping. */

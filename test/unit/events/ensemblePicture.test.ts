@@ -34,7 +34,13 @@ describe('the picture of an ensemble', () => {
     for (const record of records) picture.read(record);
     const server = picture.servers.get(1);
     if (server === undefined) throw new Error('server 1 reported nothing');
-    expect(server.heard.get(4)?.leader).toBe(1n);
+    expect(
+      records.some(
+        ({ event }) =>
+          event.type === 'notificationReceived' && event.peer === 4n && event.vote.leader === 1n,
+      ),
+    ).toBe(true);
+    expect([...server.box.ballots]).toEqual([[1, 1]]);
     expect(tally(server, [1, 2, 3])).toBe(1);
   });
 

@@ -9,8 +9,9 @@ import { Tally } from '../../../../src/core/election/tally.ts';
 import { describeCluster } from '../../../../src/events/describeCluster.ts';
 import { findElectionSpans, findJoinSpans } from '../../../../src/events/elections.ts';
 import { findRun, lastZxid } from '../../../../src/events/logRuns.ts';
+import { Membership } from '../../../../src/events/membership.ts';
 import { findMessageEvent } from '../../../../src/events/messageLabels.ts';
-import { BallotBox } from '../../../../src/events/replay/ballotBox.ts';
+import { ballotBoxAfter, EMPTY_BOX } from '../../../../src/events/ballotBox.ts';
 import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
 import type { Replay, ReplayStep, ReplaySubject } from '../../../../src/events/replay/replay.ts';
 import type { Moment } from '../../../../src/events/situation.ts';
@@ -19,7 +20,7 @@ import { Playback } from '../../../../src/lab/playback.ts';
 import { parseRun } from '../../../../src/lab/runText.ts';
 import { isOutdated } from '../../../../src/ui/cluster/outdatedMessages.ts';
 import { sampleSize } from '../../seed.ts';
-import { eventTimes, momentAt, playRun, randomFaults } from '../labRun.ts';
+import { eventTimes, momentAt, playRun, randomFaults, recordRun } from '../labRun.ts';
 import { deliver, readTabFilm } from './tabFilms.ts';
 
 const SEEDS = Array.from({ length: sampleSize(9, 150) }, (_, index) => index + 1);
@@ -161,7 +162,7 @@ it.each(SEEDS)(
     const sids = Array.from({ length: count }, (_, index) => index + 1);
     const started = vi.spyOn(Tally.prototype, 'startElection');
     const tallies = new Map<bigint, unknown>();
-    const boxes = sids.map(() => new BallotBox(true));
+    const boxes = sids.map(() => EMPTY_BOX);
     const [shown, actual]: [unknown[], unknown[]] = [[], []];
     const lines = [
       'tabkeeper run 1',
@@ -173,15 +174,15 @@ it.each(SEEDS)(
       client: () => undefined,
       record(record) {
         const { sid, event, timeMs } = record;
-        const box = boxes[Number(sid) - 1];
-        box?.read(record);
+        const box = ballotBoxAfter(boxes[Number(sid) - 1] ?? EMPTY_BOX, record);
+        boxes[Number(sid) - 1] = box;
         if (event.type === 'roundStarted') tallies.set(sid, started.mock.contexts.at(-1));
         const tally = tallies.get(sid);
         if (!(tally instanceof Tally) || !['quorumOfVotes', 'timedOut'].includes(event.type))
           return;
         // A server's own vote reaches its box a moment after it is cast.
         const own = { [Number(sid)]: Number(tally.proposal.id), at: `${sid} ${timeMs}` };
-        shown.push({ ...Object.fromEntries(box?.ballots ?? []), at: own.at });
+        shown.push({ ...Object.fromEntries(box.ballots), at: own.at });
         actual.push({
           ...Object.fromEntries([...tally.recvset].map(([from, { id }]) => [from, Number(id)])),
           ...own,
@@ -192,6 +193,21 @@ it.each(SEEDS)(
     expect(shown).toEqual(actual);
   },
 );
+
+it.each(SEEDS)('the replays of fault run %i do not depend on the servers’ wording', (seed) => {
+  const records = recordRun(randomFaults(seed, 3), { seed, untilMs: 8_000 });
+  const reworded = structuredClone(records);
+  for (const { event } of reworded) {
+    const holder = event.type === 'state' ? event.cause : event;
+    if ('reason' in holder) Object.assign(holder, { reason: 'other words' });
+  }
+  const [original, other] = [records, reworded].map((each) =>
+    allReplays(deliver({ self: 0, membership: Membership.ofCount(3), records: each })).flatMap(
+      ({ steps }) => steps.map(({ title, detail }) => `${title}. ${detail}`),
+    ),
+  );
+  expect(other).toEqual(original);
+});
 
 const perServer = (min: number, max: number) =>
   fc.array(fc.integer({ min, max }), { minLength: 3, maxLength: 3 });
