@@ -3,7 +3,7 @@
  * `version-2`, where Apache ZooKeeper does not look.
  */
 
-import { existsSync, futimesSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage } from '../../core/base/errors.ts';
@@ -17,10 +17,11 @@ import {
   readLock,
   removeStaleLock,
   STALE_AFTER_MS,
+  touchLock,
   tryLock,
   unlock,
 } from './lockFile.ts';
-import { clearTimeout, monotonicNow, setTimeout, wallNow } from './realTimers.ts';
+import { clearTimeout, monotonicNow, setTimeout } from './realTimers.ts';
 
 const TOUCH_INTERVAL_MS = 2_000;
 const POLL_INTERVAL_MS = 100;
@@ -53,6 +54,7 @@ interface Held {
 export class DirectoryLocks {
   readonly #held = new Map<string, Held>();
   readonly #lost: (reason: string, folder: string) => void;
+  #hasWarned = false;
 
   /** `lost` is called with a message for the user if a lock is deleted or taken over. */
   constructor(lost: (reason: string, folder: string) => void) {
@@ -94,16 +96,23 @@ export class DirectoryLocks {
   }
 
   #touch(folder: string, { file, descriptor, timer }: Held): void {
+    let isHeld = true;
     try {
-      if (!isOpenAs(file, descriptor)) {
-        throw new Error(existsSync(file) ? 'another process has taken it' : 'it was deleted');
-      }
-      const nowSeconds = wallNow() / 1000;
-      futimesSync(descriptor, nowSeconds, nowSeconds);
-      timer.refresh();
+      isHeld = isOpenAs(file, descriptor);
+      if (isHeld) touchLock(descriptor, (error) => this.#warn(folder, error));
     } catch (error) {
-      this.#lost(`Lost the lock on ${folder}: ${errorMessage(error)}.`, folder);
+      this.#warn(folder, error);
     }
+    if (isHeld) return void timer.refresh();
+    const reason = existsSync(file) ? 'another process has taken it' : 'it was deleted';
+    this.#lost(`Lost the lock on ${folder}: ${reason}.`, folder);
+  }
+
+  /** The lock is still ours. If somebody takes it for stale, a later touch notices. */
+  #warn(folder: string, error: unknown): void {
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
+    process.emitWarning(`Cannot refresh the lock on ${folder}: ${errorMessage(error)}. Retrying.`);
   }
 }
 

@@ -2,14 +2,16 @@
  * A lock file: creates it, finds out whether its owner still runs, and removes it if not.
  *
  * The owner keeps the file open and records the descriptor in it. Where that descriptor can be inspected, the answer is
- * exact, even for a reused pid, a paused process, a worker thread that has exited or a copy of the directory. Elsewhere,
- * such as in another container, the only sign of life is that the owner touches the file.
+ * exact, even for a reused pid, a paused process, a worker thread that has exited or a copy of the directory. Without
+ * /proc, the owner runs if its pid belongs to a process that is older than the lock. In another container or on another
+ * machine, the only sign of life is that the owner touches the file.
  */
 
 import {
   type BigIntStats,
   closeSync,
   existsSync,
+  fdatasync,
   fstatSync,
   openSync,
   readFileSync,
@@ -17,11 +19,13 @@ import {
   rmSync,
   statSync,
   writeFileSync,
+  writeSync,
 } from 'node:fs';
 import { hostname } from 'node:os';
 import { tryParseJson } from '../../core/wire/fieldCodec.ts';
 import { errorCodeOf } from './errorCode.ts';
 import { isAlive } from './isAlive.ts';
+import { hasRunSince } from './processAge.ts';
 import { wallNow } from './realTimers.ts';
 
 /** A lock whose owner cannot be inspected is stale if it has not been touched for this long. */
@@ -33,6 +37,9 @@ interface Owner {
   /** This and `descriptor` are missing in the locks of earlier releases. */
   readonly pidNamespace?: unknown;
   readonly descriptor?: unknown;
+  /** This and `inode` are missing in the locks of 1.0.0. */
+  readonly sinceMs?: unknown;
+  readonly inode?: unknown;
 }
 
 export interface FoundLock {
@@ -52,13 +59,29 @@ export function tryLock(file: string): number | null {
   const descriptor = nullOn(['EEXIST'], () => openSync(file, 'wx'));
   if (descriptor === null) return null;
   try {
-    const owner = { pid: process.pid, host: hostname(), pidNamespace: pidNamespace(), descriptor };
+    const owner = {
+      pid: process.pid,
+      host: hostname(),
+      pidNamespace: pidNamespace(),
+      descriptor,
+      sinceMs: wallNow(),
+      inode: String(fstatSync(descriptor, { bigint: true }).ino),
+    };
     writeFileSync(descriptor, JSON.stringify(owner satisfies Owner));
     return descriptor;
   } catch (error) {
     unlock(file, descriptor);
     throw error;
   }
+}
+
+/** Rewrites the first byte, since only a file's owner may set its times, and a mount may show another owner. */
+export function touchLock(descriptor: number, failed: (error: Error) => void): void {
+  writeSync(descriptor, '{', 0);
+  // A file server sees a write only once it is flushed. EBADF means that the lock has been released meanwhile.
+  fdatasync(descriptor, (error) => {
+    if (error !== null && error.code !== 'EBADF') failed(error);
+  });
 }
 
 export function unlock(file: string, descriptor: number): void {
@@ -75,7 +98,9 @@ export function unlock(file: string, descriptor: number): void {
 /** Opens nothing, so that a server that has run out of descriptors keeps its lock. */
 export function isOpenAs(file: string, descriptor: number): boolean {
   const stats = nullOn(['ENOENT', 'ENOTDIR'], () => statSync(file, { bigint: true }));
-  return stats !== null && isSameFile(stats, fstatSync(descriptor, { bigint: true }));
+  // NFS reports a file that another machine has deleted as stale.
+  const open = nullOn(['ESTALE', 'ENOENT'], () => fstatSync(descriptor, { bigint: true }));
+  return stats !== null && open !== null && isSameFile(stats, open);
 }
 
 /** Takes a second lock meanwhile. Otherwise the slower of two starting servers could remove the other's new lock. */
@@ -120,13 +145,19 @@ export function isOwnerRunning({ owner, stats }: FoundLock): boolean | null {
     const open = nullOn(['EBADF'], () => fstatSync(descriptor, { bigint: true }));
     return open !== null && isSameFile(open, stats);
   }
-  return nullOn(NO_PROC_ACCESS, () => {
+  const isOpen = nullOn(NO_PROC_ACCESS, () => {
     // /proc may belong to another pid namespace, or hide other users' processes.
     const isVisible = readlinkSync('/proc/self') === `${process.pid}` && existsSync(`/proc/${pid}`);
     if (!isVisible) return null;
     const open = statSync(`/proc/${pid}/fd/${descriptor}`, { bigint: true, throwIfNoEntry: false });
     return open !== undefined && isSameFile(open, stats);
   });
+  if (isOpen !== null) return isOpen;
+  // Probably a copy of the directory, but some mounts have no stable inode numbers.
+  if (owner.inode !== undefined && owner.inode !== String(stats.ino)) return null;
+  const sinceMs = typeof owner.sinceMs === 'number' ? owner.sinceMs : Number(stats.mtimeMs);
+  // A process also looks younger after the clock was changed, so that alone does not free the lock.
+  return hasRunSince(pid, sinceMs) ? true : null;
 }
 
 export function describeOwner(file: string): string {

@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import {
+import fs, {
   closeSync,
   cpSync,
   mkdtempSync,
@@ -14,10 +14,11 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { beforeEach, expect, onTestFinished, test } from 'vitest';
+import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { DirectoryLocks, waitForStaleLocks } from '../../../../src/platform/node/directoryLock.ts';
 import {
   readLock,
@@ -182,4 +183,56 @@ test('an owner touches its lock, and reports a takeover', { timeout: 30_000 }, a
   await expect.poll(() => reasons.join(), { timeout: 10_000 }).toContain('has taken it');
   first.releaseAll();
   expect(second.holds(folder)).toBe(true);
+});
+
+/** Makes a system call fail until the returned function is called. */
+function failCalls(name: 'readlinkSync' | 'futimesSync' | 'writeSync', code: string): () => void {
+  const spy = vi.spyOn(fs, name).mockImplementation(() => {
+    throw Object.assign(new Error(code), { code });
+  });
+  const restore = (): void => {
+    spy.mockRestore();
+    syncBuiltinESMExports();
+  };
+  syncBuiltinESMExports();
+  onTestFinished(restore);
+  return restore;
+}
+
+test('a lock outlasts a failed refresh, and is refreshed where file times cannot be set', async () => {
+  const lost = vi.fn();
+  lock(folder, lost);
+  const text = readFileSync(file, 'utf8');
+  setAge(HOUR_MS);
+  failCalls('futimesSync', 'EPERM');
+  const allowWrites = failCalls('writeSync', 'EIO');
+  expect(String(await once(process, 'warning'))).toContain('Cannot refresh the lock');
+  allowWrites();
+  await expect
+    .poll(() => fs.statSync(file).mtimeMs, { timeout: 10_000 })
+    .toBeGreaterThan(Date.now() - 1_000);
+  expect(readFileSync(file, 'utf8')).toBe(text);
+  expect(lost).not.toHaveBeenCalled();
+});
+
+test('without /proc, a paused owner keeps its lock, but a copy, a reused pid and a killed owner do not', async () => {
+  failCalls('readlinkSync', 'ENOENT');
+  const child = spawn(process.execPath, ['--eval', 'process.stdin.resume()']);
+  onTestFinished(() => void child.kill());
+  const leaveUntouched = (changes: object): void => {
+    leaveLock({ pid: child.pid });
+    changeOwner({ inode: String(readLock(file)?.stats.ino), ...changes });
+    setAge(HOUR_MS);
+  };
+  for (const changes of [{ inode: '0' }, { sinceMs: Date.now() - 30_000 }]) {
+    leaveUntouched(changes);
+    await waitForStaleLocks(folder);
+    expect(readdirSync(folder)).toEqual([]);
+  }
+  leaveUntouched({});
+  await waitForStaleLocks(folder);
+  expect(() => lock()).toThrow(`is in use by process ${child.pid}.`);
+  child.kill('SIGKILL');
+  await once(child, 'exit');
+  expect(lock().holds(folder)).toBe(true);
 });
