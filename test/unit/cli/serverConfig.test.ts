@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import type { ParsedConfig } from '../../../src/core/config/zooCfg.ts';
 import { readConfig, standaloneConfig } from '../../../src/cli/serverConfig.ts';
+import { configPath } from '../configPath.ts';
 
 let folder: string;
 
@@ -41,7 +42,12 @@ describe('configuration files', () => {
     writeFileSync(join(dataDir, 'myid'), encoded('2\r\n'));
     const members = [1, 2, 3].map((n) => `server.${n}=10.0.0.${n}:2888:3888;2181`);
     writeFileSync(join(folder, 'members'), encoded(members.join('\r\n')));
-    const lines = [`dataDir=${dataDir}`, 'initLimit=5', 'syncLimit=2', 'dynamicConfigFile=members'];
+    const lines = [
+      `dataDir=${configPath(dataDir)}`,
+      'initLimit=5',
+      'syncLimit=2',
+      'dynamicConfigFile=members',
+    ];
     const { config, warnings } = read(encoded(lines.join('\r\n')));
     expect(config).toMatchObject({ dataDir, dataLogDir: dataDir, sid: 2n });
     expect(config.quorumVerifier?.allMembers.size).toBe(3);
@@ -58,7 +64,7 @@ describe('configuration files', () => {
     const filled = utf8(join(folder, 'Zürich')).toString('latin1');
     mkdirSync(filled);
     writeFileSync(join(filled, 'myid'), '7');
-    const text = utf8(`dataDir=${join(folder, 'Zürich')}`);
+    const text = utf8(`dataDir=${configPath(join(folder, 'Zürich'))}`);
     const { config, warnings } = read(text);
     expect(config).toMatchObject({ dataDir: filled, dataLogDir: filled, sid: 7n });
     expect(warnings).toContainEqual(

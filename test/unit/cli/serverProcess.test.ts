@@ -14,6 +14,7 @@ import { nodeClock, nodeRandom } from '../../../src/platform/node/nodeClock.ts';
 import { TcpNetwork } from '../../../src/platform/node/tcpNetwork.ts';
 import { until } from '../../interop/frame/patience.ts';
 import { type PortBlock, reservePorts } from '../../interop/frame/ports.ts';
+import { configPath } from '../configPath.ts';
 
 const PATIENCE_MS = 120_000;
 const HOST = '127.0.0.1';
@@ -59,7 +60,7 @@ function run(
   own = mkdtempSync(join(folder, 'run-')),
 ): Run {
   const config = join(own, 'zoo.cfg');
-  writeFileSync(config, lines.map((line) => line.replace('DIR', own)).join('\n'));
+  writeFileSync(config, lines.map((line) => line.replace('DIR', configPath(own))).join('\n'));
   const child = spawn(process.execPath, [join(program, 'tabkeeper.js'), 'server', config], {
     env: { ...process.env, ...environment },
   });

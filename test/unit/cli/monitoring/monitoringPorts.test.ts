@@ -25,12 +25,13 @@ import { newClient } from '../../../interop/frame/client.ts';
 import { until } from '../../../interop/frame/patience.ts';
 import { type Identity, issue } from '../../platform/node/tls/certificates.ts';
 import { freePorts, HOST, storeLines, temporaryFile } from '../../platform/node/tls/tlsServers.ts';
+import { configPath } from '../../configPath.ts';
 
 async function start(...lines: readonly string[]) {
   const dataDir = dirname(temporaryFile('myid', '127'));
   const clientPort = (await freePorts())();
   const configText = [
-    `dataDir=${dataDir}\nclientPortAddress=${HOST}\nclientPort=${clientPort}\npreAllocSize=1`,
+    `dataDir=${configPath(dataDir)}\nclientPortAddress=${HOST}\nclientPort=${clientPort}\npreAllocSize=1`,
     `admin.serverAddress=${HOST}\nadmin.serverPort=0`,
     'metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
     `metricsProvider.httpHost=${HOST}\nmetricsProvider.httpPort=0`,

@@ -15,6 +15,7 @@ export interface GoldenDirectory {
 export const goldenDirectories = (): readonly GoldenDirectory[] =>
   readdirSync(captures, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('version-2'))
+    .map((name) => name.replaceAll('\\', '/'))
     .sort()
     .map(selected);
 

@@ -1,11 +1,9 @@
-/**
- * The bytes captured from Apache ZooKeeper: in test/golden, which every clone has. A few captures of hundreds of kilobytes
- * lie in ../shared/golden, and are tested too where that folder is there.
- */
+/** The bytes captured from Apache ZooKeeper, in test/golden. The largest captures are compressed. */
 
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { gunzipSync } from 'node:zlib';
 
 type Family = 'client' | 'quorum' | 'election' | 'disk';
 
@@ -17,41 +15,25 @@ export interface GoldenFile {
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
 const golden = join(root, 'test/golden');
-const outside = join(root, '../shared/golden');
-/** Captures too large for a clone. */
-const LARGE: Partial<Record<Family, readonly string[]>> = {
-  quorum: ['quorum/client-blocks-follower.json', 'quorum/client-blocks-observer.json'],
-};
 
 /** A selection with every record in it comes first, where the family has one; then the captured files. */
 export function goldenFiles(family: Family): GoldenFile[] {
   const selection = join(golden, `${family}.json`);
-  const inClone = [
-    ...(existsSync(selection) ? [selection] : []),
-    ...jsonFiles(join(golden, family)),
-  ];
-  return [
-    ...inClone.map((file) => load(golden, relative(golden, file))),
-    ...largeFiles(family).map((name) => load(outside, name)),
-  ];
+  const files = [...(existsSync(selection) ? [selection] : []), ...jsonFiles(join(golden, family))];
+  return files.map(load);
 }
 
-function largeFiles(family: Family): readonly string[] {
-  const names = LARGE[family] ?? [];
-  const here = names.filter((name) => existsSync(join(outside, name)));
-  if (here.length < names.length)
-    console.log(`${family}: tested without the large captures, which are not in ${outside}`);
-  return here;
+function load(file: string): GoldenFile {
+  const bytes = readFileSync(file);
+  return {
+    name: relative(golden, file).replaceAll('\\', '/'),
+    content: JSON.parse(String(file.endsWith('.gz') ? gunzipSync(bytes) : bytes)) as unknown,
+  };
 }
-
-const load = (folder: string, name: string): GoldenFile => ({
-  name,
-  content: JSON.parse(readFileSync(join(folder, name), 'utf8')) as unknown,
-});
 
 function jsonFiles(folder: string): string[] {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.json'))
+    .filter((name) => /\.json(\.gz)?$/.test(name))
     .sort()
     .map((name) => join(folder, name));
 }

@@ -1,5 +1,4 @@
 import {
-  chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -148,7 +147,6 @@ test('every flush fails after a failed write', async () => {
 test('a disk fails at once if it cannot create its folder', () => {
   const closed = join(folder, 'file');
   mkdirSync(closed);
-  chmodSync(closed, 0o500);
   const make = (): FileDisk =>
     new FileDisk({
       dataDir: join(closed, '\0bad'),

@@ -18,6 +18,7 @@ import {
 import { until } from '../../../../interop/frame/patience.ts';
 import { type Identity, issue, UNUSUAL_NAME, UNUSUAL_SUBJECT } from './certificates.ts';
 import { allServe, freePorts, HOST, startServer, storeLines, temporaryFile } from './tlsServers.ts';
+import { configPath } from '../../../configPath.ts';
 
 const ca = issue('Test CA', { isCa: true });
 const otherCa = issue('Other CA', { isCa: true });
@@ -191,7 +192,7 @@ describe('a secure client port', () => {
     const expired = issue('server', { issuer: ca, hosts: [HOST], isExpired: true });
     const file = temporaryFile('key.pem', expired.key + expired.cert);
     const { port, logs } = await secureServer([
-      `ssl.keyStore.location=${file}`,
+      `ssl.keyStore.location=${configPath(file)}`,
       'client.certReload=true',
     ]);
     await logs(`${file}: its certificate has expired`);

@@ -16,6 +16,7 @@ import { serverSecurity } from '../../../../../src/platform/node/tls/serverSecur
 import { until } from '../../../../interop/frame/patience.ts';
 import { reservePorts } from '../../../../interop/frame/ports.ts';
 import type { Identity } from './certificates.ts';
+import { configPath } from '../../../configPath.ts';
 
 export const HOST = '127.0.0.1';
 
@@ -48,8 +49,8 @@ export const storeLines = (
   own: Identity,
   trusted: string,
 ): readonly string[] => [
-  `${prefix}.keyStore.location=${temporaryFile('key.pem', own.key + own.cert)}`,
-  `${prefix}.trustStore.location=${temporaryFile('trust.pem', trusted)}`,
+  `${prefix}.keyStore.location=${configPath(temporaryFile('key.pem', own.key + own.cert))}`,
+  `${prefix}.trustStore.location=${configPath(temporaryFile('trust.pem', trusted))}`,
 ];
 
 export function startServer(lines: readonly string[], myid = 1): TlsServer {
