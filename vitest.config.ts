@@ -19,6 +19,7 @@ const reportFile = process.env['TEST_REPORT'];
  */
 const SLOW_FILES = [
   'faults/contract/room',
+  'room/course',
   'platform/sim/runs',
   'platform/node/room/*',
   'platform/sim/largeNodes',

@@ -13,7 +13,7 @@ export interface JoinedRoom {
 
 export type JoinFailure =
   | { readonly kind: 'unsupported'; readonly missingFeatures: readonly string[] }
-  | { readonly kind: 'refused'; readonly reason: string };
+  | { readonly kind: 'refused'; readonly reason: string; readonly isFull?: boolean };
 
 export interface RoomWait {
   readonly reason: WaitReason;

@@ -2,7 +2,7 @@
 
 import { mount } from 'svelte';
 import { createAutomation } from '../platform/browser/automation.ts';
-import { JoinError, joinRoom } from '../platform/browser/joinRoom.ts';
+import { JoinError, joinRoom, preferSeat } from '../platform/browser/joinRoom.ts';
 import { findRoomServer } from '../platform/browser/roomServerElsewhere.ts';
 import { CryptoRandom } from '../platform/browser/worker/workerWorld.ts';
 import { newRoomLink } from '../room/membership/invites/control.ts';
@@ -18,6 +18,7 @@ import { markStartOnce } from '../room/membership/invites/startOnce.ts';
 import App from './App.svelte';
 import { acceptGuests } from './guests/acceptGuests.ts';
 import { type Page, PageState, type RoomWait } from './pageState.svelte.ts';
+import { parseSeatLink } from './room/seatLink.ts';
 import { isServerFrame, reportToParent } from './room/serverFrames.svelte.ts';
 import { rememberRoom } from './util/recentRooms.ts';
 import { mayKeepData } from './util/siteData.ts';
@@ -36,8 +37,11 @@ const STORAGE_BLOCKED =
 
 /** Joins the link's room. If the link is invalid, returns its flaws instead. */
 export function enterLinkedRoom(href: string, makeWorker: () => Worker): readonly LinkFlaw[] {
-  const parsed = parseRoomLink(href);
+  const { url, preferredSid } = parseSeatLink(href);
+  if (url !== href) history.replaceState(null, '', url);
+  const parsed = parseRoomLink(url);
   if (parsed.kind !== 'room') return parsed.kind === 'bad' ? parsed.flaws : [];
+  if (preferredSid !== null && mayKeepData()) preferSeat(parsed.link, preferredSid, sessionStorage);
   if (isServerFrame()) void runInFrame(parsed.link, makeWorker);
   else void runInTab(parsed.link, history.state === CREATING_ROOM, makeWorker);
   return [];
@@ -111,7 +115,8 @@ async function join(
     globalThis.tabkeeper = createAutomation(server, server.clients, globalThis.tabkeeperFilmData);
     return { kind: 'room', server, signallingUrl, isFirstVisit: !isNewRoom && !server.knewRoom };
   } catch (error) {
-    if (error instanceof JoinError) return { kind: 'refused', reason: error.message };
+    if (error instanceof JoinError)
+      return { kind: 'refused', reason: error.message, isFull: error.isFull };
     reportError(error);
     return { kind: 'refused', reason: `This is a bug in Tabkeeper: ${String(error)}` };
   }

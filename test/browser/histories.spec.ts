@@ -19,9 +19,12 @@ test(
     const first = await openTab(context, appUrl);
     await first.getByTestId('open-room').click();
     await seated(first);
-    const url = first.url();
-    const second = await openTab(context, url);
+    const opened = context.waitForEvent('page');
+    await first.getByTestId('open-tab').first().click();
+    const second = await opened;
     await serving(second);
+    const url = second.url();
+    expect(url).toBe(first.url());
     await write(second, '/speaker', 'kept');
     for (const tab of [first, second]) await closeTab(tab);
 
@@ -121,6 +124,11 @@ test(
     const page = await openTab(context, url);
     await serving(page);
     await write(page, '/kept', 'yes');
+    const settings = [page.getByLabel('Viewers cannot edit'), page.getByTestId('close-room')];
+    await page.getByTestId('share').click();
+    for (const setting of settings) await setting.click();
+    for (const setting of settings) await expect(setting).toBeChecked();
+    await page.keyboard.press('Escape');
     await closeTab(gone);
     const notice = page.getByTestId('missing-servers');
     await expect(notice).toContainText('The latest writes may be missing');
@@ -134,6 +142,8 @@ test(
     await expect(page.getByTestId('my-sid')).toHaveText('Server 1');
     await serving(page);
     expect(page.url()).not.toBe(url);
+    await page.getByTestId('share').click();
+    for (const setting of settings) await expect(setting).toBeChecked();
     expect(await read(page, '/kept')).toBe('yes');
     await server.stop();
   },

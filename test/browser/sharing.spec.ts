@@ -158,3 +158,41 @@ test('a browser without WebRTC runs a server through the relay', async ({
   await serving(guest);
   expect(await read(guest, '/talk')).toBe('prepared');
 });
+
+test('a host is warned before Stop sharing costs the quorum, and is then told to share again', async ({
+  page,
+  context,
+  urls,
+}) => {
+  await page.goto(urls.local + newLink(3));
+  await press(page, 'Invite');
+  await share(page);
+  await page.getByTestId('invite-server').check();
+  const join = async (): Promise<Page> =>
+    openTab(context, await page.getByTestId('room-link').inputValue());
+  for (const guest of [await join(), await join()]) await serving(guest);
+  await page.bringToFront();
+  await press(page, 'Stop sharing');
+  await expect(page.getByRole('dialog')).toContainText('no majority without servers 2 and 3');
+  await page.screenshot({ path: test.info().outputPath('warning.png') });
+  await press(page, 'Stop anyway');
+  await expect(page.getByRole('dialog')).toContainText('Sharing has stopped.');
+  await page.reload();
+  await expect(page.getByTestId('missing-servers')).toContainText('Sharing is off');
+  await page.screenshot({ path: test.info().outputPath('sharing-off.png') });
+  await press(page, 'Share again…');
+  await press(page, 'Share on this network');
+  await expect(page.getByTestId('missing-servers').getByText('Sharing is off')).toHaveCount(0);
+});
+
+test('a visitor who cannot get a seat can join the audience', async ({ page, context, urls }) => {
+  await openInvite(page, urls.local);
+  const link = await share(page);
+  await page.getByTestId('close-room').click();
+  await expect(page.getByTestId('close-room')).toBeChecked();
+  const guest = await openTab(context, link);
+  await expect(guest.getByTestId('refused')).toBeVisible();
+  await guest.screenshot({ path: test.info().outputPath('no-seat.png') });
+  await guest.getByTestId('join-audience').click();
+  await expect(guest.getByTestId('audience-leader')).toContainText('Server 1');
+});

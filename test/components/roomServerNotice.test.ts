@@ -59,3 +59,9 @@ test('the notice does not mention it once the room server has answered', () => {
   const refusal = 'it says: this room is full';
   expect(showNotice('site.example', '10.0.0.7', refusal)).not.toContain(PERMISSION);
 });
+
+test('a guest on the host’s network is told about sharing, not about proxies', () => {
+  const text = showNotice('192.168.1.20', '192.168.1.20:8080');
+  expect(text).toContain('The host has stopped sharing');
+  expect(text).not.toContain('proxy');
+});

@@ -38,7 +38,7 @@ import {
 import { initConfigInZKDatabase } from './configNode.ts';
 import { DatadirCleanupManager } from './datadirCleanupManager.ts';
 import { DurableMemory } from './durableMemory.ts';
-import { DynamicConfig } from './dynamicConfig.ts';
+import { DynamicConfig, isReconfigured } from './dynamicConfig.ts';
 import { Follower } from './follower.ts';
 import { Leader } from './leader.ts';
 import { Observer } from './observer.ts';
@@ -441,6 +441,8 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
   }
 
   status(): PeerStatus {
+    const { next } = this.configs;
+    const isLearning = this.#serving && this.serverState() !== 'LEADING';
     return {
       sid: this.sid,
       state: this.serverState(),
@@ -450,6 +452,12 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
       loggedZxid: this.db.initialized ? this.db.lastDurableZxid : asZxid(0n),
       serving: this.#serving,
       ...(this.#readOnlyMode.isActive ? { readOnly: true } : {}),
+      ...(isLearning && this.db.initialized && this.db.tree.hasDiverged
+        ? { hasDiverged: true }
+        : {}),
+      ...(next !== null && isReconfigured(next)
+        ? { nextVoters: [...next.votingMembers.keys()] }
+        : {}),
       servers: [...this.configs.active.allMembers.values()],
     };
   }

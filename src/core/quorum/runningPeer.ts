@@ -39,6 +39,10 @@ export interface PeerStatus {
   readonly serving: boolean;
   /** True while it has no leader and answers only reads. `serving` is then false. */
   readonly readOnly?: boolean | undefined;
+  /** True while it serves a tree that does not match its leader's digest. */
+  readonly hasDiverged?: boolean | undefined;
+  /** The voters of a reconfiguration that it has logged, but not seen committed. */
+  readonly nextVoters?: readonly Sid[] | undefined;
   readonly servers: readonly QuorumServer[];
 }
 

@@ -355,6 +355,11 @@ export class DataTree {
     return this.#digestLog.entries;
   }
 
+  /** Whether the tree did not match the digest of the last transaction that had one. */
+  get hasDiverged(): boolean {
+    return this.#digestLog.hasDiverged;
+  }
+
   get digestMismatchCount(): number {
     return this.#digestLog.mismatchCount;
   }

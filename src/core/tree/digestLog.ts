@@ -43,6 +43,7 @@ export class DigestLog {
    */
   #unconfirmed: DigestMismatch | null = null;
   #mismatchCount = 0;
+  #hasDiverged = false;
 
   constructor(onMismatch: (mismatch: DigestMismatch) => void) {
     this.#onMismatch = onMismatch;
@@ -51,6 +52,10 @@ export class DigestLog {
   /** The sampled digests, oldest first. */
   get entries(): readonly ZxidDigest[] {
     return this.#entries;
+  }
+
+  get hasDiverged(): boolean {
+    return this.#hasDiverged;
   }
 
   get mismatchCount(): number {
@@ -82,7 +87,8 @@ export class DigestLog {
     if (this.#fuzzyUntil !== null || digest.version !== DIGEST_VERSION) return;
     if (at === this.#unconfirmed?.zxid) return;
     const actual = treeDigest();
-    if (actual === digest.treeDigest) {
+    this.#hasDiverged = actual !== digest.treeDigest;
+    if (!this.#hasDiverged) {
       this.#unconfirmed = null;
       return;
     }

@@ -31,6 +31,13 @@ import { CryptoRandom } from './worker/workerWorld.ts';
 /** Why a tab could not become a server, and what to do about it. The message is shown to users. */
 export class JoinError extends Error {
   override readonly name = 'JoinError';
+  /** The link is good, but the room has no seat for it. */
+  readonly isFull: boolean;
+
+  constructor(message: string, isFull = false) {
+    super(message);
+    this.isFull = isFull;
+  }
 }
 
 export interface JoinOptions {
@@ -173,9 +180,14 @@ async function takeSeat(
     return refuse(linkMismatchText(knownServers, link.servers));
   }
   const result = await session.join(seatRequestOf(link, sidStorage), isNewRoom);
-  if (result.kind === 'refused') return refuse(result.reason);
-  sidStorage?.setItem(lastSidKey(link), String(result.seat.sid));
+  if (result.kind === 'refused') throw new JoinError(result.reason, result.isFull);
+  preferSeat(link, result.seat.sid, sidStorage);
   return result.seat;
+}
+
+/** Makes this tab try that seat first whenever it joins the room. */
+export function preferSeat(link: RoomLink, sid: number, sidStorage: Storage | null): void {
+  sidStorage?.setItem(lastSidKey(link), String(sid));
 }
 
 function refuse(reason: string): never {

@@ -1,12 +1,13 @@
 /**
- * Builds the member list that pages show: every voter, present or not, and the observers that are present. For an
- * absent member it says how it left.
+ * Builds the member list that pages show: every voter, present or not, and the observers that are present or
+ * being promoted. For an absent member it says how it left.
  */
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { Member } from '../../room/membership/admin.ts';
 import { seatSid } from '../../room/membership/signalling/messages.ts';
 import type { RosterEntry as RosterMember } from '../../room/membership/seats/roster.ts';
+import { findNextVoters } from '../../room/membership/seats/rosterView.ts';
 import { epoch as asEpoch, sid as sidOf, type Zxid, zxid } from '../../core/wire/ids.ts';
 import type { EventLog } from './eventLog.ts';
 import type { RoomSession } from '../../room/session/roomSession.ts';
@@ -14,7 +15,7 @@ import type { RoomSession } from '../../room/session/roomSession.ts';
 /** A server's report about itself. It has no state while the server is stopped. */
 export type ServerSelfReport = Pick<
   Member,
-  'state' | 'serving' | 'readOnly' | 'zxid' | 'loggedZxid' | 'epoch' | 'disk'
+  'state' | 'serving' | 'readOnly' | 'zxid' | 'loggedZxid' | 'epoch' | 'hasDiverged' | 'disk'
 >;
 
 export class MemberList {
@@ -22,7 +23,7 @@ export class MemberList {
   readonly #session: RoomSession;
   readonly #departed = new Map<number, Member['presence']>();
 
-  constructor(sid: number, session: RoomSession, events: EventLog) {
+  constructor(sid: number, session: RoomSession, events: Pick<EventLog, 'listen'>) {
     this.#sid = sid;
     this.#session = session;
     events.listen((records) => this.#noteDepartures(records));
@@ -35,12 +36,16 @@ export class MemberList {
       const sid = seatSid(member.state.seat);
       if (sid !== null && member.admitted) here.set(sid, member);
     }
-    const { voters } = this.#session.roster;
-    const observers = [...here.keys(), this.#sid].filter((sid) => !voters.has(sid));
-    const sids = [...voters.sids, ...observers.sort((a, b) => a - b)];
-    return sids.map((sid) =>
-      sid === this.#sid ? this.#self(own) : this.#other(sid, here.get(sid) ?? null),
+    const { voters, view } = this.#session.roster;
+    const next = findNextVoters(view);
+    const observers = [...new Set([...here.keys(), this.#sid, ...(next ?? [])])].filter(
+      (sid) => !voters.has(sid),
     );
+    const sids = [...voters.sids, ...observers.sort((a, b) => a - b)];
+    return sids.map((sid) => ({
+      ...(sid === this.#sid ? this.#self(own) : this.#other(sid, here.get(sid) ?? null)),
+      isNextVoter: next?.includes(sid),
+    }));
   }
 
   #self(own: ServerSelfReport): Member {
@@ -67,6 +72,7 @@ export class MemberList {
       state: report?.state ?? null,
       serving: report?.serving ?? false,
       readOnly: report?.readOnly,
+      hasDiverged: report?.hasDiverged,
       zxid: zxidOf(report?.zxid),
       loggedZxid: zxidOf(report?.loggedZxid),
       epoch: report?.epoch === undefined ? null : asEpoch(BigInt(`0x${report.epoch}`)),

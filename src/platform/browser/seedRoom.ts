@@ -1,7 +1,12 @@
-/** Stores a new room in this browser that starts with the given data. */
+/** Stores a new room in this browser that starts with the given data and settings. */
 
 import { majorityOf } from '../../events/membership.ts';
-import { acceptDisk, bindDisk, FOUNDING_EPOCH } from '../../room/membership/seats/bindings.ts';
+import {
+  acceptDisk,
+  type AdmissionSetting,
+  bindDisk,
+  FOUNDING_EPOCH,
+} from '../../room/membership/seats/bindings.ts';
 import type { RoomLink } from '../../room/membership/invites/roomLink.ts';
 import { Sealer } from '../../room/membership/signalling/sealing.ts';
 import { voterSids } from '../../room/membership/seats/seats.ts';
@@ -16,6 +21,7 @@ import { StoredDirectory } from './disk/storedDirectory.ts';
 export async function seedRoom(
   { room, servers, key }: RoomLink,
   files: Parameters<StoredDirectory['replace']>[0],
+  door: AdmissionSetting,
 ): Promise<void> {
   const random = new CryptoRandom();
   const history = { id: newId(random), isFounder: true, isOriginal: true };
@@ -36,5 +42,5 @@ export async function seedRoom(
       diskId,
     );
   }
-  await memory.update(() => ({ ...record, history }));
+  await memory.update(() => ({ ...record, history, door }));
 }

@@ -165,6 +165,7 @@ export class TabServer implements Admin {
       zxid: last,
       loggedZxid,
       epoch: current,
+      hasDiverged: this.#status.hasDiverged,
       disk: this.#isDiskDeleted ? 'elsewhere' : 'here',
     });
   }
@@ -316,6 +317,7 @@ export class TabServer implements Admin {
       before.state !== status.state ||
       before.serving !== status.serving ||
       before.readOnly !== status.readOnly ||
+      before.hasDiverged !== status.hasDiverged ||
       before.epoch !== status.epoch;
     if (isNews) this.#session.setReport(this.report());
     this.#changed();
@@ -329,6 +331,7 @@ export class TabServer implements Admin {
       leader: null,
       serving: false,
       readOnly: false,
+      hasDiverged: undefined,
     };
     this.#session.setReport(null);
     const reason = this.#isDiskDeleted

@@ -54,6 +54,10 @@ export interface Member {
   readonly loggedZxid: Zxid | null;
   /** The server's `currentEpoch`. Null in the same cases as `loggedZxid`. */
   readonly epoch: Epoch | null;
+  /** True while it serves a tree that does not match its leader's digest. */
+  readonly hasDiverged?: boolean | undefined;
+  /** Whether it votes after the unfinished reconfiguration. Undefined if there is none. */
+  readonly isNextVoter?: boolean | undefined;
   /** The number of seatless clients connected to it, such as an audience's phones. */
   readonly clientCount: number;
   /** The peer link to this server. Null for this tab's own server and for absent servers. */

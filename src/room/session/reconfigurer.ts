@@ -62,6 +62,8 @@ export async function reconfigureRoom(
   const { obstacle } = previewVoterChange(current.voters, target.voters, roster.occupiedSeats());
   if (obstacle !== null) return obstacle;
   const newVoters = target.voters.filter((sid) => !current.voters.includes(sid));
+  // That seat is about to go to another disk.
+  if (newVoters.some((sid) => roster.grants.isPending(sid))) return NOT_STORED;
   return roster.grants.whileReconfiguring(newVoters, () => changeVoters(world, current, target));
 }
 

@@ -257,6 +257,7 @@ export class RoomSession {
     this.#isReportPending = this.roster.report !== null && report?.serving === false;
     if (this.#isReportPending) this.roster.noteReport(report);
     else this.roster.setReport(report);
+    this.seating.review();
     this.clients.tick(report);
   }
 

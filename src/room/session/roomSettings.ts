@@ -37,6 +37,15 @@ interface SettingsWorld {
   forward(): void;
 }
 
+/** The stored form of the settings that a new room starts with. */
+export function signFirstSettings(
+  key: ControlKey,
+  choices: Omit<Settings, 'number'>,
+): AdmissionSetting {
+  const signed = key.sign(JSON.stringify({ ...choices, number: 1 } satisfies Settings));
+  return { isClosed: choices.isClosed, number: 1, signed: JSON.stringify(signed) };
+}
+
 export class RoomSettings {
   readonly #room: string;
   readonly #key: ControlKey | null;

@@ -73,12 +73,11 @@
       <p class="muted">
         {#if getSettingsProblem() !== null}
           {getSettingsProblem()}
+        {:else if roomServerProblem === NO_ANSWER_REASON || roomServerProblem === UNREACHABLE_REASON}
+          The speaker has stopped sharing, or is out of reach. Check this phone’s network. This page
+          keeps trying.
         {:else if roomServerProblem !== null}
-          This page needs the room server, but {roomServerProblem}.
-          {#if roomServerProblem === NO_ANSWER_REASON || roomServerProblem === UNREACHABLE_REASON}
-            Check this phone’s network.
-          {/if}
-          This page keeps trying.
+          This page needs the room server, but {roomServerProblem}. This page keeps trying.
         {:else if leader !== null}
           Servers answer only while a majority of them can reach each other.
         {:else}

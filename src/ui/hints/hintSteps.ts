@@ -2,6 +2,7 @@
 
 import { majorityOf } from '../../events/membership.ts';
 import type { Member, RoomFault } from '../../room/membership/admin.ts';
+import { findVoterOutOfReach } from '../room/roomHealth.ts';
 
 /** These names are stored in `tabkeeper.tour`. */
 export type StepName = 'company' | 'replicated' | 'succession' | 'return' | 'cutOff';
@@ -116,7 +117,7 @@ export function describeStep(step: StepName, room: RoomView): HintText {
             text: 'It joins as an observer and copies the data.',
             action: 'openTab',
           }
-        : SPARE_SERVER_HINT;
+        : describeSpare(room);
     case 'replicated':
       return {
         title: 'Create a znode',
@@ -124,9 +125,9 @@ export function describeStep(step: StepName, room: RoomView): HintText {
         action: 'create',
       };
     case 'succession':
-      return countNeeded(members) > 0 ? SPARE_SERVER_HINT : describeClosingLeader(room);
+      return countNeeded(members) > 0 ? describeSpare(room) : describeClosingLeader(room);
     case 'return':
-      return describeReturn(listMissing(members)[0]);
+      return describeOutOfReach(room) ?? describeReturn(listMissing(members)[0]);
     case 'cutOff':
       if (isLeaderPartitioned(room)) return PARTITION_HINT;
       return {
@@ -138,10 +139,22 @@ export function describeStep(step: StepName, room: RoomView): HintText {
   }
 }
 
-const SPARE_SERVER_HINT: HintText = {
-  title: 'Start one more server',
-  text: 'Then the room can lose one and keep its quorum.',
-};
+const describeSpare = (room: RoomView): HintText =>
+  describeOutOfReach(room) ?? {
+    title: 'Start one more server',
+    text: 'Then the room can lose one and keep its quorum.',
+  };
+
+function describeOutOfReach({ members, mayInjectFaults }: RoomView): HintText | null {
+  const sid = findVoterOutOfReach(members)?.sid;
+  if (sid === undefined) return null;
+  return {
+    title: `Bring server ${sid} back`,
+    text: mayInjectFaults
+      ? `Reopen it in the browser that has its data. If that is gone, add a server and choose Replace in server ${sid}’s ⋯ menu.`
+      : 'Reopen it in the browser that has its data. If that is gone, the host can replace it.',
+  };
+}
 
 const PARTITION_HINT: HintText = {
   title: 'Watch both sides',

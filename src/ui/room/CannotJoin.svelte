@@ -1,5 +1,6 @@
 <!-- Says why this tab cannot join the room, and offers the ways forward. -->
 <script lang="ts">
+  import { invitationUrl, toAudienceLink } from '../../room/membership/invites/invitations.ts';
   import type { JoinFailure } from '../pageState.svelte.ts';
   import AppShell from '../shell/AppShell.svelte';
   import { FRONT_URL, NEW_ROOM_HASH, pageUrl } from '../util/pageUrl.ts';
@@ -32,12 +33,23 @@
     {:else}
       <h1>This tab cannot join the room</h1>
       <p role="alert" data-testid="refused">{failure.reason}</p>
+      {#if failure.isFull}<p class="muted">
+          The audience page shows the servers and the polls, and needs no seat.
+        </p>{/if}
       <div class="row">
-        {#if linkWithoutSid !== null}
+        {#if failure.isFull}
+          <a
+            class="button primary"
+            href={invitationUrl(location.href, toAudienceLink)}
+            data-testid="join-audience"
+          >
+            Join the audience
+          </a>
+        {:else if linkWithoutSid !== null}
           <a class="button primary" href={linkWithoutSid}>Take any free seat</a>
         {/if}
         <button
-          class={{ primary: linkWithoutSid === null }}
+          class={{ primary: linkWithoutSid === null && !failure.isFull }}
           onclick={() => location.reload()}
           data-testid="try-again"
         >

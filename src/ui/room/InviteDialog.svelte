@@ -2,6 +2,7 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { errorMessage } from '../../core/base/errors.ts';
+  import type { Sid } from '../../core/wire/ids.ts';
   import type { TabServer } from '../../platform/browser/tabServer.ts';
   import { AUDIENCE_PATH, COUNTER_PATH } from '../../room/audience/question.ts';
   import Dialog from '../design/Dialog.svelte';
@@ -24,13 +25,22 @@
         Pick<TabServer['roomControl'], 'setDoor' | 'setViewersCannotEdit'>;
     };
     isRoomServerAway: boolean;
+    /** The voters of other browsers without which there would be no quorum. */
+    neededGuests?: readonly Sid[];
     hasPolls: boolean;
     /** Creates the znodes that an audience's phones read. Null if this tab's link does not allow polls. */
     onstartpolls: (() => void) | null;
     onclose: () => void;
   }
 
-  const { server, isRoomServerAway, hasPolls, onstartpolls, onclose }: Props = $props();
+  const {
+    server,
+    isRoomServerAway,
+    neededGuests = [],
+    hasPolls,
+    onstartpolls,
+    onclose,
+  }: Props = $props();
   const uid = $props.id();
 
   const sharing = new SharingState();
@@ -101,6 +111,7 @@
       {link}
       isFullControl={roleId === 'control'}
       {isRoomServerAway}
+      {neededGuests}
       {onshared}
     />
   </div>

@@ -4,23 +4,35 @@
   import Notice from '../design/Notice.svelte';
   import { FRONT_URL, NEW_ROOM_HASH } from '../util/pageUrl.ts';
   import type { RoomState } from './roomState.svelte.ts';
+  import { viewsLoader } from './viewsLoader.svelte.ts';
 
   interface Props {
     room: RoomState;
-    signallingUrl: string | null;
-    /** Says whose data is missing. */
+    /** Names the cause, and whom the room waits for. */
     text: string;
   }
 
-  const { room, signallingUrl, text }: Props = $props();
+  const { room, text }: Props = $props();
 
   let isCopying = $state(false);
   let error: string | null = $state(null);
   let hasAskedToLeave = $state(false);
 
+  const cause = $derived(room.health.kind === 'lostData' ? room.health.cause.kind : null);
   /** A speaker often loses the quorum on purpose, so viewers are not urged to leave. */
-  const isWaiting = $derived(room.server.right === 'watch' && !hasAskedToLeave);
+  const isWaiting = $derived(
+    room.server.right === 'watch' && cause !== 'wiped' && !hasAskedToLeave,
+  );
   const hasData = $derived(room.status.zxid > 0n || room.server.storedSids.length > 1);
+
+  const sharing = $derived(
+    viewsLoader.views === null ? null : new viewsLoader.views.SharingState(),
+  );
+  const hasRoomServer = $derived(room.roomServerProblem === null);
+  $effect(() => (hasRoomServer ? sharing?.connect(room.server.shareUrl) : undefined));
+  $effect(() => {
+    room.isSharingOff = sharing !== null && sharing.status !== null && sharing.guestUrl === null;
+  });
 
   async function copy(): Promise<void> {
     isCopying = true;
@@ -36,17 +48,13 @@
 
 {#if isWaiting}
   <Notice data-testid="missing-servers">
+    {#if cause === 'noRoomServer'}The host has stopped sharing, or is out of reach.{/if}
     The room resumes by itself when this tab can reach enough of its servers again.
     <button class="link" onclick={() => (hasAskedToLeave = true)}>Gone for good?</button>
   </Notice>
 {:else}
   <Notice tone="danger" data-testid="missing-servers">
-    {#if room.roomServerProblem !== null && signallingUrl !== null}
-      This tab needs the room server to reach the other browsers, but {room.roomServerProblem}.
-      Start it again or check the network, and the room resumes by itself.
-    {:else}
-      {text}
-    {/if}
+    {text}
     {#if error !== null}
       <strong>{error}</strong>
     {:else if hasData}
@@ -54,6 +62,9 @@
       missing from it.
     {/if}
     {#snippet actions()}
+      {#if cause === 'sharingStopped'}
+        <button class="small primary" onclick={() => (room.isInviting = true)}>Share again…</button>
+      {/if}
       {#if hasData}
         <button
           class="small"

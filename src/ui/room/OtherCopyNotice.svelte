@@ -1,58 +1,73 @@
-<!-- Shown when two histories of a room meet. Offers to download this browser's copy, or to give it up for the other. -->
+<!-- Shown when two copies of a room's data meet. Offers to download this browser's copy, or to give it up for the other. -->
 <script lang="ts">
   import { onDestroy } from 'svelte';
   import { errorMessage } from '../../core/base/errors.ts';
+  import type { Sid } from '../../core/wire/ids.ts';
   import type { TabServer } from '../../platform/browser/tabServer.ts';
-  import Dialog from '../design/Dialog.svelte';
   import Notice from '../design/Notice.svelte';
-  import { makeStorageWorker } from '../storage/makeStorageWorker.ts';
-  import { StorageState } from '../storage/storageState.svelte.ts';
+  import type { StorageState } from '../storage/storageState.svelte.ts';
+  import { listServers } from './healthMessage.ts';
 
   interface Props {
     server: TabServer;
+    /** The servers whose tree differs from their leader's. Empty if the copies are separate histories. */
+    divergedSids: readonly Sid[];
+    /** Whether another browser has the other copy. */
+    canJoin: boolean;
   }
 
-  const { server }: Props = $props();
+  const { server, divergedSids, canJoin }: Props = $props();
 
   let storage = $state.raw<StorageState | null>(null);
   let isConfirming = $state(false);
-  let joinError: string | null = $state(null);
+  let failure: string | null = $state(null);
 
-  const error = $derived(joinError ?? storage?.error ?? null);
+  const error = $derived(failure ?? storage?.error ?? null);
 
-  function download(): void {
-    storage ??= new StorageState(server, makeStorageWorker);
-    void storage.download();
+  async function download(): Promise<void> {
+    try {
+      const [{ makeStorageWorker }, state] = await Promise.all([
+        import('../storage/makeStorageWorker.ts'),
+        import('../storage/storageState.svelte.ts'),
+      ]);
+      storage ??= new state.StorageState(server, makeStorageWorker);
+      await storage.download();
+    } catch (caught) {
+      failure = errorMessage(caught);
+    }
   }
 
   function join(): void {
-    server.joinOtherHistory().catch((caught: unknown) => (joinError = errorMessage(caught)));
+    server.joinOtherHistory().catch((caught: unknown) => (failure = errorMessage(caught)));
   }
 
   onDestroy(() => storage?.close());
 </script>
 
 <Notice data-testid="other-copy">
-  <strong>This room was started twice.</strong>
-  Other browsers have a separate copy with different data. Both are intact, and they do not merge.
+  {#if isConfirming && canJoin}
+    <strong>Join the other copy?</strong>
+    All servers of this browser leave this copy and lose their data. Download it first if you still need
+    it.
+  {:else if divergedSids.length === 0}
+    <strong>This room was started twice.</strong>
+    Other browsers have a separate copy with different data. Both are intact, and they do not merge.
+  {:else}
+    <strong>The data of {listServers(divergedSids)} differs from the leader’s.</strong>
+    This happens when a browser profile or data folder is copied and both are written to. The copies do
+    not merge.
+    {#if !canJoin}To keep the leader’s, wipe the disk of each such server from its ⋯ menu.{/if}
+  {/if}
   {#if error !== null}<strong>{error}</strong>{/if}
   {#snippet actions()}
     <button class="small" onclick={download}>Download this copy</button>
-    <button class="small" onclick={() => (isConfirming = true)}>Join the other copy…</button>
+    {#if canJoin}
+      {#if isConfirming}<button class="small primary" onclick={join} data-testid="join-other-copy">
+          Discard it and join
+        </button>{/if}
+      <button class="small" onclick={() => (isConfirming = !isConfirming)}>
+        {isConfirming ? 'Cancel' : 'Join the other copy…'}
+      </button>
+    {/if}
   {/snippet}
 </Notice>
-{#if isConfirming}
-  <Dialog title="Join the other copy?" onclose={() => (isConfirming = false)}>
-    <p>
-      All servers of this browser leave this copy and lose their data. Download it first if you
-      still need it.
-    </p>
-    {#if error !== null}<Notice tone="danger">{error}</Notice>{/if}
-    {#snippet footer()}
-      <button onclick={download}>Download this copy</button>
-      <button class="primary" onclick={join} data-testid="join-other-copy">
-        Discard it and join
-      </button>
-    {/snippet}
-  </Dialog>
-{/if}

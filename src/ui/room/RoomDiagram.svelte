@@ -17,6 +17,7 @@
   import { spellNumber } from './healthMessage.ts';
   import PastCard from './PastCard.svelte';
   import type { RoomState } from './roomState.svelte.ts';
+  import { formatSeatLink } from './seatLink.ts';
   import { isSeatFree } from './serverFrames.svelte.ts';
   import VoterChangeDialog from './VoterChangeDialog.svelte';
   import { voterMenu } from './voterChanges.ts';
@@ -62,7 +63,7 @@
     }
     if (frame !== null) return null;
     const label = view.presence === 'absent' ? 'Open in a new tab' : 'Reopen';
-    return { label, isPrimary, testid: 'open-tab', href: `${server.shareUrl}&sid=${sid}` };
+    return { label, isPrimary, testid: 'open-tab', href: formatSeatLink(server.shareUrl, sid) };
   }
 
   function menuItemsOf(view: ServerView): readonly MenuItem[] {
@@ -83,7 +84,13 @@
     }
     if (!isSeatFree(view)) return [];
     return frame === 'closed'
-      ? [{ label: 'Open in a new tab', href: `${server.shareUrl}&sid=${sid}`, target: '_blank' }]
+      ? [
+          {
+            label: 'Open in a new tab',
+            href: formatSeatLink(server.shareUrl, sid),
+            target: '_blank',
+          },
+        ]
       : [{ label: 'Run in this window', icon: AppWindow, onselect: () => frames.open(sid) }];
   }
 

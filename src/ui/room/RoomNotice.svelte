@@ -2,11 +2,11 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { watchWebRtcRefusal } from '../../platform/browser/net/webRtcRefusal.ts';
-  import LoadError from '../design/LoadError.svelte';
   import Notice from '../design/Notice.svelte';
   import { FRONT_URL, NEW_ROOM_HASH } from '../util/pageUrl.ts';
   import MissingServersNotice from './MissingServersNotice.svelte';
   import { describeObserver } from './observerText.ts';
+  import OtherCopyNotice from './OtherCopyNotice.svelte';
   import RoomServerNotice from './RoomServerNotice.svelte';
   import type { RoomState } from './roomState.svelte.ts';
 
@@ -27,26 +27,26 @@
       room.health.kind === 'lostQuorum' &&
       room.members.every(({ isSelf, presence }) => isSelf || presence === 'absent'),
   );
+  const divergedSids = $derived(
+    room.members.flatMap(({ sid, hasDiverged }) => (hasDiverged ? sid : [])),
+  );
   const observerText = $derived(describeObserver(room.members, room.server.right));
 
   onMount(() => watchWebRtcRefusal((refusal) => (webRtcRefusal = refusal)));
 </script>
 
 <div>
-  {#if room.seesOtherHistory && room.health.kind !== 'stopped'}
-    {#await import('./OtherCopyNotice.svelte') then { default: OtherCopyNotice }}
-      <OtherCopyNotice server={room.server} />
-    {:catch}
-      <LoadError />
-    {/await}
+  {#if (room.seesOtherHistory || divergedSids.length > 0) && room.health.kind !== 'stopped'}
+    <OtherCopyNotice server={room.server} {divergedSids} canJoin={room.seesOtherHistory} />
   {:else if trouble?.action === 'continue'}
-    <MissingServersNotice {room} {signallingUrl} text={trouble.text} />
+    <MissingServersNotice {room} text={trouble.text} />
   {:else if trouble !== undefined}
     <Notice tone="danger">
       {trouble.text}
       {#snippet actions()}
         {#if trouble.action === 'start'}
           <button class="small" onclick={() => room.server.start()}>Start it again</button>
+          <button class="small" onclick={() => location.reload()}>Reload</button>
         {:else}
           <a class="button small" href={FRONT_URL + NEW_ROOM_HASH}>Open a new room</a>
         {/if}

@@ -9,6 +9,7 @@
   import { forgetRoom } from '../util/recentRooms.ts';
   import OwnServer from './OwnServer.svelte';
   import { showRoleIcon } from './roleIcon.ts';
+  import { listNeededGuests } from './roomHealth.ts';
   import RoomNotice from './RoomNotice.svelte';
   import RoomPlaceholder from './RoomPlaceholder.svelte';
   import { RoomState } from './roomState.svelte.ts';
@@ -18,10 +19,9 @@
 
   // The page's server never changes.
   // svelte-ignore state_referenced_locally
-  const room = new RoomState(server);
+  const room = new RoomState(server, signallingUrl !== null);
 
   const { views, hasFailed: hasLoadFailed } = $derived(viewsLoader);
-  let isInviting = $state(false);
 
   const role = $derived(room.status.stopped === null ? room.status.state : null);
   const hints = $derived(views === null ? null : new views.Hints(server));
@@ -59,7 +59,7 @@
     <!-- Without a quorum, the free seats are the primary action. -->
     <button
       class={{ primary: room.message === null && !room.isPastShown }}
-      onclick={() => (isInviting = true)}
+      onclick={() => (room.isInviting = true)}
       data-testid="share"
     >
       Invite
@@ -79,12 +79,13 @@
     </RoomPlaceholder>
   {/if}
 </AppShell>
-{#if isInviting && views !== null}
+{#if room.isInviting && views !== null}
   <views.InviteDialog
     {server}
     isRoomServerAway={room.roomServerProblem !== null}
+    neededGuests={listNeededGuests(room.members)}
     hasPolls={room.hasPolls || room.isInvitingAudience}
     onstartpolls={server.right === 'watch' ? null : () => (room.isInvitingAudience = true)}
-    onclose={() => (isInviting = false)}
+    onclose={() => (room.isInviting = false)}
   />
 {/if}

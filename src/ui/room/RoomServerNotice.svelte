@@ -5,7 +5,7 @@
   import { NO_ANSWER_REASON, UNREACHABLE_REASON } from '../../room/transport/relayConnection.ts';
   import Notice from '../design/Notice.svelte';
   import { docsUrl } from '../util/pageUrl.ts';
-  import { isLocalHost } from './localNetwork.ts';
+  import { isLocalHost, isLoopback } from './localNetwork.ts';
 
   interface Props {
     /** The room server's address, or null if this site has none. */
@@ -17,25 +17,39 @@
   }
 
   const { url, problem, pageHost = location.hostname, ondismiss }: Props = $props();
+
+  const isUnreachable = $derived(problem === NO_ANSWER_REASON || problem === UNREACHABLE_REASON);
+  /** This page came from another computer's room server on the local network, so no proxy is to blame. */
+  const isLanGuest = $derived(
+    url !== null &&
+      new URL(url).hostname === pageHost &&
+      isLocalHost(pageHost) &&
+      !isLoopback(pageHost),
+  );
 </script>
 
 <Notice {ondismiss} data-testid="room-server-away">
-  <strong>Only tabs of this browser can join.</strong>
-  {#if url === null}
-    {getSettingsProblem() ?? 'This site has no room server.'}
-    <a href={docsUrl('sharing#without-a-server')} target="_blank">Host your own</a>
+  {#if isLanGuest && isUnreachable}
+    <strong>The host has stopped sharing, or is out of reach.</strong>
+    Check your Wi-Fi, or ask them to share the room again. This tab keeps trying.
   {:else}
-    Others need the room server at <code translate="no">{url}</code>, but {problem}. This tab keeps
-    trying.
-    {#if problem === NO_ANSWER_REASON || problem === UNREACHABLE_REASON}
-      If the room server has restarted, the host may have to share the room again from Invite. A
-      proxy in between must allow WebSockets.
-      {#if isLocalHost(new URL(url).hostname) && !isLocalHost(pageHost)}
-        Chrome and Edge ask before a public page may connect to your local network: allow it when
-        asked, or in this site’s settings. The page must use HTTPS.
+    <strong>Only tabs of this browser can join.</strong>
+    {#if url === null}
+      {getSettingsProblem() ?? 'This site has no room server.'}
+      <a href={docsUrl('sharing#without-a-server')} target="_blank">Host your own</a>
+    {:else}
+      Others need the room server at <code translate="no">{url}</code>, but {problem}. This tab
+      keeps trying.
+      {#if isUnreachable}
+        If the room server has restarted, the host may have to share the room again from Invite. A
+        proxy in between must allow WebSockets.
+        {#if isLocalHost(new URL(url).hostname) && !isLocalHost(pageHost)}
+          Chrome and Edge ask before a public page may connect to your local network: allow it when
+          asked, or in this site’s settings. The page must use HTTPS.
+        {/if}
+      {:else if problem.startsWith(NOT_ALLOWED)}
+        An HTTPS page needs an HTTPS room server.
       {/if}
-    {:else if problem.startsWith(NOT_ALLOWED)}
-      An HTTPS page needs an HTTPS room server.
     {/if}
   {/if}
 </Notice>

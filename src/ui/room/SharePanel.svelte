@@ -1,7 +1,10 @@
 <!-- The side of the Invite dialog that says who can open the link: the buttons that share the room, or its QR code. -->
 <script lang="ts">
+  import type { Sid } from '../../core/wire/ids.ts';
   import type { SharingCommand } from '../../room/membership/signalling/sharingMessages.ts';
   import { docsUrl } from '../util/pageUrl.ts';
+  import { listServers } from './healthMessage.ts';
+  import { isLoopback } from './localNetwork.ts';
   import QrCode from './QrCode.svelte';
   import SharedAddress from './SharedAddress.svelte';
   import type { SharingState } from './sharingState.svelte.ts';
@@ -11,13 +14,15 @@
     link: string;
     isFullControl: boolean;
     isRoomServerAway: boolean;
+    /** The voters of other browsers without which there would be no quorum. */
+    neededGuests: readonly Sid[];
     /** Called when the user has shared the room. */
     onshared: () => void;
   }
 
-  const { sharing, link, isFullControl, isRoomServerAway, onshared }: Props = $props();
+  const { sharing, link, isFullControl, isRoomServerAway, neededGuests, onshared }: Props =
+    $props();
 
-  const LOOPBACK = /^(localhost|.+\.localhost|127(\.\d+){3}|\[::1\])$/;
   const STOPPED = {
     lan: 'Sharing has stopped. Devices with a direct connection stay until they reload; relayed ones are disconnected. Their servers keep their data.',
     public:
@@ -25,13 +30,14 @@
   };
 
   let isEnteringAddress = $state(false);
+  let isConfirmingStop = $state(false);
   let address = $state('');
   let stopText = $state('');
   /** The link whose QR code the user has asked for. */
   let revealedLink = $state('');
 
   const { status, guestUrl, check } = $derived(sharing);
-  const isLocalOnly = $derived(guestUrl === null && LOOPBACK.test(new URL(link).hostname));
+  const isLocalOnly = $derived(guestUrl === null && isLoopback(new URL(link).hostname));
   const isPublic = $derived(status !== null && status.publicUrl !== null);
   /** The page at a mistyped address could read the link's secrets. */
   const isUnverified = $derived(isPublic && check?.problem !== null);
@@ -53,7 +59,13 @@
     sharing.problem = null;
   }
 
+  function askToStop(): void {
+    if (neededGuests.length > 0) isConfirmingStop = true;
+    else void stop();
+  }
+
   async function stop(): Promise<void> {
+    isConfirmingStop = false;
     const closesLan = status?.isAlwaysOnLan === false && status.lanUrl !== null;
     const text = `${closesLan ? STOPPED.lan : ''} ${isPublic ? STOPPED.public : ''}`;
     if (await sharing.change({ kind: 'stop' })) stopText = text;
@@ -66,6 +78,22 @@
     <p class="muted">Other browsers and phones need a room server to find this tab.</p>
   {:else if sharing.isLoading}
     <p class="muted">Asking the room server…</p>
+  {:else if isConfirmingStop && neededGuests.length > 0}
+    <strong>The room may lose its quorum</strong>
+    <p role="alert">
+      It has no majority without {listServers(neededGuests)}. Servers on other devices cannot
+      reconnect until you share again.
+    </p>
+    <div class="row">
+      <button
+        class="primary"
+        onclick={() => (isConfirmingStop = false)}
+        {@attach (button) => button.focus()}
+      >
+        Keep sharing
+      </button>
+      <button onclick={stop}>Stop anyway</button>
+    </div>
   {:else if isEnteringAddress}
     <form class="stack" onsubmit={submit}>
       <label class="field">
@@ -108,7 +136,7 @@
       <button onclick={() => (revealedLink = link)}>Show QR code</button>
     {/if}
     {#if status !== null && guestUrl !== null}
-      <SharedAddress {sharing} {status} {guestUrl} onstop={stop} />
+      <SharedAddress {sharing} {status} {guestUrl} onstop={askToStop} />
     {/if}
     {#if status !== null}
       <button class="link" onclick={() => showForm(true)}>

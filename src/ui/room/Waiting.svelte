@@ -1,5 +1,6 @@
 <!-- Shown while this tab cannot safely take a seat. It joins by itself as soon as it can. -->
 <script lang="ts">
+  import { invitationUrl, toAudienceLink } from '../../room/membership/invites/invitations.ts';
   import type { RoomWait } from '../pageState.svelte.ts';
   import AppShell from '../shell/AppShell.svelte';
   import { FRONT_URL, NEW_ROOM_HASH, pageUrl } from '../util/pageUrl.ts';
@@ -17,8 +18,20 @@
     {#if wait.reason === 'noQuorum'}
       <h1>Too few of this room’s servers are running</h1>
       <p>
-        A new server can vote only after a majority has let it in, or it could undo their writes.
+        A new server can join only after a majority has let it in, or it could undo their writes.
         Keep this tab open, and you will join as soon as they are back.
+      </p>
+    {:else if wait.reason === 'noLeader'}
+      <h1>This room has no leader right now</h1>
+      <p>
+        Only a leader can give this tab a seat. Keep it open, and you will join as soon as the
+        room’s servers have elected one.
+      </p>
+    {:else if wait.reason === 'grant'}
+      <h1>Waiting for the leader to let this tab in</h1>
+      <p>
+        The voters are being changed, or one of them has yet to store your seat. Keep this tab open,
+        and you will join as soon as that is done.
       </p>
     {:else}
       <h1>
@@ -38,6 +51,15 @@
       </div>
     {/if}
     <div class="row">
+      {#if wait.reason !== 'nobody'}
+        <a
+          class="button"
+          href={invitationUrl(location.href, toAudienceLink)}
+          data-testid="join-audience"
+        >
+          Join the audience
+        </a>
+      {/if}
       <a class="button" href={FRONT_URL + NEW_ROOM_HASH}>Open a room of your own</a>
       <a class="button" href={pageUrl('learn')} target="_blank">Learn ZooKeeper meanwhile</a>
     </div>

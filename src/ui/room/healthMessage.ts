@@ -40,11 +40,11 @@ function describeProblem(health: RoomHealth, status: Status): HealthMessage | nu
     case 'lostData':
       return {
         title: 'No quorum.',
-        detail: describeUpCount(health.upCount, status.servers.length),
+        detail: describeShortage(health, status),
         tone: 'danger',
         why: explainQuorum(status.servers.length),
         trouble: {
-          text: `This browser does not have the data of ${listServers(health.sids)}, so more tabs will not help. The room resumes when enough servers are reopened in the browsers that have it.`,
+          text: describeAbsence(health),
           action: 'continue',
         },
       };
@@ -58,11 +58,31 @@ function describeProblem(health: RoomHealth, status: Status): HealthMessage | nu
   }
 }
 
-function describeMissingQuorum(
-  { upCount, missingCount, remedy }: Health<'lostQuorum'>,
-  { sid, epoch, servers, readOnly }: Status,
-): HealthMessage {
-  const goal = `${majorityOf(servers.length)} of ${servers.length}`;
+function describeAbsence({ sids, cause }: Health<'lostData'>): string {
+  const servers = listServers(sids);
+  switch (cause.kind) {
+    case 'noRoomServer':
+      return `This tab needs the room server to reach ${servers}, but ${cause.problem}. The room resumes when the host runs and shares it again, or the network is back.`;
+    case 'sharingStopped':
+      return `Sharing is off, so other devices cannot reach this room. It waits for ${servers}: share it again, and open the link where they ran.`;
+    case 'wiped':
+      return `The data of ${servers} was deleted. Too few servers still have theirs, so this room cannot elect a leader again.`;
+    case 'away': {
+      const text = `This browser does not have the data of ${servers}. The room resumes when enough servers are reopened in the browsers that have it.`;
+      return cause.isSharingOff
+        ? `${text} Other devices can connect only while you share the room.`
+        : text;
+    }
+  }
+}
+
+function describeMissingQuorum(health: Health<'lostQuorum'>, status: Status): HealthMessage {
+  const { missingCount, remedy, nextVoters } = health;
+  const { sid, epoch, servers, readOnly } = status;
+  const goal =
+    nextVoters !== undefined
+      ? 'a majority of both the old and the new voters'
+      : `${majorityOf(servers.length)} of ${servers.length}`;
   const why = explainQuorum(servers.length);
   const more = spellNumber(missingCount);
   switch (remedy.kind) {
@@ -79,7 +99,7 @@ function describeMissingQuorum(
             detail:
               readOnly === true
                 ? `Open ${more} more to resume writes.`
-                : `${describeUpCount(upCount, servers.length)} Open ${more} more to resume reads and writes.`,
+                : `${describeShortage(health, status)} Open ${more} more to resume reads and writes.`,
             why,
           };
     case 'resume':
@@ -89,6 +109,12 @@ function describeMissingQuorum(
           remedy.sids.length === 1
             ? `Server ${remedy.sids[0]} is stopped or frozen. Bring it back to reach ${goal}.`
             : `Servers ${listIds(remedy.sids)} are stopped or frozen. Bring them back to reach ${goal}.`,
+        why,
+      };
+    case 'admitNewcomers':
+      return {
+        title: 'No quorum.',
+        detail: `The room is closed to newcomers. The host can switch that off in Invite; then open ${more} more.`,
         why,
       };
     case 'askHost':
@@ -120,8 +146,13 @@ function describeStop({
   }
 }
 
-const describeUpCount = (upCount: number, voterCount: number): string =>
-  `${upCount} of ${voterCount} ${voterCount === 1 ? 'server' : 'servers'} can vote.`;
+const describeShortage = (
+  { upCount, nextVoters }: Health<'lostQuorum' | 'lostData'>,
+  { servers }: Status,
+): string =>
+  nextVoters === undefined
+    ? `${upCount} of ${servers.length} ${servers.length === 1 ? 'server' : 'servers'} can vote.`
+    : `An unfinished change needs a majority of both the old voters (${listIds(servers)}) and the new (${listIds(nextVoters)}).`;
 
 const explainQuorum = (voterCount: number): string =>
   `ZooKeeper elects a leader and serves clients only while a majority of its voting servers is up: here, ${majorityOf(voterCount)} of ${voterCount}. Such a majority is called a quorum. Any two quorums have a server in common, so they cannot make conflicting decisions.`;
@@ -129,5 +160,5 @@ const explainQuorum = (voterCount: number): string =>
 const listIds = (sids: readonly Sid[]): string =>
   new Intl.ListFormat('en-GB').format(sids.map(String));
 
-const listServers = (sids: readonly Sid[]): string =>
+export const listServers = (sids: readonly Sid[]): string =>
   `${sids.length === 1 ? 'server' : 'servers'} ${listIds(sids)}`;

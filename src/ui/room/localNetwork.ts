@@ -16,3 +16,6 @@ export const isLocalHost = (hostname: string): boolean =>
   IPV4.test(hostname)
     ? LOCAL_IPV4.test(hostname)
     : LOCAL_NAME.test(hostname) || LOCAL_IPV6.test(hostname);
+
+export const isLoopback = (hostname: string): boolean =>
+  /^(localhost|.+\.localhost|127(\.\d+){3}|\[::1\])$/.test(hostname);

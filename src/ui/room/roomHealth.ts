@@ -1,4 +1,4 @@
-/** Whether this tab's server can serve clients and, if not, what would restore a quorum. Pure. */
+/** Whether this tab's server can serve clients and, if not, what would restore a quorum. The room simulator follows this advice. Pure. */
 
 import type { Member, TabServerStatus } from '../../room/membership/admin.ts';
 import { majorityOf } from '../../events/membership.ts';
@@ -10,20 +10,49 @@ type QuorumRemedy =
   /** The tabs of these voters are open, but their servers are stopped or frozen. */
   | { readonly kind: 'resume'; readonly sids: readonly Sid[] }
   /** Seats are free, but this tab's link may not vote. */
-  | { readonly kind: 'askHost' };
+  | { readonly kind: 'askHost' }
+  /** Seats are unused, but the room is closed to new servers. */
+  | { readonly kind: 'admitNewcomers' };
+
+/** Why the servers that a quorum needs are missing. */
+type Absence =
+  /** Their tabs are closed or do not respond. */
+  | { readonly kind: 'away'; readonly isSharingOff: boolean }
+  | { readonly kind: 'sharingStopped' }
+  | { readonly kind: 'noRoomServer'; readonly problem: string }
+  /** They are here without their data, so waiting is of no use. */
+  | { readonly kind: 'wiped' };
+
+export interface Circumstances {
+  readonly isClosed?: boolean;
+  /** A clause that says why this site's room server cannot be used. */
+  readonly roomServerProblem?: string | null;
+  /** Only this computer can reach the room server, and this page could change that. */
+  readonly isSharingOff?: boolean;
+  readonly wasShared?: boolean;
+}
+
+interface Shortage {
+  readonly upCount: number;
+  /** Set if an unfinished reconfiguration also needs a majority of these. */
+  readonly nextVoters?: readonly Sid[] | undefined;
+}
 
 /** `kind` is published as `data-standing` (docs/api.md). */
 export type RoomHealth =
   | { readonly kind: 'serving' }
   | { readonly kind: 'electing' }
-  | {
+  | (Shortage & {
       readonly kind: 'lostQuorum';
-      readonly upCount: number;
       readonly missingCount: number;
       readonly remedy: QuorumRemedy;
-    }
+    })
   /** Another tab of this browser would not help, since it would not have the data of these servers. */
-  | { readonly kind: 'lostData'; readonly upCount: number; readonly sids: readonly Sid[] }
+  | (Shortage & {
+      readonly kind: 'lostData';
+      readonly cause: Absence;
+      readonly sids: readonly Sid[];
+    })
   | {
       readonly kind: 'stopped';
       readonly reason: string;
@@ -36,6 +65,7 @@ export function assessHealth(
   status: TabServerStatus,
   members: readonly Member[],
   mayVote: boolean,
+  circumstances: Circumstances = {},
 ): RoomHealth {
   const voters = members.filter(({ kind }) => kind === 'participant');
   const quorumCount = majorityOf(voters.length);
@@ -45,26 +75,69 @@ export function assessHealth(
     return { kind: 'stopped', reason: status.stopped, deletedData: isDeleted ? outlook : null };
   }
   if (status.serving) return { kind: 'serving' };
-  const missing = voters.filter((voter) => !isVoting(voter));
-  const upCount = voters.length - missing.length;
-  const missingCount = quorumCount - upCount;
-  if (missingCount <= 0) return { kind: 'electing' };
-  const remedy = findRemedy(missing, missingCount, mayVote);
-  if (remedy !== null) return { kind: 'lostQuorum', upCount, missingCount, remedy };
-  const lost = missing.filter((voter) => !isAvailable(voter) && !isStalled(voter));
-  return { kind: 'lostData', upCount, sids: lost.map(({ sid }) => sid) };
+  const next = members.filter(({ isNextVoter }) => isNextVoter);
+  const groups = next.length === 0 ? [voters] : [voters, next];
+  /** How many more of the group a quorum would need if the `added` servers voted too. */
+  const lack = (group: readonly Member[], added: readonly Member[]): number =>
+    majorityOf(group.length) - group.filter((one) => isVoting(one) || added.includes(one)).length;
+  const suffice = (...added: Member[]): boolean => groups.every((group) => lack(group, added) <= 0);
+  if (suffice()) return { kind: 'electing' };
+
+  const shortage = {
+    upCount: voters.filter(isVoting).length,
+    nextVoters: next.length === 0 ? undefined : next.map(({ sid }) => sid),
+  };
+  const advise = (
+    remedy: QuorumRemedy,
+    missingCount = Math.max(...groups.map((group) => lack(group, []))),
+  ): RoomHealth => ({ kind: 'lostQuorum', ...shortage, missingCount, remedy });
+  const missing = [...new Set(groups.flat())].filter((one) => !isVoting(one));
+  const stalled = missing.filter(isStalled);
+  const stored = missing.filter((one) => isAvailable(one) && one.disk === 'here');
+  const unused = missing.filter((one) => isAvailable(one) && one.disk === 'none');
+  // In the order in which new tabs take them.
+  const free = circumstances.isClosed === true ? stored : [...stored, ...unused];
+  const tabCount = 1 + free.findIndex((_one, index) => suffice(...free.slice(0, index + 1)));
+  if (mayVote && tabCount > 0) return advise({ kind: 'openTab' }, tabCount);
+  const inReach = [...stalled, ...stored, ...unused];
+  if (suffice(...inReach)) {
+    if (stalled.length > 0) return advise({ kind: 'resume', sids: stalled.map(({ sid }) => sid) });
+    return advise({ kind: mayVote ? 'admitNewcomers' : 'askHost' });
+  }
+
+  const short = groups.filter((group) => lack(group, inReach) > 0).flat();
+  const lost = missing.filter((one) => short.includes(one) && !inReach.includes(one));
+  const away = lost.filter(({ presence }) => presence !== 'here');
+  const mayResume = suffice(...inReach, ...away);
+  const sids = lost.filter((one) => away.includes(one) === mayResume).map(({ sid }) => sid);
+  const cause: Absence = mayResume ? explainAbsence(circumstances) : { kind: 'wiped' };
+  return { kind: 'lostData', ...shortage, sids, cause };
 }
 
-function findRemedy(
-  missing: readonly Member[],
-  missingCount: number,
-  mayVote: boolean,
-): QuorumRemedy | null {
-  const availableCount = missing.filter(isAvailable).length;
-  const sids = missing.filter(isStalled).map(({ sid }) => sid);
-  if (availableCount + sids.length < missingCount) return null;
-  if (mayVote && availableCount >= missingCount) return { kind: 'openTab' };
-  return sids.length > 0 ? { kind: 'resume', sids } : { kind: 'askHost' };
+function explainAbsence({
+  roomServerProblem: problem = null,
+  isSharingOff = false,
+  wasShared = false,
+}: Circumstances): Absence {
+  if (problem !== null) return { kind: 'noRoomServer', problem };
+  return isSharingOff && wasShared ? { kind: 'sharingStopped' } : { kind: 'away', isSharingOff };
+}
+
+/** A missing voter with its data in another browser, if a new tab of this one could only observe. */
+export function findVoterOutOfReach(members: readonly Member[]): Member | undefined {
+  const voters = members.filter(({ kind }) => kind === 'participant');
+  if (voters.some((one) => isAvailable(one) || isStalled(one))) return undefined;
+  return voters.find(({ presence }) => presence !== 'here');
+}
+
+/** The running voters of other browsers, if those of this one are no quorum without them. */
+export function listNeededGuests(members: readonly Member[]): readonly Sid[] {
+  const voters = members.filter(({ kind }) => kind === 'participant');
+  const running = voters.filter(isVoting);
+  const guests = running.filter(({ disk }) => disk !== 'here');
+  return running.length - guests.length >= majorityOf(voters.length)
+    ? []
+    : guests.map(({ sid }) => sid);
 }
 
 const isVoting = ({ presence, state, zxid }: Member): boolean =>

@@ -16,6 +16,11 @@ export class RoomState {
   /** Servers with another copy of the room's data are present. */
   seesOtherHistory: boolean;
   viewersCannotEdit: boolean;
+  isClosed: boolean;
+  /** Kept current only while the room waits for servers of other browsers. */
+  isSharingOff = $state(false);
+  /** The Invite dialog is open. */
+  isInviting = $state(false);
   isRoomServerNoticeDismissed = $state(false);
   isObserverNoticeDismissed = $state(false);
   /** The user has asked for audience polls in the Invite dialog. */
@@ -25,7 +30,13 @@ export class RoomState {
   /** The timeline shows an earlier moment, so whatever is still live must say so. */
   isPastShown = $state(false);
   readonly health: RoomHealth = $derived.by(() =>
-    assessHealth(this.status, this.members, this.server.right !== 'watch'),
+    assessHealth(this.status, this.members, this.server.right !== 'watch', {
+      isClosed: this.isClosed,
+      roomServerProblem: this.#hasRoomServer ? this.roomServerProblem : null,
+      isSharingOff: this.isSharingOff,
+      // Sharing switches this setting on, and it outlives the room server.
+      wasShared: this.viewersCannotEdit,
+    }),
   );
   /** Null while the server is serving or an election is under way. */
   readonly message: HealthMessage | null = $derived.by(() =>
@@ -37,8 +48,11 @@ export class RoomState {
   );
   readonly server: TabServer;
   readonly frames: ServerFrames;
+  readonly #hasRoomServer: boolean;
 
-  constructor(server: TabServer) {
+  constructor(server: TabServer, hasRoomServer: boolean) {
+    this.#hasRoomServer = hasRoomServer;
+    this.isClosed = $state(server.roomControl.isDoorClosed);
     this.server = server;
     this.frames = new ServerFrames(server);
     this.status = $state.raw(server.status());
@@ -55,6 +69,7 @@ export class RoomState {
       this.roomServerProblem = this.server.roomServerProblem;
       const { faults, viewersCannotEdit } = this.server.roomControl;
       this.viewersCannotEdit = viewersCannotEdit;
+      this.isClosed = this.server.roomControl.isDoorClosed;
       if (faults.length > 0 || this.faults.length > 0) this.faults = faults;
       this.#scheduleUpdate();
     });

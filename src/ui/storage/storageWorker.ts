@@ -6,6 +6,7 @@ import {
   type StoredListing,
 } from '../../platform/browser/disk/storedDirectory.ts';
 import { seedRoom } from '../../platform/browser/seedRoom.ts';
+import type { AdmissionSetting } from '../../room/membership/seats/bindings.ts';
 import type { RoomLink } from '../../room/membership/invites/roomLink.ts';
 import { WorkerClock } from '../../platform/browser/worker/workerWorld.ts';
 import { type FileSet, groupFilesByServer, type NamedBytes } from '../../inspect/data/dataFiles.ts';
@@ -123,7 +124,11 @@ export class StorageWorker {
    * Starts the room `link` with the newest data among these directories.
    * @throws Error with a message for the user if none has usable data
    */
-  async copyToNewRoom(databaseNames: readonly string[], link: RoomLink): Promise<void> {
+  async copyToNewRoom(
+    databaseNames: readonly string[],
+    link: RoomLink,
+    settings: AdmissionSetting,
+  ): Promise<void> {
     let newest: PreparedRestore | null = null;
     let refusal: string | null = null;
     for (const name of databaseNames) {
@@ -135,7 +140,7 @@ export class StorageWorker {
         newest = prepared;
     }
     if (newest === null) throw new Error(refusal ?? 'This browser has no data of the room.');
-    await seedRoom(link, filesToWrite(newest, null));
+    await seedRoom(link, filesToWrite(newest, null), settings);
   }
 
   /** Cancels a running restore and rolls it back. */

@@ -90,6 +90,10 @@ export class SimBrowser implements Machine {
   #checkGivenUp(sid: number, what: string): void {
     const disk = this.disks.get(sid);
     if (disk === undefined || disk.served.size === 0 || this.givenUp.has(disk)) return;
+    const hasNewerCopy = [...this.disks.values()].some(
+      (other) => other !== disk && [...disk.served].every((name) => other.served.has(name)),
+    );
+    if (hasNewerCopy && this.record.bindings[sid]?.isReusable === true) return;
     this.#room.violations.push(
       `discarded disk: ${this.name} has ${what} its disk of server ${sid}`,
     );

@@ -10,6 +10,7 @@ import type {
 } from '../../../src/room/session/sessionWorld.ts';
 import type { LinkKind, PeerLink, PeerLinkHandler } from '../../../src/room/transport/peerLink.ts';
 import type { Pipe, PipeHandler } from '../../../src/room/transport/pipe.ts';
+import { BURST_SECONDS, DEFAULT_RELAY_LIMITS } from '../../../src/roomServer/relayLimits.ts';
 
 export interface Machine {
   readonly latencyMs: number;
@@ -24,6 +25,8 @@ export interface Endpoint {
 }
 
 export class RoomNetwork {
+  /** The messages for which a real room server would have disconnected their sender. */
+  overLimitCount = 0;
   readonly #time: SimTime;
   readonly #random: SimRandom;
   readonly #handlers = new Map<Endpoint, RoomServerHandler>();
@@ -54,11 +57,17 @@ export class RoomNetwork {
   roomServer(tab: Endpoint, handler: RoomServerHandler): RoomServerChannel {
     this.#handlers.set(tab, handler);
     this.#reconnect(tab);
+    /** When the bytes sent so far are paid off at the allowed rate. */
+    let paidMs = 0;
     return {
       kind: 'server',
       networkChanged: () => {},
       close: () => this.remove(tab),
       send: (sealed, to) => {
+        const { nowMs } = this.#time;
+        paidMs =
+          Math.max(paidMs, nowMs) + (1_000 * sealed.length) / DEFAULT_RELAY_LIMITS.bytesPerSecond;
+        if (paidMs > nowMs + 1_000 * BURST_SECONDS) this.overLimitCount++;
         if (this.#connected.has(tab))
           this.#relay(tab, to, (other) => other.received(sealed, () => {}));
       },

@@ -1,5 +1,7 @@
 /** A whole room under virtual time, and the checks that must hold at every moment. */
 
+import { majorityOf } from '../../../src/events/membership.ts';
+import { observerSids } from '../../../src/room/membership/seats/seats.ts';
 import { SimTime } from '../../../src/platform/sim/simClock.ts';
 import { SimRandom } from '../../../src/platform/sim/simRandom.ts';
 import { LEGACY_HISTORY } from '../../../src/room/membership/seats/olderVersions.ts';
@@ -21,11 +23,13 @@ export type LinkKind = 'opened' | 'plain' | 'handMade';
 export interface HistoryFacts {
   readonly acknowledged: string[];
   membership: RoomMembership;
-  /** The voters of changes that were requested and may still be under way. */
-  readonly requestedVoters: (readonly number[])[];
+  /** Every configuration that a server has logged. */
+  readonly proposed: RoomMembership[];
   /** The disk that has served last in each seat. */
   readonly disks: Map<number, BrowserDisk>;
 }
+
+const FORMER_VOTER = { diskId: 'f'.repeat(32), generation: 1, epoch: 1 };
 
 export class SimRoom {
   readonly time = new SimTime();
@@ -39,6 +43,9 @@ export class SimRoom {
   /** The seats that a user has asked for with `&sid=`. */
   readonly requestedSids = new Set<number>();
   readonly violations: string[] = [];
+  /** If set, only this many observers' seats can be used, so that they run out soon. */
+  observerSeatCount: number | null = null;
+  isSharingOff = false;
   readonly #acknowledged = new Set<string>();
   #startsOnce: boolean;
   #isNew = true;
@@ -60,7 +67,7 @@ export class SimRoom {
   }
 
   addBrowser(): SimBrowser {
-    const browser = new SimBrowser(this, String.fromCharCode(65 + this.browsers.length));
+    const browser = new SimBrowser(this, (10 + this.browsers.length).toString(36).toUpperCase());
     this.browsers.push(browser);
     return browser;
   }
@@ -104,15 +111,42 @@ export class SimRoom {
     const facts = this.histories.get(id) ?? {
       acknowledged: [],
       membership,
-      requestedVoters: [],
+      proposed: [],
       disks: new Map(),
     };
     this.histories.set(id, facts);
     return facts;
   }
 
-  seated(tab: SimTab): void {
-    this.factsOf(tab);
+  wake(browser: SimBrowser): void {
+    for (const { clock } of browser.tabs) clock.thaw();
+    this.network.setConnection(browser, 'online');
+  }
+
+  /** Only the host's browser reaches the room server while sharing is off. */
+  setSharing(host: SimBrowser, isOn: boolean): void {
+    this.isSharingOff = !isOn;
+    for (const guest of this.browsers.filter((browser) => browser !== host)) {
+      this.network.setConnection(guest, isOn ? 'online' : 'noSignalling');
+    }
+  }
+
+  canRecover({ browser }: SimTab): boolean {
+    const facts = this.histories.get(browser.record.history?.id ?? '');
+    return facts !== undefined && hasMajority(this, facts);
+  }
+
+  seated(tab: SimTab, sid: number): void {
+    const { ledger } = tab.session.roster;
+    const { proposed, disks } = this.factsOf(tab);
+    const hasVoted =
+      sid <= this.link.servers || proposed.some(({ voters }) => voters.includes(sid));
+    const isNewDisk = disks.get(sid) !== tab.disk && tab.disk?.served.size === 0;
+    if (hasVoted && isNewDisk && ledger.bindings[sid]?.isReusable === true) {
+      this.violations.push(`reused a voter's seat: ${String(tab)}`);
+    }
+    const kept = observerSids(this.link.servers).slice(this.observerSeatCount ?? Infinity);
+    ledger.learn(Object.fromEntries(kept.map((one) => [one, FORMER_VOTER])));
     if (this.#startsOnce && this.requestedSids.size === 0 && this.histories.size > 1) {
       this.violations.push(`started twice: by ${String(tab)}`);
     }
@@ -166,4 +200,24 @@ export class SimRoom {
     if (facts !== undefined) this.histories.set(LEGACY_HISTORY, facts);
     this.#startsOnce = false;
   }
+}
+
+/** Whether a majority of the disks still exists, not counting those that a user has wiped, replaced or given up. */
+export function hasMajority(room: SimRoom, { disks, membership, proposed }: HistoryFacts): boolean {
+  const survives = (sid: number): boolean => {
+    const disk = disks.get(sid);
+    const owner = room.browsers.find((browser) => browser.disks.get(sid) === disk);
+    if (disk === undefined || owner === undefined || disk.served.size === 0) return false;
+    const { history, held } = owner.record;
+    if (owner.givenUp.has(disk) && held[sid]?.diskId !== disk.meta.diskId) return false;
+    const isReplaced = room.browsers.some(({ record }) => {
+      const bound = record.history?.id === history?.id ? record.bindings[sid] : undefined;
+      return bound !== undefined && bound.diskId !== disk.meta.diskId && bound.generation > 1;
+    });
+    return !(isReplaced && room.requestedSids.has(sid));
+  };
+  // As in ZooKeeper, a change that was logged but not committed needs its own majority too.
+  return [membership, ...proposed.filter((next) => isNewerMembership(next, membership))].every(
+    ({ voters }) => voters.filter(survives).length >= majorityOf(voters.length),
+  );
 }

@@ -1,9 +1,9 @@
 /** One seed of the room simulation: people come and go at random, and then everybody comes back. */
 
-import { majorityOf } from '../../../src/events/membership.ts';
 import { SimRandom } from '../../../src/platform/sim/simRandom.ts';
+import { followAdvice } from './advice.ts';
 import type { SimBrowser } from './browser.ts';
-import { type HistoryFacts, SimRoom } from './room.ts';
+import { hasMajority, type HistoryFacts, SimRoom } from './room.ts';
 import type { SimTab } from './tab.ts';
 
 export { ROOM_MUTANTS } from './mutants.ts';
@@ -50,13 +50,7 @@ function reconfigure(leader: SimTab, room: SimRoom): void {
   const { sid } = room.random.pick(roster.occupiedSeats());
   const leaving = room.random.chance(0.6) ? room.random.pick(roster.voters.sids) : null;
   const voters = [...new Set([...roster.voters.sids.filter((one) => one !== leaving), sid])];
-  room.factsOf(leader).requestedVoters.push(roster.voters.sids, voters);
   void leader.reconfigure(voters);
-}
-
-function wake(browser: SimBrowser, room: SimRoom): void {
-  for (const { clock } of browser.tabs) clock.thaw();
-  room.network.setConnection(browser, 'online');
 }
 
 const ACTIONS: readonly (readonly [weight: number, Action])[] = [
@@ -98,7 +92,7 @@ const ACTIONS: readonly (readonly [weight: number, Action])[] = [
     (room, browser) =>
       browser.connection === 'online' && browser.tabs.every(({ clock }) => clock.running)
         ? null
-        : onBrowser('resume', wake)(room, browser),
+        : onBrowser('resume', () => room.wake(browser))(room, browser),
   ],
   [
     2,
@@ -106,12 +100,21 @@ const ACTIONS: readonly (readonly [weight: number, Action])[] = [
       // Older builds could not keep two histories, or two disks of a seat, apart.
       const ids = new Set(room.browsers.flatMap(({ record }) => record.history?.id ?? []));
       if (room.histories.size !== 1 || ids.size !== 1 || room.requestedSids.size > 0) return null;
+      if (room.observerSeatCount !== null) return null;
       room.storeAsOlderBuild();
       return 'upgrade from an older build';
     },
   ],
 ];
 const WEIGHTED = ACTIONS.flatMap(([weight, action]) => Array<Action>(weight).fill(action));
+
+/** An observer leaves, and somebody new arrives. */
+const visit: Action = (room) => {
+  room.tabs.find(({ sid }) => sid !== null && sid > room.link.servers)?.close();
+  const browser = room.addBrowser();
+  return open(({ random }) => (random.chance(0.5) ? { secret: null } : {}))(room, browser);
+};
+const WITH_VISITORS = [...WEIGHTED, ...Array<Action>(50).fill(visit)];
 
 export interface RoomRun {
   readonly violations: readonly string[];
@@ -130,9 +133,13 @@ export async function runRoom(seed: number): Promise<RoomRun> {
   );
   for (let count = plan.integer(2, 4); count > 0; count--)
     room.addBrowser().hasLocks = plan.chance(0.75);
+  if (seed % 4 === 1) room.observerSeatCount = 2;
   const steps: string[] = [];
   while (steps.length < STEP_COUNT && room.violations.length === 0) {
-    const action = steps.length < 2 ? open(() => ({})) : plan.pick(WEIGHTED);
+    const action =
+      steps.length < 2
+        ? open(() => ({}))
+        : plan.pick(room.observerSeatCount === null ? WEIGHTED : WITH_VISITORS);
     const text = action(room, plan.pick(room.browsers));
     if (text === null) continue;
     steps.push(`${(room.time.nowMs / 1000).toFixed(2)} s: ${text}`);
@@ -141,6 +148,13 @@ export async function runRoom(seed: number): Promise<RoomRun> {
     if (serving.length > 0) void room.write(plan.pick(serving));
     await room.run(plan.pick([10, 80, 80]));
     for (const tab of room.tabs) room.checkServed(tab);
+  }
+  const stuck = room.tabs.filter(({ clock, isServing }) => clock.running && !isServing);
+  if (seed % 3 === 0 && stuck.length > 0 && room.violations.length === 0) {
+    const tab = plan.pick(stuck);
+    steps.push(
+      `follow the advice of ${String(tab)}: ${(await followAdvice(room, tab)).join(', ')}`,
+    );
   }
   const recoveredCount = room.violations.length === 0 ? await recover(room) : 0;
   steps.push(`at the end: ${room.tabs.join(', ')}`);
@@ -152,7 +166,7 @@ export async function runRoom(seed: number): Promise<RoomRun> {
 
 /** Every browser opens the plain link once for each of its disks. Returns how many histories then had to serve. */
 async function recover(room: SimRoom): Promise<number> {
-  for (const browser of room.browsers) wake(browser, room);
+  for (const browser of room.browsers) room.wake(browser);
   for (const tab of room.tabs.filter(({ link }) => link.observer)) tab.close();
   const viable = (): HistoryFacts[] =>
     [...room.histories.values()].filter((facts) => hasMajority(room, facts));
@@ -184,23 +198,4 @@ async function recover(room: SimRoom): Promise<number> {
     room.violations.push('replicas differ: at the end');
   for (const tab of room.tabs) room.checkServed(tab);
   return viable().length;
-}
-
-/** Whether a majority of the disks still exists, not counting those that a user has wiped, replaced or given up. */
-function hasMajority(room: SimRoom, { disks, membership, requestedVoters }: HistoryFacts): boolean {
-  const survives = (sid: number): boolean => {
-    const disk = disks.get(sid);
-    const owner = room.browsers.find((browser) => browser.disks.get(sid) === disk);
-    if (disk === undefined || owner === undefined || disk.served.size === 0) return false;
-    const { history, held } = owner.record;
-    if (owner.givenUp.has(disk) && held[sid]?.diskId !== disk.meta.diskId) return false;
-    const isReplaced = room.browsers.some(({ record }) => {
-      const bound = record.history?.id === history?.id ? record.bindings[sid] : undefined;
-      return bound !== undefined && bound.diskId !== disk.meta.diskId && bound.generation > 1;
-    });
-    return !(isReplaced && room.requestedSids.has(sid));
-  };
-  return [membership.voters, ...requestedVoters.slice(-2)].every(
-    (voters) => voters.filter(survives).length >= majorityOf(voters.length),
-  );
 }

@@ -6,6 +6,7 @@ import type { ProbeEvent } from '../../../src/core/ports/probe.ts';
 import { startMember } from '../../../src/core/quorum/startMember.ts';
 import { KeeperError } from '../../../src/core/wire/errorCodes.ts';
 import { sid as sidOf } from '../../../src/core/wire/ids.ts';
+import { MemberList } from '../../../src/platform/browser/memberList.ts';
 import { SimClock } from '../../../src/platform/sim/simClock.ts';
 import type { ClaimedSeat } from '../../../src/room/membership/seats/claimSeat.ts';
 import { roomConfig } from '../../../src/room/membership/roomConfig.ts';
@@ -24,6 +25,7 @@ import { RoomSession } from '../../../src/room/session/roomSession.ts';
 import { loopback } from '../../../src/room/transport/loopback.ts';
 import type { Pipe, PipeHandler } from '../../../src/room/transport/pipe.ts';
 import { PipeNetwork } from '../../../src/room/transport/pipeNetwork.ts';
+import { assessHealth, type RoomHealth } from '../../../src/ui/room/roomHealth.ts';
 import type { BrowserDisk, SimBrowser } from './browser.ts';
 import type { SimRoom } from './room.ts';
 
@@ -51,6 +53,7 @@ export class SimTab {
   #peer: ReturnType<typeof startMember> | null = null;
   #pipes: PipeNetwork | null = null;
   #reported = '';
+  #reloaded: SimTab | null = null;
 
   constructor(
     room: SimRoom,
@@ -115,6 +118,26 @@ export class SimTab {
     return this.isServing && this.#peer?.status().state === 'LEADING';
   }
 
+  /** The page that this tab shows after its reloads. */
+  get latest(): SimTab {
+    return this.#reloaded?.latest ?? this;
+  }
+
+  /** What the page would say. Null until the tab has a seat. */
+  get health(): RoomHealth | null {
+    if (this.#peer === null) return null;
+    const status = this.#peer.status();
+    const { roster, serverProblem: roomServerProblem } = this.session;
+    const { voters, mayVote, isClosed } = roster.view;
+    const list = new MemberList(Number(status.sid), this.session, { listen: () => () => {} });
+    return assessHealth(
+      { ...status, servers: voters.map(sidOf), stopped: null },
+      list.members({ ...status, disk: 'here' }),
+      mayVote,
+      { isClosed, roomServerProblem, isSharingOff: this.#room.isSharingOff, wasShared: true },
+    );
+  }
+
   /** The znodes that clients have created, read from the server's memory. */
   get names(): string[] {
     return this.#room.attemptedWrites.filter((name) => this.#peer?.db.tree.getNode(`/${name}`));
@@ -171,7 +194,7 @@ export class SimTab {
     };
     this.#pipes = network;
     this.#peer = startMember(config, member, world, { environment: [] });
-    this.#room.seated(this);
+    this.#room.seated(this, sid);
   }
 
   #peerEvent(event: ProbeEvent): void {
@@ -179,11 +202,13 @@ export class SimTab {
       const membership = toRoomMembership(this.link.servers, event.active);
       this.session.roster.voters.learn(membership);
       this.#room.configured(this, membership);
+      if (event.next !== null)
+        this.#room.factsOf(this).proposed.push(toRoomMembership(this.link.servers, event.next));
     }
     if (event.type === 'stopped' && this.disk?.owner === this)
       this.#room.violations.push(`stopped: ${String(this)}: ${event.reason}`);
     const report = this.#report();
-    const summary = `${report?.state} ${report?.serving} ${report?.epoch}`;
+    const summary = `${report?.state} ${report?.serving} ${report?.epoch} ${report?.hasDiverged}`;
     if (summary === this.#reported) return;
     this.#reported = summary;
     this.session.setReport(report);
@@ -264,7 +289,8 @@ export class SimTab {
 
   reload(lastSid = this.sid): SimTab {
     this.close();
-    return this.#room.open(this.browser, this.link, { lastSid });
+    this.#reloaded = this.#room.open(this.browser, this.link, { lastSid });
+    return this.#reloaded;
   }
 
   /** The `wipe` fault, followed by a reload. */

@@ -1,40 +1,9 @@
 /** Browsers come and go in a simulated room with real servers. No acknowledged write may be lost or forked. */
 
-import { describe, expect, it, onTestFinished } from 'vitest';
-import type { SimBrowser } from '../../sim/rooms/browser.ts';
-import { type LinkKind, SimRoom } from '../../sim/rooms/room.ts';
+import { describe, expect, it } from 'vitest';
 import { runRoom } from '../../sim/rooms/run.ts';
 import type { SimTab } from '../../sim/rooms/tab.ts';
-
-function scene(servers: 1 | 3 | 5 = 3, kind: LinkKind = 'plain', seed = 1) {
-  const room = new SimRoom(seed, servers, kind);
-  onTestFinished(() => expect(room.violations).toEqual([]));
-  const serve = async (...tabs: SimTab[]) => {
-    await room.until(() => tabs.every(({ isServing }) => isServing), 30_000);
-    expect(tabs.filter(({ isServing }) => !isServing).map(String)).toEqual([]);
-  };
-  return {
-    room,
-    a: room.addBrowser(),
-    b: room.addBrowser(),
-    c: room.addBrowser(),
-    serve,
-    open: async (browser: SimBrowser, sid: number | null = null) => {
-      const tab = room.open(browser, { sid });
-      await room.run(4_000);
-      return tab;
-    },
-    write: async (tab: SimTab) => {
-      await serve(tab);
-      void room.write(tab);
-      await room.run(500);
-    },
-    close: async (...tabs: SimTab[]) => {
-      for (const tab of tabs) tab.close();
-      await room.run(1_000);
-    },
-  };
-}
+import { scene } from './scene.ts';
 
 describe('a link that starts two histories', () => {
   async function twoHistories() {
@@ -246,7 +215,7 @@ describe('a room that an older build has stored', () => {
   });
 });
 
-it.each([1, 2, 3, 4, 5, 6, 7, 8])(
+it.each([1, 2, 3, 4, 5, 6, 7, 8, 132, 7340094])(
   'random comings and goings break no rule (seed %i)',
   async (seed) => {
     const { violations, steps } = await runRoom(seed);

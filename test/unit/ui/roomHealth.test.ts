@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Member, TabServerStatus } from '../../../src/room/membership/admin.ts';
+import { describeStep } from '../../../src/ui/hints/hintSteps.ts';
 import { describeHealth } from '../../../src/ui/room/healthMessage.ts';
-import { assessHealth } from '../../../src/ui/room/roomHealth.ts';
+import { assessHealth, listNeededGuests } from '../../../src/ui/room/roomHealth.ts';
 import { epoch, sid, zxid } from '../../../src/core/wire/ids.ts';
 
 const looking: TabServerStatus = {
@@ -61,11 +62,13 @@ describe('without a leader', () => {
   it('another tab does not help if the data of too many servers is in other browsers', () => {
     const away = { ...gone, disk: 'elsewhere' } as const;
     expect(assess(away, away, away)).toEqual({
+      cause: { kind: 'away', isSharingOff: false },
       kind: 'lostData',
       upCount: 0,
       sids: [sid(1), sid(2), sid(3)],
     });
     expect(assess({}, away, away)).toEqual({
+      cause: { kind: 'away', isSharingOff: false },
       kind: 'lostData',
       upCount: 1,
       sids: [sid(2), sid(3)],
@@ -75,6 +78,7 @@ describe('without a leader', () => {
   it('a running server that lost its data counts as missing', () => {
     const empty = { disk: 'here', zxid: zxid(-1n) } as const;
     expect(assess({}, empty, empty)).toEqual({
+      cause: { kind: 'wiped' },
       kind: 'lostData',
       upCount: 1,
       sids: [sid(2), sid(3)],
@@ -150,4 +154,19 @@ describe('a server whose data was deleted', () => {
       'newRoom',
     );
   });
+});
+
+it.each([
+  ['here', 'Start one more server'],
+  ['elsewhere', 'Bring server 3 back'],
+] as const)('the hint for a missing voter whose data is %s is "%s"', (disk, title) => {
+  const members = [voter(1, {}), voter(2, {}), voter(3, { ...gone, disk })];
+  const room = { members, faults: [], mayInjectFaults: true, isInFrame: () => false };
+  expect(describeStep('company', room).title).toBe(title);
+});
+
+it('guests are needed only if the running voters of this browser are no majority', () => {
+  const guest = voter(3, { disk: 'elsewhere' });
+  expect(listNeededGuests([voter(1, {}), voter(2, {}), guest])).toEqual([]);
+  expect(listNeededGuests([voter(1, {}), voter(2, gone), guest])).toEqual([sid(3)]);
 });

@@ -160,9 +160,8 @@ export class TabServerParts implements ServerParts {
 
   #reportStatus(): void {
     if (this.#peer === null) return;
-    const { state, leader, epoch, zxid, loggedZxid, serving, readOnly } = this.#peer.status();
-    const status = { state, leader, epoch, zxid, loggedZxid, serving, readOnly };
-    const key = Object.values(status).join(' ');
+    const { sid: _sid, servers: _servers, ...status } = this.#peer.status();
+    const key = Object.entries(status).join(' ');
     if (key === this.#lastStatusKey) return;
     this.#lastStatusKey = key;
     this.#context.notify({ kind: 'status', status });

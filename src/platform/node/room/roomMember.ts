@@ -44,7 +44,11 @@ const WAITING_TEXTS: Readonly<Record<WaitReason, string>> = {
   nobody:
     'Nobody is in this room right now. Waiting until the members that have its data are back.',
   noQuorum:
-    'Too few of the room’s servers are running to let a new one vote. Waiting until a majority is back.',
+    'Too few of the room’s servers are running to let a new one in. Waiting until a majority is back.',
+  noLeader:
+    'The room has no leader that could let a new server in. Waiting until it has elected one.',
+  grant:
+    'Waiting for the leader to let this server in. It is changing the voters, or they have yet to store the new seat.',
 };
 
 export interface RoomMemberHandler {

@@ -2,15 +2,18 @@
 
 import { hasStalePeer } from './admission.ts';
 import { filterBindings } from './bindings.ts';
-import type {
-  Application,
-  MemberState,
-  RoomMessage,
-  Seat,
-  ServerReport,
-  TabId,
+import {
+  type Application,
+  type MemberState,
+  type RoomMessage,
+  type Seat,
+  seatSid,
+  type ServerReport,
+  type TabId,
 } from '../signalling/messages.ts';
-import type { RosterView } from './rosterView.ts';
+import { holdsVote, type RosterView } from './rosterView.ts';
+import type { RosterEntry } from './rosterEntry.ts';
+import { observerSids } from './seats.ts';
 import type { VotingRight } from '../invites/votingRight.ts';
 
 export class Announcer {
@@ -23,8 +26,8 @@ export class Announcer {
   #seat: Seat = { kind: 'none' };
   #proof: string | undefined;
   #application: Application | undefined;
-  /** Our state as last announced, without the report. */
-  #announced = '';
+  /** Our state as last announced: what every tab needs, and what only grants depend on. */
+  #announced = { forAll: '', forGrants: '' };
   /** What it was built from. Comparing these first saves building it for every message that arrives. */
   #sources: readonly unknown[] = [];
 
@@ -60,11 +63,15 @@ export class Announcer {
       proof: this.#proof,
       boundVoters: voters.filter((sid) => sid in storedBindings),
       canReconfigure: true,
-      bindings: filterBindings(
-        storedBindings,
-        (sid, { epoch }) => epoch !== undefined || sid <= servers || voters.includes(sid),
+      bindings: filterBindings(storedBindings, (sid, { epoch, isReusable }) =>
+        // Watch-only tabs learn of each other's seats first hand, and nobody else believes them.
+        isReusable === true && !view.mayVote
+          ? sid === seatSid(view.seat)
+          : epoch !== undefined || sid <= servers || voters.includes(sid),
       ),
-      application: this.#application,
+      application: this.#application === 'reuse' ? undefined : this.#application,
+      asksToReuse: this.#application === 'reuse' || undefined,
+      boundObservers: observerSids(servers).filter((sid) => sid in storedBindings),
       hasStalePeer: hasStalePeer(view),
       startRank: this.startRank,
     };
@@ -75,10 +82,9 @@ export class Announcer {
     this.#send(tab, { type: 'state', state: this.state, answer });
   }
 
-  broadcast(): void {
+  broadcast(members = this.#view().members): void {
     const { state } = this;
-    for (const { tab } of this.#view().members)
-      this.#send(tab, { type: 'state', state, answer: false });
+    for (const { tab } of members) this.#send(tab, { type: 'state', state, answer: false });
   }
 
   broadcastIfChanged(): void {
@@ -92,9 +98,20 @@ export class Announcer {
     ];
     if (sources.every((source, index) => source === this.#sources[index])) return;
     this.#sources = sources;
-    const announced = JSON.stringify({ ...this.state, report: null });
-    if (announced === this.#announced) return;
-    this.#announced = announced;
-    this.broadcast();
+    const { bindings = {}, hasStalePeer: isStale, ...rest } = this.state;
+    const kept = filterBindings(bindings, (_sid, { isReusable }) => isReusable !== true);
+    const before = this.#announced;
+    this.#announced = {
+      forAll: JSON.stringify([{ ...rest, report: null, boundObservers: null }, kept]),
+      forGrants: JSON.stringify([bindings, isStale]),
+    };
+    if (this.#announced.forAll !== before.forAll) this.broadcast();
+    else if (this.#announced.forGrants !== before.forGrants) {
+      this.broadcast(view.members.filter((member) => dependsOnGrants(view, member)));
+    }
   }
 }
+
+/** If every tab told every other of each reused seat, a class that joins would exceed the room server's rate limit. */
+const dependsOnGrants = (view: RosterView, { state, admitted, mayVote }: RosterEntry): boolean =>
+  holdsVote(view, view.seat) ? mayVote || !admitted : holdsVote(view, state.seat);

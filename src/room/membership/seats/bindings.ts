@@ -18,13 +18,15 @@ export interface AdmissionSetting {
 
 export interface Binding {
   readonly diskId: DiskId;
-  /** 1 for a sid's first disk. Incremented each time a user reassigns the sid to another disk (`&sid=`). */
+  /** 1 for a sid's first disk. Incremented each time the sid goes to another disk, or stops being reusable. */
   readonly generation: number;
   /**
    * The epoch of the leader that granted the seat, or {@link FOUNDING_EPOCH}. Undefined for a seat that was taken
    * without a grant, by an observer or under an older build.
    */
   readonly epoch?: number | undefined;
+  /** Set by the leader if the seat has only ever observed. Version 1.0.0 drops it when it passes a grant on. */
+  readonly isReusable?: boolean | undefined;
 }
 
 export const FOUNDING_EPOCH = 0;
@@ -43,7 +45,7 @@ export interface RoomRecord {
   readonly servers: number;
   /** Undefined until this browser starts or joins one, and in the records of older builds. */
   readonly history?: History;
-  /** The disks of histories that this browser has left. Each is deleted when its seat is needed. */
+  /** The disks that this browser has given up for another copy. Each is deleted when its seat is needed. */
   readonly discarded?: readonly DiskId[];
   readonly bindings: Bindings;
   readonly held: Readonly<Record<number, HeldDisk>>;
@@ -67,6 +69,13 @@ export function supersedes(one: Binding, other: Binding | undefined): boolean {
   return one.epoch !== undefined && one.diskId > other.diskId;
 }
 
+/** Whether both are the same grant, and `other` has lost its mark on the way. */
+const completes = (one: Binding, other: Binding | undefined): boolean =>
+  one.isReusable === true &&
+  other?.diskId === one.diskId &&
+  other.isReusable !== true &&
+  !supersedes(other, one);
+
 export const filterBindings = (
   bindings: Bindings,
   keep: (sid: number, binding: Binding) => boolean,
@@ -77,7 +86,10 @@ export const filterBindings = (
 
 /** Returns `ours` itself if `theirs` has nothing newer. */
 export function mergeBindings(ours: Bindings, theirs: Bindings): Bindings {
-  const newer = filterBindings(theirs, (sid, binding) => supersedes(binding, ours[sid]));
+  const newer = filterBindings(
+    theirs,
+    (sid, binding) => supersedes(binding, ours[sid]) || completes(binding, ours[sid]),
+  );
   return Object.keys(newer).length === 0 ? ours : { ...ours, ...newer };
 }
 

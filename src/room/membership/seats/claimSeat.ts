@@ -6,11 +6,24 @@
 import { acceptDisk, heldSids, removeHeldDisk } from './bindings.ts';
 import { isConfirmed, mayVoteEmpty } from './grantRules.ts';
 import type { HistoryId } from './history.ts';
-import { type DenyReason, type DiskId, isSeated, UNCONFIRMED } from '../signalling/messages.ts';
+import {
+  type Application,
+  type DenyReason,
+  type DiskId,
+  UNCONFIRMED,
+} from '../signalling/messages.ts';
 import { refusalText } from './refusals.ts';
 import type { Roster } from './roster.ts';
-import { occupantOf } from './rosterView.ts';
-import { findObstacle, isTakenByClaim, listCandidates, reserveDisk } from './seatChoice.ts';
+import { preventsReuse } from './olderVersions.ts';
+import { findLeader } from './rosterView.ts';
+import { listReusable, mayReuse } from './seatReuse.ts';
+import {
+  findKnownObstacle,
+  findObstacle,
+  isTakenByClaim,
+  listCandidates,
+  reserveDisk,
+} from './seatChoice.ts';
 import type { SeatDisks } from './seatDisks.ts';
 
 type ClaimRoster = Pick<Roster, 'view' | 'ledger' | 'claims' | 'setSeat' | 'when'>;
@@ -49,11 +62,14 @@ export interface ClaimedSeat {
 
 export type ClaimResult =
   | { readonly kind: 'seated'; readonly seat: ClaimedSeat }
-  /** `reason` tells the user what went wrong and what to do. */
-  | { readonly kind: 'refused'; readonly reason: string };
+  /** `reason` tells the user what went wrong and what to do. `isFull`: the link is good, but the room has no seat for it. */
+  | { readonly kind: 'refused'; readonly reason: string; readonly isFull?: boolean };
 
-/** Why a seat is out of reach: another tab objects, nobody can grant it now, or unrelated data is stored in its place. */
-export type Obstacle = DenyReason | 'ungranted' | 'otherData';
+/**
+ * Why a seat is out of reach: another tab objects, nobody can grant it now, unrelated data is stored in its place, or a
+ * voter's version cannot reuse it.
+ */
+export type Obstacle = DenyReason | 'ungranted' | 'otherData' | 'olderVersion';
 
 /** Timeout for a grant. The tab then lets go of the seat, and tries again later. */
 const GRANT_TIMEOUT_MS = 10_000;
@@ -75,7 +91,8 @@ export async function claimSeat(
     const last = outcome.at(-1) ?? 'held';
     if (last === 'ungranted') return null;
     if (FINAL_OBSTACLES.has(last) || !outcome.includes('claimed') || round === MAX_ROUND_COUNT) {
-      return { kind: 'refused', reason: refusalText(last, request, roster.view.servers) };
+      const isFull = last === 'closed' || (request.sid === null && !FINAL_OBSTACLES.has(last));
+      return { kind: 'refused', reason: refusalText(last, request, roster.view.servers), isFull };
     }
     await roster.when(() => false, ROUND_PAUSE_MS);
   }
@@ -107,6 +124,7 @@ class Claimer {
   async tryAll(): Promise<ClaimedSeat | readonly Obstacle[]> {
     const { ledger, view } = this.#roster;
     const obstacles: Obstacle[] = [];
+    const used: number[] = [];
     const held = heldSids(ledger.record);
     const hasReplacedDisk = held.some(
       (sid) => ledger.bindings[sid]?.diskId !== ledger.record.held[sid]?.diskId,
@@ -114,35 +132,56 @@ class Claimer {
     for (const sid of listCandidates(view, ledger.record, this.#request)) {
       // Waiting for a vote is more useful than observing, unless the page has stored data to offer.
       if (obstacles.includes('ungranted') && !held.includes(sid) && !hasReplacedDisk) continue;
-      const result = await this.#try(sid);
+      const result = await this.#try(sid, this.#request.sid === sid ? 'takeover' : 'unused');
       if (typeof result !== 'string') return result;
       if (this.#hasMoved()) return ['ungranted'];
       if (FINAL_OBSTACLES.has(result)) return [result];
       obstacles.push(result);
+      if (result === 'bound') used.push(sid);
     }
-    return obstacles.includes('ungranted') ? ['ungranted'] : obstacles;
+    if (obstacles.includes('ungranted')) return ['ungranted'];
+    if (this.#request.sid !== null) return obstacles;
+    const reused = await this.#reuseOneOf(used);
+    return 'sid' in reused ? reused : [...obstacles, ...reused];
   }
 
-  async #try(sid: number): Promise<ClaimedSeat | Obstacle> {
-    const { ledger } = this.#roster;
-    const takeover = this.#request.sid === sid;
-    const bound = ledger.bindings[sid];
-    const ownId = ledger.record.held[sid]?.diskId;
-    if (bound !== undefined && bound.diskId !== ownId && !takeover) return 'bound';
-    const occupied = occupantOf(this.#roster.view, sid)?.state.seat;
-    if (occupied !== undefined && bound === undefined && !takeover) {
-      return isSeated(occupied) ? 'held' : 'claimed';
+  async #reuseOneOf(used: readonly number[]): Promise<ClaimedSeat | readonly Obstacle[]> {
+    const { view } = this.#roster;
+    if (!used.some((sid) => mayReuse(view, sid))) return [];
+    const leader = findLeader(view);
+    if (leader === undefined) return ['ungranted'];
+    if (preventsReuse(view, leader)) return ['olderVersion'];
+    const obstacles: Obstacle[] = [];
+    for (const sid of listReusable(view, leader, used)) {
+      const result = await this.#try(sid, 'reuse');
+      if (typeof result !== 'string') return result;
+      if (result === 'ungranted' || FINAL_OBSTACLES.has(result)) return [result];
+      obstacles.push(result);
     }
-    const lock = await this.#world.lock(sid, takeover || sid === this.#request.lastSid);
+    return obstacles;
+  }
+
+  async #try(sid: number, application: Application): Promise<ClaimedSeat | Obstacle> {
+    const { ledger, view } = this.#roster;
+    const obstacle = findKnownObstacle(view, ledger.record, sid, application);
+    if (obstacle !== null) return obstacle;
+    const lock = await this.#world.lock(
+      sid,
+      application === 'takeover' || sid === this.#request.lastSid,
+    );
     if (lock === null) return 'held';
-    const result = await this.#take(sid, takeover, lock);
+    const result = await this.#take(sid, application, lock);
     if (typeof result !== 'string') return result;
     this.#roster.setSeat({ kind: 'none' });
     lock.release();
     return result;
   }
 
-  async #take(sid: number, takeover: boolean, lock: SeatLock): Promise<ClaimedSeat | Obstacle> {
+  async #take(
+    sid: number,
+    application: Application,
+    lock: SeatLock,
+  ): Promise<ClaimedSeat | Obstacle> {
     const { ledger, claims } = this.#roster;
     // Another tab of this browser may have used the seat since we last read the record.
     const [disk] = await Promise.all([
@@ -160,11 +199,12 @@ class Claimer {
       held !== undefined && !(fresh && held.accepted) ? held.diskId : this.#world.newId();
     const seat = { sid, diskId, history: this.#history, lock };
     const obstacle = fresh
-      ? findObstacle(this.#roster.view, ledger.record, seat, disk, takeover)
+      ? findObstacle(this.#roster.view, ledger.record, seat, disk, application)
       : null;
     if (obstacle !== null) return obstacle;
 
     this.#roster.setSeat({ kind: 'claiming', sid, diskId });
+    const takeover = application !== 'unused';
     const verdict = await claims.ask({ sid, diskId, fresh, takeover, locked: lock.real });
     if (verdict.denied !== null || this.#hasMoved()) return verdict.denied ?? 'ungranted';
     if (!fresh) return this.#hold(seat);
@@ -174,32 +214,35 @@ class Claimer {
         [sid]: { diskId: verdict.bound.diskId, generation: verdict.bound.generation },
       });
     }
-    return this.#takeWithNewDisk(seat, disk?.hasData === true, takeover);
+    return this.#takeWithNewDisk(seat, disk?.hasData === true, application);
   }
 
   /** `hasOldData`: the new disk will overwrite a replaced or discarded one, which must wait until it has the seat. */
   async #takeWithNewDisk(
     seat: ClaimedSeat,
     hasOldData: boolean,
-    takeover: boolean,
+    application: Application,
   ): Promise<ClaimedSeat | Obstacle> {
     const { sid, diskId, history } = seat;
     const { ledger } = this.#roster;
-    await ledger.updateOnce(reserveDisk(this.#roster.view, seat, takeover && !hasOldData));
+    await ledger.updateOnce(reserveDisk(this.#roster.view, seat, application, hasOldData));
     if (ledger.record.held[sid]?.diskId !== diskId) return 'claimed';
     const isGranted = (): boolean => isConfirmed(this.#roster.view, sid, diskId);
     const isTaken = (): boolean => (ledger.bindings[sid]?.diskId ?? diskId) !== diskId;
     if (!isGranted()) {
-      if (takeover && isTaken() && !hasOldData) {
+      if (application === 'takeover' && isTaken() && !hasOldData) {
         await this.#world.disks.create(sid, { diskId, history, trustEmpty: false });
         if (this.#hasMoved()) return 'ungranted';
         this.#roster.setSeat({ kind: 'holding', sid, diskId, generation: UNCONFIRMED }, 'takeover');
         return seat;
       }
-      this.#roster.setSeat({ kind: 'claiming', sid, diskId }, takeover ? 'takeover' : 'unused');
-      const isDecided = (): boolean => isGranted() || (isTaken() && !takeover) || this.#hasMoved();
-      await this.#roster.when(isDecided, GRANT_TIMEOUT_MS);
-      if (!isGranted()) return isTaken() && !takeover ? 'held' : 'ungranted';
+      this.#roster.setSeat({ kind: 'claiming', sid, diskId }, application);
+      const isLost = (): boolean => {
+        if (application !== 'reuse') return application === 'unused' && isTaken();
+        return ledger.bindings[sid]?.diskId !== diskId && !mayReuse(this.#roster.view, sid);
+      };
+      await this.#roster.when(() => isGranted() || isLost() || this.#hasMoved(), GRANT_TIMEOUT_MS);
+      if (!isGranted()) return isLost() ? 'held' : 'ungranted';
     }
     const trustEmpty = mayVoteEmpty(this.#roster.view, sid);
     await this.#world.disks.create(sid, { diskId, history, trustEmpty });

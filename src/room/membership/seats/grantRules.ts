@@ -15,12 +15,14 @@ import {
   knowsGrants,
   mergeBindings,
   type RoomRecord,
+  supersedes,
 } from './bindings.ts';
 import * as older from './olderVersions.ts';
 import type { RosterEntry } from './rosterEntry.ts';
 import { activeMembers, isBelieved, isInUse, type RosterView } from './rosterView.ts';
+import { hasOnlyObserved, mayReuse } from './seatReuse.ts';
 
-export type Grant =
+type Grant =
   | { readonly by: 'founder'; readonly sid: number; readonly diskId: DiskId }
   | {
       readonly by: 'leader';
@@ -31,12 +33,14 @@ export type Grant =
 
 /** The seat that we give to this member now, if it has applied for one. */
 export function decideGrant(view: RosterView, member: RosterEntry): Grant | null {
-  const { seat } = member.state;
-  const application = member.state.application ?? older.impliedApplication(member);
+  const { seat, asksToReuse } = member.state;
+  const application =
+    asksToReuse === true ? 'reuse' : (member.state.application ?? older.impliedApplication(member));
   if (application === undefined || seat.kind === 'none' || member.isForeign) return null;
   if (!isBelieved(view) || view.isClosed) return null;
   const { sid, diskId } = seat;
   if (findProblem(view, member) !== null || !mayHold(view, member, sid)) return null;
+  if (application === 'reuse' && !mayReuse(view, sid)) return null;
   const bound = view.bindings[sid];
   if (bound === undefined && sid <= view.servers && view.history?.isFounder === true) {
     return { by: 'founder', sid, diskId };
@@ -45,12 +49,16 @@ export function decideGrant(view: RosterView, member: RosterEntry): Grant | null
   const epoch = leaderEpoch(view);
   if (epoch === null || bound?.diskId === diskId) return null;
   // It is unclear which majority would count.
-  if (view.isReconfiguring) return null;
+  if (view.isReconfiguring || view.report?.nextVoters !== undefined) return null;
   // A leader notices only after a timeout that it has lost its quorum.
   const serves = (one: VoterState): boolean =>
     seatSid(one.seat) !== sid && one.report?.serving === true;
   if (!isQuorum(view, view.voters, serves)) return null;
-  const binding = { ...nextBinding(bound, diskId), epoch: Math.max(epoch, bound?.epoch ?? 0) };
+  const binding = {
+    ...nextBinding(bound, diskId),
+    epoch: Math.max(epoch, bound?.epoch ?? 0),
+    isReusable: hasOnlyObserved(view, sid) || undefined,
+  };
   return { by: 'leader', sid, binding, replaces: bound };
 }
 
@@ -59,7 +67,8 @@ export function applyGrant(record: RoomRecord, grant: Grant): RoomRecord {
   if (grant.by === 'founder') return grantAsFounder(record, grant.sid, grant.diskId);
   const { sid, binding, replaces } = grant;
   const bound = record.bindings[sid];
-  if (bound?.diskId !== replaces?.diskId || bound?.epoch !== replaces?.epoch) return record;
+  if (bound?.diskId !== replaces?.diskId) return record;
+  if (bound !== undefined && supersedes(bound, replaces)) return record;
   return { ...record, bindings: mergeBindings(record.bindings, { [sid]: binding }) };
 }
 
@@ -74,7 +83,9 @@ export function grantAsFounder(record: RoomRecord, sid: number, diskId: DiskId):
 export function promotionGrant(view: RosterView, sid: number): Bindings {
   const [bound, epoch] = [view.bindings[sid], leaderEpoch(view)];
   if (bound === undefined || epoch === null) return {};
-  return { [sid]: { ...bound, epoch: Math.max(epoch, bound.epoch ?? 0) } };
+  // It must supersede a reusable grant of the same epoch.
+  const generation = bound.generation + (bound.isReusable === true ? 1 : 0);
+  return { [sid]: { diskId: bound.diskId, generation, epoch: Math.max(epoch, bound.epoch ?? 0) } };
 }
 
 /** The binding that replaces `bound`. */
@@ -94,19 +105,24 @@ export function isGrantPossible(view: RosterView, sid: number): boolean {
 }
 
 /** Whether a majority of `voters` has stored every leader's grant that we know, as have all the voters they link to. */
-export const areGrantsRecorded = (view: RosterView, voters: readonly number[]): boolean =>
+export const areGrantsRecorded = (
+  view: RosterView,
+  voters: readonly number[],
+  grants = view.bindings,
+): boolean =>
   isQuorum(
     view,
     voters,
-    (state) =>
-      knowsGrants(state.bindings ?? view.bindings, view.bindings) && state.hasStalePeer !== true,
+    (state) => knowsGrants(state.bindings ?? grants, grants) && state.hasStalePeer !== true,
   );
 
 /** Whether the new disk has the seat and may link to the other servers. */
 export function isConfirmed(view: RosterView, sid: number, diskId: DiskId): boolean {
   const bound = view.bindings[sid];
   if (bound?.diskId !== diskId) return false;
-  return !isLeaderGrant(bound) || areGrantsRecorded(view, view.voters);
+  // A watch-only tab may know grants of a failed leader that the voters will never hear of.
+  const grants = bound.isReusable === true ? { [sid]: bound } : view.bindings;
+  return !isLeaderGrant(bound) || areGrantsRecorded(view, view.voters, grants);
 }
 
 /** Whether the seat's new disk may vote before it is synchronized, because the seat has never had data. */
@@ -116,6 +132,8 @@ export function mayVoteEmpty(view: RosterView, sid: number): boolean {
   const wasPromoted = sid > view.servers && view.voters.includes(sid);
   return bound?.generation === 1 && !isLeaderGrant(bound) && !wasPromoted;
 }
+
+export const hasMajority = (view: RosterView): boolean => isQuorum(view, view.voters, () => true);
 
 function leaderEpoch({ report }: RosterView): number | null {
   const { state, serving, epoch } = report ?? {};

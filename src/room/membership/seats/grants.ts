@@ -20,6 +20,10 @@ export class Grants {
     return this.#reconfigurationCount > 0;
   }
 
+  isPending(sid: number): boolean {
+    return this.#pending.has(sid);
+  }
+
   /** Grants the seats that other tabs have applied for, if we may. */
   review(): void {
     const view = this.#view();

@@ -6,7 +6,7 @@ import type { SeatWorld } from './claimSeat.ts';
 import { compareHistories, isBlank } from './history.ts';
 import * as older from './olderVersions.ts';
 import type { Roster, RosterEntry } from './roster.ts';
-import { isBelieved, type RosterView } from './rosterView.ts';
+import { activeMembers, findLeader, isBelieved, type RosterView } from './rosterView.ts';
 import type { StoredDisk } from './seatDisks.ts';
 
 type HistoryRoster = Pick<Roster, 'view' | 'ledger'>;
@@ -20,12 +20,10 @@ export class HistoryChoice {
     this.#world = world;
   }
 
-  /** The state of a server of another history that may have data. */
+  /** The state of a server with another copy of the data: of another history, or of ours but with another tree. */
   get other(): MemberState | null {
-    return (
-      listServers(this.#roster.view).find(({ isForeign, state }) => isForeign && !isBlank(state))
-        ?.state ?? null
-    );
+    const { view } = this.#roster;
+    return (findOtherHistory(view) ?? findDivergedCopy(view))?.state ?? null;
   }
 
   /** Loads the stored history, and migrates the record of an older build. */
@@ -79,11 +77,15 @@ export class HistoryChoice {
     });
   }
 
-  /** Gives up this browser's copy for the {@link other} history. Only a user may ask for this. */
+  /** Gives up this browser's copy for the {@link other}. Only a user may ask for this. */
   async joinOther(): Promise<void> {
     const { other } = this;
     if (other === null) throw new Error('The servers with the other copy have left.');
-    await this.#roster.ledger.updateOnce((record) => moveTo(record, other));
+    const { ledger, view } = this.#roster;
+    const isOurHistory = findOtherHistory(view) === undefined;
+    await ledger.updateOnce((record) =>
+      isOurHistory ? discardDisks(record) : moveTo(record, other),
+    );
   }
 
   async #readHeldDisks(): Promise<ReadonlyMap<number, StoredDisk>> {
@@ -101,6 +103,22 @@ const listServers = ({ members, servers }: RosterView): readonly RosterEntry[] =
   members
     .filter(({ state, mayVote }) => mayVote && isSeated(state.seat) && state.servers === servers)
     .sort((one, other) => compareHistories(one.state, other.state));
+
+export const findOtherHistory = (view: RosterView): RosterEntry | undefined =>
+  listServers(view).find(({ isForeign, state }) => isForeign && !isBlank(state));
+
+/**
+ * A copied browser profile has the same identities as the original, so only the digests show that both were written to.
+ * Tabs of this browser do not count, since it gives up all its disks together.
+ */
+function findDivergedCopy(view: RosterView): RosterEntry | undefined {
+  if (view.report?.serving !== true) return undefined;
+  const differing =
+    view.report.hasDiverged === true
+      ? [findLeader(view)]
+      : activeMembers(view).filter(({ state }) => state.report?.hasDiverged === true);
+  return differing.find((member) => member?.mayVote === true && !member.reach.has('broadcast'));
+}
 
 /** Finds the history that this browser has joined with an older build. */
 const findOwnHistory = (view: RosterView, record: RoomRecord): MemberState | undefined =>
@@ -127,13 +145,19 @@ function findBetterHistory(view: RosterView, record: RoomRecord): MemberState | 
 const isFree = (record: RoomRecord): boolean =>
   isBlank(record) || (Object.keys(record.held).length === 0 && record.history?.hasData !== true);
 
-function moveTo({ membership: _left, ...record }: RoomRecord, target: MemberState): RoomRecord {
-  const left = Object.values(record.held).map(({ diskId }) => diskId);
+/** The browser that we were copied from may be the founder too, so we no longer are. */
+function discardDisks(record: RoomRecord): RoomRecord {
+  const { history, held, discarded = [] } = record;
   return {
     ...record,
-    history: { ...older.historyOfServer(target), isFounder: false },
-    discarded: [...(record.discarded ?? []), ...left],
-    bindings: target.bindings ?? {},
+    ...(history === undefined ? {} : { history: { ...history, isFounder: false } }),
+    discarded: [...discarded, ...Object.values(held).map(({ diskId }) => diskId)],
     held: {},
   };
 }
+
+const moveTo = ({ membership: _left, ...record }: RoomRecord, target: MemberState): RoomRecord => ({
+  ...discardDisks(record),
+  history: { ...older.historyOfServer(target), isFounder: false },
+  bindings: target.bindings ?? {},
+});

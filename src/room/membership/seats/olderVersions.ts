@@ -65,6 +65,14 @@ const hasOlderVoter = (view: RosterView): boolean =>
 /** While an older build votes in a legacy room, tabs take seats as it does. */
 export const followsOldRules = (view: RosterView): boolean => isLegacy(view) && hasOlderVoter(view);
 
+/** Older builds promoted observers without a grant, so their records cannot tell which seats may have voted. */
+export const mayHavePromotedWithoutGrant = (view: RosterView): boolean =>
+  isLegacy(view) && view.isDynamic;
+
+/** Version 1.0.0 stores the grant of a reused seat, but cannot make one. Older builds can do neither. */
+export const preventsReuse = (view: RosterView, leader: RosterEntry): boolean =>
+  leader.state.boundObservers === undefined || hasOlderVoter(view);
+
 /** Older builds report only which voters' seats are bound, not to which disks. */
 export const isReportedBound = (view: RosterView, sid: number): boolean =>
   activeMembers(view).some(({ state }) => state.boundVoters?.includes(sid));

@@ -3,7 +3,7 @@
 import type { DenyReason } from '../signalling/messages.ts';
 
 export function refusalText(
-  denial: DenyReason | 'otherData',
+  denial: DenyReason | 'otherData' | 'olderVersion',
   { sid, observer }: { readonly sid: number | null; readonly observer: boolean },
   servers: number,
 ): string {
@@ -16,6 +16,8 @@ export function refusalText(
       return 'This room is closed to newcomers. Ask the person who opened it to let you in.';
     case 'otherData':
       return 'Other data of this room is stored in that server’s place, and will not be overwritten. Choose another server.';
+    case 'olderVersion':
+      return 'Every seat of this room has been used, and a voter runs an older version of Tabkeeper, which cannot free one. Ask the host to reload the voters’ tabs, or to update their tabkeeper command.';
     case 'held':
     case 'claimed':
     case 'bound':

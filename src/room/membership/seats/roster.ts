@@ -366,6 +366,8 @@ export class Roster {
     if (sequence < member.stateSequence) return this.wake();
     member.stateSequence = sequence;
     const sameServer = isSameServer(member.state, state);
+    // A tab of this browser may have left its seat because the user has given up all our disks.
+    if (member.admitted && !sameServer && member.reach.has('broadcast')) void this.ledger.update();
     this.#setState(member, state);
     member.admitted = member.admitted && sameServer;
     if (!sameServer) member.earlySignals = [];

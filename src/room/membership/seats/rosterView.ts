@@ -72,3 +72,15 @@ export function isInUse({ seat, members }: RosterView, diskId: DiskId): boolean 
   const uses = (one: Seat): boolean => one.kind !== 'none' && one.diskId === diskId;
   return uses(seat) || members.some(({ silent, state }) => !silent && uses(state.seat));
 }
+
+/** Another tab whose server leads. */
+export const findLeader = (view: RosterView): RosterEntry | undefined =>
+  activeMembers(view).find(
+    ({ mayVote, state: { report } }) => mayVote && report?.state === 'LEADING' && report.serving,
+  );
+
+/** The voters of an unfinished reconfiguration that a running voter has logged, or null. */
+export const findNextVoters = (view: RosterView): readonly number[] | null =>
+  [view, ...activeMembers(view).map(({ state }) => state)].find(
+    ({ seat, report }) => holdsVote(view, seat) && report?.nextVoters !== undefined,
+  )?.report?.nextVoters ?? null;

@@ -1,12 +1,26 @@
 /** Which seats a tab tries, and whether a new disk has a chance in one. Pure. */
 
-import type { DiskId } from '../signalling/messages.ts';
+import { type Application, type DiskId, isSeated } from '../signalling/messages.ts';
 import { bindDisk, type RoomRecord, setHeldDisk } from './bindings.ts';
 import type { Obstacle, SeatRequest } from './claimSeat.ts';
-import { grantAsFounder, isConfirmed, isGrantPossible, nextBinding } from './grantRules.ts';
+import {
+  grantAsFounder,
+  hasMajority,
+  isConfirmed,
+  isGrantPossible,
+  nextBinding,
+} from './grantRules.ts';
 import * as older from './olderVersions.ts';
-import { needsGrant, type RosterView } from './rosterView.ts';
+import {
+  findLeader,
+  findNextVoters,
+  isInUse,
+  needsGrant,
+  occupantOf,
+  type RosterView,
+} from './rosterView.ts';
 import type { StoredDisk } from './seatDisks.ts';
+import { isReportedUsed } from './seatReuse.ts';
 import { allSids, observerSids } from './seats.ts';
 
 interface NewDisk {
@@ -19,11 +33,12 @@ interface NewDisk {
  * seat comes first, then seats with data in this browser, then the rest.
  */
 export function listCandidates(
-  { servers, voters }: RosterView,
+  view: RosterView,
   record: RoomRecord,
   request: SeatRequest,
 ): number[] {
   if (request.sid !== null) return [request.sid];
+  const { servers, voters } = view;
   const held = Object.keys(record.held)
     .map(Number)
     .filter((sid) => sid in record.bindings);
@@ -34,11 +49,30 @@ export function listCandidates(
   const order = [
     ...(request.lastSid === null ? [] : [request.lastSid]),
     ...known.filter((sid) => voters.includes(sid)),
+    ...known.filter((sid) => findNextVoters(view)?.includes(sid)),
     ...(request.observer ? [] : voters),
     ...known,
     ...observers,
   ];
   return [...new Set(order)].filter((sid) => all.includes(sid));
+}
+
+/** Rules a seat out without reading its disk or asking anyone. */
+export function findKnownObstacle(
+  view: RosterView,
+  { held }: RoomRecord,
+  sid: number,
+  application: Application,
+): Obstacle | null {
+  if (application === 'takeover') return null;
+  const bound = view.bindings[sid];
+  if (application === 'unused') {
+    if (bound !== undefined) return bound.diskId === held[sid]?.diskId ? null : 'bound';
+    if (!needsGrant(view, sid) && !(sid in held) && isReportedUsed(view, sid)) return 'bound';
+  }
+  const occupied = occupantOf(view, sid)?.state.seat;
+  if (occupied === undefined) return null;
+  return isSeated(occupied) ? 'held' : 'claimed';
 }
 
 /** Checks a new disk before the other tabs are asked. `stored` is what this browser has in its place. */
@@ -47,18 +81,24 @@ export function findObstacle(
   { discarded = [] }: RoomRecord,
   { sid, diskId }: NewDisk,
   stored: StoredDisk | null,
-  takeover: boolean,
+  application: Application,
 ): Obstacle | null {
   const bound = view.bindings[sid];
-  if (bound !== undefined && bound.diskId !== diskId && !takeover) return 'bound';
+  if (bound !== undefined && bound.diskId !== diskId && application === 'unused') return 'bound';
   if (stored?.hasData === true && stored.diskId !== diskId && !discarded.includes(stored.diskId)) {
+    // Until we have a newer copy, it may be the only one.
+    if (application === 'reuse') return 'bound';
     const isReplaced = bound !== undefined && older.historyOfDisk(stored) === view.history?.id;
     if (!isReplaced) return 'otherData';
   }
-  const mayRunUnconfirmed = takeover && bound !== undefined && stored?.hasData !== true;
+  const mayRunUnconfirmed =
+    application === 'takeover' && bound !== undefined && stored?.hasData !== true;
   const hasChance =
     isTakenByClaim(view, sid) || isGrantPossible(view, sid) || isConfirmed(view, sid, diskId);
-  return hasChance || mayRunUnconfirmed ? null : 'ungranted';
+  if (hasChance || mayRunUnconfirmed) return null;
+  const isRunning =
+    application === 'takeover' && bound !== undefined && isInUse(view, bound.diskId);
+  return isRunning ? 'held' : 'ungranted';
 }
 
 /** Whether a claim without objections is enough to take the seat. */
@@ -72,10 +112,11 @@ export const isTakenByClaim = (view: RosterView, sid: number): boolean =>
 export function reserveDisk(
   view: RosterView,
   { sid, diskId }: NewDisk,
-  mayReplace: boolean,
+  application: Application,
+  hasOldData: boolean,
 ): (record: RoomRecord) => RoomRecord {
-  const bindsUnused = isTakenByClaim(view, sid);
-  const bindsUsed = mayReplace && older.followsOldRules(view);
+  const bindsUnused = application !== 'reuse' && isTakenByClaim(view, sid);
+  const bindsUsed = application === 'takeover' && !hasOldData && older.followsOldRules(view);
   return (record) => {
     const [bound, held] = [record.bindings[sid], record.held[sid]];
     // Without Web Locks, another tab of this browser may have been faster.
@@ -98,4 +139,21 @@ export function locateDisk(
   if (bound !== undefined) return held[sid]?.diskId === bound.diskId ? 'here' : 'elsewhere';
   const isOutOfReach = needsGrant(view, sid) && !isGrantPossible(view, sid);
   return isOutOfReach || older.isReportedBound(view, sid) ? 'elsewhere' : 'none';
+}
+
+export type WaitReason =
+  /** No server of the room can be reached. */
+  | 'nobody'
+  /** The servers that are here are too few to grant a seat. */
+  | 'noQuorum'
+  /** A majority is here, but it has no leader that could grant a seat. */
+  | 'noLeader'
+  /** The leader is changing the voters, or they have yet to store its grant. */
+  | 'grant';
+
+/** Why a tab without a seat cannot get one now. */
+export function findWaitReason(view: RosterView): WaitReason {
+  if (!view.members.some(({ state }) => isSeated(state.seat))) return 'nobody';
+  if (!hasMajority(view)) return 'noQuorum';
+  return findLeader(view) === undefined ? 'noLeader' : 'grant';
 }

@@ -1,6 +1,6 @@
 /** Gets this tab a history and a seat in it, waiting as long as that takes, and gives the seat up when it must. */
 
-import { acceptDisk, mergeBindings } from './bindings.ts';
+import { acceptDisk, mergeBindings, removeHeldDisk } from './bindings.ts';
 import {
   type ClaimedSeat,
   type ClaimResult,
@@ -11,18 +11,16 @@ import {
 import { NEWCOMER_WAIT_MS } from './claims.ts';
 import { isConfirmed, nextBinding } from './grantRules.ts';
 import { isBlank } from './history.ts';
-import { HistoryChoice } from './historyChoice.ts';
-import { type DiskId, isSeated, type TabId } from '../signalling/messages.ts';
+import { findOtherHistory, HistoryChoice } from './historyChoice.ts';
+import { type DiskId, type TabId } from '../signalling/messages.ts';
 import { notStoredText, OTHER_HISTORY_TEXT } from './refusals.ts';
 import type { Roster, RosterEntry } from './roster.ts';
+import { findWaitReason, type WaitReason } from './seatChoice.ts';
+import { listOutdatedDisks } from './seatReuse.ts';
 
 const RETRY_MS = 500;
 
-export type WaitReason =
-  /** No server of the room can be reached. */
-  | 'nobody'
-  /** The servers that are here are too few to grant a seat. */
-  | 'noQuorum';
+export type { WaitReason };
 
 export interface SeatingHandler {
   /** The sid under which this tab may link to other servers, or null. */
@@ -79,8 +77,7 @@ export class Seating {
       }
       if (result !== null) return result;
       if (ledger.key !== key) continue;
-      const isAnyoneHere = [...roster.members.values()].some(({ state }) => isSeated(state.seat));
-      this.#handler.waiting(isAnyoneHere ? 'noQuorum' : 'nobody');
+      this.#handler.waiting(findWaitReason(roster.view));
       await roster.when(() => this.#hasLeft, RETRY_MS);
     }
     return { kind: 'refused', reason: 'Stopped before joining the room.' };
@@ -135,7 +132,9 @@ export class Seating {
     if (!this.#roster.hasSeat && isConfirmed(this.#roster.view, seat.sid, seat.diskId)) {
       void this.#store(() => this.#confirm(seat));
     }
-    if (!this.#hasReportedOther && this.histories.other !== null) {
+    const [outdated] = listOutdatedDisks(this.#roster.view, this.#roster.ledger.record);
+    if (outdated !== undefined) void this.#store(() => this.#deleteDisk(outdated));
+    if (!this.#hasReportedOther && findOtherHistory(this.#roster.view) !== undefined) {
       this.#hasReportedOther = true;
       this.#handler.problem(OTHER_HISTORY_TEXT);
     }
@@ -143,7 +142,7 @@ export class Seating {
 
   #hasLost({ sid, diskId }: ClaimedSeat): boolean {
     const { ledger, hasSeat } = this.#roster;
-    if (ledger.key !== this.#ledgerKey) return true;
+    if (ledger.key !== this.#ledgerKey || ledger.record.discarded?.includes(diskId)) return true;
     if (ledger.bindings[sid]?.diskId === diskId) return false;
     // A takeover ends if the seat's owner comes back before it is granted.
     const owner = this.#roster.holderOf(sid);
@@ -170,6 +169,22 @@ export class Seating {
     if (this.#seat !== seat || bound?.diskId !== diskId) return;
     this.#roster.setSeat({ kind: 'holding', sid, diskId, generation: bound.generation });
     this.#handler.linkAs(sid);
+  }
+
+  /** Otherwise a regular visitor would collect a copy of the data for every seat that it has ever had. */
+  async #deleteDisk(sid: number): Promise<void> {
+    const { ledger } = this.#roster;
+    const lock = await this.#world.lock(sid, false);
+    if (lock === null) return;
+    try {
+      await ledger.updateOnce((record) => record);
+      if (!listOutdatedDisks(this.#roster.view, ledger.record).includes(sid)) return;
+      const empty = { diskId: this.#world.newId(), history: ledger.history?.id, trustEmpty: false };
+      await this.#world.disks.create(sid, empty);
+      await ledger.updateOnce((record) => removeHeldDisk(record, sid));
+    } finally {
+      lock.release();
+    }
   }
 
   /** Stores our seat again after the browser has deleted its data, so that it is still ours after a reload. */

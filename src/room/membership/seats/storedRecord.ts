@@ -7,6 +7,8 @@
  *
  * Format 3 adds `history`, `discarded` and the `epoch` of a binding. An older page in the same browser drops these when
  * it writes the record; the identity is then recovered from the disks.
+ *
+ * Format 4 adds `isReusable` to a binding, and is written only for rooms that have one. A seat that loses it is kept.
  */
 
 import {
@@ -24,7 +26,12 @@ import type { Binding, AdmissionSetting, HeldDisk, RoomRecord } from './bindings
 import { historyField, membershipField } from '../signalling/messages.ts';
 
 const admissionField = shape<AdmissionSetting>({ isClosed: flag, number, signed: anyText });
-const bindingField = shape<Binding>({ diskId: anyText, generation: number, epoch: maybe(number) });
+const bindingField = shape<Binding>({
+  diskId: anyText,
+  generation: number,
+  epoch: maybe(number),
+  isReusable: maybe(flag),
+});
 const heldDiskField = shape<HeldDisk>({ diskId: anyText, accepted: flag });
 
 /** Returns null if the value is not a room record. Invalid entries inside a record are skipped. */
@@ -47,7 +54,7 @@ export function readRoomRecord(value: unknown): RoomRecord | null {
   };
 }
 
-export const RECORD_FORMATS: readonly unknown[] = [1, 2, 3];
+export const RECORD_FORMATS: readonly unknown[] = [1, 2, 3, 4];
 
 export const toStoredRecord = (record: RoomRecord): object => ({
   ...record,
@@ -55,6 +62,7 @@ export const toStoredRecord = (record: RoomRecord): object => ({
     ? {}
     : { format: 2, servers: 0, initialServers: record.servers }),
   ...(record.history === undefined ? {} : { format: 3 }),
+  ...(Object.values(record.bindings).some(({ isReusable }) => isReusable) ? { format: 4 } : {}),
 });
 
 /** Reads the fingerprint that identifies the room's key without revealing it. */

@@ -53,8 +53,8 @@ export const seatSid = (seat: Seat): number | null => (seat.kind === 'none' ? nu
 export const isSeated = (seat: Seat): seat is Extract<Seat, { kind: 'holding' }> =>
   seat.kind === 'holding' && seat.generation !== UNCONFIRMED;
 
-/** Asks for a grant of the seat: only if it is unused, or in place of another disk. */
-export type Application = 'unused' | 'takeover';
+/** Asks for a grant of the seat: only if it is unused, in place of any disk, or in place of an absent observer's. */
+export type Application = 'unused' | 'takeover' | 'reuse';
 
 export interface MemberState {
   /** The initial number of voters according to the tab's invite link. */
@@ -77,14 +77,18 @@ export interface MemberState {
   readonly history?: History | null;
   /** The stored bindings of all seats that vote or were granted. */
   readonly bindings?: Bindings;
-  readonly application?: Application | undefined;
+  readonly application?: Exclude<Application, 'reuse'> | undefined;
+  /** Stands for the application `reuse`, which version 1.0.0 would reject. */
+  readonly asksToReuse?: boolean | undefined;
+  /** Like `boundVoters`, but not announced when it changes. Versions that cannot reuse a seat do not send it. */
+  readonly boundObservers?: readonly number[];
   /** The tab still links to a voter that has not stored all of its grants. */
   readonly hasStalePeer?: boolean;
   /** Set while the tab is ready to start a history: the number of tabs that reached the room server before it. */
   readonly startRank?: number | undefined;
 }
 
-/** What a server reports about itself, for display on other pages only. */
+/** What a server reports about itself. */
 export interface ServerReport {
   readonly state: ServerState;
   readonly serving: boolean;
@@ -100,6 +104,10 @@ export interface ServerReport {
   readonly leader?: number | undefined;
   /** The number of seatless clients linked to this server. Older builds omit it and accept no such clients. */
   readonly clientCount?: number;
+  /** The voters of a reconfiguration that it has logged, but not seen committed. */
+  readonly nextVoters?: readonly number[] | undefined;
+  /** True if its tree did not match the digest of the last transaction. */
+  readonly hasDiverged?: boolean | undefined;
 }
 
 export interface Claim {
@@ -109,7 +117,7 @@ export interface Claim {
   readonly diskId: DiskId;
   /** The disk is new and empty. */
   readonly fresh: boolean;
-  /** True if the invite link has `&sid=`, which reassigns the sid to this disk even if it is bound to another. */
+  /** The claimer wants the sid even if it is bound to another disk: its link has `&sid=`, or it asks to reuse it. */
   readonly takeover: boolean;
   /** The claimer holds the browser's lock on this sid, so no other tab of its browser can be using the disk. */
   readonly locked: boolean;
@@ -199,6 +207,8 @@ const reportField = shape<ServerReport>({
   epoch: maybe(hexField),
   leader: maybe(nonNegative),
   clientCount: maybe(nonNegative),
+  nextVoters: maybe(listOf(seatNumber, 255)),
+  hasDiverged: maybe(flag),
 });
 
 export const membershipField = shape<RoomMembership>({
@@ -218,6 +228,7 @@ const bindingField = shape<Binding>({
   diskId: idField,
   generation: nonNegative,
   epoch: maybe(nonNegative),
+  isReusable: maybe(flag),
 });
 
 const bindingsField: Field<Bindings> = {
@@ -246,6 +257,8 @@ const stateField = shape<MemberState>({
   history: maybe(nullable(historyField)),
   bindings: maybe(bindingsField),
   application: maybe(oneOf('unused', 'takeover')),
+  asksToReuse: maybe(flag),
+  boundObservers: maybe(listOf(seatNumber, 255)),
   hasStalePeer: maybe(flag),
   startRank: maybe(nonNegative),
 });

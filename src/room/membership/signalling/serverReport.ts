@@ -14,6 +14,8 @@ export const buildServerReport = (
     loggedZxid,
     epoch,
     leader,
+    hasDiverged,
+    nextVoters,
   }: Omit<PeerStatus, 'sid' | 'servers'>,
   clientCount: number,
 ): ServerReport => ({
@@ -25,6 +27,8 @@ export const buildServerReport = (
   epoch: hexOf(epoch),
   leader: leader === null ? undefined : Number(leader),
   clientCount,
+  hasDiverged,
+  nextVoters: nextVoters?.map(Number),
 });
 
 const hexOf = (value: Zxid | Epoch): string => BigInt.asUintN(64, value).toString(16);

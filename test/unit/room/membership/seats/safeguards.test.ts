@@ -81,6 +81,14 @@ describe('rule 3', () => {
     });
   });
 
+  it('no seat is granted while an earlier change is unfinished', async () => {
+    const { room, leader, third } = await servingRoom(3);
+    third.close();
+    leader.roster.setReport({ ...FOLLOWING, state: 'LEADING', nextVoters: [2, 3] });
+    await join(room, 3);
+    expect(leader.browser.record.bindings[3]?.generation).toBe(1);
+  });
+
   it('no seat is granted during a reconfiguration', async () => {
     const { room, leader, third } = await servingRoom(3);
     third.close();

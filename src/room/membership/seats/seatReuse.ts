@@ -1,0 +1,64 @@
+/** Which absent observers' seats may go to newcomers once every seat has been used. Pure. */
+
+import { isSeated, type Seat } from '../signalling/messages.ts';
+import { heldSids, isLeaderGrant, type RoomRecord } from './bindings.ts';
+import * as older from './olderVersions.ts';
+import type { RosterEntry } from './rosterEntry.ts';
+import { activeMembers, isVotingSeat, type RosterView } from './rosterView.ts';
+
+/**
+ * Whether no configuration, committed or not, can have given this seat a vote. A promotion starts with a leader's grant
+ * that lacks `isReusable`, and every later leader knows that grant.
+ */
+export function hasOnlyObserved(view: RosterView, sid: number): boolean {
+  if (isVotingSeat(view, sid)) return false;
+  const bound = view.bindings[sid];
+  if (bound !== undefined && isLeaderGrant(bound)) return bound.isReusable === true;
+  return !older.mayHavePromotedWithoutGrant(view);
+}
+
+/** A silent observer still counts as present. */
+export function mayReuse(view: RosterView, sid: number): boolean {
+  const isOwner = (seat: Seat): boolean =>
+    seat.kind !== 'none' &&
+    seat.sid === sid &&
+    (isSeated(seat) || seat.diskId === view.bindings[sid]?.diskId);
+  const isPresent = view.members.some(({ isForeign, state }) => !isForeign && isOwner(state.seat));
+  return !isPresent && hasOnlyObserved(view, sid);
+}
+
+/** Whether a member would deny this seat to a new disk, although we do not know its disk. */
+export const isReportedUsed = (view: RosterView, sid: number): boolean =>
+  activeMembers(view).some(({ mayVote, state }) => mayVote && state.boundObservers?.includes(sid));
+
+/**
+ * Those of `sids` that the leader would give us, the earliest grants first. Each tab starts at another one of equally
+ * old seats, so that a class that arrives together does not compete for the same one.
+ */
+export function listReusable(
+  view: RosterView,
+  leader: RosterEntry,
+  sids: readonly number[],
+): number[] {
+  const { bindings = {} } = leader.state;
+  const free = sids.filter((sid) => mayReuse(view, sid) && mayReuse({ ...view, bindings }, sid));
+  const start = parseInt(view.tab.slice(0, 4), 16) % Math.max(1, free.length);
+  const compare = (field: 'epoch' | 'generation', one: number, other: number): number =>
+    (bindings[one]?.[field] ?? 0) - (bindings[other]?.[field] ?? 0);
+  return [...free.slice(start), ...free.slice(0, start)].sort(
+    (one, other) => compare('epoch', one, other) || compare('generation', one, other),
+  );
+}
+
+/** The reused seats whose data this browser no longer needs, because our server has a newer copy. */
+export function listOutdatedDisks(view: RosterView, record: RoomRecord): number[] {
+  if (view.report?.serving !== true || view.report.hasDiverged === true) return [];
+  return heldSids(record).filter((sid) => {
+    const bound = view.bindings[sid];
+    return (
+      bound?.isReusable === true &&
+      bound.diskId !== record.held[sid]?.diskId &&
+      !isVotingSeat(view, sid)
+    );
+  });
+}

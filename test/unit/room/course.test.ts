@@ -1,0 +1,38 @@
+/** One room for a whole course. */
+
+import { expect, it } from 'vitest';
+import { scene } from './scene.ts';
+
+const CLASS_COUNT = 10;
+const VISITOR_COUNT = 30;
+const REGULAR_COUNT = 5;
+
+it('ten classes of 30 visitors get a seat and the data, with a restart after each', async () => {
+  const { room, a, open, write, serve, close } = scene(3, 'opened');
+  const regulars = Array.from({ length: REGULAR_COUNT }, () => room.addBrowser());
+  const recordSizes: number[] = [];
+  for (let number = 1; number <= CLASS_COUNT; number++) {
+    await open(a);
+    await open(a);
+    await write(await open(a));
+    const strangers = Array.from({ length: VISITOR_COUNT - REGULAR_COUNT }, () =>
+      room.addBrowser(),
+    );
+    for (const browser of [...strangers, ...regulars]) {
+      // The last class may vote, so its tabs have more to tell each other.
+      room.open(browser, number === CLASS_COUNT ? {} : { secret: null });
+      await room.run(number % 2 === 0 ? 200 : 20);
+    }
+    await serve(...room.tabs);
+    await room.run(2_000);
+    expect(new Set(room.tabs.map(({ sid }) => sid)).size).toBe(3 + VISITOR_COUNT);
+    expect(new Set(room.tabs.map(({ names }) => names.length))).toEqual(new Set([number]));
+    await close(...room.tabs);
+    recordSizes.push(JSON.stringify(a.record).length);
+  }
+  expect(room.network.overLimitCount).toBe(0);
+  expect(recordSizes.at(-1)).toBeLessThan(1.05 * (recordSizes[2] ?? 0));
+  for (const { disks } of regulars) {
+    expect([...disks.values()].filter(({ files }) => files.names().length > 0)).toHaveLength(1);
+  }
+});
