@@ -3,25 +3,24 @@
  */
 
 import { createSocket } from 'node:dgram';
-import { expect, test } from './harness/servers.ts';
+import type { BrowserContext } from '@playwright/test';
+import { expect, test as base } from './harness/servers.ts';
 import { linked, newLink, openTab, serving } from './harness/room.ts';
 
-test.use({
-  permissions: [],
-  launchOptions: [
-    async ({ launchOptions }, use) => {
-      const { args, ...rest } = launchOptions;
-      const usual = (args ?? []).filter((arg) => !arg.includes('loopback'));
-      await use({ ...rest, args: usual });
-    },
-    { scope: 'worker' },
-  ],
+// The fixtures' own browser always has the flag and the permission.
+const test = base.extend<{ plainContext: BrowserContext }>({
+  plainContext: async ({ playwright, launchOptions }, use) => {
+    const args = (launchOptions.args ?? []).filter((arg) => !arg.includes('loopback'));
+    const browser = await playwright.chromium.launch({ ...launchOptions, args });
+    await use(await browser.newContext({ permissions: [] }));
+    await browser.close();
+  },
 });
 
-test('tabs link over WebRTC without any flag or permission', async ({ context, appUrl }) => {
+test('tabs link over WebRTC without any flag or permission', async ({ plainContext, appUrl }) => {
   test.skip(!(await hasRoute()), 'this machine has no route, so WebRTC has no address to offer');
   const url = appUrl + newLink(3);
-  const pages = await Promise.all([1, 2, 3].map(() => openTab(context, url)));
+  const pages = await Promise.all([1, 2, 3].map(() => openTab(plainContext, url)));
   for (const page of pages) {
     const { sid } = await serving(page);
     for (const other of [1, 2, 3].filter((one) => one !== sid)) await linked(page, other, 'webrtc');

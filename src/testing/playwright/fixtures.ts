@@ -103,30 +103,19 @@ export const test: TestType<
     },
     { scope: 'worker' },
   ],
-  launchOptions: [
-    async ({ launchOptions, browserName }, use) => {
-      const { args = [] } = launchOptions;
-      await use(
-        browserName === 'chromium'
-          ? { ...launchOptions, args: [...args, LOOPBACK_ARG] }
-          : launchOptions,
-      );
-    },
-    { scope: 'worker' },
-  ],
-  // Choose the browser here: `channel` depends on `launchOptions`, so only this fixture sees both and can tell whether
-  // the test has chosen one itself.
-  channel: [
-    async ({ channel, launchOptions, browserName, playwright }, use) => {
-      if (
-        browserName === 'chromium' &&
-        channel === undefined &&
-        launchOptions.executablePath === undefined
-      ) {
-        const found = findSystemChromium(playwright.chromium.executablePath(), process.env);
-        if (found !== undefined) launchOptions.executablePath = found;
+  // Completes the final launch options in place, before any browser starts. An override of `launchOptions` itself would
+  // be replaced by `test.use`, and Playwright 1.60 and 1.61 would refuse that option in a configuration.
+  playwright: [
+    async ({ playwright, launchOptions, channel, browserName }, use) => {
+      if (browserName === 'chromium') {
+        const { args = [], executablePath } = launchOptions;
+        if (!args.includes(LOOPBACK_ARG)) launchOptions.args = [...args, LOOPBACK_ARG];
+        if (channel === undefined && executablePath === undefined) {
+          const found = findSystemChromium(playwright.chromium.executablePath(), process.env);
+          if (found !== undefined) launchOptions.executablePath = found;
+        }
       }
-      await use(channel);
+      await use(playwright);
     },
     { scope: 'worker' },
   ],
@@ -134,9 +123,11 @@ export const test: TestType<
     await use(browserName === 'chromium' ? [...(permissions ?? []), 'microphone'] : permissions);
   },
   filmData: [false, { option: true }],
-  context: async ({ context, filmData }, use, testInfo) => {
+  context: async ({ context, filmData, browserName }, use, testInfo) => {
     steps = [];
     if (testInfo.timeout === PLAYWRIGHT_DEFAULT_TIMEOUT_MS) testInfo.setTimeout(TEST_TIMEOUT_MS);
+    // `test.use({ permissions })` replaces the fixture above.
+    if (browserName === 'chromium') await context.grantPermissions(['microphone']);
     if (filmData) await enableFilmData(context);
     await rooms.beforeTest(testInfo);
     await use(context);

@@ -6,6 +6,7 @@
 
 import type { CDPSession, Page } from '@playwright/test';
 import { checkTab } from './tabOptions.ts';
+import { requireChromium } from './chromiumOnly.ts';
 
 interface PausedTab {
   readonly session: CDPSession;
@@ -21,6 +22,7 @@ export const isFrozen = (page: Page): boolean => pausedTabs.has(page);
 export async function freeze(page: Page): Promise<void> {
   checkTab(page);
   if (isFrozen(page)) throw new Error('this tab is frozen already');
+  await requireChromium(page, 'freeze(tab)', 'ensemble.freeze(server)');
   const session = await page.context().newCDPSession(page);
   const workers: string[] = [];
   session.on('Target.attachedToTarget', ({ sessionId }) => workers.push(sessionId));

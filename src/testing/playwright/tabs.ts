@@ -19,6 +19,7 @@ import {
 import { highestSid } from '../../room/membership/seats/seats.ts';
 import { ErrorCode, hasCode, KeeperError } from '../../core/wire/errorCodes.ts';
 import { checkTab, checkVoterCount } from './tabOptions.ts';
+import { requireChromium } from './chromiumOnly.ts';
 
 /** The timeout for every wait. It is longer than any election takes on a busy machine. */
 export const PATIENCE_MS = 60_000;
@@ -209,6 +210,7 @@ export async function closeTab(page: Page): Promise<void> {
  */
 export async function crash(page: Page): Promise<void> {
   checkTab(page);
+  await requireChromium(page, 'crash()', 'closeTab(tab)');
   const gone = page.waitForEvent('crash');
   // Playwright rejects because this navigation never ends; the test waits for the crash itself.
   page.goto('chrome://crash').catch(() => undefined);
