@@ -9,7 +9,7 @@ export const USAGE = `tabkeeper [--host] [--https] [--port <number>] [--embed <o
   --port <number>   default: PORT, or 8080; if it is in use, the next free port
   --embed <origin>  let pages from this origin embed or open rooms and ask to connect
                     as clients (repeatable)
-  --no-open         do not open the browser after npm start
+  --no-open         do not open the browser: npm start -- --no-open
   --help            print this help
   --version         print the version
 

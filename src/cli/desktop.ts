@@ -1,6 +1,30 @@
-/** What `npm start` does differently depending on where it runs: on a desktop, or in GitHub Codespaces. */
+/** What `npm start` does differently depending on where it runs: on a desktop, in a container, in WSL or in GitHub Codespaces. */
 
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import type { Isolation } from '../room/membership/signalling/sharingMessages.ts';
+
+/** Docker's and Podman's. */
+const CONTAINER_MARKERS = ['/.dockerenv', '/run/.containerenv'];
+const WSLINFO_TIMEOUT_MS = 2_000;
+
+/** Versions of WSL without `wslinfo` have only NAT. */
+function readWslMode(): string {
+  const { status, stdout } = spawnSync('wslinfo', ['--networking-mode'], {
+    encoding: 'utf8',
+    timeout: WSLINFO_TIMEOUT_MS,
+  });
+  return status === 0 ? stdout.trim() : 'nat';
+}
+
+export function findIsolation(
+  env: NodeJS.ProcessEnv,
+  exists: (file: string) => boolean = existsSync,
+  wslMode: () => string = readWslMode,
+): Isolation | undefined {
+  if (env['WSL_DISTRO_NAME']) return wslMode() === 'nat' ? 'wsl' : undefined;
+  return CONTAINER_MARKERS.some((file) => exists(file)) ? 'container' : undefined;
+}
 
 /** The address at which GitHub Codespaces forwards a port. Null outside a codespace. */
 export function findCodespaceUrl(env: NodeJS.ProcessEnv, port: number): string | null {

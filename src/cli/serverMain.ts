@@ -40,6 +40,7 @@ import { log, LogProbe, logStart } from './serverLog.ts';
 import { TcpNetwork } from '../platform/node/tcpNetwork.ts';
 import type { Handshake } from '../platform/node/tls/handshakeConnection.ts';
 import { serverSecurity } from '../platform/node/tls/serverSecurity.ts';
+import { explainListenError } from '../platform/node/listenError.ts';
 
 /** ZooKeeper's `ExitCode` values. The mapping from errors to codes was observed on a real ZooKeeper server. */
 const EXIT = {
@@ -161,7 +162,7 @@ async function reportPort(
     log('INFO', `The ${name} listens on ${(await started).address}`);
   } catch (error) {
     if (!isSystemError(error)) throw error;
-    const problem = `the ${name} cannot listen: ${error.message}; check its address and ${portKey}`;
+    const problem = `the ${name} cannot listen: ${explainListenError(error)}; check its address and ${portKey}`;
     if (exitCode === null) return warn(`Continuing, but ${problem}`);
     log('ERROR', `Cannot start: ${problem}`);
     process.exit(exitCode);

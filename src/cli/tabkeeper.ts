@@ -82,7 +82,8 @@ async function serveRooms(command: Extract<CliCommand, { kind: 'rooms' }>): Prom
   const { startRoomServer } = await import('../roomServer/roomServer.ts');
   const { selfSignedCertificate } = await import('../roomServer/selfSignedCertificate.ts');
   const { listLanAddresses } = await import('../roomServer/lanAddresses.ts');
-  const { findCodespaceUrl, openBrowserIfInteractive } = await import('./desktop.ts');
+  const { findCodespaceUrl, findIsolation, openBrowserIfInteractive } =
+    await import('./desktop.ts');
   const hosts = [LOOPBACK_ADDRESS, ...listLanAddresses().map(({ address }) => address)];
   const findPublicUrl = (port: number): string | null =>
     hosting.publicUrl ?? findCodespaceUrl(process.env, port);
@@ -95,10 +96,15 @@ async function serveRooms(command: Extract<CliCommand, { kind: 'rooms' }>): Prom
     embedders,
     relayLimits: hosting.limits,
     streamLimits: hosting.streamLimits,
-    callers: hosting,
+    callers: { ...hosting, codespaceUrl: (port) => findCodespaceUrl(process.env, port) },
     ice: { ...hosting, turnSecret: readTurnSecret(hosting.turnSecretFile) },
     ...(hosting.logs ? { log: logRooms } : { logRefusal: logRooms }),
-    sharing: { listAddresses: listLanAddresses, report: console.log, publicUrl: findPublicUrl },
+    sharing: {
+      listAddresses: listLanAddresses,
+      isolation: findIsolation(process.env),
+      report: console.log,
+      publicUrl: findPublicUrl,
+    },
   });
   closeOnSignal(() => server.close());
   process.on('SIGUSR2', () => void server.sendAway());

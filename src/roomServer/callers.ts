@@ -8,6 +8,8 @@ export interface CallerOptions {
   readonly origins: readonly string[];
   /** Whether to trust a reverse proxy's `X-Forwarded-*` and `Forwarded` headers. */
   readonly behindProxy: boolean;
+  /** The address at which GitHub Codespaces forwards a port. Null outside a codespace. */
+  readonly codespaceUrl?: (port: number) => string | null;
 }
 
 /** Number of 16-bit groups in a /64 prefix. An IPv6 user can use any address in their /64. */
@@ -43,12 +45,28 @@ export class Callers {
   }
 
   /** Whether the request comes from one of this server's pages or from an allowed origin. */
-  isPage({ headers }: IncomingMessage): boolean {
+  isPage(request: IncomingMessage): boolean {
+    const { headers } = request;
     const { origin, host = '' } = headers;
     if (origin === undefined) return false;
     const { behindProxy, origins } = this.#options;
     const hosts = behindProxy ? forwardedHosts(headers) : [host];
-    return matchesHost(origin, hosts) || origins.includes(origin) || this.#isPublic(origin);
+    return (
+      matchesHost(origin, hosts) ||
+      origins.includes(origin) ||
+      this.#isPublic(origin) ||
+      this.#isCodespacePage(request)
+    );
+  }
+
+  /** The Codespaces proxy rewrites the origin of our own pages, and no other, to `localhost`. */
+  #isCodespacePage({ headers, socket: { localPort = 0 } }: IncomingMessage): boolean {
+    const url = this.#options.codespaceUrl?.(localPort) ?? null;
+    return (
+      url !== null &&
+      matchesHost(url, forwardedHosts(headers)) &&
+      matchesHost(headers.origin ?? '', [`localhost:${localPort}`])
+    );
   }
 
   /** Says why an origin is not allowed, and which option allows it. `forPage` fits in a WebSocket close frame. */

@@ -1,7 +1,8 @@
 /** Opens one of the room server's ports, and closes it together with all its connections. */
 
 import type { Server } from 'node:http';
-import type { AddressInfo, Socket } from 'node:net';
+import { type AddressInfo, connect, type Socket } from 'node:net';
+import { explainListenError } from '../platform/node/listenError.ts';
 
 export interface ListenOptions {
   /** `127.0.0.1`, or `0.0.0.0` for the whole network. */
@@ -20,6 +21,7 @@ export interface Listener {
 /** Number of additional ports to try if the requested one is in use. */
 const MAX_PORT_TRY_COUNT = 20;
 const MAX_PORT = 65_535;
+const PROBE_TIMEOUT_MS = 500;
 
 /** @throws Error with a message for the user if no port is free */
 export async function listen(server: Server, options: ListenOptions): Promise<Listener> {
@@ -44,12 +46,30 @@ async function bindFreePort(server: Server, options: ListenOptions): Promise<num
     ? Math.min(options.port + MAX_PORT_TRY_COUNT, MAX_PORT)
     : options.port;
   for (let port = options.port; port <= last; port++) {
+    if (options.nextIfTaken && (await isAnsweredLocally(options.host, port))) continue;
     const result = await tryToListen(server, options.host, port);
     if (typeof result === 'number') return result;
     if (result.code !== 'EADDRINUSE') throw new Error(listenErrorText(result, options.host, port));
   }
   const ports = last === options.port ? `Port ${last} is` : `Ports ${options.port} to ${last} are`;
   throw new Error(`${ports} taken. Choose another: npm start -- --port 9000`);
+}
+
+/**
+ * Listening can succeed although another program has the port: on `::1`, or on macOS and Windows on all interfaces. A
+ * browser or a tunnel would then reach either program.
+ */
+async function isAnsweredLocally(host: string, port: number): Promise<boolean> {
+  if (port === 0 || !['127.0.0.1', '0.0.0.0'].includes(host)) return false;
+  return (await isAnswered('127.0.0.1', port)) || isAnswered('::1', port);
+}
+
+function isAnswered(host: string, port: number): Promise<boolean> {
+  const socket = connect({ host, port, timeout: PROBE_TIMEOUT_MS });
+  return new Promise<boolean>((resolve) => {
+    socket.on('connect', () => resolve(true));
+    for (const event of ['error', 'timeout']) socket.on(event, () => resolve(false));
+  }).finally(() => socket.destroy());
 }
 
 function tryToListen(
@@ -76,8 +96,6 @@ function portOf(address: AddressInfo | string | null): number {
 }
 
 function listenErrorText(error: NodeJS.ErrnoException, host: string, port: number): string {
-  if (error.code === 'EACCES') {
-    return `Port ${port} needs special rights. Choose one above 1023: npm start -- --port 8080`;
-  }
-  return `Cannot listen on ${host}:${port}: ${error.message}`;
+  const problem = `Cannot listen on ${host}:${port}: ${explainListenError(error)}.`;
+  return error.code === 'EACCES' ? `${problem} Choose another: npm start -- --port 18080` : problem;
 }

@@ -38,7 +38,7 @@ export interface RoomServerOptions extends ListenOptions {
   /** Receives only the log's refusals. Unused if there is a `log`. */
   readonly logRefusal?: (line: string) => void;
   /** Lets the app's page on this machine share the server (default: it cannot). */
-  readonly sharing?: Pick<SharingWorld, 'listAddresses' | 'report'> & {
+  readonly sharing?: Pick<SharingWorld, 'listAddresses' | 'isolation' | 'report'> & {
     /** The initial public address, which may depend on the port. */
     readonly publicUrl: (port: number) => string | null;
   };

@@ -3,6 +3,7 @@
 import { errorMessage } from '../core/base/errors.ts';
 import { toPublicUrl } from '../room/membership/invites/folderUrl.ts';
 import type {
+  Isolation,
   LanAddress,
   SharingCommand,
   SharingStatus,
@@ -16,6 +17,7 @@ export interface SharingWorld {
   /** Whether the main listener accepts connections on every interface. */
   readonly isAlwaysOnLan: boolean;
   readonly listAddresses: () => readonly LanAddress[];
+  readonly isolation?: Isolation | undefined;
   readonly listen: (address: string) => Promise<Listener>;
   readonly check: (publicUrl: string) => Promise<string | null>;
   /** Prints a line in the terminal. */
@@ -48,6 +50,7 @@ export class Sharing {
     const port = this.#lan?.listener?.port ?? this.#world.port;
     return {
       addresses,
+      isolation: this.#world.isolation,
       lanUrl: address === undefined ? null : `${scheme}://${address}:${port}/`,
       publicUrl: this.#publicUrl,
       isAlwaysOnLan,

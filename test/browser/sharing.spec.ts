@@ -24,6 +24,7 @@ const test = base.extend<{ urls: { local: string; proxy: string } }>({
       sharing: {
         // The second listener then takes another port, and so has another origin.
         listAddresses: () => [{ address: '127.0.0.1', name: 'wlan0' }],
+        isolation: 'wsl',
         publicUrl: () => null,
         report: () => {},
       },
@@ -61,6 +62,7 @@ test(
     await openInvite(page, urls.local);
     const link = await share(page);
     expect(link).not.toContain(urls.local);
+    await expect(page.getByTestId('share-panel')).toContainText('mirrored networking');
     const guest = await openTab(context, link);
     await guest.getByRole('treeitem', { name: 'talk' }).click();
     await expect(guest.getByTestId('data')).toHaveValue('prepared');

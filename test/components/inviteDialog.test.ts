@@ -125,6 +125,7 @@ test.each(['http://127.0.0.1:8080', 'http://localhost:8080', 'http://[::1]:8080'
     invite(`${origin}/${ROOM}`);
     await expect.element(page.getByRole('dialog')).toHaveTextContent('only on this machine');
     await expect.element(page.getByRole('dialog')).toHaveTextContent('npm start -- --host');
+    await expect.element(page.getByRole('dialog')).toHaveTextContent('--public-url');
     await expect.element(code).not.toBeInTheDocument();
   },
 );

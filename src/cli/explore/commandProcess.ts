@@ -30,6 +30,10 @@ export class CommandProcess {
   }
 
   constructor([program = '', ...args]: readonly string[], variables: NodeJS.ProcessEnv) {
+    // Node runs batch files only through a shell, and otherwise throws a bare EINVAL.
+    if (process.platform === 'win32' && /\.(cmd|bat)$/i.test(program)) {
+      throw new Error(`"${program}" is a batch file. Run it as: cmd /c ${program}`);
+    }
     const child = spawn(program, args, {
       // Python buffers its output to a pipe, and would lose it when a hung run is stopped.
       env: { PYTHONUNBUFFERED: '1', ...process.env, ...variables },
@@ -133,6 +137,7 @@ function listProcesses(): [pid: number, parent: number][] {
 function describeSpawnError(program: string, error: Error): string {
   if (codeOf(error) === 'EACCES') return `The command "${program}" is not executable.`;
   if (codeOf(error) !== 'ENOENT') return `The command "${program}" cannot start: ${error.message}`;
-  const shell = IS_WINDOWS ? 'cmd /c' : 'sh -c';
-  return `The command "${program}" was not found. If it needs a shell, put ${shell} before it.`;
+  return IS_WINDOWS
+    ? `The command "${program}" was not found. If it is a .cmd file, as npm, npx and mvn are, run it as: cmd /c ${program}`
+    : `The command "${program}" was not found. If it needs a shell, put sh -c before it.`;
 }

@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
-import { errorMessage } from '../../core/base/errors.ts';
+import { explainListenError } from '../../platform/node/listenError.ts';
 import type { Ensemble } from '../../testing/ensemble.ts';
 import { ClientRelay } from './clientRelay.ts';
 import { dial } from './frameSocket.ts';
@@ -70,7 +70,7 @@ export class FaultProxy {
     });
     await once(listener.listen(port, HOST), 'listening').catch((cause: unknown) => {
       throw new Error(
-        `Cannot listen on port ${port} (${errorMessage(cause)}). --port needs three free ports in a row.`,
+        `Cannot listen on port ${port} (${explainListenError(cause)}). --port needs three free ports in a row.`,
         { cause },
       );
     });

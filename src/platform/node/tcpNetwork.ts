@@ -13,6 +13,7 @@ import type {
 import { setImmediate } from './realTimers.ts';
 import { TcpConnection } from './tcpConnection.ts';
 import { type Handshake, HandshakeConnection } from './tls/handshakeConnection.ts';
+import { explainListenError } from './listenError.ts';
 
 /** The error codes that mean IPv6 is unavailable or disabled. */
 const NO_IPV6: ReadonlySet<string> = new Set(['EAFNOSUPPORT', 'EADDRNOTAVAIL', 'EINVAL']);
@@ -128,8 +129,8 @@ function openPort(
   const { host, port } = splitAddress(address);
   const options = { noDelay: true, pauseOnConnect: true, allowHalfOpen: true };
   const server = createServer(options, connected);
-  const fail = ({ message }: Error): void =>
-    failed(new Error(`cannot listen on ${address}: ${message}`));
+  const fail = (error: Error): void =>
+    failed(new Error(`cannot listen on ${address}: ${explainListenError(error)}`));
   server.once('listening', () => {
     server.removeAllListeners('error');
     // A connection could not be accepted, for example because the process has too many files open. The port stays

@@ -109,7 +109,8 @@
       </label>
       <p class="muted">
         Run a <a href={docsUrl('sharing#from-anywhere')} target="_blank">tunnel or proxy</a> to
-        <span translate="no">{location.host}</span>, and enter its address.
+        <span translate="no">{location.host.replace('localhost', '127.0.0.1')}</span>, and enter its
+        address.
       </p>
       <div class="row">
         <button class="primary">Use this address</button>
@@ -119,8 +120,17 @@
   {:else if isLocalOnly && status === null}
     <strong>This link works only on this machine.</strong>
     <p class="muted">
-      For phones and a QR code, run <code translate="no">npm start -- --host</code> and open the network
-      address that it prints.
+      Through Docker, a dev container or SSH, start the room server with <code translate="no">
+        --public-url
+      </code>
+      and
+      <a href={docsUrl('sharing#containers-wsl-and-ssh')} target="_blank">
+        an address that guests can reach
+      </a>.
+    </p>
+    <p class="muted">
+      Otherwise, run <code translate="no">npm start -- --host</code> and open the network address that
+      it prints.
     </p>
   {:else}
     {#if isLocalOnly}

@@ -2,6 +2,7 @@
 <script lang="ts">
   import Check from '@lucide/svelte/icons/check';
   import type { SharingStatus } from '../../room/membership/signalling/sharingMessages.ts';
+  import { docsUrl } from '../util/pageUrl.ts';
   import type { SharingState } from './sharingState.svelte.ts';
 
   interface Props {
@@ -40,6 +41,14 @@
   {:else if isPublic}
     <p class="muted">The address reaches this server. No device yet.</p>
   {:else}
+    {#if status.isolation !== undefined}
+      <p>
+        {status.isolation === 'wsl'
+          ? 'Phones cannot reach this address inside WSL. Turn on mirrored networking, or use a public address.'
+          : 'Phones may not reach this address inside a container. Publish the port, and use the host’s address as the public address.'}
+        <a href={docsUrl('sharing#containers-wsl-and-ssh')} target="_blank">How?</a>
+      </p>
+    {/if}
     <details>
       <summary>No device yet. What to check</summary>
       <ul class="muted">

@@ -64,7 +64,10 @@ export class SharingState {
     const { relayName } = new Sealer(parsed.link.room, parsed.link.key, new CryptoRandom());
     const socket = new WebSocket(info.controlUrl + relayName);
     socket.addEventListener('message', ({ data }) => this.#received(String(data)), { signal });
-    socket.addEventListener('close', () => this.#ended(NO_CONTROL), { signal });
+    // It never opens if only the app's port is forwarded, as with `ssh -L`. The dialog then explains `--public-url`.
+    socket.addEventListener('close', () => this.#ended(this.status === null ? null : NO_CONTROL), {
+      signal,
+    });
     signal.addEventListener('abort', () => {
       socket.close();
       this.#ended(null);

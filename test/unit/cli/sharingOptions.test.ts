@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { readCommand } from '../../../src/cli/commandLine.ts';
-import { findCodespaceUrl, findUrlOpener } from '../../../src/cli/desktop.ts';
+import { findCodespaceUrl, findIsolation, findUrlOpener } from '../../../src/cli/desktop.ts';
 import { readInvitation } from '../../../src/platform/node/room/invitation.ts';
 
 it.each([
@@ -37,4 +37,19 @@ it('a browser opens only on a desktop, and not with --no-open', () => {
   expect(findUrlOpener({ SSH_CONNECTION: 'yes' }, 'darwin')).toBeNull();
   expect(readCommand([], undefined)).toMatchObject({ mayOpenBrowser: true });
   expect(readCommand(['--no-open'], undefined)).toMatchObject({ mayOpenBrowser: false });
+});
+
+it.each([
+  [{}, '', '', undefined],
+  [{}, '/.dockerenv', '', 'container'],
+  [{ WSL_DISTRO_NAME: 'Debian' }, '', 'nat', 'wsl'],
+  [{ WSL_DISTRO_NAME: 'Debian' }, '', 'mirrored', undefined],
+])('%j with file "%s" and mode "%s" is isolated by %s', (env, marker, mode, isolation) => {
+  expect(
+    findIsolation(
+      env,
+      (file) => file === marker,
+      () => mode,
+    ),
+  ).toBe(isolation);
 });

@@ -4,7 +4,8 @@ import type { EventEmitter } from 'node:events';
 import { mkdir, mkdtemp, readdir, readlink, rm, symlink, writeFile } from 'node:fs/promises';
 import { request } from 'node:http';
 import { request as secureRequest } from 'node:https';
-import { tmpdir } from 'node:os';
+import { Server } from 'node:net';
+import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
@@ -28,7 +29,6 @@ beforeEach(async () => {
   await writeFile(join(folder, 'app/index.html'), '<!doctype html>the app');
   await writeFile(join(folder, 'app/assets/a-1234.js'), 'export {}');
   await writeFile(join(folder, 'secret.txt'), 'not for you');
-  await symlink(join(folder, 'secret.txt'), join(folder, 'app/leak.txt'));
 });
 
 afterEach(async () => {
@@ -149,13 +149,17 @@ describe('the files of the app', () => {
 
   it('are the only files: no path leads out of their folder', async () => {
     const { port } = await start();
+    await mkdir(join(folder, 'private'));
+    await writeFile(join(folder, 'private/secret.txt'), 'not for you');
+    // On Windows, any other kind of link needs special rights.
+    await symlink(join(folder, 'private'), join(folder, 'app/leak'), 'junction');
     const paths = [
       '/../secret.txt',
       '/assets/../../secret.txt',
       '/%2e%2e/secret.txt',
       '/..%2fsecret.txt',
       '/assets/..%5c..%5csecret.txt',
-      '/leak.txt',
+      '/leak/secret.txt',
       '//etc/passwd',
       '/%00',
       '/%',
@@ -220,6 +224,28 @@ describe('the port of a room server', () => {
     expect(complaint).toHaveBeenCalledWith('A connection was lost: accept EMFILE');
     expect((await get(port, '/')).status).toBe(200);
     complaint.mockRestore();
+  });
+
+  it('counts as taken if another program answers on it at localhost', async () => {
+    const hasIpv6 = Object.values(networkInterfaces())
+      .flat()
+      .some((each) => each?.address === '::1');
+    const { port } = await start({ host: hasIpv6 ? '::1' : '127.0.0.1' });
+    expect((await start({ port, nextIfTaken: true })).port).toBeGreaterThan(port);
+  });
+
+  it.each([
+    [80, 'special rights'],
+    [8080, 'reserved this port'],
+  ])('%i is refused with its cause', async (port, cause) => {
+    const listen = vi.spyOn(Server.prototype, 'listen').mockImplementationOnce(function (
+      this: Server,
+    ) {
+      this.emit('error', Object.assign(new Error('permission denied'), { code: 'EACCES', port }));
+      return this;
+    });
+    await expect(start({ port })).rejects.toThrow(cause);
+    listen.mockRestore();
   });
 
   it('is the next free one when the first is taken, if that is allowed', async () => {

@@ -179,6 +179,32 @@ describe('behind a proxy', () => {
     expect(new Callers().isPage(request({ ...headers, origin }))).toBe(false);
   });
 
+  it.each([true, false])(
+    'a codespace admits only its own page, with behindProxy %s',
+    (behindProxy) => {
+      const own = 'mine-8080.app.github.dev';
+      const codespace = new Callers({
+        origins: [],
+        behindProxy,
+        codespaceUrl: () => `https://${own}/`,
+      });
+      const admits = (headers: object, by = codespace): boolean =>
+        by.isPage(
+          Object.assign(request({ 'x-forwarded-host': own, ...headers }), {
+            socket: { localPort: 8080 },
+          }),
+        );
+      const origin = 'http://localhost:8080';
+      expect(admits({ origin })).toBe(true);
+      expect(admits({ origin, host: own })).toBe(true);
+      expect(admits({ origin }, callers)).toBe(false);
+      expect(admits({ origin, host: 'a.example', 'x-forwarded-host': 'a.example' })).toBe(false);
+      for (const other of ['http://localhost:3000', 'https://other-8080.app.github.dev', 'null']) {
+        expect(admits({ origin: other })).toBe(false);
+      }
+    },
+  );
+
   it('the client is the last one that Forwarded names', () => {
     const forwarded = 'for=192.0.2.1, for="[2001:db8:1:2::9]:4711";proto=https';
     expect(callers.addressOf(request({ forwarded }))).toBe('2001:db8:1:2::/64');

@@ -4,6 +4,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import type { Network } from '../../../core/ports/network.ts';
 import { formatSeatHost } from '../../../room/membership/seats/seats.ts';
 import { ConfigFilter } from '../configFilter.ts';
+import { explainListenError } from '../listenError.ts';
 
 /** Loopback only, because these ports do not ask for the room's key. */
 const HOST = '127.0.0.1';
@@ -67,7 +68,8 @@ export class ClientPorts {
 function listen(server: Server, port: number): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => {
-      const why = error.code === 'EADDRINUSE' ? 'is taken' : `cannot be used (${error.message})`;
+      const why =
+        error.code === 'EADDRINUSE' ? 'is taken' : `cannot be used (${explainListenError(error)})`;
       reject(new Error(`Port ${port} ${why}. Choose the first one yourself: --port 12181`));
     });
     server.listen(port, HOST, () => {

@@ -5,11 +5,22 @@
  * `https://example.org/zk/index.html` both give `https://example.org/zk/`. Null unless the text is an HTTP(S) URL.
  */
 export function toFolderUrl(text: string): string | null {
-  if (!/^\s*https?:\/\//i.test(text) || !URL.canParse(text)) return null;
-  const url = new URL(text);
+  if (!/^\s*https?:\/\//i.test(text)) return null;
+  const url = parseUrl(text);
+  if (url === null) return null;
   const path = url.pathname.replace(/%23.*/, '').replace(/\/(index|[^/]*\.html)$/, '/');
   url.pathname = path.endsWith('/') ? path : `${path}/`;
   return new URL('.', url).href;
+}
+
+/** Safari lacks `URL.canParse` before 17. */
+function parseUrl(text: string): URL | null {
+  try {
+    return new URL(text);
+  } catch (error) {
+    if (error instanceof TypeError) return null;
+    throw error;
+  }
 }
 
 /** Like {@link toFolderUrl}, for the address that guests get. It defaults to HTTPS and must not contain a password. */

@@ -4,8 +4,10 @@ import {
   anyText,
   flag,
   listOf,
+  maybe,
   nonNegative,
   nullable,
+  oneOf,
   shape,
   variants,
 } from '../../../core/wire/fieldCodec.ts';
@@ -26,10 +28,14 @@ export interface LanAddress {
   readonly name: string;
 }
 
+/** What hides the room server's addresses from other devices. */
+export type Isolation = 'wsl' | 'container';
+
 /** The control port sends this whenever it changes. */
 export interface SharingStatus {
   /** The likeliest first. */
   readonly addresses: readonly LanAddress[];
+  readonly isolation?: Isolation | undefined;
   readonly lanUrl: string | null;
   readonly publicUrl: string | null;
   /** With `--host`, the server listens on the network for as long as it runs. */
@@ -68,6 +74,7 @@ export const sharingMessageField = variants<'kind', SharingMessage>('kind', {
   status: {
     status: shape<SharingStatus>({
       addresses: listOf(shape<LanAddress>({ address: anyText, name: anyText }), Infinity),
+      isolation: maybe(oneOf('wsl', 'container')),
       lanUrl: nullable(anyText),
       publicUrl: nullable(anyText),
       isAlwaysOnLan: flag,
