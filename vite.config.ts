@@ -5,6 +5,7 @@ import { linkPreview } from './scripts/vite/linkPreview.ts';
 import { manual } from './scripts/vite/manual.ts';
 import { notFoundPage } from './scripts/vite/notFoundPage.ts';
 import { collectNotices, noticesFile, noticesInPage } from './scripts/vite/notices.ts';
+import { oldBrowsers } from './scripts/vite/oldBrowsers.ts';
 import { oneFile } from './scripts/vite/oneFile.ts';
 import { chunksByPage, preloadPage } from './scripts/vite/pageChunks.ts';
 import { sandboxWorker } from './scripts/vite/sandboxWorker.ts';
@@ -28,6 +29,7 @@ const app: UserConfig = {
   ...pagesFolder,
   plugins: [
     svelte({ configFile: false }),
+    oldBrowsers,
     preloadPage,
     scriptHashes,
     sandboxWorker,
@@ -37,7 +39,7 @@ const app: UserConfig = {
   build: {
     outDir: '../dist/app',
     emptyOutDir: true,
-    // Every browser that has what the page's colours need (`light-dark`) loads modules ahead by itself.
+    // A browser without `modulepreload` only starts a little later.
     modulePreload: { polyfill: false },
     // The Code page's editor and its sandbox are each one large chunk, which no other page loads.
     chunkSizeWarningLimit: 800,
@@ -110,6 +112,7 @@ const file: UserConfig = {
     svelte({ configFile: false }),
     sandboxWorker,
     manual({ hasImages: false }),
+    oldBrowsers,
     noticesInPage,
     ...oneFile,
   ],

@@ -9,7 +9,7 @@ ensureDependencies();
 ensureBuilt(['app', 'node']);
 const server = spawn(process.execPath, ['dist/node/tabkeeper.js', ...process.argv.slice(2)], {
   stdio: 'inherit',
-  // npm keeps the option of `npm start --no-open` for itself, and passes it on in this variable.
+  // Before version 12, npm keeps the option of `npm start --no-open` for itself, and passes it on in this variable.
   env: { ...process.env, TABKEEPER_OPEN: process.env.npm_config_open === '' ? '0' : '1' },
 });
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => server.kill(signal));

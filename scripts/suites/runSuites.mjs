@@ -27,7 +27,7 @@ const GROUPS = {
     // These are not retried, so they have the machine to themselves.
     ['test:durability'],
     ['test:rooms', 'test:pages', 'test:released', 'test:components'],
-    ['test:clone', 'test:package', 'sim:rooms -- --seeds 100', 'test:size'],
+    ['test:clone', 'test:package', 'sim:rooms -- --seeds 100', 'test:compat', 'test:size'],
     // These spend much of their time waiting for timeouts.
     ['test:interop', 'test:network', 'test:git-install', 'test:languages'],
   ],
@@ -60,6 +60,7 @@ const REPORT_IS_OPTIONAL = [
   'sim:mutants',
   'sim:rooms',
   ...CHECKS,
+  'test:compat',
   'test:size',
   'test:package',
   'test:recipes',

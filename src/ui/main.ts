@@ -3,9 +3,11 @@
  * small, and loads only the code for what is shown.
  */
 
+import { describeLinkFlaw } from '../room/membership/invites/linkProblems.ts';
 import type { LinkFlaw, VoterCount } from '../room/membership/invites/roomLink.ts';
 import './app.css';
 import { startPage } from './shell/startPage.ts';
+import { watchStorage } from './shell/storageRecovery.ts';
 import { NEW_ROOM_HASH } from './util/pageUrl.ts';
 
 const DEFAULT_VOTER_COUNT = 3;
@@ -35,6 +37,7 @@ function startWorkerEarly(): () => Worker {
 
 async function showRoom(target: Element): Promise<void> {
   const takeWorker = startWorkerEarly();
+  watchStorage();
   const { enterLinkedRoom, enterNewRoom, newRoom } = await loadRoom();
   if (location.hash === NEW_ROOM_HASH)
     return enterNewRoom(newRoom(DEFAULT_VOTER_COUNT), takeWorker);
@@ -52,7 +55,7 @@ async function showAudiencePage(target: Element): Promise<void> {
 
 /** `flaws` are those of the invite link that led here. */
 async function showHome(target: Element, flaws: readonly LinkFlaw[]): Promise<void> {
-  const { describeLinkFlaw, showFrontPage } = await import('./home/showFrontPage.ts');
+  const { showFrontPage } = await import('./home/showFrontPage.ts');
   const leave = showFrontPage(target, {
     problems: flaws.map(describeLinkFlaw),
     // Only a head start: `onopen` loads the code again and reports a failure.
@@ -61,6 +64,7 @@ async function showHome(target: Element, flaws: readonly LinkFlaw[]): Promise<vo
       const { enterNewRoom, newRoom } = await loadRoom();
       const link = newRoom(servers, readOnlyMode);
       leave();
+      watchStorage();
       enterNewRoom(link, makeWorker);
     },
   });

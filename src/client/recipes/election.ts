@@ -44,7 +44,7 @@ export function runForLeader(
   }
 
   async function serveTerm(zk: ZooKeeper, lease: Lease): Promise<'resigned' | 'interrupted'> {
-    const signal = stop === undefined ? lease.signal : AbortSignal.any([lease.signal, stop]);
+    const signal = stop === undefined ? lease.signal : firstToAbort([lease.signal, stop]);
     try {
       await lead({ zk, token: lease.token, signal });
     } catch (error) {
@@ -63,6 +63,20 @@ export function runForLeader(
       if (outcome === 'resigned') return;
     }
   });
+}
+
+/** `AbortSignal.any`, which Safari lacks before 17.4. A lease always aborts in the end, which removes the listeners. */
+function firstToAbort(signals: readonly AbortSignal[]): AbortSignal {
+  const first = new AbortController();
+  const check = (): void => {
+    const source = signals.find(({ aborted }) => aborted);
+    if (source === undefined) return;
+    for (const signal of signals) signal.removeEventListener('abort', check);
+    first.abort(source.reason);
+  };
+  for (const signal of signals) signal.addEventListener('abort', check);
+  check();
+  return first.signal;
 }
 
 /** Whether this is how an operation of `lead` fails when the term ends. */

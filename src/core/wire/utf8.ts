@@ -5,7 +5,8 @@
  */
 
 const REPLACEMENT = '\ufffd';
-const LONE_SURROGATE = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g;
+/** With the `u` flag, a pair is one character, which is outside this range. */
+const LONE_SURROGATE = /[\ud800-\udfff]/gu;
 /** The same paths, ACLs and addresses arrive again and again, so short ASCII strings are cached. */
 const MAX_CACHED_BYTES = 64;
 const CACHE_SIZE = 256;

@@ -9,6 +9,7 @@ import type { Clock } from '../../core/ports/clock.ts';
 import type { Port } from '../../core/ports/network.ts';
 import type { ConfigView, ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
 import type { SnapshotRequestResult } from '../../core/quorum/runningPeer.ts';
+import { reportStorageHealth } from './disk/storageHealth.ts';
 import { PageClock } from './pageClock.ts';
 import type { Pipe, PipeHandler } from '../../room/transport/pipe.ts';
 import type { MuxPipe, PipeHeader } from '../../room/transport/pipeMux.ts';
@@ -161,6 +162,8 @@ export class ServerWorker {
         return this.#handler.events(message.records, message.missedCount);
       case 'reconfigured':
         return this.#handler.reconfigured(message.config);
+      case 'storage':
+        return reportStorageHealth('worker', message.health);
       case 'timer':
         return clock.fired(message.timerId);
       case 'tick':

@@ -3,9 +3,6 @@
 import { type ComponentProps, mount, unmount } from 'svelte';
 import HomePage from './HomePage.svelte';
 
-// Exported here so that its messages load only with the front page.
-export { describeLinkFlaw } from '../../room/membership/invites/linkProblems.ts';
-
 export function showFrontPage(target: Element, props: ComponentProps<typeof HomePage>): () => void {
   const page = mount(HomePage, { target, props });
   return () => void unmount(page);

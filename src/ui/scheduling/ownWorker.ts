@@ -23,17 +23,19 @@ export class OwnWorker<T> {
   /** Resolves with the Worker's answer. Rejects if the Worker ends before, or if `signal` ends it. */
   async answer<R>(asked: Promise<R>, signal?: AbortSignal): Promise<R> {
     const ends = [this.#ended.signal, ...(signal === undefined ? [] : [signal])];
-    const either = AbortSignal.any(ends);
     let ended: () => void = () => {};
     const ending = new Promise<never>((_, reject) => {
-      ended = () => reject(reasonOf(either));
-      if (either.aborted) ended();
-      either.addEventListener('abort', ended);
+      ended = () => {
+        const first = ends.find(({ aborted }) => aborted);
+        if (first !== undefined) reject(reasonOf(first));
+      };
+      ended();
+      for (const end of ends) end.addEventListener('abort', ended);
     });
     try {
       return await Promise.race([asked, ending]);
     } finally {
-      either.removeEventListener('abort', ended);
+      for (const end of ends) end.removeEventListener('abort', ended);
       if (signal?.aborted === true) this.end();
     }
   }

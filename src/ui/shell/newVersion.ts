@@ -4,14 +4,17 @@
  * nothing once they run.
  */
 
-const NOTICE_ID = 'new-version';
+import { showReloadNotice } from './reloadNotice.ts';
+
+const NOTICE =
+  'There is a new version of Tabkeeper. Parts of this page will not work until you reload it.';
 
 export function watchForNewVersion(): void {
   const entry = document.querySelector<HTMLScriptElement>('script[type=module][src]');
   // `tabkeeper.html` contains all its code.
   if (entry === null) return;
   const check = async (): Promise<void> => {
-    if (await isRemoved(entry.src)) showNotice();
+    if (await isRemoved(entry.src)) showReloadNotice('new-version', NOTICE);
   };
   // Vite dispatches this for every `import()` that fails.
   addEventListener('vite:preloadError', () => void check());
@@ -36,21 +39,4 @@ async function isRemoved(scriptUrl: string): Promise<boolean> {
     if (error instanceof TypeError) return false;
     throw error;
   }
-}
-
-/** Plain DOM, since the missing code may be Svelte's. */
-function showNotice(): void {
-  if (document.getElementById(NOTICE_ID) !== null) return;
-  const reload = document.createElement('button');
-  reload.textContent = 'Reload';
-  reload.onclick = () => location.reload();
-  const notice = document.createElement('p');
-  notice.id = NOTICE_ID;
-  notice.role = 'alert';
-  notice.dataset['testid'] = NOTICE_ID;
-  notice.append(
-    'There is a new version of Tabkeeper. Parts of this page will not work until you reload it.',
-    reload,
-  );
-  document.body.prepend(notice);
 }

@@ -32,7 +32,7 @@ export class PlainWebKit extends RemoteTab {
     const [port = 0] = await freePorts(HOST, 1);
     const driver = spawn(DRIVER, [`--port=${port}`], {
       stdio: 'ignore',
-      env: { ...process.env, DISPLAY: display },
+      env: { ...process.env, DISPLAY: display, WEBKIT_DISABLE_COMPOSITING_MODE: '1' },
     });
     await waitUntilListening(`${HOST}:${port}`);
     const url = `http://${HOST}:${port}/session`;
@@ -50,6 +50,15 @@ export class PlainWebKit extends RemoteTab {
 
   async goto(url: string): Promise<void> {
     await call('POST', `${this.#session}/url`, { url });
+  }
+
+  /** Later calls go to the new tab. */
+  async openTab(url: string): Promise<void> {
+    const { handle } = await call<{ handle: string }>('POST', `${this.#session}/window/new`, {
+      type: 'window',
+    });
+    await call('POST', `${this.#session}/window`, { handle });
+    await this.goto(url);
   }
 
   async close(): Promise<void> {

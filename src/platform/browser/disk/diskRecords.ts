@@ -11,7 +11,13 @@
 import { promisifyRequest, type UseStore } from 'idb-keyval';
 import type { DiskMeta } from '../../../room/membership/seats/seatDisks.ts';
 import type { Segment } from './diskFile.ts';
-import { isConnectionLost } from './storageErrors.ts';
+import { isConnectionLost, needsReload } from './storageErrors.ts';
+import {
+  isStorageAbandoned,
+  reportStorageHealth,
+  trackTransaction,
+  watchWait,
+} from './storageHealth.ts';
 
 export type { DiskMeta };
 
@@ -47,19 +53,30 @@ export function createDurableStore(
   };
   const use: UseStore = async (mode, callback) => {
     const opened = await connect();
+    if (isStorageAbandoned()) return untilReload();
     const transaction = opened.transaction(STORE, mode, { durability: 'strict' });
+    trackTransaction(transaction);
     return callback(transaction.objectStore(STORE));
   };
-  return async (mode, callback) => {
+  const useWithRetry: UseStore = async (mode, callback) => {
     try {
       return await use(mode, callback);
     } catch (error) {
+      if (isStorageAbandoned()) return untilReload();
       if (!isConnectionLost(error)) throw error;
       database = null;
       return use(mode, callback);
     }
   };
+  return (mode, callback) =>
+    watchWait(databaseName, useWithRetry(mode, callback)).catch((error: unknown) => {
+      if (needsReload(error)) reportStorageHealth('own', 'lost');
+      throw error;
+    });
 }
+
+/** A page that was left gets no more answers, as if it had been closed. */
+const untilReload = (): Promise<never> => new Promise(() => {});
 
 async function openDatabase(
   name: string,

@@ -32,6 +32,7 @@ import { recoverForServer } from './journalRecovery.ts';
 import { JOURNAL_KEY, parseKey } from './recordKeys.ts';
 import { DiskFile, joinRecords, plannedSegments, type Segment } from './diskFile.ts';
 import { DeletedError, convertStorageError, FencedError } from './diskFailure.ts';
+import { watchWait } from './storageHealth.ts';
 
 /** How many records of a large file are written per transaction (1 MiB). A log flush may have to wait for one. */
 const SLICE_RECORDS_COUNT = 4;
@@ -61,7 +62,7 @@ export class IndexedDbDisk implements Disk {
     const store = createDurableStore(databaseName);
     let found = await takeOwnership(store, meta, owner);
     while (found === null) {
-      await recoverForServer(databaseName, store);
+      await watchWait(`${databaseName}/journal`, recoverForServer(databaseName, store));
       found = await takeOwnership(store, meta, owner);
     }
     if (found.diskId !== meta.diskId) {

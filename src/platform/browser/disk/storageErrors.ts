@@ -30,6 +30,13 @@ export function explainStorageError(error: unknown): StorageFailure {
         'The browser does not let this page keep data, which a server needs. Allow site data (cookies) for this address, or open the link in a window that is not private.',
     };
   }
+  if (name === 'UnknownError' && LOST.test(message)) {
+    return {
+      isFull: false,
+      message:
+        'The browser has lost the connection to its storage. Reload the page to continue with the stored data.',
+    };
+  }
   const failed = `The browser's storage failed: ${name} ${message}`.trim();
   // Chromium reports only `UnknownError` if the disk is too full to open a database.
   return name === 'UnknownError'
@@ -52,6 +59,10 @@ export function isConnectionLost(error: unknown): boolean {
   if (name === 'InvalidStateError' || name === 'AbortError') return true;
   return name === 'UnknownError' && LOST.test(message);
 }
+
+/** WebKit's error once its storage process has gone. */
+export const needsReload = (error: unknown): boolean =>
+  /Database server lost/i.test(namedError(error).message);
 
 function namedError(error: unknown): { readonly name: string; readonly message: string } {
   const isNamed = error instanceof Error || error instanceof DOMException;

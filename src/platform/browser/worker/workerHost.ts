@@ -11,6 +11,7 @@ import { ServerHost } from '../../../faults/serverHost.ts';
 import { createViewerPolicy } from '../../../room/audience/viewerPolicy.ts';
 import { PipeMux } from '../../../room/transport/pipeMux.ts';
 import { explainStorageError } from '../disk/storageErrors.ts';
+import { onStorageHealth } from '../disk/storageHealth.ts';
 import { NOT_RUNNING, TabServerParts } from './tabServerParts.ts';
 import type {
   ControlEvent,
@@ -45,6 +46,7 @@ export function serveOnPorts({ control, pipes }: WorkerPorts): void {
       timers.delete(data.timerId);
     }
   });
+  onStorageHealth((health) => notify({ kind: 'storage', health }));
   expose(new WorkerHost(clock, pipes, notify), control);
 }
 

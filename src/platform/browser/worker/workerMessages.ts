@@ -12,6 +12,7 @@ import type { PeerStatus, SnapshotRequestResult } from '../../../core/quorum/run
 import type { SessionId } from '../../../core/wire/ids.ts';
 import type { ServerCondition } from '../../../faults/serverCondition.ts';
 import type { DiskMeta } from '../disk/diskRecords.ts';
+import type { StorageHealth } from '../disk/storageHealth.ts';
 
 export interface WorkerPorts {
   readonly control: MessagePort;
@@ -75,6 +76,7 @@ export type WorkerNotification =
   | { readonly kind: 'reconfigured'; readonly config: ConfigView }
   | { readonly kind: 'timer'; readonly timerId: number }
   /** Sent twice a second, unless the server is frozen. */
+  | { readonly kind: 'storage'; readonly health: StorageHealth }
   | { readonly kind: 'tick' };
 
 /** An event on the control port: either a plain message or a Comlink message, which has no `kind`. */
