@@ -79,6 +79,7 @@ const PUBLIC_MODULES = {
     'rebalance',
     'requestFrame',
     'saslNetwork',
+    'unknownOptions',
     'zooKeeper',
   ],
   'client/recipes': ['recipes'],

@@ -4,6 +4,7 @@ import { sessionId } from '../core/wire/ids.ts';
 import { JUTE_MAX_BUFFER_BYTES } from '../core/wire/jute.ts';
 import { badArgument, coerceToBytes, coerceToBigInt } from './arguments.ts';
 import type { Session } from './clientCnxn.ts';
+import type { OptionNames } from './unknownOptions.ts';
 
 /** Long enough to survive a client pause or a leader election. */
 const DEFAULT_SESSION_TIMEOUT_MS = 10_000;
@@ -29,6 +30,15 @@ export interface ClientOptions {
   /** Lets the client read from a read-only server while it finds none with a quorum (default false). */
   readonly canBeReadOnly?: boolean;
 }
+
+export const CLIENT_OPTION_NAMES: OptionNames<ClientOptions> = {
+  sessionTimeoutMs: true,
+  session: true,
+  chroot: true,
+  maxReconnectPauseMs: true,
+  juteMaxBufferBytes: true,
+  canBeReadOnly: true,
+};
 
 type CompleteOptions = Required<Omit<ClientOptions, 'canBeReadOnly' | 'session'>> & {
   readonly session: Session | null;

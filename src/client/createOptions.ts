@@ -5,6 +5,7 @@ import { CreateMode, createModeFromFlags, isTTL } from '../core/wire/createModes
 import type { ACL } from '../core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../core/wire/errorCodes.ts';
 import { coerceToBigInt } from './arguments.ts';
+import { warnOfUnknownOptions } from './unknownOptions.ts';
 
 export interface CreateOptions {
   /** Default: a persistent node. */
@@ -37,6 +38,7 @@ const WITH_TTL: ReadonlyMap<CreateMode, CreateMode> = new Map([
  */
 export function resolveCreateMode(path: string, options: CreateOptions): ResolvedCreateMode {
   const mode = modeOf(path, options);
+  warnOfUnknownOptions('create', options, { mode: true, acl: true, ttlMs: true });
   const withTTL = wantsTTL(mode, options) ? WITH_TTL.get(mode) : undefined;
   if (withTTL === undefined) return { mode, ttl: null };
   return { mode: withTTL, ttl: ttlOf(path, options.ttlMs) };
@@ -51,7 +53,7 @@ function modeOf(path: string, options: unknown): CreateMode {
   }
   const { mode: given, ephemeral }: { mode?: unknown; ephemeral?: unknown } = options;
   // Reject `ephemeral: true`, because ignoring it would create a persistent znode that is never deleted. Other unknown
-  // fields, even `ttl`, are ignored because they may be the caller's own.
+  // fields, even `ttl`, only get a warning because they may be the caller's own.
   const flags: unknown = given ?? (ephemeral === true ? 'ephemeral: true' : CreateMode.PERSISTENT);
   const mode = typeof flags === 'number' ? createModeFromFlags(flags) : null;
   if (mode !== null) return mode;

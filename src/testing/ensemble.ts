@@ -8,6 +8,7 @@ import type { DirectedLink, DiskCondition } from '../core/ports/command.ts';
 import { sessionIdToString } from '../core/wire/ids.ts';
 import { FaultError, readFault } from '../faults/fault.ts';
 import { membersAfter, readMembershipCommand } from '../faults/membershipCommand.ts';
+import { warnOfUnknownOptions } from '../client/unknownOptions.ts';
 import { type ConnectOptions, connect, type ZooKeeper } from '../platform/node/client.ts';
 import { waitForStaleLocks } from '../platform/node/directoryLock.ts';
 import { changeMembers } from './changeMembers.ts';
@@ -203,26 +204,26 @@ export class Ensemble {
   /**
    * Holds the messages between two servers until {@link release}. Applies to both directions unless `oneWay` is set.
    */
-  hold(from: number, to: number, { oneWay = false }: WayOptions = {}): void {
-    this.#servers.inject({ verb: 'hold', way: wayOf(from, to, oneWay) });
+  hold(from: number, to: number, options: WayOptions = {}): void {
+    this.#servers.inject({ verb: 'hold', way: wayOf(from, to, options) });
   }
 
   /** Delays each message between two servers by `latencyMs`. */
-  slow(from: number, to: number, latencyMs: number, { oneWay = false }: WayOptions = {}): void {
-    this.#servers.inject({ verb: 'slow', way: wayOf(from, to, oneWay), latencyMs });
+  slow(from: number, to: number, latencyMs: number, options: WayOptions = {}): void {
+    this.#servers.inject({ verb: 'slow', way: wayOf(from, to, options), latencyMs });
   }
 
   /**
    * Undoes {@link hold}, {@link slow} and {@link partition} between two servers. Held messages are
    * delivered.
    */
-  release(from: number, to: number, { oneWay = false }: WayOptions = {}): void {
-    this.#servers.inject({ verb: 'release', way: wayOf(from, to, oneWay) });
+  release(from: number, to: number, options: WayOptions = {}): void {
+    this.#servers.inject({ verb: 'release', way: wayOf(from, to, options) });
   }
 
   /** Breaks the connections between two servers. They may reconnect at once. */
   break(one: number, other: number): void {
-    const { from, to } = wayOf(one, other, false);
+    const { from, to } = wayOf(one, other, {});
     this.#servers.inject({ verb: 'break', between: [from, to] });
     this.#servers.get(from).host.instance?.parts.connections.break(to);
     this.#servers.get(to).host.instance?.parts.connections.break(from);
@@ -259,7 +260,9 @@ export class Ensemble {
    * Starts a new server, waits until it has caught up, and makes it a member. Returns its id. This and the next three
    * methods need the setting `reconfigEnabled`, and resolve once the servers serve with the new members.
    */
-  async addServer({ observer = false }: { readonly observer?: boolean } = {}): Promise<number> {
+  async addServer(options: { readonly observer?: boolean } = {}): Promise<number> {
+    warnOfUnknownOptions('addServer', options, { observer: true });
+    const { observer = false } = options;
     const server = this.#servers.members.nextId;
     const { voters, observers } = this.#servers.members.current;
     await changeMembers(
@@ -339,7 +342,8 @@ export class Ensemble {
   }
 }
 
-function wayOf(from: number, to: number, oneWay: boolean): DirectedLink {
+function wayOf(from: number, to: number, options: WayOptions): DirectedLink {
+  warnOfUnknownOptions('a link fault', options, { oneWay: true });
   if (from === to) throw new FaultError(`a link needs two servers, not ${from} twice`);
-  return { from, to, both: !oneWay };
+  return { from, to, both: !options.oneWay };
 }

@@ -3,6 +3,7 @@
  */
 
 import { join } from 'node:path';
+import { warnOfUnknownOptions } from '../client/unknownOptions.ts';
 import { intendedAuthKey } from '../core/config/authKeys.ts';
 import { parseQuorumVerifier } from '../core/config/configText.ts';
 import { makePeerConfig, withDefaults } from '../core/config/makePeerConfig.ts';
@@ -94,6 +95,19 @@ function checkSettings(settings: ServerSettings): void {
 
 export function checkOptions(options: EnsembleOptions): void {
   const { servers = 1, observers = 0, clientPort = 0, settings = {} } = options;
+  warnOfUnknownOptions('Ensemble.start', options, {
+    servers: true,
+    observers: true,
+    clientPort: true,
+    dataDir: true,
+    tickTimeMs: true,
+    settings: true,
+    timeoutMs: true,
+    onEvent: true,
+    topics: true,
+    test: true,
+    filmData: true,
+  });
   checkSettings(settings);
   const isCount = (count: number, min: number): boolean =>
     Number.isInteger(count) && count >= min && count <= MAX_SERVERS_COUNT;

@@ -1,10 +1,11 @@
 /** What only `tabkeeper/playwright` has: its options, matchers and messages. */
 
-import { CreateMode, ErrorCode } from '../../src/platform/node/client.ts';
+import { CreateMode, ErrorCode, Perms } from '../../src/platform/node/client.ts';
 import { blockWebRtc } from '../../src/testing/playwright/contexts.ts';
 import {
   expect,
   freeze,
+  read,
   status,
   type TabEnsemble,
   test,
@@ -35,6 +36,11 @@ for (const transport of ['webrtc', 'relay'] as const) {
     expect(await ensemble.crash(2)).toBe(2);
     const back = await ensemble.reopen();
     expect([ensemble.id(back), back.context() === context]).toEqual([2, true]);
+    if (transport === 'webrtc') {
+      await Promise.all([ensemble.closeTab(1), ensemble.closeTab(2)]);
+      const both = await Promise.all([ensemble.reopen(), ensemble.reopen()]);
+      expect(both.map((tab) => ensemble.id(tab))).toEqual([1, 2]);
+    }
     expect(await transportsOf(ensemble)).toEqual([transport]);
   });
 }
@@ -76,6 +82,7 @@ test('a matcher that fails describes the servers and the faults', async ({ openE
     [() => expect(ensemble).toHaveRole(1, 'leader', BRIEFLY), /Received: down/],
     [() => expect(ensemble).toHaveZnode('/text', 'two', BRIEFLY), /Expected: \/text with 'two'/],
     [() => expect(ensemble).not.toHaveZnode('/text', BRIEFLY), /Expected: not \/text/],
+    [() => expect(ensemble).not.toHaveQuorum(BRIEFLY), /Received: a quorum under server/],
     // A server that does not answer proves nothing.
     [() => expect(ensemble.tab(1)).not.toHaveZnode('/none', BRIEFLY), /server 1: down/],
     [() => expect(ensemble).not.toBeConsistent(BRIEFLY), /in force:\s+server 1 was stopped/],
@@ -84,7 +91,62 @@ test('a matcher that fails describes the servers and the faults', async ({ openE
 
   await ensemble.stop(2);
   await expect(ensemble).not.toHaveLeader();
+  await expect(ensemble).not.toHaveQuorum();
   await expect(expect(ensemble).toBeConsistent(BRIEFLY)).rejects.toThrow('under one leader');
+});
+
+test('a partition isolates the leader from a tab that was closed, and the election is no loss of quorum', async ({
+  openEnsemble,
+}) => {
+  const ensemble = await openEnsemble(SHARED);
+  const former = await ensemble.leader();
+  const [follower = 0] = await ensemble.followers();
+  await ensemble.closeTab(follower);
+  await ensemble.partition([former]);
+  await expect(ensemble).not.toHaveQuorum();
+  await ensemble.restart(follower);
+  await expect(expect(ensemble).not.toHaveQuorum(BRIEFLY)).rejects.toThrow(/Received: .*a quorum/);
+  expect(ensemble.id(await ensemble.leader())).not.toBe(ensemble.id(former));
+});
+
+test('a follower behind a link slower than syncLimit is skipped', async ({ openEnsemble }) => {
+  const ensemble = await openEnsemble(SHARED);
+  const [slow = 0, other = 0] = await ensemble.followers();
+  await ensemble.slow(await ensemble.leader(), slow, 30_000);
+  expect((await ensemble.followers()).map((tab) => ensemble.id(tab))).toEqual([ensemble.id(other)]);
+});
+
+test('faults that end with the last tab are reported', async ({ openEnsemble }, testInfo) => {
+  const ensemble = await openEnsemble(1);
+  await ensemble.disk(1, 'slow');
+  await ensemble.restart(await ensemble.closeTab(1));
+  expect(testInfo.annotations).toMatchObject([
+    { description: expect.stringContaining('every tab was closed: server 1 has a slow disk') },
+  ]);
+});
+
+test('toHaveZnode finds a protected znode, but says nothing of its data', async ({
+  openEnsemble,
+}) => {
+  const ensemble = await openEnsemble(SHARED);
+  const acl = [{ perms: Perms.ALL, id: { scheme: 'digest', id: 'owner:unknown' } }];
+  await (await ensemble.connect()).create('/protected', 'secret', { acl });
+  await expect(ensemble).toHaveZnode('/protected');
+  await expect(
+    expect(ensemble).not.toHaveZnode('/protected', 'other', { timeout: 1_000 }),
+  ).rejects.toThrow('NoAuth');
+});
+
+test('reset ends the session of a client that closed while it was cut off', async ({
+  openEnsemble,
+}) => {
+  const ensemble = await openEnsemble(SHARED);
+  const zk = await ensemble.connect({ sessionTimeoutMs: 40_000 });
+  await zk.create('/left', '', { mode: CreateMode.EPHEMERAL });
+  await ensemble.cut(zk.sessionId);
+  await zk.close();
+  await ensemble.reset();
+  for (const tab of ensemble.tabs) expect(await read(tab, '/left')).toBeNull();
 });
 
 test('toBeConsistent names the znode that differs', async ({ openEnsemble }) => {

@@ -3,7 +3,8 @@
  * reach.
  */
 
-import type { ClientOptions } from '../../client/clientOptions.ts';
+import { warnOfUnknownOptions } from '../../client/unknownOptions.ts';
+import { CLIENT_OPTION_NAMES, type ClientOptions } from '../../client/clientOptions.ts';
 import { waitForSession } from '../../client/connecting.ts';
 import { readOnlyOptions } from '../../client/readOnlyMode.ts';
 import { ZooKeeper as Client } from '../../client/zooKeeper.ts';
@@ -36,6 +37,11 @@ export class ZooKeeper extends Client {
    */
   constructor(tab: TabWindow, options: TabClientOptions) {
     const { origin } = checked(tab, options);
+    warnOfUnknownOptions<ConnectToTabOptions>('the client', options, {
+      ...CLIENT_OPTION_NAMES,
+      origin: true,
+      connectTimeoutMs: true,
+    });
     const clock = new WorkerClock();
     const network = new TabNetwork(tab, origin, clock, () => void this.close());
     super(

@@ -1,12 +1,17 @@
 /** `tabkeeper/client` in Node: a ZooKeeper client over TCP, for Tabkeeper's servers and Apache ZooKeeper's. */
 
-import { checkedOptions, type ClientOptions } from '../../client/clientOptions.ts';
+import {
+  checkedOptions,
+  CLIENT_OPTION_NAMES,
+  type ClientOptions,
+} from '../../client/clientOptions.ts';
 import { waitForSession } from '../../client/connecting.ts';
 import { parseConnectString } from '../../client/connectString.ts';
 import { reportToConsole } from '../../client/listeners.ts';
 import { rebalance } from '../../client/rebalance.ts';
 import { readOnlyOptions } from '../../client/readOnlyMode.ts';
 import { type SaslCredentials, withSasl } from '../../client/saslNetwork.ts';
+import { warnOfUnknownOptions } from '../../client/unknownOptions.ts';
 import { CHANGE_SERVERS, ZooKeeper as Client } from '../../client/zooKeeper.ts';
 import { nodeClock, nodeRandom } from './nodeClock.ts';
 import { TcpNetwork } from './tcpNetwork.ts';
@@ -45,6 +50,12 @@ export class ZooKeeper extends Client {
       );
     }
     const { tls = false, sasl }: NodeClientOptions = checkedOptions(options);
+    warnOfUnknownOptions<ConnectOptions>('the client', options, {
+      ...CLIENT_OPTION_NAMES,
+      tls: true,
+      sasl: true,
+      connectTimeoutMs: true,
+    });
     const network = new TcpNetwork(tls === false ? null : clientSecurity(tls));
     super(
       { clock: nodeClock, network: withSasl(network, sasl, nodeRandom), random: nodeRandom },

@@ -1,7 +1,7 @@
-/** Warns when a fault heals by itself although the test has not given it a duration. */
+/** Warns when a fault ends although the test has not asked for that: it runs out, or the last tab that knew it closes. */
 
 import type { AutomationFault } from '../../platform/browser/automationContract.ts';
-import { describeFault } from './roomState.ts';
+import { describeFault, stopsServer } from './roomState.ts';
 
 /** The faults are read this long before and after one is due, to tell its expiry from an earlier repair in the page. */
 const MARGIN_MS = 250;
@@ -9,7 +9,7 @@ const MARGIN_MS = 250;
 export class FaultExpiry {
   readonly #read: () => void;
   readonly #warn: (text: string) => void;
-  #known: readonly { readonly text: string; readonly dueMs: number }[] = [];
+  #known: readonly (AutomationFault & { readonly dueMs: number })[] = [];
   #timer: NodeJS.Timeout | undefined;
 
   /** `read` must lead to a call of {@link update}. */
@@ -18,24 +18,36 @@ export class FaultExpiry {
     this.#warn = warn;
   }
 
-  /** `askedMs` is when the tabs were asked, so that no fault is due later here than in its tab. */
-  update(faults: readonly AutomationFault[], askedMs: number): void {
+  /**
+   * `askedMs` is when the tabs were asked, so that no fault is due later here than in its tab. `isRestarted`: none of
+   * the pages of the previous update is left.
+   */
+  update(faults: readonly AutomationFault[], askedMs: number, isRestarted = false): void {
     const nowMs = Date.now();
-    const current = faults.map(describeFault);
-    const expired = this.#known.filter(
-      ({ text, dueMs }) => dueMs <= nowMs && !current.includes(text),
+    const gone = this.#known.filter(
+      (known) =>
+        !faults.some(
+          ({ server, part, state }) =>
+            server === known.server && part === known.part && state === known.state,
+        ),
     );
-    if (expired.length > 0) {
+    const lost = gone.filter((fault) => isRestarted && fault.dueMs > nowMs && !stopsServer(fault));
+    if (lost.length > 0) {
       this.#warn(
-        `A fault ran out and healed by itself: ${expired.map(({ text }) => text).join('; ')}. Faults last one minute by default, and up to an hour with openEnsemble({ autoHeal: false }).`,
+        `These faults ended because every tab was closed: ${lost.map(describeFault).join('; ')}. Inject them again after the first restart().`,
       );
     }
-    this.#known = faults
-      .filter(({ isTimed }) => !isTimed)
-      .map((fault) => ({ text: describeFault(fault), dueMs: askedMs + fault.leftMs }));
+    const expired = gone.filter(({ isTimed, dueMs }) => !isTimed && dueMs <= nowMs);
+    if (expired.length > 0) {
+      this.#warn(
+        `A fault ran out and healed by itself: ${expired.map(describeFault).join('; ')}. Faults last one minute by default, and up to an hour with openEnsemble({ autoHeal: false }).`,
+      );
+    }
+    this.#known = faults.map((fault) => ({ ...fault, dueMs: askedMs + fault.leftMs }));
     this.stop();
-    if (this.#known.length === 0) return;
-    const leftMs = Math.min(...this.#known.map(({ dueMs }) => dueMs)) - nowMs;
+    const untimed = this.#known.filter(({ isTimed }) => !isTimed);
+    if (untimed.length === 0) return;
+    const leftMs = Math.min(...untimed.map(({ dueMs }) => dueMs)) - nowMs;
     this.#timer = setTimeout(this.#read, Math.max(leftMs - MARGIN_MS, MARGIN_MS)).unref();
   }
 

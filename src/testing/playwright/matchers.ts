@@ -9,8 +9,10 @@ import {
   type Page,
 } from '@playwright/test';
 import { errorMessage } from '../../core/base/errors.ts';
+import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
 import {
   describeRoom,
+  findPossibleQuorum,
   findQuorum,
   isComplete,
   roleOf,
@@ -69,6 +71,26 @@ const matchers = {
     });
   },
 
+  /** A majority serves. With `.not`, no majority of voters runs and can reach a leader. During an election, neither passes. */
+  toHaveQuorum(this: ExpectMatcherState, ensemble: TabEnsemble, options?: Timeout): Result {
+    const tabs = roomOf(ensemble);
+    return retry(
+      this,
+      { name: 'toHaveQuorum', tabs, expected: 'a quorum', options },
+      async (room) => {
+        const quorum = findQuorum(room);
+        if (quorum !== null && (await isServing(tabs, quorum)))
+          return [true, `a quorum under server ${quorum.leader}`];
+        const possible = findPossibleQuorum(room);
+        if (possible !== null)
+          return [null, `servers ${possible.join(', ')} can form a quorum, but do not serve yet`];
+        return isComplete(room)
+          ? [false, 'no majority of voters is running and connected']
+          : [null, 'not every tab answers'];
+      },
+    );
+  },
+
   /** `expect(tab).toHaveRole('leader')` or `expect(ensemble).toHaveRole(2, 'leader')`. */
   toHaveRole(
     this: ExpectMatcherState,
@@ -113,9 +135,10 @@ const matchers = {
     const expected = data === undefined ? path : `${path} with ${show(data)}`;
     return retry(this, { name: 'toHaveZnode', tabs, expected, options }, async (room) => {
       const sids = isPage(target) ? [tabs.id(target)] : servingIds(room);
-      const texts = await Promise.all(sids.map(async (sid) => read(tabs.tab(sid), path)));
+      const texts = await Promise.all(sids.map(async (sid) => readFor(tabs.tab(sid), path, data)));
       const found = texts.map(
-        (text, at) => `${text === null ? 'no znode' : show(text)} on server ${sids[at]}`,
+        (text, at) =>
+          `${text === null ? 'no znode' : data === undefined ? 'the znode' : show(text)} on server ${sids[at]}`,
       );
       return [texts.every(matches) || (texts.some(matches) ? null : false), found.join(', ')];
     });
@@ -178,6 +201,20 @@ function roomOf(target: object): RoomTabs {
   const tabs = roomsByOwner.get(target);
   if (tabs !== undefined) return tabs;
   throw wrongArgument('the value in expect()', 'a TabEnsemble or one of its tabs', target);
+}
+
+/** A server answers NoAuth only for a znode that exists, which is enough unless its data is expected. */
+async function readFor(
+  tab: Page,
+  path: string,
+  data: string | RegExp | undefined,
+): Promise<string | null> {
+  try {
+    return await read(tab, path);
+  } catch (error) {
+    if (data === undefined && hasCode(error, ErrorCode.NoAuth)) return '';
+    throw error;
+  }
 }
 
 function servingIds(room: RoomState): readonly number[] {

@@ -33,7 +33,8 @@ export interface Quorum {
   readonly needsOthers: boolean;
 }
 
-const stopsServer = ({ part }: AutomationFault): boolean => part === 'life' || part === 'sleep';
+export const stopsServer = ({ part }: AutomationFault): boolean =>
+  part === 'life' || part === 'sleep';
 
 const separates = (fault: AutomationFault, one: number, other: number): boolean =>
   [
@@ -44,6 +45,23 @@ const separates = (fault: AutomationFault, one: number, other: number): boolean 
       fault.server === to &&
       (stopsServer(fault) || (fault.state === 'held' && fault.part === `from ${from}`)),
   );
+
+/** A room's `syncLimit`. A leader drops a learner whose acknowledgements take longer. */
+const SYNC_LIMIT_MS = 10_000;
+
+/** The delays between two servers, if together they keep one from following the other. */
+function findFatalDelays(
+  { faults }: RoomState,
+  one: number,
+  other: number,
+): readonly AutomationFault[] {
+  const delays = faults.filter(
+    ({ server, part }) =>
+      (server === one && part === `from ${other}`) || (server === other && part === `from ${one}`),
+  );
+  const roundTripMs = delays.reduce((sum, { delayMs = 0 }) => sum + delayMs, 0);
+  return roundTripMs >= SYNC_LIMIT_MS ? delays : [];
+}
 
 function canReach({ tabs, silent, faults }: RoomState, one: number, other: number): boolean {
   const isEnd = (sid: number | null): boolean => sid === one || sid === other;
@@ -66,7 +84,9 @@ export function findQuorum(room: RoomState): Quorum | null {
     // If the leader is one of the tabs, only its own report counts.
     if (!serving || leader === null || (own.includes(leader) && sid !== leader)) continue;
     const here = members.filter(({ presence }) => presence === 'here').map((member) => member.sid);
-    const reached = [...own, ...here].filter((other) => canReach(room, leader, other));
+    const reached = [...own, ...here].filter(
+      (other) => canReach(room, leader, other) && findFatalDelays(room, leader, other).length === 0,
+    );
     const isQuorum = (sids: readonly number[]): boolean =>
       sids.includes(leader) &&
       servers.filter((voter) => sids.includes(voter)).length >= majorityOf(servers.length);
@@ -83,9 +103,35 @@ export function findQuorum(room: RoomState): Quorum | null {
   return null;
 }
 
+/**
+ * Returns a majority of voters that run and that one of them can reach, or null if there is none. Roles do not count,
+ * so an election changes nothing. A member that any tab has not yet seen leave counts as running.
+ */
+export function findPossibleQuorum(room: RoomState): readonly number[] | null {
+  const running = room.tabs.flatMap(({ sid, members }) => [
+    sid,
+    ...members
+      .filter(({ presence }) => presence === 'here' || presence === 'silent')
+      .map((member) => member.sid),
+  ]);
+  for (const { servers } of room.tabs) {
+    const voters = servers.filter((sid) => running.includes(sid));
+    for (const candidate of voters) {
+      const reached = voters.filter((other) => canReach(room, candidate, other));
+      if (reached.length >= majorityOf(servers.length)) return reached;
+    }
+  }
+  return null;
+}
+
 /** Whether a fault with a duration of its own keeps a tab from the leader. */
-export const hasTimedOutage = ({ tabs, faults }: RoomState, { leader }: Quorum): boolean =>
-  faults.some((fault) => fault.isTimed && tabs.some(({ sid }) => separates(fault, leader, sid)));
+export const hasTimedOutage = (room: RoomState, { leader }: Quorum): boolean =>
+  room.tabs.some(({ sid }) =>
+    [
+      ...room.faults.filter((fault) => separates(fault, leader, sid)),
+      ...findFatalDelays(room, leader, sid),
+    ].some(({ isTimed }) => isTimed),
+  );
 
 /** Whether the tabs agree on the voters, and know each other's roles. */
 export const agreesOnVoters = ({ tabs }: Quorum): boolean =>

@@ -12,7 +12,11 @@ import { within } from './waiting.ts';
 
 const ANSWER_TIMEOUT_MS = 5_000;
 
-type Report = TabState & { readonly faults: readonly AutomationFault[] };
+type Report = TabState & {
+  readonly faults: readonly AutomationFault[];
+  /** Differs after a reload. */
+  readonly loadedAtMs: number;
+};
 
 /** The room of each `TabEnsemble` and of each of its tabs, for the matchers and the fixtures. */
 export const roomsByOwner = new WeakMap<object, RoomTabs>();
@@ -24,6 +28,9 @@ export class RoomTabs {
   /** Includes closed tabs. Oldest first. */
   readonly #sids = new Map<Page, number>();
   readonly #expiry = new FaultExpiry(() => void this.read(), reportWarning);
+  /** The servers for which a tab is being opened. */
+  readonly #returning = new Set<number | undefined>();
+  #lastLoads: readonly number[] = [];
   /** The servers that are not expected back. */
   readonly removed = new Set<number>();
 
@@ -41,9 +48,11 @@ export class RoomTabs {
     return [...new Set(this.#sids.values())].sort((one, other) => one - other);
   }
 
-  /** The servers whose tab has closed or crashed. */
+  /** The servers whose tab has closed or crashed, and is not being reopened. */
   get away(): readonly number[] {
-    return this.sids.filter((sid) => this.find(sid) === undefined && !this.removed.has(sid));
+    return this.sids.filter(
+      (sid) => this.find(sid) === undefined && !this.removed.has(sid) && !this.#returning.has(sid),
+    );
   }
 
   /** Opens a tab with this ending of the link, in the context that has the data of server `like`, if any. */
@@ -61,11 +70,18 @@ export class RoomTabs {
 
   /** Like {@link add}, and waits for the tab's seat. */
   async addSeated(ending?: string, like?: number): Promise<Page> {
-    const tab = await this.add(ending, like);
-    const sid = await seated(tab);
-    this.#sids.set(tab, sid);
-    this.removed.delete(sid);
-    return tab;
+    this.#returning.add(like);
+    try {
+      const tab = await this.add(ending, like);
+      const sid = await seated(tab);
+      this.#sids.set(tab, sid);
+      this.removed.delete(sid);
+      // Reports the faults that ended with the last tab.
+      await this.read();
+      return tab;
+    } finally {
+      this.#returning.delete(like);
+    }
   }
 
   /** Any id is accepted, since the room may have members that the test has opened itself. */
@@ -118,17 +134,22 @@ export class RoomTabs {
       ),
     );
     const room = { tabs, silent, faults };
-    if (isComplete(room)) this.#expiry.update(faults, askedMs);
+    if (isComplete(room) && tabs.length > 0) {
+      const loads = tabs.map(({ loadedAtMs }) => loadedAtMs);
+      this.#expiry.update(faults, askedMs, !loads.some((load) => this.#lastLoads.includes(load)));
+      this.#lastLoads = loads;
+    }
     return room;
   }
 
-  /** The servers that are in the room, including other members. */
-  async present(): Promise<readonly number[]> {
+  /** The voters, these tabs' servers and the other members that are present. Closed tabs count, since they can return. */
+  async members(): Promise<readonly number[]> {
     const { tabs } = await this.read();
-    const others = (tabs[0]?.members ?? []).filter(
-      ({ sid, presence }) => presence === 'here' && !this.sids.includes(sid),
-    );
-    return [...tabs, ...others].map(({ sid }) => sid);
+    const others = tabs.flatMap(({ servers, members }) => [
+      ...servers,
+      ...members.filter(({ presence }) => presence === 'here').map(({ sid }) => sid),
+    ]);
+    return [...new Set([...this.sids.filter((sid) => !this.removed.has(sid)), ...others])];
   }
 
   async close(): Promise<void> {
@@ -162,5 +183,10 @@ async function reportInPage(): Promise<Report | null> {
   if (tabkeeper === undefined) return null;
   // `tabkeeperApp` may be an earlier release, which does not list its faults.
   const faults = Object.hasOwn(tabkeeper, 'faults') ? await tabkeeper.faults() : [];
-  return { ...tabkeeper.status(), members: tabkeeper.members(), faults };
+  return {
+    ...tabkeeper.status(),
+    members: tabkeeper.members(),
+    faults,
+    loadedAtMs: performance.timeOrigin,
+  };
 }

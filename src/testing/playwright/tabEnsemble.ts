@@ -219,7 +219,7 @@ export class TabEnsemble extends TabFaults {
       if (!Array.isArray(group)) throw wrongArgument('a group', 'an array of ids or tabs', group);
       named.push(await Promise.all(group.map((server: ServerRef) => this.#room.resolve(server))));
     }
-    const all = named.length > 1 ? named : completeGroups(named, await this.#room.present());
+    const all = named.length > 1 ? named : completeGroups(named, await this.#room.members());
     await this.fault(`partition ${all.map((group) => group.join(' ')).join(' | ')}`);
   }
 
@@ -258,7 +258,7 @@ export class TabEnsemble extends TabFaults {
     await this.#changeVoters(`demote ${await this.#room.resolve(server)}`);
   }
 
-  /** Ends all faults, reopens closed tabs and closes the clients of {@link connect}. Znodes and voters stay. */
+  /** Ends all faults, reopens closed tabs and ends the sessions of {@link connect}. Persistent znodes and voters stay. */
   reset(): Promise<void> {
     return reportStep('Reset the ensemble', async () => {
       for (const tab of this.tabs.filter(isFrozen)) await thaw(tab);

@@ -1,17 +1,22 @@
 /** `tabkeeper bridge` in the test's process: a free TCP port for each server of a room, and clients on those ports. */
 
-import { connect, type ConnectOptions, type ZooKeeper } from '../../platform/node/client.ts';
+import { expect } from '@playwright/test';
+import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
+import {
+  connect,
+  type Session,
+  type ConnectOptions,
+  type ZooKeeper,
+} from '../../platform/node/client.ts';
 import { ClientPorts } from '../../platform/node/room/clientPorts.ts';
 import { readInvitation } from '../../platform/node/room/invitation.ts';
 import { RoomBridge } from '../../platform/node/room/roomBridge.ts';
 import { reportWarning } from './report.ts';
 import type { RoomTabs } from './roomTabs.ts';
 import { PATIENCE_MS } from './tabs.ts';
-import { poll, timeoutError, within } from './waiting.ts';
+import { commitNothing, poll, timeoutError } from './waiting.ts';
 
 const CLIENT_DEFAULTS = { maxReconnectPauseMs: 50, connectTimeoutMs: PATIENCE_MS };
-/** How long clients get to close their sessions. A server under a fault may never answer. */
-const CLOSE_TIMEOUT_MS = 5_000;
 
 export class TestBridge {
   readonly #tabs: RoomTabs;
@@ -52,11 +57,20 @@ export class TestBridge {
     return client;
   }
 
-  /** Lets the clients reconnect first, so that their ephemeral znodes are deleted now. */
+  /** Resolves when the clients' ephemeral znodes are gone from every tab. All tabs must be serving. */
   async closeSessions(): Promise<void> {
     const clients = this.#clients.splice(0);
-    await within(CLOSE_TIMEOUT_MS, Promise.allSettled(clients.map((client) => client.connected())));
+    if (clients.length === 0) return;
+    const sessions = clients
+      .map(({ session }) => session)
+      .filter(({ sessionId }) => sessionId !== 0n);
     await Promise.all(clients.map((client) => client.close()));
+    const address = await this.connectString(this.#tabs.open.map((tab) => this.#tabs.id(tab)));
+    await Promise.all(sessions.map((session) => endSession(address, session)));
+    // A page's own client may still be reconnecting, or renewing its session.
+    await expect(() => Promise.all(this.#tabs.open.map(commitNothing))).toPass({
+      timeout: PATIENCE_MS,
+    });
   }
 
   async close(): Promise<void> {
@@ -64,5 +78,14 @@ export class TestBridge {
     this.#ports.close();
     this.#bridge.leave();
     await Promise.all(closing);
+  }
+}
+
+/** A client that closes without a working connection leaves its session open, so only the servers know if it has ended. */
+async function endSession(address: string, session: Session): Promise<void> {
+  try {
+    for (;;) await (await connect(address, { ...CLIENT_DEFAULTS, session })).close();
+  } catch (error) {
+    if (!hasCode(error, ErrorCode.SessionExpired)) throw error;
   }
 }

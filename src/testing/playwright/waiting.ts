@@ -70,17 +70,19 @@ export const timeoutError = async (tabs: Tabs, what: string): Promise<Error> =>
     `Timed out after ${PATIENCE_MS} ms while waiting for ${what}.\n\n${describeRoom(await tabs.read())}`,
   );
 
+/** Commits a transaction that changes nothing. The tab's server has then applied all earlier ones. */
+export const commitNothing = (tab: Page): Promise<void> =>
+  tab.evaluate(async () => {
+    await globalThis.tabkeeper?.client.transaction().check('/zookeeper', -1).commit();
+  });
+
 /**
  * Tabs take a moment to notice that a member has gone. A quorum that depends on other members therefore has to commit a
  * transaction, which changes nothing.
  */
 export async function isServing(tabs: Tabs, quorum: Quorum): Promise<boolean> {
   if (!quorum.isSettled || !quorum.needsOthers) return quorum.isSettled;
-  const commits = quorum.tabs.map(async ({ sid }) =>
-    tabs.tab(sid).evaluate(async () => {
-      await globalThis.tabkeeper?.client.transaction().check('/zookeeper', -1).commit();
-    }),
-  );
+  const commits = quorum.tabs.map(async ({ sid }) => commitNothing(tabs.tab(sid)));
   if ((await within(CONFIRM_TIMEOUT_MS, Promise.any(commits))) instanceof Error) return false;
   const after = findQuorum(await tabs.read());
   return after?.leader === quorum.leader && after.isSettled;

@@ -41,6 +41,8 @@ const WRITE_LIMIT_MS = 4_000;
 const POLL_MS = 100;
 const MAX_POLL_COUNT = 300;
 const MAX_WRITE_COUNT = 15;
+/** A server that restarts behind a fault doubles the pause between its votes, and is heard that much later after `heal`. */
+const MAX_WRITE_COUNT_AFTER_REOPENING = 45;
 const HOUR_MS = 3_600_000;
 
 export async function runScript({ steps }: FaultScript, platform: Platform): Promise<void> {
@@ -59,6 +61,7 @@ class ScriptRun {
   readonly #platform: Platform;
   readonly #servers: Readonly<Record<Role, number>>;
   readonly #client: ObservedClient;
+  #maxWriteCount = MAX_WRITE_COUNT;
 
   constructor(platform: Platform, servers: Record<Role, number>, client: ObservedClient) {
     this.#platform = platform;
@@ -73,6 +76,7 @@ class ScriptRun {
 
   async changeTabs({ tabs: change, of }: TabChange, label: string): Promise<void> {
     const { tabs } = this.#platform;
+    this.#maxWriteCount = MAX_WRITE_COUNT_AFTER_REOPENING;
     const line = `${change === 'close' ? 'stop' : 'start'} ${of.join(' ')}`;
     if (tabs === undefined) assert.equal(await this.fault(line), null, label);
     else await Promise.all(of.map((role) => tabs[change](this.#servers[role])));
@@ -110,7 +114,7 @@ class ScriptRun {
   }
 
   async #writeWithRetries(role: Role, label: string): Promise<Write> {
-    for (let count = 0; count < MAX_WRITE_COUNT; count++) {
+    for (let count = 0; count < this.#maxWriteCount; count++) {
       const write = await this.#platform.write(this.#servers[role], WRITE_LIMIT_MS);
       if (write !== null) return write;
       await this.#platform.elapse(QUIET_MS);

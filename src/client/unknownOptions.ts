@@ -1,0 +1,22 @@
+/** Warns about options that have no effect, such as misspelt ones. Released programs may pass them, so nothing throws. */
+
+/** Each warning is given once. Beyond this many, the names are probably data. */
+const MAX_WARNING_COUNT = 100;
+const warned = new Set<string>();
+
+/** The names of all options. It is a record so that the compiler reports a missing one. */
+export type OptionNames<Options> = Readonly<Record<keyof Options, true>>;
+
+export function warnOfUnknownOptions<Options extends object>(
+  owner: string,
+  options: Options,
+  known: NoInfer<OptionNames<Options>>,
+): void {
+  for (const name of Object.keys(options)) {
+    if (name in known || warned.size >= MAX_WARNING_COUNT) continue;
+    const text = `Tabkeeper: ${owner} ignores the unknown option "${name}". Its options are ${Object.keys(known).join(', ')}.`;
+    // oxlint-disable-next-line no-console -- the only place that the user will see
+    if (!warned.has(text)) console.warn(text);
+    warned.add(text);
+  }
+}
