@@ -156,6 +156,7 @@ const PUBLIC_MODULES = {
     'zipArchive',
   ],
   'inspect/logs': ['contents', 'fileScan', 'gunzip', 'incident', 'incidentHost'],
+  'room/demo': ['*'],
   'room/audience': ['*'],
   'room/membership': ['admin', 'readOnlyCommands', 'roomConfig'],
   'room/membership/seats': [

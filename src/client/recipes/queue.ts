@@ -12,6 +12,8 @@ import { onDisconnect, waitForDeletion, waitWhileConnected } from './waiting.ts'
 
 /** What the holder of a lock, or a leader, is given. */
 export interface Lease {
+  /** The holder's znode. A transaction that checks it commits only while the lease lasts. */
+  readonly path: string;
   /** A fencing token: larger than that of every earlier holder. The protected resource should reject older ones. */
   readonly token: bigint;
   /** Aborts when the lease may be lost, because the connection or the znode is gone, and when it is released. */
@@ -44,7 +46,7 @@ export async function takeTurn<T>(
         lease.abort(new Error(`${znode} may be lost: the client is ${zk.state}`)),
       );
       try {
-        return await work({ token, signal: lease.signal });
+        return await work({ path: znode, token, signal: lease.signal });
       } finally {
         stopListening();
       }
@@ -61,8 +63,8 @@ export async function takeTurn<T>(
 export async function listContenders(zk: ZooKeeper, queue: Queue): Promise<string[]> {
   const { children } = await retry(() => zk.getChildren(queue.path), queue);
   const numberOf = (name: string): string => name.split(queue.kind).at(-1) ?? name;
-  return children
-    .toSorted((a, b) => (numberOf(a) < numberOf(b) ? -1 : 1))
+  return [...children]
+    .sort((a, b) => (numberOf(a) < numberOf(b) ? -1 : 1))
     .map((name) => childPath(queue.path, name));
 }
 

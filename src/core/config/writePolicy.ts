@@ -1,6 +1,7 @@
 /** A hook with which a server's host refuses writes by where they come from. ZooKeeper has no such hook. */
 
 import type { Address } from '../ports/network.ts';
+import type { ACL } from '../wire/dataRecords.ts';
 
 export interface WriteSource {
   /** The remote address of the learner that forwarded the request. Null for the leader's own clients. */
@@ -14,9 +15,19 @@ export interface ZnodeWrite {
   readonly op: 'create' | 'delete' | 'setData' | 'setACL';
   readonly path: string;
   readonly data?: Uint8Array | null;
-  /** The create mode. */
+  /** The mode of the znode that would be created. */
   readonly flags?: number;
+  readonly acl?: readonly ACL[] | null;
+}
+
+/** The tree as the write would find it: after all pending transactions, and the earlier operations of its multi. */
+export interface WriteFacts {
+  exists(path: string): boolean;
+  /** Null if the znode does not exist, or if a change of its data is pending. */
+  dataOf(path: string): Uint8Array | null;
+  /** The ephemeral znodes of the writer's session. */
+  ownEphemerals(): ReadonlySet<string>;
 }
 
 /** The leader asks this before it validates a write. False gives NoAuth, whatever the ACL and the credentials. */
-export type WritePolicy = (source: WriteSource, write: ZnodeWrite) => boolean;
+export type WritePolicy = (source: WriteSource, write: ZnodeWrite, facts: WriteFacts) => boolean;

@@ -4,7 +4,7 @@
  * tree; an invalid one throws a KeeperError.
  */
 
-import type { ZnodeWrite } from '../config/writePolicy.ts';
+import type { WriteFacts, ZnodeWrite } from '../config/writePolicy.ts';
 import { isRuleOff } from '../base/ruleSwitches.ts';
 import { checkACL, fixupACL } from '../tree/acl.ts';
 import {
@@ -28,7 +28,7 @@ import {
   isEphemeral,
   isSequential,
   isTTL,
-  type CreateMode,
+  CreateMode,
 } from '../wire/createModes.ts';
 import { Perms, type ACL } from '../wire/dataRecords.ts';
 import { ErrorCode, refusal } from '../wire/errorCodes.ts';
@@ -73,7 +73,10 @@ export class TxnPreparation {
     const ttl = 'ttl' in body ? body.ttl : NO_TTL;
     const mode = this.#createMode(type, body, ttl);
     this.#checkCreator(request, mode);
-    this.#checkPolicy(request, 'create', body);
+    // This operation makes a container whatever its flags say.
+    const effective =
+      type === OpCode.createContainer ? { ...body, flags: CreateMode.CONTAINER } : body;
+    this.#checkPolicy(request, 'create', effective);
     const parentPath = parentOf(body.path);
     const acl = fixupACL(
       body.path,
@@ -249,8 +252,20 @@ export class TxnPreparation {
     const { writePolicy } = this.#server.options;
     if (writePolicy === undefined) return;
     const { source } = request;
-    if (source === null || writePolicy(source, { ...body, op })) return;
+    if (source === null || writePolicy(source, { ...body, op }, this.#factsFor(request))) return;
     throw refusal(ErrorCode.NoAuth, body.path);
+  }
+
+  #factsFor(request: Request): WriteFacts {
+    return {
+      exists: (path) => this.pendingTree.find(path) !== null,
+      dataOf: (path) => {
+        const { tree } = this.#server.db;
+        const [pending, applied] = [this.pendingTree.find(path), tree.getNode(path)];
+        return pending !== null && pending.stat.mzxid === applied?.mzxid ? applied.data : null;
+      },
+      ownEphemerals: () => this.#ephemeralsOf(request),
+    };
   }
 
   #createMode(type: CreateType, body: CreateRequest, ttl: bigint): CreateMode {

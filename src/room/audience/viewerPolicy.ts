@@ -2,6 +2,7 @@
 
 import type { WritePolicy, ZnodeWrite } from '../../core/config/writePolicy.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
+import { isDemoWrite } from '../demo/viewerWrites.ts';
 import { TRUSTED_SEATLESS } from '../transport/pipeMux.ts';
 import { remoteOf } from '../transport/pipeNetwork.ts';
 import { AUDIENCE_PATH, COUNTER_PATH } from './question.ts';
@@ -20,9 +21,9 @@ const MAX_DATA_BYTES = 1;
  */
 export const createViewerPolicy =
   (editors: () => readonly number[] | null): WritePolicy =>
-  ({ learner, client }, write) => {
+  ({ learner, client }, write, facts) => {
     const seats = editors();
-    if (seats === null || isAudienceWrite(write)) return true;
+    if (seats === null || isAudienceWrite(write) || isDemoWrite(write, facts)) return true;
     if (learner !== null && !seats.some((sid) => remoteOf(sid) === learner)) return false;
     return [OWN_PAGE, TRUSTED_SEATLESS, ...seats].some((source) => remoteOf(source) === client);
   };

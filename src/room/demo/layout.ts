@@ -1,0 +1,28 @@
+/** The demo's znodes and names. Its clients use {@link DEMO_PATH} as their chroot, so they cannot recreate it. Pure. */
+
+export const DEMO_PATH = '/demo';
+/** The data of {@link DEMO_PATH}, which tells the demo from a user's own znode. The number is the format's version. */
+export const DEMO_MARK = 'Tabkeeper demo 1';
+
+export const LOCK = '/lock';
+export const WORKERS = '/workers';
+/** The demo runs while this exists. */
+export const COLOUR = '/colour';
+export const JOBS = '/jobs';
+/** Empty until a worker finds a job lost or repeated. */
+export const PROBLEM = '/problem';
+/** The number of suggestions that have been tried. */
+export const STEP = '/step';
+
+export const PHONE_NAMES: readonly string[] =
+  'Otter Heron Fox Lynx Wren Badger Crane Dolphin Eagle Finch Gecko Hare Ibis Jaguar Koala Lemur Moose Newt Owl Panda Quail Robin Seal Tiger Urchin Vole Walrus Yak Zebra Puffin'.split(
+    ' ',
+  );
+/** A name that is taken gets a number up to this, as in `Otter-2`. */
+export const MAX_NAME_NUMBER = 99;
+const PHONE_NAME = new RegExp(`^(${PHONE_NAMES.join('|')})(-\\d\\d?)?$`);
+
+export const isPhoneName = (name: string): boolean => PHONE_NAME.test(name);
+
+export const decodeText = (data: Uint8Array | null | undefined): string =>
+  new TextDecoder().decode(data ?? new Uint8Array());

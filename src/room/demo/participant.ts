@@ -1,0 +1,91 @@
+/** Gives a worker or a phone one demo session after another, until the demo stops. */
+
+import { hasCode, retry } from '../../client/recipes/retry.ts';
+import { ZooKeeper } from '../../client/zooKeeper.ts';
+import { errorMessage } from '../../core/base/errors.ts';
+import type { Address } from '../../core/ports/network.ts';
+import type { World } from '../../core/ports/world.ts';
+import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { COLOUR, DEMO_PATH } from './layout.ts';
+
+export const SESSION_TIMEOUT_MS = 10_000;
+/** The longest that a phone may hold the lock. */
+export const PHONE_TURN_MS = 15_000;
+const MAX_RECONNECT_PAUSE_MS = 400;
+/** The pause after an error, such as a znode that somebody has deleted. */
+const RETRY_MS = 5_000;
+
+export type DemoWorld = Pick<World, 'clock' | 'network' | 'random'>;
+
+export const openDemoClient = (
+  world: DemoWorld,
+  addresses: readonly Address[],
+  chroot = DEMO_PATH,
+): ZooKeeper =>
+  new ZooKeeper(world, {
+    addresses,
+    chroot,
+    sessionTimeoutMs: SESSION_TIMEOUT_MS,
+    maxReconnectPauseMs: MAX_RECONNECT_PAUSE_MS,
+  });
+
+interface Role {
+  readonly clock: World['clock'];
+  open(): ZooKeeper;
+  /** Runs until the session ends. Work in the background reports its errors to `fail`. */
+  run(zk: ZooKeeper, fail: (error: unknown) => void): Promise<void>;
+  changed(): void;
+}
+
+export class Participant {
+  isStopped = false;
+  /** Why the last session failed, until the next one starts. */
+  error: string | null = null;
+  readonly #role: Role;
+  #zk: ZooKeeper | null = null;
+
+  constructor(role: Role) {
+    this.#role = role;
+    void this.#runSessions();
+  }
+
+  get isConnected(): boolean {
+    return this.#zk?.state === 'connected';
+  }
+
+  stop(): void {
+    this.isStopped = true;
+    void this.#zk?.close();
+    this.#role.changed();
+  }
+
+  async #runSessions(): Promise<void> {
+    const role = this.#role;
+    while (!this.isStopped) {
+      const zk = role.open();
+      this.#zk = zk;
+      this.error = null;
+      zk.on('state', role.changed);
+      try {
+        await this.#runSession(zk);
+      } catch (error) {
+        if (!hasCode(error, ErrorCode.SessionExpired)) this.error = errorMessage(error);
+      }
+      await zk.close();
+      if (this.error !== null)
+        await new Promise<void>((resolve) => role.clock.after(RETRY_MS, resolve));
+    }
+  }
+
+  async #runSession(zk: ZooKeeper): Promise<void> {
+    const hasEnded = async (): Promise<boolean> => (await retry(() => zk.exists(COLOUR))) === null;
+    if (await hasEnded()) return this.stop();
+    try {
+      await new Promise<void>((resolve, fail) => void this.#role.run(zk, fail).then(resolve, fail));
+    } catch (error) {
+      // Stopping the demo deletes the colour, which fails the read that follows its watch.
+      if (!(await hasEnded())) throw error;
+      this.stop();
+    }
+  }
+}

@@ -1,0 +1,38 @@
+/** The writes with which a viewer takes part in the demo. None can carry a message to the screen. Pure. */
+
+import type { WriteFacts, ZnodeWrite } from '../../core/config/writePolicy.ts';
+import { CreateMode } from '../../core/wire/createModes.ts';
+import { Perms } from '../../core/wire/dataRecords.ts';
+import { COLOUR, decodeText, DEMO_MARK, DEMO_PATH, isPhoneName, LOCK, WORKERS } from './layout.ts';
+
+/** As `withLock` names its znodes, before the server appends the number. */
+const LOCK_NAME = /^_c_[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}-lock-$/;
+
+export function isDemoWrite(
+  { op, path, data, flags, acl }: ZnodeWrite,
+  facts: WriteFacts,
+): boolean {
+  const slash = path.lastIndexOf('/');
+  const [parent, name] = [path.slice(0, slash), path.slice(slash + 1)];
+  const isLock = parent === DEMO_PATH + LOCK;
+  if (!isLock && parent !== DEMO_PATH + WORKERS) return false;
+  if (decodeText(facts.dataOf(DEMO_PATH)) !== DEMO_MARK) return false;
+  const own = facts.ownEphemerals();
+  if (op === 'delete') return own.has(path);
+  const isNamed = isLock
+    ? flags === CreateMode.EPHEMERAL_SEQUENTIAL && LOCK_NAME.test(name)
+    : flags === CreateMode.EPHEMERAL && isPhoneName(name);
+  const isOpen =
+    acl?.length === 1 &&
+    acl.every(
+      ({ perms, id }) => perms === Perms.ALL && id.scheme === 'world' && id.id === 'anyone',
+    );
+  return (
+    op === 'create' &&
+    isNamed &&
+    isOpen &&
+    (data?.length ?? 0) === 0 &&
+    facts.exists(DEMO_PATH + COLOUR) &&
+    ![...own].some((other) => other.startsWith(`${parent}/`))
+  );
+}
