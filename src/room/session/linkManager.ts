@@ -31,7 +31,7 @@ export interface LinkManagerWorld {
   ): void;
   /** The tab announced over its link that it is closing. */
   goodbye(tab: TabId): void;
-  reported(tab: TabId, report: ServerReport): void;
+  reported(tab: TabId, report: ServerReport | null): void;
   /** A message on that tab's event stream. */
   events(tab: TabId, sid: number, text: string): void;
 }
@@ -132,6 +132,11 @@ export class LinkManager {
       : { state, ...toTransportFields(via) };
   }
 
+  forecastTimeout(server: number): ReturnType<LinkPair['forecastTimeout']> {
+    const linked = [...this.#links.values()].find(({ sid }) => sid === server);
+    return linked?.pair.forecastTimeout(this.#world.clock.now()) ?? null;
+  }
+
   /** Called by the Worker's timer twice a second, with our server's report. */
   tick(report: ServerReport | null): void {
     const nowMs = this.#world.clock.now();
@@ -198,7 +203,8 @@ export class LinkManager {
       return;
     }
     const message = tryParseJson(text);
-    const report = readReport(message);
+    // A stopped server's keep-alives count too. Its last report may have arrived after the news of its stop.
+    const report = text === 'null' ? null : readReport(message);
     if (report === undefined) return;
     this.#world.reported(tab, report);
     for (const field of ['zxid', 'loggedZxid'] as const) {

@@ -17,6 +17,7 @@ const DECAY = 0.93;
 const HALF_LIFE_MS = 5_000;
 /** A gap of two keep-alive intervals indicates a busy machine. */
 const BUSY_PAUSE_MS = 1_000;
+const FORECAST_STEP_MS = 100;
 
 /**
  * Tracks the longest keep-alive gap among this browser's tabs. They share a machine, so a delay in one predicts delays
@@ -59,6 +60,18 @@ export class AdaptiveTimeout {
     if (pauseMs >= MAX_TIMEOUT_MS) return;
     this.#longestPauseMs = Math.max(this.#longestPauseMs, pauseMs);
     shared?.note(pauseMs, nowMs);
+  }
+
+  /** How long the current silence may last in all. */
+  limitMs(shared: KeepAliveGapTracker | null): number {
+    // The shared gap decays meanwhile.
+    let forgivenMs = 0;
+    while (this.forgives(this.#heardMs + forgivenMs, shared)) forgivenMs += FORECAST_STEP_MS;
+    return forgivenMs + DEFAULT_TIMEOUT_MS;
+  }
+
+  get heardMs(): number {
+    return this.#heardMs;
   }
 
   /** Whether the current silence is still tolerated. If so, `LinkPair` restarts its default timeout. */

@@ -149,6 +149,14 @@ export class LinkPair {
     }
   }
 
+  /** When the link breaks if nothing more arrives, to within one keep-alive interval. Null without a link. */
+  forecastTimeout(nowMs: number): { readonly leftMs: number; readonly timeoutMs: number } | null {
+    if (this.#active === null) return null;
+    const timeoutMs = this.#timeout?.limitMs(this.#sharedLateness()) ?? SILENT_AFTER_MS;
+    const heardMs = this.#timeout?.heardMs ?? this.#active.lastHeardMs;
+    return { timeoutMs, leftMs: Math.max(0, heardMs + timeoutMs - nowMs) };
+  }
+
   /** Restarts the silence timeout after this page itself was stalled. */
   forgiveSilence(nowMs: number): void {
     if (this.#active !== null) this.#active.lastHeardMs = nowMs;

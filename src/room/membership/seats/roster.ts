@@ -211,7 +211,7 @@ export class Roster {
   }
 
   /** Records a report that a member sent over its peer link. */
-  reported(tab: TabId, report: ServerReport): void {
+  reported(tab: TabId, report: ServerReport | null): void {
     const member = this.#members.get(tab);
     if (member === undefined) return;
     member.state = { ...member.state, report };

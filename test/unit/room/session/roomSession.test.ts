@@ -109,3 +109,19 @@ it('tells a newcomer that the seat of a voter it never met is kept for another b
     'none',
   ]);
 });
+
+it('knows that a server has stopped, although its last keep-alive arrives after that news', async () => {
+  const hall = new TestHall();
+  const [stays, stops] = [await hall.open(1), await hall.open(2)];
+  stops.serve(true);
+  await hall.run(1_000);
+  const seen = () => stays.session.roster.members.get(stops.session.tab)?.state.report;
+  const last = stops.session.roster.report;
+  stops.isRunning = false;
+  stops.session.setReport(null);
+  await hall.run(100);
+  expect(seen()).toBeNull();
+  stops.session.links.tick(last);
+  await hall.run(1_000);
+  expect(seen()).toBeNull();
+});

@@ -151,6 +151,7 @@ export class TestServer {
   #isServing = false;
   isOpen = true;
   isLeader = false;
+  isRunning = true;
   /** Time between its keep-alives. */
   tickMs = TICK_MS;
   /** It has lost its seat to another tab, after which a page starts over. */
@@ -235,7 +236,8 @@ export class TestServer {
     this.session.links.isMuted = true;
   }
 
-  #report(): ServerReport {
+  #report(): ServerReport | null {
+ if (!this.isRunning) return null;
     const role = this.isLeader ? 'LEADING' : 'FOLLOWING';
     const state = this.#isServing ? role : 'LOOKING';
     return { state, serving: this.#isServing, zxid: '0', clientCount: this.clientCount };
