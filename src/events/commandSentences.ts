@@ -3,34 +3,72 @@
 import type { DirectedLink, DiskCondition, EnsembleCommand } from '../core/ports/command.ts';
 import type { PresenceVerb, RoomEvent } from '../core/ports/probe.ts';
 import type { Sid } from '../core/wire/ids.ts';
-import { makeSentence, type Sentence, serverList } from './sentence.ts';
+import { makeSentence, type Sentence, serverList, serverListTitle } from './sentence.ts';
 
-const PROCESS_TEXTS: Readonly<Record<PresenceVerb, (sid: Sid) => string>> = {
-  start: (sid) => `You started server ${sid}.`,
-  stop: (sid) => `You shut down server ${sid}.`,
-  crash: (sid) => `You crashed server ${sid}. Its connections closed at once.`,
-  powerOff: (sid) => `You cut the power to server ${sid}. Anything not flushed to disk was lost.`,
-  freeze: (sid) => `You froze server ${sid}. Its connections stayed open.`,
-  thaw: (sid) => `You unfroze server ${sid}.`,
+const PROCESS_TEXTS: Readonly<Record<PresenceVerb, (who: string, sid: Sid | number) => string>> = {
+  start: (who, sid) => `${who} started server ${sid}.`,
+  stop: (who, sid) => `${who} shut down server ${sid}.`,
+  crash: (who, sid) => `${who} crashed server ${sid}. Its connections closed at once.`,
+  powerOff: (who, sid) =>
+    `${who} cut the power to server ${sid}. Anything not flushed to disk was lost.`,
+  freeze: (who, sid) => `${who} froze server ${sid}. Its connections stayed open.`,
+  thaw: (who, sid) => `${who} unfroze server ${sid}.`,
 };
 
-const DISK_TEXTS: Readonly<Record<DiskCondition, (sid: number) => string>> = {
-  slow: (sid) => `You slowed down the disk of server ${sid}.`,
-  full: (sid) => `You filled up the disk of server ${sid}.`,
-  normal: (sid) => `You set the disk of server ${sid} back to normal.`,
+const DISK_TEXTS: Readonly<Record<DiskCondition, (who: string, sid: number) => string>> = {
+  slow: (who, sid) => `${who} slowed down the disk of server ${sid}.`,
+  full: (who, sid) => `${who} filled up the disk of server ${sid}.`,
+  normal: (who, sid) => `${who} set the disk of server ${sid} back to normal.`,
 };
 
 export const processSentence = (verb: PresenceVerb, sid: Sid): Sentence =>
-  makeSentence('turn', PROCESS_TEXTS[verb](sid), 'none');
+  makeSentence('turn', PROCESS_TEXTS[verb]('You', sid), 'none');
 
-/** Returns null for process commands, which are described by each server's `presence` event. */
-export function commandSentence(event: Extract<RoomEvent, { type: 'deed' }>): Sentence | null {
-  const { parsed, command } = event;
-  const text = parsed === undefined ? `You ran “${command}”.` : commandText(parsed);
-  return text === null ? null : makeSentence('step', text, 'none');
+/** Outside a room, returns null for process commands, which are described by each server's `presence` event. */
+export function commandSentence(
+  event: Extract<RoomEvent, { type: 'deed' }>,
+  self: Sid,
+): Sentence | null {
+  const { parsed, command, faults, by } = event;
+  if (parsed === undefined)
+    return command === '' ? null : makeSentence('step', `You ran “${command}”.`, 'none');
+  const who = by === Number(self) ? 'You' : `The user of server ${by}`;
+  const text =
+    faults === undefined
+      ? commandText('You', parsed)
+      : by === undefined
+        ? faultEndText(parsed)
+        : faultText(who, parsed);
+  return text === null ? null : makeSentence(faults === undefined ? 'step' : 'turn', text, 'none');
 }
 
-function commandText(command: EnsembleCommand): string | null {
+function faultText(who: string, command: EnsembleCommand): string | null {
+  if (!('servers' in command) || command.verb === 'wipe') return commandText(who, command);
+  const describe = PROCESS_TEXTS[command.verb];
+  return command.servers.map((sid) => describe(who, sid)).join(' ');
+}
+
+/** A room does not say who ended a fault. It may also have run out. */
+function faultEndText(command: EnsembleCommand): string | null {
+  switch (command.verb) {
+    case 'start':
+      return `${serverListTitle(command.servers)} was started again.`;
+    case 'thaw':
+      return `${serverListTitle(command.servers)} resumed.`;
+    case 'disk':
+      return `The disk of server ${command.server} went back to normal.`;
+    case 'clock':
+      return `The clock of server ${command.server} went back to normal.`;
+    case 'release':
+      return `The link ${direction(command.way)} was healed.`;
+    case 'heal':
+      return 'The network was healed.';
+    default:
+      return null;
+  }
+}
+
+function commandText(who: string, command: EnsembleCommand): string | null {
   switch (command.verb) {
     case 'start':
     case 'stop':
@@ -40,74 +78,74 @@ function commandText(command: EnsembleCommand): string | null {
     case 'thaw':
       return null;
     case 'wipe':
-      return `You wiped the disk of ${serverList(command.servers)}.`;
+      return `${who} wiped the disk of ${serverList(command.servers)}.`;
     case 'disk':
-      return DISK_TEXTS[command.state](command.server);
+      return DISK_TEXTS[command.state](who, command.server);
     case 'clock':
       return command.jumpMs < 0
-        ? `You set the clock of server ${command.server} back by ${-command.jumpMs} ms. Timeouts do not use that clock.`
-        : `You set the clock of server ${command.server} ahead by ${command.jumpMs} ms. Timeouts do not use that clock.`;
+        ? `${who} set the clock of server ${command.server} back by ${-command.jumpMs} ms. Timeouts do not use that clock.`
+        : `${who} set the clock of server ${command.server} ahead by ${command.jumpMs} ms. Timeouts do not use that clock.`;
     case 'hold':
-      return `You held back all messages ${direction(command.way)}.`;
+      return `${who} held back all messages ${direction(command.way)}.`;
     case 'release':
-      return `You released the messages ${direction(command.way)}.`;
+      return `${who} released the messages ${direction(command.way)}.`;
     case 'slow':
-      return `You delayed each message ${direction(command.way)} by ${command.latencyMs} ms.`;
+      return `${who} delayed each message ${direction(command.way)} by ${command.latencyMs} ms.`;
     case 'break':
-      return `You broke the connections between ${serverList(command.between)}. They are free to reconnect.`;
+      return `${who} broke the connections between ${serverList(command.between)}. They are free to reconnect.`;
     case 'partition':
-      return partitionText(command.groups);
+      return partitionText(who, command.groups);
     case 'heal':
       return 'You healed the network.';
     case 'expire':
-      return `You expired the session of ${command.client}.`;
+      return `${who} expired the session of ${command.client}.`;
     case 'cut':
-      return `You cut ${command.client} off from all servers.`;
+      return `${who} cut ${command.client} off from all servers.`;
     case 'add':
-      return `You asked to add ${serverList(command.members)} to the voters.`;
+      return `${who} asked to add ${serverList(command.members)} to the voters.`;
     case 'remove':
-      return `You asked to remove ${serverList(command.members)} from the ensemble.`;
+      return `${who} asked to remove ${serverList(command.members)} from the ensemble.`;
     case 'promote':
-      return `You asked to promote ${serverList(command.members)} from observer to voter.`;
+      return `${who} asked to promote ${serverList(command.members)} from observer to voter.`;
     case 'demote':
-      return `You asked to demote ${serverList(command.members)} from voter to observer.`;
+      return `${who} asked to demote ${serverList(command.members)} from voter to observer.`;
     case 'replace':
-      return `You asked to replace server ${command.members[0]} with server ${command.members[1]}.`;
+      return `${who} asked to replace server ${command.members[0]} with server ${command.members[1]}.`;
     case 'join':
-      return `You set up ${serverList(command.members)} to follow the leader without a vote.`;
+      return `${who} set up ${serverList(command.members)} to follow the leader without a vote.`;
     case 'recover':
-      return `You edited the configuration of ${serverList(command.members)} by hand, and removed all other servers from it.`;
+      return `${who} edited the configuration of ${serverList(command.members)} by hand, and removed all other servers from it.`;
     case 'reroll':
       return 'You reseeded the random generator.';
     case 'client':
-      return `You connected ${command.client} to server ${command.server}.`;
+      return `${who} connected ${command.client} to server ${command.server}.`;
     case 'leave':
-      return `You removed ${command.client} without closing the session.`;
+      return `${who} removed ${command.client} without closing the session.`;
     case 'freezeClient':
-      return `You froze ${command.client}.`;
+      return `${who} froze ${command.client}.`;
     case 'thawClient':
-      return `You unfroze ${command.client}.`;
+      return `${who} unfroze ${command.client}.`;
     case 'load':
-      return `You told ${command.client} to write to ${command.path} every ${command.everyMs} ms.`;
+      return `${who} told ${command.client} to write to ${command.path} every ${command.everyMs} ms.`;
     case 'rest':
-      return `You told ${command.client} to stop writing.`;
+      return `${who} told ${command.client} to stop writing.`;
     case 'create':
     case 'set':
     case 'delete':
     case 'read':
     case 'watch':
     case 'sync':
-      return `You told ${command.client} to ${command.verb} ${command.path}.`;
+      return `${who} told ${command.client} to ${command.verb} ${command.path}.`;
   }
 }
 
 /** Servers that no group lists form one more group. */
-function partitionText(groups: readonly (readonly number[])[]): string {
+function partitionText(who: string, groups: readonly (readonly number[])[]): string {
   const [first = [], second] = groups;
-  if (second === undefined) return `You cut ${serverList(first)} off from the other servers.`;
+  if (second === undefined) return `${who} cut ${serverList(first)} off from the other servers.`;
   return groups.length === 2
-    ? `You cut ${serverList(first)} off from ${serverList(second)}.`
-    : `You partitioned the network: ${groups.map(serverList).join(' | ')}.`;
+    ? `${who} cut ${serverList(first)} off from ${serverList(second)}.`
+    : `${who} partitioned the network: ${groups.map(serverList).join(' | ')}.`;
 }
 
 const direction = ({ from, to, both }: DirectedLink): string =>

@@ -122,7 +122,7 @@ function isolatedCaption(
   if (
     moment.scene === 'room' &&
     !leader.isSelf &&
-    moment.faults.length === 0 &&
+    moment.picture.faults.length === 0 &&
     leader.knownMembership.next === null
   ) {
     return {
@@ -197,7 +197,7 @@ function leaderAwayCaption(
   const unaware =
     followers.length === 1 ? `${names} has not noticed yet.` : `${names} have not noticed yet.`;
   const partly = hasAnyLeft ? `${votingText(voters)} ${unaware}`.trim() : null;
-  if (health === 'down' && history.command !== 'powerOff') {
+  if (health === 'down' && history.command !== 'powerOff' && leader.halt !== 'poweredOff') {
     const title = departureText(leader);
     return {
       ...present(title, partly ?? 'Its followers have not noticed yet.'),
@@ -219,11 +219,11 @@ function leaderAwayCaption(
 }
 
 /** Says in the past tense how a leader was lost. */
-function departureText({ sid, health, presence, history }: Voter): string {
+function departureText({ sid, health, halt, presence, history }: Voter): string {
   if (health === 'frozen' || health === 'unreachable') return `Server ${sid} stopped responding.`;
   if (health !== 'down') return `Server ${sid} lost its followers.`;
-  if (history.command === 'powerOff') return `Server ${sid} lost power.`;
-  if (presence === 'crashed') return `Server ${sid} crashed.`;
+  if (history.command === 'powerOff' || halt === 'poweredOff') return `Server ${sid} lost power.`;
+  if (presence === 'crashed' || halt === 'crashed') return `Server ${sid} crashed.`;
   return presence === 'closed' ? `Server ${sid} shut down.` : `Server ${sid} stopped.`;
 }
 

@@ -17,6 +17,8 @@ import type {
   ZabEvent,
   ZabState,
 } from '../core/ports/probe.ts';
+import type { ActiveFault } from '../core/ports/command.ts';
+import { getLinkDelayMs } from '../faults/faultState.ts';
 import type { Port } from '../core/ports/network.ts';
 import { PacketType } from '../core/wire/quorumPackets.ts';
 import type { ServerState } from '../core/wire/serverStates.ts';
@@ -26,6 +28,8 @@ import { type BallotBox, ballotBoxAfter, EMPTY_BOX } from './ballotBox.ts';
 import { Membership } from './membership.ts';
 import { MembershipTracker } from './membershipTracker.ts';
 import { type RoleFacts, roleFactsAfter } from './roleFacts.ts';
+import { faultsAfter } from './recordedFaults.ts';
+import { Timeouts } from './timeouts.ts';
 
 export interface FinalizeWait {
   readonly sinceMs: number;
@@ -108,6 +112,15 @@ interface Cable {
   readonly sinceMs: number;
 }
 
+/** What the members of a room report now. The header and the room's advice show the same. */
+export interface RoomPresent {
+  readonly seats: ReadonlyMap<number, SeatView>;
+  readonly faults: readonly ActiveFault[];
+}
+
+/** A server's report of its role may lag behind its events for this long. */
+export const REPORT_LAG_MS = 1_000;
+
 export class EnsemblePicture {
   readonly servers = new Map<number, ServerPicture>();
   /** How each absent server left, as this page saw it. */
@@ -117,6 +130,13 @@ export class EnsemblePicture {
   readonly lastRoles = new Map<number, LastRole>();
   write: WritePicture | null = null;
   members: MembershipTracker;
+  /** The injected faults. */
+  faults: readonly ActiveFault[] = [];
+  /** Outside a room: the servers that are frozen or without power, so that their connections stay open. */
+  muted = new Set<number>();
+  timeouts: Timeouts;
+  /** When the role on each seat last changed. */
+  #seatChangedMs = new Map<number, number>();
   /** The ACKs for the newest reconfiguration. The leader's own flush counts as one. */
   #change: Pick<WritePicture, 'zxid' | 'leader' | 'ackedBy'> | null = null;
   readonly #self: number;
@@ -134,6 +154,7 @@ export class EnsemblePicture {
   constructor(self: number, isLab = false, membership = new Membership([])) {
     this.#self = self;
     this.#isLab = isLab;
+    this.timeouts = new Timeouts(self === 0);
     this.members = new MembershipTracker(self, membership);
   }
 
@@ -163,6 +184,10 @@ export class EnsemblePicture {
     for (const [sid, role] of this.lastRoles) copy.lastRoles.set(sid, role);
     copy.#connections = this.#connections;
     copy.write = this.write;
+    copy.muted = new Set(this.muted);
+    copy.faults = this.faults;
+    copy.timeouts = this.timeouts.copy();
+    copy.#seatChangedMs = new Map(this.#seatChangedMs);
     copy.#change = this.#change;
     copy.members = this.members.copy();
     return copy;
@@ -174,6 +199,7 @@ export class EnsemblePicture {
     const known = this.servers.get(sid);
     if (known !== undefined) known.isOutOfReach = false;
     this.members.read(record);
+    this.timeouts.read(record);
     switch (event.topic) {
       case 'peer':
         // The server may restart with a different disk, so discard everything known about it.
@@ -211,6 +237,23 @@ export class EnsemblePicture {
     }
   }
 
+  /** Corrects the newest picture by what the room reports now, since events can be late or lost. */
+  confirm({ seats, faults }: RoomPresent, nowMs: number): void {
+    this.faults = faults;
+    for (const [sid, seat] of seats) {
+      if (seat.state === null) this.#remove(sid);
+      this.#readSeat(sid, seat, nowMs);
+      const server = this.servers.get(sid);
+      const isSettled = nowMs - (this.#seatChangedMs.get(sid) ?? nowMs) >= REPORT_LAG_MS;
+      if (server === undefined || (sid !== this.#self && !isSettled)) continue;
+      if (server.state !== seat.state) this.missed(sid);
+      server.serving = seat.serving;
+      // A former leader that still reports is cut off from the servers only.
+      if (seat.presence === 'here' && this.link(this.#self, sid)?.state !== 'down')
+        server.isOutOfReach = false;
+    }
+  }
+
   /** Clears the server's state and votes. Call it when some of its events were lost. */
   missed(sid: number): void {
     const server = this.servers.get(sid);
@@ -230,9 +273,11 @@ export class EnsemblePicture {
     return this.#connections.get(connectionKey(port, opener, peer))?.state ?? null;
   }
 
-  /** Returns the state of one direction of a link in the lab. */
+  /** Returns the state of one direction of a link, as far as injected faults affect it. */
   cable(from: number, to: number): 'open' | 'slow' | 'held' {
-    return this.#cables.get(`${from}>${to}`)?.state ?? 'open';
+    const delayMs = getLinkDelayMs({ servers: [], active: this.faults }, from, to);
+    if (delayMs === null) return this.#cables.get(`${from}>${to}`)?.state ?? 'open';
+    return delayMs === Infinity ? 'held' : 'slow';
   }
 
   /** Returns the time since which messages in that direction have been queued, or null if it is not held. */
@@ -312,14 +357,20 @@ export class EnsemblePicture {
   #readRoom(sid: number, event: RoomEvent, timeMs: number): void {
     if (event.type === 'link') this.#readLink(sid, Number(event.peer), event);
     else if (event.type === 'presence') {
+      if (event.byHand === 'freeze' || event.byHand === 'powerOff')
+        this.muted.add(Number(event.peer));
+      else this.muted.delete(Number(event.peer));
       this.#readPresence(sid, Number(event.peer), event.state);
       if (event.state === 'crashed') this.#dropQueuedMessages(`${event.peer}>`, timeMs);
-    } else if (event.type === 'deed' && event.parsed?.verb === 'break') {
+    } else if (event.type === 'deed') {
+      const known = [...this.membership.allVoters, ...this.servers.keys(), ...this.gone.keys()];
+      this.faults = faultsAfter(this.faults, event, known);
+      if (event.parsed?.verb !== 'break') return;
       // Broken connections lose the messages in flight.
       const [one, other] = event.parsed.between;
       this.#dropQueuedMessages(`${one}>${other}`, timeMs);
       this.#dropQueuedMessages(`${other}>${one}`, timeMs);
-    } else if (event.type === 'seat') this.#readSeat(Number(event.peer), event.seat);
+    } else if (event.type === 'seat') this.#readSeat(Number(event.peer), event.seat, timeMs);
     else if (event.type === 'cable') {
       const direction = `${sid}>${event.peer}`;
       if (event.state === 'open') this.#cables.delete(direction);
@@ -333,8 +384,10 @@ export class EnsemblePicture {
     }
   }
 
-  #readSeat(sid: number, seat: SeatView | null): void {
+  #readSeat(sid: number, seat: SeatView | null, timeMs: number): void {
     const before = this.seats.get(sid);
+    if (before?.state !== seat?.state || before?.serving !== seat?.serving)
+      this.#seatChangedMs.set(sid, timeMs);
     // Seats are reported only once the page has loaded, so before that the server's own events say whether it ran.
     const wasRunning =
       before === undefined

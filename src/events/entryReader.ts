@@ -8,6 +8,7 @@ import type { Membership } from './membership.ts';
 import type { MembershipTracker } from './membershipTracker.ts';
 import { classifyMessageEvent, type MessageEnd } from './messages.ts';
 import type { Explanation } from './reasons.ts';
+import { isRoomFault } from './recordedFaults.ts';
 import { isMark, type TimelineRow } from './rows.ts';
 import type { TimelineMessages } from './timelineMessages.ts';
 import { KnownTxns } from './txnFacts.ts';
@@ -106,7 +107,9 @@ export class EntryReader {
    * Events from one source arrive in order. Seats are a separate source, because a view reports the current seats
    * before it receives past events. So is a tab's news of each other tab, which `backdateDepartures` may move.
    */
-  #sourceOf({ sid, event }: ProbeRecord): string {
+  #sourceOf({ sid, event, timeMs }: ProbeRecord): string {
+    // A room's faults are ordered by time alone, because a tab learns of earlier ones after it has joined.
+    if (isRoomFault(event)) return `fault ${timeMs}`;
     const isNews = event.type === 'presence' && event.byHand === undefined && sid !== 0n;
     if (isNews || event.type === 'seat') return `${sid} ${event.type} ${event.peer}`;
     if (this.#isLab) return 'lab';
@@ -134,8 +137,8 @@ export class EntryReader {
   }
 
   #missedBefore({ sid: of, timeMs, event }: ProbeRecord): Entry['missed'] {
-    // Seat events are not part of the server's own stream, so they neither start nor end a gap.
-    if (event.type === 'seat') return null;
+    // Seats and faults are not part of the server's own stream, so they neither start nor end a gap.
+    if (event.type === 'seat' || isRoomFault(event)) return null;
     const sid = Number(of);
     const sinceMs = this.#lastEventMs.get(sid) ?? timeMs;
     this.#lastEventMs.set(sid, timeMs);

@@ -4,6 +4,7 @@
  * older tabs accept. This file compiles only if its tables cover every event type. Pure.
  */
 
+import { activeFaultField } from '../faults/activeFaultField.ts';
 import { parseRecordedCommand } from '../faults/command.ts';
 import type { EnsembleCommand } from '../core/ports/command.ts';
 import type {
@@ -258,6 +259,7 @@ const TOPICS: { readonly [Topic in ProbeTopic]: Field<Events<Topic>> } = {
       state: oneOf('connecting', 'up', 'silent', 'down'),
       via: nullable(oneOf('webrtc', 'broadcast')),
       relayed: maybe(flag),
+      timeout: maybe(shape({ leftMs: number, timeoutMs: number })),
       ...reason,
     },
     presence: {
@@ -265,7 +267,12 @@ const TOPICS: { readonly [Topic in ProbeTopic]: Field<Events<Topic>> } = {
       state: oneOf('here', 'closed', 'crashed', 'silent', 'cutOff'),
       byHand: maybe(oneOf('start', 'stop', 'crash', 'powerOff', 'freeze', 'thaw')),
     },
-    deed: { command: text, parsed: writtenOnly },
+    deed: {
+      command: text,
+      parsed: writtenOnly,
+      faults: maybe(listOf(activeFaultField)),
+      by: maybe(whole),
+    },
     note: { text, failed: flag },
     cable: { peer: sidField, state: oneOf('open', 'slow', 'held') },
     seat: { peer: sidField, seat: nullable(seat) },

@@ -198,7 +198,7 @@ function roomSentence(event: RoomEvent, self: Sid): Sentence | null {
     case 'problem':
       return makeSentence('turn', `${name} warned: ${event.message}`, 'room');
     case 'deed':
-      return commandSentence(event);
+      return commandSentence(event, self);
     case 'note':
       return makeSentence(
         'turn',
@@ -236,6 +236,7 @@ function presenceText(
 
 function linkText(event: Extract<RoomEvent, { type: 'link' }>, name: string): string | null {
   const { peer, state, reason } = event;
+  if (event.timeout !== undefined) return null;
   switch (state) {
     case 'connecting':
       return null;

@@ -77,10 +77,10 @@ export function isMark({ event }: ProbeRecord, leads: boolean): boolean {
     case 'room':
       return (
         event.type === 'presence' ||
-        event.type === 'deed' ||
+        (event.type === 'deed' && event.command !== '') ||
         event.type === 'note' ||
         event.type === 'problem' ||
-        (event.type === 'link' && event.state !== 'connecting')
+        (event.type === 'link' && event.state !== 'connecting' && event.timeout === undefined)
       );
     default:
       return false;

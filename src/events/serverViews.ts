@@ -9,6 +9,8 @@ import type { Standing } from './membershipTracker.ts';
 import type { ServerState } from '../core/wire/serverStates.ts';
 import { counterOf, type Epoch, type Zxid } from '../core/wire/ids.ts';
 import type { EnsemblePicture, ServerPicture } from './ensemblePicture.ts';
+import { findHalt, type Halt } from './recordedFaults.ts';
+import type { ReportedTimeout } from './timeouts.ts';
 
 export interface ServerView {
   readonly sid: number;
@@ -22,9 +24,11 @@ export interface ServerView {
   readonly knownMembership: Membership;
   readonly presence: SeatView['presence'];
   readonly disk: SeatView['disk'];
+  /** The fault that was injected into its process in a room. */
+  readonly halt: Halt | null;
   /** Null while the server is stopped or unreachable. */
   readonly state: ServerState | null;
-  /** The last known state of a server that is silent or cut off. */
+  /** The last known state of a server that is silent, cut off or halted. */
   readonly lastState: ServerState | null;
   readonly epoch: Epoch | null;
   /** The newest saved transaction. The start of an epoch does not count as one. */
@@ -53,11 +57,29 @@ export const isReadOnly = (server: ServerView, { seats }: EnsemblePicture): bool
   server.state === 'LOOKING' &&
   (server.picture?.readOnly === true || seats.get(server.sid)?.readOnly === true);
 
+/** The timeout of a learner whose leader is silent to it. Null if the leader can be heard. */
+export function findLeaderTimeout(
+  { sid, state }: ServerView,
+  servers: readonly ServerView[],
+  picture: EnsemblePicture,
+  { self }: Viewpoint,
+): ReportedTimeout | null {
+  const master = servers.find((each) => each.sid === picture.timeouts.masterOf(sid));
+  if (master === undefined || (state !== 'FOLLOWING' && state !== 'OBSERVING')) return null;
+  const isHeld = picture.cable(master.sid, sid) === 'held';
+  const isMute = master.halt === 'frozen' || master.halt === 'poweredOff';
+  const isTabSilent =
+    isMute || (self !== 0 && !isHeld && picture.link(master.sid, sid)?.state === 'silent');
+  const isSilent = isHeld || isTabSilent || picture.muted.has(master.sid);
+  return isSilent ? picture.timeouts.ofLearner(sid, isTabSilent) : null;
+}
+
 function serverView(picture: EnsemblePicture, sid: number, isSelf: boolean): ServerView {
   const seat = picture.seats.get(sid);
   const server = picture.servers.get(sid) ?? null;
   const presence = presenceOf(picture, sid, seat, server);
-  const isReachable = isSelf || presence === 'here';
+  const halt = findHalt(picture.faults, sid);
+  const isReachable = halt === null && (isSelf || presence === 'here');
   const state = server?.state ?? seat?.state ?? null;
   const isLost = presence === 'silent' || presence === 'cutOff';
   const standing = picture.members.standingOf(sid);
@@ -71,9 +93,10 @@ function serverView(picture: EnsemblePicture, sid: number, isSelf: boolean): Ser
     change: willVote === isVoter ? null : willVote ? 'gainsVote' : 'losesVote',
     knownMembership: picture.members.knownTo(sid),
     presence,
+    halt,
     disk: seat?.disk ?? 'none',
     state: isReachable ? state : null,
-    lastState: isLost && !isSelf ? state : null,
+    lastState: halt !== null || (isLost && !isSelf) ? state : null,
     epoch: newest(server?.epoch, seat?.epoch),
     saved: newest(
       txnZxid(server?.loggedZxid),

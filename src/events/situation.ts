@@ -7,13 +7,6 @@ import type { Explanation } from './reasons.ts';
 import { emptyHistory, readHistories, type ServerHistory } from './serverHistory.ts';
 import type { ServerView } from './serverViews.ts';
 
-/** The fields of a room's `RoomFault` that say which server or link is affected. */
-export interface InjectedFault {
-  readonly server: number;
-  readonly part: string;
-  readonly state: string;
-}
-
 /** Everything that is known about one moment. */
 export interface Moment {
   /** In the lab every server is visible. A room sees only the servers in reach, and logs may leave servers out. */
@@ -23,8 +16,6 @@ export interface Moment {
   readonly servers: readonly ServerView[];
   /** The latest explanations, in chronological order. */
   readonly explanations: readonly Explanation[];
-  /** A room's active faults. Unlike the lab's, they are not among the events. */
-  readonly faults: readonly InjectedFault[];
   /** The rule or bug fix that is switched off in a simulated run. */
   readonly disabledRule?: RuleId | null;
 }
@@ -80,11 +71,13 @@ export function describeVoters(moment: Moment): readonly Voter[] {
     .filter(({ sid }) => moment.membership.allVoters.includes(sid))
     .map((server) => {
       const history = histories.get(server.sid) ?? emptyHistory();
-      const injected = injectedHealth(server.sid, moment);
-      if (injected !== null) {
-        const lastState = server.state ?? server.lastState;
-        const away = { state: null, lastState, picture: null, isSynced: false };
-        return { ...server, ...away, history, health: injected };
+      if (server.halt !== null) {
+        return {
+          ...server,
+          history,
+          isSynced: false,
+          health: server.halt === 'frozen' ? 'frozen' : 'down',
+        };
       }
       const seat = moment.picture.seats.get(server.sid);
       const isServing =
@@ -93,17 +86,6 @@ export function describeVoters(moment: Moment): readonly Voter[] {
       return { ...server, history, health, isSynced: isServing || history.isSynced };
     });
 }
-
-function injectedHealth(sid: number, { faults }: Moment): Health | null {
-  const parts = faults.filter(({ server }) => server === sid).map(({ part }) => part);
-  if (parts.includes('life')) return 'down';
-  return parts.includes('sleep') ? 'frozen' : null;
-}
-
-const isHeld = (from: number, to: number, { faults }: Moment): boolean =>
-  faults.some(
-    ({ server, part, state }) => server === to && part === `from ${from}` && state === 'held',
-  );
 
 function healthOf(server: ServerView, history: ServerHistory, { scene }: Moment): Health {
   if (server.state !== null) return 'running';
@@ -141,7 +123,11 @@ export function classify(moment: Moment, voters: readonly Voter[]): Situation {
   const reachOf = (server: Voter): readonly Voter[] =>
     voters.filter((other) => {
       if (other === server || other.health === 'unknown') return true;
-      if (isHeld(server.sid, other.sid, moment) || isHeld(other.sid, server.sid, moment))
+      if (
+        [picture.cable(server.sid, other.sid), picture.cable(other.sid, server.sid)].includes(
+          'held',
+        )
+      )
         return false;
       const link = picture.link(server.sid, other.sid)?.state;
       // A server that this page has lost may still have a link to another one.
@@ -161,7 +147,8 @@ export function classify(moment: Moment, voters: readonly Voter[]): Situation {
 
   const up = voters.filter(isUp);
   const running = up.filter(({ health }) => health === 'running');
-  const hasLeft = ({ health, presence, history }: Voter): boolean =>
+  const hasLeft = ({ health, halt, presence, history }: Voter): boolean =>
+    halt !== null ||
     health === 'frozen' ||
     presence === 'closed' ||
     presence === 'crashed' ||

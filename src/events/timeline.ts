@@ -19,6 +19,7 @@ import { type Commit, type Gap, TimelineTracks } from './timelineTracks.ts';
 import type { TxnFacts } from './txnFacts.ts';
 import type { TxnLabels } from './txnLabels.ts';
 import type { TxnLogs } from './txnLogs.ts';
+import type { ReportedTimeout, Timeout } from './timeouts.ts';
 
 export type { Commit, Gap } from './timelineTracks.ts';
 
@@ -160,6 +161,11 @@ export class Timeline {
     return first === undefined || last === undefined
       ? null
       : { fromMs: first.atMs, toMs: last.atMs };
+  }
+
+  /** Converts a timeout from its server's clock to the timeline's. */
+  localize({ sid, endsAtMs, timeoutMs }: ReportedTimeout): Timeout {
+    return { endsAtMs: endsAtMs + this.#messages.clocks.of(sid), timeoutMs };
   }
 
   txn(zxid: Zxid): TxnFacts | null {

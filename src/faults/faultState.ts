@@ -4,25 +4,16 @@
  */
 
 import type {
+  ActiveFault,
   DiskCondition,
   Fault,
   ProcessFault,
+  ProcessState,
   ProcessVerb,
   DirectedLink,
 } from '../core/ports/command.ts';
 
-export type ProcessState = 'running' | 'frozen' | 'stopped' | 'crashed' | 'poweredOff' | 'wiped';
-
-/** An active fault on one server. A link fault is stored with the receiving server. */
-export type ActiveFault = { readonly server: number } & (
-  | { readonly kind: 'process'; readonly state: Exclude<ProcessState, 'running'> }
-  | { readonly kind: 'disk'; readonly state: Exclude<DiskCondition, 'normal'> }
-  | { readonly kind: 'clock'; readonly offsetMs: number }
-  /** A delay of `Infinity` holds messages. */
-  | { readonly kind: 'delay'; readonly from: number; readonly delayMs: number }
-  | { readonly kind: 'partition'; readonly from: number }
-  | { readonly kind: 'cutOff'; readonly client: string }
-);
+export type { ActiveFault, ProcessState };
 
 export interface FaultState {
   readonly servers: readonly number[];

@@ -74,3 +74,16 @@ export type LabCommand =
   | (OnPath & { readonly verb: 'delete' | 'read' | 'watch' | 'sync' });
 
 export type EnsembleCommand = Fault | MembersCommand | LabCommand;
+
+export type ProcessState = 'running' | 'frozen' | 'stopped' | 'crashed' | 'poweredOff' | 'wiped';
+
+/** An active fault on one server. A link fault is stored with the receiving server. */
+export type ActiveFault = { readonly server: number } & (
+  | { readonly kind: 'process'; readonly state: Exclude<ProcessState, 'running'> }
+  | { readonly kind: 'disk'; readonly state: Exclude<DiskCondition, 'normal'> }
+  | { readonly kind: 'clock'; readonly offsetMs: number }
+  /** A delay of `Infinity` holds messages. */
+  | { readonly kind: 'delay'; readonly from: number; readonly delayMs: number }
+  | { readonly kind: 'partition'; readonly from: number }
+  | { readonly kind: 'cutOff'; readonly client: string }
+);

@@ -8,7 +8,7 @@
 
 import type { Epoch, SessionId, Sid, Zxid } from '../wire/ids.ts';
 import type { ServerState } from '../wire/serverStates.ts';
-import type { EnsembleCommand, ProcessVerb } from './command.ts';
+import type { ActiveFault, EnsembleCommand, ProcessVerb } from './command.ts';
 import type { Address, Port } from './network.ts';
 
 export interface Probe {
@@ -485,6 +485,8 @@ export type RoomEvent = { readonly topic: 'room' } & (
        * The link is relayed by the room server, and `via` is null. Older builds would reject a third value of `via`.
        */
       readonly relayed?: boolean;
+      /** The state is unchanged, but the peer has gone quiet. The link breaks after `leftMs`. */
+      readonly timeout?: { readonly leftMs: number; readonly timeoutMs: number };
       readonly reason: string;
     }
   | {
@@ -494,13 +496,17 @@ export type RoomEvent = { readonly topic: 'room' } & (
       /** In the lab and in films: the command that caused it. */
       readonly byHand?: PresenceVerb;
     }
-  /** In the lab and in films: a command that a person or a test gave. */
+  /** A command that a person or a test gave. In a room: a fault or its end, as the command with that effect. */
   | {
       readonly type: 'deed';
-      /** As a line of a run. */
+      /** As a line of a run. Empty if only `faults` is new, as when a frozen tab closes. */
       readonly command: string;
       /** The same as a typed value. Missing only if a film has a command that this version cannot parse. */
       readonly parsed?: EnsembleCommand;
+      /** In a room: all faults that are active from now on. */
+      readonly faults?: readonly ActiveFault[];
+      /** In a room: the server whose tab injected the fault. Absent for the end of a fault. */
+      readonly by?: number;
     }
   /** In a film: a step of the test that was recorded, or why it failed. */
   | { readonly type: 'note'; readonly text: string; readonly failed: boolean }

@@ -8,7 +8,7 @@ import { serverList } from '../sentence.ts';
 import type { Timeline } from '../timeline.ts';
 import { formatTxnLabel } from '../txnLabels.ts';
 import { zxidText } from '../zxidText.ts';
-import { findCause, findFaultKeys, findLossKeys } from './faultSteps.ts';
+import { findCause, findFaultKeys, findLossKeys, MIN_WAIT_MS, withWaitStep } from './faultSteps.ts';
 import { findOutages, type Outages } from './outages.ts';
 import type { Replay, ReplayStep, ReplaySubject } from './replay.ts';
 import { ReplayState } from './replayState.ts';
@@ -171,9 +171,11 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
     summary:
       leader === null
         ? 'An unfinished election'
-        : `An election that took ${durationText(endMs - (steps[0]?.atMs ?? fromMs))}`,
+        : first.atMs - fromMs < MIN_WAIT_MS
+          ? `An election that took ${durationText(endMs - (steps[0]?.atMs ?? fromMs))}`
+          : `${durationText(first.atMs - fromMs)} to notice, ${durationText(endMs - first.atMs)} to elect`,
     voters: membership.allVoters,
-    steps,
+    steps: withWaitStep(steps, excerpt, first),
     caveats: describeMissing(isLeaderReported ? unreported : [...unreported, leader]),
   };
 }
@@ -221,7 +223,7 @@ function replayJoin(recording: Recording, sid: number, nearMs: number): Replay |
     title: `How server ${sid} caught up`,
     summary: `Server ${sid} joined in ${durationText(last.atMs - (steps[0]?.atMs ?? first.atMs))}`,
     voters: excerpt.membership.allVoters,
-    steps,
+    steps: withWaitStep(steps, excerpt, first),
     caveats: describeMissing(sync === undefined ? [leader] : []),
   };
 }

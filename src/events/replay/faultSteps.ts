@@ -4,12 +4,15 @@ import type { StateCause } from '../../core/ports/probe.ts';
 import type { Entry } from '../causalOrder.ts';
 import { idList } from '../sentence.ts';
 import type { Outage, Outages } from './outages.ts';
-import type { Absence, StepText } from './replay.ts';
+import type { Absence, ReplayStep, StepText } from './replay.ts';
 import { type Excerpt, type KeyEvent, select, sidOf, type StepContext } from './stepBuilder.ts';
-import { NOTES, plural } from './stepText.ts';
+import { durationText, NOTES, plural } from './stepText.ts';
 
 /** No timeout of a room or the lab is longer, so an older fault is not the cause. */
 const MAX_NOTICE_MS = 30_000;
+
+/** A shorter time between a fault and its first effect is not worth a step. */
+export const MIN_WAIT_MS = 500;
 
 const TITLES = {
   closed: ['{Servers} closes', '{Servers} close'],
@@ -23,6 +26,9 @@ const TITLES = {
 
 const closesConnections = (absence: Absence | null): boolean =>
   absence === 'closed' || absence === 'crashed' || absence === 'stopped';
+
+const isRepair = ({ record: { event } }: Entry): boolean =>
+  event.type === 'deed' && (event.parsed?.verb === 'heal' || event.parsed?.verb === 'release');
 
 /** The fault that came last before a server started `looking` and concerns it, or else that event itself. */
 export function findCause(entries: readonly Entry[], outages: Outages, looking: Entry): Entry {
@@ -41,8 +47,9 @@ export function findCause(entries: readonly Entry[], outages: Outages, looking: 
     if (outage === undefined) return false;
     return cause.kind === 'steppedDown' || [sid, Number(cause.leader)].includes(outage.sid);
   });
-  const ofNetwork = inRole.findLast((entry) => describeNetwork(entry) !== null);
-  const found = ofServer ?? ofNetwork ?? looking;
+  const ofNetwork = inRole.filter((entry) => describeNetwork(entry) !== null);
+  const found =
+    ofServer ?? ofNetwork.findLast((entry) => !isRepair(entry)) ?? ofNetwork.at(-1) ?? looking;
   // One command may stop several servers.
   return (
     inRole.find((entry) => outages.has(entry) && entry.record.timeMs === found.record.timeMs) ??
@@ -127,8 +134,18 @@ function describeNetwork({ record: { event } }: Entry): Omit<StepText, 'sids'> |
     }
     case 'hold':
       return {
-        title: `The link from server ${command.way.from} to server ${command.way.to} is cut`,
+        title: command.way.both
+          ? `The link between servers ${command.way.from} and ${command.way.to} is cut`
+          : `The link from server ${command.way.from} to server ${command.way.to} is cut`,
         detail: 'Messages on it no longer arrive.',
+        evidence: NOTES.silence,
+      };
+    case 'slow':
+      // A short delay causes no election.
+      if (command.latencyMs < MIN_WAIT_MS) return null;
+      return {
+        title: `The link between servers ${command.way.from} and ${command.way.to} slows down`,
+        detail: `Messages take ${durationText(command.latencyMs)}.`,
         evidence: NOTES.silence,
       };
     case 'break':
@@ -175,3 +192,43 @@ const LOSS_DETAILS: Readonly<Partial<Record<StateCause['kind'], string>>> = {
   counterExhausted: 'The epoch has run out of zxids.',
   reconfigured: 'The members of the ensemble have changed.',
 };
+
+/** Adds a step for the time between the opening faults and `looking`, the first event that shows their effect. */
+export function withWaitStep(
+  steps: readonly ReplayStep[],
+  { entries }: Excerpt,
+  looking: Entry,
+): readonly ReplayStep[] {
+  const at = steps.findLastIndex(({ kind, atMs }) => kind === 'fault' && atMs < looking.atMs);
+  const [first, last] = [steps[0], steps[at]];
+  if (first === undefined || last === undefined || looking.atMs - last.atMs < MIN_WAIT_MS)
+    return steps;
+  // Without its fault, silence is dated only when it has been noticed.
+  if (first.servers.some(({ sid, absence }) => absence === 'silent' && first.sids.includes(sid)))
+    return steps;
+  const waits = last.servers.flatMap(({ sid, state, absence }) => {
+    const end = select(entries, 'state', sid).find(({ atMs }) => atMs >= looking.atMs);
+    const isWaiting =
+      absence === null && state !== 'LOOKING' && end?.record.event.state === 'LOOKING';
+    return isWaiting ? [[sid, end.atMs - first.atMs] as const] : [];
+  });
+  const isSilent =
+    last.cutLinks.length > 0 ||
+    last.servers.some(
+      ({ sid, absence }) => first.sids.includes(sid) && !closesConnections(absence),
+    );
+  const isLeader = select([looking], 'state')[0]?.record.event.cause.kind === 'steppedDown';
+  return steps.toSpliced(at + 1, 0, {
+    ...last,
+    kind: 'wait',
+    title: `${durationText(looking.atMs - first.atMs)} pass before server ${sidOf(looking)} notices`,
+    detail: isSilent
+      ? 'Only a timeout can reveal silence.'
+      : isLeader
+        ? 'A leader counts its followers only once per tick.'
+        : 'Until then it keeps its role.',
+    sids: waits.map(([sid]) => sid),
+    evidence: isSilent ? NOTES.timeout : last.evidence,
+    waitsMs: new Map(isSilent ? waits : []),
+  });
+}

@@ -1,6 +1,7 @@
 /** Finds the events at which a server really went away or resumed, among the repeated and outdated reports of a room. Pure. */
 
-import type { PresenceVerb, ProbeEvent } from '../../core/ports/probe.ts';
+import type { ProcessVerb } from '../../core/ports/command.ts';
+import type { ProbeEvent } from '../../core/ports/probe.ts';
 import type { Entry } from '../causalOrder.ts';
 import type { Absence } from './replay.ts';
 
@@ -12,13 +13,14 @@ export interface Outage {
 
 export type Outages = ReadonlyMap<Entry, Outage>;
 
-const COMMANDS: Readonly<Record<PresenceVerb, Outage['absence'] | undefined>> = {
+const COMMANDS: Readonly<Record<ProcessVerb, Outage['absence'] | undefined>> = {
   start: undefined,
   stop: 'stopped',
   crash: 'crashed',
   powerOff: 'poweredOff',
   freeze: 'frozen',
   thaw: null,
+  wipe: 'crashed',
 };
 
 function reportedAbsence(event: ProbeEvent): Outage['absence'] | undefined {
@@ -35,6 +37,7 @@ function reportedAbsence(event: ProbeEvent): Outage['absence'] | undefined {
 export function findOutages(entries: readonly Entry[]): Outages {
   const outages = new Map<Entry, Outage>();
   const down = new Set<number>();
+  const frozen = new Set<number>();
   const hasRun = new Set<number>();
   /** Reports that the server's next event may still disprove. */
   const unconfirmed = new Map<number, Entry>();
@@ -42,7 +45,18 @@ export function findOutages(entries: readonly Entry[]): Outages {
   const silences = new Map<number, Entry>();
   for (const entry of entries) {
     const { event } = entry.record;
-    if (event.type === 'presence' || event.type === 'seat') {
+    if (event.type === 'deed' && event.faults && event.parsed && 'servers' in event.parsed) {
+      const absence = COMMANDS[event.parsed.verb];
+      const [sid] = event.parsed.servers;
+      if (absence === undefined || sid === undefined) continue;
+      // The room may have seen the server go just before it heard why.
+      const report = unconfirmed.get(sid);
+      if (report !== undefined || !down.has(sid)) outages.set(report ?? entry, { sid, absence });
+      unconfirmed.delete(sid);
+      silences.delete(sid);
+      frozen.delete(sid);
+      if (absence !== null) (absence === 'frozen' ? frozen : down).add(sid);
+    } else if (event.type === 'presence' || event.type === 'seat') {
       const sid = Number(event.peer);
       const command = event.type === 'presence' ? event.byHand : undefined;
       const absence = command === undefined ? reportedAbsence(event) : COMMANDS[command];
@@ -50,7 +64,7 @@ export function findOutages(entries: readonly Entry[]): Outages {
       if (absence === undefined || down.has(sid)) continue;
       if (event.type === 'seat' && !hasRun.has(sid)) continue;
       if (absence === 'silent') {
-        silences.set(sid, silences.get(sid) ?? entry);
+        if (!frozen.has(sid)) silences.set(sid, silences.get(sid) ?? entry);
         continue;
       }
       outages.set(entry, { sid, absence });
@@ -66,6 +80,7 @@ export function findOutages(entries: readonly Entry[]): Outages {
       if (isAlive && report !== undefined) outages.delete(report);
       if (isStart || (isAlive && report !== undefined)) {
         down.delete(sid);
+        frozen.delete(sid);
         unconfirmed.delete(sid);
       }
       if (isStart) hasRun.delete(sid);

@@ -27,6 +27,7 @@ export interface Replay {
 
 export type StepKind =
   | 'fault'
+  | 'wait'
   | 'lost'
   | 'vote'
   | 'dropped'
@@ -66,6 +67,8 @@ export interface ReplayStep extends StepText {
   /** Pairs of servers between which messages are known to be held, lower id first. */
   readonly cutLinks: readonly (readonly [number, number])[];
   readonly logs: TxnLogs;
+  /** In a `wait` step: how long each server took to notice the fault. */
+  readonly waitsMs?: ReadonlyMap<number, number>;
 }
 
 export type VoteField = 'peerEpoch' | 'zxid' | 'sid';

@@ -1,7 +1,7 @@
 /** The steps that end the voting: a server wins, finds an existing leader, or gets no majority. Pure. */
 
 import type { Entry } from '../causalOrder.ts';
-import { formatQuorum, formatTally } from '../membership.ts';
+import { formatTally } from '../membership.ts';
 import { serverList, serverListTitle } from '../sentence.ts';
 import type { StepText } from './replay.ts';
 import {
@@ -62,9 +62,9 @@ function describeWin(excerpt: Excerpt, decision: EntryOf<'state'>, step: StepCon
   const hasWaited =
     waitMs > 0 && timeMs - (quorum?.timeMs ?? timeMs) >= waitMs - TIMER_TOLERANCE_MS;
   const wait = hasWaited
-    ? `Server ${sid} then waited ${waitMs} ms in case a better vote arrived, and none did.`
-    : `Apache ZooKeeper then waits 200 ms for a better vote. Tabkeeper ended that wait early, because every voter still connected agreed.`;
-  const rule = `Nobody announces the result. Each server counts its own ballot box (recvset) until ${formatQuorum(membership)} agree with its vote.`;
+    ? `This one then waited ${waitMs} ms for a better vote.`
+    : 'ZooKeeper then waits 200 ms. Tabkeeper ended that wait early: all connected voters agreed.';
+  const rule = 'Each server counts its own ballots (recvset).';
   return {
     title: membership.isQuorum(supporters)
       ? `Server ${sid} wins with a majority`

@@ -6,6 +6,7 @@
 
 import type { ProbeEvent } from '../../core/ports/probe.ts';
 import type { Entry } from '../causalOrder.ts';
+import type { EnsemblePicture } from '../ensemblePicture.ts';
 import type { Membership } from '../membership.ts';
 import { findIndexAtTime, type MessageRow } from '../rows.ts';
 import type { Timeline } from '../timeline.ts';
@@ -120,6 +121,7 @@ export function buildSteps(excerpt: Excerpt, keys: readonly KeyEvent[]): readonl
     const include = (entry: Entry, stopsAtDecisions: boolean): boolean =>
       cut.has(entry.record) ||
       (entry.atMs < barrierMs && !keyEntries.has(entry) && add(entry, stopsAtDecisions));
+    const picture = pictureAfter(timeline, first.entry);
     const rows = new Map<string, MessageRow>();
     const text = first.describe({
       entries: group.map(({ entry }) => entry),
@@ -131,6 +133,12 @@ export function buildSteps(excerpt: Excerpt, keys: readonly KeyEvent[]): readonl
           const { row } = entry;
           if (row?.type !== 'message' || rows.has(`${row.from}>${row.to}`)) continue;
           if (!excerpt.sids.includes(row.from) || !excerpt.sids.includes(row.to)) continue;
+          if (
+            row.kind === 'vote' &&
+            entry.end === 'sent' &&
+            picture.cable(row.from, row.to) === 'held'
+          )
+            continue;
           if (include(entry, row.kind === 'vote')) rows.set(`${row.from}>${row.to}`, row);
         }
       },
@@ -154,18 +162,21 @@ export function buildSteps(excerpt: Excerpt, keys: readonly KeyEvent[]): readonl
         isDelivered:
           row.received !== null && (row.receivedMs ?? Infinity) <= untilMs && cut.has(row.received),
       })),
-      cutLinks: findCutLinks(excerpt, first.entry),
+      cutLinks: findCutLinks(picture, excerpt.sids),
       logs: state.logs.copy(),
     });
   }
   return steps;
 }
 
-function findCutLinks({ timeline, sids }: Excerpt, entry: Entry): ReplayStep['cutLinks'] {
+function pictureAfter(timeline: Timeline, entry: Entry): EnsemblePicture {
   // A command is followed by one event for each link that it changes.
   let count = timeline.countAt(entry.atMs);
   while (timeline.entries[count]?.record.event.type === 'cable') count++;
-  const picture = timeline.pictureAt(timeline.entries[count - 1]?.atMs ?? entry.atMs);
+  return timeline.pictureAt(timeline.entries[count - 1]?.atMs ?? entry.atMs);
+}
+
+function findCutLinks(picture: EnsemblePicture, sids: readonly number[]): ReplayStep['cutLinks'] {
   return sids.flatMap((low) =>
     sids
       .filter(

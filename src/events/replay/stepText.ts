@@ -18,34 +18,38 @@ export const note = (heading: string, text: string): Evidence => ({ kind: 'note'
 export const NOTES = {
   leader: note(
     'Why a leader is needed',
-    'Only the leader puts writes in order. A server that loses its leader disconnects its clients and looks for a new one. It accepts no writes until it has one.',
+    'Only the leader puts writes in order. A server without one disconnects its clients.',
   ),
   silence: note(
-    'Why silence takes longer to notice',
-    'A server that is frozen or cut off closes no connections, so it looks the same as a slow one. The others find out only when a timeout expires.',
+    'Why nobody notices at once',
+    'No connection closes, so a silent server looks the same as a slow one.',
+  ),
+  timeout: note(
+    'Which timeout',
+    'ZooKeeper waits for syncLimit ticks. In a room, the link to a frozen tab may time out sooner.',
   ),
   majority: note(
     'Why it takes a majority',
-    'Any two majorities share a server. So the two sides of a split cannot both commit writes, and each committed write is known to at least one server that elects the next leader.',
+    'Any two majorities share a server, so two sides of a split cannot both commit writes.',
   ),
   connection: note(
     'One connection for each pair',
-    'Any server may dial another to send its vote. To avoid duplicates, only a connection opened by the higher id is kept. A call from the lower id just asks the other server to call back.',
+    'A call from the lower id only asks the other server to call back.',
   ),
   round: note(
     'Rounds are not epochs',
-    'A server starts a new round each time it looks for a leader, counting from 1 after a restart. Only votes of the same round are counted together.',
+    'Each search for a leader starts a new round. Only votes of one round count together.',
   ),
   existingLeader: note(
     'A working leader is not replaced',
-    'Servers that have a leader answer a vote by naming that leader. Once a majority names it, including the leader itself, the newcomer joins it, even if its own id is higher.',
+    'A newcomer joins the leader that a majority names, even if its own id is higher.',
   ),
   epoch: note(
     'Why a new epoch',
-    'An epoch is one leader’s term, and the first half of each zxid (transaction id) that it assigns. Once a majority has accepted the new epoch, an earlier leader can no longer get a new write committed.',
+    'An epoch is one leader’s term. Once a majority accepts it, no earlier leader can commit new writes.',
   ),
   observer: note(
     'Observers do not vote',
-    'An observer asks the voters who leads. It receives every committed write and serves clients, but never counts towards a majority.',
+    'An observer gets every committed write, but never counts towards a majority.',
   ),
 } as const;

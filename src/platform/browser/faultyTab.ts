@@ -18,6 +18,8 @@ import {
   createDurableStore,
 } from './disk/diskRecords.ts';
 import { StoredDirectory } from './disk/storedDirectory.ts';
+import type { EventLog } from './eventLog.ts';
+import { recordFaults, recordLinkTimeouts } from './faultRecording.ts';
 import type { ServerWorker } from './serverWorker.ts';
 import type { TabServer } from './tabServer.ts';
 import { CryptoRandom } from './worker/workerWorld.ts';
@@ -28,15 +30,19 @@ export function createRoomControl(
   session: RoomSession,
   worker: ServerWorker,
   server: TabServer,
+  events: EventLog,
 ): RoomControl {
   const { roster, links, tab, memory, sharedFaults } = session;
   const { clock } = worker;
+  const faultEvents = recordFaults(server, clock, () => control.faults);
+  recordLinkTimeouts(server, session, events);
   const faults: SeatFaults = new SeatFaults(
     new FaultyTab(server, worker),
     sharedFaults,
     clock,
     () => {
       links.isMuted = faults.isSilent;
+      faultEvents.update();
       control.ownFaultsChanged();
     },
   );
@@ -74,9 +80,17 @@ export function createRoomControl(
     },
     ownFaults: () => faults.list,
     endOwnFaults: () => faults.end(),
-    changed: () => server.membersChanged(),
+    changed: (reportedAtMs) => {
+      faultEvents.update(reportedAtMs);
+      server.membersChanged();
+    },
   });
   server.onChange(() => control.membersChanged());
+  let wasRunning = true;
+  server.onChange(() => {
+    if (server.running && !wasRunning) faults.serverStarted();
+    wasRunning = server.running;
+  });
   worker.setEditors(control.editors);
   // Deferred, because `server` is still being constructed. Its Worker gets no connection before the next task.
   queueMicrotask(() => faults.start());

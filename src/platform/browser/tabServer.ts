@@ -124,7 +124,7 @@ export class TabServer implements Admin {
     this.eventSharing = this.#shareEvents();
     this.start();
     this.clients = new TabClients(this, worker.clock, random, () => this.#changed());
-    this.roomControl = createRoomControl(link, session, worker, this);
+    this.roomControl = createRoomControl(link, session, worker, this, events);
   }
 
   #shareEvents(): EventSharing {

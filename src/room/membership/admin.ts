@@ -11,6 +11,7 @@ import type { SnapshotRequestResult } from '../../core/quorum/runningPeer.ts';
 import type { Epoch, Sid, Zxid } from '../../core/wire/ids.ts';
 import type { RoomRight } from './invites/roomLink.ts';
 import type { Refusal, VoterChangePreview } from './seats/voterChange.ts';
+import type { ActiveFault } from '../../core/ports/command.ts';
 
 /** The current status of this tab's own server. */
 export interface TabServerStatus {
@@ -139,6 +140,10 @@ export interface TabFault {
   readonly endsAtMs: number;
   /** Whether it was given a duration of its own. Older versions do not say. */
   readonly isTimed?: boolean | undefined;
+  /** The time from its start to `endsAtMs`. Older versions do not say. */
+  readonly durationMs?: number | undefined;
+  /** The fault as a typed value. A notice has none. */
+  readonly active?: ActiveFault | undefined;
   /** The delay of a slow link. Older versions do not say. */
   readonly delayMs?: number | undefined;
   /** It reports a `break` or an `expire`, which are over at once. */

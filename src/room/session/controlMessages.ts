@@ -20,6 +20,7 @@ import type { FaultPart, TabFault } from '../membership/admin.ts';
 import type { SignedText } from '../membership/invites/control.ts';
 import type { TabId } from '../membership/signalling/messages.ts';
 import type { Refusal } from '../membership/seats/voterChange.ts';
+import { activeFaultField } from '../../faults/activeFaultField.ts';
 
 /** Limits on the faults that another tab reports. Both are above anything that a real tab sends. */
 const MAX_FAULT_COUNT = 64;
@@ -92,6 +93,8 @@ export type MemberReport =
       readonly faults: readonly ReportedFault[];
       /** Older builds, which cannot enforce "Viewers cannot edit", do not send it. */
       readonly canRestrictViewers?: boolean;
+      /** By the sender's wall clock. */
+      readonly sentAtMs?: number;
     }
   /** The sender is a bridge on the machine with this name. */
   | { readonly kind: 'bridge'; readonly host: string };
@@ -140,13 +143,19 @@ const faultField = shape<ReportedFault>({
   isTimed: maybe(flag),
   delayMs: maybe(number),
   isNotice: maybe(flag),
+  durationMs: maybe(number),
+  active: maybe(activeFaultField),
 });
 
 export const messageField = variants<'kind', ControlMessage>('kind', {
   order: { signed: signedField },
   answer: { nonce: anyText, refusal: nullable(anyText), code: maybe(number) },
   door: { signed: signedSettingsField },
-  faults: { faults: listOf(faultField, MAX_FAULT_COUNT), canRestrictViewers: maybe(flag) },
+  faults: {
+    faults: listOf(faultField, MAX_FAULT_COUNT),
+    canRestrictViewers: maybe(flag),
+    sentAtMs: maybe(number),
+  },
   bridge: { host: displayText },
   hello: {},
 });

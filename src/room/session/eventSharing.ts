@@ -18,6 +18,7 @@ import {
   type EncodedEvent,
   encodeEvents,
 } from './encodedEvents.ts';
+import type { FaultEvents } from './faultEvents.ts';
 
 /** The number of past events kept for tabs that join later or have missed some. */
 const HISTORY_COUNT = 400;
@@ -66,6 +67,8 @@ interface PeerStream {
 }
 
 export class EventSharing implements RoomEvents {
+  /** Its history is exchanged with each new tab. */
+  faultEvents: Pick<FaultEvents, 'history' | 'nowMs' | 'adopt'> | null = null;
   readonly #world: SharingWorld;
   readonly #tabs = new Map<TabId, PeerStream>();
   readonly #listeners = new Set<(batch: EventBatch) => void>();
@@ -132,6 +135,11 @@ export class EventSharing implements RoomEvents {
     }
   }
 
+  /** Adds an event that every tab records for itself. */
+  addLocal(record: ProbeRecord): void {
+    this.#deliver({ sid: record.sid, records: [record], missedCount: 0 });
+  }
+
   #deliverOwn(seated: readonly ProbeRecord[], missedCount: number): void {
     const nowMs = this.#world.now();
     // The server also emits events that only other tabs subscribe to.
@@ -171,6 +179,10 @@ export class EventSharing implements RoomEvents {
     const { want, after, answer, most = MAX_PER_SECOND_COUNT } = message;
     if (!isCount(after) || !isCount(most) || typeof answer !== 'boolean' || !Array.isArray(want)) {
       throw new InvalidJsonError('invalid subscription');
+    }
+    const { faults, nowMs } = message;
+    if (Array.isArray(faults) && typeof nowMs === 'number') {
+      this.faultEvents?.adopt(faults.map(recordFromJson), nowMs);
     }
     const topics = want.filter(isTopic);
     listener.wants = new Set(topics);
@@ -235,7 +247,18 @@ export class EventSharing implements RoomEvents {
     if (listener.closed) return;
     const most = this.#perSecondCount;
     const subscription = { want: this.#wanted, most, after: listener.lastHeard, answer };
-    this.#world.send(tab, JSON.stringify(subscription));
+    this.#world.send(
+      tab,
+      JSON.stringify({ ...subscription, ...(listener.lastHeard === 0 && this.#pastFaults()) }),
+    );
+  }
+
+  /** The newest faults that fit into one message. Older versions ignore these fields. */
+  #pastFaults(): object {
+    if (this.faultEvents === null) return {};
+    const { history, nowMs } = this.faultEvents;
+    const [newest] = splitIntoMessages(encodeEvents([...history].reverse()));
+    return newest === undefined ? {} : { faults: newest.texts.map(tryParseJson).reverse(), nowMs };
   }
 
   /** Sends the rare events that the tab has not received yet, then the new events that it subscribes to. */

@@ -8,7 +8,10 @@ import type { SharedFaults } from './sharedFaults.ts';
  * `text` is displayed after the server's name. Tabs of other versions check `part` and `state`, so their values must
  * not change.
  */
-export type FaultLabel = Pick<TabFault, 'part' | 'state' | 'text' | 'delayMs' | 'isNotice'>;
+export type FaultLabel = Pick<
+  TabFault,
+  'part' | 'state' | 'text' | 'delayMs' | 'isNotice' | 'active'
+>;
 
 const PROCESS_LABELS: Readonly<Record<Exclude<ProcessState, 'running'>, FaultLabel>> = {
   frozen: { part: 'sleep', state: 'broken', text: 'is frozen' },
@@ -18,7 +21,12 @@ const PROCESS_LABELS: Readonly<Record<Exclude<ProcessState, 'running'>, FaultLab
   wiped: { part: 'life', state: 'empty', text: 'was stopped, and its disk is empty' },
 };
 
-export function describeFault(fault: ActiveFault): FaultLabel {
+export const describeFault = (active: ActiveFault): FaultLabel => ({ ...labelOf(active), active });
+
+export const listActiveFaults = (faults: readonly TabFault[]): readonly ActiveFault[] =>
+  faults.flatMap(({ active }) => active ?? []);
+
+function labelOf(fault: ActiveFault): FaultLabel {
   switch (fault.kind) {
     case 'process':
       return PROCESS_LABELS[fault.state];
@@ -72,6 +80,28 @@ export const describeExpiry = (session: string): FaultLabel => ({
 export const isOlderNotice = ({ part, text }: FaultLabel): boolean =>
   part.startsWith('link ') || text.startsWith('has ended session');
 
+/** Older versions report a fault only by its label. The texts here are theirs, and never change. */
+export function readOlderLabel({ part, state, text }: FaultLabel, server: number): ActiveFault {
+  const [kind, name = ''] = part.split(' ');
+  const amountMs = Number(/([\d.]+) ms/.exec(text)?.[1] ?? 0);
+  if (kind === 'session') return { server, kind: 'cutOff', client: name };
+  if (kind === 'disk') return { server, kind, state: state === 'full' ? state : 'slow' };
+  if (kind === 'clock')
+    return { server, kind, offsetMs: text.endsWith('behind') ? -amountMs : amountMs };
+  if (kind === 'from') {
+    const link = { server, from: Number(name) };
+    if (text.startsWith('is partitioned')) return { ...link, kind: 'partition' };
+    return { ...link, kind: 'delay', delayMs: state === 'held' ? Infinity : amountMs };
+  }
+  const end =
+    text === 'was crashed' ? 'crashed' : text === 'has no power' ? 'poweredOff' : 'stopped';
+  return {
+    server,
+    kind: 'process',
+    state: kind === 'sleep' ? 'frozen' : state === 'empty' ? 'wiped' : end,
+  };
+}
+
 /** One server's shared faults. Pages expect one fault per component, so a partition hides a delay on the same link. */
 export function listSharedFaults(shared: SharedFaults, server: number): readonly TabFault[] {
   const byPart = new Map<TabFault['part'], TabFault>();
@@ -79,7 +109,13 @@ export function listSharedFaults(shared: SharedFaults, server: number): readonly
     if (fault.server !== server) continue;
     const ends = fault.kind === 'partition' ? [server, fault.from] : [];
     if (!ends.every((sid) => shared.isOfInterest(sid))) continue;
-    const shown = { ...describeFault(fault), by: command.by, isTimed: command.isTimed, endsAtMs };
+    const shown = {
+      ...describeFault(fault),
+      by: command.by,
+      isTimed: command.isTimed,
+      durationMs: command.durationMs,
+      endsAtMs,
+    };
     if (fault.kind !== 'delay' || !byPart.has(shown.part)) byPart.set(shown.part, shown);
   }
   return [...byPart.values()];

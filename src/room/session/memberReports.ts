@@ -5,7 +5,7 @@ import type { Bridge, RoomFault, TabFault } from '../membership/admin.ts';
 import { seatSid, type TabId } from '../membership/signalling/messages.ts';
 import type { Roster, RosterEntry } from '../membership/seats/roster.ts';
 import type { MemberReport } from './controlMessages.ts';
-import { isOlderNotice } from './faultText.ts';
+import { isOlderNotice, readOlderLabel } from './faultText.ts';
 
 interface ReportsWorld {
   readonly clock: Clock;
@@ -14,6 +14,12 @@ interface ReportsWorld {
   readonly bridgeHost?: string;
   ownFaults(): readonly TabFault[];
 }
+
+/** A member reports only its own faults, whichever server it names. */
+const withServer = (fault: TabFault, server: number): RoomFault =>
+  fault.isNotice === true
+    ? { ...fault, server }
+    : { ...fault, server, active: { ...(fault.active ?? readOlderLabel(fault, server)), server } };
 
 export class MemberReports {
   readonly #world: ReportsWorld;
@@ -30,7 +36,7 @@ export class MemberReports {
     const others = [...this.#world.roster.members.values()].flatMap(({ tab, state }) => {
       const server = seatSid(state.seat);
       const faults = this.#faults.get(tab) ?? [];
-      return server === null ? [] : faults.map((fault) => ({ ...fault, server }));
+      return server === null ? [] : faults.map((fault) => withServer(fault, server));
     });
     return [...own, ...others];
   }
@@ -63,7 +69,12 @@ export class MemberReports {
     const faults = this.#world
       .ownFaults()
       .map((fault) => ({ ...fault, leftMs: fault.endsAtMs - nowMs }));
-    const report: MemberReport = { kind: 'faults', faults, canRestrictViewers: true };
+    const report: MemberReport = {
+      kind: 'faults',
+      faults,
+      canRestrictViewers: true,
+      sentAtMs: nowMs,
+    };
     return host === undefined ? [report] : [{ kind: 'bridge', host }, report];
   }
 

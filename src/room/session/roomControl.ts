@@ -72,7 +72,7 @@ export interface ControlWorld {
   endOwnFaults(): void;
   /** The host name, if this member is a bridge. */
   readonly bridgeHost?: string;
-  changed(): void;
+  changed(reportedAtMs?: number): void;
 }
 
 export class RoomControl implements ControlAdmin {
@@ -313,7 +313,7 @@ export class RoomControl implements ControlAdmin {
       case 'faults':
       case 'bridge':
         this.#reports.receive(tab, message);
-        return this.#world.changed();
+        return this.#world.changed(message.kind === 'faults' ? message.sentAtMs : undefined);
     }
   }
 

@@ -126,6 +126,14 @@ export class SeatFaults {
     this.#endUnshared();
   }
 
+  /** Call when a stopped server starts. Its page can start it without a command. */
+  serverStarted(): void {
+    if (this.#process === null || this.isSilent) return;
+    this.#process.timer.cancel();
+    this.#process = null;
+    this.#publish();
+  }
+
   #endUnshared(): void {
     for (const { timer } of this.#notices.values()) timer.cancel();
     this.#notices.clear();
@@ -226,7 +234,7 @@ export class SeatFaults {
       this.#publish();
     });
     const endsAtMs = this.#clock.wallTime() + durationMs;
-    return { shown: { ...label, by, endsAtMs, isTimed }, timer };
+    return { shown: { ...label, by, endsAtMs, durationMs, isTimed }, timer };
   }
 
   #endProcessFault(): void {

@@ -11,6 +11,7 @@
   import { pageSize } from '../util/pageSize.svelte.ts';
   import ClientPills from './ClientPills.svelte';
   import { Diagram } from './diagram.svelte.ts';
+  import { showFaults } from './faults.ts';
   import FinalizeWait from './FinalizeWait.svelte';
   import JointQuorum from './JointQuorum.svelte';
   import Legend from './Legend.svelte';
@@ -28,6 +29,7 @@
 
   interface Props {
     cluster: ClusterState;
+    /** Replaces the faults that the events report. */
     faults?: readonly View.ShownFault[];
     /** Enables the fault menus and the partition gesture. */
     controls?: View.FaultControls | null;
@@ -50,12 +52,14 @@
     footer?: Snippet<[partition: (sid: number) => void]> | undefined;
   }
 
-  const { cluster, faults = [], controls = null, clients = [], ...page }: Props = $props();
+  const { cluster, controls = null, clients = [], ...page }: Props = $props();
 
   type Selection =
     | { readonly type: 'server' | 'partition'; readonly sid: number }
     | { readonly type: 'link'; readonly low: number; readonly high: number };
 
+  const recordedFaults = $derived(cluster.picture.faults);
+  const faults = $derived(page.faults ?? showFaults(recordedFaults));
   const diagram = new Diagram(
     () => {
       const { links, absenceLabels, linesOf } = page;

@@ -36,7 +36,7 @@
   /** Why the last fault was refused. */
   let refusal: string | null = $state(null);
 
-  // Faults, clients and buttons belong to the present, so a past moment shows none of them.
+  // Clients and buttons belong to the present. A past moment shows the faults that its events report.
   const isLive = $derived(cluster.playhead.isLive);
   const hasOwnFault = $derived(faults.some((fault) => fault.server === cluster.timeline.self));
   const controls: FaultControls | null = $derived.by(() => {

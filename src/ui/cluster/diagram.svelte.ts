@@ -42,7 +42,6 @@ export class Diagram {
     this.#getClients = getClients;
   }
 
-  /** A recording reports held links as events, and a room as faults. */
   readonly directionOf: DirectionOf = (from, to) => {
     const recorded = this.#input.cluster.picture.cable(from, to);
     return recorded === 'open' ? directionIn(this.#input.faults, from, to) : recorded;

@@ -1,5 +1,6 @@
 /** Reads a list of active faults: the state of links and disks, and one line of text for each fault. Pure. */
 
+import type { ActiveFault } from '../../faults/faultState.ts';
 import { describeFault } from '../../room/session/faultText.ts';
 import type { ShownFault } from './types.ts';
 
@@ -58,15 +59,17 @@ export const hasFault = (
   part: ShownFault['part'],
 ): boolean => faults.some((fault) => fault.server === sid && fault.part === part);
 
-/** A room reports how a process ended only in the text of the fault. */
-export function wasEnded(
+export const wasEnded = (
   faults: readonly ShownFault[],
-  server: number,
+  sid: number,
   state: 'crashed' | 'poweredOff',
-): boolean {
-  const { text } = describeFault({ server, kind: 'process', state });
-  return faults.some((fault) => fault.server === server && fault.text === text);
-}
+): boolean =>
+  faults.some(
+    ({ server, active }) => server === sid && active?.kind === 'process' && active.state === state,
+  );
+
+export const showFaults = (active: readonly ActiveFault[]): readonly ShownFault[] =>
+  active.map((fault) => ({ server: fault.server, ...describeFault(fault) }));
 
 /** The other end of a fault of a link, or null for other faults. */
 function peerOf({ part }: ShownFault): number | null {
@@ -94,12 +97,11 @@ export function summarizeFaults(faults: readonly ShownFault[]): readonly FaultLi
 
 /** Both ends of a link, and all servers that refuse a client, get the same text. */
 function describe(fault: ShownFault, all: readonly ShownFault[]): string {
-  const { server, part, state, text } = fault;
+  const { server, state, text } = fault;
   const peer = peerOf(fault);
   if (peer === null) {
-    const isShared = all.some((other) => other.server !== server && other.text === text);
-    return part.startsWith('session ') && isShared
-      ? `Client ${part.slice('session '.length)} is cut off from the servers`
+    return fault.active?.kind === 'cutOff'
+      ? `Client ${fault.active.client} is cut off from the servers`
       : `Server ${server} ${text}`;
   }
   const ends = serversText([Math.min(server, peer), Math.max(server, peer)]);

@@ -52,7 +52,7 @@ export interface ClientMark {
 }
 
 /** An active fault. Only those of a room have an author and an end. */
-export type ShownFault = Pick<RoomFault, 'server' | 'part' | 'state' | 'text'> &
+export type ShownFault = Pick<RoomFault, 'server' | 'part' | 'state' | 'text' | 'active'> &
   Partial<Pick<RoomFault, 'by' | 'endsAtMs'>>;
 
 /** `unavailable`: nothing is there to receive a command, as with a closed tab. */

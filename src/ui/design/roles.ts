@@ -5,6 +5,7 @@ import Eye from '@lucide/svelte/icons/eye';
 import Search from '@lucide/svelte/icons/search';
 import Star from '@lucide/svelte/icons/star';
 import type { ServerState } from '../../core/wire/serverStates.ts';
+import type { Halt } from '../../events/recordedFaults.ts';
 import type { Icon } from './icon.ts';
 
 interface Role {
@@ -19,4 +20,12 @@ export const ROLES: Readonly<Record<ServerState, Role>> = {
   FOLLOWING: { label: 'Follower', icon: Check, color: '--follower' },
   OBSERVING: { label: 'Observer', icon: Eye, color: '--observer' },
   LOOKING: { label: 'Looking', icon: Search, color: '--looking' },
+};
+
+export const HALT_LABELS: Readonly<Record<Halt, string>> = {
+  frozen: 'Frozen',
+  stopped: 'Stopped',
+  crashed: 'Crashed',
+  poweredOff: 'No power',
+  wiped: 'Stopped',
 };

@@ -1,7 +1,6 @@
 <!-- Describes the cluster at the shown moment in one or two sentences, with a button that explains them. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import type { InjectedFault } from '../../events/situation.ts';
   import LoadError from '../design/LoadError.svelte';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import type { HeadlineMessage } from './headlineMessage.ts';
@@ -10,8 +9,6 @@
 
   interface Props {
     cluster: ClusterState;
-    /** A room's active faults. */
-    faults?: readonly InjectedFault[];
     /** Replaces the description of the cluster. */
     message?: HeadlineMessage | null | undefined;
     /** The content of "Why?" while `message` is shown. Without it, a message has no "Why?". */
@@ -24,7 +21,6 @@
 
   const {
     cluster,
-    faults = [],
     message: pageMessage = null,
     why,
     isCompact = false,
@@ -38,7 +34,6 @@
   );
   const headline = new HeadlineState({
     cluster: () => cluster,
-    faults: () => faults,
     // Nobody reads a caption behind the page's own message, and a brief one must keep up with a lesson's picture.
     isPaced: () => message === null && !isBrief,
   });

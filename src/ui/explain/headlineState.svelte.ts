@@ -3,14 +3,11 @@
 import { untrack } from 'svelte';
 import type { Caption } from '../../events/caption.ts';
 import { describeCluster } from '../../events/describeCluster.ts';
-import type { InjectedFault } from '../../events/situation.ts';
 import type { ClusterState } from '../state/clusterState.svelte.ts';
 import { CaptionPacer } from './captionPacer.ts';
 
 interface Inputs {
   readonly cluster: () => ClusterState;
-  /** The faults that are active at the live moment. */
-  readonly faults: () => readonly InjectedFault[];
   /** Whether each caption is held long enough to read it. */
   readonly isPaced: () => boolean;
 }
@@ -29,12 +26,11 @@ export class HeadlineState {
   });
 
   readonly #present: Caption = $derived.by(() => {
-    const { scene, timeline, picture, servers, explanations, playhead } = this.#inputs.cluster();
-    const faults = playhead.isLive ? this.#inputs.faults() : [];
+    const { scene, timeline, picture, servers, explanations } = this.#inputs.cluster();
     const { membership } = picture;
     const { disabledRule } = timeline;
     return describeCluster(
-      { scene, membership, picture, servers, explanations, faults, disabledRule },
+      { scene, membership, picture, servers, explanations, disabledRule },
       this.#isPaused,
     );
   });

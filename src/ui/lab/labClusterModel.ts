@@ -10,7 +10,8 @@ import {
 } from '../../faults/faultState.ts';
 import { listJoiners } from '../../lab/membership/serverIds.ts';
 import type { TimedCommand } from '../../lab/timedCommand.ts';
-import { describeBreak, describeFault } from '../../room/session/faultText.ts';
+import { describeBreak } from '../../room/session/faultText.ts';
+import { showFaults } from '../cluster/faults.ts';
 import type { ClientMark, ClientMessageMark, ShownFault } from '../cluster/types.ts';
 import type { ClientMessage } from './clients/clientMessageLog.ts';
 import type { ClientView } from './clients/clientViews.ts';
@@ -40,7 +41,7 @@ export function activeFaults(
     if (isFault(command)) state = applyFault(state, command);
     else if ('members' in command) state = withStartedServers(state, command);
   }
-  return state.active.map((fault) => ({ server: fault.server, ...describeFault(fault) }));
+  return showFaults(state.active);
 }
 
 function withStartedServers(state: FaultState, command: MembersCommand): FaultState {

@@ -3,13 +3,16 @@
   import { zxidToString } from '../../core/wire/ids.ts';
   import type { TabServerStatus } from '../../room/membership/admin.ts';
   import RoleBadge from '../design/RoleBadge.svelte';
+  import { HALT_LABELS } from '../design/roles.ts';
+  import type { Present } from './roomPresent.ts';
 
   interface Props {
     status: TabServerStatus;
+    present: Present;
     isPastShown: boolean;
   }
 
-  const { status, isPastShown }: Props = $props();
+  const { status, present, isPastShown }: Props = $props();
 
   const leader = $derived.by(() => {
     if (status.leader === null) return 'none';
@@ -21,7 +24,7 @@
   <strong data-testid="my-sid">Server {status.sid}</strong>
   {#if isPastShown}<span class="muted">is now</span>{/if}
   <span role="status" data-testid="my-state" data-state={status.state}>
-    <RoleBadge state={status.stopped === null ? status.state : null} />
+    <RoleBadge state={present.ownRole} fallback={HALT_LABELS[present.ownHalt ?? 'stopped']} />
   </span>
   <!-- Sighted users get these from the cluster view. -->
   <dl class="visually-hidden">

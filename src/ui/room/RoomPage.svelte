@@ -3,7 +3,7 @@
   import { onMount } from 'svelte';
   import LoadError from '../design/LoadError.svelte';
   import type { MenuItem } from '../design/menuItems.ts';
-  import { ROLES } from '../design/roles.ts';
+  import { HALT_LABELS, ROLES } from '../design/roles.ts';
   import type { JoinedRoom } from '../pageState.svelte.ts';
   import AppShell from '../shell/AppShell.svelte';
   import { forgetRoom } from '../util/recentRooms.ts';
@@ -23,7 +23,7 @@
 
   const { views, hasFailed: hasLoadFailed } = $derived(viewsLoader);
 
-  const role = $derived(room.status.stopped === null ? room.status.state : null);
+  const role = $derived(room.present.ownRole);
   const hints = $derived(views === null ? null : new views.Hints(server));
   const menuItems: readonly MenuItem[] = $derived(
     views === null || hints === null
@@ -48,13 +48,21 @@
 </script>
 
 <svelte:head>
-  <title>Server {server.sid}: {role === null ? 'Stopped' : ROLES[role].label} · Tabkeeper</title>
+  <title
+    >Server {server.sid}: {role === null
+      ? HALT_LABELS[room.present.ownHalt ?? 'stopped']
+      : ROLES[role].label} · Tabkeeper</title
+  >
 </svelte:head>
 
 {#snippet notice()}<RoomNotice {room} {signallingUrl} {isFirstVisit} />{/snippet}
 
 <AppShell page="room" heading="Room" keepsOpen fillsWindow {menuItems}>
-  {#snippet status()}<OwnServer status={room.status} isPastShown={room.isPastShown} />{/snippet}
+  {#snippet status()}<OwnServer
+      present={room.present}
+      status={room.status}
+      isPastShown={room.isPastShown}
+    />{/snippet}
   {#snippet actions()}
     <!-- Without a quorum, the free seats are the primary action. -->
     <button
@@ -72,7 +80,7 @@
       message={room.message ?? { title: `This tab is server ${server.sid}.` }}
       health={room.health.kind}
       voterCount={server.voterCount}
-      members={room.members}
+      members={room.present.members}
     >
       {@render notice()}
       {#if hasLoadFailed}<LoadError />{/if}

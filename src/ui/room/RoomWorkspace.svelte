@@ -71,8 +71,6 @@
   const hasLogs = $derived(room.members.some(({ epoch }) => epoch !== null && epoch > 0n));
   // Projector mode changes the size of a rem.
   const isOnProjector = $derived(pageSize.rem > 0 && isProjector() && !pageSize.isNarrow);
-  const ownState = $derived(room.status.stopped === null ? room.status.state : null);
-  const healthKind = $derived(room.health.kind);
   const hasAudience = $derived(speaker !== null && (speaker.isOpen || room.isInvitingAudience));
   const openQuestionId = $derived(speaker?.question?.outcome === null && speaker.question.id);
   const tabs: readonly Tab[] = $derived([
@@ -109,10 +107,7 @@
     addSeatEvents();
     return () => clearTimeout(timer);
   });
-  $effect(() => {
-    void healthKind;
-    cluster.showOwnState(ownState);
-  });
+  cluster.followRoom(() => room.present);
   $effect(() => cluster.setVisible(visibilityState === 'visible'));
   autoplayElections(cluster, () => visibilityState === 'visible');
   $effect(() => {
@@ -202,12 +197,7 @@
 <Workspace {cluster} {tabs} {hasLogs} isMaximized={isOnProjector && !wantsPanel} bind:activeTab>
   {#snippet headline()}
     <div data-testid="standing" data-standing={room.health.kind}>
-      <Headline
-        {cluster}
-        faults={room.faults}
-        {message}
-        why={message?.why === undefined ? undefined : why}
-      />
+      <Headline {cluster} {message} why={message?.why === undefined ? undefined : why} />
       {@render notice()}
       {#if cluster.loadError !== null}
         <div class="padded"><ErrorText>{cluster.loadError}</ErrorText></div>

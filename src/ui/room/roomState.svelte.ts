@@ -2,10 +2,12 @@
 
 import type { TabServer } from '../../platform/browser/tabServer.ts';
 import type { Member, RoomFault, TabServerStatus } from '../../room/membership/admin.ts';
+import { listActiveFaults } from '../../room/session/faultText.ts';
 import type { pacedDrawing } from '../scheduling/pacedDrawing.ts';
 import { describeHealth, type HealthMessage } from './healthMessage.ts';
 import { assessHealth, type RoomHealth } from './roomHealth.ts';
 import { ServerFrames } from './serverFrames.svelte.ts';
+import { describePresent, type Present } from './roomPresent.ts';
 
 export class RoomState {
   status: TabServerStatus;
@@ -29,8 +31,11 @@ export class RoomState {
   hasPolls = $state(false);
   /** The timeline shows an earlier moment, so whatever is still live must say so. */
   isPastShown = $state(false);
+  readonly present: Present = $derived.by(() =>
+    describePresent(this.members, listActiveFaults(this.faults)),
+  );
   readonly health: RoomHealth = $derived.by(() =>
-    assessHealth(this.status, this.members, this.server.right !== 'watch', {
+    assessHealth(this.status, this.present.members, this.server.right !== 'watch', {
       isClosed: this.isClosed,
       roomServerProblem: this.#hasRoomServer ? this.roomServerProblem : null,
       isSharingOff: this.isSharingOff,
@@ -54,6 +59,7 @@ export class RoomState {
     this.#hasRoomServer = hasRoomServer;
     this.isClosed = $state(server.roomControl.isDoorClosed);
     this.server = server;
+    this.faults = server.roomControl.faults;
     this.frames = new ServerFrames(server);
     this.status = $state.raw(server.status());
     this.members = $state.raw(server.members());

@@ -56,7 +56,7 @@ export class Seats {
   }
 }
 
-const toSeatView = ({
+export const toSeatView = ({
   kind,
   disk,
   presence,

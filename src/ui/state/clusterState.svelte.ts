@@ -4,18 +4,22 @@
  */
 
 import { untrack } from 'svelte';
-import type { EnsemblePicture } from '../../events/ensemblePicture.ts';
+import {
+  type EnsemblePicture,
+  REPORT_LAG_MS,
+  type RoomPresent,
+} from '../../events/ensemblePicture.ts';
 import type { Membership } from '../../events/membership.ts';
 import type { Explanation } from '../../events/reasons.ts';
 import type { MessageRow, TimelineRow } from '../../events/rows.ts';
-import { serverViews, type ServerView } from '../../events/serverViews.ts';
+import { findLeaderTimeout, serverViews, type ServerView } from '../../events/serverViews.ts';
 import { ignoresMajority } from '../../events/situation.ts';
 import { type Batch, Timeline, type TimelineOptions } from '../../events/timeline.ts';
+import type { Timeout } from '../../events/timeouts.ts';
 import type { TxnLogs } from '../../events/txnLogs.ts';
 import type { ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
-import type { Zxid } from '../../core/wire/ids.ts';
+import type { SessionId, Zxid } from '../../core/wire/ids.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
-import type { ServerState } from '../../core/wire/serverStates.ts';
 import { frameBudget } from '../scheduling/frameBudget.ts';
 import { findJoinMs } from './joinTime.ts';
 import { Playhead } from './playhead.svelte.ts';
@@ -89,7 +93,18 @@ export class ClusterState {
   /** Set by the page's timeline. Other views move through time with it, and so respect its limits. */
   timeControls: { readonly seenMs: number; show(atMs: number): void } | null = $state.raw(null);
 
-  #ownState: ServerState | null | undefined = $state();
+  #present: (() => RoomPresent) | null = $state.raw(null);
+  /** Leaves out the zxids, which change with every write and can wait for the next drawing. */
+  readonly #presentKey: string = $derived.by(() => {
+    const { seats = [], faults } = this.#present?.() ?? {};
+    const roles = [...seats].map(([sid, { presence, state, serving }]) => [
+      sid,
+      presence,
+      state,
+      serving,
+    ]);
+    return JSON.stringify([roles, faults]);
+  });
   /** The number of events up to the shown moment. The values below are computed again only when it changes. */
   readonly #pastEventCount: number = $derived.by(() =>
     this.version >= 0 && !this.playhead.isLive
@@ -97,7 +112,12 @@ export class ClusterState {
       : Infinity,
   );
   readonly picture: EnsemblePicture = $derived.by(() =>
-    this.#at((atMs) => this.timeline.pictureAt(atMs)),
+    this.#at((atMs) => {
+      const picture = this.timeline.pictureAt(atMs);
+      if (atMs === Infinity && this.#present !== null)
+        picture.confirm(untrack(this.#present), this.#nowMs());
+      return picture;
+    }),
   );
   /** The members at the shown moment. */
   readonly membership: Membership = $derived(this.picture.membership);
@@ -108,14 +128,10 @@ export class ClusterState {
     return ignoresMajority(this.timeline) ? null : nextVoters;
   });
   readonly servers: readonly ServerView[] = $derived.by(() =>
-    serverViews(this.picture, this.timeline).map((server) => {
-      if (!server.isSelf) return server;
+    serverViews(this.picture, this.timeline).map((server) =>
       // The tab that recorded a film is not the one that plays it.
-      if (!this.playhead.hasPresent) return { ...server, isSelf: false };
-      return this.playhead.isLive && this.#ownState !== undefined
-        ? { ...server, state: this.#ownState }
-        : server;
-    }),
+      server.isSelf && !this.playhead.hasPresent ? { ...server, isSelf: false } : server,
+    ),
   );
   readonly txnLogs: TxnLogs = $derived.by(() => this.#at((atMs) => this.timeline.logsAt(atMs)));
   /** The explanations up to the shown moment, in order of time. Includes details if these are switched on. */
@@ -228,12 +244,30 @@ export class ClusterState {
   }
 
   /**
-   * A room's header and its "No quorum" come from the server's status, which arrives apart from its events. Call this
-   * when they change, so that the cards change in the same frame.
+   * Makes the live moment agree with the room's reports, which arrive apart from its events. `present` is reactive, so
+   * the cards change in the same frame as the header. Call while a component initialises.
    */
-  showOwnState(state: ServerState | null): void {
-    this.#ownState = state;
-    untrack(this.#draw);
+  followRoom(present: () => RoomPresent): void {
+    this.#present = present;
+    $effect(() => {
+      void this.#presentKey;
+      // The reports overrule the events once they have settled, even if no more events come.
+      const timer = setTimeout(this.#draw, 1.5 * REPORT_LAG_MS);
+      return () => clearTimeout(timer);
+    });
+  }
+
+  /** The timeout of a server that waits for a silent leader. */
+  leaderTimeout(server: ServerView): Timeout | undefined {
+    const timeout = findLeaderTimeout(server, this.servers, this.picture, this.timeline);
+    return timeout === null ? undefined : this.timeline.localize(timeout);
+  }
+
+  /** When the session expires if its client stays away. No session expires without a leader. */
+  sessionTimeout(id: SessionId): Timeout | undefined {
+    const timeout = this.picture.timeouts.ofSession(id);
+    const hasLeader = this.servers.some(({ state }) => state === 'LEADING');
+    return timeout === null || !hasLeader ? undefined : this.timeline.localize(timeout);
   }
 
   setEveryMessage(everyMessage: boolean): void {
@@ -271,7 +305,7 @@ export class ClusterState {
    * one.
    */
   #at<Value>(compute: (atMs: number) => Value): Value {
-    const isTracked = this.version >= 0 && this.#pastEventCount >= 0;
+    const isTracked = this.version >= 0 && this.#pastEventCount >= 0 && this.#presentKey !== '';
     return compute(isTracked ? untrack(() => this.playhead.viewMs) : Infinity);
   }
 

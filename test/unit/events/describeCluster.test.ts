@@ -9,6 +9,7 @@ import { Membership } from '../../../src/events/membership.ts';
 import type { Moment } from '../../../src/events/situation.ts';
 import { Timeline } from '../../../src/events/timeline.ts';
 import { eventTimes, momentAt, playRun, randomFaults, recordRun } from './labRun.ts';
+import type { ActiveFault } from '../../../src/core/ports/command.ts';
 
 const textOf = ({ title, detail }: Caption): string => `${title} ${detail}`.trim();
 
@@ -191,15 +192,11 @@ describe('where only a part of the cluster is visible', () => {
     later(id, { topic: 'peer', type: 'state', state: 'LOOKING', cause: { kind: 'started' } });
   const election = recordRun([], { untilMs: 400 }).filter(({ event }) => event.topic !== 'room');
 
-  function headlineOf(
-    scene: 'room' | 'logs',
-    records: readonly ProbeRecord[],
-    faults: Moment['faults'] = [],
-  ): string {
+  function headlineOf(scene: 'room' | 'logs', records: readonly ProbeRecord[]): string {
     const self = scene === 'room' ? 1 : 0;
     const timeline = new Timeline({ self, membership: Membership.ofCount(3) });
     timeline.add({ sid: sid(self), records, missedCount: 0 });
-    return textOf(describeCluster({ ...momentAt(timeline, Infinity, scene), faults }, false));
+    return textOf(describeCluster(momentAt(timeline, Infinity, scene), false));
   }
 
   it('a looking server whose events have not arrived is not said to have lost contact', () => {
@@ -235,18 +232,23 @@ describe('where only a part of the cluster is visible', () => {
     );
   });
 
-  it('faults injected into a room count, although no event reports them', () => {
-    const withFaults = (faults: Moment['faults']): string => headlineOf('room', election, faults);
-    expect(withFaults([{ server: 3, part: 'sleep', state: 'broken' }])).toBe(
+  it('faults injected into a room count, before any server notices them', () => {
+    const withFaults = (faults: readonly ActiveFault[]): string =>
+      headlineOf('room', [
+        ...election,
+        later(1, { topic: 'room', type: 'deed', command: '', faults }),
+      ]);
+    expect(withFaults([{ server: 3, kind: 'process', state: 'frozen' }])).toBe(
       'Server 3 is frozen. Its followers will notice when their timeout expires.',
     );
-    expect(withFaults([{ server: 3, part: 'life', state: 'broken' }])).toMatch(
+    expect(withFaults([{ server: 3, kind: 'process', state: 'stopped' }])).toMatch(
       /^Server 3 stopped\./,
     );
-    const cut = (from: number, state: string): Moment['faults'][number] => ({
+    const cut = (from: number, state: string): ActiveFault => ({
       server: 3,
-      part: `from ${from}`,
-      state,
+      kind: 'delay',
+      from,
+      delayMs: state === 'held' ? Infinity : 20,
     });
     expect(withFaults([cut(1, 'held')])).toContain('Server 1 is cut off.');
     expect(withFaults([cut(1, 'held'), cut(2, 'held')])).toMatch(/^Server 3 has lost its quorum/);

@@ -50,7 +50,6 @@ export function momentAt(timeline: Timeline, atMs: number, scene: Moment['scene'
     scene,
     membership: picture.membership,
     picture,
-    faults: [],
     servers: serverViews(picture, timeline),
     explanations: timeline.reasonsUntil(atMs),
   };

@@ -134,9 +134,11 @@ describe('in the lab', () => {
     ['freeze 3', 'Server 3 freezes.', 'heard nothing from their leader, server 3, for 1 s'],
     ['partition 3 | 1 2', 'The network splits. Server 3 is cut off', 'heard nothing'],
   ])('an election after “%s” starts with its cause', (command, cause, notice) => {
-    const [first, second] = texts(election(run([`@500 ${command}`]), 1));
+    const replay = election(run([`@500 ${command}`]), 1);
+    const [first] = texts(replay);
+    expect(kinds(replay)).toMatch(command === 'crash 3' ? /^fault vote/ : /^fault wait vote/);
     expect(first).toMatch(cause);
-    expect(second).toMatch(notice);
+    expect(stepOf(replay, 'vote')?.detail).toMatch(notice);
   });
 
   it('a newer log beats a higher id, in a later round', () => {

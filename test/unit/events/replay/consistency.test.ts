@@ -8,6 +8,7 @@ import { afterEach, assert, expect, it, vi } from 'vitest';
 import { Tally } from '../../../../src/core/election/tally.ts';
 import { describeCluster } from '../../../../src/events/describeCluster.ts';
 import { findElectionSpans, findJoinSpans } from '../../../../src/events/elections.ts';
+import { REPORT_LAG_MS } from '../../../../src/events/ensemblePicture.ts';
 import { findRun, lastZxid } from '../../../../src/events/logRuns.ts';
 import { Membership } from '../../../../src/events/membership.ts';
 import { findMessageEvent } from '../../../../src/events/messageLabels.ts';
@@ -19,9 +20,12 @@ import type { Timeline } from '../../../../src/events/timeline.ts';
 import { Playback } from '../../../../src/lab/playback.ts';
 import { parseRun } from '../../../../src/lab/runText.ts';
 import { isOutdated } from '../../../../src/ui/cluster/outdatedMessages.ts';
+import { serverStatus } from '../../../../src/ui/cluster/serverStatus.ts';
+import { showFaults } from '../../../../src/ui/cluster/faults.ts';
 import { sampleSize } from '../../seed.ts';
 import { eventTimes, momentAt, playRun, randomFaults, recordRun } from '../labRun.ts';
 import { deliver, readTabFilm } from './tabFilms.ts';
+import { SimulatedRoom } from './simulatedRoom.ts';
 
 const SEEDS = Array.from({ length: sampleSize(9, 150) }, (_, index) => index + 1);
 const voterCountOf = (seed: number): number => (seed % 9 === 0 ? 7 : seed % 3 === 0 ? 5 : 3);
@@ -122,11 +126,18 @@ function checkHeadline(moment: Moment): void {
     [/ervers? (\d|, | and )+ (is|are) voting/, 'LOOKING'],
     [/ervers? (\d|, | and )+ (ha\w+ not noticed|follows? it)/, 'FOLLOWING'],
     [/^Server \d (is the (new )?leader|won|has lost its quorum)/, 'LEADING'],
+    [/Server \d (is (frozen|down|not running)|crashed|lost power)/, null],
   ] as const;
   for (const [pattern, state] of claims) {
     for (const id of numbersIn(pattern.exec(text)?.[0]))
       assert(servers.find(({ sid }) => sid === id)?.state === state, text);
   }
+  const running = /Only servers? (\d|, | and )+ (is|are) running/.exec(text)?.[0];
+  if (running !== undefined)
+    assert(
+      servers.every(({ sid, state }) => state === null || numbersIn(running).includes(sid)),
+      text,
+    );
   if (/Its followers (will|have not) notice/.test(text))
     assert(
       servers.every(({ state }) => state !== 'LOOKING'),
@@ -208,6 +219,57 @@ it.each(SEEDS)('the replays of fault run %i do not depend on the servers’ word
   );
   expect(other).toEqual(original);
 });
+
+it.each(SEEDS)(
+  'header, headline and cards agree in fault run %i, with late and lost events',
+  (seed) => {
+    const room = new SimulatedRoom({
+      delayMs: (seed * 370) % 1_500,
+      lostFromMs: (seed * 1_300) % 8_000,
+      keepsLastReport: seed % 2 === 0,
+    });
+    for (const record of recordRun(randomFaults(seed, 3), { seed, untilMs: 8_000 })) {
+      room.read(record);
+      if (record.event.topic !== 'peer' && record.event.topic !== 'room') continue;
+      for (const waitMs of [0, 2 * REPORT_LAG_MS]) {
+        const { moment, present } = room.liveAt(record.timeMs + waitMs);
+        checkHeadline(moment);
+        const context = {
+          ...moment,
+          faults: showFaults(present.faults),
+          directionOf: moment.picture.cable.bind(moment.picture),
+        };
+        const cards = moment.servers.map((server) => serverStatus(server, context).role);
+        expect(cards[0]).toBe(present.ownRole);
+        for (const [index, { state }] of present.members.entries()) {
+          if (state === null || waitMs > 0) expect(cards[index]).toBe(state);
+        }
+      }
+    }
+  },
+);
+
+it.each([
+  ['partition 3 | 1 2', 'The network splits', 2],
+  ['freeze 3', 'Server 3 freezes', 0],
+  ['powerOff 3', 'Server 3 loses power', 0],
+])(
+  'a room’s replay shows “%s” as the cause, and the wait for a timeout',
+  (line, title, cutCount) => {
+    const room = new SimulatedRoom({ delayMs: 300, lostFromMs: Infinity, keepsLastReport: true });
+    for (const record of recordRun([`@1000 ${line}`], { untilMs: 15_000 })) room.read(record);
+    const fromMs = findElectionSpans(room.timeline.explained)[1]?.fromMs ?? NaN;
+    const replay = buildReplay(room.timeline, { kind: 'election', fromMs });
+    checkReplay(replay);
+    const [fault, wait] = replay.steps;
+    expect(fault?.title).toBe(title);
+    expect(Math.min(...(wait?.waitsMs?.values() ?? []))).toBeCloseTo(fromMs - 1_000, 0);
+    for (const { cutLinks, messages } of replay.steps) {
+      expect(cutLinks).toHaveLength(cutCount);
+      expect(messages.filter(({ row }) => row.to === 3)).toEqual([]);
+    }
+  },
+);
 
 const perServer = (min: number, max: number) =>
   fc.array(fc.integer({ min, max }), { minLength: 3, maxLength: 3 });

@@ -93,6 +93,18 @@ function two(): { pages: Pages; first: Page; second: Page } {
 }
 
 describe('tabs that share their events', () => {
+  it('pass the earlier faults on to a new tab', () => {
+    const pages = new Pages();
+    const first = pages.add(1);
+    const history = [first.record({ topic: 'room', type: 'deed', command: '', faults: [] })];
+    const adopted: unknown[] = [];
+    first.sharing.faultEvents = { history, nowMs: 7, adopt: () => {} };
+    const second = pages.add(2);
+    second.sharing.faultEvents = { history: [], nowMs: 0, adopt: (...all) => adopted.push(all) };
+    first.sharing.linkUp(second.tab, 2);
+    expect(adopted).toEqual([[history, 7]]);
+  });
+
   it('receive every rare event, including earlier ones', () => {
     const pages = new Pages();
     const first = pages.add(1);
