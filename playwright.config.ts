@@ -18,6 +18,7 @@ const PAGES = specs(
   'inspect',
   'lab*',
   'layout',
+  'leftAlone',
   'lessons',
   'longLog',
   'simulate',

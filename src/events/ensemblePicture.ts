@@ -129,6 +129,8 @@ export class EnsemblePicture {
   readonly seats = new Map<number, SeatView>();
   readonly lastRoles = new Map<number, LastRole>();
   write: WritePicture | null = null;
+  /** The last proposal that neither opens nor closes a session. */
+  lastWrite: Zxid | null = null;
   members: MembershipTracker;
   /** The injected faults. */
   faults: readonly ActiveFault[] = [];
@@ -183,6 +185,7 @@ export class EnsemblePicture {
     for (const [key, cable] of this.#cables) copy.#cables.set(key, cable);
     for (const [sid, role] of this.lastRoles) copy.lastRoles.set(sid, role);
     copy.#connections = this.#connections;
+    copy.lastWrite = this.lastWrite;
     copy.write = this.write;
     copy.muted = new Set(this.muted);
     copy.faults = this.faults;
@@ -216,6 +219,12 @@ export class EnsemblePicture {
         return;
       case 'txn':
         readTxn(this.#server(sid), event);
+        if (
+          event.type === 'proposed' &&
+          event.txnType !== OpCode.createSession &&
+          event.txnType !== OpCode.closeSession
+        )
+          this.lastWrite = event.zxid;
         this.write = writeAfter(this.write, sid, event);
         this.#readChange(sid, event);
         return;

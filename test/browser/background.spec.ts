@@ -124,6 +124,60 @@ test('hidden tabs keep leading and following, and accept a new tab', async ({
   });
 });
 
+const click = (tab: PlainTab, selector: string): Promise<void> =>
+  tab.until(
+    `${selector} is clicked`,
+    (wanted) => {
+      const element = document.querySelector<HTMLElement>(wanted);
+      element?.click();
+      return element !== null;
+    },
+    selector,
+  );
+
+const shows = (tab: PlainTab, selector: string): Promise<void> =>
+  tab.until(`it shows ${selector}`, (wanted) => document.querySelector(wanted) !== null, selector);
+
+test(
+  'tabs replay a write and an election that happened while they were hidden',
+  { tag: '@journey' },
+  async ({ plainBrowser, appUrl }) => {
+    const { leader, followers } = await hiddenRoom(plainBrowser, appUrl);
+    const [writer, reader] = followers;
+    for (const tab of [leader, writer, reader]) await shows(tab, '[data-testid=log-row]');
+    await writer.front();
+    await isConnected(writer);
+    await create(writer, '/hello');
+    for (const tab of [reader, leader]) {
+      await shows(tab, '[data-testid=znode][data-path="/hello"]');
+      expect(await tab.evaluate(() => document.visibilityState)).toBe('hidden');
+      await tab.front();
+      await click(tab, 'button[title*="create /hello"]');
+      await shows(tab, '[data-testid=replay-step][data-kind=reply]');
+      await click(tab, '[data-testid=back-to-live]');
+    }
+    const { epoch } = await statusOf(leader);
+    await leader.close();
+    for (const tab of followers) {
+      await tab.until(
+        'it serves in a later epoch',
+        (former) => {
+          const now = globalThis.tabkeeper?.status();
+          return now?.serving === true && now.epoch > former;
+        },
+        epoch,
+      );
+    }
+    await reader.front();
+    await shows(reader, '[data-testid=member][data-state=ABSENT]');
+    await click(reader, '[data-testid=watch-election]');
+    for (const kind of ['fault', 'won'])
+      await shows(reader, `[data-testid=replay-step][data-kind=${kind}]`);
+    await isConnected(reader);
+    expect(await read(reader, '/hello')).toBe('/hello');
+  },
+);
+
 test('the room replaces a frozen leader, which follows when it thaws', async ({
   plainBrowser,
   appUrl,

@@ -74,5 +74,6 @@ const member = (page: Page, server: number): Locator =>
 
 async function injectFault(page: Page, server: number, what: string): Promise<void> {
   await member(page, server).getByTestId('server-menu').click();
+  if (what === 'Wipe the disk') await page.getByTestId('more-faults').click();
   await page.getByRole('menuitem', { name: what }).click();
 }

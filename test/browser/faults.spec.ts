@@ -149,6 +149,7 @@ test('an expired session and a client cut off from the servers both lose their e
   await expect(async () => void (session = await ownerOf(follower, '/second'))).toPass();
   const { sid } = await status(follower);
   await leader.getByRole('button', { name: `Actions for server ${sid}` }).click();
+  await leader.getByTestId('more-faults').click();
   await leader.getByRole('menuitem', { name: 'Clients' }).click();
   await leader
     .getByRole('group', { name: session })

@@ -41,6 +41,8 @@ const onServer = (label: string, command: string, shows: string): ManualCommand 
   shows,
   choose: async (page) => {
     await member(page, 1).getByTestId('server-menu').click();
+    if (!/^(Crash|Freeze|Resume|Start|Partition)/.test(label))
+      await page.getByTestId('more-faults').click();
     await page.getByRole('menu').locator('[role^=menuitem]', { hasText: label }).click();
     if (label === 'Partition') await page.getByTestId('partition-confirm').click();
   },

@@ -49,6 +49,11 @@ test('a room replays an election that it had in the background, a write and a re
   await expect(page.getByTestId('tree')).toBeInViewport();
   await expect(page.getByTestId('watch-election')).toBeHidden();
 
+  await page.getByTestId('replay-menu').click();
+  await page.getByRole('menuitem', { name: 'Last election' }).click();
+  await expect(headline(page)).toContainText(`Server ${former} closes.`);
+  await page.getByTestId('back-to-live').click();
+
   await write(page, '/missed', 'x');
   const cells = page.locator('[data-testid=log-cell][data-state=committed]', { hasText: 'missed' });
   await expect(cells.nth(1)).toHaveAccessibleName(/^Transaction 0x\w+$/);
@@ -63,6 +68,40 @@ test('a room replays an election that it had in the background, a write and a re
   await page.getByRole('button', { name: `Watch server ${former} catch up` }).click();
   await step(page, 'sync').click();
   await expect(headline(page)).toContainText(/DIFF|TRUNC|SNAP/);
+  await page.getByTestId('back-to-live').click();
+  await page.getByTestId('replay-menu').click();
+  await expect(page.getByRole('menuitem', { name: 'Last catch-up' })).toBeEnabled();
+  await (await opened).close({ runBeforeUnload: true });
+  await expect(page.getByRole('menuitem', { name: 'Last catch-up' })).toBeDisabled();
+});
+
+test('a frozen leader and a partition show as the cause: live, in the replay and in the film', async ({
+  context,
+  appUrl,
+}) => {
+  const { leader, page } = await openAtFollower(context, appUrl);
+  await leaderCard(page).getByTestId('server-menu').click();
+  await page.getByTestId('fault-freeze').click();
+  await expect(page.getByTestId('timeout').first()).toBeVisible();
+  await expect(leader.getByTestId('my-state')).toHaveText('Frozen');
+  const faults = await page.evaluate(() => globalThis.tabkeeper?.faults());
+  expect(faults?.[0]?.leftMs).toBeGreaterThan(3_000_000);
+  await page.getByTestId('watch-election').click();
+  await expect(step(page, 'fault')).toContainText('freezes');
+  await page.getByTestId('back-to-live').click();
+  await page.getByTestId('heal').click();
+  await expect(page.getByTestId('member').filter({ hasText: 'in sync' })).toHaveCount(2);
+
+  await leaderCard(page).getByTestId('server-menu').click();
+  await page.getByRole('menuitem', { name: 'Partition…' }).click();
+  await page.getByTestId('partition-confirm').click();
+  await expect(page.getByTestId('timeout')).toHaveCount(2);
+  await page.getByTestId('watch-election').click();
+  await expect(step(page, 'fault')).toContainText('The network splits');
+  await step(page, 'wait').click();
+  await expect(page.getByTestId('cut')).toHaveCount(2);
+  const film = await page.evaluate(() => globalThis.tabkeeper?.film());
+  expect(film?.match(/(?<="command":")\w+/g)).toEqual(['freeze', 'thaw', 'partition']);
 });
 
 test('projector mode gives the cluster the screen, and replays an election by itself', async ({
@@ -76,6 +115,9 @@ test('projector mode gives the cluster the screen, and replays an election by it
   await expect(page.getByTestId('logs')).toBeInViewport();
   await leaderLeaves(leader, [page, other]);
   await expect(step(page, 'fault')).toBeInViewport();
+  await expect(page.getByRole('navigation')).toHaveCount(0);
+  await expect(page.getByRole('tab')).toHaveCount(0);
+  expect((await page.getByTestId('ring').boundingBox())?.height).toBeGreaterThan(768 / 2);
   await page.keyboard.press('End');
   await page.keyboard.press('PageUp');
   await page.keyboard.press('Space');

@@ -377,3 +377,11 @@ async function createChildren({
     await transaction.commit();
   }
 }
+
+test('the first znode takes only Enter', async ({ page, appUrl }) => {
+  await page.goto(appUrl + newLink(1));
+  await page.getByTestId('create').click();
+  await expect(page.getByTestId('create-path')).toBeFocused();
+  await page.keyboard.press('Enter');
+  await expect(page.getByTestId('node-path')).toHaveText('/hello');
+});

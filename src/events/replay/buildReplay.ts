@@ -9,6 +9,7 @@ import type { Timeline } from '../timeline.ts';
 import { formatTxnLabel } from '../txnLabels.ts';
 import { zxidText } from '../zxidText.ts';
 import { findCause, findFaultKeys, findLossKeys, MIN_WAIT_MS, withWaitStep } from './faultSteps.ts';
+import { withClient } from './clientSteps.ts';
 import { findOutages, type Outages } from './outages.ts';
 import type { Replay, ReplayStep, ReplaySubject } from './replay.ts';
 import { ReplayState } from './replayState.ts';
@@ -260,7 +261,7 @@ function replayWrite(recording: Recording, zxid: Zxid, byMs: number): Replay | n
         ? 'A proposed write'
         : `A write that was committed in ${durationText(commit.atMs - start.atMs)}`,
     voters: excerpt.membership.allVoters,
-    steps,
+    steps: withClient(steps, entries, own, proposed),
     caveats:
       commit === undefined
         ? [

@@ -40,11 +40,13 @@ export type StepKind =
   | 'sync'
   | 'serving'
   | 'joined'
+  | 'request'
   | 'forward'
   | 'propose'
   | 'ack'
   | 'commit'
   | 'apply'
+  | 'reply'
   | 'gap';
 
 export interface StepText {
@@ -67,6 +69,8 @@ export interface ReplayStep extends StepText {
   /** Pairs of servers between which messages are known to be held, lower id first. */
   readonly cutLinks: readonly (readonly [number, number])[];
   readonly logs: TxnLogs;
+  /** The client that asked for the write, if it is known. */
+  readonly client?: { readonly server: number; readonly hasReply: boolean };
   /** In a `wait` step: how long each server took to notice the fault. */
   readonly waitsMs?: ReadonlyMap<number, number>;
 }

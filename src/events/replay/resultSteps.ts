@@ -62,7 +62,7 @@ function describeWin(excerpt: Excerpt, decision: EntryOf<'state'>, step: StepCon
   const hasWaited =
     waitMs > 0 && timeMs - (quorum?.timeMs ?? timeMs) >= waitMs - TIMER_TOLERANCE_MS;
   const wait = hasWaited
-    ? `This one then waited ${waitMs} ms for a better vote.`
+    ? `Server ${sid} then waited ${waitMs} ms for a better vote.`
     : 'ZooKeeper then waits 200 ms. Tabkeeper ended that wait early: all connected voters agreed.';
   const rule = 'Each server counts its own ballots (recvset).';
   return {

@@ -176,6 +176,8 @@
             {lines}
             action={actionOf(server, status.isRunning)}
             tag={page.tagOf?.(server) ?? null}
+            timeout={cluster.leaderTimeout(server)}
+            now={() => cluster.nowMs}
             isHighlighted={cluster.highlight.servers?.includes(server.sid) ?? false}
             onselect={() => (selection = { type: 'server', sid: server.sid })}
           >

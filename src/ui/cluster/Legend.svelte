@@ -4,6 +4,7 @@
   import type { MessageKind } from '../../events/messages.ts';
   import IconButton from '../design/IconButton.svelte';
   import Popover from '../design/Popover.svelte';
+  import LogLegend from '../logs/LogLegend.svelte';
 
   interface Props {
     canInjectFaults: boolean;
@@ -49,6 +50,7 @@
       <li><span class="dot" style:background="var(--{kind})"></span>{name}</li>
     {/each}
   </ul>
+  <LogLegend marks={['epochs', 'committed', 'logged', 'snapshot', 'removed', 'sessions']} />
   <p class="muted small">
     Messages wait on a cut link until it heals. Broken connections lose theirs, and can be opened
     again at once.

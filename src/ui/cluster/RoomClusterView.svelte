@@ -8,6 +8,7 @@
   import type { MenuItem } from '../design/menuItems.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import ClusterView from './ClusterView.svelte';
+  import { markCutOffClients } from './cutOffClients.ts';
   import FaultList from './FaultList.svelte';
   import { hasFault } from './faults.ts';
   import { isPresent } from './peerLinks.ts';
@@ -43,12 +44,16 @@
     const admin = control;
     if (admin === null || server.right !== 'control') return null;
     return {
-      inject: (fault) => void admin.fault(formatFault(fault)).then((reason) => (refusal = reason)),
+      inject: (fault) =>
+        void admin.fault(formatFault(fault), Infinity).then((reason) => (refusal = reason)),
       processOf,
       clientsOf: (sid) => admin.sessionsAt(sid),
     };
   });
-  const clients = $derived(members.filter(({ clientCount }) => clientCount > 0).map(audienceOf));
+  const clients = $derived([
+    ...members.filter(({ clientCount }) => clientCount > 0).map(audienceOf),
+    ...markCutOffClients(cluster),
+  ]);
 
   function processOf(view: ServerView): ProcessStatus {
     if (hasFault(faults, view.sid, 'sleep')) return 'frozen';

@@ -1,9 +1,12 @@
 <!-- A server as a small window, a chip or a dot. A click anywhere on it opens its details. -->
 <script lang="ts">
+  import Snowflake from '@lucide/svelte/icons/snowflake';
   import type { Snippet } from 'svelte';
   import type { ServerView } from '../../events/serverViews.ts';
+  import type { Timeout } from '../../events/timeouts.ts';
   import RoleBadge from '../design/RoleBadge.svelte';
   import { ROLES } from '../design/roles.ts';
+  import TimeoutRing from '../design/TimeoutRing.svelte';
   import Zxid from '../design/Zxid.svelte';
   import { boxStyle } from './geometry.ts';
   import type { ServerBox } from './layout.ts';
@@ -20,6 +23,9 @@
     action: SeatAction | null;
     /** Says where the server runs, if not in this tab. */
     tag: string | null;
+    /** Set while it waits for a silent leader. */
+    timeout: Timeout | undefined;
+    now: () => number;
     isHighlighted: boolean;
     onselect: () => void;
     menu: Snippet;
@@ -34,6 +40,8 @@
     lines,
     action,
     tag,
+    timeout,
+    now,
     isHighlighted,
     onselect,
     menu,
@@ -50,20 +58,28 @@
   );
   const chipLine = $derived.by(() => {
     if (!status.isRunning) return label;
-    if (status.isMemberLine === true) return lines[0] ?? status.line;
-    if (status.line.startsWith('votes')) return lines[0] ?? status.line.replace('server ', '');
-    return lines[0] ?? (server.isSelf ? `${label} · this tab` : label);
+    return (
+      lines[0] ??
+      status.chipLine ??
+      (server.isSelf && timeout === undefined ? `${label} · this tab` : label)
+    );
   });
   const description = $derived(
     [label, status.fault, ...(lines.length > 0 ? lines : [status.line])].filter(Boolean).join(', '),
   );
 </script>
 
+{#snippet ring()}{#if timeout !== undefined}<TimeoutRing
+      {...timeout}
+      {now}
+      label="Waiting for the leader"
+    />{/if}{/snippet}
+
 <li
   class={[
     `as-${box.shape}`,
     { leader: status.role === 'LEADING', self: server.isSelf, absent: !status.isRunning },
-    { highlight: isHighlighted, faulty: status.fault !== null },
+    { highlight: isHighlighted, faulty: status.fault !== null, frozen: status.isFrozen },
   ]}
   style={boxStyle(box)}
   style:--role={role === null ? null : `var(${role.color})`}
@@ -82,6 +98,7 @@
       data-testid="explain-server"
     >
       {#if role !== null && box.shape !== 'card'}<role.icon />{/if}
+      {#if status.isFrozen && box.shape !== 'card'}<Snowflake />{/if}
       <span>
         <span class={{ 'visually-hidden': box.shape === 'dot' }}>Server</span>
         {server.sid}
@@ -100,7 +117,12 @@
         <SeatButton {action} class="wide" />
       {:else}
         <div class="badges">
-          <RoleBadge state={status.role} fallback={status.label} />
+          <RoleBadge
+            state={status.role}
+            fallback={status.label}
+            isFrozen={status.isFrozen === true}
+          />
+          {#if action === null}{@render ring()}{/if}
           {#if action !== null}<SeatButton {action} class="small" />{/if}
         </div>
         {#if status.fault !== null}<p class="error" data-testid="disk">{status.fault}</p>{/if}
@@ -123,7 +145,7 @@
       {:else if !isActionWide}
         <span class="truncate">{chipLine}</span>
       {/if}
-      {#if action !== null}<SeatButton {action} class="link" />{/if}
+      {#if action !== null}<SeatButton {action} class="link" />{:else}{@render ring()}{/if}
     </p>
     {#if status.isRunning}<span class="visually-hidden">{description}</span>{/if}
   {:else}
@@ -161,6 +183,17 @@
     border: 1px dashed var(--wire);
     box-shadow: none;
     color: var(--text-muted);
+  }
+
+  .frozen {
+    --role: var(--danger);
+
+    border: 1px solid var(--danger);
+    background: var(--danger-soft);
+  }
+
+  .frozen .badges > :global(.badge) {
+    padding-inline: 0;
   }
 
   .title {

@@ -13,6 +13,8 @@ export interface FaultLine extends Pick<ShownFault, 'by' | 'endsAtMs'> {
   readonly text: string;
 }
 
+/** A fault from the page lasts for an hour, and nobody waits for that. */
+const MAX_COUNTDOWN_MS = 120_000;
 const LIST = new Intl.ListFormat('en-GB');
 
 /** Such as "server 3" or "servers 1 and 2". */
@@ -27,14 +29,15 @@ export function describePartition(
 ): string {
   const cut = `No messages will pass between ${serversText(isolated)} and ${serversText(others)}.`;
   return isRoom
-    ? `${cut} A tab’s clients will reach only the servers on its side. The partition heals after one minute.`
+    ? `${cut} A tab’s clients will reach only the servers on its side. The partition lasts until you heal it, at most an hour.`
     : `${cut} Clients can still reach every server.`;
 }
 
 /** Who caused a fault, and how long it still lasts. `self` is this tab's server. */
 export function describeOrigin(by: number, self: number | undefined, leftMs: number): string {
-  const left = `${Math.max(0, Math.ceil(leftMs / 1_000))} s left`;
-  return by === self ? `by you · ${left}` : `by server ${by} · ${left}`;
+  const origin = by === self ? 'by you' : `by server ${by}`;
+  if (leftMs > MAX_COUNTDOWN_MS) return origin;
+  return `${origin} · heals in ${Math.max(0, Math.ceil(leftMs / 1_000))} s`;
 }
 
 export function directionIn(faults: readonly ShownFault[], from: number, to: number): Direction {

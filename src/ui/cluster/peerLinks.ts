@@ -29,6 +29,8 @@ export interface DrawnLink {
   readonly hasLeader: boolean;
 }
 
+type TaggedLink = Pick<DrawnLink, 'fault' | 'isRelayed'> & Readonly<Record<'from' | 'to', Box>>;
+
 const TAG_FRACTIONS = [0.5, 0.25, 0.75, 0.1, 0.9];
 
 export const isPresent = ({ presence }: ServerView): boolean =>
@@ -69,12 +71,12 @@ export function drawnLinks(
 }
 
 /** Places a tag on each faulty or relayed link that has room for one: in the middle, unless another link passes there. */
-export function placeLinkTags(
-  links: readonly DrawnLink[],
+export function placeLinkTags<Link extends TaggedLink>(
+  links: readonly Link[],
   area: Size,
   boxes: readonly Box[],
-): ReadonlyMap<DrawnLink, Pill> {
-  const tags = new Map<DrawnLink, Pill>();
+): ReadonlyMap<Link, Pill> {
+  const tags = new Map<Link, Pill>();
   for (const link of links) {
     const text = link.fault ?? (link.isRelayed ? 'relay' : null);
     if (text === null) continue;

@@ -1,6 +1,7 @@
 /** The faults that can be injected into a server in its current state. */
 
 import Clock from '@lucide/svelte/icons/clock';
+import Ellipsis from '@lucide/svelte/icons/ellipsis';
 import Eraser from '@lucide/svelte/icons/eraser';
 import Gauge from '@lucide/svelte/icons/gauge';
 import HardDrive from '@lucide/svelte/icons/hard-drive';
@@ -28,9 +29,9 @@ const PROCESS_ITEMS = {
 } as const satisfies Partial<Record<ProcessVerb, unknown>>;
 
 const PROCESS_VERBS = {
-  running: ['crash', 'stop', 'freeze', 'powerOff'],
-  frozen: ['thaw', 'crash', 'powerOff'],
-  down: ['start'],
+  running: { common: ['crash', 'freeze'], more: ['stop', 'powerOff'] },
+  frozen: { common: ['thaw', 'crash'], more: ['powerOff'] },
+  down: { common: ['start'], more: [] },
 } as const;
 
 interface ServerMenuInput {
@@ -57,14 +58,13 @@ export function serverMenu(input: ServerMenuInput): readonly MenuItem[] {
       { label: 'Cut off from all servers', onselect: () => inject({ verb: 'cut', client }) },
     ],
   }));
-  const items: readonly (MenuItem | false)[] = [
-    ...PROCESS_VERBS[process].map((verb) => ({
-      ...PROCESS_ITEMS[verb],
-      testid: `fault-${verb}`,
-      onselect: () => inject({ verb, servers: [sid] }),
-    })),
-    'separator',
-    onpartition !== null && { label: 'Partition…', icon: Scissors, onselect: onpartition },
+  const processItem = (verb: keyof typeof PROCESS_ITEMS): MenuItem => ({
+    ...PROCESS_ITEMS[verb],
+    testid: `fault-${verb}`,
+    onselect: () => inject({ verb, servers: [sid] }),
+  });
+  const more: readonly (MenuItem | false)[] = [
+    ...PROCESS_VERBS[process].more.map(processItem),
     { label: 'Slow disk', icon: Gauge, ...diskItem('slow') },
     { label: 'Full disk', icon: HardDrive, ...diskItem('full') },
     disk !== 'empty' && {
@@ -79,5 +79,16 @@ export function serverMenu(input: ServerMenuInput): readonly MenuItem[] {
     },
     clients.length > 0 && { label: 'Clients', icon: Users, items: clientItems },
   ];
-  return items.filter((item) => item !== false);
+  return [
+    ...PROCESS_VERBS[process].common.map(processItem),
+    ...(onpartition === null
+      ? []
+      : [{ label: 'Partition…', icon: Scissors, onselect: onpartition }]),
+    {
+      label: 'More',
+      icon: Ellipsis,
+      testid: 'more-faults',
+      items: more.filter((item) => item !== false),
+    },
+  ];
 }

@@ -26,9 +26,10 @@ export interface ServerStatus {
   /** The badge's text if there is no role. */
   readonly label: string;
   readonly isRunning: boolean;
+  readonly isFrozen?: boolean;
   readonly line: string;
-  /** True if `line` is about its membership, which even a chip shows. */
-  readonly isMemberLine?: boolean;
+  /** What a chip shows instead of the role: its vote or its membership. */
+  readonly chipLine?: string;
   /** Shown after `line`. */
   readonly zxid?: Zxid;
   /** A fault of the disk or the clock, which takes the place of `line`. */
@@ -37,7 +38,7 @@ export interface ServerStatus {
   readonly summary: string;
 }
 
-type Texts = Pick<ServerStatus, 'line' | 'zxid' | 'summary'>;
+type Texts = Pick<ServerStatus, 'line' | 'chipLine' | 'zxid' | 'summary'>;
 
 const LABELS: Readonly<Record<Absence, string>> = {
   absent: 'Empty seat',
@@ -81,7 +82,7 @@ export function serverStatus(server: ServerView, context: StatusContext): Server
     const status = { role: state, label: '', isRunning: true, fault, summary: member.summary };
     return member.line === null
       ? { ...texts, ...status }
-      : { ...status, line: member.line, isMemberLine: true };
+      : { ...status, line: member.line, chipLine: member.line };
   }
   if (!isFrozen && presence === 'here' && (scene === 'lab' || isServing(server, context))) {
     const texts = isServing(server, context)
@@ -96,6 +97,7 @@ export function serverStatus(server: ServerView, context: StatusContext): Server
   return {
     role: null,
     label: isFrozen ? 'Frozen' : labels[absence],
+    isFrozen,
     isRunning: false,
     fault,
     line: isOutside
@@ -176,17 +178,20 @@ function lookingTexts(server: ServerView, { scene }: StatusContext): Texts {
     return { line: scene === 'logs' ? '' : 'empty log', summary };
   }
   const candidate = Number(vote.leader) === sid ? 'itself' : `server ${vote.leader}`;
+  const chipLine = Number(vote.leader) === sid ? 'votes for itself' : `votes for S${vote.leader}`;
   // Each server counts the votes that it has received itself, so the numbers can differ.
   const count = tally(picture, voters);
   if (known.nextVoters !== null) {
     const agreeing = known.allVoters.filter((voter) => tally(picture, [voter]) === 1);
     return {
       line: `votes for ${candidate}`,
+      chipLine,
       summary: `Server ${sid} is looking for a leader and votes for ${candidate}. It has seen ${formatTally(known, agreeing)} vote that way, and a leader needs ${formatQuorum(known)}.`,
     };
   }
   return {
     line: `votes for ${candidate}${count > 1 ? ` · ${count}/${voters.length}` : ''}`,
+    chipLine,
     summary: `Server ${sid} is looking for a leader and votes for ${candidate}. It has seen ${count} of ${voters.length} servers vote that way, and a leader needs ${known.quorumSize}.`,
   };
 }

@@ -2,6 +2,7 @@
 
 import type { Fault } from '../../core/ports/command.ts';
 import type { ServerView } from '../../events/serverViews.ts';
+import type { Timeout } from '../../events/timeouts.ts';
 import type { RoomFault } from '../../room/membership/admin.ts';
 import type { MenuItem } from '../design/menuItems.ts';
 
@@ -47,7 +48,7 @@ export interface ClientMark {
   readonly status: string | null;
   readonly isFailed: boolean;
   /** Set while its session is running out. `endsAtMs` is by the clock of `ClusterState.nowMs`. */
-  readonly timeout?: { readonly endsAtMs: number; readonly timeoutMs: number } | undefined;
+  readonly timeout?: Timeout | undefined;
   readonly messages: readonly ClientMessageMark[];
 }
 

@@ -1,5 +1,6 @@
 <!-- A server's role as an icon, a word and a colour. -->
 <script lang="ts">
+  import Snowflake from '@lucide/svelte/icons/snowflake';
   import type { ServerState } from '../../core/wire/serverStates.ts';
   import { ROLES } from './roles.ts';
 
@@ -7,13 +8,16 @@
     state: ServerState | null;
     /** The text for a server without a role, such as "Closed". */
     fallback?: string;
+    isFrozen?: boolean;
   }
 
-  const { state, fallback = 'Stopped' }: Props = $props();
+  const { state, fallback = 'Stopped', isFrozen = false }: Props = $props();
 </script>
 
 {#if state === null}
-  <span class="badge">{fallback}</span>
+  <span class={['badge', { frozen: isFrozen }]}>
+    {#if isFrozen}<Snowflake />{/if}{fallback}
+  </span>
 {:else}
   {@const { icon: Glyph, label, color } = ROLES[state]}
   <span class="badge" style:color="var({color})" style:background="var({color}-soft)">
@@ -33,5 +37,10 @@
     font-size: var(--text-sm);
     font-weight: 650;
     white-space: nowrap;
+  }
+
+  .frozen {
+    background: var(--danger-soft);
+    color: var(--danger);
   }
 </style>

@@ -1,6 +1,8 @@
-<!-- The buttons beside the headline that open the replay of the last election or join. -->
+<!-- Beside the headline: a button for an election or join that has not been watched, and the menu of replays. -->
 <script lang="ts">
+  import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import Play from '@lucide/svelte/icons/play';
+  import Menu from '../design/Menu.svelte';
   import type { Replays } from '../state/replays.svelte.ts';
 
   interface Props {
@@ -9,40 +11,71 @@
 
   const { replays }: Props = $props();
 
-  const { election, join } = $derived(replays);
+  const { election, join, lastElection, lastWrite, lastJoin } = $derived(replays);
+  const hasButtons = $derived(election !== null || join !== null);
+  /** The menu appears once it has more to offer than the buttons. */
+  const hasMenu = $derived(
+    lastWrite !== null ||
+      (lastElection !== null && election === null) ||
+      (lastJoin !== null && join === null),
+  );
+  const items = $derived(
+    [
+      { label: 'Last election', subject: lastElection },
+      { label: 'Last write', subject: lastWrite },
+      { label: 'Last catch-up', subject: lastJoin },
+    ].map(({ label, subject }) => ({
+      label,
+      isDisabled: subject === null,
+      onselect: () => void (subject && replays.open(subject)),
+    })),
+  );
 </script>
 
-{#if election !== null || join !== null}
-  <div>
-    {#if election !== null}
-      <button class="election" onclick={() => replays.open(election)} data-testid="watch-election">
-        <Play /><span>Watch the election</span>
-      </button>
-    {/if}
-    {#if join !== null}
-      <button
-        class={{ link: election !== null }}
-        onclick={() => replays.open(join)}
-        data-testid="watch-join"
-      >
-        {#if election === null}<Play />{/if}<span>Watch server {join.sid} catch up</span>
-      </button>
-    {/if}
+{#if hasButtons || hasMenu}
+  <div class="offers">
+    {#if hasButtons}<div class="buttons">
+        {#if election !== null}
+          <button
+            class="election"
+            onclick={() => replays.open(election)}
+            data-testid="watch-election"
+          >
+            <Play /><span>Watch the election</span>
+          </button>
+        {/if}
+        {#if join !== null}
+          <button
+            class={{ link: election !== null }}
+            onclick={() => replays.open(join)}
+            data-testid="watch-join"
+          >
+            {#if election === null}<Play />{/if}<span>Watch server {join.sid} catch up</span>
+          </button>
+        {/if}
+      </div>{/if}
+    {#if hasMenu}<Menu {items} class="replays" testid="replay-menu">
+        Replay<ChevronDown />
+      </Menu>{/if}
   </div>
 {/if}
 
 <style>
   /* Takes no height, so that the diagram does not move when it appears. */
-  div {
+  .offers {
     position: relative;
     z-index: 2;
-    display: grid;
+    display: flex;
     flex: none;
-    grid-auto-rows: max-content;
-    gap: 0.125rem;
-    align-content: start;
+    gap: var(--space-2);
+    align-items: start;
     height: 0;
     margin-top: -0.1875rem;
+  }
+
+  .buttons {
+    display: grid;
+    gap: 0.125rem;
   }
 
   button {
@@ -68,6 +101,19 @@
   }
 
   @container (width < 36rem) {
+    .offers {
+      flex-direction: column;
+      gap: 0.125rem;
+      align-items: stretch;
+    }
+
+    .offers :global(.replays) {
+      flex: none;
+      min-height: 1.625rem;
+      padding: 0 var(--space-2);
+      font-size: var(--text-sm);
+    }
+
     button {
       width: 5.25rem;
       padding: var(--space-1);

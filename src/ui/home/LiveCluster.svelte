@@ -7,8 +7,6 @@
   import { onMount } from 'svelte';
   import { prefersReducedMotion } from 'svelte/motion';
   import { findElectionSpans, findJoinSpans } from '../../events/elections.ts';
-  import { createInitialRun } from '../../lab/initialRun.ts';
-  import { UNRESOLVED_EVENT_COUNT } from '../../lab/timedCommand.ts';
   import IconButton from '../design/IconButton.svelte';
   import LoadError from '../design/LoadError.svelte';
   import Headline from '../explain/Headline.svelte';
@@ -16,25 +14,10 @@
   import { LabState } from '../lab/labState.svelte.ts';
   import { ReplayLoader } from '../replay/replayLoader.svelte.ts';
   import { eachFrame } from '../util/eachFrame.ts';
-
-  /** Simulated time by which the first election is over. */
-  const ELECTED_MS = 15;
-  const CLIENT_COMMANDS = [
-    'client Alice 1',
-    'create Alice /counter 0',
-    'load Alice /counter 10',
-  ].map((command) => ({
-    timeMs: ELECTED_MS,
-    eventCount: UNRESOLVED_EVENT_COUNT,
-    command,
-  }));
+  import { createDemoRun, ELECTED_MS } from './demoRun.ts';
 
   const worker = new Worker(new URL('../../lab/labWorker.ts', import.meta.url), { type: 'module' });
-  const initial = createInitialRun();
-  const lab = new LabState(worker, {
-    ...initial,
-    commands: [...initial.commands, ...CLIENT_COMMANDS],
-  });
+  const lab = new LabState(worker, createDemoRun());
 
   const { cluster } = $derived(lab);
   const { playhead } = $derived(cluster);

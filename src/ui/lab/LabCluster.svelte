@@ -45,7 +45,11 @@
   const faults = $derived(hasResets ? [...active, ...resets] : active);
   /** Faults of servers show on their cards, and `heal` does not end them. */
   const networkFaults = $derived(active.filter(({ part }) => /^(from|session) /.test(part)));
-  const clients = $derived(clientMarks(lab.clients, commands, lab.clientMessages, playhead.atMs));
+  const clients = $derived(
+    clientMarks(lab.clients, commands, lab.clientMessages, playhead.atMs, (id) =>
+      cluster.sessionTimeout(id),
+    ),
+  );
 
   const faultControls: FaultControls = {
     inject: (fault) => lab.executeAndPlay(formatFault(fault)),

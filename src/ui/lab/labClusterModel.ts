@@ -1,6 +1,8 @@
 /** Converts the commands and clients of a lab run into the faults and client pills of the cluster view. Pure. */
 
 import type { EnsembleCommand, MembersCommand } from '../../core/ports/command.ts';
+import type { SessionId } from '../../core/wire/ids.ts';
+import type { Timeout } from '../../events/timeouts.ts';
 import { isFault } from '../../faults/command.ts';
 import {
   applyFault,
@@ -69,35 +71,45 @@ export function clientMarks(
   commands: readonly ParsedCommand[],
   messages: readonly ClientMessage[],
   nowMs: number,
+  timeoutOf: (id: SessionId) => Timeout | undefined = () => undefined,
 ): readonly ClientMark[] {
   return clients.flatMap((client) => {
-    const { name, home, server } = client;
+    const { name, home, server, sessionId } = client;
     if (home === null) return [];
     const own = messages.filter((message) => message.client === name && message.server === home);
+    const isSilent = server === null || isFrozen(name, commands);
     return {
       id: name,
       label: name,
       server: home,
       isConnected: server !== null,
       ...statusOf(client, commands),
+      timeout: isSilent && sessionId !== undefined ? timeoutOf(sessionId) : undefined,
       messages: messageMarks(own, nowMs),
     };
   });
 }
 
+const lastVerb = (
+  name: string,
+  commands: readonly ParsedCommand[],
+  ...verbs: readonly EnsembleCommand['verb'][]
+): string | undefined =>
+  commands.findLast(
+    ({ command }) => verbs.includes(command.verb) && 'client' in command && command.client === name,
+  )?.command.verb;
+
+const isFrozen = (name: string, commands: readonly ParsedCommand[]): boolean =>
+  lastVerb(name, commands, 'freezeClient', 'thawClient') === 'freezeClient';
+
 function statusOf(
   { name, server, pending, last, firedPath, hasLock }: ClientView,
   commands: readonly ParsedCommand[],
 ): Pick<ClientMark, 'status' | 'isFailed'> {
-  const lastOf = (...verbs: readonly EnsembleCommand['verb'][]): string | undefined =>
-    commands.findLast(
-      ({ command }) =>
-        verbs.includes(command.verb) && 'client' in command && command.client === name,
-    )?.command.verb;
   const ok = (status: string) => ({ status, isFailed: false });
   const failed = (status: string) => ({ status, isFailed: true });
-  if (lastOf('leave', 'client') === 'leave') return failed('crashed');
-  if (lastOf('freezeClient', 'thawClient') === 'freezeClient') return failed('frozen');
+  if (lastVerb(name, commands, 'leave', 'client') === 'leave') return failed('crashed');
+  if (isFrozen(name, commands)) return failed('frozen');
   if (pending === null && last?.outcome.kind === 'unknown') return failed('ConnectionLoss');
   if (server === null) return failed('disconnected');
   if (pending !== null) return ok('waiting');

@@ -1,9 +1,7 @@
 <!-- Each server's transaction log at the shown moment: one row per server and one column per zxid. -->
 <script lang="ts">
-  import Plug from '@lucide/svelte/icons/plug';
   import { counterOf, epochOf, type Zxid } from '../../core/wire/ids.ts';
   import {
-    type CellState,
     chooseColumns,
     findCell,
     type GroupKind,
@@ -17,7 +15,7 @@
   import { pageSize } from '../util/pageSize.svelte.ts';
   import LogCell from './LogCell.svelte';
   import { chooseRows, type LogRow } from './logRows.ts';
-  import { STATE_TEXTS } from './logText.ts';
+  import LogLegend from './LogLegend.svelte';
 
   interface Props {
     cluster: ClusterState;
@@ -96,17 +94,17 @@
     })),
   );
 
-  const legend = $derived.by((): readonly (readonly [CellState, string])[] => {
+  /** Only the unusual marks that are on screen. The cluster view's legend has them all. */
+  const marks = $derived.by(() => {
     const states = new Set(grid.flatMap(({ cells }) => cells.map(({ cell }) => cell?.state)));
-    // After a restart of all servers, nobody knows what was committed until there is a leader.
+    // Every write passes through this state, so its entry would flicker. After a restart of all servers, nobody knows what was committed.
     const isCommitKnown = logs.some(({ committed, isServing }) => isServing || committed > 0n);
-    return [
-      ['committed', STATE_TEXTS.committed],
-      ['logged', isCommitKnown ? STATE_TEXTS.logged : 'on disk'],
-      ...(['snapshot', 'removed'] as const)
-        .filter((state) => states.has(state))
-        .map((state) => [state, STATE_TEXTS[state]] as const),
-    ];
+    if (cluster.playhead.isLive || cluster.playhead.isPlaying || !isCommitKnown)
+      states.delete('logged');
+    const unusual = (['logged', 'snapshot', 'removed'] as const).filter((state) =>
+      states.has(state),
+    );
+    return columns.some(({ last }) => isJoint(last)) ? [...unusual, 'joint' as const] : unusual;
   });
 
   const newestZxid = $derived(columns.at(-1)?.last ?? null);
@@ -137,18 +135,7 @@
     {#if isSampled}
       <p class="small muted">Sampled under load: rows may lag behind</p>
     {:else if columns.length > 0}
-      <ul class="muted">
-        <li><i class="epochs"></i>colour: epoch</li>
-        {#each legend as [state, text] (state)}
-          <li><i class={state}></i>{text}</li>
-        {/each}
-        {#if columns.some(({ isNarrow }) => isNarrow)}
-          <li class="sessions"><Plug />client sessions</li>
-        {/if}
-        {#if columns.some(({ last }) => isJoint(last))}
-          <li><i class="joint"></i>needs both quorums</li>
-        {/if}
-      </ul>
+      <LogLegend {marks} />
     {:else if cluster.isBeforeJoining}
       <p class="small muted">Not known: this tab joined later</p>
     {:else}
@@ -222,67 +209,12 @@
     outline-offset: -2px;
   }
 
-  header,
-  ul {
+  header {
     display: flex;
     flex-wrap: wrap;
     gap: 0 var(--space-3);
     align-items: center;
     justify-content: space-between;
-  }
-
-  ul {
-    justify-content: start;
-    margin: 0;
-    padding: 0;
-    font-size: var(--text-sm);
-    list-style: none;
-  }
-
-  i {
-    display: inline-block;
-    width: 0.75rem;
-    height: 0.75rem;
-    margin-inline-end: var(--space-1);
-    border: 1px solid;
-    border-radius: 0.1875rem;
-    vertical-align: -0.0625rem;
-  }
-
-  .sessions {
-    display: flex;
-    gap: 0.125rem;
-    align-items: center;
-  }
-
-  .epochs {
-    border: 0;
-    background: linear-gradient(90deg, var(--epoch-1) 50%, var(--epoch-2) 0);
-  }
-
-  .committed {
-    background: currentcolor;
-  }
-
-  .logged {
-    border-style: dashed;
-  }
-
-  .snapshot {
-    background: repeating-linear-gradient(-45deg, currentcolor 0 1px, transparent 1px 3px);
-  }
-
-  .removed {
-    background: var(--danger-soft);
-    color: var(--danger);
-  }
-
-  i.joint {
-    height: 0.3125rem;
-    border: 0;
-    border-bottom: 0.1875rem double var(--accent);
-    border-radius: 0;
-    vertical-align: 0.125rem;
   }
 
   th.joint span {

@@ -1,5 +1,6 @@
 <!-- A server in a replay: its role, its vote and its ballot box. -->
 <script lang="ts">
+  import type { Snippet } from 'svelte';
   import { majorityOf } from '../../events/membership.ts';
   import type { Absence, ReplayServer } from '../../events/replay/replay.ts';
   import { type Box, boxStyle } from '../cluster/geometry.ts';
@@ -13,9 +14,14 @@
     isSelf: boolean;
     isActing: boolean;
     isCompact: boolean;
+    /** The servers from which a fault of the network separates it. */
+    cutOffFrom: readonly number[];
+    /** Replaces the state line. */
+    timeout: Snippet | undefined;
   }
 
-  const { server, servers, voters, box, isSelf, isActing, isCompact }: Props = $props();
+  const { server, servers, voters, box, isSelf, isActing, isCompact, cutOffFrom, timeout }: Props =
+    $props();
 
   const ABSENCES: Readonly<Record<Absence, { label: string; presence: string }>> = {
     closed: { label: 'Closed', presence: 'closed' },
@@ -39,6 +45,7 @@
     if (role !== 'LEADING') {
       if (leader === null) return '';
       if (
+        cutOffFrom.includes(leader) ||
         servers.some(
           (other) => other.sid === leader && other.absence !== null && other.absence !== 'unknown',
         )
@@ -51,7 +58,9 @@
     const mayFollow = (other: ReplayServer): boolean =>
       other.absence === 'unknown' ||
       (other.absence === null && other.state !== 'LOOKING' && (other.leader ?? sid) === sid);
-    const count = servers.filter((other) => voters.includes(other.sid) && mayFollow(other)).length;
+    const count = servers.filter(
+      (other) => voters.includes(other.sid) && !cutOffFrom.includes(other.sid) && mayFollow(other),
+    ).length;
     return count >= majorityOf(voters.length) ? 'puts writes in order' : 'has lost its majority';
   });
 </script>
@@ -60,6 +69,7 @@
   class={{
     absent: absence !== null,
     acting: isActing,
+    frozen: absence === 'frozen',
     compact: isCompact,
     leader: role === 'LEADING',
   }}
@@ -71,6 +81,7 @@
 >
   {#snippet badge()}<RoleBadge
       state={role}
+      isFrozen={absence === 'frozen'}
       fallback={absence === null ? 'Running' : ABSENCES[absence].label}
     />{/snippet}
   <div class="title">
@@ -80,9 +91,9 @@
   <div class="body">
     {#if !isCompact}<div>{@render badge()}</div>{/if}
     <p class="muted" data-testid="vote">
-      {#if role === 'LOOKING' && choice !== undefined}
+      {#if timeout !== undefined}{@render timeout()}{:else if role === 'LOOKING' && choice !== undefined}
         votes for
-        {#each votes.slice(0, -1).slice(-MAX_OLD_VOTE_COUNT) as old, at (at)}<s>{old}</s>{/each}
+        {#each votes.slice(0, -1).slice(-MAX_OLD_VOTE_COUNT) as old, at (at)}<s>S{old}</s>{/each}
         <b>{choice === sid ? 'itself' : `server ${choice}`}</b>
       {:else}
         {line}
@@ -104,10 +115,10 @@
               data-testid="ballot"
             >
               <small>
-                <span class={{ 'visually-hidden': isCompact && voters.length > 3 }}>from</span>
-                {voter}
+                <span class={{ 'visually-hidden': voters.length > 3 }}>from</span>
+                S{voter}
               </small>
-              <b>{candidate ?? '–'}</b>
+              <b>{candidate === undefined ? '–' : `S${candidate}`}</b>
             </li>
           {/key}
         {/each}
@@ -141,6 +152,11 @@
     color: var(--text-muted);
   }
 
+  .frozen {
+    border: 1px solid var(--danger);
+    background: var(--danger-soft);
+  }
+
   .acting {
     box-shadow: 0 0 0 0.1875rem color-mix(in srgb, var(--looking) 35%, transparent);
   }
@@ -167,6 +183,10 @@
     height: 1.125rem;
     font-size: var(--text-sm);
     line-height: 1.125rem;
+  }
+
+  p :global([role='timer']) {
+    font-size: 0.9375rem;
   }
 
   p b {
@@ -240,7 +260,7 @@
 
   .compact ul li {
     height: 2rem;
-    font-size: var(--text-md);
+    font-size: var(--text-sm);
     line-height: 1.15;
   }
 </style>

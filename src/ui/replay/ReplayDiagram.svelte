@@ -3,13 +3,23 @@
   import type { Attachment } from 'svelte/attachments';
   import { prefersReducedMotion } from 'svelte/motion';
   import { explainMessage } from '../../events/messageLabels.ts';
-  import { type Box, boxAt, pairsOf, pathBetween, type Point } from '../cluster/geometry.ts';
+  import { placeClients } from '../cluster/clientLayout.ts';
+  import {
+    type Box,
+    boxAt,
+    boxStyle,
+    pairsOf,
+    pathBetween,
+    type Point,
+  } from '../cluster/geometry.ts';
   import { type Pill, pillLabels, placePill } from '../cluster/labelLayout.ts';
   import MessagePill from '../cluster/MessagePill.svelte';
+  import { placeLinkTags } from '../cluster/peerLinks.ts';
   import { pageSize } from '../util/pageSize.svelte.ts';
   import ReplayCard from './ReplayCard.svelte';
   import { layOutReplay } from './replayLayout.ts';
   import type { ReplayPlayer } from './replayPlayer.svelte.ts';
+  import ReplayTimeout from './ReplayTimeout.svelte';
 
   interface Props {
     player: ReplayPlayer;
@@ -18,6 +28,7 @@
   const { player }: Props = $props();
 
   const POINT = { width: 0, height: 0 };
+  const CLIENT_WIDTH = 6.5;
   const MOVE_MS = 900;
   const MAX_LABEL_COUNT = 6;
   /** With more servers, only the links in use are drawn. */
@@ -78,12 +89,55 @@
         key: sids.join(),
         from: one.box,
         to: other.box,
+        fault: isCut(sids) ? 'cut' : null,
+        isRelayed: false,
         state: { used: isUsed, missing, cut: isCut(sids) },
       };
     }),
   );
+  const tags = $derived([
+    ...placeLinkTags(
+      links,
+      layout.area,
+      cards.map(({ box }) => box),
+    ).values(),
+  ]);
+  const client = $derived.by(() => {
+    const home = cards.find(({ server }) => server.sid === step.client?.server);
+    if (step.client === undefined || home === undefined) return null;
+    const slot = {
+      id: 'client',
+      server: step.client.server,
+      width: CLIENT_WIDTH,
+      hasStatus: false,
+    };
+    const servers = cards.map(({ server: { sid }, box }) => ({ ...box, sid, isOnPolygon: true }));
+    const corner = boxAt({ x: 0, y: 0 }, POINT);
+    const free = placeClients([slot], { area: layout.area, corner, servers }).boxes.get(slot.id);
+    // A write has no ballot boxes, which leaves this much room below every card.
+    const below = { x: home.box.x, y: home.box.y + home.box.height / 2 + 0.7 };
+    return {
+      ...step.client,
+      home: home.box,
+      box: free ?? boxAt(below, { width: CLIENT_WIDTH, height: 1.3 }),
+    };
+  });
+  const clientPill = $derived.by(() => {
+    if (client === null || (step.kind !== 'request' && step.kind !== 'reply')) return null;
+    const [from, to] =
+      step.kind === 'request' ? [client.box, client.home] : [client.home, client.box];
+    const pill = placePill({ from, to, labels: [step.kind] }, 0.5, {
+      area: layout.area,
+      obstacles: [from, to],
+    });
+    return pill && { pill, start: from };
+  });
   const pills = $derived.by(() => {
-    const obstacles: Box[] = cards.map(({ box }) => box);
+    const obstacles: Box[] = [
+      ...cards.map(({ box }) => box),
+      ...tags,
+      ...(client ? [client.box] : []),
+    ];
     return routes.flatMap((route) => {
       const [from, to] = route.ends.map(
         (sid) => cards.find(({ server }) => server.sid === sid)?.box,
@@ -129,15 +183,44 @@
         {#each links as { key, from, to, state } (key)}
           <line class={state} x1={from.x} y1={from.y} x2={to.x} y2={to.y} />
         {/each}
+        {#if client !== null}<line
+            x1={client.box.x}
+            y1={client.box.y}
+            x2={client.home.x}
+            y2={client.home.y}
+          />{/if}
       </svg>
+      {#each tags as tag, index (index)}<span
+          class="tag danger"
+          style={boxStyle(tag)}
+          data-testid="cut"
+        >
+          {tag.label}
+        </span>{/each}
+      {#if client !== null}<span
+          class={['tag client', { accent: client.hasReply }]}
+          style={boxStyle(client.box)}
+          data-testid="replay-client"
+        >
+          {client.hasReply ? 'Client has reply' : 'Client waits'}
+        </span>{/if}
       <div aria-hidden="true">
+        {#if clientPill !== null}<MessagePill
+            pill={clientPill.pill}
+            kind="request"
+            {@attach move(clientPill.start, clientPill.pill)}
+          />{/if}
         {#each pills as { pill, start, kind, title }, index (index)}
           <MessagePill {pill} {kind} {title} data-testid="message" {@attach move(start, pill)} />
         {/each}
       </div>
       <ul aria-label="Servers" data-testid="members">
         {#each cards as { server, box } (server.sid)}
+          {@const waitMs = step.waitsMs?.get(server.sid) ?? 0}
+          {#snippet timeout()}<ReplayTimeout {waitMs} stepMs={player.stepMs} />{/snippet}
           <ReplayCard
+            timeout={waitMs > 0 ? timeout : undefined}
+            cutOffFrom={replay.voters.filter((sid) => isCut([sid, server.sid]))}
             {server}
             {box}
             servers={step.servers}
@@ -188,6 +271,19 @@
   .cut {
     stroke: var(--danger);
     stroke-dasharray: 0.375;
+  }
+
+  .tag {
+    position: absolute;
+    z-index: 2;
+    display: grid;
+    place-content: center;
+    padding: 0;
+    border-radius: 1rem;
+  }
+
+  .client {
+    border: 1px solid var(--wire);
   }
 
   /* Messages come out from behind their sender. */

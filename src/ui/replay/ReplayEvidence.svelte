@@ -7,9 +7,11 @@
 
   interface Props {
     player: ReplayPlayer;
+    /** In a column beside the servers, instead of below them. */
+    isBeside?: boolean;
   }
 
-  const { player }: Props = $props();
+  const { player, isBeside = false }: Props = $props();
 
   const FIELDS: readonly { field: VoteField; name: string; meaning: string }[] = [
     { field: 'peerEpoch', name: 'Epoch', meaning: 'last leader’s term' },
@@ -20,7 +22,7 @@
   const { evidence, servers, logs } = $derived(player.step);
 </script>
 
-<div class="evidence" data-testid="replay-evidence">
+<div class={['evidence', { beside: isBeside }]} data-testid="replay-evidence">
   {#if evidence.kind === 'logs'}
     <TransactionLogs
       cluster={player.cluster}
@@ -96,6 +98,21 @@
     margin-top: -1px;
     border-top: 1px solid var(--border);
     container-type: inline-size;
+  }
+
+  .beside {
+    justify-content: center;
+    width: 36%;
+    height: auto;
+    border: 0;
+  }
+
+  .beside section {
+    flex: 0 1 auto;
+  }
+
+  .beside p {
+    font-size: var(--text-prose);
   }
 
   section {

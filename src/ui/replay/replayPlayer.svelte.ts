@@ -4,13 +4,11 @@ import { untrack } from 'svelte';
 import { prefersReducedMotion } from 'svelte/motion';
 import { buildReplay, durationText } from '../../events/replay/buildReplay.ts';
 import type { Replay, ReplayStep } from '../../events/replay/replay.ts';
+import { readingMs } from '../explain/captionPacer.ts';
 import type { ClusterState } from '../state/clusterState.svelte.ts';
 import type { ReplayRequest } from '../state/replays.svelte.ts';
 import { eachFrame } from '../util/eachFrame.ts';
 
-const TOTAL_MS = 24_000;
-const MIN_STEP_MS = 2_400;
-const MAX_STEP_MS = 4_500;
 /** A hidden tab has no frames, and playback continues where it stopped. */
 const MAX_FRAME_MS = 1_000;
 /** A replay that is opened at once is built again after this time, with the reports that were still on their way. */
@@ -29,9 +27,11 @@ export class ReplayPlayer {
     return step;
   });
   readonly isAtEnd: boolean = $derived.by(() => this.index === this.replay.steps.length - 1);
-  readonly stepMs: number = $derived.by(() =>
-    Math.min(MAX_STEP_MS, Math.max(MIN_STEP_MS, TOTAL_MS / this.replay.steps.length)),
-  );
+  readonly stepMs: number = $derived.by(() => {
+    const { title, detail, evidence } = this.step;
+    const note = evidence.kind === 'note' ? evidence.text : '';
+    return readingMs({ title, detail: `${detail} ${note}`, claims: [] });
+  });
 
   /** Where the page was before the replay. Null is live. */
   readonly #origin: { readonly momentMs: number | null; readonly isPlaying: boolean };

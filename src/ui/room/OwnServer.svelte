@@ -24,7 +24,11 @@
   <strong data-testid="my-sid">Server {status.sid}</strong>
   {#if isPastShown}<span class="muted">is now</span>{/if}
   <span role="status" data-testid="my-state" data-state={status.state}>
-    <RoleBadge state={present.ownRole} fallback={HALT_LABELS[present.ownHalt ?? 'stopped']} />
+    <RoleBadge
+      state={present.ownRole}
+      isFrozen={present.ownHalt === 'frozen'}
+      fallback={HALT_LABELS[present.ownHalt ?? 'stopped']}
+    />
   </span>
   <!-- Sighted users get these from the cluster view. -->
   <dl class="visually-hidden">

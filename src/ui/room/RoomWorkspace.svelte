@@ -17,7 +17,6 @@
   import MessagesPanel from '../messages/MessagesPanel.svelte';
   import { autoplayElections } from '../replay/autoplay.svelte.ts';
   import { pacedDrawing } from '../scheduling/pacedDrawing.ts';
-  import { isProjector } from '../shell/theme.ts';
   import { ClusterState } from '../state/clusterState.svelte.ts';
   import { RoomSessions } from '../state/roomSessions.ts';
   import StorageTab from '../storage/StorageTab.svelte';
@@ -69,8 +68,7 @@
   });
   /** A new room has nothing to show before its first leader. */
   const hasLogs = $derived(room.members.some(({ epoch }) => epoch !== null && epoch > 0n));
-  // Projector mode changes the size of a rem.
-  const isOnProjector = $derived(pageSize.rem > 0 && isProjector() && !pageSize.isNarrow);
+  const { isOnProjector } = $derived(pageSize);
   const hasAudience = $derived(speaker !== null && (speaker.isOpen || room.isInvitingAudience));
   const openQuestionId = $derived(speaker?.question?.outcome === null && speaker.question.id);
   const tabs: readonly Tab[] = $derived([

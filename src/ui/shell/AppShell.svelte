@@ -57,6 +57,7 @@
     { name: 'docs', label: 'Docs', href: pageUrl('docs') },
   ];
 
+  const isNavInMenu = $derived(pageSize.isNarrow || (pageSize.isOnProjector && fillsWindow));
   const target = $derived(keepsOpen ? ('_blank' as const) : undefined);
   const isInRoom = (name: string): boolean => keepsOpen && name === page;
   const navItems: readonly MenuItem[] = $derived([
@@ -78,7 +79,7 @@
           Tabkeeper
         </span>
       </a>
-      {#if !pageSize.isNarrow}
+      {#if !isNavInMenu}
         <nav aria-label="Main">
           {#each PAGES as { name, label, href } (name)}
             <a
@@ -95,7 +96,7 @@
       {@render status?.()}
       <div class="actions">
         {@render actions?.()}
-        <SettingsMenu items={pageSize.isNarrow ? [...navItems, ...menuItems] : menuItems} />
+        <SettingsMenu items={isNavInMenu ? [...navItems, ...menuItems] : menuItems} />
       </div>
     </header>
   {/if}
@@ -152,6 +153,14 @@
     font-size: 1rem;
     font-weight: 700;
     letter-spacing: -0.02em;
+  }
+
+  header:not(.narrow) .brand {
+    margin-right: auto;
+  }
+
+  header:not(.narrow) .actions {
+    margin-left: 0;
   }
 
   nav {

@@ -77,7 +77,8 @@ export class ClusterState {
   readonly replays: Replays = new Replays({
     explained: () => (this.version >= 0 ? this.timeline.explained : []),
     shownMs: () => this.#at((atMs) => atMs),
-    isLeading: (id) => this.servers.some(({ sid, state }) => sid === id && state === 'LEADING'),
+    stateOf: (id) => this.servers.find(({ sid }) => sid === id)?.state ?? null,
+    lastWrite: () => this.picture.lastWrite,
   });
   /** Increases when there are new events to draw, a few times a second at most. */
   version = $state(0);
@@ -266,7 +267,9 @@ export class ClusterState {
   /** When the session expires if its client stays away. No session expires without a leader. */
   sessionTimeout(id: SessionId): Timeout | undefined {
     const timeout = this.picture.timeouts.ofSession(id);
-    const hasLeader = this.servers.some(({ state }) => state === 'LEADING');
+    const hasLeader = this.servers.some(
+      ({ state, picture }) => state === 'LEADING' || (state === null && picture?.serving === true),
+    );
     return timeout === null || !hasLeader ? undefined : this.timeline.localize(timeout);
   }
 

@@ -3,8 +3,10 @@
 import { untrack } from 'svelte';
 import { SvelteSet } from 'svelte/reactivity';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
+import type { Zxid } from '../../core/wire/ids.ts';
+import type { ServerState } from '../../core/wire/serverStates.ts';
 import { type Entry, MIN_EVENT_GAP_MS } from '../../events/causalOrder.ts';
-import { findElectionSpans, findJoinSpans } from '../../events/elections.ts';
+import { findElectionSpans, findJoinSpans, type JoinSpan } from '../../events/elections.ts';
 import type { ReplaySubject } from '../../events/replay/replay.ts';
 import { findIndexAtTime } from '../../events/rows.ts';
 
@@ -18,7 +20,9 @@ interface Source {
   /** The timeline's explained entries. Reactive. */
   explained(): readonly Entry[];
   shownMs(): number;
-  isLeading(sid: number): boolean;
+  stateOf(sid: number): ServerState | null;
+  /** The last write that was not just a session's start or end. */
+  lastWrite(): Zxid | null;
 }
 
 export class Replays {
@@ -31,9 +35,17 @@ export class Replays {
   readonly #watched = new SvelteSet<ProbeRecord>();
   readonly #established = $derived.by(() => {
     const last = this.#findLast(['established']);
-    return last !== null && this.#source.isLeading(Number(last.record.sid)) ? last : null;
+    return last !== null && this.#source.stateOf(Number(last.record.sid)) === 'LEADING'
+      ? last
+      : null;
   });
   readonly #synced = $derived.by(() => this.#findLast(['established', 'upToDate']));
+  readonly #finished = $derived.by(() => {
+    const end = this.#synced;
+    const explained = untrack(() => this.#source.explained());
+    const past = end === null ? [] : explained.slice(0, explained.lastIndexOf(end) + 1);
+    return { elections: findElectionSpans(past), joins: findJoinSpans(past) };
+  });
 
   /** The election of the shown moment's leader, until it has been watched. */
   readonly election = $derived.by(() => {
@@ -43,7 +55,18 @@ export class Replays {
   /** The same for the last server that has joined since. */
   readonly join = $derived.by(() => {
     const span = this.#findUnwatched(this.#synced, findJoinSpans);
-    return span && ({ kind: 'join', sid: span.sid, fromMs: span.fromMs } as const);
+    return this.#offerJoin(span);
+  });
+
+  /** The last election, catch-up and write up to the shown moment, watched or not. */
+  readonly lastElection = $derived.by(() => {
+    const span = this.#finished.elections.findLast(({ untilMs }) => untilMs !== null);
+    return span === undefined ? null : ({ kind: 'election', fromMs: span.fromMs } as const);
+  });
+  readonly lastJoin = $derived.by(() => this.#offerJoin(this.#finished.joins.at(-1) ?? null));
+  readonly lastWrite = $derived.by(() => {
+    const zxid = this.#source.lastWrite();
+    return zxid === null ? null : ({ kind: 'write', zxid, atMs: this.#source.shownMs() } as const);
   });
 
   constructor(source: Source) {
@@ -59,6 +82,11 @@ export class Replays {
       return event.type === 'upToDate' && Number(sid) === subject.sid;
     });
     if (end !== undefined) this.#watched.add(end.record);
+  }
+
+  #offerJoin(span: JoinSpan | null): Extract<ReplaySubject, { kind: 'join' }> | null {
+    if (span === null || this.#source.stateOf(span.sid) === null) return null;
+    return { kind: 'join', sid: span.sid, fromMs: span.fromMs };
   }
 
   #findLast(types: readonly string[]): Entry | null {

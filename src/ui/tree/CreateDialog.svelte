@@ -40,7 +40,15 @@
     ],
   ] as const;
 
-  let path = $state(untrack(() => (tree.selectedPath === '/' ? '/' : `${tree.selectedPath}/`)));
+  const EXAMPLE_PATH = '/hello';
+  /** Enter alone then creates a znode, and typing replaces its name. */
+  const isFirst = untrack(() => tree.selectedPath === '/' && tree.rows.indexOf(EXAMPLE_PATH) < 0);
+
+  let path = $state(
+    untrack(() =>
+      isFirst ? EXAMPLE_PATH : tree.selectedPath === '/' ? '/' : `${tree.selectedPath}/`,
+    ),
+  );
   let data = $state('');
   let mode: CreateMode = $state(CreateMode.PERSISTENT);
   let ttlSeconds = $state(60);
@@ -67,6 +75,8 @@
       <input
         class="mono"
         bind:value={path}
+        onfocus={({ currentTarget }) =>
+          path === EXAMPLE_PATH && currentTarget.setSelectionRange(1, path.length)}
         required
         autocapitalize="off"
         autocomplete="off"

@@ -13,12 +13,16 @@ class PageSize {
   isTight = $state(false);
   /** Too short for the cluster view with the logs below it. */
   isShort = $state(false);
+  /** Projector mode is on, and the window is wide enough to give the picture the screen. */
+  isOnProjector = $state(false);
 
   constructor() {
     const measure = (): void => {
       const rem = Number.parseFloat(getComputedStyle(document.documentElement).fontSize);
       this.rem = rem;
       this.isNarrow = innerWidth / rem < NARROW_REM;
+      this.isOnProjector =
+        document.documentElement.dataset['size'] === 'projector' && !this.isNarrow;
       this.isTight = innerWidth / rem < TIGHT_REM;
       this.isShort = innerHeight / rem < SHORT_REM;
     };

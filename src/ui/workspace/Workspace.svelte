@@ -52,14 +52,18 @@
 
   /** From this many voters on, their rows would leave too little height for the cluster view. */
   const MANY_VOTERS = 6;
+  /** With more voters, the picture needs all of a small projector. */
+  const FEW_VOTERS = 3;
 
   const loader = new ReplayLoader(() => cluster);
   const replay = $derived(loader.open);
+  /** On a projector, a replay's picture gets the screen. */
+  const isProjected = $derived(replay !== null && aside === undefined && pageSize.isOnProjector);
   /** Beside an `aside` there is no room for the list of steps. */
-  const hasStepList = $derived(replay !== null && aside === undefined);
+  const hasStepList = $derived(replay !== null && aside === undefined && !isProjected);
   const areLogsInTab = $derived(
     isMaximized
-      ? false
+      ? pageSize.isShort && cluster.membership.voterCount > FEW_VOTERS
       : aside === undefined
         ? pageSize.isNarrow ||
           pageSize.isShort ||
@@ -105,13 +109,18 @@
     {#if replay !== null}<replay.views.ReplayBanner player={replay.player} />{/if}
     {@render headline()}
     {#if loader.hasFailed}<LoadError />{/if}
-    <div class="diagram">
+    <div class={['diagram', { projected: isProjected }]}>
       {#if replay === null}{@render diagram()}{:else}<replay.views.ReplayDiagram
           player={replay.player}
-        />{/if}
+        />{#if isProjected && replay.player.replay.voters.length <= FEW_VOTERS}<replay.views.ReplayEvidence
+            player={replay.player}
+            isBeside
+          />{/if}{/if}
     </div>
     {#if replay !== null}
-      {#if !pageSize.isNarrow}<replay.views.ReplayEvidence player={replay.player} />{/if}
+      {#if !pageSize.isNarrow && !isProjected}<replay.views.ReplayEvidence
+          player={replay.player}
+        />{/if}
       {#if !hasStepList}<replay.views.ReplayControls player={replay.player} />{/if}
     {:else if hasAsidePanel && allTabs.length > 0}
       <div class="below fixed">{@render tabStrip()}</div>
@@ -139,9 +148,7 @@
   </div>
 {/snippet}
 
-<div
-  class={['workspace', { narrow: pageSize.isNarrow, maximized: isMaximized && replay === null }]}
->
+<div class={['workspace', { narrow: pageSize.isNarrow, maximized: isMaximized || isProjected }]}>
   {#if aside === undefined}
     <SplitView first={clusterPanel} second={sidePanel} firstPercent={65} />
   {:else if pageSize.isNarrow}
@@ -150,7 +157,7 @@
     <SplitView first={sidePanel} second={clusterPanel} firstPercent={asidePercent} />
   {/if}
 </div>
-<div class="timeline">{@render timeline()}</div>
+<div class="timeline" hidden={isProjected}>{@render timeline()}</div>
 
 <style>
   .workspace {
@@ -180,6 +187,10 @@
 
   .diagram {
     flex: 1;
+  }
+
+  .projected {
+    flex-direction: row;
   }
 
   .below {

@@ -112,6 +112,10 @@ export class PlainTab extends RemoteTab {
     return this.#send('Page.bringToFront', {});
   }
 
+  close(): Promise<void> {
+    return this.#send('Page.close', {});
+  }
+
   requestCrash(): Promise<void> {
     return this.#send('Page.crash', {});
   }

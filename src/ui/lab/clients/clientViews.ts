@@ -1,6 +1,7 @@
 /** Derives each client's state at one moment from the run's client events, and describes it. Pure. */
 
 import type { EnsembleCommand } from '../../../core/ports/command.ts';
+import type { SessionId } from '../../../core/wire/ids.ts';
 import { joinWords } from '../../../faults/words.ts';
 import type { LabClientEvent, LabClientRequest, RequestResult } from '../../../lab/labClient.ts';
 import type { LabClientRecord } from '../../../lab/labMessages.ts';
@@ -13,6 +14,7 @@ export interface ClientView {
   readonly server: number | null;
   /** The server of its latest connection, or null if it has never connected. */
   readonly home: number | null;
+  readonly sessionId?: SessionId;
   readonly pending: LabClientRequest | null;
   readonly last: { readonly request: LabClientRequest; readonly outcome: RequestResult } | null;
   /** The znode whose watch has fired since the last reply. */
@@ -44,7 +46,7 @@ export function clientsAfter(records: readonly LabClientRecord[]): readonly Clie
 function applyEvent(client: ClientView, event: LabClientEvent): ClientView {
   switch (event.type) {
     case 'connected':
-      return { ...client, server: event.server, home: event.server };
+      return { ...client, server: event.server, home: event.server, sessionId: event.sessionId };
     case 'lost':
       return { ...client, server: null, hasLock: client.hasLock && !event.expired };
     case 'asked':

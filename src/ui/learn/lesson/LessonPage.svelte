@@ -21,6 +21,7 @@
   import { startLab } from '../startLab.ts';
   import LessonPanel from './LessonPanel.svelte';
   import { LessonState } from './lessonState.svelte.ts';
+  import { describeLock } from './lockHeadline.ts';
   import ResourceCard from './ResourceCard.svelte';
   import StateBoard from './StateBoard.svelte';
 
@@ -75,9 +76,9 @@
     }
     // The usual headline, such as "Server 3 has lost its quorum", would answer the question.
     if (reader.needsAnswer) return { title: 'What do you expect?' };
-    return answer !== null && isHypothetical(answer)
-      ? { title: NOT_ZOOKEEPER, tone: 'danger' }
-      : null;
+    if (answer !== null && isHypothetical(answer)) return { title: NOT_ZOOKEEPER, tone: 'danger' };
+    const title = reader.snapshot && describeLock(reader.snapshot);
+    return title === null ? null : { title };
   });
   /** A phone needs the timeline's space to show a question together with its subject. */
   const hasTimeline = $derived(!pageSize.isNarrow || reader.step?.question === null);

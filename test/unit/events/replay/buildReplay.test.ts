@@ -138,7 +138,7 @@ describe('in the lab', () => {
     const [first] = texts(replay);
     expect(kinds(replay)).toMatch(command === 'crash 3' ? /^fault vote/ : /^fault wait vote/);
     expect(first).toMatch(cause);
-    expect(stepOf(replay, 'vote')?.detail).toMatch(notice);
+    expect(replay.steps.find(({ kind }) => kind === 'vote')?.detail).toMatch(notice);
   });
 
   it('a newer log beats a higher id, in a later round', () => {
@@ -185,19 +185,27 @@ describe('in the lab', () => {
 
   it('a write is on disk before it is committed', () => {
     const replay = buildReplay(run(WRITE), CREATE);
-    expect(kinds(replay)).toBe('forward propose ack commit apply');
+    expect(kinds(replay)).toBe('request forward propose ack commit apply reply');
     expect(replay.steps.map((step) => cellOf(step, 1))).toEqual([
+      undefined,
       undefined,
       undefined,
       'logged',
       'logged',
       'committed',
+      'committed',
     ]);
+  });
+
+  it('a client that has gone gets no reply', () => {
+    const proposedMs = stepOf(buildReplay(run(WRITE), CREATE), 'propose')?.atMs ?? NaN;
+    const replay = buildReplay(run([...WRITE, `@${proposedMs} leave Alice`]), CREATE);
+    expect(kinds(replay)).toBe('request forward propose ack commit apply');
   });
 
   it('the write of a cut-off leader is never called committed or applied, and TRUNC removes it', () => {
     const timeline = run(UNCOMMITTED);
-    expect(kinds(buildReplay(timeline, CREATE))).toBe('propose ack lost');
+    expect(kinds(buildReplay(timeline, CREATE))).toBe('request propose ack lost');
     const [sync, joined] = join(timeline).steps.slice(-2);
     expect(sync?.detail).toMatch('(TRUNC)');
     expect([cellOf(sync, 3), cellOf(joined, 3)]).toEqual(['logged', 'removed']);

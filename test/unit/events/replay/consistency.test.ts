@@ -48,6 +48,8 @@ function checkStep(step: ReplayStep, { voters }: Replay): void {
   const { title, detail, servers, evidence, messages, logs } = step;
   const check = (isTrue: boolean, what: string): void =>
     assert(isTrue, `${what}: “${title}. ${detail}” at ${step.atMs}`);
+  const note = evidence.kind === 'note' ? evidence.text : '';
+  check(`${title} ${detail} ${note}`.split(' ').length <= 45, 'too long to read');
   const card = (id: number | undefined) => servers.find(({ sid }) => sid === id);
   const runsOf = (sid: number) => logs.logs.get(sid)?.runs ?? [];
   const object = numbersIn(title).at(-1);
@@ -115,7 +117,8 @@ function checkReplay(replay: Replay): void {
     .filter((kind) => kind !== 'fault')
     .join(' ');
   if (kinds.includes('serving')) expect(kinds).toMatch(/won epoch( sync)+ serving( joined)*$/);
-  if (kinds.includes('commit')) expect(kinds).toMatch(/propose( ack)+ commit( apply)*$/);
+  if (kinds.includes('commit'))
+    expect(kinds).toMatch(/propose( ack)+ commit( apply)*( reply)?( apply)*$/);
 }
 
 function checkHeadline(moment: Moment): void {

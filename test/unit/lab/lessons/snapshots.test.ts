@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { buildStepScenes } from '../../../../src/lab/lessons/lessonScripts.ts';
 import { playScenes } from '../../../../src/lab/scenes/scenes.ts';
 import type { ZnodeCopy } from '../../../../src/lab/scenes/snapshots.ts';
+import { describeLock } from '../../../../src/ui/learn/lesson/lockHeadline.ts';
 import { LESSONS } from './readCourse.ts';
 
 /** Each server's copy of the first znode at the end of a step. */
@@ -33,4 +34,18 @@ it('shows a write that a leader applied when it stepped down as uncommitted', ()
 it('shows a half-sent write as committed once a new leader has adopted it', () => {
   expect(readCopies('leader-crashes', 1)[0]).toMatchObject({ isUncommitted: true });
   expect(readCopies('leader-crashes', 2)[0]).toMatchObject({ data: '42', isUncommitted: false });
+});
+
+it('headlines a lock lesson with who holds the lock', () => {
+  const headlines = LESSONS.filter(({ id }) => id === 'paused-worker')
+    .flatMap(({ lesson }) => buildStepScenes(lesson))
+    .flatMap(({ script, sceneIndex }) => playScenes(script).scenes[sceneIndex]?.snapshots ?? [])
+    .flatMap((snapshot) => describeLock(snapshot) ?? []);
+  expect(headlines).toEqual(
+    expect.arrayContaining([
+      'Alice holds the lock.',
+      'Alice has lost the lock, and does not know.',
+      'Bob holds the lock, and Alice does not know.',
+    ]),
+  );
 });

@@ -78,11 +78,14 @@ it('a short stroke splits all servers by the line through it', () => {
 });
 
 it('a partition separates clients and expires in a room, but not in the lab', () => {
-  expect(describePartition([3], [1, 2], true)).toMatch(/only the servers on its side.*one minute/);
+  expect(describePartition([3], [1, 2], true)).toMatch(
+    /only the servers on its side.*until you heal it/,
+  );
   expect(describePartition([3], [1, 2], false)).toMatch(/still reach every server\.$/);
 });
 
 it('a fault that this tab caused is “by you”', () => {
-  expect(describeOrigin(2, 2, 58_200)).toBe('by you · 59 s left');
-  expect(describeOrigin(2, 1, -5)).toBe('by server 2 · 0 s left');
+  expect(describeOrigin(2, 2, 58_200)).toBe('by you · heals in 59 s');
+  expect(describeOrigin(2, 2, 3_500_000)).toBe('by you');
+  expect(describeOrigin(2, 1, -5)).toBe('by server 2 · heals in 0 s');
 });
