@@ -43,6 +43,8 @@ export interface ServerPicture {
   serving: boolean;
   /** It has no leader and answers only reads. */
   readOnly: boolean;
+  /** Its tree has not matched its leader's digest since it was last loaded. */
+  hasDiverged: boolean;
   epoch: Epoch | null;
   /** The last applied transaction. */
   zxid: Zxid | null;
@@ -95,6 +97,7 @@ const unknown = (): ServerPicture => ({
   zab: null,
   serving: false,
   readOnly: false,
+  hasDiverged: false,
   epoch: null,
   zxid: null,
   loggedZxid: null,
@@ -580,6 +583,10 @@ function readStorage(server: ServerPicture, event: StorageEvent): void {
     case 'snapshotInstalled':
       server.zxid = event.zxid;
       server.loggedZxid = event.zxid;
+      if (event.type !== 'truncated') server.hasDiverged = false;
+      return;
+    case 'digestMismatch':
+      server.hasDiverged = true;
       return;
     case 'epochWritten':
       if (event.file === 'currentEpoch') server.epoch = event.epoch;

@@ -81,6 +81,7 @@ const seat = shape<SeatView>({
   state: nullable(serverState),
   serving: flag,
   readOnly: maybe(flag),
+  hasDiverged: maybe(flag),
   zxid: nullable(zxidField),
   loggedZxid: nullable(zxidField),
   epoch: nullable(epochField),

@@ -1,9 +1,10 @@
 /** Finds the faults and commands in an event stream, and gives each a caption short enough for the timeline. Pure. */
 
-import type { EnsembleCommand, ProcessVerb } from '../core/ports/command.ts';
+import type { ActiveFault, EnsembleCommand, ProcessVerb } from '../core/ports/command.ts';
 import type { ProbeRecord } from '../core/ports/probe.ts';
 import { epochOf, type Zxid } from '../core/wire/ids.ts';
 import type { Entry } from './causalOrder.ts';
+import { findHalt } from './recordedFaults.ts';
 
 export interface Landmark {
   readonly atMs: number;
@@ -19,8 +20,17 @@ const action = (label: string): Caption => ({ label, isFault: false });
 /** `explained` must be in chronological order. `self` is the viewing page's server, whose view of the others counts. */
 export function findLandmarks(explained: readonly Entry[], self: number): readonly Landmark[] {
   const versions = new Set<Zxid>();
+  let faults: readonly ActiveFault[] = [];
   return explained.flatMap(({ record, atMs, why }, index) => {
     const { event } = record;
+    if (event.type === 'deed') faults = event.faults ?? [];
+    // The fault has a landmark already.
+    if (
+      event.type === 'presence' &&
+      event.state === 'silent' &&
+      findHalt(faults, Number(event.peer)) !== null
+    )
+      return [];
     if (event.type === 'membership' && why?.weight === 'turn') {
       const { version } = event.active;
       // A server that only catches up with a change does not show when it happened. Text logs have no proposals.

@@ -4,6 +4,7 @@ import type { ActiveFault, ProcessState } from '../core/ports/command.ts';
 import type { ProbeEvent, RoomEvent } from '../core/ports/probe.ts';
 import { isFault } from '../faults/command.ts';
 import { applyFault, getProcessState } from '../faults/faultState.ts';
+import type { Entry } from './causalOrder.ts';
 
 /** Why a server does not run, although its tab is open. */
 export type Halt = Exclude<ProcessState, 'running'>;
@@ -26,4 +27,33 @@ export function faultsAfter(
 export function findHalt(active: readonly ActiveFault[], server: number): Halt | null {
   const state = getProcessState({ servers: [], active }, server);
   return state === 'running' ? null : state;
+}
+
+export interface FaultSpan {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/** The periods up to `toMs` in which some injected fault was active. */
+export function findFaultSpans(
+  entries: readonly Entry[],
+  servers: readonly number[],
+  toMs: number,
+): readonly FaultSpan[] {
+  const spans: FaultSpan[] = [];
+  let active: readonly ActiveFault[] = [];
+  let fromMs: number | null = null;
+  for (const {
+    atMs,
+    record: { event },
+  } of entries) {
+    if (event.type !== 'deed' || atMs > toMs) continue;
+    active = faultsAfter(active, event, servers);
+    if (active.length > 0) fromMs ??= atMs;
+    else if (fromMs !== null) {
+      spans.push({ fromMs, untilMs: atMs });
+      fromMs = null;
+    }
+  }
+  return fromMs === null ? spans : [...spans, { fromMs, untilMs: toMs }];
 }

@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { CreateMode } from '../../src/core/wire/createModes.ts';
 import { openAtFollower, openRoom, read, write } from './harness/ensemble.ts';
 import { scrollSmoothly } from './harness/frames.ts';
-import { openTab, serving, status } from './harness/room.ts';
+import { newLink, openTab, serving, status } from './harness/room.ts';
 import { expect, test } from './harness/servers.ts';
 
 /** As many children as fit comfortably in one reply. They are created in batches. */

@@ -531,6 +531,8 @@ export interface SeatView {
   readonly serving: boolean;
   /** True in read-only mode. */
   readonly readOnly?: boolean | undefined;
+  /** True while its tree does not match its leader's digest. */
+  readonly hasDiverged?: boolean | undefined;
   readonly zxid: Zxid | null;
   readonly loggedZxid: Zxid | null;
   readonly epoch: Epoch | null;

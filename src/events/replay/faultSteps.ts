@@ -61,13 +61,18 @@ export function findFaultKeys({ entries, outages, sids }: Excerpt): readonly Key
   return entries.flatMap((entry): KeyEvent | [] => {
     const outage = outages.get(entry);
     if (outage !== undefined && sids.includes(outage.sid)) {
+      const { event } = entry.record;
+      const isDisk = event.type === 'stopped' && event.cause === 'disk';
       const variant = `${outage.absence} ${entry.record.timeMs}`;
       return {
         entry,
         kind: 'fault',
         sid: outage.sid,
         variant,
-        describe: (step) => describeOutage(outage, sids, step),
+        describe: (step) => ({
+          ...describeOutage(outage, sids, step),
+          ...(isDisk && { title: `Server ${outage.sid} stops after a disk error` }),
+        }),
       };
     }
     const text = describeNetwork(entry);

@@ -13,6 +13,9 @@
   }
 
   const { clients, layout, highlighted, now }: Props = $props();
+
+  /** A longer status leaves no room for the ring. */
+  const MAX_STATUS_LENGTH = 7;
 </script>
 
 {#each clients as { id, label, server: sid, isConnected, status, isFailed, timeout } (id)}
@@ -40,7 +43,14 @@
     >
       <b class="truncate" translate={status === null ? null : 'no'}>{label}</b>
       {#if status}
-        <span class={shape === 'name' ? 'visually-hidden' : 'status truncate'}>{status}</span>
+        <span
+          class={shape === 'name' ||
+          (timeout && (shape !== 'wide' || status.length > MAX_STATUS_LENGTH))
+            ? 'visually-hidden'
+            : 'status truncate'}
+        >
+          {status}
+        </span>
       {/if}
       {#if timeout !== undefined}
         <span class="timeout"><TimeoutRing {...timeout} {now} label="Session timeout" /></span>
@@ -73,7 +83,6 @@
   }
 
   p {
-    position: relative;
     display: flex;
     align-items: center;
     min-width: 0;
@@ -104,23 +113,19 @@
     margin: 0 0.25rem;
   }
 
-  .stacked:has(.status) {
+  .stacked:has(.status, .timeout) {
     flex-direction: column;
     padding: 0.125rem 0.375rem;
     font-size: var(--text-xs);
     line-height: 1rem;
   }
 
-  /* On the pill's edge, so that the pill keeps its size and place. */
   .timeout {
-    position: absolute;
-    right: 0;
-    bottom: calc(100% - 0.1875rem);
     display: flex;
-    padding: 0.0625rem 0.375rem 0.0625rem 0.125rem;
-    border: 1px solid var(--danger);
-    border-radius: 1rem;
-    background: var(--surface);
+  }
+
+  :not(.stacked) > .timeout {
+    margin-left: 0.375rem;
   }
 
   .failed {

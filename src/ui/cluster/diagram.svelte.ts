@@ -23,6 +23,7 @@ interface DiagramInput {
 const MAX_LINE_COUNT = 3;
 const CLIENT_FONT_SIZE = 0.78;
 const CLIENT_PADDING = 1.4;
+const RING_WIDTH = 3.25;
 const MAX_CLIENT_WIDTH = 7;
 
 export class Diagram {
@@ -78,13 +79,12 @@ export class Diagram {
       voters,
       observers: servers.map(({ sid }) => sid).filter((sid) => !voters.includes(sid)),
       lineCount: Math.max(1, ...lineCounts),
-      clients: this.#getClients().map(({ id, label, server, status }) => ({
+      clients: this.#getClients().map(({ id, label, server, status, timeout }) => ({
         id,
         server,
-        width: Math.min(
-          textWidth(label, CLIENT_FONT_SIZE, true) + CLIENT_PADDING,
-          MAX_CLIENT_WIDTH,
-        ),
+        width:
+          Math.min(textWidth(label, CLIENT_FONT_SIZE, true) + CLIENT_PADDING, MAX_CLIENT_WIDTH) +
+          (timeout === undefined ? 0 : RING_WIDTH),
         hasStatus: status !== null,
       })),
     };

@@ -5,12 +5,13 @@ import type { MessageRow } from '../../events/rows.ts';
 import type { ServerView } from '../../events/serverViews.ts';
 import { counterOf } from '../../core/wire/ids.ts';
 
-/** True for a vote whose election is decided, a step of a finished sync, and a message to a server that has left. */
+/** True for a vote whose election is decided, a step of a finished sync, and a message to a server that has left or from a halted one. */
 export function isOutdated(row: MessageRow, servers: readonly ServerView[]): boolean {
   const find = (id: number): ServerView | undefined => servers.find(({ sid }) => sid === id);
   const hasRole = (id: number): boolean => (find(id)?.state ?? 'LOOKING') !== 'LOOKING';
   const presence = find(row.to)?.presence;
   if (presence === 'closed' || presence === 'crashed') return true;
+  if (find(row.from)?.halt) return true;
   const event = findMessageEvent(row);
   if (event === null) return false;
   if (event.topic === 'election') {

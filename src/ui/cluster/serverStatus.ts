@@ -246,6 +246,16 @@ function learnerTexts(server: ServerView, context: StatusContext): Texts {
       summary: `Server ${sid} is synchronizing with the leader. It does not serve clients yet.`,
     };
   }
+  if (
+    server.picture?.hasDiverged === true ||
+    context.picture.seats.get(sid)?.hasDiverged === true
+  ) {
+    return {
+      line: withEpoch(server, 'data differs'),
+      chipLine: 'data differs',
+      summary: `Server ${sid} serves data that differs from its leader’s.`,
+    };
+  }
   const leader = servers.find((each) => each.state === 'LEADING' && each.epoch === epoch);
   const isComparable = leader !== undefined && scene !== 'logs';
   const isCut = isComparable && directionOf(leader.sid, sid) === 'held';

@@ -107,6 +107,10 @@
       align-items: stretch;
     }
 
+    .offers:has(.buttons) {
+      margin-top: -0.625rem;
+    }
+
     .offers :global(.replays) {
       flex: none;
       min-height: 1.625rem;

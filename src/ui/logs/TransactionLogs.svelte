@@ -21,9 +21,11 @@
     cluster: ClusterState;
     /** Shows these rows and highlights these transactions, instead of the cluster's moment. */
     excerpt?: { readonly rows: readonly LogRow[]; readonly zxids: readonly Zxid[] };
+    /** Shows only the rows. */
+    isBare?: boolean;
   }
 
-  const { cluster, excerpt }: Props = $props();
+  const { cluster, excerpt, isBare = false }: Props = $props();
 
   /** Column widths, each including the gap after it. */
   const NAME_REM = 4.25;
@@ -130,7 +132,8 @@
   aria-label="Transaction logs"
   data-testid={excerpt === undefined ? 'logs' : 'replay-logs'}
 >
-  <header bind:clientWidth={width}>
+  <div bind:clientWidth={width}></div>
+  <header hidden={isBare && !isSampled}>
     <h2>Transaction logs</h2>
     {#if isSampled}
       <p class="small muted">Sampled under load: rows may lag behind</p>
@@ -143,7 +146,7 @@
     {/if}
   </header>
   <table>
-    <thead>
+    <thead class={{ bare: isBare }}>
       <tr>
         <th scope="col" style:width="{NAME_REM}rem">zxid</th>
         {#each columns as { column, last, isNarrow }, index (index)}
@@ -239,6 +242,11 @@
   thead :is(th, td) {
     height: 1.375rem;
     border: 0;
+  }
+
+  /* It still gives the columns their widths. */
+  .bare {
+    visibility: collapse;
   }
 
   .zxid {

@@ -130,7 +130,7 @@
       area: layout.area,
       obstacles: [from, to],
     });
-    return pill && { pill, start: from };
+    return pill && { pill, start: pathBetween(from, to)?.[0] ?? from };
   });
   const pills = $derived.by(() => {
     const obstacles: Box[] = [

@@ -63,6 +63,7 @@ export const toSeatView = ({
   state,
   serving,
   readOnly,
+  hasDiverged,
   zxid,
   loggedZxid,
   epoch,
@@ -73,6 +74,7 @@ export const toSeatView = ({
   state,
   serving,
   readOnly,
+  hasDiverged,
   zxid,
   loggedZxid,
   epoch,
@@ -85,6 +87,7 @@ const isSameExceptZxids = (one: SeatView, other: SeatView): boolean =>
   one.state === other.state &&
   one.serving === other.serving &&
   one.readOnly === other.readOnly &&
+  one.hasDiverged === other.hasDiverged &&
   one.epoch === other.epoch;
 
 const isSame = (one: SeatView, other: SeatView): boolean =>

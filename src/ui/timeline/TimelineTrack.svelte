@@ -126,6 +126,11 @@
         at: positionOf(atMs),
         color: epochColor(epochOf(zxid)),
       })),
+      ...track.faultSpans.map(({ fromMs, untilMs }) => ({
+        at: positionOf(fromMs),
+        until: positionOf(untilMs),
+        color: 'var(--danger)',
+      })),
       ...gaps.map((gap, index) => ({
         ...gap,
         color: 'var(--wire)',

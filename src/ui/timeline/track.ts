@@ -8,6 +8,7 @@ import {
   type JoinSpan,
 } from '../../events/elections.ts';
 import { findLandmarks, type Landmark } from '../../events/landmarks.ts';
+import { type FaultSpan, findFaultSpans } from '../../events/recordedFaults.ts';
 import { findIndexAtTime } from '../../events/rows.ts';
 import type { Commit, Timeline } from '../../events/timeline.ts';
 import { findBurstBoundaries, TimelineScale } from '../../events/timelineScale.ts';
@@ -26,6 +27,7 @@ export interface Track {
   readonly elections: readonly ElectionSpan[];
   readonly joins: readonly JoinSpan[];
   readonly landmarks: readonly Landmark[];
+  readonly faultSpans: readonly FaultSpan[];
   readonly writes: readonly Commit[];
   /** The stretches in which events are missing, as positions on the scale. */
   readonly gaps: readonly { readonly at: number; readonly until: number }[];
@@ -86,6 +88,11 @@ export function buildTrack(timeline: Timeline, toMs: number): Track | null {
         landmarks.filter((landmark) => landmark.isFault === isFault),
         ({ atMs }) => atMs,
       ),
+    ),
+    // In a room, a fault can end with its tab, which has no explanation.
+    faultSpans: spaceOut(
+      findFaultSpans(self === 0 ? explained : timeline.entries, timeline.sids, toMs),
+      ({ fromMs }) => fromMs,
     ),
     writes: spaceOut(writes, ({ atMs }) => atMs),
   };

@@ -91,7 +91,7 @@
   });
 </script>
 
-{#snippet logs()}<TransactionLogs {cluster} />{/snippet}
+{#snippet logs()}<TransactionLogs {cluster} isBare={isMaximized && pageSize.isShort} />{/snippet}
 
 {#snippet steps()}
   {#if replay !== null}<replay.views.ReplaySteps

@@ -128,3 +128,24 @@ describe('the details of a link', () => {
     expect(describeTransport({ state: 'up', reason: '', ...transport }, 'room')).toContain(name);
   });
 });
+
+it('never calls a follower in sync after a digest mismatch', () => {
+  const timeline = playRun([], { untilMs: 400 });
+  const lineOfFollower = (): string | undefined => {
+    const moment = momentAt(timeline, Infinity);
+    return moment.servers.map(
+      (server) => serverStatus(server, { ...moment, faults: [], directionOf: () => 'open' }).line,
+    )[0];
+  };
+  expect(lineOfFollower()).toBe('epoch 1 · in sync');
+  const event = {
+    topic: 'storage',
+    type: 'digestMismatch',
+    zxid: zxid(1n),
+    expected: 1n,
+    actual: 2n,
+  } as const;
+  const record = { sid: sid(1), timeMs: 500, wallTimeMs: 500, sequence: 0, event };
+  timeline.add({ sid: sid(1), records: [record], missedCount: 0 });
+  expect(lineOfFollower()).toBe('epoch 1 · data differs');
+});
