@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
-import { sid } from '../../../../src/core/wire/ids.ts';
+import { sid, zxid } from '../../../../src/core/wire/ids.ts';
 import { Membership } from '../../../../src/events/membership.ts';
 import { serverViews } from '../../../../src/events/serverViews.ts';
 import { Timeline } from '../../../../src/events/timeline.ts';
@@ -10,6 +10,7 @@ import { Playback } from '../../../../src/lab/playback.ts';
 import { pausedFlights } from '../../../../src/ui/cluster/pausedFlights.ts';
 import { describeConnections, describeTransport } from '../../../../src/ui/cluster/peerLinks.ts';
 import { serverStatus } from '../../../../src/ui/cluster/serverStatus.ts';
+import { momentAt, playRun } from '../../events/labRun.ts';
 
 const SETUP = { participantCount: 3, observerCount: 0, pace: 'quick', withoutRule: null } as const;
 
