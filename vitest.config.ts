@@ -20,6 +20,7 @@ const reportFile = process.env['TEST_REPORT'];
 const SLOW_FILES = [
   'faults/contract/room',
   'room/course',
+  'room/membership/seats/seatReuse',
   'platform/sim/runs',
   'platform/node/room/*',
   'platform/sim/largeNodes',

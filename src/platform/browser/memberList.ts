@@ -55,6 +55,7 @@ export class MemberList {
       isSelf: true,
       presence: 'here',
       ...own,
+      awaitsGrant: !this.#session.roster.hasSeat,
       clientCount: this.#session.clients.count,
       link: null,
     };
@@ -72,6 +73,8 @@ export class MemberList {
       state: report?.state ?? null,
       serving: report?.serving ?? false,
       readOnly: report?.readOnly,
+      leader: report?.leader,
+      lacksSignalling: member?.reach.size === 0,
       hasDiverged: report?.hasDiverged,
       zxid: zxidOf(report?.zxid),
       loggedZxid: zxidOf(report?.loggedZxid),

@@ -57,6 +57,12 @@ export interface Member {
   readonly epoch: Epoch | null;
   /** True while it serves a tree that does not match its leader's digest. */
   readonly hasDiverged?: boolean | undefined;
+  /** The leader that another tab reports. */
+  readonly leader?: number | undefined;
+  /** Only its peer link reaches it, so no new tab can link to it. */
+  readonly lacksSignalling?: boolean | undefined;
+  /** This tab has asked for another disk's seat, and has no peer links until that is granted. */
+  readonly awaitsGrant?: boolean | undefined;
   /** Whether it votes after the unfinished reconfiguration. Undefined if there is none. */
   readonly isNextVoter?: boolean | undefined;
   /** The number of seatless clients connected to it, such as an audience's phones. */

@@ -33,8 +33,9 @@ export function describeHealth(health: RoomHealth, status: Status): HealthMessag
 function describeProblem(health: RoomHealth, status: Status): HealthMessage | null {
   switch (health.kind) {
     case 'serving':
-    case 'electing':
       return null;
+    case 'electing':
+      return describeWait(health);
     case 'lostQuorum':
       return describeMissingQuorum(health, status);
     case 'lostData':
@@ -58,6 +59,18 @@ function describeProblem(health: RoomHealth, status: Status): HealthMessage | nu
   }
 }
 
+function describeWait({ waitsFor }: Health<'electing'>): HealthMessage | null {
+  if (waitsFor === undefined) return null;
+  const servers = listServers(waitsFor.sids);
+  return {
+    title:
+      waitsFor.kind === 'grant'
+        ? `Waiting for ${servers} to let this server in.`
+        : `Connecting to ${servers}.`,
+    detail: 'A server must be awake and connected to the room server to meet a new one.',
+  };
+}
+
 function describeAbsence({ sids, cause }: Health<'lostData'>): string {
   const servers = listServers(sids);
   switch (cause.kind) {
@@ -65,6 +78,8 @@ function describeAbsence({ sids, cause }: Health<'lostData'>): string {
       return `This tab needs the room server to reach ${servers}, but ${cause.problem}. The room resumes when the host runs and shares it again, or the network is back.`;
     case 'sharingStopped':
       return `Sharing is off, so other devices cannot reach this room. It waits for ${servers}: share it again, and open the link where they ran.`;
+    case 'cutOff':
+      return `The room server has lost contact with ${servers}, so new tabs cannot connect there. Check the network, and that the room is still shared.`;
     case 'wiped':
       return `The data of ${servers} was deleted. Too few servers still have theirs, so this room cannot elect a leader again.`;
     case 'away': {
@@ -100,7 +115,7 @@ function describeMissingQuorum(health: Health<'lostQuorum'>, status: Status): He
               readOnly === true
                 ? `Open ${more} more to resume writes.`
                 : `${describeShortage(health, status)} Open ${more} more to resume reads and writes.`,
-            why,
+            why: `${why} If a new tab only observes, a frozen tab of this browser still holds the seat: switch to it or close it.`,
           };
     case 'resume':
       return {

@@ -18,6 +18,8 @@ type QuorumRemedy =
 type Absence =
   /** Their tabs are closed or do not respond. */
   | { readonly kind: 'away'; readonly isSharingOff: boolean }
+  /** They are running, but have lost the room server. */
+  | { readonly kind: 'cutOff' }
   | { readonly kind: 'sharingStopped' }
   | { readonly kind: 'noRoomServer'; readonly problem: string }
   /** They are here without their data, so waiting is of no use. */
@@ -41,7 +43,11 @@ interface Shortage {
 /** `kind` is published as `data-standing` (docs/api.md). */
 export type RoomHealth =
   | { readonly kind: 'serving' }
-  | { readonly kind: 'electing' }
+  /** Enough voters are running. `waitsFor` is set if an election alone will not let this server in. */
+  | {
+      readonly kind: 'electing';
+      readonly waitsFor?: { readonly kind: 'grant' | 'link'; readonly sids: readonly Sid[] };
+    }
   | (Shortage & {
       readonly kind: 'lostQuorum';
       readonly missingCount: number;
@@ -75,13 +81,22 @@ export function assessHealth(
     return { kind: 'stopped', reason: status.stopped, deletedData: isDeleted ? outlook : null };
   }
   if (status.serving) return { kind: 'serving' };
+  return assessQuorum(members, mayVote, circumstances);
+}
+
+function assessQuorum(
+  members: readonly Member[],
+  mayVote: boolean,
+  circumstances: Circumstances,
+): RoomHealth {
+  const voters = members.filter(({ kind }) => kind === 'participant');
   const next = members.filter(({ isNextVoter }) => isNextVoter);
   const groups = next.length === 0 ? [voters] : [voters, next];
   /** How many more of the group a quorum would need if the `added` servers voted too. */
   const lack = (group: readonly Member[], added: readonly Member[]): number =>
-    majorityOf(group.length) - group.filter((one) => isVoting(one) || added.includes(one)).length;
+    majorityOf(group.length) - group.filter((one) => isJoinable(one) || added.includes(one)).length;
   const suffice = (...added: Member[]): boolean => groups.every((group) => lack(group, added) <= 0);
-  if (suffice()) return { kind: 'electing' };
+  if (suffice(...members.filter(isVoting))) return assessElection(members);
 
   const shortage = {
     upCount: voters.filter(isVoting).length,
@@ -91,7 +106,7 @@ export function assessHealth(
     remedy: QuorumRemedy,
     missingCount = Math.max(...groups.map((group) => lack(group, []))),
   ): RoomHealth => ({ kind: 'lostQuorum', ...shortage, missingCount, remedy });
-  const missing = [...new Set(groups.flat())].filter((one) => !isVoting(one));
+  const missing = [...new Set(groups.flat())].filter((one) => !isJoinable(one));
   const stalled = missing.filter(isStalled);
   const stored = missing.filter((one) => isAvailable(one) && one.disk === 'here');
   const unused = missing.filter((one) => isAvailable(one) && one.disk === 'none');
@@ -99,28 +114,61 @@ export function assessHealth(
   const free = circumstances.isClosed === true ? stored : [...stored, ...unused];
   const tabCount = 1 + free.findIndex((_one, index) => suffice(...free.slice(0, index + 1)));
   if (mayVote && tabCount > 0) return advise({ kind: 'openTab' }, tabCount);
+  const isResumable = suffice(...stalled, ...members.filter(isVoting));
   const inReach = [...stalled, ...stored, ...unused];
-  if (suffice(...inReach)) {
+  if (isResumable || suffice(...inReach)) {
     if (stalled.length > 0) return advise({ kind: 'resume', sids: stalled.map(({ sid }) => sid) });
     return advise({ kind: mayVote ? 'admitNewcomers' : 'askHost' });
   }
 
   const short = groups.filter((group) => lack(group, inReach) > 0).flat();
   const lost = missing.filter((one) => short.includes(one) && !inReach.includes(one));
-  const away = lost.filter(({ presence }) => presence !== 'here');
+  const cutOff = lost.filter(isVoting).map(({ sid }) => sid);
+  if (cutOff.length > 0) {
+    const cause = blameNetwork(circumstances) ?? { kind: 'cutOff' };
+    return { kind: 'lostData', ...shortage, sids: cutOff, cause };
+  }
+  // Until a takeover is granted, the seat's old disk can still come back.
+  const away = lost.filter(({ presence, awaitsGrant }) => presence !== 'here' || awaitsGrant);
   const mayResume = suffice(...inReach, ...away);
   const sids = lost.filter((one) => away.includes(one) === mayResume).map(({ sid }) => sid);
-  const cause: Absence = mayResume ? explainAbsence(circumstances) : { kind: 'wiped' };
+  const { isSharingOff = false } = circumstances;
+  const cause: Absence = mayResume
+    ? (blameNetwork(circumstances) ?? { kind: 'away', isSharingOff })
+    : { kind: 'wiped' };
   return { kind: 'lostData', ...shortage, sids, cause };
 }
 
-function explainAbsence({
+function assessElection(members: readonly Member[]): RoomHealth {
+  const voters = members.filter(({ kind }) => kind === 'participant');
+  const running = voters.filter(isVoting);
+  if (members.some(({ awaitsGrant }) => awaitsGrant)) {
+    return { kind: 'electing', waitsFor: { kind: 'grant', sids: running.map(({ sid }) => sid) } };
+  }
+  const unseenLeaders = voters.filter(
+    ({ sid, presence }) =>
+      (presence === 'absent' || presence === 'cutOff') &&
+      running.some(({ serving, leader }) => serving && leader === Number(sid)),
+  );
+  // A tab that fell asleep before its link came up is never found silent.
+  const unlinked = running.filter(
+    ({ link, disk }) => disk === 'elsewhere' && link !== null && link.state !== 'up',
+  );
+  const isShort = running.length - unlinked.length < majorityOf(voters.length);
+  const needed = unlinked.filter(({ state }) => isShort || state === 'LEADING');
+  const sids = [...unseenLeaders, ...needed].map(({ sid }) => sid);
+  return sids.length === 0
+    ? { kind: 'electing' }
+    : { kind: 'electing', waitsFor: { kind: 'link', sids } };
+}
+
+function blameNetwork({
   roomServerProblem: problem = null,
   isSharingOff = false,
   wasShared = false,
-}: Circumstances): Absence {
+}: Circumstances): Absence | null {
   if (problem !== null) return { kind: 'noRoomServer', problem };
-  return isSharingOff && wasShared ? { kind: 'sharingStopped' } : { kind: 'away', isSharingOff };
+  return isSharingOff && wasShared ? { kind: 'sharingStopped' } : null;
 }
 
 /** A missing voter with its data in another browser, if a new tab of this one could only observe. */
@@ -142,6 +190,9 @@ export function listNeededGuests(members: readonly Member[]): readonly Sid[] {
 
 const isVoting = ({ presence, state, zxid }: Member): boolean =>
   presence === 'here' && state !== null && zxid !== SUSPECT_ZXID;
+
+/** Whether it could form a quorum with a new tab. */
+const isJoinable = (member: Member): boolean => isVoting(member) && member.lacksSignalling !== true;
 
 /** A frozen tab of this browser still holds its seat's lock, so a new tab cannot replace it. */
 const isStalled = ({ presence, state, disk }: Member): boolean =>

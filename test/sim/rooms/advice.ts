@@ -1,5 +1,6 @@
 /** A user who does exactly what one page says. The advice must be true, and lead to a serving room if one is possible. */
 
+import { LEGACY_HISTORY } from '../../../src/room/membership/seats/olderVersions.ts';
 import { isSeated } from '../../../src/room/membership/signalling/messages.ts';
 import type { RoomHealth } from '../../../src/ui/room/roomHealth.ts';
 import type { SimBrowser } from './browser.ts';
@@ -20,7 +21,10 @@ export async function followAdvice(room: SimRoom, first: SimTab): Promise<string
     if (tab.refusal !== null) return [...followed, 'refused'];
     const { health } = tab;
     if (health?.kind === 'serving') return [...followed, 'serving'];
-    const step = health === null ? waitForSeat(room, tab) : act(room, tab, health);
+    const step =
+      health === null
+        ? waitForSeat(room, tab)
+        : act(room, tab, health, followed.at(-1) === 'openTab');
     // The last step may still be taking effect.
     const isFinal = step === 'newRoom' && followed.at(-1) === step;
     if (isFinal) {
@@ -38,35 +42,46 @@ function waitForSeat(room: SimRoom, tab: SimTab): string {
   const isAnyoneHere = room.tabs.some((other) => areInTouch(tab, other));
   if (tab.waitReason === 'nobody' && isAnyoneHere)
     room.violations.push(`wrong advice: ${String(tab)} is not alone`);
-  const steps = room.browsers.map((browser) => bringBack(room, browser, [...browser.disks.keys()]));
-  return steps.includes(true) || room.canRecover(tab) ? `wait (${tab.waitReason})` : 'newRoom';
+  for (const browser of room.browsers) bringBack(room, browser, [...browser.disks.keys()]);
+  return room.canRecover(tab) ? `wait (${tab.waitReason})` : 'newRoom';
 }
 
-function act(room: SimRoom, tab: SimTab, health: RoomHealth): string {
+function act(room: SimRoom, tab: SimTab, health: RoomHealth, isRepeated: boolean): string {
   const { browser } = tab;
   const { bindings } = tab.session.roster.view;
   const hasDisk = (one: SimBrowser, sid: number): boolean =>
-    one.record.history?.id === tab.seat?.history &&
+    (one.record.history?.id ?? LEGACY_HISTORY) === tab.seat?.history &&
     one.disks.has(sid) &&
     one.disks.get(sid)?.meta.diskId === (bindings[sid] ?? one.record.held[sid])?.diskId;
+  const tabsOf = (sids: readonly bigint[]): SimTab[] =>
+    room.tabs.filter(({ sid }) => sids.includes(BigInt(sid ?? 0)));
   const check = (isTrue: boolean, claim: string): void => {
     if (!isTrue) room.violations.push(`wrong advice: ${String(tab)} says that ${claim}`);
   };
   if (health.kind === 'lostQuorum') {
     const { remedy, missingCount } = health;
     if (remedy.kind === 'resume') {
-      const stalled = room.tabs.filter(
-        ({ sid, clock }) => remedy.sids.map(Number).includes(sid ?? 0) && !clock.running,
-      );
-      for (const { clock } of stalled) clock.thaw();
+      for (const { clock } of tabsOf(remedy.sids)) clock.thaw();
     } else if (remedy.kind === 'admitNewcomers') {
       void tab.session.memory.update(({ door: _closed, ...record }) => record);
+    } else if (isRepeated && browser.tabs.some(({ clock }) => !clock.running)) {
+      // The page says so under "Why?".
+      for (const { clock } of browser.tabs) clock.thaw();
     } else for (let count = 0; count < missingCount; count++) room.open(browser);
     return remedy.kind;
+  }
+  if (health.kind === 'electing' && health.waitsFor !== undefined) {
+    for (const other of tabsOf(health.waitsFor.sids)) room.wake(other.browser);
+    return `wait (${health.waitsFor.kind})`;
   }
   if (health.kind !== 'lostData') return health.kind;
   const sids = health.sids.map(Number);
   if (health.cause.kind === 'wiped') return 'newRoom';
+  if (health.cause.kind === 'cutOff') {
+    check(!tabsOf(health.sids).every(isOnline), 'a server has lost the room server');
+    for (const other of tabsOf(health.sids)) room.wake(other.browser);
+    return health.cause.kind;
+  }
   if (health.cause.kind === 'sharingStopped') {
     room.setSharing(browser, true);
     return health.cause.kind;

@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { followAdvice } from '../../sim/rooms/advice.ts';
+import { runRoom } from '../../sim/rooms/run.ts';
 import type { SimTab } from '../../sim/rooms/tab.ts';
 import { scene } from './scene.ts';
 
@@ -101,3 +102,15 @@ it.each(['leader', 'follower'])(
     for (const { session } of room.tabs) expect(session.seating.histories.other).toBeNull();
   },
 );
+
+it.each([
+  ['a takeover that is not granted yet', 20104536],
+  ['a linked voter without signalling', 20103936],
+  ['a leader without signalling', 20104611],
+  ['a voter that fell asleep before its link came up', 20104164],
+  ['an observer’s seat that the voters know with another disk', 20103708],
+])('the advice leads past %s', async (_what, seed) => {
+  const { violations, steps } = await runRoom(seed);
+  expect(violations).toEqual([]);
+  expect(steps.at(-2)).toMatch(/^follow the advice.*serving$/);
+});

@@ -133,6 +133,19 @@ describe('a seat', () => {
     },
   );
 
+  it('that an observer took while the voters were away is left when they know another disk', async () => {
+    const { room, a, b, c, open, close, serve } = scene(1);
+    await open(a);
+    await close(await open(b));
+    await open(c);
+    await close(...room.tabs);
+    const late = room.open(c, { observer: true }, { lastSid: 2 });
+    await room.run(4_000);
+    expect(late.sid).toBe(2);
+    await open(a);
+    await serve(late.latest);
+  });
+
   it('stays with its disk if it is asked for while there is no quorum', async () => {
     const { a, b, c, open, write, close, serve } = scene();
     const [first, ...others] = [await open(a), await open(a), await open(a)];

@@ -131,9 +131,10 @@ export class Roster {
     for (const member of this.#members.values()) {
       const { state, admitted, silent } = member;
       if (!admitted || state.seat.kind !== 'holding') continue;
+      const isUnfit = state.report?.hasDiverged === true && !this.voters.has(state.seat.sid);
       seats.push({
         sid: state.seat.sid,
-        isServing: !silent && state.report?.serving === true,
+        isServing: !silent && !isUnfit && state.report?.serving === true,
         mayVote: member.mayVote,
         canReconfigure: !older.cannotReconfigure(state),
       });
@@ -419,8 +420,11 @@ export class Roster {
       member.problem = standing.problem;
       this.#handler.problem(standing.problem);
       const boundTo = standing.bound?.diskId;
-      if (boundTo !== undefined && sid !== null)
+      if (boundTo !== undefined && sid !== null) {
+        // It would drop the refusal of a tab that it does not know yet.
+        this.own.sendTo(member.tab, false);
         this.#send(member.tab, { type: 'refused', sid, boundTo });
+      }
     }
     const [admitted, isForeign] = [standing.kind === 'admitted', standing.kind === 'foreign'];
     if (admitted === member.admitted && isForeign === member.isForeign) return;

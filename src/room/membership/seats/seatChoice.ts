@@ -137,7 +137,9 @@ export function locateDisk(
 ): 'here' | 'elsewhere' | 'none' {
   const bound = view.bindings[sid];
   if (bound !== undefined) return held[sid]?.diskId === bound.diskId ? 'here' : 'elsewhere';
-  const isOutOfReach = needsGrant(view, sid) && !isGrantPossible(view, sid);
+  // A new tab would meet only those that signalling reaches.
+  const members = view.members.filter(({ reach }) => reach.size > 0);
+  const isOutOfReach = needsGrant(view, sid) && !isGrantPossible({ ...view, members }, sid);
   return isOutOfReach || older.isReportedBound(view, sid) ? 'elsewhere' : 'none';
 }
 

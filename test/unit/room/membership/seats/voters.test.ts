@@ -79,6 +79,15 @@ describe('an order to reconfigure', () => {
     expect(await settled(room, answer)).toContain('may still take effect');
   });
 
+  it('does not promote an observer whose data differs from the leader’s', async () => {
+    const { room, first } = await threeServers();
+    (await join(room)).roster.setReport({ ...SERVING, hasDiverged: true });
+    await room.clock.run(100);
+    expect(first.control.preview({ verb: 'promote', members: [4] }).obstacle?.text).toContain(
+      'in sync',
+    );
+  });
+
   it('does not promote a tab with a watch-only link', async () => {
     const { room, first } = await threeServers();
     await join(room, WATCH_ONLY);
