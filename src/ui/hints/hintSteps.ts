@@ -2,7 +2,6 @@
 
 import { majorityOf } from '../../events/membership.ts';
 import type { Member, RoomFault } from '../../room/membership/admin.ts';
-import { findVoterOutOfReach } from '../room/roomHealth.ts';
 
 /** These names are stored in `tabkeeper.tour`. */
 export type StepName = 'company' | 'replicated' | 'succession' | 'return' | 'cutOff';
@@ -145,9 +144,15 @@ const describeSpare = (room: RoomView): HintText =>
     text: 'Then the room can lose one and keep its quorum.',
   };
 
+/** Null unless all missing voters have their data in other browsers, so that a new tab could only observe. */
 function describeOutOfReach({ members, mayInjectFaults }: RoomView): HintText | null {
-  const sid = findVoterOutOfReach(members)?.sid;
-  if (sid === undefined) return null;
+  const missing = members.filter(
+    (one) => isVoter(one) && (one.presence !== 'here' || one.state === null),
+  );
+  const sid = missing[0]?.sid;
+  const isOutOfReach = ({ presence, disk }: Member): boolean =>
+    presence !== 'here' && disk === 'elsewhere';
+  if (sid === undefined || !missing.every(isOutOfReach)) return null;
   return {
     title: `Bring server ${sid} back`,
     text: mayInjectFaults

@@ -171,13 +171,6 @@ function blameNetwork({
   return isSharingOff && wasShared ? { kind: 'sharingStopped' } : null;
 }
 
-/** A missing voter with its data in another browser, if a new tab of this one could only observe. */
-export function findVoterOutOfReach(members: readonly Member[]): Member | undefined {
-  const voters = members.filter(({ kind }) => kind === 'participant');
-  if (voters.some((one) => isAvailable(one) || isStalled(one))) return undefined;
-  return voters.find(({ presence }) => presence !== 'here');
-}
-
 /** The running voters of other browsers, if those of this one are no quorum without them. */
 export function listNeededGuests(members: readonly Member[]): readonly Sid[] {
   const voters = members.filter(({ kind }) => kind === 'participant');

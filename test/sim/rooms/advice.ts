@@ -11,14 +11,19 @@ const MAX_STEP_COUNT = 12;
 /** Long enough for a tab to notice who has gone. */
 const SETTLE_MS = 12_000;
 
-/** Returns the advice that was followed. It ends with `serving`, or with `newRoom` if the room is beyond recovery. */
+/** Returns the advice that was followed. It ends with `serving`, with `audience` if no seat is left, or with `newRoom` if the room is beyond recovery. */
 export async function followAdvice(room: SimRoom, first: SimTab): Promise<string[]> {
   const followed: string[] = [];
   let tab = first;
   while (followed.length < MAX_STEP_COUNT) {
     await room.until(() => tab.latest.isServing, SETTLE_MS);
     tab = tab.latest;
-    if (tab.refusal !== null) return [...followed, 'refused'];
+    if (tab.refusal !== null) {
+      if (tab.link.sid === null) return [...followed, 'audience'];
+      followed.push('any free seat');
+      tab = room.open(tab.browser);
+      continue;
+    }
     const { health } = tab;
     if (health?.kind === 'serving') return [...followed, 'serving'];
     const step =

@@ -160,8 +160,20 @@ export class TabServerParts implements ServerParts {
 
   #reportStatus(): void {
     if (this.#peer === null) return;
-    const { sid: _sid, servers: _servers, ...status } = this.#peer.status();
-    const key = Object.entries(status).join(' ');
+    const { state, leader, epoch, zxid, loggedZxid, serving, readOnly, hasDiverged, nextVoters } =
+      this.#peer.status();
+    const status = {
+      state,
+      leader,
+      epoch,
+      zxid,
+      loggedZxid,
+      serving,
+      readOnly,
+      hasDiverged,
+      nextVoters,
+    };
+    const key = Object.values(status).join(' ');
     if (key === this.#lastStatusKey) return;
     this.#lastStatusKey = key;
     this.#context.notify({ kind: 'status', status });
