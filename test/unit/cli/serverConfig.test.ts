@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import type { ParsedConfig } from '../../../src/core/config/zooCfg.ts';
 import { readConfig, standaloneConfig } from '../../../src/cli/serverConfig.ts';
-import { configPath } from '../configPath.ts';
+import { configPath } from './configPath.ts';
 
 let folder: string;
 

@@ -14,7 +14,7 @@ import { nodeClock, nodeRandom } from '../../../src/platform/node/nodeClock.ts';
 import { TcpNetwork } from '../../../src/platform/node/tcpNetwork.ts';
 import { until } from '../../interop/frame/patience.ts';
 import { type PortBlock, reservePorts } from '../../interop/frame/ports.ts';
-import { configPath } from '../configPath.ts';
+import { configPath } from './configPath.ts';
 
 const PATIENCE_MS = 120_000;
 const HOST = '127.0.0.1';

@@ -25,7 +25,7 @@ import { newClient } from '../../../interop/frame/client.ts';
 import { until } from '../../../interop/frame/patience.ts';
 import { type Identity, issue } from '../../platform/node/tls/certificates.ts';
 import { freePorts, HOST, storeLines, temporaryFile } from '../../platform/node/tls/tlsServers.ts';
-import { configPath } from '../../configPath.ts';
+import { configPath } from '../configPath.ts';
 
 async function start(...lines: readonly string[]) {
   const dataDir = dirname(temporaryFile('myid', '127'));

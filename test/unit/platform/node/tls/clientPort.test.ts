@@ -18,7 +18,7 @@ import {
 import { until } from '../../../../interop/frame/patience.ts';
 import { type Identity, issue, UNUSUAL_NAME, UNUSUAL_SUBJECT } from './certificates.ts';
 import { allServe, freePorts, HOST, startServer, storeLines, temporaryFile } from './tlsServers.ts';
-import { configPath } from '../../../configPath.ts';
+import { configPath } from '../../../cli/configPath.ts';
 
 const ca = issue('Test CA', { isCa: true });
 const otherCa = issue('Other CA', { isCa: true });

@@ -16,7 +16,7 @@ import { serverSecurity } from '../../../../../src/platform/node/tls/serverSecur
 import { until } from '../../../../interop/frame/patience.ts';
 import { reservePorts } from '../../../../interop/frame/ports.ts';
 import type { Identity } from './certificates.ts';
-import { configPath } from '../../../configPath.ts';
+import { configPath } from '../../../cli/configPath.ts';
 
 export const HOST = '127.0.0.1';
 
