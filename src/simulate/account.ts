@@ -19,6 +19,7 @@ import { isLaggingRead } from './staleReads.ts';
 import {
   type Call,
   isWrite,
+  type Moment,
   type SessionChange,
   type Trace,
   type TracedFault,
@@ -43,6 +44,13 @@ export interface AccountInput {
   readonly owners: ReadonlyMap<string, TracedSession | undefined>;
   readonly endMs: number;
   readonly sourceFile: string | null;
+  readonly decisive?: DecisiveSteps;
+}
+
+/** What an account must include, besides the steps that it picks itself. */
+export interface DecisiveSteps {
+  readonly calls: readonly Call[];
+  readonly notes: readonly (Moment & { readonly text: string })[];
 }
 
 interface Step {
@@ -55,8 +63,8 @@ interface Step {
 }
 
 export function buildAccount(input: AccountInput): AccountStep[] {
-  const { trace, verdict, endMs, sourceFile } = input;
-  const calls = pickCalls(trace, verdict);
+  const { trace, verdict, endMs, sourceFile, decisive = { calls: [], notes: [] } } = input;
+  const calls = new Set([...pickCalls(trace, verdict), ...decisive.calls]);
   for (const { call } of trace.faults) if (call !== null) calls.delete(call);
   const steps = [
     ...[...calls].map((call) => callStep(call, trace, isRepeat(call, trace))),
@@ -66,6 +74,7 @@ export function buildAccount(input: AccountInput): AccountStep[] {
       .map((change) => sessionStep(change, trace)),
     ...notificationSteps(trace),
     ...logSteps(input),
+    ...decisive.notes.map((note) => ({ ...note, client: null, sites: [] })),
   ]
     .filter(({ order }) => order <= verdict.order)
     .sort((one, other) => one.order - other.order);

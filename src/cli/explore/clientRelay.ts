@@ -2,16 +2,21 @@
 
 import type { Socket } from 'node:net';
 import { readConnectRequest, readConnectResponse } from '../../core/wire/connectRecords.ts';
-import { JuteReader } from '../../core/wire/jute.ts';
+import { JuteError, JuteReader } from '../../core/wire/jute.ts';
 import { Xid } from '../../core/wire/opCodes.ts';
 import type { Call } from '../../simulate/trace.ts';
 import { Conversation } from './conversation.ts';
 import { dial, FrameSocket } from './frameSocket.ts';
 import type { RunLog } from './runLog.ts';
 import { rewriteConfig } from './wireCalls.ts';
+import type { GatedRelay, WriteGate } from './writeGate.ts';
+
+/** A client with a watch counts as waiting once it has made no call for this long, or another session writes. */
+const WAITING_AFTER_MS = 100;
 
 export interface RelayHost {
   readonly log: RunLog;
+  readonly gate: WriteGate;
   readonly isAdmin: boolean;
   /** The address that this client should use in place of a server's own. */
   publicAddress(address: string): string;
@@ -20,7 +25,7 @@ export interface RelayHost {
   fail(error: unknown): void;
 }
 
-export class ClientRelay {
+export class ClientRelay implements GatedRelay {
   readonly #host: RelayHost;
   readonly #client: FrameSocket;
   #server: FrameSocket | null = null;
@@ -29,6 +34,7 @@ export class ClientRelay {
   readonly #held: Uint8Array[] = [];
   /** The unanswered requests that move the session to another server. The client sees none of this. */
   #reconnecting: Uint8Array[] = [];
+  readonly #waitTimer = setTimeout(() => this.offerWaits(), WAITING_AFTER_MS).unref();
   #unansweredCount = 0;
   #onIdle: (() => void) | null = null;
   /** `losing` drops requests, and `silent` drops everything. */
@@ -37,6 +43,7 @@ export class ClientRelay {
   /** Holds the client's requests until {@link attach}. */
   constructor(socket: Socket, host: RelayHost) {
     this.#host = host;
+    host.gate.relays.add(this);
     this.#client = new FrameSocket(socket, {
       received: (frame) => {
         this.#held.push(frame);
@@ -70,10 +77,43 @@ export class ClientRelay {
 
   close(): void {
     this.#state = 'closed';
+    clearTimeout(this.#waitTimer);
+    this.#host.gate.relays.delete(this);
     this.#conversation?.end();
     this.#client.close();
     this.#server?.close();
     this.#becameIdle();
+  }
+
+  offerWaits(): void {
+    const { log, gate } = this.#host;
+    const conversation = this.#conversation;
+    if (conversation === null || !log.offerDisconnect(conversation.takeNewWaits(), 'after')) return;
+    const call = log.targetCall;
+    log.injected(`${call?.client}'s connection breaks while it watches \`${call?.subject}\`.`);
+    gate.holdFor(conversation.session);
+    this.close();
+  }
+
+  /** To the client, losing the notification with the connection is the same as a change during an outage. */
+  #dropsNotification(frame: Uint8Array, conversation: Conversation): boolean {
+    const { log } = this.#host;
+    if (!log.offerDisconnect(conversation.waitsEndedBy(frame), 'during')) return false;
+    const call = log.targetCall;
+    log.injected(
+      `${call?.client}'s connection breaks just before the watch event for \`${call?.subject}\` arrives.`,
+    );
+    this.close();
+    return true;
+  }
+
+  flush(): void {
+    try {
+      this.#flush();
+    } catch (error) {
+      this.close();
+      if (!(error instanceof JuteError)) this.#host.fail(error);
+    }
   }
 
   #continueReconnecting(): void {
@@ -87,8 +127,11 @@ export class ClientRelay {
     while (this.#state !== 'holding' && this.#state !== 'closed') {
       // Some clients send requests before the handshake's reply, which says whose they are.
       if (this.#conversation === null && this.#unansweredCount > 0) return;
-      const frame = this.#held.shift();
+      const [frame] = this.#held;
       if (frame === undefined) return;
+      const session = this.#conversation?.session;
+      if (session !== undefined && !this.#host.gate.admits(frame, session, this)) return;
+      this.#held.shift();
       if (this.#conversation !== null) this.#request(frame, this.#conversation);
       else if (this.#isCutOff(readConnectRequest(new JuteReader(frame)).sessionId)) this.close();
       else this.#send(frame);
@@ -110,7 +153,7 @@ export class ClientRelay {
     const { log } = this.#host;
     const call = conversation.request(frame);
     if (this.#state !== 'forwarding') return;
-    if (call === null || call !== log.targetCall) return this.#send(frame);
+    if (call === null || !log.strikes(call)) return this.#send(frame);
     // Earlier requests are answered and later ones are lost, so that pipelining does not change the outcome.
     this.#state = 'losing';
     if (log.fault?.kind !== 'lostRequest') return this.#send(frame);
@@ -132,9 +175,10 @@ export class ClientRelay {
     if (isAnswer && this.#reconnecting.shift() !== undefined) return this.#continueReconnecting();
     if (conversation === null) this.#handshakeReply(frame);
     else {
+      if (!isAnswer && this.#dropsNotification(frame, conversation)) return;
       const call = conversation.reply(frame);
-      if (call !== null && call === this.#host.log.targetCall)
-        this.#inject(frame, call, conversation);
+      if (call !== null) this.#waitTimer.refresh();
+      if (call !== null && this.#host.log.strikes(call)) this.#inject(frame, call, conversation);
       else this.#deliver(frame, call);
     }
     if (isAnswer && --this.#unansweredCount === 0) this.#becameIdle();
@@ -144,8 +188,9 @@ export class ClientRelay {
   #handshakeReply(frame: Uint8Array): void {
     const response = readConnectResponse(new JuteReader(frame));
     this.#deliver(frame, null);
-    if (response.timeOut <= 0) this.close();
-    else this.#conversation = new Conversation(this.#host.log, response, this.#host.isAdmin);
+    if (response.timeOut <= 0) return this.close();
+    this.#conversation = new Conversation(this.#host.log, response, this.#host.isAdmin);
+    this.#host.gate.connected(this.#conversation.session);
   }
 
   #deliver(frame: Uint8Array, call: Call | null): void {

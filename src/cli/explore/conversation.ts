@@ -29,6 +29,7 @@ export class Conversation {
   readonly #watches = new Watches();
   readonly #pending = new Map<number, { call: Call; watch: WatchKind | null }>();
   readonly #authFrames: Uint8Array[] = [];
+  readonly #newWatchCalls = new Set<Call>();
   #usesSasl = false;
   #lastZxid = zxid(0n);
 
@@ -37,6 +38,24 @@ export class Conversation {
     this.#handshake = handshake;
     this.session = log.findOrAddSession(handshake.sessionId, handshake.timeOut, isAdmin);
     this.session.watches = this.#watches;
+    this.session.connections.push(this.#watches);
+  }
+
+  /** The calls whose watches the client has started to wait for since the last time. None while it awaits a reply. */
+  takeNewWaits(): readonly Call[] {
+    if (this.#pending.size > 0 || this.#newWatchCalls.size === 0) return [];
+    const calls = this.#watches.all.flatMap(({ call }) =>
+      call !== null && this.#newWatchCalls.has(call) ? [call] : [],
+    );
+    this.#newWatchCalls.clear();
+    return calls;
+  }
+
+  /** The calls whose watches this notification triggers. */
+  waitsEndedBy(frame: Uint8Array): readonly Call[] {
+    const body = new JuteReader(frame);
+    readReplyHeader(body);
+    return this.#watches.triggeredBy(readWatcherEvent(body)).flatMap(({ call }) => call ?? []);
   }
 
   /** Returns the call that the frame makes, if any. */
@@ -67,8 +86,9 @@ export class Conversation {
     call.end = { ...this.#log.moment(), ...decodeReply(call.method, header.err, body) };
     if (!call.end.ok || call.subject === null) return call;
     if (call.method === 'removeWatches') this.#watches.remove(call.subject);
-    if (watch !== null)
-      this.#watches.add(header.err === ErrorCode.NoNode ? 'exist' : watch, call.subject);
+    if (watch === null) return call;
+    if (call.method !== 'getConfig') this.#newWatchCalls.add(call);
+    this.#watches.add(header.err === ErrorCode.NoNode ? 'exist' : watch, call.subject, call);
     return call;
   }
 

@@ -83,13 +83,17 @@ function readTimeoutMs(text: string): number {
 }
 
 function readFaults(text: string): readonly ExploreFaultKind[] {
-  const chosen = text.split(',').flatMap((word) => {
-    const kinds = FAULT_KINDS.filter((kind) =>
-      ['all', kind.toLowerCase()].includes(word.trim().toLowerCase()),
-    );
-    if (kinds.length > 0) return kinds;
-    throw new Error(`--faults has no "${word}". Give all, or some of ${FAULT_KINDS.join(',')}.`);
-  });
+  // PowerShell passes a,b on as "a b".
+  const chosen = text
+    .trim()
+    .split(/[,\s]+/)
+    .flatMap((word) => {
+      const kinds = FAULT_KINDS.filter((kind) =>
+        ['all', kind.toLowerCase()].includes(word.toLowerCase()),
+      );
+      if (kinds.length > 0) return kinds;
+      throw new Error(`--faults has no "${word}". Give all, or some of ${FAULT_KINDS.join(',')}.`);
+    });
   return FAULT_KINDS.filter((kind) => chosen.includes(kind));
 }
 

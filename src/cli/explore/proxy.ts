@@ -8,6 +8,7 @@ import { ClientRelay } from './clientRelay.ts';
 import { dial } from './frameSocket.ts';
 import type { RunFilm } from './runFilm.ts';
 import type { RunLog } from './runLog.ts';
+import { WriteGate } from './writeGate.ts';
 
 const HOST = '127.0.0.1';
 const TLS_HANDSHAKE = 0x16;
@@ -19,6 +20,7 @@ export class FaultProxy {
   #fail: (error: unknown) => void = () => {};
   readonly #ensemble: Ensemble;
   readonly #log: RunLog;
+  readonly #gate: WriteGate;
   readonly #film: RunFilm;
   readonly #listeners: Server[] = [];
   readonly #sockets = new Set<Socket>();
@@ -32,6 +34,7 @@ export class FaultProxy {
   constructor(ensemble: Ensemble, log: RunLog, film: RunFilm) {
     this.#ensemble = ensemble;
     this.#log = log;
+    this.#gate = new WriteGate(log);
     this.#film = film;
     this.failed = new Promise((resolve) => (this.#fail = resolve));
   }
@@ -100,6 +103,7 @@ export class FaultProxy {
     const isAdmin = server === null;
     const relay = new ClientRelay(socket, {
       log: this.#log,
+      gate: this.#gate,
       isAdmin,
       publicAddress: (own) => (isAdmin ? this.adminHosts : (this.#addresses.get(own) ?? own)),
       crashLeader: (onCrashed) => {

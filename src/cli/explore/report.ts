@@ -37,6 +37,8 @@ export interface Report {
     injected: number;
     missed: number;
     byKind: Partial<Record<ExploreFaultKind, number>>;
+    /** The kinds that `--faults` left out of a search. */
+    kindsOff: readonly ExploreFaultKind[];
   };
   readonly failures: Failure[];
   /** Totals, with reruns. The overhead is the time before and after the command. */
@@ -48,7 +50,7 @@ export const emptyReport = (): Report => ({
   error: null,
   runs: 0,
   requests: 0,
-  faults: { possible: 0, injected: 0, missed: 0, byKind: {} },
+  faults: { possible: 0, injected: 0, missed: 0, byKind: {}, kindsOff: [] },
   failures: [],
   time: { executions: 0, commandMs: 0, overheadMs: 0 },
 });
@@ -80,7 +82,7 @@ export function formatFailure(failure: Failure): string {
 }
 
 export function formatSummary({ outcome, runs, faults, failures }: Report): string {
-  const { possible, injected, missed, byKind } = faults;
+  const { possible, injected, missed, byKind, kindsOff } = faults;
   const found =
     failures.length === 0 ? 'No failure' : formatCounted(failures.length, 'distinct failure');
   const kinds = Object.entries(byKind).map(([kind, count]) => `${formatNumber(count)} ${kind}`);
@@ -94,6 +96,9 @@ export function formatSummary({ outcome, runs, faults, failures }: Report): stri
     );
   if (outcome === 'interrupted') lines.push('The search was interrupted.');
   else if (injected + missed < possible) lines.push(`To try them all, add --runs ${possible + 1}`);
+  if (failures.length === 0 && kindsOff.length > 0) {
+    lines.push(`Not tried: ${kindsOff.join(', ')}. To try every kind, add --faults all`);
+  }
   return lines.join('\n');
 }
 

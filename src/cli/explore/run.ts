@@ -6,6 +6,7 @@ import { formatDuration } from '../../simulate/formatValue.ts';
 import { Ensemble } from '../../testing/ensemble.ts';
 import { FILMED_TOPICS } from '../../testing/ensembleFilm.ts';
 import { CommandProcess, type Exit } from './commandProcess.ts';
+import { findDecisiveSteps } from './decisiveSteps.ts';
 import { type ExploreOptions, SERVER_COUNT } from './options.ts';
 import { FaultProxy } from './proxy.ts';
 import { RunFilm, type Step } from './runFilm.ts';
@@ -50,8 +51,10 @@ export async function runOnce(plan: RunPlan): Promise<RunResult> {
     topics: [...FILMED_TOPICS, 'session'],
     onEvent: (record) => {
       const { event } = record;
-      film.add(record);
-      if (event.topic === 'session' && event.type === 'closed') log.sessionClosed(event);
+      if (event.topic === 'session' && event.type === 'expired') log.expired.add(event.sessionId);
+      if (event.topic !== 'session' || event.type !== 'closed') return film.add(record);
+      film.add({ ...record, event: { ...event, expired: log.expired.has(event.sessionId) } });
+      log.sessionClosed(event);
     },
   });
   const proxy = new FaultProxy(ensemble, log, film);
@@ -127,6 +130,7 @@ async function explain(
     owners: new Map(),
     endMs: timeMs,
     sourceFile: null,
+    decisive: findDecisiveSteps(log),
   });
   const waits = exit === 'timeout' ? await describeWaits(log, ensemble) : [];
   return { ...result, account: [...steps, ...waits.map((text) => ({ timeMs, text }))], waits };

@@ -9,7 +9,13 @@ import {
   Trace,
   type TracedSession,
 } from '../../simulate/trace.ts';
-import { type AimedFault, isTarget, type RecordedRequest, RequestCounter } from './targets.ts';
+import {
+  type AimedFault,
+  isTarget,
+  type RecordedRequest,
+  RequestCounter,
+  type Timing,
+} from './targets.ts';
 import type { Watches } from './watches.ts';
 import type { DecodedRequest } from './wireCalls.ts';
 
@@ -22,6 +28,8 @@ export interface Session {
   readonly timeoutMs: number;
   /** Those of its connection, or null while it has none. */
   watches: Watches | null;
+  /** The watches of each connection so far. */
+  readonly connections: Watches[];
   lastCall: Call | null;
   state: 'open' | 'closed' | 'expired';
 }
@@ -35,6 +43,11 @@ export class RunLog {
   /** The call that `fault` is aimed at, once it has been made. */
   targetCall: Call | null = null;
   lastExpiryMs = -Infinity;
+  /** The sessions that the leader has expired. A transaction does not show that, since a client may also close with xid 0. */
+  readonly expired = new Set<bigint>();
+  /** The last connection of each session that the fault disconnected. */
+  readonly broken = new Map<Session, Watches>();
+  readonly #timings = new Map<Call, Set<Timing>>();
   readonly #counter = new RequestCounter();
   #order = 0;
 
@@ -58,16 +71,23 @@ export class RunLog {
       ? null
       : { client, number: 1, order: this.#order, site: null, state: 'connected' };
     if (traced !== null) this.trace.opened.push(traced);
-    const session: Session = { traced, timeoutMs, watches: null, lastCall: null, state: 'open' };
+    const session: Session = {
+      traced,
+      timeoutMs,
+      watches: null,
+      connections: [],
+      lastCall: null,
+      state: 'open',
+    };
     this.sessions.set(id, session);
     return session;
   }
 
   /** Every server reports it, and the first report counts. */
-  sessionClosed({ sessionId, expired, ephemerals }: SessionEvent & { type: 'closed' }): void {
+  sessionClosed({ sessionId, ephemerals }: SessionEvent & { type: 'closed' }): void {
     const session = this.sessions.get(sessionId);
     if (session?.state !== 'open') return;
-    const type = expired === true ? 'expired' : 'closed';
+    const type = this.expired.has(sessionId) ? 'expired' : 'closed';
     const moment = this.moment();
     session.state = type;
     if (type === 'expired') this.lastExpiryMs = moment.timeMs;
@@ -99,7 +119,8 @@ export class RunLog {
       lostReply: null,
     };
     if (targets !== null) {
-      const request = { ...targets, isWrite: isWrite(call) };
+      const request = { ...targets, isWrite: isWrite(call), timings: new Set<Timing>() };
+      if (watch !== null) this.#timings.set(call, request.timings);
       this.requests.push(request);
       if (this.fault !== null && isTarget(request, this.fault.target)) this.targetCall = call;
     }
@@ -110,6 +131,18 @@ export class RunLog {
     return call;
   }
 
+  /** Records a chance to disconnect a client that waits for these calls' watches. Returns whether this run takes it. */
+  offerDisconnect(calls: readonly Call[], timing: Timing): boolean {
+    // One disconnection hits them all.
+    for (const last of calls.slice(-1)) this.#timings.get(last)?.add(timing);
+    return this.fault?.timing === timing && calls.some((call) => call === this.targetCall);
+  }
+
+  /** Whether the fault strikes this call itself, rather than the wait that follows it. */
+  strikes(call: Call): boolean {
+    return call === this.targetCall && this.fault?.kind !== 'disconnect';
+  }
+
   /** Records that the run's fault has taken effect. */
   injected(text: string): void {
     const { fault, targetCall: call } = this;
@@ -118,6 +151,13 @@ export class RunLog {
     const { client } = call;
     const { timeMs, order } = this.moment();
     const durationMs = kind === 'expire' ? Infinity : 0;
+    for (const session of this.sessions.values()) {
+      const { traced, connections, state } = session;
+      const isHit =
+        kind === 'crashLeader' ? traced !== null && state === 'open' : traced === call.session;
+      const last = connections.at(-1);
+      if (isHit && last !== undefined) this.broken.set(session, last);
+    }
     this.trace.faults.push({
       scheduled: { kind, client, at, durationMs },
       injected: {
@@ -130,7 +170,7 @@ export class RunLog {
         text,
       },
       order,
-      call,
+      call: this.strikes(call) ? call : null,
     });
   }
 }

@@ -15,7 +15,13 @@ import {
 } from './report.ts';
 import { runOnce, type RunResult } from './run.ts';
 import { MAX_CALL_COUNT } from './runLog.ts';
-import { type AimedFault, formatReplay, planFaults, type PlannedFault } from './targets.ts';
+import {
+  type AimedFault,
+  FAULT_KINDS,
+  formatReplay,
+  planFaults,
+  type PlannedFault,
+} from './targets.ts';
 
 const FIRST_TIMEOUT_MS = 120_000;
 /** A derived timeout is this many times the first run, plus time to reconnect and back off. */
@@ -103,6 +109,7 @@ class Search {
   async #tryAll(plan: readonly PlannedFault[]): Promise<void> {
     const { faults } = this.#report;
     faults.possible = plan.length;
+    faults.kindsOff = FAULT_KINDS.filter((kind) => !this.#options.faults.includes(kind));
     const chosen = plan.slice(0, this.#options.runs - 1);
     const queue = chosen.entries();
     const work = async (): Promise<void> => {
@@ -121,8 +128,8 @@ class Search {
     );
   }
 
-  #aim({ kind, request: { byPath, byMethod } }: PlannedFault): AimedFault {
-    return { kind, target: this.#stablePatterns?.has(byPath.pattern) ? byPath : byMethod };
+  #aim({ request: { byPath, byMethod }, ...fault }: PlannedFault): AimedFault {
+    return { ...fault, target: this.#stablePatterns?.has(byPath.pattern) ? byPath : byMethod };
   }
 
   async #try(aim: () => AimedFault, run: number, runCount: number): Promise<void> {

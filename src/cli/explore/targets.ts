@@ -12,15 +12,20 @@ import type { FaultKind } from '../../simulate/results.ts';
 export const FAULT_KINDS = [
   'lostReply',
   'lostRequest',
+  'disconnect',
   'crashLeader',
   'expire',
 ] as const satisfies readonly FaultKind[];
 export type ExploreFaultKind = (typeof FAULT_KINDS)[number];
 
+/** Whether the change that a disconnected client waits for comes during its outage or after it. */
+const TIMINGS = ['after', 'during'] as const;
+export type Timing = (typeof TIMINGS)[number];
+
 const MAX_PATTERN_LENGTH = 200;
 /** UUIDs, session ids, sequence numbers, timestamps and pids. */
 const GENERATED = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{8,}|\d{4,}/gi;
-const REPLAY = /^v1 (\w+) ([1-9]\d{0,8}):(\w+)#([1-9]\d{0,8})(?: (\S+))?$/;
+const REPLAY = /^v1 (\w+)(?::(after|during))? ([1-9]\d{0,8}):(\w+)#([1-9]\d{0,8})(?: (\S+))?$/;
 
 export interface Target {
   readonly method: string;
@@ -37,15 +42,18 @@ export interface RecordedRequest {
   readonly byPath: Target;
   /** For a path whose random part {@link maskGenerated} does not recognise. */
   readonly byMethod: Target;
+  /** The disconnections that were possible while the client waited for this request's watch. */
+  readonly timings?: ReadonlySet<Timing>;
 }
 
 export interface AimedFault {
   readonly kind: ExploreFaultKind;
+  /** Only for `disconnect`. */
+  readonly timing?: Timing;
   readonly target: Target;
 }
 
-export interface PlannedFault {
-  readonly kind: ExploreFaultKind;
+export interface PlannedFault extends Omit<AimedFault, 'target'> {
   readonly request: RecordedRequest;
 }
 
@@ -91,25 +99,44 @@ export function planFaults(
       (one, other) =>
         Number(other.isWrite) - Number(one.isWrite) || one.byPath.count - other.byPath.count,
     )
-    .flatMap((request) => kinds.map((kind) => ({ kind, request })));
+    .flatMap((request) =>
+      kinds.flatMap((kind): PlannedFault[] =>
+        kind === 'disconnect'
+          ? TIMINGS.filter((timing) => request.timings?.has(timing)).map((timing) => ({
+              kind,
+              timing,
+              request,
+            }))
+          : [{ kind, request }],
+      ),
+    );
 }
 
 const formatTarget = ({ rank, method, count, pattern }: Target): string =>
   `${rank}:${method}#${count}${pattern === null ? '' : ` ${pattern}`}`;
 
 /** For example `v1 lostReply 1:setData#2 /counter`. */
-export const formatReplay = ({ kind, target }: AimedFault): string =>
-  `v1 ${kind} ${formatTarget(target)}`;
+export const formatReplay = ({ kind, timing, target }: AimedFault): string =>
+  `v1 ${kind}${timing === undefined ? '' : `:${timing}`} ${formatTarget(target)}`;
 
 /** @throws Error with a message for the user */
 export function parseReplay(text: string): AimedFault {
-  const [, name, rank, method, count, pattern = null] =
+  const [, name, when, rank, method, count, pattern = null] =
     REPLAY.exec(text.trim().replace(/\s+/g, ' ')) ?? [];
   const kind = FAULT_KINDS.find((each) => each === name);
-  if (kind === undefined || method === undefined) {
+  const timing = TIMINGS.find((each) => each === when);
+  if (
+    kind === undefined ||
+    method === undefined ||
+    (kind === 'disconnect') !== (timing !== undefined)
+  ) {
     throw new Error(
       `--replay "${shorten(text, 60)}" cannot be read. Copy the whole value, with its quotes, from a report of tabkeeper explore.`,
     );
   }
-  return { kind, target: { method, pattern, count: Number(count), rank: Number(rank) } };
+  return {
+    kind,
+    ...(timing && { timing }),
+    target: { method, pattern, count: Number(count), rank: Number(rank) },
+  };
 }

@@ -3,6 +3,7 @@
 import type { Zxid } from '../../core/wire/ids.ts';
 import type { SetWatches, SetWatches2, WatcherEvent } from '../../core/wire/watchRecords.ts';
 import { EventType } from '../../core/wire/watchTypes.ts';
+import type { Call } from '../../simulate/trace.ts';
 
 /** `exist` is a watch on a znode that does not exist. */
 export type WatchKind = 'data' | 'exist' | 'child' | 'persistent' | 'recursive';
@@ -10,18 +11,29 @@ export type WatchKind = 'data' | 'exist' | 'child' | 'persistent' | 'recursive';
 export interface Watch {
   readonly kind: WatchKind;
   readonly path: string;
+  /** The call that first set it. Null if it was restored after a reconnection. */
+  readonly call: Call | null;
+}
+
+function oneTimeKinds(type: WatcherEvent['type']): readonly WatchKind[] {
+  if (type === EventType.NodeDeleted) return ['data', 'exist', 'child'];
+  return type === EventType.NodeChildrenChanged ? ['child'] : ['data', 'exist'];
 }
 
 export class Watches {
   readonly #watches = new Map<string, Watch>();
+  /** Includes the paths whose watches have fired since. */
+  readonly everWatched = new Set<string>();
 
   /** Oldest first. */
   get all(): readonly Watch[] {
     return [...this.#watches.values()];
   }
 
-  add(kind: WatchKind, path: string): void {
-    this.#watches.set(`${kind} ${path}`, { kind, path });
+  add(kind: WatchKind, path: string, call: Call | null = null): void {
+    this.everWatched.add(path);
+    const key = `${kind} ${path}`;
+    if (!this.#watches.has(key)) this.#watches.set(key, { kind, path, call });
   }
 
   remove(
@@ -31,9 +43,17 @@ export class Watches {
     for (const kind of kinds) this.#watches.delete(`${kind} ${path}`);
   }
 
+  triggeredBy({ type, path }: WatcherEvent): readonly Watch[] {
+    const keys = [...oneTimeKinds(type), 'persistent'].map((kind) => `${kind} ${path}`);
+    if (type !== EventType.NodeChildrenChanged) {
+      const names = path.split('/');
+      keys.push(...names.map((_, at) => `recursive ${names.slice(0, at + 1).join('/') || '/'}`));
+    }
+    return keys.flatMap((key) => this.#watches.get(key) ?? []);
+  }
+
   fired({ type, path }: WatcherEvent): void {
-    if (type === EventType.NodeDeleted) this.remove(path, ['data', 'exist', 'child']);
-    else this.remove(path, type === EventType.NodeChildrenChanged ? ['child'] : ['data', 'exist']);
+    this.remove(path, oneTimeKinds(type));
   }
 
   restore(request: SetWatches & Partial<SetWatches2>): void {

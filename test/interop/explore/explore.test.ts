@@ -119,6 +119,51 @@ describe('faults', () => {
   });
 });
 
+describe('a waiting client', () => {
+  const options = ['--faults', 'disconnect'];
+
+  test('passes if it restores its watch, and the report names the kinds that were off', async () => {
+    const { stdout } = await new ExploreProcess(scenario('oneTimeWatch'), ...options).ended;
+    expect(stdout).toContain(
+      'No failure in 3 runs. Injected 2 of 2 possible faults: 2 disconnect.\nNot tried: lostReply, lostRequest, crashLeader, expire. To try every kind, add --faults all',
+    );
+  });
+
+  test('with a persistent watch misses only a change during the outage', async () => {
+    const { failures } = await exploreJson(scenario('persistentWatch'), ...options);
+    expect(failures).toMatchObject([
+      { replay: 'v1 disconnect:during 1:addWatch#1 /config', repeated: 2, sameFailure: [] },
+    ]);
+    expect(failures[0]?.account.join()).not.toContain('never set again');
+  });
+
+  test('that loses its watch is shown with it, and closing with xid 0 is not an expiry', async () => {
+    const { failures } = await exploreJson(
+      scenario('forgetsWatch'),
+      '--replay',
+      'v1 disconnect:after 1:exists#1 /a',
+    );
+    expect(failures[0]?.account).toEqual([
+      'Client 1 finds that `/a` does not exist.',
+      "Client 1's connection breaks while it watches `/a`.",
+      "Client 1's watch on `/a` ends with that connection, and is never set again.",
+      'The program creates `/a`.',
+      'The command exits with status 1.',
+    ]);
+  });
+});
+
+test('an account includes the NoAuth of a new session', async () => {
+  const { failures } = await exploreJson(
+    scenario('forgetsCredentials'),
+    '--replay',
+    'v1 lostReply 1:getData#1',
+  );
+  expect(failures[0]?.account).toContain(
+    'Client 2 calls `getData /secret`, which fails with `NoAuth`.',
+  );
+});
+
 describe('addresses', () => {
   const options = ['--runs', '1', '--set', 'maxSessionTimeout=12345'];
 

@@ -6,7 +6,13 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import net from 'node:net';
 import { text } from 'node:stream/consumers';
 import tls from 'node:tls';
-import { connect, CreateMode, ErrorCode } from '../../../dist/node/client.js';
+import {
+  AddWatchMode,
+  connect,
+  CreateMode,
+  CREATOR_ALL_ACL,
+  ErrorCode,
+} from '../../../dist/node/client.js';
 
 const [name, hosts = process.env.ZOOKEEPER_HOSTS] = process.argv.slice(2);
 const [host, port] = hosts.split(/[:,]/);
@@ -22,6 +28,17 @@ const retry = (task) =>
 function countExecution() {
   appendFileSync('executions', '.');
   return readFileSync('executions').length;
+}
+
+async function waitForChange(watch) {
+  const [admin, zk] = [await openAdmin(), await open()];
+  await admin.create('/config', 'old');
+  await zk.sync();
+  const events = [];
+  await watch(zk, (event) => events.push(event));
+  await admin.setData('/config', 'new');
+  await retry(() => zk.sync());
+  assert(events.some(({ path }) => path === '/config'));
 }
 
 const SCENARIOS = {
@@ -112,6 +129,43 @@ const SCENARIOS = {
     await created;
     assert.deepEqual(await admin.whoAmI(), identity);
     appendFileSync('log', `epoch ${BigInt((await admin.exists('/done')).czxid) >> 32n}\n`);
+  },
+
+  /** Waits for a change. Only a one-time watch reports one that happened during an outage. */
+  oneTimeWatch: () => waitForChange((zk, changed) => zk.getData('/config', changed)),
+  persistentWatch: () =>
+    waitForChange((zk, changed) => zk.addWatch('/config', AddWatchMode.PERSISTENT, changed)),
+
+  /** A raw client that reconnects without its watch, and closes with xid 0. */
+  async forgetsWatch() {
+    const ints = (...values) => Buffer.from(new Int32Array(values).buffer).swap32();
+    let frames;
+    let socket;
+    const ask = async (...parts) => {
+      socket.write(Buffer.concat([ints(Buffer.concat(parts).length), ...parts]));
+      return (await frames.next()).value;
+    };
+    const attach = (session) => {
+      socket = net.connect(Number(port), host);
+      frames = socket[Symbol.asyncIterator]();
+      return ask(ints(0, 0, 0, 60_000), session, Buffer.of(0));
+    };
+    const admin = await openAdmin();
+    const session = (await attach(ints(0, 0, 16, 0, 0, 0, 0))).subarray(12, 40);
+    await ask(ints(1, 3, 2), Buffer.from('/a'), Buffer.of(1));
+    const created = admin.create('/a');
+    const { done: isDisconnected } = await frames.next();
+    if (isDisconnected) await attach(session);
+    await created;
+    await ask(ints(0, -11));
+    process.exitCode = Number(isDisconnected);
+  },
+
+  async forgetsCredentials() {
+    const zk = await open();
+    await zk.addAuth('digest', 'user:password');
+    await zk.create('/secret', '', { acl: CREATOR_ALL_ACL });
+    await zk.getData('/secret').catch(async () => (await open()).getData('/secret'));
   },
 
   async addresses() {

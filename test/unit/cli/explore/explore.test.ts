@@ -1,6 +1,6 @@
 /** The parts of `tabkeeper explore` that start no command. test/interop/explore runs the rest. */
 
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { failureKey } from '../../../../src/cli/explore/failureKey.ts';
 import { readOptions } from '../../../../src/cli/explore/options.ts';
 import { FaultProxy } from '../../../../src/cli/explore/proxy.ts';
@@ -17,6 +17,7 @@ import { describeWaits } from '../../../../src/cli/explore/waits.ts';
 import { Watches } from '../../../../src/cli/explore/watches.ts';
 import { connect, CreateMode, Op, type ZooKeeper } from '../../../../src/platform/node/client.ts';
 import { Ensemble } from '../../../../src/testing/ensemble.ts';
+import { CommandProcess } from '../../../../src/cli/explore/commandProcess.ts';
 
 test.for([
   ['pytest', 'needs a command after --'],
@@ -28,6 +29,7 @@ test.for([
   ['--faults expire,pause -- x', '--faults has no "pause"'],
   ['--set snapCount -- x', 'key=value'],
   ['--set colour=red -- x', 'no such setting'],
+  ['--replay v1\tdisconnect\t1:exists#1 -- x', 'cannot be read'],
   ['--replay v2 -- x', 'cannot be read'],
 ] as const)('refuses %s', ([line, message]) => {
   expect(() => readOptions(line.split(' '), {})).toThrow(message);
@@ -123,4 +125,10 @@ test('waits cover restored watches, watches on children, and sessions that poll'
     'Client 1 has no watch, and last called `exists` for `/group/a`, which belongs to Client 2.',
     'Client 2 waits for the children of `/group`, of which `a` is its own znode.',
   ]);
+});
+
+test('on Windows, a batch file is refused with the command that runs it', () => {
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32');
+  onTestFinished(() => platform.mockRestore());
+  expect(() => new CommandProcess(['mvnw.cmd', 'test'], {})).toThrow('cmd /c mvnw.cmd');
 });
