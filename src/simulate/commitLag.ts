@@ -5,6 +5,7 @@
  */
 
 import type { ConnectionHandler } from '../core/ports/network.ts';
+import { OpCode } from '../core/wire/opCodes.ts';
 import { PacketType } from '../core/wire/quorumPackets.ts';
 import type { SimHost } from '../platform/sim/simNetwork.ts';
 import { concat, MessageBuffer } from './messageBuffer.ts';
@@ -21,8 +22,9 @@ const measurePacket = (view: DataView, offset: number): number | null =>
     ? null
     : HEAD_BYTES + Math.max(0, view.getInt32(offset + HEAD_BYTES - 4)) + TAIL_BYTES;
 
-const typeOf = (packet: Uint8Array): number =>
-  new DataView(packet.buffer, packet.byteOffset).getInt32(0);
+const ZXID_OFFSET = 4;
+/** In a proposal, after the session id, cxid, zxid and time. */
+const TXN_TYPE_OFFSET = HEAD_BYTES + 28;
 
 interface Packet {
   readonly bytes: Uint8Array;
@@ -38,6 +40,8 @@ export class LaggingConnection implements ConnectionHandler {
   /** Null until the first lag. Before that, the stream may hold a snapshot, which is not made of packets. */
   #packets: MessageBuffer | null = null;
   #held: Packet[] | null = null;
+  /** Earlier commits are not held. Null until the proposal that decides it has arrived. */
+  #firstHeldZxid: bigint | null = 0n;
   #receivedBytes = 0;
   #deliveredBytes = 0;
   readonly #sentOffsets = new Map<number, number>();
@@ -48,11 +52,15 @@ export class LaggingConnection implements ConnectionHandler {
     this.#isOpen = isOpen;
   }
 
-  /** Call it only while the follower is serving. Returns false if it is already lagging. */
-  lag(durationMs: number): boolean {
+  /**
+   * Call it only while the follower is serving. Returns false if it is already lagging. With `sparesNewSessions`, the lag
+   * starts at the next write. A client whose session it held up would only wait, and never read stale data.
+   */
+  lag(durationMs: number, sparesNewSessions: boolean): boolean {
     if (this.#held !== null) return false;
     const held: Packet[] = [];
     this.#held = held;
+    this.#firstHeldZxid = sparesNewSessions ? null : 0n;
     this.#packets ??= new MessageBuffer(measurePacket);
     this.#host.clock.after(durationMs, () => {
       this.#held = null;
@@ -78,7 +86,8 @@ export class LaggingConnection implements ConnectionHandler {
     }
     const passed: Packet[] = [];
     for (const packet of this.#packets.push(bytes)) {
-      const queue = this.#held !== null && DELAYED.has(typeOf(packet)) ? this.#held : passed;
+      const queue =
+        this.#held !== null && this.#isDelayed(packet, this.#held) ? this.#held : passed;
       queue.push({ bytes: packet, offsetBytes: this.#receivedBytes });
       this.#receivedBytes += packet.length;
     }
@@ -91,6 +100,16 @@ export class LaggingConnection implements ConnectionHandler {
 
   closed(...reason: Parameters<ConnectionHandler['closed']>): void {
     this.#handler.closed(...reason);
+  }
+
+  #isDelayed(packet: Uint8Array, held: readonly Packet[]): boolean {
+    const view = new DataView(packet.buffer, packet.byteOffset);
+    const [type, zxid] = [view.getInt32(0), view.getBigInt64(ZXID_OFFSET)];
+    if (type === PacketType.PROPOSAL && view.getInt32(TXN_TYPE_OFFSET) !== OpCode.createSession)
+      this.#firstHeldZxid ??= zxid;
+    const hasStarted =
+      held.length > 0 || (this.#firstHeldZxid !== null && zxid >= this.#firstHeldZxid);
+    return hasStarted && DELAYED.has(type);
   }
 
   #deliver(packets: readonly Packet[]): void {

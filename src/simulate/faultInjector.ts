@@ -206,11 +206,18 @@ export class FaultInjector {
 
   /** The client's own server is spared, so that its write completes while the others do not show it yet. */
   #lag(spared: number | null, durationMs: number): Effect | null {
-    const { ensemble } = this.#run;
+    const { ensemble, clients } = this.#run;
+    const hasNewSessions = [...clients.values()].some(
+      ({ sessions }) => sessions.at(-1)?.zk.state === 'connecting',
+    );
     const servers = ensemble.sids.map(Number).filter((server) => {
       const status = ensemble.status(server);
       if (server === spared || status?.state !== 'FOLLOWING' || !status.serving) return false;
-      return [...(this.#connectionsOf(server)?.values() ?? [])].at(-1)?.lag(durationMs) === true;
+      return (
+        [...(this.#connectionsOf(server)?.values() ?? [])]
+          .at(-1)
+          ?.lag(durationMs, hasNewSessions) === true
+      );
     });
     if (servers.length === 0) return null;
     const [who, duration] = [serverListTitle(servers), formatDuration(durationMs)];

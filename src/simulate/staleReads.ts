@@ -17,6 +17,8 @@ const ANY_PATH = '';
 interface Candidate {
   readonly write: Target;
   readonly read: Call;
+  /** The clients that may make the write. Roles can go to whoever connects first, which depends on the seed. */
+  readonly writers: readonly string[];
   attemptCount: number;
 }
 
@@ -37,7 +39,9 @@ export class StaleReads {
     const candidate = this.#candidates.shift();
     if (candidate === undefined) return null;
     if (++candidate.attemptCount < MAX_ATTEMPT_COUNT) this.#candidates.push(candidate);
-    return { seed: this.#random.uint32(), faults: [aim('lag', candidate.write, this.#lagMs)] };
+    const { write, writers } = candidate;
+    const faults = writers.map((client) => aim('lag', { ...write, client }, this.#lagMs));
+    return { seed: this.#random.uint32(), faults };
   }
 
   /** Drops the candidates whose reader was connected to a server that began to lag in this run. */
@@ -74,6 +78,15 @@ const isAtServerOf = ({ injected }: TracedFault, { server }: Pick<Call, 'server'
 const isSameCall = (one: Call, other: Call | null): boolean =>
   one.client === other?.client && one.method === other.method && one.count === other.count;
 
+/** Leaves out the others that make such a call anyway, since a lag there would start at the wrong write. */
+function possibleWriters(write: Target, calls: readonly Call[]): string[] {
+  const clients = new Set(calls.flatMap(({ client }) => client ?? []));
+  for (const { client, method, count } of calls) {
+    if (client !== null && method === write.method && count === write.count) clients.delete(client);
+  }
+  return [write.client, ...clients];
+}
+
 /** One candidate for each shape of write and read. */
 function findCandidates(calls: readonly Call[], lagMs: number): Candidate[] {
   const candidates = new Map<string, Candidate>();
@@ -93,7 +106,13 @@ function findCandidates(calls: readonly Call[], lagMs: number): Candidate[] {
       if (write.order <= Math.max(caughtUp.get(call.client) ?? 0, call.session?.order ?? 0))
         continue;
       const key = `${shapeOf(write)} ${shapeOf(call)}`;
-      if (!candidates.has(key)) candidates.set(key, { write, read: call, attemptCount: 0 });
+      if (candidates.has(key)) continue;
+      candidates.set(key, {
+        write,
+        read: call,
+        writers: possibleWriters(write, calls),
+        attemptCount: 0,
+      });
     }
   }
   return [...candidates.values()];
