@@ -6,17 +6,14 @@
 import { errorMessage } from '../../core/base/errors.ts';
 import { GzipReader, joinChunks } from '../../core/storage/gzipReader.ts';
 import type { NamedBytes } from './dataFiles.ts';
-import { isLog, withoutPadding } from './directoryFiles.ts';
-import { openZip, ZIP_LIMITS, type ZipLimits } from './zipArchive.ts';
+import { isLog, lengthWithoutZeros, withoutPadding } from './directoryFiles.ts';
+import { openZip, ZIP_LIMITS, type ZipLimits, type ZippedFile } from './zipArchive.ts';
 
 /**
  * Maximum total size of a directory's files in memory. It leaves room in a tab for the indexes
  * built from them.
  */
 export const MAX_HELD_BYTES = 2 * 1024 * 1024 * 1024;
-
-/** How much is held of a directory that may yet prove too large. */
-const MAX_TENTATIVE_BYTES = 64 * 1024 * 1024;
 
 const ZIP = /\.zip$/i;
 const GZIP = /^(.*\bsnapshot\.[0-9a-f]+)\.gz$/i;
@@ -26,12 +23,16 @@ const SHORTEST_GZIP_BYTES = 18;
 /** Maximum nesting depth of zips. Some archives contain themselves. */
 const MAX_DEPTH = 3;
 
+interface MeasuredFile extends Pick<ZippedFile, 'path' | 'sizeBytes'> {
+  readonly preview?: () => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+}
+
 interface Unpacking {
   readonly limits?: ZipLimits;
   /** Trims each file before the next one is unpacked. By default the whole file is kept. */
   readonly keep?: (file: NamedBytes) => NamedBytes;
   /** Receives the declared size of each file, which is then not unpacked. */
-  readonly measure?: (path: string, sizeBytes: number) => void;
+  readonly measure?: (file: MeasuredFile) => void;
   /** Called after each dropped file. */
   readonly progress?: (doneBytes: number, totalBytes: number) => void;
 }
@@ -59,38 +60,49 @@ export function unpackFiles(
  * Like {@link unpackFiles}, but strips the logs' preallocated space, which makes up most of a real
  * data directory. Also throws if more than `maxBytes` remain.
  */
-export function unpackDirectory(
+export async function unpackDirectory(
   files: readonly NamedBytes[],
   maxBytes: number,
   progress?: Unpacking['progress'],
-): readonly NamedBytes[] {
+): Promise<readonly NamedBytes[]> {
   const check = (sizeBytes: number): void => {
     if (sizeBytes > maxBytes)
       throw new Error(`There is more in it than a tab can hold (${maxBytes} bytes).`);
   };
-  const declaredBytes = { logs: 0, others: 0 };
+  const logs: MeasuredFile[] = [];
+  let knownBytes = 0;
   unpackFiles(files, {
-    measure: (path, sizeBytes) => {
-      declaredBytes[isLog(path) ? 'logs' : 'others'] += sizeBytes;
-      check(declaredBytes.others);
+    measure: (file) => {
+      if (isLog(file.path)) logs.push(file);
+      else check((knownBytes += file.sizeBytes));
     },
   });
-  /** Beyond `heldBytes`, files are only counted, and unpacked again once they are known to fit. */
-  const unpack = (heldBytes: number): readonly NamedBytes[] => {
-    let keptBytes = 0;
-    const keep = ({ path, bytes, sizeBytes = bytes.length }: NamedBytes): NamedBytes => {
-      const kept = isLog(path) ? withoutPadding(bytes) : bytes;
-      keptBytes += kept.length;
-      check(keptBytes);
-      return { path, bytes: keptBytes > heldBytes ? new Uint8Array(0) : kept, sizeBytes };
-    };
-    const found = unpackFiles(files, progress === undefined ? { keep } : { keep, progress });
-    return keptBytes > heldBytes ? unpack(maxBytes) : found;
-  };
-  // Only unpacking shows how much of a log is padding.
-  return unpack(
-    declaredBytes.logs + declaredBytes.others > maxBytes ? MAX_TENTATIVE_BYTES : maxBytes,
-  );
+  // Only unpacking shows how much of a log is padding. Nothing is held until the rest is sure to fit.
+  let unknownBytes = logs.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  for (const log of logs) {
+    if (knownBytes + unknownBytes <= maxBytes) break;
+    unknownBytes -= log.sizeBytes;
+    check((knownBytes += await measureWithoutPadding(log)));
+  }
+  const keep = ({ path, bytes, sizeBytes = bytes.length }: NamedBytes): NamedBytes => ({
+    path,
+    bytes: isLog(path) ? withoutPadding(bytes) : bytes,
+    sizeBytes,
+  });
+  return unpackFiles(files, progress === undefined ? { keep } : { keep, progress });
+}
+
+async function measureWithoutPadding({ sizeBytes, preview }: MeasuredFile): Promise<number> {
+  if (preview === undefined) return sizeBytes;
+  let [doneBytes, usedBytes] = [0, 0];
+  for await (const chunk of preview()) {
+    const length = lengthWithoutZeros(chunk);
+    if (length > 0) usedBytes = doneBytes + length;
+    doneBytes += chunk.length;
+    // Unpacking refuses a file that is longer than it declares.
+    if (doneBytes > sizeBytes) return sizeBytes;
+  }
+  return usedBytes;
 }
 
 class Unpacker {
@@ -119,7 +131,11 @@ class Unpacker {
     } else if (ZIP.test(file.path)) {
       this.#guarded(file, () => this.#unzip(file, depth));
     } else {
-      this.#measure?.(file.path, file.bytes.length);
+      this.#measure?.({
+        path: file.path,
+        sizeBytes: file.bytes.length,
+        preview: () => [file.bytes],
+      });
       this.found.push(this.#keep(file));
     }
   }
@@ -130,13 +146,13 @@ class Unpacker {
 
   #unzip({ bytes }: NamedBytes, depth: number): void {
     if (depth > MAX_DEPTH) throw new Error('It lies in too many other zips.');
-    for (const { path, sizeBytes, chunks } of openZip(bytes, {
+    for (const { path, sizeBytes, chunks, preview } of openZip(bytes, {
       ...this.#limits,
       totalBytes: this.#leftBytes,
     })) {
       this.#unpackedBytes += sizeBytes;
       if (this.#measure !== undefined && !ZIP.test(path) && !GZIP.test(path))
-        this.#measure(path, sizeBytes);
+        this.#measure({ path, sizeBytes, preview });
       else this.take({ path, bytes: joinChunks(chunks(), sizeBytes) }, depth + 1);
     }
   }
@@ -150,7 +166,7 @@ class Unpacker {
     }
     this.#unpackedBytes += sizeBytes;
     if (this.#measure === undefined) return joinChunks(snapshotChunks(bytes), sizeBytes);
-    this.#measure(path, sizeBytes);
+    this.#measure({ path, sizeBytes });
     return new Uint8Array(0);
   }
 

@@ -73,6 +73,8 @@ export interface ZippedFile {
   readonly sizeBytes: number;
   /** Unpacks the file in steps. Each call starts again. @throws ZipError */
   readonly chunks: () => Generator<Uint8Array>;
+  /** The same with the platform's much faster inflater, but unchecked and possibly longer. @throws ZipError */
+  readonly preview: () => AsyncGenerator<Uint8Array>;
 }
 
 /** Checks the limits and lists the files, without unpacking anything. @throws ZipError */
@@ -86,6 +88,7 @@ export function openZip(archive: Uint8Array, limits = ZIP_LIMITS): readonly Zipp
       path: entry.path,
       sizeBytes: entry.sizeBytes,
       chunks: () => unpack(archive, view, entry),
+      preview: () => inflateNatively(packedBytesOf(archive, view, entry), entry),
     }));
 }
 
@@ -188,8 +191,8 @@ function pathProblem(path: string): string | null {
   return null;
 }
 
-function* unpack(archive: Uint8Array, view: DataView, entry: Entry): Generator<Uint8Array> {
-  const { path, localOffset, packedBytes, sizeBytes, crc } = entry;
+function packedBytesOf(archive: Uint8Array, view: DataView, entry: Entry): Uint8Array {
+  const { path, localOffset, packedBytes } = entry;
   const damaged = new ZipError(
     `${quoted(path)} is damaged in the zip, at byte ${localOffset} of it.`,
   );
@@ -202,6 +205,34 @@ function* unpack(archive: Uint8Array, view: DataView, entry: Entry): Generator<U
     view.getUint16(localOffset + 28, true);
   const packed = archive.subarray(start, start + packedBytes);
   if (packed.length !== packedBytes) throw damaged;
+  return packed;
+}
+
+async function* inflateNatively(packed: Uint8Array, entry: Entry): AsyncGenerator<Uint8Array> {
+  if (entry.method !== DEFLATED) return yield* inflate(packed, entry);
+  let at = 0;
+  // Small steps, because a browser inflates all of a chunk at once.
+  const reader = new ReadableStream<BufferSource>({
+    pull: (steps) =>
+      at < packed.length
+        ? steps.enqueue(packed.slice(at, (at += INFLATE_STEP_BYTES)))
+        : steps.close(),
+  })
+    .pipeThrough(new DecompressionStream('deflate-raw'))
+    .getReader();
+  try {
+    for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value;
+  } catch (error) {
+    throw cannotUnpack(entry.path, error);
+  }
+}
+
+const cannotUnpack = (path: string, cause: unknown): ZipError =>
+  new ZipError(`${quoted(path)} is damaged in the zip: it cannot be unpacked.`, { cause });
+
+function* unpack(archive: Uint8Array, view: DataView, entry: Entry): Generator<Uint8Array> {
+  const { path, sizeBytes, crc } = entry;
+  const packed = packedBytesOf(archive, view, entry);
   let state = CRC32_START;
   let doneBytes = 0;
   for (const chunk of inflate(packed, entry)) {
@@ -233,9 +264,7 @@ function* inflate(packed: Uint8Array, { path, method }: Entry): Generator<Uint8A
       yield* output.splice(0);
     }
   } catch (error) {
-    throw new ZipError(`${quoted(path)} is damaged in the zip: it cannot be unpacked.`, {
-      cause: error,
-    });
+    throw cannotUnpack(path, error);
   }
 }
 

@@ -42,9 +42,9 @@ export class InspectWorker {
   #opened: OpenDirectory | null = null;
 
   /** Returns the folder of each server found. @throws Error if a file cannot be unpacked */
-  unpack(files: readonly NamedBytes[]): readonly string[] {
+  async unpack(files: readonly NamedBytes[]): Promise<readonly string[]> {
     this.#opened = null;
-    this.#sets = groupFilesByServer(unpackDirectory(files, MAX_HELD_BYTES));
+    this.#sets = groupFilesByServer(await unpackDirectory(files, MAX_HELD_BYTES));
     return this.#sets.map(({ folder }) => folder);
   }
 

@@ -81,9 +81,9 @@ export class StorageWorker {
   }
 
   /** Returns the folder of each server found. @throws Error if a file cannot be unpacked */
-  unpack(files: readonly NamedBytes[], progress: CountProgress): readonly string[] {
+  async unpack(files: readonly NamedBytes[], progress: CountProgress): Promise<readonly string[]> {
     this.#prepared = null;
-    this.#sets = groupFilesByServer(unpackDirectory(files, MAX_DIRECTORY_BYTES, progress));
+    this.#sets = groupFilesByServer(await unpackDirectory(files, MAX_DIRECTORY_BYTES, progress));
     return this.#sets.map(({ folder }) => folder);
   }
 

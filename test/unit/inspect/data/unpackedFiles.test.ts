@@ -46,13 +46,15 @@ test('several files share one limit, even if each is small enough alone', () => 
   );
 });
 
-test('logs from a zip are kept without their trailing zeros, which do not count towards the limit', () => {
+test('logs from a zip are kept without their trailing zeros, which do not count towards the limit', async () => {
   const log = Uint8Array.from([...strToU8('a log with a header'), ...zeros(100_000)]);
   const files = [{ path: 'all.zip', bytes: zipSync({ 'log.1': log, 'a/log.2': log }) }];
-  expect(unpackDirectory(files, 1_000)).toEqual(
+  expect(await unpackDirectory(files, 1_000)).toEqual(
     ['log.1', 'a/log.2'].map((path) => ({ path, bytes: log.slice(0, 19), sizeBytes: log.length })),
   );
-  expect(() => unpackDirectory(files, 30)).toThrow('more in it than a tab can hold (30 bytes)');
+  await expect(unpackDirectory(files, 30)).rejects.toThrow(
+    'more in it than a tab can hold (30 bytes)',
+  );
 });
 
 test('a gzip file that is larger than it declares, or truncated, is refused', () => {
@@ -97,18 +99,27 @@ test('the caller chooses which part of each file to keep, and receives progress 
   expect(done).toEqual([9, 0]);
 });
 
-test('a directory that declares too much is refused before anything is unpacked', () => {
+test('a directory that declares too much is refused before anything is unpacked', async () => {
   const damaged = zipSync({ a: zeros(600), b: zeros(600) }, { level: 0 }).fill(1, 100, 101);
   const files = [{ path: 'all.zip', bytes: zipSync({ 'inner.zip': damaged }) }];
-  expect(() => unpackDirectory(files, 1_000)).toThrow('more in it than a tab can hold');
-  expect(() => unpackDirectory(files, 2_000)).toThrow('checksum');
+  await expect(unpackDirectory(files, 1_000)).rejects.toThrow('more in it than a tab can hold');
+  await expect(unpackDirectory(files, 2_000)).rejects.toThrow('checksum');
 });
 
-test('a large directory that fits only without its padding is complete', () => {
+test('a large directory that fits only without its padding is complete', async () => {
   const bytes = zeros(40_000_000).fill(1, 0, 35_000_000);
-  const found = unpackDirectory(
+  const found = await unpackDirectory(
     ['log.1', 'log.2'].map((path) => ({ path, bytes })),
     75_000_000,
   );
   expect(found.map((each) => each.bytes.length)).toEqual([35_000_000, 35_000_000]);
+});
+
+test('logs that are too large are refused before the slow, checked unpacking', async () => {
+  const log = zeros(600).fill(1);
+  const bytes = zipSync({ 'log.1': log, 'log.2': log });
+  const firstChecksum = Buffer.from(bytes).indexOf('PK\x01\x02') + 16;
+  const files = [{ path: 'all.zip', bytes: bytes.fill(0, firstChecksum, firstChecksum + 4) }];
+  await expect(unpackDirectory(files, 1_000)).rejects.toThrow('more in it than a tab can hold');
+  await expect(unpackDirectory(files, 2_000)).rejects.toThrow('checksum');
 });
