@@ -42,7 +42,7 @@ tabkeeper explore [<options>] -- <command>
   Reruns a command with a fault at each of its ZooKeeper requests, and explains the failures.
   The command connects to ZOOKEEPER_HOSTS, or to an argument {hosts}, and exits with 0 to
   pass. ZOOKEEPER_ADMIN_HOSTS has no faults, for set-up and checks.
-  --faults <list>       of lostReply, lostRequest, expire and crashLeader, or all
+  --faults <list>       of lostReply, lostRequest, disconnect, expire and crashLeader, or all
                         (default: lostReply,lostRequest)
   --runs <number>       stop after this many runs (default: 1000)
   --jobs <number>       runs at the same time (default: 1)
@@ -63,3 +63,7 @@ tabkeeper mark <file> [--csv] [--challenge <id>]
   Marks a class's answers to the lab's challenges, from a text or CSV file of names and links.
   --csv             print the results as CSV
   --challenge <id>  count only answers to this challenge`;
+
+/** The help of one command, or all of it if there is no such command. */
+export const usageOf = (command: string | undefined): string =>
+  USAGE.split('\n\n').find((text) => text.startsWith(`tabkeeper ${command} `)) ?? USAGE;

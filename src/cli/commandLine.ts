@@ -12,7 +12,7 @@ export type CliCommand =
   /** The command parses `args` itself. */
   | { readonly kind: SelfParsingCommand; readonly args: readonly string[] }
   | { readonly kind: 'show'; readonly file: string }
-  | { readonly kind: 'help' }
+  | { readonly kind: 'help'; readonly command: string | undefined }
   | { readonly kind: 'version' }
   /** Invalid arguments. `problem` says what is wrong and how to fix it. */
   | { readonly kind: 'bad'; readonly problem: string };
@@ -95,7 +95,9 @@ export function readCommand(
   if (selfParsing !== undefined) {
     const own = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
     const wantsHelp = own.includes('--help') || own.includes('-h');
-    return wantsHelp ? { kind: 'help' } : { kind: selfParsing, args: args.slice(1) };
+    return wantsHelp
+      ? { kind: 'help', command: selfParsing }
+      : { kind: selfParsing, args: args.slice(1) };
   }
   try {
     return toCommand(parse(args), environmentPort);
@@ -110,7 +112,7 @@ function toCommand(
   { values, positionals, tokens }: ReturnType<typeof parse>,
   environmentPort: string | undefined,
 ): CliCommand {
-  if (values.help === true) return { kind: 'help' };
+  if (values.help === true) return { kind: 'help', command: positionals[0] };
   if (values.version === true) return { kind: 'version' };
   const [name, ...operands] = positionals;
   const subcommand = SUBCOMMANDS.get(name ?? '');

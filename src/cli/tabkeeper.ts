@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { errorMessage } from '../core/base/errors.ts';
-import { USAGE } from './commandHelp.ts';
+import { usageOf } from './commandHelp.ts';
 import {
   type CliCommand,
   describeParseArgsError,
@@ -26,7 +26,7 @@ const ALL_INTERFACES = '0.0.0.0';
 async function run(command: CliCommand): Promise<void> {
   switch (command.kind) {
     case 'help':
-      console.log(USAGE);
+      console.log(usageOf(command.command));
       return;
     case 'version':
       console.log(JSON.parse(readFileSync(PACKAGE_FILE, 'utf8')).version);

@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { readCommand, repeatedOptionWarnings } from '../../../src/cli/commandLine.ts';
+import { usageOf } from '../../../src/cli/commandHelp.ts';
 
 const problemOf = (...args: string[]): string => {
   const command = readCommand(args, undefined);
@@ -93,10 +94,22 @@ describe('the command line', () => {
     expect(problemOf(...line.split(' '))).toBe(problem);
   });
 
-  it('prints the help after any command', () => {
-    for (const name of ['bridge', 'diagnose', 'ensemble', 'join', 'mark', 'server', 'show']) {
-      expect(readCommand([name, '-h'], undefined)).toEqual({ kind: 'help' });
-      expect(readCommand([name, '--help'], undefined)).toEqual({ kind: 'help' });
+  it('prints only its own help after any command', () => {
+    for (const name of [
+      'bridge',
+      'diagnose',
+      'ensemble',
+      'explore',
+      'join',
+      'mark',
+      'server',
+      'show',
+    ]) {
+      expect(readCommand([name, '-h'], undefined)).toEqual({ kind: 'help', command: name });
+      expect(readCommand([name, '--help'], undefined)).toEqual({ kind: 'help', command: name });
+      expect(new Set(usageOf(name).match(/^tabkeeper \S+/gm))).toEqual(
+        new Set([`tabkeeper ${name}`]),
+      );
     }
   });
 
