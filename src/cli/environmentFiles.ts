@@ -16,7 +16,10 @@ const FILE_NAMES = ['environment', 'zookeeper-env.sh', 'java.env'];
 /** Stands for text that is not known either, but that contains no security setting. */
 const VARYING = '\ue001';
 const ASSIGNMENT = /^([A-Za-z_]\w*)(\+?)=(.*)$/s;
-const DECLARATIONS = ['export', 'declare', 'readonly', 'local'];
+/** `${NAME:=default}`, which assigns as it expands. */
+const DEFAULT_ASSIGNMENT = /^("?)\$\{(\w+)(:?)=(.*)\}\1$/s;
+const SETTING = /-D(?:zookeeper|jute|znode|readonlymode)\.[\w.-]+/g;
+const DECLARATIONS = ['export', 'declare', 'typeset', 'readonly', 'local'];
 
 export interface LoadedEnvironment {
   readonly environment: Environment;
@@ -53,6 +56,13 @@ export function loadEnvironmentFiles(
 
 const isKnown = (text: string): boolean => !text.includes(UNKNOWN) && !text.includes(VARYING);
 
+/** Rewrites `: ${NAME:=default}` as `NAME=${NAME:-default}`. */
+function withPlainAssignments(words: readonly string[]): readonly string[] {
+  const [first, ...rest] = words;
+  if (first !== ':' || !rest.every((word) => DEFAULT_ASSIGNMENT.test(word))) return words;
+  return rest.map((word) => word.replace(DEFAULT_ASSIGNMENT, '$2=$1$${$2$3-$4}$1'));
+}
+
 class Reader {
   readonly assigned = new Map<string, string>();
   readonly files: string[] = [];
@@ -77,7 +87,8 @@ class Reader {
     }
   }
 
-  #follow({ words, isConditional }: ShellCommand, place: string): void {
+  #follow({ words: written, isConditional }: ShellCommand, place: string): void {
+    const words = withPlainAssignments(written);
     const [first = '', argument = ''] = words;
     if (first === '.' || first === 'source' || first === 'eval') {
       const file = expandWord(argument.replace(/^~/, '$HOME'), this.#lookUp);
@@ -89,9 +100,19 @@ class Reader {
     for (const word of words) {
       const [, name, plus, value = ''] = ASSIGNMENT.exec(word) ?? [];
       if (first === 'unset' && !isConditional) this.assigned.delete(word);
-      else if (name === undefined || !assigns) refuseSecurityOptions(word, place);
+      else if (name === undefined || !assigns) this.#skip(word, place);
       else if (isConditional) this.#skipAssignment(name, value, place);
       else this.#assign(name, plus === '' ? value : `\${${name}}${value}`, place);
+    }
+  }
+
+  /** Reports the settings in text that is not applied. */
+  #skip(text: string, place: string): void {
+    refuseSecurityOptions(text, place);
+    for (const [key] of text.matchAll(SETTING)) {
+      this.warnings.push(
+        `${place}: ${key} has no effect, because this server does not run shell files`,
+      );
     }
   }
 
@@ -121,17 +142,12 @@ class Reader {
   #knownOptions(name: string, value: string, place: string): string {
     return value.replace(/\S+/g, (option) => {
       if (isKnown(option)) return option;
-      refuseSecurityOptions(option, place);
+      this.#skip(option, place);
       const [key = ''] = option.split('=');
       const hidesKey =
         key.startsWith('-D') && !isKnown(option.includes('=') ? key : key.replaceAll(VARYING, ''));
       if (hidesKey || option.startsWith(UNKNOWN) || /^(@|-XX:VMOptionsFile)/.test(option))
         throw needsShell(place, name);
-      if (/^-D(zookeeper|jute|znode|readonlymode)\./.test(key)) {
-        this.warnings.push(
-          `${place}: ${key} has no effect, because this server does not run shell files`,
-        );
-      }
       return '';
     });
   }

@@ -41,6 +41,9 @@ test.each([
   `JVMFLAGS="\${UNSET:-${SASL}}"`,
   `JVMFLAGS="-Xloggc:gc-$(date +"%F %T").log -Xmx$((2 * (1 + 1)))g ${SASL}"`,
   `if [ -d /x ]; then GC=-XX:+UseG1GC; JVMFLAGS="$JVMFLAGS -Xmx1g"; fi\nJVMFLAGS="$GC ${SASL}"`,
+  `: \${SERVER_JVMFLAGS:=${SASL}}`,
+  `: "\${SERVER_JVMFLAGS=-Xmx1g ${SASL}}"`,
+  `typeset -x SERVER_JVMFLAGS=${SASL}`,
   '. "$ZOOCFGDIR/java.env"\nsource $ZOOCFGDIR/other.sh',
 ])('java.env is applied: %j', (text) => {
   expect(requiresSasl({ 'java.env': text })).toBe(true);
@@ -48,6 +51,7 @@ test.each([
 
 test.each([
   `# JVMFLAGS=${SASL}`,
+  `JVMFLAGS=-Xmx1g; : \${JVMFLAGS:=${SASL}}`,
   `CLIENT_JVMFLAGS=${SASL}`,
   `JVMFLAGS=${SASL}\nunset JVMFLAGS`,
   `JVMFLAGS=${SASL}\nJVMFLAGS=`,
@@ -81,6 +85,15 @@ test('commands are not run, and an ordinary setting that needs one gets a warnin
   });
   expect(warnings[0]?.message).toContain('line 1: -Dzookeeper.snapCount has no effect');
   expect(existsSync(join(folder, 'ran'))).toBe(false);
+});
+
+test.each([
+  'true ${JVMFLAGS:=-Dzookeeper.snapCount=5}',
+  '[ -f x ] && : ${JVMFLAGS:=-Dzookeeper.snapCount=5}',
+  'printf -v JVMFLAGS %s -Dzookeeper.snapCount=5',
+  'JVMFLAGS=(-Dzookeeper.snapCount=5)',
+])('a setting in a line that is not applied gets a warning: %s', (text) => {
+  expect(read({ 'java.env': text }).warnings[0]?.message).toContain('snapCount has no effect');
 });
 
 test.each(['zookeeper-env.sh', 'environment'])('%s is read too', (name) => {
