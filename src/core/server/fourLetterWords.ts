@@ -17,6 +17,7 @@ const WORDS = [
   'dirs',
   'dump',
   'envi',
+  'hash',
   'isro',
   'mntr',
   'ruok',
@@ -69,7 +70,8 @@ export function runFourLetterWord(
   if (word === 'ruok') reply('imok');
   else if (word === 'envi') reply(enviText(factory));
   else if (word === 'isro') reply(isroText(server));
-  else if (server === null) reply(NOT_SERVING);
+  // ZooKeeper ends this line for every word but `hash`.
+  else if (server === null) reply(word === 'hash' ? NOT_SERVING.trimEnd() : NOT_SERVING);
   else if (word === 'conf' || word === 'dirs') {
     withDirectorySize(factory, (sizeText) => {
       reply(word === 'dirs' ? dirsText(sizeText) : confText(factory, server, sizeText));
@@ -104,6 +106,10 @@ function textOf(
         .join('');
     case 'dump':
       return dumpText(factory, server);
+    case 'hash':
+      return server.db.tree.digestLog
+        .map(({ zxid, treeDigest }) => `${zxid.toString(16)}: ${treeDigest}\n`)
+        .join('');
     case 'wchs':
       return wchsText(server);
     case 'wchc':

@@ -8,8 +8,13 @@ import { OpCode } from '../../../../src/core/wire/opCodes.ts';
 import { TestServer } from './testServer.ts';
 
 const goldenUrl = new URL('../../../golden/fourlw/', import.meta.url);
-const golden = (role: string, word: string): string =>
-  readFileSync(new URL(`${role}/${word}.txt`, goldenUrl), 'utf8');
+
+/** An empty recording cannot tell an unknown word from an empty answer. */
+function golden(role: string, word: string): string {
+  const text = readFileSync(new URL(`${role}/${word}.txt`, goldenUrl), 'utf8');
+  if (text === '') throw new Error(`the recording of ${word} is empty`);
+  return text;
+}
 
 function ask(testServer: TestServer, word: string): string {
   const link = testServer.dial();
@@ -100,13 +105,28 @@ describe('the answers have the format of ZooKeeper’s', () => {
     },
   );
 
-  test.for(['hash', 'icfg', 'lead', 'stmk', 'sync'])(
-    '%s is unknown, and closes the connection',
-    (word) => {
-      expect(ask(new TestServer(), word)).toBe('');
-      expect(golden('standalone', word)).toBe('');
-    },
-  );
+  test('hash lists the digest at every 128th zxid', () => {
+    const testServer = new TestServer();
+    const client = testServer.connect(8_000);
+    for (let count = 0; count < 300; count++) {
+      client.call(OpCode.create, (writer) => {
+        writeCreateRequest(writer, {
+          path: `/n${count}`,
+          data: null,
+          acl: OPEN_ACL_UNSAFE,
+          flags: CreateMode.PERSISTENT,
+        });
+      });
+    }
+    expect(ask(testServer, 'hash')).toMatch(/^80: \d+\n100: \d+\n$/);
+  });
+
+  test('a word outside the whitelist is refused if it is known, and otherwise gets no answer', () => {
+    const testServer = new TestServer({ whitelist: [] });
+    expect(ask(testServer, 'hash')).toContain('not in the whitelist');
+    // ZooKeeper knows `stmk` (`bare-words` in docs/fidelity.md). The others are no four-letter words there either.
+    for (const word of ['icfg', 'lead', 'sync', 'stmk']) expect(ask(testServer, word)).toBe('');
+  });
 });
 
 test('tools for ZooKeeper can read the version', () => {
