@@ -222,6 +222,11 @@ function storageMessages(event: StorageEvent): readonly LogMessage[] {
         `Loaded ${snapshot ?? 'no snapshot'} and ${counted(replayedCount, 'logged transaction')} in ${Math.round(tookMs)} ms; the last zxid is ${zxidToString(zxid)}`,
       );
     }
+    case 'snapshotTaken':
+      return info(
+        'ZooKeeperServer',
+        `Snapshot taken in ${Math.round(event.tookMs)} ms: ${event.file}`,
+      );
     case 'tailCut':
       return info(
         'FileTxnLog',

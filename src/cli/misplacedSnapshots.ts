@@ -1,6 +1,6 @@
-/** Notices a backup that was copied into a data directory under a name or in a folder from which it is not loaded. */
+/** Notices snapshots and logs under a name or in a folder from which they are not loaded. */
 
-import { closeSync, type Dirent, openSync, readdirSync, readSync } from 'node:fs';
+import { closeSync, type Dirent, openSync, readdirSync, readSync, realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { PeerConfig } from '../core/config/peerConfig.ts';
 import { readDirectory } from '../core/storage/dataDirectory.ts';
@@ -27,6 +27,24 @@ export function checkMisplacedSnapshots({
   );
   if (found === undefined) return null;
   return `Starting with an empty tree, although ${found} looks like a snapshot. To restore it, stop the server and make it the only file in ${folder}, named snapshot.<zxid in hex, without 0x>`;
+}
+
+/** Returns an error if `dataDir` and `dataLogDir` differ, and one holds the other's files. */
+export function checkSwappedDirectories({
+  dataDir,
+  dataLogDir,
+}: Pick<PeerConfig, 'dataDir' | 'dataLogDir'>): string | null {
+  const [data, logs] = [join(dataDir, 'version-2'), join(dataLogDir, 'version-2')];
+  const identify = (folder: string): string =>
+    ifAccessible(() => realpathSync.native(folder)) ?? folder;
+  if (identify(data) === identify(logs)) return null;
+  const advice = 'Check if dataLogDir and dataDir configuration is correct';
+  if (dataFilesIn(data).logs.length > 0) {
+    return `dataDir has transaction logs. ${advice}, or move log.* from ${data} to ${logs}`;
+  }
+  return dataFilesIn(logs).snapshots.length > 0
+    ? `dataLogDir has snapshots. ${advice}, or move snapshot.* from ${logs} to ${data}`
+    : null;
 }
 
 const dataFilesIn = (folder: string): ReturnType<typeof readDirectory> =>

@@ -26,7 +26,7 @@ import { DynamicConfigFiles } from '../platform/node/dynamicConfigFiles.ts';
 import { FileDisk } from '../platform/node/fileDisk.ts';
 import { nodeClock, nodeRandom } from '../platform/node/nodeClock.ts';
 import { OracleFile } from '../platform/node/oracleFile.ts';
-import { checkMisplacedSnapshots } from './misplacedSnapshots.ts';
+import { checkMisplacedSnapshots, checkSwappedDirectories } from './misplacedSnapshots.ts';
 import type { HttpListener } from './monitoring/httpListener.ts';
 import { adminHandshake, startAdminServer, startPrometheus } from './monitoring/monitoringPorts.ts';
 import { fileDescriptorCounter } from './monitoring/processMetrics.ts';
@@ -221,7 +221,13 @@ async function tryDisk(config: PeerConfig): Promise<Disk | null> {
       log('ERROR', reason);
       process.exit(EXIT.dataDirectory);
     });
-    return new FileDisk(config);
+    const swapped = checkSwappedDirectories(config);
+    if (swapped !== null) return failStartup(EXIT.dataDirectory, `Cannot start: ${swapped}`);
+    return new FileDisk({
+      ...config,
+      // `diagnose` learns from this line how far the data went.
+      logCreated: (name) => log('INFO', `Creating new log file: ${name}`, 'FileTxnLog'),
+    });
   } catch (error) {
     if (error instanceof DirectoryInUseError) {
       return failStartup(

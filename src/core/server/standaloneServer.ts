@@ -34,16 +34,20 @@ export class StandaloneServer extends ZooKeeperServer {
    * Loads the database and starts serving. If `done` receives an error, nothing has been started.
    */
   start(done: StorageDone<void>): void {
-    this.db.load((loaded) => {
-      if (!loaded.ok) {
-        done(loaded);
-        return;
-      }
-      this.loadData();
-      this.startup();
-      this.cnxnFactory?.setServer(this);
-      done({ ok: true, value: undefined });
-    });
+    this.db.load(
+      (loaded) => {
+        if (!loaded.ok) {
+          done(loaded);
+          return;
+        }
+        this.loadData();
+        this.startup();
+        this.cnxnFactory?.setServer(this);
+        done({ ok: true, value: undefined });
+      },
+      // Only a standalone server's log is all committed. A member's may still be truncated.
+      { snapshotsReplay: true },
+    );
   }
 
   protected override setupRequestProcessors(): void {

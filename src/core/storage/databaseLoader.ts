@@ -54,6 +54,8 @@ export interface LoadedState extends DatabaseState {
   readonly replayedCount: number;
   /** No snapshot exists on disk, so one must be written before anything more is logged. */
   readonly lacksSnapshot: boolean;
+  /** No snapshot was unreadable, no log was torn, and all digests matched. */
+  readonly isClean: boolean;
   readonly directory: DataDirectory;
   /** The first transaction beyond the limit; null if there is none. */
   readonly beyond: { readonly file: DataFile; readonly record: LogRecord } | null;
@@ -149,7 +151,14 @@ class DatabaseLoader {
     const trusted = options.dbAutocreate || directory.hasInitializeFile;
     const zxid = trusted ? NO_ZXID : SUSPECT_ZXID;
     state.tree.lastProcessedZxid = zxid;
-    const found = { zxid, snapshot: null, replayedCount: 0, directory, beyond: null };
+    const found = {
+      zxid,
+      snapshot: null,
+      replayedCount: 0,
+      directory,
+      beyond: null,
+      isClean: true,
+    };
     this.#done({ ok: true, value: { ...state, ...found, lacksSnapshot: trusted } });
   }
 
@@ -171,7 +180,9 @@ class DatabaseLoader {
         if (!scan.ok) return this.#done(scan);
         state.tree.finishReplay();
         const { lastZxid: zxid, replayedCount, beyond } = replay;
-        const found = { zxid, snapshot, replayedCount, directory, beyond };
+        const isClean =
+          this.#rejected.length + scan.value.torn.length + state.tree.digestMismatchCount === 0;
+        const found = { zxid, snapshot, replayedCount, directory, beyond, isClean };
         this.#check({ ...state, ...found, lacksSnapshot: snapshot === null }, scan.value);
       },
     );

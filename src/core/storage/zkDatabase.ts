@@ -132,9 +132,10 @@ export class ZKDatabase {
   /**
    * Replaces the in-memory state with the newest valid snapshot plus the log. If the disk is empty
    * and trusted, writes `snapshot.0`. If logs were loaded without a snapshot
-   * (`snapshot.trust.empty`), writes a snapshot of the result.
+   * (`snapshot.trust.empty`), writes a snapshot of the result. `snapshotsReplay` does that after any
+   * clean load that replayed transactions.
    */
-  load(done: StorageDone<LoadedDatabase>): void {
+  load(done: StorageDone<LoadedDatabase>, { snapshotsReplay = false } = {}): void {
     this.#exclusively(done, (finish) => {
       this.clear();
       this.#failure = null;
@@ -144,7 +145,10 @@ export class ZKDatabase {
         this.#adopt(loaded.value);
         this.#reportLoaded(loaded.value, startMs);
         const answer: StorageResult<LoadedDatabase> = { ok: true, value: summaryOf(loaded.value) };
-        if (!loaded.value.lacksSnapshot) return finish(answer);
+        const { lacksSnapshot, isClean, replayedCount } = loaded.value;
+        // A clean replay ends beyond the newest snapshot, so none is overwritten. Any other may have left a wrong tree.
+        const savesReplay = snapshotsReplay && isClean && replayedCount > 0;
+        if (!lacksSnapshot && !savesReplay) return finish(answer);
         this.#writeFirstSnapshot((written) => finish(written.ok ? answer : written));
       });
     });

@@ -52,6 +52,30 @@ const TABLE = {
       'Since 3.5, ZooKeeper opens an HTTP port, 8080 by default, which other programs often use. A standalone server exits if that fails; an ensemble member runs without it.',
     remedy: 'Set admin.serverPort to a free port, or set admin.enableServer=false.',
   },
+  metricsPort: {
+    kind: 'failedStart',
+    certainty: 'certain',
+    patterns: [STARTING, /the Prometheus endpoint cannot listen/],
+    title: '{servers} could not start: {reason}.',
+    cause: 'The metrics port is in use, or its address is not local.',
+    remedy: 'Correct metricsProvider.httpPort or metricsProvider.httpHost.',
+  },
+  directoryInUse: {
+    kind: 'failedStart',
+    certainty: 'certain',
+    patterns: [STARTING, /^another server uses /m],
+    title: '{servers} could not start: another server uses the data directory.',
+    cause: 'An earlier instance still runs, or two servers share dataDir or dataLogDir.',
+    remedy: 'Stop the process that the log names, or give each server its own directories.',
+  },
+  portForbidden: {
+    kind: 'cannotBind',
+    certainty: 'certain',
+    patterns: [BINDING, /listen EACCES|BindException: Permission denied/],
+    title: '{servers} could not bind a port: permission denied.',
+    cause: 'Ports below 1024 need special rights, and Windows reserves some others.',
+    remedy: 'Choose another port.',
+  },
   clientPortInUse: {
     kind: 'failedStart',
     certainty: 'certain',
@@ -82,7 +106,7 @@ const TABLE = {
   ownNameUnresolved: {
     kind: 'cannotBind',
     certainty: 'certain',
-    patterns: [BINDING, /Unresolved ?address/i],
+    patterns: [BINDING, /Unresolved ?address|getaddrinfo/i],
     title: '{servers} could not bind a port: the host name did not resolve.',
     cause:
       'The server’s own name was not in DNS. In Kubernetes, a pod’s name is published only once the pod is ready.',
@@ -103,7 +127,7 @@ const TABLE = {
   badMyid: {
     kind: 'failedStart',
     certainty: 'certain',
-    patterns: [/myid file is missing|serverid .{0,100} is not a number/],
+    patterns: [/myid file is missing|serverid .{0,100} is not a number|myid contains "/],
     title: '{servers} could not start: the myid file is missing or holds no number.',
     cause: 'An ensemble member reads its id from the file myid in dataDir.',
     remedy:
@@ -112,7 +136,9 @@ const TABLE = {
   notMember: {
     kind: 'wrongMembers',
     certainty: 'certain',
-    patterns: [/My id \d+ not in the peer list/],
+    patterns: [
+      /My id \d+ not in the peer list|but there is no line server\.|not a member of its own configuration/,
+    ],
     title: '{servers} could not start: no server.N line has the id from myid.',
     cause: 'Every server must be in its own list of members.',
     remedy: 'Correct myid, or add the missing server.N line on every server.',
@@ -140,7 +166,7 @@ const TABLE = {
     certainty: 'certain',
     patterns: [
       STARTING,
-      /^Unable to access datadir|(?:Unable to create|Cannot write to) (?:data|snap) directory|version-2.{0,100}Permission denied/,
+      /^Unable to access datadir|(?:Unable to create|Cannot write to) (?:data|snap) directory|version-2.{0,100}Permission denied|the data directory .{0,500} cannot be used|EACCES: permission denied, .{0,500}version-2/,
     ],
     title: '{servers} could not start: the data directory is missing or not writable.',
     cause:
@@ -150,7 +176,10 @@ const TABLE = {
   missingSnapshot: {
     kind: 'failedStart',
     certainty: 'certain',
-    patterns: [STARTING, /No snapshot found, but there are log entries/],
+    patterns: [
+      STARTING,
+      /No snapshot found, but there are log entries|there are logs .{0,50} but no snapshot/,
+    ],
     title: '{servers} could not start: there are transaction logs but no snapshot.',
     cause:
       'Either the data comes from 3.4, which could run without a snapshot, or the snapshots were deleted.',
@@ -162,12 +191,20 @@ const TABLE = {
     certainty: 'certain',
     patterns: [
       STARTING,
-      /is older than the last zxid|is less than the current epoch|Found .{0,50} in \S+Epoch/,
+      /is older than the last (?:zxid|transaction)|Epoch does not hold a decimal|is less than the current epoch|Found .{0,50} in \S+Epoch/,
     ],
     title: '{servers} could not start: the epoch files do not match the data.',
     cause:
       'currentEpoch or acceptedEpoch is stale or damaged, typically after a crash during synchronization or a partial restore.',
     remedy: REBUILD,
+  },
+  snappySnapshot: {
+    kind: 'failedStart',
+    certainty: 'certain',
+    patterns: [STARTING, /Snappy compression is not supported/],
+    title: '{servers} could not start: a snapshot is compressed with Snappy.',
+    cause: 'Tabkeeper reads only plain and gzip snapshots.',
+    remedy: 'Let Apache ZooKeeper take a snapshot with snapshot.compression.method=gz first.',
   },
   oversizedRecord: {
     kind: 'failedStart',

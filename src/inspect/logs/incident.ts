@@ -178,6 +178,7 @@ export type CauseKind =
   | 'largeNode'
   | 'cannotBind'
   | 'wrongJava'
+  | 'lostData'
   | 'damagedData'
   | 'zxidRollover'
   | 'unresolvedHost'

@@ -134,6 +134,12 @@ type MachineEvent =
   | { readonly type: 'outOfMemory'; readonly message: string };
 
 type SnapshotEvent =
+  /** `isNewDirectory`: there was not even the empty snapshot that every start leaves. */
+  | { readonly type: 'loaded'; readonly zxid: Zxid; readonly isNewDirectory?: true }
+  /** `zxid` is that of the file's first transaction. */
+  | { readonly type: 'logCreated'; readonly zxid: Zxid }
+  /** The AdminServer's `restore` command replaced the data. */
+  | { readonly type: 'restored' }
   | { readonly type: 'snapshotStarted'; readonly zxid: Zxid }
   | { readonly type: 'snapshotTaken'; readonly tookMs: number };
 

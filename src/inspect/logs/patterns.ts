@@ -316,7 +316,25 @@ const PATTERNS: Readonly<Record<string, readonly Pattern[]>> = {
       read: ({ last }) => ({ type: 'snapshotStarted', zxid: zxidOf(last) }),
     },
   ],
+  Creating: [
+    {
+      text: /^Creating new log file: log\.(?<first>[0-9a-f]{1,16})\b/,
+      read: ({ first }) => ({ type: 'logCreated', zxid: zxidOf(`0x${first}`) }),
+    },
+  ],
+  Restore: [{ text: /^Restore taken in /, read: () => ({ type: 'restored' }) }],
+  // Tabkeeper's own.
+  No: [
+    {
+      text: /^No snapshot found; starting with an empty tree/,
+      read: () => ({ type: 'loaded', zxid: zxidOf('0x0'), isNewDirectory: true }),
+    },
+  ],
   Snapshot: [
+    {
+      text: /^Snapshot loaded in \d+ ms, highest zxid is (?<last>0x[0-9a-f]+)/,
+      read: ({ last }) => ({ type: 'loaded', zxid: zxidOf(last) }),
+    },
     {
       text: /^Snapshot taken in (?<tookMs>\d+) ms/,
       read: ({ tookMs }) => ({ type: 'snapshotTaken', tookMs: Number(tookMs) }),

@@ -227,6 +227,9 @@ class ServerReplay {
       case 'host':
       case 'listening':
       case 'newLeader':
+      case 'loaded':
+      case 'logCreated':
+      case 'restored':
       case 'snapshotStarted':
       case 'learnerClosed':
       case 'serving':

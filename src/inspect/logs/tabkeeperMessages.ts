@@ -29,6 +29,22 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
   [/^Starting a standalone server$/, () => 'Starting server'],
   [/^Serving clients$/, () => 'ZK Server started'],
   [
+    /^Loaded .* in (\d+) ms; the last zxid is (0x\w+)/,
+    (tookMs, zxid) => `Snapshot loaded in ${tookMs} ms, highest zxid is ${zxid}`,
+  ],
+  [
+    /^Cannot start: the AdminServer cannot listen: (.*)/,
+    (exception) => ({ message: 'Unable to start AdminServer, exiting abnormally', exception }),
+  ],
+  [
+    /^Stopped after an error: the election port cannot be used: (.*)/,
+    (exception) => ({ message: 'Exception while listening', exception }),
+  ],
+  [
+    /^Storage error \((?:corrupt|incomplete)\)(?: in \S+)?: (.*)/,
+    (exception) => ({ message: 'Unable to load database on disk', exception }),
+  ],
+  [
     /^Invalid configuration: (.*)/,
     (exception) => ({ message: 'Invalid config, exiting abnormally', exception }),
   ],

@@ -53,6 +53,7 @@ export interface FileDiskOptions {
   readonly preAllocSizeBytes: number;
   /** If false, flushes do not wait for the device (`forceSync=no`), so a power cut may lose acknowledged writes. */
   readonly forceSync: boolean;
+  readonly logCreated?: (name: string) => void;
 }
 
 /** A file that is open for appending. */
@@ -326,6 +327,7 @@ export class FileDisk implements Disk {
       isNew: sizeBytes === 0,
     };
     this.#appended.set(name, file);
+    if (file.isNew) this.#options.logCreated?.(name);
     return file;
   }
 

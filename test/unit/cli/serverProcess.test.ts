@@ -1,12 +1,20 @@
 /** `tabkeeper server` and the room server in processes of their own, built from the current sources. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
 import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'vite';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { ZooKeeper } from '../../../src/client/zooKeeper.ts';
 import { IncidentHost } from '../../../src/inspect/logs/incidentHost.ts';
@@ -15,6 +23,8 @@ import { TcpNetwork } from '../../../src/platform/node/tcpNetwork.ts';
 import { until } from '../../interop/frame/patience.ts';
 import { type PortBlock, reservePorts } from '../../interop/frame/ports.ts';
 import { configPath } from './configPath.ts';
+import { type FailureId, FAILURES } from '../../../src/inspect/logs/failures.ts';
+import { DirectoryLocks } from '../../../src/platform/node/directoryLock.ts';
 
 const PATIENCE_MS = 120_000;
 const HOST = '127.0.0.1';
@@ -520,3 +530,145 @@ test(
     }
   },
 );
+
+const LOCAL = [...alone(0), `clientPortAddress=${HOST}`, 'preAllocSize=1'];
+
+/** Runs a standalone server until `work` is done. Returns its log. */
+async function runWhile(
+  own: string,
+  lines: readonly string[],
+  work: (zk: ZooKeeper) => Promise<unknown>,
+): Promise<string> {
+  const server = run([...LOCAL, ...lines], {}, own);
+  await until('it serves', () => server.log().includes('Serving clients'));
+  const zk = newClient(Number(/binding to port [\d.]+:(\d+)/.exec(server.log())?.[1]));
+  await work(zk);
+  await zk.close();
+  server.child.kill('SIGKILL');
+  await server.ended;
+  return server.log();
+}
+
+const findingOf = async (log: string) =>
+  (await new IncidentHost().read([{ path: 'zk.log', content: new Blob([log]) }], () => {})).finding;
+
+test('a lost log volume loses only the writes since the last start, and is diagnosed', async () => {
+  const [own, lines] = [seat(null), ['dataLogDir=DIR/logs']];
+  let log = await runWhile(own, lines, (zk) => zk.create('/early'));
+  log += await runWhile(own, lines, (zk) => zk.create('/late'));
+  expect((await findingOf(log)).outcome).toBe('nothingWrong');
+  rmSync(join(own, 'logs'), { recursive: true });
+  log += await runWhile(own, lines, async (zk) => {
+    expect((await zk.getChildren('/')).children.toSorted()).toEqual(['early', 'zookeeper']);
+  });
+  expect(log.match(/Snapshot taken .* snapshot\.3/g)).toHaveLength(1);
+  expect((await findingOf(log)).causes).toMatchObject([{ kind: 'lostData' }]);
+});
+
+describe('a used data directory', () => {
+  let used: string;
+  beforeAll(async () => {
+    used = seat('1');
+    await runWhile(used, [], (zk) => zk.create('/a'));
+    const taken = await listenOn(port(22));
+    return () => void taken.close();
+  });
+
+  /** Null deletes a file. */
+  type Changes = Readonly<Record<string, string | null>>;
+
+  function copyWith(changes: Changes): string {
+    const own = seat(null);
+    cpSync(used, own, { recursive: true });
+    for (const [name, text] of Object.entries(changes)) {
+      const file = join(own, 'version-2', name);
+      if (text === null) rmSync(file);
+      else writeFileSync(file, text);
+    }
+    return own;
+  }
+
+  test.for([{ 'snapshot.3': 'damaged' }, { 'log.4': '' }] as Changes[])(
+    'gets no snapshot at a start with %j',
+    async (changes) => {
+      expect(await runWhile(copyWith(changes), [], (zk) => zk.getData('/a'))).not.toContain(
+        'Snapshot taken',
+      );
+    },
+  );
+
+  const member = (electionPort?: number): string[] => [
+    'dataDir=DIR',
+    ...LIMITS,
+    ...members(electionPort),
+  ];
+  const local = (...lines: string[]): string[] => [...LOCAL, ...lines];
+  const PROMETHEUS =
+    'metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider';
+
+  test.for<[FailureId, exitCode: number, () => string[], Changes?]>([
+    ['invalidConfig', 2, () => local('tickTime=abc')],
+    [
+      'invalidConfig',
+      2,
+      () => local(`secureClientPort=${port(21)}`, 'ssl.keyStore.location=DIR/none.pem'),
+    ],
+    ['invalidConfig', 2, local, { '../java.env': 'eval x' }],
+    ['badMyid', 2, member, { '../myid': null }],
+    ['badMyid', 2, member, { '../myid': 'one' }],
+    ['notMember', 1, member, { '../myid': '9' }],
+    ['clientPortInUse', 1, () => local(`clientPort=${port(22)}`)],
+    ['quorumPortInUse', 14, () => [...member(port(22)), 'electionPortBindRetry=1']],
+    ['adminServer', 4, () => local(`admin.serverAddress=${HOST}`, `admin.serverPort=${port(22)}`)],
+    [
+      'metricsPort',
+      1,
+      () =>
+        local(
+          PROMETHEUS,
+          `metricsProvider.httpHost=${HOST}`,
+          `metricsProvider.httpPort=${port(22)}`,
+        ),
+    ],
+    ['dataDirNotWritable', 3, () => local('dataDir=DIR/zoo.cfg')],
+    ['directoryInUse', 3, local],
+    ['swappedDirectories', 3, () => local('dataLogDir=DIR/logs')],
+    ['swappedDirectories', 3, () => local('dataDir=DIR/new', 'dataLogDir=DIR')],
+    ['missingSnapshot', 1, local, { 'snapshot.0': null }],
+    ['damagedData', 1, local, { 'snapshot.0': 'damaged' }],
+    ['damagedData', 1, local, { 'snapshot.9': 'damaged' }],
+    ['damagedData', 1, local, { 'log.1': 'this is not a transaction log' }],
+    ['snappySnapshot', 1, local, { 'snapshot.9.snappy': 'compressed' }],
+    ['epochFiles', 1, member, { currentEpoch: 'x' }],
+    ['epochFiles', 1, member, { currentEpoch: '5', acceptedEpoch: '4' }],
+  ])(
+    'refusal %# to start is diagnosed as %s, and exits with %i',
+    { timeout: 30_000 },
+    async ([id, exitCode, lines, changes = {}]) => {
+      const own = copyWith(changes);
+      const locks = new DirectoryLocks(() => {});
+      onTestFinished(() => locks.releaseAll());
+      if (id === 'directoryInUse') locks.acquire(own);
+      const { ended, log } = run(lines(), {}, own);
+      expect(await ended, log()).toBe(exitCode);
+      expect(await findingOf(log()), log()).toMatchObject({
+        outcome: 'found',
+        causes: [{ remedy: FAILURES[id].remedy }],
+      });
+    },
+  );
+});
+
+test.for<[FailureId, string]>([
+  ['addressNotLocal', 'listen EADDRNOTAVAIL: address not available'],
+  ['ownNameUnresolved', 'getaddrinfo ENOTFOUND zk1'],
+  ['portForbidden', 'listen EACCES: permission denied'],
+])('a client port that the system refuses is diagnosed as %s', async ([id, message]) => {
+  const refuse = `import { Server } from 'node:net';
+    Server.prototype.listen = function () { process.nextTick(() => this.emit('error', new Error('${message}'))); return this; };`;
+  const { ended, log } = run(LOCAL, {
+    NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(refuse)}`,
+  });
+  await ended;
+  expect((await findingOf(log())).causes, log()).toMatchObject([{ remedy: FAILURES[id].remedy }]);
+});

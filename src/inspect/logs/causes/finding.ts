@@ -9,6 +9,7 @@ import {
 } from './clients.ts';
 import { diagnoseFullDisks, diagnoseSlowDisks } from './disks.ts';
 import { diagnoseKnownFailures } from './knownFailures.ts';
+import { diagnoseLostData } from './lostData.ts';
 import { Maintenance } from './maintenance.ts';
 import { diagnoseDuplicateIds, diagnoseMemberLists } from './members.ts';
 import { capitalized, formatLaneNames } from './clues.ts';
@@ -34,6 +35,7 @@ const CERTAINTIES: readonly Certainty[] = ['certain', 'likely', 'possible'];
  */
 const SERVER_KINDS: readonly CauseKind[] = [
   'splitEnsemble',
+  'lostData',
   'fullDisk',
   'doubledId',
   'pause',
@@ -120,6 +122,7 @@ export function findCauses(log: MergedLog): Finding {
     .filter(({ event }) => event.type !== 'unrecognized')
     .map(({ atMs }) => ({ span: { fromMs: atMs, toMs: atMs } }));
   found.push(
+    ...diagnoseLostData(log),
     ...diagnoseLockConflicts(log),
     ...diagnoseExpiredSessions(log, [...ofServers(), ...unclear]),
   );

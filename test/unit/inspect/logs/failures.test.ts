@@ -43,6 +43,10 @@ const EXCERPTS: Readonly<Record<FailureId, readonly (string | readonly string[])
     ),
     warn('Problem starting AdminServer | java.io.IOException: Failed to bind to /0.0.0.0:8080'),
   ],
+  metricsPort: [exit('the Prometheus endpoint cannot listen: listen EADDRINUSE')],
+  directoryInUse: [exit('another server uses /data (process 7)')],
+  portForbidden: [exit('java.net.BindException: Permission denied')],
+  snappySnapshot: [exit('no readable snapshot: Snappy compression is not supported')],
   clientPortInUse: [exit('java.net.BindException: Address already in use')],
   quorumPortInUse: [
     listening('java.net.BindException: Address already in use (Bind failed)'),
