@@ -35,7 +35,7 @@ const LAYERS = {
     'admin',
   ],
   'src/inspect': ['data', 'logs'],
-  'src/room': ['membership', 'transport', 'session', 'audience'],
+  'src/room': ['membership', 'transport', 'session', 'demo', 'audience'],
   'src/platform/browser': ['disk', 'net', 'worker', 'guest'],
   'src/ui': [
     'util',
@@ -66,6 +66,7 @@ const LAYERS = {
     'check',
     'docs',
     'home',
+    'demo',
     'audience',
     'room',
   ],

@@ -16,6 +16,7 @@ import {
 } from '../room/membership/invites/roomLink.ts';
 import { markStartOnce } from '../room/membership/invites/startOnce.ts';
 import App from './App.svelte';
+import { demoLauncher } from './demo/demoLauncher.svelte.ts';
 import { acceptGuests } from './guests/acceptGuests.ts';
 import { type Page, PageState, type RoomWait } from './pageState.svelte.ts';
 import { parseSeatLink } from './room/seatLink.ts';
@@ -113,6 +114,7 @@ async function join(
       sidStorage: isServerFrame() ? null : sessionStorage,
     });
     globalThis.tabkeeper = createAutomation(server, server.clients, globalThis.tabkeeperFilmData);
+    demoLauncher.watch(server);
     return { kind: 'room', server, signallingUrl, isFirstVisit: !isNewRoom && !server.knewRoom };
   } catch (error) {
     if (error instanceof JoinError)

@@ -46,7 +46,7 @@ export function runForLeader(
   async function serveTerm(zk: ZooKeeper, lease: Lease): Promise<'resigned' | 'interrupted'> {
     const signal = stop === undefined ? lease.signal : firstToAbort([lease.signal, stop]);
     try {
-      await lead({ zk, token: lease.token, signal });
+      await lead({ ...lease, zk, signal });
     } catch (error) {
       if (!signal.aborted || !isCausedByAbort(error, signal)) throw error;
     }

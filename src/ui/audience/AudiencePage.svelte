@@ -1,8 +1,9 @@
-<!-- The page on an audience member's phone: the leader, the speaker's question, and a shared counter. -->
+<!-- The page on an audience member's phone: the leader, the speaker's question, the demo and a shared counter. -->
 <script lang="ts">
   import { getSettingsProblem } from '../../platform/browser/roomServerElsewhere.ts';
   import { errorMessage } from '../../core/base/errors.ts';
   import { NO_ANSWER_REASON, UNREACHABLE_REASON } from '../../room/transport/relayConnection.ts';
+  import LoadError from '../design/LoadError.svelte';
   import Logo from '../shell/Logo.svelte';
   import AnswerBars from './AnswerBars.svelte';
   import type { AudienceState } from './audienceState.svelte.ts';
@@ -122,6 +123,14 @@
         {/if}
       {/if}
     </section>
+  {/if}
+
+  {#if audience.demoRun > 0}
+    {#await import('../demo/PhoneDemo.svelte') then { default: PhoneDemo }}
+      {#key audience.demoRun}<PhoneDemo world={audience.clientWorld} />{/key}
+    {:catch}
+      <LoadError />
+    {/await}
   {/if}
 
   {#if audience.count !== null}

@@ -1,4 +1,4 @@
-<!-- A room's Audience tab: asks the phones a question and shows their answers. -->
+<!-- The polls in a room's Demo tab: asks the phones a question and shows their answers. -->
 <script lang="ts">
   import Smartphone from '@lucide/svelte/icons/smartphone';
   import { untrack } from 'svelte';

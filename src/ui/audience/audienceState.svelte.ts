@@ -4,6 +4,8 @@ import { openRoomClient } from '../../platform/browser/openRoomClient.ts';
 import { whenNetworkChanges } from '../../platform/browser/net/networkChanges.ts';
 import { ZooKeeper } from '../../client/zooKeeper.ts';
 import { Answerer } from '../../room/audience/answerer.ts';
+import { NodeFollower } from '../../room/audience/nodeFollower.ts';
+import { DEMO_MARK, DEMO_PATH, DEMO_READ_INTERVAL_MS } from '../../room/demo/layout.ts';
 import type { PollQuestion } from '../../room/audience/question.ts';
 import { ANY_SERVER, type RoomClient } from '../../room/session/roomClient.ts';
 import type { RoomLink } from '../../room/membership/invites/roomLink.ts';
@@ -24,6 +26,8 @@ export class AudienceState {
   question: PollQuestion | null = $state.raw(null);
   chosen: number | null = $state(null);
   count: number | null = $state(null);
+  /** Changes whenever a demo is started. 0 while there is none. */
+  demoRun = $state(0);
   readonly #store: AnswerStore;
   readonly #roomClient: RoomClient;
   #zk: ZooKeeper;
@@ -42,6 +46,10 @@ export class AudienceState {
     });
   }
 
+  get clientWorld(): RoomClient['clientWorld'] {
+    return this.#roomClient.clientWorld;
+  }
+
   answer(option: number): void {
     this.#answerer.answer(option);
     this.#store.save(this.#answerer.given);
@@ -57,10 +65,20 @@ export class AudienceState {
       sessionTimeoutMs: SESSION_TIMEOUT_MS,
       maxReconnectPauseMs: MAX_RECONNECT_PAUSE_MS,
     });
+    const demo = new NodeFollower(
+      zk,
+      this.clientWorld.clock,
+      DEMO_PATH,
+      DEMO_READ_INTERVAL_MS,
+      (node) => {
+        this.demoRun = node?.text === DEMO_MARK ? this.demoRun + 1 : 0;
+      },
+    );
     zk.on('state', (state) => {
       this.#update();
       if (state !== 'expired') return;
       this.#answerer.stop();
+      demo.stop();
       this.#zk = this.#openClient();
       this.#answerer = this.#openAnswerer();
     });

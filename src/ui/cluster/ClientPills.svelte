@@ -1,5 +1,6 @@
 <!-- The clients, each as a pill with a line to its server. -->
 <script lang="ts">
+  import Lock from '@lucide/svelte/icons/lock';
   import TimeoutRing from '../design/TimeoutRing.svelte';
   import { angleOf, boxAt, boxStyle, distance, pointAt } from './geometry.ts';
   import type { Layout } from './layout.ts';
@@ -18,10 +19,11 @@
   const MAX_STATUS_LENGTH = 7;
 </script>
 
-{#each clients as { id, label, server: sid, isConnected, status, isFailed, timeout } (id)}
+{#each clients as { id, label, server: sid, isConnected, status, isFailed, timeout, colour, hasLock } (id)}
   {@const box = layout.clients.boxes.get(id)}
   {@const server = layout.servers.find((each) => each.sid === sid)}
-  {@const { shape } = layout.clients}
+  {@const shape =
+    colour !== undefined && layout.clients.shape === 'stacked' ? 'name' : layout.clients.shape}
   {#if box !== undefined && server !== undefined}
     {@const size = { width: distance(box, server), height: 0 }}
     <span
@@ -35,13 +37,23 @@
     style={box === undefined ? null : boxStyle(box)}
   >
     <p
-      class={[shape, { failed: isFailed, highlight: highlighted.includes(id) }]}
+      class={[
+        shape,
+        {
+          worker: colour !== undefined,
+          holder: hasLock,
+          failed: isFailed,
+          highlight: highlighted.includes(id),
+        },
+      ]}
       title={status === null ? `Clients without a seat that use server ${sid}` : status}
       data-testid={status === null ? 'client-count' : 'client-mark'}
       data-name={status === null ? null : id}
       data-sid={sid}
     >
+      {#if colour !== undefined}<span class="colour" style:background={colour}></span>{/if}
       <b class="truncate" translate={status === null ? null : 'no'}>{label}</b>
+      {#if hasLock}<span class="lock" role="img" aria-label="holds the lock"><Lock /></span>{/if}
       {#if status}
         <span
           class={shape === 'name' ||
@@ -126,6 +138,28 @@
 
   :not(.stacked) > .timeout {
     margin-left: 0.375rem;
+  }
+
+  .worker.wide {
+    font-size: var(--text-md);
+  }
+
+  .holder {
+    border-color: var(--accent);
+    background: var(--accent-soft);
+  }
+
+  .colour {
+    flex: none;
+    width: 1.125rem;
+    height: 1.125rem;
+    margin: 0 0.25rem 0 -0.4375rem;
+    border-radius: 50%;
+  }
+
+  .lock {
+    display: flex;
+    margin-left: 0.25rem;
   }
 
   .failed {

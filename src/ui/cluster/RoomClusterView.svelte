@@ -19,6 +19,8 @@
     cluster: ClusterState;
     server: Admin;
     members: readonly Member[];
+    /** The demo's workers, by session id. */
+    workers?: readonly ClientMark[] | undefined;
     seatActionOf?: SeatActionOf | undefined;
     /** Entries at the top of a server's menu. */
     menuItemsOf?: ((server: ServerView) => readonly MenuItem[]) | undefined;
@@ -29,8 +31,17 @@
     actions?: Snippet | undefined;
   }
 
-  const { cluster, server, members, seatActionOf, menuItemsOf, tagOf, corner, actions }: Props =
-    $props();
+  const {
+    cluster,
+    server,
+    members,
+    workers = [],
+    seatActionOf,
+    menuItemsOf,
+    tagOf,
+    corner,
+    actions,
+  }: Props = $props();
 
   let control = $state.raw<ControlAdmin | null>(null);
   let faults: readonly RoomFault[] = $state.raw([]);
@@ -51,8 +62,9 @@
     };
   });
   const clients = $derived([
+    ...workers,
     ...members.filter(({ clientCount }) => clientCount > 0).map(audienceOf),
-    ...markCutOffClients(cluster),
+    ...markCutOffClients(cluster).filter(({ id }) => !workers.some((worker) => worker.id === id)),
   ]);
 
   function processOf(view: ServerView): ProcessStatus {

@@ -21,6 +21,8 @@ export interface ClientSlot {
   /** The width of a pill that shows only the name. */
   readonly width: number;
   readonly hasStatus: boolean;
+  /** A demo worker's pill is never stacked. */
+  readonly isWorker?: boolean;
 }
 
 /** The status is beside the name, below it, or left out. */
@@ -50,9 +52,11 @@ const REACH: Size = { width: 16, height: 10 };
 /** Keeps clients this far from peer links, where labels travel. */
 const LINK_CLEARANCE: Size = { width: 1, height: 1 };
 
-function sizeOf({ width, hasStatus }: ClientSlot, shape: ClientShape): Size {
+function sizeOf({ width, hasStatus, isWorker }: ClientSlot, shape: ClientShape): Size {
   if (!hasStatus || shape === 'name') return { width, height: 1.625 };
-  return shape === 'wide' ? { width: 11, height: 1.625 } : { width: 6.5, height: 2.375 };
+  return shape === 'wide'
+    ? { width: 11, height: 1.625 }
+    : { width: isWorker ? width : 6.5, height: 2.375 };
 }
 
 /** Uses the most detailed shape in which all clients fit. */

@@ -24,6 +24,7 @@ const MAX_LINE_COUNT = 3;
 const CLIENT_FONT_SIZE = 0.78;
 const CLIENT_PADDING = 1.4;
 const RING_WIDTH = 3.25;
+const WORKER_ICONS_WIDTH = 2.25;
 const MAX_CLIENT_WIDTH = 7;
 
 export class Diagram {
@@ -79,13 +80,15 @@ export class Diagram {
       voters,
       observers: servers.map(({ sid }) => sid).filter((sid) => !voters.includes(sid)),
       lineCount: Math.max(1, ...lineCounts),
-      clients: this.#getClients().map(({ id, label, server, status, timeout }) => ({
+      clients: this.#getClients().map(({ id, label, server, status, timeout, colour }) => ({
         id,
         server,
         width:
           Math.min(textWidth(label, CLIENT_FONT_SIZE, true) + CLIENT_PADDING, MAX_CLIENT_WIDTH) +
-          (timeout === undefined ? 0 : RING_WIDTH),
+          (timeout === undefined ? 0 : RING_WIDTH) +
+          (colour === undefined ? 0 : WORKER_ICONS_WIDTH),
         hasStatus: status !== null,
+        isWorker: colour !== undefined,
       })),
     };
   });

@@ -47,6 +47,9 @@ export interface ClientMark {
   /** A named client's state in a few words, possibly empty. Null for a number of clients. */
   readonly status: string | null;
   readonly isFailed: boolean;
+  /** A demo worker's setting, as a CSS colour. */
+  readonly colour?: string;
+  readonly hasLock?: boolean;
   /** Set while its session is running out. `endsAtMs` is by the clock of `ClusterState.nowMs`. */
   readonly timeout?: Timeout | undefined;
   readonly messages: readonly ClientMessageMark[];

@@ -30,14 +30,18 @@ export const autoplayMenuItem: MenuItem = {
 };
 
 /** Call while a component initialises. An election waits until the tab is visible and live. */
-export function autoplayElections(cluster: ClusterState, isVisible: () => boolean): void {
+export function autoplayElections(
+  cluster: ClusterState,
+  isVisible: () => boolean,
+  isSuspended: () => boolean,
+): void {
   const { replays, playhead } = cluster;
   /** Elections that started earlier are old news. */
   let sinceMs = cluster.liveMs;
   $effect(() => {
     const { election } = replays;
     if (election === null || election.fromMs <= sinceMs) return;
-    if (!untrack(isOn)) return void (sinceMs = cluster.liveMs);
+    if (!untrack(isOn) || isSuspended()) return void (sinceMs = cluster.liveMs);
     if (!isVisible() || !playhead.isLive) return;
     const timer = setTimeout(() => replays.open(election, true), DELAY_MS);
     return () => clearTimeout(timer);

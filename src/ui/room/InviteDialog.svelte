@@ -28,6 +28,8 @@
     /** The voters of other browsers without which there would be no quorum. */
     neededGuests?: readonly Sid[];
     hasPolls: boolean;
+    /** The role that is selected at first. */
+    role?: InviteRole['id'] | null;
     /** Creates the znodes that an audience's phones read. Null if this tab's link does not allow polls. */
     onstartpolls: (() => void) | null;
     onclose: () => void;
@@ -38,6 +40,7 @@
     isRoomServerAway,
     neededGuests = [],
     hasPolls,
+    role = null,
     onstartpolls,
     onclose,
   }: Props = $props();
@@ -46,7 +49,7 @@
   const sharing = new SharingState();
 
   let field: HTMLInputElement;
-  let chosen: InviteRole['id'] | null = $state(null);
+  let chosen: InviteRole['id'] | null = $derived(role);
   let copied = $state.raw({ link: '', result: '' });
   let settings = $state.raw(readSettings());
   let settingsProblem: string | null = $state(null);
@@ -118,10 +121,10 @@
   {#if roleId === 'audience' && onstartpolls !== null}
     <Notice>
       {#if hasPolls}
-        Ask your questions in the Audience tab.
+        Ask your questions in the Demo tab.
       {:else}
         Starting polls creates the znodes <code translate="no">{AUDIENCE_PATH}</code> and
-        <code translate="no">{COUNTER_PATH}</code>, and adds an Audience tab.
+        <code translate="no">{COUNTER_PATH}</code>.
       {/if}
       {#snippet actions()}
         <button class="small" disabled={hasPolls} onclick={onstartpolls} data-testid="start-polls">

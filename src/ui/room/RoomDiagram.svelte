@@ -7,7 +7,7 @@
   import type { MembershipCommand } from '../../core/ports/command.ts';
   import type { ServerView } from '../../events/serverViews.ts';
   import RoomClusterView from '../cluster/RoomClusterView.svelte';
-  import type { SeatAction } from '../cluster/types.ts';
+  import type { ClientMark, SeatAction } from '../cluster/types.ts';
   import type { MenuItem } from '../design/menuItems.ts';
   import Quiz from '../explain/Quiz.svelte';
   import HintCard from '../hints/HintCard.svelte';
@@ -26,13 +26,15 @@
     room: RoomState;
     cluster: ClusterState;
     hints: Hints;
+    /** Set while the demo runs, whose suggestions then replace the hints. */
+    workers: readonly ClientMark[] | undefined;
     /** Opens the dialog that creates a znode. */
     oncreate: () => void;
     /** More buttons below the diagram. */
     children: Snippet;
   }
 
-  const { room, cluster, hints, oncreate, children }: Props = $props();
+  const { room, cluster, hints, workers, oncreate, children }: Props = $props();
 
   /** The change of the voters that awaits confirmation. */
   let voterChange: MembershipCommand | null = $state.raw(null);
@@ -48,7 +50,9 @@
   );
   // The two quorums of a change take the hint's place.
   const hint = $derived(
-    room.message === null && cluster.nextVoters === null ? hints.current : null,
+    room.message === null && cluster.nextVoters === null && workers === undefined
+      ? hints.current
+      : null,
   );
 
   const isInFrame = (sid: number): boolean => (frames.stateOf(sid) ?? 'closed') !== 'closed';
@@ -131,6 +135,7 @@
   {server}
   members={room.members}
   {seatActionOf}
+  {workers}
   {menuItemsOf}
   tagOf={({ sid }) => (isInFrame(sid) ? 'this window' : null)}
   corner={room.isPastShown || hint !== null ? corner : undefined}

@@ -94,6 +94,7 @@
     neededGuests={listNeededGuests(room.members)}
     hasPolls={room.hasPolls || room.isInvitingAudience}
     onstartpolls={server.right === 'watch' ? null : () => (room.isInvitingAudience = true)}
-    onclose={() => (room.isInviting = false)}
+    role={room.isInvitingPhones ? 'audience' : null}
+    onclose={() => (room.isInviting = room.isInvitingPhones = false)}
   />
 {/if}

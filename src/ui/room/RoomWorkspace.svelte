@@ -6,6 +6,8 @@
   import SpeakerPanel from '../audience/SpeakerPanel.svelte';
   import { SpeakerState } from '../audience/speakerState.svelte.ts';
   import ConsolePanel from '../console/ConsolePanel.svelte';
+  import { DemoLoader } from '../demo/demoLoader.svelte.ts';
+  import DemoTab from '../demo/DemoTab.svelte';
   import ErrorText from '../design/ErrorText.svelte';
   import Notice from '../design/Notice.svelte';
   import type { Tab } from '../design/tab.ts';
@@ -50,7 +52,11 @@
   /** Only links that may vote have the secret that reads an audience's answers. */
   const secret = link.kind === 'room' ? link.link.secret : null;
   const speaker = secret && new SpeakerState(server.clients, server.sid, secret);
+  // svelte-ignore state_referenced_locally
+  const demo = new DemoLoader(room, cluster);
 
+  let dataPanel: DataPanel | undefined = $state();
+  let showsPolls = $state(false);
   let activeTab: string | undefined = $state();
   /** Whether the side panel is shown in projector mode too. */
   let wantsPanel = $state(false);
@@ -59,7 +65,10 @@
   let history: { readonly path: string | null } | null = $state.raw(null);
 
   const message: (HeadlineMessage & { why?: string }) | null = $derived.by(() => {
-    if (cluster.playhead.isLive) return room.message;
+    const story = demo.state?.story ?? null;
+    const { kind } = room.health;
+    const needsAdvice = kind === 'lostData' || (kind === 'stopped' && !room.isStoppedByFault);
+    if (cluster.playhead.isLive) return needsAdvice ? room.message : (story ?? room.message);
     const isPartlyKnown =
       cluster.isBeforeJoining && cluster.servers.some(({ presence }) => presence === 'absent');
     return isPartlyKnown
@@ -69,20 +78,31 @@
   /** A new room has nothing to show before its first leader. */
   const hasLogs = $derived(room.members.some(({ epoch }) => epoch !== null && epoch > 0n));
   const { isOnProjector } = $derived(pageSize);
-  const hasAudience = $derived(speaker !== null && (speaker.isOpen || room.isInvitingAudience));
   const openQuestionId = $derived(speaker?.question?.outcome === null && speaker.question.id);
   const tabs: readonly Tab[] = $derived([
     { id: 'data', label: 'Data', content: data },
+    // The id is part of a released test id.
+    { id: 'audience', label: 'Demo', content: demoTab },
     { id: 'messages', label: 'Messages', content: messages },
     { id: 'events', label: 'Events', content: events },
     { id: 'console', label: 'Console', content: commandLine },
     { id: 'storage', label: 'Storage', content: storage },
-    ...(hasAudience ? [{ id: 'audience', label: 'Audience', content: audience }] : []),
   ]);
 
   function showTab(id: string): void {
     activeTab = id;
     if (id === 'audience' || isOnProjector) wantsPanel = true;
+  }
+
+  function showPolls(): void {
+    showsPolls = true;
+    showTab('audience');
+  }
+
+  async function showZnode(path: string): Promise<void> {
+    showTab('data');
+    await tick();
+    dataPanel?.goTo(path);
   }
 
   async function openCreateDialog(): Promise<void> {
@@ -107,7 +127,12 @@
   });
   cluster.followRoom(() => room.present);
   $effect(() => cluster.setVisible(visibilityState === 'visible'));
-  autoplayElections(cluster, () => visibilityState === 'visible');
+  // A replay would hide what an election does to the demo's workers.
+  autoplayElections(
+    cluster,
+    () => visibilityState === 'visible',
+    () => demo.exists,
+  );
   $effect(() => {
     const update = (): void => speaker?.update(server.status());
     untrack(update);
@@ -122,10 +147,13 @@
     untrack(() => hints.update(members, faults, (sid) => frames.stateOf(sid) === 'running'));
   });
   $effect(() => {
-    if (room.isInvitingAudience && speaker !== null) showTab('audience');
+    if (room.isInvitingAudience && speaker !== null) untrack(showPolls);
   });
   $effect(() => {
-    if (openQuestionId !== false) showTab('audience');
+    if (openQuestionId !== false) untrack(showPolls);
+  });
+  $effect(() => {
+    if (demo.exists) untrack(() => showTab('audience'));
   });
 
   onMount(() => {
@@ -150,6 +178,7 @@
 {#snippet data()}
   {@render liveNote()}
   <DataPanel
+    bind:this={dataPanel}
     {server}
     clients={server.clients}
     members={room.members}
@@ -179,9 +208,19 @@
     onhistory={() => (history = { path: null })}
   />
 {/snippet}
-{#snippet audience()}
+{#snippet demoTab()}
+  {@render liveNote()}
+  <DemoTab
+    {demo}
+    isServing={room.status.serving}
+    polls={speaker && polls}
+    bind:showsPolls
+    oninvite={() => (room.isInviting = room.isInvitingPhones = true)}
+    onpath={showZnode}
+  />
+{/snippet}
+{#snippet polls()}
   {#if speaker !== null}
-    {@render liveNote()}
     <SpeakerPanel
       {speaker}
       status={room.status}
@@ -203,7 +242,7 @@
     </div>
   {/snippet}
   {#snippet diagram()}
-    <RoomDiagram {room} {cluster} {hints} oncreate={openCreateDialog}>
+    <RoomDiagram {room} {cluster} {hints} workers={demo.state?.marks} oncreate={openCreateDialog}>
       {#if isOnProjector}
         <button class="small" onclick={() => (wantsPanel = !wantsPanel)} data-testid="side-panel">
           {wantsPanel ? 'Hide the side panel' : 'Show the side panel'}

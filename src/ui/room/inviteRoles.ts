@@ -51,7 +51,7 @@ export function listInviteRoles(url: string, viewersCannotEdit: boolean): readon
   const audience: InviteRole = {
     id: 'audience',
     label: 'Audience',
-    description: 'A small page for phones, with polls.',
+    description: 'A small page for phones, with the demo and polls.',
     url: invitationUrl(url, toAudienceLink),
   };
   if (right === 'control') return [server, watch, audience, control];

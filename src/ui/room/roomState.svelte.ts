@@ -23,6 +23,8 @@ export class RoomState {
   isSharingOff = $state(false);
   /** The Invite dialog is open. */
   isInviting = $state(false);
+  /** It was opened for an audience's phones. */
+  isInvitingPhones = $state(false);
   isRoomServerNoticeDismissed = $state(false);
   isObserverNoticeDismissed = $state(false);
   /** The user has asked for audience polls in the Invite dialog. */

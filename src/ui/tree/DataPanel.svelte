@@ -101,7 +101,7 @@
   const onundo = (): void => void work.run('Undoing', null, (task) => tree.runUndo(task));
 
   /** The clicked button disappears, so the focus moves to the tree. */
-  function goTo(path: string): void {
+  export function goTo(path: string): void {
     treeList?.focus();
     void tree.reveal(path);
   }

@@ -1,6 +1,6 @@
 /** What viewers may write for the demo while they cannot edit. */
 
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { Op } from '../../../../src/client/zooKeeper.ts';
 import { CreateMode } from '../../../../src/core/wire/createModes.ts';
 import { READ_ACL_UNSAFE } from '../../../../src/core/wire/dataRecords.ts';
@@ -49,10 +49,7 @@ it.each<[string, MultiOp[]]>([
   ['data', [Op.create('/demo/workers/Otter', 'x', EPHEMERAL)]],
   ['data afterwards', [entry('Otter'), Op.setData('/demo/workers/Otter', 'x')]],
   ['a persistent znode', [Op.create('/demo/workers/Otter', null)]],
-  [
-    'a container with the ephemeral flag',
-    [{ ...entry('Otter'), type: OpCode.createContainer } as MultiOp],
-  ],
+  [[{ ...entry('Otter'), type: OpCode.createContainer } as MultiOp]],
   ['another ACL', [Op.create('/demo/workers/Otter', null, { ...EPHEMERAL, acl: READ_ACL_UNSAFE })]],
   ['another parent', [Op.create('/demo/Otter', null, EPHEMERAL)]],
   ['another client’s entry', [Op.delete('/demo/workers/Heron')]],
@@ -69,4 +66,13 @@ it.each([
   const { demo, host, codeOf } = await open();
   await demo.settle(host.multi([change]));
   expect(await demo.settle(codeOf(entry('Otter')))).toBe(ErrorCode.NoAuth);
+});
+
+it('a viewer is refused a container that has the ephemeral flag', async () => {
+  const { demo } = await open();
+  const op = { ...entry('Otter'), type: OpCode.createContainer };
+  const spy = vi.spyOn(Op, 'create').mockReturnValue(op);
+  const created = demo.client(true).create(op.path, null, EPHEMERAL);
+  spy.mockRestore();
+  await expect(demo.settle(created)).rejects.toMatchObject({ code: ErrorCode.NoAuth });
 });

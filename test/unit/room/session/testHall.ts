@@ -237,7 +237,7 @@ export class TestServer {
   }
 
   #report(): ServerReport | null {
- if (!this.isRunning) return null;
+    if (!this.isRunning) return null;
     const role = this.isLeader ? 'LEADING' : 'FOLLOWING';
     const state = this.#isServing ? role : 'LOOKING';
     return { state, serving: this.#isServing, zxid: '0', clientCount: this.clientCount };

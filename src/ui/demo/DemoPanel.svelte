@@ -1,0 +1,244 @@
+<!-- The running demo: the next thing to try, the lock's queue, who is online, and the colour. -->
+<script lang="ts">
+  import Lock from '@lucide/svelte/icons/lock';
+  import type { Snippet } from 'svelte';
+  import { COLOUR, DEMO_PATH, LOCK, WORKERS } from '../../room/demo/layout.ts';
+  import type { DemoClient, DemoSnapshot } from '../../room/demo/snapshot.ts';
+  import source from '../../room/demo/worker.ts?raw';
+  import { mayDeleteData } from '../../room/membership/invites/roomLink.ts';
+  import Dialog from '../design/Dialog.svelte';
+  import ErrorText from '../design/ErrorText.svelte';
+  import { COLOURS, toCssColour } from './colours.ts';
+  import { demoLauncher } from './demoLauncher.svelte.ts';
+  import type { DemoState } from './demoState.svelte.ts';
+  import { HEAL, SUGGESTION_COUNT } from './suggestions.ts';
+
+  interface Props {
+    demo: DemoState;
+    snapshot: DemoSnapshot;
+    onpath: (path: string) => void;
+    footer: Snippet<[more: Snippet]>;
+  }
+
+  const { demo, snapshot, onpath, footer }: Props = $props();
+
+  const MAX_ROW_COUNT = 4;
+  const MAX_AVATAR_COUNT = 8;
+  const VERDICTS = { lost: 'a job was lost', repeated: 'a job was repeated' } as const;
+
+  let showsCode = $state(false);
+
+  const { queue, online, colour, jobCount, problem, step } = $derived(snapshot);
+  const { suggestion, director, room } = $derived(demo);
+  const { right } = $derived(room.server);
+  const outdated = $derived(
+    demo.workers.filter(
+      (worker) => demo.absenceOf(worker) !== null && worker.status?.colour !== colour,
+    ),
+  );
+  const error = $derived(demo.error ?? demoLauncher.error);
+</script>
+
+{#snippet heading(title: string, path: string)}
+  <div class="row">
+    <h2 class="grow">{title}</h2>
+    <button
+      class="link mono small"
+      translate="no"
+      title="Open in Data"
+      onclick={() => onpath(DEMO_PATH + path)}
+    >
+      {DEMO_PATH + path}
+    </button>
+  </div>
+{/snippet}
+
+<!-- A phone does not report its colour, so it is grey here. -->
+{#snippet avatar({ name, status }: DemoClient)}
+  <span
+    class="avatar"
+    style:background={toCssColour(status?.colour)}
+    role="img"
+    aria-label={name}
+    title={name}
+    translate="no"
+    data-colour={status?.colour}
+  >
+    {name[0]}
+  </span>
+{/snippet}
+
+{#snippet more()}
+  <span class="grow"></span>
+  <button class="link small" onclick={() => (showsCode = true)}>Show the code</button>
+  {#if mayDeleteData(right)}
+    <button
+      class="link small"
+      onclick={() => demo.attempt(() => director.stop())}
+      data-testid="stop-demo"
+    >
+      Stop
+    </button>
+  {/if}
+{/snippet}
+
+<div class="scroll" data-testid="demo">
+  {#if error !== null}<div class="padded"><ErrorText>{error}</ErrorText></div>{/if}
+  {#if colour === null}
+    <p class="padded muted" role="status">Stopping the workers…</p>
+  {:else}
+    {#if right === 'control'}
+      <section class="suggestion">
+        {#if suggestion === null}
+          <p>
+            That is what ZooKeeper is for: programs agree, even when some of them or some servers
+            fail.
+            <button class="link" onclick={() => demo.attempt(() => director.setStep(0))}>
+              Try it again
+            </button>
+          </p>
+        {:else}
+          <div class="row">
+            <button
+              class="primary"
+              disabled={suggestion.action === null || demo.isBusy}
+              onclick={() => demo.follow(suggestion)}
+              data-testid="suggestion"
+            >
+              {suggestion.button}
+            </button>
+            {#if suggestion !== HEAL}<span class="muted small">
+                Try this · {step + 1} of {SUGGESTION_COUNT}
+              </span>{/if}
+          </div>
+          <p>{suggestion.text}</p>
+        {/if}
+      </section>
+    {/if}
+    <section>
+      {@render heading('Who does the work?', LOCK)}
+      <ol data-testid="demo-queue">
+        {#each queue.slice(0, MAX_ROW_COUNT) as contender, index (contender.path)}
+          {@const ahead = queue[index - 1]}
+          <li class={{ holder: ahead === undefined }} data-name={contender.name}>
+            {@render avatar(contender)}
+            <b class="truncate" translate="no">{contender.name}</b>
+            <span class="grow mono muted small">…{contender.number.slice(-3)}</span>
+            {#if ahead === undefined}<Lock /><b>holds the lock</b>{:else}<span
+                class="muted truncate"
+              >
+                watches {ahead.name}
+              </span>{/if}
+          </li>
+        {/each}
+      </ol>
+      <p class={problem === null ? 'muted' : 'error'} data-testid="demo-jobs" data-count={jobCount}>
+        {#if queue.length > MAX_ROW_COUNT}{queue.length - MAX_ROW_COUNT} more waiting ·{/if}
+        <b>{jobCount === 1 ? '1 job done' : `${jobCount} jobs done`}</b>,
+        {problem === null ? 'none lost or repeated' : VERDICTS[problem]}
+      </p>
+    </section>
+    <section>
+      {@render heading('Who is online?', WORKERS)}
+      <div class="row" data-testid="demo-online">
+        {#each online.slice(0, MAX_AVATAR_COUNT) as client (client.name)}{@render avatar(
+            client,
+          )}{/each}
+        <span class="muted">{online.length} online</span>
+      </div>
+    </section>
+    <section>
+      {@render heading('One setting for everyone', COLOUR)}
+      <div class="row">
+        {#each COLOURS as [name, background] (name)}
+          <button
+            class="swatch"
+            style:background
+            aria-label={name}
+            title={name}
+            aria-pressed={name === colour}
+            disabled={right === 'watch' && room.viewersCannotEdit}
+            onclick={() => demo.attempt(() => director.setColour(name))}
+          ></button>
+        {/each}
+        {#each outdated as { name } (name)}<span class="muted small">
+            {name} has not seen this change.
+          </span>{/each}
+      </div>
+    </section>
+  {/if}
+</div>
+{@render footer(more)}
+
+{#if showsCode}
+  <Dialog title="The code that each worker runs" isWide onclose={() => (showsCode = false)}>
+    <pre translate="no" data-testid="demo-code">{source}</pre>
+  </Dialog>
+{/if}
+
+<style>
+  section {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 0.375rem;
+    padding: 0.625rem var(--space-4);
+  }
+
+  section + section {
+    border-top: 1px solid var(--border);
+  }
+
+  .suggestion {
+    background: var(--surface-muted);
+  }
+
+  h2 {
+    font-size: var(--text-md);
+  }
+
+  ol {
+    margin: 0;
+    padding: 0;
+  }
+
+  li {
+    display: flex;
+    gap: var(--space-2);
+    align-items: center;
+    padding: 0.1875rem var(--space-2);
+    border-radius: var(--radius);
+    white-space: nowrap;
+  }
+
+  .holder {
+    background: var(--accent-soft);
+  }
+
+  .avatar {
+    display: grid;
+    flex: none;
+    place-items: center;
+    width: 1.5rem;
+    height: 1.5rem;
+    border-radius: 50%;
+    color: #fff;
+    font-weight: 700;
+  }
+
+  .swatch {
+    width: var(--control-height);
+    padding: 0;
+    border: 0;
+  }
+
+  .swatch[aria-pressed='true'] {
+    box-shadow:
+      0 0 0 2px var(--surface),
+      0 0 0 4px var(--text);
+  }
+
+  pre {
+    font-size: var(--text-xs);
+    white-space: pre-wrap;
+  }
+</style>

@@ -1,0 +1,183 @@
+/** A page's view of the running demo: its znodes, combined with what the room knows of servers and faults. */
+
+import { errorMessage } from '../../core/base/errors.ts';
+import { type SessionId, sessionIdToString } from '../../core/wire/ids.ts';
+import { majorityOf } from '../../events/membership.ts';
+import { formatFault } from '../../faults/fault.ts';
+import type { TabServer } from '../../platform/browser/tabServer.ts';
+import { Director } from '../../room/demo/director.ts';
+import type { DemoClient, DemoSnapshot } from '../../room/demo/snapshot.ts';
+import type { Member, RoomFault } from '../../room/membership/admin.ts';
+import type { ClientMark } from '../cluster/types.ts';
+import type { HeadlineMessage } from '../explain/headlineMessage.ts';
+import type { ClusterState } from '../state/clusterState.svelte.ts';
+import { toCssColour } from './colours.ts';
+import { RoamingClients } from './roamingClients.ts';
+import { type Absence, NewsTracker, type Scene, tellStory } from './story.ts';
+import { HEAL, suggest, type SuggestedAction, type Suggestion } from './suggestions.ts';
+
+export interface DemoRoom {
+  readonly server: TabServer;
+  readonly present: { readonly members: readonly Member[] };
+  readonly faults: readonly RoomFault[];
+  readonly viewersCannotEdit: boolean;
+}
+
+export class DemoState {
+  /** Null until it is read, and once the demo is removed. */
+  snapshot: DemoSnapshot | null = $state.raw(null);
+  error: string | null = $state(null);
+  isBusy = $state(false);
+  /** Those online, and those whose session has expired while they are still cut off. */
+  workers: readonly DemoClient[] = $state.raw([]);
+  readonly room: DemoRoom;
+  readonly director: Director;
+  readonly #cluster: ClusterState;
+  readonly #tracker = new NewsTracker();
+
+  readonly #voters = $derived.by(() =>
+    this.room.present.members.filter(({ kind }) => kind === 'participant'),
+  );
+  readonly #running = $derived.by(() =>
+    this.#voters.filter(({ presence, state }) => presence === 'here' && state !== null),
+  );
+
+  readonly #scene: Scene | null = $derived.by(() => {
+    const { snapshot } = this;
+    if (snapshot === null || snapshot.colour === null) return null;
+    const [holder] = snapshot.queue;
+    const [leader = null] = this.#running
+      .filter(({ state, serving }) => state === 'LEADING' && serving)
+      .map(({ sid, epoch }) => ({ sid: Number(sid), epoch: epoch ?? 0n }))
+      .sort((one, other) => Number(other.epoch - one.epoch));
+    const hasMajority = this.#running.length >= majorityOf(this.#voters.length);
+    return {
+      snapshot,
+      leader,
+      hasMajority,
+      holderAbsence: holder === undefined ? null : this.absenceOf(holder),
+    };
+  });
+
+  /** Null under the faults that servers notice only later, which the cluster's own headline explains. */
+  readonly story: HeadlineMessage | null = $derived.by(() => {
+    const scene = this.#scene;
+    if (scene === null) return null;
+    this.#tracker.update(scene);
+    const isSilent = this.#voters.some(({ presence }) => presence === 'silent');
+    const hasOtherFault = this.room.faults.some(
+      ({ part }) => part === 'sleep' || part.startsWith('from '),
+    );
+    return isSilent || hasOtherFault ? null : tellStory(scene, this.#tracker.news);
+  });
+
+  readonly suggestion: Suggestion | null = $derived.by(() => {
+    const scene = this.#scene;
+    if (scene === null) return null;
+    const { faults } = this.room;
+    const running = this.#running
+      .toSorted((one, other) => Number(one.isSelf) - Number(other.isSelf))
+      .map(({ sid }) => Number(sid));
+    const isRestarting = faults.some(({ part, isTimed }) => part === 'life' && isTimed === true);
+    return (
+      suggest(scene, { count: this.#voters.length, running, isRestarting }) ??
+      (faults.length > 0 ? HEAL : null)
+    );
+  });
+
+  readonly marks: readonly ClientMark[] = $derived.by(() =>
+    this.workers.flatMap((worker): ClientMark[] => {
+      const { name, session, status } = worker;
+      if (status === null) return [];
+      const isOnline = this.#isOnline(session);
+      const isAway = this.absenceOf(worker) !== null;
+      const isServed = this.room.present.members.some(
+        ({ sid, serving }) => Number(sid) === status.server && serving,
+      );
+      const isHolder = this.snapshot?.queue[0]?.session === session;
+      return [
+        {
+          id: sessionIdToString(session),
+          label: name,
+          server: status.server,
+          isConnected: isOnline && isServed && !isAway,
+          status: isOnline ? '' : 'expired',
+          isFailed: isAway,
+          colour: toCssColour(status.colour),
+          hasLock: isHolder,
+          timeout: isOnline && isAway ? this.#cluster.sessionTimeout(session) : undefined,
+          messages: [],
+        },
+      ];
+    }),
+  );
+
+  constructor(room: DemoRoom, cluster: ClusterState) {
+    const { server } = room;
+    const clients = new RoamingClients(server);
+    this.room = room;
+    this.#cluster = cluster;
+    this.director = new Director({
+      clock: server.clients.clientWorld.clock,
+      mayEdit: server.right !== 'watch',
+      open: () => clients.open('/'),
+      changed: (snapshot) => this.#show(snapshot),
+      failed: (error) => (this.error = errorMessage(error)),
+    });
+  }
+
+  absenceOf({ session, status }: DemoClient): Absence | null {
+    const { faults, present } = this.room;
+    const part = `session ${sessionIdToString(session)}`;
+    if (faults.some((fault) => fault.part === part && fault.isNotice !== true)) return 'cutOff';
+    const presence = present.members.find(({ sid }) => Number(sid) === status?.home)?.presence;
+    return presence === 'closed' || presence === 'crashed' ? 'tabClosed' : null;
+  }
+
+  /** Runs a user's request, and shows why it failed. */
+  async attempt(request: () => Promise<void>): Promise<void> {
+    this.error = await request().then(() => null, errorMessage);
+  }
+
+  async follow({ action }: Suggestion): Promise<void> {
+    const step = this.snapshot?.step;
+    if (action === null || step === undefined) return;
+    if (action === HEAL.action) return this.attempt(() => this.#carryOut(action));
+    this.isBusy = true;
+    await this.attempt(async () => {
+      // First, because afterwards there may be no quorum to store it.
+      await this.director.setStep(step + 1);
+      await this.#carryOut(action).catch(async (error: unknown) => {
+        await this.director.setStep(step);
+        throw error;
+      });
+    });
+    this.isBusy = false;
+  }
+
+  async #carryOut(action: SuggestedAction): Promise<void> {
+    if ('colour' in action) return this.director.setColour(action.colour);
+    const refusal = await this.room.server.roomControl.fault(
+      formatFault(action.fault),
+      action.durationMs,
+    );
+    if (refusal !== null) throw new Error(refusal);
+  }
+
+  #isOnline(session: SessionId): boolean {
+    return this.snapshot?.online.some((client) => client.session === session) === true;
+  }
+
+  #show(snapshot: DemoSnapshot | null): void {
+    this.snapshot = snapshot;
+    const online = snapshot?.online.filter(({ isPhone }) => !isPhone) ?? [];
+    const cutOff = this.workers.filter(
+      (worker) =>
+        this.absenceOf(worker) === 'cutOff' && !online.some(({ name }) => name === worker.name),
+    );
+    this.workers =
+      snapshot === null
+        ? []
+        : [...online, ...cutOff].sort((one, other) => (one.name < other.name ? -1 : 1));
+  }
+}

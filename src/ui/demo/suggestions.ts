@@ -1,0 +1,82 @@
+/** The four things to try in the demo, and the repair after them. Pure. */
+
+import type { Fault } from '../../core/ports/command.ts';
+import { sessionIdToString } from '../../core/wire/ids.ts';
+import { majorityOf } from '../../events/membership.ts';
+import { COLOURS } from './colours.ts';
+import type { Scene } from './story.ts';
+
+export const SUGGESTION_COUNT = 4;
+/** The crashed leader returns by itself, so that the next suggestions find every server. */
+const CRASH_MS = 10_000;
+
+export type SuggestedAction =
+  | { readonly fault: Fault; readonly durationMs: number }
+  | { readonly colour: string };
+
+export interface Suggestion {
+  readonly button: string;
+  readonly text: string;
+  /** Null while it cannot be tried. */
+  readonly action: SuggestedAction | null;
+}
+
+export interface Voters {
+  readonly count: number;
+  /** This tab's own server last, so that it stays up. */
+  readonly running: readonly number[];
+  /** Whether one is down and about to return by itself. */
+  readonly isRestarting: boolean;
+}
+
+export const HEAL: Suggestion = {
+  button: 'Heal everything',
+  text: 'The servers restart from their disks, and the count goes on where it stopped.',
+  action: { fault: { verb: 'heal' }, durationMs: Infinity },
+};
+
+/** Returns null when all have been tried. */
+export function suggest(
+  { snapshot, leader, hasMajority, holderAbsence }: Scene,
+  voters: Voters,
+): Suggestion | null {
+  const [holder] = snapshot.queue;
+  const isReady = leader !== null && hasMajority && holder !== undefined;
+  const colours = [...COLOURS.keys()];
+  const colour = colours[(colours.indexOf(snapshot.colour ?? '') + 1) % colours.length] ?? '';
+  const servers = voters.running.slice(0, voters.running.length - majorityOf(voters.count) + 1);
+  const suggestions: readonly Suggestion[] = [
+    {
+      button: 'Crash the leader’s server',
+      text: `The leader orders the writes. Does the lock move when it fails? It restarts after ${CRASH_MS / 1000} s.`,
+      action: isReady
+        ? { fault: { verb: 'crash', servers: [leader.sid] }, durationMs: CRASH_MS }
+        : null,
+    },
+    {
+      button: 'Cut off the lock’s holder',
+      text: 'Its place in the queue is an ephemeral znode, which lasts as long as its session.',
+      action:
+        isReady && holderAbsence === null
+          ? {
+              fault: { verb: 'cut', client: sessionIdToString(holder.session) },
+              durationMs: Infinity,
+            }
+          : null,
+    },
+    {
+      button: 'Change the colour',
+      text: 'Every worker watches one znode. Who will see the change?',
+      action: leader !== null && hasMajority ? { colour } : null,
+    },
+    {
+      button: 'Lose the quorum',
+      text: 'This crashes a majority of the servers. Without a majority, ZooKeeper accepts no write.',
+      action:
+        leader !== null && hasMajority && !voters.isRestarting
+          ? { fault: { verb: 'crash', servers }, durationMs: Infinity }
+          : null,
+    },
+  ];
+  return suggestions[snapshot.step] ?? null;
+}
