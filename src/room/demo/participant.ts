@@ -11,7 +11,6 @@ import { COLOUR, DEMO_PATH } from './layout.ts';
 export const SESSION_TIMEOUT_MS = 10_000;
 /** The longest that a phone may hold the lock. */
 export const PHONE_TURN_MS = 15_000;
-const MAX_RECONNECT_PAUSE_MS = 400;
 /** The pause after an error, such as a znode that somebody has deleted. */
 const RETRY_MS = 5_000;
 
@@ -26,7 +25,6 @@ export const openDemoClient = (
     addresses,
     chroot,
     sessionTimeoutMs: SESSION_TIMEOUT_MS,
-    maxReconnectPauseMs: MAX_RECONNECT_PAUSE_MS,
   });
 
 interface Role {

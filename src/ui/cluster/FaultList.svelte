@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { describeOrigin, summarizeFaults } from './faults.ts';
-  import type { ShownFault } from './types.ts';
+  import type { ClientNameOf, ShownFault } from './types.ts';
 
   interface Props {
     faults: readonly ShownFault[];
@@ -10,12 +10,13 @@
     self?: number;
     /** The rest of the page shows a past moment, so the list says that it is about the present. */
     isPastShown?: boolean;
+    nameOf?: ClientNameOf;
     children: Snippet;
   }
 
-  const { faults, self, isPastShown = false, children }: Props = $props();
+  const { faults, self, isPastShown = false, nameOf, children }: Props = $props();
 
-  const lines = $derived(summarizeFaults(faults));
+  const lines = $derived(summarizeFaults(faults, nameOf));
   const hasCountdown = $derived(lines.some(({ endsAtMs }) => endsAtMs !== undefined));
   let nowMs = $state(Date.now());
 

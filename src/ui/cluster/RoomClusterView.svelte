@@ -113,7 +113,12 @@
         <button class="link" onclick={() => (refusal = null)}>Dismiss</button>
       </ErrorText>
     {/if}
-    <FaultList {faults} self={cluster.timeline.self} isPastShown={!isLive}>
+    <FaultList
+      {faults}
+      nameOf={(session) => workers.find(({ id }) => id === session)?.label}
+      self={cluster.timeline.self}
+      isPastShown={!isLive}
+    >
       {#if controls !== null}
         <button class="small" onclick={() => controls.inject({ verb: 'heal' })} data-testid="heal">
           Heal

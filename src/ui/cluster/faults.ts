@@ -2,7 +2,7 @@
 
 import type { ActiveFault } from '../../faults/faultState.ts';
 import { describeFault } from '../../room/session/faultText.ts';
-import type { ShownFault } from './types.ts';
+import type { ClientNameOf, ShownFault } from './types.ts';
 
 export type Direction = 'open' | 'slow' | 'held';
 
@@ -81,7 +81,10 @@ function peerOf({ part }: ShownFault): number | null {
 }
 
 /** Every affected server reports its own part of a fault. This merges the parts into one line for each fault. */
-export function summarizeFaults(faults: readonly ShownFault[]): readonly FaultLine[] {
+export function summarizeFaults(
+  faults: readonly ShownFault[],
+  nameOf?: ClientNameOf,
+): readonly FaultLine[] {
   const isCut = (a: number, b: number): boolean =>
     directionIn(faults, a, b) === 'held' && directionIn(faults, b, a) === 'held';
   const cutPeers = new Map<number, Set<number>>();
@@ -92,19 +95,19 @@ export function summarizeFaults(faults: readonly ShownFault[]): readonly FaultLi
     if (peer !== null && fault.state === 'held' && isCut(fault.server, peer)) {
       cutPeers.set(fault.server, (cutPeers.get(fault.server) ?? new Set<number>()).add(peer));
       firstCut ??= fault;
-    } else lines.set(describe(fault, faults), fault);
+    } else lines.set(describe(fault, faults, nameOf), fault);
   }
   const cuts = describeCuts(cutPeers).map((text) => ({ ...firstCut, text }));
   return [...cuts, ...[...lines].map(([text, fault]) => ({ ...fault, text }))];
 }
 
 /** Both ends of a link, and all servers that refuse a client, get the same text. */
-function describe(fault: ShownFault, all: readonly ShownFault[]): string {
+function describe(fault: ShownFault, all: readonly ShownFault[], nameOf?: ClientNameOf): string {
   const { server, state, text } = fault;
   const peer = peerOf(fault);
   if (peer === null) {
     return fault.active?.kind === 'cutOff'
-      ? `Client ${fault.active.client} is cut off from the servers`
+      ? `${nameOf?.(fault.active.client) ?? `Client ${fault.active.client}`} is cut off from the servers`
       : `Server ${server} ${text}`;
   }
   const ends = serversText([Math.min(server, peer), Math.max(server, peer)]);

@@ -55,6 +55,9 @@ export interface ClientMark {
   readonly messages: readonly ClientMessageMark[];
 }
 
+/** Returns the name of a session's client, if it has one. */
+export type ClientNameOf = (session: string) => string | undefined;
+
 /** An active fault. Only those of a room have an author and an end. */
 export type ShownFault = Pick<RoomFault, 'server' | 'part' | 'state' | 'text' | 'active'> &
   Partial<Pick<RoomFault, 'by' | 'endsAtMs'>>;

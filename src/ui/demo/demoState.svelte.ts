@@ -79,6 +79,9 @@ export class DemoState {
       .toSorted((one, other) => Number(one.isSelf) - Number(other.isSelf))
       .map(({ sid }) => Number(sid));
     const isRestarting = faults.some(({ part, isTimed }) => part === 'life' && isTimed === true);
+    // The step that was stored last may not have reached this page before the quorum was lost.
+    if (!scene.hasMajority && !isRestarting && faults.some(({ part }) => part === 'life'))
+      return HEAL;
     return (
       suggest(scene, { count: this.#voters.length, running, isRestarting }) ??
       (faults.length > 0 ? HEAL : null)

@@ -17,6 +17,8 @@
     isCompact?: boolean;
     /** Shows only the first sentence of the description, on one line. */
     isBrief?: boolean;
+    /** Keeps replays in their menu, while something else guides the user. */
+    isGuided?: boolean;
   }
 
   const {
@@ -25,6 +27,7 @@
     why,
     isCompact = false,
     isBrief = false,
+    isGuided = false,
   }: Props = $props();
 
   const { replays } = $derived(cluster);
@@ -80,7 +83,7 @@
       </button>
     {/if}
   </p>
-  {#if hasOffers}<ReplayOffers {replays} />{/if}
+  {#if hasOffers}<ReplayOffers {replays} isMenuOnly={isGuided} />{/if}
 </div>
 
 {#if isLoaded}

@@ -7,11 +7,13 @@
 
   interface Props {
     replays: Replays;
+    isMenuOnly: boolean;
   }
 
-  const { replays }: Props = $props();
+  const { replays, isMenuOnly }: Props = $props();
 
-  const { election, join, lastElection, lastWrite, lastJoin } = $derived(replays);
+  const { lastElection, lastWrite, lastJoin } = $derived(replays);
+  const { election, join } = $derived(isMenuOnly ? { election: null, join: null } : replays);
   const hasButtons = $derived(election !== null || join !== null);
   /** The menu appears once it has more to offer than the buttons. */
   const hasMenu = $derived(

@@ -234,7 +234,12 @@
 <Workspace {cluster} {tabs} {hasLogs} isMaximized={isOnProjector && !wantsPanel} bind:activeTab>
   {#snippet headline()}
     <div data-testid="standing" data-standing={room.health.kind}>
-      <Headline {cluster} {message} why={message?.why === undefined ? undefined : why} />
+      <Headline
+        {cluster}
+        isGuided={demo.exists}
+        {message}
+        why={message?.why === undefined ? undefined : why}
+      />
       {@render notice()}
       {#if cluster.loadError !== null}
         <div class="padded"><ErrorText>{cluster.loadError}</ErrorText></div>
