@@ -221,3 +221,26 @@ test.describe.serial('a shared room', () => {
     await expect(ensemble).not.toHaveZnode('/ephemeral');
   });
 });
+
+test('a crashed server refuses a connection over WebRTC at once', async ({ openEnsemble }) => {
+  const ensemble = await openEnsemble(SHARED);
+  const [follower = 0] = await ensemble.followers();
+  const sinceMs = Date.now();
+  const former = ensemble.id(await ensemble.leader());
+  await ensemble.kill(former);
+  const reasons = () =>
+    ensemble
+      .tab(follower)
+      .evaluate(
+        (fromMs) =>
+          globalThis.tabkeeper?.events.flatMap(({ event, wallTimeMs }) =>
+            event.type === 'notReached' && wallTimeMs >= fromMs ? [event.reason] : [],
+          ),
+        sinceMs,
+      );
+  await ensemble.leader();
+  // The follower's election dials the crashed server.
+  await ensemble.restart(follower);
+  await expect.poll(reasons).not.toEqual([]);
+  expect(await reasons()).not.toContainEqual(expect.stringContaining('no answer'));
+});

@@ -114,7 +114,10 @@ export class PipeMux {
   #receivedWay(id: number, channel: unknown): void {
     const handler = this.#pipes.get(id)?.handler;
     if (channel === null) handler?.take?.(null);
-    else if (channel instanceof RTCDataChannel) handler?.take?.(channel);
+    if (channel === null || !(channel instanceof RTCDataChannel)) return;
+    // The pipe was refused or closed while its channel was on the way. Nobody else can tell the other tab.
+    if (handler === undefined) channel.close();
+    else handler?.take?.(channel);
   }
 
   #receivedClose(id: number, reason: unknown): void {
