@@ -145,6 +145,18 @@ test('a leader that loses its quorum changes its headline and its card together'
   expect(await leaderCount).toBe(0);
 });
 
+test('a crashed server that its page starts again is shown as running', async ({
+  page,
+  appUrl,
+}) => {
+  await page.goto(`${appUrl}#new`);
+  await seated(page);
+  await page.evaluate(() => globalThis.tabkeeper?.fault('crash 1', Infinity));
+  await expect(page.getByTestId('my-state')).toHaveText('Crashed');
+  await page.evaluate(() => globalThis.tabkeeper?.start());
+  await expect(page.getByTestId('my-state')).toHaveText('Looking');
+});
+
 test('Room leads from the lab back to the last room', async ({ page, appUrl }) => {
   const room = (): string | undefined => /room=([^&]+)/.exec(page.url())?.[1];
   await page.goto(`${appUrl}#new`);

@@ -86,11 +86,7 @@ export function createRoomControl(
     },
   });
   server.onChange(() => control.membersChanged());
-  let wasRunning = true;
-  server.onChange(() => {
-    if (server.running && !wasRunning) faults.serverStarted();
-    wasRunning = server.running;
-  });
+  server.onStart = () => faults.serverStarted();
   worker.setEditors(control.editors);
   // Deferred, because `server` is still being constructed. Its Worker gets no connection before the next task.
   queueMicrotask(() => faults.start());

@@ -82,6 +82,8 @@ export class TabServer implements Admin {
   readonly clients: TabClients;
   readonly eventSharing: EventSharing;
   readonly roomControl: RoomControl;
+  /** Called after each start of the server, whoever asked for it. */
+  onStart: (() => void) | null = null;
   readonly #link: RoomLink;
   readonly #seat: ClaimedSeat;
   readonly #session: RoomSession;
@@ -253,6 +255,7 @@ export class TabServer implements Admin {
     });
     // Report now. The first state change comes only after the election, too late to show that the server is running.
     this.#session.setReport(this.report());
+    this.onStart?.();
     this.#changed();
   }
 
