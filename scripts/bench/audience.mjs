@@ -1,6 +1,8 @@
 /**
  * `npm run bench -- audience [members]`: connects an audience of clients to three tabs. Measures how long a write
  * takes to reach all of them, the tabs' CPU use, and the recovery after the leader's tab closes, and a follower's.
+ * Then the members join the demo, and it measures a change of colour, passing the lock, and the sessions that a closed
+ * tab costs.
  *
  * The members share one page in a second browser, each with its own connection and session, because hundreds of
  * pages would overload one machine.
@@ -116,6 +118,37 @@ try {
       ['leader’s tab closed until all have read it, ms', failover.readMs.toFixed(0)],
       ['members after the failover', afterFailover],
       ['a follower’s tab closed until all have read a write, ms', move.readMs.toFixed(0)],
+    ],
+  );
+
+  const demo = (name, argument) =>
+    audiencePage.evaluate(
+      ([method, value]) => globalThis.tabkeeperClients.demo[method](value),
+      [name, argument],
+    );
+  await openTabs(servers.context, server.url + link, 1);
+  const demoJoinMs = await demo('join');
+  const colourMs = [];
+  for (const colour of ['teal', 'blue', 'green', 'purple', 'teal'])
+    colourMs.push(await demo('timeColour', colour));
+  const passMs = await demo('timePasses', Math.min(10, memberCount - 1));
+  const sessions = await demo('sessions');
+  await measureClosing(
+    reopened,
+    followers.find((tab) => tab !== follower),
+    audiencePage,
+    'in the demo',
+  );
+  const expiredCount = (await demo('sessions')).filter((id) => !sessions.includes(id)).length;
+
+  console.log();
+  printTable(
+    ['with the demo', 'measured'],
+    [
+      ['all have joined the demo, ms', demoJoinMs.toFixed(0)],
+      ['a colour until all have it, ms', spread(colourMs)],
+      ['passing the lock while all queue, ms', spread(passMs)],
+      ['demo sessions that expire when a follower’s tab closes', String(expiredCount)],
     ],
   );
 } finally {

@@ -218,6 +218,7 @@ const PUBLIC_MODULES = {
     'relayLink',
     'relaySocket',
     'retransmitter',
+    'sharedRecords',
     'soonQueue',
   ],
   'platform/browser': [

@@ -7,8 +7,8 @@
  *
  * A tab sends binary messages that start with the receiver's connection number (4 bytes, big-endian; 0 broadcasts),
  * and the text `ping` (`src/room/membership/signalling/relayHeartbeat.ts`). It receives the texts `welcome <number of others>
- * pings`, `left <connection>` and `ice <servers>`, and other tabs' binary messages, which start with the sender's
- * connection number.
+ * pings links`, `left <connection>` and `ice <servers>`, and other tabs' binary messages, which start with the sender's
+ * connection number. One number is reserved for the links of phones (`sharedRelay.ts`).
  */
 
 import type { IncomingMessage } from 'node:http';
@@ -20,7 +20,10 @@ import {
   ICE_MESSAGE_PREFIX,
   PING,
   PONG,
+  SHARES_LINKS,
 } from '../room/membership/signalling/relayHeartbeat.ts';
+import { SHARED_RELAY } from '../room/transport/sharedRecords.ts';
+import { type SharedEnd, SharedRelay } from './sharedRelay.ts';
 import { TokenBucket } from './tokenBucket.ts';
 import type { Callers } from './callers.ts';
 import type { RoomLog } from './roomLog.ts';
@@ -38,7 +41,14 @@ export interface RelayOptions {
   readonly ice: IceOptions | null;
 }
 
-const PATH = /^\/signal\/([0-9a-f]{32})(\/client)?$/;
+const PATH = /^\/signal\/([0-9a-f]{32})(\/client|\/hub)?$/;
+/** A hub carries a server's 300 clients. Any other connection needs a link to one server, and briefly to the next. */
+const MAX_HUB_LINK_COUNT = 512;
+const MAX_LINK_COUNT = 8;
+/** A hub's byte rate, as a multiple of a tab's. By default, that is the rate of one link of the stream relay. */
+const HUB_RATE_FACTOR = 16;
+/** A hub's smaller messages count as this large, which limits their number. */
+const MIN_HUB_MESSAGE_BYTES = 512;
 const CONNECTION_ID_BYTES = 4;
 const BROADCAST = 0;
 /** WebSocket close codes (RFC 6455). */
@@ -94,6 +104,7 @@ export class SignallingRelay {
       device: this.#callers.deviceOf(request),
       isPage: this.#callers.isPage(request),
       isClient: client !== undefined,
+      isHub: client === '/hub',
     };
     this.#server.handleUpgrade(request, socket, head, (webSocket) => {
       if (this.#callers.isOriginAllowed(request)) return this.#join(room, caller, webSocket);
@@ -109,7 +120,7 @@ export class SignallingRelay {
   countDevices(name: string): number {
     const room = this.#rooms.get(name);
     const callers = room === undefined ? [] : connectionsOf(room).map(({ caller }) => caller);
-    const guests = callers.filter(({ device }) => device !== null);
+    const guests = callers.filter(({ device, isHub }) => device !== null && !isHub);
     return new Set(guests.map((guest) => (guest.isClient && guest.isPage ? guest : guest.device)))
       .size;
   }
@@ -150,16 +161,24 @@ export class SignallingRelay {
       socket.close(TRY_AGAIN_LATER, refusal);
       return;
     }
-    const room = this.#rooms.get(name) ?? { tabs: new Map(), clients: new Map() };
+    const room = this.#rooms.get(name) ?? {
+      tabs: new Map(),
+      clients: new Map(),
+      shared: new SharedRelay(),
+    };
     const id = this.#nextConnection;
-    this.#nextConnection = (this.#nextConnection + 1) >>> 0 || 1;
-    const connection = new RelayConnection(caller, socket, this.#limits, {
+    this.#nextConnection = (this.#nextConnection + 1) % SHARED_RELAY || 1;
+    const connection: RelayConnection = new RelayConnection(caller, socket, this.#limits, {
       received: (message) => relay(room, id, message),
+      receivedShared: (message) => room.shared.received(connection, message),
       violated: (reason) => this.#log.refused(address, reason),
     });
-    socket.on('close', () => this.#leave(name, address, id));
+    socket.on('close', () => {
+      room.shared.left(connection);
+      this.#leave(name, address, id);
+    });
     this.#sendIceServers(name, connection);
-    connection.sendText(`welcome ${room.tabs.size} ${ANSWERS_PINGS}`);
+    connection.sendText(`welcome ${room.tabs.size} ${ANSWERS_PINGS} ${SHARES_LINKS}`);
     this.#rooms.set(name, room);
     (isClient ? room.clients : room.tabs).set(id, connection);
     if (this.#admission.enter(name, address, isClient)) this.#log.opened(name);
@@ -208,10 +227,14 @@ interface Caller {
   readonly isPage: boolean;
   /** Whether it is a member without a seat. */
   readonly isClient: boolean;
+  /** A server's second connection, for the links of its phones. It counts as a client. */
+  readonly isHub: boolean;
 }
 
 interface RelayConnectionHandler {
   received(message: Buffer): void;
+  /** Returns false if the message is malformed. */
+  receivedShared(message: Buffer): boolean;
   /** Called when the connection is closed for breaking a limit or the protocol. */
   violated(reason: string): void;
 }
@@ -220,6 +243,7 @@ interface RelayConnectionHandler {
 interface RelayRoom {
   readonly tabs: Map<number, RelayConnection>;
   readonly clients: Map<number, RelayConnection>;
+  readonly shared: SharedRelay;
 }
 
 const connectionsOf = ({ tabs, clients }: RelayRoom): readonly RelayConnection[] => [
@@ -242,7 +266,8 @@ function relay({ tabs, clients }: RelayRoom, from: number, message: Buffer): voi
   if (to !== from) receiver?.sendBytes(message);
 }
 
-class RelayConnection {
+class RelayConnection implements SharedEnd {
+  readonly maxLinkCount: number;
   readonly caller: Caller;
   readonly #socket: WebSocket;
   readonly #limits: RelayLimits;
@@ -255,11 +280,14 @@ class RelayConnection {
     handler: RelayConnectionHandler,
   ) {
     this.caller = caller;
+    this.maxLinkCount = caller.isHub ? MAX_HUB_LINK_COUNT : MAX_LINK_COUNT;
     this.#socket = socket;
     this.#limits = limits;
     const { messageBurstCount, messagesPerSecond, bytesPerSecond } = limits;
     const messages = new TokenBucket(messageBurstCount, messagesPerSecond);
     const bytes = new TokenBucket(BURST_SECONDS * bytesPerSecond, bytesPerSecond);
+    const hubRate = HUB_RATE_FACTOR * bytesPerSecond;
+    const hubBytes = new TokenBucket(hubRate, hubRate);
     const refuse = (reason: string): void => {
       handler.violated(reason);
       void this.end(POLICY_VIOLATION, reason);
@@ -269,12 +297,24 @@ class RelayConnection {
       // Messages sent after the offending one keep arriving until the socket closes.
       if (socket.readyState !== socket.OPEN) return;
       const message = asBuffer(data);
-      if (!messages.take(1)) refuse('too many messages');
+      const isShared =
+        isBinary &&
+        message.length > CONNECTION_ID_BYTES &&
+        message.readUInt32BE(0) === SHARED_RELAY;
+      const share = (): void => {
+        if (!handler.receivedShared(message)) refuse('a malformed message for a relayed link');
+      };
+      if (isShared && caller.isHub) {
+        // Slowed down instead of closed, so that one greedy phone cannot disconnect the others.
+        this.#pause(hubBytes.spend(Math.max(message.length, MIN_HUB_MESSAGE_BYTES)));
+        share();
+      } else if (!messages.take(1)) refuse('too many messages');
       else if (!bytes.take(message.length)) refuse(`more than ${bytesPerSecond} bytes a second`);
       else if (!isBinary && message.toString() === PING) this.sendText(PONG);
       else if (!isBinary) refuse('only sealed messages are relayed');
       else if (message.length <= CONNECTION_ID_BYTES)
         refuse('a message must start with its receiver');
+      else if (isShared) share();
       else handler.received(message);
     });
   }
@@ -283,7 +323,7 @@ class RelayConnection {
     this.#send(text);
   }
 
-  sendBytes(bytes: Buffer): void {
+  sendBytes(bytes: Uint8Array): void {
     this.#send(bytes);
   }
 
@@ -307,7 +347,15 @@ class RelayConnection {
     this.#socket.terminate();
   }
 
-  #send(message: string | Buffer): void {
+  #pause(durationMs: number): void {
+    if (durationMs === 0 || this.#socket.isPaused) return;
+    this.#socket.pause();
+    // Its pong may be stuck behind its messages.
+    this.#isAlive = true;
+    setTimeout(() => this.#socket.resume(), durationMs).unref();
+  }
+
+  #send(message: string | Uint8Array): void {
     if (this.#socket.readyState !== this.#socket.OPEN) return;
     if (this.#socket.bufferedAmount > this.#limits.maxBufferedBytes) this.terminate();
     else this.#socket.send(message);

@@ -1,5 +1,5 @@
 /**
- * Clients without a seat, over real WebRTC: they spread across the followers, are counted there, and
+ * Clients without a seat: they spread across the followers, are counted there, and
  * survive the closing of the leader's tab or their own server's.
  */
 
@@ -7,9 +7,9 @@ import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
-import { startRoomServer } from '../../src/roomServer/roomServer.ts';
 import { closeTab } from '../../src/testing/playwright/tabs.ts';
 import { openRoom, splitByLeader, write } from './harness/ensemble.ts';
+import { type RestartableServer, startRestartableServer } from './harness/restartableServer.ts';
 import { status } from './harness/room.ts';
 import { expect, test as base } from './harness/servers.ts';
 
@@ -19,22 +19,16 @@ const CLIENT_COUNT = 16;
  * One room server serves both the app and the clients page, because it only relays for its own
  * pages.
  */
-const test = base.extend<object, { sharedUrl: string }>({
-  sharedUrl: [
+const test = base.extend<object, { roomServer: RestartableServer }>({
+  roomServer: [
     async ({}, use) => {
       const folder = await mkdtemp(join(tmpdir(), 'tabkeeper-hall-'));
       for (const pages of ['acceptance', 'app']) {
         await cp(`dist/${pages}`, folder, { recursive: true });
       }
-      const server = await startRoomServer({
-        appFolder: folder,
-        host: '127.0.0.1',
-        port: 0,
-        nextIfTaken: false,
-        certificate: null,
-      });
-      await use(`http://127.0.0.1:${server.port}/`);
-      await server.close();
+      const server = await startRestartableServer(folder);
+      await use(server);
+      await server.stop();
       await rm(folder, { recursive: true });
     },
     { scope: 'worker' },
@@ -54,8 +48,9 @@ for (const role of ['leader', 'follower'])
   test(`clients without a seat spread over the followers, and keep reading after a ${role}’s tab closes`, async ({
     browser,
     context,
-    sharedUrl,
+    roomServer,
   }) => {
+    const sharedUrl = roomServer.url;
     const { url, pages: tabs } = await openRoom(context, sharedUrl);
     const { leader, others } = await splitByLeader(tabs);
     const [staying, follower] = others;
@@ -83,5 +78,14 @@ for (const role of ['leader', 'follower'])
     await closeTab(role === 'leader' ? leader : follower);
     await expect.poll(() => shownCounts(staying)).toBe(CLIENT_COUNT);
     expect(await readAll()).toEqual(Array(CLIENT_COUNT).fill('hello hall'));
+    if (role === 'leader') {
+      // They started on the relay. Once they have moved to WebRTC, they no longer need the room server.
+      await expect
+        .poll(() => clientsPage.evaluate(() => globalThis.tabkeeperClients?.transports()))
+        .toEqual(Array(CLIENT_COUNT).fill('webrtc'));
+      await roomServer.stop();
+      expect(await readAll()).toEqual(Array(CLIENT_COUNT).fill('hello hall'));
+      await roomServer.start();
+    }
     await elsewhere.close();
   });

@@ -109,8 +109,8 @@ async function roomCounts(): Promise<readonly number[]> {
 }
 
 test('rooms work behind TLS and under a subpath, with all tabs of a room routed to the same server', async () => {
-  for (const room of rooms) expect(await connect(room)).toBe('welcome 0 pings');
-  for (const room of rooms) expect(await connect(room)).toBe('welcome 1 pings');
+  for (const room of rooms) expect(await connect(room)).toBe('welcome 0 pings links');
+  for (const room of rooms) expect(await connect(room)).toBe('welcome 1 pings links');
   const counts = await roomCounts();
   expect(Math.min(...counts)).toBeGreaterThan(0);
 });
@@ -129,14 +129,14 @@ test('the rooms of a stopped server move to the other, and return after a signal
   };
   await expect.poll(isBack, WITHIN).toBe(true);
   await second.sendAway();
-  for (const room of rooms) expect(await connect(room)).toBe('welcome 0 pings');
-  for (const room of rooms) expect(await connect(room)).toBe('welcome 1 pings');
+  for (const room of rooms) expect(await connect(room)).toBe('welcome 0 pings links');
+  for (const room of rooms) expect(await connect(room)).toBe('welcome 1 pings links');
 });
 
 test('nginx holds more than a thousand tabs', async () => {
   const crowded = Array.from({ length: CROWD.roomCount }, (_, number) => number + 1);
   for (let tab = 0; tab < CROWD.tabsPerRoom; tab++) {
     const welcomes = await Promise.all(crowded.map(connect));
-    expect(welcomes).toEqual(crowded.map(() => `welcome ${tab} pings`));
+    expect(welcomes).toEqual(crowded.map(() => `welcome ${tab} pings links`));
   }
 });

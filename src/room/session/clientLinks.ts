@@ -2,7 +2,9 @@
  * A server's peer links to members without a seat, which may use only its client port. The link is the only state kept
  * for a client; after losing it, the client requests a new one from any server.
  *
- * Setting up WebRTC is expensive, so new clients wait in a queue, and only a few offers await an answer at a time.
+ * Setting up WebRTC is expensive, so a client starts on the room server's relay. Phones then move to WebRTC one at a
+ * time, after which they no longer depend on the room server. Older clients, and those without a room server, start on
+ * WebRTC: they wait in a queue, and only a few offers await an answer at a time.
  */
 
 import type { Clock } from '../../core/ports/clock.ts';
@@ -16,6 +18,7 @@ import { AdaptiveTimeout } from '../transport/adaptiveTimeout.ts';
 import { GOODBYE } from '../transport/peerLink.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
 import { SEATLESS, TRUSTED_SEATLESS } from '../transport/pipeMux.ts';
+import type { ClientHub } from './clientHub.ts';
 import { MAX_CLIENT_COUNT } from './serverSearch.ts';
 
 /** Maximum concurrent link setups. */
@@ -31,10 +34,15 @@ const ANSWER_TIMEOUT_MS = 1_000;
 const MIN_KEEP_ALIVE_GAP_MS = 250;
 /** A client that sends no signal for this long during link setup is dropped. */
 const OPENING_SILENCE_MS = 10_000;
+/** Minimum interval between two phones' moves to WebRTC, which costs about 50 ms of CPU time each. */
+const UPGRADE_GAP_MS = 500;
+
+type Ask = Extract<LinkSignal, { kind: 'ask' }>;
 
 export interface ClientLinksWorld {
   readonly clock: Clock;
   readonly makeLink: LinkPairWorld['makeLink'];
+  readonly hub: ClientHub;
   readonly secret: RoomSecret | null;
   newLinkId(): string;
   signal(tab: TabId, signal: LinkSignal, via?: ChannelKind): void;
@@ -47,7 +55,7 @@ export interface ClientLinksWorld {
 interface Client {
   readonly pair: LinkPair;
   /** The progress of its first link. It stays `up` afterwards. */
-  stage: 'queued' | 'offered' | 'answered' | 'up';
+  stage: 'queued' | 'offered' | 'answered' | 'relaying' | 'up';
   offeredAtMs: number;
   signalledAtMs: number;
   /** The client is in this browser. */
@@ -59,6 +67,7 @@ export class ClientLinks {
   readonly #clients = new Map<TabId, Client>();
   readonly #stalls = new StallDetector();
   #lastKeepAlive = { atMs: -Infinity, isServing: false };
+  #upgradedAtMs = -Infinity;
 
   constructor(world: ClientLinksWorld) {
     this.#world = world;
@@ -70,7 +79,7 @@ export class ClientLinks {
 
   signalled(tab: TabId, signal: LinkSignal, via: ChannelKind): void {
     const client =
-      this.#clients.get(tab) ?? (signal.kind === 'ask' ? this.#admit(tab, signal.proof) : null);
+      this.#clients.get(tab) ?? (signal.kind === 'ask' ? this.#admit(tab, signal) : null);
     if (client === null) return;
     if (via === 'broadcast') client.isNearby = true;
     client.signalledAtMs = this.#world.clock.now();
@@ -104,12 +113,13 @@ export class ClientLinks {
   }
 
   /** Adds a client to the queue. Returns null if the server is full. */
-  #admit(tab: TabId, proof: string | undefined): Client | null {
+  #admit(tab: TabId, { proof, relay: wanted }: Ask): Client | null {
     if (this.count >= MAX_CLIENT_COUNT) return null;
     const isTrusted = proof !== undefined && proof === clientProof(this.#world.secret, tab);
+    const relay = wanted === 'shared' && !this.#world.hub.isPossible ? undefined : wanted;
     const client: Client = {
-      pair: this.#pair(tab, isTrusted),
-      stage: 'queued',
+      pair: this.#pair(tab, isTrusted, relay),
+      stage: relay === undefined ? 'queued' : 'relaying',
       offeredAtMs: -Infinity,
       signalledAtMs: this.#world.clock.now(),
       isNearby: false,
@@ -145,14 +155,22 @@ export class ClientLinks {
     this.#world.signal(tab, signal, isRemote ? 'server' : undefined);
   }
 
-  #pair(tab: TabId, isTrusted: boolean): LinkPair {
+  #pair(tab: TabId, isTrusted: boolean, relay: Ask['relay']): LinkPair {
     const from = isTrusted ? TRUSTED_SEATLESS : SEATLESS;
-    const { clock, makeLink } = this.#world;
+    const { clock, makeLink, hub } = this.#world;
+    const isShared = relay === 'shared';
     const world: LinkPairWorld = {
       clock,
-      makeLink,
+      makeLink: (kind, id, opens, handler) =>
+        kind === 'relay' && isShared
+          ? hub.makeLink(id, handler)
+          : makeLink(kind, id, opens, handler),
+      startsOnRelay: relay !== undefined,
+      // A program has no WebRTC.
+      takeUpgradeTurn: () => relay !== 'own' && this.#takeUpgradeTurn(),
       newLinkId: () => this.#world.newLinkId(),
-      signal: (signal) => this.#signal(tab, signal),
+      signal: (signal) =>
+        this.#signal(tab, signal.kind === 'relay' ? { ...signal, isShared } : signal),
       sameBrowser: () => this.#clients.get(tab)?.isNearby ?? false,
       incoming: (port, pipe) =>
         port === 'client' ? this.#world.incoming(pipe, from) : refuse(pipe),
@@ -176,6 +194,13 @@ export class ClientLinks {
     return new LinkPair(true, world, new AdaptiveTimeout());
   }
 
+  #takeUpgradeTurn(): boolean {
+    const nowMs = this.#world.clock.now();
+    if (nowMs - this.#upgradedAtMs < UPGRADE_GAP_MS) return false;
+    this.#upgradedAtMs = nowMs;
+    return true;
+  }
+
   #dropDead(tab: TabId, reason: string): void {
     if (this.#clients.get(tab)?.pair.state === 'down') this.#drop(tab, reason);
   }
@@ -185,6 +210,7 @@ export class ClientLinks {
     if (client === undefined) return;
     this.#clients.delete(tab);
     client.pair.end(reason);
+    if (this.count === 0) this.#world.hub.close();
     this.#world.changed();
   }
 }

@@ -31,6 +31,7 @@ import { PendingPipe } from '../transport/pendingPipe.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
 import type { RoomServerChannel, SessionWorld } from './sessionWorld.ts';
 import { type FoundServer, pickServer, ServerSearch } from './serverSearch.ts';
+import { RelayLink } from '../transport/relayLink.ts';
 import { WaitingDials } from '../transport/waitingDials.ts';
 
 /** The address that resolves to any server of the room. */
@@ -53,6 +54,8 @@ export interface ClientWorld extends Pick<
 > {
   /** The minimum keep-alive timeout of a link. By default, links use the same timeout as those between servers. */
   readonly forgivenSilenceMs?: number;
+  /** A program has no WebRTC and may send a lot, so it asks for relayed links of its own. */
+  readonly isProgram?: boolean;
 }
 
 /** The server that the address `room` resolves to. */
@@ -69,6 +72,8 @@ interface Linked {
   readonly pair: LinkPair;
   report: ServerReport | null;
   isNearby: boolean;
+  /** Whether the relayed link that it offered last travels on our signalling connection. */
+  isRelayShared: boolean;
   /** Whether the client has connected to this server by its id rather than through {@link ANY_SERVER}. */
   isDialledByNumber: boolean;
   /** When it last reported that it serves clients. */
@@ -252,14 +257,19 @@ export class RoomClient {
     const nowMs = clock.now();
     const timeout = new AdaptiveTimeout(this.#world.forgivenSilenceMs);
     const proof = clientProof(this.#link.secret, this.#signalling.tab);
+    const shared = this.#roomServer?.shared;
+    const relay = this.#world.isProgram === true ? 'own' : shared?.isUp ? 'shared' : undefined;
     const world: LinkPairWorld = {
       clock,
-      makeLink,
+      makeLink: (kind, id, opens, handler) =>
+        kind === 'relay' && linked.isRelayShared && shared !== undefined
+          ? new RelayLink({ id, key: this.#link.key, random }, opens, shared.open, handler)
+          : makeLink(kind, id, opens, handler),
       newLinkId: () => newId(random),
       signal: (signal) =>
         this.#signalling.send(tab, {
           type: 'clientLink',
-          signal: signal.kind === 'ask' ? { ...signal, proof } : signal,
+          signal: signal.kind === 'ask' ? { ...signal, proof, relay } : signal,
         }),
       sameBrowser: () => linked.isNearby,
       incoming: (_port, pipe) => {
@@ -284,6 +294,7 @@ export class RoomClient {
       pair,
       report,
       isNearby,
+      isRelayShared: false,
       isDialledByNumber: false,
       servedAtMs: nowMs,
       heardAtMs: nowMs,
@@ -357,6 +368,7 @@ export class RoomClient {
       if (signal.kind === 'queued' || linked.isDialledByNumber) {
         linked.giveUpAtMs = this.#world.clock.now() + LINK_TIMEOUT_MS;
       }
+      if (signal.kind === 'relay') linked.isRelayShared = signal.isShared === true;
       linked.pair.signalled(signal);
     }
   }

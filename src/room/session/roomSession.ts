@@ -28,6 +28,7 @@ import { VotingRight } from '../membership/invites/votingRight.ts';
 import { newId, Signalling } from '../membership/signalling/signalling.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import { SharedFaults } from './sharedFaults.ts';
+import { ClientHub } from './clientHub.ts';
 import { ClientLinks } from './clientLinks.ts';
 import { toTransportFields, LinkManager } from './linkManager.ts';
 import type { LinkState } from '../transport/linkPair.ts';
@@ -164,6 +165,7 @@ export class RoomSession {
       newLinkId: () => newId(world.random),
       signal: (to, signal, via) => this.#signalling.send(to, { type: 'clientLink', signal }, via),
       secret: link.secret,
+      hub: new ClientHub(link.key, world, () => this.#server),
       incoming: (pipe, from) => handler.incoming(from, 'client', pipe),
       changed: () => handler.changed(),
     });

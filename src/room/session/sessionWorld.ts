@@ -13,6 +13,7 @@ import type { WaitReason } from '../membership/seats/seating.ts';
 import type { SignallingChannel } from '../membership/signalling/signalling.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
 import type { LinkManagerWorld } from './linkManager.ts';
+import type { SharedSockets } from '../transport/sharedSockets.ts';
 
 export interface RoomServerHandler {
   /**
@@ -30,6 +31,8 @@ export interface RoomServerHandler {
 
 export interface RoomServerChannel extends SignallingChannel {
   networkChanged(): void;
+  /** The relay sockets that share this connection. */
+  readonly shared?: SharedSockets;
 }
 
 /** What was stored about the room on earlier visits. */
@@ -63,7 +66,7 @@ export interface SessionWorld {
   /** Opens the signalling channel to the other tabs of this browser. */
   nearby(received: (sealed: Uint8Array) => void): SignallingChannel;
   /** Opens the signalling channel to the room server. Null if there is none. */
-  readonly roomServer: ((handler: RoomServerHandler) => RoomServerChannel) | null;
+  readonly roomServer: ((handler: RoomServerHandler, suffix?: '/hub') => RoomServerChannel) | null;
 }
 
 export interface RoomSessionHandler {

@@ -5,6 +5,8 @@ import type { IceServer } from '../membership/signalling/iceServers.ts';
 import type { TabId } from '../membership/signalling/messages.ts';
 import { type BackoffOptions, Backoff } from '../transport/backoff.ts';
 import { RelayConnection, type SocketToRoomServer } from '../transport/relayConnection.ts';
+import { SHARED_RELAY } from '../transport/sharedRecords.ts';
+import { SharedSockets } from '../transport/sharedSockets.ts';
 import type { RoomServerChannel, RoomServerHandler } from './sessionWorld.ts';
 
 const BACKOFF: BackoffOptions = { firstMs: 500, lastMs: 10_000 };
@@ -21,6 +23,7 @@ interface Retry {
 
 export class WebSocketSignalling implements RoomServerChannel {
   readonly kind = 'server';
+  readonly shared = new SharedSockets();
   readonly #openSocket: () => SocketToRoomServer;
   readonly #clock: Clock;
   readonly #handler: RoomServerHandler;
@@ -78,9 +81,10 @@ export class WebSocketSignalling implements RoomServerChannel {
       // Reported asynchronously, because the constructor may be the caller.
       return { pause: this.#clock.soon(() => this.#ended(`${NOT_ALLOWED} (${String(error)})`)) };
     }
-    return new RelayConnection(socket, this.#clock, {
+    const opened: RelayConnection = new RelayConnection(socket, this.#clock, {
       received: (bytes) => this.#received(bytes),
-      welcomed: (peerCount) => {
+      welcomed: (peerCount, sharesLinks) => {
+        if (sharesLinks) this.shared.connected((message) => opened.send(message));
         this.#backoff.restart();
         this.#handler.connected(peerCount);
       },
@@ -88,6 +92,7 @@ export class WebSocketSignalling implements RoomServerChannel {
       left: (connection) => this.#left(connection),
       ended: (reason) => this.#ended(reason),
     });
+    return opened;
   }
 
   #ended(reason: string): void {
@@ -98,11 +103,13 @@ export class WebSocketSignalling implements RoomServerChannel {
     };
     this.#current = { pause: this.#clock.after(this.#backoff.next(), connect) };
     this.#handler.away(reason);
+    this.shared.disconnected('the room server cannot be reached');
   }
 
   #received(data: ArrayBuffer): void {
     if (data.byteLength <= CONNECTION_ID_BYTES) return;
     const connection = new DataView(data).getUint32(0);
+    if (connection === SHARED_RELAY) return this.shared.received(new Uint8Array(data));
     this.#handler.received(new Uint8Array(data, CONNECTION_ID_BYTES), (tab) => {
       this.#tabs.set(connection, tab);
       this.#connections.set(tab, connection);

@@ -4,7 +4,7 @@
  * the room server's relay in parallel. While a fallback is in use, WebRTC is retried periodically, except on a busy
  * machine.
  *
- * The exception is the first link between two servers of one browser. It starts on a BroadcastChannel, which costs
+ * One exception is a client's first link, which starts on the relay. The other is the first link between two servers of one browser. It starts on a BroadcastChannel, which costs
  * almost nothing to set up, and carries the sockets while WebRTC connects.
  */
 
@@ -42,6 +42,10 @@ const UPGRADES: BackoffOptions = { firstMs: 10_000, lastMs: 5 * 60_000 };
  * delay it takes hours to reach that limit.
  */
 const RETRIES: BackoffOptions = { firstMs: 200, slowFromMs: 3_200, lastMs: 30_000 };
+/** How long a link that starts on the relay waits before it also tries WebRTC. A client gives up after 8 s. */
+const RELAY_HEAD_START_MS = 5_000;
+/** Interval at which an upgrade asks again for its turn. */
+const UPGRADE_TURN_MS = 1_000;
 /** Minimum interval between requests that the other tab initiate the link. */
 const ASK_AGAIN_MS = 500;
 /** Interval between such requests from a client in a server's queue. Either side drops the other if they stop. */
@@ -62,6 +66,10 @@ export interface ConnectorWorld {
   sameBrowser(): boolean;
   /** Whether the first link to a tab of this browser is a BroadcastChannel. */
   readonly startsOnBroadcast?: boolean;
+  /** Whether the first link is relayed. */
+  readonly startsOnRelay?: boolean;
+  /** Returns whether an upgrade to WebRTC may start now. By default it may. */
+  takeUpgradeTurn?(): boolean;
   changed(state: 'connecting' | 'down', via: LinkKind | null, reason: string): void;
 }
 
@@ -93,6 +101,8 @@ type State =
   | { readonly kind: 'idle' }
   /** Waiting for the other tab to initiate the first link. This does not count as a failure. */
   | { readonly kind: 'asked' }
+  /** Only the relay is being tried. */
+  | { readonly kind: 'relaying' }
   /** Lost or never connected. Retried after a delay. */
   | { readonly kind: 'down' }
   /** An attempt is in progress, possibly to upgrade the link in use. */
@@ -123,7 +133,7 @@ export class Connector {
 
   get isConnecting(): boolean {
     const { kind } = this.#state.current;
-    return kind === 'asked' || kind === 'trying';
+    return kind === 'asked' || kind === 'trying' || kind === 'relaying';
   }
 
   /** Whether an attempt is in progress, including an upgrade. */
@@ -176,7 +186,7 @@ export class Connector {
           this.#user.ended('the other tab ended the link');
         else if (this.#attempt?.id === signal.link) {
           this.#failed(this.#attempt, 'the other tab gave up');
-        } else if (this.#relay.link?.id === signal.link) this.#relay.end();
+        } else if (this.#relay.link?.id === signal.link) this.#relayFailed();
         return;
       case 'queued':
         if (this.#state.current.kind === 'asked' || this.#state.current.kind === 'down') {
@@ -223,7 +233,7 @@ export class Connector {
 
   /** Called when a link that was not in use has closed. */
   closed(link: NamedLink, reason: string): void {
-    if (this.#relay.link === link) this.#relay.end();
+    if (this.#relay.link === link) this.#relayFailed();
     else this.#failed(link, reason);
   }
 
@@ -268,7 +278,13 @@ export class Connector {
 
   #upgradeUnlessBusy(): void {
     if (this.#user.isBusy()) this.#state.limit(UPGRADES.firstMs, () => this.#upgradeUnlessBusy());
-    else this.#open();
+    else if (this.#world.takeUpgradeTurn?.() ?? true) this.#open();
+    else this.#state.limit(UPGRADE_TURN_MS, () => this.#upgradeUnlessBusy());
+  }
+
+  #relayFailed(): void {
+    this.#relay.end();
+    if (this.#state.current.kind === 'relaying') this.#open();
   }
 
   #open(): void {
@@ -277,6 +293,10 @@ export class Connector {
     if (isFirst && this.#world.startsOnBroadcast === true && this.#world.sameBrowser()) {
       this.#isStarting = true;
       this.#offerBroadcast('opening');
+    } else if (isFirst && this.#world.startsOnRelay === true) {
+      this.#state.become({ kind: 'relaying' });
+      this.#state.limit(RELAY_HEAD_START_MS, () => this.#open());
+      this.#startRelay(this.#world.newLinkId());
     } else {
       this.#relayLater();
       this.#try('webrtc', this.#world.newLinkId(), 'opening');
@@ -293,7 +313,7 @@ export class Connector {
   #openWhenAsked(): void {
     // The peer asks only when it has no link. So ours is dead, unless the request was sent just before the link came
     // up.
-    if (this.#user.isHeard()) return;
+    if (this.#user.isHeard() || this.#state.current.kind === 'relaying') return;
     this.#user.lose('the other tab has lost its end of the link');
     if (this.#attempt === null) this.#open();
   }
@@ -340,6 +360,8 @@ export class Connector {
     this.#user.lose('the other tab opened a new link');
     this.#relay.end();
     this.#startRelay(id);
+    // A request that arrives late would make the other end give this link up.
+    if (this.#state.current.kind === 'asked') this.#state.limit(QUEUED_ASK_MS, () => this.#ask());
   }
 
   /** Starts the WebRTC timeout for this attempt. */

@@ -10,6 +10,7 @@ import {
   ICE_MESSAGE_PREFIX,
   PING,
   PONG,
+  SHARES_LINKS,
 } from '../membership/signalling/relayHeartbeat.ts';
 
 /**
@@ -42,7 +43,7 @@ const MESSAGE_TOO_BIG = 1009;
 export interface RelayConnectionHandler {
   received(bytes: ArrayBuffer): void;
   /** The room server has answered; `peerCount` others are connected to it in this room. */
-  welcomed(peerCount: number): void;
+  welcomed(peerCount: number, sharesLinks: boolean): void;
   iceServers(servers: readonly IceServer[]): void;
   /** Another tab's connection has closed. */
   left(connection: number): void;
@@ -118,19 +119,20 @@ export class RelayConnection {
     else this.#receivedCommand(data.split(' '));
   }
 
-  #receivedCommand([command, text, pings]: readonly string[]): void {
+  #receivedCommand([command, text, pings, links]: readonly string[]): void {
     const value = Number(text);
     if (!Number.isSafeInteger(value)) return;
-    if (command === 'welcome') this.#welcomed(value, pings === ANSWERS_PINGS);
+    if (command === 'welcome')
+      this.#welcomed(value, pings === ANSWERS_PINGS, links === SHARES_LINKS);
     else if (command === 'left') this.#handler.left(value);
   }
 
-  #welcomed(peerCount: number, answersPings: boolean): void {
+  #welcomed(peerCount: number, answersPings: boolean, sharesLinks: boolean): void {
     this.#timer.cancel();
     this.#answersPings = answersPings;
     if (answersPings)
       this.#timer = this.#clock.after(PING_INTERVAL_MS, () => this.#ping(PING_INTERVAL_MS));
-    this.#handler.welcomed(peerCount);
+    this.#handler.welcomed(peerCount, sharesLinks);
   }
 }
 

@@ -4,6 +4,8 @@ import { deriveSignallingUrl } from '../../../src/platform/browser/net/signallin
 import { openRoomClient } from '../../../src/platform/browser/openRoomClient.ts';
 import { ZooKeeper } from '../../../src/client/zooKeeper.ts';
 import { ANY_SERVER, type RoomClient } from '../../../src/room/session/roomClient.ts';
+import { createDemo } from '../../../src/room/demo/director.ts';
+import { Phone } from '../../../src/room/demo/phone.ts';
 import { ErrorCode, KeeperError } from '../../../src/core/wire/errorCodes.ts';
 import { parseRoomLink } from '../../../src/room/membership/invites/roomLink.ts';
 
@@ -34,7 +36,68 @@ async function untilRead(zk: ZooKeeper, path: string, text: string): Promise<voi
   }
 }
 
+const phones: Phone[] = [];
+const waits = new Set<() => void>();
+
+/** Resolves with the milliseconds until the phones' state meets the condition. */
+function timePhones(condition: () => boolean): Promise<number> {
+  const fromMs = performance.now();
+  return new Promise((resolve) => {
+    const check = (): void => {
+      if (condition() && waits.delete(check)) resolve(performance.now() - fromMs);
+    };
+    waits.add(check);
+    check();
+  });
+}
+
+function at<T>(list: readonly T[], index: number): T {
+  const item = list[index];
+  if (item === undefined) throw new Error(`this needs ${index + 1} clients`);
+  return item;
+}
+
+/** The clients as phones in the demo. */
+const demo = {
+  async join(): Promise<number> {
+    await createDemo(at(opened, 0).zk);
+    const changed = (): void => waits.forEach((check) => check());
+    phones.push(
+      ...opened.map(({ member }) => new Phone(member.clientWorld, [ANY_SERVER], changed)),
+    );
+    return timePhones(() => phones.every(({ isOnline }) => isOnline));
+  },
+  async timeColour(wanted: string): Promise<number> {
+    const timed = timePhones(() => phones.every(({ colour }) => colour === wanted));
+    await at(opened, 0).zk.setData('/demo/colour', wanted);
+    return timed;
+  },
+  /** All queue. Returns how long each of the first passes took. */
+  async timePasses(count: number): Promise<number[]> {
+    const holder = () => phones.find(({ turn }) => turn === 'holding');
+    for (const phone of phones) phone.queue();
+    await timePhones(() => holder() !== undefined);
+    const times: number[] = [];
+    while (times.length < count) {
+      const former = holder();
+      former?.leave();
+      times.push(await timePhones(() => ![undefined, former].includes(holder())));
+    }
+    return times;
+  },
+  /** Their demo sessions, once all are online. */
+  async sessions(): Promise<string[]> {
+    await timePhones(() => phones.every(({ isOnline }) => isOnline));
+    const { zk } = at(opened, 0);
+    const stats = await Promise.all(phones.map(({ name }) => zk.exists(`/demo/workers/${name}`)));
+    return stats.map((stat) => String(stat?.ephemeralOwner));
+  },
+};
+
 const clients = {
+  demo,
+  /** The transport of each client's link. */
+  transports: () => opened.map(({ member }) => member.server?.via ?? null),
   /** Resolves when all of them have sessions. */
   async open(link: string, count: number): Promise<void> {
     const parsed = parseRoomLink(link);

@@ -302,10 +302,10 @@ describe('the signalling relay', () => {
     const three = await tab(port);
     const outsider = await tab(port, OTHER_ROOM);
     expect([one, two, three, outsider].map(({ heard }) => heard[0])).toEqual([
-      'welcome 0 pings',
-      'welcome 1 pings',
-      'welcome 2 pings',
-      'welcome 0 pings',
+      'welcome 0 pings links',
+      'welcome 1 pings links',
+      'welcome 2 pings links',
+      'welcome 0 pings links',
     ]);
     one.socket.send(addressed(EVERYBODY, 'sealed'));
     two.socket.send(addressed(EVERYBODY, 'more'));
@@ -402,8 +402,8 @@ describe('the signalling relay', () => {
     const { port } = await start({ relayLimits: { ...LIMITS, maxClientsPerRoom: 2 } });
     const server = await tab(port);
     const [one, two] = [await tab(port, `${ROOM}/client`), await tab(port, `${ROOM}/client`)];
-    expect(two.heard).toEqual(['welcome 1 pings']);
-    expect((await tab(port)).heard).toEqual(['welcome 1 pings']);
+    expect(two.heard).toEqual(['welcome 1 pings links']);
+    expect((await tab(port)).heard).toEqual(['welcome 1 pings links']);
     one.socket.send(addressed(EVERYBODY, 'hello'));
     two.socket.send(addressed(EVERYBODY, 'hello'));
     await expect.poll(() => server.bytes.length, WITHIN).toBe(2);
@@ -439,7 +439,7 @@ describe('the signalling relay', () => {
     expect(other.heard).toEqual([]);
     await expect.poll(() => path.closeCode, WITHIN).toBe(1006);
     const own = new Tab(port, ROOM, { Origin: `http://127.0.0.1:${port}` });
-    await expect.poll(() => own.heard[0], WITHIN).toBe('welcome 0 pings');
+    await expect.poll(() => own.heard[0], WITHIN).toBe('welcome 0 pings links');
   });
 });
 

@@ -35,10 +35,14 @@ export function createRoomTransports(
   if (serverUrl === null) return { makeLink: createPeerLinkFactory(null), roomServer: null };
   let signalling: WebSocketSignalling | null = null;
   const relay = { url: new URL('relay', serverUrl).href, key, random };
-  const openSocket = (): WebSocket => new WebSocket(`${serverUrl}/${path}`);
   return {
     makeLink: createPeerLinkFactory(relay, () => signalling?.iceServers ?? []),
-    roomServer: (handler) => (signalling = new WebSocketSignalling(openSocket, clock, handler)),
+    roomServer: (handler, suffix) => {
+      const openSocket = (): WebSocket => new WebSocket(`${serverUrl}/${path}${suffix ?? ''}`);
+      const channel = new WebSocketSignalling(openSocket, clock, handler);
+      signalling ??= channel;
+      return channel;
+    },
   };
 }
 

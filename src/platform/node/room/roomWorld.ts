@@ -54,6 +54,7 @@ export const createMemberWorld = (
 /** Creates the environment for a room client, which does not appear in the member list. */
 export const clientWorld = (invitation: Invitation, sealer: Sealer): ClientWorld => ({
   ...transports(invitation, `signal/${sealer.relayName}/client`),
+  isProgram: true,
   forgivenSilenceMs: FORGIVEN_SILENCE_MS,
 });
 
@@ -78,9 +79,9 @@ function transports({ link, roomServer }: Invitation, signallingPath: string): C
       }
     },
     nearby: () => ({ kind: 'broadcast', send: () => {}, close: () => {} }),
-    roomServer: (handler) =>
+    roomServer: (handler, suffix) =>
       new WebSocketSignalling(
-        () => connect(roomServer + signallingPath) as SocketToRoomServer,
+        () => connect(roomServer + signallingPath + (suffix ?? '')) as SocketToRoomServer,
         nodeClock,
         handler,
       ),

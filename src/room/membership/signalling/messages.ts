@@ -168,7 +168,12 @@ export type RoomMessage =
 
 export type LinkSignal =
   /** The lower sid asks the higher one to open the link. A member without a seat adds its `clientProof`. */
-  | { readonly kind: 'ask'; readonly proof?: string | undefined }
+  | {
+      readonly kind: 'ask';
+      readonly proof?: string | undefined;
+      /** It wants to start on the relay: on a link of its own, or on its signalling connection. Older builds ignore this. */
+      readonly relay?: 'own' | 'shared' | undefined;
+    }
   /** A busy server will open the link to this client when its turn comes. Older builds ignore this. */
   | { readonly kind: 'queued' }
   /** simple-peer's offer, answer or candidate, as JSON. */
@@ -177,7 +182,7 @@ export type LinkSignal =
   | { readonly kind: 'broadcast'; readonly link: string }
   | { readonly kind: 'broadcastReady'; readonly link: string }
   /** WebRTC is slow to connect: also connect to the room server's relay. Older builds ignore this. */
-  | { readonly kind: 'relay'; readonly link: string }
+  | { readonly kind: 'relay'; readonly link: string; readonly isShared?: boolean }
   | { readonly kind: 'end'; readonly link: string };
 
 /** A message with its sender, its recipient (null for a broadcast) and the sender's sequence number. */
@@ -275,12 +280,12 @@ const claimField = shape<Claim>({
 });
 
 const signalField = variants<'kind', LinkSignal>('kind', {
-  ask: { proof: maybe(idField) },
+  ask: { proof: maybe(idField), relay: maybe(oneOf('own', 'shared')) },
   queued: {},
   webrtc: { link: idField, data: anyText },
   broadcast: { link: idField },
   broadcastReady: { link: idField },
-  relay: { link: idField },
+  relay: { link: idField, isShared: maybe(flag) },
   end: { link: idField },
 });
 

@@ -18,5 +18,7 @@ export const PING = 'ping';
 export const PONG = 'pong';
 /** The third word of `welcome`. It indicates that the room server answers pings. */
 export const ANSWERS_PINGS = 'pings';
+/** The fourth word of `welcome`. It indicates that phones' links can share signalling connections. */
+export const SHARES_LINKS = 'links';
 /** Sent by the room server, followed by a JSON list. */
 export const ICE_MESSAGE_PREFIX = 'ice ';

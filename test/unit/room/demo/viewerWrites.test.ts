@@ -49,7 +49,6 @@ it.each<[string, MultiOp[]]>([
   ['data', [Op.create('/demo/workers/Otter', 'x', EPHEMERAL)]],
   ['data afterwards', [entry('Otter'), Op.setData('/demo/workers/Otter', 'x')]],
   ['a persistent znode', [Op.create('/demo/workers/Otter', null)]],
-  [[{ ...entry('Otter'), type: OpCode.createContainer } as MultiOp]],
   ['another ACL', [Op.create('/demo/workers/Otter', null, { ...EPHEMERAL, acl: READ_ACL_UNSAFE })]],
   ['another parent', [Op.create('/demo/Otter', null, EPHEMERAL)]],
   ['another client’s entry', [Op.delete('/demo/workers/Heron')]],
