@@ -89,7 +89,14 @@ export class Timeline {
     this.#tracks = new TimelineTracks(new EnsemblePicture(self, isLab, membership), capacityCount, {
       clockOffsetMs: (sid) => messages.clocks.of(sid),
       messageEvicted: (row) => messages.forget(row),
-      thinnedUntil: (fromMs) => messages.dropFreshUntil(fromMs),
+      thinnedUntil: (fromMs) => {
+        messages.dropFreshUntil(fromMs);
+        // The lab can be rewound, and its runs are bounded.
+        const oldest = isLab ? undefined : this.#tracks.commits.find(({ atMs }) => atMs >= fromMs);
+        if (oldest === undefined) return;
+        this.#reader.txns.forgetBefore(oldest.zxid);
+        this.labels.forgetBefore(oldest.zxid);
+      },
       droppedUntil: (fromMs) => this.#reader.forgetUntil(fromMs),
     });
   }

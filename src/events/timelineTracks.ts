@@ -40,6 +40,8 @@ const SLACK_FRACTION = 1 / 2;
 const RARE_FRACTION = 1 / 4;
 /** Number of events to store per row. A message has two events, and some events have no row. */
 const EVENTS_PER_ROW_COUNT = 3;
+/** The interval at which old quorum checks are kept. Each holds on to a checkpoint of the whole state. */
+const OLD_CHECK_INTERVAL_MS = 60_000;
 
 export class TimelineTracks {
   // These lists are sorted by time.
@@ -138,7 +140,10 @@ export class TimelineTracks {
       if (!stays && row.type === 'message') this.#owner.messageEvicted(row);
       return stays;
     });
-    const stays = ({ atMs, record }: Entry): boolean => atMs >= fromMs || isRare(record.event);
+    const old = new Set(
+      selectLasting(this.entries.slice(0, findIndexAtTime(this.entries, fromMs))),
+    );
+    const stays = (entry: Entry): boolean => entry.atMs >= fromMs || old.has(entry);
     for (const checkpoints of [this.pictures, this.logs]) {
       // Replays the events that are about to go, in case no view has asked for them.
       checkpoints.stateAfter(this.entries, findIndexAtTime(this.entries, fromMs));
@@ -176,6 +181,18 @@ export class TimelineTracks {
     this.gaps = since(this.gaps, fromMs);
     this.#owner.droppedUntil(fromMs);
   }
+}
+
+/** The rare events, with only a few of the leader's periodic quorum checks: the first after any other event, and one a minute. */
+function selectLasting(entries: readonly Entry[]): readonly Entry[] {
+  let checkedAtMs = -Infinity;
+  return entries.filter(({ atMs, record: { event } }) => {
+    if (!isRare(event)) return false;
+    const isCheck = event.type === 'pingCheck';
+    if (isCheck && atMs - checkedAtMs < OLD_CHECK_INTERVAL_MS) return false;
+    checkedAtMs = isCheck ? atMs : -Infinity;
+    return true;
+  });
 }
 
 const since = <Each extends { readonly atMs: number }>(track: Each[], fromMs: number): Each[] =>

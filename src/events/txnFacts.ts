@@ -13,6 +13,7 @@ export interface TxnFacts {
   readonly paths: readonly string[];
 }
 
+const KEPT_OLD_COUNT = 1_000;
 const MAX_TXN_COUNT = 50_000;
 /** Transaction types that can affect many znodes. Only the proposal lists all of them. */
 const MULTI_NODE_TYPES: ReadonlySet<number> = new Set([OpCode.multi, OpCode.closeSession]);
@@ -32,6 +33,10 @@ export class KnownTxns {
 
   clear(): void {
     this.#txns.clear();
+  }
+
+  forgetBefore(oldest: Zxid): void {
+    forgetOldTxns(this.#txns, oldest);
   }
 
   read(record: ProbeRecord): void {
@@ -57,6 +62,12 @@ export class KnownTxns {
       break;
     }
   }
+}
+
+/** Drops what is known of transactions whose events are gone. The latest of them stay, since the log view may show them. */
+export function forgetOldTxns(known: Map<Zxid, unknown>, oldest: Zxid): void {
+  const old = [...known.keys()].filter((zxid) => zxid < oldest);
+  for (const zxid of old.slice(0, -KEPT_OLD_COUNT)) known.delete(zxid);
 }
 
 /** Decodes the session and paths from a PROPOSAL or INFORM payload. Returns null if it is truncated or malformed. */

@@ -6,6 +6,7 @@ import { JuteError } from '../core/wire/jute.ts';
 import { OpCode, opName } from '../core/wire/opCodes.ts';
 import { PacketType } from '../core/wire/quorumPackets.ts';
 import { decodeTxn, peekTxnType } from '../core/wire/txns.ts';
+import { forgetOldTxns } from './txnFacts.ts';
 import type { UndoLog } from './undoLog.ts';
 
 export interface TxnLabel {
@@ -72,6 +73,10 @@ export class TxnLabels {
       // It is always `/zookeeper/config`.
       ...(txnType === OpCode.reconfig && { path: null }),
     };
+  }
+
+  forgetBefore(oldest: Zxid): void {
+    forgetOldTxns(this.#versions, oldest);
   }
 
   read(record: ProbeRecord): void {

@@ -67,6 +67,31 @@ it.each<[string, (index: number) => ProbeEvent]>([
   expect(timeline.takeFresh().length).toBeLessThanOrEqual(MAX_FACTOR * CAPACITY_COUNT);
 });
 
+it('steady writes leave little behind once the timeline is full', () => {
+  const timeline = new Timeline({
+    self: 1,
+    membership: Membership.ofCount(3),
+    capacityCount: 1_000,
+  });
+  const check: ProbeEvent = { topic: 'zab', type: 'pingCheck', synced: [], voterCount: 3 };
+  // Ten writes a second for 20 minutes.
+  for (let index = 1; index <= 12_000; index++) {
+    const events = [
+      unanswered(PacketType.PROPOSAL, index),
+      applied(index),
+      ...(index % 20 === 0 ? [check] : []),
+    ];
+    timeline.add({
+      sid: sid(1),
+      records: events.map((event) => recordAt(index * 100, event)),
+      missedCount: 0,
+    });
+  }
+  expect(timeline.countAt(timeline.thinnedUntilMs - 1)).toBeLessThanOrEqual(20);
+  expect(timeline.labels.size).toBeLessThanOrEqual(2_500);
+  expect([timeline.txn(nth(5_000)), timeline.txn(nth(11_000))?.paths]).toEqual([null, ['/x']]);
+});
+
 it('checkpoints go with the events that they cover', () => {
   const checkpoints = new Checkpoints(new TxnLogs());
   const events = Array.from({ length: 1_024 }, (_, index) => ({
