@@ -3,7 +3,7 @@
   import { getSettingsProblem } from '../../platform/browser/roomServerElsewhere.ts';
   import { errorMessage } from '../../core/base/errors.ts';
   import { NO_ANSWER_REASON, UNREACHABLE_REASON } from '../../room/transport/relayConnection.ts';
-  import LoadError from '../design/LoadError.svelte';
+  import type PhoneDemo from '../demo/PhoneDemo.svelte';
   import Logo from '../shell/Logo.svelte';
   import AnswerBars from './AnswerBars.svelte';
   import type { AudienceState } from './audienceState.svelte.ts';
@@ -15,6 +15,17 @@
   const { audience }: Props = $props();
 
   let tapError: string | null = $state(null);
+  let Demo: typeof PhoneDemo | null = $state.raw(null);
+  let hasDemoFailed = $state(false);
+
+  // `{#await}` and `LoadError` would add 3 kB to this page's download.
+  $effect(() => {
+    if (audience.demoRun === 0) return;
+    import('../demo/PhoneDemo.svelte').then(
+      (loaded) => (Demo = loaded.default),
+      () => (hasDemoFailed = true),
+    );
+  });
 
   const { question, server, leader, roomServerProblem } = $derived(audience);
   const outcome = $derived(question?.outcome ?? null);
@@ -125,12 +136,10 @@
     </section>
   {/if}
 
-  {#if audience.demoRun > 0}
-    {#await import('../demo/PhoneDemo.svelte') then { default: PhoneDemo }}
-      {#key audience.demoRun}<PhoneDemo world={audience.clientWorld} />{/key}
-    {:catch}
-      <LoadError />
-    {/await}
+  {#if audience.demoRun > 0 && Demo !== null}
+    {#key audience.demoRun}<Demo world={audience.clientWorld} />{/key}
+  {:else if audience.demoRun > 0 && hasDemoFailed}
+    <p class="error" role="alert">The demo failed to load. Check your connection, then reload.</p>
   {/if}
 
   {#if audience.count !== null}
