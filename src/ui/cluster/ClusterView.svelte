@@ -213,7 +213,9 @@
 {#if page.footer !== undefined}
   <div class="footer">
     <div class="row grow">{@render page.footer(askPartition)}</div>
-    <span class="count muted" data-testid="drawn">{isLive ? countText : ''}</span>
+    <span class="count muted" data-testid="drawn">
+      {isLive && !(pageSize.isNarrow && faults.length > 0) ? countText : ''}
+    </span>
     {#if isLive && countText === '' && !pageSize.isNarrow && diagram.links.some(({ state }) => state === 'up')}
       <span class="count muted">Messages are shown slowed down</span>
     {/if}

@@ -33,7 +33,7 @@
     notStarted: { label: 'Not started', presence: 'absent' },
     unknown: { label: 'Unknown', presence: 'absent' },
   };
-  const MAX_OLD_VOTE_COUNT = 3;
+  const MAX_OLD_VOTE_COUNT = 2;
 
   const { sid, state, absence, isServing, leader, votes, ballots } = $derived(server);
   const role = $derived(absence === null ? state : null);
@@ -94,7 +94,7 @@
       {#if timeout !== undefined}{@render timeout()}{:else if role === 'LOOKING' && choice !== undefined}
         votes for
         {#each votes.slice(0, -1).slice(-MAX_OLD_VOTE_COUNT) as old, at (at)}<s>S{old}</s>{/each}
-        <b>{choice === sid ? 'itself' : `server ${choice}`}</b>
+        <b>{choice === sid ? 'itself' : votes.length > 2 ? `S${choice}` : `server ${choice}`}</b>
       {:else}
         {line}
       {/if}
