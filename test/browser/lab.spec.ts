@@ -192,7 +192,7 @@ test('a user moves through time and injects a fault using only the keyboard', as
   await expect(page.getByTestId('fault-crash')).toBeFocused();
   await page.keyboard.press('ArrowDown');
   await page.keyboard.press('Enter');
-  await expect(executed(page).last()).toHaveText('stop 1');
+  await expect(executed(page).last()).toHaveText('freeze 1');
   await expect(menu).toBeFocused();
 });
 

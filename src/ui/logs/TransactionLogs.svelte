@@ -101,10 +101,9 @@
     const states = new Set(grid.flatMap(({ cells }) => cells.map(({ cell }) => cell?.state)));
     // Every write passes through this state, so its entry would flicker. After a restart of all servers, nobody knows what was committed.
     const isCommitKnown = logs.some(({ committed, isServing }) => isServing || committed > 0n);
-    if (cluster.playhead.isLive || cluster.playhead.isPlaying || !isCommitKnown)
-      states.delete('logged');
-    const unusual = (['logged', 'snapshot', 'removed'] as const).filter((state) =>
-      states.has(state),
+    const showsLogged = isCommitKnown && !cluster.playhead.isLive && !cluster.playhead.isPlaying;
+    const unusual = (['logged', 'snapshot', 'removed'] as const).filter(
+      (state) => states.has(state) && (state !== 'logged' || showsLogged),
     );
     return columns.some(({ last }) => isJoint(last)) ? [...unusual, 'joint' as const] : unusual;
   });
