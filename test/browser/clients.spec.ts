@@ -81,7 +81,9 @@ for (const role of ['leader', 'follower'])
     if (role === 'leader') {
       // They started on the relay. Once they have moved to WebRTC, they no longer need the room server.
       await expect
-        .poll(() => clientsPage.evaluate(() => globalThis.tabkeeperClients?.transports()))
+        .poll(() => clientsPage.evaluate(() => globalThis.tabkeeperClients?.transports()), {
+          timeout: 90_000,
+        })
         .toEqual(Array(CLIENT_COUNT).fill('webrtc'));
       await roomServer.stop();
       expect(await readAll()).toEqual(Array(CLIENT_COUNT).fill('hello hall'));

@@ -34,8 +34,8 @@ const ANSWER_TIMEOUT_MS = 1_000;
 const MIN_KEEP_ALIVE_GAP_MS = 250;
 /** A client that sends no signal for this long during link setup is dropped. */
 const OPENING_SILENCE_MS = 10_000;
-/** Minimum interval between two phones' moves to WebRTC, which costs about 50 ms of CPU time each. */
-const UPGRADE_GAP_MS = 500;
+/** Minimum interval between two phones' moves to WebRTC. At a faster pace they delay the other phones' requests. */
+const UPGRADE_GAP_MS = 2_500;
 
 type Ask = Extract<LinkSignal, { kind: 'ask' }>;
 
