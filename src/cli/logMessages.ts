@@ -5,7 +5,7 @@
 
 import { unreachable } from '../core/base/assert.ts';
 import { majorityOf } from '../events/membership.ts';
-import { counted, votesForNobody } from '../events/sentence.ts';
+import { counted, votesForNobody } from '../events/text/sentence.ts';
 import type {
   ConfigView,
   ElectionEvent,

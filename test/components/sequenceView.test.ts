@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import { describeMarkRow } from '../../src/events/messageLabels.ts';
+import { describeMarkRow } from '../../src/events/text/messageLabels.ts';
 import MessagesPanel from '../../src/ui/messages/MessagesPanel.svelte';
 import { FakeStage } from './harness/fakeStage.ts';
 import { drawn, show } from './harness/shown.svelte.ts';

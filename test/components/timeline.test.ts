@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import type { ProbeEvent, ProbeRecord } from '../../src/core/ports/probe.ts';
 import { sid } from '../../src/core/wire/ids.ts';
-import { findElectionSpans } from '../../src/events/elections.ts';
+import { findElectionSpans } from '../../src/events/timeline/elections.ts';
 import { Membership } from '../../src/events/membership.ts';
 import { ClusterState } from '../../src/ui/state/clusterState.svelte.ts';
 import { RecordingControls } from '../../src/ui/timeline/timeControls.ts';

@@ -1,7 +1,7 @@
 /** Formats probe records as lines of a transcript or trace. */
 
-import { narrate } from '../../src/events/narrator.ts';
-import { votesForNobody } from '../../src/events/sentence.ts';
+import { narrate } from '../../src/events/text/narrator.ts';
+import { votesForNobody } from '../../src/events/text/sentence.ts';
 import type { ElectionEvent, PacketEvent, ProbeRecord } from '../../src/core/ports/probe.ts';
 import { type Sid, zxidToString } from '../../src/core/wire/ids.ts';
 import {

@@ -1,7 +1,7 @@
 /** Turns a trace into the steps of a sequence diagram: messages between servers, and notes. */
 
-import { classifyMessageEvent, messageName } from '../../src/events/messages.ts';
-import { narrate } from '../../src/events/narrator.ts';
+import { classifyMessageEvent, messageName } from '../../src/events/timeline/messages.ts';
+import { narrate } from '../../src/events/text/narrator.ts';
 import { zxidToString } from '../../src/core/wire/ids.ts';
 import type { TraceEntry } from './runTrace.ts';
 

@@ -2,12 +2,12 @@
 
 import type { Zxid } from '../../core/wire/ids.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
-import type { Entry } from '../causalOrder.ts';
-import { findElectionSpans, findJoinSpans, LATE_LEARNER_MS } from '../elections.ts';
-import { serverList } from '../sentence.ts';
-import type { Timeline } from '../timeline.ts';
-import { formatTxnLabel } from '../txnLabels.ts';
-import { zxidText } from '../zxidText.ts';
+import type { Entry } from '../timeline/causalOrder.ts';
+import { findElectionSpans, findJoinSpans, LATE_LEARNER_MS } from '../timeline/elections.ts';
+import { serverList } from '../text/sentence.ts';
+import type { Timeline } from '../timeline/timeline.ts';
+import { formatTxnLabel } from '../txns/txnLabels.ts';
+import { zxidText } from '../text/zxidText.ts';
 import { findCause, findFaultKeys, findLossKeys, MIN_WAIT_MS, withWaitStep } from './faultSteps.ts';
 import { withClient } from './clientSteps.ts';
 import { findOutages, type Outages } from './outages.ts';

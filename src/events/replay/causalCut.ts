@@ -5,7 +5,7 @@
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { Sid } from '../../core/wire/ids.ts';
-import type { Entry } from '../causalOrder.ts';
+import type { Entry } from '../timeline/causalOrder.ts';
 
 export class CausalCut {
   /** The events that are not in the cut yet. */

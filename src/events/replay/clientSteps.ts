@@ -1,7 +1,7 @@
 /** Adds the client to the steps of a write: its request, and the reply. Pure. */
 
 import { OpCode } from '../../core/wire/opCodes.ts';
-import type { Entry } from '../causalOrder.ts';
+import type { Entry } from '../timeline/causalOrder.ts';
 import type { ReplayStep } from './replay.ts';
 import { type EntryOf, select, sidOf } from './stepBuilder.ts';
 

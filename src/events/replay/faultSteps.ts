@@ -1,8 +1,8 @@
 /** The steps that lead up to an election: faults, and servers that give up their roles. Pure. */
 
 import type { StateCause } from '../../core/ports/probe.ts';
-import type { Entry } from '../causalOrder.ts';
-import { idList } from '../sentence.ts';
+import type { Entry } from '../timeline/causalOrder.ts';
+import { idList } from '../text/sentence.ts';
 import type { Outage, Outages } from './outages.ts';
 import type { Absence, ReplayStep, StepText } from './replay.ts';
 import { type Excerpt, type KeyEvent, select, sidOf, type StepContext } from './stepBuilder.ts';

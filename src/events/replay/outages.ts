@@ -2,7 +2,7 @@
 
 import type { ProcessVerb } from '../../core/ports/command.ts';
 import type { ProbeEvent } from '../../core/ports/probe.ts';
-import type { Entry } from '../causalOrder.ts';
+import type { Entry } from '../timeline/causalOrder.ts';
 import type { Absence } from './replay.ts';
 
 export interface Outage {

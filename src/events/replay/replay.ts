@@ -3,8 +3,8 @@
 import type { VoteView } from '../../core/ports/probe.ts';
 import type { Zxid } from '../../core/wire/ids.ts';
 import type { ServerState } from '../../core/wire/serverStates.ts';
-import type { MessageRow } from '../rows.ts';
-import type { TxnLogs } from '../txnLogs.ts';
+import type { MessageRow } from '../timeline/rows.ts';
+import type { TxnLogs } from '../txns/txnLogs.ts';
 
 /** What to explain. Times may be slightly off, because late reports move the events. */
 export type ReplaySubject =

@@ -3,11 +3,11 @@
  * change it, because a room's other reports lag behind. Pure.
  */
 
-import { type Entry, MIN_EVENT_GAP_MS } from '../causalOrder.ts';
-import { type ServerView, serverViews } from '../serverViews.ts';
-import type { Timeline } from '../timeline.ts';
-import type { TxnLogs } from '../txnLogs.ts';
-import { type BallotBox, ballotBoxAfter, EMPTY_BOX } from '../ballotBox.ts';
+import { type Entry, MIN_EVENT_GAP_MS } from '../timeline/causalOrder.ts';
+import { type ServerView, serverViews } from '../state/serverViews.ts';
+import type { Timeline } from '../timeline/timeline.ts';
+import type { TxnLogs } from '../txns/txnLogs.ts';
+import { type BallotBox, ballotBoxAfter, EMPTY_BOX } from '../state/ballotBox.ts';
 import type { Outages } from './outages.ts';
 import type { Absence, ReplayServer } from './replay.ts';
 

@@ -1,8 +1,8 @@
 /** The steps that end the voting: a server wins, finds an existing leader, or gets no majority. Pure. */
 
-import type { Entry } from '../causalOrder.ts';
+import type { Entry } from '../timeline/causalOrder.ts';
 import { formatTally } from '../membership.ts';
-import { serverList, serverListTitle } from '../sentence.ts';
+import { serverList, serverListTitle } from '../text/sentence.ts';
 import type { StepText } from './replay.ts';
 import {
   type EntryOf,

@@ -5,11 +5,11 @@
  */
 
 import type { ProbeEvent } from '../../core/ports/probe.ts';
-import type { Entry } from '../causalOrder.ts';
-import type { EnsemblePicture } from '../ensemblePicture.ts';
+import type { Entry } from '../timeline/causalOrder.ts';
+import type { EnsemblePicture } from '../state/ensemblePicture.ts';
 import type { Membership } from '../membership.ts';
-import { findIndexAtTime, type MessageRow } from '../rows.ts';
-import type { Timeline } from '../timeline.ts';
+import { findIndexAtTime, type MessageRow } from '../timeline/rows.ts';
+import type { Timeline } from '../timeline/timeline.ts';
 import { CausalCut } from './causalCut.ts';
 import type { Outages } from './outages.ts';
 import type { ReplayServer, ReplayStep, StepKind, StepText } from './replay.ts';

@@ -1,6 +1,6 @@
 /** Helpers for the texts of steps, and the notes that explain ZooKeeper's rules beside them. Pure. */
 
-import { serverListTitle } from '../sentence.ts';
+import { serverListTitle } from '../text/sentence.ts';
 import type { Evidence } from './replay.ts';
 
 /** Chooses the singular or plural sentence, and replaces `{Servers}` in it with `Server 1` or `Servers 1 and 2`. */

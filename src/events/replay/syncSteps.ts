@@ -1,9 +1,9 @@
 /** The steps between the vote and the first write: a new epoch, catching up, and serving. Pure. */
 
 import { PacketType } from '../../core/wire/quorumPackets.ts';
-import type { Entry } from '../causalOrder.ts';
-import { counted, serverList } from '../sentence.ts';
-import { zxidText } from '../zxidText.ts';
+import type { Entry } from '../timeline/causalOrder.ts';
+import { counted, serverList } from '../text/sentence.ts';
+import { zxidText } from '../text/zxidText.ts';
 import type { Evidence, StepText } from './replay.ts';
 import {
   type EntryOf,

@@ -1,9 +1,9 @@
 /** The steps of the voting: first votes, dropped connections, new rounds and changed votes. Pure. */
 
 import type { StateCause, VoteView } from '../../core/ports/probe.ts';
-import type { Entry } from '../causalOrder.ts';
-import { serverListTitle, votesForNobody } from '../sentence.ts';
-import { isCounted } from '../ballotBox.ts';
+import type { Entry } from '../timeline/causalOrder.ts';
+import { serverListTitle, votesForNobody } from '../text/sentence.ts';
+import { isCounted } from '../state/ballotBox.ts';
 import type { StepText, VoteField } from './replay.ts';
 import {
   type EntryOf,

@@ -2,10 +2,10 @@
 
 import type { Zxid } from '../../core/wire/ids.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
-import type { Entry } from '../causalOrder.ts';
+import type { Entry } from '../timeline/causalOrder.ts';
 import { formatTally } from '../membership.ts';
-import { serverList } from '../sentence.ts';
-import { zxidText } from '../zxidText.ts';
+import { serverList } from '../text/sentence.ts';
+import { zxidText } from '../text/zxidText.ts';
 import type { Evidence, StepKind } from './replay.ts';
 import {
   type EntryOf,

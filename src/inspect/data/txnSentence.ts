@@ -1,6 +1,6 @@
 /** Describes a transaction in a sentence, using only information from the log. */
 
-import { sessionEndText } from '../../events/sessionEnd.ts';
+import { sessionEndText } from '../../events/state/sessionEnd.ts';
 import { keeperError } from '../../core/wire/errorMeanings.ts';
 import { sidOfSession } from '../../core/wire/ids.ts';
 import { OpCode, Xid } from '../../core/wire/opCodes.ts';

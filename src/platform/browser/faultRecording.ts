@@ -2,7 +2,7 @@
 
 import type { Clock } from '../../core/ports/clock.ts';
 import { type Sid, sid as sidOf } from '../../core/wire/ids.ts';
-import { findHalt } from '../../events/recordedFaults.ts';
+import { findHalt } from '../../events/state/recordedFaults.ts';
 import type { RoomFault } from '../../room/membership/admin.ts';
 import { FaultEvents } from '../../room/session/faultEvents.ts';
 import { listActiveFaults } from '../../room/session/faultText.ts';

@@ -7,7 +7,7 @@ import type { Clock, Timer } from '../../core/ports/clock.ts';
 import type { ActiveFault, Fault } from '../../core/ports/command.ts';
 import type { ProbeRecord, RoomEvent } from '../../core/ports/probe.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
-import { MIN_EVENT_GAP_MS } from '../../events/causalOrder.ts';
+import { MIN_EVENT_GAP_MS } from '../../events/timeline/causalOrder.ts';
 import { formatFault } from '../../faults/fault.ts';
 import { areSameFaults, findFaultChanges, isOneSided } from '../../faults/faultChanges.ts';
 import type { RoomFault } from '../membership/admin.ts';

@@ -4,8 +4,8 @@
 -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import type { MessageRow } from '../../events/rows.ts';
-  import type { ServerView } from '../../events/serverViews.ts';
+  import type { MessageRow } from '../../events/timeline/rows.ts';
+  import type { ServerView } from '../../events/state/serverViews.ts';
   import type { MenuItem } from '../design/menuItems.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import { pageSize } from '../util/pageSize.svelte.ts';

@@ -6,8 +6,8 @@
   import { onDestroy, untrack } from 'svelte';
   import type { Attachment } from 'svelte/attachments';
   import { prefersReducedMotion } from 'svelte/motion';
-  import { explainMessage } from '../../events/messageLabels.ts';
-  import type { MessageRow } from '../../events/rows.ts';
+  import { explainMessage } from '../../events/text/messageLabels.ts';
+  import type { MessageRow } from '../../events/timeline/rows.ts';
   import { frameBudget } from '../scheduling/frameBudget.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import { OnScreen } from '../util/onScreen.ts';

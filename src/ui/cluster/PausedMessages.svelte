@@ -1,8 +1,8 @@
 <!-- The messages between servers, and to and from clients, each where it is at the shown moment. -->
 <script lang="ts">
-  import { explainMessage } from '../../events/messageLabels.ts';
-  import type { MessageRow } from '../../events/rows.ts';
-  import { counted } from '../../events/sentence.ts';
+  import { explainMessage } from '../../events/text/messageLabels.ts';
+  import type { MessageRow } from '../../events/timeline/rows.ts';
+  import { counted } from '../../events/text/sentence.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import type { Box } from './geometry.ts';
   import { type Pill, pillLabels, placePill, type Space } from './labelLayout.ts';

@@ -2,8 +2,8 @@
 <script lang="ts">
   import Snowflake from '@lucide/svelte/icons/snowflake';
   import type { Snippet } from 'svelte';
-  import type { ServerView } from '../../events/serverViews.ts';
-  import type { Timeout } from '../../events/timeouts.ts';
+  import type { ServerView } from '../../events/state/serverViews.ts';
+  import type { Timeout } from '../../events/state/timeouts.ts';
   import RoleBadge from '../design/RoleBadge.svelte';
   import { ROLES } from '../design/roles.ts';
   import TimeoutRing from '../design/TimeoutRing.svelte';

@@ -1,8 +1,8 @@
 <!-- Explains a server at the shown moment: a plain summary first, then its numbers and how it got there. -->
 <script lang="ts">
   import { type Snippet, untrack } from 'svelte';
-  import { explainServerState, type StateAnswer } from '../../events/explainServerState.ts';
-  import type { ServerView } from '../../events/serverViews.ts';
+  import { explainServerState, type StateAnswer } from '../../events/text/explainServerState.ts';
+  import type { ServerView } from '../../events/state/serverViews.ts';
   import Dialog from '../design/Dialog.svelte';
   import RoleBadge from '../design/RoleBadge.svelte';
   import Zxid from '../design/Zxid.svelte';

@@ -1,6 +1,6 @@
 <!-- A server's menu: the page's own entries, then the faults. Renders nothing if it would be empty. -->
 <script lang="ts">
-  import type { ServerView } from '../../events/serverViews.ts';
+  import type { ServerView } from '../../events/state/serverViews.ts';
   import Menu from '../design/Menu.svelte';
   import type { MenuItem } from '../design/menuItems.ts';
   import { pageSize } from '../util/pageSize.svelte.ts';

@@ -3,8 +3,8 @@
  * dot if none does. Lengths are in rem. Pure.
  */
 
-import { formatMessageLabel } from '../../events/messageLabels.ts';
-import type { MessageRow } from '../../events/rows.ts';
+import { formatMessageLabel } from '../../events/text/messageLabels.ts';
+import type { MessageRow } from '../../events/timeline/rows.ts';
 import { textWidth } from '../util/textWidth.ts';
 import {
   angleOf,

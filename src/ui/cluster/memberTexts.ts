@@ -1,8 +1,8 @@
 /** What the cluster view says about the membership of a running server. Pure. */
 
 import type { Membership } from '../../events/membership.ts';
-import { serverList } from '../../events/sentence.ts';
-import type { ServerView } from '../../events/serverViews.ts';
+import { serverList } from '../../events/text/sentence.ts';
+import type { ServerView } from '../../events/state/serverViews.ts';
 
 interface MemberTexts {
   /** Replaces the state line, unless it is null. */

@@ -1,8 +1,8 @@
 /** Live messages are drawn far slower than they travel. This finds those that the cards have overtaken. Pure. */
 
-import { findMessageEvent } from '../../events/messageLabels.ts';
-import type { MessageRow } from '../../events/rows.ts';
-import type { ServerView } from '../../events/serverViews.ts';
+import { findMessageEvent } from '../../events/text/messageLabels.ts';
+import type { MessageRow } from '../../events/timeline/rows.ts';
+import type { ServerView } from '../../events/state/serverViews.ts';
 import { counterOf } from '../../core/wire/ids.ts';
 
 /** True for a vote whose election is decided, a step of a finished sync, and a message to a server that has left or from a halted one. */

@@ -1,8 +1,8 @@
 /** Finds the messages in flight at a moment of the timeline, and how far each has travelled. Pure. */
 
-import type { EnsemblePicture } from '../../events/ensemblePicture.ts';
-import type { MessageRow, TimelineRow } from '../../events/rows.ts';
-import type { Timeline } from '../../events/timeline.ts';
+import type { EnsemblePicture } from '../../events/state/ensemblePicture.ts';
+import type { MessageRow, TimelineRow } from '../../events/timeline/rows.ts';
+import type { Timeline } from '../../events/timeline/timeline.ts';
 
 export interface PausedFlight {
   readonly row: MessageRow;

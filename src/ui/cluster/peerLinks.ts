@@ -1,7 +1,7 @@
 /** Chooses the peer links to draw, and describes a link and its connections. Pure. */
 
-import type { EnsemblePicture, LinkPicture } from '../../events/ensemblePicture.ts';
-import type { ServerView } from '../../events/serverViews.ts';
+import type { EnsemblePicture, LinkPicture } from '../../events/state/ensemblePicture.ts';
+import type { ServerView } from '../../events/state/serverViews.ts';
 import type { Scene } from '../state/clusterState.svelte.ts';
 import { type DirectionOf, hasFault } from './faults.ts';
 import { type Box, crosses, pairsOf, type Size } from './geometry.ts';

@@ -1,9 +1,9 @@
 /** The rows of a server's details that describe its role. Pure. */
 
 import type { ZabState } from '../../core/ports/probe.ts';
-import type { RoleFacts } from '../../events/roleFacts.ts';
-import { serverListTitle } from '../../events/sentence.ts';
-import type { ServerView } from '../../events/serverViews.ts';
+import type { RoleFacts } from '../../events/state/roleFacts.ts';
+import { serverListTitle } from '../../events/text/sentence.ts';
+import type { ServerView } from '../../events/state/serverViews.ts';
 
 export interface RoleRow {
   readonly label: string;

@@ -2,10 +2,10 @@
 
 import type { ServerState } from '../../core/wire/serverStates.ts';
 import { counterOf, epochOf, SUSPECT_ZXID, type Zxid } from '../../core/wire/ids.ts';
-import { type EnsemblePicture, tally } from '../../events/ensemblePicture.ts';
+import { type EnsemblePicture, tally } from '../../events/state/ensemblePicture.ts';
 import { formatQuorum, formatTally } from '../../events/membership.ts';
-import { votesForNobody } from '../../events/sentence.ts';
-import { isReadOnly, type ServerView } from '../../events/serverViews.ts';
+import { votesForNobody } from '../../events/text/sentence.ts';
+import { isReadOnly, type ServerView } from '../../events/state/serverViews.ts';
 import type { Scene } from '../state/clusterState.svelte.ts';
 import { type DirectionOf, diskFaultOf, hasFault, wasEnded } from './faults.ts';
 import { memberTexts } from './memberTexts.ts';

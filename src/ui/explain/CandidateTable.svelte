@@ -1,6 +1,6 @@
 <!-- Compares the candidates of an election side by side, and marks the value that decided it. -->
 <script lang="ts">
-  import type { Comparison, VoteField } from '../../events/candidates.ts';
+  import type { Comparison, VoteField } from '../../events/text/candidates.ts';
   import Zxid from '../design/Zxid.svelte';
 
   interface Props {

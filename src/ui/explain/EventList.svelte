@@ -2,8 +2,8 @@
 <script lang="ts">
   import ArrowDown from '@lucide/svelte/icons/arrow-down';
   import { untrack } from 'svelte';
-  import type { Explanation } from '../../events/reasons.ts';
-  import { subjectOf } from '../../events/serverHistory.ts';
+  import type { Explanation } from '../../events/text/reasons.ts';
+  import { subjectOf } from '../../events/state/serverHistory.ts';
   import EmptyState from '../design/EmptyState.svelte';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import { listKeys } from '../util/listKeys.ts';

@@ -1,7 +1,7 @@
 <!-- One event in the Events tab: its time and sentence, which expand to its evidence. -->
 <script lang="ts">
   import type { HTMLAttributes } from 'svelte/elements';
-  import type { Explanation } from '../../events/reasons.ts';
+  import type { Explanation } from '../../events/text/reasons.ts';
   import Evidence from './Evidence.svelte';
 
   interface Props extends Pick<HTMLAttributes<HTMLElement>, 'tabindex' | 'onkeydown' | 'onfocus'> {

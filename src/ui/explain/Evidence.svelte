@@ -1,10 +1,10 @@
 <!-- The evidence for an event: ZooKeeper's rule, the numbers, the messages that caused it, and the Java class. -->
 <script lang="ts">
   import type { ProbeRecord } from '../../core/ports/probe.ts';
-  import { isMessage, messageName } from '../../events/messages.ts';
-  import type { Explanation } from '../../events/reasons.ts';
-  import { voteText } from '../../events/sentence.ts';
-  import { zxidText } from '../../events/zxidText.ts';
+  import { isMessage, messageName } from '../../events/timeline/messages.ts';
+  import type { Explanation } from '../../events/text/reasons.ts';
+  import { voteText } from '../../events/text/sentence.ts';
+  import { zxidText } from '../../events/text/zxidText.ts';
   import GlossaryText from '../design/GlossaryText.svelte';
 
   interface Props {

@@ -1,7 +1,7 @@
 <!-- Explains the headline: a plain paragraph first, then the election's candidates, and the events under "Details". -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import type { Caption } from '../../events/caption.ts';
+  import type { Caption } from '../../events/text/caption.ts';
   import GlossaryText from '../design/GlossaryText.svelte';
   import Popover from '../design/Popover.svelte';
   import CandidateTable from './CandidateTable.svelte';

@@ -3,7 +3,7 @@
  * becomes false. States that pass more quickly are summarised. Pure.
  */
 
-import type { Caption, CaptionText } from '../../events/caption.ts';
+import type { Caption, CaptionText } from '../../events/text/caption.ts';
 
 const BASE_READING_MS = 1_000;
 const WORD_READING_MS = 250;

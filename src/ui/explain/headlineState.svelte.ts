@@ -1,8 +1,8 @@
 /** The caption that the headline shows for a cluster. Create it while a component initialises. */
 
 import { untrack } from 'svelte';
-import type { Caption } from '../../events/caption.ts';
-import { describeCluster } from '../../events/describeCluster.ts';
+import type { Caption } from '../../events/text/caption.ts';
+import { describeCluster } from '../../events/text/describeCluster.ts';
 import type { ClusterState } from '../state/clusterState.svelte.ts';
 import { CaptionPacer } from './captionPacer.ts';
 

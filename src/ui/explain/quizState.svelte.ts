@@ -3,17 +3,17 @@
  * playback, and while paused in the middle of a write.
  */
 
-import type { Entry } from '../../events/causalOrder.ts';
+import type { Entry } from '../../events/timeline/causalOrder.ts';
 import {
   buildLiveQuestions,
   buildPlaybackQuestions,
   NO_LEADER_CHOICE,
   type QuizQuestion,
-} from '../../events/quizQuestions.ts';
+} from '../../events/text/quizQuestions.ts';
 import { formatQuorum, formatTally } from '../../events/membership.ts';
-import { findIndexAtTime } from '../../events/rows.ts';
-import { serverViews } from '../../events/serverViews.ts';
-import { zxidText } from '../../events/zxidText.ts';
+import { findIndexAtTime } from '../../events/timeline/rows.ts';
+import { serverViews } from '../../events/state/serverViews.ts';
+import { zxidText } from '../../events/text/zxidText.ts';
 import type { ClusterState } from '../state/clusterState.svelte.ts';
 
 /** A question is asked only if playback leaves this much real time before it shows the answer. */

@@ -6,7 +6,7 @@
   import Zap from '@lucide/svelte/icons/zap';
   import { onMount } from 'svelte';
   import { prefersReducedMotion } from 'svelte/motion';
-  import { findElectionSpans, findJoinSpans } from '../../events/elections.ts';
+  import { findElectionSpans, findJoinSpans } from '../../events/timeline/elections.ts';
   import IconButton from '../design/IconButton.svelte';
   import LoadError from '../design/LoadError.svelte';
   import Headline from '../explain/Headline.svelte';

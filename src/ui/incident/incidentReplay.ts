@@ -3,8 +3,8 @@
 import type { ProbeRecord, SeatView } from '../../core/ports/probe.ts';
 import { sid } from '../../core/wire/ids.ts';
 import { Membership } from '../../events/membership.ts';
-import type { TimelineRow } from '../../events/rows.ts';
-import type { ServerView } from '../../events/serverViews.ts';
+import type { TimelineRow } from '../../events/timeline/rows.ts';
+import type { ServerView } from '../../events/state/serverViews.ts';
 import type { Cause, Incident, LoggedRecord } from '../../inspect/logs/incident.ts';
 import type { PeerLink } from '../cluster/types.ts';
 import { ClusterState } from '../state/clusterState.svelte.ts';

@@ -10,7 +10,7 @@ import type {
   LogLineLocation,
   LogExcerpt,
 } from '../../inspect/logs/incident.ts';
-import { counted } from '../../events/sentence.ts';
+import { counted } from '../../events/text/sentence.ts';
 import { OwnWorker } from '../scheduling/ownWorker.ts';
 import { isCancelled, WorkState } from '../scheduling/work.svelte.ts';
 import { IncidentReplay } from './incidentReplay.ts';

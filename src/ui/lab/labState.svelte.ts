@@ -6,10 +6,10 @@
 import { prefersReducedMotion } from 'svelte/motion';
 import { errorMessage } from '../../core/base/errors.ts';
 import { sid } from '../../core/wire/ids.ts';
-import { findElectionSpans } from '../../events/elections.ts';
+import { findElectionSpans } from '../../events/timeline/elections.ts';
 import { parseRecordedCommand } from '../../faults/command.ts';
 import { Membership } from '../../events/membership.ts';
-import type { Timeline } from '../../events/timeline.ts';
+import type { Timeline } from '../../events/timeline/timeline.ts';
 import {
   type Branches,
   type BranchView,

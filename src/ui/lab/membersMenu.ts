@@ -2,7 +2,7 @@
 
 import Network from '@lucide/svelte/icons/network';
 import { Membership } from '../../events/membership.ts';
-import type { ServerView } from '../../events/serverViews.ts';
+import type { ServerView } from '../../events/state/serverViews.ts';
 import { MAX_SERVER_ID } from '../../lab/membership/serverIds.ts';
 import type { MenuAction, Submenu } from '../design/menuItems.ts';
 

@@ -4,7 +4,7 @@
  */
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
-import type { Timeline } from '../../events/timeline.ts';
+import type { Timeline } from '../../events/timeline/timeline.ts';
 import type {
   LabChangeRecord,
   LabClientRecord,

@@ -6,9 +6,9 @@
 <script lang="ts">
   import Plug from '@lucide/svelte/icons/plug';
   import { epochOf } from '../../core/wire/ids.ts';
-  import { type CellState, type LogColumn, rangeOf } from '../../events/logGrid.ts';
-  import { formatTxnLabel, type TxnLabel } from '../../events/txnLabels.ts';
-  import { zxidText } from '../../events/zxidText.ts';
+  import { type CellState, type LogColumn, rangeOf } from '../../events/txns/logGrid.ts';
+  import { formatTxnLabel, type TxnLabel } from '../../events/txns/txnLabels.ts';
+  import { zxidText } from '../../events/text/zxidText.ts';
   import { epochColor } from '../design/epochColor.ts';
   import { fitLabel, STATE_TEXTS } from './logText.ts';
 

@@ -7,10 +7,10 @@
     type GroupKind,
     type LogColumn,
     rangeOf,
-  } from '../../events/logGrid.ts';
-  import { lastZxid } from '../../events/logRuns.ts';
-  import { findIndexAtTime } from '../../events/rows.ts';
-  import { zxidText } from '../../events/zxidText.ts';
+  } from '../../events/txns/logGrid.ts';
+  import { lastZxid } from '../../events/txns/logRuns.ts';
+  import { findIndexAtTime } from '../../events/timeline/rows.ts';
+  import { zxidText } from '../../events/text/zxidText.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import { pageSize } from '../util/pageSize.svelte.ts';
   import LogCell from './LogCell.svelte';

@@ -1,8 +1,8 @@
 /** Chooses the rows of the transaction log view: one for each server, or one for many observers. Pure. */
 
-import { lastZxid } from '../../events/logRuns.ts';
-import type { ServerView } from '../../events/serverViews.ts';
-import type { ServerLog } from '../../events/txnLogs.ts';
+import { lastZxid } from '../../events/txns/logRuns.ts';
+import type { ServerView } from '../../events/state/serverViews.ts';
+import type { ServerLog } from '../../events/txns/txnLogs.ts';
 
 /** More observers than this share a row. */
 const MAX_OBSERVER_ROW_COUNT = 2;

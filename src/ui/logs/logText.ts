@@ -1,7 +1,7 @@
 /** The texts of the transaction log view. Pure. */
 
-import type { CellState } from '../../events/logGrid.ts';
-import type { TxnLabel } from '../../events/txnLabels.ts';
+import type { CellState } from '../../events/txns/logGrid.ts';
+import type { TxnLabel } from '../../events/txns/txnLabels.ts';
 import { textWidth } from '../util/textWidth.ts';
 
 export const STATE_TEXTS: Readonly<Record<CellState, string>> = {

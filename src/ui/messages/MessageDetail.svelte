@@ -6,8 +6,8 @@
     explainMessage,
     findMessageEvent,
     formatMessageLabel,
-  } from '../../events/messageLabels.ts';
-  import type { MessageRow, TimelineRow } from '../../events/rows.ts';
+  } from '../../events/text/messageLabels.ts';
+  import type { MessageRow, TimelineRow } from '../../events/timeline/rows.ts';
   import IconButton from '../design/IconButton.svelte';
   import { preciseTimeOfDay } from '../util/timeText.ts';
   import { parseMessage } from './messageFields.ts';

@@ -4,8 +4,8 @@
     describeMarkRow,
     explainMessage,
     formatMessageLabel,
-  } from '../../events/messageLabels.ts';
-  import type { TimelineRow } from '../../events/rows.ts';
+  } from '../../events/text/messageLabels.ts';
+  import type { TimelineRow } from '../../events/timeline/rows.ts';
   import { textWidth } from '../util/textWidth.ts';
   import { FONT_REM, INSET_REM, type Lanes } from './sequenceLayout.ts';
 

@@ -1,9 +1,9 @@
 /** Exports the message sequence as an SVG image, or its events as JSON Lines. */
 
 import { formatFilmRecord } from '../../events/film/film.ts';
-import { formatMessageLabel } from '../../events/messageLabels.ts';
-import type { MessageKind } from '../../events/messages.ts';
-import type { MarkRow, MessageRow, TimelineRow } from '../../events/rows.ts';
+import { formatMessageLabel } from '../../events/text/messageLabels.ts';
+import type { MessageKind } from '../../events/timeline/messages.ts';
+import type { MarkRow, MessageRow, TimelineRow } from '../../events/timeline/rows.ts';
 import { inSlices } from '../scheduling/inSlices.ts';
 import type { LongWork } from '../scheduling/longWork.ts';
 import { TextFile } from '../util/textFile.ts';

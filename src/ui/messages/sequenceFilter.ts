@@ -1,11 +1,11 @@
 /** Filters the rows of the sequence by kind, server, session and znode. Pure. */
 
-import type { MessageKind } from '../../events/messages.ts';
-import type { MessageRow, TimelineRow } from '../../events/rows.ts';
-import type { Timeline } from '../../events/timeline.ts';
-import { decodeProposalFacts, type TxnFacts } from '../../events/txnFacts.ts';
+import type { MessageKind } from '../../events/timeline/messages.ts';
+import type { MessageRow, TimelineRow } from '../../events/timeline/rows.ts';
+import type { Timeline } from '../../events/timeline/timeline.ts';
+import { decodeProposalFacts, type TxnFacts } from '../../events/txns/txnFacts.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
-import { requestFacts } from '../../events/requestFacts.ts';
+import { requestFacts } from '../../events/txns/requestFacts.ts';
 
 export interface SequenceFilter {
   readonly kinds: ReadonlySet<MessageKind>;

@@ -1,7 +1,7 @@
 /** The geometry of the message sequence, shared by the view and the SVG export. All lengths are in rem. Pure. */
 
-import { describeMarkRow } from '../../events/messageLabels.ts';
-import type { MarkRow, MessageRow, TimelineRow } from '../../events/rows.ts';
+import { describeMarkRow } from '../../events/text/messageLabels.ts';
+import type { MarkRow, MessageRow, TimelineRow } from '../../events/timeline/rows.ts';
 import { textWidth } from '../util/textWidth.ts';
 
 export const FONT_REM = 0.72;

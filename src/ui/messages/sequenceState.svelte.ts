@@ -1,8 +1,8 @@
 /** The state of the Messages tab: its filters, the rows that pass them, and the selected row. */
 
-import { MESSAGE_KINDS, type MessageKind } from '../../events/messages.ts';
-import { findIndexAtTime, type TimelineRow } from '../../events/rows.ts';
-import { MIN_EVENT_GAP_MS } from '../../events/causalOrder.ts';
+import { MESSAGE_KINDS, type MessageKind } from '../../events/timeline/messages.ts';
+import { findIndexAtTime, type TimelineRow } from '../../events/timeline/rows.ts';
+import { MIN_EVENT_GAP_MS } from '../../events/timeline/causalOrder.ts';
 import type { ClusterState } from '../state/clusterState.svelte.ts';
 import { filterRows, type SequenceFilter, setOf, toggled } from './sequenceFilter.ts';
 

@@ -5,7 +5,7 @@
   import X from '@lucide/svelte/icons/x';
   import type { Snippet } from 'svelte';
   import type { MembershipCommand } from '../../core/ports/command.ts';
-  import type { ServerView } from '../../events/serverViews.ts';
+  import type { ServerView } from '../../events/state/serverViews.ts';
   import RoomClusterView from '../cluster/RoomClusterView.svelte';
   import type { ClientMark, SeatAction } from '../cluster/types.ts';
   import type { MenuItem } from '../design/menuItems.ts';

@@ -1,8 +1,8 @@
 /** The one state from which a room's header, headline and cards show the present. Pure. */
 
 import type { ServerState } from '../../core/wire/serverStates.ts';
-import type { RoomPresent } from '../../events/ensemblePicture.ts';
-import { findHalt, type Halt } from '../../events/recordedFaults.ts';
+import type { RoomPresent } from '../../events/state/ensemblePicture.ts';
+import { findHalt, type Halt } from '../../events/state/recordedFaults.ts';
 import type { ActiveFault } from '../../faults/faultState.ts';
 import type { Member } from '../../room/membership/admin.ts';
 import { toSeatView } from './seats.ts';

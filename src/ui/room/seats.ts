@@ -3,7 +3,7 @@
  * themselves.
  */
 
-import type { Batch } from '../../events/timeline.ts';
+import type { Batch } from '../../events/timeline/timeline.ts';
 import type { ProbeRecord, SeatView } from '../../core/ports/probe.ts';
 import type { Member } from '../../room/membership/admin.ts';
 import type { Sid } from '../../core/wire/ids.ts';

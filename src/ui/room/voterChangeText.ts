@@ -1,7 +1,7 @@
 /** What the dialog says before a change of a room's voters. Pure. */
 
 import type { MembershipCommand } from '../../core/ports/command.ts';
-import { counted } from '../../events/sentence.ts';
+import { counted } from '../../events/text/sentence.ts';
 import type { VoterChangePreview } from '../../room/membership/seats/voterChange.ts';
 
 export function describeCommand({ verb, members: [first, second] }: MembershipCommand): {

@@ -8,15 +8,15 @@ import {
   type EnsemblePicture,
   REPORT_LAG_MS,
   type RoomPresent,
-} from '../../events/ensemblePicture.ts';
+} from '../../events/state/ensemblePicture.ts';
 import type { Membership } from '../../events/membership.ts';
-import type { Explanation } from '../../events/reasons.ts';
-import type { MessageRow, TimelineRow } from '../../events/rows.ts';
-import { findLeaderTimeout, serverViews, type ServerView } from '../../events/serverViews.ts';
-import { ignoresMajority } from '../../events/situation.ts';
-import { type Batch, Timeline, type TimelineOptions } from '../../events/timeline.ts';
-import type { Timeout } from '../../events/timeouts.ts';
-import type { TxnLogs } from '../../events/txnLogs.ts';
+import type { Explanation } from '../../events/text/reasons.ts';
+import type { MessageRow, TimelineRow } from '../../events/timeline/rows.ts';
+import { findLeaderTimeout, serverViews, type ServerView } from '../../events/state/serverViews.ts';
+import { ignoresMajority } from '../../events/state/situation.ts';
+import { type Batch, Timeline, type TimelineOptions } from '../../events/timeline/timeline.ts';
+import type { Timeout } from '../../events/state/timeouts.ts';
+import type { TxnLogs } from '../../events/txns/txnLogs.ts';
 import type { ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
 import type { SessionId, Zxid } from '../../core/wire/ids.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';

@@ -1,6 +1,6 @@
 /** Finds where a tab's knowledge of a room's history becomes complete. Pure. */
 
-import type { Timeline } from '../../events/timeline.ts';
+import type { Timeline } from '../../events/timeline/timeline.ts';
 
 /** Servers that start within this time of each other count as starting together. */
 const MIN_HISTORY_MS = 1_000;

@@ -5,10 +5,14 @@ import { SvelteSet } from 'svelte/reactivity';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { Zxid } from '../../core/wire/ids.ts';
 import type { ServerState } from '../../core/wire/serverStates.ts';
-import { type Entry, MIN_EVENT_GAP_MS } from '../../events/causalOrder.ts';
-import { findElectionSpans, findJoinSpans, type JoinSpan } from '../../events/elections.ts';
+import { type Entry, MIN_EVENT_GAP_MS } from '../../events/timeline/causalOrder.ts';
+import {
+  findElectionSpans,
+  findJoinSpans,
+  type JoinSpan,
+} from '../../events/timeline/elections.ts';
 import type { ReplaySubject } from '../../events/replay/replay.ts';
-import { findIndexAtTime } from '../../events/rows.ts';
+import { findIndexAtTime } from '../../events/timeline/rows.ts';
 
 export interface ReplayRequest {
   readonly subject: ReplaySubject;

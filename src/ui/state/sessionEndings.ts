@@ -1,7 +1,7 @@
 /** The sessions that ended while this page was open and had ephemeral znodes. */
 
 import { SvelteMap } from 'svelte/reactivity';
-import { sessionEndText } from '../../events/sessionEnd.ts';
+import { sessionEndText } from '../../events/state/sessionEnd.ts';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { EventBatch } from '../../room/membership/admin.ts';
 import { type SessionId, sessionIdToString, sidOfSession } from '../../core/wire/ids.ts';

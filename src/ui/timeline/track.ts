@@ -1,17 +1,17 @@
 /** Selects what the timeline's track shows. The number of marks is bounded, however long the history is. Pure. */
 
-import { MIN_EVENT_GAP_MS } from '../../events/causalOrder.ts';
+import { MIN_EVENT_GAP_MS } from '../../events/timeline/causalOrder.ts';
 import {
   type ElectionSpan,
   findElectionSpans,
   findJoinSpans,
   type JoinSpan,
-} from '../../events/elections.ts';
-import { findLandmarks, type Landmark } from '../../events/landmarks.ts';
-import { type FaultSpan, findFaultSpans } from '../../events/recordedFaults.ts';
-import { findIndexAtTime } from '../../events/rows.ts';
-import type { Commit, Timeline } from '../../events/timeline.ts';
-import { findBurstBoundaries, TimelineScale } from '../../events/timelineScale.ts';
+} from '../../events/timeline/elections.ts';
+import { findLandmarks, type Landmark } from '../../events/timeline/landmarks.ts';
+import { type FaultSpan, findFaultSpans } from '../../events/state/recordedFaults.ts';
+import { findIndexAtTime } from '../../events/timeline/rows.ts';
+import type { Commit, Timeline } from '../../events/timeline/timeline.ts';
+import { findBurstBoundaries, TimelineScale } from '../../events/timeline/timelineScale.ts';
 import { findJoinMs } from '../state/joinTime.ts';
 
 /** Ticks of one kind are at least this fraction of the track apart. */

@@ -1,7 +1,7 @@
 /** A page with only the sequence view, fed any number of generated messages without servers. */
 
 import { mount } from 'svelte';
-import { type Batch, Timeline } from '../../../src/events/timeline.ts';
+import { type Batch, Timeline } from '../../../src/events/timeline/timeline.ts';
 import { Membership } from '../../../src/events/membership.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import MessagesPanel from '../../../src/ui/messages/MessagesPanel.svelte';

@@ -3,11 +3,11 @@
 import { describe, expect, it } from 'vitest';
 import type { ProbeEvent, ProbeRecord, SeatView } from '../../../src/core/ports/probe.ts';
 import { epoch, sid, zxid } from '../../../src/core/wire/ids.ts';
-import type { Caption } from '../../../src/events/caption.ts';
-import { describeCluster } from '../../../src/events/describeCluster.ts';
+import type { Caption } from '../../../src/events/text/caption.ts';
+import { describeCluster } from '../../../src/events/text/describeCluster.ts';
 import { Membership } from '../../../src/events/membership.ts';
-import type { Moment } from '../../../src/events/situation.ts';
-import { Timeline } from '../../../src/events/timeline.ts';
+import type { Moment } from '../../../src/events/state/situation.ts';
+import { Timeline } from '../../../src/events/timeline/timeline.ts';
 import { eventTimes, momentAt, playRun, randomFaults, recordRun } from './labRun.ts';
 import type { ActiveFault } from '../../../src/core/ports/command.ts';
 

@@ -3,10 +3,10 @@
 import { expect, test } from 'vitest';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
-import type { Caption } from '../../../src/events/caption.ts';
-import { describeCluster } from '../../../src/events/describeCluster.ts';
+import type { Caption } from '../../../src/events/text/caption.ts';
+import { describeCluster } from '../../../src/events/text/describeCluster.ts';
 import { Membership } from '../../../src/events/membership.ts';
-import { Timeline } from '../../../src/events/timeline.ts';
+import { Timeline } from '../../../src/events/timeline/timeline.ts';
 import { Playback } from '../../../src/lab/playback.ts';
 import {
   buildRuleExampleRun,

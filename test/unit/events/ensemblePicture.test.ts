@@ -1,7 +1,7 @@
 /** Builds the picture of an ensemble from its servers' events. */
 
 import { beforeAll, describe, expect, it } from 'vitest';
-import { EnsemblePicture, tally } from '../../../src/events/ensemblePicture.ts';
+import { EnsemblePicture, tally } from '../../../src/events/state/ensemblePicture.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 import { SimEnsemble } from '../../../src/platform/sim/ensemble.ts';

@@ -1,8 +1,8 @@
 /** The answers about one server describe its current role, never an earlier one. */
 
 import { expect, it } from 'vitest';
-import { explainServerState } from '../../../src/events/explainServerState.ts';
-import type { Timeline } from '../../../src/events/timeline.ts';
+import { explainServerState } from '../../../src/events/text/explainServerState.ts';
+import type { Timeline } from '../../../src/events/timeline/timeline.ts';
 import { playRun } from './labRun.ts';
 
 const answers = (timeline: Timeline, atMs: number, sid: number): readonly string[] =>

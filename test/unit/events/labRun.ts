@@ -3,9 +3,9 @@
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 import { Membership } from '../../../src/events/membership.ts';
-import { serverViews } from '../../../src/events/serverViews.ts';
-import type { Moment } from '../../../src/events/situation.ts';
-import { Timeline } from '../../../src/events/timeline.ts';
+import { serverViews } from '../../../src/events/state/serverViews.ts';
+import type { Moment } from '../../../src/events/state/situation.ts';
+import { Timeline } from '../../../src/events/timeline/timeline.ts';
 import { Playback } from '../../../src/lab/playback.ts';
 import { parseRun } from '../../../src/lab/runText.ts';
 

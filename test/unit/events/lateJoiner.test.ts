@@ -5,7 +5,7 @@ import type { ProbeEvent, ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid, zxid } from '../../../src/core/wire/ids.ts';
 import { PacketType } from '../../../src/core/wire/quorumPackets.ts';
 import { Membership } from '../../../src/events/membership.ts';
-import { Timeline } from '../../../src/events/timeline.ts';
+import { Timeline } from '../../../src/events/timeline/timeline.ts';
 import { findJoinMs } from '../../../src/ui/state/joinTime.ts';
 
 const recordOf = (server: number, timeMs: number, event: ProbeEvent): ProbeRecord => ({

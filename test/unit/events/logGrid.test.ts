@@ -3,9 +3,14 @@
 import { describe, expect, it } from 'vitest';
 import { epoch, makeZxid, sessionId, sid, type Zxid } from '../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../src/core/wire/opCodes.ts';
-import { chooseColumns, findCell, type LogColumn, rangeOf } from '../../../src/events/logGrid.ts';
-import { TxnLabels } from '../../../src/events/txnLabels.ts';
-import type { ServerLog } from '../../../src/events/txnLogs.ts';
+import {
+  chooseColumns,
+  findCell,
+  type LogColumn,
+  rangeOf,
+} from '../../../src/events/txns/logGrid.ts';
+import { TxnLabels } from '../../../src/events/txns/txnLabels.ts';
+import type { ServerLog } from '../../../src/events/txns/txnLogs.ts';
 
 const nth = (counter: number): Zxid => makeZxid(epoch(1), BigInt(counter));
 

@@ -7,8 +7,8 @@ import {
   describeMarkRow,
   explainMessage,
   formatMessageLabel,
-} from '../../../src/events/messageLabels.ts';
-import { Timeline } from '../../../src/events/timeline.ts';
+} from '../../../src/events/text/messageLabels.ts';
+import { Timeline } from '../../../src/events/timeline/timeline.ts';
 import { wholeStory } from './simulatedStory.ts';
 
 const timeline = new Timeline({ self: 1, membership: Membership.ofCount(3) });

@@ -9,8 +9,8 @@ import {
   buildPlaybackQuestions,
   type QuizInput,
   buildLiveQuestions,
-} from '../../../src/events/quizQuestions.ts';
-import { Timeline } from '../../../src/events/timeline.ts';
+} from '../../../src/events/text/quizQuestions.ts';
+import { Timeline } from '../../../src/events/timeline/timeline.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 

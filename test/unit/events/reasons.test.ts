@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { type Explanation, Explainer } from '../../../src/events/reasons.ts';
+import { type Explanation, Explainer } from '../../../src/events/text/reasons.ts';
 import { Membership } from '../../../src/events/membership.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { ScriptedEnsemble } from '../../sim/scriptedEnsemble.ts';

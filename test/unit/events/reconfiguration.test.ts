@@ -3,14 +3,14 @@
 import { describe, expect, it } from 'vitest';
 import type { ProbeEvent, ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
-import { describeCluster } from '../../../src/events/describeCluster.ts';
+import { describeCluster } from '../../../src/events/text/describeCluster.ts';
 import { formatFilmHeader, formatFilmRecord, readFilm } from '../../../src/events/film/film.ts';
-import { findLandmarks } from '../../../src/events/landmarks.ts';
-import { lastZxid } from '../../../src/events/logRuns.ts';
+import { findLandmarks } from '../../../src/events/timeline/landmarks.ts';
+import { lastZxid } from '../../../src/events/txns/logRuns.ts';
 import { Membership } from '../../../src/events/membership.ts';
-import { explainMessage, formatMessageLabel } from '../../../src/events/messageLabels.ts';
-import { buildPlaybackQuestions } from '../../../src/events/quizQuestions.ts';
-import { Timeline } from '../../../src/events/timeline.ts';
+import { explainMessage, formatMessageLabel } from '../../../src/events/text/messageLabels.ts';
+import { buildPlaybackQuestions } from '../../../src/events/text/quizQuestions.ts';
+import { Timeline } from '../../../src/events/timeline/timeline.ts';
 import { serverStatus } from '../../../src/ui/cluster/serverStatus.ts';
 import {
   observerLines,

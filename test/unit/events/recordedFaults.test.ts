@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { Membership } from '../../../src/events/membership.ts';
-import { findFaultSpans } from '../../../src/events/recordedFaults.ts';
+import { findFaultSpans } from '../../../src/events/state/recordedFaults.ts';
 import { recordRun } from './labRun.ts';
 import { deliver } from './replay/tabFilms.ts';
 

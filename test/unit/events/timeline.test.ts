@@ -2,10 +2,10 @@
 
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { EnsemblePicture } from '../../../src/events/ensemblePicture.ts';
+import { EnsemblePicture } from '../../../src/events/state/ensemblePicture.ts';
 import { Membership } from '../../../src/events/membership.ts';
-import type { MessageRow, TimelineRow } from '../../../src/events/rows.ts';
-import { type Batch, Timeline } from '../../../src/events/timeline.ts';
+import type { MessageRow, TimelineRow } from '../../../src/events/timeline/rows.ts';
+import { type Batch, Timeline } from '../../../src/events/timeline/timeline.ts';
 import type { ProbeRecord, RoomEvent } from '../../../src/core/ports/probe.ts';
 import { epoch, sessionId, sid, zxid } from '../../../src/core/wire/ids.ts';
 import { PacketType } from '../../../src/core/wire/quorumPackets.ts';

@@ -3,9 +3,9 @@
 import { expect, it } from 'vitest';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
-import { describeCluster } from '../../../src/events/describeCluster.ts';
+import { describeCluster } from '../../../src/events/text/describeCluster.ts';
 import { Membership } from '../../../src/events/membership.ts';
-import { Timeline } from '../../../src/events/timeline.ts';
+import { Timeline } from '../../../src/events/timeline/timeline.ts';
 import { eventTimes, momentAt, playRun, recordRun } from './labRun.ts';
 
 const OPTIONS = { settings: 'reconfig=on', untilMs: 4_000 };

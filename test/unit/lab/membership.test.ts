@@ -12,7 +12,7 @@ import { servingLeader } from '../../../src/lab/servingLeader.ts';
 import { formatSharedRun, parseSharedRun } from '../../../src/lab/sharedRun.ts';
 import { measureWriteTimings } from '../../../src/lab/writeTimings.ts';
 import { readZnodeText } from '../../../src/lab/znodeText.ts';
-import { serverList } from '../../../src/events/sentence.ts';
+import { serverList } from '../../../src/events/text/sentence.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 
 const SETTLE_MS = 5_000;

@@ -1,7 +1,7 @@
 /** A lab run with `sasl=on`. */
 
 import { expect, test } from 'vitest';
-import { isMessage, messageName } from '../../../src/events/messages.ts';
+import { isMessage, messageName } from '../../../src/events/timeline/messages.ts';
 import { formatRun } from '../../../src/lab/formatRun.ts';
 import { Playback } from '../../../src/lab/playback.ts';
 import { parseRun } from '../../../src/lab/runText.ts';

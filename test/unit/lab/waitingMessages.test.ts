@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Playback } from '../../../src/lab/playback.ts';
 import { Membership } from '../../../src/events/membership.ts';
-import { Timeline } from '../../../src/events/timeline.ts';
+import { Timeline } from '../../../src/events/timeline/timeline.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 
 function play(seed: number) {

@@ -1,9 +1,9 @@
 /** While time runs, captions stay long enough to read, and never after they have become false. */
 
 import { expect, it } from 'vitest';
-import type { Caption } from '../../../src/events/caption.ts';
-import { describeCluster } from '../../../src/events/describeCluster.ts';
-import type { Timeline } from '../../../src/events/timeline.ts';
+import type { Caption } from '../../../src/events/text/caption.ts';
+import { describeCluster } from '../../../src/events/text/describeCluster.ts';
+import type { Timeline } from '../../../src/events/timeline/timeline.ts';
 import { CaptionPacer, readingMs } from '../../../src/ui/explain/captionPacer.ts';
 import { eventTimes, momentAt, playRun, randomFaults } from '../events/labRun.ts';
 

@@ -1,7 +1,7 @@
 /** Writing a large file can be cancelled, and reports its progress. */
 
 import { expect, test } from 'vitest';
-import type { TimelineRow } from '../../../src/events/rows.ts';
+import type { TimelineRow } from '../../../src/events/timeline/rows.ts';
 import { rowsAsJsonLines } from '../../../src/ui/messages/exportSequence.ts';
 import { inSlices } from '../../../src/ui/scheduling/inSlices.ts';
 import { sid } from '../../../src/core/wire/ids.ts';

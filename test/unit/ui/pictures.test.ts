@@ -7,9 +7,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { recordFromJson } from '../../../src/events/eventCodec.ts';
 import { Membership } from '../../../src/events/membership.ts';
-import { describeMarkRow } from '../../../src/events/messageLabels.ts';
-import type { MarkRow, TimelineRow } from '../../../src/events/rows.ts';
-import { Timeline } from '../../../src/events/timeline.ts';
+import { describeMarkRow } from '../../../src/events/text/messageLabels.ts';
+import type { MarkRow, TimelineRow } from '../../../src/events/timeline/rows.ts';
+import { Timeline } from '../../../src/events/timeline/timeline.ts';
 import { rowsAsSvg, type SvgColor } from '../../../src/ui/messages/exportSequence.ts';
 import { unwatched } from '../../../src/ui/scheduling/longWork.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { Timeline } from '../../../src/events/timeline.ts';
+import { Timeline } from '../../../src/events/timeline/timeline.ts';
 import { Membership } from '../../../src/events/membership.ts';
-import { MESSAGE_KINDS } from '../../../src/events/messages.ts';
+import { MESSAGE_KINDS } from '../../../src/events/timeline/messages.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { filterRows } from '../../../src/ui/messages/sequenceFilter.ts';
 import { epoch, makeZxid, sessionId, sid, type Zxid } from '../../../src/core/wire/ids.ts';

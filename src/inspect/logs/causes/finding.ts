@@ -1,6 +1,6 @@
 /** Runs every diagnosis, ranks the causes and decides the outcome. Pure. */
 
-import { counted, serverList } from '../../../events/sentence.ts';
+import { counted, serverList } from '../../../events/text/sentence.ts';
 import type { Cause, CauseKind, Certainty, Finding, UnexplainedLines } from '../incident.ts';
 import {
   diagnoseExpiredSessions,

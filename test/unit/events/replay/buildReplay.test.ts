@@ -2,11 +2,11 @@
 
 import { describe, expect, it } from 'vitest';
 import { sid as toSid, zxid } from '../../../../src/core/wire/ids.ts';
-import { findElectionSpans, findJoinSpans } from '../../../../src/events/elections.ts';
-import { findCell } from '../../../../src/events/logGrid.ts';
+import { findElectionSpans, findJoinSpans } from '../../../../src/events/timeline/elections.ts';
+import { findCell } from '../../../../src/events/txns/logGrid.ts';
 import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
 import type { Replay, ReplayStep, StepKind } from '../../../../src/events/replay/replay.ts';
-import type { Timeline } from '../../../../src/events/timeline.ts';
+import type { Timeline } from '../../../../src/events/timeline/timeline.ts';
 import { playRun } from '../labRun.ts';
 import { deliver, readTabFilm } from './tabFilms.ts';
 

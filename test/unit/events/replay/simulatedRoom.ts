@@ -2,11 +2,11 @@
 
 import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
 import { sid } from '../../../../src/core/wire/ids.ts';
-import { EnsemblePicture } from '../../../../src/events/ensemblePicture.ts';
+import { EnsemblePicture } from '../../../../src/events/state/ensemblePicture.ts';
 import { Membership } from '../../../../src/events/membership.ts';
-import { serverViews } from '../../../../src/events/serverViews.ts';
-import type { Moment } from '../../../../src/events/situation.ts';
-import { Timeline } from '../../../../src/events/timeline.ts';
+import { serverViews } from '../../../../src/events/state/serverViews.ts';
+import type { Moment } from '../../../../src/events/state/situation.ts';
+import { Timeline } from '../../../../src/events/timeline/timeline.ts';
 import { isFault } from '../../../../src/faults/command.ts';
 import { applyFault, type FaultState } from '../../../../src/faults/faultState.ts';
 import type { Member } from '../../../../src/room/membership/admin.ts';

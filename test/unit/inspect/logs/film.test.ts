@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
 import { Membership } from '../../../../src/events/membership.ts';
 import type { LoggedBatch } from '../../../../src/inspect/logs/incident.ts';
-import { Timeline } from '../../../../src/events/timeline.ts';
+import { Timeline } from '../../../../src/events/timeline/timeline.ts';
 import sample from '../../../../src/ui/inspect/samples/incident.json' with { type: 'json' };
 
 interface Stage {

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { logMessagesFor } from '../../../../src/cli/logMessages.ts';
 import { Membership } from '../../../../src/events/membership.ts';
-import { Timeline } from '../../../../src/events/timeline.ts';
+import { Timeline } from '../../../../src/events/timeline/timeline.ts';
 import type { Incident } from '../../../../src/inspect/logs/incident.ts';
 import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
 import { recorded } from '../../events/simulatedStory.ts';

@@ -4,8 +4,8 @@ import { expect, it } from 'vitest';
 import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
 import { sid } from '../../../../src/core/wire/ids.ts';
 import { Membership } from '../../../../src/events/membership.ts';
-import { serverViews } from '../../../../src/events/serverViews.ts';
-import { Timeline } from '../../../../src/events/timeline.ts';
+import { serverViews } from '../../../../src/events/state/serverViews.ts';
+import { Timeline } from '../../../../src/events/timeline/timeline.ts';
 import { Playback } from '../../../../src/lab/playback.ts';
 import { roleRows } from '../../../../src/ui/cluster/roleRows.ts';
 

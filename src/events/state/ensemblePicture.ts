@@ -1,0 +1,597 @@
+/**
+ * The state of an ensemble at one moment, for display: roles, epochs, zxids, votes, waits and links. It is computed
+ * from the servers' probe events alone. Pure.
+ */
+
+import type {
+  ConnectionEvent,
+  ElectionEvent,
+  PacketEvent,
+  PeerEvent,
+  ProbeRecord,
+  RoomEvent,
+  SeatView,
+  StorageEvent,
+  TxnEvent,
+  VoteView,
+  ZabEvent,
+  ZabState,
+} from '../../core/ports/probe.ts';
+import type { ActiveFault } from '../../core/ports/command.ts';
+import { getLinkDelayMs } from '../../faults/faultState.ts';
+import type { Port } from '../../core/ports/network.ts';
+import { PacketType } from '../../core/wire/quorumPackets.ts';
+import type { ServerState } from '../../core/wire/serverStates.ts';
+import { OpCode } from '../../core/wire/opCodes.ts';
+import { type Epoch, epochOf, type Zxid } from '../../core/wire/ids.ts';
+import { type BallotBox, ballotBoxAfter, EMPTY_BOX } from './ballotBox.ts';
+import { Membership } from '../membership.ts';
+import { MembershipTracker } from './membershipTracker.ts';
+import { type RoleFacts, roleFactsAfter } from './roleFacts.ts';
+import { faultsAfter } from './recordedFaults.ts';
+import { Timeouts } from './timeouts.ts';
+
+export interface FinalizeWait {
+  readonly sinceMs: number;
+  readonly waitMs: number;
+}
+
+export interface ServerPicture {
+  /** Null unless the server is known to be running. */
+  state: ServerState | null;
+  zab: ZabState | null;
+  serving: boolean;
+  /** It has no leader and answers only reads. */
+  readOnly: boolean;
+  /** Its tree has not matched its leader's digest since it was last loaded. */
+  hasDiverged: boolean;
+  epoch: Epoch | null;
+  /** The last applied transaction. */
+  zxid: Zxid | null;
+  /** The last transaction on disk. */
+  loggedZxid: Zxid | null;
+  round: bigint;
+  /** The server's current vote, or null outside an election. */
+  vote: VoteView | null;
+  box: BallotBox;
+  finalizeWait: FinalizeWait | null;
+  /** Null if the start of its current role, or events since, were not seen. */
+  role: RoleFacts | null;
+  /** The server is silent or has no working link left, so this picture of it may be outdated. */
+  isOutOfReach: boolean;
+}
+
+/** The newest proposed transaction, and the servers that have saved it. A quorum of them commits it. */
+export interface WritePicture {
+  readonly zxid: Zxid;
+  readonly leader: number;
+  readonly savedBy: readonly number[];
+  /** The servers whose ACK the leader has received. Its own flush counts as one. */
+  readonly ackedBy: readonly number[];
+  readonly isCommitted: boolean;
+}
+
+export interface LinkPicture {
+  readonly state: 'connecting' | 'up' | 'silent' | 'down';
+  readonly via: 'webrtc' | 'broadcast' | null;
+  /** True if the link is relayed through the room server. `via` is then null. */
+  readonly relayed?: boolean;
+  readonly reason: string;
+}
+
+/** The last role of a server that is no longer running. */
+export interface LastRole {
+  readonly state: ServerState;
+  readonly epoch: Epoch | null;
+}
+
+/** A connection between two servers, as the one that opened it reports it. */
+interface PeerConnection {
+  readonly id: number;
+  readonly opener: number;
+  readonly state: 'open' | 'closed';
+}
+
+const unknown = (): ServerPicture => ({
+  state: null,
+  zab: null,
+  serving: false,
+  readOnly: false,
+  hasDiverged: false,
+  epoch: null,
+  zxid: null,
+  loggedZxid: null,
+  round: 0n,
+  vote: null,
+  box: EMPTY_BOX,
+  finalizeWait: null,
+  role: null,
+  isOutOfReach: false,
+});
+
+/** A slowed or held direction of a link in the lab. */
+interface Cable {
+  readonly state: 'slow' | 'held';
+  readonly sinceMs: number;
+}
+
+/** What the members of a room report now. The header and the room's advice show the same. */
+export interface RoomPresent {
+  readonly seats: ReadonlyMap<number, SeatView>;
+  readonly faults: readonly ActiveFault[];
+}
+
+/** A server's report of its role may lag behind its events for this long. */
+export const REPORT_LAG_MS = 1_000;
+
+export class EnsemblePicture {
+  readonly servers = new Map<number, ServerPicture>();
+  /** How each absent server left, as this page saw it. */
+  readonly gone = new Map<number, 'closed' | 'crashed'>();
+  /** Each seat's state according to the room. */
+  readonly seats = new Map<number, SeatView>();
+  readonly lastRoles = new Map<number, LastRole>();
+  write: WritePicture | null = null;
+  /** The last proposal that neither opens nor closes a session. */
+  lastWrite: Zxid | null = null;
+  members: MembershipTracker;
+  /** The injected faults. */
+  faults: readonly ActiveFault[] = [];
+  /** Outside a room: the servers that are frozen or without power, so that their connections stay open. */
+  muted = new Set<number>();
+  timeouts: Timeouts;
+  /** When the role on each seat last changed. */
+  #seatChangedMs = new Map<number, number>();
+  /** The ACKs for the newest reconfiguration. The leader's own flush counts as one. */
+  #change: Pick<WritePicture, 'zxid' | 'leader' | 'ackedBy'> | null = null;
+  readonly #self: number;
+  readonly #isLab: boolean;
+  readonly #links = new Map<string, LinkPicture>();
+  /** Keyed by direction, as `from>to`. */
+  readonly #cables = new Map<string, Cable>();
+  /** The latest one by `connectionKey`. Replaced on each change, so that copies can share it. */
+  #connections: ReadonlyMap<string, PeerConnection> = new Map();
+
+  /**
+   * `self` is the id of the viewing page's own server. Set `isLab` for a simulation, where all events are available and
+   * no server is ever out of reach. `membership` is assumed until a server reports one.
+   */
+  constructor(self: number, isLab = false, membership = new Membership([])) {
+    this.#self = self;
+    this.#isLab = isLab;
+    this.timeouts = new Timeouts(self === 0);
+    this.members = new MembershipTracker(self, membership);
+  }
+
+  get membership(): Membership {
+    return this.members.current;
+  }
+
+  /** The servers that have acknowledged the change in flight. Empty if that is unknown, or its leader no longer leads. */
+  get changeAcks(): readonly number[] {
+    const change = this.#change;
+    if (change === null || change.zxid !== this.membership.next?.version) return [];
+    const leader = this.servers.get(change.leader);
+    const isLeading = leader?.state === 'LEADING' && leader.epoch === epochOf(change.zxid);
+    return isLeading ? change.ackedBy : [];
+  }
+
+  /** Returns an independent copy. */
+  copy(): EnsemblePicture {
+    const copy = new EnsemblePicture(this.#self, this.#isLab);
+    for (const [sid, server] of this.servers) {
+      copy.servers.set(sid, { ...server });
+    }
+    for (const [sid, how] of this.gone) copy.gone.set(sid, how);
+    for (const [sid, seat] of this.seats) copy.seats.set(sid, seat);
+    for (const [key, link] of this.#links) copy.#links.set(key, link);
+    for (const [key, cable] of this.#cables) copy.#cables.set(key, cable);
+    for (const [sid, role] of this.lastRoles) copy.lastRoles.set(sid, role);
+    copy.#connections = this.#connections;
+    copy.lastWrite = this.lastWrite;
+    copy.write = this.write;
+    copy.muted = new Set(this.muted);
+    copy.faults = this.faults;
+    copy.timeouts = this.timeouts.copy();
+    copy.#seatChangedMs = new Map(this.#seatChangedMs);
+    copy.#change = this.#change;
+    copy.members = this.members.copy();
+    return copy;
+  }
+
+  read(record: ProbeRecord): void {
+    const { event } = record;
+    const sid = Number(record.sid);
+    const known = this.servers.get(sid);
+    if (known !== undefined) known.isOutOfReach = false;
+    this.members.read(record);
+    this.timeouts.read(record);
+    switch (event.topic) {
+      case 'peer':
+        // The server may restart with a different disk, so discard everything known about it.
+        if (event.type === 'stopped') this.#stop(sid);
+        else readPeer(this.#server(sid), event);
+        return;
+      case 'election':
+        this.#server(sid).box = ballotBoxAfter(this.#server(sid).box, record);
+        readElection(this.#server(sid), sid, event, record.timeMs);
+        return;
+      case 'zab':
+        readZab(this.#server(sid), event);
+        if (event.type === 'established') this.#markOldLeadersStale(sid);
+        return;
+      case 'txn':
+        readTxn(this.#server(sid), event);
+        if (
+          event.type === 'proposed' &&
+          event.txnType !== OpCode.createSession &&
+          event.txnType !== OpCode.closeSession
+        )
+          this.lastWrite = event.zxid;
+        this.write = writeAfter(this.write, sid, event);
+        this.#readChange(sid, event);
+        return;
+      case 'packet':
+        this.write = writeAfterPacket(this.write, sid, event);
+        this.#readChange(sid, event);
+        return;
+      case 'connection':
+        this.#readConnection(sid, event);
+        return;
+      case 'storage':
+        readStorage(this.#server(sid), event);
+        return;
+      case 'room':
+        this.#readRoom(sid, event, record.timeMs);
+        return;
+      default:
+        return;
+    }
+  }
+
+  /** Corrects the newest picture by what the room reports now, since events can be late or lost. */
+  confirm({ seats, faults }: RoomPresent, nowMs: number): void {
+    this.faults = faults;
+    for (const [sid, seat] of seats) {
+      if (seat.state === null) this.#remove(sid);
+      this.#readSeat(sid, seat, nowMs);
+      const server = this.servers.get(sid);
+      const isSettled = nowMs - (this.#seatChangedMs.get(sid) ?? nowMs) >= REPORT_LAG_MS;
+      if (server === undefined || (sid !== this.#self && !isSettled)) continue;
+      if (server.state !== seat.state) this.missed(sid);
+      server.serving = seat.serving;
+      // A former leader that still reports is cut off from the servers only.
+      if (seat.presence === 'here' && this.link(this.#self, sid)?.state !== 'down')
+        server.isOutOfReach = false;
+    }
+  }
+
+  /** Clears the server's state and votes. Call it when some of its events were lost. */
+  missed(sid: number): void {
+    const server = this.servers.get(sid);
+    if (server === undefined) return;
+    server.state = null;
+    server.role = null;
+    endElection(server);
+  }
+
+  link(one: number, other: number): LinkPicture | null {
+    if (this.#isLab) return this.#cablesBetween(one, other);
+    return this.#links.get(linkKey(one, other)) ?? null;
+  }
+
+  /** Returns the state of the last connection that `opener` made to that port of `peer`, or null if none is known. */
+  connection(port: Port, opener: number, peer: number): PeerConnection['state'] | null {
+    return this.#connections.get(connectionKey(port, opener, peer))?.state ?? null;
+  }
+
+  /** Returns the state of one direction of a link, as far as injected faults affect it. */
+  cable(from: number, to: number): 'open' | 'slow' | 'held' {
+    const delayMs = getLinkDelayMs({ servers: [], active: this.faults }, from, to);
+    if (delayMs === null) return this.#cables.get(`${from}>${to}`)?.state ?? 'open';
+    return delayMs === Infinity ? 'held' : 'slow';
+  }
+
+  /** Returns the time since which messages in that direction have been queued, or null if it is not held. */
+  heldSinceMs(from: number, to: number): number | null {
+    const cable = this.#cables.get(`${from}>${to}`);
+    return cable?.state === 'held' ? cable.sinceMs : null;
+  }
+
+  /** The earliest `heldSinceMs` of all directions, or null if none is held. */
+  get firstHeldMs(): number | null {
+    const held = [...this.#cables.values()].filter(({ state }) => state === 'held');
+    return held.length === 0 ? null : Math.min(...held.map(({ sinceMs }) => sinceMs));
+  }
+
+  #readChange(sid: number, event: TxnEvent | PacketEvent): void {
+    if (event.type === 'proposed' && event.txnType === OpCode.reconfig) {
+      this.#change = { zxid: event.zxid, leader: sid, ackedBy: [] };
+    }
+    const change = this.#change;
+    if (change?.leader !== sid || event.zxid < change.zxid) return;
+    const isAck = event.type === 'received' && event.packetType === PacketType.ACK;
+    const by = isAck ? Number(event.peer) : event.type === 'flushed' ? sid : null;
+    if (by === null || change.ackedBy.includes(by)) return;
+    this.#change = { ...change, ackedBy: [...change.ackedBy, by] };
+  }
+
+  #cablesBetween(one: number, other: number): LinkPicture {
+    const heldCount = [this.cable(one, other), this.cable(other, one)].filter(
+      (state) => state === 'held',
+    ).length;
+    const state = heldCount === 2 ? 'down' : heldCount === 1 ? 'silent' : 'up';
+    return { state, via: null, reason: '' };
+  }
+
+  #server(sid: number): ServerPicture {
+    const known = this.servers.get(sid);
+    if (known !== undefined) return known;
+    const server = unknown();
+    this.servers.set(sid, server);
+    this.gone.delete(sid);
+    return server;
+  }
+
+  /** Discards the server's state, including the copy that the room last reported. */
+  #stop(sid: number): void {
+    this.#remove(sid);
+    const seat = this.seats.get(sid);
+    if (seat !== undefined) this.seats.set(sid, { ...seat, state: null, serving: false });
+  }
+
+  #remove(sid: number): void {
+    const known = [this.servers.get(sid), this.seats.get(sid)].find((each) => each?.state);
+    if (known?.state) this.lastRoles.set(sid, { state: known.state, epoch: known.epoch });
+    this.servers.delete(sid);
+    this.#connections = new Map([...this.#connections].filter(([, { opener }]) => opener !== sid));
+  }
+
+  #readConnection(opener: number, event: ConnectionEvent): void {
+    if (event.peer === undefined) return;
+    const key = connectionKey(event.port, opener, Number(event.peer));
+    const id = event.connection;
+    const isOpened = event.type === 'opened' && event.direction === 'dialled';
+    const isClosed = event.type === 'closed' && this.#connections.get(key)?.id === id;
+    if (!isOpened && !isClosed) return;
+    const state = isOpened ? 'open' : 'closed';
+    this.#connections = new Map(this.#connections).set(key, { id, opener, state });
+  }
+
+  /** A former leader that has not reported a new state is probably cut off, so it no longer counts as leading. */
+  #markOldLeadersStale(leader: number): void {
+    if (this.#isLab) return;
+    for (const [sid, server] of this.servers) {
+      if (sid !== leader && server.state === 'LEADING') server.isOutOfReach = true;
+    }
+  }
+
+  #readRoom(sid: number, event: RoomEvent, timeMs: number): void {
+    if (event.type === 'link') this.#readLink(sid, Number(event.peer), event);
+    else if (event.type === 'presence') {
+      if (event.byHand === 'freeze' || event.byHand === 'powerOff')
+        this.muted.add(Number(event.peer));
+      else this.muted.delete(Number(event.peer));
+      this.#readPresence(sid, Number(event.peer), event.state);
+      if (event.state === 'crashed') this.#dropQueuedMessages(`${event.peer}>`, timeMs);
+    } else if (event.type === 'deed') {
+      const known = [...this.membership.allVoters, ...this.servers.keys(), ...this.gone.keys()];
+      this.faults = faultsAfter(this.faults, event, known);
+      if (event.parsed?.verb !== 'break') return;
+      // Broken connections lose the messages in flight.
+      const [one, other] = event.parsed.between;
+      this.#dropQueuedMessages(`${one}>${other}`, timeMs);
+      this.#dropQueuedMessages(`${other}>${one}`, timeMs);
+    } else if (event.type === 'seat') this.#readSeat(Number(event.peer), event.seat, timeMs);
+    else if (event.type === 'cable') {
+      const direction = `${sid}>${event.peer}`;
+      if (event.state === 'open') this.#cables.delete(direction);
+      else this.#cables.set(direction, { state: event.state, sinceMs: timeMs });
+    }
+  }
+
+  #dropQueuedMessages(directions: string, nowMs: number): void {
+    for (const [direction, { state }] of this.#cables) {
+      if (direction.startsWith(directions)) this.#cables.set(direction, { state, sinceMs: nowMs });
+    }
+  }
+
+  #readSeat(sid: number, seat: SeatView | null, timeMs: number): void {
+    const before = this.seats.get(sid);
+    if (before?.state !== seat?.state || before?.serving !== seat?.serving)
+      this.#seatChangedMs.set(sid, timeMs);
+    // Seats are reported only once the page has loaded, so before that the server's own events say whether it ran.
+    const wasRunning =
+      before === undefined
+        ? seat?.presence === 'here' && this.servers.has(sid)
+        : before.state !== null;
+    if (seat === null) this.seats.delete(sid);
+    else this.seats.set(sid, seat);
+    // Its tab is still present but no longer reports a state, so the server process died without an event.
+    if (wasRunning && seat?.state === null) this.#stop(sid);
+  }
+
+  #readLink(sid: number, peer: number, { state, via, relayed = false, reason }: LinkPicture): void {
+    this.#links.set(linkKey(sid, peer), { state, via, relayed, reason });
+    const other = this.servers.get(peer);
+    if (other !== undefined && peer !== this.#self) other.isOutOfReach = !this.#isLinked(peer);
+  }
+
+  #isLinked(sid: number): boolean {
+    return [...this.#links].some(
+      ([key, { state }]) =>
+        key.split('-').includes(`${sid}`) && (state === 'up' || state === 'silent'),
+    );
+  }
+
+  /** Ignores reports from other pages, which may be stale: the server may have returned since. */
+  #readPresence(by: number, peer: number, state: Presence['state']): void {
+    if (by !== this.#self) return;
+    const seat = this.seats.get(peer);
+    const isGone = state === 'closed' || state === 'crashed';
+    if (isGone) {
+      this.#remove(peer);
+      this.gone.set(peer, state);
+    }
+    if (seat !== undefined) {
+      this.seats.set(peer, { ...seat, presence: state, state: isGone ? null : seat.state });
+    }
+    const server = this.servers.get(peer);
+    if (server !== undefined) server.isOutOfReach = state === 'silent' || state === 'cutOff';
+  }
+}
+
+type Presence = Extract<RoomEvent, { type: 'presence' }>;
+
+/** Whether a record can change the picture. Such records are stored even if they have neither a row nor a sentence. */
+export function changesPicture({ event }: ProbeRecord): boolean {
+  switch (event.topic) {
+    case 'txn':
+      return event.type !== 'appended' && event.type !== 'acked';
+    case 'room':
+      return event.type !== 'signalling' && event.type !== 'problem';
+    case 'connection':
+      return event.port !== 'client' && event.peer !== undefined;
+    default:
+      return event.topic !== 'request';
+  }
+}
+
+const connectionKey = (port: Port, opener: number, peer: number): string =>
+  `${port} ${opener}>${peer}`;
+
+const linkKey = (one: number, other: number): string =>
+  `${Math.min(one, other)}-${Math.max(one, other)}`;
+
+/** Counts the received votes that agree with the server's own vote. Observers' notifications do not count. */
+export function tally({ vote, box }: ServerPicture, voters: readonly number[]): number {
+  if (vote === null) return 0;
+  return voters.filter((voter) => box.ballots.get(voter) === Number(vote.leader)).length;
+}
+
+function endElection(server: ServerPicture): void {
+  server.vote = null;
+  server.finalizeWait = null;
+  server.box = EMPTY_BOX;
+}
+
+function readPeer(server: ServerPicture, event: PeerEvent): void {
+  server.role = roleFactsAfter(server.role, event);
+  switch (event.type) {
+    case 'state':
+      server.state = event.state;
+      endElection(server);
+      // An election that restarts with a new configuration does not end read-only mode.
+      if (event.cause.kind !== 'reconfigured') server.readOnly = false;
+      if (event.state === 'LOOKING') server.serving = false;
+      return;
+    case 'zabState':
+      server.zab = event.state;
+      return;
+    case 'serving':
+      server.serving = event.serving;
+      server.readOnly = event.readOnly === true;
+      return;
+    case 'membership':
+    case 'stopped':
+    case 'warning':
+    case 'logged':
+      return;
+  }
+}
+
+function readElection(
+  server: ServerPicture,
+  sid: number,
+  event: ElectionEvent,
+  timeMs: number,
+): void {
+  switch (event.type) {
+    case 'roundStarted':
+      server.state = 'LOOKING';
+      server.round = event.round;
+      server.vote = event.vote;
+      // A server first votes for itself, with the last transaction on its disk.
+      if (event.vote.leader === BigInt(sid)) server.zxid = server.loggedZxid = event.vote.zxid;
+      server.finalizeWait = null;
+      return;
+    case 'roundAdopted':
+      server.round = event.round;
+      server.finalizeWait = null;
+      return;
+    case 'voteChanged':
+      server.vote = event.vote;
+      server.finalizeWait = null;
+      return;
+    case 'quorumOfVotes':
+      server.finalizeWait = { sinceMs: timeMs, waitMs: event.finalizeWaitMs };
+      return;
+    case 'decided':
+      server.role = roleFactsAfter(server.role, event);
+      endElection(server);
+      return;
+    case 'notificationReceived':
+    case 'notificationSent':
+    case 'timedOut':
+    case 'notReached':
+    case 'ignored':
+      return;
+  }
+}
+
+function readZab(server: ServerPicture, event: ZabEvent): void {
+  server.role = roleFactsAfter(server.role, event);
+  if (event.type === 'established') server.epoch = event.epoch;
+  if (event.type === 'upToDate') {
+    server.epoch = event.epoch;
+    server.zxid = event.zxid;
+  }
+}
+
+function readTxn(server: ServerPicture, event: TxnEvent): void {
+  if (event.type === 'applied') server.zxid = event.zxid;
+  if (event.type === 'flushed') server.loggedZxid = event.zxid;
+}
+
+function writeAfter(write: WritePicture | null, sid: number, event: TxnEvent): WritePicture | null {
+  const { zxid } = event;
+  if (event.type === 'proposed') {
+    return { zxid, leader: sid, savedBy: [], ackedBy: [], isCommitted: false };
+  }
+  if (write === null || zxid < write.zxid) return write;
+  if (event.type === 'flushed' && !write.savedBy.includes(sid)) {
+    const ackedBy = sid === write.leader ? [...write.ackedBy, sid] : write.ackedBy;
+    return { ...write, savedBy: [...write.savedBy, sid], ackedBy };
+  }
+  return event.type === 'committed' ? { ...write, isCommitted: true } : write;
+}
+
+function writeAfterPacket(
+  write: WritePicture | null,
+  sid: number,
+  { type, packetType, zxid, peer }: PacketEvent,
+): WritePicture | null {
+  const isAck = type === 'received' && packetType === PacketType.ACK;
+  if (!isAck || write?.leader !== sid || zxid !== write.zxid) return write;
+  return { ...write, ackedBy: [...write.ackedBy, Number(peer)] };
+}
+
+function readStorage(server: ServerPicture, event: StorageEvent): void {
+  switch (event.type) {
+    case 'loaded':
+    case 'truncated':
+    case 'snapshotInstalled':
+      server.zxid = event.zxid;
+      server.loggedZxid = event.zxid;
+      if (event.type !== 'truncated') server.hasDiverged = false;
+      return;
+    case 'digestMismatch':
+      server.hasDiverged = true;
+      return;
+    case 'epochWritten':
+      if (event.file === 'currentEpoch') server.epoch = event.epoch;
+      return;
+    default:
+      return;
+  }
+}

@@ -1,0 +1,59 @@
+/** The injected faults that are active after an event. Pure. */
+
+import type { ActiveFault, ProcessState } from '../../core/ports/command.ts';
+import type { ProbeEvent, RoomEvent } from '../../core/ports/probe.ts';
+import { isFault } from '../../faults/command.ts';
+import { applyFault, getProcessState } from '../../faults/faultState.ts';
+import type { Entry } from '../timeline/causalOrder.ts';
+
+/** Why a server does not run, although its tab is open. */
+export type Halt = Exclude<ProcessState, 'running'>;
+
+export const isRoomFault = (event: ProbeEvent): boolean =>
+  event.type === 'deed' && event.faults !== undefined;
+
+/** Outside a room, faults of processes are left out: `presence` events report them. */
+export function faultsAfter(
+  active: readonly ActiveFault[],
+  { faults, parsed }: Extract<RoomEvent, { type: 'deed' }>,
+  known: readonly number[],
+): readonly ActiveFault[] {
+  if (faults !== undefined) return faults;
+  if (parsed === undefined || !isFault(parsed) || 'servers' in parsed) return active;
+  const servers = [...new Set([...known, ...('groups' in parsed ? parsed.groups.flat() : [])])];
+  return applyFault({ servers, active }, parsed).active;
+}
+
+export function findHalt(active: readonly ActiveFault[], server: number): Halt | null {
+  const state = getProcessState({ servers: [], active }, server);
+  return state === 'running' ? null : state;
+}
+
+export interface FaultSpan {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/** The periods up to `toMs` in which some injected fault was active. */
+export function findFaultSpans(
+  entries: readonly Entry[],
+  servers: readonly number[],
+  toMs: number,
+): readonly FaultSpan[] {
+  const spans: FaultSpan[] = [];
+  let active: readonly ActiveFault[] = [];
+  let fromMs: number | null = null;
+  for (const {
+    atMs,
+    record: { event },
+  } of entries) {
+    if (event.type !== 'deed' || atMs > toMs) continue;
+    active = faultsAfter(active, event, servers);
+    if (active.length > 0) fromMs ??= atMs;
+    else if (fromMs !== null) {
+      spans.push({ fromMs, untilMs: atMs });
+      fromMs = null;
+    }
+  }
+  return fromMs === null ? spans : [...spans, { fromMs, untilMs: toMs }];
+}

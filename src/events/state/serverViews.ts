@@ -1,0 +1,132 @@
+/**
+ * Derives every server's state at one moment, or its last known state if the server is silent. The input is an
+ * `EnsemblePicture`, so it works for both rooms and simulations. Pure.
+ */
+
+import type { SeatView } from '../../core/ports/probe.ts';
+import type { Membership } from '../membership.ts';
+import type { Standing } from './membershipTracker.ts';
+import type { ServerState } from '../../core/wire/serverStates.ts';
+import { counterOf, type Epoch, type Zxid } from '../../core/wire/ids.ts';
+import type { EnsemblePicture, ServerPicture } from './ensemblePicture.ts';
+import { findHalt, type Halt } from './recordedFaults.ts';
+import type { ReportedTimeout } from './timeouts.ts';
+
+export interface ServerView {
+  readonly sid: number;
+  readonly isSelf: boolean;
+  /** `participant` for an active voter. */
+  readonly kind: SeatView['kind'];
+  readonly standing: Standing;
+  /** What the change in flight does to its vote. */
+  readonly change: 'gainsVote' | 'losesVote' | null;
+  /** The membership as this server knows it, which may be outdated. */
+  readonly knownMembership: Membership;
+  readonly presence: SeatView['presence'];
+  readonly disk: SeatView['disk'];
+  /** The fault that was injected into its process in a room. */
+  readonly halt: Halt | null;
+  /** Null while the server is stopped or unreachable. */
+  readonly state: ServerState | null;
+  /** The last known state of a server that is silent, cut off or halted. */
+  readonly lastState: ServerState | null;
+  readonly epoch: Epoch | null;
+  /** The newest saved transaction. The start of an epoch does not count as one. */
+  readonly saved: Zxid | null;
+  /** The newest transaction that the server knows to be committed. */
+  readonly applied: Zxid | null;
+  /** The state derived from the server's own events. Null while it is unreachable. */
+  readonly picture: ServerPicture | null;
+}
+
+interface Viewpoint {
+  /** The id of the viewing page's own server. */
+  readonly self: number;
+}
+
+/** Returns a view of each active or proposed voter, present or not, and of every other known server, in order of id. */
+export function serverViews(picture: EnsemblePicture, { self }: Viewpoint): readonly ServerView[] {
+  const { membership, seats, servers } = picture;
+  return [...new Set([...membership.allVoters, ...seats.keys(), ...servers.keys()])]
+    .sort((a, b) => a - b)
+    .map((sid) => serverView(picture, sid, sid === self));
+}
+
+/** Whether the server is running in read-only mode. */
+export const isReadOnly = (server: ServerView, { seats }: EnsemblePicture): boolean =>
+  server.state === 'LOOKING' &&
+  (server.picture?.readOnly === true || seats.get(server.sid)?.readOnly === true);
+
+/** The timeout of a learner whose leader is silent to it. Null if the leader can be heard. */
+export function findLeaderTimeout(
+  { sid, state }: ServerView,
+  servers: readonly ServerView[],
+  picture: EnsemblePicture,
+  { self }: Viewpoint,
+): ReportedTimeout | null {
+  const master = servers.find((each) => each.sid === picture.timeouts.masterOf(sid));
+  if (master === undefined || (state !== 'FOLLOWING' && state !== 'OBSERVING')) return null;
+  const isHeld = picture.cable(master.sid, sid) === 'held';
+  const isMute = master.halt === 'frozen' || master.halt === 'poweredOff';
+  const isTabSilent =
+    isMute || (self !== 0 && !isHeld && picture.link(master.sid, sid)?.state === 'silent');
+  const isSilent = isHeld || isTabSilent || picture.muted.has(master.sid);
+  return isSilent ? picture.timeouts.ofLearner(sid, isTabSilent) : null;
+}
+
+function serverView(picture: EnsemblePicture, sid: number, isSelf: boolean): ServerView {
+  const seat = picture.seats.get(sid);
+  const server = picture.servers.get(sid) ?? null;
+  const presence = presenceOf(picture, sid, seat, server);
+  const halt = findHalt(picture.faults, sid);
+  const isReachable = halt === null && (isSelf || presence === 'here');
+  const state = server?.state ?? seat?.state ?? null;
+  const isLost = presence === 'silent' || presence === 'cutOff';
+  const standing = picture.members.standingOf(sid);
+  const isVoter = standing === 'voter';
+  const willVote = picture.membership.next?.isVoter(sid) ?? isVoter;
+  return {
+    sid,
+    isSelf,
+    kind: isVoter ? 'participant' : 'observer',
+    standing,
+    change: willVote === isVoter ? null : willVote ? 'gainsVote' : 'losesVote',
+    knownMembership: picture.members.knownTo(sid),
+    presence,
+    halt,
+    disk: seat?.disk ?? 'none',
+    state: isReachable ? state : null,
+    lastState: halt !== null || (isLost && !isSelf) ? state : null,
+    epoch: newest(server?.epoch, seat?.epoch),
+    saved: newest(
+      txnZxid(server?.loggedZxid),
+      txnZxid(seat?.loggedZxid),
+      txnZxid(server?.zxid),
+      txnZxid(seat?.zxid),
+    ),
+    applied: newest(txnZxid(server?.zxid), txnZxid(seat?.zxid)),
+    picture: isReachable ? server : null,
+  };
+}
+
+function presenceOf(
+  picture: EnsemblePicture,
+  sid: number,
+  seat: SeatView | undefined,
+  server: ServerPicture | null,
+): SeatView['presence'] {
+  if (server?.isOutOfReach === true) return seat?.presence === 'cutOff' ? 'cutOff' : 'silent';
+  if (seat !== undefined) return seat.presence;
+  return picture.gone.get(sid) ?? (server === null ? 'absent' : 'here');
+}
+
+/** Returns null unless the zxid belongs to a transaction. A new leader's zxid has counter 0 until the first write. */
+const txnZxid = (zxid: Zxid | null | undefined): Zxid | null =>
+  zxid === null || zxid === undefined || zxid < 0n || counterOf(zxid) === 0n ? null : zxid;
+
+function newest<Id extends bigint>(...ids: readonly (Id | null | undefined)[]): Id | null {
+  let best: Id | null = null;
+  for (const id of ids)
+    if (id !== null && id !== undefined && (best === null || id > best)) best = id;
+  return best;
+}

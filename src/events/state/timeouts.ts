@@ -1,0 +1,118 @@
+/** The timeouts that are running: learners that wait for their leader, and sessions that wait for their client. Pure. */
+
+import type { ProbeRecord } from '../../core/ports/probe.ts';
+import type { SessionId } from '../../core/wire/ids.ts';
+import { isRare } from '../thinning.ts';
+
+export interface Timeout {
+  readonly endsAtMs: number;
+  readonly timeoutMs: number;
+}
+
+/** `endsAtMs` is by the clock of server `sid`. */
+export interface ReportedTimeout extends Timeout {
+  readonly sid: number;
+}
+
+interface Learner {
+  /** The leader, or for an observer perhaps a follower. */
+  readonly master: number;
+  /** `syncLimit`. Null until the learner is up to date, and in older versions. */
+  readonly timeoutMs: number | null;
+  /** Null unless its packets are recorded. */
+  readonly heardMs: number | null;
+  /** In a room, the peer link to a silent tab breaks before `syncLimit` is over. */
+  readonly link: Timeout | null;
+}
+
+/** The leader reports only the sessions that expire first, and no view shows more. */
+const MAX_SESSION_COUNT = 32;
+
+export class Timeouts {
+  readonly #hasEveryPacket: boolean;
+  #learners = new Map<number, Learner>();
+  #sessions = new Map<SessionId, ReportedTimeout>();
+
+  constructor(hasEveryPacket: boolean) {
+    this.#hasEveryPacket = hasEveryPacket;
+  }
+
+  copy(): Timeouts {
+    const copy = new Timeouts(this.#hasEveryPacket);
+    copy.#learners = new Map(this.#learners);
+    copy.#sessions = new Map(this.#sessions);
+    return copy;
+  }
+
+  masterOf(sid: number): number | null {
+    return this.#learners.get(sid)?.master ?? null;
+  }
+
+  /** When the learner will give up, unless it hears from its master. `isTabSilent`: keep-alives have stopped too. */
+  ofLearner(sid: number, isTabSilent: boolean): ReportedTimeout | null {
+    const { timeoutMs = null, heardMs = null, link = null } = this.#learners.get(sid) ?? {};
+    const own =
+      timeoutMs === null || heardMs === null
+        ? null
+        : { sid, timeoutMs, endsAtMs: heardMs + timeoutMs };
+    if (!isTabSilent) return own;
+    return link && (own !== null && own.endsAtMs < link.endsAtMs ? own : { ...link, sid });
+  }
+
+  ofSession(id: SessionId): ReportedTimeout | null {
+    return this.#sessions.get(id) ?? null;
+  }
+
+  read(record: ProbeRecord): void {
+    this.#readLearner(record);
+    this.#readSessions(record);
+  }
+
+  #readLearner({ sid, event, timeMs }: ProbeRecord): void {
+    const id = Number(sid);
+    if (event.type === 'state') this.#learners.delete(id);
+    else if (event.type === 'synchronizing') {
+      this.#learners.set(id, {
+        master: Number(event.leader),
+        timeoutMs: null,
+        heardMs: null,
+        link: null,
+      });
+    }
+    const learner = this.#learners.get(id);
+    if (learner === undefined) return;
+    if (event.type === 'upToDate')
+      this.#learners.set(id, { ...learner, timeoutMs: event.timeoutMs ?? null });
+    if (!('peer' in event) || Number(event.peer) !== learner.master) return;
+    if (event.type === 'received' && (this.#hasEveryPacket || !isRare(event))) {
+      this.#learners.set(id, { ...learner, heardMs: timeMs });
+    } else if (
+      event.type === 'link' &&
+      event.state !== 'down' &&
+      (event.timeout || event.state === 'up')
+    ) {
+      const { timeout } = event;
+      const link = timeout
+        ? { timeoutMs: timeout.timeoutMs, endsAtMs: timeMs + timeout.leftMs }
+        : null;
+      this.#learners.set(id, { ...learner, link });
+    }
+  }
+
+  #readSessions({ sid, event, timeMs }: ProbeRecord): void {
+    const start = (id: SessionId, timeoutMs: number, leftMs = timeoutMs): void =>
+      void this.#sessions.set(id, { sid: Number(sid), timeoutMs, endsAtMs: timeMs + leftMs });
+    if (event.type === 'pingCheck') {
+      this.#sessions.clear();
+      for (const { sessionId, timeoutMs, leftMs } of event.expiries ?? [])
+        start(sessionId, timeoutMs, leftMs);
+    } else if (event.type === 'established') {
+      // A new leader gives every session its full timeout.
+      for (const [id, { timeoutMs }] of this.#sessions) start(id, timeoutMs);
+    } else if (event.topic === 'session') {
+      if (event.type === 'closed') this.#sessions.delete(event.sessionId);
+      if (event.type === 'opened' && this.#sessions.size < MAX_SESSION_COUNT)
+        start(event.sessionId, event.timeoutMs);
+    }
+  }
+}

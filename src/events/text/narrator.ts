@@ -1,0 +1,256 @@
+/** Describes probe events in sentences. It uses only the probe's types, never the server's internals. Pure. */
+
+import { unreachable } from '../../core/base/assert.ts';
+import type { ProbeRecord, RoomEvent, SessionEvent, StorageEvent } from '../../core/ports/probe.ts';
+import { countWithoutRoot } from '../../core/tree/paths.ts';
+import { sessionIdToString, type Sid } from '../../core/wire/ids.ts';
+import { commandSentence, processSentence } from './commandSentences.ts';
+import type { Membership } from '../membership.ts';
+import { jointCommitSentence } from './reconfigSentences.ts';
+import { electionSentence, peerSentence, zabSentence } from './protocolSentences.ts';
+import { counted, makeSentence, reporterName, type Sentence, serverList } from './sentence.ts';
+import { sessionEndText } from '../state/sessionEnd.ts';
+import { zxidText } from './zxidText.ts';
+
+/**
+ * Returns the sentence for an event, or null for events without one, such as individual packets and requests. `known`
+ * is the membership that the server knew before the event, which makes sentences about a reconfiguration more exact.
+ */
+export function narrate(
+  { event, sid }: ProbeRecord,
+  known: Membership | null = null,
+): Sentence | null {
+  switch (event.topic) {
+    case 'peer':
+      return peerSentence(event, sid, known);
+    case 'election':
+      return electionSentence(event, sid);
+    case 'zab':
+      return zabSentence(event, sid);
+    case 'txn':
+      if (event.type !== 'committed') return null;
+      return (
+        jointCommitSentence(event, sid, known) ??
+        makeSentence(
+          'detail',
+          `Server ${sid} committed ${zxidText(event.zxid)} after ${serverList(event.supporters)} had logged it.`,
+          'Leader',
+        )
+      );
+    case 'storage':
+      return storageSentence(event, sid);
+    case 'session':
+      return sessionSentence(event, sid);
+    case 'room':
+      return roomSentence(event, sid);
+    case 'request':
+      if (event.type !== 'watchFired') return null;
+      return makeSentence(
+        'detail',
+        `Server ${sid} fired a watch on ${event.path} for session ${sessionIdToString(event.sessionId)}.`,
+        'WatchManager',
+      );
+    case 'connection':
+    case 'packet':
+      return null;
+    default:
+      return unreachable(event);
+  }
+}
+
+function storageSentence(event: StorageEvent, self: Sid): Sentence | null {
+  switch (event.type) {
+    case 'loaded':
+      return makeSentence('step', loadedText(event, self), 'ZKDatabase');
+    case 'tailCut':
+      return makeSentence(
+        'step',
+        `Server ${self} truncated ${event.file} to ${event.sizeBytes} bytes: ${event.reason}.`,
+        'FileTxnLog',
+      );
+    case 'snapshotTaken':
+      return makeSentence(
+        'detail',
+        `Server ${self} wrote ${event.file} (${event.sizeBytes} bytes) in ${Math.round(event.tookMs)} ms.`,
+        'FileSnap',
+      );
+    case 'snapshotRejected':
+      return makeSentence(
+        'step',
+        `Server ${self} skipped ${event.file}: ${event.reason}.`,
+        'FileSnap',
+      );
+    case 'snapshotInstalled':
+      return makeSentence(
+        'detail',
+        `Server ${self} installed ${event.file} (${event.sizeBytes} bytes) in place of ${counted(event.superseded.length, 'older file')}.`,
+        'FileSnap',
+      );
+    case 'digestMismatch':
+      return makeSentence(
+        'turn',
+        `Server ${self}’s data differed from the leader’s after ${zxidText(event.zxid)}: its digest was ${event.actual}, not ${event.expected}.`,
+        'DataTree',
+      );
+    case 'truncated':
+      return makeSentence(
+        'step',
+        `Server ${self} dropped the uncommitted transactions after ${zxidText(event.zxid)} from its log.`,
+        'FileTxnLog',
+      );
+    case 'purged':
+      return makeSentence(
+        'detail',
+        `Server ${self} purged ${counted(event.removed.length, 'old file')}.`,
+        'PurgeTxnLog',
+      );
+    case 'epochWritten':
+      return makeSentence(
+        'detail',
+        `Server ${self} wrote ${event.epoch} to its ${event.file} file.`,
+        'QuorumPeer',
+      );
+    case 'failed':
+      return makeSentence(
+        'turn',
+        event.file === ''
+          ? `Server ${self} had a disk error (${event.kind}): ${event.message}`
+          : `Server ${self} had a disk error (${event.kind}) in ${event.file}: ${event.message}`,
+        'FileTxnSnapLog',
+      );
+    case 'snapshotStarted':
+      return null;
+    default:
+      return unreachable(event);
+  }
+}
+
+function loadedText(event: Extract<StorageEvent, { type: 'loaded' }>, self: Sid): string {
+  const { snapshot, replayedCount, nodeCount, zxid } = event;
+  if (snapshot === null && replayedCount === 0) {
+    return `Server ${self} found no snapshot or log, and began with an empty tree.`;
+  }
+  const replayed = counted(replayedCount, 'transaction');
+  const znodes = counted(countWithoutRoot(nodeCount), 'znode');
+  return snapshot === null
+    ? `Server ${self} replayed ${replayed} up to ${zxidText(zxid)}, restoring ${znodes}.`
+    : `Server ${self} loaded ${snapshot} and replayed ${replayed} up to ${zxidText(zxid)}, restoring ${znodes}.`;
+}
+
+function sessionSentence(event: SessionEvent, self: Sid): Sentence | null {
+  const source = 'SessionTrackerImpl';
+  const detail = (text: string): Sentence => makeSentence('detail', text, source);
+  const id = sessionIdToString(event.sessionId);
+  switch (event.type) {
+    case 'opened':
+      return detail(`Server ${self} opened session ${id} with a timeout of ${event.timeoutMs} ms.`);
+    case 'reattached':
+      return detail(
+        event.valid
+          ? `Server ${self} resumed session ${id} on a new connection.`
+          : `Server ${self} told a client that session ${id} had expired.`,
+      );
+    case 'expired':
+      return makeSentence(
+        'step',
+        `Server ${self} expired session ${id} after ${event.timeoutMs} ms without a heartbeat.`,
+        source,
+      );
+    case 'closed':
+      return detail(
+        event.ephemerals.length === 0
+          ? `Server ${self} removed session ${id}, which ${sessionEndText(event)}.`
+          : `Server ${self} removed session ${id}, which ${sessionEndText(event)}. That deleted ${event.ephemerals.join(', ')}.`,
+      );
+    case 'moved':
+      return detail(`Server ${self} released session ${id}: ${event.reason}.`);
+    case 'disconnected':
+      return detail(`Server ${self} lost the connection of session ${id}: ${event.reason}.`);
+    case 'closing':
+      return null;
+    default:
+      return unreachable(event);
+  }
+}
+
+function roomSentence(event: RoomEvent, self: Sid): Sentence | null {
+  const name = reporterName(self);
+  switch (event.type) {
+    case 'link': {
+      const text = linkText(event, name);
+      return text === null ? null : makeSentence('detail', text, 'room');
+    }
+    case 'presence':
+      if (event.byHand !== undefined) return processSentence(event.byHand, event.peer);
+      return makeSentence('step', presenceText(event, name), 'room');
+    case 'signalling':
+      return event.server === 'connected'
+        ? makeSentence(
+            'detail',
+            `${name} connected to the room server, which lets tabs on other machines join.`,
+            'room',
+          )
+        : makeSentence(
+            'step',
+            `${name} could not reach the room server (${event.reason}). Without it, only tabs of this browser can join.`,
+            'room',
+          );
+    case 'problem':
+      return makeSentence('turn', `${name} warned: ${event.message}`, 'room');
+    case 'deed':
+      return commandSentence(event, self);
+    case 'note':
+      return makeSentence(
+        'turn',
+        event.failed ? `The test failed: ${event.text}` : `Test step: ${event.text}`,
+        'none',
+      );
+    case 'seat':
+    case 'cable':
+      return null;
+    default:
+      return unreachable(event);
+  }
+}
+
+function presenceText(
+  { peer, state }: Extract<RoomEvent, { type: 'presence' }>,
+  name: string,
+): string {
+  switch (state) {
+    case 'here':
+      // A tab takes its seat before its server starts.
+      return `${name} saw server ${peer} appear in the room.`;
+    case 'closed':
+      return `Server ${peer} was closed.`;
+    case 'crashed':
+      return `Server ${peer} crashed.`;
+    case 'silent':
+      return `${name} stopped hearing from server ${peer}.`;
+    case 'cutOff':
+      return `${name} was cut off from server ${peer}.`;
+    default:
+      return unreachable(state);
+  }
+}
+
+function linkText(event: Extract<RoomEvent, { type: 'link' }>, name: string): string | null {
+  const { peer, state, reason } = event;
+  if (event.timeout !== undefined) return null;
+  switch (state) {
+    case 'connecting':
+      return null;
+    case 'up':
+      if (event.relayed === true)
+        return `${name} linked to server ${peer} through the room server.`;
+      return event.via === 'webrtc'
+        ? `${name} linked to server ${peer} over WebRTC.`
+        : `${name} linked to server ${peer} over a BroadcastChannel.`;
+    case 'silent':
+      return `${name}’s link to server ${peer} went silent: ${reason}.`;
+    case 'down':
+      return `${name} lost its link to server ${peer}: ${reason}.`;
+    default:
+      return unreachable(state);
+  }
+}

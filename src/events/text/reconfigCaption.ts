@@ -1,0 +1,167 @@
+/** What the headline and "Why?" say while the membership changes, and just after. Pure. */
+
+import { epochOf } from '../../core/wire/ids.ts';
+import { type Caption, leadsClaim } from './caption.ts';
+import { formatQuorum, formatTally, Membership } from '../membership.ts';
+import type { Explanation } from './reasons.ts';
+import { serverList, serverListTitle } from './sentence.ts';
+import { ignoresMajority, type Moment, type Voter } from '../state/situation.ts';
+
+/** A second sentence for the leader's headline. */
+export interface ChangeRemark {
+  readonly detail: string;
+  readonly why: string;
+  readonly reasons: readonly Explanation[];
+}
+
+const WHY_BOTH =
+  'With only one of these quorums, the old and the new voters could each elect a leader. Writes proposed in the meantime need both too.';
+export const WHY_HANDOVER =
+  'A leader that loses its vote or its address names a successor when it commits the change (COMMITANDACTIVATE), so no election is needed. The successor starts a new epoch, and serves clients once a quorum of the new voters has synced with it.';
+
+const lastReportOf = (sid: number, { explanations }: Moment): Explanation | undefined =>
+  explanations.findLast((each) => each.sid === sid && each.record.event.type === 'membership');
+
+/** Describes the change that the leader has proposed and not yet committed. */
+export function pendingChange(leader: Voter, moment: Moment): ChangeRemark | null {
+  const { membership, picture } = moment;
+  const { next } = membership;
+  if (next === null) return null;
+  // In a room, a follower's events can arrive before the leader's.
+  const isOwn = leader.knownMembership.next !== null || epochOf(next.version) === leader.epoch;
+  if (!isOwn) return null;
+  const reasons = [lastReportOf(leader.sid, moment) ?? []].flat();
+  if (membership.nextVoters === null || ignoresMajority(moment)) {
+    return {
+      detail: 'It has proposed a new configuration.',
+      why: 'A reconfiguration is a transaction. It takes effect when it commits.',
+      reasons,
+    };
+  }
+  const acks = picture.changeAcks;
+  const rule = `The change commits once ${formatQuorum(membership)} have logged it.`;
+  const progress = `So far, ${formatTally(membership, acks)} have acknowledged it.`;
+  return {
+    detail: changeText(membership, next, leader.sid),
+    why: acks.length === 0 ? `${rule} ${WHY_BOTH}` : `${rule} ${progress} ${WHY_BOTH}`,
+    reasons,
+  };
+}
+
+function changeText(old: Membership, next: Membership, leader: number): string {
+  const added = next.voters.filter((sid) => !old.isVoter(sid));
+  const removed = old.voters.filter((sid) => !next.isVoter(sid));
+  if (removed.length === 0) return `It needs both quorums to give ${serverList(added)} a vote.`;
+  const leaving = removed.length === 1 && removed[0] === leader ? 'itself' : serverList(removed);
+  return added.length === 0
+    ? `It needs both quorums to remove ${leaving} from the voters.`
+    : `It needs both quorums to replace ${leaving} with ${serverList(added)}.`;
+}
+
+/** Describes the last change of voters, until a server starts or a leader is elected. */
+export function recentChange(leader: Voter, moment: Moment): ChangeRemark | null {
+  const { membership, explanations } = moment;
+  if (membership.next !== null || ignoresMajority(moment)) return null;
+  const joint = explanations
+    .flatMap(({ record: { event } }) =>
+      event.type === 'membership' ? (Membership.reportedIn(event) ?? []) : [],
+    )
+    .find((reported) => reported.nextVoters?.version === membership.version);
+  const activations = explanations.filter(
+    ({ record: { event } }) =>
+      event.type === 'membership' && event.active.version === membership.version,
+  );
+  const report = activations.find(({ sid }) => sid === leader.sid) ?? activations[0];
+  if (joint === undefined || report === undefined) return null;
+  const isOld = explanations
+    .slice(explanations.indexOf(report))
+    .some(
+      ({ sid, record: { event } }) =>
+        event.type === 'state' &&
+        (sid === leader.sid ? event.cause.kind !== 'reconfigured' : event.cause.kind === 'started'),
+    );
+  if (isOld) return null;
+  const commit = explanations.findLast(
+    ({ record: { event } }) => event.type === 'committed' && event.zxid === membership.version,
+  );
+  const event = commit?.record.event;
+  const count =
+    event?.type === 'committed'
+      ? formatTally(joint, event.supporters)
+      : `at least ${formatQuorum(joint)}`;
+  const why = `The change committed after ${count} had logged it, which is a majority of each. From now on, a quorum is ${formatQuorum(membership)}.`;
+  const { cause, reason } = leader.history;
+  const isSuccessor =
+    cause?.kind === 'reconfigured' &&
+    explanations.indexOf(reason ?? report) > explanations.indexOf(report);
+  return {
+    detail:
+      membership.voterCount === 1
+        ? 'It is now the only voter.'
+        : `The voters are now ${serverList(membership.voters)}.`,
+    why: isSuccessor ? `${why} ${WHY_HANDOVER}` : why,
+    reasons: [commit ?? [], report].flat(),
+  };
+}
+
+/** Names the servers that follow the leader without being members. */
+export function nonMembers({ servers }: Moment): ChangeRemark | null {
+  const sids = servers
+    .filter(({ state, kind }) => state === 'FOLLOWING' && kind !== 'participant')
+    .filter(({ standing }) => standing !== 'observer')
+    .map(({ sid }) => sid);
+  if (sids.length === 0) return null;
+  const names = serverListTitle(sids);
+  return {
+    detail:
+      sids.length === 1
+        ? `${names} follows it, but is not a member.`
+        : `${names} follow it, but are not members.`,
+    why: 'A server that is not in the configuration can follow the leader and serve clients, but it does not count towards a quorum. New servers catch up this way before they are added, and removed ones stay like this until they are stopped.',
+    reasons: [],
+  };
+}
+
+/** Two leaders that each have a quorum of their own voters. This needs a run with a rule switched off. */
+export function twoLeadersCaption(
+  leader: Voter,
+  others: readonly Voter[],
+  moment: Moment,
+): Caption | null {
+  const rival = others.find(
+    ({ state, isSynced, knownMembership }) =>
+      state === 'LEADING' && isSynced && !knownMembership.hasSameVoters(leader.knownMembership),
+  );
+  if (rival === undefined || moment.disabledRule !== 'bothMajorities') return null;
+  const title = `${serverListTitle([leader.sid, rival.sid])} both lead.`;
+  const detail = 'Each counts a different set of voters.';
+  const votersOf = ({ sid, knownMembership }: Voter): string =>
+    `Server ${sid} needs a majority of ${serverList(knownMembership.voters)}.`;
+  return {
+    title,
+    detail,
+    claims: [title, detail, leadsClaim(leader.sid), leadsClaim(rival.sid)],
+    why: `${votersOf(leader)} ${votersOf(rival)} These majorities need not share a server, so both leaders can commit writes.`,
+    reasons: [leader, rival].flatMap(({ history }) => history.reason ?? []),
+  };
+}
+
+/** The moment after a leader has lost its vote, and before its successor leads. Null at any other moment. */
+export function handoverCaption(voting: readonly Voter[], moment: Moment): Caption | null {
+  const { membership } = moment;
+  if (membership.version === 0n || voting.some(({ state }) => state === 'LOOKING')) return null;
+  const former = voting
+    .map(({ history }) => history.leader)
+    .find((sid) => sid !== null && !membership.isVoter(sid));
+  if (former === undefined || former === null) return null;
+  const title = `Server ${former} is no longer a voter.`;
+  const detail = 'One of the new voters takes over as the leader.';
+  return {
+    title,
+    detail,
+    claims: [title, detail],
+    summary: { title: `Server ${former} gave up its vote and the lead.`, detail: '', claims: [] },
+    why: WHY_HANDOVER,
+    reasons: [lastReportOf(former, moment) ?? []].flat(),
+  };
+}

@@ -1,0 +1,63 @@
+/** The `Sentence` type, and helpers that format the servers, votes and numbers in a sentence. Pure. */
+
+import type { VoteView } from '../../core/ports/probe.ts';
+import type { Sid } from '../../core/wire/ids.ts';
+import { zxidText } from './zxidText.ts';
+
+/**
+ * A sentence's importance. A `turn` changes which server leads or serves, a `step` leads up to such a change, and a
+ * `detail` is anything else.
+ */
+export type Weight = 'turn' | 'step' | 'detail';
+
+export interface Sentence {
+  /** Names its subject and is in the past tense, so it stays true wherever and whenever it is shown. */
+  readonly text: string;
+  readonly weight: Weight;
+  /** The ZooKeeper class that implements this behaviour, for further reading. */
+  readonly source: string;
+}
+
+export function makeSentence(weight: Weight, text: string, source: string): Sentence {
+  // A trailing reason may already end with a period.
+  return { weight, text: text.endsWith('..') ? text.slice(0, -1) : text, source };
+}
+
+/** The server that reported an event, for the start of a sentence. Sid 0 is a tab without a seat. */
+export const reporterName = (sid: number | Sid): string =>
+  Number(sid) === 0 ? 'This tab' : `Server ${sid}`;
+
+const CONJUNCTION = new Intl.ListFormat('en-GB');
+
+/** `1, 2 and 3` */
+export const idList = (sids: readonly (number | Sid)[]): string =>
+  CONJUNCTION.format(
+    sids
+      .map(Number)
+      .sort((a, b) => a - b)
+      .map(String),
+  );
+
+/** `server 1`, or `servers 1, 2 and 3`. */
+export const serverList = (sids: readonly (number | Sid)[]): string =>
+  sids.length === 1 ? `server ${idList(sids)}` : `servers ${idList(sids)}`;
+
+/** The same for the start of a sentence. */
+export const serverListTitle = (sids: readonly (number | Sid)[]): string =>
+  sids.length === 1 ? `Server ${idList(sids)}` : `Servers ${idList(sids)}`;
+
+export const counted = (count: number, one: string, many = `${one}s`): string =>
+  `${count} ${count === 1 ? one : many}`;
+
+/** Whether this is an observer's empty vote, which ZooKeeper encodes as the smallest 64-bit number. */
+export const votesForNobody = ({ leader }: VoteView): boolean => leader < 0n;
+
+/** The candidate's sid, or `nobody`. */
+export const formatCandidate = (view: VoteView): string =>
+  votesForNobody(view) ? 'nobody' : `${view.leader}`;
+
+/** `server 3 (epoch 1, zxid 0x100000002)`, or `nobody`. */
+export const voteText = (view: VoteView): string =>
+  votesForNobody(view)
+    ? 'nobody'
+    : `server ${view.leader} (epoch ${view.peerEpoch}, zxid ${zxidText(view.zxid)})`;

@@ -1,0 +1,52 @@
+/**
+ * Moves the news that a server has left in front of its effects. A server cannot report its own end, and a page often
+ * hears of it only after the other servers have lost their connections and started to vote. Pure.
+ */
+
+import type { ProbeEvent, ProbeRecord } from '../../core/ports/probe.ts';
+import type { Sid } from '../../core/wire/ids.ts';
+import { type Entry, MIN_EVENT_GAP_MS } from './causalOrder.ts';
+
+/** A connection that broke longer than this before the news had another cause. */
+export const MAX_NEWS_DELAY_MS = 3_000;
+
+export const isDeparture = (event: ProbeEvent): boolean =>
+  event.type === 'presence'
+    ? event.state === 'closed' || event.state === 'crashed'
+    : event.type === 'seat' && event.seat?.state === null;
+
+/** The server at the other end of a connection or link that has just broken. */
+function findLostPeer(event: ProbeEvent): Sid | undefined {
+  if (event.type === 'link') return event.state === 'down' ? event.peer : undefined;
+  const isBroken = event.topic === 'connection' && event.type === 'closed' && event.by === 'them';
+  return isBroken && event.port === 'quorum' ? event.peer : undefined;
+}
+
+/** Sets the `clockMs` of each departure to just before the first break that followed the server's last event. */
+export function backdateDepartures(
+  entries: readonly Entry[],
+  clockMsOf: (record: ProbeRecord) => number,
+): void {
+  for (const entry of entries) entry.clockMs = clockMsOf(entry.record);
+  const breaks = new Map<Sid, { readonly atMs: number; readonly reports: Entry[] }>();
+  for (const entry of entries.toSorted((one, other) => one.clockMs - other.clockMs)) {
+    const { sid, event } = entry.record;
+    if (event.topic !== 'room') breaks.delete(sid);
+    const lost = findLostPeer(event);
+    if (lost !== undefined && !breaks.has(lost)) {
+      breaks.set(lost, { atMs: entry.clockMs, reports: [] });
+    }
+    if (event.type !== 'presence' && event.type !== 'seat') continue;
+    const first = breaks.get(event.peer);
+    if (first === undefined || entry.clockMs - first.atMs > MAX_NEWS_DELAY_MS) continue;
+    const { atMs, reports } = first;
+    // A seat without a state may also be the server's next tab.
+    if (event.type === 'seat' && reports.some(({ record }) => isDeparture(record.event))) continue;
+    // Outdated reports move too, or they would bring the server back.
+    reports.push(entry);
+    if (!isDeparture(event)) continue;
+    for (const [index, report] of reports.entries()) {
+      report.clockMs = atMs - (reports.length - index) * MIN_EVENT_GAP_MS;
+    }
+  }
+}

@@ -1,0 +1,105 @@
+/** Pairs the send and receive events of each message. They come from two servers, in any order. Pure. */
+
+import type { ProbeRecord } from '../../core/ports/probe.ts';
+import type { MessageEnd, MessageKind } from './messages.ts';
+import type { MessageRow } from './rows.ts';
+
+/**
+ * Maximum time between sending and receiving a vote, even on a busy machine. Servers resend their votes, so a later
+ * arrival is treated as a separate message.
+ */
+const MAX_VOTE_FLIGHT_MS = 4_000;
+
+/**
+ * A packet without a zxid, such as UPTODATE, can have the same key on a later connection. If it seems to have arrived
+ * this long before it was sent, those are two packets. Clocks that differ by more are corrected from the other packets.
+ */
+const MAX_EARLY_MS = 1_000;
+
+export interface PairingResult {
+  readonly row: MessageRow;
+  /** True if the other end of the message had already been recorded. */
+  readonly isPaired: boolean;
+  /** True if no other message has the same key, so its send and receive times can be used to compare clocks. */
+  readonly isUnique: boolean;
+}
+
+export class MessagePairs {
+  /** Messages of which only one end is known, by key. Identical messages share a key; the oldest comes first. */
+  readonly #unpaired = new Map<string, MessageRow[]>();
+
+  /** Adds one end of a message and pairs it if possible. `timeOf` returns a record's time on the common clock. */
+  join(
+    record: ProbeRecord,
+    { kind, from, to, end, key }: MessageEnd,
+    id: number,
+    timeOf: (record: ProbeRecord) => number,
+  ): PairingResult {
+    const unpaired = this.#unpaired.get(key);
+    const at = unpaired === undefined ? -1 : closest(unpaired, kind, end, record, timeOf);
+    const partner = unpaired?.[at];
+    if (unpaired !== undefined && partner !== undefined) {
+      const isUnique = kind !== 'vote';
+      partner[end] = record;
+      unpaired.splice(at, 1);
+      if (unpaired.length === 0) this.#unpaired.delete(key);
+      return { row: partner, isPaired: true, isUnique };
+    }
+    const row: MessageRow = {
+      type: 'message',
+      id,
+      atMs: record.timeMs,
+      kind,
+      from,
+      to,
+      key,
+      sent: end === 'sent' ? record : null,
+      received: end === 'received' ? record : null,
+      sentMs: null,
+      receivedMs: null,
+    };
+    this.awaitOtherEnd(row);
+    return { row, isPaired: false, isUnique: false };
+  }
+
+  /** Adds a message of which only one end is known. */
+  awaitOtherEnd(row: MessageRow): void {
+    const unpaired = this.#unpaired.get(row.key);
+    if (unpaired === undefined) this.#unpaired.set(row.key, [row]);
+    else unpaired.splice(unpaired.findLastIndex(({ id }) => id < row.id) + 1, 0, row);
+  }
+
+  /** Stops waiting for the other end of `row`. If it arrives later, it becomes a separate message. */
+  forget(row: MessageRow): void {
+    const unpaired = this.#unpaired.get(row.key);
+    const left = unpaired?.filter((partner) => partner !== row);
+    if (left === undefined || left.length === unpaired?.length) return;
+    if (left.length === 0) this.#unpaired.delete(row.key);
+    else this.#unpaired.set(row.key, left);
+  }
+}
+
+/** Returns the index of the message nearest in time that still lacks this end, or -1. */
+function closest(
+  unpaired: readonly MessageRow[],
+  kind: MessageKind,
+  end: 'sent' | 'received',
+  record: ProbeRecord,
+  timeOf: (record: ProbeRecord) => number,
+): number {
+  const timeMs = timeOf(record);
+  const canRecur = record.event.topic === 'packet' && record.event.zxid < 0n;
+  let best = -1;
+  let bestMs = kind === 'vote' ? MAX_VOTE_FLIGHT_MS : Infinity;
+  for (const [index, row] of unpaired.entries()) {
+    const other = row.sent ?? row.received;
+    if (row[end] !== null || other === null) continue;
+    const flightMs = end === 'sent' ? timeOf(other) - timeMs : timeMs - timeOf(other);
+    if (canRecur && flightMs < -MAX_EARLY_MS) continue;
+    const distanceMs = Math.abs(flightMs);
+    if (distanceMs >= bestMs) continue;
+    best = index;
+    bestMs = distanceMs;
+  }
+  return best;
+}

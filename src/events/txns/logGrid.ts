@@ -1,0 +1,189 @@
+/** Lays out the servers' transaction logs as a grid: chooses the columns that fit and fills in the cells. Pure. */
+
+import { type Zxid, zxid as toZxid } from '../../core/wire/ids.ts';
+import {
+  countTxns,
+  findPrevious,
+  findRun,
+  lastZxid,
+  NO_ZXID,
+  type Runs,
+  sliceRuns,
+} from './logRuns.ts';
+import type { ServerLog } from './txnLogs.ts';
+
+/** `sessions`: transactions that open or close one. `unlabelled`: old ones whose content is not known. */
+export type GroupKind = 'sessions' | 'unlabelled';
+
+/** One transaction, several of little interest, or a collapsed stretch of those between two shown columns. */
+export type LogColumn =
+  | { readonly kind: 'txn'; readonly zxid: Zxid }
+  | { readonly kind: GroupKind; readonly first: Zxid; readonly last: Zxid }
+  | { readonly kind: 'collapsed'; readonly after: Zxid; readonly before: Zxid };
+
+/** `logged`: on disk, but not committed. `unknown`: older than anything known about this server's log. */
+export type CellState = 'committed' | 'logged' | 'snapshot' | 'removed' | 'unknown';
+
+export interface LogCell {
+  readonly state: CellState;
+  /** The number of transactions in the cell. */
+  readonly count: number;
+  /** See `Run`. */
+  readonly writtenMs: number;
+}
+
+export interface ColumnOptions {
+  readonly availableWidth: number;
+  readonly widthOf: (column: LogColumn) => number;
+  /** Transactions to show even if they are old. */
+  readonly pinned?: readonly Zxid[];
+  /** Null for a transaction that needs a column of its own. */
+  readonly kindOf?: (zxid: Zxid) => GroupKind | null;
+}
+
+/** Any number of transactions fit into one column, so the width alone does not limit the work. */
+const MAX_SHOWN_COUNT = 40;
+/** This many of the newest writes come before session transactions, if they are among the last `MAX_SEARCH_COUNT`. */
+const PREFERRED_WRITE_COUNT = 3;
+const MAX_SEARCH_COUNT = 300;
+
+/**
+ * Chooses the columns, oldest first. The newest transaction is always shown. Next come the pinned ones, the end of each
+ * log and of what it lost, the last few writes, and then as many of the newest as fit. Everything between them is collapsed.
+ */
+export function chooseColumns(
+  logs: readonly ServerLog[],
+  { availableWidth, widthOf, pinned = [], kindOf = () => null }: ColumnOptions,
+): readonly LogColumn[] {
+  const all = logs.flatMap(({ runs, removed }) => [...runs, ...removed]);
+  const [newest, ...ends] = logs
+    .flatMap(({ runs, removed }) => [lastZxid(runs), lastZxid(removed)])
+    .filter((end) => end !== NO_ZXID)
+    .sort(descending);
+  if (newest === undefined) return [];
+  let shown = [newest];
+
+  const groups = new Map<Zxid, Group | null>();
+  /** Transactions share a column only if that hides no difference between the servers. */
+  function groupOf(zxid: Zxid): Group | null {
+    if (!groups.has(zxid)) {
+      const stateIn = (log: ServerLog) => findCell(log, { kind: 'txn', zxid }, logs)?.state;
+      const kind = pinned.includes(zxid) ? null : kindOf(zxid);
+      groups.set(zxid, kind === null ? null : { kind, states: logs.map(stateIn).join() });
+    }
+    return groups.get(zxid) ?? null;
+  }
+  const columnsOf = (zxids: readonly Zxid[]) => mergeGroups(toColumns(zxids, all), groupOf);
+
+  function tryToShow(zxid: Zxid): boolean {
+    if (shown.includes(zxid)) return true;
+    const more = [...shown, zxid];
+    const width = columnsOf(more).reduce((sum, column) => sum + widthOf(column), 0);
+    if (width <= availableWidth) shown = more;
+    return shown === more;
+  }
+
+  for (const zxid of pinned) if (findRun(all, zxid) !== undefined) tryToShow(zxid);
+  for (const zxid of ends) tryToShow(zxid);
+  for (const zxid of findLastWrites(all, newest, kindOf)) tryToShow(zxid);
+  let next = findPrevious(all, newest);
+  while (next !== null && shown.length < MAX_SHOWN_COUNT && tryToShow(next))
+    next = findPrevious(all, next);
+  return columnsOf(shown);
+}
+
+function findLastWrites(
+  all: Runs,
+  newest: Zxid,
+  kindOf: (zxid: Zxid) => GroupKind | null,
+): readonly Zxid[] {
+  const writes: Zxid[] = [];
+  let zxid: Zxid | null = newest;
+  for (let count = 0; zxid !== null && count < MAX_SEARCH_COUNT; count++) {
+    if (kindOf(zxid) === null) writes.push(zxid);
+    if (writes.length === PREFERRED_WRITE_COUNT) break;
+    zxid = findPrevious(all, zxid);
+  }
+  return writes;
+}
+
+const descending = (one: Zxid, other: Zxid): number => Number(other - one);
+
+/** A single transaction is never collapsed, since that would save no space. */
+function toColumns(zxids: readonly Zxid[], all: Runs): readonly LogColumn[] {
+  const ascending = zxids.toSorted(descending).reverse();
+  return ascending.flatMap((zxid, index): readonly LogColumn[] => {
+    const column = { kind: 'txn', zxid } as const;
+    const after = ascending[index - 1] ?? NO_ZXID;
+    const previous = findPrevious(all, zxid) ?? NO_ZXID;
+    if (previous === after) return [column];
+    return (findPrevious(all, previous) ?? NO_ZXID) === after
+      ? [{ kind: 'txn', zxid: previous }, column]
+      : [{ kind: 'collapsed', after, before: zxid }, column];
+  });
+}
+
+interface Group {
+  readonly kind: GroupKind;
+  /** The transaction's state in each log. */
+  readonly states: string;
+}
+
+/** Merges consecutive zxids of the same group. */
+function mergeGroups(
+  columns: readonly LogColumn[],
+  groupOf: (zxid: Zxid) => Group | null,
+): readonly LogColumn[] {
+  const merged: LogColumn[] = [];
+  for (const column of columns) {
+    const previous = merged.at(-1);
+    if (column.kind === 'txn' && previous !== undefined && previous.kind !== 'collapsed') {
+      const [first, last] = rangeOf(previous);
+      const [group, before] = [groupOf(column.zxid), groupOf(last)];
+      const isSame = group?.kind === before?.kind && group?.states === before?.states;
+      if (group !== null && column.zxid === last + 1n && isSame) {
+        merged[merged.length - 1] = { kind: group.kind, first, last: column.zxid };
+        continue;
+      }
+    }
+    merged.push(column);
+  }
+  return merged;
+}
+
+/** The first and last zxid that a column covers. */
+export function rangeOf(column: LogColumn): readonly [Zxid, Zxid] {
+  if (column.kind === 'txn') return [column.zxid, column.zxid];
+  if (column.kind !== 'collapsed') return [column.first, column.last];
+  return [toZxid(column.after + 1n), toZxid(column.before - 1n)];
+}
+
+/** The cell of `log` in that column, or null if the server has nothing there. `logs` are those of all servers. */
+export function findCell(
+  log: ServerLog,
+  column: LogColumn,
+  logs: readonly ServerLog[],
+): LogCell | null {
+  const [from, to] = rangeOf(column);
+  const present = sliceRuns(log.runs, from, to);
+  const runs = present.length > 0 ? present : sliceRuns(log.removed, from, to);
+  const last = runs.at(-1);
+  if (last === undefined) {
+    const isUnknown = !log.isComplete && to < (log.runs[0]?.first ?? NO_ZXID);
+    return isUnknown ? { state: 'unknown', count: 0, writtenMs: Infinity } : null;
+  }
+  const cell = { count: countTxns(runs), writtenMs: last.writtenMs };
+  if (present.length === 0) return { ...cell, state: 'removed' };
+  if (last.last <= log.snapshot) return { ...cell, state: 'snapshot' };
+  return { ...cell, state: isCommitted(log, last.last, logs) ? 'committed' : 'logged' };
+}
+
+/**
+ * A serving server learns of a commit by a message, so its cell fills only then. A server that is down or electing
+ * does not keep track, so what the other servers know counts.
+ */
+function isCommitted(log: ServerLog, zxid: Zxid, logs: readonly ServerLog[]): boolean {
+  return (log.isServing ? [log] : logs).some(
+    ({ runs, committed }) => zxid <= committed && findRun(runs, zxid) !== undefined,
+  );
+}

@@ -1,0 +1,50 @@
+/** Decodes a REQUEST that a learner forwards to the leader: its session, its operation and its znodes. Pure. */
+
+import type { TxnFacts } from './txnFacts.ts';
+import { JuteError, JuteReader } from '../../core/wire/jute.ts';
+import { decodeForwardedRequest, type ForwardedRequest } from '../../core/wire/learnerPayloads.ts';
+import { readMultiRequest } from '../../core/wire/multiRecords.ts';
+import { OpCode, opName } from '../../core/wire/opCodes.ts';
+
+/** Requests whose payload starts with the only path. */
+const ABOUT_ONE_PATH: ReadonlySet<number> = new Set<number>([
+  OpCode.create,
+  OpCode.create2,
+  OpCode.createContainer,
+  OpCode.createTTL,
+  OpCode.delete,
+  OpCode.setData,
+  OpCode.setACL,
+  OpCode.sync,
+]);
+
+/** Null if the data was truncated or is not a request. */
+export const requestFacts = (data: Uint8Array): TxnFacts | null =>
+  unlessTruncated(() => {
+    const request = decodeForwardedRequest(data);
+    const paths =
+      request.type === OpCode.multi
+        ? readMultiRequest(new JuteReader(request.payload)).map((op) => op.path ?? '')
+        : pathsOf(request);
+    return { sessionId: request.sessionId, paths };
+  });
+
+/** `create /color`, or only the known part of that. */
+export function requestText(data: Uint8Array): string {
+  const request = unlessTruncated(() => decodeForwardedRequest(data));
+  if (request === null) return '';
+  const paths = unlessTruncated(() => pathsOf(request)) ?? [];
+  return [opName(request.type), ...paths].join(' ');
+}
+
+const pathsOf = ({ type, payload }: ForwardedRequest): readonly string[] =>
+  ABOUT_ONE_PATH.has(type) ? [new JuteReader(payload).string() ?? ''] : [];
+
+function unlessTruncated<Value>(read: () => Value): Value | null {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof JuteError) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,153 @@
+/** Remembers what each recent transaction does, from whichever event reveals it. Pure. */
+
+import type { ProbeRecord, TxnSummary } from '../../core/ports/probe.ts';
+import type { Zxid } from '../../core/wire/ids.ts';
+import { JuteError } from '../../core/wire/jute.ts';
+import { OpCode, opName } from '../../core/wire/opCodes.ts';
+import { PacketType } from '../../core/wire/quorumPackets.ts';
+import { decodeTxn, peekTxnType } from '../../core/wire/txns.ts';
+import { forgetOldTxns } from './txnFacts.ts';
+import type { UndoLog } from '../timeline/undoLog.ts';
+
+export interface TxnLabel {
+  /** `create`, `set`, `new session` */
+  readonly action: string;
+  readonly path: string | null;
+  /** The new value of a `set`, if it is short text. */
+  readonly value: string | null;
+  /** `open` or `close` for a session transaction. */
+  readonly session: 'open' | 'close' | null;
+}
+
+/** What is known about one use of a zxid. The payload is decoded only when its label is shown. */
+interface Version {
+  readonly proposedMs: number;
+  readonly txnType: number;
+  readonly path: string | null;
+  readonly payload: Uint8Array | null;
+}
+
+export const MAX_LABEL_COUNT = 20_000;
+const MAX_VERSION_COUNT = 4;
+const MAX_VALUE_BYTES = 40;
+
+const ACTIONS: ReadonlyMap<number, string> = new Map([
+  [OpCode.create2, 'create'],
+  [OpCode.createContainer, 'create'],
+  [OpCode.createTTL, 'create'],
+  [OpCode.deleteContainer, 'delete'],
+  [OpCode.setData, 'set'],
+  [OpCode.createSession, 'new session'],
+  [OpCode.closeSession, 'end session'],
+  [OpCode.error, 'failed write'],
+]);
+const SESSION_TYPES: ReadonlyMap<number, TxnLabel['session']> = new Map([
+  [OpCode.createSession, 'open'],
+  [OpCode.closeSession, 'close'],
+]);
+
+export class TxnLabels {
+  /** A zxid has several versions only if the ensemble has reused an epoch, for example after losing its disks. */
+  readonly #versions = new Map<Zxid, readonly Version[]>();
+  readonly #undoLog: UndoLog | null;
+
+  constructor(undoLog: UndoLog | null = null) {
+    this.#undoLog = undoLog;
+  }
+
+  get size(): number {
+    return this.#versions.size;
+  }
+
+  /** The label of the transaction that had this zxid at `writtenMs`, or null if no event has revealed it. */
+  find(zxid: Zxid, writtenMs = Infinity): TxnLabel | null {
+    const versions = this.#versions.get(zxid);
+    const version =
+      versions?.findLast(({ proposedMs }) => proposedMs <= writtenMs) ?? versions?.[0];
+    if (version === undefined) return null;
+    const { txnType, path, payload } = version;
+    return {
+      action: ACTIONS.get(txnType) ?? opName(txnType),
+      session: SESSION_TYPES.get(txnType) ?? null,
+      ...((payload === null ? null : decodePayload(payload)) ?? { path, value: null }),
+      // It is always `/zookeeper/config`.
+      ...(txnType === OpCode.reconfig && { path: null }),
+    };
+  }
+
+  forgetBefore(oldest: Zxid): void {
+    forgetOldTxns(this.#versions, oldest);
+  }
+
+  read(record: ProbeRecord): void {
+    const { event } = record;
+    if (event.type === 'proposed') this.#propose(record, event.zxid, event.txnType);
+    else if (event.type === 'applied') this.#summarize(record, event);
+    else if (event.type === 'pingCheck' || event.type === 'syncChosen') {
+      for (const summary of event.recentTxns ?? []) this.#summarize(record, summary);
+    } else if (event.topic === 'packet' && event.data !== null) {
+      const { packetType, zxid, data } = event;
+      if (packetType !== PacketType.PROPOSAL && packetType !== PacketType.INFORM) return;
+      const txnType = peekTxnType(data);
+      if (txnType !== null) this.#complete(record, zxid, { txnType, path: null, payload: data });
+    }
+  }
+
+  #propose(record: ProbeRecord, zxid: Zxid, txnType: number): void {
+    // A follower's events can arrive before the leader's, so only a second proposal starts a new version.
+    const versions = this.#versions.get(zxid) ?? [];
+    if (versions.at(-1)?.proposedMs === -Infinity) return;
+    const version = { proposedMs: record.timeMs, txnType, path: null, payload: null };
+    this.#store(record, zxid, [...versions, version].slice(-MAX_VERSION_COUNT));
+  }
+
+  #summarize(record: ProbeRecord, { zxid, txnType, path }: TxnSummary): void {
+    // An applied multi reports the path of one of its operations only.
+    const known = { txnType, path: txnType === OpCode.multi ? null : path, payload: null };
+    this.#complete(record, zxid, known);
+  }
+
+  /** Fills in what the latest version lacks. */
+  #complete(record: ProbeRecord, zxid: Zxid, known: Omit<Version, 'proposedMs'>): void {
+    const versions = this.#versions.get(zxid) ?? [];
+    const last = versions.at(-1);
+    if (last === undefined) return this.#store(record, zxid, [{ proposedMs: -Infinity, ...known }]);
+    const path = last.path ?? known.path;
+    const payload = last.payload ?? known.payload;
+    if (path === last.path && payload === last.payload) return;
+    this.#store(record, zxid, versions.with(-1, { ...last, path, payload }));
+  }
+
+  #store(record: ProbeRecord, zxid: Zxid, versions: readonly Version[]): void {
+    this.#undoLog?.saveEntry(record, this.#versions, zxid);
+    this.#versions.set(zxid, versions);
+    if (this.#versions.size <= MAX_LABEL_COUNT) return;
+    // Evicting many at once keeps this cheap: a Map is slow to find its first key after many deletions.
+    for (const old of [...this.#versions.keys()].slice(0, MAX_LABEL_COUNT / 4)) {
+      this.#versions.delete(old);
+    }
+  }
+}
+
+/** Null if the payload was truncated on its way to this page. */
+function decodePayload(payload: Uint8Array): Pick<TxnLabel, 'path' | 'value'> | null {
+  try {
+    const { txn } = decodeTxn(payload);
+    const value = txn.type === OpCode.setData ? decodeShortText(txn.data) : null;
+    return { path: 'path' in txn ? txn.path : null, value };
+  } catch (error) {
+    if (error instanceof JuteError) return null;
+    throw error;
+  }
+}
+
+/** Only printable ASCII, since the data may be binary. */
+function decodeShortText(data: Uint8Array | null): string | null {
+  if (data === null || data.length === 0 || data.length > MAX_VALUE_BYTES) return null;
+  const text = String.fromCharCode(...data);
+  return /^[ -~]+$/.test(text) ? text : null;
+}
+
+/** `set /app/x 42` */
+export const formatTxnLabel = ({ action, path, value }: TxnLabel): string =>
+  [action, path, value].filter((part) => part !== null).join(' ');

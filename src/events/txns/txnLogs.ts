@@ -1,0 +1,217 @@
+/**
+ * What the events reveal about each server's transaction log at one moment. Pure.
+ *
+ * Per-write events may be missing, so the model relies on two properties of Zab instead of counting them: an epoch's
+ * counter has no gaps, and a log with a transaction of epoch e starts with the history that e's leader had when it took
+ * office. One zxid from any event then determines the whole log.
+ */
+
+import type { ProbeRecord, SeatView } from '../../core/ports/probe.ts';
+import { type Epoch, epochOf, type Zxid, zxid } from '../../core/wire/ids.ts';
+import {
+  findRun,
+  firstOfEpoch,
+  isTxnZxid,
+  lastZxid,
+  NO_ZXID,
+  type Runs,
+  sliceRuns,
+  subtractRuns,
+} from './logRuns.ts';
+
+/** Older runs are forgotten, and the log then counts as incomplete. */
+export const MAX_RUN_COUNT = 32;
+const MAX_HISTORY_COUNT = 8;
+
+interface History {
+  /** The transactions on disk, in the log or in a snapshot. */
+  readonly runs: Runs;
+  /** False if there may be unknown transactions before the first run. */
+  readonly isComplete: boolean;
+}
+
+export interface ServerLog extends History {
+  /** The server knows that everything up to here is committed. */
+  readonly committed: Zxid;
+  /** Everything up to here arrived in a snapshot (SNAP) and is in no log file. */
+  readonly snapshot: Zxid;
+  /** The transactions that it lost most recently, by TRUNC, SNAP or a disk failure. */
+  readonly removed: Runs;
+  readonly isServing: boolean;
+}
+
+const UNKNOWN_LOG: ServerLog = {
+  runs: [],
+  isComplete: false,
+  committed: NO_ZXID,
+  snapshot: NO_ZXID,
+  removed: [],
+  isServing: false,
+};
+
+export class TxnLogs {
+  #logs = new Map<number, ServerLog>();
+  /** The history with which each recent epoch started. */
+  #histories = new Map<Epoch, History & { readonly sinceMs: number }>();
+
+  /** By server id. Servers of which nothing is known are missing. */
+  get logs(): ReadonlyMap<number, ServerLog> {
+    return this.#logs;
+  }
+
+  copy(): TxnLogs {
+    const copy = new TxnLogs();
+    copy.#logs = new Map(this.#logs);
+    copy.#histories = new Map(this.#histories);
+    return copy;
+  }
+
+  read({ sid, event, timeMs }: ProbeRecord): void {
+    const server = Number(sid);
+    const log = this.#logs.get(server) ?? UNKNOWN_LOG;
+    const set = (next: ServerLog): void => void this.#logs.set(server, next);
+    switch (event.type) {
+      case 'flushed':
+        return set(this.#extend(log, event.zxid, timeMs));
+      case 'committed':
+      case 'applied':
+        return log.isServing ? set(commit(log, event.zxid)) : undefined;
+      case 'roundStarted':
+        // A server first votes for itself, with the last transaction on its disk.
+        return set(event.vote.leader === sid ? this.#extend(log, event.vote.zxid, timeMs) : log);
+      case 'syncChosen':
+        // A leader that took over without an election has cast no vote that shows the end of its log.
+        if (log.isServing || !isTxnZxid(event.leaderZxid)) return;
+        return set(this.#extend(log, event.leaderZxid, timeMs));
+      case 'loaded':
+      case 'truncated':
+        return set(this.#reload(log, event.zxid, timeMs));
+      case 'snapshotInstalled':
+        return set(this.#install(log, event.zxid, timeMs));
+      case 'established':
+        this.#rememberHistory(event.epoch, log, timeMs);
+        return set(serve(log, lastZxid(log.runs)));
+      case 'upToDate':
+        return set(serve(this.#extend(log, event.zxid, timeMs), event.zxid));
+      case 'serving':
+        // A standalone server has no election, and everything on its disk counts as committed.
+        if (!event.serving) return set({ ...log, isServing: false });
+        return log.isServing ? undefined : set(serve(log, lastZxid(log.runs)));
+      case 'stopped':
+        return this.#update(server, stop);
+      case 'presence':
+        if (event.state !== 'closed' && event.state !== 'crashed') return;
+        return this.#update(Number(event.peer), stop);
+      case 'deed':
+        if (event.parsed?.verb !== 'wipe') return;
+        for (const wiped of event.parsed.servers) {
+          this.#update(wiped, (old) => this.#reload(stop(old), NO_ZXID, timeMs));
+        }
+        return;
+      case 'seat':
+        return this.#readSeat(Number(event.peer), event.seat, timeMs);
+      default:
+        return;
+    }
+  }
+
+  #update(server: number, change: (log: ServerLog) => ServerLog): void {
+    const log = this.#logs.get(server);
+    if (log !== undefined) this.#logs.set(server, change(log));
+  }
+
+  /** A seat can lag behind its server's own events, so it must not bring back what the server has just removed. */
+  #readSeat(server: number, seat: SeatView | null, timeMs: number): void {
+    if (seat === null) return void this.#logs.delete(server);
+    const known = this.#logs.get(server);
+    const { loggedZxid, serving, presence } = seat;
+    if (loggedZxid === null) return;
+    if (known !== undefined && !serving && presence === 'here') return;
+    if (known !== undefined && findRun(known.removed, loggedZxid) !== undefined) return;
+    const log = this.#extend(known ?? UNKNOWN_LOG, loggedZxid, timeMs);
+    const isServing = serving && presence !== 'closed' && presence !== 'crashed';
+    this.#logs.set(server, isServing && seat.zxid !== null ? serve(log, seat.zxid) : log);
+  }
+
+  /** The first transaction of an epoch follows the history with which the epoch started. */
+  #extend(log: ServerLog, to: Zxid, writtenMs: number): ServerLog {
+    const last = lastZxid(log.runs);
+    if (to <= last) return log;
+    const history = this.#histories.get(epochOf(to));
+    const lastRun = log.runs.at(-1);
+    if (lastRun !== undefined && epochOf(last) === epochOf(to)) {
+      const isEpochReused = history !== undefined && history.sinceMs > lastRun.writtenMs;
+      return isEpochReused
+        ? withRuns(log, [...log.runs, { first: zxid(last + 1n), last: to, writtenMs }])
+        : withRuns(log, log.runs.with(-1, { ...lastRun, last: to, writtenMs }));
+    }
+    if (history === undefined && !isTxnZxid(to)) return log;
+    const start = history ?? { runs: [], isComplete: epochOf(to) <= 1n };
+    const added = isTxnZxid(to) ? [{ first: firstOfEpoch(to), last: to, writtenMs }] : [];
+    const isConnected = start.isComplete || (start.runs[0]?.first ?? to) <= last;
+    const before = isConnected ? [...log.runs, ...sliceRuns(start.runs, last + 1n)] : start.runs;
+    const isComplete = start.isComplete && (log.isComplete || lastRun === undefined);
+    return withRuns({ ...log, isComplete }, [...before, ...added]);
+  }
+
+  /** The server has read its disk, which ends exactly at `to`. */
+  #reload(log: ServerLog, to: Zxid, timeMs: number): ServerLog {
+    if (to < 0n) return log;
+    const lost = sliceRuns(log.runs, to + 1n);
+    const kept: ServerLog = {
+      runs: sliceRuns(log.runs, 0n, to),
+      isComplete: log.isComplete || to === NO_ZXID,
+      committed: log.committed < to ? log.committed : to,
+      snapshot: log.snapshot < to ? log.snapshot : to,
+      removed: lost.length > 0 ? lost : log.removed,
+      isServing: false,
+    };
+    return withoutRegained(this.#extend(kept, to, timeMs));
+  }
+
+  /** A snapshot from the leader replaces the server's whole history. */
+  #install(log: ServerLog, to: Zxid, timeMs: number): ServerLog {
+    // The leader's log is the best source, because it also covers an epoch whose start was not reported.
+    const source = [...this.#logs.values()].find(
+      (other) => other.isServing && findRun(other.runs, to) !== undefined,
+    );
+    const { runs, isComplete } =
+      source === undefined
+        ? this.#extend(UNKNOWN_LOG, to, timeMs)
+        : { runs: sliceRuns(source.runs, 0n, to), isComplete: source.isComplete };
+    const comparable = isComplete ? log.runs : sliceRuns(log.runs, runs[0]?.first ?? to);
+    const lost = subtractRuns(comparable, runs);
+    const removed = lost.length > 0 ? lost : log.removed;
+    const committed = lost.length > 0 ? NO_ZXID : log.committed;
+    return withoutRegained({ ...log, runs, isComplete, committed, snapshot: to, removed });
+  }
+
+  #rememberHistory(epoch: Epoch, { runs, isComplete }: History, sinceMs: number): void {
+    this.#histories.delete(epoch);
+    this.#histories.set(epoch, { runs, isComplete, sinceMs });
+    const [oldest] = this.#histories.keys();
+    if (this.#histories.size > MAX_HISTORY_COUNT && oldest !== undefined) {
+      this.#histories.delete(oldest);
+    }
+  }
+}
+
+const commit = (log: ServerLog, to: Zxid): ServerLog =>
+  to > log.committed ? { ...log, committed: to } : log;
+
+const serve = (log: ServerLog, committed: Zxid): ServerLog => ({
+  ...commit(log, committed),
+  isServing: true,
+});
+
+const stop = (log: ServerLog): ServerLog => ({ ...log, isServing: false });
+
+const withoutRegained = (log: ServerLog): ServerLog =>
+  log.removed.length === 0 ? log : { ...log, removed: subtractRuns(log.removed, log.runs) };
+
+const withRuns = (log: ServerLog, runs: Runs): ServerLog =>
+  withoutRegained({
+    ...log,
+    runs: runs.slice(-MAX_RUN_COUNT),
+    isComplete: log.isComplete && runs.length <= MAX_RUN_COUNT,
+  });
