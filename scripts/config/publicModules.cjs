@@ -28,14 +28,8 @@ const PUBLIC_MODULES = {
   ],
   'core/election': ['vote'],
   'core/ports': ['*'],
-  'core/quorum': [
-    'connectedAgain',
-    'quorumPeer',
-    'quorumPeerMain',
-    'runningPeer',
-    'standalonePeer',
-    'startMember',
-  ],
+  'core/quorum/leader': ['connectedAgain'],
+  'core/quorum': ['quorumPeer', 'quorumPeerMain', 'runningPeer', 'standalonePeer', 'startMember'],
   'core/sasl': ['authenticatingNetwork', 'digestMd5', 'directives', 'handshakeGate'],
   'core/storage': [
     'adler32',

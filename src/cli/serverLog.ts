@@ -3,7 +3,7 @@
 import type { PeerConfig } from '../core/config/peerConfig.ts';
 import type { Clock } from '../core/ports/clock.ts';
 import type { Probe, ProbeEvent, ProbeTopic, StopCause } from '../core/ports/probe.ts';
-import { RECONNECTED_CLOSE_REASON } from '../core/quorum/connectedAgain.ts';
+import { RECONNECTED_CLOSE_REASON } from '../core/quorum/leader/connectedAgain.ts';
 import type { Sid } from '../core/wire/ids.ts';
 import { type LogLevel, type LogMessage, logMessagesFor } from './logMessages.ts';
 import { nodeClock } from '../platform/node/nodeClock.ts';

@@ -2,9 +2,9 @@
 
 import { ANY_IPV4_HOST, joinHostPort } from '../config/hostPort.ts';
 import type { QuorumServer } from '../config/quorumServer.ts';
-import { FollowerZooKeeperServer } from '../quorum/followerZooKeeperServer.ts';
-import { LeaderZooKeeperServer } from '../quorum/leaderZooKeeperServer.ts';
-import type { LearnerHandler } from '../quorum/learnerHandler.ts';
+import { FollowerZooKeeperServer } from '../quorum/learner/followerZooKeeperServer.ts';
+import { LeaderZooKeeperServer } from '../quorum/leader/leaderZooKeeperServer.ts';
+import type { LearnerHandler } from '../quorum/leader/learnerHandler.ts';
 import { QuorumPeer } from '../quorum/quorumPeer.ts';
 import type { ZooKeeperServer } from '../server/zooKeeperServer.ts';
 import { counterOf, epochOf, zxidToString } from '../wire/ids.ts';

@@ -19,7 +19,7 @@ import {
   writeQuorumPacket,
   type QuorumPacket,
 } from '../wire/quorumPackets.ts';
-import { createQuorumPacket } from './broadcast.ts';
+import { createQuorumPacket } from './leader/broadcast.ts';
 import type { SendBatch } from './sendBatch.ts';
 
 /**

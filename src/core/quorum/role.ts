@@ -15,7 +15,7 @@ import type { StorageError } from '../storage/storageError.ts';
 import type { ZKDatabase } from '../storage/zkDatabase.ts';
 import type { Epoch, Sid, Zxid } from '../wire/ids.ts';
 import type { DynamicConfig } from './dynamicConfig.ts';
-import type { ObserverMasters } from './observerMasters.ts';
+import type { ObserverMasters } from './learner/observerMasters.ts';
 
 /** The part of `QuorumPeer` that a role uses. */
 export interface RolePeer {

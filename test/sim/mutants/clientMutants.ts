@@ -5,7 +5,7 @@ import type { Mutant } from './mutant.ts';
 export const CLIENT_MUTANTS: readonly Mutant[] = [
   {
     name: 'a read-only server acknowledges a write',
-    file: 'core/quorum/readOnlyRequestProcessor.ts',
+    file: 'core/quorum/readOnly/readOnlyRequestProcessor.ts',
     from: 'if (needsLeader(type)) this.#reply(request, ErrorCode.NotReadOnly);',
     to: 'if (needsLeader(type)) this.#reply(request, ErrorCode.Ok);',
   },
@@ -29,12 +29,12 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a follower answers sync without asking the leader',
-    file: 'core/quorum/learnerZooKeeperServer.ts',
+    file: 'core/quorum/learner/learnerZooKeeperServer.ts',
     from: 'new CommitProcessor(new FinalRequestProcessor(this), true)',
     to: 'new CommitProcessor(new FinalRequestProcessor(this), false)',
     also: [
       {
-        file: 'core/quorum/learnerZooKeeperServer.ts',
+        file: 'core/quorum/learner/learnerZooKeeperServer.ts',
         from: 'answered: () => void = () => this.#commitProcessor?.commit(request),',
         to: 'answered: () => void = () => {},',
       },
@@ -103,7 +103,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a session that moves to a follower keeps its old owner',
-    file: 'core/quorum/leader.ts',
+    file: 'core/quorum/leader/leader.ts',
     from: 'if (valid) this.#zk.setOwner(sessionId, handler);',
     to: '',
   },
@@ -121,7 +121,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a learner does not report active sessions to the leader',
-    file: 'core/quorum/learner.ts',
+    file: 'core/quorum/learner/learner.ts',
     from: 'encodeSessionTouches(this.zk.takeTouches())',
     to: 'encodeSessionTouches([])',
   },
@@ -178,7 +178,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'sync does not wait for outstanding proposals',
-    file: 'core/quorum/broadcast.ts',
+    file: 'core/quorum/leader/broadcast.ts',
     from: 'if (this.#outstanding.length === 0) {\n      send();',
     to: 'if (this.#outstanding.length >= 0) {\n      send();',
   },

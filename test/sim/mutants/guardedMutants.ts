@@ -37,14 +37,14 @@ export const GUARDED_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a log is truncated across an epoch boundary',
-    file: 'core/quorum/syncPlanner.ts',
+    file: 'core/quorum/sync/syncPlanner.ts',
     from: 'if (epochOf(next.zxid) !== epochOf(peerLastZxid)) {',
     to: 'if (epochOf(next.zxid) < 0n) {',
     isSafe: true,
   },
   {
     name: 'a rejected follower is not disconnected',
-    file: 'core/quorum/learnerHandler.ts',
+    file: 'core/quorum/leader/learnerHandler.ts',
     from: 'if (refused !== null) this.close(refused);',
     to: '',
     isSafe: true,

@@ -13,7 +13,7 @@ const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a new leader chooses its epoch without the new voters',
-    file: 'core/quorum/establishment.ts',
+    file: 'core/quorum/leader/establishment.ts',
     from: 'return SyncedLearnerTracker.of(this.#peer).hasAllQuorumsWith(sids);',
     to: 'return this.#peer.quorumVerifier().containsQuorum(sids);',
   },
@@ -43,28 +43,28 @@ const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'two reconfigurations run at once',
-    file: 'core/quorum/leaderZooKeeperServer.ts',
+    file: 'core/quorum/leader/leaderZooKeeperServer.ts',
     from: 'if (next !== null) throw refusal(ErrorCode.ReconfigInProgress);',
     to: '',
     isSafe: true,
   },
   {
     name: 'a leader proposes a configuration that has no quorum',
-    file: 'core/quorum/leaderZooKeeperServer.ts',
+    file: 'core/quorum/leader/leaderZooKeeperServer.ts',
     from: '!config.containsQuorum(this.#leader.syncedServers)',
     to: 'false',
     isSafe: true,
   },
   {
     name: 'a removed leader keeps leading',
-    file: 'core/quorum/leader.ts',
+    file: 'core/quorum/leader/leader.ts',
     from: 'const keepsLeading = remainsLeader(this.sid, configs.active, config);',
     to: 'const keepsLeading = true;',
     isSafe: true,
   },
   {
     name: 'a new leader does not complete the next configuration',
-    file: 'core/quorum/leader.ts',
+    file: 'core/quorum/leader/leader.ts',
     from: 'if (next === null) return true;',
     to: 'if (next === null || next.version % 2n ** 32n !== 0n) return true;',
     isSafe: true,
@@ -72,7 +72,7 @@ const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the initial configuration keeps version 0',
-    file: 'core/quorum/leader.ts',
+    file: 'core/quorum/leader/leader.ts',
     from: 'configs.propose(withVersion(configs.active, this.#newLeaderZxid));',
     to: '',
     isSafe: true,
@@ -87,12 +87,12 @@ const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a learner activates an uncommitted configuration at UPTODATE',
-    file: 'core/quorum/leader.ts',
+    file: 'core/quorum/leader/leader.ts',
     from: 'this.isReconfiguring ? active : (next ?? active)',
     to: 'next ?? active',
     also: [
       {
-        file: 'core/quorum/synchronization.ts',
+        file: 'core/quorum/sync/synchronization.ts',
         from: 'return isPending ? null : config;',
         to: 'return config;',
       },
@@ -101,7 +101,7 @@ const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a leader waits forever for voters that have become observers',
-    file: 'core/quorum/leader.ts',
+    file: 'core/quorum/leader/leader.ts',
     from: 'const isBlocked = this.#isBlockedByReconfig();',
     to: 'const isBlocked = false;',
     isSafe: true,

@@ -16,11 +16,11 @@ const turnOff = (rule: RuleId, file: string, switches: string): Edit => ({
 export const RULE_MUTANTS: Readonly<Record<(typeof RULE_IDS)[number], Mutant>> = {
   quorum: {
     name: 'a write is committed without a quorum',
-    ...turnOff('quorum', 'core/quorum/broadcast.ts', 'this.#switches'),
+    ...turnOff('quorum', 'core/quorum/leader/broadcast.ts', 'this.#switches'),
   },
   everybody: {
     name: 'a write waits for all voters',
-    ...turnOff('everybody', 'core/quorum/broadcast.ts', 'this.#switches'),
+    ...turnOff('everybody', 'core/quorum/leader/broadcast.ts', 'this.#switches'),
     isSafe: true,
   },
   majority: {
@@ -30,7 +30,7 @@ export const RULE_MUTANTS: Readonly<Record<(typeof RULE_IDS)[number], Mutant>> =
   history: {
     name: 'the shorter history wins the election, and the leader accepts followers that are ahead',
     ...turnOff('history', 'core/election/vote.ts', 'switches'),
-    also: [turnOff('history', 'core/quorum/establishment.ts', 'this.#peer.switches')],
+    also: [turnOff('history', 'core/quorum/leader/establishment.ts', 'this.#peer.switches')],
   },
   observers: {
     name: 'observers count toward every quorum',
@@ -43,11 +43,11 @@ export const RULE_MUTANTS: Readonly<Record<(typeof RULE_IDS)[number], Mutant>> =
   },
   catchUp: {
     name: 'a follower that is behind gets an empty DIFF',
-    ...turnOff('catchUp', 'core/quorum/syncPlanner.ts', 'switches'),
+    ...turnOff('catchUp', 'core/quorum/sync/syncPlanner.ts', 'switches'),
   },
   epoch: {
     name: 'a server follows an unconfirmed leader of an older epoch',
-    ...turnOff('epoch', 'core/quorum/learner.ts', 'this.peer.switches'),
+    ...turnOff('epoch', 'core/quorum/learner/learner.ts', 'this.peer.switches'),
     also: [turnOff('epoch', 'core/election/tally.ts', 'this.#switches')],
   },
   ephemerals: {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { SNAPSHOT_NEEDED } from '../../../../src/core/quorum/stateSummary.ts';
+import { SNAPSHOT_NEEDED } from '../../../../src/core/quorum/sync/stateSummary.ts';
 import { epoch, sessionId, sid, zxid as asZxid } from '../../../../src/core/wire/ids.ts';
 import { decodeInt, decodeLearnerInfo } from '../../../../src/core/wire/learnerPayloads.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { PeerConfig } from '../../../../src/core/config/peerConfig.ts';
 import type { ConnectionHandler } from '../../../../src/core/ports/network.ts';
-import { connectToLeader } from '../../../../src/core/quorum/learnerConnector.ts';
+import { connectToLeader } from '../../../../src/core/quorum/learner/learnerConnector.ts';
 import { RoleScope } from '../../../../src/core/quorum/roleScope.ts';
 import { SendBatch } from '../../../../src/core/quorum/sendBatch.ts';
 import { Simulation } from '../../../../src/platform/sim/simWorld.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { LearnerTimeouts } from '../../../../src/core/quorum/learnerTimeouts.ts';
+import { LearnerTimeouts } from '../../../../src/core/quorum/leader/learnerTimeouts.ts';
 import { QuorumStream } from '../../../../src/core/quorum/quorumStream.ts';
 import { SendBatch } from '../../../../src/core/quorum/sendBatch.ts';
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';

@@ -15,12 +15,12 @@ import type {
 import { DynamicConfig } from '../../../../src/core/quorum/dynamicConfig.ts';
 import { RoleScope } from '../../../../src/core/quorum/roleScope.ts';
 import { DataDirectoryConfigStore } from '../../../../src/core/storage/configStore.ts';
-import { Follower } from '../../../../src/core/quorum/follower.ts';
-import { Leader } from '../../../../src/core/quorum/leader.ts';
-import { Observer } from '../../../../src/core/quorum/observer.ts';
-import { ObserverMasters } from '../../../../src/core/quorum/observerMasters.ts';
+import { Follower } from '../../../../src/core/quorum/learner/follower.ts';
+import { Leader } from '../../../../src/core/quorum/leader/leader.ts';
+import { Observer } from '../../../../src/core/quorum/learner/observer.ts';
+import { ObserverMasters } from '../../../../src/core/quorum/learner/observerMasters.ts';
 import type { Role, RolePeer } from '../../../../src/core/quorum/role.ts';
-import { encodeSnapshotSignature } from '../../../../src/core/quorum/snapshotTail.ts';
+import { encodeSnapshotSignature } from '../../../../src/core/quorum/sync/snapshotTail.ts';
 import {
   buildDatabaseOptions,
   buildServerOptions,

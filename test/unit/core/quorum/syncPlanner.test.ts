@@ -5,9 +5,9 @@ import {
   planSync,
   type SyncPlan,
   type SyncInput,
-} from '../../../../src/core/quorum/syncPlanner.ts';
+} from '../../../../src/core/quorum/sync/syncPlanner.ts';
 import type { CommittedProposal } from '../../../../src/core/storage/committedLog.ts';
-import { SNAPSHOT_NEEDED } from '../../../../src/core/quorum/stateSummary.ts';
+import { SNAPSHOT_NEEDED } from '../../../../src/core/quorum/sync/stateSummary.ts';
 import type { Zxid } from '../../../../src/core/wire/ids.ts';
 import { zxidOf } from './roleBench.ts';
 

@@ -6,7 +6,7 @@
 import { expect, vi } from 'vitest';
 import { Electorate } from '../../../../../src/core/election/electorate.ts';
 import { Tally } from '../../../../../src/core/election/tally.ts';
-import { planSync } from '../../../../../src/core/quorum/syncPlanner.ts';
+import { planSync } from '../../../../../src/core/quorum/sync/syncPlanner.ts';
 import { ScriptedEnsemble } from '../../../../sim/scriptedEnsemble.ts';
 import type { Notification } from '../../../../../src/core/wire/electionMessages.ts';
 import { epoch, makeZxid, sid, zxid } from '../../../../../src/core/wire/ids.ts';

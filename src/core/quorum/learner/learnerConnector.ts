@@ -1,0 +1,122 @@
+/**
+ * Connects to the leader, with retries and an overall timeout, because a newly elected leader may
+ * not be listening yet (`Learner.LeaderConnector`).
+ */
+
+import type { PeerConfig } from '../../config/peerConfig.ts';
+import type { Timer } from '../../ports/clock.ts';
+import type { Address } from '../../ports/network.ts';
+import type { Sid } from '../../wire/ids.ts';
+import { maxFieldBytes } from '../../wire/jute.ts';
+import type { RoleScope } from '../roleScope.ts';
+import { QuorumStream, type QuorumStreamOwner } from '../quorumStream.ts';
+import type { SendBatch } from '../sendBatch.ts';
+
+/** Maximum number of attempts, as in ZooKeeper 3.8's `Learner`. */
+const MAX_ATTEMPTS = 5;
+/**
+ * Initial retry delay. A follower often learns the election result a few milliseconds before its
+ * leader, so the first retries back off exponentially from here. They do not count as attempts
+ * until the delay reaches the configured one.
+ */
+const INITIAL_BACKOFF_MS = 5;
+/**
+ * How long a learner keeps trying when it has no election connection to the leader either.
+ * ZooKeeper uses up its full timeout, which takes 15 s or more if a leader hangs just after its
+ * election.
+ */
+const UNREACHABLE_TIMEOUT_MS = 1_000;
+
+export interface ConnectorOutcome {
+  connected(stream: QuorumStream): void;
+  failed(reason: string): void;
+  /**
+   * Whether the two servers have an election connection, which suggests that the leader is only
+   * slow.
+   */
+  hasElectionConnection(): boolean;
+}
+
+export interface LeaderAddress {
+  readonly sid: Sid;
+  readonly address: Address;
+}
+
+/**
+ * Calls either `outcome.connected` or `outcome.failed` exactly once, unless the scope closes first.
+ * Once connected, `owner` receives the stream's events.
+ */
+export function connectToLeader(
+  scope: RoleScope,
+  batch: SendBatch,
+  config: PeerConfig,
+  leader: LeaderAddress,
+  owner: QuorumStreamOwner,
+  outcome: ConnectorOutcome,
+): void {
+  const { clock, network, probe } = scope.world;
+  const context = { clock, probe, batch, maxFieldBytes: maxFieldBytes(config.juteMaxBufferBytes) };
+  const limitTicks = config.connectToLearnerMasterLimit || config.initLimit;
+  const startedMs = clock.now();
+  const deadlineMs = startedMs + limitTicks * config.tickTimeMs;
+  const retryDelayMs = config.leaderConnectDelayDuringRetryMs;
+
+  const isUnreachable = (): boolean =>
+    clock.now() - startedMs >= UNREACHABLE_TIMEOUT_MS && !outcome.hasElectionConnection();
+  const dial = (attempt: number, backoffMs: number): void => {
+    let isConnected = false;
+    let isDone = false;
+    const retryOrFail = (reason: string): void => {
+      if (isDone) return;
+      isDone = true;
+      checkTimer.cancel();
+      const counts = backoffMs >= retryDelayMs;
+      const isLast =
+        counts && (attempt >= MAX_ATTEMPTS || clock.now() + retryDelayMs >= deadlineMs);
+      if (isLast || isUnreachable()) {
+        outcome.failed(`server ${leader.sid} did not answer in ${attempt} tries: ${reason}`);
+      } else if (counts) clock.after(retryDelayMs, () => dial(attempt + 1, backoffMs));
+      else clock.after(backoffMs, () => dial(attempt, backoffMs * 2));
+    };
+    const stream = new QuorumStream(
+      {
+        opened: () => {
+          if (isDone) return;
+          isConnected = true;
+          isDone = true;
+          checkTimer.cancel();
+          outcome.connected(stream);
+        },
+        packet: (packet) => {
+          owner.packet(packet);
+        },
+        raw: (bytes) => {
+          owner.raw(bytes);
+        },
+        drained: () => {
+          owner.drained();
+        },
+        closed: (reason, timeoutMs) => {
+          if (isConnected) owner.closed(reason, timeoutMs);
+          else retryOrFail(reason);
+        },
+      },
+      context,
+      'dialled',
+      leader.sid,
+    );
+    const giveUp = (reason: string): void => {
+      stream.close(reason);
+      retryOrFail(reason);
+    };
+    const scheduleCheck = (): Timer =>
+      clock.after(Math.min(UNREACHABLE_TIMEOUT_MS, Math.max(0, deadlineMs - clock.now())), () => {
+        if (clock.now() >= deadlineMs) giveUp('the connection timed out');
+        else if (isUnreachable()) giveUp('there is no election connection to it either');
+        else checkTimer = scheduleCheck();
+      });
+    let checkTimer = scheduleCheck();
+    stream.attach(network.connect(leader.address, 'quorum', stream));
+  };
+  dial(1, INITIAL_BACKOFF_MS);
+}
