@@ -4,7 +4,7 @@ import { defineConfig, type Project } from '@playwright/test';
 import { chromium, WITHOUT_ADDRESS_BAR } from './test/chromium.ts';
 
 const specs = (...names: readonly string[]): string[] =>
-  names.map((name) => `browser/${name}.spec.ts`);
+  names.map((name) => `browser/*/${name}.spec.ts`);
 
 /** Specs that open no room, or hardly any. */
 const PAGES = specs(

@@ -46,7 +46,7 @@ const BROWSER_TESTS = {
   xvfb: '/usr/bin/Xvfb',
 };
 
-/** For test/browser/patroni.spec.ts. */
+/** For test/browser/api/patroni.spec.ts. */
 const PATRONI = {
   patroni: '/usr/bin/patroni',
   postgresql: '/usr/lib/postgresql/15/bin/initdb',

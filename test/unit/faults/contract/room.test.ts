@@ -1,6 +1,6 @@
 /**
  * The fault scripts in a room of three processes. Signed orders reach them through a real room server, and they apply
- * them with the same code as tabs do. `test/browser/faultContract.spec.ts` runs some of the scripts in real tabs.
+ * them with the same code as tabs do. `test/browser/api/faultContract.spec.ts` runs some of the scripts in real tabs.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The file from "Copy as a Vitest test" accepts every form of module. `test/browser/code.spec.ts` runs one in Vitest. */
+/** The file from "Copy as a Vitest test" accepts every form of module. `test/browser/tools/code.spec.ts` runs one in Vitest. */
 
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';

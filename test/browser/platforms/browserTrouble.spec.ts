@@ -1,0 +1,69 @@
+/** A browser that is too old, or whose storage stalls or is lost. All are imitated in Chromium. */
+
+import { newLink, read, serving, write } from '../../../src/testing/playwright/tabs.ts';
+import { expect, test } from '../harness/servers.ts';
+
+test('an old browser is told so, and still gets the audience page', async ({ page, appUrl }) => {
+  await page.addInitScript(() => Reflect.deleteProperty(Array.prototype, 'toSorted'));
+  for (const path of ['', 'lab']) {
+    await page.goto(appUrl + path);
+    await expect(page.getByRole('alert')).toContainText(/too old.*iOS 16\.4/);
+  }
+  await page.goto(`${appUrl}${newLink(3).replace(/&control=[^&]*/, '')}&audience`);
+  await expect(page.getByTestId('audience-state')).toBeVisible();
+});
+
+function loseStorage(): void {
+  IDBFactory.prototype.open = IDBDatabase.prototype.transaction = () => {
+    throw new DOMException(
+      'Connection to Indexed Database server lost. Refresh the page to try again',
+      'UnknownError',
+    );
+  };
+}
+
+test('lost storage reloads the page once, and after that is explained', async ({
+  page,
+  appUrl,
+}) => {
+  const writeToLostStorage = async (): Promise<void> => {
+    for (const worker of page.workers()) await worker.evaluate(loseStorage);
+    await page.evaluate(
+      () => void Promise.allSettled([globalThis.tabkeeper?.client.create('/b', '')]),
+    );
+  };
+  await page.goto(appUrl + newLink(1));
+  await serving(page);
+  await write(page, '/a', 'kept');
+  await Promise.all([page.waitForEvent('load'), writeToLostStorage()]);
+  await serving(page);
+  expect(await read(page, '/a')).toBe('kept');
+  await writeToLostStorage();
+  await expect(page.getByText('lost the connection to its storage').first()).toBeVisible();
+});
+
+test('a start that waits for storage says so, until the storage answers', async ({
+  page,
+  context,
+  appUrl,
+}) => {
+  await page.goto(appUrl + newLink(1));
+  await serving(page);
+  const blocker = await context.newPage();
+  await blocker.goto(`${appUrl}health`);
+  await blocker.evaluate(async () => {
+    const name = (await indexedDB.databases()).find((each) => each.name?.endsWith('/1'))?.name;
+    const opening = indexedDB.open(name ?? '');
+    await new Promise((resolve) => (opening.onsuccess = resolve));
+    const records = opening.result.transaction('records').objectStore('records');
+    const again = (): void => void (records.get('meta').onsuccess = again);
+    again();
+  });
+  await page.reload();
+  await expect(page.getByTestId('storage-stalled')).toContainText(
+    'Waiting for the browser’s storage',
+  );
+  await blocker.close();
+  await serving(page);
+  await expect(page.getByTestId('storage-stalled')).toBeHidden();
+});

@@ -1,0 +1,171 @@
+/** Faults in real tabs: who may inject them, what they do, and how they end. */
+
+import { expect, test } from '../harness/servers.ts';
+import type { Page } from '@playwright/test';
+import { write } from '../../../src/testing/playwright/tabs.ts';
+import { openTab, seated, sees, status } from '../harness/room.ts';
+
+test('the room replaces a frozen leader, which comes back when it thaws', async ({
+  openEnsemble,
+}) => {
+  const room = await openEnsemble();
+  const leader = await room.leader();
+  const { sid } = await status(leader);
+  const [witness] = await room.followers();
+  if (witness === undefined) throw new Error('no tab is a follower');
+
+  await room.freeze(sid);
+  await expect(witness.getByTestId('faults')).toContainText(
+    new RegExp(`Server ${sid} is frozen\\s+by (you|server)`),
+  );
+  await expect(witness.getByTestId('why-now')).toContainText(`Server ${sid} is frozen`);
+  await expect(leader.getByTestId('heal')).toBeVisible();
+  expect(await room.leader()).not.toBe(leader);
+  await expect(room.fault(`stop ${sid}`)).rejects.toThrow('thaw it first');
+
+  await room.thaw(sid);
+  await room.waitForQuorum();
+  await expect(witness.getByTestId('faults')).toHaveCount(0);
+});
+
+test('a server starts again straight after a crash', async ({ openEnsemble }) => {
+  const tab = (await openEnsemble(1)).tab(1);
+  await tab.evaluate(async () => {
+    await Promise.all(
+      ['crash 1', 'start 1'].map(async (line) => globalThis.tabkeeper?.fault(line)),
+    );
+  });
+  await expect.poll(() => status(tab)).toMatchObject({ epoch: 2, serving: true });
+});
+
+test('a user cuts one direction of a link in the diagram, and the audience can only watch', async ({
+  openEnsemble,
+  context,
+}) => {
+  const room = await openEnsemble();
+  const opener = room.tab(1);
+  const oneWay = 'Messages from server 1 do not reach server 2';
+  await opener.bringToFront();
+  await opener.locator('[data-testid=link][data-ends="1-2"]').click();
+  await opener.getByRole('button', { name: 'Cut 1 → 2' }).click();
+  await expect(opener.getByTestId('faults')).toContainText(oneWay);
+
+  const edited = room.url.replace(/&control=[\w-]+/, '');
+  const watcher = await openTab(context, edited);
+  expect(await seated(watcher)).toBe(4);
+  await expect(watcher.getByTestId('faults')).toContainText(oneWay);
+  await expect(watcher.getByTestId('server-menu')).toHaveCount(0);
+  await expect(watcher.getByTestId('heal')).toHaveCount(0);
+  await watcher.locator('[data-testid=link][data-ends="1-2"]').click();
+  await expect(watcher.getByTestId('link-details').getByRole('button')).toHaveAccessibleName(
+    'Close',
+  );
+  await watcher.keyboard.press('Escape');
+  const order = watcher.evaluate(() => globalThis.tabkeeper?.fault('heal'));
+  await expect(order).rejects.toThrow('does not let it control the room');
+
+  await room.heal();
+  await expect(watcher.getByTestId('faults')).toHaveCount(0);
+
+  // All four servers report their part of it.
+  await room.fault('partition 4 | 1 2 3');
+  await expect(watcher.getByTestId('faults').getByRole('listitem')).toHaveText([
+    /^\s*Server 4 is cut off from servers 1, 2 and 3/,
+  ]);
+  await watcher.getByTestId('heal-own').click();
+  await expect(watcher.getByTestId('heal-own')).toHaveCount(0);
+  await opener.getByTestId('heal').click();
+  await expect(watcher.getByTestId('faults')).toHaveCount(0);
+});
+
+test('a powered-off server is silent, and a server with a wiped disk gets all data back', async ({
+  openEnsemble,
+}) => {
+  const room = await openEnsemble();
+  const leader = await room.leader();
+  const [victim] = await room.followers();
+  if (victim === undefined) throw new Error('no tab is a follower');
+  const { sid } = await status(victim);
+  await write(leader, '/before', 'kept');
+
+  await room.powerOff(sid);
+  await expect(leader.getByTestId('faults')).toContainText(
+    new RegExp(`Server ${sid} has no power\\s+by (you|server)`),
+  );
+  await sees(leader, sid, 'silent');
+  await expect(victim.getByTestId('member').filter({ hasText: 'this tab' })).toContainText(
+    'No power',
+  );
+  await victim.getByTestId('start').click();
+  await expect(victim).toHaveZnode('/before', 'kept');
+
+  await room.wipe(sid);
+  await expect(leader.getByTestId('faults')).toContainText('its disk is empty');
+  await expect(room.wipe(leader)).rejects.toThrow('must keep their data');
+  expect((await status(victim)).stopped).not.toBeNull();
+  await room.fault(`start ${sid}`);
+  await expect(victim).toHaveZnode('/before', 'kept');
+});
+
+test('a server’s clock can jump, and broken connections are re-established', async ({
+  openEnsemble,
+}) => {
+  const room = await openEnsemble();
+  const leader = await room.leader();
+  const [follower] = await room.followers();
+  if (follower === undefined) throw new Error('no tab is a follower');
+  const [first, second] = [room.id(leader), room.id(follower)];
+
+  await room.clock(first, 3_600_000);
+  await write(leader, '/later', '');
+  const aheadMs = await leader.evaluate(async () => {
+    const { stat } = (await globalThis.tabkeeper?.client.getData('/later')) ?? {};
+    return Number(stat?.ctime) - Date.now();
+  });
+  expect(aheadMs).toBeGreaterThan(3_000_000);
+  await room.heal();
+
+  await room.break(first, second);
+  await expect(follower.getByTestId('faults')).toContainText(
+    `The connections between servers ${Math.min(first, second)} and ${Math.max(first, second)} were reset`,
+  );
+  await room.waitForQuorum();
+});
+
+test('an expired session and a client cut off from the servers both lose their ephemeral nodes', async ({
+  openEnsemble,
+}) => {
+  const room = await openEnsemble();
+  const leader = await room.leader();
+  const [follower] = await room.followers();
+  if (follower === undefined) throw new Error('no tab is a follower');
+  await expect(room.expire('0x99')).rejects.toThrow('Open sessions: 0x');
+
+  await room.expire(await ownerOf(follower, '/first'));
+  await expect(leader).not.toHaveZnode('/first');
+
+  let session = '';
+  // Until it reconnects, the tab's client still holds the expired session.
+  await expect(async () => void (session = await ownerOf(follower, '/second'))).toPass();
+  const { sid } = await status(follower);
+  await leader.getByRole('button', { name: `Actions for server ${sid}` }).click();
+  await leader.getByTestId('more-faults').click();
+  await leader.getByRole('menuitem', { name: 'Clients' }).click();
+  await leader
+    .getByRole('group', { name: session })
+    .getByRole('menuitem', { name: 'Cut off' })
+    .click();
+  await expect(leader.getByTestId('faults')).toContainText(`Client ${session} is cut off`);
+  await expect(leader).not.toHaveZnode('/second', { timeout: 30_000 });
+  expect((await status(follower)).serving).toBe(true);
+});
+
+/** Creates an ephemeral node through that tab. Returns the id of its session. */
+function ownerOf(tab: Page, path: string): Promise<string> {
+  return tab.evaluate(async (at) => {
+    if (globalThis.tabkeeper === undefined) throw new Error('this tab has no seat yet');
+    const { client } = globalThis.tabkeeper;
+    await client.create(at, '', { mode: 1 });
+    return `0x${client.sessionId.toString(16)}`;
+  }, path);
+}

@@ -1,0 +1,150 @@
+/** People open a shared link at different times and in different browsers. The room keeps its data. */
+
+import type { Page } from '@playwright/test';
+import { read, write } from '../harness/ensemble.ts';
+import { withReleasedApp } from '../harness/releasedApp.ts';
+import { startRestartableServer } from '../harness/restartableServer.ts';
+import { closeTab, newLink, openTab, seated, serving } from '../harness/room.ts';
+import { expect, test } from '../harness/servers.ts';
+
+const DURABILITY = { tag: '@durability' };
+
+const picture = (page: Page, name: string) =>
+  page.screenshot({ path: test.info().outputPath(`${name}.png`) });
+
+test(
+  'a guest waits for a room that nobody is in, and joins when the speaker is back',
+  DURABILITY,
+  async ({ browser, context, appUrl }) => {
+    const first = await openTab(context, appUrl);
+    await first.getByTestId('open-room').click();
+    await seated(first);
+    const opened = context.waitForEvent('page');
+    await first.getByTestId('open-tab').first().click();
+    const second = await opened;
+    await serving(second);
+    const url = second.url();
+    expect(url).toBe(first.url());
+    await write(second, '/speaker', 'kept');
+    for (const tab of [first, second]) await closeTab(tab);
+
+    const guest = await openTab(await browser.newContext(), url);
+    await expect(guest.getByTestId('waiting')).toContainText('Nobody is in this room right now');
+    await picture(guest, 'waiting');
+    await openTab(context, url);
+    expect((await serving(guest)).sid).toBe(3);
+    expect(await read(guest, '/speaker')).toBe('kept');
+  },
+);
+
+test(
+  'two histories that meet keep their data, until a user downloads one and joins the other',
+  DURABILITY,
+  async ({ browser, context, appUrl }) => {
+    const url = appUrl + newLink(1);
+    const earlier = await openTab(context, url);
+    await serving(earlier);
+    await write(earlier, '/who', 'speaker');
+    await closeTab(earlier);
+    const guest = await openTab(await browser.newContext(), url);
+    await serving(guest);
+    await write(guest, '/who', 'guest');
+    const speaker = await openTab(context, url);
+    await serving(speaker);
+    for (const tab of [speaker, guest])
+      await expect(tab.getByTestId('other-copy')).toContainText('started twice');
+    expect([await read(speaker, '/who'), await read(guest, '/who')]).toEqual(['speaker', 'guest']);
+    await picture(guest, 'other-copy');
+
+    const download = guest.waitForEvent('download');
+    await guest.getByRole('button', { name: 'Download this copy' }).click();
+    expect((await download).suggestedFilename()).toMatch(/^server-1-0x1\w+\.zip$/);
+    await guest.getByRole('button', { name: 'Join the other copy' }).click();
+    await guest.getByTestId('join-other-copy').click();
+    await expect(guest.getByTestId('my-sid')).toHaveText('Server 2');
+    await serving(guest);
+    expect(await read(guest, '/who')).toBe('speaker');
+    await expect(speaker.getByTestId('other-copy')).toHaveCount(0);
+  },
+);
+
+for (const starter of ['release 365a8b7', 'this version']) {
+  test(
+    `a room that ${starter} started stays one room while its members upgrade separately`,
+    DURABILITY,
+    async ({ browser }) => {
+      const server = await startRestartableServer();
+      // That release knows no access rights.
+      const url = `${server.url}#room=mixed&servers=3&key=${'A'.repeat(22)}`;
+      const deploy = async (folder?: string): Promise<void> => {
+        await server.stop();
+        await server.start(folder);
+      };
+      await withReleasedApp(async (released) => {
+        const folders = starter === 'this version' ? [undefined, released] : [released, undefined];
+        await deploy(folders[0]);
+        const first = await openTab(await browser.newContext(), url);
+        await seated(first);
+        const reconnected = first.waitForEvent('websocket', (socket) =>
+          socket.waitForEvent('framereceived').then(
+            () => true,
+            () => false,
+          ),
+        );
+        await deploy(folders[1]);
+        await reconnected;
+        const second = await openTab(await browser.newContext(), url);
+        await serving(second);
+        await write(second, '/kept', 'yes');
+        await deploy();
+        await first.reload();
+        await second.reload();
+        await expect(async () => {
+          for (const [index, tab] of [first, second].entries()) {
+            expect([(await serving(tab)).sid, await read(tab, '/kept')]).toEqual([
+              index + 1,
+              'yes',
+            ]);
+          }
+        }).toPass();
+      });
+      await server.stop();
+    },
+  );
+}
+
+test(
+  'a minority is told the real cause, and continues in a new room with its data',
+  DURABILITY,
+  async ({ browser, context }) => {
+    const server = await startRestartableServer();
+    const url = server.url + newLink(3);
+    const gone = await openTab(await browser.newContext(), url);
+    await seated(gone);
+    const page = await openTab(context, url);
+    await serving(page);
+    await write(page, '/kept', 'yes');
+    const settings = [page.getByLabel('Viewers cannot edit'), page.getByTestId('close-room')];
+    await page.getByTestId('share').click();
+    for (const setting of settings) await setting.click();
+    for (const setting of settings) await expect(setting).toBeChecked();
+    await page.keyboard.press('Escape');
+    await closeTab(gone);
+    const notice = page.getByTestId('missing-servers');
+    await expect(notice).toContainText('The latest writes may be missing');
+    await picture(page, 'minority');
+    await server.stop();
+    await expect(notice).toContainText('needs the room server');
+    await server.start();
+    await expect(notice).toContainText('does not have the data');
+
+    await page.getByTestId('continue-in-new-room').click();
+    await expect(page.getByTestId('my-sid')).toHaveText('Server 1');
+    await serving(page);
+    expect(page.url()).not.toBe(url);
+    await page.getByTestId('share').click();
+    for (const setting of settings) await expect(setting).toBeChecked();
+    expect(await read(page, '/kept')).toBe('yes');
+    await server.stop();
+  },
+);

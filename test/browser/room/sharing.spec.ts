@@ -1,0 +1,200 @@
+/** Sharing a room from Invite, on this machine. `test/network/demo.test.ts` does it between machines. */
+
+import type { Page } from '@playwright/test';
+import { startRoomServer } from '../../../src/roomServer/roomServer.ts';
+import {
+  closeTab,
+  newLink,
+  openTab,
+  read,
+  serving,
+  write,
+} from '../../../src/testing/playwright/tabs.ts';
+import { startProxy } from '../../unit/roomServer/testProxy.ts';
+import { expect, test as base } from '../harness/servers.ts';
+
+const test = base.extend<{ urls: { local: string; proxy: string } }>({
+  urls: async ({}, use) => {
+    const server = await startRoomServer({
+      appFolder: 'dist/app',
+      host: '127.0.0.1',
+      port: 0,
+      nextIfTaken: false,
+      certificate: null,
+      sharing: {
+        // The second listener then takes another port, and so has another origin.
+        listAddresses: () => [{ address: '127.0.0.1', name: 'wlan0' }],
+        isolation: 'wsl',
+        publicUrl: () => null,
+        report: () => {},
+      },
+    });
+    const proxy = await startProxy(server.port);
+    await use({ local: `http://127.0.0.1:${server.port}/`, proxy: proxy.url });
+    await proxy.close();
+    await server.close();
+  },
+});
+
+const press = (page: Page, name: string): Promise<void> =>
+  page.getByRole('button', { name, exact: true }).click();
+
+async function openInvite(page: Page, url: string): Promise<void> {
+  await page.goto(url);
+  await page.getByLabel('Room size').selectOption({ label: '1 server' });
+  await page.getByTestId('open-room').click();
+  await serving(page);
+  await write(page, '/talk', 'prepared');
+  await press(page, 'Invite');
+}
+
+/** Returns the link for guests. */
+async function share(page: Page): Promise<string> {
+  await press(page, 'Share on this network');
+  await expect(page.getByLabel('Viewers cannot edit')).toBeChecked();
+  return page.getByTestId('room-link').inputValue();
+}
+
+test(
+  'a guest opens the shared link, and sees the data but cannot edit it',
+  { tag: '@journey' },
+  async ({ page, context, urls }) => {
+    await openInvite(page, urls.local);
+    const link = await share(page);
+    expect(link).not.toContain(urls.local);
+    await expect(page.getByTestId('share-panel')).toContainText('mirrored networking');
+    const guest = await openTab(context, link);
+    await guest.getByRole('treeitem', { name: 'talk' }).click();
+    await expect(guest.getByTestId('data')).toHaveValue('prepared');
+    await expect(guest.getByTestId('tree-view')).toContainText('Viewers cannot edit');
+    await expect(guest.getByTestId('data')).not.toBeEditable();
+    await expect(guest.getByTestId('create')).toBeDisabled();
+    const overwrite = guest.evaluate(() =>
+      globalThis.tabkeeper?.client.setData('/talk', 'defaced'),
+    );
+    await expect(overwrite).rejects.toThrow('viewers cannot edit');
+    expect(await read(page, '/talk')).toBe('prepared');
+  },
+);
+
+test('after all tabs have closed, the speaker’s observer can write and a viewer’s cannot', async ({
+  page,
+  context,
+  urls,
+}) => {
+  await openInvite(page, urls.local);
+  const [ownLink, guestLink] = [page.url(), await share(page)];
+  await closeTab(page);
+  const speaker = await openTab(context, ownLink);
+  await serving(speaker);
+  const own = await openTab(context, ownLink);
+  expect((await serving(own)).state).toBe('OBSERVING');
+  await write(own, '/own', '');
+  const guest = await openTab(context, guestLink);
+  await serving(guest);
+  await expect(write(guest, '/guest', '')).rejects.toThrow('viewers cannot edit');
+  await speaker.bringToFront();
+  await press(speaker, 'Invite');
+  await speaker.getByLabel('Viewers cannot edit').uncheck();
+  expect(await write(guest, '/guest', '')).toBe('/guest');
+  await expect(guest.getByTestId('create')).toBeEnabled();
+});
+
+test('a viewer is told to wait while the speaker has no quorum, and then continues', async ({
+  page,
+  context,
+  urls,
+}) => {
+  await openInvite(page, urls.local);
+  const ownLink = page.url();
+  const guest = await openTab(context, await share(page));
+  await serving(guest);
+  await closeTab(page);
+  await expect(guest.getByTestId('missing-servers')).toContainText('resumes by itself');
+  await expect(guest.getByTestId('continue-in-new-room')).toBeHidden();
+  await guest.getByRole('button', { name: 'Gone for good?' }).click();
+  await expect(guest.getByTestId('continue-in-new-room')).toBeVisible();
+  await openTab(context, ownLink);
+  await serving(guest);
+  expect(await read(guest, '/talk')).toBe('prepared');
+});
+
+test('a public address that does not reach this server gets an explanation instead of a QR code', async ({
+  page,
+  urls,
+  appUrl,
+}) => {
+  await openInvite(page, urls.local);
+  await press(page, 'Use a public address…');
+  await page.getByLabel('Public address').fill(appUrl);
+  await press(page, 'Use this address');
+  await expect(page.getByRole('dialog')).toContainText('Another server answers there.');
+  await expect(page.getByRole('img', { name: 'QR code' })).toBeHidden();
+  await press(page, 'Change the address…');
+  await page.getByLabel('Public address').fill(urls.proxy);
+  await press(page, 'Use this address');
+  await expect(page.getByRole('img', { name: 'QR code' })).toBeVisible();
+});
+
+test('a sub-path opens without its final slash, and a refused page names the option that helps', async ({
+  page,
+  urls,
+}) => {
+  const link = newLink(1);
+  await page.goto(urls.proxy + link, { waitUntil: 'commit' });
+  await expect(page).toHaveURL(`${urls.proxy}/${link}`);
+  await expect(page.getByTestId('room-server-away')).toContainText(
+    '--public-url, or --behind-proxy',
+  );
+});
+
+test('a browser without WebRTC runs a server through the relay', async ({
+  page,
+  browser,
+  appUrl,
+}) => {
+  await openInvite(page, appUrl);
+  const without = await browser.newContext();
+  await without.addInitScript(() => Object.assign(globalThis, { RTCPeerConnection: undefined }));
+  const guest = await openTab(without, page.url());
+  await serving(guest);
+  expect(await read(guest, '/talk')).toBe('prepared');
+});
+
+test('a host is warned before Stop sharing costs the quorum, and is then told to share again', async ({
+  page,
+  context,
+  urls,
+}) => {
+  await page.goto(urls.local + newLink(3));
+  await press(page, 'Invite');
+  await share(page);
+  await page.getByTestId('invite-server').check();
+  const join = async (): Promise<Page> =>
+    openTab(context, await page.getByTestId('room-link').inputValue());
+  for (const guest of [await join(), await join()]) await serving(guest);
+  await page.bringToFront();
+  await press(page, 'Stop sharing');
+  await expect(page.getByRole('dialog')).toContainText('no majority without servers 2 and 3');
+  await page.screenshot({ path: test.info().outputPath('warning.png') });
+  await press(page, 'Stop anyway');
+  await expect(page.getByRole('dialog')).toContainText('Sharing has stopped.');
+  await page.reload();
+  await expect(page.getByTestId('missing-servers')).toContainText('Sharing is off');
+  await page.screenshot({ path: test.info().outputPath('sharing-off.png') });
+  await press(page, 'Share again…');
+  await press(page, 'Share on this network');
+  await expect(page.getByTestId('missing-servers').getByText('Sharing is off')).toHaveCount(0);
+});
+
+test('a visitor who cannot get a seat can join the audience', async ({ page, context, urls }) => {
+  await openInvite(page, urls.local);
+  const link = await share(page);
+  await page.getByTestId('close-room').click();
+  await expect(page.getByTestId('close-room')).toBeChecked();
+  const guest = await openTab(context, link);
+  await expect(guest.getByTestId('refused')).toBeVisible();
+  await guest.screenshot({ path: test.info().outputPath('no-seat.png') });
+  await guest.getByTestId('join-audience').click();
+  await expect(guest.getByTestId('audience-leader')).toContainText('Server 1');
+});

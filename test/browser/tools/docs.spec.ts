@@ -1,0 +1,43 @@
+/** Searching the manual. */
+
+import { checkView } from '../harness/screens.ts';
+import { expect, test } from '../harness/servers.ts';
+
+test('search loads on demand, forgives a typo, and leads to the section by keyboard', async ({
+  page,
+  appUrl,
+}) => {
+  const requested: string[] = [];
+  page.on('request', (request) => requested.push(request.url()));
+  const searchScripts = () => requested.filter((url) => url.includes('/search-'));
+  await page.goto(`${appUrl}docs`);
+  await expect(page.getByRole('article')).toBeVisible();
+  expect(searchScripts()).toEqual([]);
+
+  const box = page.getByRole('searchbox', { name: 'Search the manual' });
+  const hits = page.getByRole('region', { name: 'Search results' }).getByRole('listitem');
+  // The second time, the section's address is already the page's.
+  for (const query of ['backup rest', 'BACKUP restorr']) {
+    await box.fill(query);
+    await expect(hits.first()).toContainText('Backup and restore');
+    await box.press('Enter');
+    await page.keyboard.press('Enter');
+    await expect(page.getByRole('heading', { name: 'Backup and restore' })).toBeInViewport();
+  }
+  expect(searchScripts()).toHaveLength(1);
+
+  await box.fill('reconfigEnabled');
+  await expect(hits.first().locator('strong')).toContainText('reconfigEnabled');
+  await checkView(page, 'docs-search', { isDocument: true });
+});
+
+test('a query without a match is shown as text, and Escape returns to the page', async ({
+  page,
+  appUrl,
+}) => {
+  await page.goto(`${appUrl}docs#docs/lab`);
+  await page.getByRole('searchbox').fill('<b>xylophone(</b>');
+  await expect(page.getByText('Nothing matches “<b>xylophone(</b>”.')).toBeVisible();
+  await page.keyboard.press('Escape');
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('The lab');
+});

@@ -1,0 +1,162 @@
+/**
+ * After an incident, an engineer drops the servers' logs on the inspector, reads the cause and
+ * checks the supporting lines.
+ */
+
+import type { Locator, Page } from '@playwright/test';
+import { zipSync } from 'fflate';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expectAccessible } from '../harness/axe.ts';
+import { expect, test } from '../harness/servers.ts';
+
+/** Logs from real servers; see `test/interop/incidents`. */
+const INCIDENT_LOGS = 'test/unit/inspect/logs/incidents';
+const DATA = 'test/golden/disk/trunc-only/before/version-2';
+const LAPTOP = { width: 1366, height: 768 };
+const PHONE = { width: 390, height: 844 };
+
+const uploadFolder = (page: Page, folder: string): Promise<void> =>
+  page.getByTestId('inspect-files').setInputFiles(
+    readdirSync(folder).map((name) => ({
+      name,
+      mimeType: 'application/octet-stream',
+      buffer: readFileSync(join(folder, name)),
+    })),
+  );
+
+/** Gives the inspector all servers' logs for that incident, and returns its findings. */
+async function drop(page: Page, incident: string): Promise<Locator> {
+  await uploadFolder(page, join(INCIDENT_LOGS, incident));
+  const finding = page.getByTestId('finding');
+  await expect(finding).toBeVisible();
+  await expect(page.getByTestId('stage')).toBeVisible();
+  return finding;
+}
+
+async function checkFinding(page: Page): Promise<void> {
+  await expectAccessible(page, '[data-testid=finding]');
+  const overflow = await page.evaluate(
+    () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
+  );
+  expect(overflow, 'the page fits its width').toBe(0);
+}
+
+test('the inspector finds the cause of an incident in the logs, with the lines that show it, and none in healthy logs', async ({
+  page,
+  context,
+  appUrl,
+}) => {
+  await page.setViewportSize(LAPTOP);
+  await page.goto(`${appUrl}inspect`);
+
+  const slowDisk = await drop(page, 'slow-disk');
+  const cause = slowDisk.getByTestId('cause').first();
+  await expect(cause).toHaveAttribute('data-kind', 'slowDisk');
+  await expect(cause).toContainText('server 1');
+  await cause.getByTestId('clue').first().click();
+  await expect(cause.getByTestId('original-lines')).toContainText('fsync-ing the write ahead log');
+  await expect(page.getByTestId('line-now')).toContainText('fsync-ing the write ahead log');
+  await checkFinding(page);
+
+  const labOpens = context.waitForEvent('page');
+  await cause.getByTestId('try-in-lab').click();
+  const lab = await labOpens;
+  await expect(lab.locator('[data-testid=member][data-sid="3"]')).toHaveAttribute(
+    'data-state',
+    'LEADING',
+  );
+  await lab.close();
+
+  await page.getByTestId('close-files').click();
+  await page.setViewportSize(PHONE);
+  const paused = await drop(page, 'paused-process');
+  await expect(paused.getByTestId('cause').first()).toHaveAttribute('data-kind', 'pause');
+  const server = (sid: number): Locator => page.locator(`[data-testid=member][data-sid="${sid}"]`);
+  await expect(server(3)).toHaveAttribute('data-presence', 'silent');
+  await page.getByTestId('play-cause').first().click();
+  await expect(server(2)).toHaveAttribute('data-state', 'LEADING');
+  await checkFinding(page);
+
+  await page.getByTestId('close-files').click();
+  const healthy = await drop(page, 'healthy');
+  await expect(healthy).toHaveAttribute('data-outcome', 'nothingWrong');
+  await expect(healthy.getByTestId('cause')).toHaveCount(0);
+
+  await uploadFolder(page, DATA);
+  await page.getByTestId('open-data').click();
+  await expect(page.getByTestId('inspect-verdict')).toContainText('No damage found.');
+});
+
+test('a user can correct which server a log is from and its clock, and cancel a long read', async ({
+  page,
+  appUrl,
+}, testInfo) => {
+  await page.setViewportSize(LAPTOP);
+  await page.goto(`${appUrl}inspect`);
+  const finding = await drop(page, 'slow-disk');
+  const cause = finding.getByTestId('cause').first();
+  await expect(cause).toContainText('server 1');
+  const [log] = readdirSync(join(INCIDENT_LOGS, 'slow-disk'));
+  await page.getByLabel(`Server id of ${log}`, { exact: true }).fill('7');
+  await page.keyboard.press('Tab');
+  await expect(cause).toContainText('server 7');
+  const clock = page.getByLabel('Server 7: seconds to add to its clock');
+  await clock.fill('3600');
+  await page.keyboard.press('Tab');
+  await expect(page.getByTestId('incident-clock').filter({ has: clock })).toContainText(
+    'Set by you',
+  );
+
+  const line = '2026-01-01 00:00:00,000 [myid:1] - INFO  [main:QuorumPeer@1] - LOOKING\n';
+  const long = testInfo.outputPath('long.log');
+  writeFileSync(long, line.repeat(3_000_000));
+  await page.getByTestId('close-files').click();
+  await page.getByTestId('inspect-files').setInputFiles(long);
+  await page.getByRole('button', { name: 'Cancel' }).click();
+  await expect(page.getByTestId('inspect-cancelled')).toBeVisible();
+});
+
+test('unexplained warnings are listed and counted, and prevent an all-clear', async ({
+  page,
+  appUrl,
+}) => {
+  const entry = (second: number, level: string, message: string): string =>
+    `2026-03-04 01:00:0${second},000 [myid:1] - ${level} [main:Server@1] - ${message}\n`;
+  const log = [
+    entry(0, 'INFO', 'Starting server'),
+    entry(1, 'INFO', 'Using checkIntervalMs=60000 maxPerMinute=10000'),
+    ...[2, 3, 4].map((second) =>
+      entry(second, 'WARN', `Missing session 0x${second}a for validation`),
+    ),
+    entry(5, 'ERROR', 'Severe unrecoverable error, from thread : SyncThread:1'),
+    'java.lang.IllegalStateException: <b>unexpected</b> state\n',
+  ].join('');
+  await page.setViewportSize(PHONE);
+  await page.goto(`${appUrl}inspect`);
+  await page
+    .getByTestId('inspect-files')
+    .setInputFiles({ name: 'zk1.log', mimeType: 'text/plain', buffer: Buffer.from(log) });
+
+  const finding = page.getByTestId('finding');
+  await expect(finding).toHaveAttribute('data-outcome', 'cannotTell');
+  const groups = finding.getByTestId('unexplained-group');
+  await expect(groups).toContainText(['1 × ERROR', '3 × WARN']);
+  await expect(groups.first()).toContainText('<b>unexpected</b> state');
+  await groups.last().getByRole('button').click();
+  await expect(finding.getByTestId('original-lines')).toContainText('zk1.log, line 3');
+  await checkFinding(page);
+});
+
+test('the inspector refuses a zip of logs by its declared size', async ({ page, appUrl }) => {
+  const buffer = Buffer.from(
+    zipSync({ 'logs\\a.log': Buffer.from('a'), 'logs\\b.log': Buffer.from('b') }),
+  );
+  for (const entry of [buffer.indexOf('PK\x01\x02'), buffer.lastIndexOf('PK\x01\x02')])
+    buffer.writeUInt32LE(3 * 1024 ** 3, entry + 24);
+  await page.goto(`${appUrl}inspect`);
+  await page
+    .getByTestId('inspect-files')
+    .setInputFiles({ name: 'logs.zip', mimeType: 'application/zip', buffer });
+  await expect(page.getByText('more than 4 GB of logs')).toBeVisible();
+});

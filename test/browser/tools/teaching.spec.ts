@@ -1,0 +1,281 @@
+/**
+ * Follows the plans in the teaching guide, checking that every control they name exists and that
+ * each step fits its time.
+ */
+
+import type { Browser, BrowserContext, Page } from '@playwright/test';
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { gradeAnswer } from '../../../src/lab/challenges/mark.ts';
+import type { Lesson } from '../../../src/lab/lessons/lesson.ts';
+import { closeTab } from '../../../src/testing/playwright/tabs.ts';
+import { read, splitByLeader, write } from '../harness/ensemble.ts';
+import { cutInHalf, LESSONS, takeLesson } from '../harness/lessons.ts';
+import { PlainHost } from '../harness/plainHost.ts';
+import { openTab, serving } from '../harness/room.ts';
+import { expect, test } from '../harness/servers.ts';
+
+const PROJECTOR = { width: 1366, height: 768 };
+const PHONE = { viewport: { width: 390, height: 844 }, permissions: ['microphone'] };
+const FILE = pathToFileURL(resolve('dist/site/tabkeeper.html')).href;
+const MANUAL = readFileSync('docs/teaching.md', 'utf8');
+
+interface Row {
+  readonly minute: number;
+  readonly text: string;
+}
+
+function planBelow(heading: string): readonly Row[] {
+  const section = MANUAL.split(`\n## ${heading}`)[1]?.split('\n## ')[0] ?? '';
+  return [...section.matchAll(/^\| (\d+) +\| (.+?) +\|$/gm)].map(([, minute, text = '']) => ({
+    minute: Number(minute),
+    text,
+  }));
+}
+
+/** A speaker presenting to an audience. */
+class Talk {
+  page: Page;
+  readonly context: BrowserContext;
+  readonly #homeUrl: string;
+  readonly #browser: Browser;
+  /** The room's tabs that the speaker has opened besides the first. */
+  readonly #tabs: Page[] = [];
+  readonly #phones: Page[] = [];
+  /** The most recently opened lesson. Other tests play each lesson to its end. */
+  #lesson: Lesson | null = null;
+  /** Total length of the lessons opened in the current row of the plan. */
+  lessonMinutes = 0;
+
+  private constructor(browser: Browser, context: BrowserContext, page: Page, homeUrl: string) {
+    this.#browser = browser;
+    this.context = context;
+    this.page = page;
+    this.#homeUrl = homeUrl;
+  }
+
+  static async begin(browser: Browser, homeUrl: string): Promise<Talk> {
+    const context = await browser.newContext({
+      viewport: PROJECTOR,
+      permissions: ['microphone', 'clipboard-read', 'clipboard-write'],
+    });
+    return new Talk(browser, context, await openTab(context, homeUrl), homeUrl);
+  }
+
+  /** Skips the animations. */
+  async finishLesson(): Promise<void> {
+    if (this.#lesson === null) throw new Error('no lesson is open');
+    await this.page.emulateMedia({ reducedMotion: 'reduce' });
+    await takeLesson(this.page, this.#lesson);
+    await this.page.emulateMedia({ reducedMotion: null });
+  }
+
+  async press(name: string): Promise<void> {
+    const { page } = this;
+    const radio = page.getByRole('radio', { name });
+    const link = page.getByRole('link', { name, exact: name === 'Learn' });
+    await page.getByRole('button', { name }).or(link).or(radio).click();
+  }
+
+  /** Opens the lesson from the overview, unless a button has just opened it. */
+  async lesson(title: string, isOpen: boolean): Promise<void> {
+    const listed = LESSONS.find(({ lesson }) => lesson.title === title);
+    if (listed === undefined) throw new Error(`there is no lesson "${title}"`);
+    if (!isOpen) {
+      await this.#openOverview();
+      await this.page.getByTestId('lessons').getByRole('link', { name: title }).click();
+    }
+    await expect(this.page.getByRole('heading', { name: title })).toBeVisible();
+    await expect(this.page.getByTestId('lesson-words')).toBeVisible();
+    this.lessonMinutes += listed.minutes;
+    this.#lesson = listed.lesson;
+  }
+
+  async end(): Promise<void> {
+    for (const phone of this.#phones) await phone.context().close();
+    await this.context.close();
+  }
+
+  /** The room stays open in its tab. */
+  async #openOverview(): Promise<void> {
+    if (this.#tabs.length > 0) this.page = await this.context.newPage();
+    await this.page.goto(`${this.#homeUrl}learn.html`);
+  }
+
+  async solveChallenge(name: string): Promise<void> {
+    await this.#openOverview();
+    const { page } = this;
+    await page.getByTestId('challenges').getByRole('link', { name }).click();
+    await cutInHalf(page);
+    await expect(page.getByTestId('standing')).toContainText('Solved');
+  }
+
+  async markAnswer(): Promise<void> {
+    const link = await this.page.getByTestId('answer-link').inputValue();
+    expect(await gradeAnswer({ name: 'Anna', link }, null)).toMatchObject({ isSolved: true });
+  }
+
+  async openRoomTwice(): Promise<void> {
+    await this.page.waitForURL(/#room=/);
+    for (let count = 0; count < 2; count++) {
+      this.#tabs.push(await openTab(this.context, this.page.url()));
+    }
+    await Promise.all([this.page, ...this.#tabs].map(serving));
+    await this.page.bringToFront();
+  }
+
+  async openPhones(): Promise<void> {
+    const link = await this.page.getByTestId('room-link').inputValue();
+    await this.page.getByRole('button', { name: 'Close', exact: true }).click();
+    for (let count = 0; count < 2; count++) {
+      const phone = await openTab(await this.#browser.newContext(PHONE), link);
+      await expect(phone.getByTestId('audience-state')).toContainText('Connected to server');
+      this.#phones.push(phone);
+    }
+  }
+
+  async addOne(): Promise<void> {
+    await this.#phones[0]?.getByRole('button', { name: 'Add one' }).click();
+    for (const phone of this.#phones) await expect(phone.getByTestId('counter')).toHaveText('1');
+  }
+
+  async answerOnPhones(): Promise<void> {
+    for (const phone of this.#phones) {
+      await phone.getByTestId('audience-question').getByRole('button').first().click();
+    }
+    await expect(this.page.getByTestId('poll-status')).toContainText('2 answers');
+  }
+
+  async closeLeader(): Promise<void> {
+    const { leader } = await splitByLeader([this.page, ...this.#tabs]);
+    expect(leader, 'the speaker keeps the first tab').not.toBe(this.page);
+    await this.#close(leader);
+  }
+
+  async #close(tab: Page | undefined): Promise<void> {
+    if (tab === undefined) throw new Error('no other tab is open');
+    this.#tabs.splice(this.#tabs.indexOf(tab), 1);
+    await closeTab(tab);
+  }
+
+  async phonesSayWhoWasRight(): Promise<void> {
+    for (const phone of this.#phones) {
+      await expect(phone.getByTestId('verdict')).toBeVisible();
+      await expect(phone.getByTestId('audience-state')).toContainText('Connected to server');
+    }
+  }
+
+  /** With one of three servers left, clients can write nothing; with two, all can. */
+  async closeAndOpenAgain(): Promise<void> {
+    const add = this.#phones.map((phone) => phone.getByRole('button', { name: 'Add one' }));
+    await this.#close(this.#tabs[0]);
+    for (const button of add) await expect(button).toBeDisabled();
+    this.#tabs.push(await openTab(this.context, this.page.url()));
+    for (const button of add) await expect(button).toBeEnabled();
+  }
+
+  async askWhyInRoom(): Promise<void> {
+    const [room] = this.context.pages();
+    if (room === undefined) throw new Error('the room is not open');
+    await room.bringToFront();
+    await room.getByTestId('explain-server').first().click();
+    await expect(room.getByTestId('why-server')).toBeVisible();
+  }
+}
+
+type Action = (talk: Talk, ...found: readonly string[]) => Promise<void> | void;
+
+/**
+ * Maps phrases in the plans to the speaker's actions. If two match at the same position, the first
+ * wins.
+ */
+const ACTIONS: readonly (readonly [RegExp, Action])[] = [
+  [/lesson _(.+?)_/, (talk, title = '') => talk.lesson(title, false)],
+  [
+    /\*\*Next lesson\*\* leads to _(.+?)_/,
+    async (talk, title = '') => {
+      await talk.finishLesson();
+      await talk.press('Next lesson');
+      await talk.lesson(title, true);
+    },
+  ],
+  [/\*\*Add one\*\*/, (talk) => talk.addOne()],
+  [/\*\*(.+?)\*\*/, (talk, name = '') => talk.press(name)],
+  [/open its link in two more tabs/, (talk) => talk.openRoomTwice()],
+  [/Each phone says which server/, (talk) => talk.openPhones()],
+  [/Wait for the bars/, (talk) => talk.answerOnPhones()],
+  [/close the leader's tab/, (talk) => talk.closeLeader()],
+  [/The phones say who was right/, (talk) => talk.phonesSayWhoWasRight()],
+  [/Close one more, and open it again/, (talk) => talk.closeAndOpenAgain()],
+  [/a click on a server says why/, (talk) => talk.askWhyInRoom()],
+  [/\[challenge\]\(.+?\) _(.+?)_/, (talk, name = '') => talk.solveChallenge(name)],
+  [/tabkeeper mark/, (talk) => talk.markAnswer()],
+  // These have their own tests.
+  [/The plan for 10 minutes|\[The same in a test\]/, () => {}],
+  [/^(Questions\.|"[^"*]+")/, () => {}],
+];
+
+async function follow(talk: Talk, text: string): Promise<void> {
+  let rest = text;
+  for (let commandCount = 0; ; commandCount++) {
+    const found = ACTIONS.flatMap(([words, action]) => {
+      const match = words.exec(rest);
+      return match === null ? [] : [{ match, action }];
+    });
+    const [next] = found.toSorted((one, other) => one.match.index - other.match.index);
+    if (next === undefined) {
+      expect(commandCount, `no action is defined for: ${text}`).toBeGreaterThan(0);
+      return;
+    }
+    await next.action(talk, ...next.match.slice(1));
+    rest = rest.slice(next.match.index + next.match[0].length);
+  }
+}
+
+async function giveTalk(talk: Talk, rows: readonly Row[]): Promise<void> {
+  expect(rows.length).toBeGreaterThan(3);
+  for (const [index, { minute, text }] of rows.entries()) {
+    talk.lessonMinutes = 0;
+    await test.step(`minute ${minute}: ${text}`, () => follow(talk, text));
+    const end = rows[index + 1]?.minute ?? Infinity;
+    expect(end - minute, `time for: ${text}`).toBeGreaterThanOrEqual(talk.lessonMinutes);
+  }
+  await talk.end();
+}
+
+for (const minutes of [10, 45, 60]) {
+  test(`${minutes} minutes, from the site without a server`, async ({ browser }) => {
+    const host = await PlainHost.start({ '/': 'dist/site' });
+    await giveTalk(await Talk.begin(browser, `${host.origin}/`), planBelow(`${minutes} minutes`));
+    await host.close();
+  });
+}
+
+test('30 minutes, with tabs and phones', async ({ browser, appUrl }) => {
+  await giveTalk(await Talk.begin(browser, appUrl), planBelow('30 minutes'));
+});
+
+test('when the Wi-Fi fails, the single file still has the lessons and the tabs of a room keep serving', async ({
+  browser,
+}) => {
+  const host = await PlainHost.start({ '/': 'dist/site' });
+  const talk = await Talk.begin(browser, `${host.origin}/`);
+  await expect(talk.page.getByRole('link', { name: 'tabkeeper.html' })).toBeVisible();
+  await talk.press('Open a room');
+  await talk.openRoomTwice();
+  await talk.context.setOffline(true);
+  await talk.closeLeader();
+  await expect.poll(() => write(talk.page, '/off', 'line').catch(() => null)).toBe('/off');
+  expect(await read(talk.page, '/off')).toBe('line');
+
+  const file = await talk.context.newPage();
+  await file.emulateMedia({ reducedMotion: 'reduce' });
+  await file.goto(FILE);
+  await file.getByTestId('to-learn').click();
+  await file.getByTestId('lessons').getByRole('link').first().click();
+  const [first] = LESSONS;
+  if (first !== undefined) await takeLesson(file, first.lesson, 1);
+  await talk.end();
+  await host.close();
+});

@@ -1,0 +1,382 @@
+/** The live cluster view: the diagram, messages in flight and the reasons for events. */
+
+import type { Page } from '@playwright/test';
+import { freeze, thaw } from '../../../src/testing/playwright/frozenTab.ts';
+import {
+  leaderLeaves,
+  openAtFollower,
+  openRoom,
+  splitByLeader,
+  write,
+} from '../harness/ensemble.ts';
+import { newLink, openTab, serving, status } from '../harness/room.ts';
+import { expect, test } from '../harness/servers.ts';
+
+const card = (page: Page, sid: number) =>
+  page.getByTestId('ring').locator(`[data-testid="member"][data-sid="${sid}"]`);
+
+/** Checks that a server's details show the epoch and the last zxid that the server itself reports. */
+async function expectProgress(page: Page, server: Page): Promise<void> {
+  await page.bringToFront();
+  await card(page, (await status(server)).sid)
+    .getByTestId('explain-server')
+    .click();
+  await expect(async () => {
+    const { epoch, zxid } = await status(server);
+    const text = await page.getByTestId('why-server').textContent();
+    expect(text).toContain(`epoch ${epoch}`);
+    // The first zxid of an epoch is not a transaction.
+    const isTransaction = (BigInt(zxid) & 0xffffffffn) !== 0n;
+    expect(text).toMatch(isTransaction ? new RegExp(`Last applied\\s*${zxid}`) : /State/);
+  }).toPass();
+  await page.keyboard.press('Escape');
+}
+
+/** Checks every frame, because a leader without acknowledgements soon steps down. */
+const seesPendingWrite = (page: Page, sid: number) =>
+  page.waitForFunction(
+    (wanted) =>
+      document
+        .querySelector(`[data-testid="ring"] [data-testid="member"][data-sid="${wanted}"]`)
+        ?.textContent?.includes('ACKs'),
+    sid,
+  );
+
+/** Records the type of every message that the diagram draws from now on. */
+async function watchMessages(page: Page): Promise<() => Promise<string[]>> {
+  await page.evaluate(() => {
+    const seen = new Set<string>();
+    Object.assign(globalThis, { seenKinds: seen });
+    const look = (): void => {
+      for (const mark of document.querySelectorAll('[data-testid="message"]')) {
+        seen.add((mark as HTMLElement).dataset['kind'] ?? '');
+      }
+      requestAnimationFrame(look);
+    };
+    look();
+  });
+  return () =>
+    page.evaluate(() => [...(globalThis as unknown as { seenKinds: Set<string> }).seenKinds]);
+}
+
+test('every tab shows the whole ensemble: the leader, the epoch, the zxids and all links', async ({
+  context,
+  appUrl,
+}) => {
+  const { pages } = await openRoom(context, appUrl);
+  const { leader, others } = await splitByLeader(pages);
+  await write(leader, '/color', 'blue');
+  const { sid } = await status(leader);
+  for (const page of [leader, ...others]) {
+    await page.bringToFront();
+    await expect(card(page, sid)).toHaveAttribute('data-state', 'LEADING');
+    await expectProgress(page, leader);
+    for (const other of others) {
+      const follower = await status(other);
+      await expect(card(page, follower.sid)).toHaveAttribute('data-state', 'FOLLOWING');
+    }
+    // The link between the two others is known only from their own events.
+    await expect(page.getByTestId('link').and(page.locator('[data-state="up"]'))).toHaveCount(3);
+    await expect(card(page, sid)).toContainText(/Leader\s+epoch 1/);
+  }
+});
+
+test('the first screen shows this tab’s role, the headline, the whole cluster, the data tree and the timeline', async ({
+  context,
+  appUrl,
+}) => {
+  const { page } = await openAtFollower(context, appUrl);
+  for (const [width, height, projector] of [
+    [1366, 768, false],
+    [1920, 1080, true],
+  ] as const) {
+    await page.setViewportSize({ width, height });
+    if (projector) {
+      await page.getByTestId('settings').click();
+      await page.getByRole('menuitemcheckbox', { name: 'Projector mode' }).click();
+      await page.getByTestId('side-panel').click();
+    }
+    await expect(page.getByTestId('member')).toHaveCount(3);
+    const needed =
+      '[data-testid=my-state], [data-testid=member] *, [data-testid=why-now], [data-testid=tree], [data-testid=ribbon]';
+    await expect(page.getByTestId('tree')).toBeVisible();
+    await expect(page.getByTestId('moment')).toBeAttached();
+    const below = () =>
+      page.evaluate((selector) => {
+        scrollTo(0, 0);
+        const ends = [...document.querySelectorAll(selector)].map(
+          (element) => element.getBoundingClientRect().bottom,
+        );
+        return Math.max(...ends) - innerHeight;
+      }, needed);
+    await expect.poll(below, `at ${width} by ${height}`).toBeLessThanOrEqual(0);
+  }
+});
+
+test('a click on a free seat opens a tab that takes it', async ({ context, appUrl }) => {
+  const page = await openTab(context, appUrl + newLink(3));
+  const opening = context.waitForEvent('page');
+  await card(page, 3).getByRole('link', { name: 'Open in a new tab' }).click();
+  expect((await serving(await opening)).sid).toBe(3);
+});
+
+test('the cluster diagram shows a new server looking for a leader from its first election on', async ({
+  context,
+  appUrl,
+}) => {
+  const url = appUrl + newLink(3);
+  const first = await openTab(context, url);
+  await expect(card(first, 2)).toHaveAttribute('data-presence', 'absent');
+  const states = await first.evaluateHandle(() => {
+    const seen = new Set<string | undefined>();
+    const look = (): void => {
+      const server = '[data-testid="ring"] [data-testid="member"][data-sid="2"]';
+      seen.add(document.querySelector<HTMLElement>(server)?.dataset['state']);
+      requestAnimationFrame(look);
+    };
+    look();
+    return seen;
+  });
+  // A background page renders once a second, and an election takes a fifth of that.
+  const second = await context.newPage();
+  await first.bringToFront();
+  await second.goto(url);
+  await serving(second);
+  await expect(card(first, 2)).toHaveAttribute('data-state', 'LEADING');
+  expect(await states.evaluate((seen) => [...seen])).toContain('LOOKING');
+});
+
+test('an observer shows the progress of other observers, though it has no link to them', async ({
+  context,
+  appUrl,
+}) => {
+  const { url, pages } = await openRoom(context, appUrl, 1);
+  const observers = [await openTab(context, url), await openTab(context, url)] as const;
+  await Promise.all(observers.map(serving));
+  for (const path of ['/one', '/two']) {
+    await write(pages[0] ?? observers[0], path, 'x');
+    await expectProgress(observers[0], observers[1]);
+    await expectProgress(observers[1], observers[0]);
+    for (const page of observers) {
+      await page.bringToFront();
+      await expect(page.getByTestId('log-row').filter({ hasText: `create ${path}` })).toHaveCount(
+        3,
+      );
+    }
+  }
+});
+
+test('the cluster diagram shows that a log is ahead of the last commit, even if not every message is shown', async ({
+  context,
+  appUrl,
+}) => {
+  const { url, pages } = await openRoom(context, appUrl);
+  const { leader, others } = await splitByLeader(pages);
+  const { sid } = await status(leader);
+  const observer = await openTab(context, url);
+  await serving(observer);
+  // A tab starts serving before its views load, and the leader steps down within seconds of the
+  // write.
+  for (const page of [leader, observer]) await expect(card(page, sid)).toBeVisible();
+  const seen = [leader, observer].map((page) => seesPendingWrite(page, sid));
+  for (const page of others) await freeze(page);
+  // No server is left to acknowledge it.
+  await leader.evaluate(() => void globalThis.tabkeeper?.client.setData('/', 'x').catch(() => {}));
+  await Promise.all(seen);
+  for (const page of others) await thaw(page);
+});
+
+test('the cluster diagram shows messages in flight, of every type', async ({ context, appUrl }) => {
+  const { leader, page } = await openAtFollower(context, appUrl);
+  const kinds = await watchMessages(page);
+  await page.getByLabel('Every message').check();
+  await expect
+    .poll(async () => {
+      await leader.evaluate(() => globalThis.tabkeeper?.client.setData('/', 'x'));
+      return kinds();
+    })
+    .toEqual(expect.arrayContaining(['proposal', 'ack', 'commit', 'ping']));
+  await page.getByLabel('Every message').uncheck();
+});
+
+test('the page counts the messages that it leaves out when there are too many to draw', async ({
+  context,
+  appUrl,
+}) => {
+  const { leader, page } = await openAtFollower(context, appUrl);
+  await page.getByLabel('Every message').check();
+  const writing = leader.evaluate(async () => {
+    const client = globalThis.tabkeeper?.client;
+    if (client === undefined) return;
+    for (let round = 0; round < 40; round++) {
+      await Promise.all(Array.from({ length: 50 }, () => client.setData('/', 'x')));
+    }
+  });
+  await expect(page.getByTestId('drawn')).toHaveText(/^Showing \d+ of \d+ messages a second/);
+  await writing;
+});
+
+test('a live view that loads after an election reports it in chronological order', async ({
+  context,
+  appUrl,
+}) => {
+  let endWait = () => {};
+  const isOver = new Promise<void>((resolve) => (endWait = resolve));
+  await context.route(/\/views-.*\.js$/, (route) => isOver.then(() => route.continue()));
+  const { leader, others } = await splitByLeader((await openRoom(context, appUrl)).pages);
+  const former = await leaderLeaves(leader, others);
+  const { leader: page } = await splitByLeader(others);
+  await expect(page.getByTestId('ring')).toHaveCount(0);
+  endWait();
+  const { sid } = await status(page);
+  await expect(page.getByTestId('why-now')).toContainText(
+    new RegExp(`Server ${sid} is the (new )?leader`),
+  );
+  await expect(card(page, former)).toContainText('Closed');
+});
+
+test('the page shows an election and explains it, down to the votes and the rule', async ({
+  context,
+  appUrl,
+}) => {
+  const { leader, page, other } = await openAtFollower(context, appUrl);
+  const former = await leaderLeaves(leader, [page, other]);
+  const next = Math.max((await status(page)).sid, (await status(other)).sid);
+  await expect(card(page, former)).toContainText('Closed');
+  await expect(card(page, next)).toHaveAttribute('data-state', 'LEADING');
+
+  await page.getByRole('tab', { name: 'Events' }).click();
+  await expect(page.getByTestId('reasons')).toContainText('became the leader of epoch 2');
+  const reason = page
+    .getByTestId('reason')
+    .filter({
+      hasText: /switched its vote to server \d\. The logs were tied, so the higher id won/,
+    })
+    .last();
+  await reason.locator('summary').click();
+  await expect(
+    reason
+      .getByRole('definition')
+      .filter({ hasText: /epoch 1/ })
+      .first(),
+  ).toBeVisible();
+  await expect(reason.getByTestId('source')).toHaveText('FastLeaderElection.totalOrderPredicate');
+  // A new leader's sync packets are shown even without “Every message”.
+  const synced = page
+    .getByTestId('reason')
+    .filter({ hasText: new RegExp(`Server ${next} had no transactions to send to server \\d`) });
+  await synced.first().locator('summary').click();
+  await expect(synced.first()).toContainText(/ACKEPOCH.*0x[0-9a-f]+/);
+  // The events of the closed server stay.
+  await expect(
+    page
+      .getByTestId('reason')
+      .filter({ hasText: `Server ${former}` })
+      .first(),
+  ).toBeAttached();
+});
+
+test('a leader that loses its followers steps down, and says how many servers were left', async ({
+  context,
+  appUrl,
+}) => {
+  const { leader, page, other } = await openAtFollower(context, appUrl);
+  const { sid } = await status(leader);
+  await leader.bringToFront();
+  await page.close({ runBeforeUnload: true });
+  await other.close({ runBeforeUnload: true });
+  const reason = leader
+    .getByTestId('reason')
+    .filter({ hasText: `Server ${sid} stepped down. It was in sync with 1 of 3 voters` })
+    .first();
+  await reason.locator('summary').click();
+  await expect(reason.getByTestId('source')).toBeVisible();
+  await expect(card(leader, sid)).toContainText('votes for itself');
+  await expect(leader.getByTestId('standing')).toHaveAttribute('data-standing', 'lostQuorum');
+});
+
+test('tabs exchange events over a BroadcastChannel too', async ({ context, appUrl }) => {
+  await context.addInitScript(() => {
+    // A browser whose WebRTC never connects.
+    Object.defineProperty(RTCPeerConnection.prototype, 'setRemoteDescription', {
+      value: () => new Promise(() => {}),
+    });
+  });
+  const link = appUrl + newLink(3);
+  const pages: Page[] = [];
+  for (let count = 0; count < 3; count++) pages.push(await openTab(context, link));
+  await Promise.all(pages.map(serving));
+  const [page] = pages as [Page, Page, Page];
+  await page.bringToFront();
+  for (const each of pages) {
+    const { sid, state } = await status(each);
+    await expect(card(page, sid)).toHaveAttribute('data-state', state);
+    await expectProgress(page, each);
+  }
+  await page.getByRole('button', { name: 'Link between servers 1 and 2' }).click();
+  const details = page.getByTestId('link-details');
+  await expect(details).toContainText('A BroadcastChannel carries this link');
+  await expect(details).toContainText(/Election connection\s+open\s+Server 2 opened it/);
+  await expect(page.getByTestId('reason').filter({ hasText: 'Server 2' }).first()).toBeAttached();
+});
+
+test('the page steps back to any past moment, with the old leader, and marks it as past', async ({
+  context,
+  appUrl,
+}) => {
+  const { pages } = await openRoom(context, appUrl);
+  const { leader, others } = await splitByLeader(pages);
+  const { sid: gone } = await status(leader);
+  const [page] = others;
+  if (page === undefined) throw new Error('no tab is a follower');
+  await leaderLeaves(leader, others);
+  await page.bringToFront();
+  const successor = Math.max(...(await Promise.all(others.map(status))).map(({ sid }) => sid));
+  await expect(card(page, successor)).toHaveAttribute('data-state', 'LEADING');
+  const live = page.getByTestId('back-to-live');
+  while ((await card(page, gone).getAttribute('data-state')) !== 'LEADING') {
+    await page.getByTestId('previous-decision').click();
+  }
+  await expect(live).toBeVisible();
+  await live.click();
+  await expect(card(page, gone)).toHaveAttribute('data-presence', 'closed');
+  await expect(page.getByTestId('why-now')).toContainText(
+    new RegExp(`Server ${successor} is the (new )?leader`),
+  );
+});
+
+test('a frozen leader is replaced by the next leader, and shows its last known state', async ({
+  context,
+  appUrl,
+}) => {
+  const { leader, page } = await openAtFollower(context, appUrl);
+  const { sid } = await status(leader);
+  await freeze(leader);
+  await expect(card(page, sid)).toHaveAttribute('data-state', 'ABSENT');
+  await expect(card(page, sid)).toContainText(/No answer.*was the leader of epoch 1/s);
+  const stars = page.getByTestId('ring').locator('[data-state="LEADING"]');
+  await expect(stars).toHaveCount(1);
+  await thaw(leader);
+});
+
+test('the page says how old its data is when there is no quorum', async ({ context, appUrl }) => {
+  const { leader, page, other } = await openAtFollower(context, appUrl);
+  await write(page, '/kept', 'x');
+  await expect(page.getByTestId('last-known')).toHaveCount(0);
+  await leader.close({ runBeforeUnload: true });
+  await other.close({ runBeforeUnload: true });
+  await expect(page.getByTestId('last-known')).toContainText(/Last known data, from \d+ s ago/);
+});
+
+test('a part of the page that fails to load reports it, and the rest keeps working', async ({
+  context,
+  appUrl,
+}) => {
+  await context.route(/\/views-.*\.js$/, (route) => route.abort());
+  const { pages } = await openRoom(context, appUrl, 1);
+  const [page] = pages;
+  if (page === undefined) throw new Error('nobody there');
+  await expect(page.getByRole('alert')).toContainText('failed to load');
+  await expect(page.getByTestId('members')).toBeVisible();
+  expect((await status(page)).serving).toBe(true);
+});

@@ -1,0 +1,201 @@
+/** The narrated replay in a room of real tabs, in the lab and on the front page. */
+
+import type { Locator, Page } from '@playwright/test';
+import { leaderLeaves, openAtFollower, write } from '../harness/ensemble.ts';
+import { executed, leader as leaderCard, openServing } from '../harness/lab.ts';
+import { seated, serving } from '../harness/room.ts';
+import { checkView } from '../harness/screens.ts';
+import { expect, test } from '../harness/servers.ts';
+
+test.use({ viewport: { width: 1366, height: 768 } });
+
+const headline = (page: Page): Locator => page.getByTestId('why-now');
+const step = (page: Page, kind: string): Locator =>
+  page.locator(`[data-testid=replay-step][data-kind=${kind}]`).last();
+
+test('a room replays an election that it had in the background, a write and a return', async ({
+  context,
+  appUrl,
+}) => {
+  const { leader, page, other } = await openAtFollower(context, appUrl);
+  const setVisibility = (value: string): Promise<void> =>
+    page.evaluate((state) => {
+      Object.defineProperty(document, 'visibilityState', { value: state, configurable: true });
+      document.dispatchEvent(new Event('visibilitychange'));
+    }, value);
+  await setVisibility('hidden');
+  const former = await leaderLeaves(leader, [page, other]);
+  await setVisibility('visible');
+  await expect(headline(page)).toContainText('is the new leader');
+  await expect(page.locator('[data-testid=message][data-kind=vote]')).toHaveCount(0);
+  const winner = await leaderCard(page).getAttribute('data-sid');
+
+  await page.getByRole('button', { name: 'Watch the election' }).click();
+  await step(page, 'fault').click();
+  await expect(headline(page)).toContainText(`Server ${former} closes.`);
+  await page.keyboard.press('PageDown');
+  await expect(headline(page)).toContainText(/votes? for (themselves|itself)/);
+  await page.keyboard.press('ArrowLeft');
+  await expect(step(page, 'fault')).toHaveAttribute('aria-current', 'step');
+  await step(page, 'switch').click();
+  await expect(page.getByTestId('replay-evidence')).toContainText('decides');
+  await step(page, 'won').click();
+  await expect(
+    leaderCard(page)
+      .getByTestId('ballot')
+      .locator('b', { hasText: `${winner}` }),
+  ).toHaveCount(2);
+  await page.keyboard.press('Escape');
+  await expect(page.getByTestId('tree')).toBeInViewport();
+  await expect(page.getByTestId('watch-election')).toBeHidden();
+
+  await page.getByTestId('replay-menu').click();
+  await page.getByRole('menuitem', { name: 'Last election' }).click();
+  await expect(headline(page)).toContainText(`Server ${former} closes.`);
+  await page.getByTestId('back-to-live').click();
+
+  await write(page, '/missed', 'x');
+  const cells = page.locator('[data-testid=log-cell][data-state=committed]', { hasText: 'missed' });
+  await expect(cells.nth(1)).toHaveAccessibleName(/^Transaction 0x\w+$/);
+  await cells.nth(1).click();
+  await step(page, 'commit').click();
+  await expect(headline(page)).toContainText(`Server ${winner} commits it.`);
+  await page.getByTestId('back-to-live').click();
+
+  const opened = context.waitForEvent('page');
+  await page.getByRole('link', { name: 'Add a server' }).click();
+  expect((await serving(await opened)).sid).toBe(former);
+  await page.getByRole('button', { name: `Watch server ${former} catch up` }).click();
+  await step(page, 'sync').click();
+  await expect(headline(page)).toContainText(/DIFF|TRUNC|SNAP/);
+  await page.getByTestId('back-to-live').click();
+  await page.getByTestId('replay-menu').click();
+  await expect(page.getByRole('menuitem', { name: 'Last catch-up' })).toBeEnabled();
+  await (await opened).close({ runBeforeUnload: true });
+  await expect(page.getByRole('menuitem', { name: 'Last catch-up' })).toBeDisabled();
+});
+
+test('a frozen leader and a partition show as the cause: live, in the replay and in the film', async ({
+  context,
+  appUrl,
+}) => {
+  const { leader, page } = await openAtFollower(context, appUrl);
+  await leaderCard(page).getByTestId('server-menu').click();
+  await page.getByTestId('fault-freeze').click();
+  await expect(page.getByTestId('timeout').first()).toBeVisible();
+  await expect(leader.getByTestId('my-state')).toHaveText('Frozen');
+  const faults = await page.evaluate(() => globalThis.tabkeeper?.faults());
+  expect(faults?.[0]?.leftMs).toBeGreaterThan(3_000_000);
+  await page.getByTestId('watch-election').click();
+  await expect(step(page, 'fault')).toContainText('freezes');
+  await page.getByTestId('back-to-live').click();
+  await page.getByTestId('heal').click();
+  await expect(page.getByTestId('member').filter({ hasText: 'in sync' })).toHaveCount(2);
+
+  await leaderCard(page).getByTestId('server-menu').click();
+  await page.getByRole('menuitem', { name: 'Partition…' }).click();
+  await page.getByTestId('partition-confirm').click();
+  await expect(page.getByTestId('timeout')).toHaveCount(2);
+  await page.getByTestId('watch-election').click();
+  await expect(step(page, 'fault')).toContainText('The network splits');
+  await step(page, 'wait').click();
+  await expect(page.getByTestId('cut')).toHaveCount(2);
+  const film = await page.evaluate(() => globalThis.tabkeeper?.film());
+  expect(film?.match(/(?<="command":")\w+/g)).toEqual(['freeze', 'thaw', 'partition']);
+});
+
+test('projector mode gives the cluster the screen, and replays an election by itself', async ({
+  context,
+  appUrl,
+}) => {
+  const { leader, page, other } = await openAtFollower(context, appUrl);
+  await page.getByTestId('settings').click();
+  await page.getByRole('menuitemcheckbox', { name: 'Projector mode' }).click();
+  await expect(page.getByTestId('tree')).toBeHidden();
+  await expect(page.getByTestId('logs')).toBeInViewport();
+  await leaderLeaves(leader, [page, other]);
+  await expect(step(page, 'fault')).toBeInViewport();
+  await expect(page.getByRole('navigation')).toHaveCount(0);
+  await expect(page.getByRole('tab')).toHaveCount(0);
+  expect((await page.getByTestId('ring').boundingBox())?.height).toBeGreaterThan(768 / 2);
+  await page.keyboard.press('End');
+  await page.keyboard.press('PageUp');
+  await page.keyboard.press('Space');
+  await expect(headline(page)).toContainText('Writes can resume.');
+  await expect(page.getByTestId('moment')).toHaveAttribute('aria-valuetext', 'Live');
+});
+
+test('a leader that loses its quorum changes its headline and its card together', async ({
+  context,
+  appUrl,
+}) => {
+  const { leader, page, other } = await openAtFollower(context, appUrl);
+  await expect(leaderCard(leader)).toHaveCount(1);
+  const leaderCount = leader.evaluate(
+    () =>
+      new Promise((resolve) => {
+        new MutationObserver(() => {
+          if (!document.querySelector('[data-testid=why-now]')?.textContent.includes('No quorum'))
+            return;
+          resolve(document.querySelectorAll('[data-testid=member][data-state=LEADING]').length);
+        }).observe(document.body, { subtree: true, childList: true, characterData: true });
+      }),
+  );
+  for (const tab of [page, other]) await tab.close({ runBeforeUnload: true });
+  expect(await leaderCount).toBe(0);
+});
+
+test('a crashed server that its page starts again is shown as running', async ({
+  page,
+  appUrl,
+}) => {
+  await page.goto(`${appUrl}#new`);
+  await seated(page);
+  await page.evaluate(() => globalThis.tabkeeper?.fault('crash 1', Infinity));
+  await expect(page.getByTestId('my-state')).toHaveText('Crashed');
+  await page.evaluate(() => globalThis.tabkeeper?.start());
+  await expect(page.getByTestId('my-state')).toHaveText('Looking');
+});
+
+test('Room leads from the lab back to the last room', async ({ page, appUrl }) => {
+  const room = (): string | undefined => /room=([^&]+)/.exec(page.url())?.[1];
+  await page.goto(`${appUrl}#new`);
+  await seated(page);
+  const before = room();
+  expect(before).toBeDefined();
+  await page.goto(`${appUrl}lab`);
+  await page.getByTestId('to-room').click();
+  await seated(page);
+  expect(room()).toBe(before);
+});
+
+test('the lab’s replay fits every screen, and returns to where the run was', async ({
+  page,
+  appUrl,
+}) => {
+  await openServing(page, appUrl);
+  await page.getByTestId('crash-leader').click();
+  await expect(headline(page)).toContainText('is the new leader');
+  await page.getByTestId('play').click();
+  const time = (await page.getByTestId('time').textContent()) ?? '';
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  await page.getByTestId('watch-election').click();
+  await step(page, 'switch').click();
+  await checkView(page, 'replay');
+  await page.getByTestId('back-to-live').click();
+  await expect(page.getByTestId('time')).toHaveText(time);
+  await expect(executed(page)).toHaveText(['start 1 2 3', 'crash 3']);
+});
+
+test('the front page narrates the crash of its leader, and the restart', async ({
+  page,
+  appUrl,
+}) => {
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  await page.goto(appUrl);
+  await page.getByTestId('crash-leader').click();
+  await expect(step(page, 'vote')).toBeVisible();
+  await page.getByTestId('back-to-live').click();
+  await page.getByRole('button', { name: 'Restart server 3' }).click();
+  await expect(page.getByTestId('replay')).toContainText('Server 3 joined');
+});

@@ -1,0 +1,173 @@
+/** The sequence view: reading an election and a write, selecting an arrow, filtering and saving. */
+
+import type { Page } from '@playwright/test';
+import { readFile } from 'node:fs/promises';
+import { expectAccessible } from '../harness/axe.ts';
+import { leaderLeaves, openAtFollower, write } from '../harness/ensemble.ts';
+import { scrollSmoothly } from '../harness/frames.ts';
+import { status } from '../harness/room.ts';
+import { chooseMessage } from '../harness/sequence.ts';
+import { expect, test } from '../harness/servers.ts';
+
+const MESSAGE_COUNT = 100_000;
+/** 30 frames a second, which leaves room for other load on the machine. */
+const SMOOTH_FRAME_MS = 34;
+
+async function savedBy(page: Page, item: string): Promise<string> {
+  const saving = page.waitForEvent('download');
+  await page.getByRole('button', { name: 'Export messages' }).click();
+  await page.getByRole('menuitem', { name: item }).click();
+  return readFile(await (await saving).path(), 'utf8');
+}
+
+interface Line {
+  readonly sid: string;
+  readonly event: Readonly<Record<string, unknown>>;
+}
+
+const linesOf = (text: string): Line[] =>
+  text
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as Line);
+
+/**
+ * FOLLOWERINFO, LEADERINFO, ACKEPOCH, DIFF, NEWLEADER, ACK, UPTODATE. A tab that joins after a
+ * write gets a SNAP.
+ */
+const FROM_FOLLOWER = [11, 18, 3];
+const [DIFF, SNAP] = [13, 15];
+const FROM_LEADER = [17, DIFF, 10, 12];
+const HANDSHAKE: ReadonlySet<unknown> = new Set([...FROM_FOLLOWER, ...FROM_LEADER, SNAP]);
+
+/**
+ * The handshake packets that one server sent to another, in order. Pings and other servers' writes
+ * may be interleaved.
+ */
+const sentTo = (lines: readonly Line[], from: number, to: number): unknown[] =>
+  lines
+    .filter(
+      ({ sid, event }) =>
+        sid === String(from) && event['type'] === 'sent' && event['peer'] === String(to),
+    )
+    .map(({ event }) => event['packetType'])
+    .filter((type) => HANDSHAKE.has(type));
+
+test('the sequence shows an election and the start of a new leader, explains every arrow, and can be saved', async ({
+  context,
+  appUrl,
+}) => {
+  const { leader, page, other } = await openAtFollower(context, appUrl);
+  await page.getByTestId('tab-messages').click();
+  await expect(page.getByLabel('Every message')).toBeChecked();
+  // A tab that joins later sees how the current leader started.
+  await expect(async () => {
+    const { sid, leader: led } = await status(page);
+    const saved = linesOf(await savedBy(page, 'Save as JSON Lines'));
+    const packets = sentTo(saved, led ?? 0, sid).slice(0, 4);
+    expect(packets.map((type) => (type === SNAP ? DIFF : type))).toEqual(FROM_LEADER);
+  }).toPass();
+  const former = await leaderLeaves(leader, [page, other]);
+  const { leader: next } = await status(page);
+  const follower = [1, 2, 3].find((sid) => sid !== former && sid !== next) ?? 0;
+  await write(page, '/written', 'x');
+
+  let lines: Line[] = [];
+  await expect(async () => {
+    lines = linesOf(await savedBy(page, 'Save as JSON Lines'));
+    const fromFollower = sentTo(lines, follower, next ?? 0);
+    const fromLeader = sentTo(lines, next ?? 0, follower);
+    expect(fromFollower.slice(0, 3)).toEqual(FROM_FOLLOWER);
+    expect(fromLeader.slice(0, 4)).toEqual(FROM_LEADER);
+  }).toPass();
+  const votes = lines.filter(({ event }) => event['type'] === 'notificationSent');
+  expect(votes.length).toBeGreaterThan(2);
+
+  const svg = await savedBy(page, 'Save as SVG');
+  expect(svg).toMatch(/^<svg /);
+  for (const word of [
+    'Server 1',
+    'FOLLOWERINFO',
+    'LEADERINFO',
+    'ACKEPOCH',
+    'NEWLEADER',
+    'UPTODATE',
+    `Vote for ${next}`,
+  ]) {
+    expect(svg).toContain(word);
+  }
+
+  const rows = page.getByTestId('sequence-rows');
+  await page.getByTestId('sequence-path').fill('/written');
+  await expect(page.getByTestId('sequence-count')).toHaveText(/^[1-9]\d? of /);
+  const detail = await chooseMessage(page, 'PROPOSAL');
+  await expect(detail.getByRole('row', { name: /type PROPOSAL/ })).toContainText('00 00 00 02');
+  await expect(detail.getByRole('row', { name: /path/ })).toContainText('/written');
+  await expect(rows.getByRole('option', { selected: true })).toContainText('from server');
+  await expectAccessible(page, '[data-testid=sequence]');
+
+  // Filters without a match say so, and clearing them brings everything back.
+  await page.getByTestId('sequence-session').fill('0xdead');
+  await expect(page.getByTestId('sequence-count')).toHaveText(/^0 of /);
+  await page.getByTestId('sequence-session').fill('');
+  await page.getByTestId('sequence-path').fill('');
+  await expect(rows.getByRole('option').first()).toBeVisible();
+});
+
+test('a user finds a write by its znode, session, message types and servers, and clicks its arrow', async ({
+  context,
+  appUrl,
+}) => {
+  const { page, leader } = await openAtFollower(context, appUrl);
+  const [{ sid }, { sid: leaderSid }] = [await status(page), await status(leader)];
+  await page.getByTestId('tab-messages').click();
+  await expect(page.getByTestId('sequence-rows')).toBeVisible();
+  await write(page, '/found', 'x');
+  const session = await page.evaluate(
+    () => `0x${globalThis.tabkeeper?.client.sessionId.toString(16) ?? ''}`,
+  );
+  const count = page.getByTestId('sequence-count');
+  const shown = async (): Promise<number> => Number.parseInt(await count.innerText(), 10);
+  // This tab's own end of each: the request, the proposal, the acknowledgement and the commit.
+  await page.getByTestId('sequence-path').fill('/found');
+  await expect.poll(shown).toBeGreaterThanOrEqual(4);
+  await page.getByTestId('sequence-session').fill(session);
+  await expect.poll(shown).toBeGreaterThanOrEqual(4);
+
+  const moreFilters = page.getByRole('button', { name: 'More filters' });
+  await moreFilters.click();
+  const kinds = page.getByRole('group', { name: 'Show' });
+  for (const kind of ['Votes', 'Leader sync', 'Proposals', 'ACKs', 'Commits', 'Server events']) {
+    await kinds.getByRole('checkbox', { name: kind }).uncheck();
+  }
+  await expect.poll(shown).toBe(1);
+  await page.keyboard.press('Escape');
+  await page.getByTestId('sequence-rows').getByRole('option').click();
+  const detail = page.getByTestId('message-detail');
+  await expect(detail).toContainText('REQUEST create /found');
+  await expect(detail).toContainText(
+    `Server ${sid} forwards a client’s request to server ${leaderSid}`,
+  );
+  await expect(detail.getByRole('row', { name: /session/ })).toContainText(session);
+  await expect(detail.getByRole('row', { name: /operation/ })).toContainText('create');
+
+  await moreFilters.click();
+  const servers = page.getByRole('group', { name: 'Servers' });
+  await servers.getByRole('checkbox', { name: String(leaderSid) }).uncheck();
+  await expect(page.getByTestId('sequence')).toContainText('No messages match');
+});
+
+test('the sequence scrolls smoothly with 100,000 messages', async ({
+  page,
+  pagesUrl,
+}, testInfo) => {
+  await page.goto(pagesUrl);
+  await page.waitForFunction(() => 'showSequence' in globalThis);
+  const tookMs = await page.evaluate((count) => globalThis.showSequence(count), MESSAGE_COUNT);
+  await expect(page.getByTestId('sequence-count')).toHaveText('100,000 of 100,000 rows');
+  const took = `ingested in ${tookMs.toFixed(0)} ms`;
+  testInfo.annotations.push({ type: 'figures', description: took });
+  console.log(took);
+  const medianMs = await scrollSmoothly(page.getByTestId('sequence-rows'), testInfo);
+  expect(medianMs).toBeLessThan(SMOOTH_FRAME_MS);
+});

@@ -1,0 +1,284 @@
+/**
+ * The storage view: listing a server's files, taking a snapshot, and downloading and restoring a
+ * zip.
+ */
+
+import type { Page } from '@playwright/test';
+import { gzipSync, zipSync } from 'fflate';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { groupFilesByServer } from '../../../src/inspect/data/dataFiles.ts';
+import { Inspection } from '../../../src/inspect/data/inspection.ts';
+import { unzip } from '../../../src/inspect/data/zipArchive.ts';
+import { TabEnsemble } from '../../../src/testing/playwright/tabEnsemble.ts';
+import { expectAccessible } from '../harness/axe.ts';
+import { openRoom, read, write } from '../harness/ensemble.ts';
+import { serving, status } from '../harness/room.ts';
+import { checkView } from '../harness/screens.ts';
+import { expect, test } from '../harness/servers.ts';
+
+interface Upload {
+  readonly name: string;
+  readonly mimeType: string;
+  readonly buffer: Buffer;
+}
+
+const upload = (name: string, bytes: Uint8Array): Upload => ({
+  name,
+  mimeType: 'application/zip',
+  buffer: Buffer.from(bytes),
+});
+
+async function openStorage(page: Page): Promise<void> {
+  await page.bringToFront();
+  await page.getByTestId('tab-storage').click();
+  await expect(page.getByTestId('stored-file').first()).toBeVisible();
+}
+
+async function selectAction(page: Page, testid: string): Promise<void> {
+  await page.getByTestId('storage-menu').click();
+  await page.getByTestId(testid).click();
+}
+
+async function downloadZip(page: Page): Promise<Uint8Array> {
+  const downloading = page.waitForEvent('download');
+  await page.getByTestId('download-zip').click();
+  const download = await downloading;
+  expect(download.suggestedFilename()).toMatch(/^server-\d+-0x[0-9a-f]+\.zip$/);
+  await expect(page.getByTestId('storage-outcome')).toContainText('a dataDir for Apache ZooKeeper');
+  return new Uint8Array(readFileSync(await download.path()));
+}
+
+async function planRestore(page: Page, file: Upload | string): Promise<void> {
+  await selectAction(page, 'restore');
+  await page.getByTestId('restore-files').setInputFiles(file);
+}
+
+/** Confirms the restore plan and waits until the server is serving again. */
+async function confirmRestore(page: Page): Promise<void> {
+  await page.getByTestId('restore-apply').click();
+  await expect(page.getByRole('dialog')).toHaveCount(0);
+  await expect(page.getByTestId('storage-outcome')).toContainText('Restored the data directory');
+  await serving(page);
+}
+
+test('the storage view lists this server’s files, and adds a new snapshot', async ({
+  context,
+  appUrl,
+}) => {
+  const { pages } = await openRoom(context, appUrl);
+  const [page] = pages as [Page];
+  await write(page, '/color', 'blue');
+  await openStorage(page);
+  const files = page.getByTestId('stored-file');
+  // The log's first transaction depends on when this server joined the quorum.
+  await expect(files.filter({ hasText: /log\.[0-9a-f]{9}/ }).first()).toContainText(
+    /Transactions starting at 0x[0-9a-f]{9}/,
+  );
+  await expect(files.filter({ hasText: 'currentEpoch' })).toContainText(/[1-9]/);
+  await expect(files.filter({ hasText: 'acceptedEpoch' })).toContainText(/[1-9]/);
+  const snapshots = files.and(page.locator('[data-kind="snapshot"]'));
+  const before = await snapshots.count();
+  expect(before).toBeGreaterThan(0);
+
+  await selectAction(page, 'take-snapshot');
+  await expect(page.getByTestId('storage-outcome')).toContainText(/Wrote snapshot\.[0-9a-f]{9}/);
+  await expect(snapshots).toHaveCount(before + 1);
+});
+
+test('the downloaded zip is a complete data directory, and restoring it brings back the old tree', async ({
+  context,
+  appUrl,
+}) => {
+  const { pages } = await openRoom(context, appUrl, 1);
+  const [page] = pages as [Page];
+  await write(page, '/kept', 'yes');
+  await openStorage(page);
+  const archive = await downloadZip(page);
+  const files = [...unzip(archive)];
+  expect(files.map(({ path }) => path)).toEqual(
+    expect.arrayContaining(['myid', 'version-2/acceptedEpoch', 'version-2/snapshot.0']),
+  );
+  const [set] = groupFilesByServer(files);
+  if (set === undefined) throw new Error('the zip is empty');
+  const inspection = new Inspection(set);
+  expect(inspection.report.findings).toEqual([]);
+  expect(inspection.nodeAt(inspection.report.lastZxid, '/kept')).not.toBeNull();
+
+  await write(page, '/later', 'lost');
+  await planRestore(page, upload('home.zip', archive));
+  // The page learns of a new zxid a moment after the write.
+  const loss = `to ${inspection.report.lastZxid}: every write since is lost.`;
+  await expect(page.getByTestId('restore-effect')).toContainText(loss);
+  await expectAccessible(page, '[role=dialog]');
+  await confirmRestore(page);
+  expect(await read(page, '/kept')).toBe('yes');
+  expect(await read(page, '/later')).toBeNull();
+
+  await page.getByTestId('undo-restore').click();
+  await expect(page.getByRole('dialog')).toContainText('Undo the restore');
+  await confirmRestore(page);
+  expect(await read(page, '/later')).toBe('lost');
+});
+
+test('the page says that the leader will undo a restore in an ensemble, and the server returns as a follower', async ({
+  context,
+  appUrl,
+}) => {
+  const { pages } = await openRoom(context, appUrl);
+  const page = pages[0] as Page;
+  await write(page, '/before', 'x');
+  await openStorage(page);
+  const archive = await downloadZip(page);
+  await write(page, '/after', 'y');
+  await planRestore(page, upload('old.zip', archive));
+  const effect = page.getByTestId('restore-effect');
+  await expect(effect).toHaveAttribute('data-kind', 'overwritten');
+  await expect(effect).toContainText('The leader will bring this server up to date');
+  await expect(effect).toContainText('To roll back the whole ensemble');
+  await confirmRestore(page);
+  await expect.poll(() => read(page, '/after')).toBe('y');
+});
+
+test('a room keeps its voters when it restores another room’s reconfigured data, and can change them later', async ({
+  context,
+  appUrl,
+}) => {
+  const other = await TabEnsemble.open(context, appUrl, 1);
+  const [source] = other.tabs as [Page];
+  await other.addServer();
+  await write(source, '/theirs', 'yes');
+  await openStorage(source);
+  const archive = await downloadZip(source);
+  for (const tab of other.tabs) await tab.close();
+
+  const room = await TabEnsemble.open(context, appUrl, 1);
+  const [page] = room.tabs as [Page];
+  await openStorage(page);
+  await planRestore(page, upload('theirs.zip', archive));
+  await confirmRestore(page);
+  expect(await read(page, '/theirs')).toBe('yes');
+  expect(await read(page, '/zookeeper/config')).toContain('tab-2:2888:3888:observer');
+  expect(await serving(page)).toMatchObject({ servers: [1] });
+  const joiner = await room.addServer();
+  expect(await serving(joiner)).toMatchObject({ servers: [1, 2] });
+  expect(await read(joiner, '/theirs')).toBe('yes');
+});
+
+test('a user can leave a restored server stopped, and start it manually', async ({
+  context,
+  appUrl,
+}) => {
+  const { pages } = await openRoom(context, appUrl, 1);
+  const [page] = pages as [Page];
+  await write(page, '/kept', 'yes');
+  await openStorage(page);
+  const archive = await downloadZip(page);
+  await planRestore(page, upload('home.zip', archive));
+  await page.getByTestId('restore-start').uncheck();
+  await page.getByTestId('restore-apply').click();
+  await expect(page.getByTestId('storage-outcome')).toContainText(
+    'stays stopped until you start it',
+  );
+  await page.getByTestId('start-server').click();
+  await serving(page);
+  expect(await read(page, '/kept')).toBe('yes');
+});
+
+test('a user can restore from the same file twice', async ({ context, appUrl }, testInfo) => {
+  const { pages } = await openRoom(context, appUrl, 1);
+  const [page] = pages as [Page];
+  await write(page, '/kept', 'yes');
+  await openStorage(page);
+  // Use a file on disk: the browser recognises the same path and then fires no change event.
+  const file = testInfo.outputPath('home.zip');
+  writeFileSync(file, await downloadZip(page));
+  await planRestore(page, file);
+  await confirmRestore(page);
+  await write(page, '/after', 'lost');
+  await planRestore(page, file);
+  await expect(page.getByTestId('restore-plan')).toBeVisible();
+  await confirmRestore(page);
+  await expect.poll(() => read(page, '/after')).toBeNull();
+  expect(await read(page, '/kept')).toBe('yes');
+});
+
+test('the storage view restores everything that the inspector opens, such as nested zips or compressed snapshots', async ({
+  context,
+  appUrl,
+}) => {
+  const { pages } = await openRoom(context, appUrl, 1);
+  const [page] = pages as [Page];
+  await write(page, '/kept', 'yes');
+  await openStorage(page);
+  await selectAction(page, 'take-snapshot');
+  await expect(page.getByTestId('storage-outcome')).toContainText('Wrote snapshot.');
+  const packed = [...unzip(await downloadZip(page))].map(({ path, bytes }) =>
+    path.includes('snapshot.') ? [`${path}.gz`, gzipSync(bytes)] : [path, bytes],
+  );
+  expect(packed.filter(([path]) => String(path).endsWith('.gz'))).not.toHaveLength(0);
+  const inner = zipSync(Object.fromEntries(packed));
+  await planRestore(page, upload('outer.zip', zipSync({ 'server-1.zip': inner })));
+  await confirmRestore(page);
+  expect(await read(page, '/kept')).toBe('yes');
+});
+
+test('the storage view rejects corrupt, malicious and unrelated files with a message, and changes nothing', async ({
+  context,
+  appUrl,
+}) => {
+  const { pages } = await openRoom(context, appUrl, 1);
+  const [page] = pages as [Page];
+  await write(page, '/kept', 'yes');
+  await openStorage(page);
+  const files = [...unzip(await downloadZip(page))];
+  const damaged = Object.fromEntries(
+    files.map(({ path, bytes }) => {
+      const changed = bytes.slice();
+      if (path.includes('log.')) changed[60] = (changed[60] ?? 0) ^ 1;
+      return [path, changed];
+    }),
+  );
+  await planRestore(page, upload('damaged.zip', zipSync(damaged)));
+  await expect(page.getByTestId('restore-refusal')).toContainText(
+    'Damaged files cannot be restored',
+  );
+  await expect(page.getByTestId('findings')).toContainText(/log\.100000001.*Damaged at byte \d+/s);
+  await expect(page.getByTestId('restore-apply')).toHaveCount(0);
+
+  const chooser = page.getByTestId('restore-files');
+  await chooser.setInputFiles(upload('path.zip', zipSync({ '../log.1': new Uint8Array(4) })));
+  await expect(page.getByTestId('restore-problem')).toContainText('outside of the archive');
+  await chooser.setInputFiles(upload('cut.zip', new Uint8Array(50)));
+  await expect(page.getByTestId('restore-problem')).toContainText('It is not a zip archive');
+  await chooser.setInputFiles(upload('other.zip', zipSync({ 'a.txt': new Uint8Array(4) })));
+  await expect(page.getByTestId('restore-problem')).toContainText('no log.* and no snapshot.*');
+  await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
+  expect(await read(page, '/kept')).toBe('yes');
+});
+
+test('a server without a quorum says why it takes no snapshot', async ({ context, appUrl }) => {
+  const { pages } = await openRoom(context, appUrl);
+  const [page, second, third] = pages as [Page, Page, Page];
+  await openStorage(page);
+  await second.close({ runBeforeUnload: true });
+  await third.close({ runBeforeUnload: true });
+  await expect.poll(async () => (await status(page)).serving).toBe(false);
+  await page.getByTestId('storage-menu').click();
+  await expect(page.getByTestId('take-snapshot')).toBeDisabled();
+  await page.keyboard.press('Escape');
+  // Its files can still be downloaded.
+  expect([...unzip(await downloadZip(page))].length).toBeGreaterThan(3);
+});
+
+test('the restore dialog fits every screen', async ({ context, appUrl }) => {
+  const { pages } = await openRoom(context, appUrl, 1);
+  const [page] = pages as [Page];
+  for (let index = 0; index < 30; index++) await write(page, `/n${index}`, 'x'.repeat(200));
+  await openStorage(page);
+  await selectAction(page, 'take-snapshot');
+  await expect(page.getByTestId('storage-outcome')).toContainText('Wrote snapshot.');
+  const archive = await downloadZip(page);
+  await planRestore(page, upload('home.zip', archive));
+  await expect(page.getByTestId('restore-effect')).toBeVisible();
+  await checkView(page, 'restore-dialog', { part: '[role=dialog]' });
+});
