@@ -17,6 +17,8 @@ import { type BackoffOptions, Backoff } from '../transport/backoff.ts';
 export const MAX_CLIENT_COUNT = 300;
 /** Minimum time to wait for missing replies. Taking the first reply would send every client to the same server. */
 const GATHER_MS = 250;
+/** The same while the room server's count of tabs is fresh, so that a missing reply is most likely on its way. */
+const FRESH_GATHER_MS = 1_000;
 /** How long to wait for the first reply from a server other than the leader, if the room server knows of tabs. */
 const LEARNER_WAIT_MS = 2_000;
 /** Backoff between broadcasts. */
@@ -45,6 +47,7 @@ export class ServerSearch {
   readonly #backoff = new Backoff(BACKOFF);
   #gathering = false;
   #askedAtMs = 0;
+  #countedAtMs = -Infinity;
 
   constructor(clock: Clock, ask: () => void, answered: () => boolean) {
     this.#clock = clock;
@@ -69,6 +72,7 @@ export class ServerSearch {
    */
   expect(tabCount: number | null): void {
     this.#expectedCount = tabCount;
+    this.#countedAtMs = tabCount === null ? -Infinity : this.#clock.now();
     if (this.#timer !== null && tabCount !== null) this.#begin();
   }
 
@@ -82,7 +86,8 @@ export class ServerSearch {
     else if (this.#hasLearner && !hadLearner) {
       // If this reply was slow, the others are probably late rather than lost.
       const tookMs = this.#clock.now() - this.#askedAtMs;
-      this.#gatherFor(Math.max(GATHER_MS - tookMs, tookMs));
+      const isFresh = this.#askedAtMs - this.#countedAtMs < GATHER_MS;
+      this.#gatherFor(Math.max((isFresh ? FRESH_GATHER_MS : GATHER_MS) - tookMs, tookMs));
     }
   }
 

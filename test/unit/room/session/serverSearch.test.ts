@@ -46,6 +46,29 @@ it.each([[[1, 2, 3]], [[2, 1, 3]]])(
   },
 );
 
+it('a client that has just connected waits for a busy server’s reply', () => {
+  const time = new SimTime();
+  const counts: number[] = [];
+  const search: ServerSearch = new ServerSearch(
+    new SimClock(time),
+    () => {},
+    () => counts.push(search.found.size) === 0,
+  );
+  search.start();
+  search.expect(2);
+  for (const sid of [1, 2]) {
+    search.heard(`tab${sid}`, {
+      tab: `tab${sid}`,
+      sid,
+      report: null,
+      isNearby: false,
+      view: { servers: 3 },
+    });
+    time.runFor(800);
+  }
+  expect(counts).toEqual([2]);
+});
+
 describe('members that get the same answers from the servers', () => {
   it('spread evenly even if one server has slightly fewer clients', () => {
     expect(Math.min(...spreadOver([56, 44, 50]))).toBeGreaterThan(80);
