@@ -131,7 +131,9 @@ export default [
   },
   // Chunks are named after the pages that load them (scripts/vite/pageChunks.ts).
   {
-    files: ['**/{*audience*,common-*,index-*,rolldown-runtime-*,PhoneDemo-*,colours-*,lock-*,waiting-*}.js'],
+    files: [
+      '**/{*audience*,common-*,index-*,rolldown-runtime-*,PhoneDemo-*,colours-*,lock-*,waiting-*}.js',
+    ],
     rules: rulesFor(browsers.audience),
   },
 ];

@@ -67,6 +67,8 @@ export function holdWrites(holdMs: number): void {
       onabort: null as (() => void) | null,
       onerror: null as (() => void) | null,
       objectStore: (name: string) => store(name),
+      addEventListener: (type: string, listener: () => void) =>
+        soon((transaction) => transaction.addEventListener(type, listener)),
       commit: () => soon((transaction) => transaction.commit()),
       abort: () => soon((transaction) => transaction.abort()),
     };
