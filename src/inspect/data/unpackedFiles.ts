@@ -7,7 +7,13 @@ import { errorMessage } from '../../core/base/errors.ts';
 import { GzipReader, joinChunks } from '../../core/storage/gzipReader.ts';
 import type { NamedBytes } from './dataFiles.ts';
 import { isLog, lengthWithoutZeros, withoutPadding } from './directoryFiles.ts';
-import { openZip, ZIP_LIMITS, type ZipLimits, type ZippedFile } from './zipArchive.ts';
+import {
+  type Inflater,
+  openZip,
+  ZIP_LIMITS,
+  type ZipLimits,
+  type ZippedFile,
+} from './zipArchive.ts';
 
 /**
  * Maximum total size of a directory's files in memory. It leaves room in a tab for the indexes
@@ -24,7 +30,7 @@ const SHORTEST_GZIP_BYTES = 18;
 const MAX_DEPTH = 3;
 
 interface MeasuredFile extends Pick<ZippedFile, 'path' | 'sizeBytes'> {
-  readonly preview?: () => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+  readonly preview?: (inflater: Inflater) => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 }
 
 interface Unpacking {
@@ -63,6 +69,7 @@ export function unpackFiles(
 export async function unpackDirectory(
   files: readonly NamedBytes[],
   maxBytes: number,
+  inflater: Inflater,
   progress?: Unpacking['progress'],
 ): Promise<readonly NamedBytes[]> {
   const check = (sizeBytes: number): void => {
@@ -82,7 +89,7 @@ export async function unpackDirectory(
   for (const log of logs) {
     if (knownBytes + unknownBytes <= maxBytes) break;
     unknownBytes -= log.sizeBytes;
-    check((knownBytes += await measureWithoutPadding(log)));
+    check((knownBytes += await measureWithoutPadding(log, inflater)));
   }
   const keep = ({ path, bytes, sizeBytes = bytes.length }: NamedBytes): NamedBytes => ({
     path,
@@ -92,10 +99,13 @@ export async function unpackDirectory(
   return unpackFiles(files, progress === undefined ? { keep } : { keep, progress });
 }
 
-async function measureWithoutPadding({ sizeBytes, preview }: MeasuredFile): Promise<number> {
+async function measureWithoutPadding(
+  { sizeBytes, preview }: MeasuredFile,
+  inflater: Inflater,
+): Promise<number> {
   if (preview === undefined) return sizeBytes;
   let [doneBytes, usedBytes] = [0, 0];
-  for await (const chunk of preview()) {
+  for await (const chunk of preview(inflater)) {
     const length = lengthWithoutZeros(chunk);
     if (length > 0) usedBytes = doneBytes + length;
     doneBytes += chunk.length;

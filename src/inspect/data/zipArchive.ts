@@ -67,6 +67,9 @@ export function* unzip(archive: Uint8Array, limits = ZIP_LIMITS): Generator<Name
     yield { path, bytes: joinChunks(chunks(), sizeBytes) };
 }
 
+/** Inflates raw DEFLATE data. */
+export type Inflater = (packed: Uint8Array) => AsyncIterable<Uint8Array>;
+
 export interface ZippedFile {
   readonly path: string;
   /** As declared. `chunks` never yields more. */
@@ -74,7 +77,7 @@ export interface ZippedFile {
   /** Unpacks the file in steps. Each call starts again. @throws ZipError */
   readonly chunks: () => Generator<Uint8Array>;
   /** The same with the platform's much faster inflater, but unchecked and possibly longer. @throws ZipError */
-  readonly preview: () => AsyncGenerator<Uint8Array>;
+  readonly preview: (inflater: Inflater) => AsyncGenerator<Uint8Array>;
 }
 
 /** Checks the limits and lists the files, without unpacking anything. @throws ZipError */
@@ -88,7 +91,7 @@ export function openZip(archive: Uint8Array, limits = ZIP_LIMITS): readonly Zipp
       path: entry.path,
       sizeBytes: entry.sizeBytes,
       chunks: () => unpack(archive, view, entry),
-      preview: () => inflateNatively(packedBytesOf(archive, view, entry), entry),
+      preview: (inflater) => inflateWith(inflater, packedBytesOf(archive, view, entry), entry),
     }));
 }
 
@@ -208,20 +211,14 @@ function packedBytesOf(archive: Uint8Array, view: DataView, entry: Entry): Uint8
   return packed;
 }
 
-async function* inflateNatively(packed: Uint8Array, entry: Entry): AsyncGenerator<Uint8Array> {
+async function* inflateWith(
+  inflater: Inflater,
+  packed: Uint8Array,
+  entry: Entry,
+): AsyncGenerator<Uint8Array> {
   if (entry.method !== DEFLATED) return yield* inflate(packed, entry);
-  let at = 0;
-  // Small steps, because a browser inflates all of a chunk at once.
-  const reader = new ReadableStream<BufferSource>({
-    pull: (steps) =>
-      at < packed.length
-        ? steps.enqueue(packed.slice(at, (at += INFLATE_STEP_BYTES)))
-        : steps.close(),
-  })
-    .pipeThrough(new DecompressionStream('deflate-raw'))
-    .getReader();
   try {
-    for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value;
+    yield* inflater(packed);
   } catch (error) {
     throw cannotUnpack(entry.path, error);
   }

@@ -20,6 +20,7 @@ import { MAX_HELD_BYTES, unpackDirectory } from '../../inspect/data/unpackedFile
 import { toFileEntries, majorityZxid } from '../../lab/data/truncateDataDirectory.ts';
 import { identifyEnsemble } from '../../lab/data/importedEnsemble.ts';
 import { checkDataSize, importData } from '../../lab/data/importData.ts';
+import { inflateNatively } from '../storage/inflateNatively.ts';
 import { type LabFile, toLabFile } from '../storage/labFile.ts';
 
 /** The steps of opening a directory. Each takes about as long as the others. */
@@ -44,7 +45,7 @@ export class InspectWorker {
   /** Returns the folder of each server found. @throws Error if a file cannot be unpacked */
   async unpack(files: readonly NamedBytes[]): Promise<readonly string[]> {
     this.#opened = null;
-    this.#sets = groupFilesByServer(await unpackDirectory(files, MAX_HELD_BYTES));
+    this.#sets = groupFilesByServer(await unpackDirectory(files, MAX_HELD_BYTES, inflateNatively));
     return this.#sets.map(({ folder }) => folder);
   }
 

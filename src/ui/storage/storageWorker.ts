@@ -25,6 +25,7 @@ import { checkDataSize, type ServerFiles, importData } from '../../lab/data/impo
 import type { FileEntry } from '../../core/ports/disk.ts';
 import { type Epoch, epoch, type Zxid } from '../../core/wire/ids.ts';
 import { type LabFile, toLabFile } from './labFile.ts';
+import { inflateNatively } from './inflateNatively.ts';
 
 /** Largest unpacked directory. A restore needs about twice this memory. */
 const MAX_DIRECTORY_BYTES = 512 * 1024 * 1024;
@@ -83,7 +84,9 @@ export class StorageWorker {
   /** Returns the folder of each server found. @throws Error if a file cannot be unpacked */
   async unpack(files: readonly NamedBytes[], progress: CountProgress): Promise<readonly string[]> {
     this.#prepared = null;
-    this.#sets = groupFilesByServer(await unpackDirectory(files, MAX_DIRECTORY_BYTES, progress));
+    this.#sets = groupFilesByServer(
+      await unpackDirectory(files, MAX_DIRECTORY_BYTES, inflateNatively, progress),
+    );
     return this.#sets.map(({ folder }) => folder);
   }
 

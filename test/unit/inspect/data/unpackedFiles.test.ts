@@ -3,6 +3,10 @@
 import { gzipSync, strToU8, zipSync } from 'fflate';
 import { expect, test } from 'vitest';
 import { unpackDirectory, unpackFiles } from '../../../../src/inspect/data/unpackedFiles.ts';
+import { inflateNatively } from '../../../../src/ui/storage/inflateNatively.ts';
+
+const unpackWithin = (files: Parameters<typeof unpackDirectory>[0], maxBytes: number) =>
+  unpackDirectory(files, maxBytes, inflateNatively);
 
 const LIMITS = { entryCount: 100, entryBytes: 1_000_000, totalBytes: 1_500_000 };
 const zeros = (length: number): Uint8Array => new Uint8Array(length);
@@ -49,10 +53,10 @@ test('several files share one limit, even if each is small enough alone', () => 
 test('logs from a zip are kept without their trailing zeros, which do not count towards the limit', async () => {
   const log = Uint8Array.from([...strToU8('a log with a header'), ...zeros(100_000)]);
   const files = [{ path: 'all.zip', bytes: zipSync({ 'log.1': log, 'a/log.2': log }) }];
-  expect(await unpackDirectory(files, 1_000)).toEqual(
+  expect(await unpackWithin(files, 1_000)).toEqual(
     ['log.1', 'a/log.2'].map((path) => ({ path, bytes: log.slice(0, 19), sizeBytes: log.length })),
   );
-  await expect(unpackDirectory(files, 30)).rejects.toThrow(
+  await expect(unpackWithin(files, 30)).rejects.toThrow(
     'more in it than a tab can hold (30 bytes)',
   );
 });
@@ -102,13 +106,13 @@ test('the caller chooses which part of each file to keep, and receives progress 
 test('a directory that declares too much is refused before anything is unpacked', async () => {
   const damaged = zipSync({ a: zeros(600), b: zeros(600) }, { level: 0 }).fill(1, 100, 101);
   const files = [{ path: 'all.zip', bytes: zipSync({ 'inner.zip': damaged }) }];
-  await expect(unpackDirectory(files, 1_000)).rejects.toThrow('more in it than a tab can hold');
-  await expect(unpackDirectory(files, 2_000)).rejects.toThrow('checksum');
+  await expect(unpackWithin(files, 1_000)).rejects.toThrow('more in it than a tab can hold');
+  await expect(unpackWithin(files, 2_000)).rejects.toThrow('checksum');
 });
 
 test('a large directory that fits only without its padding is complete', async () => {
   const bytes = zeros(40_000_000).fill(1, 0, 35_000_000);
-  const found = await unpackDirectory(
+  const found = await unpackWithin(
     ['log.1', 'log.2'].map((path) => ({ path, bytes })),
     75_000_000,
   );
@@ -120,6 +124,6 @@ test('logs that are too large are refused before the slow, checked unpacking', a
   const bytes = zipSync({ 'log.1': log, 'log.2': log });
   const firstChecksum = Buffer.from(bytes).indexOf('PK\x01\x02') + 16;
   const files = [{ path: 'all.zip', bytes: bytes.fill(0, firstChecksum, firstChecksum + 4) }];
-  await expect(unpackDirectory(files, 1_000)).rejects.toThrow('more in it than a tab can hold');
-  await expect(unpackDirectory(files, 2_000)).rejects.toThrow('checksum');
+  await expect(unpackWithin(files, 1_000)).rejects.toThrow('more in it than a tab can hold');
+  await expect(unpackWithin(files, 2_000)).rejects.toThrow('checksum');
 });
