@@ -38,6 +38,25 @@ const SLOW_FILES = [
   'core/tree/manyNodes',
   'room/transport/movingSockets',
   'inspect/logs/scaling',
+  'lab/lessons/lessons',
+  'room/session/{joiningAtOnce,roomClient}',
+  'events/replay/consistency',
+  'room/membership/seats/claimSeat',
+  'room/wholeRooms',
+  'lab/rules/{rules,clientChecker}',
+  'ui/console',
+  'platform/node/tls/stores',
+  'simulate/{handOver,mistakes}',
+  'inspect/logs/layouts',
+  'events/describeCluster',
+  'platform/sim/{observerMaster,recovery,startOrders}',
+  'room/transport/migratablePipe',
+  'lab/challenges/checkChallenge',
+  'ui/cluster/layout',
+  'lab/{scenes,clientSegments}',
+  'roomServer/roomServerFuzz',
+  'client/recipes/simulated',
+  'scripts/runSuites',
 ].map((name) => `test/unit/${name}.test.ts`);
 
 function rank({ moduleId }: TestSpecification): number {
@@ -174,6 +193,8 @@ export default defineConfig({
     // For the unit tests, some of which wait for servers. Set here so that `--maxWorkers` overrides it.
     maxWorkers: availableParallelism() + 1,
     sequence: { sequencer: SlowFilesFirst },
-    ...(reportFile === undefined ? {} : { reporters: ['default', 'json'], outputFile: reportFile }),
+    ...(reportFile === undefined
+      ? {}
+      : { reporters: ['dot', 'json'], outputFile: reportFile, silent: 'passed-only' }),
   },
 });
