@@ -137,6 +137,12 @@
     padding-inline: clamp(0.25rem, 9cqw - 1.7rem, 0.5625rem);
   }
 
+  /* Seven need smaller type too. */
+  .tabs > :global([role='tablist']:has(> :nth-child(7)) > button) {
+    padding-inline: clamp(0.25rem, 7cqw - 1.5rem, 0.5625rem);
+    font-size: clamp(var(--text-xs), 3.45cqw, var(--text-md));
+  }
+
   .tabs > :global([role='tablist'] > :is(:hover, [aria-selected='true'])) {
     color: var(--text);
   }
