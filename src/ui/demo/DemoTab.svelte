@@ -23,7 +23,9 @@
 
 {#snippet footer(more?: Snippet)}
   <div class="row padded footer">
-    <button class="small" onclick={oninvite} data-testid="invite-phones">Invite phones</button>
+    {#if !showsPolls}
+      <button class="small" onclick={oninvite} data-testid="invite-phones">Invite phones</button>
+    {/if}
     {#if polls !== null}
       <button class="small" onclick={() => (showsPolls = !showsPolls)}>
         {showsPolls ? 'Back to the demo' : 'Ask a question'}

@@ -81,8 +81,8 @@
   const openQuestionId = $derived(speaker?.question?.outcome === null && speaker.question.id);
   const tabs: readonly Tab[] = $derived([
     { id: 'data', label: 'Data', content: data },
-    // The id is part of a released test id.
-    { id: 'audience', label: 'Demo', content: demoTab },
+    // The id is part of a released test id. Lazy, because released tests expect one button with "Invite" in its name.
+    { id: 'audience', label: 'Demo', content: demoTab, isLazy: true },
     { id: 'messages', label: 'Messages', content: messages },
     { id: 'events', label: 'Events', content: events },
     { id: 'console', label: 'Console', content: commandLine },
