@@ -3,11 +3,11 @@
 import { expect, it } from 'vitest';
 import { scene } from './scene.ts';
 
-const CLASS_COUNT = 10;
+const CLASS_COUNT = process.env['TEST_FULL'] === '1' ? 10 : 4;
 const VISITOR_COUNT = 30;
 const REGULAR_COUNT = 5;
 
-it('ten classes of 30 visitors get a seat and the data, with a restart after each', async () => {
+it(`${CLASS_COUNT} classes of 30 visitors get a seat and the data, with a restart after each`, async () => {
   const { room, a, open, write, serve, close } = scene(3, 'opened');
   const regulars = Array.from({ length: REGULAR_COUNT }, () => room.addBrowser());
   const recordSizes: number[] = [];
