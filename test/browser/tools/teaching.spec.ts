@@ -131,13 +131,15 @@ class Talk {
     for (let count = 0; count < 2; count++) {
       const phone = await openTab(await this.#browser.newContext(PHONE), link);
       await expect(phone.getByTestId('audience-state')).toContainText('Connected to server');
+      await expect(phone.getByTestId('phone-demo')).toContainText('You are online');
       this.#phones.push(phone);
     }
   }
 
-  async addOne(): Promise<void> {
-    await this.#phones[0]?.getByRole('button', { name: 'Add one' }).click();
-    for (const phone of this.#phones) await expect(phone.getByTestId('counter')).toHaveText('1');
+  async takeTurnOnPhone(): Promise<void> {
+    for (const name of ['Queue for the lock', 'Pass it on'])
+      await this.#phones[0]?.getByRole('button', { name }).click();
+    await expect(this.page.getByTestId('demo-queue').getByRole('listitem')).toHaveCount(3);
   }
 
   async answerOnPhones(): Promise<void> {
@@ -165,23 +167,6 @@ class Talk {
       await expect(phone.getByTestId('audience-state')).toContainText('Connected to server');
     }
   }
-
-  /** With one of three servers left, clients can write nothing; with two, all can. */
-  async closeAndOpenAgain(): Promise<void> {
-    const add = this.#phones.map((phone) => phone.getByRole('button', { name: 'Add one' }));
-    await this.#close(this.#tabs[0]);
-    for (const button of add) await expect(button).toBeDisabled();
-    this.#tabs.push(await openTab(this.context, this.page.url()));
-    for (const button of add) await expect(button).toBeEnabled();
-  }
-
-  async askWhyInRoom(): Promise<void> {
-    const [room] = this.context.pages();
-    if (room === undefined) throw new Error('the room is not open');
-    await room.bringToFront();
-    await room.getByTestId('explain-server').first().click();
-    await expect(room.getByTestId('why-server')).toBeVisible();
-  }
 }
 
 type Action = (talk: Talk, ...found: readonly string[]) => Promise<void> | void;
@@ -200,15 +185,13 @@ const ACTIONS: readonly (readonly [RegExp, Action])[] = [
       await talk.lesson(title, true);
     },
   ],
-  [/\*\*Add one\*\*/, (talk) => talk.addOne()],
+  [/\*\*(\w+)\*\* tab/, (talk, name = '') => talk.page.getByRole('tab', { name }).click()],
+  [/queue for the lock, and pass it on/, (talk) => talk.takeTurnOnPhone()],
   [/\*\*(.+?)\*\*/, (talk, name = '') => talk.press(name)],
   [/open its link in two more tabs/, (talk) => talk.openRoomTwice()],
-  [/Each phone says which server/, (talk) => talk.openPhones()],
+  [/Each phone gets a name/, (talk) => talk.openPhones()],
   [/Wait for the bars/, (talk) => talk.answerOnPhones()],
-  [/close the leader's tab/, (talk) => talk.closeLeader()],
   [/The phones say who was right/, (talk) => talk.phonesSayWhoWasRight()],
-  [/Close one more, and open it again/, (talk) => talk.closeAndOpenAgain()],
-  [/a click on a server says why/, (talk) => talk.askWhyInRoom()],
   [/\[challenge\]\(.+?\) _(.+?)_/, (talk, name = '') => talk.solveChallenge(name)],
   [/tabkeeper mark/, (talk) => talk.markAnswer()],
   // These have their own tests.
