@@ -9,6 +9,21 @@ import {
   type SharedRecord,
 } from '../room/transport/sharedRecords.ts';
 
+/** Under load, records are collected for this long, because each message costs a server's page a task. */
+const BATCH_MS = 5;
+
+function createBatchTimer(): (flush: () => void) => void {
+  let flushedAtMs = -Infinity;
+  return (flush) => {
+    const run = (): void => {
+      flush();
+      flushedAtMs = performance.now();
+    };
+    if (performance.now() - flushedAtMs < BATCH_MS) setTimeout(run, BATCH_MS);
+    else setImmediate(run);
+  };
+}
+
 export interface SharedEnd {
   /** How many links it may have, including those that wait for their other end. */
   readonly maxLinkCount: number;
@@ -16,10 +31,14 @@ export interface SharedEnd {
 }
 
 export class SharedRelay {
+  readonly #defer: (flush: () => void) => void;
   readonly #ends = new Map<string, readonly SharedEnd[]>();
   readonly #links = new Map<SharedEnd, Set<string>>();
-  /** Collected for one turn of the event loop, because each message costs a server's page a task. */
   readonly #outgoing = new Map<SharedEnd, SharedRecord[]>();
+
+  constructor(defer = createBatchTimer()) {
+    this.#defer = defer;
+  }
 
   /** Returns false if the message is malformed. */
   received(from: SharedEnd, message: Uint8Array): boolean {
@@ -60,7 +79,7 @@ export class SharedRelay {
   }
 
   #send(to: SharedEnd, record: SharedRecord): void {
-    if (this.#outgoing.size === 0) setImmediate(() => this.#flush());
+    if (this.#outgoing.size === 0) this.#defer(() => this.#flush());
     const records = this.#outgoing.get(to) ?? [];
     records.push(record);
     this.#outgoing.set(to, records);

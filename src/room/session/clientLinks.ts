@@ -19,6 +19,7 @@ import { GOODBYE } from '../transport/peerLink.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
 import { SEATLESS, TRUSTED_SEATLESS } from '../transport/pipeMux.ts';
 import type { ClientHub } from './clientHub.ts';
+import { FROM_PHONE, TO_PHONE } from './phoneKeepAlives.ts';
 import { MAX_CLIENT_COUNT } from './serverSearch.ts';
 
 /** Maximum concurrent link setups. */
@@ -54,6 +55,8 @@ export interface ClientLinksWorld {
 
 interface Client {
   readonly pair: LinkPair;
+  readonly isRelayShared: boolean;
+  keptAliveAtMs: number;
   /** The progress of its first link. It stays `up` afterwards. */
   stage: 'queued' | 'offered' | 'answered' | 'relaying' | 'up';
   offeredAtMs: number;
@@ -98,10 +101,14 @@ export class ClientLinks {
     this.#lastKeepAlive = { atMs: nowMs, isServing };
     const wasStalled = this.#stalls.at(nowMs);
     const text = JSON.stringify(report);
-    for (const [tab, { pair, stage, signalledAtMs }] of [...this.#clients]) {
+    for (const [tab, client] of [...this.#clients]) {
+      const { pair, stage, signalledAtMs, isRelayShared, keptAliveAtMs } = client;
       const isSilent = stage !== 'up' && nowMs - signalledAtMs >= OPENING_SILENCE_MS;
       if (isSilent) this.#drop(tab, 'no link came up');
       if (wasStalled) pair.forgiveSilence(nowMs);
+      const isPaced = isRelayShared && pair.via === 'relay' && isServing === last.isServing;
+      if (isPaced && nowMs - keptAliveAtMs < TO_PHONE.minGapMs) continue;
+      client.keptAliveAtMs = nowMs;
       pair.tick(text, nowMs);
     }
     this.#openQueued();
@@ -119,6 +126,8 @@ export class ClientLinks {
     const relay = wanted === 'shared' && !this.#world.hub.isPossible ? undefined : wanted;
     const client: Client = {
       pair: this.#pair(tab, isTrusted, relay),
+      isRelayShared: relay === 'shared',
+      keptAliveAtMs: -Infinity,
       stage: relay === undefined ? 'queued' : 'relaying',
       offeredAtMs: -Infinity,
       signalledAtMs: this.#world.clock.now(),
@@ -191,7 +200,7 @@ export class ClientLinks {
         clock.soon(() => this.#dropDead(tab, reason));
       },
     };
-    return new LinkPair(true, world, new AdaptiveTimeout());
+    return new LinkPair(true, world, new AdaptiveTimeout(isShared ? FROM_PHONE.timeoutMs : 0));
   }
 
   #takeUpgradeTurn(): boolean {

@@ -29,6 +29,7 @@ import { AdaptiveTimeout } from '../transport/adaptiveTimeout.ts';
 import { GOODBYE, type LinkKind } from '../transport/peerLink.ts';
 import { PendingPipe } from '../transport/pendingPipe.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
+import { FROM_PHONE, TO_PHONE } from './phoneKeepAlives.ts';
 import type { RoomServerChannel, SessionWorld } from './sessionWorld.ts';
 import { type FoundServer, pickServer, ServerSearch } from './serverSearch.ts';
 import { RelayLink } from '../transport/relayLink.ts';
@@ -76,9 +77,10 @@ interface Linked {
   isRelayShared: boolean;
   /** Whether the client has connected to this server by its id rather than through {@link ANY_SERVER}. */
   isDialledByNumber: boolean;
-  /** When it last reported that it serves clients. */
+  /** Until when it is known to have served clients. */
   servedAtMs: number;
   heardAtMs: number;
+  keptAliveAtMs: number;
   /** Deadline for its link to come up. */
   giveUpAtMs: number;
 }
@@ -255,10 +257,12 @@ export class RoomClient {
   #open({ tab, sid, report, isNearby }: FoundServer): Linked {
     const { clock, random, makeLink } = this.#world;
     const nowMs = clock.now();
-    const timeout = new AdaptiveTimeout(this.#world.forgivenSilenceMs);
     const proof = clientProof(this.#link.secret, this.#signalling.tab);
     const shared = this.#roomServer?.shared;
     const relay = this.#world.isProgram === true ? 'own' : shared?.isUp ? 'shared' : undefined;
+    const timeout = new AdaptiveTimeout(
+      relay === 'shared' ? TO_PHONE.timeoutMs : this.#world.forgivenSilenceMs,
+    );
     const world: LinkPairWorld = {
       clock,
       makeLink: (kind, id, opens, handler) =>
@@ -298,6 +302,7 @@ export class RoomClient {
       isDialledByNumber: false,
       servedAtMs: nowMs,
       heardAtMs: nowMs,
+      keptAliveAtMs: -Infinity,
       giveUpAtMs: nowMs + LINK_TIMEOUT_MS,
     };
     this.#links.set(sid, linked);
@@ -316,10 +321,11 @@ export class RoomClient {
       return;
     }
     const nowMs = this.#world.clock.now();
+    const wasServing = linked.report?.serving === true;
     linked.report = readReport(tryParseJson(text)) ?? null;
     linked.heardAtMs = nowMs;
-    if (linked.report?.serving === true) linked.servedAtMs = nowMs;
-    linked.pair.tick('', nowMs);
+    if (wasServing || linked.report?.serving === true) linked.servedAtMs = nowMs;
+    keepAlive(linked, nowMs);
     this.#connectDials();
     this.#changed();
   }
@@ -329,9 +335,9 @@ export class RoomClient {
     if (this.#left) return;
     const nowMs = this.#world.clock.now();
     for (const linked of [...this.#links.values()]) {
-      const { tab, pair, heardAtMs, giveUpAtMs } = linked;
+      const { tab, heardAtMs, giveUpAtMs } = linked;
       if (this.#avoided.has(tab) && nowMs >= giveUpAtMs) this.#drop(linked, 'no link came up');
-      else if (nowMs - heardAtMs >= QUIET_MS) pair.tick('', nowMs);
+      else if (nowMs - heardAtMs >= QUIET_MS) keepAlive(linked, nowMs);
     }
     this.#connectDials();
     this.#world.clock.after(TICK_MS, () => this.#tick());
@@ -372,4 +378,12 @@ export class RoomClient {
       linked.pair.signalled(signal);
     }
   }
+}
+
+function keepAlive(linked: Linked, nowMs: number): void {
+  const { pair, isRelayShared, keptAliveAtMs } = linked;
+  const isEarly =
+    isRelayShared && pair.via === 'relay' && nowMs - keptAliveAtMs < FROM_PHONE.minGapMs;
+  if (!isEarly) linked.keptAliveAtMs = nowMs;
+  pair.tick(isEarly ? null : '', nowMs);
 }

@@ -18,7 +18,7 @@ export const MAX_CLIENT_COUNT = 300;
 /** Minimum time to wait for missing replies. Taking the first reply would send every client to the same server. */
 const GATHER_MS = 250;
 /** The same while the room server's count of tabs is fresh, so that a missing reply is most likely on its way. */
-const FRESH_GATHER_MS = 1_000;
+const FRESH_GATHER_MS = 2_000;
 /** How long to wait for the first reply from a server other than the leader, if the room server knows of tabs. */
 const LEARNER_WAIT_MS = 2_000;
 /** Backoff between broadcasts. */

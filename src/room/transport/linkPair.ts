@@ -129,15 +129,17 @@ export class LinkPair {
     this.#connector.signalled(signal);
   }
 
-  /** Called by the Worker's timer. Sends a keep-alive, and checks for silence at the other end. */
-  tick(text: string, nowMs: number): void {
+  /** Called by the Worker's timer. Sends a keep-alive unless `text` is null, and checks for silence at the other end. */
+  tick(text: string | null, nowMs: number): void {
     const active = this.#active;
     if (active === null) return;
     if (this.#timeout?.forgives(nowMs, this.#sharedLateness()) === true) active.lastHeardMs = nowMs;
     if (active.fallback === null) this.#replaced.closeUnusedAndDead();
     this.#moveSockets(active);
-    active.link.sendControl(text);
-    this.#replaced.sendControl(text);
+    if (text !== null) {
+      active.link.sendControl(text);
+      this.#replaced.sendControl(text);
+    }
     const silentMs = this.#silentMs(nowMs);
     const deadAfterMs = active.answered ? SILENT_AFTER_MS : FIRST_MESSAGE_TIMEOUT_MS;
     if (silentMs >= deadAfterMs) {

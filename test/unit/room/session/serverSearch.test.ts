@@ -64,7 +64,7 @@ it('a client that has just connected waits for a busy server’s reply', () => {
       isNearby: false,
       view: { servers: 3 },
     });
-    time.runFor(800);
+    time.runFor(1_800);
   }
   expect(counts).toEqual([2]);
 });

@@ -23,6 +23,8 @@ import type { ServerReport, TabId } from '../../../../src/room/membership/signal
 import type { RoomLink } from '../../../../src/room/membership/invites/roomLink.ts';
 import { Sealer } from '../../../../src/room/membership/signalling/sealing.ts';
 import { newId } from '../../../../src/room/membership/signalling/signalling.ts';
+import { SharedSockets } from '../../../../src/room/transport/sharedSockets.ts';
+import { SharedRelay } from '../../../../src/roomServer/sharedRelay.ts';
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
 import { TestBrowser, testRandom } from '../membership/testWorld.ts';
 // Loaded in advance: virtual time does not wait for files.
@@ -97,6 +99,11 @@ class TestRelay {
   readonly busyUntilMs = new Map<TabId, number>();
   deliveredCount = 0;
   toClientsCount = 0;
+  /** Without this, it is a room server of version 1.0.0. */
+  sharesLinks = false;
+  /** The messages to and from phones on the shared relay. */
+  sharedCount = 0;
+  readonly #shared = new SharedRelay((flush) => this.#time.schedule(SIGNAL_MS, flush));
 
   constructor(time: SimTime) {
     this.#time = time;
@@ -118,8 +125,7 @@ class TestRelay {
       handler.connected(peerCount);
     });
     return {
-      kind: 'server',
-      networkChanged: () => {},
+      ...this.connectShared(1),
       close: () => this.lose(tab),
       send: (sealed, to) => {
         if (!here.has(tab)) return;
@@ -128,6 +134,26 @@ class TestRelay {
         }
       },
     };
+  }
+
+  connectShared(maxLinkCount: number): RoomServerChannel {
+    const shared = new SharedSockets();
+    const count = () => (this.sharedCount += Number(maxLinkCount === 1));
+    const end = {
+      maxLinkCount,
+      sendBytes: (message: Uint8Array) => {
+        count();
+        shared.received(message);
+      },
+    };
+    if (this.sharesLinks) {
+      shared.connected((message) => {
+        count();
+        this.#shared.received(end, message);
+      });
+    }
+    const close = () => this.#shared.left(end);
+    return { kind: 'server', shared, close, networkChanged: () => {}, send: () => {} };
   }
 
   #deliver(sealed: Uint8Array, to: TabId): void {
@@ -193,7 +219,10 @@ export class TestServer {
         makeLink: (kind, id, opens, handler) => hall.makeLink(kind, id, opens, handler),
         disks: browser.seatDisks,
         nearby: () => ({ kind: 'broadcast', send: () => {}, close: () => {} }),
-        roomServer: (handler) => hall.relay.connect(tab, false, handler),
+        roomServer: (handler, suffix) =>
+          suffix === '/hub'
+            ? hall.relay.connectShared(Infinity)
+            : hall.relay.connect(tab, false, handler),
       },
       {
         event: (event) => void this.events.push(event),
