@@ -1,23 +1,61 @@
 /**
- * `npm run bench -- audience [members]`: connects an audience of clients to three tabs. Measures how long a write
+ * `npm run bench -- audience`: connects an audience of clients to three tabs. Measures how long a write
  * takes to reach all of them, the tabs' CPU use, and the recovery after the leader's tab closes, and a follower's.
  * Then the members join the demo, and it measures a change of colour, passing the lock, and the sessions that a closed
  * tab costs.
  *
  * The members share one page in a second browser, each with its own connection and session, because hundreds of
- * pages would overload one machine.
+ * pages would overload one machine. Playwright does not drive that browser: it would have every WebSocket frame reported
+ * to it, which costs more than the frame itself.
  */
-import { cpSync, rmSync } from 'node:fs';
-import { loadavg } from 'node:os';
-import { countFromCommandLine, newRoomFragment, openBrowser, openTabs } from './roomTabs.mjs';
-import { splitByLeader, startServer } from './roomTabs.mjs';
-import { printTable, spread } from './table.mjs';
+import { cpSync, existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { runnerImport } from 'vite';
+import { compareCheckouts, parseCount } from './comparison.mjs';
+import {
+  launchOptions,
+  newRoomFragment,
+  openBrowser,
+  openTabs,
+  splitByLeader,
+  startServer,
+} from './roomTabs.mjs';
+import { waitUntilReady } from './tabMeasurements.mjs';
+import { quantile } from './table.mjs';
 
 const WRITE_COUNT = 20;
 /** The room server accepts only pages that it serves, so the members' page is copied next to the app. */
 const FOLDER = 'dist/audience';
+const USAGE = 'npm run bench -- audience [members] [--runs 3] [--against <built checkout>]';
 
-const memberCount = countFromCommandLine(200, 'npm run bench -- audience [members]');
+function readCommandLine() {
+  try {
+    const { values, positionals } = parseArgs({
+      allowPositionals: true,
+      options: {
+        runs: { type: 'string', default: '1' },
+        against: { type: 'string', multiple: true, default: [] },
+      },
+    });
+    const unbuilt = values.against.find((each) => !existsSync(join(each, 'dist/acceptance')));
+    if (unbuilt !== undefined) throw new Error(`run npm run build:tests in ${unbuilt}`);
+    return {
+      memberCount: parseCount(positionals[0] ?? '200'),
+      runCount: parseCount(values.runs),
+      others: values.against,
+    };
+  } catch (error) {
+    console.error(`${error.message}\n\n${USAGE}`);
+    process.exit(2);
+  }
+}
+
+const { memberCount, runCount, others } = readCommandLine();
+
+const { PlainChromium } = (await runnerImport('./test/browser/harness/plainChromium.ts')).module;
+
+const median = (values) => quantile(values, 0.5);
 
 const now = () => performance.timeOrigin + performance.now();
 
@@ -55,104 +93,122 @@ async function measureClosing(tab, survivor, audiencePage, text) {
   return { writtenMs: now() - closedMs, readMs: (await read) - closedMs };
 }
 
-const countsOf = async (audiencePage) => {
+/**
+ * Runs in the members' page. Chromium delays a new WebSocket by up to 5 s while many of the same page are connecting,
+ * which no real phone suffers. So each member starts when only a few sockets are still connecting.
+ */
+async function joinAll([link, count]) {
+  const MAX_CONNECTING_COUNT = 6;
+  const connecting = new Set();
+  globalThis.WebSocket = class extends WebSocket {
+    constructor(...args) {
+      super(...args);
+      const settled = new Promise((resolve) => {
+        for (const type of ['open', 'close']) this.addEventListener(type, resolve);
+      }).then(() => connecting.delete(settled));
+      connecting.add(settled);
+    }
+  };
+  const joins = [];
+  while (joins.length < count) {
+    if (connecting.size >= MAX_CONNECTING_COUNT) await Promise.race(connecting);
+    else joins.push(globalThis.tabkeeperClients.open(link, 1));
+  }
+  await Promise.all(joins);
+}
+
+async function measureJoining(context, tabs, audiencePage, link) {
+  const [before, fromMs] = [await secondsOf(context, tabs), now()];
+  await audiencePage.evaluate(joinAll, [link, memberCount]);
+  const joinedMs = now() - fromMs;
+  const used = (await secondsOf(context, tabs)).map((seconds, index) => seconds - before[index]);
   const sids = await audiencePage.evaluate(() => globalThis.tabkeeperClients.servers());
-  const counts = new Map();
-  for (const sid of sids) counts.set(sid, (counts.get(sid) ?? 0) + 1);
-  return [...counts].map(([sid, count]) => `${count} at server ${sid}`).join(', ');
-};
+  const counts = [...new Set(sids)].map((sid) => sids.filter((each) => each === sid).length);
+  return {
+    'all have a session, ms': joinedMs,
+    'CPU time per server tab until then, s': median(used),
+    'the busiest server’s share, %': (100 * Math.max(...counts)) / memberCount,
+  };
+}
 
-for (const part of ['acceptance', 'app'])
-  cpSync(`dist/${part}`, `${FOLDER}/app`, { recursive: true });
-cpSync('dist/node', `${FOLDER}/node`, { recursive: true });
-const server = await startServer(`${FOLDER}/node/tabkeeper.js`);
-const [servers, audience] = await Promise.all([openBrowser(), openBrowser()]);
-try {
-  const link = newRoomFragment();
-  const tabs = await openTabs(servers.context, server.url + link);
-  const { leader, followers } = await splitByLeader(tabs);
-  await followers[0].evaluate(() => globalThis.tabkeeper.client.create('/bench', 'first'));
-
-  const audiencePage = await audience.context.newPage();
-  await audiencePage.goto(`${server.url}clients.html`);
-  const before = await secondsOf(servers.context, tabs);
-  const joinedFromMs = now();
-  await audiencePage.evaluate(
-    ([to, count]) => globalThis.tabkeeperClients.open(to, count),
-    [link, memberCount],
-  );
-  const joinedMs = now() - joinedFromMs;
-  const spreadOver = await countsOf(audiencePage);
-  const joining = await secondsOf(servers.context, tabs);
-
+async function measureReads(writer, audiencePage) {
   const readMs = [];
-  const writesFromMs = now();
-  for (let count = 0; count < WRITE_COUNT; count++) {
-    const text = `write ${count}`;
+  while (readMs.length < WRITE_COUNT) {
+    const text = `write ${readMs.length}`;
     const read = allRead(audiencePage, text);
     const fromMs = now();
-    await write(followers[0], text);
+    await write(writer, text);
     readMs.push((await read) - fromMs);
   }
-  const writesMs = now() - writesFromMs;
-  const reading = await secondsOf(servers.context, tabs);
+  return { 'a write until all have read it, ms': median(readMs) };
+}
 
-  const failover = await measureClosing(leader, followers[0], audiencePage, 'next leader');
-  const afterFailover = await countsOf(audiencePage);
-
-  const [reopened] = await openTabs(servers.context, server.url + link, 1);
-  const [follower] = (await splitByLeader(followers)).followers;
-  const move = await measureClosing(follower, reopened, audiencePage, 'other followers');
-
-  console.log(`${memberCount} members, ${spreadOver}; load ${loadavg()[0].toFixed(1)}\n`);
-  const used = (from, to) => to.map((seconds, index) => seconds - from[index]);
-  const busy = used(joining, reading).map((seconds) => (100_000 * seconds) / writesMs);
-  printTable(
-    ['metric', 'measured'],
-    [
-      ['all have a session, ms', joinedMs.toFixed(0)],
-      ['CPU time per server tab while they join, s', spread(used(before, joining), 1)],
-      [`a write until all have read it, ms (${WRITE_COUNT} writes)`, spread(readMs)],
-      ['CPU use per server tab during the writes, %', spread(busy)],
-      ['leader’s tab closed until the next write, ms', failover.writtenMs.toFixed(0)],
-      ['leader’s tab closed until all have read it, ms', failover.readMs.toFixed(0)],
-      ['members after the failover', afterFailover],
-      ['a follower’s tab closed until all have read a write, ms', move.readMs.toFixed(0)],
-    ],
-  );
-
+async function measureDemo(audiencePage, follower, survivor) {
   const demo = (name, argument) =>
     audiencePage.evaluate(
       ([method, value]) => globalThis.tabkeeperClients.demo[method](value),
       [name, argument],
     );
-  await openTabs(servers.context, server.url + link, 1);
-  const demoJoinMs = await demo('join');
+  const joinMs = await demo('join');
   const colourMs = [];
   for (const colour of ['teal', 'blue', 'green', 'purple', 'teal'])
     colourMs.push(await demo('timeColour', colour));
   const passMs = await demo('timePasses', Math.min(10, memberCount - 1));
   const sessions = await demo('sessions');
-  await measureClosing(
-    reopened,
-    followers.find((tab) => tab !== follower),
-    audiencePage,
-    'in the demo',
-  );
-  const expiredCount = (await demo('sessions')).filter((id) => !sessions.includes(id)).length;
-
-  console.log();
-  printTable(
-    ['with the demo', 'measured'],
-    [
-      ['all have joined the demo, ms', demoJoinMs.toFixed(0)],
-      ['a colour until all have it, ms', spread(colourMs)],
-      ['passing the lock while all queue, ms', spread(passMs)],
-      ['demo sessions that expire when a follower’s tab closes', String(expiredCount)],
-    ],
-  );
-} finally {
-  await Promise.all([servers.close(), audience.close()]);
-  server.stop();
-  rmSync(FOLDER, { recursive: true });
+  await measureClosing(follower, survivor, audiencePage, 'in the demo');
+  const renewed = (await demo('sessions')).filter((id) => !sessions.includes(id));
+  return {
+    'all have joined the demo, ms': joinMs,
+    'a colour until all have it, ms': median(colourMs),
+    'passing the lock while all queue, ms': median(passMs),
+    'demo sessions that expire when a follower’s tab closes': renewed.length,
+  };
 }
+
+async function measureRoom(appUrl, context, audience) {
+  const link = newRoomFragment();
+  const tabs = await openTabs(context, appUrl + link);
+  await waitUntilReady(tabs);
+  const { leader, followers } = await splitByLeader(tabs);
+  await followers[0].evaluate(() => globalThis.tabkeeper.client.create('/bench', 'first'));
+  const audiencePage = await audience.open(`${appUrl}clients.html`);
+  await audiencePage.until('the page has loaded', () => 'tabkeeperClients' in globalThis, null);
+  const joining = await measureJoining(context, tabs, audiencePage, link);
+  const reads = await measureReads(followers[0], audiencePage);
+  const failover = await measureClosing(leader, followers[0], audiencePage, 'next leader');
+
+  const [reopened] = await openTabs(context, appUrl + link, 1);
+  await waitUntilReady([...followers, reopened]);
+  const next = await splitByLeader(followers);
+  const move = await measureClosing(next.followers[0], reopened, audiencePage, 'other followers');
+  const figures = {
+    ...joining,
+    ...reads,
+    'leader’s tab closed until the next write, ms': failover.writtenMs,
+    'leader’s tab closed until all have read it, ms': failover.readMs,
+    'a follower’s tab closed until all have read a write, ms': move.readMs,
+  };
+  // Version 1.0.0 has no demo.
+  if (!(await audiencePage.evaluate(() => 'demo' in globalThis.tabkeeperClients))) return figures;
+  await openTabs(context, appUrl + link, 1);
+  return { ...figures, ...(await measureDemo(audiencePage, reopened, next.leader)) };
+}
+
+await compareCheckouts({ title: `${memberCount} members`, others, runCount }, async (checkout) => {
+  const folder = join(checkout, FOLDER);
+  for (const [from, to] of Object.entries({ acceptance: 'app', app: 'app', node: 'node' }))
+    cpSync(join(checkout, 'dist', from), join(folder, to), { recursive: true });
+  const server = await startServer(join(folder, 'node/tabkeeper.js'));
+  const { executablePath, args } = await launchOptions();
+  const [servers, audience] = await Promise.all([
+    openBrowser(),
+    PlainChromium.launch(executablePath, args),
+  ]);
+  try {
+    return await measureRoom(server.url, servers.context, audience);
+  } finally {
+    await Promise.all([servers.close(), audience.close()]);
+    server.stop();
+    rmSync(folder, { recursive: true });
+  }
+});

@@ -10,6 +10,7 @@ import {
   splitByLeader,
   TIMEOUT_MS,
 } from './roomTabs.mjs';
+import { sampleMemory } from './tabMemory.mjs';
 import { quantile } from './table.mjs';
 
 /** Further tabs join as observers. */
@@ -19,14 +20,16 @@ const BEFORE_IDLE_MS = 8_000;
 const IDLE_MS = 10_000;
 const WRITE_COUNT = 300;
 const THROUGHPUT = { outstanding: 100, forMs: 3_000 };
-const MEMORY_LOAD = { outstanding: 10, forMs: 30_000 };
+const MINUTE_MS = 60_000;
+const MEMORY_LOAD = { outstanding: 10, forMs: MINUTE_MS };
 /** Long enough for the timeline to fill on a slow machine, where a page asks for fewer events. */
-const MEMORY_SAMPLE_COUNT = 24;
+const MEMORY_MINUTES = 12;
+const DEMO_MINUTES = 30;
 
 const newRoomUrl = (appUrl, tabCount) => appUrl + newRoomFragment(Math.min(tabCount, MAX_VOTERS));
 
 /** Waits until every tab serves, uses WebRTC for all its links, and shows the cluster and the tree. */
-function waitUntilReady(pages) {
+export function waitUntilReady(pages) {
   const isReady = (linkCount) =>
     globalThis.tabkeeper?.status().serving &&
     ['ring', 'znode'].every((id) => document.querySelector(`[data-testid=${id}]`) !== null) &&
@@ -105,18 +108,45 @@ export const measureWrites = (appUrl, tabCount) =>
     };
   });
 
-/** Samples the live heap and buffers of the leader's page, without its Worker, under steady writes. */
+/** Samples the leader's tab after each minute, and prints the samples as they come. */
+async function watchMemory(leader, minutes, spendMinute) {
+  const samples = [];
+  while (samples.length < minutes) {
+    await spendMinute();
+    samples.push(await sampleMemory(leader));
+    const parts = Object.entries(samples.at(-1)).map(([name, mb]) => `${name} ${mb.toFixed(1)} MB`);
+    console.log(`minute ${samples.length}: ${parts.join(', ')}`);
+  }
+  // The timeline drops old events in batches, so growth shows in the lows.
+  const thirds = {
+    middle: samples.slice(minutes / 3, -minutes / 3),
+    last: samples.slice(-minutes / 3),
+  };
+  return Object.fromEntries(
+    Object.keys(samples[0]).flatMap((name) =>
+      Object.entries(thirds).map(([third, part]) => [
+        `${name}, low of the ${third} third, MB`,
+        Math.min(...part.map((sample) => sample[name])),
+      ]),
+    ),
+  );
+}
+
 export const measureMemory = (appUrl, tabCount) =>
   inRoom(appUrl, tabCount, async (leader, follower) => {
-    const session = await leader.context().newCDPSession(leader);
-    const figures = {};
     const rates = [];
-    for (let sample = 1; sample <= MEMORY_SAMPLE_COUNT; sample++) {
-      rates.push(await follower.evaluate(measureThroughput, MEMORY_LOAD));
-      await session.send('HeapProfiler.collectGarbage');
-      const heap = await session.send('Runtime.getHeapUsage');
-      const bytes = heap.usedSize + heap.embedderHeapUsedSize + heap.backingStorageSize;
-      figures[`page memory after ${(sample * MEMORY_LOAD.forMs) / 1000} s, MB`] = bytes / 1e6;
-    }
+    const figures = await watchMemory(leader, MEMORY_MINUTES, async () =>
+      rates.push(await follower.evaluate(measureThroughput, MEMORY_LOAD)),
+    );
     return { ...figures, 'writes/s': quantile(rates, 0.5) };
+  });
+
+export const measureDemo = (appUrl, tabCount) =>
+  inRoom(appUrl, tabCount, async (leader) => {
+    await leader.getByRole('tab', { name: 'Demo' }).click();
+    await leader.getByTestId('start-demo').click();
+    const figures = await watchMemory(leader, DEMO_MINUTES, () => sleep(MINUTE_MS));
+    const jobs = leader.getByTestId('demo-jobs');
+    console.log(await jobs.innerText());
+    return { ...figures, jobs: Number(await jobs.getAttribute('data-count')) };
   });

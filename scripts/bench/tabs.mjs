@@ -3,23 +3,19 @@ import { existsSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { compareCheckouts, parseCount } from './comparison.mjs';
 import { startServer } from './roomTabs.mjs';
-import { printTable, quantile, spread } from './table.mjs';
-import { measureMemory, measureStart, measureWrites } from './tabMeasurements.mjs';
+import { measureDemo, measureMemory, measureStart, measureWrites } from './tabMeasurements.mjs';
 
 const PARTS = {
   start: { measure: measureStart, tabCounts: [3, 7] },
   writes: { measure: measureWrites, tabCounts: [3] },
   memory: { measure: measureMemory, tabCounts: [3] },
+  demo: { measure: measureDemo, tabCounts: [3] },
 };
-const USAGE = `npm run bench -- tabs [runs] [--only start,writes,memory] [--tabs 3,7] [--against <built checkout>]`;
+const USAGE = `npm run bench -- tabs [runs] [--only start,writes,memory,demo] [--tabs 3,7] [--against <built checkout>]`;
 
 const programOf = (checkout) => resolve(checkout, 'dist/node/tabkeeper.js');
-
-function parseCount(text) {
-  if (!/^[1-9]\d*$/.test(text)) throw new Error(`expected a positive integer, not "${text}"`);
-  return Number(text);
-}
 
 function readCommandLine() {
   try {
@@ -49,7 +45,9 @@ function readCommandLine() {
 }
 
 const { parts, runCount, tabCounts, others } = readCommandLine();
-const servers = await Promise.all(['.', ...others].map((each) => startServer(programOf(each))));
+const servers = new Map();
+for (const checkout of ['.', ...others])
+  servers.set(checkout, await startServer(programOf(checkout)));
 process.on('exit', () => servers.forEach(({ stop }) => stop()));
 console.log(
   `Median (min-max) of ${runCount}. ${cpus().length} cores, load average ${loadavg()[0].toFixed(1)}.`,
@@ -57,27 +55,9 @@ console.log(
 
 for (const part of parts) {
   for (const tabCount of tabCounts ?? PARTS[part].tabCounts) {
-    const runs = servers.map(() => []);
-    for (let run = 0; run < runCount; run++) {
-      for (const [index, { url }] of servers.entries()) {
-        runs[index].push(await PARTS[part].measure(url, tabCount));
-      }
-    }
-    const rows = Object.keys(runs[0][0]).map((name) => {
-      const [own, ...theirs] = runs.map((each) => each.map((figures) => figures[name]));
-      const digits = quantile(own, 0.5) < 100 ? 1 : 0;
-      const ratioTo = (values) => (quantile(own, 0.5) / quantile(values, 0.5)).toFixed(2);
-      return [
-        name,
-        spread(own, digits),
-        ...theirs.flatMap((values) => [spread(values, digits), ratioTo(values)]),
-      ];
-    });
-    console.log();
-    printTable(
-      [`${tabCount} tabs`, 'this checkout', ...others.flatMap((each) => [each, 'ratio'])],
-      rows,
+    await compareCheckouts({ title: `${tabCount} tabs`, others, runCount }, (checkout) =>
+      PARTS[part].measure(servers.get(checkout).url, tabCount),
     );
   }
 }
-for (const { stop } of servers) stop();
+for (const { stop } of servers.values()) stop();
