@@ -12,8 +12,6 @@ import { selfSignedCertificate } from '../../src/roomServer/selfSignedCertificat
 
 const WITHIN = { timeout: 30_000 };
 const ROOM_COUNT = 12;
-/** Rooms from this number on are only used to see where nginx routes requests. */
-const LATER_ROOM = 1_000;
 /** 1,200 tabs in all, more than nginx’s default limits allow. */
 const CROWD = { roomCount: 40, tabsPerRoom: 30 };
 
@@ -76,6 +74,8 @@ async function startNginx(port: number): Promise<ChildProcess> {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   await expect.poll(() => connect(0).then(({ length }) => length), WITHIN).toBeGreaterThan(0);
+  for (const socket of sockets.splice(0)) socket.terminate();
+  await expect.poll(roomCounts, WITHIN).toEqual([0, 0]);
   return child;
 }
 
@@ -117,20 +117,16 @@ test('rooms work behind TLS and under a subpath, with all tabs of a room routed 
 
 test('the rooms of a stopped server move to the other, and return after a signal', async () => {
   for (const room of rooms) await connect(room);
+  const before = await roomCounts();
   const [first, second] = servers;
   if (first === undefined || second === undefined) throw new Error('a server is missing');
   await first.close();
   for (const room of rooms) expect(await connect(room)).toMatch(/^welcome/);
   servers = [await start(first.port), second];
-  // nginx retries the server after `fail_timeout`.
-  const isBack = async (): Promise<boolean> => {
-    for (const room of rooms) await connect(LATER_ROOM + room);
-    return (await roomCounts()).every((count) => count > 0);
-  };
-  await expect.poll(isBack, WITHIN).toBe(true);
   await second.sendAway();
   for (const room of rooms) expect(await connect(room)).toBe('welcome 0 pings links');
   for (const room of rooms) expect(await connect(room)).toBe('welcome 1 pings links');
+  expect(await roomCounts()).toEqual(before);
 });
 
 test('nginx holds more than a thousand tabs', async () => {
