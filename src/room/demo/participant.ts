@@ -8,7 +8,7 @@ import type { World } from '../../core/ports/world.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import { COLOUR, DEMO_PATH } from './layout.ts';
 
-const SESSION_TIMEOUT_MS = 10_000;
+export const SESSION_TIMEOUT_MS = 10_000;
 /** The longest that a phone may hold the lock. */
 export const PHONE_TURN_MS = 15_000;
 /** The pause after an error, such as a znode that somebody has deleted. */

@@ -36,6 +36,7 @@
       (worker) => demo.absenceOf(worker) !== null && worker.status?.colour !== colour,
     ),
   );
+  const hasAbsentee = $derived(online.some((client) => demo.absenceOf(client) !== null));
   const error = $derived(demo.error ?? demoLauncher.error);
 </script>
 
@@ -144,7 +145,9 @@
         {#each online.slice(0, MAX_AVATAR_COUNT) as client (client.name)}{@render avatar(
             client,
           )}{/each}
-        <span class="muted">{online.length} online</span>
+        <span class="muted">
+          {online.length} online{hasAbsentee ? ', until a session expires' : ''}
+        </span>
       </div>
     </section>
     <section>

@@ -96,7 +96,7 @@ function describeWork(
     case 'election':
       return {
         title: `Server ${leader} was elected leader, and ${name} still holds the lock.`,
-        detail: 'A lock belongs to a client’s session, not to a server.',
+        detail: 'A lock belongs to a client’s session, which continues on any server.',
       };
     case 'quorumBack':
       return {
@@ -124,7 +124,7 @@ function describeWork(
           }
         : {
             title: `${name} holds the lock, so only ${name} does jobs.`,
-            detail: `The workers are clients. The servers, led by server ${leader}, keep their queue.`,
+            detail: `The workers are clients. The servers, led by server ${leader}, keep the lock’s queue.`,
           };
   }
 }

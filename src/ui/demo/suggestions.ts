@@ -3,6 +3,7 @@
 import type { Fault } from '../../core/ports/command.ts';
 import { sessionIdToString } from '../../core/wire/ids.ts';
 import { majorityOf } from '../../events/membership.ts';
+import { SESSION_TIMEOUT_MS } from '../../room/demo/participant.ts';
 import { COLOURS } from './colours.ts';
 import type { Scene } from './story.ts';
 
@@ -48,14 +49,14 @@ export function suggest(
   const suggestions: readonly Suggestion[] = [
     {
       button: 'Crash the leader’s server',
-      text: `The leader orders the writes. Does the lock move when it fails? It restarts after ${CRASH_MS / 1000} s.`,
+      text: `The leader orders the writes. Does the lock move if that server is down for ${CRASH_MS / 1000} s?`,
       action: isReady
         ? { fault: { verb: 'crash', servers: [leader.sid] }, durationMs: CRASH_MS }
         : null,
     },
     {
       button: 'Cut off the lock’s holder',
-      text: 'Its place in the queue is an ephemeral znode, which lasts as long as its session.',
+      text: `A client’s session lasts until no server has heard from it for ${SESSION_TIMEOUT_MS / 1000} s. Who gets the lock then?`,
       action:
         isReady && holderAbsence === null
           ? {
@@ -67,7 +68,8 @@ export function suggest(
     {
       button: 'Change the colour',
       text: 'Every worker watches one znode. Who will see the change?',
-      action: leader !== null && hasMajority ? { colour } : null,
+      // The previous suggestion has no result until the session expires.
+      action: leader !== null && hasMajority && holderAbsence === null ? { colour } : null,
     },
     {
       button: 'Lose the quorum',

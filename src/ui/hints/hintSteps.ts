@@ -22,7 +22,7 @@ export interface RoomView {
 
 export const FINAL_HINT: HintText = {
   title: 'That’s the basics',
-  text: 'The lessons show why it works, one idea at a time.',
+  text: 'The Demo tab shows what it is for, and the lessons why it works.',
   action: 'learn',
 };
 

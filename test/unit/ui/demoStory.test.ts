@@ -1,0 +1,61 @@
+/** What the demo's headline says, and when its next suggestion can be tried. */
+
+import { expect, it } from 'vitest';
+import { sessionId } from '../../../src/core/wire/ids.ts';
+import { NewsTracker, type Scene, tellStory } from '../../../src/ui/demo/story.ts';
+import { suggest } from '../../../src/ui/demo/suggestions.ts';
+
+function sceneOf(names: string[], changes: Partial<Scene> = {}, step = 0): Scene {
+  const queue = names.map((name) => ({
+    name,
+    session: sessionId(BigInt(name.length)),
+    isPhone: false,
+    status: null,
+    path: `/demo/lock/${name}`,
+    number: '0',
+  }));
+  return {
+    snapshot: { colour: 'purple', online: queue, queue, jobCount: 1, problem: null, step },
+    leader: { sid: 3, epoch: 1n },
+    hasMajority: true,
+    holderAbsence: null,
+    ...changes,
+  };
+}
+
+function titleAfter(...scenes: Scene[]): string {
+  const tracker = new NewsTracker();
+  for (const scene of scenes) tracker.update(scene);
+  return tellStory(scenes.at(-1) ?? expect.fail(), tracker.news).title;
+}
+
+const ELECTED = { leader: { sid: 2, epoch: 2n } };
+
+it('says that the lock stayed through an election only if it did', () => {
+  const before = sceneOf(['Alice', 'Bob']);
+  expect(titleAfter(before, sceneOf(['Alice', 'Bob'], ELECTED))).toContain('Alice still holds');
+  expect(titleAfter(before, sceneOf(['Bob'], ELECTED))).toContain('Bob holds the lock, so');
+});
+
+it('blames an expired session only if the holder was out of reach', () => {
+  const after = sceneOf(['Bob']);
+  expect(titleAfter(sceneOf(['Alice', 'Bob'], { holderAbsence: 'cutOff' }), after)).toContain(
+    'expired',
+  );
+  expect(titleAfter(sceneOf(['Alice', 'Bob']), after)).not.toContain('expired');
+});
+
+it('offers the colour only once the cut-off holder has lost the lock', () => {
+  const voters = { count: 3, running: [1, 2, 3], isRestarting: false };
+  expect(suggest(sceneOf(['Alice'], { holderAbsence: 'cutOff' }, 2), voters)?.action).toBeNull();
+  expect(suggest(sceneOf(['Bob'], {}, 2), voters)?.action).toEqual({ colour: 'teal' });
+});
+
+it.each([
+  [3, [1, 2, 3], [1, 2]],
+  [5, [1, 2, 4, 5], [1, 2]],
+  [4, [1, 2, 3, 4], [1, 2]],
+])('crashes just enough of %i voters to lose the quorum', (count, running, servers) => {
+  const suggestion = suggest(sceneOf(['Alice'], {}, 3), { count, running, isRestarting: false });
+  expect(suggestion?.action).toMatchObject({ fault: { servers } });
+});
