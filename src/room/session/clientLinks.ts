@@ -19,7 +19,7 @@ import { GOODBYE } from '../transport/peerLink.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
 import { SEATLESS, TRUSTED_SEATLESS } from '../transport/pipeMux.ts';
 import type { ClientHub } from './clientHub.ts';
-import { FROM_PHONE, TO_PHONE } from './phoneKeepAlives.ts';
+import { TO_PHONE_GAP_MS } from './phoneKeepAlives.ts';
 import { MAX_CLIENT_COUNT } from './serverSearch.ts';
 
 /** Maximum concurrent link setups. */
@@ -107,7 +107,7 @@ export class ClientLinks {
       if (isSilent) this.#drop(tab, 'no link came up');
       if (wasStalled) pair.forgiveSilence(nowMs);
       const isPaced = isRelayShared && pair.via === 'relay' && isServing === last.isServing;
-      if (isPaced && nowMs - keptAliveAtMs < TO_PHONE.minGapMs) continue;
+      if (isPaced && nowMs - keptAliveAtMs < TO_PHONE_GAP_MS) continue;
       client.keptAliveAtMs = nowMs;
       pair.tick(text, nowMs);
     }
@@ -200,7 +200,7 @@ export class ClientLinks {
         clock.soon(() => this.#dropDead(tab, reason));
       },
     };
-    return new LinkPair(true, world, new AdaptiveTimeout(isShared ? FROM_PHONE.timeoutMs : 0));
+    return new LinkPair(true, world, new AdaptiveTimeout());
   }
 
   #takeUpgradeTurn(): boolean {

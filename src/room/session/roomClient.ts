@@ -29,7 +29,7 @@ import { AdaptiveTimeout } from '../transport/adaptiveTimeout.ts';
 import { GOODBYE, type LinkKind } from '../transport/peerLink.ts';
 import { PendingPipe } from '../transport/pendingPipe.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
-import { FROM_PHONE, TO_PHONE } from './phoneKeepAlives.ts';
+import { FROM_PHONE_GAP_MS } from './phoneKeepAlives.ts';
 import type { RoomServerChannel, SessionWorld } from './sessionWorld.ts';
 import { type FoundServer, pickServer, ServerSearch } from './serverSearch.ts';
 import { RelayLink } from '../transport/relayLink.ts';
@@ -260,9 +260,7 @@ export class RoomClient {
     const proof = clientProof(this.#link.secret, this.#signalling.tab);
     const shared = this.#roomServer?.shared;
     const relay = this.#world.isProgram === true ? 'own' : shared?.isUp ? 'shared' : undefined;
-    const timeout = new AdaptiveTimeout(
-      relay === 'shared' ? TO_PHONE.timeoutMs : this.#world.forgivenSilenceMs,
-    );
+    const timeout = new AdaptiveTimeout(this.#world.forgivenSilenceMs);
     const world: LinkPairWorld = {
       clock,
       makeLink: (kind, id, opens, handler) =>
@@ -383,7 +381,7 @@ export class RoomClient {
 function keepAlive(linked: Linked, nowMs: number): void {
   const { pair, isRelayShared, keptAliveAtMs } = linked;
   const isEarly =
-    isRelayShared && pair.via === 'relay' && nowMs - keptAliveAtMs < FROM_PHONE.minGapMs;
+    isRelayShared && pair.via === 'relay' && nowMs - keptAliveAtMs < FROM_PHONE_GAP_MS;
   if (!isEarly) linked.keptAliveAtMs = nowMs;
   pair.tick(isEarly ? null : '', nowMs);
 }

@@ -58,6 +58,20 @@ it('a job whose reply is lost is not repeated', async () => {
   expect([demo.jobCount - before, demo.snapshot?.problem]).toEqual([spy.mock.calls.length, null]);
 });
 
+it('a job that commits only after the worker has read again is not repeated', async () => {
+  const demo = await TestDemo.open();
+  await demo.start();
+  const zk =
+    demo.workerClients.find(({ sessionId }) => sessionId === demo.holder?.session) ?? expect.fail();
+  const multi = zk.multi.bind(zk);
+  vi.spyOn(zk, 'multi').mockImplementationOnce(async (ops) => {
+    await multi(ops);
+    return multi(ops);
+  });
+  await demo.moreJobs();
+  expect(demo.snapshot?.problem).toBeNull();
+});
+
 it('an acknowledged job that was never stored is reported as lost', async () => {
   const demo = await TestDemo.open();
   await demo.start();

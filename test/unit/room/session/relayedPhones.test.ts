@@ -37,17 +37,17 @@ it('phones leave a frozen server in time to keep a session of 10 s', async () =>
   expect([servers[1].clientCount, connectedCount()]).toEqual([PHONE_COUNT, PHONE_COUNT]);
 });
 
-it.each([300, 800, 1_800])(
-  'phones wait out an election of %i ms without a search, and reconnect at once',
-  async (electionMs) => {
+it.each([100, 400, 700])(
+  'phones wait out an election without a search, and reconnect at once (offset %i ms)',
+  async (offsetMs) => {
     const { hall, servers, connectedCount } = await openHall();
-    await hall.run(700, 10);
+    await hall.run(offsetMs, 10);
     const before = hall.relay.toClientsCount;
     for (const server of servers) {
       server.serve(false);
       server.hangUp();
     }
-    await hall.run(electionMs, 10);
+    await hall.run(1_800, 10);
     expect(connectedCount()).toBe(0);
     for (const server of servers) server.serve(true);
     await hall.run(50);
