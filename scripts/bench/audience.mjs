@@ -79,9 +79,17 @@ const allRead = (audiencePage, text) =>
 
 /** Closes a tab, and returns the ms until `survivor` has written and until all members have read that. */
 async function measureClosing(tab, survivor, audiencePage, text) {
+  const sid = await tab.evaluate(() => globalThis.tabkeeper.status().sid);
   const read = allRead(audiencePage, text);
   const closedMs = now();
   await tab.close({ runBeforeUnload: true });
+  // Until then, the closing tab could still commit the write and deliver it.
+  await survivor.waitForFunction(
+    (gone) =>
+      globalThis.tabkeeper.members().some((one) => one.sid === gone && one.presence !== 'here'),
+    sid,
+    { polling: 10 },
+  );
   for (;;) {
     try {
       await write(survivor, text);

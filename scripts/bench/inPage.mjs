@@ -57,13 +57,3 @@ export function keepWriting() {
   };
   void next();
 }
-
-/** Counts frames until the first one after `forMs`, so a stall at the end lowers the frame rate. */
-export async function watchFrames(forMs) {
-  const nextFrame = () => new Promise((resolve) => requestAnimationFrame(resolve));
-  const startMs = await nextFrame();
-  let lastMs = startMs;
-  let count = 0;
-  for (; lastMs - startMs < forMs; count++) lastMs = await nextFrame();
-  return { perSecond: (count * 1000) / (lastMs - startMs) };
-}

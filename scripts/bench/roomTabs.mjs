@@ -9,14 +9,6 @@ import { keepWriting, recordClosing } from './inPage.mjs';
 export const TIMEOUT_MS = 30_000;
 const TMPFS = 0x01021994;
 
-/** Reads a positive integer from the first argument. Prints `usage` and exits if it is invalid. */
-export function countFromCommandLine(defaultCount, usage) {
-  const count = Number(process.argv[2] ?? defaultCount);
-  if (Number.isSafeInteger(count) && count >= 1) return count;
-  console.error(`${usage}: expected a positive integer.`);
-  process.exit(2);
-}
-
 export async function startServer(program = 'dist/node/tabkeeper.js') {
   const server = spawn(process.execPath, [program, '--port', '0']);
   let output = '';
