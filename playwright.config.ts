@@ -1,7 +1,7 @@
 /** The tests in real tabs. Each test belongs to exactly one project. See docs/internals/tests.md. */
 
 import { defineConfig, type Project } from '@playwright/test';
-import { chromium, WITHOUT_ADDRESS_BAR } from './test/chromium.ts';
+import { chromium, headlessShell, WITHOUT_ADDRESS_BAR } from './test/chromium.ts';
 
 const specs = (...names: readonly string[]): string[] =>
   names.map((name) => `browser/*/${name}.spec.ts`);
@@ -31,6 +31,11 @@ const DURABILITY =
 /** Tests that measure frame times, or need every core for their tabs. */
 const DEMANDING = /\bten tabs|\bmany tabs|seven servers|scrolls smoothly|without stuttering/;
 
+const args = ['--no-sandbox', WITHOUT_ADDRESS_BAR];
+/** For the two large projects. Outside CI, `--headed` must keep working. */
+const IN_SHELL =
+  process.env['CI'] === 'true' ? { launchOptions: { args, ...headlessShell() } } : {};
+
 /** Playwright empties the output folder, and projects can run side by side. */
 const project = (name: string, options: Project): Project => ({
   name,
@@ -42,10 +47,11 @@ export default defineConfig({
   testDir: 'test',
   testMatch: ['chaos/**/*.spec.ts', 'browser/**/*.spec.ts'],
   projects: [
-    project('pages', { testMatch: PAGES, grepInvert: [DURABILITY, DEMANDING] }),
+    project('pages', { testMatch: PAGES, grepInvert: [DURABILITY, DEMANDING], use: IN_SHELL }),
     project('rooms', {
       testIgnore: [...PAGES, ...THIRD_PARTY],
       grepInvert: [DURABILITY, DEMANDING],
+      use: IN_SHELL,
     }),
     project('demanding', { testIgnore: THIRD_PARTY, grep: DEMANDING, grepInvert: DURABILITY }),
     project('durability', { testIgnore: THIRD_PARTY, grep: DURABILITY, retries: 0 }),
@@ -65,9 +71,6 @@ export default defineConfig({
   ],
   use: {
     browserName: 'chromium',
-    launchOptions: {
-      args: ['--no-sandbox', WITHOUT_ADDRESS_BAR],
-      ...chromium(),
-    },
+    launchOptions: { args, ...chromium() },
   },
 });

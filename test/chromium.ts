@@ -1,5 +1,6 @@
 /** Which Chromium the tests start. They never install one: `scripts/setup/chromium.mjs` does. */
 
+import { existsSync } from 'node:fs';
 import { chromium as playwrights } from '@playwright/test';
 import { findSystemChromium } from '../src/testing/playwright/systemChromium.ts';
 
@@ -7,6 +8,19 @@ import { findSystemChromium } from '../src/testing/playwright/systemChromium.ts'
 export function chromium(): { readonly executablePath?: string } {
   const executablePath = findSystemChromium(playwrights.executablePath(), process.env);
   return executablePath === undefined ? {} : { executablePath };
+}
+
+const DEBIAN = { full: '/usr/bin/chromium', shell: '/usr/lib/chromium/chromium-headless-shell' };
+
+/**
+ * The same, but with Debian's headless shell in place of its Chromium. Playwright runs its own shell by default, so this
+ * is what most users' tests get. It needs less CPU time, but cannot hide a tab or show a window.
+ */
+export function headlessShell(): ReturnType<typeof chromium> {
+  const full = chromium();
+  return full.executablePath === DEBIAN.full && existsSync(DEBIAN.shell)
+    ? { executablePath: DEBIAN.shell }
+    : full;
 }
 
 /** Chromium reads only the last `--disable-features`, so ours repeats Playwright's. `chromium.spec.ts` compares them. */

@@ -28,8 +28,9 @@ const GROUPS = {
     ['test:durability'],
     ['test:rooms', 'test:pages', 'test:released', 'test:components'],
     ['test:clone', 'test:package', 'sim:rooms -- --seeds 100', 'test:compat', 'test:size'],
-    // These spend much of their time waiting for timeouts.
-    ['test:interop', 'test:network', 'test:git-install', 'test:languages'],
+    // It checks how long elections take, which the JVMs of the interop suite would distort.
+    ['test:network'],
+    ['test:interop', 'test:git-install', 'test:languages'],
   ],
   release: [
     ['test:unit'],
@@ -37,7 +38,7 @@ const GROUPS = {
     ['test:recipes'],
     ['test:interop'],
     ['test:interop-3.8'],
-    ['test:third-party'],
+    ['test:third-party', 'test:kafka'],
   ],
 };
 
@@ -104,7 +105,11 @@ async function runScript(commandLine, env, isAlone) {
   const isByStatus = REPORT_IS_OPTIONAL.includes(script) && !existsSync(report);
   const result = resultOf({ script, status, output, report: isByStatus ? undefined : report });
   const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
-  console.log(`${output}== ${script}: ${result.failed > 0 ? 'FAILED, ' : ''}${seconds} s`);
+  console.log(
+    result.failed > 0
+      ? `${output}== ${script}: FAILED, ${seconds} s`
+      : `== ${script}: ${seconds} s`,
+  );
   return result;
 }
 

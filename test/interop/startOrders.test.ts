@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { sampleSize } from '../unit/seed.ts';
 import { withClient } from './frame/client.ts';
 import { type MixedEnsemble, mixedEnsemble } from './frame/ensemble.ts';
 import { expectConsistent } from './frame/finalChecks.ts';
@@ -32,11 +33,13 @@ async function writeEverywhere(ensemble: MixedEnsemble, name: string): Promise<v
   }
 }
 
-for (const [one, two, three] of MIXTURES) {
+for (const [index, [one, two, three]] of MIXTURES.entries()) {
+  // The sample has every order twice: once with empty disks, and once with data.
+  const orders = [...ORDERS, ...ORDERS].slice(index, index + sampleSize(2, ORDERS.length));
   test(`${one}, ${two} and ${three} form an ensemble in any start order`, async () => {
     const kinds = { 1: one, 2: two, 3: three };
     const ensemble = await mixedEnsemble(kinds, { startOrder: [] });
-    for (const order of ORDERS) {
+    for (const order of orders) {
       const leader = await ensemble.gather(order);
       // With equal histories, the higher id of the first two servers leads.
       expect(leader.sid).toBe(Math.max(...order.slice(0, 2)));

@@ -5,6 +5,7 @@
 
 import { startRoomServer } from '../../../src/roomServer/roomServer.ts';
 import { test as base } from '../../../src/testing/playwright/fixtures.ts';
+import { chromium } from '../../chromium.ts';
 import { diagnose } from './diagnosis.ts';
 import { PlainChromium } from './plainChromium.ts';
 import { findFirefox, PlainFirefox } from './plainFirefox.ts';
@@ -71,7 +72,7 @@ export const test = base.extend<Browsers, Servers>({
     }
   },
   plainBrowser: async ({ playwright, launchOptions }, use, testInfo) => {
-    const executable = launchOptions.executablePath ?? playwright.chromium.executablePath();
+    const executable = chromium().executablePath ?? playwright.chromium.executablePath();
     const browser = await PlainChromium.launch(executable, launchOptions.args ?? []);
     await use(browser);
     await diagnose(browser.tabs, testInfo);

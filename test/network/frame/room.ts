@@ -16,7 +16,7 @@ import {
   status,
 } from '../../../src/testing/playwright/tabs.ts';
 import { Pulse } from '../../chaos/pulse.ts';
-import { chromium as installed } from '../../chromium.ts';
+import { chromium as installed, WITHOUT_ADDRESS_BAR } from '../../chromium.ts';
 import type { Host } from './network.ts';
 
 const FOLDER = '/written';
@@ -197,7 +197,10 @@ export async function launchOn(host: Host): Promise<Browser> {
   const program = join(folder, 'chromium.sh');
   const real = installed().executablePath ?? chromium.executablePath();
   writeFileSync(program, `#!/bin/sh\nexec ${host.command(real).join(' ')} "$@"\n`, { mode: 0o755 });
-  const browser = await chromium.launch({ executablePath: program, args: QUIET });
+  const browser = await chromium.launch({
+    executablePath: program,
+    args: [...QUIET, WITHOUT_ADDRESS_BAR],
+  });
   browser.on('disconnected', () => rmSync(folder, { recursive: true }));
   return browser;
 }

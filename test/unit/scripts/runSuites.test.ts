@@ -46,7 +46,7 @@ function createProject() {
 }
 
 const scriptsIn = (stdout: string): string[] =>
-  [...stdout.matchAll(/^output of (.+)$/gm)].map(([, name = '']) => name);
+  [...stdout.matchAll(/^== (.+): [\d.]+ s$/gm)].map(([, name = '']) => name);
 
 test('CI runs nothing twice, and the release tests run every other suite', () => {
   const run = createProject();
@@ -66,15 +66,17 @@ test('CI runs nothing twice, and the release tests run every other suite', () =>
     'test:browser',
     'test:browser:busy',
   ]);
-  expect([stdout, release].map((output) => output.includes('with a fresh seed'))).toEqual([
-    false,
-    true,
-  ]);
+  // Only a failing script's output is sure to be printed.
+  const outputs = ['slow', 'release'].map(
+    (group) => run('runSuites.mjs', [group], 'test:interop').stdout,
+  );
+  expect(outputs.map((output) => output.includes('with a fresh seed'))).toEqual([false, true]);
 });
 
 test('it continues after a failure and repeats every failure at the end', () => {
   const { status, stdout } = createProject()('runSuites.mjs', ['quick'], 'check:lint,test:memory');
-  expect(stdout).toContain('output of check:format');
+  expect(scriptsIn(stdout)).toContain('check:format');
+  expect(stdout).not.toContain('output of check:format');
   expect(stdout).toContain('Failed: check:lint: exit status 1\noutput of check:lint');
   expect(stdout).toContain('Failed: test:memory: exit status 1 and no readable report');
   expect(stdout).toMatch(/\n\d+ passed, 2 failed\n$/);
