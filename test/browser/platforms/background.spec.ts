@@ -178,6 +178,30 @@ test(
   },
 );
 
+test('the demo keeps doing jobs in hidden tabs, and after the holder’s tab closes', async ({
+  plainBrowser,
+  appUrl,
+}) => {
+  const { leader, followers } = await hiddenRoom(plainBrowser, appUrl);
+  const tabs = [leader, ...followers];
+  await click(leader, '[data-testid=tab-audience]');
+  await click(leader, '[data-testid=start-demo]');
+  await expect.poll(() => found(leader, ['/demo/jobs'])).toHaveLength(1);
+  const jobs = async (tab: PlainTab) => JSON.parse(await read(tab, '/demo/jobs'));
+  await expect.poll(async () => (await jobs(leader)).done).toBeGreaterThan(1);
+
+  const [holder] = Object.keys((await jobs(leader)).last);
+  const { home } = JSON.parse(await read(leader, `/demo/workers/${holder}`));
+  const sids = (await Promise.all(tabs.map(statusOf))).map(({ sid }) => sid);
+  await tabs.splice(sids.indexOf(home), 1)[0]?.close();
+  const other = tabs[0] as PlainTab;
+  await expect(async () => expect(Object.keys((await jobs(other)).last)).toHaveLength(2)).toPass({
+    timeout: 45_000,
+  });
+  expect(await read(other, '/demo/problem')).toBe('');
+  expect(await other.evaluate(() => document.visibilityState)).toBe('hidden');
+});
+
 test('the room replaces a frozen leader, which follows when it thaws', async ({
   plainBrowser,
   appUrl,

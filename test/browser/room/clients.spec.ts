@@ -88,6 +88,16 @@ for (const role of ['leader', 'follower'])
       await roomServer.stop();
       expect(await readAll()).toEqual(Array(CLIENT_COUNT).fill('hello hall'));
       await roomServer.start();
+    } else {
+      // Those still on the relay lose their links. A client whose session expired could not read again.
+      expect(await clientsPage.evaluate(() => globalThis.tabkeeperClients?.transports())).toContain(
+        'relay',
+      );
+      await roomServer.stop();
+      await roomServer.start();
+      await expect(async () => expect(await readAll()).toHaveLength(CLIENT_COUNT)).toPass({
+        timeout: 45_000,
+      });
     }
     await elsewhere.close();
   });

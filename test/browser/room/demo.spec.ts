@@ -4,6 +4,7 @@ import type { Page } from '@playwright/test';
 import { read, serving } from '../../../src/testing/playwright/tabs.ts';
 import { expectAccessible } from '../harness/axe.ts';
 import { expect, test } from '../harness/servers.ts';
+import { checkView } from '../harness/screens.ts';
 
 const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
 const queueOf = (page: Page) => page.getByTestId('demo-queue').getByRole('listitem');
@@ -57,7 +58,6 @@ test('the four suggestions, with three tabs and two phones that cannot edit', as
   await press(two, 'Pass it on');
   await expectMoreJobs(speaker);
   await expect(queueOf(speaker)).toHaveCount(3);
-  await expectAccessible(speaker, '[data-testid=demo]');
 
   const [holder, next] = [await nameAt(speaker, 0), await nameAt(speaker, 1)];
   await expect(queueOf(speaker).nth(1)).toContainText(`watches ${holder}`);
@@ -110,6 +110,7 @@ test('the demo runs in one window, loads only when started, and turns red when a
   await start(page);
   expect(demoDownloads()).not.toEqual([]);
   await expectMoreJobs(page);
+  await checkView(page, 'demo', { part: '[data-testid=demo]' });
 
   // Alice runs in the page itself, and the others in frames.
   if ((await nameAt(page, 0)) === 'Alice') {

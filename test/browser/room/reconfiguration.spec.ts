@@ -116,13 +116,13 @@ test('a room shows both quorums while its first change is in flight', async ({
   ]);
   await expect(page.getByTestId('quorum')).toHaveText([/2 of 3/, /2 of 4, needs 3/]);
   await expect(page.getByTestId('hint')).toBeHidden();
-  // The leader waits only for syncLimit.
+  // The leader waits only for syncLimit, so the layout is checked on the paused picture.
   await page.getByTestId('play').click();
+  await ensemble.fault('heal');
+  await promotion;
   await checkView(page, 'joint-quorum', { part: '[data-testid=ring]' });
   await expect(page.getByTestId('joint-quorum')).toBeVisible();
 
-  await ensemble.fault('heal');
-  await promotion;
   await page.getByTestId('back-to-live').click();
   await expect(page.getByTestId('why-now')).toContainText(
     'The voters are now servers 1, 2, 3 and 4.',

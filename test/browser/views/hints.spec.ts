@@ -63,6 +63,8 @@ test('a newcomer is welcomed, then follows the five hints across tabs', async ({
 
   const former = await leaderLeaves(leader, [page, other]);
   await expect(hint(page)).toContainText('Watch the election');
+  // Until the picture has caught up, the button still offers the first election.
+  await expect(page.getByTestId('why-now')).toContainText('is the new leader');
   await page.getByTestId('watch-election').click();
   await page.getByTestId('back-to-live').click();
   await expect(hint(page)).toContainText(`Bring server ${former} back`);
