@@ -187,9 +187,19 @@ const network = defineProject({
   },
 });
 
+const kafka = defineProject({
+  test: {
+    name: 'kafka',
+    include: ['test/kafka/*.test.ts'],
+    testTimeout: 400_000,
+    hookTimeout: 60_000,
+    sequence: { groupOrder: 5 },
+  },
+});
+
 export default defineConfig({
   test: {
-    projects: [...unit, components, ...interop, network],
+    projects: [...unit, components, ...interop, network, kafka],
     // For the unit tests, some of which wait for servers. Set here so that `--maxWorkers` overrides it.
     maxWorkers: availableParallelism() + 1,
     sequence: { sequencer: SlowFilesFirst },

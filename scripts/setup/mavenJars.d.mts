@@ -1,3 +1,4 @@
 export const ZOOKEEPER_POM: string;
+export const KAFKA_POM: string;
 export function jarFolder(pom: string): string;
 export function downloadJars(pom: string): string | undefined;

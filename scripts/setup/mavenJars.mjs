@@ -15,6 +15,8 @@ export const ZOOKEEPER_POM = fileURLToPath(
   new URL('../../test/interop/frame/pom.xml', import.meta.url),
 );
 
+export const KAFKA_POM = fileURLToPath(new URL('../../test/kafka/pom.xml', import.meta.url));
+
 /** Named after the pom's content, so a changed pom is downloaded again. */
 export const jarFolder = (pom) =>
   join(CACHE, createHash('sha256').update(readFileSync(pom)).digest('hex').slice(0, 16));

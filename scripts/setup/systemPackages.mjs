@@ -1,7 +1,7 @@
 /** The Debian packages that the slow suites need, each with a file that shows it is installed. */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { downloadJars, ZOOKEEPER_POM } from './mavenJars.mjs';
+import { downloadJars, KAFKA_POM, ZOOKEEPER_POM } from './mavenJars.mjs';
 
 const ZOOKEEPER = {
   'default-jre-headless': '/usr/bin/java',
@@ -46,6 +46,9 @@ const BROWSER_TESTS = {
   xvfb: '/usr/bin/Xvfb',
 };
 
+/** See test/chromium.ts. */
+const HEADLESS_SHELL = { 'chromium-headless-shell': '/usr/lib/chromium/chromium-headless-shell' };
+
 /** For test/browser/api/patroni.spec.ts. */
 const PATRONI = {
   patroni: '/usr/bin/patroni',
@@ -54,9 +57,15 @@ const PATRONI = {
   'util-linux': ZOOKEEPER['util-linux'],
 };
 
+const KAFKA = {
+  'default-jdk-headless': LANGUAGES['default-jdk-headless'],
+  maven: ZOOKEEPER.maven,
+  'util-linux': ZOOKEEPER['util-linux'],
+};
+
 const ALL_KAZOO_TESTS = { 'python3-objgraph': '/usr/lib/python3/dist-packages/objgraph.py' };
 
-export const PACKAGE_SETS = [ZOOKEEPER, LANGUAGES, NETWORKS, BROWSER_TESTS];
+export const PACKAGE_SETS = [ZOOKEEPER, LANGUAGES, NETWORKS, BROWSER_TESTS, HEADLESS_SHELL];
 export const RELEASE_PACKAGE_SETS = [PATRONI, ALL_KAZOO_TESTS];
 
 export const missingFrom = (packages) =>
@@ -82,6 +91,7 @@ function namespaceProblem() {
 /** Each returns why a suite cannot run on this machine, or undefined if it can. */
 export const REQUIREMENTS = {
   zookeeper: () => packageProblem(ZOOKEEPER) ?? downloadJars(ZOOKEEPER_POM),
+  kafka: () => packageProblem(KAFKA) ?? downloadJars(KAFKA_POM),
   languages: () => packageProblem(LANGUAGES),
   patroni: () => packageProblem(PATRONI),
   namespaces: () => packageProblem(NETWORKS) ?? namespaceProblem(),
