@@ -57,6 +57,8 @@ function act(room: SimRoom, tab: SimTab, health: RoomHealth, isRepeated: boolean
   const hasDisk = (one: SimBrowser, sid: number): boolean =>
     (one.record.history?.id ?? LEGACY_HISTORY) === tab.seat?.history &&
     one.disks.has(sid) &&
+    // Until its grant is confirmed, a disk has no links, and so no data.
+    one.record.held[sid]?.accepted !== false &&
     one.disks.get(sid)?.meta.diskId === (bindings[sid] ?? one.record.held[sid])?.diskId;
   const tabsOf = (sids: readonly bigint[]): SimTab[] =>
     room.tabs.filter(({ sid }) => sids.includes(BigInt(sid ?? 0)));

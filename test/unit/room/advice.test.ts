@@ -114,3 +114,14 @@ it.each([
   expect(violations).toEqual([]);
   expect(steps.at(-2)).toMatch(/^follow the advice.*serving$/);
 });
+
+it('a seat that another tab of this browser has taken over can be reopened here', async () => {
+  const { room, a, b, c, open, close, serve } = scene();
+  const [first, own, third] = [await open(a), await open(b), await open(c)];
+  await close(third);
+  const taker = await open(b, 3);
+  await serve(taker);
+  await close(first, taker);
+  await room.run(12_000);
+  expect(own.health).toMatchObject({ remedy: { kind: 'openTab' } });
+});

@@ -433,6 +433,9 @@ export class Roster {
     this.#needsReview = true;
     // It may be a tab of this browser that has moved all of us to another history.
     if (isForeign) void this.ledger.update();
+    // If its disk is this browser's, it has marked that as accepted since we read the record.
+    else if (admitted && this.ledger.record.held[sid ?? 0]?.accepted === false)
+      void this.ledger.update();
     this.#changed(member);
     if (admitted)
       for (const signal of member.earlySignals.splice(0)) this.#handler.link(member, signal);

@@ -136,7 +136,12 @@ export function locateDisk(
   sid: number,
 ): 'here' | 'elsewhere' | 'none' {
   const bound = view.bindings[sid];
-  if (bound !== undefined) return held[sid]?.diskId === bound.diskId ? 'here' : 'elsewhere';
+  if (bound !== undefined) {
+    const own = held[sid];
+    if (own?.diskId !== bound.diskId) return 'elsewhere';
+    // A disk whose grant was never confirmed is empty, and cannot start without a quorum of the others.
+    return own.accepted || isConfirmed(view, sid, own.diskId) ? 'here' : 'elsewhere';
+  }
   // A new tab would meet only those that signalling reaches.
   const members = view.members.filter(({ reach }) => reach.size > 0);
   const isOutOfReach = needsGrant(view, sid) && !isGrantPossible({ ...view, members }, sid);
