@@ -1,6 +1,6 @@
 /** Decides whether to object to another tab's claim to a seat. Pure. */
 
-import type { Claim, DenyReason, TabId } from '../signalling/messages.ts';
+import { type Claim, type DenyReason, type TabId, UNCONFIRMED } from '../signalling/messages.ts';
 import { isGrantPossible } from './grantRules.ts';
 import * as older from './olderVersions.ts';
 import type { RosterEntry } from './rosterEntry.ts';
@@ -54,5 +54,7 @@ function mayReplace(
 ): boolean {
   if (seat.kind !== 'holding') return true;
   if (seat.diskId === claim.diskId) return claim.locked || silent;
+  // We may not know the seat's owner yet. A tab that waits to take it over does, and answers for itself.
+  if (seat.generation === UNCONFIRMED && !claim.fresh) return true;
   return isOwner || (claim.takeover && silent);
 }
