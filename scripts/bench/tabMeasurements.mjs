@@ -24,7 +24,7 @@ const MINUTE_MS = 60_000;
 const MEMORY_LOAD = { outstanding: 10, forMs: MINUTE_MS };
 /** Long enough for the timeline to fill on a slow machine, where a page asks for fewer events. */
 const MEMORY_MINUTES = 12;
-const DEMO_MINUTES = 30;
+const DEMO_MINUTES = 60;
 
 const newRoomUrl = (appUrl, tabCount) => appUrl + newRoomFragment(Math.min(tabCount, MAX_VOTERS));
 

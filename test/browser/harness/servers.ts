@@ -59,6 +59,8 @@ export const test = base.extend<Browsers, Servers>({
     const launch = (folder: string) =>
       playwright.chromium.launchPersistentContext(folder, {
         ...launchOptions,
+        // The headless shell's storage does not recover from a full disk.
+        ...chromium(),
         permissions: ['microphone'],
       });
     await use(async (megabytes: number | null = null) => {
