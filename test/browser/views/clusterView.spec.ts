@@ -362,6 +362,7 @@ test('a frozen leader is replaced by the next leader, and shows its last known s
 test('the page says how old its data is when there is no quorum', async ({ context, appUrl }) => {
   const { leader, page, other } = await openAtFollower(context, appUrl);
   await write(page, '/kept', 'x');
+  await expect(page.getByRole('treeitem', { name: 'kept' })).toBeVisible();
   await expect(page.getByTestId('last-known')).toHaveCount(0);
   await leader.close({ runBeforeUnload: true });
   await other.close({ runBeforeUnload: true });
