@@ -80,8 +80,14 @@ export class SimRoom {
     const link = { ...this.link, ...changes };
     if (link.sid !== null) {
       const disk = browser.disks.get(link.sid);
+      const { sid } = link;
+      const isReused = this.browsers.some(
+        ({ record: { bindings } }) =>
+          bindings[sid]?.isReusable === true && bindings[sid].diskId !== disk?.meta.diskId,
+      );
       // Taking a seat back from the disk that replaced ours overwrites ours.
-      if (disk !== undefined && this.requestedSids.has(link.sid)) browser.givenUp.add(disk);
+      if (disk !== undefined && (isReused || this.requestedSids.has(sid)))
+        browser.givenUp.add(disk);
       this.requestedSids.add(link.sid);
     }
     const tab = new SimTab(this, browser, link, lastSid, this.#isNew && this.#startsOnce);

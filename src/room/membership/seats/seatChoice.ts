@@ -1,6 +1,7 @@
 /** Which seats a tab tries, and whether a new disk has a chance in one. Pure. */
 
-import { type Application, type DiskId, isSeated } from '../signalling/messages.ts';
+import { type Application, type DiskId, isSeated, type Seat } from '../signalling/messages.ts';
+import { isAbstaining } from '../signalling/serverReport.ts';
 import { bindDisk, type RoomRecord, setHeldDisk } from './bindings.ts';
 import type { Obstacle, SeatRequest } from './claimSeat.ts';
 import {
@@ -142,9 +143,13 @@ export function locateDisk(
     // A disk whose grant was never confirmed is empty, and cannot start without a quorum of the others.
     return own.accepted || isConfirmed(view, sid, own.diskId) ? 'here' : 'elsewhere';
   }
-  // A new tab would meet only those that signalling reaches.
-  const members = view.members.filter(({ reach }) => reach.size > 0);
-  const isOutOfReach = needsGrant(view, sid) && !isGrantPossible({ ...view, members }, sid);
+  // A new tab would meet only those that signalling reaches, and abstaining voters elect no leader to grant it the seat.
+  const members = view.members.filter(
+    ({ reach, state }) =>
+      reach.size > 0 && (state.history?.isFounder === true || !isAbstaining(state.report)),
+  );
+  const seat: Seat = isAbstaining(view.report) ? { kind: 'none' } : view.seat;
+  const isOutOfReach = needsGrant(view, sid) && !isGrantPossible({ ...view, members, seat }, sid);
   return isOutOfReach || older.isReportedBound(view, sid) ? 'elsewhere' : 'none';
 }
 
