@@ -7,7 +7,7 @@ import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
-import { closeTab } from '../../../src/testing/playwright/tabs.ts';
+import { closeTab, servesWithout } from '../../../src/testing/playwright/tabs.ts';
 import { openRoom, splitByLeader, write } from '../harness/ensemble.ts';
 import { type RestartableServer, startRestartableServer } from '../harness/restartableServer.ts';
 import { status } from '../harness/room.ts';
@@ -75,8 +75,13 @@ for (const role of ['leader', 'follower'])
     await expect(staying.getByTestId('member')).toHaveCount(3);
     await staying.screenshot({ path: test.info().outputPath('counted.png') });
 
-    await closeTab(role === 'leader' ? leader : follower);
+    const closing = role === 'leader' ? leader : follower;
+    const closedSid = (await status(closing)).sid;
+    await closeTab(closing);
     await expect.poll(() => shownCounts(staying)).toBe(CLIENT_COUNT);
+    // The election drops every connection once, which fails a request that is in flight.
+    await servesWithout(staying, closedSid);
+    await clientsPage.evaluate(() => globalThis.tabkeeperClients?.allRead('/said', 'hello hall'));
     expect(await readAll()).toEqual(Array(CLIENT_COUNT).fill('hello hall'));
     if (role === 'leader') {
       // They started on the relay. Once they have moved to WebRTC, they no longer need the room server.

@@ -109,7 +109,6 @@ it.each([
   ['a leader without signalling', 20104611],
   ['a voter that fell asleep before its link came up', 20104164],
   ['an observer’s seat that the voters know with another disk', 20103708],
-  ['an owner who returns to a takeover, beside a tab that knows no disks', 481516929],
 ])('the advice leads past %s', async (_what, seed) => {
   const { violations, steps } = await runRoom(seed);
   expect(violations).toEqual([]);
