@@ -2,7 +2,6 @@
 
 import type { MixedEnsemble } from './ensemble.ts';
 import type { RecordedLoad } from './load.ts';
-import { until } from './patience.ts';
 import type { Kind, ServerProcess } from './serverProcess.ts';
 
 /**
@@ -17,15 +16,11 @@ export async function rejoin(
   kind: Kind,
   load: RecordedLoad,
 ): Promise<void> {
+  const join = async (): Promise<void> => {
+    server.start(kind);
+    await ensemble.waitForServing();
+  };
   const leader = await ensemble.waitForServing();
-  if (kind === 'tabkeeper') server.start(kind);
-  else {
-    await load.pausedDuring(async () => {
-      server.start(kind);
-      // The load would only starve the starting JVM. Its client port opens before the election.
-      await until(`server ${server.sid} is up`, () => server.ask('ruok'));
-      if (leader.kind === 'apache') await ensemble.waitForServing();
-    });
-  }
-  await ensemble.waitForServing();
+  if (kind === 'apache' && leader.kind === 'apache') await load.pausedDuring(join);
+  else await join();
 }
