@@ -151,15 +151,6 @@ export async function captureRoom(context) {
   await page.getByTestId('znode-history').click();
   await page.getByTestId('znode-change').first().waitFor();
   await save(page, 'history');
-
-  await page.getByRole('tab', { name: 'Demo' }).click();
-  await page.getByTestId('start-demo').click();
-  await page.getByTestId('demo-queue').getByRole('listitem').nth(2).waitFor();
-  await page.getByRole('button', { name: 'Crash the leader’s server' }).click();
-  await waitForHeadline(page, 'was elected leader, and');
-  await page.getByRole('button', { name: 'Cut off the lock’s holder' }).click();
-  await page.getByRole('timer', { name: 'Session timeout' }).waitFor();
-  await save(page, 'demo');
 }
 
 async function selectConfig(view) {
