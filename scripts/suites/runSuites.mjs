@@ -26,8 +26,17 @@ const GROUPS = {
     ['build:tests', ...SLOW_CHECKS],
     // These are not retried, so they have the machine to themselves.
     ['test:durability'],
-    ['test:rooms', 'test:pages', 'test:released', 'test:components'],
-    ['test:clone', 'test:package', 'sim:rooms -- --seeds 100', 'test:compat', 'test:size'],
+    ['test:released'],
+    // Nothing else here opens rooms: beside two others, a room of five tabs runs into its own timeouts.
+    [
+      'test:rooms',
+      'test:pages',
+      'test:components',
+      'sim:rooms -- --seeds 100',
+      'test:compat',
+      'test:size',
+    ],
+    ['test:clone', 'test:package'],
     // It checks how long elections take, which the JVMs of the interop suite would distort.
     ['test:network'],
     ['test:interop', 'test:git-install', 'test:languages'],
