@@ -29,8 +29,8 @@ import {
   UNKNOWN_OUTCOME,
 } from '../membership/seats/voterChange.ts';
 
-/** Timeout for the voters, or this tab, to store the membership. */
-const STORE_TIMEOUT_MS = 4_000;
+/** Timeout for the voters, or this tab, to store the membership. The tabs of one browser store it one after another. */
+const STORE_TIMEOUT_MS = 10_000;
 /** Timeout for all requests of one change. It is shorter than the sender's timeout for the answer. */
 const CHANGE_TIMEOUT_MS = 15_000;
 /** A removed observer needs a moment to reconnect as a follower. */

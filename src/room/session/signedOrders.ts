@@ -18,7 +18,7 @@ import {
 /** Timeout for an answer. Even a hidden tab answers within a second. */
 const ANSWER_TIMEOUT_MS = 5_000;
 /** A reconfiguration may take several requests, each with a timeout in the leader's tab. */
-const RECONFIG_TIMEOUT_MS = 25_000;
+const RECONFIG_TIMEOUT_MS = 40_000;
 
 interface OrdersWorld {
   readonly clock: Clock;

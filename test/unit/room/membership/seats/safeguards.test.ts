@@ -1,7 +1,10 @@
 /** One test for each safeguard of the seat rules. `test/sim/rooms/mutants.ts` removes them one at a time. */
 
 import { describe, expect, it, vi } from 'vitest';
+import type { Network } from '../../../../../src/core/ports/network.ts';
+import { nodeRandom } from '../../../../../src/platform/node/nodeClock.ts';
 import { emptyRoomRecord } from '../../../../../src/room/membership/seats/bindings.ts';
+import { reconfigureRoom } from '../../../../../src/room/session/reconfigurer.ts';
 import { TestBrowser, TestRoom, type TestTab } from '../testWorld.ts';
 
 const FOLLOWING = { state: 'FOLLOWING', serving: true, zxid: '0', epoch: '2' } as const;
@@ -79,6 +82,36 @@ describe('rule 3', () => {
       const diskId = browser.disks.get(4)?.diskId;
       expect(founder.browser.record.bindings[4]).toMatchObject({ diskId, epoch: 2 });
     });
+  });
+
+  it.each([
+    { stalledMs: 6_000, isSent: true },
+    { stalledMs: 11_000, isSent: false },
+  ])('a promotion waits a while for slow voters to store it: %j', async ({ stalledMs, isSent }) => {
+    const { room, founder, leader, third } = await servingRoom(3, 4);
+    const repairs = [founder, third].map(fillDisk);
+    const network = {
+      connect: vi.fn(() => ({ close: () => {}, send: () => {} })),
+    } as never as Network;
+    const ports = { clock: room.clock, random: nodeRandom, network };
+    const answered = vi.fn();
+    void reconfigureRoom(
+      { ...ports, roster: leader.roster, servers: 3, sid: 2, superCredentials: 'super:test' },
+      {
+        joiningServers: 'server.4=tab-4:2888:3888;2181',
+        leavingServers: null,
+        newMembers: null,
+        curConfigId: -1n,
+      },
+    ).then(answered);
+    await room.clock.run(stalledMs);
+    expect(network.connect).not.toHaveBeenCalled();
+    for (const repair of repairs) repair();
+    await room.clock.run(3_000);
+    expect(answered.mock.calls).toEqual(
+      isSent ? [] : [[{ text: expect.stringContaining('Too few voters') }]],
+    );
+    expect(network.connect).toHaveBeenCalledTimes(isSent ? 1 : 0);
   });
 
   it('no seat is granted while an earlier change is unfinished', async () => {
