@@ -52,6 +52,16 @@ export function serverViews(picture: EnsemblePicture, { self }: Viewpoint): read
     .map((sid) => serverView(picture, sid, sid === self));
 }
 
+/** The room's report lags behind an election, so it counts only if some of the server's own events are missing. */
+export function isServing(
+  { sid, state, picture }: ServerView,
+  { seats }: EnsemblePicture,
+): boolean {
+  if (picture !== null && (picture.serving || picture.role !== null)) return picture.serving;
+  const seat = seats.get(sid);
+  return seat?.serving === true && seat.state === state;
+}
+
 /** Whether the server is running in read-only mode. */
 export const isReadOnly = (server: ServerView, { seats }: EnsemblePicture): boolean =>
   server.state === 'LOOKING' &&

@@ -5,7 +5,7 @@ import type { EnsemblePicture } from './ensemblePicture.ts';
 import type { Membership } from '../membership.ts';
 import type { Explanation } from '../text/reasons.ts';
 import { emptyHistory, readHistories, type ServerHistory } from './serverHistory.ts';
-import type { ServerView } from './serverViews.ts';
+import { isServing, type ServerView } from './serverViews.ts';
 
 /** Everything that is known about one moment. */
 export interface Moment {
@@ -79,11 +79,13 @@ export function describeVoters(moment: Moment): readonly Voter[] {
           health: server.halt === 'frozen' ? 'frozen' : 'down',
         };
       }
-      const seat = moment.picture.seats.get(server.sid);
-      const isServing =
-        server.picture?.serving === true || (seat?.serving === true && seat.state === server.state);
       const health = healthOf(server, history, moment);
-      return { ...server, history, health, isSynced: isServing || history.isSynced };
+      return {
+        ...server,
+        history,
+        health,
+        isSynced: isServing(server, moment.picture) || history.isSynced,
+      };
     });
 }
 

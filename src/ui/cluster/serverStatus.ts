@@ -5,7 +5,7 @@ import { counterOf, epochOf, SUSPECT_ZXID, type Zxid } from '../../core/wire/ids
 import { type EnsemblePicture, tally } from '../../events/state/ensemblePicture.ts';
 import { formatQuorum, formatTally } from '../../events/membership.ts';
 import { votesForNobody } from '../../events/text/sentence.ts';
-import { isReadOnly, type ServerView } from '../../events/state/serverViews.ts';
+import { isReadOnly, isServing, type ServerView } from '../../events/state/serverViews.ts';
 import type { Scene } from '../state/clusterState.svelte.ts';
 import { type DirectionOf, diskFaultOf, hasFault, wasEnded } from './faults.ts';
 import { memberTexts } from './memberTexts.ts';
@@ -84,8 +84,8 @@ export function serverStatus(server: ServerView, context: StatusContext): Server
       ? { ...texts, ...status }
       : { ...status, line: member.line, chipLine: member.line };
   }
-  if (!isFrozen && presence === 'here' && (scene === 'lab' || isServing(server, context))) {
-    const texts = isServing(server, context)
+  if (!isFrozen && presence === 'here' && (scene === 'lab' || isServing(server, context.picture))) {
+    const texts = isServing(server, context.picture)
       ? { line: 'standalone', summary: `Server ${sid} runs alone and serves clients.` }
       : { line: 'starting', summary: `Server ${sid} is starting.` };
     return { role: null, label: 'Running', isRunning: true, fault, ...texts };
@@ -148,9 +148,6 @@ function formerRole({ sid, state, lastState, epoch }: ServerView, context: Statu
     : FORMER_ROLES[last.state];
 }
 
-const isServing = ({ sid, picture: own }: ServerView, { picture }: StatusContext): boolean =>
-  own?.serving === true || picture.seats.get(sid)?.serving === true;
-
 function roleTexts(server: ServerView, state: ServerState, context: StatusContext): Texts {
   if (isReadOnly(server, context.picture)) {
     return {
@@ -210,7 +207,7 @@ function isCutOff(
 function leaderTexts(server: ServerView, context: StatusContext): Texts {
   const { sid, saved, applied, epoch, knownMembership: known } = server;
   const { scene, picture } = context;
-  if (scene !== 'logs' && !isServing(server, context)) {
+  if (scene !== 'logs' && !isServing(server, context.picture)) {
     return {
       line: 'waiting for followers',
       summary: `Server ${sid} is the new leader. It will serve clients once a quorum has synchronized with it.`,
@@ -240,7 +237,7 @@ function leaderTexts(server: ServerView, context: StatusContext): Texts {
 function learnerTexts(server: ServerView, context: StatusContext): Texts {
   const { sid, state, epoch } = server;
   const { scene, servers, directionOf } = context;
-  if (scene !== 'logs' && !isServing(server, context)) {
+  if (scene !== 'logs' && !isServing(server, context.picture)) {
     return {
       line: 'syncing with the leader',
       summary: `Server ${sid} is synchronizing with the leader. It does not serve clients yet.`,

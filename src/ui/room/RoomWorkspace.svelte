@@ -28,7 +28,7 @@
   import Workspace from '../workspace/Workspace.svelte';
   import RoomDiagram from './RoomDiagram.svelte';
   import type { RoomState } from './roomState.svelte.ts';
-  import { Seats } from './seats.ts';
+  import { recordSeats } from './seats.ts';
 
   interface Props {
     room: RoomState;
@@ -46,7 +46,6 @@
   // svelte-ignore state_referenced_locally
   const { server } = room;
   const cluster = new ClusterState(server.sid, new Membership(server.status().servers), nowMs);
-  const seats = new Seats(server.status().sid);
   const sessions = new RoomSessions(server.clients);
   const link = parseRoomLink(server.shareUrl);
   /** Only links that may vote have the secret that reads an audience's answers. */
@@ -114,17 +113,7 @@
     button?.click();
   }
 
-  $effect(() => {
-    const { members } = room;
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const addSeatEvents = (): void => {
-      const { batch, soonMs } = seats.changes(members, nowMs());
-      if (batch !== null) cluster.addEvents(batch);
-      if (soonMs !== null) timer = setTimeout(addSeatEvents, soonMs);
-    };
-    addSeatEvents();
-    return () => clearTimeout(timer);
-  });
+  onMount(() => recordSeats(server, nowMs, (batch) => cluster.addEvents(batch)));
   cluster.followRoom(() => room.present);
   $effect(() => cluster.setVisible(visibilityState === 'visible'));
   // A replay would hide what an election does to the demo's workers.

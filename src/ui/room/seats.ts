@@ -6,10 +6,41 @@
 import type { Batch } from '../../events/timeline/timeline.ts';
 import type { ProbeRecord, SeatView } from '../../core/ports/probe.ts';
 import type { Member } from '../../room/membership/admin.ts';
-import type { Sid } from '../../core/wire/ids.ts';
+import { type Sid, sid as sidOf } from '../../core/wire/ids.ts';
 
 /** Minimum interval between a seat's events if only its zxids change, as they do with every write. */
 const ZXID_INTERVAL_MS = 500;
+
+interface MemberSource {
+  readonly sid: number;
+  members(): readonly Member[];
+  onChange(listener: () => void): () => void;
+}
+
+/**
+ * Reports each change when it happens, and returns a function that stops. It must read the server itself: the page's
+ * copy of the members lags on a busy machine, and would record a closed leader as still leading.
+ */
+export function recordSeats(
+  server: MemberSource,
+  nowMs: () => number,
+  add: (batch: Batch) => void,
+): () => void {
+  const seats = new Seats(sidOf(server.sid));
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const record = (): void => {
+    clearTimeout(timer);
+    const { batch, soonMs } = seats.changes(server.members(), nowMs());
+    if (batch !== null) add(batch);
+    if (soonMs !== null) timer = setTimeout(record, soonMs);
+  };
+  record();
+  const stopListening = server.onChange(record);
+  return () => {
+    stopListening();
+    clearTimeout(timer);
+  };
+}
 
 export class Seats {
   readonly #self: Sid;

@@ -301,6 +301,25 @@ it.each(DELIVERIES)('real tabs are narrated without a contradiction: %j', (deliv
   }
 });
 
+it('a follower is not shown in sync before it has caught up, whatever its tab last reported', () => {
+  const timeline = deliver(readTabFilm('survivor'));
+  const { fromMs = NaN } = findElectionSpans(timeline.explained)[1] ?? {};
+  const sync = timeline.entries.find(
+    ({ atMs, record }) => atMs > fromMs && record.event.type === 'synchronizing',
+  );
+  const moment = momentAt(timeline, sync?.atMs ?? NaN, 'room');
+  const follower = moment.servers.find(({ sid }) => BigInt(sid) === sync?.record.sid);
+  assert(follower !== undefined);
+  moment.picture.seats.set(follower.sid, {
+    ...follower,
+    serving: true,
+    zxid: null,
+    loggedZxid: null,
+  });
+  const context = { ...moment, faults: showFaults([]), directionOf: () => 'open' as const };
+  expect(serverStatus(follower, context).line).toBe('syncing with the leader');
+});
+
 it('live, a vote flies only until the winner is announced', () => {
   const timeline = deliver(readTabFilm('survivor'));
   const { fromMs = NaN, untilMs = null } = findElectionSpans(timeline.explained)[1] ?? {};
