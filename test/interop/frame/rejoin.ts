@@ -1,5 +1,6 @@
 /** Starts a server in an ensemble under write load, avoiding known problems between two Apache servers. */
 
+import { withClient } from './client.ts';
 import type { MixedEnsemble } from './ensemble.ts';
 import type { RecordedLoad } from './load.ts';
 import type { Kind, ServerProcess } from './serverProcess.ts';
@@ -23,4 +24,7 @@ export async function rejoin(
   const leader = await ensemble.waitForServing();
   if (kind === 'apache' && leader.kind === 'apache') await load.pausedDuring(join);
   else await join();
+  // An Apache follower that loses its leader replays its log without waiting for its CommitProcessor to end. With a
+  // backlog of commits, both threads then change the tree, and it reports a digest mismatch.
+  await withClient([server.clientAddress], (client) => client.sync('/'));
 }
