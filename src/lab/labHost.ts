@@ -4,6 +4,7 @@
  *
  * The page needs events from beyond the moment it shows, and a simulation can be neither rewound nor copied. So a second
  * simulation, the standby, follows the moment shown in idle time. A command continues the standby, which takes over.
+ * A command at an earlier moment than the standby's replays the run from its start.
  */
 
 import type { ProbeRecord } from '../core/ports/probe.ts';
