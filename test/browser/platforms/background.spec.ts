@@ -129,8 +129,10 @@ const click = (tab: PlainTab, selector: string): Promise<void> =>
     `${selector} is clicked`,
     (wanted) => {
       const element = document.querySelector<HTMLElement>(wanted);
-      element?.click();
-      return element !== null;
+      // A hidden page draws late, so a button can still be disabled when its server already serves.
+      if (element === null || element.matches(':disabled')) return false;
+      element.click();
+      return true;
     },
     selector,
   );
