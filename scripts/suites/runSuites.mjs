@@ -1,6 +1,6 @@
 /**
- * Runs groups of npm scripts: `node scripts/suites/runSuites.mjs quick slow`. A failing script does not stop
- * the others. Ends by repeating the failures and printing `N passed, N failed`.
+ * Runs groups of npm scripts, or single scripts of the group `slow`: `node scripts/suites/runSuites.mjs quick test:rooms`. A failing
+ * script does not stop the others. Ends by printing the durations, the failures and `N passed, N failed`.
  */
 import { spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
@@ -50,6 +50,12 @@ const GROUPS = {
     ['test:third-party', 'test:kafka'],
   ],
 };
+
+// So that GitHub can spread the slow scripts over parallel jobs.
+const SINGLE_SCRIPTS = Object.fromEntries(
+  GROUPS.slow.flat().map((commandLine) => [commandLine.split(' ')[0], [[commandLine]]]),
+);
+const STAGES = { ...GROUPS, ...SINGLE_SCRIPTS };
 
 /** Makes the suites search fresh seeds, and run in full what they otherwise sample. */
 function releaseEnvironment() {
@@ -112,8 +118,15 @@ async function runScript(commandLine, env, isAlone) {
     isAlone ? undefined : logFile,
   );
   const isByStatus = REPORT_IS_OPTIONAL.includes(script) && !existsSync(report);
-  const result = resultOf({ script, status, output, report: isByStatus ? undefined : report });
-  const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
+  const durationMs = performance.now() - startMs;
+  const result = resultOf({
+    script,
+    status,
+    output,
+    durationMs,
+    report: isByStatus ? undefined : report,
+  });
+  const seconds = (durationMs / 1000).toFixed(1);
   console.log(
     result.failed > 0
       ? `${output}== ${script}: FAILED, ${seconds} s`
@@ -133,9 +146,9 @@ async function runStage(stage, env) {
 }
 
 const groups = process.argv.slice(2);
-if (groups.length === 0 || !groups.every((group) => Object.hasOwn(GROUPS, group))) {
+if (groups.length === 0 || !groups.every((group) => Object.hasOwn(STAGES, group))) {
   console.error(
-    `Expected any of ${Object.keys(GROUPS).join(', ')}, but got "${groups.join(' ')}". To run one suite, use its script: npm run lists them.`,
+    `Expected any of ${Object.keys(STAGES).join(', ')}, but got "${groups.join(' ')}".`,
   );
   process.exit(2);
 }
@@ -149,7 +162,7 @@ if (groups.some((group) => group !== 'check')) process.env.CHROMIUM_PATH = await
 for (const group of groups) {
   const env = group === 'release' ? releaseEnvironment() : {};
   const results = [];
-  for (const stage of GROUPS[group]) results.push(...(await runStage(stage, env)));
+  for (const stage of STAGES[group]) results.push(...(await runStage(stage, env)));
   saveResults(group, results);
 }
 process.exitCode = printSummary(groups);

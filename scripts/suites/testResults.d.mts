@@ -5,6 +5,7 @@ export interface ScriptResult {
   readonly failures: readonly string[];
   /** Tests that passed only on a retry. They count as neither passed nor failed. */
   readonly flaky: readonly string[];
+  readonly files: readonly { readonly name: string; readonly durationMs: number }[];
 }
 
 export function resultOf(run: {
@@ -12,4 +13,5 @@ export function resultOf(run: {
   readonly status: number;
   readonly output: string;
   readonly report?: string;
+  readonly durationMs: number;
 }): ScriptResult;

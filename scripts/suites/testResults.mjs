@@ -6,14 +6,17 @@ import { stripVTControlCharacters } from 'node:util';
 /** How much the summary repeats of a failed test's message, and of a failed script's output. */
 const MESSAGE_LINES = 14;
 const OUTPUT_LINES = 30;
+/** The summary names the files that took at least this long. `DURATIONS_FILE` has them all. */
+const SLOW_FILE_MS = 20_000;
+const DURATIONS_FILE = 'test-results/durations.txt';
 
 export const reportFile = (script) => resolve(`test-results/${script.replace(':', '-')}.json`);
-export const summaryFile = (group) => resolve(`test-results/${group}.summary.json`);
+export const summaryFile = (group) => reportFile(`${group}.summary`);
 
 const readJson = (file) => JSON.parse(readFileSync(file, 'utf8'));
 const firstLines = (message = '') =>
   stripVTControlCharacters(message).split(/\n+/).slice(0, MESSAGE_LINES).join('\n');
-const NO_TESTS = { passed: 0, failed: 0, skipped: 0, failures: [], flaky: [] };
+const NO_TESTS = { passed: 0, failed: 0, skipped: 0, failures: [], flaky: [], files: [] };
 
 function writeJson(file, value) {
   mkdirSync(dirname(file), { recursive: true });
@@ -47,6 +50,11 @@ function readVitest({ testResults, numPassedTests, numPendingTests, numTodoTests
     skipped,
     failures,
     flaky,
+    files: testResults.map(({ name = '', startTime, endTime }) => ({
+      // `test:clone` runs in a copy of the project.
+      name: name.slice(name.lastIndexOf('/test/') + 1),
+      durationMs: endTime - startTime,
+    })),
   };
 }
 
@@ -58,6 +66,13 @@ const describeSpecs = (suites, matches) =>
     .filter(matches)
     .map((spec) => `${spec.title}: ${firstLines(spec.tests[0]?.results[0]?.error?.message)}`);
 
+/** Includes retries. */
+const durationOf = (suite) =>
+  specsOf(suite)
+    .flatMap((spec) => spec.tests)
+    .flatMap((test) => test.results)
+    .reduce((sum, { duration }) => sum + duration, 0);
+
 const readPlaywright = ({ stats, errors, suites }) => ({
   passed: stats.expected,
   failed: stats.unexpected + errors.length,
@@ -67,6 +82,7 @@ const readPlaywright = ({ stats, errors, suites }) => ({
     ...describeSpecs(suites, (spec) => !spec.ok),
   ],
   flaky: describeSpecs(suites, (spec) => spec.tests[0]?.status === 'flaky'),
+  files: suites.map((suite) => ({ name: suite.file, durationMs: durationOf(suite) })),
 });
 
 /** Writes the report of a suite that cannot run on this machine. */
@@ -91,20 +107,35 @@ function readResult({ status, output, report }) {
   return fail(result, `exit status ${status} after ${result.passed} passed tests`);
 }
 
-/** The counts and failure messages of one script. Without a `report` file it counts as one test. */
-export function resultOf({ script, status, output, report }) {
+/** The counts, failure messages and durations of one script. Without a `report` file it counts as one test. */
+export function resultOf({ script, status, output, report, durationMs }) {
   let result = readResult({ status, output, report });
   if (process.env.CI === 'true' && result.skipped > 0) {
     const message = `${result.skipped} skipped, which is not allowed when CI=true`;
     result = withFailure({ ...result, skipped: 0 }, message, result.skipped);
   }
   const named = (message) => `${script}: ${message}`;
-  return { ...result, failures: result.failures.map(named), flaky: result.flaky.map(named) };
+  const [failures, flaky] = [result.failures.map(named), result.flaky.map(named)];
+  return { ...result, script, durationMs, failures, flaky };
 }
 
 export const saveResults = (group, results) => writeJson(summaryFile(group), results);
 
-/** Prints the flaky and failed tests of these groups and then `N passed, N failed`. Returns the exit status. */
+/** A line for each script, followed by its files that took at least `minFileMs`. The longest come first. */
+function describeDurations(results, minFileMs) {
+  const longestFirst = (items) => items.toSorted((one, other) => other.durationMs - one.durationMs);
+  const line = (durationMs, name) => `${(durationMs / 1000).toFixed(1).padStart(7)} s  ${name}\n`;
+  return longestFirst(results.filter(({ script }) => script !== undefined))
+    .flatMap(({ script, durationMs, files }) => [
+      line(durationMs, script),
+      ...longestFirst(files)
+        .filter((file) => file.durationMs >= minFileMs)
+        .map((file) => line(file.durationMs, `  ${file.name}`)),
+    ])
+    .join('');
+}
+
+/** Prints the durations and the flaky and failed tests of these groups, and then `N passed, N failed`. Returns the exit status. */
 export function printSummary(groups) {
   const results = groups.flatMap((group) =>
     existsSync(summaryFile(group))
@@ -114,6 +145,9 @@ export function printSummary(groups) {
   const [passed, failed, skipped] = ['passed', 'failed', 'skipped'].map((count) =>
     results.reduce((sum, result) => sum + result[count], 0),
   );
+  mkdirSync(dirname(DURATIONS_FILE), { recursive: true });
+  writeFileSync(DURATIONS_FILE, describeDurations(results, 0));
+  console.log(`\n${describeDurations(results, SLOW_FILE_MS)}${DURATIONS_FILE} lists every file.`);
   const flaky = results.flatMap((result) => result.flaky);
   for (const test of flaky) console.log(`\nFlaky: ${test}`);
   for (const failure of results.flatMap(({ failures }) => failures)) {

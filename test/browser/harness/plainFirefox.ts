@@ -31,6 +31,8 @@ export class PlainFirefox {
       executable,
       ['--headless', '--remote-debugging-port=0', '--no-remote', '--profile', profile],
       'WebDriver BiDi listening on',
+      // Firefox refuses to run as root in another user's home, which is what a container job on GitHub gets.
+      { ...process.env, HOME: profile },
     );
     const calls = await RemoteCalls.connect(`${endpoint}/session`);
     await calls.send('session.new', { capabilities: {} });

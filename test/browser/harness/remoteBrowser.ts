@@ -89,8 +89,9 @@ export async function startBrowser(
   executable: string,
   args: readonly string[],
   announcement: string,
+  env = process.env,
 ): Promise<{ process: ChildProcess; endpoint: string }> {
-  const child = spawn(executable, args, { stdio: ['ignore', 'ignore', 'pipe'] });
+  const child = spawn(executable, args, { env, stdio: ['ignore', 'ignore', 'pipe'] });
   return { process: child, endpoint: await endpointOf(child, announcement) };
 }
 

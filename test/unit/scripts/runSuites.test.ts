@@ -1,7 +1,7 @@
 /** Runs `scripts/suites/runSuites.mjs` in a temporary project whose npm scripts are stand-ins. */
 
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -16,7 +16,9 @@ const FAKE_NPM = `
   if (FAIL.split(',').includes(script)) process.exit(1);
   if (script.startsWith('test:')) {
     const fs = require('node:fs');
-    const report = { stats: { expected: 10, flaky: 0, unexpected: 0, skipped: 0 }, errors: [], suites: [] };
+    const file = (name, duration) => ({ file: name, specs: [{ ok: true, tests: [{ results: [{ duration }] }] }] });
+    const suites = [file('short.spec.ts', 1500), file('long.spec.ts', 61000)];
+    const report = { stats: { expected: 10, flaky: 0, unexpected: 0, skipped: 0 }, errors: [], suites };
     fs.mkdirSync('test-results', { recursive: true });
     fs.writeFileSync(TEST_REPORT, JSON.stringify(report));
   }`;
@@ -33,7 +35,7 @@ function createProject() {
   })) {
     writeFileSync(join(cwd, file), text);
   }
-  return (script: string, groups: readonly string[], failing = '') =>
+  const run = (script: string, groups: readonly string[], failing = '') =>
     spawnSync(process.execPath, [resolve('scripts/suites', script), ...groups], {
       cwd,
       encoding: 'utf8',
@@ -43,6 +45,7 @@ function createProject() {
         FAIL: failing,
       },
     });
+  return Object.assign(run, { cwd });
 }
 
 const scriptsIn = (stdout: string): string[] =>
@@ -89,4 +92,22 @@ test('the summary fails if a group did not finish', () => {
   const { status, stdout } = run('testSummary.mjs', ['check', 'slow']);
   expect(stdout).toMatch(/the slow suites did not finish\n\n[1-9]\d* passed, 1 failed\n$/);
   expect(status).toBe(1);
+});
+
+test('the summary names the slow files, and a file keeps the durations of all', () => {
+  const run = createProject();
+  const { stdout } = run('runSuites.mjs', ['test:rooms']);
+  expect(stdout).toMatch(/ s  test:rooms\n +61\.0 s    long\.spec\.ts\ntest-results/);
+  expect(readFileSync(join(run.cwd, 'test-results/durations.txt'), 'utf8')).toMatch(
+    /^ +[\d.]+ s  test:rooms\n +61\.0 s    long\.spec\.ts\n +1\.5 s    short\.spec\.ts\n$/,
+  );
+});
+
+test('the parallel jobs on GitHub run each slow script once', () => {
+  const run = createProject();
+  const workflow = readFileSync('.github/workflows/test.yml', 'utf8');
+  const named = (workflow.match(/(?<=^ +scripts: ).+/gm) ?? []).flatMap((line) => line.split(' '));
+  // Each script builds what it needs.
+  const inJobs = ['build:tests', ...scriptsIn(run('runSuites.mjs', named).stdout)];
+  expect(inJobs.sort()).toEqual(scriptsIn(run('runSuites.mjs', ['slow']).stdout).sort());
 });

@@ -29,7 +29,7 @@ function read(text: string, { status = 0, isCI = false } = {}): ScriptResult {
   vi.stubEnv('CI', String(isCI));
   const report = join(folder, 'report.json');
   writeFileSync(report, text);
-  return resultOf({ script: 'test:x', status, output: '', report });
+  return resultOf({ script: 'test:x', status, output: '', report, durationMs: 5 });
 }
 
 test.each([
@@ -56,7 +56,7 @@ test('failed Vitest tests and files that failed to load are named', () => {
     { name: 'a.test.ts', status: 'failed', message: 'bad import', assertionResults: [] },
     { name: 'b.test.ts', status: 'failed', message: '', assertionResults: [failedTest] },
   ];
-  expect(read(vitestReport({ testResults }), { status: 1 })).toEqual({
+  expect(read(vitestReport({ testResults }), { status: 1 })).toMatchObject({
     passed: 3,
     failed: 2,
     skipped: 0,
@@ -84,7 +84,7 @@ test('failed and flaky Playwright tests are named, and neither counts as passed'
     { title: 'joins', ok: true, tests: [{ status: 'flaky', results }] },
   ];
   const report = playwrightReport({ flaky: 1, unexpected: 1 }, [{ suites: [{ specs }] }]);
-  expect(read(report, { status: 1 })).toEqual({
+  expect(read(report, { status: 1 })).toMatchObject({
     passed: 3,
     failed: 1,
     skipped: 0,
@@ -105,4 +105,19 @@ test('the summary of a failed comparison includes the difference, without colour
   const [failure] = read(playwrightReport({ unexpected: 1 }, [{ specs }]), { status: 1 }).failures;
   expect(failure).toContain('a overlaps b');
   expect(failure).not.toContain('\u001B');
+});
+
+test('each file’s duration is read from both kinds of report, with its retries', () => {
+  const file = { name: '/a copy/test/unit/a.test.ts', startTime: 100, endTime: 350 };
+  expect(read(vitestReport({ testResults: [{ ...file, assertionResults: [] }] })).files).toEqual([
+    { name: 'test/unit/a.test.ts', durationMs: 250 },
+  ]);
+  const spec = (...durations: number[]) => ({
+    ok: true,
+    tests: [{ results: durations.map((duration) => ({ duration })) }],
+  });
+  const suite = { file: 'b.spec.ts', specs: [spec(10, 20)], suites: [{ specs: [spec(400)] }] };
+  expect(read(playwrightReport({}, [suite])).files).toEqual([
+    { name: 'b.spec.ts', durationMs: 430 },
+  ]);
 });
