@@ -6,7 +6,7 @@ import { chromium, headlessShell, WITHOUT_ADDRESS_BAR } from './test/chromium.ts
 const specs = (...names: readonly string[]): string[] =>
   names.map((name) => `browser/*/${name}.spec.ts`);
 
-/** Specs that open no room, or hardly any. */
+/** Specs that open no room. They run beside the `rooms` project, so their fixture refuses one. */
 const PAGES = specs(
   'acceptance',
   'challenges',
@@ -18,18 +18,16 @@ const PAGES = specs(
   'inspect',
   'lab*',
   'layout',
-  'leftAlone',
   'lessons',
   'longLog',
   'simulate',
 );
 const THIRD_PARTY = specs('kazoo', 'patroni');
 
-/** Matches tags, file names and titles. A retry could hide a write that is lost only now and then. */
-const DURABILITY =
-  /@durability|(?:chaos|killedProcesses)\.spec|acknowledged write|loses? no write|keeps the data|with its data|disk in a page/;
-/** Tests that measure frame times, or need every core for their tabs. */
-const DEMANDING = /\bten tabs|\bmany tabs|seven servers|scrolls smoothly|without stuttering/;
+/** Tests of acknowledged writes. They run alone, and a retry could hide a write that is lost only now and then. */
+const DURABILITY = /@durability/;
+/** Tests that need every core for their tabs. */
+const DEMANDING = /@demanding/;
 
 const args = ['--no-sandbox', WITHOUT_ADDRESS_BAR];
 /** For the two large projects. Outside CI, `--headed` must keep working. */

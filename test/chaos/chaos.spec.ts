@@ -50,91 +50,97 @@ const appFolder = process.env['CHAOS_APP'] ?? 'dist/app';
 
 test.describe.configure({ timeout: chaosMs + OVERHEAD_MS });
 
-test(`chaos run, seed ${seed}, ${voterCount} servers`, async ({ launchOptions }, testInfo) => {
-  const problems: string[] = [];
-  const roomServer = await startRestartableServer(appFolder);
-  const tabs = await ChaosTabs.launch({
-    executable: launchOptions.executablePath ?? chromium.executablePath(),
-    args: launchOptions.args ?? [],
-    url: roomServer.url + formatRoomLink(markStartOnce(newRoomLink(voterCount, nodeRandom))),
-    problem: (text) => problems.push(text),
-  });
-  const beganMs = performance.now();
-  const nowMs = (): number => performance.now() - beganMs;
-  const history = new History();
-  const voterChanges = new VoterChanges(tabs, voterCount, seed, nowMs);
-  const strikes = new FaultInjector(tabs, roomServer, tabCount, nowMs, history);
-  const witness = new TabMonitor(tabs, nowMs);
-  const schedule = generateSchedule(seed, chaosMs);
-  const writers = new Writers(tabs, history, nowMs);
-  const run: ChaosRun = {
-    seed,
-    history,
-    strikes,
-    voterChanges,
-    witness,
-    schedule: schedule.map(describeFault),
-  };
-  let timing: Timing | null = null;
-  const runChaos = async (): Promise<void> => {
-    await openAll(tabs);
-    const startMs = nowMs();
-    witness.start();
-    writers.start(CLIENT_COUNT, seed);
-    const isLost = (): boolean => problems.length + history.violations.length > 0;
-    await voterChanges.commitFirst();
-    const endMs = nowMs() + chaosMs;
-    await Promise.all([
-      strikes.run(schedule, endMs, isLost),
-      voterChanges.run(() => isLost() || nowMs() >= endMs),
-    ]);
-    const { quorumMs, allMs } = await recover(tabs);
+test(
+  `chaos run, seed ${seed}, ${voterCount} servers`,
+  { tag: '@durability' },
+  async ({ launchOptions }, testInfo) => {
+    const problems: string[] = [];
+    const roomServer = await startRestartableServer(appFolder);
+    const tabs = await ChaosTabs.launch({
+      executable: launchOptions.executablePath ?? chromium.executablePath(),
+      args: launchOptions.args ?? [],
+      url: roomServer.url + formatRoomLink(markStartOnce(newRoomLink(voterCount, nodeRandom))),
+      problem: (text) => problems.push(text),
+    });
+    const beganMs = performance.now();
+    const nowMs = (): number => performance.now() - beganMs;
+    const history = new History();
+    const voterChanges = new VoterChanges(tabs, voterCount, seed, nowMs);
+    const strikes = new FaultInjector(tabs, roomServer, tabCount, nowMs, history);
+    const witness = new TabMonitor(tabs, nowMs);
+    const schedule = generateSchedule(seed, chaosMs);
+    const writers = new Writers(tabs, history, nowMs);
+    const run: ChaosRun = {
+      seed,
+      history,
+      strikes,
+      voterChanges,
+      witness,
+      schedule: schedule.map(describeFault),
+    };
+    let timing: Timing | null = null;
+    const runChaos = async (): Promise<void> => {
+      await openAll(tabs);
+      const startMs = nowMs();
+      witness.start();
+      writers.start(CLIENT_COUNT, seed);
+      const isLost = (): boolean => problems.length + history.violations.length > 0;
+      await voterChanges.commitFirst();
+      const endMs = nowMs() + chaosMs;
+      await Promise.all([
+        strikes.run(schedule, endMs, isLost),
+        voterChanges.run(() => isLost() || nowMs() >= endMs),
+      ]);
+      const { quorumMs, allMs } = await recover(tabs);
+      await writers.stop();
+      const spent = { fromMs: startMs, toMs: nowMs() };
+      await readRegisters(tabs, history, nowMs);
+      problems.push(...(await compare(tabs, history)));
+      timing = { writing: spent, quorumMs, allMs, answersMs: tabs.pulse.answersMs };
+    };
+    let isOver = false;
+    let late: string | null = null;
+    const limitMs = chaosMs + ENDING_WITHIN_MS;
+    const tooLate = async (): Promise<void> => {
+      await until('the end', Infinity, () => isOver || tabs.pulse.nowMs > limitMs);
+      if (!isOver) throw new Error(`the run did not finish within ${limitMs} ms`);
+    };
+    try {
+      await Promise.race([runChaos(), tooLate()]);
+    } catch (error) {
+      late = error instanceof Error ? error.message : String(error);
+    }
+    isOver = true;
     await writers.stop();
-    const spent = { fromMs: startMs, toMs: nowMs() };
-    await readRegisters(tabs, history, nowMs);
-    problems.push(...(await compare(tabs, history)));
-    timing = { writing: spent, quorumMs, allMs, answersMs: tabs.pulse.answersMs };
-  };
-  let isOver = false;
-  let late: string | null = null;
-  const limitMs = chaosMs + ENDING_WITHIN_MS;
-  const tooLate = async (): Promise<void> => {
-    await until('the end', Infinity, () => isOver || tabs.pulse.nowMs > limitMs);
-    if (!isOver) throw new Error(`the run did not finish within ${limitMs} ms`);
-  };
-  try {
-    await Promise.race([runChaos(), tooLate()]);
-  } catch (error) {
-    late = error instanceof Error ? error.message : String(error);
-  }
-  isOver = true;
-  await writers.stop();
-  history.check();
-  problems.push(...history.violations);
-  const lostItself = witness.notes.some(({ text }) => text.includes(BROWSER_LOST_ALL));
-  if (late !== null) problems.push(late);
-  console.log(`seed ${seed}: ${timing === null ? 'the run did not finish' : summary(run, timing)}`);
-  await testInfo.attach('faults and tab status', {
-    body: timeline(run),
-    contentType: 'text/plain',
-  });
-  if (problems.length > 0 && !lostItself) {
-    testInfo.status = 'failed';
-    await report(testInfo, run, problems);
-    await diagnose(
-      tabs.all.map(({ page }) => page),
-      testInfo,
+    history.check();
+    problems.push(...history.violations);
+    const lostItself = witness.notes.some(({ text }) => text.includes(BROWSER_LOST_ALL));
+    if (late !== null) problems.push(late);
+    console.log(
+      `seed ${seed}: ${timing === null ? 'the run did not finish' : summary(run, timing)}`,
     );
-  }
-  witness.stop();
-  await tabs.end();
-  await roomServer.stop();
-  test.skip(
-    lostItself,
-    'After being killed, Chromium found its databases corrupt and deleted them all.',
-  );
-  expect(problems.slice(0, 5), `seed ${seed}: npm run chaos -- --seed ${seed}`).toEqual([]);
-});
+    await testInfo.attach('faults and tab status', {
+      body: timeline(run),
+      contentType: 'text/plain',
+    });
+    if (problems.length > 0 && !lostItself) {
+      testInfo.status = 'failed';
+      await report(testInfo, run, problems);
+      await diagnose(
+        tabs.all.map(({ page }) => page),
+        testInfo,
+      );
+    }
+    witness.stop();
+    await tabs.end();
+    await roomServer.stop();
+    test.skip(
+      lostItself,
+      'After being killed, Chromium found its databases corrupt and deleted them all.',
+    );
+    expect(problems.slice(0, 5), `seed ${seed}: npm run chaos -- --seed ${seed}`).toEqual([]);
+  },
+);
 
 async function openAll(tabs: ChaosTabs): Promise<void> {
   await tabs.openFirst();

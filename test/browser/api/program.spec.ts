@@ -36,34 +36,38 @@ test.beforeEach(() => {
 });
 test.afterEach(() => rmSync(folder, { recursive: true }));
 
-test('a server in a process keeps the data when the tabs close', async ({ context, appUrl }) => {
-  const url = appUrl + newLink(3);
-  const tabs = [await openTab(context, url), await openTab(context, url)];
-  for (const tab of tabs) await serving(tab);
-  const program = new Program('join', url, '--data', folder);
-  await program.prints('Joined as server 3');
-  await program.prints('Serving clients');
-  for (const tab of tabs) await sees(tab, 3, 'here');
+test(
+  'a server in a process keeps the data when the tabs close',
+  { tag: '@durability' },
+  async ({ context, appUrl }) => {
+    const url = appUrl + newLink(3);
+    const tabs = [await openTab(context, url), await openTab(context, url)];
+    for (const tab of tabs) await serving(tab);
+    const program = new Program('join', url, '--data', folder);
+    await program.prints('Joined as server 3');
+    await program.prints('Serving clients');
+    for (const tab of tabs) await sees(tab, 3, 'here');
 
-  const { leader, others } = await splitByLeader(tabs);
-  const [other] = others;
-  if (other === undefined) throw new Error('expected two tabs');
-  await write(leader, '/kept', 'by a process');
-  const first = await seated(leader);
-  await closeTab(leader);
-  await sees(other, first, 'closed');
-  await expect.poll(() => read(other, '/kept').catch(() => null)).toBe('by a process');
-  await write(other, '/later', 'without the first leader');
+    const { leader, others } = await splitByLeader(tabs);
+    const [other] = others;
+    if (other === undefined) throw new Error('expected two tabs');
+    await write(leader, '/kept', 'by a process');
+    const first = await seated(leader);
+    await closeTab(leader);
+    await sees(other, first, 'closed');
+    await expect.poll(() => read(other, '/kept').catch(() => null)).toBe('by a process');
+    await write(other, '/later', 'without the first leader');
 
-  await closeTab(other);
-  const again = await openTab(context, url);
-  await serving(again);
-  expect(await read(again, '/kept')).toBe('by a process');
-  expect(await read(again, '/later')).toBe('without the first leader');
+    await closeTab(other);
+    const again = await openTab(context, url);
+    await serving(again);
+    expect(await read(again, '/kept')).toBe('by a process');
+    expect(await read(again, '/later')).toBe('without the first leader');
 
-  expect(await program.stop()).toBe(0);
-  await sees(again, 3, 'closed');
-});
+    expect(await program.stop()).toBe(0);
+    await sees(again, 3, 'closed');
+  },
+);
 
 test('a process that restarts is the same server', async ({ context, appUrl }) => {
   const url = appUrl + newLink(3);

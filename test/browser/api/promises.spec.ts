@@ -130,26 +130,27 @@ test('a second browser joins through the room server', async ({ browser, appUrl 
   for (const context of contexts) await context.close();
 });
 
-test('closing and reopening all tabs loses no acknowledged write', async ({
-  newProfile,
-  appUrl,
-}) => {
-  const profile = await newProfile();
-  const before = await profile.launch();
-  const { url, pages } = await openRoom(before, appUrl);
-  for (let number = 0; number < 20; number++) {
-    await write(pages[number % 3] as Page, `/n${number}`, `value ${number}`);
-  }
-  await before.close();
+test(
+  'closing and reopening all tabs loses no acknowledged write',
+  { tag: '@durability' },
+  async ({ newProfile, appUrl }) => {
+    const profile = await newProfile();
+    const before = await profile.launch();
+    const { url, pages } = await openRoom(before, appUrl);
+    for (let number = 0; number < 20; number++) {
+      await write(pages[number % 3] as Page, `/n${number}`, `value ${number}`);
+    }
+    await before.close();
 
-  const after = await profile.launch();
-  const again = [];
-  for (let count = 0; count < 3; count++) again.push(await openTab(after, url));
-  await Promise.all(again.map(serving));
-  for (let number = 0; number < 20; number++) {
-    expect(await read(again[number % 3] as Page, `/n${number}`)).toBe(`value ${number}`);
-  }
-});
+    const after = await profile.launch();
+    const again = [];
+    for (let count = 0; count < 3; count++) again.push(await openTab(after, url));
+    await Promise.all(again.map(serving));
+    for (let number = 0; number < 20; number++) {
+      expect(await read(again[number % 3] as Page, `/n${number}`)).toBe(`value ${number}`);
+    }
+  },
+);
 
 test('a server with a full disk stops and reports it, and the others keep serving', async ({
   context,

@@ -2,7 +2,13 @@
 
 import type { BrowserContext, Page } from '@playwright/test';
 import { TabEnsemble } from '../../../src/testing/playwright/tabEnsemble.ts';
-import { servesWithout, status } from '../../../src/testing/playwright/tabs.ts';
+import {
+  newLink,
+  openTab,
+  PATIENCE_MS,
+  servesWithout,
+  status,
+} from '../../../src/testing/playwright/tabs.ts';
 import type { VoterCount } from '../../../src/room/membership/invites/roomLink.ts';
 
 export { crash, read, servesWithout, write } from '../../../src/testing/playwright/tabs.ts';
@@ -12,13 +18,34 @@ export interface Room {
   readonly pages: readonly Page[];
 }
 
+/**
+ * Waits until each tab serves in a quorum, has a connected client and has drawn its views. A tab serves before the other
+ * two: its requests fail if an election outlasts its client's connection attempt, and its views miss earlier messages.
+ */
+export async function ready(...pages: readonly Page[]): Promise<void> {
+  const isReady = (): boolean =>
+    globalThis.tabkeeper?.status().serving === true &&
+    globalThis.tabkeeper.client.state === 'connected' &&
+    document.querySelector('[data-testid=ring]') !== null;
+  for (const page of pages) await page.waitForFunction(isReady, null, { timeout: PATIENCE_MS });
+}
+
+/** Resolves when every tab is {@link ready}. */
 export async function openRoom(
   context: BrowserContext,
   appUrl: string,
   servers: VoterCount = 3,
 ): Promise<Room> {
   const { url, tabs } = await TabEnsemble.open(context, appUrl, servers);
+  await ready(...tabs);
   return { url, pages: tabs };
+}
+
+/** The only tab of a new room of one server. */
+export async function openSingleServer(context: BrowserContext, appUrl: string): Promise<Page> {
+  const page = await openTab(context, appUrl + newLink(1));
+  await ready(page);
+  return page;
 }
 
 /** The leader's tab, and the others. */
@@ -47,27 +74,17 @@ export async function openAtFollower(
   const { leader, others } = await splitByLeader(pages);
   const [page, other] = others as [Page, Page];
   await page.bringToFront();
-  // A tab starts serving before its views load, and the cluster diagram does not draw earlier
-  // messages.
-  await page.getByTestId('ring').waitFor();
   return { leader, page, other };
 }
 
 /**
- * Closes the leader's tab as a user would and waits until the others serve under a new leader.
+ * Closes the leader's tab as a user would and waits until the others are ready under a new leader.
  * Returns the old leader's id.
  */
 export async function leaderLeaves(leader: Page, others: readonly Page[]): Promise<number> {
   const { sid } = await status(leader);
   await leader.close({ runBeforeUnload: true });
   for (const page of others) await servesWithout(page, sid);
+  await ready(...others);
   return sid;
-}
-
-/**
- * As in ZooKeeper, a client's pending requests fail if an election outlasts its connection attempt.
- */
-export async function clientsConnected(pages: readonly Page[]): Promise<void> {
-  for (const page of pages)
-    await page.waitForFunction(() => globalThis.tabkeeper?.client.state === 'connected');
 }

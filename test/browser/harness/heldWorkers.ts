@@ -3,7 +3,7 @@
  * Progress reports use another channel and still arrive.
  */
 
-import type { Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
 
 /** Lets only the first replies through from each new Worker whose script URL contains `name`. */
 export async function holdAnswers(page: Page, name: string, letThrough: number): Promise<void> {
@@ -32,3 +32,9 @@ export const stopHolding = (page: Page): Promise<void> =>
   page.evaluate(() => {
     Object.assign(globalThis, { heldWorkersAreFree: true });
   });
+
+/** Waits until the page's progress bar has moved. */
+export const expectProgress = (page: Page) =>
+  expect
+    .poll(() => page.getByRole('progressbar').evaluate((bar: HTMLProgressElement) => bar.value))
+    .toBeGreaterThan(0);

@@ -31,3 +31,13 @@ export async function isolateLeader(page: Page): Promise<void> {
   await page.getByTestId('partition').click();
   await page.getByTestId('partition-confirm').click();
 }
+
+/** Opens the data that a dialog offers in the lab, in a new tab, and waits for a leader. */
+export async function openInLab(from: Page): Promise<Page> {
+  const opening = from.context().waitForEvent('page');
+  await from.getByTestId('open-in-lab').click();
+  const lab = await opening;
+  await expect(lab.getByTestId('crash-leader')).toBeVisible();
+  await lab.getByTestId('play').click();
+  return lab;
+}

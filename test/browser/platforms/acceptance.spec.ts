@@ -28,7 +28,7 @@ for (const [suite, names] of [
   ['relay', [...networkNames, ...lossNames]],
   ['disk', diskNames],
 ] as const) {
-  test.describe(`${suite} in a page`, () => {
+  test.describe(`${suite} in a page`, { tag: suite === 'disk' ? '@durability' : [] }, () => {
     let page: Page;
 
     test.beforeAll(async ({ browser, pagesUrl }) => {

@@ -80,19 +80,20 @@ async function hiddenRoom(browser: PlainChromium, appUrl: string): Promise<Room>
   return { url, leader, followers: [one, other] };
 }
 
-test('ten tabs opened at once in one window become three voters and seven observers, and all serve', async ({
-  plainBrowser,
-  appUrl,
-}) => {
-  const url = appUrl + newLink(3);
-  const tabs = await Promise.all(Array.from({ length: 10 }, () => plainBrowser.open(url)));
-  await Promise.all(tabs.map(serves));
-  const sids = (await Promise.all(tabs.map(statusOf))).map(({ sid }) => sid);
-  expect(sids.sort((left, right) => left - right)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
-  await Promise.all(tabs.map(isConnected));
-  await create(tabs[9] as PlainTab, '/of-ten');
-  for (const tab of tabs) expect(await read(tab, '/of-ten')).toBe('/of-ten');
-});
+test(
+  'ten tabs opened at once in one window become three voters and seven observers, and all serve',
+  { tag: '@demanding' },
+  async ({ plainBrowser, appUrl }) => {
+    const url = appUrl + newLink(3);
+    const tabs = await Promise.all(Array.from({ length: 10 }, () => plainBrowser.open(url)));
+    await Promise.all(tabs.map(serves));
+    const sids = (await Promise.all(tabs.map(statusOf))).map(({ sid }) => sid);
+    expect(sids.sort((left, right) => left - right)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
+    await Promise.all(tabs.map(isConnected));
+    await create(tabs[9] as PlainTab, '/of-ten');
+    for (const tab of tabs) expect(await read(tab, '/of-ten')).toBe('/of-ten');
+  },
+);
 
 test('hidden tabs keep leading and following, and accept a new tab', async ({
   plainBrowser,
@@ -204,57 +205,58 @@ test('the demo keeps doing jobs in hidden tabs, and after the holder’s tab clo
   expect(await other.evaluate(() => document.visibilityState)).toBe('hidden');
 });
 
-test('the room replaces a frozen leader, which follows when it thaws', async ({
-  plainBrowser,
-  appUrl,
-}) => {
-  const { leader, followers } = await hiddenRoom(plainBrowser, appUrl);
-  const { sid, epoch } = await statusOf(leader);
-  await create(leader, '/before');
-  await leader.freeze();
-  for (const tab of followers) {
-    await seesAs(tab, sid, 'silent');
-    await tab.until(
-      'it serves under another leader',
+test(
+  'the room replaces a frozen leader, which follows when it thaws',
+  { tag: '@durability' },
+  async ({ plainBrowser, appUrl }) => {
+    const { leader, followers } = await hiddenRoom(plainBrowser, appUrl);
+    const { sid, epoch } = await statusOf(leader);
+    await create(leader, '/before');
+    await leader.freeze();
+    for (const tab of followers) {
+      await seesAs(tab, sid, 'silent');
+      await tab.until(
+        'it serves under another leader',
+        (former) => {
+          const now = globalThis.tabkeeper?.status();
+          return now?.serving === true && now.leader !== former;
+        },
+        sid,
+      );
+    }
+    await followers[0].until(
+      'the page says so',
       (former) => {
-        const now = globalThis.tabkeeper?.status();
-        return now?.serving === true && now.leader !== former;
+        const member = document.querySelector(`[data-testid="member"][data-sid="${former}"]`);
+        return /not answering|no answer/i.test(member?.textContent ?? '');
       },
       sid,
     );
-  }
-  await followers[0].until(
-    'the page says so',
-    (former) => {
-      const member = document.querySelector(`[data-testid="member"][data-sid="${former}"]`);
-      return /not answering|no answer/i.test(member?.textContent ?? '');
-    },
-    sid,
-  );
-  await create(followers[0], '/while');
-  // This runs as soon as the tab thaws, when its server still believes that it leads.
-  const late = create(leader, '/late').then(
-    () => true,
-    () => false,
-  );
-  await leader.thaw();
-  const acknowledged = await late;
-  await leader.until(
-    'it follows',
-    () => {
-      const now = globalThis.tabkeeper?.status();
-      return now?.serving === true && now.state === 'FOLLOWING';
-    },
-    null,
-  );
-  expect((await statusOf(leader)).epoch).toBeGreaterThan(epoch);
-  for (const tab of followers) await seesAs(tab, sid, 'here');
-  const paths = ['/before', '/while', '/late'];
-  const kept = await found(followers[0], paths);
-  expect(kept).toEqual(paths.slice(0, kept.length));
-  expect(kept.length).toBeGreaterThanOrEqual(acknowledged ? 3 : 2);
-  for (const tab of [leader, followers[1]]) expect(await found(tab, paths)).toEqual(kept);
-});
+    await create(followers[0], '/while');
+    // This runs as soon as the tab thaws, when its server still believes that it leads.
+    const late = create(leader, '/late').then(
+      () => true,
+      () => false,
+    );
+    await leader.thaw();
+    const acknowledged = await late;
+    await leader.until(
+      'it follows',
+      () => {
+        const now = globalThis.tabkeeper?.status();
+        return now?.serving === true && now.state === 'FOLLOWING';
+      },
+      null,
+    );
+    expect((await statusOf(leader)).epoch).toBeGreaterThan(epoch);
+    for (const tab of followers) await seesAs(tab, sid, 'here');
+    const paths = ['/before', '/while', '/late'];
+    const kept = await found(followers[0], paths);
+    expect(kept).toEqual(paths.slice(0, kept.length));
+    expect(kept.length).toBeGreaterThanOrEqual(acknowledged ? 3 : 2);
+    for (const tab of [leader, followers[1]]) expect(await found(tab, paths)).toEqual(kept);
+  },
+);
 
 test('the room keeps working without a frozen follower, which catches up when it thaws', async ({
   plainBrowser,
@@ -291,27 +293,28 @@ test('a page restored from the back/forward cache is the same server', async ({
   expect(await seated(page)).toBe(1);
 });
 
-test('a tab that leaves the page and comes back is the same server, with its data', async ({
-  plainBrowser,
-  appUrl,
-}) => {
-  const tab = await plainBrowser.open(appUrl + newLink(1));
-  await serves(tab);
-  await create(tab, '/kept');
-  await tab.evaluate((elsewhere) => {
-    document.body.setAttribute('data-old', '');
-    location.assign(elsewhere);
-  }, `${appUrl}nothing-here`);
-  await tab.until('it is elsewhere', () => globalThis.tabkeeper === undefined, null);
-  await tab.evaluate(() => history.back());
-  // A page restored from the back/forward cache briefly shows its old state.
-  await tab.until(
-    'a new page serves',
-    () =>
-      document.querySelector('[data-old]') === null &&
-      globalThis.tabkeeper?.status().serving === true,
-    null,
-  );
-  expect((await statusOf(tab)).sid).toBe(1);
-  expect(await found(tab, ['/kept'])).toEqual(['/kept']);
-});
+test(
+  'a tab that leaves the page and comes back is the same server, with its data',
+  { tag: '@durability' },
+  async ({ plainBrowser, appUrl }) => {
+    const tab = await plainBrowser.open(appUrl + newLink(1));
+    await serves(tab);
+    await create(tab, '/kept');
+    await tab.evaluate((elsewhere) => {
+      document.body.setAttribute('data-old', '');
+      location.assign(elsewhere);
+    }, `${appUrl}nothing-here`);
+    await tab.until('it is elsewhere', () => globalThis.tabkeeper === undefined, null);
+    await tab.evaluate(() => history.back());
+    // A page restored from the back/forward cache briefly shows its old state.
+    await tab.until(
+      'a new page serves',
+      () =>
+        document.querySelector('[data-old]') === null &&
+        globalThis.tabkeeper?.status().serving === true,
+      null,
+    );
+    expect((await statusOf(tab)).sid).toBe(1);
+    expect(await found(tab, ['/kept'])).toEqual(['/kept']);
+  },
+);

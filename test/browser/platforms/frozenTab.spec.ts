@@ -7,23 +7,24 @@ import { linked, read, write } from '../../../src/testing/playwright/tabs.ts';
 import { expect, test } from '../harness/servers.ts';
 
 for (const kind of ['broadcast', 'relay', 'webrtc'] as const) {
-  test(`a thawed follower reads an acknowledged write after sync, over ${kind}`, async ({
-    context,
-    openEnsemble,
-  }) => {
-    if (kind === 'broadcast') await blockWebRtc(context);
-    const ensemble = await openEnsemble({ transport: kind === 'broadcast' ? 'auto' : kind });
-    const leader = await ensemble.leader();
-    const [follower] = (await ensemble.followers()) as [Page];
-    await linked(follower, ensemble.id(leader), kind);
-    await read(follower, '/');
+  test(
+    `a thawed follower reads an acknowledged write after sync, over ${kind}`,
+    { tag: '@durability' },
+    async ({ context, openEnsemble }) => {
+      if (kind === 'broadcast') await blockWebRtc(context);
+      const ensemble = await openEnsemble({ transport: kind === 'broadcast' ? 'auto' : kind });
+      const leader = await ensemble.leader();
+      const [follower] = (await ensemble.followers()) as [Page];
+      await linked(follower, ensemble.id(leader), kind);
+      await read(follower, '/');
 
-    await freeze(follower);
-    await write(leader, '/acknowledged', 'yes');
-    await thaw(follower);
-    // If the pause outlasts the keep-alive timeout, the link breaks and a read may fail. None may return old data.
-    let value: string | null = null;
-    await expect(async () => void (value = await read(follower, '/acknowledged'))).toPass();
-    expect(value).toBe('yes');
-  });
+      await freeze(follower);
+      await write(leader, '/acknowledged', 'yes');
+      await thaw(follower);
+      // If the pause outlasts the keep-alive timeout, the link breaks and a read may fail. None may return old data.
+      let value: string | null = null;
+      await expect(async () => void (value = await read(follower, '/acknowledged'))).toPass();
+      expect(value).toBe('yes');
+    },
+  );
 }

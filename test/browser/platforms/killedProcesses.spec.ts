@@ -22,41 +22,46 @@ async function expectAll(page: Page, prefix: string): Promise<void> {
   }
 }
 
-test('a killed browser loses no acknowledged write', async ({ newProfile, appUrl }) => {
-  const profile = await newProfile();
-  const url = linkTo(appUrl, 3);
-  const before = await profile.launch();
-  const pages: Page[] = [];
-  for (let count = 0; count < 3; count++) pages.push(await openTab(before, url));
-  for (const page of pages) await serving(page);
-  const killer = await before.newCDPSession(pages[0] as Page);
-  await writeMany(pages, 'n');
-  const closed = before.waitForEvent('close');
-  killer.send('Browser.crash').catch(() => undefined);
-  await closed;
+test(
+  'a killed browser loses no acknowledged write',
+  { tag: '@durability' },
+  async ({ newProfile, appUrl }) => {
+    const profile = await newProfile();
+    const url = linkTo(appUrl, 3);
+    const before = await profile.launch();
+    const pages: Page[] = [];
+    for (let count = 0; count < 3; count++) pages.push(await openTab(before, url));
+    for (const page of pages) await serving(page);
+    const killer = await before.newCDPSession(pages[0] as Page);
+    await writeMany(pages, 'n');
+    const closed = before.waitForEvent('close');
+    killer.send('Browser.crash').catch(() => undefined);
+    await closed;
 
-  const after = await profile.launch();
-  const again: Page[] = [];
-  for (let count = 0; count < 3; count++) again.push(await openTab(after, url));
-  for (const page of again) await serving(page);
-  for (const page of again) await expectAll(page, 'n');
-  await write(again[0] as Page, '/later', 'goes on');
-});
+    const after = await profile.launch();
+    const again: Page[] = [];
+    for (let count = 0; count < 3; count++) again.push(await openTab(after, url));
+    for (const page of again) await serving(page);
+    for (const page of again) await expectAll(page, 'n');
+    await write(again[0] as Page, '/later', 'goes on');
+  },
+);
 
-test('a killed renderer loses no acknowledged write, and its server comes back at once', async ({
-  context,
-  appUrl,
-}) => {
-  const url = linkTo(appUrl, 1);
-  const page = await openTab(context, url);
-  await serving(page);
-  await writeMany([page], 'n');
-  await crash(page);
-  const again = await openTab(context, url);
-  expect((await serving(again)).sid).toBe(1);
-  await expectAll(again, 'n');
-  await writeMany([again], 'm');
-  await again.reload();
-  await serving(again);
-  await expectAll(again, 'm');
-});
+test(
+  'a killed renderer loses no acknowledged write, and its server comes back at once',
+  { tag: '@durability' },
+  async ({ context, appUrl }) => {
+    const url = linkTo(appUrl, 1);
+    const page = await openTab(context, url);
+    await serving(page);
+    await writeMany([page], 'n');
+    await crash(page);
+    const again = await openTab(context, url);
+    expect((await serving(again)).sid).toBe(1);
+    await expectAll(again, 'n');
+    await writeMany([again], 'm');
+    await again.reload();
+    await serving(again);
+    await expectAll(again, 'm');
+  },
+);

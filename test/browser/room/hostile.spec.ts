@@ -4,7 +4,7 @@
  */
 
 import type { BrowserContext, Page } from '@playwright/test';
-import { clientsConnected, openRoom, read, splitByLeader, write } from '../harness/ensemble.ts';
+import { ready, openRoom, read, splitByLeader, write } from '../harness/ensemble.ts';
 import { newLink, openTab, PATIENCE_MS, seated, sees, serving, status } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 import { clearSiteData } from '../harness/siteData.ts';
@@ -21,23 +21,24 @@ const sidsOf = async (pages: readonly Page[]): Promise<number[]> => {
   return all.map(({ sid }) => sid).sort((left, right) => left - right);
 };
 
-test('a tab reloaded twenty times in a row, before it has a seat, is the same server with its data', async ({
-  context,
-  appUrl,
-}) => {
-  const { pages } = await openRoom(context, appUrl);
-  const [hasty, other] = pages as [Page, Page, Page];
-  const { sid } = await status(hasty);
-  await write(other, '/kept', 'yes');
-  for (let count = 0; count < RELOAD_COUNT; count++) {
-    // The page has loaded, but has not joined the room yet.
-    await hasty.reload();
-  }
-  expect(await seated(hasty)).toBe(sid);
-  for (const page of pages) await serving(page);
-  expect(await read(hasty, '/kept')).toBe('yes');
-  expect(await sidsOf(pages)).toEqual([1, 2, 3]);
-});
+test(
+  'a tab reloaded twenty times in a row, before it has a seat, is the same server with its data',
+  { tag: '@durability' },
+  async ({ context, appUrl }) => {
+    const { pages } = await openRoom(context, appUrl);
+    const [hasty, other] = pages as [Page, Page, Page];
+    const { sid } = await status(hasty);
+    await write(other, '/kept', 'yes');
+    for (let count = 0; count < RELOAD_COUNT; count++) {
+      // The page has loaded, but has not joined the room yet.
+      await hasty.reload();
+    }
+    expect(await seated(hasty)).toBe(sid);
+    for (const page of pages) await serving(page);
+    expect(await read(hasty, '/kept')).toBe('yes');
+    expect(await sidsOf(pages)).toEqual([1, 2, 3]);
+  },
+);
 
 test('all tabs form the same ensemble again after reloading at once, five times', async ({
   context,
@@ -54,17 +55,18 @@ test('all tabs form the same ensemble again after reloading at once, five times'
   expect(await read(pages[2] as Page, '/kept')).toBe('yes');
 });
 
-test('ten tabs opened at once by one link become three voters and seven observers, and all serve', async ({
-  context,
-  appUrl,
-}) => {
-  const url = appUrl + newLink(3);
-  const pages = await Promise.all(Array.from({ length: 10 }, () => openTab(context, url)));
-  expect(await sidsOf(pages)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
-  await clientsConnected(pages);
-  await write(pages[9] as Page, '/of-ten', 'x');
-  for (const page of pages) expect(await read(page, '/of-ten')).toBe('x');
-});
+test(
+  'ten tabs opened at once by one link become three voters and seven observers, and all serve',
+  { tag: '@demanding' },
+  async ({ context, appUrl }) => {
+    const url = appUrl + newLink(3);
+    const pages = await Promise.all(Array.from({ length: 10 }, () => openTab(context, url)));
+    expect(await sidsOf(pages)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
+    await ready(...pages);
+    await write(pages[9] as Page, '/of-ten', 'x');
+    for (const page of pages) expect(await read(page, '/of-ten')).toBe('x');
+  },
+);
 
 test('when two tabs ask for the same seat, one gets it and the other waits until it is free', async ({
   context,
@@ -88,33 +90,36 @@ test('when two tabs ask for the same seat, one gets it and the other waits until
   expect(await seated(loser)).toBe(2);
 });
 
-test('seven servers keep serving with three of them closed, and stop with four', async ({
-  context,
-  appUrl,
-}) => {
-  const { url, pages } = await openRoom(context, appUrl, 7);
-  const { others } = await splitByLeader(pages);
-  const [kept, ...rest] = others as [Page, ...Page[]];
-  const closing = pages.filter((page) => page !== kept).slice(0, 3);
-  await Promise.all(closing.map((page) => page.close({ runBeforeUnload: true })));
-  await expect.poll(async () => (await status(kept)).serving, { timeout: PATIENCE_MS }).toBe(true);
-  // A write that the leader accepted before leaving may be committed without a reply, so a retry is
-  // rejected.
-  await expect(async () => {
-    if ((await read(kept, '/four')) === null) await write(kept, '/four', 'of seven');
-  }).toPass({ timeout: PATIENCE_MS });
-  const fourth = rest.find((page) => !closing.includes(page));
-  await fourth?.close({ runBeforeUnload: true });
-  await expect(kept.getByTestId('standing')).toContainText(
-    'Open one more to resume reads and writes',
-    {
-      timeout: PATIENCE_MS,
-    },
-  );
-  const back = await openTab(context, url);
-  await serving(back);
-  expect(await read(back, '/four')).toBe('of seven');
-});
+test(
+  'seven servers keep serving with three of them closed, and stop with four',
+  { tag: '@demanding' },
+  async ({ context, appUrl }) => {
+    const { url, pages } = await openRoom(context, appUrl, 7);
+    const { others } = await splitByLeader(pages);
+    const [kept, ...rest] = others as [Page, ...Page[]];
+    const closing = pages.filter((page) => page !== kept).slice(0, 3);
+    await Promise.all(closing.map((page) => page.close({ runBeforeUnload: true })));
+    await expect
+      .poll(async () => (await status(kept)).serving, { timeout: PATIENCE_MS })
+      .toBe(true);
+    // A write that the leader accepted before leaving may be committed without a reply, so a retry is
+    // rejected.
+    await expect(async () => {
+      if ((await read(kept, '/four')) === null) await write(kept, '/four', 'of seven');
+    }).toPass({ timeout: PATIENCE_MS });
+    const fourth = rest.find((page) => !closing.includes(page));
+    await fourth?.close({ runBeforeUnload: true });
+    await expect(kept.getByTestId('standing')).toContainText(
+      'Open one more to resume reads and writes',
+      {
+        timeout: PATIENCE_MS,
+      },
+    );
+    const back = await openTab(context, url);
+    await serving(back);
+    expect(await read(back, '/four')).toBe('of seven');
+  },
+);
 
 test('the other tabs keep serving while the leader visits another page and comes back', async ({
   context,

@@ -13,7 +13,7 @@ import {
   thaw,
   write,
 } from '../../../src/testing/playwright/fixtures.ts';
-import { clientsConnected } from '../harness/ensemble.ts';
+import { ready } from '../harness/ensemble.ts';
 import { expect, test } from '../harness/servers.ts';
 
 test('three tabs elect a leader and serve', async ({ openEnsemble }) => {
@@ -75,28 +75,29 @@ test('the room replaces a frozen leader, which follows when it thaws', async ({ 
   for (const tab of others) await sees(tab, sid, 'here');
 });
 
-test('many tabs that open the link at once become observers, see each write, and follow the next leader', async ({
-  openEnsemble,
-  context,
-}) => {
-  const ensemble = await openEnsemble(3);
-  const observers = await Promise.all(
-    Array.from({ length: 6 }, () => openTab(context, ensemble.url)),
-  );
-  for (const page of observers) await serving(page);
-  const all = await Promise.all(observers.map(status));
-  expect(all.map(({ state }) => state)).toEqual(observers.map(() => 'OBSERVING'));
-  expect(new Set(all.map(({ sid }) => sid)).size).toBe(observers.length);
-  // Observers do not talk to each other, which must not be shown as a cut link.
-  const [one] = observers as [Page];
-  await expect(one.getByTestId('link').first()).toBeVisible();
-  await expect(one.locator('[data-testid="link"][data-state="down"]')).toHaveCount(0);
+test(
+  'many tabs that open the link at once become observers, see each write, and follow the next leader',
+  { tag: '@demanding' },
+  async ({ openEnsemble, context }) => {
+    const ensemble = await openEnsemble(3);
+    const observers = await Promise.all(
+      Array.from({ length: 6 }, () => openTab(context, ensemble.url)),
+    );
+    for (const page of observers) await serving(page);
+    const all = await Promise.all(observers.map(status));
+    expect(all.map(({ state }) => state)).toEqual(observers.map(() => 'OBSERVING'));
+    expect(new Set(all.map(({ sid }) => sid)).size).toBe(observers.length);
+    // Observers do not talk to each other, which must not be shown as a cut link.
+    const [one] = observers as [Page];
+    await expect(one.getByTestId('link').first()).toBeVisible();
+    await expect(one.locator('[data-testid="link"][data-state="down"]')).toHaveCount(0);
 
-  const left = await ensemble.closeLeader();
-  await Promise.all(observers.map((page) => servesWithout(page, left)));
-  const [follower] = await ensemble.followers();
-  if (follower === undefined) throw new Error('no tab is a follower');
-  await clientsConnected([follower, ...observers]);
-  await write(follower, '/slide', '12');
-  for (const page of observers) await expect.poll(() => read(page, '/slide')).toBe('12');
-});
+    const left = await ensemble.closeLeader();
+    await Promise.all(observers.map((page) => servesWithout(page, left)));
+    const [follower] = await ensemble.followers();
+    if (follower === undefined) throw new Error('no tab is a follower');
+    await ready(follower, ...observers);
+    await write(follower, '/slide', '12');
+    for (const page of observers) await expect.poll(() => read(page, '/slide')).toBe('12');
+  },
+);

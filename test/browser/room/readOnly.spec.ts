@@ -1,8 +1,8 @@
 /** Read-only mode in a room and in the lab. */
 
-import { clientsConnected, write } from '../harness/ensemble.ts';
+import { ready, write } from '../harness/ensemble.ts';
 import { openServing } from '../harness/lab.ts';
-import { serving, status } from '../harness/room.ts';
+import { status } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 
 test('the last server of a read-only room answers reads until a quorum returns', async ({
@@ -15,8 +15,7 @@ test('the last server of a read-only room answers reads until a quorum returns',
   await page.getByTestId('open-room').click();
   await page.getByRole('button', { name: 'Run the other two in this window' }).click();
   await expect(page.locator('[data-testid=member][data-state=FOLLOWING]')).toHaveCount(2);
-  await serving(page);
-  await clientsConnected([page]);
+  await ready(page);
   await write(page, '/x', 'kept');
   // Older builds reject unknown parameters in the fragment.
   expect(page.url()).toMatch(/\?readonlymode#room=[^&]+&servers=3&key=[^&]+&control=[^&]+$/);

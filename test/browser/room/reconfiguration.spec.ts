@@ -43,30 +43,31 @@ async function keepWriting(page: Page): Promise<() => Promise<string[]>> {
     });
 }
 
-test('a room goes from three voters to five and back while a client writes, and remembers them', async ({
-  context,
-  appUrl,
-}) => {
-  const ensemble = await TabEnsemble.open(context, appUrl);
-  const first = ensemble.tab(1);
-  const stopWriting = await keepWriting(first);
-  await ensemble.addServer();
-  const fifth = await ensemble.addServer();
-  expect(await votersOf(first)).toEqual([1, 2, 3, 4, 5]);
-  await ensemble.removeServer(2);
-  await ensemble.removeServer(3);
-  expect(await votersOf(fifth)).toEqual([1, 4, 5]);
-  const acknowledged = await stopWriting();
-  expect(acknowledged.length).toBeGreaterThan(0);
+test(
+  'a room goes from three voters to five and back while a client writes, and remembers them',
+  { tag: '@durability' },
+  async ({ context, appUrl }) => {
+    const ensemble = await TabEnsemble.open(context, appUrl);
+    const first = ensemble.tab(1);
+    const stopWriting = await keepWriting(first);
+    await ensemble.addServer();
+    const fifth = await ensemble.addServer();
+    expect(await votersOf(first)).toEqual([1, 2, 3, 4, 5]);
+    await ensemble.removeServer(2);
+    await ensemble.removeServer(3);
+    expect(await votersOf(fifth)).toEqual([1, 4, 5]);
+    const acknowledged = await stopWriting();
+    expect(acknowledged.length).toBeGreaterThan(0);
 
-  for (const tab of ensemble.tabs) await closeTab(tab);
-  const one = await openTab(context, ensemble.url);
-  await seated(one);
-  const other = await openTab(context, ensemble.url);
-  expect(await serving(other)).toMatchObject({ sid: 4, servers: [1, 4, 5] });
-  const names = await other.evaluate(async () => globalThis.tabkeeper?.client.getChildren('/'));
-  expect(names?.children).toEqual(expect.arrayContaining(acknowledged));
-});
+    for (const tab of ensemble.tabs) await closeTab(tab);
+    const one = await openTab(context, ensemble.url);
+    await seated(one);
+    const other = await openTab(context, ensemble.url);
+    expect(await serving(other)).toMatchObject({ sid: 4, servers: [1, 4, 5] });
+    const names = await other.evaluate(async () => globalThis.tabkeeper?.client.getChildren('/'));
+    expect(names?.children).toEqual(expect.arrayContaining(acknowledged));
+  },
+);
 
 test('the page warns before it changes the voters, and replaces one that is gone', async ({
   browser,

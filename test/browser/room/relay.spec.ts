@@ -76,45 +76,46 @@ test('three browsers without WebRTC elect a leader, write, and keep serving with
   }
 });
 
-test('links move from sockets to WebRTC once it connects, and lose no acknowledged write', async ({
-  browser,
-  appUrl,
-}) => {
-  const relayed: WebSocket[] = [];
-  browser.on('context', (context) =>
-    context.on('page', (page) =>
-      page.on('websocket', (socket) => {
-        if (socket.url().includes('/relay/')) relayed.push(socket);
-      }),
-    ),
-  );
-  const pages = await openRoom(browser, appUrl);
-  await allLinked(pages, 'relay');
-  for (const page of pages.values()) await keep(page, '/load', 'many');
-  const writing = [...pages].map(([sid, page]) => page.evaluate(writeUntilStopped, sid));
-  const epochs = await Promise.all([...pages.values()].map(epochOf));
-  for (const page of pages.values()) {
-    await page.evaluate(() => globalThis.dispatchEvent(new Event('apart no more')));
-  }
-  await allLinked(pages, 'webrtc');
-  // A link is closed when no socket is left on it.
-  await expect.poll(() => relayed.filter((socket) => !socket.isClosed()).length).toBe(0);
-  expect(relayed.length).toBeGreaterThan(5);
-  // No socket broke: the leader and its followers would have noticed.
-  expect(await Promise.all([...pages.values()].map(epochOf))).toEqual(epochs);
-  for (const page of pages.values()) {
-    await page.evaluate(() => globalThis.dispatchEvent(new Event('enough')));
-  }
-  const acknowledged = (await Promise.all(writing)).flat();
-  expect(acknowledged.length).toBeGreaterThan(pages.size);
-  for (const page of pages.values()) {
-    const found = await page.evaluate(async () => {
-      await globalThis.tabkeeper?.client.sync('/');
-      return (await globalThis.tabkeeper?.client.getChildren('/load'))?.children;
-    });
-    expect(found).toEqual(expect.arrayContaining(acknowledged));
-  }
-});
+test(
+  'links move from sockets to WebRTC once it connects, and lose no acknowledged write',
+  { tag: '@durability' },
+  async ({ browser, appUrl }) => {
+    const relayed: WebSocket[] = [];
+    browser.on('context', (context) =>
+      context.on('page', (page) =>
+        page.on('websocket', (socket) => {
+          if (socket.url().includes('/relay/')) relayed.push(socket);
+        }),
+      ),
+    );
+    const pages = await openRoom(browser, appUrl);
+    await allLinked(pages, 'relay');
+    for (const page of pages.values()) await keep(page, '/load', 'many');
+    const writing = [...pages].map(([sid, page]) => page.evaluate(writeUntilStopped, sid));
+    const epochs = await Promise.all([...pages.values()].map(epochOf));
+    for (const page of pages.values()) {
+      await page.evaluate(() => globalThis.dispatchEvent(new Event('apart no more')));
+    }
+    await allLinked(pages, 'webrtc');
+    // A link is closed when no socket is left on it.
+    await expect.poll(() => relayed.filter((socket) => !socket.isClosed()).length).toBe(0);
+    expect(relayed.length).toBeGreaterThan(5);
+    // No socket broke: the leader and its followers would have noticed.
+    expect(await Promise.all([...pages.values()].map(epochOf))).toEqual(epochs);
+    for (const page of pages.values()) {
+      await page.evaluate(() => globalThis.dispatchEvent(new Event('enough')));
+    }
+    const acknowledged = (await Promise.all(writing)).flat();
+    expect(acknowledged.length).toBeGreaterThan(pages.size);
+    for (const page of pages.values()) {
+      const found = await page.evaluate(async () => {
+        await globalThis.tabkeeper?.client.sync('/');
+        return (await globalThis.tabkeeper?.client.getChildren('/load'))?.children;
+      });
+      expect(found).toEqual(expect.arrayContaining(acknowledged));
+    }
+  },
+);
 
 const epochOf = async (page: Page): Promise<number> => (await status(page)).epoch;
 

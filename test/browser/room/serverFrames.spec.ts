@@ -1,7 +1,7 @@
 /** "Run the other two in this window": real servers in frames of one tab. */
 
 import type { Page } from '@playwright/test';
-import { clientsConnected, read, servesWithout, write } from '../harness/ensemble.ts';
+import { ready, read, servesWithout, write } from '../harness/ensemble.ts';
 import { newLink, openTab, seated, sees, serving, status } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 
@@ -26,41 +26,42 @@ const readInFrame = (page: Page, sid: number, path: string): Promise<string> =>
       return new TextDecoder().decode((await client?.getData(wanted))?.data ?? undefined);
     }, path);
 
-test('one tab forms a quorum, survives closing the leader’s frame, and loses no write', async ({
-  context,
-  appUrl,
-}) => {
-  const page = await openTab(context, appUrl + newLink(3));
-  await page.getByRole('button', { name: 'Run the other two in this window' }).click();
-  await expect(servingCards(page)).toHaveCount(3);
-  await serving(page);
-  await write(page, '/before', 'one');
-  for (const frame of page.mainFrame().childFrames()) {
-    await expect(frame.locator('#app > *')).toHaveCount(0);
-  }
+test(
+  'one tab forms a quorum, survives closing the leader’s frame, and loses no write',
+  { tag: '@durability' },
+  async ({ context, appUrl }) => {
+    const page = await openTab(context, appUrl + newLink(3));
+    await page.getByRole('button', { name: 'Run the other two in this window' }).click();
+    await expect(servingCards(page)).toHaveCount(3);
+    await ready(page);
+    await write(page, '/before', 'one');
+    for (const frame of page.mainFrame().childFrames()) {
+      await expect(frame.locator('#app > *')).toHaveCount(0);
+    }
 
-  // The logs were empty, so a higher id than this tab's has won.
-  const former = (await status(page)).leader ?? 0;
-  expect(former).toBeGreaterThan(1);
-  await closeFrame(page, former);
-  await servesWithout(page, former);
-  await clientsConnected([page]);
-  await write(page, '/meanwhile', 'two');
-  await card(page, former).getByRole('button', { name: 'Reopen' }).click();
-  await expect(card(page, former)).toHaveAttribute('data-state', 'FOLLOWING');
-  await expect(async () => {
-    expect(await readInFrame(page, former, '/before')).toBe('one');
-    expect(await readInFrame(page, former, '/meanwhile')).toBe('two');
-  }).toPass();
+    // The logs were empty, so a higher id than this tab's has won.
+    const former = (await status(page)).leader ?? 0;
+    expect(former).toBeGreaterThan(1);
+    await closeFrame(page, former);
+    await servesWithout(page, former);
+    await ready(page);
+    await write(page, '/meanwhile', 'two');
+    await card(page, former).getByRole('button', { name: 'Reopen' }).click();
+    await expect(card(page, former)).toHaveAttribute('data-state', 'FOLLOWING');
+    await expect(async () => {
+      expect(await readInFrame(page, former, '/before')).toBe('one');
+      expect(await readInFrame(page, former, '/meanwhile')).toBe('two');
+    }).toPass();
 
-  // A reload keeps this tab's seat, and which frames were open.
-  await closeFrame(page, former);
-  await page.reload();
-  expect((await serving(page)).sid).toBe(1);
-  expect(await read(page, '/meanwhile')).toBe('two');
-  await expect(card(page, former).getByRole('button', { name: 'Reopen' })).toBeVisible();
-  await expect(page.locator('iframe')).toHaveCount(1);
-});
+    // A reload keeps this tab's seat, and which frames were open.
+    await closeFrame(page, former);
+    await page.reload();
+    expect((await serving(page)).sid).toBe(1);
+    expect(await read(page, '/meanwhile')).toBe('two');
+    await expect(card(page, former).getByRole('button', { name: 'Reopen' })).toBeVisible();
+    await expect(page.locator('iframe')).toHaveCount(1);
+  },
+);
 
 test('frames take only the free seats, also on a phone', async ({ context, appUrl }) => {
   const url = appUrl + newLink(5);

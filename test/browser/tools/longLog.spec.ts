@@ -4,15 +4,13 @@
  */
 
 import type { Page } from '@playwright/test';
-import { openRoom } from '../harness/ensemble.ts';
-import { holdAnswers, stopHolding } from '../harness/heldWorkers.ts';
+import { expectProgress, holdAnswers, stopHolding } from '../harness/heldWorkers.ts';
 import { expect, test } from '../harness/servers.ts';
 import { create, logOf, set, zxidText } from '../harness/writtenLog.ts';
 
 const TXN_COUNT = 100_000;
 /** Reading takes seconds, or a minute on a busy machine. */
 const READ_WITHIN_MS = 150_000;
-const ROOM_WRITES_COUNT = 3_000;
 
 /** One parent node, then alternately a new child and an update of its data. */
 function longLog(): Buffer {
@@ -27,11 +25,6 @@ async function drop(page: Page, buffer: Buffer): Promise<void> {
   const file = { name: 'log.100000001', mimeType: 'application/octet-stream', buffer };
   await page.getByTestId('inspect-files').setInputFiles([file]);
 }
-
-const expectProgress = (page: Page) =>
-  expect
-    .poll(() => page.getByRole('progressbar').evaluate((bar: HTMLProgressElement) => bar.value))
-    .toBeGreaterThan(0);
 
 test('the inspector reads a log of 100,000 transactions, steps through it and compares zxids', async ({
   page,
@@ -113,40 +106,4 @@ test('the inspector reports data that is too long to compare in full, and whethe
   await page.getByTestId('compare-row').click();
   await expect(page.getByTestId('compared-bytes')).toContainText('Only the first 64.0 KiB');
   await expect(page.getByTestId('compared-bytes')).toContainText('The rest differs.');
-});
-
-test('a user can cancel reading a room’s history of thousands of transactions, reload it and step through it', async ({
-  context,
-  appUrl,
-}) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
-  await page.bringToFront();
-  await page.evaluate(async (count) => {
-    const { tabkeeper } = globalThis;
-    if (tabkeeper === undefined) throw new Error('This page is not in a room.');
-    const { client } = tabkeeper;
-    await client.create('/all', '');
-    const writes = Array.from({ length: count }, (_, index) =>
-      client.create(`/all/n${index}`, 'x'),
-    );
-    await Promise.all(writes);
-  }, ROOM_WRITES_COUNT);
-
-  await holdAnswers(page, 'historyWorker', 0);
-  await page.getByTestId('tab-storage').click();
-  await page.getByTestId('open-history').click();
-  await expect(page.getByTestId('work')).toContainText('Reading the log');
-  await expectProgress(page);
-  await page.getByTestId('work').getByRole('button', { name: 'Cancel' }).click();
-  await expect(page.getByTestId('history-cancelled')).toBeVisible();
-  await stopHolding(page);
-  await page.getByRole('button', { name: 'Try again' }).click();
-
-  await expect(page.getByTestId('history-position')).toHaveText(/^3,0\d\d of 3,0\d\d$/);
-  await page.getByTestId('history-scrub').fill('1500');
-  await expect(page.getByTestId('history-position')).toHaveText(/^1,500 of /);
-  await expect(page.getByTestId('txn-sentence')).toContainText('created /all/n');
-  await page.getByTestId('history-back').click();
-  await expect(page.getByTestId('history-position')).toHaveText(/^1,499 of /);
 });

@@ -218,14 +218,14 @@ test('the page counts the messages that it leaves out when there are too many to
 
 test('a live view that loads after an election reports it in chronological order', async ({
   context,
-  appUrl,
+  openEnsemble,
 }) => {
   let endWait = () => {};
   const isOver = new Promise<void>((resolve) => (endWait = resolve));
   await context.route(/\/views-.*\.js$/, (route) => isOver.then(() => route.continue()));
-  const { leader, others } = await splitByLeader((await openRoom(context, appUrl)).pages);
-  const former = await leaderLeaves(leader, others);
-  const { leader: page } = await splitByLeader(others);
+  const ensemble = await openEnsemble();
+  const former = await ensemble.closeLeader();
+  const page = await ensemble.leader();
   await expect(page.getByTestId('ring')).toHaveCount(0);
   endWait();
   const { sid } = await status(page);
@@ -374,9 +374,8 @@ test('a part of the page that fails to load reports it, and the rest keeps worki
   appUrl,
 }) => {
   await context.route(/\/views-.*\.js$/, (route) => route.abort());
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages;
-  if (page === undefined) throw new Error('nobody there');
+  const page = await openTab(context, appUrl + newLink(1));
+  await serving(page);
   await expect(page.getByRole('alert')).toContainText('failed to load');
   await expect(page.getByTestId('members')).toBeVisible();
   expect((await status(page)).serving).toBe(true);

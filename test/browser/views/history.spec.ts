@@ -7,6 +7,7 @@ import type { Page } from '@playwright/test';
 import { newLink } from '../../../src/testing/playwright/tabs.ts';
 import { expectAccessible } from '../harness/axe.ts';
 import { openAtFollower, openRoom, write } from '../harness/ensemble.ts';
+import { expectProgress, holdAnswers, stopHolding } from '../harness/heldWorkers.ts';
 import { status } from '../harness/room.ts';
 import { checkView } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
@@ -285,4 +286,40 @@ test('the history fits every screen while it compares two moments', async ({ con
   await page.locator('[data-testid="compare-row"][data-path="/config/limits"]').click();
   await expect(page.getByTestId('difference')).toContainText('burst');
   await checkView(page, 'history', { part: '[data-testid=history-view]' });
+});
+
+test('a user can cancel reading a room’s history of thousands of transactions, reload it and step through it', async ({
+  context,
+  appUrl,
+}) => {
+  const { pages } = await openRoom(context, appUrl, 1);
+  const [page] = pages as [Page];
+  await page.bringToFront();
+  await page.evaluate(async (count) => {
+    const { tabkeeper } = globalThis;
+    if (tabkeeper === undefined) throw new Error('This page is not in a room.');
+    const { client } = tabkeeper;
+    await client.create('/all', '');
+    const writes = Array.from({ length: count }, (_, index) =>
+      client.create(`/all/n${index}`, 'x'),
+    );
+    await Promise.all(writes);
+  }, 3_000);
+
+  await holdAnswers(page, 'historyWorker', 0);
+  await page.getByTestId('tab-storage').click();
+  await page.getByTestId('open-history').click();
+  await expect(page.getByTestId('work')).toContainText('Reading the log');
+  await expectProgress(page);
+  await page.getByTestId('work').getByRole('button', { name: 'Cancel' }).click();
+  await expect(page.getByTestId('history-cancelled')).toBeVisible();
+  await stopHolding(page);
+  await page.getByRole('button', { name: 'Try again' }).click();
+
+  await expect(page.getByTestId('history-position')).toHaveText(/^3,0\d\d of 3,0\d\d$/);
+  await page.getByTestId('history-scrub').fill('1500');
+  await expect(page.getByTestId('history-position')).toHaveText(/^1,500 of /);
+  await expect(page.getByTestId('txn-sentence')).toContainText('created /all/n');
+  await page.getByTestId('history-back').click();
+  await expect(page.getByTestId('history-position')).toHaveText(/^1,499 of /);
 });

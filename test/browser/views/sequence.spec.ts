@@ -157,17 +157,18 @@ test('a user finds a write by its znode, session, message types and servers, and
   await expect(page.getByTestId('sequence')).toContainText('No messages match');
 });
 
-test('the sequence scrolls smoothly with 100,000 messages', async ({
-  page,
-  pagesUrl,
-}, testInfo) => {
-  await page.goto(pagesUrl);
-  await page.waitForFunction(() => 'showSequence' in globalThis);
-  const tookMs = await page.evaluate((count) => globalThis.showSequence(count), MESSAGE_COUNT);
-  await expect(page.getByTestId('sequence-count')).toHaveText('100,000 of 100,000 rows');
-  const took = `ingested in ${tookMs.toFixed(0)} ms`;
-  testInfo.annotations.push({ type: 'figures', description: took });
-  console.log(took);
-  const medianMs = await scrollSmoothly(page.getByTestId('sequence-rows'), testInfo);
-  expect(medianMs).toBeLessThan(SMOOTH_FRAME_MS);
-});
+test(
+  'the sequence scrolls smoothly with 100,000 messages',
+  { tag: '@demanding' },
+  async ({ page, pagesUrl }, testInfo) => {
+    await page.goto(pagesUrl);
+    await page.waitForFunction(() => 'showSequence' in globalThis);
+    const tookMs = await page.evaluate((count) => globalThis.showSequence(count), MESSAGE_COUNT);
+    await expect(page.getByTestId('sequence-count')).toHaveText('100,000 of 100,000 rows');
+    const took = `ingested in ${tookMs.toFixed(0)} ms`;
+    testInfo.annotations.push({ type: 'figures', description: took });
+    console.log(took);
+    const medianMs = await scrollSmoothly(page.getByTestId('sequence-rows'), testInfo);
+    expect(medianMs).toBeLessThan(SMOOTH_FRAME_MS);
+  },
+);

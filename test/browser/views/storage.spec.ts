@@ -12,6 +12,7 @@ import { unzip } from '../../../src/inspect/data/zipArchive.ts';
 import { TabEnsemble } from '../../../src/testing/playwright/tabEnsemble.ts';
 import { expectAccessible } from '../harness/axe.ts';
 import { openRoom, read, write } from '../harness/ensemble.ts';
+import { openInLab } from '../harness/lab.ts';
 import { serving, status } from '../harness/room.ts';
 import { checkView } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
@@ -281,4 +282,21 @@ test('the restore dialog fits every screen', async ({ context, appUrl }) => {
   await planRestore(page, upload('home.zip', archive));
   await expect(page.getByTestId('restore-effect')).toBeVisible();
   await checkView(page, 'restore-dialog', { part: '[role=dialog]' });
+});
+
+test('the lab opens with the data of a room', async ({ context, appUrl }) => {
+  const { pages } = await openRoom(context, appUrl);
+  const [page] = pages as [Page];
+  await write(page, '/from-the-room', 'here');
+  await page.bringToFront();
+  await page.getByTestId('tab-storage').click();
+  await page.getByTestId('storage-menu').click();
+  await page.getByTestId('try-in-lab').click();
+  await expect(page.getByTestId('taken-data')).toContainText('the data of servers 1, 2, and 3');
+  const lab = await openInLab(page);
+  const row = lab.getByTestId('server-data').getByRole('row', { name: '/from-the-room' });
+  await expect(row).toHaveText(/\/from-the-room\s*here\s*here\s*here/);
+  await page.close();
+  await lab.reload();
+  await expect(row).toContainText('here');
 });

@@ -6,7 +6,7 @@
 import type { Page } from '@playwright/test';
 import { readFileSync } from 'node:fs';
 import { CreateMode } from '../../../src/core/wire/createModes.ts';
-import { openAtFollower, openRoom, read, write } from '../harness/ensemble.ts';
+import { openAtFollower, openRoom, openSingleServer, read, write } from '../harness/ensemble.ts';
 import { scrollSmoothly } from '../harness/frames.ts';
 import { newLink, openTab, serving, status } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
@@ -320,35 +320,29 @@ test('an import that merges keeps the znodes that are not in the file', async ({
   expect(await read(page, '/src/extra')).toBe('new');
 });
 
-test('300,000 children scroll without stuttering', async ({ context, appUrl }, testInfo) => {
-  test.setTimeout(240_000);
-  const page = await openSingleServer(context, appUrl);
-  await page.evaluate(createChildren, { count: MANY_COUNT, batchSize: BATCH_COUNT });
-  await page.bringToFront();
-  await show(page, '/many');
-  await page.getByRole('tree').focus();
-  await page.keyboard.press('ArrowRight');
-  const rows = page.locator('[data-path^="/many/"]');
-  await expect(rows.first()).toBeVisible();
-  const medianMs = await scrollSmoothly(page.getByRole('tree'), testInfo);
-  expect(medianMs).toBeLessThan(STUTTER_MS);
-  await page.keyboard.press('End');
-  await expect(page.getByRole('treeitem', { selected: true })).toHaveAttribute(
-    'data-path',
-    '/zookeeper',
-  );
-  expect(await rows.count()).toBeLessThan(100);
-});
-
-async function openSingleServer(
-  context: Parameters<typeof openRoom>[0],
-  appUrl: string,
-): Promise<Page> {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
-  await page.bringToFront();
-  return page;
-}
+test(
+  '300,000 children scroll without stuttering',
+  { tag: '@demanding' },
+  async ({ context, appUrl }, testInfo) => {
+    test.setTimeout(240_000);
+    const page = await openSingleServer(context, appUrl);
+    await page.evaluate(createChildren, { count: MANY_COUNT, batchSize: BATCH_COUNT });
+    await page.bringToFront();
+    await show(page, '/many');
+    await page.getByRole('tree').focus();
+    await page.keyboard.press('ArrowRight');
+    const rows = page.locator('[data-path^="/many/"]');
+    await expect(rows.first()).toBeVisible();
+    const medianMs = await scrollSmoothly(page.getByRole('tree'), testInfo);
+    expect(medianMs).toBeLessThan(STUTTER_MS);
+    await page.keyboard.press('End');
+    await expect(page.getByRole('treeitem', { selected: true })).toHaveAttribute(
+      'data-path',
+      '/zookeeper',
+    );
+    expect(await rows.count()).toBeLessThan(100);
+  },
+);
 
 async function chooseInMenu(page: Page, testId: string): Promise<void> {
   await page.getByTestId('data-menu').click();
