@@ -76,7 +76,7 @@ const stateCause = variants<'kind', StateCause>('kind', {
 
 const seat = shape<SeatView>({
   kind: oneOf('participant', 'observer'),
-  disk: oneOf('none', 'here', 'elsewhere'),
+  disk: oneOf('none', 'here', 'elsewhere', 'unknown'),
   presence: oneOf('absent', 'here', 'closed', 'crashed', 'silent', 'cutOff'),
   state: nullable(serverState),
   serving: flag,

@@ -525,7 +525,7 @@ export type PresenceVerb = Exclude<ProcessVerb, 'wipe'>;
 export interface SeatView {
   readonly kind: 'participant' | 'observer';
   /** Where the seat's data is: nowhere yet, in this browser, or in another one (or deleted). */
-  readonly disk: 'none' | 'here' | 'elsewhere';
+  readonly disk: 'none' | 'here' | 'elsewhere' | 'unknown';
   readonly presence: 'absent' | 'here' | 'closed' | 'crashed' | 'silent' | 'cutOff';
   readonly state: ServerState | null;
   readonly serving: boolean;

@@ -40,8 +40,11 @@ export interface Member {
   readonly isSelf: boolean;
   /** Whether its invite link would allow it to vote. Only known for other tabs that are present. */
   readonly mayVote?: boolean | undefined;
-  /** Where this seat's disk is: not created yet, in this browser, or in another browser (or deleted). */
-  readonly disk: 'none' | 'here' | 'elsewhere';
+  /**
+   * Where this seat's disk is: not created yet, in this browser, or in another browser (or deleted). It is `unknown` if
+   * nobody here knows of a disk, but those who could give out the seat are away.
+   */
+  readonly disk: 'none' | 'here' | 'elsewhere' | 'unknown';
   readonly presence: 'absent' | 'here' | 'closed' | 'crashed' | 'silent' | 'cutOff';
   /** The server's last reported state, or null while it is absent or stopped. */
   readonly state: ServerState | null;

@@ -51,7 +51,10 @@ export const findLeader = (members: readonly Member[]): Member | undefined =>
 
 /** The voters that have been in the room and are not serving now. */
 const listMissing = (members: readonly Member[]): readonly Member[] =>
-  members.filter((member) => isVoter(member) && member.disk !== 'none' && !isServing(member));
+  members.filter(
+    (member) =>
+      isVoter(member) && ['here', 'elsewhere'].includes(member.disk) && !isServing(member),
+  );
 
 /** How many more servers must start before the room can lose one and keep its quorum. */
 function countNeeded(members: readonly Member[]): number {

@@ -83,12 +83,20 @@ function describeAbsence({ sids, cause }: Health<'lostData'>): string {
     case 'wiped':
       return `The data of ${servers} was deleted. Too few servers still have theirs, so this room cannot elect a leader again.`;
     case 'away': {
-      const text = `This browser does not have the data of ${servers}. The room resumes when enough servers are reopened in the browsers that have it.`;
+      const text = describeAway(sids, cause.unused);
       return cause.isSharingOff
         ? `${text} Other devices can connect only while you share the room.`
         : text;
     }
   }
+}
+
+function describeAway(sids: readonly Sid[], unused: readonly Sid[]): string {
+  const used = sids.filter((sid) => !unused.includes(sid));
+  const ofUsed = `This browser does not have the data of ${listServers(used)}. The room resumes when enough servers are reopened in the browsers that have it.`;
+  const ofUnused = `Nobody is known to have run ${listServers(unused)}, but a new server needs a quorum or the browser that opened the room to let it in.`;
+  if (unused.length === 0) return ofUsed;
+  return used.length === 0 ? ofUnused : `${ofUsed} ${ofUnused}`;
 }
 
 function describeMissingQuorum(health: Health<'lostQuorum'>, status: Status): HealthMessage {

@@ -17,7 +17,12 @@ type QuorumRemedy =
 /** Why the servers that a quorum needs are missing. */
 type Absence =
   /** Their tabs are closed or do not respond. */
-  | { readonly kind: 'away'; readonly isSharingOff: boolean }
+  | {
+      readonly kind: 'away';
+      readonly isSharingOff: boolean;
+      /** Those of them whose seat, as far as this tab knows, has never been used. */
+      readonly unused: readonly Sid[];
+    }
   /** They are running, but have lost the room server. */
   | { readonly kind: 'cutOff' }
   | { readonly kind: 'sharingStopped' }
@@ -133,8 +138,9 @@ function assessQuorum(
   const mayResume = suffice(...inReach, ...away);
   const sids = lost.filter((one) => away.includes(one) === mayResume).map(({ sid }) => sid);
   const { isSharingOff = false } = circumstances;
+  const unknown = away.filter(({ disk }) => disk === 'unknown').map(({ sid }) => sid);
   const cause: Absence = mayResume
-    ? (blameNetwork(circumstances) ?? { kind: 'away', isSharingOff })
+    ? (blameNetwork(circumstances) ?? { kind: 'away', isSharingOff, unused: unknown })
     : { kind: 'wiped' };
   return { kind: 'lostData', ...shortage, sids, cause };
 }
@@ -193,7 +199,7 @@ const isStalled = ({ presence, state, disk }: Member): boolean =>
 
 /** Whether a new tab of this browser could take the seat. */
 const isAvailable = ({ presence, disk }: Member): boolean =>
-  presence !== 'here' && presence !== 'silent' && disk !== 'elsewhere';
+  presence !== 'here' && presence !== 'silent' && (disk === 'here' || disk === 'none');
 
 /** Clearing site data deletes every disk of this browser, including those whose servers have not noticed yet. */
 const survivesDeletion = ({ isSelf, disk, zxid }: Member): boolean =>

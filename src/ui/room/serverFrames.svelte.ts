@@ -28,7 +28,7 @@ export const isSeatFree = ({
   disk,
 }: Pick<Member, 'kind' | 'presence' | 'disk'>): boolean =>
   kind === 'participant' &&
-  disk !== 'elsewhere' &&
+  (disk === 'here' || disk === 'none') &&
   (presence === 'absent' || presence === 'closed' || presence === 'crashed');
 
 interface FrameHost {

@@ -1,6 +1,8 @@
 /** Rooms that cannot serve, or whose replicas differ, and a user who does what the page says. */
 
 import { describe, expect, it } from 'vitest';
+import { describeHealth } from '../../../src/ui/room/healthMessage.ts';
+import type { RoomHealth } from '../../../src/ui/room/roomHealth.ts';
 import { followAdvice } from '../../sim/rooms/advice.ts';
 import { runRoom } from '../../sim/rooms/run.ts';
 import type { SimTab } from '../../sim/rooms/tab.ts';
@@ -47,6 +49,18 @@ it('a tab without a network is told that, not that data is missing', async () =>
   room.network.setConnection(a, 'offline');
   await room.run(20_000);
   expect(await followAdvice(room, tabs[0])).toEqual(['noRoomServer', 'serving']);
+});
+
+it('unused seats are not said to have data elsewhere when the founder leaves before the first quorum', async () => {
+  const { room, a, b, open, close } = scene(5);
+  const [founder, guest] = [await open(a), await open(b)];
+  await close(founder);
+  const status = { sid: 2n, epoch: 0n, servers: [1n, 2n, 3n, 4n, 5n] } as never;
+  expect(describeHealth(guest.health as RoomHealth, status)?.trouble?.text).toMatch(
+    /the data of server 1\. .* Nobody is known to have run servers 3, 4 and 5, /,
+  );
+  expect([1, 3].map((sid) => guest.session.diskOf(sid))).toEqual(['elsewhere', 'unknown']);
+  expect((await followAdvice(room, guest)).at(-1)).toBe('serving');
 });
 
 it('a closed room opens to newcomers before another tab can help', async () => {

@@ -62,13 +62,13 @@ describe('without a leader', () => {
   it('another tab does not help if the data of too many servers is in other browsers', () => {
     const away = { ...gone, disk: 'elsewhere' } as const;
     expect(assess(away, away, away)).toEqual({
-      cause: { kind: 'away', isSharingOff: false },
+      cause: { kind: 'away', isSharingOff: false, unused: [] },
       kind: 'lostData',
       upCount: 0,
       sids: [sid(1), sid(2), sid(3)],
     });
     expect(assess({}, away, away)).toEqual({
-      cause: { kind: 'away', isSharingOff: false },
+      cause: { kind: 'away', isSharingOff: false, unused: [] },
       kind: 'lostData',
       upCount: 1,
       sids: [sid(2), sid(3)],

@@ -1,5 +1,6 @@
 /** Which seats a tab tries, and whether a new disk has a chance in one. Pure. */
 
+import type { Member } from '../admin.ts';
 import { type Application, type DiskId, isSeated, type Seat } from '../signalling/messages.ts';
 import { isAbstaining } from '../signalling/serverReport.ts';
 import { bindDisk, type RoomRecord, setHeldDisk } from './bindings.ts';
@@ -131,11 +132,7 @@ export function reserveDisk(
 }
 
 /** Where that seat's disk is. A seat that nobody can grant now may have been used without our knowledge. */
-export function locateDisk(
-  view: RosterView,
-  { held }: RoomRecord,
-  sid: number,
-): 'here' | 'elsewhere' | 'none' {
+export function locateDisk(view: RosterView, { held }: RoomRecord, sid: number): Member['disk'] {
   const bound = view.bindings[sid];
   if (bound !== undefined) {
     const own = held[sid];
@@ -150,7 +147,8 @@ export function locateDisk(
   );
   const seat: Seat = isAbstaining(view.report) ? { kind: 'none' } : view.seat;
   const isOutOfReach = needsGrant(view, sid) && !isGrantPossible({ ...view, members, seat }, sid);
-  return isOutOfReach || older.isReportedBound(view, sid) ? 'elsewhere' : 'none';
+  if (older.isReportedBound(view, sid)) return 'elsewhere';
+  return isOutOfReach ? 'unknown' : 'none';
 }
 
 export type WaitReason =
