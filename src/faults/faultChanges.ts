@@ -24,30 +24,32 @@ const PROCESS_VERBS = {
 const keyOf = (fault: ActiveFault): string =>
   fault.kind === 'cutOff' ? fault.client : Object.entries(fault).map(String).sort().join();
 
-function without(faults: Faults, others: Faults): Faults {
+export function withoutFaults(faults: Faults, others: Faults): Faults {
   const byKey = new Map(faults.map((fault) => [keyOf(fault), fault]));
   for (const other of others) byKey.delete(keyOf(other));
   return [...byKey.values()];
 }
 
 const hasMirror = (fault: LinkFault, among: Faults): boolean =>
-  without([{ ...fault, server: fault.from, from: fault.server }], among).length === 0;
+  withoutFaults([{ ...fault, server: fault.from, from: fault.server }], among).length === 0;
 
 const isOfNetwork = (fault: ActiveFault): boolean => 'from' in fault || 'client' in fault;
 
 export const areSameFaults = (before: Faults, after: Faults): boolean =>
-  without(after, before).length + without(before, after).length === 0;
+  withoutFaults(after, before).length + withoutFaults(before, after).length === 0;
 
 /** Whether some link has changed in one direction only. */
 export const isOneSided = (before: Faults, after: Faults): boolean =>
-  [without(after, before), without(before, after)].some((changed) =>
+  [withoutFaults(after, before), withoutFaults(before, after)].some((changed) =>
     changed.some((fault) => 'from' in fault && !hasMirror(fault, changed)),
   );
 
 /** Lists the ends first. No command ends only the `cut` of one client, so that end is left out. */
 export function findFaultChanges(before: Faults, after: Faults): readonly FaultChange[] {
-  const added = without(after, before);
-  const ended = without(before, after).filter((old) => !added.some((each) => replaces(each, old)));
+  const added = withoutFaults(after, before);
+  const ended = withoutFaults(before, after).filter(
+    (old) => !added.some((each) => replaces(each, old)),
+  );
   const isHealed = ended.some(isOfNetwork) && !after.some(isOfNetwork);
   const partition = added.find(({ kind }) => kind === 'partition');
 
@@ -90,7 +92,7 @@ function replaces(fault: ActiveFault, old: ActiveFault): boolean {
 }
 
 /** Servers that have lost the same peers are on the same side. The smallest side comes first. */
-function findSides(faults: Faults): readonly (readonly number[])[] {
+export function findSides(faults: Faults): readonly (readonly number[])[] {
   const cuts = faults.flatMap((each) =>
     each.kind === 'partition' ? [[each.server, each.from]] : [],
   );

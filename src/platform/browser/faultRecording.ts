@@ -3,9 +3,9 @@
 import type { Clock } from '../../core/ports/clock.ts';
 import { type Sid, sid as sidOf } from '../../core/wire/ids.ts';
 import { findHalt } from '../../events/state/recordedFaults.ts';
-import type { RoomFault } from '../../room/membership/admin.ts';
 import { FaultEvents } from '../../room/session/faultEvents.ts';
 import { listActiveFaults } from '../../room/session/faultText.ts';
+import type { RoomControl } from '../../room/session/roomControl.ts';
 import type { RoomSession } from '../../room/session/roomSession.ts';
 import type { EventLog } from './eventLog.ts';
 import type { TabServer } from './tabServer.ts';
@@ -13,13 +13,16 @@ import type { TabServer } from './tabServer.ts';
 export function recordFaults(
   server: TabServer,
   clock: Clock,
-  faults: () => readonly RoomFault[],
+  sharedFaults: RoomSession['sharedFaults'],
+  control: () => RoomControl,
 ): FaultEvents {
   const faultEvents = new FaultEvents({
     sid: server.sid,
     clock,
     nowMs: () => performance.timeOrigin + performance.now(),
-    faults,
+    sharedFaults,
+    faults: () => control().faults,
+    timeOf: (command) => control().timeOf(command),
     hasTab: (id) =>
       server
         .members()

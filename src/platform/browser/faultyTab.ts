@@ -34,7 +34,7 @@ export function createRoomControl(
 ): RoomControl {
   const { roster, links, tab, memory, sharedFaults } = session;
   const { clock } = worker;
-  const faultEvents = recordFaults(server, clock, () => control.faults);
+  const faultEvents = recordFaults(server, clock, sharedFaults, () => control);
   recordLinkTimeouts(server, session, events);
   const faults: SeatFaults = new SeatFaults(
     new FaultyTab(server, worker),
@@ -89,7 +89,10 @@ export function createRoomControl(
   server.onStart = () => faults.serverStarted();
   worker.setEditors(control.editors);
   // Deferred, because `server` is still being constructed. Its Worker gets no connection before the next task.
-  queueMicrotask(() => faults.start());
+  queueMicrotask(() => {
+    faultEvents.start();
+    faults.start();
+  });
   return control;
 }
 

@@ -155,6 +155,8 @@ export interface TabFault {
   readonly active?: ActiveFault | undefined;
   /** The delay of a slow link. Older versions do not say. */
   readonly delayMs?: number | undefined;
+  /** It comes from a signed command, which every member gets. Versions before 1.2.0 do not say. */
+  readonly isSigned?: boolean | undefined;
   /** It reports a `break` or an `expire`, which are over at once. */
   readonly isNotice?: boolean | undefined;
 }
@@ -176,7 +178,8 @@ export interface ControlAdmin {
   readonly faults: readonly RoomFault[];
   /**
    * Injects or removes a fault, given as a line of the fault language such as `freeze 2`. The fault expires after
-   * `durationMs` (default: one minute; `Infinity`: the maximum). Resolves with null, or with a message for the user if it was refused.
+   * `durationMs` (default: one minute; `Infinity`: the maximum). Resolves with null, or with a message for the user if it was refused
+   * or its outcome is unknown.
    * Membership commands such as `promote 4` are accepted too, and do not expire.
    */
   fault(line: string, durationMs?: number): Promise<string | null>;

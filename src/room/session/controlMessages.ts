@@ -37,6 +37,8 @@ export interface FaultOrder {
   readonly isTimed?: boolean | undefined;
   /** The server ids that `line` may refer to. */
   readonly servers: readonly number[];
+  /** See {@link FaultCommand.number}. It tells whether a Heal came later. Versions before 1.2.0 do not send it. */
+  readonly number?: number | undefined;
 }
 
 /** A network, disk or clock fault, or its end, as it is signed and passed from member to member. */
@@ -93,7 +95,7 @@ export type MemberReport =
       readonly faults: readonly ReportedFault[];
       /** Older builds, which cannot enforce "Viewers cannot edit", do not send it. */
       readonly canRestrictViewers?: boolean;
-      /** By the sender's wall clock. */
+      /** By the sender's wall clock. Version 1.0.0 and older, which ignore signed commands, do not send it. */
       readonly sentAtMs?: number;
     }
   /** The sender is a bridge on the machine with this name. */
@@ -143,6 +145,7 @@ const faultField = shape<ReportedFault>({
   isTimed: maybe(flag),
   delayMs: maybe(number),
   isNotice: maybe(flag),
+  isSigned: maybe(flag),
   durationMs: maybe(number),
   active: maybe(activeFaultField),
 });
@@ -185,6 +188,7 @@ export const passedFaultField = shape<PassedFault>({
 
 export const orderField = shape<Order>({
   ...faultOrderFields,
+  number: maybe(number),
   to: anyText,
   nonce: anyText,
   command: maybe(signedField),

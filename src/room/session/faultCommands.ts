@@ -8,10 +8,13 @@ import { sessionIdToString } from '../../core/wire/ids.ts';
 import { FaultError, formatFault, readFault } from '../../faults/fault.ts';
 import { type ActiveFault, applyFault } from '../../faults/faultState.ts';
 import { tryParseSessionId } from '../../faults/sessionNames.ts';
+import type { SignedText } from '../membership/invites/control.ts';
 import type { FaultCommand } from './controlMessages.ts';
 
 export interface KnownCommand extends FaultCommand {
   readonly fault: Fault;
+  /** Null for an older version's order that this member has no right to sign. It is not passed on. */
+  readonly signed: SignedText | null;
   /** By this member's wall clock. */
   readonly givenAtMs: number;
   /** The servers that have since healed themselves. */
@@ -50,7 +53,7 @@ function subjectOf(fault: Fault): string {
 }
 
 /** Sorts the commands, oldest first, and drops those that a later one has replaced or healed. */
-export function compactCommands<T extends KnownCommand>(commands: readonly T[]): readonly T[] {
+export function compactCommands(commands: readonly KnownCommand[]): readonly KnownCommand[] {
   const sorted = [...commands].sort(
     (one, other) => one.number - other.number || (one.tab < other.tab ? -1 : 1),
   );

@@ -1,31 +1,40 @@
 /**
- * Records a room's faults and their ends as events. Each tab does so itself, from the reports that it gets by
- * signalling: the affected server may be frozen, cut off or closed, and then sends no events.
+ * Records a room's faults and their ends as events. Each tab does so itself, from what it gets by signalling: the
+ * affected server may be frozen, cut off or closed, and then sends no events. Network, disk and clock faults come from
+ * their signed commands, and all others from the servers' reports.
  */
 
-import type { Clock, Timer } from '../../core/ports/clock.ts';
+import type { Clock } from '../../core/ports/clock.ts';
 import type { ActiveFault, Fault } from '../../core/ports/command.ts';
 import type { ProbeRecord, RoomEvent } from '../../core/ports/probe.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import { MIN_EVENT_GAP_MS } from '../../events/timeline/causalOrder.ts';
-import { formatFault } from '../../faults/fault.ts';
-import { areSameFaults, findFaultChanges, isOneSided } from '../../faults/faultChanges.ts';
+import { formatFault, readFault } from '../../faults/fault.ts';
+import {
+  areSameFaults,
+  findFaultChanges,
+  findSides,
+  withoutFaults,
+} from '../../faults/faultChanges.ts';
 import type { RoomFault } from '../membership/admin.ts';
-import { listActiveFaults } from './faultText.ts';
+import type { KnownCommand } from './faultCommands.ts';
+import { listActiveFaults, listSharedFaults } from './faultText.ts';
+import { MIN_CLOCK_OFFSET_MS } from './memberClocks.ts';
+import { OlderFaultReports } from './olderFaultReports.ts';
+import type { SharedFaults } from './sharedFaults.ts';
 
-/** Each end of a link reports its own direction. This is how long the first report waits for the others. */
-const OTHER_END_MS = 1_000;
-/** A larger difference between two tabs' times is one of their clocks, and not the delay of a message. */
-const MAX_DELAY_MS = 2_000;
 /** The number of events kept for tabs that join later. */
 const HISTORY_COUNT = 20;
 
 export interface FaultEventsWorld {
   readonly sid: number;
   readonly clock: Pick<Clock, 'after' | 'wallTime'>;
+  readonly sharedFaults: SharedFaults;
   /** The time by the events' clock. */
   nowMs(): number;
   faults(): readonly RoomFault[];
+  /** When the command was given, by our wall clock. */
+  timeOf(command: KnownCommand): number;
   hasTab(server: number): boolean;
   emit(record: ProbeRecord): void;
 }
@@ -33,15 +42,17 @@ export interface FaultEventsWorld {
 export class FaultEvents {
   readonly #world: FaultEventsWorld;
   readonly #startedMs: number;
+  readonly #older: OlderFaultReports;
   #history: readonly ProbeRecord[] = [];
-  #active: readonly ActiveFault[] = [];
+  #shared: readonly ActiveFault[] = [];
+  #reported: readonly ActiveFault[] = [];
   #notices: ReadonlySet<string> = new Set();
-  #waiting: { readonly timeMs: number; readonly timer: Timer } | null = null;
   #hasAdopted = false;
 
   constructor(world: FaultEventsWorld) {
     this.#world = world;
     this.#startedMs = world.nowMs();
+    this.#older = new OlderFaultReports(world.clock, (atMs) => this.#recordReports(atMs));
   }
 
   get history(): readonly ProbeRecord[] {
@@ -52,27 +63,28 @@ export class FaultEvents {
     return this.#world.nowMs();
   }
 
-  /** Call whenever the faults may have changed. `reportedAtMs` is by the wall clock of the member that said so. */
+  /** Records the shared faults from now on. Call it before they are enforced, so that a fault precedes its effects. */
+  start(): void {
+    this.#world.sharedFaults.onChange((command) => this.#recordShared(command));
+    this.#recordShared(null);
+  }
+
+  /** Call whenever a server's report may have changed. `reportedAtMs` is when it did, by our wall clock. */
   update(reportedAtMs = this.#world.clock.wallTime()): void {
-    const { clock } = this.#world;
-    // A report may arrive after the fault's first effects.
-    const delayMs = clock.wallTime() - reportedAtMs + 1;
-    const timeMs = this.nowMs - (delayMs > 0 && delayMs < MAX_DELAY_MS ? delayMs : 0);
+    const timeMs = this.#toEventTime(reportedAtMs);
     const faults = this.#world.faults();
     this.#recordNotices(faults, timeMs);
-    if (isOneSided(this.#active, listActiveFaults(faults))) {
-      this.#waiting ??= {
-        timeMs,
-        timer: clock.after(OTHER_END_MS, () => this.#recordChanges(timeMs)),
-      };
-    } else this.#recordChanges(Math.min(timeMs, this.#waiting?.timeMs ?? timeMs));
+    const unmarked = listActiveFaults(faults.filter(({ isSigned }) => isSigned !== true));
+    const lasting = unmarked.filter(({ kind }) => kind !== 'process');
+    this.#older.update(lasting, this.#shared, timeMs);
+    this.#recordReports(timeMs);
   }
 
   /** Takes the faults from before this tab joined from another tab, whose clock showed `theirNowMs`. */
   adopt(history: readonly ProbeRecord[], theirNowMs: number): void {
     if (this.#hasAdopted) return;
     const differenceMs = this.nowMs - theirNowMs;
-    const offsetMs = Math.abs(differenceMs) < MAX_DELAY_MS ? 0 : differenceMs;
+    const offsetMs = Math.abs(differenceMs) < MIN_CLOCK_OFFSET_MS ? 0 : differenceMs;
     const earlier = history
       .slice(-HISTORY_COUNT)
       .map((record) => ({
@@ -92,21 +104,48 @@ export class FaultEvents {
     this.#record(null, this.nowMs);
   }
 
-  #recordChanges(timeMs: number): void {
-    this.#waiting?.timer.cancel();
-    this.#waiting = null;
+  /** The wall clock counts whole milliseconds. Rounding down keeps a fault before its first effects. */
+  #toEventTime(wallTimeMs: number): number {
+    return this.nowMs - Math.max(0, this.#world.clock.wallTime() - wallTimeMs + 1);
+  }
+
+  /** `command` is null if a fault has expired, a server has healed itself, or the members have changed. */
+  #recordShared(command: KnownCommand | null): void {
+    const { sharedFaults } = this.#world;
+    const inForce = sharedFaults.inForce.map(({ fault }) => fault);
+    const before = this.#shared;
+    const after = [...new Set(inForce.map(({ server }) => server))].flatMap((server) =>
+      listActiveFaults(listSharedFaults(sharedFaults, server)),
+    );
+    this.#shared = after;
+    if (areSameFaults(before, after)) return;
+    const atMs = command === null ? this.nowMs : this.#toEventTime(this.#world.timeOf(command));
+    // A command that is older than this tab did not take effect when the tab heard of it.
+    if (atMs < this.#startedMs) return this.#record(null, this.nowMs);
+    if (command !== null && command.fault.verb !== 'heal') {
+      const isAdded = sharedFaults.inForce.some((each) => each.command === command);
+      return this.#record(describeCommand(command, after), atMs, isAdded ? command.by : undefined);
+    }
+    // Heal also repairs disks and clocks, which the event of that name does not say.
+    const ends = findFaultChanges([...withoutFaults(before, inForce), ...after], after);
+    if (ends.length === 0) this.#record(null, this.nowMs);
+    for (const end of ends) this.#record(end.command, atMs);
+  }
+
+  #recordReports(timeMs: number): void {
     const faults = this.#world.faults();
-    const before = this.#active;
-    this.#active = listActiveFaults(faults);
-    if (areSameFaults(before, this.#active)) return;
+    const before = this.#reported;
+    const ofProcesses = listActiveFaults(faults).filter(({ kind }) => kind === 'process');
+    this.#reported = [...ofProcesses, ...this.#older.active];
+    if (areSameFaults(before, this.#reported)) return;
     // A fault of a process also ends when its tab closes, but nothing starts then.
-    const lasting = before.filter(
+    const lasting = withoutFaults(before, this.#shared).filter(
       ({ kind, server }) => kind !== 'process' || this.#world.hasTab(server),
     );
-    const changes = findFaultChanges(lasting, this.#active)
+    const changes = findFaultChanges(lasting, this.#reported)
       .map(({ command, added }) => ({
         command,
-        fault: faults.find(({ active }) => active === added),
+        fault: faults.find(({ active }) => active && added && areSameFaults([active], [added])),
       }))
       .filter(({ fault }) => fault === undefined || this.#isNews(fault));
     if (changes.length === 0) this.#record(null, this.nowMs);
@@ -141,7 +180,7 @@ export class FaultEvents {
       topic: 'room',
       type: 'deed',
       ...(command === null ? { command: '' } : { command: formatFault(command), parsed: command }),
-      faults: this.#active,
+      faults: [...this.#shared, ...this.#reported],
       ...(by !== undefined && { by }),
     };
     const lastMs = this.#history.at(-1)?.timeMs ?? -Infinity;
@@ -151,4 +190,11 @@ export class FaultEvents {
     this.#history = [...this.#history, record].slice(-HISTORY_COUNT);
     this.#world.emit(record);
   }
+}
+
+/** A partition lists all its sides, without past visitors. A clock jump is as it was given, not the sum of all jumps. */
+function describeCommand({ fault, line }: KnownCommand, active: readonly ActiveFault[]): Fault {
+  const groups = fault.verb === 'partition' ? findSides(active) : [];
+  if (groups.length > 1) return { verb: 'partition', groups };
+  return fault.verb === 'clock' ? readFault(line, null) : fault;
 }

@@ -4,12 +4,13 @@ import type { Fault } from '../../core/ports/command.ts';
 import { FaultError } from '../../faults/fault.ts';
 
 interface Delivery {
-  ask(sid: number): Promise<string | null>;
+  /** `isCheck`: the fault depends on this server's answer. */
+  ask(sid: number, isCheck: boolean): Promise<string | null>;
   /** Called once nobody can refuse the fault for the whole room. */
   accepted(): void;
 }
 
-/** Calls `ask` for each server concerned. Resolves with null, or with the first refusal. */
+/** Calls `ask` for each server concerned. Resolves with null, or with what each server that did not confirm it has to say. */
 export async function routeFault(
   fault: Fault,
   servers: readonly number[],
@@ -18,15 +19,20 @@ export async function routeFault(
 ): Promise<string | null> {
   const recipients = recipientsOf(fault, servers, leader);
   const [first, ...others] = recipients;
+  const askAll = async (sids: readonly number[]): Promise<string | null> => {
+    const answers = await Promise.all(sids.map((sid) => ask(sid, false)));
+    const problems = [...new Set(answers)].filter((answer) => answer !== null);
+    return problems.length === 0 ? null : problems.join(' ');
+  };
   if (fault.verb === 'cut' && first !== undefined) {
     // Ask the leader first, so that the others never cut off an unknown client.
-    const refusal = await ask(first);
+    const refusal = await ask(first, true);
     if (refusal !== null) return refusal;
     accepted();
-    return firstRefusal(await Promise.all(others.map(ask)));
+    return askAll(others);
   }
   accepted();
-  return firstRefusal(await Promise.all(recipients.map(ask)));
+  return askAll(recipients);
 }
 
 /**
@@ -50,6 +56,3 @@ function recipientsOf(
   }
   return fault.verb === 'expire' ? [leader] : [...new Set([leader, ...servers])];
 }
-
-const firstRefusal = (answers: readonly (string | null)[]): string | null =>
-  answers.find((refusal) => refusal !== null) ?? null;

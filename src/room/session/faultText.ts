@@ -113,6 +113,7 @@ export function listSharedFaults(shared: SharedFaults, server: number): readonly
       ...describeFault(fault),
       by: command.by,
       isTimed: command.isTimed,
+      isSigned: command.signed !== null,
       durationMs: command.durationMs,
       endsAtMs,
     };

@@ -3,14 +3,17 @@
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Bridge, RoomFault, TabFault } from '../membership/admin.ts';
 import { seatSid, type TabId } from '../membership/signalling/messages.ts';
-import type { Roster, RosterEntry } from '../membership/seats/roster.ts';
+import type { Roster } from '../membership/seats/roster.ts';
 import type { MemberReport } from './controlMessages.ts';
-import { isOlderNotice, readOlderLabel } from './faultText.ts';
+import { isOlderNotice, listSharedFaults, readOlderLabel } from './faultText.ts';
+import { MemberClocks } from './memberClocks.ts';
+import type { SharedFaults } from './sharedFaults.ts';
 
 interface ReportsWorld {
   readonly clock: Clock;
   readonly sid: number;
   readonly roster: Pick<Roster, 'members' | 'voters'>;
+  readonly sharedFaults: SharedFaults;
   readonly bridgeHost?: string;
   ownFaults(): readonly TabFault[];
 }
@@ -22,31 +25,48 @@ const withServer = (fault: TabFault, server: number): RoomFault =>
     : { ...fault, server, active: { ...(fault.active ?? readOlderLabel(fault, server)), server } };
 
 export class MemberReports {
+  readonly clocks = new MemberClocks();
   readonly #world: ReportsWorld;
   readonly #faults = new Map<TabId, readonly TabFault[]>();
   readonly #bridges = new Map<TabId, string>();
   readonly #olderBuilds = new Set<TabId>();
+  /** The members that ignore signed commands, and so have only the faults that they report. */
+  readonly #unshared = new Set<TabId>();
 
   constructor(world: ReportsWorld) {
     this.#world = world;
   }
 
+  /** The faults of all servers, one per component. Signed commands outrank reports, which a sleeping member cannot update. */
   get faults(): readonly RoomFault[] {
-    const own = this.#world.ownFaults().map((fault) => ({ ...fault, server: this.#world.sid }));
-    const others = [...this.#world.roster.members.values()].flatMap(({ tab, state }) => {
+    const { sid, roster, sharedFaults } = this.#world;
+    const reported: RoomFault[] = [];
+    const sharing = new Set(sharedFaults.inForce.map(({ fault }) => fault.server));
+    sharing.delete(sid);
+    for (const { tab, state } of roster.members.values()) {
       const server = seatSid(state.seat);
-      const faults = this.#faults.get(tab) ?? [];
-      return server === null ? [] : faults.map((fault) => withServer(fault, server));
-    });
-    return [...own, ...others];
+      if (server === null) continue;
+      if (this.#unshared.has(tab)) sharing.delete(server);
+      const faults = (this.#faults.get(tab) ?? []).filter(({ isSigned }) => isSigned !== true);
+      reported.push(...faults.map((fault) => withServer(fault, server)));
+    }
+    const all = [
+      ...reported,
+      ...[...sharing].flatMap((server) =>
+        listSharedFaults(sharedFaults, server).map((fault) => ({ ...fault, server })),
+      ),
+      ...this.#world.ownFaults().map((fault) => ({ ...fault, server: sid })),
+    ];
+    const byPart = new Map(all.map((fault) => [`${fault.server} ${fault.part}`, fault]));
+    return [...byPart.values()].sort((one, other) => one.server - other.server);
   }
 
-  /** Whether {@link faults} has that server's own word. */
-  hasReportOf(server: number): boolean {
-    const { sid, roster } = this.#world;
-    const reports = ({ tab, state }: RosterEntry): boolean =>
-      seatSid(state.seat) === server && this.#faults.has(tab);
-    return server === sid || [...roster.members.values()].some(reports);
+  /** Whether a fault has frozen that member's server. It then sends no keep-alives, but still answers orders. */
+  isFrozen(tab: TabId): boolean {
+    return (this.#faults.get(tab) ?? []).some((fault) => {
+      const { active } = withServer(fault, 0);
+      return active?.kind === 'process' && ['frozen', 'poweredOff'].includes(active.state);
+    });
   }
 
   get bridges(): readonly Bridge[] {
@@ -85,6 +105,8 @@ export class MemberReports {
     }
     if (report.canRestrictViewers !== true) this.#olderBuilds.add(tab);
     const nowMs = this.#world.clock.wallTime();
+    if (report.sentAtMs === undefined) this.#unshared.add(tab);
+    else this.clocks.observe(tab, report.sentAtMs, nowMs);
     this.#faults.set(
       tab,
       report.faults.map(({ leftMs, ...fault }) => ({
@@ -96,7 +118,8 @@ export class MemberReports {
   }
 
   membersChanged(present: ReadonlySet<TabId>): void {
-    for (const reports of [this.#faults, this.#bridges, this.#olderBuilds]) {
+    this.clocks.membersChanged(present);
+    for (const reports of [this.#faults, this.#bridges, this.#olderBuilds, this.#unshared]) {
       for (const tab of reports.keys()) if (!present.has(tab)) reports.delete(tab);
     }
   }

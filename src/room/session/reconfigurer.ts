@@ -28,11 +28,8 @@ import {
   type Refusal,
   UNKNOWN_OUTCOME,
 } from '../membership/seats/voterChange.ts';
+import { LOST_CONTACT_MS, MAX_CHANGE_MS, MAX_STORE_MS, waitWhileInContact } from './deadlines.ts';
 
-/** Timeout for the voters, or this tab, to store the membership. The tabs of one browser store it one after another. */
-const STORE_TIMEOUT_MS = 10_000;
-/** Timeout for all requests of one change. It is shorter than the sender's timeout for the answer. */
-const CHANGE_TIMEOUT_MS = 15_000;
 /** A removed observer needs a moment to reconnect as a follower. */
 const FOLLOW_RETRY_MS = 200;
 const MAX_FOLLOW_RETRY_COUNT = 40;
@@ -77,16 +74,16 @@ async function changeVoters(
     [current, target].every(({ voters }) => areGrantsRecorded(roster.view, voters));
   const stored = await Promise.all([
     keepOlderBuildsOut(world),
-    roster.when(areGrantsStored, STORE_TIMEOUT_MS),
+    waitForStorage(world, areGrantsStored, [current, target]),
   ]);
   if (stored.includes(false)) return NOT_STORED;
   const client = new ZooKeeper(world, { addresses: [formatSeatHost(world.sid)] });
-  const timer = world.clock.after(CHANGE_TIMEOUT_MS, () => void client.close());
+  const timer = world.clock.after(MAX_CHANGE_MS, () => void client.close());
   try {
     await client.addAuth('digest', world.superCredentials);
     const version = await commit(world, client, current, target);
     // The other tabs then hear of the new voters before the sender gets its answer.
-    await roster.when(() => hasStored(roster.storedMembership, version), STORE_TIMEOUT_MS);
+    await waitForStorage(world, () => hasStored(roster.storedMembership, version), []);
     return null;
   } catch (error) {
     if (error instanceof KeeperError) return explainError(error);
@@ -95,6 +92,23 @@ async function changeVoters(
     timer.cancel();
     void client.close();
   }
+}
+
+/** Resolves with whether `isStored` came true while a majority of each of `memberships` was in contact. */
+async function waitForStorage(
+  { roster, clock, sid }: ReconfigurerWorld,
+  isStored: () => boolean,
+  memberships: readonly RoomMembership[],
+): Promise<boolean> {
+  const isHeard = (voter: number): boolean =>
+    voter === sid || clock.now() - (roster.holderOf(voter)?.heardMs ?? -Infinity) < LOST_CONTACT_MS;
+  const result = await waitWhileInContact(
+    (timeoutMs) => roster.when(isStored, timeoutMs),
+    () =>
+      memberships.every(({ voters }) => new Membership(voters).isQuorum(voters.filter(isHeard))),
+    MAX_STORE_MS,
+  );
+  return result === 'done';
 }
 
 /** Returns null unless the request yields seats of this room, at their own addresses. */
@@ -124,10 +138,11 @@ function findTarget(
  * Makes a quorum of the voters store the room in the format that older builds refuse. Whatever happens to the change
  * afterwards, older builds can no longer form a quorum of the old voters.
  */
-function keepOlderBuildsOut({ roster, sid }: ReconfigurerWorld): Promise<boolean> {
+function keepOlderBuildsOut(world: ReconfigurerWorld): Promise<boolean> {
+  const { roster, sid } = world;
   const { voters } = roster;
   voters.learn(voters.current);
-  return roster.when(() => {
+  const isStored = (): boolean => {
     const others = [...roster.members.values()].flatMap(({ admitted, state }) =>
       admitted && state.membership !== undefined ? (seatSid(state.seat) ?? []) : [],
     );
@@ -135,7 +150,8 @@ function keepOlderBuildsOut({ roster, sid }: ReconfigurerWorld): Promise<boolean
       roster.storedMembership !== undefined &&
       new Membership(voters.sids).isQuorum([sid, ...others])
     );
-  }, STORE_TIMEOUT_MS);
+  };
+  return waitForStorage(world, isStored, [voters.current]);
 }
 
 const hasStored = (stored: RoomMembership | undefined, version: bigint): boolean =>

@@ -14,7 +14,7 @@ import { readMembershipCommand, toReconfigRequest } from '../../faults/membershi
 import type { Bridge, ControlAdmin, RoomFault, TabFault } from '../membership/admin.ts';
 import { ControlKey } from '../membership/invites/control.ts';
 import type { RoomMemory } from '../membership/seats/memory.ts';
-import type { TabId } from '../membership/signalling/messages.ts';
+import { seatSid, type TabId } from '../membership/signalling/messages.ts';
 import type { RoomLink } from '../membership/invites/roomLink.ts';
 import type { Roster, RosterEntry } from '../membership/seats/roster.ts';
 import { formatSeatLine, membershipVersion } from '../membership/seats/roomMembership.ts';
@@ -23,6 +23,7 @@ import {
   NO_LEADER,
   previewVoterChange,
   type Refusal,
+  UNKNOWN_OUTCOME,
   type VoterChangePreview,
   votersAfter,
 } from '../membership/seats/voterChange.ts';
@@ -35,13 +36,13 @@ import {
   NO_RIGHT_REFUSAL,
   type UnsignedOrder,
 } from './controlMessages.ts';
-import { outlivesTab } from './faultCommands.ts';
-import { listSharedFaults } from './faultText.ts';
+import { LOST_CONTACT_MS, SLEEPING_OBSERVER_MS } from './deadlines.ts';
+import { type KnownCommand, outlivesTab } from './faultCommands.ts';
 import { routeFault } from './faultRouting.ts';
 import { MemberReports } from './memberReports.ts';
 import { RoomSettings } from './roomSettings.ts';
 import { MAX_FAULT_MS, type SharedFaults } from './sharedFaults.ts';
-import { SignedOrders } from './signedOrders.ts';
+import { type OrderResult, SignedOrders } from './signedOrders.ts';
 
 /** Default duration of a fault. */
 const FAULT_MS = 60_000;
@@ -72,6 +73,7 @@ export interface ControlWorld {
   endOwnFaults(): void;
   /** The host name, if this member is a bridge. */
   readonly bridgeHost?: string;
+  /** `reportedAtMs` is when a member sent the report, by our wall clock. */
   changed(reportedAtMs?: number): void;
 }
 
@@ -94,6 +96,7 @@ export class RoomControl implements ControlAdmin {
       clock,
       random,
       tab,
+      roster,
       send: (to, message) => this.#send(to, message),
       carryOut: (order) => this.#carryOut(order),
     });
@@ -142,13 +145,14 @@ export class RoomControl implements ControlAdmin {
   }
 
   get faults(): readonly RoomFault[] {
-    const { sharedFaults } = this.#world;
-    const absent = [...new Set(sharedFaults.inForce.map(({ fault }) => fault.server))]
-      .filter((server) => !this.#reports.hasReportOf(server))
-      .flatMap((server) =>
-        listSharedFaults(sharedFaults, server).map((fault) => ({ ...fault, server })),
-      );
-    return [...this.#reports.faults, ...absent].sort((one, other) => one.server - other.server);
+    return this.#reports.faults;
+  }
+
+  /** When the command was given, by our wall clock. It may have taken long to arrive. */
+  timeOf({ tab, number, givenAtMs }: KnownCommand): number {
+    const signedAtMs =
+      tab === this.#world.tab ? number : this.#reports.clocks.toLocalMs(tab, number);
+    return Math.min(givenAtMs, signedAtMs ?? givenAtMs);
   }
 
   get bridges(): readonly Bridge[] {
@@ -163,7 +167,7 @@ export class RoomControl implements ControlAdmin {
       durationMs: 0,
       servers: [],
     };
-    return textOf(await this.#orders.send(`The bridge on ${host}`, tab, order));
+    return describeResult(`The bridge on ${host}`, await this.#orders.send(tab, order));
   }
 
   async fault(line: string, wantedMs?: number): Promise<string | null> {
@@ -192,21 +196,38 @@ export class RoomControl implements ControlAdmin {
     const { sharedFaults } = this.#world;
     const command = outlivesTab(fault) ? sharedFaults.prepare(order) : null;
     const signed = command === null ? null : key.sign(JSON.stringify(command));
-    const sent = signed === null ? order : { ...order, command: signed };
+    const sent =
+      signed === null
+        ? { ...order, number: sharedFaults.nextNumber() }
+        : { ...order, command: signed };
     return routeFault(fault, order.servers, this.#world.leader(), {
       accepted: () => {
         if (command === null) return;
         sharedFaults.add(command, signed);
         sharedFaults.announce(command);
       },
-      ask: async (sid) => {
+      ask: async (sid, isCheck) => {
         const tab = this.#tabs().get(sid);
-        if (tab !== undefined) return textOf(await this.#orders.send(`Server ${sid}`, tab, sent));
-        return command !== null || fault.verb === 'break'
-          ? null
-          : `Server ${sid} is not in the room. Open its tab to start it.`;
+        // A server that is away gets a shared fault when it returns.
+        const mayBeAway = command !== null && !isCheck;
+        if (tab === undefined) {
+          return mayBeAway || fault.verb === 'break'
+            ? null
+            : `Server ${sid} is not in the room. Open its tab to start it.`;
+        }
+        const result = await this.#orders.send(tab, sent, () => mayBeAway && this.#isAsleep(tab));
+        const isAway = mayBeAway && result.kind === 'lostContact';
+        return isAway ? null : describeResult(`Server ${sid}`, result);
       },
     });
+  }
+
+  #isAsleep(tab: TabId | null): boolean {
+    const { roster, clock } = this.#world;
+    const member = tab === null ? undefined : roster.members.get(tab);
+    if (member?.silent !== true || this.#reports.isFrozen(member.tab)) return false;
+    const isVoter = roster.voters.has(seatSid(member.state.seat) ?? 0);
+    return clock.now() - member.heardMs >= (isVoter ? LOST_CONTACT_MS : SLEEPING_OBSERVER_MS);
   }
 
   /** The order's signature covers its command. An older version sends none, so this member gives it instead. */
@@ -250,7 +271,8 @@ export class RoomControl implements ControlAdmin {
     if (tab === undefined) return NO_LEADER;
     const reconfig = { ...request, curConfigId: String(request.curConfigId) };
     const order = { line: 'reconfig', by: this.#world.sid, durationMs: 0, servers: [], reconfig };
-    return this.#orders.send(`Server ${leader}`, tab, order);
+    const result = await this.#orders.send(tab, order);
+    return result.kind === 'answered' ? result.refusal : UNKNOWN_OUTCOME;
   }
 
   async #carryOut(order: UnsignedOrder): Promise<Refusal | null> {
@@ -303,7 +325,7 @@ export class RoomControl implements ControlAdmin {
       case 'order':
         return this.#orders.receive(tab, message.signed);
       case 'answer':
-        return this.#orders.answered(message.nonce, toRefusal(message.refusal, message.code));
+        return this.#orders.answered(tab, message.nonce, toRefusal(message.refusal, message.code));
       case 'door':
         return void this.#settings.receive(message.signed);
       case 'hello':
@@ -311,9 +333,12 @@ export class RoomControl implements ControlAdmin {
         this.#sendSettings(tab);
         return this.#sendReports(tab);
       case 'faults':
-      case 'bridge':
+      case 'bridge': {
         this.#reports.receive(tab, message);
-        return this.#world.changed(message.kind === 'faults' ? message.sentAtMs : undefined);
+        const sentAtMs = message.kind === 'faults' ? message.sentAtMs : undefined;
+        const atMs = sentAtMs === undefined ? null : this.#reports.clocks.toLocalMs(tab, sentAtMs);
+        return this.#world.changed(atMs ?? undefined);
+      }
     }
   }
 
@@ -323,7 +348,7 @@ export class RoomControl implements ControlAdmin {
     const fresh = tabs.filter((tab) => !this.#greeted.has(tab));
     this.#greeted = new Set(tabs);
     this.#reports.membersChanged(this.#greeted);
-    this.#orders.membersChanged(this.#greeted);
+    this.#orders.membersChanged();
     for (const tab of fresh) {
       this.#sendSettings(tab);
       this.#sendReports(tab);
@@ -346,6 +371,11 @@ export class RoomControl implements ControlAdmin {
 }
 
 const textOf = (refusal: Refusal | null): string | null => refusal?.text ?? null;
+
+const describeResult = (who: string, result: OrderResult): string | null =>
+  result.kind === 'answered'
+    ? textOf(result.refusal)
+    : `${who} has not answered, so the outcome is unknown. The command may still take effect.`;
 
 const toRefusal = (text: string | null, code?: number): Refusal | null =>
   text === null ? null : { text, code };

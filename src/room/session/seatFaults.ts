@@ -59,6 +59,8 @@ export interface FaultyServer {
 interface Lease {
   readonly shown: TabFault;
   readonly timer: Timer;
+  /** See `FaultCommand.number`. */
+  readonly number: number;
 }
 
 export class SeatFaults {
@@ -81,7 +83,12 @@ export class SeatFaults {
 
   /** Enforces the shared faults from now on. Call it before the server handles its first message. */
   start(): void {
-    this.#shared.onChange(() => this.#publish());
+    this.#shared.onChange((command) => {
+      // A member that slept through Heal gets only its command, and not the order.
+      const isHealed = command?.fault.verb === 'heal';
+      if (isHealed && command.number > (this.#process?.number ?? Infinity)) this.#endProcessFault();
+      this.#publish();
+    });
     if (this.#shared.inForce.length > 0) this.#publish();
   }
 
@@ -228,13 +235,14 @@ export class SeatFaults {
     this.#publish();
   }
 
-  #lease(label: FaultLabel, { by, durationMs, isTimed }: FaultOrder, end: () => void): Lease {
+  #lease(label: FaultLabel, order: FaultOrder, end: () => void): Lease {
+    const { by, durationMs, isTimed, number = this.#shared.nextNumber() } = order;
     const timer = this.#clock.after(durationMs, () => {
       end();
       this.#publish();
     });
     const endsAtMs = this.#clock.wallTime() + durationMs;
-    return { shown: { ...label, by, endsAtMs, durationMs, isTimed }, timer };
+    return { shown: { ...label, by, endsAtMs, durationMs, isTimed }, timer, number };
   }
 
   #endProcessFault(): void {

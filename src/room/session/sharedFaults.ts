@@ -29,9 +29,11 @@ import {
 export const MAX_FAULT_MS = 60 * 60_000;
 /** How far two members' wall clocks may differ before a fault that a viewer passes on ends early. */
 const CLOCK_TOLERANCE_MS = 60_000;
+/** A smaller difference in a command's age is the usual delay of a message, and not worth a correction. */
+const AGE_TOLERANCE_MS = 1_000;
 
-/** `signed` is null for an older version's order that this member has no right to sign. It is not passed on. */
-type StoredCommand = KnownCommand & { readonly signed: SignedText | null };
+/** `command` is the one that has just arrived, or null if something else has changed. */
+type Listener = (command: KnownCommand | null) => void;
 
 type Members = Pick<
   Roster,
@@ -42,10 +44,10 @@ export class SharedFaults {
   readonly #room: string;
   readonly #roster: Members;
   readonly #clock: Clock;
-  readonly #listeners = new Set<() => void>();
+  readonly #listeners = new Set<Listener>();
   /** How each member was connected when it was last sent the commands. */
   readonly #greeted = new WeakMap<RosterEntry, string>();
-  #commands: readonly StoredCommand[] = [];
+  #commands: readonly KnownCommand[] = [];
   #inForce: readonly FaultInForce[] = [];
   #lastNumber = 0;
   #seatsText = '';
@@ -75,8 +77,14 @@ export class SharedFaults {
     return this.#roster.voters.has(sid) || this.#presentDisks().has(sid);
   }
 
-  onChange(listener: () => void): void {
+  onChange(listener: Listener): void {
     this.#listeners.add(listener);
+  }
+
+  /** Returns a {@link FaultCommand.number} above all known ones. */
+  nextNumber(): number {
+    this.#lastNumber = Math.max(this.#lastNumber + 1, Math.floor(this.#clock.wallTime()));
+    return this.#lastNumber;
   }
 
   /** Makes a command that comes after all known ones. It has no effect until it is added. */
@@ -90,8 +98,7 @@ export class SharedFaults {
       const diskId = diskOf(sid);
       return voters.has(sid) || diskId === undefined ? [] : [{ sid, diskId }];
     });
-    const number = Math.max(this.#lastNumber + 1, Math.floor(this.#clock.wallTime()));
-    this.#lastNumber = number;
+    const number = this.nextNumber();
     return { line, by, durationMs, isTimed, servers, tab, number, observers, clockOffsetMs };
   }
 
@@ -110,7 +117,7 @@ export class SharedFaults {
   healOwn(sid: number): void {
     const own = this.#inForce.filter(({ fault }) => fault.server === sid);
     for (const command of new Set(own.map((each) => each.command))) {
-      this.#markHealed(command, [sid]);
+      this.#amend(command, [sid], 0);
       this.announce(command);
     }
   }
@@ -119,30 +126,33 @@ export class SharedFaults {
   received(from: RosterEntry, text: string): boolean {
     const passed = readOrNull(passedFaultField, tryParseJson(text));
     if (passed === null) return false;
-    const { signed, ageMs, healedBy } = passed;
+    const { signed } = passed;
     const command = readOrNull(faultCommandField, tryParseJson(signed.text));
     if (command === null) return true;
     // The age and `healedBy` are not signed. A viewer must neither revive an old fault nor heal another server.
     const { seat } = from.state;
     const isTrusted = isSeated(seat) && this.#roster.mayVote(from);
+    const isOwn = (sid: number): boolean => from.admitted && isSeated(seat) && seat.sid === sid;
+    const healedBy = isTrusted ? passed.healedBy : passed.healedBy.filter(isOwn);
     if (this.#find(command) !== undefined) {
-      const isOwn = (sid: number): boolean => from.admitted && isSeated(seat) && seat.sid === sid;
-      this.#markHealed(command, isTrusted ? healedBy : healedBy.filter(isOwn));
+      this.#amend(command, healedBy, isTrusted ? passed.ageMs : 0);
     } else if (isSignedFor(this.#room, signed)) {
-      const minAgeMs = isTrusted ? 0 : this.#clock.wallTime() - command.number - CLOCK_TOLERANCE_MS;
-      this.#store(command, signed, Math.max(0, ageMs, minAgeMs), healedBy);
+      const ownAgeMs = this.#clock.wallTime() - command.number;
+      const plausibleMs = Math.min(Math.max(passed.ageMs, ownAgeMs - CLOCK_TOLERANCE_MS), ownAgeMs);
+      this.#store(command, signed, Math.max(0, isTrusted ? passed.ageMs : plausibleMs), healedBy);
     }
     return true;
   }
 
-  /** Sends the commands to each member that is new, or that may have missed some while its signalling was down. */
+  /** Sends the commands to each member that is new, or that may have missed some while it slept or its signalling was down. */
   membersChanged(): void {
     if (this.#commands.length === 0) return;
     for (const member of this.#roster.members.values()) {
-      const connection = `${member.reach.size} ${member.admitted} ${member.isForeign}`;
+      const { reach, admitted, isForeign, silent, helloCount } = member;
+      const connection = [reach.size, admitted, isForeign, silent, helloCount].join();
       if (this.#greeted.get(member) === connection) continue;
       this.#greeted.set(member, connection);
-      if (member.isForeign) continue;
+      if (isForeign) continue;
       // Newest first, so that a fault that has been ended is never in force in between.
       for (const command of [...this.#commands].reverse()) this.#send(member.tab, command);
     }
@@ -158,7 +168,7 @@ export class SharedFaults {
     this.#commands = [];
   }
 
-  #find({ tab, number }: FaultCommand): StoredCommand | undefined {
+  #find({ tab, number }: FaultCommand): KnownCommand | undefined {
     return this.#commands.find((known) => known.tab === tab && known.number === number);
   }
 
@@ -174,25 +184,33 @@ export class SharedFaults {
     const givenAtMs = this.#clock.wallTime() - ageMs;
     const added = { ...command, signed, fault, givenAtMs, healedBy };
     this.#commands = compactCommands([...this.#commands, added]);
-    this.#update();
+    if (this.#commands.includes(added)) this.#update(added);
   }
 
-  #markHealed(command: FaultCommand, servers: readonly number[]): void {
+  /** A command is older than we thought if it waited in a queue while this member slept. */
+  #amend(command: FaultCommand, healed: readonly number[], ageMs: number): void {
     const known = this.#find(command);
-    if (known === undefined || servers.every((sid) => known.healedBy.includes(sid))) return;
-    const healed = { ...known, healedBy: [...new Set([...known.healedBy, ...servers])] };
-    this.#commands = this.#commands.map((each) => (each === known ? healed : each));
+    if (known === undefined) return;
+    const givenAtMs = this.#clock.wallTime() - ageMs;
+    const isOlder = givenAtMs < known.givenAtMs - AGE_TOLERANCE_MS;
+    if (!isOlder && healed.every((sid) => known.healedBy.includes(sid))) return;
+    const amended = {
+      ...known,
+      givenAtMs: isOlder ? givenAtMs : known.givenAtMs,
+      healedBy: [...new Set([...known.healedBy, ...healed])],
+    };
+    this.#commands = this.#commands.map((each) => (each === known ? amended : each));
     this.#update();
   }
 
-  #send(tab: TabId, { signed, givenAtMs, healedBy }: StoredCommand): void {
+  #send(tab: TabId, { signed, givenAtMs, healedBy }: KnownCommand): void {
     if (signed === null) return;
     const ageMs = this.#clock.wallTime() - givenAtMs;
     const passed: PassedFault = { kind: 'fault', signed, ageMs, healedBy };
     this.#roster.sendControl(tab, JSON.stringify(passed));
   }
 
-  #update(): void {
+  #update(added: KnownCommand | null = null): void {
     const nowMs = this.#clock.wallTime();
     const present = [...this.#presentDisks().keys()];
     this.#commands = this.#commands.filter(({ givenAtMs }) => nowMs - givenAtMs < MAX_FAULT_MS);
@@ -202,8 +220,8 @@ export class SharedFaults {
     if (this.#inForce.length > 0) {
       const nextEndMs = Math.min(...this.#inForce.map(({ endsAtMs }) => endsAtMs));
       this.#timer = this.#clock.after(nextEndMs - nowMs, () => this.#update());
-    } else if (!hadFaults) return;
-    for (const listener of this.#listeners) listener();
+    } else if (!hadFaults && added === null) return;
+    for (const listener of this.#listeners) listener(added);
   }
 
   #diskLookup(): (sid: number) => string | undefined {

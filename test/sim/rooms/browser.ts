@@ -38,7 +38,8 @@ export class SimBrowser implements Machine {
   /** The disks that the user has agreed to lose. */
   readonly givenUp = new Set<BrowserDisk>();
   readonly #room: SimRoom;
-  readonly #storeMs: number;
+  /** How long a transaction takes. */
+  storeMs: number;
   /** Pages on plain HTTP have no Web Locks. */
   hasLocks = true;
   readonly #seatLocks = new Map<number, SimTab>();
@@ -48,7 +49,7 @@ export class SimBrowser implements Machine {
     this.#room = room;
     this.name = name;
     this.latencyMs = room.random.pick([2, 5, 20, 20, 150]);
-    this.#storeMs = room.random.pick([2, 10, 10, 100]);
+    this.storeMs = room.random.pick([2, 10, 10, 100]);
     this.record = emptyRoomRecord(room.link.servers);
   }
 
@@ -59,7 +60,7 @@ export class SimBrowser implements Machine {
   /** A transaction commits a moment before the tab hears of it. */
   #transaction<Result>(clock: SimClock, run: () => Result): Promise<Result> {
     return new Promise((resolve) =>
-      clock.after(this.#storeMs, () => {
+      clock.after(this.storeMs, () => {
         const result = run();
         clock.after(1, () => resolve(result));
       }),

@@ -11,13 +11,14 @@ import {
   isNewerMembership,
   type RoomMembership,
 } from '../../../src/room/membership/seats/roomMembership.ts';
+import { newRoomLink } from '../../../src/room/membership/invites/control.ts';
 import { markStartOnce } from '../../../src/room/membership/invites/startOnce.ts';
 import { type BrowserDisk, SimBrowser } from './browser.ts';
 import { RoomNetwork } from './network.ts';
 import { SimTab } from './tab.ts';
 
-/** `opened` is made by "Open a room", `plain` by `newLink()`, and `handMade` has no access rights. */
-export type LinkKind = 'opened' | 'plain' | 'handMade';
+/** `opened` is made by "Open a room", `plain` by `newLink()`, and `handMade` has no access rights. Only `control` can sign commands. */
+export type LinkKind = 'opened' | 'plain' | 'handMade' | 'control';
 
 /** What has really happened in one history, whatever its members believe. */
 export interface HistoryFacts {
@@ -64,6 +65,7 @@ export class SimRoom {
     };
     this.#startsOnce = kind === 'opened';
     this.link = this.#startsOnce ? markStartOnce(link) : link;
+    if (kind === 'control') this.link = newRoomLink(servers, this.random);
   }
 
   addBrowser(): SimBrowser {

@@ -4,6 +4,7 @@ import { ZooKeeper } from '../../../src/client/zooKeeper.ts';
 import { parseQuorumVerifier } from '../../../src/core/config/configText.ts';
 import type { ProbeEvent } from '../../../src/core/ports/probe.ts';
 import { startMember } from '../../../src/core/quorum/startMember.ts';
+import type { ReconfigRequest } from '../../../src/core/wire/clientRequests.ts';
 import { KeeperError } from '../../../src/core/wire/errorCodes.ts';
 import { sid as sidOf } from '../../../src/core/wire/ids.ts';
 import { MemberList } from '../../../src/platform/browser/memberList.ts';
@@ -21,6 +22,7 @@ import type { WaitReason } from '../../../src/room/membership/seats/seating.ts';
 import { buildServerReport } from '../../../src/room/membership/signalling/serverReport.ts';
 import { newId } from '../../../src/room/membership/signalling/signalling.ts';
 import { reconfigureRoom } from '../../../src/room/session/reconfigurer.ts';
+import type { RoomControl } from '../../../src/room/session/roomControl.ts';
 import { RoomSession } from '../../../src/room/session/roomSession.ts';
 import { loopback } from '../../../src/room/transport/loopback.ts';
 import type { Pipe, PipeHandler } from '../../../src/room/transport/pipe.ts';
@@ -49,6 +51,8 @@ export class SimTab {
   disk: BrowserDisk | null = null;
   waitReason: WaitReason | null = null;
   refusal: string | null = null;
+  /** Only directed tests give a tab one. See `control.ts`. */
+  control: RoomControl | null = null;
   readonly #room: SimRoom;
   #peer: ReturnType<typeof startMember> | null = null;
   #pipes: PipeNetwork | null = null;
@@ -85,13 +89,13 @@ export class SimTab {
       },
       {
         event: () => {},
-        changed: () => {},
+        changed: () => this.control?.membersChanged(),
         incoming: (from, port, pipe) => this.#accept({ port, to: this.sid ?? 0, from }, pipe),
         ownsDisk: () => Promise.resolve(this.disk?.owner === this),
         unseated: () => clock.after(20, () => this.reload(null)),
         waiting: (reason) => (this.waitReason = reason),
         events: () => {},
-        control: () => {},
+        control: (member, text) => this.control?.received(member, text),
         linkUp: () => {},
         tabGone: () => {},
       },
@@ -223,7 +227,7 @@ export class SimTab {
     // A fenced server stops with an error, and its user reloads the page.
     if (this.disk !== null && this.disk.owner !== this) return void this.reload(null);
     const report = this.#report();
-    this.session.tick(report);
+    if (!this.session.links.isMuted) this.session.tick(report);
     if (report?.state === 'LOOKING' && this.session.roster.voters.isDynamic) {
       this.#peer?.learnConfig(parseQuorumVerifier(this.#members()));
     }
@@ -258,8 +262,14 @@ export class SimTab {
   }
 
   reconfigure(voters: readonly number[]) {
+    const target = { version: '0', voters, removed: [] };
+    const newMembers = formatMemberLines(this.link.servers, target).join(',');
+    return this.lead({ joiningServers: null, leavingServers: null, newMembers, curConfigId: -1n });
+  }
+
+  /** Carries out a change of the voters, as the leader's tab does. */
+  lead(request: ReconfigRequest) {
     const { servers } = this.link;
-    const newMembers = formatMemberLines(servers, { version: '0', voters, removed: [] }).join(',');
     return reconfigureRoom(
       {
         ...this.#clientWorld(),
@@ -268,7 +278,7 @@ export class SimTab {
         sid: this.sid ?? 0,
         superCredentials,
       },
-      { joiningServers: null, leavingServers: null, newMembers, curConfigId: -1n },
+      request,
     );
   }
 

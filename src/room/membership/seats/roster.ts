@@ -216,6 +216,7 @@ export class Roster {
     const member = this.#members.get(tab);
     if (member === undefined) return;
     member.state = { ...member.state, report };
+    member.heardMs = this.#clock.now();
     this.#changed(member);
   }
 
@@ -283,7 +284,10 @@ export class Roster {
 
   received(envelope: Envelope, via: ChannelKind): void {
     const { from, message } = envelope;
+    const member = this.#members.get(from);
+    if (member !== undefined) member.heardMs = this.#clock.now();
     if (message.type === 'hello') {
+      if (member !== undefined) member.helloCount++;
       if (older.isLockedOut(this.view, message)) {
         this.#send(from, { type: 'outdated' });
       }
@@ -298,7 +302,7 @@ export class Roster {
     }
     if (message.type === 'state') {
       // A new peer may have heard an outdated state of ours; send the current one.
-      const isNew = !this.#members.has(from);
+      const isNew = member === undefined;
       this.#receivedState(envelope, message, via);
       if (message.answer || isNew) this.own.sendTo(from, false);
       return;
@@ -311,7 +315,6 @@ export class Roster {
       this.#handler.clientLink(from, message.signal, via);
       return;
     }
-    const member = this.#members.get(from);
     if (member === undefined) {
       // It knows us, but we missed its state: ask for it.
       this.own.sendTo(from, true);
@@ -358,7 +361,7 @@ export class Roster {
         this.#handler.problem(tooManyTabsText(MAX_MEMBER_COUNT));
         return;
       }
-      member = newMember(from, state, sequence);
+      member = newMember(from, state, sequence, this.#clock.now());
       this.#members.set(from, member);
       this.#memberList = [...this.#members.values()];
     }

@@ -15,6 +15,10 @@ export interface RosterEntry {
   readonly admitted: boolean;
   /** Its link has been silent for too long. The tab may be frozen, or gone without a goodbye. */
   readonly silent: boolean;
+  /** When its last message or keep-alive arrived. */
+  readonly heardMs: number;
+  /** Grows whenever its signalling reconnects. It may have missed messages before that. */
+  readonly helloCount: number;
   /** It belongs to another history of this room. */
   readonly isForeign: boolean;
   /** Its last claim, if that was for an empty disk and we had no objection. */
@@ -57,6 +61,8 @@ export interface MutableMember extends RosterEntry {
   reach: Set<ChannelKind>;
   admitted: boolean;
   silent: boolean;
+  heardMs: number;
+  helloCount: number;
   isForeign: boolean;
   freshClaim: Claim | null;
   /** Why it was last rejected, so that the user is told only once. */
@@ -74,6 +80,7 @@ export const newMember = (
   tab: TabId,
   state: MemberState,
   stateSequence: number,
+  heardMs: number,
 ): MutableMember => ({
   tab,
   state,
@@ -81,6 +88,8 @@ export const newMember = (
   reach: new Set(),
   admitted: false,
   silent: false,
+  heardMs,
+  helloCount: 0,
   isForeign: false,
   freshClaim: null,
   problem: null,

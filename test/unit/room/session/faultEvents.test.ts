@@ -1,98 +1,134 @@
-/** Every tab records a room's faults and their ends, from reports that arrive one server at a time. */
+/** Every tab records a room's faults and their ends, from signed commands and from the servers' reports. */
 
 import { expect, it } from 'vitest';
-import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
 import { recordFromJson, recordToJson } from '../../../../src/events/eventCodec.ts';
 import { readFault } from '../../../../src/faults/fault.ts';
 import { applyFault, type FaultState } from '../../../../src/faults/faultState.ts';
-import type { RoomFault } from '../../../../src/room/membership/admin.ts';
-import { FaultEvents } from '../../../../src/room/session/faultEvents.ts';
 import { describeFault, readOlderLabel } from '../../../../src/room/session/faultText.ts';
+import { controlledRoom, type Member } from './controlledRoom.ts';
 
-const SERVERS = [1, 2, 3, 4, 5];
+const listCommands = ({ records }: Member) =>
+  records
+    .map((record) => recordFromJson(JSON.parse(JSON.stringify(recordToJson(record)))))
+    .flatMap(({ event, timeMs }) =>
+      event.type === 'deed' && event.command !== '' ? [{ ...event, timeMs }] : [],
+    );
+const listLines = (member: Member) => listCommands(member).map(({ command }) => command);
 
-class Tab {
-  readonly records: ProbeRecord[] = [];
-  readonly events: FaultEvents;
-  readonly #timers = new Set<() => void>();
-  state: FaultState = { servers: SERVERS, active: [] };
-  faults: readonly RoomFault[] = [];
-  hasTabs = true;
-  nowMs: number;
+const LASTING = [
+  ['partition 3 | 1 2 4', 'partition 1 2 | 3 4', 'release 1 3', 'heal'],
+  ['hold 1 2', 'slow 1 2 50', 'hold 4 > 3', 'release 1 2', 'heal'],
+  ['disk 1 slow', 'disk 1 full', 'disk 1 normal', 'clock 2 +500', 'clock 2 -700', 'clock 2 +200'],
+];
 
-  constructor(nowMs = 0) {
-    this.nowMs = nowMs;
-    this.events = new FaultEvents({
-      sid: 1,
-      clock: {
-        wallTime: () => this.nowMs,
-        after: (_delayMs, call) => {
-          this.#timers.add(call);
-          return { cancel: () => void this.#timers.delete(call) };
-        },
-      },
-      nowMs: () => this.nowMs,
-      faults: () => this.faults,
-      hasTab: () => this.hasTabs,
-      emit: (record) =>
-        this.records.push(recordFromJson(JSON.parse(JSON.stringify(recordToJson(record))))),
+it.each([
+  ...LASTING,
+  ['freeze 2', 'thaw 2', 'crash 2', 'wipe 2', 'start 2', 'powerOff 3', 'stop 4'],
+])('records each command once, at its time, also in a tab that stalls: %s, …', async (...lines) => {
+  const { room, host, leader, third, viewer, stall, give } = await controlledRoom();
+  const times: number[] = [];
+  for (const line of lines) {
+    if (line !== 'stop 4') stall(viewer, 4_000);
+    times.push(room.time.nowMs);
+    expect((await give(line)).answer).toBeNull();
+    await room.run(5_000);
+  }
+  for (const member of [host, leader, third, viewer]) {
+    expect(listLines(member)).toEqual(lines);
+    const recorded = listCommands(member).map(({ timeMs }) => timeMs);
+    expect(recorded).toEqual(times.map((timeMs) => expect.closeTo(timeMs, -3)));
+  }
+});
+
+it('records a partition as one command, although one of its sides is slow to enforce it', async () => {
+  const { room, leader, third, stall, give } = await controlledRoom();
+  stall(third, 6_000);
+  await give('partition 3 | 1', 20_000);
+  expect(listCommands(leader)).toMatchObject([{ command: 'partition 1 | 3 | 2 4', by: 1 }]);
+  await room.run(20_000);
+  expect(listLines(leader).slice(1)).toEqual(['heal']);
+});
+
+it('corrects for a member whose clock is behind', async () => {
+  const { room, host, leader, join, give } = await controlledRoom();
+  const { clock } = host.tab;
+  const wallTime = clock.wallTime.bind(clock);
+  clock.wallTime = () => wallTime() - 5_000;
+  const late = await join();
+  await room.run(10_000);
+  const timeMs = room.time.nowMs;
+  await give('disk 2 slow');
+  await room.run(1_000);
+  expect(leader.server.condition.disk).toBe('slow');
+  expect(listCommands(late)).toMatchObject([{ timeMs: expect.closeTo(timeMs, -3) }]);
+});
+
+it('says nothing when a partitioned observer leaves, or a frozen server’s tab closes', async () => {
+  const { room, host, third, viewer, give } = await controlledRoom();
+  const lines = ['partition 4 | 1 2 3', 'freeze 3'];
+  for (const line of lines) await give(line);
+  for (const { tab } of [third, viewer]) tab.close();
+  await room.run(1_000);
+  expect(listLines(host)).toEqual(lines);
+  expect(host.records.at(-1)?.event).toMatchObject({ faults: [] });
+});
+
+it('learns from another tab when an earlier fault began, whatever that tab’s clock shows', async () => {
+  const { room, host, join, give } = await controlledRoom();
+  await give('hold 1 3');
+  const late = await join();
+  expect(listLines(late)).toEqual([]);
+  const { history } = host.events;
+  for (const behindMs of [2_500, 3_000]) late.events.adopt(history, room.time.nowMs - behindMs);
+  expect(listCommands(late)).toMatchObject([
+    { command: 'hold 1 3', timeMs: (history[0]?.timeMs ?? 0) + 2_500 },
+  ]);
+});
+
+/** Makes `to` hear the report of a version 1.0.0 tab, which has only labels. */
+function reportAsOlder(from: Member, to: Member, { active }: FaultState): void {
+  const faults = active
+    .filter(({ server }) => server === from.server.sid)
+    .map((fault) => {
+      const { part, state, text } = describeFault(fault);
+      expect(readOlderLabel({ part, state, text }, fault.server)).toEqual(fault);
+      return { part, state, text, by: 2, endsAtMs: 0, leftMs: 60_000 };
     });
-  }
-
-  get commands(): readonly string[] {
-    return this.records.flatMap(({ event }) => (event.type === 'deed' && event.command) || []);
-  }
-
-  inject(line: string): void {
-    const sentAtMs = (this.nowMs += 5_000);
-    const lease = { by: 2, durationMs: 60_000, endsAtMs: sentAtMs + 60_000 };
-    this.state = applyFault(this.state, readFault(line, SERVERS));
-    for (const server of SERVERS) {
-      const own = this.state.active.filter((fault) => fault.server === server);
-      this.faults = [
-        ...this.faults.filter((fault) => fault.server !== server),
-        ...own.map((fault) => ({ ...describeFault(fault), ...lease, server })),
-      ];
-      this.nowMs += 100;
-      this.events.update(sentAtMs);
-    }
-    for (const call of this.#timers) call();
-  }
+  const sender = to.tab.session.roster.members.get(from.tab.id);
+  if (sender === undefined) throw new Error('the tabs do not know each other');
+  to.control.received(sender, JSON.stringify({ kind: 'faults', faults }));
 }
 
 it.each([
-  ['partition 3 | 1 2 4 5', 'partition 1 2 | 3 4 5', 'release 1 3', 'heal'],
-  ['hold 1 2', 'slow 1 2 50', 'hold 4 > 3', 'release 1 2', 'heal'],
-  ['freeze 2', 'thaw 2', 'crash 2', 'wipe 2', 'start 2', 'powerOff 3', 'stop 4'],
-  ['disk 1 slow', 'disk 1 full', 'disk 1 normal', 'clock 2 +500', 'clock 2 -700', 'clock 2 +200'],
+  ...LASTING,
   ['cut 0x1', 'heal'],
-])('records each command once, at the time when it took effect: %s, …', (...lines) => {
-  const tab = new Tab();
+  ['freeze 2', 'crash 2', 'wipe 2', 'powerOff 3', 'stop 4'],
+])('reconstructs an older version’s commands from its reports: %s, …', async (...lines) => {
+  const { room, host, leader, third, viewer, join } = await controlledRoom();
+  const recorder = await join();
+  await room.run(1_000);
+  let state: FaultState = { servers: [1, 2, 3, 4], active: [] };
   for (const line of lines) {
-    tab.inject(line);
-    expect(tab.records.at(-1)?.timeMs).toBeCloseTo(tab.nowMs - 500, -1);
-    expect(tab.faults.map((fault) => readOlderLabel(fault, fault.server))).toEqual(
-      tab.faults.map(({ active }) => active),
-    );
+    state = applyFault(state, readFault(line, state.servers));
+    for (const member of [host, leader, third, viewer]) {
+      reportAsOlder(member, recorder, state);
+      await room.run(100);
+    }
+    await room.run(2_000);
   }
-  expect(tab.commands).toEqual(lines);
+  expect(listLines(recorder)).toEqual(lines);
 });
 
-it('does not say that a frozen server resumed when its tab closes', () => {
-  const tab = new Tab();
-  tab.inject('freeze 2');
-  [tab.faults, tab.hasTabs] = [[], false];
-  tab.events.update();
-  expect(tab.commands).toEqual(['freeze 2']);
-  expect(tab.records.at(-1)?.event).toMatchObject({ faults: [] });
-});
-
-it('learns from another tab when an earlier fault began, whatever that tab’s clock shows', () => {
-  const [early, late] = [new Tab(), new Tab(20_000)];
-  early.inject('partition 3 | 1 2 4 5');
-  late.faults = early.faults;
-  late.events.update();
-  for (const theirNowMs of [15_000, 16_000]) late.events.adopt(early.events.history, theirNowMs);
-  expect(late.commands).toEqual(early.commands);
-  expect(late.events.history[0]?.timeMs).toBeCloseTo(10_000, -1);
+it('does not record a signed command again when an older version reports it late', async () => {
+  const { room, host, third } = await controlledRoom();
+  third.tab.session.roster.sendControl = () => {};
+  let state: FaultState = { servers: [1, 2, 3, 4], active: [] };
+  for (const line of ['hold 1 3', 'heal']) {
+    void host.control.fault(line);
+    await room.run(3_000);
+    state = applyFault(state, readFault(line, state.servers));
+    reportAsOlder(third, host, state);
+    await room.run(3_000);
+  }
+  expect(listLines(host)).toEqual(['hold 1 3', 'heal']);
 });

@@ -25,6 +25,8 @@ const member = (
   mayVote: true,
   admitted: true,
   silent: false,
+  heardMs: 0,
+  helloCount: 0,
   isForeign: false,
   freshClaim: null,
 });

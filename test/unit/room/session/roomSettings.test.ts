@@ -6,6 +6,7 @@ import { emptyRoomRecord } from '../../../../src/room/membership/seats/bindings.
 import { ControlKey } from '../../../../src/room/membership/invites/control.ts';
 import type { RoomMemory } from '../../../../src/room/membership/seats/memory.ts';
 import type { Roster } from '../../../../src/room/membership/seats/roster.ts';
+import { SharedFaults } from '../../../../src/room/session/sharedFaults.ts';
 import { MemberReports } from '../../../../src/room/session/memberReports.ts';
 import { RoomSettings } from '../../../../src/room/session/roomSettings.ts';
 
@@ -60,7 +61,9 @@ it('a voter of an older version is named, but an observer is not', () => {
     ]),
   );
   const roster = { members, voters: { sids: [1, 2, 3] } } as unknown as Roster;
-  const reports = new MemberReports({ clock: nodeClock, sid: 1, roster, ownFaults: () => [] });
+  const sharedFaults = new SharedFaults('room', roster, nodeClock);
+  const world = { clock: nodeClock, sid: 1, roster, sharedFaults, ownFaults: () => [] };
+  const reports = new MemberReports(world);
   for (const report of reports.own()) reports.receive('2', report);
   for (const tab of ['3', '4']) reports.receive(tab, { kind: 'faults', faults: [] });
   expect(reports.olderVoters).toEqual([3]);

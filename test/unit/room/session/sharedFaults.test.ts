@@ -153,6 +153,32 @@ it('a viewer can neither heal another server, nor give a fault, nor repeat an ol
   expect(late.active).toEqual([]);
 });
 
+it.each([
+  ['says that it is healed', { healedBy: [2] }],
+  ['overstates its age', { ageMs: 61_000 }],
+])('a newcomer keeps its fault if a viewer is the first to pass it on and %s', (_how, lie) => {
+  const room = new Room();
+  const [author, viewer] = [room.open(1), room.open(VIEWER)];
+  author.give('disk 2 slow');
+  const late = new Member(room, 2);
+  late.faults.received(viewer.entry, JSON.stringify({ ...JSON.parse(room.sent[0] ?? ''), ...lie }));
+  late.faults.received(viewer.entry, JSON.stringify({ ...JSON.parse(room.sent[0] ?? ''), ...lie }));
+  expect(late.active).toMatchObject([{ server: 2, state: 'slow' }]);
+});
+
+it('a member whose signalling reconnects unnoticed is sent what it missed', () => {
+  const room = new Room();
+  const [author, sleeper] = [room.open(1), room.open(3)];
+  author.give('hold 1 3');
+  room.changed();
+  sleeper.reach.clear();
+  author.give('heal');
+  sleeper.reach.add('server');
+  Object.assign(sleeper.entry, { helloCount: 1 });
+  room.changed();
+  expect(sleeper.active).toEqual([]);
+});
+
 it.each(['wipe 2', 'crash 2', 'break 1 2', 'expire 0x1'])('"%s" is never passed on', (line) => {
   const room = new Room();
   room.open(1).give(line);

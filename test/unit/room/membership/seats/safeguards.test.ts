@@ -86,33 +86,36 @@ describe('rule 3', () => {
 
   it.each([
     { stalledMs: 6_000, isSent: true },
-    { stalledMs: 11_000, isSent: false },
-  ])('a promotion waits a while for slow voters to store it: %j', async ({ stalledMs, isSent }) => {
-    const { room, founder, leader, third } = await servingRoom(3, 4);
-    const repairs = [founder, third].map(fillDisk);
-    const network = {
-      connect: vi.fn(() => ({ close: () => {}, send: () => {} })),
-    } as never as Network;
-    const ports = { clock: room.clock, random: nodeRandom, network };
-    const answered = vi.fn();
-    void reconfigureRoom(
-      { ...ports, roster: leader.roster, servers: 3, sid: 2, superCredentials: 'super:test' },
-      {
-        joiningServers: 'server.4=tab-4:2888:3888;2181',
-        leavingServers: null,
-        newMembers: null,
-        curConfigId: -1n,
-      },
-    ).then(answered);
-    await room.clock.run(stalledMs);
-    expect(network.connect).not.toHaveBeenCalled();
-    for (const repair of repairs) repair();
-    await room.clock.run(3_000);
-    expect(answered.mock.calls).toEqual(
-      isSent ? [] : [[{ text: expect.stringContaining('Too few voters') }]],
-    );
-    expect(network.connect).toHaveBeenCalledTimes(isSent ? 1 : 0);
-  });
+    { stalledMs: 13_000, isSent: false },
+  ])(
+    'a promotion waits for silent voters to store it until contact is lost: %j',
+    async ({ stalledMs, isSent }) => {
+      const { room, founder, leader, third } = await servingRoom(3, 4);
+      const repairs = [founder, third].map(fillDisk);
+      const network = {
+        connect: vi.fn(() => ({ close: () => {}, send: () => {} })),
+      } as never as Network;
+      const ports = { clock: room.clock, random: nodeRandom, network };
+      const answered = vi.fn();
+      void reconfigureRoom(
+        { ...ports, roster: leader.roster, servers: 3, sid: 2, superCredentials: 'super:test' },
+        {
+          joiningServers: 'server.4=tab-4:2888:3888;2181',
+          leavingServers: null,
+          newMembers: null,
+          curConfigId: -1n,
+        },
+      ).then(answered);
+      await room.clock.run(stalledMs);
+      expect(network.connect).not.toHaveBeenCalled();
+      for (const repair of repairs) repair();
+      await room.clock.run(3_000);
+      expect(answered.mock.calls).toEqual(
+        isSent ? [] : [[{ text: expect.stringContaining('Too few voters') }]],
+      );
+      expect(network.connect).toHaveBeenCalledTimes(isSent ? 1 : 0);
+    },
+  );
 
   it('no seat is granted while an earlier change is unfinished', async () => {
     const { room, leader, third } = await servingRoom(3);
