@@ -16,7 +16,7 @@ import { startRoomServer } from '../../roomServer/roomServer.ts';
 import type { VoterCount } from '../../room/membership/invites/roomLink.ts';
 import { enableFilmData } from './contexts.ts';
 import type { TestStep } from './failedTest.ts';
-import { findSystemChromium } from './systemChromium.ts';
+import { completeLaunches } from './launch.ts';
 import { TabEnsemble } from './tabEnsemble.ts';
 import { type OpenEnsembleOptions, resolveOptions } from './tabOptions.ts';
 import { PATIENCE_MS } from './tabs.ts';
@@ -50,11 +50,6 @@ export { expect } from './matchers.ts';
 export type { ServerRole } from './roomState.ts';
 export type { OpenEnsembleOptions, ServerRef, TabEnsembleOptions } from './tabOptions.ts';
 
-/**
- * Without this flag, Chromium allows WebRTC over 127.0.0.1 only for pages that have a permission such as microphone
- * access.
- */
-const LOOPBACK_ARG = '--allow-loopback-in-peer-connection';
 /** The built app, next to this file's folder. */
 const APP_FOLDER = fileURLToPath(new URL('../app', import.meta.url));
 const PLAYWRIGHT_DEFAULT_TIMEOUT_MS = 30_000;
@@ -84,7 +79,7 @@ const rooms = new TestRooms();
 export const test: TestType<
   PlaywrightTestArgs & PlaywrightTestOptions & Required<TabkeeperFixtures>,
   PlaywrightWorkerArgs & PlaywrightWorkerOptions & TabkeeperWorkerFixtures
-> = base.extend<Required<TabkeeperFixtures>, TabkeeperWorkerFixtures>({
+> = base.extend<Required<TabkeeperFixtures>, TabkeeperWorkerFixtures & { tabkeeperLaunch: void }>({
   tabkeeperApp: [APP_FOLDER, { option: true, scope: 'worker' }],
   tabkeeperEmbedders: [[], { option: true, scope: 'worker' }],
   tabkeeperUrl: [
@@ -103,19 +98,19 @@ export const test: TestType<
     },
     { scope: 'worker' },
   ],
-  // Completes the final launch options in place, before any browser starts. An override of `launchOptions` itself would
-  // be replaced by `test.use`, and Playwright 1.60 and 1.61 would refuse that option in a configuration.
-  playwright: [
+  tabkeeperLaunch: [
     async ({ playwright, launchOptions, channel, browserName }, use) => {
-      if (browserName === 'chromium') {
-        const { args = [], executablePath } = launchOptions;
-        if (!args.includes(LOOPBACK_ARG)) launchOptions.args = [...args, LOOPBACK_ARG];
-        if (channel === undefined && executablePath === undefined) {
-          const found = findSystemChromium(playwright.chromium.executablePath(), process.env);
-          if (found !== undefined) launchOptions.executablePath = found;
-        }
-      }
-      await use(playwright);
+      if (browserName !== 'chromium') return use();
+      const undo = completeLaunches(playwright.chromium, launchOptions, channel);
+      await use();
+      undo();
+    },
+    { scope: 'worker', auto: true },
+  ],
+  // After `mergeTests`, another automatic fixture can be the first to ask for the browser.
+  browser: [
+    async ({ tabkeeperLaunch: _launch, browser }, use) => {
+      await use(browser);
     },
     { scope: 'worker' },
   ],
