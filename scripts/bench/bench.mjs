@@ -7,6 +7,7 @@ const TABS = ['app', 'node', 'chromium'];
 const BENCHMARKS = {
   tabs: { needs: TABS, measures: 'startup, idle CPU, writes, failover and memory in real tabs' },
   audience: { needs: [...TABS, 'pages'], measures: 'a large audience of clients on three tabs' },
+  scroll: { needs: [...TABS, 'pages'], measures: 'frame times while very long lists scroll' },
   rooms: { needs: ['app', 'node'], measures: 'the room server with many rooms' },
   server: { needs: ['node'], measures: 'tabkeeper server against Apache ZooKeeper' },
   testing: { needs: ['node'], measures: 'startup and failover with tabkeeper/testing' },

@@ -248,3 +248,32 @@ test.each([
   expect(event.defaultPrevented).toBe(false);
   await expect.element(line).toHaveValue('create /にほん');
 });
+
+test('the console supports zkCli’s quota, config, watch, ACL, history and redo commands', async () => {
+  const client = await showConsole();
+  const expectOutput = async (command: string, printed: RegExp | string): Promise<void> => {
+    await run(command);
+    await expect.element(output).toHaveTextContent(printed);
+  };
+  await expectOutput('create /app data', 'Created /app');
+  await expectOutput('setquota -n 5 /app', 'setquota -n 5 /app');
+  await expectOutput('listquota /app', /Output quota for \/app count=5/);
+  await expectOutput('config', 'server.1=');
+  await expectOutput('getAcl /app', "'world,'anyone");
+  await expectOutput('setAcl /app world:anyone:cdrw', 'setAcl /app');
+  await expectOutput('getAcl -s /app', /: cdrw\s*cZxid/);
+  await expectOutput('addWatch /app', 'addWatch /app');
+  await expectOutput(
+    'set /app other',
+    /WatchedEvent state:SyncConnected type:NodeDataChanged path:\/app/,
+  );
+  await expectOutput('sync /app', 'Sync is OK');
+  await expectOutput('stat /app', 'dataVersion = 1');
+  await expectOutput('create -e -s /app/n- x', /Created \/app\/n-\d{10}/);
+  await expectOutput('deleteall /app/none', 'Node does not exist: /app/none');
+  await expectOutput('history', /3 - config/);
+  await expectOutput('redo 12', /redo 12[^]*Node does not exist: \/app\/none/);
+  await expectOutput('help', 'getAllChildrenNumber path');
+  await expectOutput('deleteall /app', 'deleteall /app');
+  await expect.poll(() => client.exists('/app')).toBeNull();
+});

@@ -3,72 +3,16 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { Op, type ZooKeeper } from '../../src/client/zooKeeper.ts';
-import { SessionEndings } from '../../src/ui/state/sessionEndings.ts';
 import { TreeState } from '../../src/ui/tree/treeState.svelte.ts';
-import DataPanel from '../../src/ui/tree/DataPanel.svelte';
 import { CreateMode } from '../../src/core/wire/createModes.ts';
 import { CREATOR_ALL_ACL, Perms } from '../../src/core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../../src/core/wire/errorCodes.ts';
 import { sid } from '../../src/core/wire/ids.ts';
-import { show } from './harness/shown.svelte.ts';
+import { chooseInMenu, field, path, showTree, znode } from './harness/shownTree.ts';
 import { unwatched } from '../../src/ui/scheduling/longWork.ts';
 import { type LiveServer, liveServer } from './harness/simulated.ts';
 
-const znode = (name: string) => page.getByRole('treeitem', { name, exact: true });
-const path = page.getByTestId('node-path');
-const field = page.getByTestId('data');
 const deleted = page.getByTestId('deleted');
-
-async function showTree(isServing = true) {
-  const server = await liveServer();
-  const writer = server.client();
-  await writer.create('/app', 'data');
-  await writer.create('/app/part', 'a part');
-  const client = server.client();
-  const endings = new SessionEndings();
-  const sessions = {
-    holderOf: () => null,
-    ask: () => new Promise<never>(() => {}),
-    get endings() {
-      return endings.all;
-    },
-    endingOf: (path: string) => endings.of(path),
-  };
-  let pageClient = client;
-  let notify = (): void => undefined;
-  const onhistory = vi.fn<(path: string) => void>();
-  const { host, change } = show(DataPanel, {
-    server: {
-      onChange: (listener: () => void) => {
-        notify = listener;
-        return () => undefined;
-      },
-    },
-    clients: {
-      get pageClient() {
-        return pageClient;
-      },
-      clientWorld: server.world,
-    },
-    members: [],
-    sessions,
-    isServing,
-    hasStoredData: false,
-    onhistory,
-  });
-  host.style.cssText = 'display: flex; flex-direction: column; height: 36rem';
-  if (isServing) await expect.element(znode('app')).toBeVisible();
-  const renewSession = (next = server.client()): void => {
-    pageClient = next;
-    notify();
-  };
-  return { server, writer, client, change, renewSession, endings, onhistory };
-}
-
-async function chooseInMenu(testId: string): Promise<void> {
-  await page.getByTestId('data-menu').click();
-  await page.getByTestId(testId).click();
-}
 
 test('the tab says “No data yet” before the first quorum, and marks the data as stale after losing it', async () => {
   const { client, change, renewSession } = await showTree(false);

@@ -83,3 +83,18 @@ test('an import refuses to write below an ephemeral znode or among ZooKeeper’s
     await expect.element(problem).toHaveTextContent(why);
   }
 });
+
+test('an import that merges keeps the znodes that are not in the file, and needs a new preview after each change', async () => {
+  const client = await showImport();
+  await client.create('/app/extra', 'new');
+  await choose('zkui.txt', '/app=added=from the file\n');
+  await page.getByTestId('import-preview').click();
+  await expect.element(plan).toHaveTextContent('To create: 1');
+  await page.getByTestId('import-target').fill('/app/extra');
+  await expect.element(plan).not.toBeInTheDocument();
+  await page.getByTestId('import-target').fill('/');
+  await page.getByTestId('import-preview').click();
+  await apply.click();
+  await expect.poll(() => onclose).toHaveBeenCalledOnce();
+  expect((await client.getChildren('/app')).children.toSorted()).toEqual(['added', 'extra']);
+});

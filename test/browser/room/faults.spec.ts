@@ -5,29 +5,6 @@ import type { Page } from '@playwright/test';
 import { write } from '../../../src/testing/playwright/tabs.ts';
 import { openTab, seated, sees, status } from '../harness/room.ts';
 
-test('the room replaces a frozen leader, which comes back when it thaws', async ({
-  openEnsemble,
-}) => {
-  const room = await openEnsemble();
-  const leader = await room.leader();
-  const { sid } = await status(leader);
-  const [witness] = await room.followers();
-  if (witness === undefined) throw new Error('no tab is a follower');
-
-  await room.freeze(sid);
-  await expect(witness.getByTestId('faults')).toContainText(
-    new RegExp(`Server ${sid} is frozen\\s+by (you|server)`),
-  );
-  await expect(witness.getByTestId('why-now')).toContainText(`Server ${sid} is frozen`);
-  await expect(leader.getByTestId('heal')).toBeVisible();
-  expect(await room.leader()).not.toBe(leader);
-  await expect(room.fault(`stop ${sid}`)).rejects.toThrow('thaw it first');
-
-  await room.thaw(sid);
-  await room.waitForQuorum();
-  await expect(witness.getByTestId('faults')).toHaveCount(0);
-});
-
 test('a server starts again straight after a crash', async ({ openEnsemble }) => {
   const tab = (await openEnsemble(1)).tab(1);
   await tab.evaluate(async () => {

@@ -4,7 +4,7 @@
  */
 
 import type { BrowserContext, Page } from '@playwright/test';
-import { ready, openRoom, read, splitByLeader, write } from '../harness/ensemble.ts';
+import { openRoom, read, splitByLeader, write } from '../harness/ensemble.ts';
 import { newLink, openTab, PATIENCE_MS, seated, sees, serving, status } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 import { clearSiteData } from '../harness/siteData.ts';
@@ -54,19 +54,6 @@ test('all tabs form the same ensemble again after reloading at once, five times'
   expect(after.map(({ sid }) => sid)).toEqual(before.map(({ sid }) => sid));
   expect(await read(pages[2] as Page, '/kept')).toBe('yes');
 });
-
-test(
-  'ten tabs opened at once by one link become three voters and seven observers, and all serve',
-  { tag: '@demanding' },
-  async ({ context, appUrl }) => {
-    const url = appUrl + newLink(3);
-    const pages = await Promise.all(Array.from({ length: 10 }, () => openTab(context, url)));
-    expect(await sidsOf(pages)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
-    await ready(...pages);
-    await write(pages[9] as Page, '/of-ten', 'x');
-    for (const page of pages) expect(await read(page, '/of-ten')).toBe('x');
-  },
-);
 
 test('when two tabs ask for the same seat, one gets it and the other waits until it is free', async ({
   context,

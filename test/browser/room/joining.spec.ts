@@ -51,7 +51,7 @@ test('a tab reports that its server cannot be loaded', async ({ context, appUrl 
   expect(await seated(page)).toBe(1);
 });
 
-test('two browsers connect behind a proxy with a path prefix, and every URL keeps the prefix', async ({
+test('two browsers agree on their seats behind a proxy with a path prefix, and every URL keeps the prefix', async ({
   browser,
   appUrl,
 }) => {

@@ -57,13 +57,21 @@ test('the ensemble drops a tab that crashes or that the test closes', async ({ o
   expect(ensemble.tabs).not.toContain(follower);
 });
 
-test('the room replaces a frozen leader, which follows when it thaws', async ({ openEnsemble }) => {
+test('the room replaces a frozen leader and shows its last known state, and it follows when it thaws', async ({
+  openEnsemble,
+}) => {
   const ensemble = await openEnsemble(3);
   const frozen = await ensemble.leader();
   const { sid } = await status(frozen);
   const others = await ensemble.followers();
+  await ready(...others);
   await freeze(frozen);
   for (const tab of others) await sees(tab, sid, 'silent');
+  const ring = (others[0] as Page).getByTestId('ring');
+  const card = ring.locator(`[data-testid=member][data-sid="${sid}"]`);
+  await expect(card).toHaveAttribute('data-state', 'ABSENT');
+  await expect(card).toContainText(/No answer.*was the leader of epoch 1/s);
+  await expect(ring.locator('[data-state=LEADING]')).toHaveCount(1);
   const leader = await ensemble.leader();
   expect(leader).not.toBe(frozen);
   await write(leader, '/while', 'it was frozen');

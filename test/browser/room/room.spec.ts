@@ -3,28 +3,6 @@
 import { expect, test } from '../harness/servers.ts';
 import { linked, newLink, openTab, seated, sees } from '../harness/room.ts';
 
-test('each tab gets its own seat when several open at once', async ({ context, appUrl }) => {
-  const url = appUrl + newLink(3);
-  const pages = await Promise.all([1, 2, 3, 4].map(() => openTab(context, url)));
-  const sids = await Promise.all(pages.map(seated));
-  expect(sids.sort()).toEqual([1, 2, 3, 4]);
-});
-
-test('two browsers that want the same seat agree through the room server', async ({
-  browser,
-  appUrl,
-}) => {
-  const url = appUrl + newLink(3);
-  const contexts = await Promise.all([browser.newContext(), browser.newContext()]);
-  const pages = await Promise.all(contexts.map((context) => openTab(context, url)));
-  // If they discover each other too late, both take the same seat until one gives it up.
-  await expect(async () => {
-    const sids = await Promise.all(pages.map(seated));
-    expect(sids.sort()).toEqual([1, 2]);
-  }).toPass();
-  for (const context of contexts) await context.close();
-});
-
 test('two tabs link over WebRTC, and one notices at once when the other closes', async ({
   context,
   appUrl,

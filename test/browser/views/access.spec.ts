@@ -5,9 +5,10 @@
 
 import type { Page } from '@playwright/test';
 import { expectAccessible } from '../harness/axe.ts';
-import { openRoom, read, write } from '../harness/ensemble.ts';
+import { openSingleServer, read, write } from '../harness/ensemble.ts';
 import { newLink, openTab, status } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
+import { shareRoom } from '../harness/sharedRoom.ts';
 
 async function checkAndCloseDialog(page: Page, name: string): Promise<void> {
   await expect(page.getByRole('dialog').locator(':focus')).toBeAttached();
@@ -16,34 +17,112 @@ async function checkAndCloseDialog(page: Page, name: string): Promise<void> {
   await expect(page.getByRole('dialog')).toHaveCount(0);
 }
 
-test('the tree, its dialogs and a used console have no accessibility violations', async ({
-  context,
-  appUrl,
-}) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
-  await page.bringToFront();
-  await write(page, '/app', 'data');
-  await page.getByRole('treeitem', { name: 'app' }).click();
-  await expect(page.getByTestId('data')).toHaveValue('data');
-  const line = page.getByTestId('console-line');
-  for (const command of ['ls /', 'get /none', 'help']) {
-    await line.fill(command);
-    await line.press('Enter');
-  }
-  await expect(page.getByTestId('console-output')).toContainText('4lw');
-  await expectAccessible(page);
+test.describe('on a single server', () => {
+  const server = shareRoom(openSingleServer);
 
-  for (const opener of ['Create a node', 'Edit ACL', 'Delete']) {
-    await page.getByRole('button', { name: opener, exact: true }).click();
-    await checkAndCloseDialog(page, opener);
-  }
-  for (const item of ['Import', 'Compare on all servers', 'Deleted ephemeral znodes']) {
-    await page.getByTestId('data-menu').click();
-    await page.getByRole('menuitem', { name: item }).click();
-    await checkAndCloseDialog(page, item);
-    await expect(page.getByTestId('data-menu')).toBeFocused();
-  }
+  test.beforeEach(() => server().getByTestId('tab-data').click());
+
+  test('a user creates, finds, changes and deletes a znode using only the keyboard', async () => {
+    const page = server();
+    await page.getByRole('button', { name: 'Create a node' }).focus();
+    await page.keyboard.press('Enter');
+    await expect(page.getByTestId('create-path')).toBeFocused();
+    await page.keyboard.press('ControlOrMeta+a');
+    await page.keyboard.type('/keys');
+    await page.keyboard.press('Enter');
+    await expect(page.getByTestId('node-path')).toHaveText('/keys');
+
+    await page.getByRole('tree').focus();
+    await page.keyboard.press('Home');
+    await expect(page.getByTestId('node-path')).toHaveText('/');
+    await page.keyboard.press('ArrowDown');
+    await expect(page.getByTestId('node-path')).toHaveText('/keys');
+
+    await page.getByTestId('data').focus();
+    await page.keyboard.type('typed');
+    await expect(page.getByTestId('save')).toBeEnabled();
+    await page.getByTestId('save').focus();
+    await page.keyboard.press('Enter');
+    await expect.poll(() => read(page, '/keys')).toBe('typed');
+
+    await page.getByTestId('delete').focus();
+    await page.keyboard.press('Enter');
+    await expect(page.getByTestId('delete-confirm')).toBeEnabled();
+    await page.getByTestId('delete-confirm').focus();
+    await page.keyboard.press('Enter');
+    await expect(page.getByRole('treeitem', { name: 'keys' })).toHaveCount(0);
+  });
+
+  test('the list of reasons is a single Tab stop, and the arrow keys move through it', async () => {
+    const page = server();
+    await expect(page.getByTestId('reason').nth(1)).toBeAttached();
+    const sentences = page.getByTestId('reason').locator('summary');
+    const focused = sentences.and(page.locator(':focus'));
+
+    await page.getByTestId('tab-events').click();
+    await page.getByRole('tabpanel', { name: 'Events' }).locator('.toolbar button').last().focus();
+    await page.keyboard.press('Tab');
+    await expect(focused).toHaveCount(1);
+    await page.keyboard.press('End');
+    await expect(sentences.last()).toBeFocused();
+    await page.keyboard.press('ArrowUp');
+    await expect(sentences.last()).not.toBeFocused();
+    await expect(focused).toHaveCount(1);
+    await page.keyboard.press('Tab');
+    await expect(focused).toHaveCount(0);
+    await page.keyboard.press('Shift+Tab');
+    await expect(focused).toHaveCount(1);
+  });
+
+  test('the Tab key visits only the selected panel, in both directions', async () => {
+    const page = server();
+    const tab = page.getByTestId('tab-console');
+    const focused = page.getByRole('tabpanel', { name: 'Console' }).locator(':focus');
+    await expect(page.getByTestId('console-line')).toBeAttached();
+    await tab.click();
+    await page.keyboard.press('Tab');
+    await expect(focused).toHaveCount(1);
+    await page.keyboard.press('Shift+Tab');
+    await expect(tab).toBeFocused();
+
+    await page.getByTestId('play').focus();
+    const anyPanel = page.getByRole('tabpanel').locator(':focus');
+    await expect(async () => {
+      await page.keyboard.press('Shift+Tab');
+      expect(await anyPanel.count()).toBe(1);
+    }).toPass();
+    await expect(focused).toHaveCount(1);
+    await expect(tab).toHaveAttribute('aria-selected', 'true');
+    // Programs use the other panels without selecting them.
+    await page.getByTestId('create').click();
+    await expect(page.getByTestId('create-path')).toBeVisible();
+    await page.keyboard.press('Escape');
+  });
+
+  test('the tree, its dialogs and a used console have no accessibility violations', async () => {
+    const page = server();
+    await write(page, '/shown', 'data');
+    await page.getByRole('treeitem', { name: 'shown' }).click();
+    await expect(page.getByTestId('data')).toHaveValue('data');
+    const line = page.getByTestId('console-line');
+    for (const command of ['ls /', 'get /none', 'help']) {
+      await line.fill(command);
+      await line.press('Enter');
+    }
+    await expect(page.getByTestId('console-output')).toContainText('4lw');
+    await expectAccessible(page);
+
+    for (const opener of ['Create a node', 'Edit ACL', 'Delete']) {
+      await page.getByRole('button', { name: opener, exact: true }).click();
+      await checkAndCloseDialog(page, opener);
+    }
+    for (const item of ['Import', 'Compare on all servers', 'Deleted ephemeral znodes']) {
+      await page.getByTestId('data-menu').click();
+      await page.getByRole('menuitem', { name: item }).click();
+      await checkAndCloseDialog(page, item);
+      await expect(page.getByTestId('data-menu')).toBeFocused();
+    }
+  });
 });
 
 test('a stopped server has no accessibility violations', async ({ context, appUrl }) => {
@@ -70,9 +149,7 @@ for (const [what, name, message] of FULL) {
     appUrl,
   }) => {
     await context.addInitScript(installFullDisk, [name, message] as const);
-    const { pages } = await openRoom(context, appUrl, 1);
-    const [page] = pages as [Page];
-    await page.bringToFront();
+    const page = await openSingleServer(context, appUrl);
     await write(page, '/kept', 'yes');
     const setDisk = (word: string): Promise<void> =>
       page.evaluate((text) => new BroadcastChannel('disk').postMessage(text), word);
@@ -118,96 +195,6 @@ function installFullDisk([name, message]: readonly [string, string]): void {
     }
   };
 }
-
-test('a user creates, finds, changes and deletes a znode using only the keyboard', async ({
-  context,
-  appUrl,
-}) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
-  await page.bringToFront();
-  await page.getByRole('button', { name: 'Create a node' }).focus();
-  await page.keyboard.press('Enter');
-  await expect(page.getByTestId('create-path')).toBeFocused();
-  await page.keyboard.press('ControlOrMeta+a');
-  await page.keyboard.type('/keys');
-  await page.keyboard.press('Enter');
-  await expect(page.getByTestId('node-path')).toHaveText('/keys');
-
-  await page.getByRole('tree').focus();
-  await page.keyboard.press('Home');
-  await expect(page.getByTestId('node-path')).toHaveText('/');
-  await page.keyboard.press('ArrowDown');
-  await expect(page.getByTestId('node-path')).toHaveText('/keys');
-
-  await page.getByTestId('data').focus();
-  await page.keyboard.type('typed');
-  await expect(page.getByTestId('save')).toBeEnabled();
-  await page.getByTestId('save').focus();
-  await page.keyboard.press('Enter');
-  await expect.poll(() => read(page, '/keys')).toBe('typed');
-
-  await page.getByTestId('delete').focus();
-  await page.keyboard.press('Enter');
-  await expect(page.getByTestId('delete-confirm')).toBeEnabled();
-  await page.getByTestId('delete-confirm').focus();
-  await page.keyboard.press('Enter');
-  await expect(page.getByRole('treeitem', { name: 'keys' })).toHaveCount(0);
-});
-
-test('the list of reasons is a single Tab stop, and the arrow keys move through it', async ({
-  context,
-  appUrl,
-}) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
-  await page.bringToFront();
-  await expect(page.getByTestId('reason').nth(1)).toBeAttached();
-  const sentences = page.getByTestId('reason').locator('summary');
-  const focused = sentences.and(page.locator(':focus'));
-
-  await page.getByTestId('tab-events').click();
-  await page.getByRole('tabpanel', { name: 'Events' }).locator('.toolbar button').last().focus();
-  await page.keyboard.press('Tab');
-  await expect(focused).toHaveCount(1);
-  await page.keyboard.press('End');
-  await expect(sentences.last()).toBeFocused();
-  await page.keyboard.press('ArrowUp');
-  await expect(sentences.last()).not.toBeFocused();
-  await expect(focused).toHaveCount(1);
-  await page.keyboard.press('Tab');
-  await expect(focused).toHaveCount(0);
-  await page.keyboard.press('Shift+Tab');
-  await expect(focused).toHaveCount(1);
-});
-
-test('the Tab key visits only the selected panel, in both directions', async ({
-  context,
-  appUrl,
-}) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
-  const tab = page.getByTestId('tab-console');
-  const focused = page.getByRole('tabpanel', { name: 'Console' }).locator(':focus');
-  await expect(page.getByTestId('console-line')).toBeAttached();
-  await tab.click();
-  await page.keyboard.press('Tab');
-  await expect(focused).toHaveCount(1);
-  await page.keyboard.press('Shift+Tab');
-  await expect(tab).toBeFocused();
-
-  await page.getByTestId('play').focus();
-  const anyPanel = page.getByRole('tabpanel').locator(':focus');
-  await expect(async () => {
-    await page.keyboard.press('Shift+Tab');
-    expect(await anyPanel.count()).toBe(1);
-  }).toPass();
-  await expect(focused).toHaveCount(1);
-  await expect(tab).toHaveAttribute('aria-selected', 'true');
-  // Programs use the other panels without selecting them.
-  await page.getByTestId('create').click();
-  await expect(page.getByTestId('create-path')).toBeVisible();
-});
 
 test('the page names the browser features that are missing to run a server', async ({
   context,

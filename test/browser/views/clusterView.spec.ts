@@ -1,16 +1,20 @@
 /** The live cluster view: the diagram, messages in flight and the reasons for events. */
 
 import type { Page } from '@playwright/test';
+import { readFileSync } from 'node:fs';
+import { unzip } from '../../../src/inspect/data/zipArchive.ts';
 import { freeze, thaw } from '../../../src/testing/playwright/frozenTab.ts';
 import {
   leaderLeaves,
   openAtFollower,
   openRoom,
+  ready,
   splitByLeader,
   write,
 } from '../harness/ensemble.ts';
 import { newLink, openTab, serving, status } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
+import { shareRoom } from '../harness/sharedRoom.ts';
 
 const card = (page: Page, sid: number) =>
   page.getByTestId('ring').locator(`[data-testid="member"][data-sid="${sid}"]`);
@@ -59,58 +63,221 @@ async function watchMessages(page: Page): Promise<() => Promise<string[]>> {
     page.evaluate(() => [...(globalThis as unknown as { seenKinds: Set<string> }).seenKinds]);
 }
 
-test('every tab shows the whole ensemble: the leader, the epoch, the zxids and all links', async ({
-  context,
-  appUrl,
-}) => {
-  const { pages } = await openRoom(context, appUrl);
-  const { leader, others } = await splitByLeader(pages);
-  await write(leader, '/color', 'blue');
-  const { sid } = await status(leader);
-  for (const page of [leader, ...others]) {
-    await page.bringToFront();
-    await expect(card(page, sid)).toHaveAttribute('data-state', 'LEADING');
-    await expectProgress(page, leader);
-    for (const other of others) {
-      const follower = await status(other);
-      await expect(card(page, follower.sid)).toHaveAttribute('data-state', 'FOLLOWING');
-    }
-    // The link between the two others is known only from their own events.
-    await expect(page.getByTestId('link').and(page.locator('[data-state="up"]'))).toHaveCount(3);
-    await expect(card(page, sid)).toContainText(/Leader\s+epoch 1/);
-  }
-});
+/** Runs in the page. Resolves to the number of leaders that are drawn when the headline first says "No quorum". */
+const countLeadersAtNoQuorum = (): Promise<number> =>
+  new Promise((resolve) => {
+    new MutationObserver(() => {
+      if (!document.querySelector('[data-testid=why-now]')?.textContent.includes('No quorum'))
+        return;
+      resolve(document.querySelectorAll('[data-testid=member][data-state=LEADING]').length);
+    }).observe(document.body, { subtree: true, childList: true, characterData: true });
+  });
 
-test('the first screen shows this tab’s role, the headline, the whole cluster, the data tree and the timeline', async ({
-  context,
-  appUrl,
-}) => {
-  const { page } = await openAtFollower(context, appUrl);
-  for (const [width, height, projector] of [
-    [1366, 768, false],
-    [1920, 1080, true],
-  ] as const) {
-    await page.setViewportSize({ width, height });
-    if (projector) {
+test.describe('in a healthy room', () => {
+  const room = shareRoom(openAtFollower);
+
+  test('every tab shows the whole ensemble: the leader, the epoch, the zxids and all links', async () => {
+    const { leader, page: follower, other: last } = room();
+    const others = [follower, last];
+    await write(leader, '/color', 'blue');
+    const { sid } = await status(leader);
+    for (const page of [leader, ...others]) {
+      await page.bringToFront();
+      await expect(card(page, sid)).toHaveAttribute('data-state', 'LEADING');
+      await expectProgress(page, leader);
+      for (const other of others) {
+        await expect(card(page, (await status(other)).sid)).toHaveAttribute(
+          'data-state',
+          'FOLLOWING',
+        );
+      }
+      // The link between the two others is known only from their own events.
+      await expect(page.getByTestId('link').and(page.locator('[data-state="up"]'))).toHaveCount(3);
+      await expect(card(page, sid)).toContainText(/Leader\s+epoch 1/);
+    }
+  });
+
+  test('the first screen shows this tab’s role, the headline, the whole cluster, the data tree and the timeline', async () => {
+    const { page } = room();
+    const toggleProjector = async (): Promise<void> => {
       await page.getByTestId('settings').click();
       await page.getByRole('menuitemcheckbox', { name: 'Projector mode' }).click();
-      await page.getByTestId('side-panel').click();
+    };
+    for (const [width, height, projector] of [
+      [1366, 768, false],
+      [1920, 1080, true],
+    ] as const) {
+      await page.setViewportSize({ width, height });
+      if (projector) {
+        await toggleProjector();
+        await page.getByTestId('side-panel').click();
+      }
+      await expect(page.getByTestId('member')).toHaveCount(3);
+      const needed =
+        '[data-testid=my-state], [data-testid=member] *, [data-testid=why-now], [data-testid=tree], [data-testid=ribbon]';
+      await expect(page.getByTestId('tree')).toBeVisible();
+      await expect(page.getByTestId('moment')).toBeAttached();
+      const below = () =>
+        page.evaluate((selector) => {
+          scrollTo(0, 0);
+          const ends = [...document.querySelectorAll(selector)].map(
+            (element) => element.getBoundingClientRect().bottom,
+          );
+          return Math.max(...ends) - innerHeight;
+        }, needed);
+      await expect.poll(below, `at ${width} by ${height}`).toBeLessThanOrEqual(0);
     }
-    await expect(page.getByTestId('member')).toHaveCount(3);
-    const needed =
-      '[data-testid=my-state], [data-testid=member] *, [data-testid=why-now], [data-testid=tree], [data-testid=ribbon]';
-    await expect(page.getByTestId('tree')).toBeVisible();
-    await expect(page.getByTestId('moment')).toBeAttached();
-    const below = () =>
-      page.evaluate((selector) => {
-        scrollTo(0, 0);
-        const ends = [...document.querySelectorAll(selector)].map(
-          (element) => element.getBoundingClientRect().bottom,
-        );
-        return Math.max(...ends) - innerHeight;
-      }, needed);
-    await expect.poll(below, `at ${width} by ${height}`).toBeLessThanOrEqual(0);
-  }
+    await toggleProjector();
+    await page.setViewportSize({ width: 1366, height: 768 });
+  });
+
+  test('the cluster diagram shows messages in flight, of every type', async () => {
+    const { leader, page } = room();
+    const kinds = await watchMessages(page);
+    await page.getByLabel('Every message').check();
+    await expect
+      .poll(async () => {
+        await leader.evaluate(() => globalThis.tabkeeper?.client.setData('/', 'x'));
+        return kinds();
+      })
+      .toEqual(expect.arrayContaining(['proposal', 'ack', 'commit', 'ping']));
+    await page.getByLabel('Every message').uncheck();
+  });
+
+  test('the page counts the messages that it leaves out when there are too many to draw', async () => {
+    const { leader, page } = room();
+    await page.getByLabel('Every message').check();
+    const writing = leader.evaluate(async () => {
+      const client = globalThis.tabkeeper?.client;
+      if (client === undefined) return;
+      for (let round = 0; round < 40; round++) {
+        await Promise.all(Array.from({ length: 50 }, () => client.setData('/', 'x')));
+      }
+    });
+    await expect(page.getByTestId('drawn')).toHaveText(/^Showing \d+ of \d+ messages a second/);
+    await writing;
+    await page.getByLabel('Every message').uncheck();
+  });
+});
+
+test.describe('after the leader’s tab has closed', () => {
+  const room = shareRoom(async (context, appUrl) => {
+    const { leader, page, other } = await openAtFollower(context, appUrl);
+    const former = await leaderLeaves(leader, [page, other]);
+    const next = Math.max((await status(page)).sid, (await status(other)).sid);
+    return { page, other, former, next };
+  });
+
+  test('the page shows an election and explains it, down to the votes and the rule', async () => {
+    const { page, former, next } = room();
+    await expect(card(page, former)).toContainText('Closed');
+    await expect(card(page, next)).toHaveAttribute('data-state', 'LEADING');
+
+    await page.getByRole('tab', { name: 'Events' }).click();
+    await expect(page.getByTestId('reasons')).toContainText('became the leader of epoch 2');
+    const reason = page
+      .getByTestId('reason')
+      .filter({
+        hasText: /switched its vote to server \d\. The logs were tied, so the higher id won/,
+      })
+      .last();
+    await reason.locator('summary').click();
+    await expect(
+      reason
+        .getByRole('definition')
+        .filter({ hasText: /epoch 1/ })
+        .first(),
+    ).toBeVisible();
+    await expect(reason.getByTestId('source')).toHaveText('FastLeaderElection.totalOrderPredicate');
+    // A new leader's sync packets are shown even without “Every message”.
+    const synced = page
+      .getByTestId('reason')
+      .filter({ hasText: new RegExp(`Server ${next} had no transactions to send to server \\d`) });
+    await synced.first().locator('summary').click();
+    await expect(synced.first()).toContainText(/ACKEPOCH.*0x[0-9a-f]+/);
+    // The events of the closed server stay.
+    await expect(
+      page
+        .getByTestId('reason')
+        .filter({ hasText: `Server ${former}` })
+        .first(),
+    ).toBeAttached();
+  });
+
+  test('the page steps back to any past moment, with the old leader, and marks it as past', async () => {
+    const { page, former, next } = room();
+    await expect(card(page, next)).toHaveAttribute('data-state', 'LEADING');
+    while ((await card(page, former).getAttribute('data-state')) !== 'LEADING') {
+      await page.getByTestId('previous-decision').click();
+    }
+    await page.getByTestId('back-to-live').click();
+    await expect(card(page, former)).toHaveAttribute('data-presence', 'closed');
+    await expect(page.getByTestId('why-now')).toContainText(
+      new RegExp(`Server ${next} is the (new )?leader`),
+    );
+  });
+
+  test('every tab says which server was elected and why, and asks no question by default', async () => {
+    const { page, other, next } = room();
+    for (const tab of [other, page]) {
+      await expect(tab.getByTestId('why-now')).toContainText(
+        new RegExp(`Server ${next} is the (new )?leader`),
+      );
+      await expect(tab.getByTestId('quiz')).toBeHidden();
+      await tab.getByTestId('tab-events').click();
+      await expect(tab.getByTestId('reasons')).toContainText(`Server ${next} won the election`);
+      await expect(tab.getByTestId('members').getByTestId('member')).toHaveCount(3);
+    }
+  });
+});
+
+test.describe('after a leader has lost its followers', () => {
+  const room = shareRoom(async (context, appUrl) => {
+    const { leader, page, other } = await openAtFollower(context, appUrl);
+    const { sid } = await status(leader);
+    await leader.bringToFront();
+    await write(leader, '/kept', 'x');
+    await expect(leader.getByRole('treeitem', { name: 'kept' })).toBeVisible();
+    await expect(leader.getByTestId('last-known')).toHaveCount(0);
+    await expect(card(leader, sid)).toHaveAttribute('data-state', 'LEADING');
+    const leaderCount = leader.evaluate(countLeadersAtNoQuorum);
+    for (const tab of [page, other]) await tab.close({ runBeforeUnload: true });
+    return { leader, sid, leaderCountAtHeadline: await leaderCount };
+  });
+
+  test('its headline and its card change together', () => {
+    expect(room().leaderCountAtHeadline).toBe(0);
+  });
+
+  test('it steps down, and says how many servers were left', async () => {
+    const { leader, sid } = room();
+    await leader.getByTestId('tab-events').click();
+    const reason = leader
+      .getByTestId('reason')
+      .filter({ hasText: `Server ${sid} stepped down. It was in sync with 1 of 3 voters` })
+      .first();
+    await reason.locator('summary').click();
+    await expect(reason.getByTestId('source')).toBeVisible();
+    await expect(card(leader, sid)).toContainText('votes for itself');
+    await expect(leader.getByTestId('standing')).toHaveAttribute('data-standing', 'lostQuorum');
+  });
+
+  test('the page says how old its data is', async () => {
+    const { leader } = room();
+    await expect(leader.getByTestId('last-known')).toContainText(/Last known data, from \d+ s ago/);
+  });
+
+  test('it takes no snapshot, but its files can be downloaded', async () => {
+    const { leader } = room();
+    await leader.getByTestId('tab-storage').click();
+    await leader.getByTestId('storage-menu').click();
+    await expect(leader.getByTestId('take-snapshot')).toBeDisabled();
+    await leader.keyboard.press('Escape');
+    const downloading = leader.waitForEvent('download');
+    await leader.getByTestId('download-zip').click();
+    const archive = new Uint8Array(readFileSync(await (await downloading).path()));
+    expect([...unzip(archive)].length).toBeGreaterThan(3);
+  });
 });
 
 test('a click on a free seat opens a tab that takes it', async ({ context, appUrl }) => {
@@ -174,46 +341,13 @@ test('the cluster diagram shows that a log is ahead of the last commit, even if 
   const { leader, others } = await splitByLeader(pages);
   const { sid } = await status(leader);
   const observer = await openTab(context, url);
-  await serving(observer);
-  // A tab starts serving before its views load, and the leader steps down within seconds of the
-  // write.
-  for (const page of [leader, observer]) await expect(card(page, sid)).toBeVisible();
+  await ready(observer);
   const seen = [leader, observer].map((page) => seesPendingWrite(page, sid));
   for (const page of others) await freeze(page);
   // No server is left to acknowledge it.
   await leader.evaluate(() => void globalThis.tabkeeper?.client.setData('/', 'x').catch(() => {}));
   await Promise.all(seen);
   for (const page of others) await thaw(page);
-});
-
-test('the cluster diagram shows messages in flight, of every type', async ({ context, appUrl }) => {
-  const { leader, page } = await openAtFollower(context, appUrl);
-  const kinds = await watchMessages(page);
-  await page.getByLabel('Every message').check();
-  await expect
-    .poll(async () => {
-      await leader.evaluate(() => globalThis.tabkeeper?.client.setData('/', 'x'));
-      return kinds();
-    })
-    .toEqual(expect.arrayContaining(['proposal', 'ack', 'commit', 'ping']));
-  await page.getByLabel('Every message').uncheck();
-});
-
-test('the page counts the messages that it leaves out when there are too many to draw', async ({
-  context,
-  appUrl,
-}) => {
-  const { leader, page } = await openAtFollower(context, appUrl);
-  await page.getByLabel('Every message').check();
-  const writing = leader.evaluate(async () => {
-    const client = globalThis.tabkeeper?.client;
-    if (client === undefined) return;
-    for (let round = 0; round < 40; round++) {
-      await Promise.all(Array.from({ length: 50 }, () => client.setData('/', 'x')));
-    }
-  });
-  await expect(page.getByTestId('drawn')).toHaveText(/^Showing \d+ of \d+ messages a second/);
-  await writing;
 });
 
 test('a live view that loads after an election reports it in chronological order', async ({
@@ -233,66 +367,6 @@ test('a live view that loads after an election reports it in chronological order
     new RegExp(`Server ${sid} is the (new )?leader`),
   );
   await expect(card(page, former)).toContainText('Closed');
-});
-
-test('the page shows an election and explains it, down to the votes and the rule', async ({
-  context,
-  appUrl,
-}) => {
-  const { leader, page, other } = await openAtFollower(context, appUrl);
-  const former = await leaderLeaves(leader, [page, other]);
-  const next = Math.max((await status(page)).sid, (await status(other)).sid);
-  await expect(card(page, former)).toContainText('Closed');
-  await expect(card(page, next)).toHaveAttribute('data-state', 'LEADING');
-
-  await page.getByRole('tab', { name: 'Events' }).click();
-  await expect(page.getByTestId('reasons')).toContainText('became the leader of epoch 2');
-  const reason = page
-    .getByTestId('reason')
-    .filter({
-      hasText: /switched its vote to server \d\. The logs were tied, so the higher id won/,
-    })
-    .last();
-  await reason.locator('summary').click();
-  await expect(
-    reason
-      .getByRole('definition')
-      .filter({ hasText: /epoch 1/ })
-      .first(),
-  ).toBeVisible();
-  await expect(reason.getByTestId('source')).toHaveText('FastLeaderElection.totalOrderPredicate');
-  // A new leader's sync packets are shown even without “Every message”.
-  const synced = page
-    .getByTestId('reason')
-    .filter({ hasText: new RegExp(`Server ${next} had no transactions to send to server \\d`) });
-  await synced.first().locator('summary').click();
-  await expect(synced.first()).toContainText(/ACKEPOCH.*0x[0-9a-f]+/);
-  // The events of the closed server stay.
-  await expect(
-    page
-      .getByTestId('reason')
-      .filter({ hasText: `Server ${former}` })
-      .first(),
-  ).toBeAttached();
-});
-
-test('a leader that loses its followers steps down, and says how many servers were left', async ({
-  context,
-  appUrl,
-}) => {
-  const { leader, page, other } = await openAtFollower(context, appUrl);
-  const { sid } = await status(leader);
-  await leader.bringToFront();
-  await page.close({ runBeforeUnload: true });
-  await other.close({ runBeforeUnload: true });
-  const reason = leader
-    .getByTestId('reason')
-    .filter({ hasText: `Server ${sid} stepped down. It was in sync with 1 of 3 voters` })
-    .first();
-  await reason.locator('summary').click();
-  await expect(reason.getByTestId('source')).toBeVisible();
-  await expect(card(leader, sid)).toContainText('votes for itself');
-  await expect(leader.getByTestId('standing')).toHaveAttribute('data-standing', 'lostQuorum');
 });
 
 test('tabs exchange events over a BroadcastChannel too', async ({ context, appUrl }) => {
@@ -318,55 +392,6 @@ test('tabs exchange events over a BroadcastChannel too', async ({ context, appUr
   await expect(details).toContainText('A BroadcastChannel carries this link');
   await expect(details).toContainText(/Election connection\s+open\s+Server 2 opened it/);
   await expect(page.getByTestId('reason').filter({ hasText: 'Server 2' }).first()).toBeAttached();
-});
-
-test('the page steps back to any past moment, with the old leader, and marks it as past', async ({
-  context,
-  appUrl,
-}) => {
-  const { pages } = await openRoom(context, appUrl);
-  const { leader, others } = await splitByLeader(pages);
-  const { sid: gone } = await status(leader);
-  const [page] = others;
-  if (page === undefined) throw new Error('no tab is a follower');
-  await leaderLeaves(leader, others);
-  await page.bringToFront();
-  const successor = Math.max(...(await Promise.all(others.map(status))).map(({ sid }) => sid));
-  await expect(card(page, successor)).toHaveAttribute('data-state', 'LEADING');
-  const live = page.getByTestId('back-to-live');
-  while ((await card(page, gone).getAttribute('data-state')) !== 'LEADING') {
-    await page.getByTestId('previous-decision').click();
-  }
-  await expect(live).toBeVisible();
-  await live.click();
-  await expect(card(page, gone)).toHaveAttribute('data-presence', 'closed');
-  await expect(page.getByTestId('why-now')).toContainText(
-    new RegExp(`Server ${successor} is the (new )?leader`),
-  );
-});
-
-test('a frozen leader is replaced by the next leader, and shows its last known state', async ({
-  context,
-  appUrl,
-}) => {
-  const { leader, page } = await openAtFollower(context, appUrl);
-  const { sid } = await status(leader);
-  await freeze(leader);
-  await expect(card(page, sid)).toHaveAttribute('data-state', 'ABSENT');
-  await expect(card(page, sid)).toContainText(/No answer.*was the leader of epoch 1/s);
-  const stars = page.getByTestId('ring').locator('[data-state="LEADING"]');
-  await expect(stars).toHaveCount(1);
-  await thaw(leader);
-});
-
-test('the page says how old its data is when there is no quorum', async ({ context, appUrl }) => {
-  const { leader, page, other } = await openAtFollower(context, appUrl);
-  await write(page, '/kept', 'x');
-  await expect(page.getByRole('treeitem', { name: 'kept' })).toBeVisible();
-  await expect(page.getByTestId('last-known')).toHaveCount(0);
-  await leader.close({ runBeforeUnload: true });
-  await other.close({ runBeforeUnload: true });
-  await expect(page.getByTestId('last-known')).toContainText(/Last known data, from \d+ s ago/);
 });
 
 test('a part of the page that fails to load reports it, and the rest keeps working', async ({

@@ -6,11 +6,12 @@
 import type { Page } from '@playwright/test';
 import { newLink } from '../../../src/testing/playwright/tabs.ts';
 import { expectAccessible } from '../harness/axe.ts';
-import { openAtFollower, openRoom, write } from '../harness/ensemble.ts';
+import { openAtFollower, openSingleServer, write } from '../harness/ensemble.ts';
 import { expectProgress, holdAnswers, stopHolding } from '../harness/heldWorkers.ts';
 import { status } from '../harness/room.ts';
 import { checkView } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
+import { shareRoom } from '../harness/sharedRoom.ts';
 
 const set = (page: Page, path: string, text: string): Promise<unknown> =>
   page.evaluate(([at, data]) => globalThis.tabkeeper?.client.setData(at, data), [
@@ -20,12 +21,6 @@ const set = (page: Page, path: string, text: string): Promise<unknown> =>
 
 const remove = (page: Page, path: string): Promise<unknown> =>
   page.evaluate((at) => globalThis.tabkeeper?.client.delete(at), path);
-
-const czxidOf = (page: Page, path: string): Promise<string> =>
-  page.evaluate(async (at) => {
-    const stat = await globalThis.tabkeeper?.client.exists(at);
-    return `0x${stat?.czxid.toString(16) ?? ''}`;
-  }, path);
 
 async function clickHistory(page: Page): Promise<void> {
   await page.getByTestId('tab-storage').click();
@@ -143,6 +138,7 @@ test('the history shows who changed a node, what it held before, and how two mom
   await rows.and(page.locator('[data-path="/color"]')).click();
   await expect(page.getByTestId('difference')).toContainText('blue');
   await expect(page.getByTestId('difference')).toContainText('green');
+  await checkView(page, 'history', { part: VIEW });
   await page.getByTestId('compare-path').fill('/nothing');
   await page.getByTestId('compare-run').click();
   await expect(page.getByTestId('compare-counts')).toContainText('No differences');
@@ -164,49 +160,63 @@ test('the history shows who changed a node, what it held before, and how two mom
   await expect(page.getByTestId('history-follow')).toHaveAttribute('aria-pressed', 'true');
 });
 
-test('a user reaches both ends of the history, a zxid and the tree using only the keyboard', async ({
-  context,
-  appUrl,
-}) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
-  await write(page, '/a', 'x');
-  await write(page, '/a/b', 'y');
-  await openHistory(page);
-  const scrub = page.getByTestId('history-scrub');
-  await scrub.focus();
-  await page.keyboard.press('Home');
-  await expect(sentence(page)).toContainText('Before the first transaction');
-  await expect(page.getByTestId('history-range')).toContainText('the ensemble’s first transaction');
-  await page.keyboard.press('End');
-  await expect(page.getByTestId('history-position')).toHaveText(/^(\d+) of \1$/);
-  await expect(scrub).toHaveAttribute('aria-valuetext', /^Transaction (\d+) of \1, zxid 0x/);
-  await expect(znode(page, 'a')).not.toHaveCount(0);
-  await view(page).getByRole('tree').focus();
-  await page.keyboard.press('Home');
-  await expect(page.getByTestId('znode-changes')).toContainText(/^Changes to \/\s/);
-  await page.getByTestId('history-zxid').fill('not hex');
-  await page.getByTestId('history-zxid').press('Enter');
-  await expect(view(page).getByRole('alert')).toContainText('16 hexadecimal digits');
-});
+test.describe('with two znodes', () => {
+  const server = shareRoom(async (context, appUrl) => {
+    const page = await openSingleServer(context, appUrl);
+    await write(page, '/first', 'x');
+    await write(page, '/second', 'y');
+    return page;
+  });
 
-test('the History button of a znode opens its changes, and keeps it selected', async ({
-  context,
-  appUrl,
-}) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
-  await write(page, '/first', 'x');
-  await write(page, '/second', 'y');
-  await page.getByTestId('tree').getByTestId('znode').filter({ hasText: 'first' }).click();
-  await page.getByRole('button', { name: 'History', exact: true }).click();
-  await expect(sentence(page)).toContainText('created /second');
-  await expect(page.getByTestId('znode-change')).toContainText('Created /first');
+  test.afterEach(() => server().getByRole('dialog').getByRole('button', { name: 'Close' }).click());
+
+  test('a user reaches both ends of the history, a zxid and the tree using only the keyboard', async () => {
+    const page = server();
+    await openHistory(page);
+    const scrub = page.getByTestId('history-scrub');
+    await scrub.focus();
+    await page.keyboard.press('Home');
+    await expect(sentence(page)).toContainText('Before the first transaction');
+    await expect(page.getByTestId('history-range')).toContainText(
+      'the ensemble’s first transaction',
+    );
+    await page.keyboard.press('End');
+    await expect(page.getByTestId('history-position')).toHaveText(/^(\d+) of \1$/);
+    await expect(scrub).toHaveAttribute('aria-valuetext', /^Transaction (\d+) of \1, zxid 0x/);
+    await expect(znode(page, 'first')).not.toHaveCount(0);
+    await view(page).getByRole('tree').focus();
+    await page.keyboard.press('Home');
+    await expect(page.getByTestId('znode-changes')).toContainText(/^Changes to \/\s/);
+    await page.getByTestId('history-zxid').fill('not hex');
+    await page.getByTestId('history-zxid').press('Enter');
+    await expect(view(page).getByRole('alert')).toContainText('16 hexadecimal digits');
+  });
+
+  test('the History button of a znode opens its changes, and keeps it selected', async () => {
+    const page = server();
+    await page.getByTestId('tree').getByTestId('znode').filter({ hasText: 'first' }).click();
+    await page.getByRole('button', { name: 'History', exact: true }).first().click();
+    await expect(sentence(page)).toContainText('created /second');
+    await expect(page.getByTestId('znode-change')).toContainText('Created /first');
+  });
+
+  test('the history still begins with the first transaction after a snapshot', async () => {
+    const page = server();
+    await page.getByTestId('tab-storage').click();
+    await page.getByTestId('storage-menu').click();
+    await page.getByTestId('take-snapshot').click();
+    await expect(page.getByTestId('storage-outcome')).toContainText('Wrote snapshot.');
+    await openHistory(page);
+    await expect(page.getByTestId('history-range')).toContainText(
+      'the ensemble’s first transaction',
+    );
+    await page.getByTestId('history-scrub').fill('0');
+    await expect(znode(page, 'first')).toHaveCount(0);
+  });
 });
 
 test('a stopped server still shows its history', async ({ context, appUrl }) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
+  const page = await openSingleServer(context, appUrl);
   await write(page, '/kept', 'yes');
   await openHistory(page);
   await page.evaluate(() => globalThis.tabkeeper?.stop());
@@ -233,8 +243,7 @@ test('the history reports where a log is corrupt, and shows everything before it
   context,
   appUrl,
 }) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
+  const page = await openSingleServer(context, appUrl);
   await write(page, '/kept', 'whole');
   await write(page, '/hit', 'this text will not be the same');
   await page.evaluate(() => globalThis.tabkeeper?.stop());
@@ -246,55 +255,11 @@ test('the history reports where a log is corrupt, and shows everything before it
   await expectAccessible(page, VIEW);
 });
 
-test('the history still begins with the first transaction after a snapshot', async ({
-  context,
-  appUrl,
-}) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
-  await write(page, '/old', 'x');
-  await page.getByTestId('tab-storage').click();
-  await page.getByTestId('storage-menu').click();
-  await page.getByTestId('take-snapshot').click();
-  await expect(page.getByTestId('storage-outcome')).toContainText('Wrote snapshot.');
-  await openHistory(page);
-  await expect(page.getByTestId('history-range')).toContainText('the ensemble’s first transaction');
-  await page.getByTestId('history-scrub').fill('0');
-  await expect(znode(page, 'old')).toHaveCount(0);
-});
-
-test('the history fits every screen while it compares two moments', async ({ context, appUrl }) => {
-  const { leader, page } = await openAtFollower(context, appUrl);
-  await write(page, '/config', '');
-  await write(page, '/config/color', 'blue');
-  await write(leader, '/config/limits', '{"connections": 60, "rate": 10}');
-  const limits = await czxidOf(leader, '/config/limits');
-  await write(leader, '/workers', '');
-  await write(leader, '/workers/anna', 'host-7');
-  await set(page, '/config/limits', '{"connections": 120, "rate": 10, "burst": 5}');
-  await remove(leader, '/workers/anna');
-  await set(leader, '/config/color', 'green');
-  await openHistory(page);
-  await znode(page, 'config').click();
-  await view(page).getByRole('tree').press('ArrowRight');
-  await znode(page, 'color').click();
-  await page.getByTestId('znode-change').first().click();
-  await expect(sentence(page)).toContainText('to “green”');
-  await page.getByTestId('tab-compare').click();
-  await page.getByTestId('compare-from').fill(limits);
-  await page.getByTestId('compare-run').click();
-  await page.locator('[data-testid="compare-row"][data-path="/config/limits"]').click();
-  await expect(page.getByTestId('difference')).toContainText('burst');
-  await checkView(page, 'history', { part: '[data-testid=history-view]' });
-});
-
 test('a user can cancel reading a room’s history of thousands of transactions, reload it and step through it', async ({
   context,
   appUrl,
 }) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
-  await page.bringToFront();
+  const page = await openSingleServer(context, appUrl);
   await page.evaluate(async (count) => {
     const { tabkeeper } = globalThis;
     if (tabkeeper === undefined) throw new Error('This page is not in a room.');

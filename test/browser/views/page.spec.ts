@@ -1,10 +1,6 @@
-/**
- * Basic use of the page: opening a room, inviting, writing, setting watches and reading what
- * happened.
- */
+/** Basic use of the page: opening a room, inviting, keeping the data, and starting a crashed server. */
 
-import type { Page } from '@playwright/test';
-import { openRoom, read, write } from '../harness/ensemble.ts';
+import { openSingleServer } from '../harness/ensemble.ts';
 import { newLink, openTab, seated, serving } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 
@@ -44,83 +40,11 @@ test('a tab that is invited to watch observes, even while voting seats are free'
   expect(await seated(await openTab(context, link))).toBe(4);
 });
 
-test('a user creates, edits and deletes a node, and other tabs show it', async ({
-  context,
-  appUrl,
-}) => {
-  const { pages } = await openRoom(context, appUrl);
-  const [first, second] = pages as [Page, Page, Page];
-  await createNode(first, '/color', 'red');
-  const row = second.getByRole('treeitem', { name: 'color' });
-  await second.bringToFront();
-  await row.click();
-  await expect(second.getByTestId('data')).toHaveValue('red');
-
-  await second.getByTestId('data').fill('blue');
-  await second.getByRole('button', { name: 'Save' }).click();
-  await first.bringToFront();
-  await expect(first.getByTestId('data')).toHaveValue('blue');
-  await expect(first.getByTestId('stat-version')).toHaveText('1');
-
-  await first.getByRole('button', { name: 'Delete' }).click();
-  await first.getByTestId('delete-confirm').click();
-  await second.bringToFront();
-  await expect(row).toHaveCount(0);
-  expect(await read(second, '/color')).toBeNull();
-});
-
-test('a watch set by a user fires once, and the page shows it', async ({ context, appUrl }) => {
-  const { pages } = await openRoom(context, appUrl);
-  const [first, second] = pages as [Page, Page, Page];
-  await createNode(first, '/light', 'off');
-  await first.getByRole('button', { name: 'Watch data' }).click();
-  await expect(first.getByRole('button', { name: 'Watching data' })).toBeDisabled();
-  await second.evaluate(() => globalThis.tabkeeper?.client.setData('/light', 'on'));
-  await expect(first.getByTestId('fired-watches')).toContainText('NodeDataChanged /light');
-  await second.evaluate(() => globalThis.tabkeeper?.client.setData('/light', 'off again'));
-  await expect(first.getByTestId('data')).toHaveValue('off again');
-  await expect(first.getByTestId('fired-watches').getByText('NodeDataChanged')).toHaveCount(1);
-});
-
-test('a user navigates the tree using only the keyboard', async ({ context, appUrl }) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
-  await createNode(page, '/one', '');
-  const tree = page.getByRole('tree');
-  await tree.focus();
-  await page.keyboard.press('Home');
-  await expect(page.getByTestId('node-path')).toHaveText('/');
-  await page.keyboard.press('ArrowDown');
-  await expect(page.getByTestId('node-path')).toHaveText('/one');
-  await page.keyboard.press('ArrowDown');
-  await page.keyboard.press('ArrowRight');
-  await expect(page.getByRole('treeitem', { name: 'quota' })).toBeVisible();
-  await page.keyboard.press('ArrowRight');
-  await page.keyboard.press('ArrowLeft');
-  await expect(page.getByTestId('node-path')).toHaveText('/zookeeper');
-});
-
-test('the page explains why a node could not be created', async ({ context, appUrl }) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
-  await createNode(page, '/twice', '');
-  await page.getByRole('button', { name: 'Create a node' }).click();
-  await page.getByRole('dialog').getByLabel('Path').fill('/twice');
-  await page.getByRole('button', { name: 'Create', exact: true }).click();
-  const dialog = page.getByRole('dialog');
-  await expect(dialog).toContainText('Cannot create /twice: it already exists.');
-  // The tree in the background reloads after every write, and the error must stay.
-  await write(page, '/elsewhere', '');
-  await expect(page.locator('[data-path="/elsewhere"]')).toBeVisible();
-  await expect(dialog).toContainText('Cannot create /twice: it already exists.');
-});
-
 test('the page says whether the browser keeps the server’s data, and can ask the browser to keep it', async ({
   context,
   appUrl,
 }) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
+  const page = await openSingleServer(context, appUrl);
   const note = page.getByTestId('storage');
   await expect(note).toHaveAttribute('data-promise', /^(kept|mayBeDropped)$/);
   if ((await note.getAttribute('data-promise')) === 'kept') return;
@@ -150,29 +74,3 @@ test('a server that a fault has crashed is started in one way, which also ends t
   await serving(page);
   await expect(page.getByTestId('faults')).toHaveCount(0);
 });
-
-test('every tab says which server was elected and why', async ({ context, appUrl }) => {
-  const { pages } = await openRoom(context, appUrl);
-  const all = await Promise.all(pages.map(serving));
-  const leader = all[0]?.leader ?? 0;
-  for (const page of pages) {
-    await page.bringToFront();
-    await expect(page.getByTestId('why-now')).toContainText(
-      new RegExp(`Server ${leader} is the (new )?leader`),
-    );
-    await page.getByTestId('tab-events').click();
-    await expect(page.getByTestId('reasons')).toContainText(`Server ${leader} won the election`);
-    await expect(page.getByTestId('members').getByTestId('member')).toHaveCount(3);
-  }
-});
-
-async function createNode(page: Page, path: string, data: string): Promise<void> {
-  // The tab must be in the foreground. Background tabs render only once a second.
-  await page.bringToFront();
-  await page.getByRole('button', { name: 'Create a node' }).click();
-  await page.getByRole('dialog').getByLabel('Path').fill(path);
-  await page.getByRole('dialog').getByLabel('Data').fill(data);
-  await page.getByRole('button', { name: 'Create', exact: true }).click();
-  await expect(page.getByRole('dialog')).toBeHidden();
-  await expect(page.getByTestId('node-path')).toHaveText(path);
-}

@@ -1,6 +1,12 @@
 /** A room's quiz is off until the user turns it on. It then asks for a prediction and checks it against the outcome. */
 
-import { leaderLeaves, openAtFollower, splitByLeader } from '../harness/ensemble.ts';
+import {
+  leaderLeaves,
+  openAtFollower,
+  openSingleServer,
+  ready,
+  splitByLeader,
+} from '../harness/ensemble.ts';
 import { serving } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 
@@ -29,21 +35,17 @@ test('a room with the quiz turned on asks who will lead next, and gives the verd
   );
 });
 
-test('a room asks nothing until the quiz is turned on, which survives a reload', async ({
+test('the quiz is off until it is turned on, which survives a reload', async ({
   context,
   appUrl,
 }) => {
-  const { leader, page, other } = await openAtFollower(context, appUrl);
-  await leaderLeaves(leader, [page, other]);
-  await expect(page.getByTestId('why-now')).toContainText('is the new leader');
-  await expect(page.getByTestId('quiz')).toBeHidden();
-
+  const page = await openSingleServer(context, appUrl);
   const setting = page.getByTestId('ask-me');
   await page.getByTestId('settings').click();
   await expect(setting).not.toBeChecked();
   await setting.click();
   await page.reload();
-  await serving(page);
+  await ready(page);
   await page.getByTestId('settings').click();
   await expect(setting).toBeChecked();
 });

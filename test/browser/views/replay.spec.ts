@@ -80,9 +80,17 @@ test('a frozen leader and a partition show as the cause: live, in the replay and
   appUrl,
 }) => {
   const { leader, page } = await openAtFollower(context, appUrl);
+  const sid = await seated(leader);
   await leaderCard(page).getByTestId('server-menu').click();
   await page.getByTestId('fault-freeze').click();
   await expect(page.getByTestId('timeout').first()).toBeVisible();
+  await expect(headline(page)).toContainText(`Server ${sid} is frozen`);
+  await expect(page.getByTestId('faults')).toContainText(
+    new RegExp(`Server ${sid} is frozen\\s+by you`),
+  );
+  await expect(leader.getByTestId('heal')).toBeVisible();
+  const stopping = page.evaluate((line) => globalThis.tabkeeper?.fault(line), `stop ${sid}`);
+  await expect(stopping).rejects.toThrow('thaw it first');
   await expect(leader.getByTestId('my-state')).toHaveText('Frozen');
   const faults = await page.evaluate(() => globalThis.tabkeeper?.faults());
   expect(faults?.[0]?.leftMs).toBeGreaterThan(3_000_000);
@@ -91,6 +99,7 @@ test('a frozen leader and a partition show as the cause: live, in the replay and
   await page.getByTestId('back-to-live').click();
   await page.getByTestId('heal').click();
   await expect(page.getByTestId('member').filter({ hasText: 'in sync' })).toHaveCount(2);
+  await expect(page.getByTestId('faults')).toHaveCount(0);
 
   await leaderCard(page).getByTestId('server-menu').click();
   await page.getByRole('menuitem', { name: 'Partition…' }).click();
@@ -123,26 +132,6 @@ test('projector mode gives the cluster the screen, and replays an election by it
   await page.keyboard.press('Space');
   await expect(headline(page)).toContainText('Writes can resume.');
   await expect(page.getByTestId('moment')).toHaveAttribute('aria-valuetext', 'Live');
-});
-
-test('a leader that loses its quorum changes its headline and its card together', async ({
-  context,
-  appUrl,
-}) => {
-  const { leader, page, other } = await openAtFollower(context, appUrl);
-  await expect(leaderCard(leader)).toHaveCount(1);
-  const leaderCount = leader.evaluate(
-    () =>
-      new Promise((resolve) => {
-        new MutationObserver(() => {
-          if (!document.querySelector('[data-testid=why-now]')?.textContent.includes('No quorum'))
-            return;
-          resolve(document.querySelectorAll('[data-testid=member][data-state=LEADING]').length);
-        }).observe(document.body, { subtree: true, childList: true, characterData: true });
-      }),
-  );
-  for (const tab of [page, other]) await tab.close({ runBeforeUnload: true });
-  expect(await leaderCount).toBe(0);
 });
 
 test('a crashed server that its page starts again is shown as running', async ({

@@ -4,14 +4,9 @@ import type { Page } from '@playwright/test';
 import { readFile } from 'node:fs/promises';
 import { expectAccessible } from '../harness/axe.ts';
 import { leaderLeaves, openAtFollower, write } from '../harness/ensemble.ts';
-import { scrollSmoothly } from '../harness/frames.ts';
 import { status } from '../harness/room.ts';
 import { chooseMessage } from '../harness/sequence.ts';
 import { expect, test } from '../harness/servers.ts';
-
-const MESSAGE_COUNT = 100_000;
-/** 30 frames a second, which leaves room for other load on the machine. */
-const SMOOTH_FRAME_MS = 34;
 
 async function savedBy(page: Page, item: string): Promise<string> {
   const saving = page.waitForEvent('download');
@@ -156,19 +151,3 @@ test('a user finds a write by its znode, session, message types and servers, and
   await servers.getByRole('checkbox', { name: String(leaderSid) }).uncheck();
   await expect(page.getByTestId('sequence')).toContainText('No messages match');
 });
-
-test(
-  'the sequence scrolls smoothly with 100,000 messages',
-  { tag: '@demanding' },
-  async ({ page, pagesUrl }, testInfo) => {
-    await page.goto(pagesUrl);
-    await page.waitForFunction(() => 'showSequence' in globalThis);
-    const tookMs = await page.evaluate((count) => globalThis.showSequence(count), MESSAGE_COUNT);
-    await expect(page.getByTestId('sequence-count')).toHaveText('100,000 of 100,000 rows');
-    const took = `ingested in ${tookMs.toFixed(0)} ms`;
-    testInfo.annotations.push({ type: 'figures', description: took });
-    console.log(took);
-    const medianMs = await scrollSmoothly(page.getByTestId('sequence-rows'), testInfo);
-    expect(medianMs).toBeLessThan(SMOOTH_FRAME_MS);
-  },
-);

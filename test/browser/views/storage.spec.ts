@@ -10,12 +10,12 @@ import { groupFilesByServer } from '../../../src/inspect/data/dataFiles.ts';
 import { Inspection } from '../../../src/inspect/data/inspection.ts';
 import { unzip } from '../../../src/inspect/data/zipArchive.ts';
 import { TabEnsemble } from '../../../src/testing/playwright/tabEnsemble.ts';
-import { expectAccessible } from '../harness/axe.ts';
-import { openRoom, read, write } from '../harness/ensemble.ts';
+import { openRoom, openSingleServer, read, ready, write } from '../harness/ensemble.ts';
 import { openInLab } from '../harness/lab.ts';
-import { serving, status } from '../harness/room.ts';
+import { serving } from '../harness/room.ts';
 import { checkView } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
+import { shareRoom } from '../harness/sharedRoom.ts';
 
 interface Upload {
   readonly name: string;
@@ -59,39 +59,156 @@ async function confirmRestore(page: Page): Promise<void> {
   await page.getByTestId('restore-apply').click();
   await expect(page.getByRole('dialog')).toHaveCount(0);
   await expect(page.getByTestId('storage-outcome')).toContainText('Restored the data directory');
-  await serving(page);
+  await ready(page);
 }
 
-test('the storage view lists this server’s files, and adds a new snapshot', async ({
-  context,
-  appUrl,
-}) => {
-  const { pages } = await openRoom(context, appUrl);
-  const [page] = pages as [Page];
-  await write(page, '/color', 'blue');
-  await openStorage(page);
-  const files = page.getByTestId('stored-file');
-  // The log's first transaction depends on when this server joined the quorum.
-  await expect(files.filter({ hasText: /log\.[0-9a-f]{9}/ }).first()).toContainText(
-    /Transactions starting at 0x[0-9a-f]{9}/,
-  );
-  await expect(files.filter({ hasText: 'currentEpoch' })).toContainText(/[1-9]/);
-  await expect(files.filter({ hasText: 'acceptedEpoch' })).toContainText(/[1-9]/);
-  const snapshots = files.and(page.locator('[data-kind="snapshot"]'));
-  const before = await snapshots.count();
-  expect(before).toBeGreaterThan(0);
+test.describe('in a room of three', () => {
+  const room = shareRoom(openRoom);
 
-  await selectAction(page, 'take-snapshot');
-  await expect(page.getByTestId('storage-outcome')).toContainText(/Wrote snapshot\.[0-9a-f]{9}/);
-  await expect(snapshots).toHaveCount(before + 1);
+  test('the storage view lists this server’s files, and adds a new snapshot', async () => {
+    const { pages } = room();
+    const [page] = pages as [Page];
+    await write(page, '/color', 'blue');
+    await openStorage(page);
+    const files = page.getByTestId('stored-file');
+    // The log's first transaction depends on when this server joined the quorum.
+    await expect(files.filter({ hasText: /log\.[0-9a-f]{9}/ }).first()).toContainText(
+      /Transactions starting at 0x[0-9a-f]{9}/,
+    );
+    await expect(files.filter({ hasText: 'currentEpoch' })).toContainText(/[1-9]/);
+    await expect(files.filter({ hasText: 'acceptedEpoch' })).toContainText(/[1-9]/);
+    const snapshots = files.and(page.locator('[data-kind="snapshot"]'));
+    const before = await snapshots.count();
+    expect(before).toBeGreaterThan(0);
+
+    await selectAction(page, 'take-snapshot');
+    await expect(page.getByTestId('storage-outcome')).toContainText(/Wrote snapshot\.[0-9a-f]{9}/);
+    await expect(snapshots).toHaveCount(before + 1);
+  });
+
+  test('the page says that the leader will undo a restore in an ensemble, and the server returns as a follower', async () => {
+    const { pages } = room();
+    const page = pages[0] as Page;
+    await write(page, '/before', 'x');
+    await openStorage(page);
+    const archive = await downloadZip(page);
+    await write(page, '/after', 'y');
+    await planRestore(page, upload('old.zip', archive));
+    const effect = page.getByTestId('restore-effect');
+    await expect(effect).toHaveAttribute('data-kind', 'overwritten');
+    await expect(effect).toContainText('The leader will bring this server up to date');
+    await expect(effect).toContainText('To roll back the whole ensemble');
+    await confirmRestore(page);
+    await expect.poll(() => read(page, '/after')).toBe('y');
+    await ready(...pages);
+  });
+
+  test('the lab opens with the data of a room', async () => {
+    const { pages } = room();
+    const [page] = pages as [Page];
+    await write(page, '/from-the-room', 'here');
+    await page.bringToFront();
+    await page.getByTestId('tab-storage').click();
+    await page.getByTestId('storage-menu').click();
+    await page.getByTestId('try-in-lab').click();
+    await expect(page.getByTestId('taken-data')).toContainText('the data of servers 1, 2, and 3');
+    const lab = await openInLab(page);
+    const row = lab.getByTestId('server-data').getByRole('row', { name: '/from-the-room' });
+    await expect(row).toHaveText(/\/from-the-room\s*here\s*here\s*here/);
+    // The lab keeps its own copy.
+    await page.reload();
+    await lab.reload();
+    await expect(row).toContainText('here');
+    await lab.close();
+    await ready(...pages);
+  });
+});
+
+test.describe('on a single server', () => {
+  const server = shareRoom(async (context, appUrl) => {
+    const page = await openSingleServer(context, appUrl);
+    await write(page, '/kept', 'yes');
+    await openStorage(page);
+    return page;
+  });
+
+  test('a user can leave a restored server stopped, and start it manually', async () => {
+    const page = server();
+    const archive = await downloadZip(page);
+    await planRestore(page, upload('home.zip', archive));
+    await page.getByTestId('restore-start').uncheck();
+    await page.getByTestId('restore-apply').click();
+    await expect(page.getByTestId('storage-outcome')).toContainText(
+      'stays stopped until you start it',
+    );
+    await page.getByTestId('start-server').click();
+    await serving(page);
+    expect(await read(page, '/kept')).toBe('yes');
+  });
+
+  test('a user can restore from the same file twice', async () => {
+    const page = server();
+    // Use a file on disk: the browser recognises the same path and then fires no change event.
+    const file = test.info().outputPath('home.zip');
+    writeFileSync(file, await downloadZip(page));
+    await planRestore(page, file);
+    await confirmRestore(page);
+    await write(page, '/after', 'lost');
+    await planRestore(page, file);
+    await expect(page.getByTestId('restore-plan')).toBeVisible();
+    await confirmRestore(page);
+    await expect.poll(() => read(page, '/after')).toBeNull();
+    expect(await read(page, '/kept')).toBe('yes');
+  });
+
+  test('the storage view restores everything that the inspector opens, such as nested zips or compressed snapshots', async () => {
+    const page = server();
+    await selectAction(page, 'take-snapshot');
+    await expect(page.getByTestId('storage-outcome')).toContainText('Wrote snapshot.');
+    const packed = [...unzip(await downloadZip(page))].map(({ path, bytes }) =>
+      path.includes('snapshot.') ? [`${path}.gz`, gzipSync(bytes)] : [path, bytes],
+    );
+    expect(packed.filter(([path]) => String(path).endsWith('.gz'))).not.toHaveLength(0);
+    const inner = zipSync(Object.fromEntries(packed));
+    await planRestore(page, upload('outer.zip', zipSync({ 'server-1.zip': inner })));
+    await confirmRestore(page);
+    expect(await read(page, '/kept')).toBe('yes');
+  });
+
+  test('the storage view rejects corrupt, malicious and unrelated files with a message, and changes nothing', async () => {
+    const page = server();
+    const files = [...unzip(await downloadZip(page))];
+    const damaged = Object.fromEntries(
+      files.map(({ path, bytes }) => {
+        const changed = bytes.slice();
+        if (path.includes('log.')) changed[60] = (changed[60] ?? 0) ^ 1;
+        return [path, changed];
+      }),
+    );
+    await planRestore(page, upload('damaged.zip', zipSync(damaged)));
+    await expect(page.getByTestId('restore-refusal')).toContainText(
+      'Damaged files cannot be restored',
+    );
+    await expect(page.getByTestId('findings')).toContainText(/log\.\w+.*Damaged at byte \d+/s);
+    await expect(page.getByTestId('restore-apply')).toHaveCount(0);
+
+    const chooser = page.getByTestId('restore-files');
+    await chooser.setInputFiles(upload('path.zip', zipSync({ '../log.1': new Uint8Array(4) })));
+    await expect(page.getByTestId('restore-problem')).toContainText('outside of the archive');
+    await chooser.setInputFiles(upload('cut.zip', new Uint8Array(50)));
+    await expect(page.getByTestId('restore-problem')).toContainText('It is not a zip archive');
+    await chooser.setInputFiles(upload('other.zip', zipSync({ 'a.txt': new Uint8Array(4) })));
+    await expect(page.getByTestId('restore-problem')).toContainText('no log.* and no snapshot.*');
+    await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
+    expect(await read(page, '/kept')).toBe('yes');
+  });
 });
 
 test('the downloaded zip is a complete data directory, and restoring it brings back the old tree', async ({
   context,
   appUrl,
 }) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
+  const page = await openSingleServer(context, appUrl);
   await write(page, '/kept', 'yes');
   await openStorage(page);
   const archive = await downloadZip(page);
@@ -110,7 +227,7 @@ test('the downloaded zip is a complete data directory, and restoring it brings b
   // The page learns of a new zxid a moment after the write.
   const loss = `to ${inspection.report.lastZxid}: every write since is lost.`;
   await expect(page.getByTestId('restore-effect')).toContainText(loss);
-  await expectAccessible(page, '[role=dialog]');
+  await checkView(page, 'restore-dialog', { part: '[role=dialog]' });
   await confirmRestore(page);
   expect(await read(page, '/kept')).toBe('yes');
   expect(await read(page, '/later')).toBeNull();
@@ -119,25 +236,6 @@ test('the downloaded zip is a complete data directory, and restoring it brings b
   await expect(page.getByRole('dialog')).toContainText('Undo the restore');
   await confirmRestore(page);
   expect(await read(page, '/later')).toBe('lost');
-});
-
-test('the page says that the leader will undo a restore in an ensemble, and the server returns as a follower', async ({
-  context,
-  appUrl,
-}) => {
-  const { pages } = await openRoom(context, appUrl);
-  const page = pages[0] as Page;
-  await write(page, '/before', 'x');
-  await openStorage(page);
-  const archive = await downloadZip(page);
-  await write(page, '/after', 'y');
-  await planRestore(page, upload('old.zip', archive));
-  const effect = page.getByTestId('restore-effect');
-  await expect(effect).toHaveAttribute('data-kind', 'overwritten');
-  await expect(effect).toContainText('The leader will bring this server up to date');
-  await expect(effect).toContainText('To roll back the whole ensemble');
-  await confirmRestore(page);
-  await expect.poll(() => read(page, '/after')).toBe('y');
 });
 
 test('a room keeps its voters when it restores another room’s reconfigured data, and can change them later', async ({
@@ -163,140 +261,4 @@ test('a room keeps its voters when it restores another room’s reconfigured dat
   const joiner = await room.addServer();
   expect(await serving(joiner)).toMatchObject({ servers: [1, 2] });
   expect(await read(joiner, '/theirs')).toBe('yes');
-});
-
-test('a user can leave a restored server stopped, and start it manually', async ({
-  context,
-  appUrl,
-}) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
-  await write(page, '/kept', 'yes');
-  await openStorage(page);
-  const archive = await downloadZip(page);
-  await planRestore(page, upload('home.zip', archive));
-  await page.getByTestId('restore-start').uncheck();
-  await page.getByTestId('restore-apply').click();
-  await expect(page.getByTestId('storage-outcome')).toContainText(
-    'stays stopped until you start it',
-  );
-  await page.getByTestId('start-server').click();
-  await serving(page);
-  expect(await read(page, '/kept')).toBe('yes');
-});
-
-test('a user can restore from the same file twice', async ({ context, appUrl }, testInfo) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
-  await write(page, '/kept', 'yes');
-  await openStorage(page);
-  // Use a file on disk: the browser recognises the same path and then fires no change event.
-  const file = testInfo.outputPath('home.zip');
-  writeFileSync(file, await downloadZip(page));
-  await planRestore(page, file);
-  await confirmRestore(page);
-  await write(page, '/after', 'lost');
-  await planRestore(page, file);
-  await expect(page.getByTestId('restore-plan')).toBeVisible();
-  await confirmRestore(page);
-  await expect.poll(() => read(page, '/after')).toBeNull();
-  expect(await read(page, '/kept')).toBe('yes');
-});
-
-test('the storage view restores everything that the inspector opens, such as nested zips or compressed snapshots', async ({
-  context,
-  appUrl,
-}) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
-  await write(page, '/kept', 'yes');
-  await openStorage(page);
-  await selectAction(page, 'take-snapshot');
-  await expect(page.getByTestId('storage-outcome')).toContainText('Wrote snapshot.');
-  const packed = [...unzip(await downloadZip(page))].map(({ path, bytes }) =>
-    path.includes('snapshot.') ? [`${path}.gz`, gzipSync(bytes)] : [path, bytes],
-  );
-  expect(packed.filter(([path]) => String(path).endsWith('.gz'))).not.toHaveLength(0);
-  const inner = zipSync(Object.fromEntries(packed));
-  await planRestore(page, upload('outer.zip', zipSync({ 'server-1.zip': inner })));
-  await confirmRestore(page);
-  expect(await read(page, '/kept')).toBe('yes');
-});
-
-test('the storage view rejects corrupt, malicious and unrelated files with a message, and changes nothing', async ({
-  context,
-  appUrl,
-}) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
-  await write(page, '/kept', 'yes');
-  await openStorage(page);
-  const files = [...unzip(await downloadZip(page))];
-  const damaged = Object.fromEntries(
-    files.map(({ path, bytes }) => {
-      const changed = bytes.slice();
-      if (path.includes('log.')) changed[60] = (changed[60] ?? 0) ^ 1;
-      return [path, changed];
-    }),
-  );
-  await planRestore(page, upload('damaged.zip', zipSync(damaged)));
-  await expect(page.getByTestId('restore-refusal')).toContainText(
-    'Damaged files cannot be restored',
-  );
-  await expect(page.getByTestId('findings')).toContainText(/log\.100000001.*Damaged at byte \d+/s);
-  await expect(page.getByTestId('restore-apply')).toHaveCount(0);
-
-  const chooser = page.getByTestId('restore-files');
-  await chooser.setInputFiles(upload('path.zip', zipSync({ '../log.1': new Uint8Array(4) })));
-  await expect(page.getByTestId('restore-problem')).toContainText('outside of the archive');
-  await chooser.setInputFiles(upload('cut.zip', new Uint8Array(50)));
-  await expect(page.getByTestId('restore-problem')).toContainText('It is not a zip archive');
-  await chooser.setInputFiles(upload('other.zip', zipSync({ 'a.txt': new Uint8Array(4) })));
-  await expect(page.getByTestId('restore-problem')).toContainText('no log.* and no snapshot.*');
-  await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
-  expect(await read(page, '/kept')).toBe('yes');
-});
-
-test('a server without a quorum says why it takes no snapshot', async ({ context, appUrl }) => {
-  const { pages } = await openRoom(context, appUrl);
-  const [page, second, third] = pages as [Page, Page, Page];
-  await openStorage(page);
-  await second.close({ runBeforeUnload: true });
-  await third.close({ runBeforeUnload: true });
-  await expect.poll(async () => (await status(page)).serving).toBe(false);
-  await page.getByTestId('storage-menu').click();
-  await expect(page.getByTestId('take-snapshot')).toBeDisabled();
-  await page.keyboard.press('Escape');
-  // Its files can still be downloaded.
-  expect([...unzip(await downloadZip(page))].length).toBeGreaterThan(3);
-});
-
-test('the restore dialog fits every screen', async ({ context, appUrl }) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
-  for (let index = 0; index < 30; index++) await write(page, `/n${index}`, 'x'.repeat(200));
-  await openStorage(page);
-  await selectAction(page, 'take-snapshot');
-  await expect(page.getByTestId('storage-outcome')).toContainText('Wrote snapshot.');
-  const archive = await downloadZip(page);
-  await planRestore(page, upload('home.zip', archive));
-  await expect(page.getByTestId('restore-effect')).toBeVisible();
-  await checkView(page, 'restore-dialog', { part: '[role=dialog]' });
-});
-
-test('the lab opens with the data of a room', async ({ context, appUrl }) => {
-  const { pages } = await openRoom(context, appUrl);
-  const [page] = pages as [Page];
-  await write(page, '/from-the-room', 'here');
-  await page.bringToFront();
-  await page.getByTestId('tab-storage').click();
-  await page.getByTestId('storage-menu').click();
-  await page.getByTestId('try-in-lab').click();
-  await expect(page.getByTestId('taken-data')).toContainText('the data of servers 1, 2, and 3');
-  const lab = await openInLab(page);
-  const row = lab.getByTestId('server-data').getByRole('row', { name: '/from-the-room' });
-  await expect(row).toHaveText(/\/from-the-room\s*here\s*here\s*here/);
-  await page.close();
-  await lab.reload();
-  await expect(row).toContainText('here');
 });

@@ -2,8 +2,7 @@
  * A page translator replaces text nodes with its own. The page's text must still stay up to date.
  */
 
-import type { Page } from '@playwright/test';
-import { leaderLeaves, openAtFollower, openRoom, write } from '../harness/ensemble.ts';
+import { leaderLeaves, openAtFollower, openSingleServer, write } from '../harness/ensemble.ts';
 import { closeTab, status } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 
@@ -42,8 +41,7 @@ test('a translated room follows a change of leader and the loss of its quorum', 
 });
 
 test('data is not translated', async ({ context, appUrl }) => {
-  const { pages } = await openRoom(context, appUrl, 1);
-  const [page] = pages as [Page];
+  const page = await openSingleServer(context, appUrl);
   await write(page, '/greeting', 'good morning');
   await page.getByRole('treeitem', { name: 'greeting' }).click();
   await expect(page.getByTestId('tree')).toContainText('good morning');

@@ -1,0 +1,139 @@
+/** What a user does in the data panel: finding, creating, editing and deleting znodes, undoing that, and setting ACLs. */
+
+import { expect, test } from 'vitest';
+import { page, userEvent } from 'vitest/browser';
+import type { ZooKeeper } from '../../src/client/zooKeeper.ts';
+import { field, path, showTree, znode } from './harness/shownTree.ts';
+
+const dialog = page.getByRole('dialog');
+const undo = page.getByTestId('undo').getByRole('button', { name: 'Undo' });
+const click = (testId: string): Promise<void> => page.getByTestId(testId).click();
+
+async function textOf(client: ZooKeeper, at: string): Promise<string> {
+  return new TextDecoder().decode((await client.getData(at)).data ?? undefined);
+}
+
+async function select(name: string): Promise<void> {
+  await znode(name).click();
+  await expect.element(path).toHaveTextContent(new RegExp(`^/${name}$`));
+}
+
+test('a user finds a znode by a part of its path, and the tree opens there', async () => {
+  const { writer } = await showTree();
+  for (const each of ['/app/part/needle-1', '/needle-2']) await writer.create(each, '');
+  await page.getByRole('searchbox', { name: 'Find a znode' }).fill('NEEDLE');
+  await userEvent.keyboard('{Enter}');
+  await expect.element(page.getByTestId('search-count')).toHaveTextContent('2 znodes match');
+  await page.getByTestId('search-results').getByText('/app/part/needle-1').click();
+  await expect.element(path).toHaveTextContent('/app/part/needle-1');
+  await expect.element(znode('needle-1')).toBeVisible();
+});
+
+test('the arrow keys select and expand znodes', async () => {
+  await showTree();
+  await select('app');
+  await userEvent.keyboard('{Home}');
+  await expect.element(path).toHaveTextContent(/^\/$/);
+  await userEvent.keyboard('{End}{ArrowRight}');
+  await expect.element(znode('quota')).toBeVisible();
+  await userEvent.keyboard('{ArrowRight}');
+  await expect.element(path).toHaveTextContent('/zookeeper/config');
+  await userEvent.keyboard('{ArrowLeft}');
+  await expect.element(path).toHaveTextContent(/^\/zookeeper$/);
+});
+
+test('the reason why a znode was not created stays while the tree changes', async () => {
+  const { writer } = await showTree();
+  await click('create');
+  await page.getByTestId('create-path').fill('/app');
+  await click('create-confirm');
+  await expect.element(dialog).toHaveTextContent('Cannot create /app: it already exists.');
+  await writer.create('/elsewhere', '');
+  await expect.poll(() => document.querySelector('[data-path="/elsewhere"]')).not.toBeNull();
+  await expect.element(dialog).toHaveTextContent('Cannot create /app: it already exists.');
+});
+
+test('data is saved as JSON and as hex, and Undo restores the previous value', async () => {
+  const { writer } = await showTree();
+  await writer.setData('/app', '{"a":1}');
+  await select('app');
+  await expect.element(page.getByTestId('data-format')).toHaveTextContent('JSON');
+  await expect.element(field).toHaveValue('{\n  "a": 1\n}');
+  await field.fill('{"a":2}');
+  await click('save');
+  await expect.poll(() => textOf(writer, '/app')).toBe('{"a":2}');
+
+  await click('data-format');
+  await click('view-hex');
+  await expect.element(field).toHaveValue('7b 22 61 22 3a 32 7d');
+  await field.fill('68 69');
+  await click('save');
+  await expect.poll(() => textOf(writer, '/app')).toBe('hi');
+  await undo.click();
+  await expect.poll(() => textOf(writer, '/app')).toBe('{"a":2}');
+});
+
+test('Undo refuses to replace a newer change by another user, and says so', async () => {
+  const { writer } = await showTree();
+  await select('app');
+  await field.fill('mine');
+  await click('save');
+  await expect.poll(() => textOf(writer, '/app')).toBe('mine');
+  await writer.setData('/app', 'of another');
+  await undo.click();
+  await expect
+    .element(page.getByTestId('problem'))
+    .toHaveTextContent('/app was changed after you saved it');
+  await expect.element(undo).not.toBeInTheDocument();
+  expect(await textOf(writer, '/app')).toBe('of another');
+});
+
+test('the page counts a subtree before deleting it, and can restore it', async () => {
+  const { writer } = await showTree();
+  await writer.create('/app/part/leaf', 'a leaf');
+  await select('app');
+  await click('delete');
+  await expect.element(page.getByTestId('delete-count')).toHaveTextContent('2 znodes');
+  await click('delete-confirm');
+  await expect.poll(() => writer.exists('/app')).toBeNull();
+  await undo.click();
+  await expect.poll(() => textOf(writer, '/app/part/leaf')).toBe('a leaf');
+});
+
+test('a user previews which znodes a new ACL affects, then sets it on a whole subtree', async () => {
+  const { writer } = await showTree();
+  await select('app');
+  await click('access');
+  await page.getByRole('checkbox', { name: 'Write' }).click();
+  await click('acl-recursive');
+  await click('acl-preview');
+  await expect.element(page.getByTestId('acl-plan')).toHaveTextContent('2 znodes');
+  await click('acl-apply');
+  await expect.element(dialog).not.toBeInTheDocument();
+  expect((await writer.getACL('/app/part')).acl?.[0]?.perms).toBe(0b11101);
+});
+
+test('a user limits a znode to one login, and then signs in with it', async () => {
+  await showTree();
+  await select('app');
+  await click('access');
+  await page.getByLabelText('Scheme').fill('digest');
+  const id = page.getByLabelText('Id', { exact: true });
+  await id.fill('anna:pass');
+  await click('acl-hash');
+  await expect.element(id).toHaveValue('anna:TaplLVvbwZ52fAaabcnQoE1r4eo=');
+  await click('acl-preview');
+  await click('acl-apply');
+  await expect.element(dialog).not.toBeInTheDocument();
+  await select('zookeeper');
+  await znode('app').click();
+  await expect
+    .element(page.getByTestId('problem'))
+    .toHaveTextContent('does not let this tab do that');
+  await click('access');
+  await page.getByTestId('acl-credential').fill('anna:pass');
+  await click('acl-sign-in');
+  await expect.element(page.getByTestId('acl-entry')).toBeVisible();
+  await userEvent.keyboard('{Escape}');
+  await expect.element(field).toHaveValue('data');
+});

@@ -1,0 +1,63 @@
+/** The data panel on a real server that has `/app` and `/app/part`. */
+
+import { expect, vi } from 'vitest';
+import { page } from 'vitest/browser';
+import { SessionEndings } from '../../../src/ui/state/sessionEndings.ts';
+import DataPanel from '../../../src/ui/tree/DataPanel.svelte';
+import { show } from './shown.svelte.ts';
+import { liveServer } from './simulated.ts';
+
+export const znode = (name: string) => page.getByRole('treeitem', { name, exact: true });
+export const path = page.getByTestId('node-path');
+export const field = page.getByTestId('data');
+
+export async function showTree(isServing = true) {
+  const server = await liveServer();
+  const writer = server.client();
+  await writer.create('/app', 'data');
+  await writer.create('/app/part', 'a part');
+  const client = server.client();
+  const endings = new SessionEndings();
+  const sessions = {
+    holderOf: () => null,
+    ask: () => new Promise<never>(() => {}),
+    get endings() {
+      return endings.all;
+    },
+    endingOf: (path: string) => endings.of(path),
+  };
+  let pageClient = client;
+  let notify = (): void => undefined;
+  const onhistory = vi.fn<(path: string) => void>();
+  const { host, change } = show(DataPanel, {
+    server: {
+      onChange: (listener: () => void) => {
+        notify = listener;
+        return () => undefined;
+      },
+    },
+    clients: {
+      get pageClient() {
+        return pageClient;
+      },
+      clientWorld: server.world,
+    },
+    members: [],
+    sessions,
+    isServing,
+    hasStoredData: false,
+    onhistory,
+  });
+  host.style.cssText = 'display: flex; flex-direction: column; height: 36rem';
+  if (isServing) await expect.element(znode('app')).toBeVisible();
+  const renewSession = (next = server.client()): void => {
+    pageClient = next;
+    notify();
+  };
+  return { server, writer, client, change, renewSession, endings, onhistory };
+}
+
+export async function chooseInMenu(testId: string): Promise<void> {
+  await page.getByTestId('data-menu').click();
+  await page.getByTestId(testId).click();
+}
