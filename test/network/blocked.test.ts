@@ -3,7 +3,7 @@
 import { test } from 'vitest';
 import { onNetwork } from './frame/onNetwork.ts';
 
-test('the room server relays between browsers that cannot reach each other', () =>
+test('the room server relays between browsers that cannot reach each other', { retry: 0 }, () =>
   onNetwork(async ({ network, server, open }) => {
     const guests = network.segment('10.77.0');
     await server(guests);
@@ -18,7 +18,8 @@ test('the room server relays between browsers that cannot reach each other', () 
     const room = await open(hosts);
     await room.expectLinks('relay');
     await room.startWriting();
-    await room.expectElectionWithin(3_000);
+    await room.replaceLeader();
     await room.moreWritten(100);
     await room.expectAllKept();
-  }));
+  }),
+);

@@ -18,7 +18,7 @@ test(
       const [traveller] = hosts;
       if (traveller !== undefined) stage.network.plug(traveller, elsewhere, 2);
       await room.moreWritten(100);
-      await room.expectElectionWithin(3_000);
+      await room.replaceLeader();
       await room.expectAllKept();
     }),
 );

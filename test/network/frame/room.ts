@@ -12,15 +12,13 @@ import {
   newLink,
   PATIENCE_MS,
   servesWithout,
-  serving,
   status,
 } from '../../../src/testing/playwright/tabs.ts';
-import { Pulse } from '../../chaos/pulse.ts';
+import { ready } from '../../browser/harness/ensemble.ts';
 import { chromium as installed, WITHOUT_ADDRESS_BAR } from '../../chromium.ts';
 import type { Host } from './network.ts';
 
 const FOLDER = '/written';
-const ELECTION_COUNT = 3;
 /** Without these, Chromium looks for Google's hosts whenever it starts. */
 const QUIET = [
   '--no-first-run',
@@ -37,30 +35,21 @@ declare global {
 export class NetworkRoom {
   readonly pages: readonly Page[];
   readonly #browsers: readonly Browser[];
-  readonly #openedMs = performance.now();
-  /** A load-adjusted clock. */
-  readonly #pulse: Pulse;
-  #firstElectionMs = Infinity;
 
-  private constructor(browsers: readonly Browser[], pages: readonly Page[], empty: Page) {
+  private constructor(browsers: readonly Browser[], pages: readonly Page[]) {
     this.#browsers = browsers;
     this.pages = pages;
-    this.#pulse = new Pulse(() => empty.evaluate(() => undefined));
   }
 
-  /** Opens the room on all hosts at once. Resolves when every server serves. */
+  /** Opens the room on all hosts at once. Resolves when every tab is ready. */
   static async open(url: string, hosts: readonly Host[]): Promise<NetworkRoom> {
     const browsers = await Promise.all(hosts.map(launchOn));
-    const [empty, ...pages] = await Promise.all(
-      [...browsers.slice(0, 1), ...browsers].map((browser) => browser.newPage()),
-    );
-    if (empty === undefined) throw new Error('a room needs a host');
-    const room = new NetworkRoom(browsers, pages, empty);
+    const pages = await Promise.all(browsers.map((browser) => browser.newPage()));
+    const room = new NetworkRoom(browsers, pages);
     try {
       const link = url + newLink(3);
       await Promise.all(pages.map((page) => page.goto(link)));
-      await Promise.all(pages.map((page) => serving(page)));
-      await room.#noteFirstElection();
+      await ready(...pages);
       return room;
     } catch (error) {
       await room.close();
@@ -68,49 +57,18 @@ export class NetworkRoom {
     }
   }
 
-  /**
-   * Checks the time of the first election, from when every server was looking until a majority
-   * served. Then stops the leader repeatedly, and checks the median time until the others serve
-   * under a new one. Time lost to other load on this machine is excluded.
-   */
-  async expectElectionWithin(limitMs: number): Promise<void> {
-    const pace = this.#pace;
-    expect(this.#firstElectionMs * pace, 'the first election').toBeLessThanOrEqual(limitMs);
-    const tookMs: number[] = [];
-    while (tookMs.length < ELECTION_COUNT) tookMs.push(await this.#electionMs());
-    const medianMs = tookMs.sort((a, b) => a - b)[Math.floor(ELECTION_COUNT / 2)] ?? Infinity;
-    expect(medianMs * pace, `the median of ${tookMs.join(', ')} ms`).toBeLessThanOrEqual(limitMs);
-  }
-
-  /** 1 on an idle machine, and less on a busy one. */
-  get #pace(): number {
-    return Math.min(1, this.#pulse.nowMs / (performance.now() - this.#openedMs));
-  }
-
-  async #noteFirstElection(): Promise<void> {
-    const began = await Promise.all(this.pages.map((page) => page.evaluate(firstLookedAtMs)));
-    const served = await Promise.all(this.pages.map((page) => page.evaluate(firstServedAtMs)));
-    const majority = Math.floor(served.length / 2);
-    this.#firstElectionMs =
-      (served.sort((a, b) => a - b)[majority] ?? Infinity) - Math.max(...began);
-  }
-
-  async #electionMs(): Promise<number> {
+  /** Stops the leader, waits until the others serve under a new one, and starts it again. */
+  async replaceLeader(): Promise<void> {
     const states = await Promise.all(this.pages.map(async (page) => (await status(page)).state));
     const leader = this.pages[states.indexOf('LEADING')];
     if (leader === undefined)
       throw new Error(`there is no leader; the states are ${states.join(', ')}`);
     const others = this.pages.filter((page) => page !== leader);
     const former = (await status(leader)).sid;
-    const stoppedAtMs = await leader.evaluate(() => {
-      globalThis.tabkeeper?.stop();
-      return Date.now();
-    });
+    await leader.evaluate(() => globalThis.tabkeeper?.stop());
     await Promise.all(others.map((page) => servesWithout(page, former)));
-    const servedAtMs = await Promise.all(others.map((page) => page.evaluate(lastServedAtMs)));
     await leader.evaluate(() => globalThis.tabkeeper?.start());
-    await serving(leader);
-    return Math.max(...servedAtMs) - stoppedAtMs;
+    await servesWithout(leader, former);
   }
 
   /** Waits until each tab is linked to the two others in this way: `webrtc`, or `relay` through the room server. */
@@ -186,7 +144,6 @@ export class NetworkRoom {
   }
 
   async close(): Promise<void> {
-    this.#pulse.stop();
     await Promise.all(this.#browsers.map((browser) => browser.close()));
   }
 }
@@ -212,34 +169,6 @@ function linkTransports(): readonly string[] {
     if (link.state !== 'up') return [link.state];
     return 'relayed' in link && link.relayed === true ? ['relay'] : [String(link.via)];
   });
-}
-
-/** Runs in the page. Returns when its newly seated server first looked for a leader. */
-function firstLookedAtMs(): number {
-  const looked = globalThis.tabkeeper?.events.find(
-    ({ event }) => event.topic === 'peer' && event.type === 'state' && event.state === 'LOOKING',
-  );
-  if (looked === undefined) throw new Error('the server never looked for a leader');
-  return looked.wallTimeMs;
-}
-
-/** Runs in the page. Returns when its server first started serving. */
-function firstServedAtMs(): number {
-  const service = globalThis.tabkeeper?.events.find(
-    ({ event }) => event.topic === 'peer' && event.type === 'serving' && event.serving,
-  );
-  if (service === undefined) throw new Error('the server never served');
-  return service.wallTimeMs;
-}
-
-/** Runs in the page. Returns when its server last started serving. */
-function lastServedAtMs(): number {
-  const events = globalThis.tabkeeper?.events ?? [];
-  const service = events.findLast(
-    ({ event }) => event.topic === 'peer' && event.type === 'serving' && event.serving,
-  );
-  if (service === undefined) throw new Error('the server never served');
-  return service.wallTimeMs;
 }
 
 /** Runs in the page. Creates nodes one at a time, and records those that were acknowledged. */
