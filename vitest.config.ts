@@ -60,9 +60,18 @@ const SLOW_FILES = [
   'scripts/runSuites',
 ].map((name) => `test/unit/${name}.test.ts`);
 
+/** The longest interop files, which start first for the same reason. */
+const LONG_INTEROP_FILES = [
+  'clients/curator/recipeTests',
+  'differential/differential',
+  'explore/explore',
+  'clients/kazooTests',
+].map((name) => `test/interop/${name}.test.ts`);
+const FIRST_FILES = [...SLOW_FILES, ...LONG_INTEROP_FILES];
+
 function rank({ moduleId }: TestSpecification): number {
-  const index = SLOW_FILES.findIndex((file) => moduleId.endsWith(file));
-  return index === -1 ? SLOW_FILES.length : index;
+  const index = FIRST_FILES.findIndex((file) => moduleId.endsWith(file));
+  return index === -1 ? FIRST_FILES.length : index;
 }
 
 class SlowFilesFirst extends BaseSequencer {
@@ -144,7 +153,8 @@ const interopWith = (name: string, version: string, files: readonly string[]) =>
       env: { APACHE_VERSION: version },
       // One process per file, because servers exit with the process that started them.
       pool: 'forks',
-      maxWorkers: Math.max(2, Math.floor(availableParallelism() / 2)),
+      // A file keeps about half a core busy, and otherwise waits for its servers.
+      maxWorkers: Math.max(3, Math.floor(availableParallelism() / 2)),
       retry,
       testTimeout: 400_000,
       hookTimeout: 60_000,

@@ -1,7 +1,7 @@
 /** Which Chromium the tests start. They never install one: `scripts/setup/chromium.mjs` does. */
 
-import { existsSync } from 'node:fs';
 import { chromium as playwrights } from '@playwright/test';
+import { preferHeadlessShell } from '../scripts/setup/systemPackages.mjs';
 import { findSystemChromium } from '../src/testing/playwright/systemChromium.ts';
 
 /** Launch options for the Chromium that `tabkeeper/playwright` would choose. */
@@ -10,17 +10,12 @@ export function chromium(): { readonly executablePath?: string } {
   return executablePath === undefined ? {} : { executablePath };
 }
 
-const DEBIAN = { full: '/usr/bin/chromium', shell: '/usr/lib/chromium/chromium-headless-shell' };
-
-/**
- * The same, but with Debian's headless shell in place of its Chromium. Playwright runs its own shell by default, so this
- * is what most users' tests get. It needs less CPU time, but cannot hide a tab or show a window.
- */
+/** The same, but with the headless shell where there is one. */
 export function headlessShell(): ReturnType<typeof chromium> {
-  const full = chromium();
-  return full.executablePath === DEBIAN.full && existsSync(DEBIAN.shell)
-    ? { executablePath: DEBIAN.shell }
-    : full;
+  const { executablePath } = chromium();
+  return executablePath === undefined
+    ? {}
+    : { executablePath: preferHeadlessShell(executablePath) };
 }
 
 /** Chromium reads only the last `--disable-features`, so ours repeats Playwright's. `chromium.spec.ts` compares them. */

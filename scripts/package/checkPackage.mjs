@@ -30,6 +30,7 @@ import { checkNotices } from './packageNotices.mjs';
 import { simulateInJest, simulateInNodeTest, simulateInVitest } from './packageRunners.mjs';
 import { checkDocumentedTypes, checkExactExports } from './packageTypes.mjs';
 import { resolveCommand, run as runAnywhere } from '../setup/programs.mjs';
+import { preferHeadlessShell } from '../setup/systemPackages.mjs';
 
 const PROGRAM_LIMIT_MS = 30_000;
 /** Long enough for three pages to load and elect a leader on a busy machine. */
@@ -344,14 +345,14 @@ function withPlaywrightDefaults() {
 
 /** Runs the Playwright specs in a folder of the scratch project. */
 function runSpecs(testDir, { filters = [], report } = {}) {
-  const { CHROMIUM_PATH } = process.env;
+  const executablePath = preferHeadlessShell(process.env.CHROMIUM_PATH);
   const config = {
     testDir,
     timeout: 90_000,
     workers: 2,
     fullyParallel: true,
     reporter: [['list'], ...(report ? [['json', { outputFile: report }]] : [])],
-    use: { launchOptions: { args: ['--no-sandbox'], executablePath: CHROMIUM_PATH } },
+    use: { launchOptions: { args: ['--no-sandbox'], executablePath } },
   };
   writeFileSync(
     join(scratch, 'playwright.config.mjs'),

@@ -46,8 +46,16 @@ const BROWSER_TESTS = {
   xvfb: '/usr/bin/Xvfb',
 };
 
-/** See test/chromium.ts. */
 const HEADLESS_SHELL = { 'chromium-headless-shell': '/usr/lib/chromium/chromium-headless-shell' };
+
+/**
+ * Debian's headless shell in place of its Chromium, if that is installed. Playwright runs its own shell by default, so this is
+ * what most users' tests get. It needs less CPU time, but cannot hide a tab or show a window.
+ */
+export function preferHeadlessShell(chromiumPath) {
+  const shell = HEADLESS_SHELL['chromium-headless-shell'];
+  return chromiumPath === '/usr/bin/chromium' && existsSync(shell) ? shell : chromiumPath;
+}
 
 /** For test/browser/api/patroni.spec.ts. */
 const PATRONI = {

@@ -26,20 +26,21 @@ const GROUPS = {
     ['build:tests', ...SLOW_CHECKS],
     // These are not retried, so they have the machine to themselves.
     ['test:durability'],
+    ['test:network'],
     ['test:released'],
-    // Nothing else here opens rooms: beside two others, a room of five tabs runs into its own timeouts.
+    // `test:rooms` spends much of its time waiting for timeouts, so everything that opens no room runs beside it.
     [
       'test:rooms',
       'test:pages',
+      'test:clone -- --maxWorkers 2',
       'test:components',
+      'test:git-install',
       'sim:rooms -- --seeds 100',
+      'test:languages',
       'test:compat',
       'test:size',
     ],
-    ['test:clone', 'test:package'],
-    // It checks how long elections take, which the JVMs of the interop suite would distort.
-    ['test:network'],
-    ['test:interop', 'test:git-install', 'test:languages'],
+    ['test:interop', 'test:package'],
   ],
   release: [
     ['test:unit'],

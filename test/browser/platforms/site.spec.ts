@@ -45,6 +45,8 @@ async function crashTheLeader(page: Page): Promise<void> {
   await expect(leader).toHaveCount(1);
   const sid = await leader.getAttribute('data-sid');
   await page.getByTestId('crash-leader').click();
+  // Skips the narrated replay.
+  await page.getByTestId('back-to-live').click();
   await expect(page.locator(`[data-testid=member][data-sid="${sid}"]`)).not.toHaveAttribute(
     'data-state',
     'LEADING',
@@ -87,6 +89,7 @@ siteTest(
   'the front page, lab, lessons, inspector and manual work below any path',
   async ({ page, siteUrl }) => {
     const errors = collectErrors(page);
+    await page.emulateMedia({ reducedMotion: 'reduce' });
     await page.goto(siteUrl);
     await crashTheLeader(page);
     await openLab(page);
@@ -222,7 +225,7 @@ test('the single-file version opens with a double click and needs no network', a
   project,
 }) => {
   const browser = await browserWithoutNetwork(project.use.launchOptions);
-  const page = await browser.newPage();
+  const page = await browser.newPage({ reducedMotion: 'reduce' });
   const errors = collectErrors(page);
   await page.goto(FILE);
   await expect(page.getByTestId('no-rooms')).toContainText('rooms, which need a web address');
