@@ -21,6 +21,7 @@ const PAGES = specs(
   'lessons',
   'longLog',
   'simulate',
+  'site',
 );
 const THIRD_PARTY = specs('kazoo', 'patroni');
 

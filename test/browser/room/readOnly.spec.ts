@@ -1,7 +1,6 @@
-/** Read-only mode in a room and in the lab. */
+/** Read-only mode in a room. */
 
 import { ready, write } from '../harness/ensemble.ts';
-import { openServing } from '../harness/lab.ts';
 import { status } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 
@@ -51,19 +50,4 @@ test('the last server of a read-only room answers reads until a quorum returns',
   await page.getByRole('tab', { name: 'Data' }).click();
   await expect(page.getByTestId('create')).toBeEnabled();
   await expect(page.getByTestId('read-only')).toBeHidden();
-});
-
-test('the lab starts a run in read-only mode, which survives a reload', async ({
-  page,
-  appUrl,
-}) => {
-  await openServing(page, appUrl);
-  const openMenu = () => page.getByRole('button', { name: 'New or open' }).click();
-  await openMenu();
-  await page.getByTestId('read-only-mode').click();
-  await openMenu();
-  await expect(page.getByTestId('read-only-mode')).toBeChecked();
-  await page.reload();
-  await openMenu();
-  await expect(page.getByTestId('read-only-mode')).toBeChecked();
 });

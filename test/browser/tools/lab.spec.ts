@@ -312,3 +312,18 @@ test('the page says that the lab is loading, or that it failed to load', async (
   refuse();
   await expect(page.getByRole('alert')).toContainText('failed to load');
 });
+
+test('the lab starts a run in read-only mode, which survives a reload', async ({
+  page,
+  appUrl,
+}) => {
+  await openServing(page, appUrl);
+  const openMenu = () => page.getByRole('button', { name: 'New or open' }).click();
+  await openMenu();
+  await page.getByTestId('read-only-mode').click();
+  await openMenu();
+  await expect(page.getByTestId('read-only-mode')).toBeChecked();
+  await page.reload();
+  await openMenu();
+  await expect(page.getByTestId('read-only-mode')).toBeChecked();
+});

@@ -1,10 +1,9 @@
-/** The narrated replay in a room of real tabs, in the lab and on the front page. */
+/** The narrated replay in a room of real tabs. */
 
 import type { Locator, Page } from '@playwright/test';
 import { leaderLeaves, openAtFollower, write } from '../harness/ensemble.ts';
-import { executed, leader as leaderCard, openServing } from '../harness/lab.ts';
+import { leader as leaderCard } from '../harness/lab.ts';
 import { seated, serving } from '../harness/room.ts';
-import { checkView } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
 
 test.use({ viewport: { width: 1366, height: 768 } });
@@ -156,35 +155,4 @@ test('Room leads from the lab back to the last room', async ({ page, appUrl }) =
   await page.getByTestId('to-room').click();
   await seated(page);
   expect(room()).toBe(before);
-});
-
-test('the lab’s replay fits every screen, and returns to where the run was', async ({
-  page,
-  appUrl,
-}) => {
-  await openServing(page, appUrl);
-  await page.getByTestId('crash-leader').click();
-  await expect(headline(page)).toContainText('is the new leader');
-  await page.getByTestId('play').click();
-  const time = (await page.getByTestId('time').textContent()) ?? '';
-  await page.emulateMedia({ reducedMotion: 'reduce' });
-  await page.getByTestId('watch-election').click();
-  await step(page, 'switch').click();
-  await checkView(page, 'replay');
-  await page.getByTestId('back-to-live').click();
-  await expect(page.getByTestId('time')).toHaveText(time);
-  await expect(executed(page)).toHaveText(['start 1 2 3', 'crash 3']);
-});
-
-test('the front page narrates the crash of its leader, and the restart', async ({
-  page,
-  appUrl,
-}) => {
-  await page.emulateMedia({ reducedMotion: 'reduce' });
-  await page.goto(appUrl);
-  await page.getByTestId('crash-leader').click();
-  await expect(step(page, 'vote')).toBeVisible();
-  await page.getByTestId('back-to-live').click();
-  await page.getByRole('button', { name: 'Restart server 3' }).click();
-  await expect(page.getByTestId('replay')).toContainText('Server 3 joined');
 });

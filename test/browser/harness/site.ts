@@ -1,0 +1,15 @@
+/** A `test` for the site without a room server. */
+
+import { PlainHost } from './plainHost.ts';
+import { test as base } from './servers.ts';
+
+const FOLDER = '/talks/zookeeper/';
+
+/** Serves the site under a subpath of a static web server. Requests to other addresses fail. */
+export const test = base.extend<{ siteUrl: string }>({
+  siteUrl: async ({}, use) => {
+    const host = await PlainHost.start({ [FOLDER]: 'dist/site' });
+    await use(host.origin + FOLDER);
+    await host.close();
+  },
+});
