@@ -52,8 +52,10 @@ tabkeeper explore [<options>] -- <command>
   --replay <value>      try only the fault of a reported failure
   --json                print the result as JSON
 
-tabkeeper show <file>
+tabkeeper show <file> [--port <number>] [--no-open]
   Opens the film of a failed test, or a ZooKeeper log, in the inspector.
+  --port <number>   default: any free port
+  --no-open         only print the link
 
 tabkeeper diagnose <files or folders> [--json]
   Finds the cause of an incident in ZooKeeper logs. Give - to read standard input.

@@ -11,7 +11,7 @@ export type CliCommand =
   | ({ readonly kind: 'ensemble' } & EnsembleArguments)
   /** The command parses `args` itself. */
   | { readonly kind: SelfParsingCommand; readonly args: readonly string[] }
-  | { readonly kind: 'show'; readonly file: string }
+  | ({ readonly kind: 'show' } & ShowArguments)
   | { readonly kind: 'help'; readonly command: string | undefined }
   | { readonly kind: 'version' }
   /** Invalid arguments. `problem` says what is wrong and how to fix it. */
@@ -28,6 +28,13 @@ export interface EnsembleArguments {
   readonly clientPort: number;
   /** The `zoo.cfg` keys and values given with `--set`, in order. */
   readonly settings: readonly (readonly [key: string, value: string])[];
+}
+
+export interface ShowArguments {
+  readonly file: string;
+  /** 0 selects any free port. */
+  readonly port: number;
+  readonly mayOpenBrowser: boolean;
 }
 
 interface RoomsCommand {
@@ -59,6 +66,8 @@ const ENSEMBLE_FLAGS = {
   set: { type: 'string', multiple: true },
 } as const;
 
+const SHOW_FLAGS = { port: ROOMS_FLAGS.port, 'no-open': ROOMS_FLAGS['no-open'] } as const;
+
 /** Options may come before the command's name, so all are parsed together and then checked against the command. */
 const ALL_FLAGS = {
   ...ROOMS_FLAGS,
@@ -80,7 +89,7 @@ interface Subcommand {
 const SUBCOMMANDS: ReadonlyMap<string, Subcommand> = new Map([
   ['server', { flags: {}, read: serverCommand }],
   ['ensemble', { flags: ENSEMBLE_FLAGS, read: ensembleCommand }],
-  ['show', { flags: {}, read: showCommand }],
+  ['show', { flags: SHOW_FLAGS, read: showCommand }],
 ]);
 
 const DEFAULT_PORT = '8080';
@@ -194,10 +203,15 @@ function ensembleCommand(
   return { kind: 'ensemble', ...counts, clientPort, settings };
 }
 
-function showCommand([file, more]: readonly string[]): CliCommand {
+function showCommand([file, more]: readonly string[], values: Values): CliCommand {
   if (file === undefined) return bad('Which file? tabkeeper show tabkeeper-films/a-test.film.gz');
-  if (more === undefined) return { kind: 'show', file };
-  return bad('One file at a time. To open several, run tabkeeper and drop them on /inspect.');
+  if (more !== undefined) {
+    return bad('One file at a time. To open several, run tabkeeper and drop them on /inspect.');
+  }
+  const { port: portText = '0' } = values;
+  const port = readPort(portText);
+  if (port === null) return badPort('--port', portText);
+  return { kind: 'show', file, port, mayOpenBrowser: values['no-open'] !== true };
 }
 
 const SERVER_USAGE =

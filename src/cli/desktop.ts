@@ -40,11 +40,11 @@ export function findUrlOpener(env: NodeJS.ProcessEnv, platform: NodeJS.Platform)
   return env['DISPLAY'] || env['WAYLAND_DISPLAY'] ? 'xdg-open' : null;
 }
 
-/** Opens the browser if `npm start` runs in an interactive terminal. Scripts that run `tabkeeper` get no window. */
+/** Opens the browser if the command runs in an interactive terminal. Scripts that run `tabkeeper` get no window. */
 export function openBrowserIfInteractive(url: string): void {
   const { env, platform, stdin, stdout } = process;
   const opener = findUrlOpener(env, platform);
-  if (env['TABKEEPER_OPEN'] !== '1' || opener === null || !stdout.isTTY || !stdin.isTTY) return;
+  if (opener === null || !stdout.isTTY || !stdin.isTTY) return;
   // Detached, so that Ctrl+C does not close the browser and its rooms.
   spawn(opener, [url], { stdio: 'ignore', detached: true })
     .on('error', ({ message }) => console.log(`Could not open the browser (${message}).`))

@@ -4,11 +4,16 @@ import { randomUUID } from 'node:crypto';
 import { access } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import { type RoomServer, startRoomServer } from '../roomServer/roomServer.ts';
+import type { ShowArguments } from './commandLine.ts';
+import { openBrowserIfInteractive } from './desktop.ts';
 
 const LOOPBACK_ADDRESS = '127.0.0.1';
 
 /** Serves until the returned server is closed. */
-export async function runShow(file: string, appFolder: string): Promise<RoomServer> {
+export async function runShow(
+  { file, port, mayOpenBrowser }: ShowArguments,
+  appFolder: string,
+): Promise<RoomServer> {
   const path = resolve(file);
   await access(path).catch(() => {
     throw new Error(`${file} does not exist or is not readable.`);
@@ -17,14 +22,14 @@ export async function runShow(file: string, appFolder: string): Promise<RoomServ
   const server = await startRoomServer({
     appFolder,
     host: LOOPBACK_ADDRESS,
-    port: 0,
+    port,
     nextIfTaken: false,
     certificate: null,
     shown: { address: `/${decodeURIComponent(address)}`, path },
   });
-  console.log(
-    `Open this link:\n\n  http://${LOOPBACK_ADDRESS}:${server.port}/inspect#show=${address}\n`,
-  );
+  const link = `http://${LOOPBACK_ADDRESS}:${server.port}/inspect#show=${address}`;
+  console.log(`Open this link:\n\n  ${link}\n`);
   console.log('Press Ctrl+C to stop.');
+  if (mayOpenBrowser) openBrowserIfInteractive(link);
   return server;
 }

@@ -69,7 +69,7 @@ async function run(command: CliCommand): Promise<void> {
     }
     case 'show': {
       const { runShow } = await import('./showCommand.ts');
-      await runShow(command.file, APP_FOLDER);
+      await runShow(command, APP_FOLDER);
       return;
     }
     case 'rooms':
@@ -117,7 +117,9 @@ async function serveRooms(command: Extract<CliCommand, { kind: 'rooms' }>): Prom
   const publicUrl = findPublicUrl(port);
   if (publicUrl !== null) console.log(publicUrlText(publicUrl, hosting.publicUrl === null));
   console.log('Ctrl+C stops it. Rooms live on in the tabs that are open.');
-  if (command.mayOpenBrowser) openBrowserIfInteractive(link(LOOPBACK_ADDRESS));
+  // Only `npm start` sets this.
+  if (command.mayOpenBrowser && process.env['TABKEEPER_OPEN'] === '1')
+    openBrowserIfInteractive(link(LOOPBACK_ADDRESS));
 }
 
 /** @throws Error that omits the file name, in case the secret itself was passed by mistake */

@@ -38,7 +38,14 @@ describe('the command line', () => {
     expect(readCommand(['show', 'a.film.gz'], undefined)).toEqual({
       kind: 'show',
       file: 'a.film.gz',
+      port: 0,
+      mayOpenBrowser: true,
     });
+    expect(readCommand(['show', 'a', '--port', '9323', '--no-open'], '80')).toMatchObject({
+      port: 9323,
+      mayOpenBrowser: false,
+    });
+    expect(problemOf('show', 'a', '--port', 'x')).toContain('--port is "x"');
     expect(problemOf('show')).toContain('Which file?');
     expect(problemOf('show', 'one', 'two')).toContain('One file at a time');
   });
@@ -87,7 +94,7 @@ describe('the command line', () => {
     ['ensemble --max-rooms 3', '"tabkeeper ensemble" has no option --max-rooms.'],
     ['server zoo.cfg --port 2181', '"tabkeeper server" has no option --port.'],
     ['--log server 2181 data', '"tabkeeper server" has no option --log.'],
-    ['show a.film --port 9000', '"tabkeeper show" has no option --port.'],
+    ['show a.film --host', '"tabkeeper show" has no option --host.'],
     ['--set a=b', '--set needs a command: tabkeeper ensemble --set a=b'],
     ['--port 2181 bridge link', 'Put the command before its options: tabkeeper bridge ...'],
   ])('refuses an option that the command would ignore: %s', (line, problem) => {

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { runShow } from '../../../src/cli/showCommand.ts';
+import { freePorts } from '../../../src/testing/localPorts.ts';
 
 let folder: string;
 beforeEach(async () => {
@@ -13,11 +14,12 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-test('show prints a link that opens the file in the inspector', async () => {
+test('show prints a link that opens the file in the inspector, on the given port', async () => {
   const file = join(folder, 'der Zürcher Test #1.film.gz');
   await writeFile(file, 'a film');
   const log = vi.spyOn(console, 'log').mockImplementation(() => {});
-  const server = await runShow(file, folder);
+  const [port = 0] = await freePorts('127.0.0.1', 1);
+  const server = await runShow({ file, port, mayOpenBrowser: false }, folder);
   const printed = log.mock.calls.flat().join('\n');
   log.mockRestore();
 
@@ -25,11 +27,12 @@ test('show prints a link that opens the file in the inspector', async () => {
   const shown = new URL(link.hash.replace('#show=', ''), link);
   const texts = await Promise.all([link, shown].map(async (url) => (await fetch(url)).text()));
   await server.close();
+  expect(link.port).toBe(String(port));
   expect(texts).toEqual(['the inspector', 'a film']);
 });
 
 test('show names a missing file', async () => {
-  await expect(runShow('nothing.film.gz', folder)).rejects.toThrow(
-    'nothing.film.gz does not exist',
-  );
+  await expect(
+    runShow({ file: 'nothing.film.gz', port: 0, mayOpenBrowser: false }, folder),
+  ).rejects.toThrow('nothing.film.gz does not exist');
 });
