@@ -28,7 +28,7 @@ const SLOW_FILES = [
   'cli/serverProcess',
   'scripts/ruleSwitches',
   'simulate/search',
-  'testing/{ensemble*,faults}',
+  'testing/{ensemble*,events,failpoints,faults}',
   'testing/playwright/launch',
   'cli/monitoring/monitoringPorts',
   'simulate/exercises/exercises',

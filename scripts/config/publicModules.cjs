@@ -80,6 +80,7 @@ const PUBLIC_MODULES = {
   faults: [
     'activeFaultField',
     'command',
+    'failpoints',
     'fault',
     'faultChanges',
     'faultState',
@@ -229,6 +230,7 @@ const PUBLIC_MODULES = {
     'seedRoom',
     'tabClients',
     'tabServer',
+    'testContract',
   ],
   'platform/browser/disk': [
     'diskRecords',

@@ -116,7 +116,9 @@ const writtenOnly: Field<EnsembleCommand | undefined> = {
   read: () => undefined,
 };
 
-const TOPICS: { readonly [Topic in ProbeTopic]: Field<Events<Topic>> } = {
+const TOPICS: {
+  readonly [Topic in ProbeTopic]: Field<Events<Topic>> & { readonly kinds: readonly string[] };
+} = {
   peer: variants('type', {
     state: { state: serverState, cause: stateCause, voters: maybe(sids) },
     membership: { active: config, next: nullable(config) },
@@ -287,6 +289,8 @@ const topics = new Map<unknown, Field<object>>(
 );
 
 export const isTopic = (value: unknown): value is ProbeTopic => topics.has(value);
+
+export const listEventTypes = (topic: ProbeTopic): readonly string[] => TOPICS[topic].kinds;
 
 const head = shape<Omit<ProbeRecord, 'event'>>({
   sid: sidField,

@@ -6,9 +6,20 @@
  */
 
 import type { Clock } from '../core/ports/clock.ts';
+import type { FailpointStep } from './failpoints.ts';
 import { HEALTHY, type ServerCondition } from './serverCondition.ts';
 import { ServerFaults } from './serverFaults.ts';
 import { ServerInstance, type ServerParts } from './serverInstance.ts';
+
+export interface ArmedFailpoint {
+  readonly server: number;
+  readonly step: FailpointStep;
+  /**
+   * Called when the server has halted at the step and its last packets have left. The caller must then crash it, unless
+   * `isCurrentRun` is false because another command has ended that run.
+   */
+  reached(isCurrentRun: boolean): void;
+}
 
 export class ServerHost<Parts extends ServerParts = ServerParts> {
   readonly #clock: Clock;
@@ -21,6 +32,7 @@ export class ServerHost<Parts extends ServerParts = ServerParts> {
   /** Identifies the queued start. Any later command supersedes it. */
   #pendingStart: symbol | null = null;
   #queue = Promise.resolve();
+  #failpoint: ArmedFailpoint | null = null;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -48,6 +60,18 @@ export class ServerHost<Parts extends ServerParts = ServerParts> {
     this.#instance?.parts.connections.cutOffChanged();
   }
 
+  /** Replaces the previous failpoint. It also applies to later runs, until one reaches it. */
+  setFailpoint(failpoint: ArmedFailpoint | null): void {
+    this.#failpoint = failpoint;
+    const instance = this.#instance;
+    if (failpoint === null) return instance?.failpoints.disarm();
+    instance?.failpoints.arm(failpoint.step, {
+      server: failpoint.server,
+      halted: () => (this.#failpoint = null),
+      drained: () => failpoint.reached(this.#instance === instance),
+    });
+  }
+
   /**
    * Starts the server unless it is already running. If the start fails, the promise rejects and the server stays
    * stopped.
@@ -64,6 +88,7 @@ export class ServerHost<Parts extends ServerParts = ServerParts> {
       this.#faults.apply(this.#condition);
       const instance = new ServerInstance(createParts(this.#faults), this.#clock, this.#faults);
       this.#instance = instance;
+      this.setFailpoint(this.#failpoint);
       try {
         await instance.start();
       } catch (error) {

@@ -6,12 +6,15 @@
 import type { QuorumVerifier } from '../core/config/quorumVerifier.ts';
 import type { DirectedLink, DiskCondition } from '../core/ports/command.ts';
 import { sessionIdToString } from '../core/wire/ids.ts';
+import type { FailpointStep } from '../faults/failpoints.ts';
 import { FaultError, readFault } from '../faults/fault.ts';
 import { membersAfter, readMembershipCommand } from '../faults/membershipCommand.ts';
 import { warnOfUnknownOptions } from '../client/unknownOptions.ts';
 import { type ConnectOptions, connect, type ZooKeeper } from '../platform/node/client.ts';
 import { waitForStaleLocks } from '../platform/node/directoryLock.ts';
+import type { Failpoint } from './shared/armedFailpoints.ts';
 import { changeMembers } from './changeMembers.ts';
+import type { EnsembleEvent, EventFilter, EventName } from './shared/ensembleEvents.ts';
 import { type EnsembleFilm, saveFilmOnFailure } from './ensembleFilm.ts';
 import { allocateQuorumVerifier, checkOptions, type EnsembleOptions } from './ensembleOptions.ts';
 import { EnsembleServers } from './ensembleServers.ts';
@@ -40,6 +43,9 @@ export type {
   Summary,
 } from '../simulate/results.ts';
 export { simulate, SimulationError } from './simulate.ts';
+export type { FailpointStep } from '../faults/failpoints.ts';
+export type { Failpoint } from './shared/armedFailpoints.ts';
+export type { EnsembleEvent, EventFilter, EventName } from './shared/ensembleEvents.ts';
 export type { RunningTest } from './ensembleFilm.ts';
 export type { EnsembleOptions, ServerSettings } from './ensembleOptions.ts';
 export type { ServerStatus } from './serverStatus.ts';
@@ -144,6 +150,33 @@ export class Ensemble {
   /** Waits until these servers are serving under the same leader. Defaults to all running servers that can reach it. */
   async waitForServing(...servers: readonly number[]): Promise<void> {
     await this.#servers.waitForServing(servers);
+  }
+
+  /** The servers' events since the start or {@link clearEvents}: all, or those with this name that pass the filter. */
+  events<Name extends EventName>(name?: Name, filter?: EventFilter<Name>): EnsembleEvent<Name>[] {
+    return this.#servers.events.list(name, filter);
+  }
+
+  /** Resolves with the first such event in {@link events}, and waits for one if there is none yet. */
+  waitForEvent<Name extends EventName>(
+    name: Name,
+    filter?: EventFilter<Name>,
+  ): Promise<EnsembleEvent<Name>> {
+    const { events, waiter } = this.#servers;
+    return events.waitFor(name, filter, (what, find) => waiter.until(what, find));
+  }
+
+  /** Forgets the events so far. The film keeps them. */
+  clearEvents(): void {
+    this.#servers.events.clear();
+  }
+
+  /**
+   * Crashes the server when it next reaches this step, once. On a server that is down, it applies to the next start.
+   * Replaces that server's previous failpoint.
+   */
+  failpoint(server: number, step: FailpointStep): Promise<Failpoint> {
+    return this.#servers.failpoints.arm(server, step);
   }
 
   /** Kills the server like `kill -9`: unflushed data is lost and connections break. */
@@ -327,11 +360,12 @@ export class Ensemble {
   /** Closes the clients opened with {@link connect} and stops all servers. Data in `dataDir` is kept. */
   async close(): Promise<void> {
     this.#servers.film.end();
+    const disarmed = this.#servers.failpoints.disarmAll();
     // Otherwise a client that closes its session would wait for a reply.
     for (const server of this.servers) this.#servers.get(server).host.closeSilentConnections();
     this.heal();
     for (const server of this.servers) if (this.status(server).frozen) this.thaw(server);
-    await Promise.all([...this.#clients].map((client) => client.close()));
+    await Promise.all([disarmed, ...[...this.#clients].map((client) => client.close())]);
     await this.#servers.changeProcesses({ verb: 'crash', servers: this.servers });
     this.#servers.unlockDirectories();
   }

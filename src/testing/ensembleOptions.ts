@@ -59,6 +59,7 @@ export interface EnsembleOptions {
   readonly timeoutMs?: number;
   /** Receives the events of the topics in `topics`, and always those of `peer`. */
   readonly onEvent?: (record: ServerRecord) => void;
+  /** Topics to add to those of `onEvent` and `events()`, such as `packet` and `txn`. */
   readonly topics?: readonly ProbeTopic[];
   /**
    * The test context of Vitest or `node:test`. If the test fails or times out, a film is saved as

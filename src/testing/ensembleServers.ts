@@ -6,6 +6,7 @@ import type { Fault, ProcessFault } from '../core/ports/command.ts';
 import type { Address } from '../core/ports/network.ts';
 import type { ProbeRecord, ProbeTopic } from '../core/ports/probe.ts';
 import { sid as sidOf } from '../core/wire/ids.ts';
+import type { FailpointStep } from '../faults/failpoints.ts';
 import { FaultError, formatFault, readFault } from '../faults/fault.ts';
 import {
   applyFault,
@@ -19,7 +20,9 @@ import {
 } from '../faults/faultState.ts';
 import { getServerCondition } from '../faults/serverCondition.ts';
 import { DirectoryLocks } from '../platform/node/directoryLock.ts';
+import { ArmedFailpoints } from './shared/armedFailpoints.ts';
 import { fileDirectory, memoryDirectory } from './dataDirectory.ts';
+import { EnsembleEvents } from './shared/ensembleEvents.ts';
 import { EnsembleFilm, FILMED_TOPICS, RARE_TOPICS } from './ensembleFilm.ts';
 import { EnsembleMembers } from './ensembleMembers.ts';
 import { buildTestPeerConfig, type EnsembleOptions } from './ensembleOptions.ts';
@@ -36,6 +39,11 @@ export class EnsembleServers {
   readonly sessions = new OpenSessions();
   readonly waiter: Waiter;
   readonly film: EnsembleFilm;
+  readonly events: EnsembleEvents;
+  readonly failpoints = new ArmedFailpoints({
+    apply: (server, step) => this.#setFailpoint(server, step),
+    until: (what, find) => this.waiter.until(what, find),
+  });
   readonly #options: EnsembleOptions;
   readonly #serverAt = new Map<Address, number>();
   readonly #servers = new Map<number, TestServer>();
@@ -55,6 +63,7 @@ export class EnsembleServers {
       describe: () => describeServers(this),
     });
     this.film = new EnsembleFilm(verifier.votingMembers.size, options.filmData ?? false);
+    this.events = new EnsembleEvents(options.topics ?? []);
     for (const sid of verifier.allMembers.keys()) this.#create(Number(sid), verifier);
     this.#faults = initialFaultState(this.ids);
   }
@@ -108,6 +117,20 @@ export class EnsembleServers {
     // A single group only ends the previous partition. The fault language cannot express that, so it is not recorded.
     this.#faults = applyFault(this.#faults, fault);
     this.#applyConditions();
+  }
+
+  #setFailpoint(server: number, step: FailpointStep | null): void {
+    this.waiter.checkSoon();
+    // A server that was removed has nothing to disarm.
+    if (step === null) return this.#servers.get(server)?.host.setFailpoint(null);
+    const reached = (isCurrentRun: boolean): void => {
+      const markDown = this.failpoints.halted(server, step);
+      const crash = isCurrentRun && this.changeProcesses({ verb: 'crash', servers: [server] });
+      void Promise.resolve(crash)
+        .then(markDown, reportToConsole)
+        .finally(() => this.waiter.checkSoon());
+    };
+    this.get(server).host.setFailpoint({ server, step, reached });
   }
 
   #create(server: number, verifier: QuorumVerifier): void {
@@ -229,10 +252,9 @@ export class EnsembleServers {
   #handleEvent(server: number, record: ProbeRecord): void {
     const { event } = record;
     this.film.add(record);
-    if (event.topic === 'session') {
-      this.sessions.handleEvent(server, event);
-      this.waiter.checkSoon();
-    }
+    this.events.add(record);
+    this.waiter.checkSoon();
+    if (event.topic === 'session') this.sessions.handleEvent(server, event);
     if (event.topic === 'peer') {
       const one = this.get(server);
       if (event.type === 'membership') {
@@ -244,7 +266,6 @@ export class EnsembleServers {
         one.endedBecause = event.reason;
         this.#faults = withProcessState(this.#faults, server, 'stopped');
       }
-      this.waiter.checkSoon();
     }
     if (event.topic === 'peer' || this.#options.topics?.includes(event.topic) === true) {
       const { onEvent } = this.#options;

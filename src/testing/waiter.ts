@@ -24,7 +24,7 @@ export class Waiter {
    * Schedules a check of all pending waits. It is deferred because servers emit events in the middle of a state change.
    */
   checkSoon(): void {
-    if (this.#isCheckScheduled) return;
+    if (this.#isCheckScheduled || this.#checks.size === 0) return;
     this.#isCheckScheduled = true;
     setImmediate(() => {
       this.#isCheckScheduled = false;
@@ -45,9 +45,13 @@ export class Waiter {
           reject(new Error(`${why} while waiting for ${what}${this.#summary.describe()}`)),
         );
       const check = (): void => {
-        const value = find();
-        if (value !== null) settle(() => resolve(value));
-        else if (this.#summary.hasFailedServer()) fail('a server exited unexpectedly');
+        try {
+          const value = find();
+          if (value !== null) settle(() => resolve(value));
+          else if (this.#summary.hasFailedServer()) fail('a server exited unexpectedly');
+        } catch (error) {
+          settle(() => reject(error));
+        }
       };
       const timeout = setTimeout(
         () => fail(`timed out after ${this.#timeoutMs} ms`),

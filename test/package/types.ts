@@ -1,8 +1,9 @@
 /** Uses of the exported types that must keep compiling. */
 
 import { connect } from 'tabkeeper/client';
-import { type TabkeeperFixtures, test } from 'tabkeeper/playwright';
+import { type TabEnsemble, type TabkeeperFixtures, test } from 'tabkeeper/playwright';
 import { type Leadership, runForLeader } from 'tabkeeper/recipes';
+import type { Ensemble } from 'tabkeeper/testing';
 
 export const withoutFilmData = (
   openEnsemble: TabkeeperFixtures['openEnsemble'],
@@ -20,3 +21,10 @@ export const campaign = (address: string): Promise<void> =>
     '/election',
     ({ zk }: Leadership) => zk.sync(),
   );
+
+export async function typedEvents(inNode: Ensemble, inTabs: TabEnsemble): Promise<number> {
+  const { learner } = await inTabs.waitForEvent('zab.syncChosen', { sync: 'SNAP' });
+  // @ts-expect-error Only other events have this field.
+  inNode.events('zab.established', { learner });
+  return learner;
+}

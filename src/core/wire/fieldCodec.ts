@@ -235,12 +235,13 @@ export function variants<Tag extends string, Shape extends Readonly<Record<Tag, 
   rows: {
     readonly [Kind in Shape[Tag]]: Fields<Omit<Variant<Shape, Tag, Kind>, Tag>>;
   },
-): Field<Shape> {
+): Field<Shape> & { readonly kinds: readonly string[] } {
   const table = new Map<unknown, FieldList>(
     Object.entries<Fields<object>>(rows).map(([kind, fields]) => [kind, fieldList(fields)]),
   );
   const rowOf = (kind: unknown): FieldList => table.get(kind) ?? expected(`a known ${tag}`);
   return {
+    kinds: Object.keys(rows),
     write: (value) => ({ [tag]: value[tag], ...writeFields(rowOf(value[tag]), value) }),
     read: (json) =>
       isObject(json)

@@ -95,9 +95,10 @@ export class Explainer {
       return null;
     }
     const { event } = record;
-    noteLatest(this.#presentMs, record.sid, record.timeMs);
     const isPresence = event.topic === 'room' && event.type === 'presence';
+    // In a test's film, one tab reports all presence, even while it is closed itself.
     if (isPresence) this.#notePresence(event, record.timeMs);
+    else noteLatest(this.#presentMs, record.sid, record.timeMs);
     if (isPresence && this.#isKnown(event, record.sid)) return null;
     const narrated = narrate(record, membership);
     if (narrated === null) return null;

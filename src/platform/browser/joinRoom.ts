@@ -90,6 +90,10 @@ export async function joinRoom(link: RoomLink, options: JoinOptions): Promise<Ta
     server?.serverStopped('This page was left.');
   };
   try {
+    const test =
+      globalThis.tabkeeperTestProcess === undefined
+        ? null
+        : await (await import('./testPage.ts')).TabTest.join(link, worker);
     const session: RoomSession = await openSession(
       link,
       options.signallingUrl,
@@ -118,6 +122,7 @@ export async function joinRoom(link: RoomLink, options: JoinOptions): Promise<Ta
     const seat = await Promise.race([takeSeat(session, link, options), broken.then(refuse)]);
     // A busy browser kills a page that does not handle "pagehide" within half a second, so warn the others early.
     globalThis.addEventListener('beforeunload', () => session.aboutToLeave());
+    test?.seated(seat.sid);
     server = new TabServer(link, {
       pageUrl: options.pageUrl,
       seat,
@@ -126,6 +131,7 @@ export async function joinRoom(link: RoomLink, options: JoinOptions): Promise<Ta
       events,
       random,
     });
+    test?.started(server);
     session.reportEarlierProblems();
     return server;
   } catch (error) {

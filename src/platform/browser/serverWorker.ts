@@ -4,6 +4,7 @@
  */
 
 import { type Remote, wrap } from 'comlink';
+import type { FailpointStep } from '../../faults/failpoints.ts';
 import type { ServerCondition } from '../../faults/serverCondition.ts';
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Port } from '../../core/ports/network.ts';
@@ -14,10 +15,12 @@ import { PageClock } from './pageClock.ts';
 import type { Pipe, PipeHandler } from '../../room/transport/pipe.ts';
 import type { MuxPipe, PipeHeader } from '../../room/transport/pipeMux.ts';
 import { isLocalPipe, PipeMux } from '../../room/transport/pipeMux.ts';
+import type { ServerTestOptions } from './worker/serverTestOptions.ts';
 import type {
   ControlEvent,
   FaultMessage,
   ServerStartOptions,
+  TestNotification,
   TimerRequest,
   WorkerApi,
   WorkerNotification,
@@ -39,6 +42,7 @@ export interface ServerWorkerHandler {
 
 export class ServerWorker {
   readonly clock: Clock;
+  onTestNotification: ((notification: TestNotification) => void) | null = null;
   readonly #worker: Worker;
   readonly #remote: Remote<WorkerApi>;
   readonly #mux: PipeMux;
@@ -111,6 +115,19 @@ export class ServerWorker {
     void this.#reportFailure(this.#remote.watch(topics, eventsPerSecondCount));
   }
 
+  setTestOptions(options: ServerTestOptions): void {
+    void this.#reportFailure(this.#remote.setTestOptions(options));
+  }
+
+  setFailpoint(server: number, step: FailpointStep | null): Promise<void> {
+    return this.#reportFailure(this.#remote.setFailpoint(server, step));
+  }
+
+  /** Resolves when the page has received the events that the server has emitted so far. */
+  flushEvents(): Promise<void> {
+    return this.#reportFailure(this.#remote.flushEvents());
+  }
+
   /** Connects to the server in the Worker. `header.from` is another server, or 0 for this page. */
   open(header: PipeHeader, handler: PipeHandler): Pipe {
     return this.#mux.open(header, handler);
@@ -166,6 +183,9 @@ export class ServerWorker {
         return reportStorageHealth('worker', message.health);
       case 'timer':
         return clock.fired(message.timerId);
+      case 'testEvents':
+      case 'halted':
+        return this.onTestNotification?.(message);
       case 'tick':
         return this.#handler.tick();
     }

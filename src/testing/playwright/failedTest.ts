@@ -8,6 +8,7 @@ import { gzip } from 'node:zlib';
 import type { Page, TestInfo } from '@playwright/test';
 import { formatFilmNote } from '../../events/film/film.ts';
 import { filmCommand } from '../../platform/node/filmCommand.ts';
+import { findRoomName, type TestChannel } from './testChannel.ts';
 
 export interface TestStep {
   readonly title: string;
@@ -18,7 +19,9 @@ export interface TestStep {
 const FILM_TIMEOUT_MS = 5_000;
 const compress = promisify<string, Buffer>(gzip);
 
+/** A room without a channel, which the test has opened tab by tab, has only what its open `pages` remember. */
 export async function attachFilms(
+  channels: readonly TestChannel[],
   pages: readonly Page[],
   steps: readonly TestStep[],
   testInfo: TestInfo,
@@ -30,9 +33,15 @@ export async function attachFilms(
       formatFilmNote(firstLine(message), Date.now(), true),
     ),
   ];
-  for (const [index, tabs] of [...groupByRoom(pages).values()].entries()) {
-    const film = await fetchFilm(tabs, testInfo.title);
+  const tabsByRoom = groupByRoom(pages);
+  for (const room of new Set([...channels.map((channel) => channel.room), ...tabsByRoom.keys()])) {
+    const channel = channels.find((one) => one.room === room);
+    await channel?.collectLastEvents();
+    const film =
+      channel?.film(testInfo.title) ??
+      (await fetchFilm(tabsByRoom.get(room) ?? [], testInfo.title));
     if (film === null) continue;
+    const index = testInfo.attachments.filter(({ name }) => name.endsWith('.film.gz')).length;
     const name = `what-happened${index === 0 ? '' : `-${index + 1}`}.film.gz`;
     const path = testInfo.outputPath(name);
     await writeFile(path, await compress([film, ...notes].join('\n')));
@@ -45,7 +54,7 @@ export async function attachFilms(
 function groupByRoom(pages: readonly Page[]): ReadonlyMap<string, readonly Page[]> {
   const rooms = new Map<string, Page[]>();
   for (const page of pages) {
-    const [, room] = /#room=([^&]+)/.exec(page.url()) ?? [];
+    const room = findRoomName(page.url());
     if (room !== undefined) rooms.set(room, [...(rooms.get(room) ?? []), page]);
   }
   return rooms;

@@ -6,10 +6,12 @@
 import { fileURLToPath } from 'node:url';
 import {
   test as base,
+  type BrowserContext,
   type PlaywrightTestArgs,
   type PlaywrightTestOptions,
   type PlaywrightWorkerArgs,
   type PlaywrightWorkerOptions,
+  type TestInfo,
   type TestType,
 } from '@playwright/test';
 import { startRoomServer } from '../../roomServer/roomServer.ts';
@@ -29,6 +31,9 @@ export type {
   AutomationStatus,
 } from '../../platform/browser/automationContract.ts';
 export type { VoterCount } from '../../room/membership/invites/roomLink.ts';
+export type { FailpointStep } from '../../faults/failpoints.ts';
+export type { Failpoint } from '../shared/armedFailpoints.ts';
+export type { EnsembleEvent, EventFilter, EventName } from '../shared/ensembleEvents.ts';
 export { freeze, thaw } from './frozenTab.ts';
 export { TabEnsemble } from './tabEnsemble.ts';
 export {
@@ -48,6 +53,7 @@ export {
 } from './tabs.ts';
 export { expect } from './matchers.ts';
 export type { ServerRole } from './roomState.ts';
+export type { TabSettings } from './tabSettings.ts';
 export type { OpenEnsembleOptions, ServerRef, TabEnsembleOptions } from './tabOptions.ts';
 
 /** The built app, next to this file's folder. */
@@ -75,6 +81,32 @@ export interface TabkeeperWorkerFixtures {
 /** The steps of the current test. A Playwright worker runs one test at a time. */
 let steps: TestStep[] = [];
 const rooms = new TestRooms();
+const contextsInUse = new Set<BrowserContext>();
+
+interface TestContext {
+  readonly context: BrowserContext;
+  readonly filmData: boolean;
+  readonly browserName: string;
+}
+
+/** Prepares a context for rooms, and reports on them and closes them after `run`. Only the outermost call for it acts. */
+async function runTestIn(
+  { context, filmData, browserName }: TestContext,
+  testInfo: TestInfo,
+  run: () => Promise<void>,
+): Promise<void> {
+  if (contextsInUse.has(context)) return run();
+  if (contextsInUse.size === 0) steps = [];
+  if (testInfo.timeout === PLAYWRIGHT_DEFAULT_TIMEOUT_MS) testInfo.setTimeout(TEST_TIMEOUT_MS);
+  // `test.use({ permissions })` replaces the fixture below.
+  if (browserName === 'chromium') await context.grantPermissions(['microphone']);
+  if (filmData) await enableFilmData(context);
+  await rooms.beforeTest(testInfo);
+  contextsInUse.add(context);
+  await run();
+  contextsInUse.delete(context);
+  await rooms.afterTest(context, steps, testInfo);
+}
 
 export const test: TestType<
   PlaywrightTestArgs & PlaywrightTestOptions & Required<TabkeeperFixtures>,
@@ -118,29 +150,23 @@ export const test: TestType<
     await use(browserName === 'chromium' ? [...(permissions ?? []), 'microphone'] : permissions);
   },
   filmData: [false, { option: true }],
-  context: async ({ context, filmData, browserName }, use, testInfo) => {
-    steps = [];
-    if (testInfo.timeout === PLAYWRIGHT_DEFAULT_TIMEOUT_MS) testInfo.setTimeout(TEST_TIMEOUT_MS);
-    // `test.use({ permissions })` replaces the fixture above.
-    if (browserName === 'chromium') await context.grantPermissions(['microphone']);
-    if (filmData) await enableFilmData(context);
-    await rooms.beforeTest(testInfo);
-    await use(context);
-    await rooms.afterTest(context, steps, testInfo);
-  },
-  openEnsemble: async ({ context, tabkeeperUrl }, use) => {
-    await use(async (given, ...more: readonly unknown[]) => {
-      if (typeof more[0] === 'object') {
-        throw new TypeError(
-          'openEnsemble takes one argument, such as { servers: 3, observers: 1 }',
-        );
-      }
-      const { shared, ...options } = resolveOptions(given);
-      return shared
-        ? rooms.openShared(context, tabkeeperUrl, options)
-        : TabEnsemble.open(context, tabkeeperUrl, options);
-    });
-  },
+  context: ({ context, filmData, browserName }, use, testInfo) =>
+    runTestIn({ context, filmData, browserName }, testInfo, () => use(context)),
+  // A project's own `context` fixture replaces the one above.
+  openEnsemble: ({ context, filmData, browserName, tabkeeperUrl }, use, testInfo) =>
+    runTestIn({ context, filmData, browserName }, testInfo, () =>
+      use(async (given, ...more: readonly unknown[]) => {
+        if (typeof more[0] === 'object') {
+          throw new TypeError(
+            'openEnsemble takes one argument, such as { servers: 3, observers: 1 }',
+          );
+        }
+        const { shared, ...options } = resolveOptions(given);
+        return shared
+          ? rooms.openShared(context, tabkeeperUrl, options)
+          : TabEnsemble.open(context, tabkeeperUrl, options);
+      }),
+    ),
 });
 
 /** `test.step`, which also records the step for the film of a failed test. */

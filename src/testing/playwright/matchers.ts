@@ -133,15 +133,21 @@ const matchers = {
     const matches = (text: string | null): boolean =>
       text !== null && (data instanceof RegExp ? text.search(data) >= 0 : text === (data ?? text));
     const expected = data === undefined ? path : `${path} with ${show(data)}`;
-    return retry(this, { name: 'toHaveZnode', tabs, expected, options }, async (room) => {
-      const sids = isPage(target) ? [tabs.id(target)] : servingIds(room);
-      const texts = await Promise.all(sids.map(async (sid) => readFor(tabs.tab(sid), path, data)));
-      const found = texts.map(
-        (text, at) =>
-          `${text === null ? 'no znode' : data === undefined ? 'the znode' : show(text)} on server ${sids[at]}`,
-      );
-      return [texts.every(matches) || (texts.some(matches) ? null : false), found.join(', ')];
-    });
+    return retry(
+      this,
+      { name: 'toHaveZnode', subject: JSON.stringify(path), tabs, expected, options },
+      async (room) => {
+        const sids = isPage(target) ? [tabs.id(target)] : servingIds(room);
+        const texts = await Promise.all(
+          sids.map(async (sid) => readFor(tabs.tab(sid), path, data)),
+        );
+        const found = texts.map(
+          (text, at) =>
+            `${text === null ? 'no znode' : data === undefined ? 'the znode' : show(text)} on server ${sids[at]}`,
+        );
+        return [texts.every(matches) || (texts.some(matches) ? null : false), found.join(', ')];
+      },
+    );
   },
 
   /** All servers that can reach the leader have the same znodes, with the same data and stat. */
@@ -161,6 +167,8 @@ export const expect: Expect<typeof matchers> = base.extend(matchers);
 
 interface Assertion {
   readonly name: string;
+  /** Shown in the message's first line, which also goes into the film. Never znode data. */
+  readonly subject?: string;
   readonly tabs: RoomTabs;
   readonly expected: string;
   readonly options: Timeout | undefined;
@@ -168,7 +176,7 @@ interface Assertion {
 
 async function retry(
   { isNot, timeout: configuredMs }: ExpectMatcherState,
-  { name, tabs, expected, options = {} }: Assertion,
+  { name, subject = '', tabs, expected, options = {} }: Assertion,
   check: (room: RoomState) => Finding | Promise<Finding>,
 ): Result {
   checkOptionNames(options, ['timeout']);
@@ -188,7 +196,7 @@ async function retry(
     received = text;
   }
   const lines = [
-    `expect(received).${isNot ? 'not.' : ''}${name}() failed\n`,
+    `expect(received).${isNot ? 'not.' : ''}${name}(${subject}) failed\n`,
     `Expected: ${isNot ? 'not ' : ''}${expected}`,
     `Received: ${received}`,
     `Timeout:  ${timeout}ms\n`,

@@ -21,6 +21,23 @@ export function reportStep<T>(title: string, body: () => Promise<T>): Promise<T>
   return test.step(title, body, line === undefined ? {} : { location });
 }
 
+/** A step costs far more than a request, so a test that puts load on a room reports only its first calls. */
+const MAX_CALL_STEPS_COUNT = 500;
+const callCounts = new WeakMap<TestInfo, number>();
+
+/** Reports a call that is already under way as a step, which lasts until `result` settles. */
+export function reportCall<T>(title: string, result: Promise<T>): Promise<T> {
+  const testInfo = findTestInfo();
+  const count = testInfo === null ? Infinity : (callCounts.get(testInfo) ?? 0);
+  if (testInfo !== null && count < MAX_CALL_STEPS_COUNT) {
+    callCounts.set(testInfo, count + 1);
+    // The caller gets the error. Waiting for the step would let later replies and watch events overtake this one.
+    reportStep(title, () => result).catch(() => undefined);
+  }
+  // A promise of its own, so that a rejection that the caller ignores is still reported as unhandled.
+  return result.then();
+}
+
 export function reportWarning(description: string): void {
   process.stderr.write(`Tabkeeper: ${description}\n`);
   findTestInfo()?.annotations.push({ type: 'warning', description });

@@ -21,6 +21,8 @@ export interface RoomState {
   readonly tabs: readonly TabState[];
   readonly silent: readonly SilentTab[];
   readonly faults: readonly AutomationFault[];
+  /** A leader drops a learner whose acknowledgements take longer. */
+  readonly syncLimitMs: number;
 }
 
 export interface Quorum {
@@ -46,12 +48,9 @@ const separates = (fault: AutomationFault, one: number, other: number): boolean 
       (stopsServer(fault) || (fault.state === 'held' && fault.part === `from ${from}`)),
   );
 
-/** A room's `syncLimit`. A leader drops a learner whose acknowledgements take longer. */
-const SYNC_LIMIT_MS = 10_000;
-
 /** The delays between two servers, if together they keep one from following the other. */
 function findFatalDelays(
-  { faults }: RoomState,
+  { faults, syncLimitMs }: RoomState,
   one: number,
   other: number,
 ): readonly AutomationFault[] {
@@ -60,7 +59,7 @@ function findFatalDelays(
       (server === one && part === `from ${other}`) || (server === other && part === `from ${one}`),
   );
   const roundTripMs = delays.reduce((sum, { delayMs = 0 }) => sum + delayMs, 0);
-  return roundTripMs >= SYNC_LIMIT_MS ? delays : [];
+  return roundTripMs >= syncLimitMs ? delays : [];
 }
 
 function canReach({ tabs, silent, faults }: RoomState, one: number, other: number): boolean {

@@ -6,9 +6,11 @@ import { FaultExpiry } from './faultExpiry.ts';
 import { isFrozen } from './frozenTab.ts';
 import { reportWarning } from './report.ts';
 import { isComplete, type RoomState, type SilentTab, type TabState } from './roomState.ts';
-import { isPage, type ServerRef, wrongArgument } from './tabOptions.ts';
+import { isPage, type ServerRef, type TabEnsembleOptions, wrongArgument } from './tabOptions.ts';
+import { getSyncLimitMs } from './tabSettings.ts';
 import { openTab, seated } from './tabs.ts';
-import { within } from './waiting.ts';
+import { exposeChannels, findRoomName, TestChannel } from './testChannel.ts';
+import { timeoutError, within } from './waiting.ts';
 
 const ANSWER_TIMEOUT_MS = 5_000;
 
@@ -22,7 +24,9 @@ type Report = TabState & {
 export const roomsByOwner = new WeakMap<object, RoomTabs>();
 
 export class RoomTabs {
+  readonly channel: TestChannel;
   readonly #url: string;
+  readonly #syncLimitMs: number;
   readonly #contextForNewServer: () => Promise<BrowserContext>;
   readonly #open = new Set<Page>();
   /** Includes closed tabs. Oldest first. */
@@ -34,8 +38,14 @@ export class RoomTabs {
   /** The servers that are not expected back. */
   readonly removed = new Set<number>();
 
-  constructor(url: string, contextForNewServer: () => Promise<BrowserContext>) {
+  constructor(
+    url: string,
+    options: Required<TabEnsembleOptions>,
+    contextForNewServer: () => Promise<BrowserContext>,
+  ) {
+    this.channel = new TestChannel(url, options, (what) => timeoutError(this, what));
     this.#url = url;
+    this.#syncLimitMs = getSyncLimitMs(options);
     this.#contextForNewServer = contextForNewServer;
   }
 
@@ -59,6 +69,7 @@ export class RoomTabs {
   async add(ending = '', like?: number): Promise<Page> {
     const [former] = [...this.#sids].findLast(([, sid]) => sid === like) ?? [];
     const context = former?.context() ?? (await this.#contextForNewServer());
+    await exposeChannels(context);
     const tab = await openTab(context, this.#url + ending);
     this.#open.add(tab);
     roomsByOwner.set(tab, this);
@@ -93,9 +104,8 @@ export class RoomTabs {
 
   /** Like {@link id}, and also accepts a tab of the room that the test has opened itself. */
   async resolve(server: ServerRef): Promise<number> {
-    const roomOf = (url: string): string | undefined => /#room=[^&]+/.exec(url)?.[0];
     const isOther =
-      isPage(server) && !this.#sids.has(server) && roomOf(server.url()) === roomOf(this.#url);
+      isPage(server) && !this.#sids.has(server) && findRoomName(server.url()) === this.channel.room;
     return isOther ? seated(server) : this.id(server);
   }
 
@@ -133,7 +143,7 @@ export class RoomTabs {
         ({ server }) => tab === (tabs.find(({ sid }) => sid === server) ?? tabs[0]),
       ),
     );
-    const room = { tabs, silent, faults };
+    const room = { tabs, silent, faults, syncLimitMs: this.#syncLimitMs };
     if (isComplete(room) && tabs.length > 0) {
       const loads = tabs.map(({ loadedAtMs }) => loadedAtMs);
       this.#expiry.update(faults, askedMs, !loads.some((load) => this.#lastLoads.includes(load)));
@@ -154,6 +164,8 @@ export class RoomTabs {
 
   async close(): Promise<void> {
     this.#expiry.stop();
+    await this.channel.collectLastEvents();
+    this.channel.close();
     await Promise.all(
       [...new Set([...this.#open, ...this.#sids.keys()])].map((tab) => tab.close()),
     );

@@ -4,11 +4,15 @@
  */
 
 import type { BrowserContext, Page } from '@playwright/test';
+import type { FailpointStep } from '../../faults/failpoints.ts';
 import { completeGroups } from '../../faults/faultState.ts';
 import type { AutomationStatus } from '../../platform/browser/automationContract.ts';
 import type { ConnectOptions, ZooKeeper } from '../../platform/node/client.ts';
 import type { VoterCount } from '../../room/membership/invites/roomLink.ts';
 import { voterSids } from '../../room/membership/seats/seats.ts';
+import type { Failpoint } from '../shared/armedFailpoints.ts';
+import type { EnsembleEvent, EventFilter, EventName } from '../shared/ensembleEvents.ts';
+import { reportCalls } from './clientSteps.ts';
 import { blockWebRtc, newContextLike } from './contexts.ts';
 import { isFrozen, thaw } from './frozenTab.ts';
 import { reportStep } from './report.ts';
@@ -24,7 +28,9 @@ import {
   wrongArgument,
 } from './tabOptions.ts';
 import { closeTab, crash, newLink, PATIENCE_MS, seated, status } from './tabs.ts';
+import { ROOM_TICK_TIME_MS } from './tabSettings.ts';
 import { TestBridge } from './testBridge.ts';
+import { exposeChannels } from './testChannel.ts';
 import { poll, timeoutError, waitForEffect, waitForQuorum, waitForTransport } from './waiting.ts';
 
 /** The ensembles that were opened on each context, so that the fixtures can report on them and close them. */
@@ -42,7 +48,7 @@ export class TabEnsemble extends TabFaults {
     super((server) => this.#room.resolve(server));
     this.url = url;
     this.#options = options;
-    this.#room = new RoomTabs(url, () => this.#contextForNewServer(context));
+    this.#room = new RoomTabs(url, options, () => this.#contextForNewServer(context));
     roomsByOwner.set(this, this.#room);
     ensemblesByContext.set(context, [...(ensemblesByContext.get(context) ?? []), this]);
   }
@@ -59,12 +65,16 @@ export class TabEnsemble extends TabFaults {
     const ensemble = new TabEnsemble(context, appUrl + newLink(servers), resolved);
     const room = ensemble.#room;
     await reportStep(`Open an ensemble of ${servers + observers}`, async () => {
+      await exposeChannels(context);
       for (const sid of voterSids(servers)) {
         const tab = await room.add(separateContexts ? `&sid=${sid}` : '');
         // The first browser starts the room's history, and the others join it.
         if (separateContexts && sid === 1) await seated(tab);
       }
       await waitForQuorum(room, 'a quorum');
+      if (resolved.tickTimeMs !== ROOM_TICK_TIME_MS || Object.keys(resolved.settings).length > 0) {
+        room.channel.requireSupport('tickTimeMs and settings');
+      }
       for (let count = 0; count < observers; count++) await room.addSeated('&observer');
       await waitForTransport(room, transport);
       await waitForQuorum(room, 'all servers', ({ tabs }) => tabs.length === servers + observers);
@@ -135,13 +145,65 @@ export class TabEnsemble extends TabFaults {
     }
     const { server, ...rest } = options;
     const sids = server === undefined ? this.servers : [this.id(server)];
-    return reportStep('Connect a client', () => this.#openBridge().connect(sids, rest));
+    return reportCalls(
+      await reportStep('Connect a client', () => this.#openBridge().connect(sids, rest)),
+    );
   }
 
   /** TCP addresses of these servers (default: all) for any ZooKeeper client. Restarts do not change them. */
   async connectString(...servers: readonly ServerRef[]): Promise<string> {
     const sids = servers.length === 0 ? this.servers : servers.map((server) => this.id(server));
     return reportStep('Open client ports', () => this.#openBridge().connectString(sids));
+  }
+
+  /** The servers' events since the start or {@link clearEvents}: all, or those with this name that pass the filter. */
+  async events<Name extends EventName>(
+    name?: Name,
+    filter?: EventFilter<Name>,
+  ): Promise<EnsembleEvent<Name>[]> {
+    const { channel } = this.#room;
+    channel.requireSupport('events');
+    await reportStep('List the events', () => channel.flush());
+    return channel.events.list(name, filter);
+  }
+
+  /** Resolves with the first such event in {@link events}, and waits for one if there is none yet. */
+  async waitForEvent<Name extends EventName>(
+    name: Name,
+    filter?: EventFilter<Name>,
+  ): Promise<EnsembleEvent<Name>> {
+    const { channel } = this.#room;
+    channel.requireSupport('events');
+    return reportStep(`Wait for the event ${name}`, () =>
+      channel.events.waitFor(name, filter, (what, find) => channel.until(what, find)),
+    );
+  }
+
+  /** Forgets the events so far. The film keeps them. */
+  async clearEvents(): Promise<void> {
+    await reportStep('Clear the events', () => this.#room.channel.flush());
+    this.#room.channel.events.clear();
+  }
+
+  /**
+   * Crashes the server when it next reaches this step, once. On a server that is down, it applies to the next start.
+   * Replaces that server's previous failpoint.
+   */
+  async failpoint(server: ServerRef, step: FailpointStep): Promise<Failpoint> {
+    const { channel } = this.#room;
+    const sid = typeof server === 'number' && channel.hasTab(server) ? server : this.id(server);
+    channel.requireSupport('failpoints');
+    const name = `the failpoint ${step} of server ${sid}`;
+    const armed = await reportStep(`Arm ${name}`, () => channel.failpoints.arm(sid, step));
+    return {
+      reached: () =>
+        reportStep(`Wait for ${name}`, async () => {
+          await armed.reached();
+          // Starts the watch for the crash's expiry.
+          await this.#room.read();
+        }),
+      disarm: () => reportStep(`Disarm ${name}`, () => armed.disarm()),
+    };
   }
 
   /** Closes the leader's tab as a person would. Returns its sid. */
@@ -258,10 +320,14 @@ export class TabEnsemble extends TabFaults {
     await this.#changeVoters(`demote ${await this.#room.resolve(server)}`);
   }
 
-  /** Ends all faults, reopens closed tabs and ends the sessions of {@link connect}. Persistent znodes and voters stay. */
+  /**
+   * Ends all faults and failpoints, reopens closed tabs, ends the sessions of {@link connect} and clears the events.
+   * Persistent znodes and voters stay.
+   */
   reset(): Promise<void> {
     return reportStep('Reset the ensemble', async () => {
       for (const tab of this.tabs.filter(isFrozen)) await thaw(tab);
+      await this.#room.channel.failpoints.disarmAll();
       for (const sid of this.#room.away) await this.restart(sid);
       await this.heal();
       for (const tab of this.tabs) await tab.evaluate(() => globalThis.tabkeeper?.start());
@@ -272,6 +338,7 @@ export class TabEnsemble extends TabFaults {
       );
       await waitForTransport(this.#room, this.#options.transport);
       await this.#bridge?.closeSessions();
+      await this.clearEvents();
     });
   }
 
@@ -298,7 +365,10 @@ export class TabEnsemble extends TabFaults {
   ): Promise<number> {
     const sid = await this.#room.resolve(server);
     const tab = isPage(server) && !roomsByOwner.has(server) ? server : this.tab(sid);
-    await reportStep(`${verb} the tab of server ${sid}`, () => end(tab));
+    await reportStep(`${verb} the tab of server ${sid}`, async () => {
+      await this.#room.channel.tabWillGo(tab);
+      await end(tab);
+    });
     return sid;
   }
 

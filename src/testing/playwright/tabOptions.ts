@@ -2,8 +2,11 @@
 
 import { inspect } from 'node:util';
 import type { Page } from '@playwright/test';
+import type { ProbeTopic } from '../../core/ports/probe.ts';
+import { isTopic } from '../../events/eventCodec.ts';
 import { VOTER_COUNTS, type VoterCount } from '../../room/membership/invites/roomLink.ts';
 import { OBSERVER_SEAT_COUNT } from '../../room/membership/seats/seats.ts';
+import { checkTiming, ROOM_TICK_TIME_MS, SETTING_NAMES, type TabSettings } from './tabSettings.ts';
 
 /** A server, by its id or its tab. */
 export type ServerRef = number | Page;
@@ -19,6 +22,12 @@ export interface TabEnsembleOptions {
   readonly separateContexts?: boolean;
   /** With false, faults last until they are healed or the test ends. By default they end after a minute. */
   readonly autoHeal?: boolean;
+  /** The tick length (default 2,000 ms). Servers notice a partition after five ticks. A short tick needs an idle machine. */
+  readonly tickTimeMs?: number;
+  /** Timing and snapshot settings for every server. */
+  readonly settings?: TabSettings;
+  /** Topics to add to those of `events()`, such as `packet` and `txn`. */
+  readonly topics?: readonly ProbeTopic[];
 }
 
 export interface OpenEnsembleOptions extends TabEnsembleOptions {
@@ -45,11 +54,16 @@ export function checkOneOf(name: string, accepted: readonly unknown[], value: un
   if (!accepted.includes(value)) throw wrongArgument(name, `one of ${accepted.join(', ')}`, value);
 }
 
-export function checkOptionNames(options: unknown, names: readonly string[]): void {
+export function checkOptionNames(
+  options: unknown,
+  names: readonly string[],
+  noun: 'option' | 'setting' = 'option',
+): void {
   if (typeof options !== 'object' || options === null) {
-    throw wrongArgument('the options', `an object with ${names.join(', ')}`, options);
+    throw wrongArgument(`the ${noun}s`, `an object with ${names.join(', ')}`, options);
   }
-  for (const name of Object.keys(options)) checkOneOf('an option', names, name);
+  const one = noun === 'option' ? 'an option' : 'a setting';
+  for (const name of Object.keys(options)) checkOneOf(one, names, name);
 }
 
 /** Checks the options, and adds their defaults. */
@@ -63,6 +77,9 @@ export function resolveOptions(
     'transport',
     'separateContexts',
     'autoHeal',
+    'tickTimeMs',
+    'settings',
+    'topics',
     'shared',
   ]);
   const {
@@ -70,6 +87,9 @@ export function resolveOptions(
     observers = 0,
     transport = 'auto',
     autoHeal = true,
+    tickTimeMs = ROOM_TICK_TIME_MS,
+    settings = {},
+    topics = [],
     shared = false,
   } = options;
   const { separateContexts = transport === 'relay' } = options;
@@ -85,7 +105,12 @@ export function resolveOptions(
       'the relay needs separateContexts, because tabs of one browser never use it',
     );
   }
-  return { servers, observers, transport, ...flags };
+  checkOptionNames(settings, SETTING_NAMES, 'setting');
+  checkTiming({ tickTimeMs, settings });
+  if (!Array.isArray(topics) || !topics.every(isTopic)) {
+    throw new TypeError(`topics must be a list such as ['packet', 'txn'], not ${inspect(topics)}`);
+  }
+  return { servers, observers, transport, tickTimeMs, settings, topics, ...flags };
 }
 
 export function checkVoterCount(servers: VoterCount): void {

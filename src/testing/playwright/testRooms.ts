@@ -53,10 +53,14 @@ export class TestRooms {
       );
     }
     const pages = new Set([...context.pages(), ...ensembles.flatMap(({ tabs }) => tabs)]);
-    await attachFilms([...pages], steps, testInfo);
+    const channels = ensembles.flatMap((ensemble) => roomsByOwner.get(ensemble)?.channel ?? []);
+    await attachFilms(channels, [...pages], steps, testInfo);
     for (const ensemble of ensemblesOf(context)) await ensemble.close();
+    // A project's own context may serve the next test too.
+    ensemblesByContext.delete(context);
     if (hasFailed) await this.closeShared();
     else for (const ensemble of [...this.#used].flatMap(ensemblesOf)) await ensemble.reset();
+    this.#used.clear();
   }
 
   async closeShared(): Promise<void> {

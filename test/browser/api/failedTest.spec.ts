@@ -8,12 +8,18 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { resolveCommand } from '../../../scripts/setup/programs.mjs';
 import { gunzipSync } from 'node:zlib';
+import { readFilm } from '../../../src/events/film/film.ts';
 import { expect, test } from '../harness/servers.ts';
 
 const RESULTS = 'test-results/failing';
 
 /** Runs the tests in that file, which all fail, and returns their films. */
-async function filmsOf(file: string, failedCount: number, output = ''): Promise<readonly string[]> {
+async function filmsOf(
+  file: string,
+  failedCount: number,
+  output = '',
+  anywhere: readonly string[] = [],
+): Promise<readonly string[]> {
   const config = 'test/browser/failing/playwright.config.ts';
   const run = promisify(execFile)(
     ...resolveCommand('playwright', ['test', file, '--config', config]),
@@ -23,6 +29,9 @@ async function filmsOf(file: string, failedCount: number, output = ''): Promise<
       `server \\d: \\w+, epoch \\d+, zxid 0x[^]*${output}[^]*tabkeeper show \\S+what-happened.film.gz[^]*${failedCount} failed`,
     ),
   });
+  for (const text of anywhere) {
+    await expect(run).rejects.toMatchObject({ stdout: expect.stringContaining(text) });
+  }
   const found = await readdir(RESULTS, { recursive: true });
   return found
     .filter((each) => each.endsWith('what-happened.film.gz'))
@@ -60,4 +69,27 @@ test('the film of a failed test contains node data only with filmData', async ()
     return text === undefined ? text : text.includes(asHex) || text.includes('a secret');
   };
   expect([hasSecret(true), hasSecret(false)]).toEqual([true, false]);
+});
+
+test('a test with its own context gets the timeout, the summary, and a film that remembers closed tabs', async () => {
+  const [file = 'no film'] = await filmsOf('ownContext', 1, '', [
+    'The timeout is 120000 ms.',
+    '› zk.create("/a")',
+  ]);
+  const { records } = readFilm(gunzipSync(await readFile(file)).toString());
+  const summary = records.flatMap(({ event }) => {
+    if (event.type === 'established') return `epoch ${event.epoch}`;
+    if (event.type === 'presence') return event.state;
+    if (event.type === 'deed') return event.command || [];
+    return event.type === 'note' ? event.text : [];
+  });
+  expect(summary).toEqual([
+    'epoch 1',
+    'Server 1 reached the failpoint beforeCommit.',
+    'crash 1',
+    'closed',
+    'here',
+    'epoch 2',
+    'Error: expect(received).toHaveZnode("/missing") failed',
+  ]);
 });

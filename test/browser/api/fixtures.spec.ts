@@ -184,6 +184,14 @@ test('a wrong argument fails at once and says what is accepted', async ({ openEn
     [() => openEnsemble({ voters: 3 } as never), 'one of servers, observers'],
     [() => openEnsemble({ transport: 'tcp' as never }), 'one of auto, webrtc, relay'],
     [() => openEnsemble({ observers: -1 }), 'from 0 to 32'],
+    [() => openEnsemble({ tickTimeMs: 5 }), 'tickTimeMs must be a whole number from 50 to 2000'],
+    [() => openEnsemble({ settings: { skipACL: true } as never }), 'one of initLimit, syncLimit'],
+    [() => openEnsemble({ settings: { syncLimit: 0 } }), 'syncLimit must be a whole number'],
+    [() => openEnsemble({ settings: { maxSessionTimeoutMs: 1 } }), 'must not exceed'],
+    [() => openEnsemble({ topics: ['packets' as never] }), "a list such as ['packet', 'txn']"],
+    [() => ensemble.failpoint(1, 'beforeLunch' as never), 'there are beforeNewVote'],
+    [() => ensemble.failpoint(9, 'afterAck'), 'an id (1, 2, 3) or a tab of this ensemble, not 9'],
+    [() => ensemble.waitForEvent('txn.committed'), "only with the option topics: ['txn']"],
     [() => ensemble.crash(9), 'an id (1, 2, 3) or a tab of this ensemble, not 9'],
     [() => ensemble.freeze(page), 'a tab of this ensemble'],
     [() => ensemble.freeze(9), 'this ensemble has 1 to 3'],
@@ -225,22 +233,12 @@ test.describe.serial('a shared room', () => {
 test('a crashed server refuses a connection over WebRTC at once', async ({ openEnsemble }) => {
   const ensemble = await openEnsemble(SHARED);
   const [follower = 0] = await ensemble.followers();
-  const sinceMs = Date.now();
-  const former = ensemble.id(await ensemble.leader());
-  await ensemble.kill(former);
-  const reasons = () =>
-    ensemble
-      .tab(follower)
-      .evaluate(
-        (fromMs) =>
-          globalThis.tabkeeper?.events.flatMap(({ event, wallTimeMs }) =>
-            event.type === 'notReached' && wallTimeMs >= fromMs ? [event.reason] : [],
-          ),
-        sinceMs,
-      );
+  await ensemble.kill(await ensemble.leader());
   await ensemble.leader();
   // The follower's election dials the crashed server.
+  await ensemble.clearEvents();
   await ensemble.restart(follower);
-  await expect.poll(reasons).not.toEqual([]);
-  expect(await reasons()).not.toContainEqual(expect.stringContaining('no answer'));
+  const server = ensemble.id(follower);
+  const { reason } = await ensemble.waitForEvent('election.notReached', { server });
+  expect(reason).not.toContain('no answer');
 });

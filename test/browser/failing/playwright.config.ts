@@ -11,11 +11,11 @@ export default defineConfig<object, TabkeeperWorkerFixtures>({
   ...browser,
   projects: [{}],
   testDir: '.',
-  testMatch: ['lostQuorum.ts', 'secret.ts'],
+  testMatch: ['lostQuorum.ts', 'ownContext.ts', 'secret.ts'],
   outputDir: fileURLToPath(new URL('../../../test-results/failing', import.meta.url)),
   globalSetup: [],
   retries: 0,
-  reporter: 'line',
+  reporter: [['list', { printSteps: true }]],
   use: {
     ...browser.use,
     tabkeeperApp: fileURLToPath(new URL('../../../dist/app', import.meta.url)),

@@ -103,12 +103,12 @@ test('a room shows both quorums while its first change is in flight', async ({
   context,
   appUrl,
 }) => {
-  const ensemble = await TabEnsemble.open(context, appUrl);
+  // The leader must not give up on the change while the page draws it.
+  const ensemble = await TabEnsemble.open(context, appUrl, { settings: { syncLimit: 100 } });
   await ensemble.addServer({ observer: true });
   const page = await ensemble.leader();
   const leader = ensemble.id(page);
   await page.bringToFront();
-  // The change is in flight for only a few seconds, so the live views must have loaded before it.
   await expect(page.getByTestId('play')).toBeEnabled();
   // An observer acknowledges nothing, so three of the four new voters means all three old ones.
   await ensemble.fault(`hold ${leader === 1 ? 2 : 1} > ${leader}`);
@@ -117,7 +117,7 @@ test('a room shows both quorums while its first change is in flight', async ({
   ]);
   await expect(page.getByTestId('quorum')).toHaveText([/2 of 3/, /2 of 4, needs 3/]);
   await expect(page.getByTestId('hint')).toBeHidden();
-  // The leader waits only for syncLimit, so the layout is checked on the paused picture.
+  // The layout is checked on the paused picture.
   await page.getByTestId('play').click();
   await ensemble.fault('heal');
   await promotion;

@@ -23,6 +23,7 @@ import type { PipeHandler } from '../../../room/transport/pipe.ts';
 import type { MuxPipe, PipeHeader, PipeMux } from '../../../room/transport/pipeMux.ts';
 import { PipeNetwork } from '../../../room/transport/pipeNetwork.ts';
 import { IndexedDbDisk } from '../disk/indexedDbDisk.ts';
+import type { ServerTestOptions } from './serverTestOptions.ts';
 import { GatedPipes } from './gatedPipes.ts';
 import type { ServerStartOptions, WorkerNotification } from './workerMessages.ts';
 import { acceptPipe, openPipe } from './workerPipes.ts';
@@ -42,6 +43,7 @@ interface WorkerContext {
   readonly mux: PipeMux;
   readonly writePolicy: WritePolicy;
   readonly notify: (notification: WorkerNotification) => void;
+  readonly test: ServerTestOptions | null;
   /** Called when the server has stopped, on request or by itself. */
   readonly exited: (reason: string) => void;
 }
@@ -52,12 +54,17 @@ export class TabServerParts implements ServerParts {
   readonly random = new CryptoRandom();
   /** Always watches `peer`, to keep the status current. */
   readonly probe: Probe = {
-    watches: (topic) => topic === 'peer' || this.#batches.watches(topic),
+    watches: (topic) =>
+      topic === 'peer' ||
+      this.#batches.watches(topic) ||
+      this.#testBatches?.watches(topic) === true,
     emit: (event) => this.#emit(event),
   };
   readonly #options: ServerStartOptions;
   readonly #context: WorkerContext;
   readonly #batches: BatchingProbe;
+  /** A test gets its events apart from the page's, which are sampled. */
+  readonly #testBatches: BatchingProbe | null = null;
   #disk: IndexedDbDisk | null = null;
   #peer: ReturnType<typeof startMember> | null = null;
   #isClosed = false;
@@ -66,7 +73,7 @@ export class TabServerParts implements ServerParts {
   #lastStatusKey = '';
 
   constructor(options: ServerStartOptions, context: WorkerContext) {
-    const { clock, faults, mux, notify } = context;
+    const { clock, faults, mux, notify, test } = context;
     this.#options = options;
     this.#context = context;
     this.connections = new GatedPipes(faults);
@@ -84,6 +91,15 @@ export class TabServerParts implements ServerParts {
       notify({ kind: 'events', records, missedCount });
     });
     this.watch(options.watched, options.eventsPerSecondCount);
+    if (test === null) return;
+    this.#testBatches = new BatchingProbe(sid(options.sid), clock, (batch, missedCount) => {
+      const records = batch.map(({ event, ...head }) => ({
+        ...head,
+        event: event.topic === 'packet' ? { ...event, data: null } : event,
+      }));
+      notify({ kind: 'testEvents', records, missedCount });
+    });
+    this.#testBatches.watch(test.topics, Infinity);
   }
 
   get isClosed(): boolean {
@@ -97,8 +113,12 @@ export class TabServerParts implements ServerParts {
 
   startPeer(world: World): RunningPeer {
     assert(this.#disk !== null, 'the disk is open');
-    const { writePolicy } = this.#context;
-    const config = { ...roomConfig(this.#options, this.#disk.meta.trustEmpty), writePolicy };
+    const { writePolicy, test } = this.#context;
+    const config = {
+      ...roomConfig(this.#options, this.#disk.meta.trustEmpty),
+      ...test?.settings,
+      writePolicy,
+    };
     const { sid: self, quorumVerifier: verifier } = config;
     assert(self !== null && verifier !== null, "a tab's server is a member of its room");
     const environment = [['os.name', navigator.userAgent]] as const;
@@ -110,7 +130,7 @@ export class TabServerParts implements ServerParts {
   close(): void {
     this.#isClosed = true;
     this.#peer = null;
-    this.#batches.flush();
+    this.flushEvents();
     // A crashed server never answers.
     this.#answerSnapshot({ kind: 'abandoned' });
   }
@@ -123,6 +143,11 @@ export class TabServerParts implements ServerParts {
 
   watch(topics: readonly ProbeTopic[], eventsPerSecondCount: number): void {
     this.#batches.watch(topics, eventsPerSecondCount);
+  }
+
+  flushEvents(): void {
+    this.#batches.flush();
+    this.#testBatches?.flush();
   }
 
   learnMembers(members: string): void {
@@ -150,6 +175,7 @@ export class TabServerParts implements ServerParts {
       this.#context.clock.soon(() => this.#reportStatus());
     }
     if (this.#batches.watches(event.topic)) this.#batches.emit(event);
+    if (this.#testBatches?.watches(event.topic) === true) this.#testBatches.emit(event);
   }
 
   #pollStatus(): void {

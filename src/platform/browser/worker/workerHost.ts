@@ -5,6 +5,7 @@ import { errorMessage } from '../../../core/base/errors.ts';
 import type { Timer } from '../../../core/ports/clock.ts';
 import type { ProbeTopic } from '../../../core/ports/probe.ts';
 import type { SnapshotRequestResult } from '../../../core/quorum/runningPeer.ts';
+import type { FailpointStep } from '../../../faults/failpoints.ts';
 import type { ServerCondition } from '../../../faults/serverCondition.ts';
 import type { ServerFaults } from '../../../faults/serverFaults.ts';
 import { ServerHost } from '../../../faults/serverHost.ts';
@@ -12,6 +13,7 @@ import { createViewerPolicy } from '../../../room/audience/viewerPolicy.ts';
 import { PipeMux } from '../../../room/transport/pipeMux.ts';
 import { explainStorageError } from '../disk/storageErrors.ts';
 import { onStorageHealth } from '../disk/storageHealth.ts';
+import type { ServerTestOptions } from './serverTestOptions.ts';
 import { NOT_RUNNING, TabServerParts } from './tabServerParts.ts';
 import type {
   ControlEvent,
@@ -61,6 +63,7 @@ class WorkerHost implements WorkerApi {
   #isActive = false;
   #failure: string | null = null;
   #editors: readonly number[] | null = null;
+  #test: ServerTestOptions | null = null;
 
   constructor(clock: WorkerClock, pipes: MessagePort, notify: Notify) {
     this.#clock = clock;
@@ -127,6 +130,23 @@ class WorkerHost implements WorkerApi {
     this.#parts?.cancelSnapshot();
   }
 
+  setTestOptions(options: ServerTestOptions): void {
+    this.#test = options;
+  }
+
+  setFailpoint(server: number, step: FailpointStep | null): void {
+    if (step === null) return this.#host.setFailpoint(null);
+    this.#host.setFailpoint({
+      server,
+      step,
+      reached: (isCurrentRun) => this.#notify({ kind: 'halted', step, isCurrentRun }),
+    });
+  }
+
+  flushEvents(): void {
+    this.#parts?.flushEvents();
+  }
+
   #createParts(options: ServerStartOptions, faults: ServerFaults): TabServerParts {
     this.#failure = null;
     const parts: TabServerParts = new TabServerParts(options, {
@@ -135,6 +155,7 @@ class WorkerHost implements WorkerApi {
       mux: this.#mux,
       writePolicy: createViewerPolicy(() => this.#editors),
       notify: this.#notify,
+      test: this.#test,
       exited: (reason) => {
         const isCurrent = (): boolean => this.#host.instance?.parts === parts;
         if (!isCurrent()) return;

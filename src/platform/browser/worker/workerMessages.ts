@@ -10,9 +10,11 @@
 import type { ConfigView, ProbeRecord, ProbeTopic } from '../../../core/ports/probe.ts';
 import type { PeerStatus, SnapshotRequestResult } from '../../../core/quorum/runningPeer.ts';
 import type { SessionId } from '../../../core/wire/ids.ts';
+import type { FailpointStep } from '../../../faults/failpoints.ts';
 import type { ServerCondition } from '../../../faults/serverCondition.ts';
 import type { DiskMeta } from '../disk/diskRecords.ts';
 import type { StorageHealth } from '../disk/storageHealth.ts';
+import type { ServerTestOptions } from './serverTestOptions.ts';
 
 export interface WorkerPorts {
   readonly control: MessagePort;
@@ -35,6 +37,11 @@ export interface WorkerApi {
   /** Only one snapshot may be in progress. */
   takeSnapshot(): Promise<SnapshotRequestResult>;
   cancelSnapshot(): void;
+  /** Applies from the next start on. */
+  setTestOptions(options: ServerTestOptions): void;
+  setFailpoint(server: number, step: FailpointStep | null): void;
+  /** Sends the events that wait in a batch. */
+  flushEvents(): void;
 }
 
 export interface ServerStartOptions {
@@ -64,7 +71,17 @@ export type TimerRequest =
   | { readonly kind: 'setTimer'; readonly timerId: number; readonly delayMs: number }
   | { readonly kind: 'clearTimer'; readonly timerId: number };
 
+export type TestNotification =
+  | {
+      readonly kind: 'testEvents';
+      readonly records: readonly ProbeRecord[];
+      readonly missedCount: number;
+    }
+  /** See `ArmedFailpoint.reached`. */
+  | { readonly kind: 'halted'; readonly step: FailpointStep; readonly isCurrentRun: boolean };
+
 export type WorkerNotification =
+  | TestNotification
   | { readonly kind: 'status'; readonly status: WorkerStatus }
   /** `failure` is null after a requested shutdown. */
   | { readonly kind: 'stopped'; readonly failure: string | null }

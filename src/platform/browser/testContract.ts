@@ -1,0 +1,41 @@
+/**
+ * How a tab and the process of a Playwright test talk. Both are from one package, so this is no public API. This file
+ * contains only types.
+ */
+
+import type { ProbeRecord } from '../../core/ports/probe.ts';
+import type { FailpointStep } from '../../faults/failpoints.ts';
+import type { ServerTestOptions } from './worker/serverTestOptions.ts';
+
+export interface TestSetup extends ServerTestOptions {
+  readonly failpoints: readonly (readonly [server: number, step: FailpointStep])[];
+  /** How long a server stays down after a failpoint. Undefined for the default. */
+  readonly faultMs: number | undefined;
+}
+
+export type TestReport =
+  | { readonly kind: 'seated'; readonly sid: number }
+  | {
+      readonly kind: 'events';
+      readonly records: readonly ProbeRecord[];
+      readonly missedCount: number;
+    }
+  /** What the tab has seen of the whole room, as lines of a film. */
+  | { readonly kind: 'film'; readonly lines: readonly string[] }
+  /** The server is down. */
+  | { readonly kind: 'reached'; readonly sid: number; readonly step: FailpointStep };
+
+export interface TestPage {
+  /** Resolves when the test has received every event so far. */
+  flushEvents(): Promise<void>;
+  /** Null disarms it. Rejects without the control right. */
+  setFailpoint(step: FailpointStep | null): Promise<void>;
+}
+
+declare global {
+  /** Set by the test before the page loads. Without a report, returns the room's setup, or null if the test has none. */
+  var tabkeeperTestProcess:
+    | ((room: string, report?: TestReport) => Promise<TestSetup | null>)
+    | undefined;
+  var tabkeeperTestPage: TestPage | undefined;
+}

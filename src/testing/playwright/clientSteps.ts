@@ -1,0 +1,39 @@
+/** Makes a client's calls steps of the test's report and trace. */
+
+import type { ZooKeeper } from '../../platform/node/client.ts';
+import { reportCall } from './report.ts';
+
+const METHODS = [
+  'create',
+  'create2',
+  'delete',
+  'exists',
+  'getData',
+  'setData',
+  'getChildren',
+  'getACL',
+  'setACL',
+  'sync',
+  'multi',
+  'addWatch',
+  'removeWatches',
+  'getConfig',
+  'reconfigure',
+  'whoAmI',
+  'getEphemerals',
+  'getAllChildrenNumber',
+] as const satisfies readonly (keyof ZooKeeper)[];
+
+/** A step names the method and the path, but no data. The calls themselves keep their order and results. */
+export function reportCalls(client: ZooKeeper): ZooKeeper {
+  for (const name of METHODS) {
+    const method: (...args: never[]) => Promise<unknown> = client[name];
+    const value = (...args: never[]): Promise<unknown> => {
+      const [path]: readonly unknown[] = args;
+      const title = `zk.${name}(${typeof path === 'string' ? JSON.stringify(path) : ''})`;
+      return reportCall(title, method.apply(client, args));
+    };
+    Object.defineProperty(client, name, { value, writable: true, configurable: true });
+  }
+  return client;
+}

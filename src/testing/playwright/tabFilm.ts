@@ -1,0 +1,79 @@
+/** Joins what a room's tabs report into one film, which outlives the tabs. Pure. */
+
+import type { ProbeRecord } from '../../core/ports/probe.ts';
+import { sid as sidOf } from '../../core/wire/ids.ts';
+import { formatFilmRecord } from '../../events/film/film.ts';
+import { FilmRecorder } from '../../events/film/filmRecorder.ts';
+
+type Presence = 'here' | 'closed' | 'crashed';
+
+/**
+ * Each tab supplies its own server's events. Faults and the events of other members are known to every tab, so they are
+ * taken from one, the narrator.
+ */
+export class TabFilm {
+  // Only tabs with `filmData` report payloads that can contain znode data.
+  readonly #recorder = new FilmRecorder(true);
+  /** The time of the last event of each server that has or had a tab. */
+  readonly #lastMs = new Map<number, number>();
+  readonly #presences: { server: number; state: Presence; timeMs: number }[] = [];
+  #narrator: number | null = null;
+  #narratedMs = -Infinity;
+  /** A new narrator may repeat what the previous one has told. */
+  #repeatsUntilMs = -Infinity;
+
+  get isEmpty(): boolean {
+    return this.#lastMs.size === 0;
+  }
+
+  /** Records that a tab has opened or gone. Its server's events never come after its departure. */
+  setPresence(server: number, state: Presence, atMs: number): void {
+    const timeMs = Math.max(atMs, this.#lastMs.get(server) ?? atMs);
+    this.#lastMs.set(server, timeMs);
+    this.#addPresence(server, state, timeMs);
+  }
+
+  add(reporter: number, isNarrator: boolean, record: ProbeRecord): void {
+    const { event, timeMs } = record;
+    const isOwn = Number(record.sid) === reporter;
+    if (isOwn && event.type !== 'deed' && event.type !== 'presence') {
+      this.#lastMs.set(reporter, Math.max(timeMs, this.#lastMs.get(reporter) ?? timeMs));
+      return this.#recorder.add(record);
+    }
+    if (!isNarrator || (!isOwn && this.#lastMs.has(Number(record.sid)))) return;
+    if (this.#narrator !== reporter) this.#repeatsUntilMs = this.#narratedMs;
+    this.#narrator = reporter;
+    if (timeMs <= this.#repeatsUntilMs) return;
+    this.#narratedMs = Math.max(this.#narratedMs, timeMs);
+    if (event.type === 'presence') {
+      const { peer, state } = event;
+      const isOtherMember = isOwn && !this.#lastMs.has(Number(peer));
+      if (isOtherMember && state !== 'silent' && state !== 'cutOff') {
+        this.#addPresence(Number(peer), state, timeMs);
+      }
+    } else if (event.type === 'deed' && event.by !== undefined) {
+      // Whichever tab has sent the command, it is the test's.
+      this.#recorder.add({ ...record, sid: sidOf(event.by) });
+    } else this.#recorder.add(record);
+  }
+
+  /** A player believes only one tab, `self`, about who is present. So that tab reports every arrival and departure. */
+  text(title: string, voterCount: number): string {
+    const servers = [...this.#lastMs.keys()];
+    const self = servers.find((server) => this.#presenceOf(server) === 'here') ?? servers[0] ?? 0;
+    const presences = this.#presences.flatMap(({ server, state, timeMs }) => {
+      const event = { topic: 'room', type: 'presence', peer: sidOf(server), state } as const;
+      const record = { sid: sidOf(self), timeMs, wallTimeMs: timeMs, sequence: 0, event };
+      return formatFilmRecord(record) ?? [];
+    });
+    return [...this.#recorder.lines({ title, voterCount, self }), ...presences].join('\n');
+  }
+
+  #presenceOf(server: number): Presence {
+    return this.#presences.findLast((presence) => presence.server === server)?.state ?? 'here';
+  }
+
+  #addPresence(server: number, state: Presence, timeMs: number): void {
+    if (state !== this.#presenceOf(server)) this.#presences.push({ server, state, timeMs });
+  }
+}

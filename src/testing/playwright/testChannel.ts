@@ -1,0 +1,192 @@
+/**
+ * The test's end of the channel to every tab of one room, including reopened and reloaded ones. It gives them their
+ * settings and failpoints, and collects their events.
+ */
+
+import { setTimeout as pause } from 'node:timers/promises';
+import type { BrowserContext, Frame, Page } from '@playwright/test';
+import { recordFromJson } from '../../events/eventCodec.ts';
+import type { FailpointStep } from '../../faults/failpoints.ts';
+import type { TestReport, TestSetup } from '../../platform/browser/testContract.ts';
+import { ArmedFailpoints } from '../shared/armedFailpoints.ts';
+import { EnsembleEvents } from '../shared/ensembleEvents.ts';
+import { isFrozen } from './frozenTab.ts';
+import { TabFilm } from './tabFilm.ts';
+import type { TabEnsembleOptions } from './tabOptions.ts';
+import { toServerSettings } from './tabSettings.ts';
+import { PATIENCE_MS } from './tabs.ts';
+import { within } from './waiting.ts';
+
+const POLL_MS = 5;
+/** How long a tab that may hang gets to report its last events. */
+const LAST_EVENTS_TIMEOUT_MS = 5_000;
+
+/** By the name of their room. */
+const channels = new Map<string, TestChannel>();
+const exposed = new WeakMap<BrowserContext, Promise<unknown>>();
+
+export const findRoomName = (url: string): string | undefined => /#room=([^&]+)/.exec(url)?.[1];
+
+/** Lets the pages that this context loads from now on reach the channel of their room. */
+export async function exposeChannels(context: BrowserContext): Promise<void> {
+  const exposing =
+    exposed.get(context) ??
+    context.exposeBinding(
+      'tabkeeperTestProcess',
+      ({ frame }, room: string, report?: TestReport) =>
+        channels.get(room)?.received(frame, report) ?? null,
+    );
+  exposed.set(context, exposing);
+  await exposing;
+}
+
+export class TestChannel {
+  readonly room: string;
+  readonly events: EnsembleEvents;
+  readonly failpoints: ArmedFailpoints;
+  readonly #film = new TabFilm();
+  readonly #options: Required<TabEnsembleOptions>;
+  readonly #timeoutError: (what: string) => Promise<Error>;
+  /** The open frames that have a seat, oldest first. A tab can run further servers in frames of its own. */
+  readonly #sids = new Map<Frame, number>();
+  /** When the test began to close or crash a tab. Playwright reports that only after its first effects. */
+  readonly #leavingMs = new WeakMap<Page, number>();
+
+  constructor(
+    url: string,
+    options: Required<TabEnsembleOptions>,
+    timeoutError: (what: string) => Promise<Error>,
+  ) {
+    this.room = findRoomName(url) ?? '';
+    this.#options = options;
+    this.#timeoutError = timeoutError;
+    this.events = new EnsembleEvents(options.topics);
+    this.failpoints = new ArmedFailpoints({
+      apply: (server, step) => this.#setFailpoint(server, step),
+      until: (what, find) => this.until(what, find),
+    });
+    channels.set(this.room, this);
+  }
+
+  /** Null if no tab has reported, as with an earlier release of the app. */
+  film(title: string): string | null {
+    return this.#film.isEmpty ? null : this.#film.text(title, this.#options.servers);
+  }
+
+  /** `tabkeeperApp` may be an earlier release, which would ignore the test. */
+  requireSupport(feature: string): void {
+    if (this.#film.isEmpty) throw new Error(`the app in tabkeeperApp is too old for ${feature}`);
+  }
+
+  /** Also true for a tab of the room that the test has opened itself. */
+  hasTab(server: number): boolean {
+    return [...this.#sids.values()].includes(server);
+  }
+
+  received(frame: Frame, report: TestReport | undefined): TestSetup | null {
+    switch (report?.kind) {
+      case undefined:
+        return {
+          settings: toServerSettings(this.#options),
+          topics: this.events.topics,
+          failpoints: this.failpoints.steps,
+          faultMs: this.#options.autoHeal ? undefined : Infinity,
+        };
+      case 'seated':
+        this.#seated(frame, report.sid);
+        break;
+      case 'events':
+        if (report.missedCount > 0) this.events.markIncomplete();
+        for (const record of report.records) this.events.add(record);
+        break;
+      case 'film':
+        this.#addToFilm(frame, report.lines);
+        break;
+      case 'reached':
+        this.failpoints.halted(report.sid, report.step)();
+    }
+    return null;
+  }
+
+  /** Resolves when the events that the servers have emitted so far are here. A frozen tab's come when it thaws. */
+  async flush(tab?: Page): Promise<void> {
+    const running = this.#running.filter((frame) => tab === undefined || frame.page() === tab);
+    // A call fails if its page goes away, and that page has no more events to give.
+    await Promise.allSettled(
+      running.map((frame) => frame.evaluate(() => globalThis.tabkeeperTestPage?.flushEvents())),
+    );
+  }
+
+  /** Like {@link flush}, but gives up on a tab that hangs. */
+  async collectLastEvents(tab?: Page): Promise<void> {
+    await within(LAST_EVENTS_TIMEOUT_MS, this.flush(tab));
+  }
+
+  /** Call just before closing or crashing a tab. */
+  async tabWillGo(tab: Page): Promise<void> {
+    await this.collectLastEvents(tab);
+    this.#leavingMs.set(tab, Date.now());
+  }
+
+  /** Resolves with the first non-null result of `find`. It asks no tab, so it adds nothing to the trace. */
+  async until<T>(what: string, find: () => T | null): Promise<T> {
+    const endMs = performance.now() + PATIENCE_MS;
+    for (;;) {
+      const found = find();
+      if (found !== null) return found;
+      if (!channels.has(this.room))
+        throw new Error(`The ensemble closed while waiting for ${what}.`);
+      if (performance.now() >= endMs) throw await this.#timeoutError(what);
+      await pause(POLL_MS);
+    }
+  }
+
+  /** Leaves the test's cleanup out of the film. */
+  close(): void {
+    channels.delete(this.room);
+    this.#sids.clear();
+  }
+
+  get #running(): readonly Frame[] {
+    return [...this.#sids.keys()].filter((frame) => !isFrozen(frame.page()));
+  }
+
+  #seated(frame: Frame, sid: number): void {
+    if (!this.#sids.has(frame)) {
+      const page = frame.page();
+      page.once('close', () => this.#gone(frame, 'closed'));
+      page.once('crash', () => this.#gone(frame, 'crashed'));
+      page.on('framedetached', (detached) => detached === frame && this.#gone(frame, 'closed'));
+    }
+    this.#sids.set(frame, sid);
+    this.#film.setPresence(sid, 'here', Date.now());
+  }
+
+  #gone(frame: Frame, state: 'closed' | 'crashed'): void {
+    const sid = this.#sids.get(frame);
+    if (sid === undefined) return;
+    this.#sids.delete(frame);
+    this.#film.setPresence(sid, state, this.#leavingMs.get(frame.page()) ?? Date.now());
+  }
+
+  #addToFilm(frame: Frame, lines: readonly string[]): void {
+    const sid = this.#sids.get(frame);
+    if (sid === undefined) return;
+    const isNarrator = frame === this.#running[0];
+    for (const line of lines) this.#film.add(sid, isNarrator, recordFromJson(JSON.parse(line)));
+  }
+
+  /** A server without a tab gets its failpoint with its setup. */
+  async #setFailpoint(server: number, step: FailpointStep | null): Promise<void> {
+    const [frame] = [...this.#sids].findLast(([, sid]) => sid === server) ?? [];
+    if (frame === undefined) return;
+    if (isFrozen(frame.page())) {
+      throw new Error(`the tab of server ${server} is frozen; thaw it first`);
+    }
+    // The tab may be reloading.
+    await frame.waitForFunction(() => globalThis.tabkeeperTestPage !== undefined, null, {
+      timeout: PATIENCE_MS,
+    });
+    await frame.evaluate((at) => globalThis.tabkeeperTestPage?.setFailpoint(at), step);
+  }
+}

@@ -1,0 +1,73 @@
+/** What tabs add to failpoints, events and settings. The steps themselves are tested in Node, and the examples use them in tabs. */
+
+import { formatRoomLink, parseRoomLink } from '../../../src/room/membership/invites/roomLink.ts';
+import { openTab, seated } from '../../../src/testing/playwright/fixtures.ts';
+import { expect, test } from '../harness/servers.ts';
+
+test('a failpoint cuts a tab’s batch at its step, and its crash is a fault of the room', async ({
+  openEnsemble,
+}) => {
+  const ensemble = await openEnsemble({ topics: ['packet'], autoHeal: false });
+  const leader = ensemble.id(await ensemble.leader());
+  const zk = await ensemble.connect({ server: leader });
+  const failpoint = await ensemble.failpoint(leader, 'afterFirstCommit');
+  await expect(zk.create('/a')).rejects.toThrow();
+  await failpoint.reached();
+  expect(await ensemble.tab(leader).evaluate(() => globalThis.tabkeeper?.faults())).toMatchObject([
+    { server: leader, part: 'life' },
+  ]);
+
+  await expect(ensemble).toHaveZnode('/a');
+  const { zxid } =
+    (await ensemble.events('packet.sent', { server: leader, packet: 'COMMIT' })).at(-1) ?? {};
+  const got = await ensemble.events(
+    'packet.received',
+    (event) => event.peer === leader && event.zxid === zxid,
+  );
+  expect(
+    got
+      .map(({ packet }) => packet)
+      .filter((packet) => packet !== 'PING')
+      .sort(),
+  ).toEqual(['COMMIT', 'PROPOSAL', 'PROPOSAL']);
+
+  await test.step('reset disarms failpoints and clears the events', async () => {
+    const unused = await ensemble.failpoint(leader, 'afterNewLeaderAck');
+    await ensemble.reset();
+    await expect(unused.reached()).rejects.toThrow('was disarmed');
+    expect(await ensemble.events('zab.established')).toEqual([]);
+  });
+});
+
+test('settings reach reopened and reloaded tabs, but no link, and a failpoint needs the control right', async ({
+  openEnsemble,
+  context,
+}) => {
+  const ensemble = await openEnsemble({ servers: 1, tickTimeMs: 400, settings: { syncLimit: 30 } });
+  const link = parseRoomLink(ensemble.url);
+  if (link.kind !== 'room') throw new Error('the ensemble has no room link');
+
+  const observer = ensemble.id(await ensemble.addServer({ observer: true }));
+  for (const restart of [
+    () => ensemble.closeTab(observer).then(() => ensemble.restart(observer)),
+    () => ensemble.tab(observer).reload(),
+  ]) {
+    await ensemble.clearEvents();
+    await restart();
+    const { timeoutMs } = await ensemble.waitForEvent('zab.upToDate', { server: observer });
+    expect(timeoutMs).toBe(12_000);
+  }
+  expect(ensemble.tab(observer).url()).not.toMatch(/tick|syncLimit/i);
+  for (const [asked, granted] of [
+    [1_000, 4_000],
+    [60_000, 40_000],
+  ] as const) {
+    expect((await ensemble.connect({ sessionTimeoutMs: asked })).sessionTimeoutMs).toBe(granted);
+  }
+
+  const viewerLink = formatRoomLink({ ...link.link, secret: null });
+  const viewer = await seated(await openTab(context, new URL(viewerLink, ensemble.url).href));
+  await expect(ensemble.failpoint(viewer, 'afterElection')).rejects.toThrow(
+    'needs the control right',
+  );
+});
