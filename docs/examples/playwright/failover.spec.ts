@@ -8,4 +8,5 @@ test('a write survives the leader', async ({ openEnsemble }) => {
   await ensemble.closeLeader();
   await expect(ensemble).toHaveLeader();
   await expect(ensemble).toHaveZnode('/greeting', 'hello');
+  await zk.setData('/greeting', 'hello again');
 });

@@ -5,13 +5,15 @@ test('a leader in the minority cannot commit', async ({ openEnsemble }) => {
   const ensemble = await openEnsemble({ servers: 3, autoHeal: false });
   const former = await ensemble.leader();
   const minority = await ensemble.connect({ server: former });
+  const zk = await ensemble.connect({ sessionTimeoutMs: 30_000 }); // outlasts the failover
 
   await ensemble.partition([former]);
   await expect(minority.create('/minority')).rejects.toMatchObject({
     code: ErrorCode.ConnectionLoss,
   });
-  const majority = await ensemble.connect({ server: await ensemble.leader() });
-  await majority.create('/majority');
+  await expect(former).toHaveRole('looking'); // until then, it accepts clients
+  await expect(ensemble).toHaveLeader();
+  await zk.create('/majority');
 
   await ensemble.heal();
   await expect(former).toHaveRole('follower');
