@@ -55,6 +55,12 @@ const TXN_PACKETS: ReadonlySet<number> = new Set([
 const WINDOW_MS = 250;
 /** Maximum sampling step: at least one in this many transactions is sent. */
 const MAX_STEP = 4096n;
+/**
+ * This many transactions are sent whatever their rate, once in each period without sampling. One click can cause
+ * dozens, as when the demo's clients connect.
+ */
+const BURST_TXN_COUNT = 100;
+const BURST_PERIOD_MS = 10_000;
 
 /** The number by which an event is sampled, or null if it is always sent. */
 function samplingKey(event: ProbeEvent): bigint | null {
@@ -78,6 +84,9 @@ export class EventSampler {
   #step = 1n;
   #windowEndMs = 0;
   #count = 0;
+  /** The counters of the transactions that were sent since the period started. */
+  readonly #burst = new Set<bigint>();
+  #burstEndMs = 0;
 
   constructor(perSecondCount: number) {
     this.#windowCount = (perSecondCount * WINDOW_MS) / 1000;
@@ -87,6 +96,10 @@ export class EventSampler {
     const number = samplingKey(event);
     if (number === null) return true;
     if (nowMs >= this.#windowEndMs) this.#newWindow(nowMs);
+    if (event.topic !== 'request' && this.#burst.size < BURST_TXN_COUNT) {
+      this.#burst.add(number);
+      return true;
+    }
     if (number % this.#step !== 0n) return false;
     this.#count++;
     // Over the limit: react at once instead of at the window's end.
@@ -102,6 +115,10 @@ export class EventSampler {
     // The load is over. Halving the step would lose the next dozen single writes.
     if (nowMs > this.#windowEndMs + WINDOW_MS) this.#step = 1n;
     if (isQuiet && this.#step > 1n) this.#step /= 2n;
+    if (this.#step === 1n && nowMs >= this.#burstEndMs) {
+      this.#burst.clear();
+      this.#burstEndMs = nowMs + BURST_PERIOD_MS;
+    }
     this.#windowEndMs = nowMs + WINDOW_MS;
     this.#count = 0;
   }
