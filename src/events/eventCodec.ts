@@ -107,7 +107,14 @@ const ofTxn = { zxid: zxidField, sessionId: sessionField, txnType: whole };
 const ofRequest = { ...ofSession, connection: whole, xid: whole, op: whole };
 const ofEpoch = { epoch: epochField };
 const recentTxns = maybe(
-  listOf(shape<TxnSummary>({ zxid: zxidField, txnType: whole, path: nullable(text) })),
+  listOf(
+    shape<TxnSummary>({
+      zxid: zxidField,
+      txnType: whole,
+      path: nullable(text),
+      writeType: maybe(whole),
+    }),
+  ),
 );
 
 /** Written for other programs that read films, but never read back: {@link recordFromJson} parses the command text. */

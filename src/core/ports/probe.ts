@@ -256,8 +256,10 @@ export interface PacketEvent {
 export interface TxnSummary {
   readonly zxid: Zxid;
   readonly txnType: number;
-  /** Null if the transaction has no single path, or a very long one. */
+  /** Null if the transaction has no single path, or a very long one. A multi has that of its first write. */
   readonly path: string | null;
+  /** The type of a multi's first write. Older versions do not report it. */
+  readonly writeType?: number | undefined;
 }
 
 /** The learner's log is a `prefix` of the leader's history (perhaps all of it), or ends with `uncommitted` transactions. */

@@ -198,7 +198,7 @@ export function peekTxnType(bytes: Uint8Array): number | null {
 }
 
 /** Session, cxid, zxid, time and type. */
-const TXN_HEADER_BYTES = 8 + 4 + 8 + 8 + 4;
+export const TXN_HEADER_BYTES = 8 + 4 + 8 + 8 + 4;
 
 function readTxnHeader(reader: JuteReader): TxnHeader {
   return {

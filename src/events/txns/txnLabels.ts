@@ -6,15 +6,21 @@ import { JuteError } from '../../core/wire/jute.ts';
 import { OpCode, opName } from '../../core/wire/opCodes.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
 import { decodeTxn, peekTxnType } from '../../core/wire/txns.ts';
+import { peekFirstWrite } from './multiWrites.ts';
 import { forgetOldTxns } from './txnFacts.ts';
 import type { UndoLog } from '../timeline/undoLog.ts';
 
+/** A `multi` has the label of its first write, if that is known. */
 export interface TxnLabel {
   /** `create`, `set`, `new session` */
   readonly action: string;
   readonly path: string | null;
   /** The new value of a `set`, if it is short text. */
   readonly value: string | null;
+  /** The first member of a multi's JSON value, if it is a number, as in `done=42`. */
+  readonly excerpt?: string;
+  /** The number of a multi's operations after its first write. */
+  readonly laterCount?: number;
   /** `open` or `close` for a session transaction. */
   readonly session: 'open' | 'close' | null;
 }
@@ -25,6 +31,8 @@ interface Version {
   readonly txnType: number;
   readonly path: string | null;
   readonly payload: Uint8Array | null;
+  /** The type of a multi's write to `path`. */
+  readonly writeType?: number | undefined;
 }
 
 export const MAX_LABEL_COUNT = 20_000;
@@ -66,8 +74,9 @@ export class TxnLabels {
       versions?.findLast(({ proposedMs }) => proposedMs <= writtenMs) ?? versions?.[0];
     if (version === undefined) return null;
     const { txnType, path, payload } = version;
+    if (txnType === OpCode.multi) return labelMulti(version);
     return {
-      action: ACTIONS.get(txnType) ?? opName(txnType),
+      action: describeAction(txnType),
       session: SESSION_TYPES.get(txnType) ?? null,
       ...((payload === null ? null : decodePayload(payload)) ?? { path, value: null }),
       // It is always `/zookeeper/config`.
@@ -101,10 +110,15 @@ export class TxnLabels {
     this.#store(record, zxid, [...versions, version].slice(-MAX_VERSION_COUNT));
   }
 
-  #summarize(record: ProbeRecord, { zxid, txnType, path }: TxnSummary): void {
-    // An applied multi reports the path of one of its operations only.
-    const known = { txnType, path: txnType === OpCode.multi ? null : path, payload: null };
-    this.#complete(record, zxid, known);
+  #summarize(record: ProbeRecord, { zxid, txnType, path, writeType }: TxnSummary): void {
+    // An applied multi reports the path of one of its operations, which may be a check.
+    const isUnclear = txnType === OpCode.multi && writeType === undefined;
+    this.#complete(record, zxid, {
+      txnType,
+      path: isUnclear ? null : path,
+      payload: null,
+      writeType,
+    });
   }
 
   /** Fills in what the latest version lacks. */
@@ -114,8 +128,9 @@ export class TxnLabels {
     if (last === undefined) return this.#store(record, zxid, [{ proposedMs: -Infinity, ...known }]);
     const path = last.path ?? known.path;
     const payload = last.payload ?? known.payload;
-    if (path === last.path && payload === last.payload) return;
-    this.#store(record, zxid, versions.with(-1, { ...last, path, payload }));
+    const writeType = last.writeType ?? known.writeType;
+    if (path === last.path && payload === last.payload && writeType === last.writeType) return;
+    this.#store(record, zxid, versions.with(-1, { ...last, path, payload, writeType }));
   }
 
   #store(record: ProbeRecord, zxid: Zxid, versions: readonly Version[]): void {
@@ -127,6 +142,30 @@ export class TxnLabels {
       this.#versions.delete(old);
     }
   }
+}
+
+const describeAction = (txnType: number): string => ACTIONS.get(txnType) ?? opName(txnType);
+
+function labelMulti({ path, payload, writeType = OpCode.multi }: Version): TxnLabel {
+  const write = payload === null ? null : peekFirstWrite(payload);
+  if (write === null)
+    return { action: describeAction(writeType), path, value: null, session: null };
+  const value = write.isDataComplete ? decodeShortText(write.data) : null;
+  const excerpt = findExcerpt(write.data);
+  return {
+    action: describeAction(write.txnType),
+    path: write.path,
+    value,
+    session: null,
+    ...(excerpt !== null && { excerpt }),
+    laterCount: write.laterCount,
+  };
+}
+
+function findExcerpt(data: Uint8Array | null): string | null {
+  const start = String.fromCharCode(...(data?.subarray(0, MAX_VALUE_BYTES) ?? []));
+  const match = /^\{"(\w+)":(\d+)[,}]/.exec(start);
+  return match === null ? null : `${match[1]}=${match[2]}`;
 }
 
 /** Null if the payload was truncated on its way to this page. */
@@ -149,5 +188,8 @@ function decodeShortText(data: Uint8Array | null): string | null {
 }
 
 /** `set /app/x 42` */
-export const formatTxnLabel = ({ action, path, value }: TxnLabel): string =>
-  [action, path, value].filter((part) => part !== null).join(' ');
+export function formatTxnLabel({ action, path, value, excerpt, laterCount = 0 }: TxnLabel): string {
+  const content = value ?? (excerpt === undefined ? null : `${excerpt}…`);
+  const text = [action, path, content].filter((part) => part !== null).join(' ');
+  return laterCount === 0 ? text : `${text} and ${laterCount} more`;
+}

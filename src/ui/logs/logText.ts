@@ -16,7 +16,8 @@ export const STATE_TEXTS: Readonly<Record<CellState, string>> = {
  * The longest form of a label that fits in `maxWidth`, given in multiples of the font size. Drops the value and the
  * parent path first, and then the middle of the name, because sequential znodes differ at the end.
  */
-export function fitLabel({ action, path, value }: TxnLabel, maxWidth: number): string {
+export function fitLabel(label: TxnLabel, maxWidth: number): string {
+  const { action, path, value, excerpt, laterCount = 0 } = label;
   if (path === null) return action;
   const name = path.slice(path.lastIndexOf('/') + 1) || path;
   const characters = [...name];
@@ -24,9 +25,13 @@ export function fitLabel({ action, path, value }: TxnLabel, maxWidth: number): s
     (count) => `${characters.slice(0, count).join('')}…${characters.slice(-2).join('')}`,
   );
   const withValue = value === null ? [] : [`${path} ${value}`, `${name} ${value}`];
+  // Successive writes to a counter differ only in their excerpts.
+  const withExcerpt =
+    excerpt === undefined ? [] : [`${action} ${name} ${excerpt}`, `${name} ${excerpt}`, excerpt];
+  const later = laterCount === 0 ? '' : ` +${laterCount}`;
   return (
-    [...withValue, path, name, ...shortened]
-      .map((rest) => `${action} ${rest}`)
+    [...withExcerpt, ...[...withValue, path, name, ...shortened].map((rest) => `${action} ${rest}`)]
+      .map((text) => text + later)
       .find((text) => textWidth(text, 1) <= maxWidth) ?? action
   );
 }

@@ -3,7 +3,8 @@
 import type { TxnSummary } from '../../ports/probe.ts';
 import type { CommittedProposal } from '../../storage/committedLog.ts';
 import type { Zxid } from '../../wire/ids.ts';
-import { decodeTxn } from '../../wire/txns.ts';
+import { OpCode } from '../../wire/opCodes.ts';
+import { decodeSubTxn, decodeTxn, type SubTxn, type Txn } from '../../wire/txns.ts';
 
 /** About as many as a wide screen shows. */
 const MAX_SUMMARY_COUNT = 16;
@@ -20,7 +21,20 @@ export function summarizeRecentTxns(
     .filter(({ zxid }) => afterZxid === null || zxid > afterZxid)
     .map(({ zxid, bytes }) => {
       const { txn } = decodeTxn(bytes);
-      const path = 'path' in txn && txn.path.length <= MAX_PATH_LENGTH ? txn.path : null;
-      return { zxid, txnType: txn.type, path };
+      const write = txn.type === OpCode.multi ? findFirstWrite(txn.txns) : undefined;
+      if (write === undefined) return { zxid, txnType: txn.type, path: findPath(txn) };
+      return {
+        zxid,
+        txnType: txn.type,
+        path: findPath(decodeSubTxn(write)),
+        writeType: write.type,
+      };
     });
 }
+
+/** A failed multi still contains the operations before the error, but writes nothing. */
+const findFirstWrite = (txns: readonly SubTxn[]): SubTxn | undefined =>
+  txns.find(({ type }) => type === OpCode.error) ?? txns.find(({ type }) => type !== OpCode.check);
+
+const findPath = (txn: Txn): string | null =>
+  'path' in txn && txn.path.length <= MAX_PATH_LENGTH ? txn.path : null;

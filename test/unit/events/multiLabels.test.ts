@@ -1,0 +1,51 @@
+/** A multi is labelled by what it writes. */
+
+import { expect, it } from 'vitest';
+import { Op, type ZooKeeper } from '../../../src/client/zooKeeper.ts';
+import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
+import { recordFromJson, recordToJson } from '../../../src/events/eventCodec.ts';
+import { isRare } from '../../../src/events/thinning.ts';
+import { formatTxnLabel, TxnLabels } from '../../../src/events/txns/txnLabels.ts';
+import { fitLabel } from '../../../src/ui/logs/logText.ts';
+import { ScriptedEnsemble } from '../../sim/scriptedEnsemble.ts';
+import { recorded } from './simulatedStory.ts';
+
+type Ops = Parameters<ZooKeeper['multi']>[0];
+
+/** Longer than the part of a payload that reaches another tab. */
+const JOBS = JSON.stringify({ done: 1042, last: 'x'.repeat(300) });
+const JOB = [Op.check('/', -1), Op.setData('/jobs', JOBS)];
+
+/** The label in another tab, which receives the events for which `isKept` holds. */
+async function labelOf(ops: Ops, isKept: (record: ProbeRecord) => boolean = () => true) {
+  const ensemble = new ScriptedEnsemble({ seed: 1, participantCount: 3, checked: false });
+  const records = recorded(ensemble);
+  ensemble.startAll();
+  await ensemble.untilServing();
+  const client = await ensemble.connect(1);
+  await ensemble.simulation.settle(client.create('/jobs', new Uint8Array()));
+  await ensemble.simulation.settle(Promise.allSettled([client.multi(ops)]));
+  await ensemble.simulation.sleep(3_000);
+  const labels = new TxnLabels();
+  for (const record of records.filter(isKept)) labels.read(recordFromJson(recordToJson(record)));
+  return labels.find(ensemble.status(1)?.zxid ?? expect.fail()) ?? expect.fail();
+}
+
+it.each<[string, Ops]>([
+  ['set /jobs done=1042…', JOB],
+  ['set /jobs 7 and 1 more', [Op.setData('/jobs', '7'), Op.create('/a', '')]],
+  ['delete /jobs', [Op.delete('/jobs')]],
+  ['failed write', [Op.create('/a', ''), Op.delete('/none')]],
+  ['failed write', [Op.setData('/jobs', JOBS), Op.delete('/none')]],
+  ['multi', [Op.check('/jobs', -1)]],
+])('labels a multi "%s"', async (text, ops) => {
+  expect(formatTxnLabel(await labelOf(ops))).toBe(text);
+});
+
+it('labels it without the events of single writes too', async () => {
+  expect(formatTxnLabel(await labelOf(JOB, ({ event }) => isRare(event)))).toBe('set /jobs');
+});
+
+it('keeps a job’s number in a narrow cell', async () => {
+  expect(fitLabel(await labelOf(JOB), 7.7)).toContain('done=1042');
+});
