@@ -72,6 +72,9 @@
 
   const { layout, space } = $derived(diagram);
   const isLive = $derived(cluster.playhead.isLive);
+  const needsRoomForFaults = $derived(
+    faults.length > 0 && (pageSize.isNarrow || pageSize.isOnProjector),
+  );
   const selected = $derived(
     diagram.servers.find(
       ({ server }) => selection?.type === 'server' && server.sid === selection.sid,
@@ -214,9 +217,9 @@
   <div class="footer">
     <div class="row grow">{@render page.footer(askPartition)}</div>
     <span class="count muted" data-testid="drawn">
-      {isLive && !(pageSize.isNarrow && faults.length > 0) ? countText : ''}
+      {isLive && !needsRoomForFaults ? countText : ''}
     </span>
-    {#if isLive && countText === '' && !pageSize.isNarrow && diagram.links.some(({ state }) => state === 'up')}
+    {#if isLive && countText === '' && !pageSize.isNarrow && !needsRoomForFaults && diagram.links.some(({ state }) => state === 'up')}
       <span class="count muted">Messages are shown slowed down</span>
     {/if}
     <Legend canInjectFaults={controls !== null} {isLive} />

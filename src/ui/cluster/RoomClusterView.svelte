@@ -63,7 +63,10 @@
   });
   const clients = $derived([
     ...workers,
-    ...members.filter(({ clientCount }) => clientCount > 0).map(audienceOf),
+    // The clients of a silent tab move to other servers, which it cannot report.
+    ...members
+      .filter(({ clientCount, presence }) => clientCount > 0 && presence !== 'silent')
+      .map(audienceOf),
     ...markCutOffClients(cluster).filter(({ id }) => !workers.some((worker) => worker.id === id)),
   ]);
 

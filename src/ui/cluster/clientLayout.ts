@@ -21,7 +21,7 @@ export interface ClientSlot {
   /** The width of a pill that shows only the name. */
   readonly width: number;
   readonly hasStatus: boolean;
-  /** A demo worker's pill is never stacked. */
+  /** A demo worker's pill is never stacked, and is drawn even where it has to cover a peer link. */
   readonly isWorker?: boolean;
 }
 
@@ -32,7 +32,7 @@ export interface ClientLayout {
   readonly shape: ClientShape;
   /** By client id. A box has room for any status, so that clients stay in place when theirs changes. */
   readonly boxes: ReadonlyMap<string, Box>;
-  /** False if there was no room for some client. */
+  /** False if there was no clear place for some client. */
   readonly isComplete: boolean;
 }
 
@@ -87,10 +87,12 @@ function placeAll(
   const taken: Box[] = corner.width === 0 ? [...servers] : [corner, ...servers];
   const lines: Segment[] = [];
   const boxes = new Map<string, Box>();
+  let isCrowded = false;
   for (const slot of slots) {
     const server = polygon.find(({ sid }) => sid === slot.server);
     if (server === undefined) continue;
-    const box = candidates(server, sizeOf(slot, shape), area).find(
+    const places = candidates(server, sizeOf(slot, shape), area);
+    let box = places.find(
       (each) =>
         taken.every(
           (other) =>
@@ -100,6 +102,14 @@ function placeAll(
         isOutside(each) &&
         !lines.some((line) => crosses(line, each)),
     );
+    if (box === undefined && shape === 'name' && slot.isWorker === true) {
+      isCrowded = true;
+      const free = places.filter((each) => taken.every((other) => !overlaps(each, other, GAP)));
+      box =
+        free.find((each) =>
+          taken.every((other) => other === server || !crosses([each, server], other)),
+        ) ?? free[0];
+    }
     if (box === undefined) {
       if (shape === 'name') continue;
       break;
@@ -108,9 +118,9 @@ function placeAll(
     taken.push(box);
     lines.push([box, server]);
   }
-  const isComplete = slots.every(
-    ({ id, server }) => boxes.has(id) || !polygon.some(({ sid }) => sid === server),
-  );
+  const isComplete =
+    !isCrowded &&
+    slots.every(({ id, server }) => boxes.has(id) || !polygon.some(({ sid }) => sid === server));
   return { shape, boxes, isComplete };
 }
 

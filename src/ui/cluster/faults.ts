@@ -106,6 +106,9 @@ function describe(fault: ShownFault, all: readonly ShownFault[], nameOf?: Client
   const { server, state, text } = fault;
   const peer = peerOf(fault);
   if (peer === null) {
+    const crashed = all.filter((other) => isSameCrash(fault, other)).map((other) => other.server);
+    if (crashed.length > 1)
+      return `Servers ${LIST.format(crashed.sort((a, b) => a - b).map(String))} were crashed`;
     return fault.active?.kind === 'cutOff'
       ? `${nameOf?.(fault.active.client) ?? `Client ${fault.active.client}`} is cut off from the servers`
       : `Server ${server} ${text}`;
@@ -117,6 +120,18 @@ function describe(fault: ShownFault, all: readonly ShownFault[], nameOf?: Client
     ? `The link between ${ends} is slow`
     : `Messages from server ${peer} to server ${server} are delayed`;
 }
+
+/** Each server of a room reports the end of one command by its own clock. */
+const SAME_END_MS = 1_000;
+
+const isCrash = ({ active }: ShownFault): boolean =>
+  active?.kind === 'process' && active.state === 'crashed';
+
+const isSameCrash = (one: ShownFault, other: ShownFault): boolean =>
+  isCrash(one) &&
+  isCrash(other) &&
+  one.by === other.by &&
+  Math.abs(Number(one.endsAtMs) - Number(other.endsAtMs)) < SAME_END_MS;
 
 function describeCuts(cutPeers: ReadonlyMap<number, ReadonlySet<number>>): readonly string[] {
   const sorted = (sids: Iterable<number>): number[] => [...sids].sort((a, b) => a - b);

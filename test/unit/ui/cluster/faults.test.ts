@@ -37,6 +37,24 @@ it.each([
   expect(summarizeFaults(faultsAfter(count, command)).map(({ text }) => text)).toEqual([line]);
 });
 
+it('the servers that one command crashed in a room share a line', () => {
+  const crash = (server: number, endsAtMs: number) =>
+    ({
+      server,
+      part: 'life',
+      state: 'broken',
+      text: 'was crashed',
+      active: { server, kind: 'process', state: 'crashed' },
+      by: 1,
+      endsAtMs,
+    }) as const;
+  const lines = summarizeFaults([crash(4, 60_020), crash(2, 60_000), crash(3, 10_000)]);
+  expect(lines.map(({ text }) => text)).toEqual([
+    'Servers 2 and 4 were crashed',
+    'Server 3 was crashed',
+  ]);
+});
+
 it('separate cuts get separate lines', () => {
   expect(summarizeFaults(faultsAfter(5, 'hold 1 2', 'hold 3 4')).map(({ text }) => text)).toEqual([
     'Server 1 is cut off from server 2',

@@ -243,3 +243,14 @@ describe('messages', () => {
     });
   });
 });
+
+it.each([3, 5, 7])('draws every worker of %i servers on a small projector', (count) => {
+  const area = inRem(810, 330, 20);
+  // After a crash, several use one server.
+  for (const servers of [range(count), range(count).map((sid) => Math.max(1, sid - 1))]) {
+    const workers = clientsAt(servers).map((slot) => ({ ...slot, width: 6.5, isWorker: true }));
+    const layout = layoutOf(area, count, 1, { clients: workers });
+    expect(layout.clients.boxes.size).toBe(count);
+    expectTidy(boxesOf(layout), layout, area);
+  }
+});
