@@ -1,7 +1,7 @@
 /**
  * `npm run bench -- audience`: connects an audience of clients to three tabs. Measures how long a write
  * takes to reach all of them, the tabs' CPU use, and the recovery after the leader's tab closes, and a follower's.
- * Then the members join the demo, and it measures a change of colour, passing the lock, and the sessions that a closed
+ * Then the members join the demo, and it measures a change of colour, passing the microphone, and the sessions that a closed
  * tab costs.
  *
  * The members share one page in a second browser, each with its own connection and session, because hundreds of
@@ -168,7 +168,7 @@ async function measureDemo(audiencePage, follower, survivor) {
   return {
     'all have joined the demo, ms': joinMs,
     'a colour until all have it, ms': median(colourMs),
-    'passing the lock while all queue, ms': median(passMs),
+    'passing the microphone while all queue, ms': median(passMs),
     'demo sessions that expire when a follower’s tab closes': renewed.length,
   };
 }

@@ -132,7 +132,7 @@ export default [
   // Chunks are named after the pages that load them (scripts/vite/pageChunks.ts).
   {
     files: [
-      '**/{*audience*,common-*,index-*,rolldown-runtime-*,PhoneDemo-*,colours-*,lock-*,waiting-*}.js',
+      '**/{*audience*,common-*,index-*,rolldown-runtime-*,PhoneDemo-*,colours-*,participant-*,queue-*}.js',
     ],
     rules: rulesFor(browsers.audience),
   },

@@ -76,7 +76,7 @@ const PUBLIC_MODULES = {
     'unknownOptions',
     'zooKeeper',
   ],
-  'client/recipes': ['cache', 'lock', 'recipes', 'retry', 'waiting'],
+  'client/recipes': ['cache', 'lock', 'queue', 'recipes', 'retry', 'waiting'],
   faults: [
     'activeFaultField',
     'command',

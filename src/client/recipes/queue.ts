@@ -69,7 +69,7 @@ export async function listContenders(zk: ZooKeeper, queue: Queue): Promise<strin
 }
 
 /** Creates exactly one znode, however often the connection is lost, and returns its path. */
-async function join(zk: ZooKeeper, queue: Queue): Promise<string> {
+export async function join(zk: ZooKeeper, queue: Queue): Promise<string> {
   const prefix = childPath(queue.path, `_c_${randomUuid()}-${queue.kind}`);
   queue.onJoin?.(prefix);
   for (;;) {

@@ -11,6 +11,8 @@ const RETRY_MS = 500;
 export interface WatchedZnode {
   readonly text: string;
   readonly version: number;
+  /** Tells it from an earlier znode with the same path. */
+  readonly czxid: bigint;
 }
 
 export class NodeFollower {
@@ -64,7 +66,7 @@ export class NodeFollower {
       try {
         const { data, stat } = await this.#zk.getData(this.#path, watch);
         const text = new TextDecoder().decode(data ?? new Uint8Array());
-        return { text, version: stat.version };
+        return { text, version: stat.version, czxid: stat.czxid };
       } catch (error) {
         if (!(error instanceof KeeperError) || error.code !== ErrorCode.NoNode) throw error;
       }

@@ -13,11 +13,11 @@ import {
   DEMO_PATH,
   JOBS,
   LOCK,
+  MICROPHONE,
   PROBLEM,
   STEP,
   WORKERS,
 } from './layout.ts';
-import { PHONE_TURN_MS } from './participant.ts';
 import { type DemoSnapshot, readSnapshot } from './snapshot.ts';
 
 /** How long workers and phones get to leave. One that is cut off never does. */
@@ -28,6 +28,7 @@ export async function createDemo(zk: ZooKeeper): Promise<void> {
   const znodes = {
     '': DEMO_MARK,
     [LOCK]: '',
+    [MICROPHONE]: '',
     [WORKERS]: '',
     [COLOUR]: 'purple',
     [JOBS]: JSON.stringify(NO_JOBS),
@@ -45,7 +46,7 @@ export async function createDemo(zk: ZooKeeper): Promise<void> {
 
 interface DirectorWorld {
   readonly clock: Clock;
-  /** Whether this page may end a phone's turn and remove a stopped demo. */
+  /** Whether this page may add a missing znode and remove a stopped demo. */
   readonly mayEdit: boolean;
   open(): ZooKeeper;
   changed(snapshot: DemoSnapshot | null): void;
@@ -55,85 +56,109 @@ interface DirectorWorld {
 export class Director {
   readonly #world: DirectorWorld;
   readonly #closing = new AbortController();
-  #zk: ZooKeeper | null = null;
+  #zk: ZooKeeper;
+  /** Requests that wait for the next session. */
+  #waiting: (() => void)[] = [];
   /** What is due unless the state changes first. */
   #due: { readonly subject: string; readonly timer: Timer } | null = null;
 
   constructor(world: DirectorWorld) {
     this.#world = world;
-    const connect = (): Promise<ZooKeeper> => Promise.resolve((this.#zk = world.open()));
+    this.#zk = world.open();
+    let isFirst = true;
+    const connect = (): Promise<ZooKeeper> => {
+      if (!isFirst) this.#zk = world.open();
+      isFirst = false;
+      for (const resume of this.#waiting.splice(0)) resume();
+      return Promise.resolve(this.#zk);
+    };
     const { signal } = this.#closing;
     watchTree(connect, DEMO_PATH, (tree) => this.#follow(readSnapshot(tree)), { signal }).catch(
       world.failed,
     );
   }
 
-  async setColour(colour: string): Promise<void> {
-    await retry(async () => this.#zk?.setData(DEMO_PATH + COLOUR, colour));
+  setColour(colour: string): Promise<void> {
+    return this.#request((zk) => zk.setData(DEMO_PATH + COLOUR, colour));
   }
 
-  async setStep(step: number): Promise<void> {
-    await retry(async () => this.#zk?.setData(DEMO_PATH + STEP, String(step)));
+  setStep(step: number): Promise<void> {
+    return this.#request((zk) => zk.setData(DEMO_PATH + STEP, String(step)));
+  }
+
+  /** Ends a phone's turn, given its znode. */
+  skip(path: string): Promise<void> {
+    return this.#request((zk) => zk.delete(path).catch(nullOn(ErrorCode.NoNode)));
   }
 
   /** Ends the workers. Any page then removes the znodes, so this one may close. */
   stop(): Promise<void> {
-    return this.#delete(DEMO_PATH + COLOUR);
+    return this.#request((zk) => zk.delete(DEMO_PATH + COLOUR).catch(nullOn(ErrorCode.NoNode)));
   }
 
   close(): void {
     this.#due?.timer.cancel();
     this.#closing.abort();
+    for (const resume of this.#waiting.splice(0)) resume();
+  }
+
+  /** Without a quorum the session is replaced, so a request may have to wait for several. */
+  async #request(send: (zk: ZooKeeper) => Promise<unknown>): Promise<void> {
+    const { signal } = this.#closing;
+    while (!signal.aborted) {
+      const zk = this.#zk;
+      try {
+        return void (await retry(() => send(zk)));
+      } catch (error) {
+        if (!hasCode(error, ErrorCode.SessionExpired)) throw error;
+      }
+      if (zk === this.#zk && !signal.aborted)
+        await new Promise<void>((resume) => this.#waiting.push(resume));
+    }
   }
 
   #follow(snapshot: DemoSnapshot | null): void {
     this.#world.changed(snapshot);
-    const holder = snapshot?.queue[0];
     if (snapshot?.colour === null) {
       const delayMs = snapshot.online.length === 0 ? 0 : LEAVE_TIMEOUT_MS;
-      this.#schedule(`removal ${delayMs}`, delayMs, () => retry(() => this.#remove()));
-    } else if (holder?.isPhone === true) {
-      // A phone passes the lock on by itself, but it may be asleep.
-      this.#schedule(holder.path, PHONE_TURN_MS, () => this.#delete(holder.path));
+      this.#schedule(`removal ${delayMs}`, delayMs, removeDemo);
+    } else if (snapshot?.microphone === null) {
+      this.#schedule('microphone', 0, addMicrophone);
     } else {
       this.#due?.timer.cancel();
       this.#due = null;
     }
   }
 
-  #schedule(subject: string, delayMs: number, work: () => Promise<void>): void {
+  #schedule(subject: string, delayMs: number, work: (zk: ZooKeeper) => Promise<void>): void {
     const { clock, mayEdit, failed } = this.#world;
     if (!mayEdit || this.#due?.subject === subject) return;
     this.#due?.timer.cancel();
-    const start = (): void =>
-      void work().catch((error: unknown) => {
-        if (this.#closing.signal.aborted || this.#due?.subject !== subject) return;
-        this.#due = null;
-        if (hasCode(error, ErrorCode.SessionExpired))
-          this.#schedule(subject, LEAVE_TIMEOUT_MS, work);
-        else failed(error);
-      });
-    this.#due = { subject, timer: clock.after(delayMs, start) };
+    this.#due = {
+      subject,
+      timer: clock.after(delayMs, () => void this.#request(work).catch(failed)),
+    };
   }
+}
 
-  async #delete(path: string): Promise<void> {
-    await retry(async () => this.#zk?.delete(path)).catch(nullOn(ErrorCode.NoNode));
-  }
+/** Another page may be faster, or the demo may have been stopped. */
+async function addMicrophone(zk: ZooKeeper): Promise<void> {
+  await zk
+    .multi([Op.check(DEMO_PATH + COLOUR, -1), Op.create(DEMO_PATH + MICROPHONE, '')])
+    .catch(nullOn(ErrorCode.NodeExists, ErrorCode.NoNode));
+}
 
-  /** One transaction, so that it fails as a whole if the demo has been started again. */
-  async #remove(): Promise<void> {
-    const zk = this.#zk;
-    if (zk === null) return;
-    for (;;) {
-      const paths = [DEMO_PATH];
-      for (const path of paths) {
-        const listing = await zk.getChildren(path).catch(nullOn(ErrorCode.NoNode));
-        paths.push(...(listing?.children ?? []).map((name) => `${path}/${name}`));
-      }
-      const root = await zk.getData(DEMO_PATH).catch(nullOn(ErrorCode.NoNode));
-      if (decodeText(root?.data) !== DEMO_MARK || paths.includes(DEMO_PATH + COLOUR)) return;
-      const deletes = paths.reverse().map((path) => Op.delete(path));
-      await zk.multi(deletes).catch(nullOn(ErrorCode.NoNode, ErrorCode.NotEmpty));
+/** One transaction, so that it fails as a whole if the demo has been started again. */
+async function removeDemo(zk: ZooKeeper): Promise<void> {
+  for (;;) {
+    const paths = [DEMO_PATH];
+    for (const path of paths) {
+      const listing = await zk.getChildren(path).catch(nullOn(ErrorCode.NoNode));
+      paths.push(...(listing?.children ?? []).map((name) => `${path}/${name}`));
     }
+    const root = await zk.getData(DEMO_PATH).catch(nullOn(ErrorCode.NoNode));
+    if (decodeText(root?.data) !== DEMO_MARK || paths.includes(DEMO_PATH + COLOUR)) return;
+    const deletes = paths.reverse().map((path) => Op.delete(path));
+    await zk.multi(deletes).catch(nullOn(ErrorCode.NoNode, ErrorCode.NotEmpty));
   }
 }

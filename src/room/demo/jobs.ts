@@ -1,6 +1,7 @@
 /** The stored record of the demo's jobs, and the check that none was lost or repeated. Pure. */
 
 import type { GetDataResponse } from '../../core/wire/clientResponses.ts';
+import type { Stat } from '../../core/wire/dataRecords.ts';
 import { isObject, tryParseJson } from '../../core/wire/fieldCodec.ts';
 import { decodeText } from './layout.ts';
 
@@ -9,41 +10,54 @@ export interface Jobs {
   readonly done: number;
   /** Each worker's latest job. */
   readonly last: Readonly<Record<string, unknown>>;
+  /** The count with which the znode was created, if it was imported. */
+  readonly imported?: number;
 }
 
 /** A job whose transaction a server has acknowledged to its worker. */
 export interface Acknowledgement {
   readonly worker: string;
   readonly job: number;
-  /** The counter's `czxid`, since a restarted demo counts from 1 again. */
-  readonly counter: bigint;
+  /** From {@link identifyCounter}, since a restarted demo counts from 1 again. */
+  readonly counter: string;
 }
 
 export type JobProblem = 'lost' | 'repeated';
 
 export const NO_JOBS: Jobs = { done: 0, last: {} };
 
+/** A room whose data was deleted uses zxids again. */
+export const identifyCounter = ({ czxid, ctime }: Stat): string => `${czxid}/${ctime}`;
+
 /** Anything else that is written over the counter reads as no jobs, which {@link findJobProblem} reports. */
-export function readJobs(data: Uint8Array | null): Jobs {
+export function readJobs({ data, stat }: GetDataResponse): Jobs {
   const json = tryParseJson(decodeText(data));
-  const { done, last } = isObject(json) ? json : NO_JOBS;
-  return typeof done === 'number' && isObject(last) ? { done, last } : NO_JOBS;
+  if (!isObject(json)) return NO_JOBS;
+  const { done, last } = json;
+  if (typeof done !== 'number' || !isObject(last)) return NO_JOBS;
+  const imported = stat.version === 0 ? done : json['imported'];
+  return typeof imported === 'number' && imported > 0 ? { done, last, imported } : { done, last };
 }
 
-/** `stored` must have been read after the acknowledgement arrived. */
+export function addJob(jobs: Jobs, worker: string): Jobs {
+  const done = jobs.done + 1;
+  return { ...jobs, done, last: { ...jobs.last, [worker]: done } };
+}
+
+/** `stored` must have been read after the acknowledgements arrived. */
 export function findJobProblem(
-  { data, stat }: GetDataResponse,
-  acknowledged: Acknowledgement | null,
+  stored: GetDataResponse,
+  acknowledged: readonly Acknowledgement[],
 ): JobProblem | null {
-  const { done, last } = readJobs(data);
-  if (
-    acknowledged?.counter === stat.czxid &&
-    Number(last[acknowledged.worker] ?? 0) < acknowledged.job
-  ) {
-    // If the count has reached that number all the same, another worker has done the job again.
-    return done < acknowledged.job ? 'lost' : 'repeated';
-  }
+  const { done, last, imported = 0 } = readJobs(stored);
+  const missing = acknowledged.find(
+    ({ worker, job, counter }) =>
+      counter === identifyCounter(stored.stat) && Number(last[worker] ?? 0) < job,
+  );
+  // If the count has reached that number all the same, another worker has done the job again.
+  if (missing !== undefined) return done < missing.job ? 'lost' : 'repeated';
   // Each job is one write, and the servers count the writes.
-  if (done === stat.version) return null;
-  return done < stat.version ? 'repeated' : 'lost';
+  const expected = imported + stored.stat.version;
+  if (done === expected) return null;
+  return done < expected ? 'repeated' : 'lost';
 }

@@ -6,7 +6,10 @@ export const DEMO_MARK = 'Tabkeeper demo 1';
 /** The shortest time between a page's reads of {@link DEMO_PATH}. A user's own znode of that name may change often. */
 export const DEMO_READ_INTERVAL_MS = 500;
 
+/** The workers' lock. */
 export const LOCK = '/lock';
+/** The phones' lock. A demo that version 1.1.0 started lacks it until a page adds it. */
+export const MICROPHONE = '/microphone';
 export const WORKERS = '/workers';
 /** The demo runs while this exists. */
 export const COLOUR = '/colour';

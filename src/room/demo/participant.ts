@@ -1,7 +1,7 @@
 /** Gives a worker or a phone one demo session after another, until the demo stops. */
 
 import { hasCode, retry } from '../../client/recipes/retry.ts';
-import { ZooKeeper } from '../../client/zooKeeper.ts';
+import { type Session, ZooKeeper } from '../../client/zooKeeper.ts';
 import { errorMessage } from '../../core/base/errors.ts';
 import type { Address } from '../../core/ports/network.ts';
 import type { World } from '../../core/ports/world.ts';
@@ -9,8 +9,6 @@ import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import { COLOUR, DEMO_PATH } from './layout.ts';
 
 export const SESSION_TIMEOUT_MS = 10_000;
-/** The longest that a phone may hold the lock. */
-export const PHONE_TURN_MS = 15_000;
 /** The pause after an error, such as a znode that somebody has deleted. */
 const RETRY_MS = 5_000;
 
@@ -20,11 +18,13 @@ export const openDemoClient = (
   world: DemoWorld,
   addresses: readonly Address[],
   chroot = DEMO_PATH,
+  session: Session | null = null,
 ): ZooKeeper =>
   new ZooKeeper(world, {
     addresses,
     chroot,
     sessionTimeoutMs: SESSION_TIMEOUT_MS,
+    ...(session !== null && { session }),
   });
 
 interface Role {
@@ -47,8 +47,10 @@ export class Participant {
     void this.#runSessions();
   }
 
-  get isConnected(): boolean {
-    return this.#zk?.state === 'connected';
+  /** Null until a server has opened it. */
+  get session(): Session | null {
+    const session = this.#zk?.session ?? null;
+    return session?.sessionId === 0n ? null : session;
   }
 
   stop(): void {

@@ -1,35 +1,74 @@
-/** A phone's part in the demo. It watches only the colour, its predecessor in the queue and its own znodes. */
+/** A phone's part in the demo: its name, the colour, its turns with the microphone, and what ended the last one. */
 
-import { withLock } from '../../client/recipes/lock.ts';
-import { nullOn, retry } from '../../client/recipes/retry.ts';
+import { hasCode, nullOn, retry } from '../../client/recipes/retry.ts';
 import { waitForDeletion } from '../../client/recipes/waiting.ts';
-import type { ZooKeeper } from '../../client/zooKeeper.ts';
+import type { Session, ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Address } from '../../core/ports/network.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
-import { COLOUR, decodeText, LOCK, MAX_NAME_NUMBER, PHONE_NAMES, WORKERS } from './layout.ts';
-import { type DemoWorld, openDemoClient, Participant, PHONE_TURN_MS } from './participant.ts';
+import { COLOUR, decodeText, DEMO_PATH, MAX_NAME_NUMBER, PHONE_NAMES, WORKERS } from './layout.ts';
+import { findOwnPlace, Turn, type TurnEnd } from './microphone.ts';
+import { type DemoWorld, openDemoClient, Participant } from './participant.ts';
 
 /** Attempts to find a free name before names get numbers. */
 const PLAIN_NAME_ATTEMPT_COUNT = 2;
 
+export const TURN_STATES = ['none', 'waiting', 'holding'] as const;
+export type TurnState = (typeof TURN_STATES)[number];
+
+/** What last happened to a phone. `refused` means that the leader is too old to know the microphone. */
+export type Outcome = TurnEnd | 'refused' | 'expired' | 'expiredWaiting' | 'expiredHolding';
+
+const EXPIRIES: Readonly<Record<TurnState, Outcome>> = {
+  none: 'expired',
+  waiting: 'expiredWaiting',
+  holding: 'expiredHolding',
+};
+
+/** What a phone needs in order to continue after a reload. */
+export interface SavedPhone {
+  readonly name: string;
+  readonly turn: TurnState;
+  readonly session: Session;
+}
+
 export class Phone {
-  /** Null until the phone is online. */
-  name: string | null = null;
+  /** Null until the phone has been online. */
+  name: string | null;
   colour = '';
-  turn: 'none' | 'waiting' | 'holding' = 'none';
+  turn: TurnState;
+  /** The phones ahead in the queue when it last looked, including the holder. Null until it has a place. */
+  aheadCount: number | null = null;
+  /** Null again once it queues. */
+  outcome: Outcome | null = null;
   readonly participant: Participant;
   readonly #world: DemoWorld;
   readonly #changed: () => void;
   #session: { readonly zk: ZooKeeper; fail(error: unknown): void } | null = null;
-  #leaving: AbortController | null = null;
+  #turn: Turn | null = null;
 
-  constructor(world: DemoWorld, addresses: readonly Address[], changed: () => void) {
+  constructor(
+    world: DemoWorld,
+    addresses: readonly Address[],
+    changed: () => void,
+    saved: SavedPhone | null = null,
+  ) {
     this.#world = world;
     this.#changed = changed;
+    this.name = saved?.name ?? null;
+    this.turn = saved?.turn ?? 'none';
+    let resumed = saved?.session ?? null;
+    const open = (): ZooKeeper => {
+      const zk = openDemoClient(world, addresses, DEMO_PATH, resumed);
+      resumed = null;
+      zk.on('state', (state) => {
+        if (state === 'expired') this.#sessionExpired();
+      });
+      return zk;
+    };
     this.participant = new Participant({
       clock: world.clock,
-      open: () => openDemoClient(world, addresses),
+      open,
       run: (zk, fail) => this.#run(zk, fail),
       changed,
     });
@@ -40,14 +79,25 @@ export class Phone {
     return this.#session?.zk.state === 'connected';
   }
 
-  queue(): void {
-    const session = this.#session;
-    if (session !== null && this.turn === 'none') this.#takeTurn(session.zk).catch(session.fail);
+  /** Null if there is nothing to continue. */
+  save(): SavedPhone | null {
+    const { name, turn } = this;
+    const { session } = this.participant;
+    return name === null || session === null ? null : { name, turn, session };
   }
 
-  /** Leaves the queue, or passes the lock on. */
+  queue(): void {
+    const session = this.#session;
+    if (session === null || !this.isOnline || this.turn !== 'none') return;
+    this.turn = 'waiting';
+    this.outcome = null;
+    this.#takeTurn(session.zk).catch(session.fail);
+    this.#changed();
+  }
+
+  /** Leaves the queue, or passes the microphone on. */
   leave(): void {
-    this.#leaving?.abort();
+    this.#turn?.leave();
   }
 
   async #run(zk: ZooKeeper, fail: (error: unknown) => void): Promise<void> {
@@ -58,6 +108,10 @@ export class Phone {
       }, fail);
     readColour();
     const entry = await retry(() => this.#register(zk));
+    if ((await findOwnPlace(zk)) !== undefined) {
+      if (this.turn === 'none') this.turn = 'waiting';
+      this.#takeTurn(zk).catch(fail);
+    } else if (this.turn !== 'none') this.#endTurn('skipped');
     this.name = entry.slice(WORKERS.length + 1);
     this.#session = { zk, fail };
     this.#changed();
@@ -87,31 +141,32 @@ export class Phone {
   }
 
   async #takeTurn(zk: ZooKeeper): Promise<void> {
-    const leaving = new AbortController();
-    const { signal } = leaving;
-    this.#leaving = leaving;
-    this.#setTurn('waiting');
-    try {
-      // A phone does nothing with the lock, so it can keep it through an election.
-      await withLock(
-        zk,
-        LOCK,
-        async ({ path }) => {
-          this.#setTurn('holding');
-          const timer = this.#world.clock.after(PHONE_TURN_MS, () => leaving.abort());
-          await waitForDeletion(zk, path, { signal }).finally(() => timer.cancel());
-        },
-        { signal },
-      );
-    } catch (error) {
-      if (error !== signal.reason) throw error;
-    } finally {
-      this.#setTurn('none');
-    }
+    const turn = new Turn();
+    this.#turn = turn;
+    const moved = (aheadCount: number): void => {
+      this.turn = aheadCount === 0 ? 'holding' : 'waiting';
+      this.aheadCount = aheadCount;
+      this.#changed();
+    };
+    const outcome = await turn.take(zk, this.#world.clock, moved).catch((error: unknown) => {
+      if (hasCode(error, ErrorCode.NoAuth)) return 'refused' as const;
+      throw error;
+    });
+    // An expiry has ended the turn already, and is what the user should learn.
+    if (this.#turn === turn) this.#endTurn(outcome);
   }
 
-  #setTurn(turn: Phone['turn']): void {
-    this.turn = turn;
+  #sessionExpired(): void {
+    // A second expiry must not replace the news of a lost place.
+    const hasLostPlace = this.outcome === 'expiredWaiting' || this.outcome === 'expiredHolding';
+    if (this.name !== null && !hasLostPlace) this.#endTurn(EXPIRIES[this.turn]);
+  }
+
+  #endTurn(outcome: Outcome): void {
+    this.#turn = null;
+    this.turn = 'none';
+    this.aheadCount = null;
+    this.outcome = outcome;
     this.#changed();
   }
 }

@@ -1,7 +1,15 @@
 /** Reads the demo's state from a copy of its znodes. Pure. */
 
 import type { CachedTree } from '../../client/recipes/cache.ts';
-import { anyText, readOrNull, shape, tryParseJson, whole } from '../../core/wire/fieldCodec.ts';
+import {
+  anyText,
+  flag,
+  maybe,
+  readOrNull,
+  shape,
+  tryParseJson,
+  whole,
+} from '../../core/wire/fieldCodec.ts';
 import { type SessionId, sessionId } from '../../core/wire/ids.ts';
 import { findJobProblem, type JobProblem, readJobs } from './jobs.ts';
 import {
@@ -12,11 +20,24 @@ import {
   isPhoneName,
   JOBS,
   LOCK,
+  MICROPHONE,
   PROBLEM,
   STEP,
   WORKERS,
 } from './layout.ts';
-import type { WorkerStatus } from './workerHost.ts';
+
+/** The data of a worker's entry. */
+export interface WorkerStatus {
+  /** The server in whose tab it runs. */
+  readonly home: number;
+  /** The server that it is connected to. */
+  readonly server: number;
+  readonly colour: string;
+  /** Whether that tab's server lets viewers queue for the microphone. Version 1.1.0 does not. */
+  readonly allowsMicrophone?: boolean | undefined;
+  /** The tab has started another worker, which waits for this session to expire. */
+  readonly isAbandoned?: boolean | undefined;
+}
 
 export interface DemoClient {
   readonly name: string;
@@ -39,12 +60,23 @@ export interface DemoSnapshot {
   readonly online: readonly DemoClient[];
   /** The holder first. */
   readonly queue: readonly Contender[];
+  /** The phones' queue, the holder first. Null if its znode is missing. */
+  readonly microphone: readonly Contender[] | null;
   readonly jobCount: number;
   readonly problem: JobProblem | null;
   readonly step: number;
 }
 
-const statusField = shape<WorkerStatus>({ home: whole, server: whole, colour: anyText });
+const statusField = shape<WorkerStatus>({
+  home: whole,
+  server: whole,
+  colour: anyText,
+  allowsMicrophone: maybe(flag),
+  isAbandoned: maybe(flag),
+});
+
+export const readStatus = (data: Uint8Array | null): WorkerStatus | null =>
+  readOrNull(statusField, tryParseJson(decodeText(data)));
 
 /** Returns null if there is no demo. */
 export function readSnapshot(tree: CachedTree): DemoSnapshot | null {
@@ -55,8 +87,7 @@ export function readSnapshot(tree: CachedTree): DemoSnapshot | null {
   const online = childrenOf(WORKERS)
     .map(([path, { data, stat }]): DemoClient => {
       const name = path.slice(path.lastIndexOf('/') + 1);
-      const status =
-        stat.dataLength === 0 ? null : readOrNull(statusField, tryParseJson(decodeText(data)));
+      const status = stat.dataLength === 0 ? null : readStatus(data);
       return { name, session: sessionId(stat.ephemeralOwner), isPhone: isPhoneName(name), status };
     })
     .sort(
@@ -64,28 +95,31 @@ export function readSnapshot(tree: CachedTree): DemoSnapshot | null {
         Number(one.isPhone) - Number(other.isPhone) || (one.name < other.name ? -1 : 1),
     );
   const bySession = new Map(online.map((client) => [client.session, client]));
-  const queue = childrenOf(LOCK)
-    .map(([path, { data, stat }]): Contender => {
-      const session = sessionId(stat.ephemeralOwner);
-      const { name = decodeText(data) || 'Somebody', status = null } = bySession.get(session) ?? {};
-      return {
-        name,
-        session,
-        status,
-        isPhone: stat.dataLength === 0,
-        path,
-        number: path.split(/lock-|\//).at(-1) ?? '',
-      };
-    })
-    .sort((one, other) => (one.number < other.number ? -1 : 1));
+  const queueOf = (parent: string): Contender[] =>
+    childrenOf(parent)
+      .map(([path, { data, stat }]): Contender => {
+        const session = sessionId(stat.ephemeralOwner);
+        const { name = decodeText(data) || 'Somebody', status = null } =
+          bySession.get(session) ?? {};
+        return {
+          name,
+          session,
+          status,
+          isPhone: stat.dataLength === 0,
+          path,
+          number: path.split(/lock-|\//).at(-1) ?? '',
+        };
+      })
+      .sort((one, other) => (one.number < other.number ? -1 : 1));
   const jobs = tree.get(DEMO_PATH + JOBS);
   const reported = textOf(PROBLEM);
-  const found = jobs === undefined ? 'lost' : findJobProblem(jobs, null);
+  const found = jobs === undefined ? 'lost' : findJobProblem(jobs, []);
   return {
     colour: tree.has(DEMO_PATH + COLOUR) ? textOf(COLOUR) : null,
     online,
-    queue,
-    jobCount: readJobs(jobs?.data ?? null).done,
+    queue: queueOf(LOCK),
+    microphone: tree.has(DEMO_PATH + MICROPHONE) ? queueOf(MICROPHONE) : null,
+    jobCount: jobs === undefined ? 0 : readJobs(jobs).done,
     problem: reported === 'lost' || reported === 'repeated' ? reported : found,
     step: Number(textOf(STEP)) || 0,
   };

@@ -3,7 +3,15 @@
 import type { WriteFacts, ZnodeWrite } from '../../core/config/writePolicy.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
 import { Perms } from '../../core/wire/dataRecords.ts';
-import { COLOUR, decodeText, DEMO_MARK, DEMO_PATH, isPhoneName, LOCK, WORKERS } from './layout.ts';
+import {
+  COLOUR,
+  decodeText,
+  DEMO_MARK,
+  DEMO_PATH,
+  isPhoneName,
+  MICROPHONE,
+  WORKERS,
+} from './layout.ts';
 
 /** As `withLock` names its znodes, before the server appends the number. */
 const LOCK_NAME = /^_c_[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}-lock-$/;
@@ -14,12 +22,13 @@ export function isDemoWrite(
 ): boolean {
   const slash = path.lastIndexOf('/');
   const [parent, name] = [path.slice(0, slash), path.slice(slash + 1)];
-  const isLock = parent === DEMO_PATH + LOCK;
-  if (!isLock && parent !== DEMO_PATH + WORKERS) return false;
+  const isMicrophone = parent === DEMO_PATH + MICROPHONE;
+  if (!isMicrophone && parent !== DEMO_PATH + WORKERS) return false;
   if (decodeText(facts.dataOf(DEMO_PATH)) !== DEMO_MARK) return false;
   const own = facts.ownEphemerals();
-  if (op === 'delete') return own.has(path);
-  const isNamed = isLock
+  // A turn that the host has just skipped is gone, so deleting it fails with NoNode.
+  if (op === 'delete') return own.has(path) || (isMicrophone && !facts.exists(path));
+  const isNamed = isMicrophone
     ? flags === CreateMode.EPHEMERAL_SEQUENTIAL && LOCK_NAME.test(name)
     : flags === CreateMode.EPHEMERAL && isPhoneName(name);
   const isOpen =

@@ -6,7 +6,7 @@ import { waitForDeletion } from '../../client/recipes/waiting.ts';
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
-import { readJobs } from './jobs.ts';
+import { addJob, readJobs } from './jobs.ts';
 import { COLOUR, decodeText, JOBS, LOCK, WORKERS } from './layout.ts';
 import type { Worker } from './workerHost.ts';
 
@@ -25,7 +25,7 @@ export async function runWorker(zk: ZooKeeper, worker: Worker): Promise<void> {
       .catch(worker.fail);
   readColour();
 
-  // The lock: wait in line, work, and line up again.
+  // The lock: wait in line and work. If it is lost, line up again.
   const options = { data: worker.name };
   for (;;) await withLock(zk, LOCK, ({ path }) => work(zk, worker, path), options);
 }
@@ -36,28 +36,23 @@ export async function runWorker(zk: ZooKeeper, worker: Worker): Promise<void> {
  * checks the lock. Work on anything else must stop, or use the fencing token.
  */
 async function work(zk: ZooKeeper, worker: Worker, lock: string): Promise<void> {
-  while (!(await worker.isPhoneWaiting())) {
-    // While disconnected, this waits. After a lost reply it reads again,
-    // so a job that did commit is not repeated.
-    const hasLock = await retry(() => doNextJob(zk, worker, lock));
-    if (!hasLock) return;
-    await worker.rest();
-  }
+  // While disconnected, this waits. After a lost reply it reads again,
+  // so a job that did commit is not repeated.
+  while (await retry(() => doNextJob(zk, worker, lock))) await worker.rest();
 }
 
+/** Returns false if the lock is lost. */
 async function doNextJob(zk: ZooKeeper, worker: Worker, lock: string): Promise<boolean> {
   await zk.sync(JOBS);
-  const { data, stat } = await zk.getData(JOBS);
-  const { done, last } = readJobs(data);
-  const job = done + 1;
-  const jobs = JSON.stringify({ done: job, last: { ...last, [worker.name]: job } });
+  const stored = await zk.getData(JOBS);
+  const jobs = addJob(readJobs(stored), worker.name);
   const committed = await zk
     .transaction()
     .check(lock, -1) // Fails if the lock has passed to somebody else.
-    .setData(JOBS, jobs, stat.version) // Fails if this job is done already.
+    .setData(JOBS, JSON.stringify(jobs), stored.stat.version) // Fails if the job is done.
     .commit()
     .catch(nullOn(ErrorCode.NoNode, ErrorCode.BadVersion));
   if (committed === null) return (await zk.exists(lock)) !== null;
-  worker.acknowledged({ worker: worker.name, job, counter: stat.czxid });
+  worker.acknowledged(jobs.done, stored.stat);
   return true;
 }

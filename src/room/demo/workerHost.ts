@@ -1,12 +1,14 @@
 /** Runs the worker beside one voter: paces it, publishes its state for the pages, and audits its jobs. */
 
-import { retry } from '../../client/recipes/retry.ts';
-import { Wakeup } from '../../client/recipes/waiting.ts';
+import { nullOn, retry } from '../../client/recipes/retry.ts';
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Clock } from '../../core/ports/clock.ts';
-import { type Acknowledgement, findJobProblem } from './jobs.ts';
-import { JOBS, LOCK, PROBLEM, WORKERS } from './layout.ts';
+import type { Stat } from '../../core/wire/dataRecords.ts';
+import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { type Acknowledgement, findJobProblem, identifyCounter } from './jobs.ts';
+import { JOBS, PROBLEM, WORKERS } from './layout.ts';
 import { Participant } from './participant.ts';
+import { readStatus, type WorkerStatus } from './snapshot.ts';
 import { runWorker } from './worker.ts';
 
 const JOB_INTERVAL_MS = 1_500;
@@ -16,25 +18,22 @@ const NAMES = ['Alice', 'Bob', 'Carol', 'Dave', 'Erin', 'Frank', 'Grace'];
 export interface Worker {
   readonly name: string;
   setColour(colour: string): void;
-  isPhoneWaiting(): Promise<boolean>;
-  /** Resolves when the next job is due, or the queue has changed. */
+  /** Resolves when the next job is due. */
   rest(): Promise<void>;
-  acknowledged(job: Acknowledgement): void;
+  acknowledged(job: number, counter: Stat): void;
   readonly fail: (error: unknown) => void;
 }
 
-/** The data of a worker's entry. */
-export interface WorkerStatus {
-  /** The server in whose tab it runs. */
-  readonly home: number;
-  /** The server that it is connected to. */
-  readonly server: number;
-  readonly colour: string;
+/** Each worker's latest job, stored outside the ensemble. A restored backup would take a copy in a znode back too. */
+export interface AcknowledgementStore {
+  read(): readonly Acknowledgement[];
+  save(latest: Acknowledgement): void;
 }
 
 export interface WorkerWorld {
   readonly clock: Clock;
   readonly home: number;
+  readonly acknowledgements: AcknowledgementStore;
   open(): ZooKeeper;
   /** The server of the latest connection. */
   server(): number;
@@ -42,13 +41,18 @@ export interface WorkerWorld {
 }
 
 export function startWorker(world: WorkerWorld): Participant {
-  const { clock, home } = world;
+  const { clock, home, acknowledgements } = world;
   const name = NAMES[home - 1] ?? `Worker-${home}`;
-  /** It outlives the session, because a loss would show only after a failure. */
-  let latest: Acknowledgement | null = null;
+  const entry = `${WORKERS}/${name}`;
+  let known: readonly Acknowledgement[] = [];
 
-  function run(zk: ZooKeeper, fail: (error: unknown) => void): Promise<void> {
-    const wakeup = new Wakeup();
+  function open(): ZooKeeper {
+    // Opening a session is a write, so its server then has every job that was acknowledged before.
+    known = acknowledgements.read();
+    return world.open();
+  }
+
+  async function run(zk: ZooKeeper, fail: (error: unknown) => void): Promise<void> {
     let colour: string | null = null;
     let published = '';
 
@@ -58,13 +62,14 @@ export function startWorker(world: WorkerWorld): Participant {
         home,
         server: world.server(),
         colour,
+        allowsMicrophone: true,
       } satisfies WorkerStatus);
       if (status === published) return;
       published = status;
-      retry(() => zk.setData(`${WORKERS}/${name}`, published)).catch(fail);
+      retry(() => zk.setData(entry, published)).catch(fail);
     };
     const audit = (): void => {
-      const acknowledged = latest;
+      const acknowledged = known;
       retry(async () => {
         const problem = findJobProblem(await zk.getData(JOBS), acknowledged);
         if (problem !== null && (await zk.exists(PROBLEM))?.dataLength === 0)
@@ -77,6 +82,7 @@ export function startWorker(world: WorkerWorld): Participant {
       audit();
     });
     audit();
+    await retry(() => markAbandoned(zk, entry, home));
     return runWorker(zk, {
       name,
       fail,
@@ -84,24 +90,26 @@ export function startWorker(world: WorkerWorld): Participant {
         colour = value;
         publish();
       },
-      isPhoneWaiting: () => retry(() => hasPhoneInQueue(zk, wakeup.notify)),
       rest: async () => {
-        const timer = clock.after(JOB_INTERVAL_MS, wakeup.notify);
-        await wakeup.wait(undefined);
-        timer.cancel();
+        await new Promise<void>((resolve) => clock.after(JOB_INTERVAL_MS, resolve));
         audit();
       },
-      acknowledged: (job) => void (latest = job),
+      acknowledged: (job, counter) => {
+        const latest = { worker: name, job, counter: identifyCounter(counter) };
+        known = [...known.filter(({ worker }) => worker !== name), latest];
+        acknowledgements.save(latest);
+      },
     });
   }
 
-  return new Participant({ ...world, run });
+  return new Participant({ ...world, open, run });
 }
 
-/** A phone's znode is empty, and a worker's has its name. So this reads at most one more znode than there are workers. */
-async function hasPhoneInQueue(zk: ZooKeeper, changed: () => void): Promise<boolean> {
-  for (const child of (await zk.getChildren(LOCK, changed)).children) {
-    if ((await zk.exists(`${LOCK}/${child}`))?.dataLength === 0) return true;
-  }
-  return false;
+/** A reloaded tab finds the entry of its previous worker. Only it can tell the pages that that worker is gone. */
+async function markAbandoned(zk: ZooKeeper, entry: string, home: number): Promise<void> {
+  const found = await zk.getData(entry).catch(nullOn(ErrorCode.NoNode));
+  if (found === null) return;
+  const status = readStatus(found.data) ?? { home, server: home, colour: '' };
+  const marked = JSON.stringify({ ...status, isAbandoned: true } satisfies WorkerStatus);
+  await zk.setData(entry, marked).catch(nullOn(ErrorCode.NoNode));
 }

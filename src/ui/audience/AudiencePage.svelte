@@ -17,17 +17,20 @@
   let tapError: string | null = $state(null);
   let Demo: typeof PhoneDemo | null = $state.raw(null);
   let hasDemoFailed = $state(false);
+  /** The demo has its own session, which may reconnect later than that of the polls. */
+  let isDemoOffline = $state(false);
 
   // `{#await}` and `LoadError` would add 3 kB to this page's download.
   $effect(() => {
-    if (audience.demoRun === 0) return;
+    if (audience.demoRun === null) return;
     import('../demo/PhoneDemo.svelte').then(
       (loaded) => (Demo = loaded.default),
       () => (hasDemoFailed = true),
     );
   });
 
-  const { question, server, leader, roomServerProblem } = $derived(audience);
+  const { question, leader, roomServerProblem, demoRun } = $derived(audience);
+  const server = $derived(isDemoOffline ? null : audience.server);
   const outcome = $derived(question?.outcome ?? null);
   const verdict = $derived.by(() => {
     if (question === null || outcome === null) return '';
@@ -136,9 +139,18 @@
     </section>
   {/if}
 
-  {#if audience.demoRun > 0 && Demo !== null}
-    {#key audience.demoRun}<Demo world={audience.clientWorld} />{/key}
-  {:else if audience.demoRun > 0 && hasDemoFailed}
+  {#if demoRun !== null && Demo !== null}
+    {#key demoRun}
+      <Demo
+        world={audience.clientWorld}
+        room={audience.room}
+        run={demoRun}
+        {leader}
+        isCompact={question !== null}
+        onoffline={(isOffline) => (isDemoOffline = isOffline)}
+      />
+    {/key}
+  {:else if demoRun !== null && hasDemoFailed}
     <p class="error" role="alert">The demo failed to load. Check your connection, then reload.</p>
   {/if}
 

@@ -26,14 +26,16 @@ export class AudienceState {
   question: PollQuestion | null = $state.raw(null);
   chosen: number | null = $state(null);
   count: number | null = $state(null);
-  /** Changes whenever a demo is started. 0 while there is none. */
-  demoRun = $state(0);
+  /** Identifies the room's current demo. Null while there is none. */
+  demoRun: string | null = $state(null);
+  readonly room: string;
   readonly #store: AnswerStore;
   readonly #roomClient: RoomClient;
   #zk: ZooKeeper;
   #answerer: Answerer;
 
   constructor(link: RoomLink, signallingUrl: string | null) {
+    this.room = link.room;
     this.#store = new AnswerStore(link.room);
     this.#roomClient = openRoomClient(link, signallingUrl, () => this.#update());
     this.#zk = this.#openClient();
@@ -71,7 +73,7 @@ export class AudienceState {
       DEMO_PATH,
       DEMO_READ_INTERVAL_MS,
       (node) => {
-        this.demoRun = node?.text === DEMO_MARK ? this.demoRun + 1 : 0;
+        this.demoRun = node?.text === DEMO_MARK ? String(node.czxid) : null;
       },
     );
     zk.on('state', (state) => {

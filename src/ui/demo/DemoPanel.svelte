@@ -1,6 +1,7 @@
-<!-- The running demo: the next thing to try, the lock's queue, who is online, and the colour. -->
+<!-- The running demo: the next thing to try, the lock's queue, who is online, the microphone and the colour. -->
 <script lang="ts">
   import Lock from '@lucide/svelte/icons/lock';
+  import Mic from '@lucide/svelte/icons/mic';
   import type { Snippet } from 'svelte';
   import { COLOUR, DEMO_PATH, LOCK, WORKERS } from '../../room/demo/layout.ts';
   import type { DemoClient, DemoSnapshot } from '../../room/demo/snapshot.ts';
@@ -8,6 +9,7 @@
   import { mayDeleteData } from '../../room/membership/invites/roomLink.ts';
   import Dialog from '../design/Dialog.svelte';
   import ErrorText from '../design/ErrorText.svelte';
+  import { pageSize } from '../util/pageSize.svelte.ts';
   import { COLOURS, toCssColour } from './colours.ts';
   import { demoLauncher } from './demoLauncher.svelte.ts';
   import type { DemoState } from './demoState.svelte.ts';
@@ -22,8 +24,8 @@
 
   const { demo, snapshot, onpath, footer }: Props = $props();
 
-  const MAX_ROW_COUNT = 4;
-  const MAX_AVATAR_COUNT = 8;
+  const MAX_ROW_COUNT = 3;
+  const MAX_AVATAR_COUNT = 7;
   const VERDICTS = { lost: 'a job was lost', repeated: 'a job was repeated' } as const;
 
   let showsCode = $state(false);
@@ -36,7 +38,16 @@
       (worker) => demo.absenceOf(worker) !== null && worker.status?.colour !== colour,
     ),
   );
-  const hasAbsentee = $derived(online.some((client) => demo.absenceOf(client) !== null));
+  const phoneCount = $derived(online.filter(({ isPhone }) => isPhone).length);
+  const absentCount = $derived(online.filter((client) => demo.absenceOf(client) !== null).length);
+  const [speaking, ...waiting] = $derived(snapshot.microphone ?? []);
+  /** Takes the place of the suggestion's text, since a projector has no room for both. */
+  const note = $derived.by(() => {
+    if (demo.isStopping) return 'The demo stops once there is a quorum.';
+    return demo.outdatedLeader === null || phoneCount === 0
+      ? null
+      : `Server ${demo.outdatedLeader} runs an older version. Reload its tab, so that phones can queue.`;
+  });
   const error = $derived(demo.error ?? demoLauncher.error);
 </script>
 
@@ -75,7 +86,8 @@
   {#if mayDeleteData(right)}
     <button
       class="link small"
-      onclick={() => demo.attempt(() => director.stop())}
+      disabled={demo.isStopping}
+      onclick={() => demo.stop()}
       data-testid="stop-demo"
     >
       Stop
@@ -83,14 +95,14 @@
   {/if}
 {/snippet}
 
-<div class="scroll" data-testid="demo">
+<div class={['scroll', { compact: pageSize.isShort }]} data-testid="demo">
   {#if error !== null}<div class="padded"><ErrorText>{error}</ErrorText></div>{/if}
   {#if colour === null}
     <p class="padded muted" role="status">Stopping the workers…</p>
   {:else}
     {#if right === 'control'}
       <section class="suggestion">
-        {#if suggestion === null}
+        {#if suggestion === null && note === null}
           <p>
             That is what ZooKeeper is for: programs agree, even when some of them or some servers
             fail.
@@ -98,7 +110,7 @@
               Try it again
             </button>
           </p>
-        {:else}
+        {:else if suggestion !== null}
           <div class="row">
             <button
               class="primary"
@@ -112,9 +124,12 @@
                 Try this · {step + 1} of {SUGGESTION_COUNT}
               </span>{/if}
           </div>
-          <p>{suggestion.text}</p>
+          {#if note === null}<p>{suggestion.text}</p>{/if}
         {/if}
+        {#if note !== null}<p role="status"><b>{note}</b></p>{/if}
       </section>
+    {:else if demo.isStopping}
+      <section class="suggestion"><p role="status">{note}</p></section>
     {/if}
     <section>
       {@render heading('Who does the work?', LOCK)}
@@ -125,30 +140,59 @@
             {@render avatar(contender)}
             <b class="truncate" translate="no">{contender.name}</b>
             <span class="grow mono muted small">…{contender.number.slice(-3)}</span>
-            {#if ahead === undefined}<Lock /><b>holds the lock</b>{:else}<span
-                class="muted truncate"
-              >
-                watches {ahead.name}
-              </span>{/if}
+            {#if ahead === undefined}<Lock />{/if}
+            {#if demo.absenceOf(contender) !== null}
+              <span class="error truncate">session running out</span>
+            {:else if ahead === undefined}
+              <b>holds the lock</b>
+            {:else}
+              <span class="muted truncate">watches {ahead.name}</span>
+            {/if}
+            {#if index === MAX_ROW_COUNT - 1 && queue.length > MAX_ROW_COUNT}
+              <span class="muted small">· {queue.length - MAX_ROW_COUNT} more</span>
+            {/if}
           </li>
         {/each}
       </ol>
       <p class={problem === null ? 'muted' : 'error'} data-testid="demo-jobs" data-count={jobCount}>
-        {#if queue.length > MAX_ROW_COUNT}{queue.length - MAX_ROW_COUNT} more waiting ·{/if}
         <b>{jobCount === 1 ? '1 job done' : `${jobCount} jobs done`}</b>,
         {problem === null ? 'none lost or repeated' : VERDICTS[problem]}
       </p>
     </section>
     <section>
       {@render heading('Who is online?', WORKERS)}
-      <div class="row" data-testid="demo-online">
-        {#each online.slice(0, MAX_AVATAR_COUNT) as client (client.name)}{@render avatar(
-            client,
-          )}{/each}
-        <span class="muted">
-          {online.length} online{hasAbsentee ? ', until a session expires' : ''}
+      <div class="line" data-testid="demo-online">
+        <span class="avatars">
+          {#each online.slice(0, MAX_AVATAR_COUNT) as client (client.name)}{@render avatar(
+              client,
+            )}{/each}
+        </span>
+        <span class="muted truncate">
+          {online.length} online{absentCount > 0 ? `, ${absentCount} expiring` : ''}
         </span>
       </div>
+      {#if phoneCount > 0 || speaking !== undefined}
+        <div class="line" data-testid="demo-microphone" data-name={speaking?.name}>
+          <Mic />
+          <span class="grow truncate">
+            {#if speaking === undefined}
+              The microphone is free
+            {:else}
+              <b translate="no">{speaking.name}</b> has the microphone
+            {/if}
+          </span>
+          {#if waiting.length > 0}<span class="muted small">{waiting.length} waiting</span>{/if}
+          {#if speaking !== undefined && mayDeleteData(right)}
+            <button
+              class="link small"
+              onclick={() => demo.attempt(() => director.skip(speaking.path))}
+              data-testid="skip-turn"
+            >
+              Skip
+            </button>
+          {/if}
+        </div>
+      {/if}
     </section>
     <section>
       {@render heading('One setting for everyone', COLOUR)}
@@ -189,6 +233,18 @@
 
   section + section {
     border-top: 1px solid var(--border);
+  }
+
+  .line {
+    display: flex;
+    gap: var(--space-2);
+    align-items: center;
+    white-space: nowrap;
+  }
+
+  .avatars {
+    display: flex;
+    gap: 0.125rem;
   }
 
   .suggestion {
@@ -238,6 +294,28 @@
     box-shadow:
       0 0 0 2px var(--surface),
       0 0 0 4px var(--text);
+  }
+
+  .compact section {
+    gap: 0.1875rem;
+    padding: 0.3125rem var(--space-3);
+    line-height: 1.3;
+  }
+
+  .compact li {
+    padding-block: 0.125rem;
+  }
+
+  .compact .avatar {
+    width: 1.25rem;
+    height: 1.25rem;
+    font-size: var(--text-xs);
+  }
+
+  .compact .swatch {
+    --control-height: 1.25rem;
+
+    margin-block: 0.125rem;
   }
 
   pre {

@@ -40,6 +40,14 @@
   {@render footer()}
 {:else if demo.views !== null && demo.state?.snapshot}
   <demo.views.DemoPanel demo={demo.state} snapshot={demo.state.snapshot} {onpath} {footer} />
+{:else if demo.isExpected}
+  <div class="scroll padded" data-testid="demo-waiting">
+    <EmptyState title={isServing ? 'Loading the demo…' : 'The demo is waiting for a quorum'}>
+      Its jobs and its lock are on the servers’ disks, so it continues where it stopped.
+    </EmptyState>
+    {#if demo.error !== null}<ErrorText>The demo did not load. {demo.error}</ErrorText>{/if}
+  </div>
+  {@render footer()}
 {:else}
   <div class="scroll padded">
     <EmptyState title="What is ZooKeeper for?">
@@ -71,5 +79,18 @@
     flex: none;
     padding-block: var(--space-2);
     border-top: 1px solid var(--border);
+  }
+
+  /* Keeps the buttons on one line on a small projector. */
+  @container (width < 24rem) {
+    .footer {
+      gap: var(--space-1);
+      padding: var(--space-1) var(--space-2);
+    }
+
+    .footer :global(button) {
+      padding-inline: var(--space-1);
+      font-size: var(--text-xs);
+    }
   }
 </style>

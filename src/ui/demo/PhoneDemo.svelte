@@ -1,52 +1,64 @@
-<!-- The demo on a phone: its name, the colour, and its turn with the lock. -->
+<!-- The demo on a phone: its name, the colour, and its turn with the microphone. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { type DemoWorld, PHONE_TURN_MS } from '../../room/demo/participant.ts';
+  import type { DemoWorld } from '../../room/demo/participant.ts';
   import { Phone } from '../../room/demo/phone.ts';
   import { ANY_SERVER } from '../../room/session/roomClient.ts';
   import { toCssColour } from './colours.ts';
+  import { savePhone, takeSavedPhone } from './phoneStore.ts';
+  import { describePhone, type PhoneView } from './phoneTexts.ts';
 
-  const { world }: { world: DemoWorld } = $props();
-
-  const TEXTS = {
-    none: ['You are online', 'Only one client can hold the lock at a time.', 'Queue for the lock'],
-    waiting: [
-      'You are in the queue',
-      'You are watching the client ahead of you.',
-      'Leave the queue',
-    ],
-    holding: [
-      'You have the lock',
-      `It is yours for ${PHONE_TURN_MS / 1000} s. Turn on airplane mode, and see who is next.`,
-      'Pass it on',
-    ],
-  } as const;
-
-  // The page's room never changes.
-  // svelte-ignore state_referenced_locally
-  const phone = new Phone(world, [ANY_SERVER], () => (shown = read()));
-  let shown = $state.raw(read());
-
-  const [title, text, button] = $derived(TEXTS[shown.turn]);
-
-  function read(): Pick<Phone, 'name' | 'colour' | 'turn' | 'isOnline'> &
-    Pick<Phone['participant'], 'error' | 'isStopped'> {
-    const {
-      name,
-      colour,
-      turn,
-      isOnline,
-      participant: { error, isStopped },
-    } = phone;
-    return { name, colour, turn, isOnline, error, isStopped };
+  interface Props {
+    world: DemoWorld;
+    room: string;
+    /** Identifies the demo, so that a phone does not continue its part in an earlier one. */
+    run: string;
+    leader: number | null;
+    /** Leaves room for a question above it. */
+    isCompact: boolean;
+    /** Reports whether this card says that the phone is offline. */
+    onoffline: (isOffline: boolean) => void;
   }
 
-  onMount(() => () => phone.participant.stop());
+  const { world, room, run, leader, isCompact, onoffline }: Props = $props();
+
+  // The page creates this component anew for each demo.
+  // svelte-ignore state_referenced_locally
+  const phone = new Phone(world, [ANY_SERVER], update, takeSavedPhone(room, run));
+  let shown = $state.raw(read());
+
+  const { title, text, button } = $derived(describePhone(shown, leader));
+
+  function read(): PhoneView & Pick<Phone, 'colour'> & { readonly isStopped: boolean } {
+    const { name, colour, turn, aheadCount, outcome, isOnline } = phone;
+    const { error, isStopped } = phone.participant;
+    return { name, colour, turn, aheadCount, outcome, isOnline, error, isStopped };
+  }
+
+  function update(): void {
+    shown = read();
+    const { name, isOnline, error, isStopped } = shown;
+    onoffline(name !== null && !isOnline && error === null && !isStopped);
+  }
+
+  onMount(() => {
+    update();
+    const save = (): void => savePhone(room, run, phone.save());
+    // A phone may discard a hidden page without `pagehide`, and load it again later.
+    const follow = (): void => (document.hidden ? save() : void takeSavedPhone(room, run));
+    addEventListener('pagehide', save);
+    document.addEventListener('visibilitychange', follow);
+    return () => {
+      document.removeEventListener('visibilitychange', follow);
+      removeEventListener('pagehide', save);
+      phone.participant.stop();
+    };
+  });
 </script>
 
 {#if !shown.isStopped}
   <section
-    class={{ holding: shown.isOnline && shown.turn === 'holding' }}
+    class={{ compact: isCompact, holding: shown.isOnline && shown.turn === 'holding' }}
     style:--colour={toCssColour(shown.colour)}
     data-testid="phone-demo"
     data-colour={shown.colour}
@@ -54,15 +66,8 @@
   >
     <b>{shown.name === null ? 'Joining the demo…' : `You are ${shown.name}`}</b>
     <div role="status">
-      {#if shown.error !== null}
-        <p>This phone cannot take part ({shown.error}). It keeps trying.</p>
-      {:else if shown.isOnline}
-        <h2>{title}</h2>
-        <p>{text}</p>
-      {:else if shown.name !== null}
-        <h2>You are offline</h2>
-        <p>You keep your place until your session expires.</p>
-      {/if}
+      {#if title !== ''}<h2>{title}</h2>{/if}
+      <p>{text}</p>
     </div>
     <button
       class="large"
@@ -96,7 +101,18 @@
 
   h2 {
     margin-bottom: var(--space-2);
-    font-size: 2.25rem;
+    font-size: 2rem;
     line-height: 1.1;
+  }
+
+  .compact {
+    gap: var(--space-2);
+    min-height: 0;
+    padding: var(--space-2);
+  }
+
+  .compact h2 {
+    margin-bottom: var(--space-1);
+    font-size: 1.5rem;
   }
 </style>

@@ -10,6 +10,8 @@ import type { Participant } from '../../room/demo/participant.ts';
 class DemoLauncher {
   /** Counts the times that this tab's server has reported a demo. 0 while it has none. */
   run = $state(0);
+  /** The room had a demo when this browser last read it. Without a quorum, nothing else says so. */
+  isRemembered = $state(false);
   /** Why this tab's worker is not working. */
   error: string | null = $state(null);
   #runCount = 0;
@@ -18,6 +20,8 @@ class DemoLauncher {
   #workerRun = 0;
 
   watch(server: TabServer): void {
+    const key = `tabkeeper/${server.room}/demo`;
+    this.isRemembered = localStorage.getItem(key) === DEMO_MARK;
     let client: ZooKeeper | null = null;
     let follower: NodeFollower | null = null;
     const update = (): void => {
@@ -33,6 +37,9 @@ class DemoLauncher {
         DEMO_READ_INTERVAL_MS,
         (node) => {
           this.run = node?.text === DEMO_MARK ? ++this.#runCount : 0;
+          this.isRemembered = this.run > 0;
+          if (this.isRemembered) localStorage.setItem(key, DEMO_MARK);
+          else localStorage.removeItem(key);
           void this.#updateWorker(server);
         },
       );

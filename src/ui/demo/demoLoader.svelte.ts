@@ -12,6 +12,8 @@ export class DemoLoader {
   state: DemoState | null = $state.raw(null);
   error: string | null = $state(null);
   readonly exists: boolean = $derived(demoLauncher.run > 0);
+  /** Also true while this tab's server cannot answer, if the room had a demo before. */
+  readonly isExpected: boolean = $derived(demoLauncher.isRemembered);
   readonly room: DemoRoom;
 
   constructor(room: DemoRoom, cluster: ClusterState) {

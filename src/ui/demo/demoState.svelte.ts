@@ -28,7 +28,9 @@ export class DemoState {
   snapshot: DemoSnapshot | null = $state.raw(null);
   error: string | null = $state(null);
   isBusy = $state(false);
-  /** Those online, and those whose session has expired while they are still cut off. */
+  /** The user has pressed Stop, and no server has confirmed that yet. */
+  isStopping = $state(false);
+  /** Those online, and those whose session expired while they were absent, until they return. */
   workers: readonly DemoClient[] = $state.raw([]);
   readonly room: DemoRoom;
   readonly director: Director;
@@ -45,7 +47,7 @@ export class DemoState {
   readonly #scene: Scene | null = $derived.by(() => {
     const { snapshot } = this;
     if (snapshot === null || snapshot.colour === null) return null;
-    const [holder] = snapshot.queue;
+    const [holder, ...waiting] = snapshot.queue;
     const [leader = null] = this.#running
       .filter(({ state, serving }) => state === 'LEADING' && serving)
       .map(({ sid, epoch }) => ({ sid: Number(sid), epoch: epoch ?? 0n }))
@@ -56,6 +58,7 @@ export class DemoState {
       leader,
       hasMajority,
       holderAbsence: holder === undefined ? null : this.absenceOf(holder),
+      successor: waiting.find((contender) => this.absenceOf(contender) === null) ?? null,
     };
   });
 
@@ -88,11 +91,21 @@ export class DemoState {
     );
   });
 
+  /** The leader, if it would refuse the microphone to viewers. */
+  readonly outdatedLeader: number | null = $derived.by(() => {
+    const sid = this.#scene?.leader?.sid;
+    const worker = this.snapshot?.online.find(({ status }) => status?.home === sid);
+    if (!this.room.viewersCannotEdit || sid === undefined || !worker?.status) return null;
+    return worker.status.allowsMicrophone === true || this.absenceOf(worker) !== null ? null : sid;
+  });
+
   readonly marks: readonly ClientMark[] = $derived.by(() =>
     this.workers.flatMap((worker): ClientMark[] => {
       const { name, session, status } = worker;
       if (status === null) return [];
       const isOnline = this.#isOnline(session);
+      if (!isOnline && !this.#isExpiryNews(worker) && this.absenceOf(worker) !== 'cutOff')
+        return [];
       const isAway = this.absenceOf(worker) !== null;
       const isServed = this.room.present.members.some(
         ({ sid, serving }) => Number(sid) === status.server && serving,
@@ -133,13 +146,22 @@ export class DemoState {
     const { faults, present } = this.room;
     const part = `session ${sessionIdToString(session)}`;
     if (faults.some((fault) => fault.part === part && fault.isNotice !== true)) return 'cutOff';
+    if (status?.isAbandoned === true) return 'reloaded';
     const presence = present.members.find(({ sid }) => Number(sid) === status?.home)?.presence;
-    return presence === 'closed' || presence === 'crashed' ? 'tabClosed' : null;
+    // A page that has just loaded did not see the tab close.
+    const isClosed = presence === 'closed' || presence === 'crashed' || presence === 'absent';
+    return isClosed ? 'tabClosed' : null;
   }
 
   /** Runs a user's request, and shows why it failed. */
   async attempt(request: () => Promise<void>): Promise<void> {
     this.error = await request().then(() => null, errorMessage);
+  }
+
+  async stop(): Promise<void> {
+    this.isStopping = true;
+    await this.attempt(() => this.director.stop());
+    this.isStopping = false;
   }
 
   async follow({ action }: Suggestion): Promise<void> {
@@ -167,6 +189,12 @@ export class DemoState {
     if (refusal !== null) throw new Error(refusal);
   }
 
+  /** A worker stays in the picture while the headline reports its expiry. */
+  #isExpiryNews({ name }: DemoClient): boolean {
+    const news = this.story === null ? null : this.#tracker.news;
+    return news?.kind === 'expiry' && news.name === name;
+  }
+
   #isOnline(session: SessionId): boolean {
     return this.snapshot?.online.some((client) => client.session === session) === true;
   }
@@ -174,13 +202,14 @@ export class DemoState {
   #show(snapshot: DemoSnapshot | null): void {
     this.snapshot = snapshot;
     const online = snapshot?.online.filter(({ isPhone }) => !isPhone) ?? [];
-    const cutOff = this.workers.filter(
+    const gone = this.workers.filter(
       (worker) =>
-        this.absenceOf(worker) === 'cutOff' && !online.some(({ name }) => name === worker.name),
+        (this.absenceOf(worker) !== null || this.#isExpiryNews(worker)) &&
+        !online.some(({ name }) => name === worker.name),
     );
     this.workers =
       snapshot === null
         ? []
-        : [...online, ...cutOff].sort((one, other) => (one.name < other.name ? -1 : 1));
+        : [...online, ...gone].sort((one, other) => (one.name < other.name ? -1 : 1));
   }
 }

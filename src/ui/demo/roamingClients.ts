@@ -1,4 +1,4 @@
-/** Opens a page's demo clients. They try the page's own server first, and then those that serve. */
+/** Opens a page's demo clients. They try the page's own server first, and then the voters that serve. */
 
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Network } from '../../core/ports/network.ts';
@@ -26,9 +26,12 @@ export class RoamingClients {
     const network: Network = {
       listen: (...args) => world.network.listen(...args),
       connect: (_address, port, handler) => {
+        // The leader may refuse every write that a viewer's observer forwards.
         const others = server
           .members()
-          .filter(({ isSelf, link }) => !isSelf && link?.state === 'up');
+          .filter(
+            ({ isSelf, kind, link }) => !isSelf && kind === 'participant' && link?.state === 'up',
+          );
         const serving = others.filter((member) => member.serving);
         const sids = server.running
           ? [server.sid, ...serving.map(({ sid }) => sid)]

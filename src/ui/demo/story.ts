@@ -1,10 +1,10 @@
 /** The headline while the demo runs. It keeps the lock's holder and ZooKeeper's leader apart. Pure. */
 
-import type { DemoClient, DemoSnapshot } from '../../room/demo/snapshot.ts';
+import type { Contender, DemoSnapshot } from '../../room/demo/snapshot.ts';
 import type { HeadlineMessage } from '../explain/headlineMessage.ts';
 
 /** Why a client cannot reach any server. */
-export type Absence = 'cutOff' | 'tabClosed';
+export type Absence = 'cutOff' | 'tabClosed' | 'reloaded';
 
 /** The latest change, which the headline tells until the next one. */
 export type News =
@@ -19,6 +19,8 @@ export interface Scene {
   /** Whether a majority of the voters is running. */
   readonly hasMajority: boolean;
   readonly holderAbsence: Absence | null;
+  /** The first in the queue after the holder that is not absent too. */
+  readonly successor: Contender | null;
 }
 
 /** Remembers just enough of the earlier scenes to say what has changed. */
@@ -43,19 +45,18 @@ export class NewsTracker {
     if (snapshot.colour !== before.snapshot.colour) this.news = { kind: 'colour' };
     if (former?.path === holder?.path) return;
     const absence = before.holderAbsence;
-    // A phone also loses the lock when its time is up.
-    this.news =
-      former?.isPhone === false && absence !== null
-        ? { kind: 'expiry', name: former.name, absence }
-        : null;
+    if (former !== undefined && absence !== null)
+      this.news = { kind: 'expiry', name: former.name, absence };
+    // After an expiry the queue may be empty for a while, and the news then applies to the next holder too.
+    else if (former !== undefined || this.news?.kind !== 'expiry') this.news = null;
   }
 }
 
 export function tellStory(
-  { snapshot, leader, hasMajority, holderAbsence }: Scene,
+  { snapshot, leader, hasMajority, holderAbsence, successor }: Scene,
   news: News | null,
 ): HeadlineMessage {
-  const [holder, next] = snapshot.queue;
+  const [holder] = snapshot.queue;
   if (!hasMajority) {
     return {
       title: 'There is no quorum, so work has stopped.',
@@ -63,19 +64,34 @@ export function tellStory(
         'The jobs and the lock are on the servers’ disks. Work resumes when a majority is back.',
     };
   }
-  if (holder === undefined)
-    return { title: 'Nobody holds the lock.', detail: 'The first worker to ask for it gets it.' };
-  const { name } = holder;
-  if (holderAbsence !== null) {
+  if (holder === undefined) {
     return {
       title:
-        holderAbsence === 'cutOff'
-          ? `${name} is cut off, but still holds the lock.`
-          : `The tab that closed also ran ${name}, who still holds the lock.`,
+        news?.kind === 'expiry'
+          ? `${news.name}’s session expired, so nobody holds the lock.`
+          : 'Nobody holds the lock.',
+      detail: 'The first worker to ask for it gets it.',
+    };
+  }
+  const { name } = holder;
+  if (holderAbsence !== null) {
+    const titles: Record<Absence, string> = {
+      cutOff: `${name} is cut off, but still holds the lock.`,
+      tabClosed: `The tab that closed also ran ${name}, who still holds the lock.`,
+      reloaded: `${name}’s tab is back, but its old session still holds the lock.`,
+    };
+    return {
+      title: titles[holderAbsence],
       detail:
-        next === undefined
-          ? 'It is released when the session expires.'
-          : `${next.name} gets it when that session expires.`,
+        successor === null
+          ? 'Work waits until that session runs out.'
+          : `${successor.name} gets it when that session expires.`,
+    };
+  }
+  if (holder.isPhone) {
+    return {
+      title: `${name} holds the lock, but is not a worker.`,
+      detail: 'No job is done until it lets go.',
     };
   }
   if (leader === null) {
@@ -84,14 +100,10 @@ export function tellStory(
       detail: `${name} keeps the lock, because the session is still open.`,
     };
   }
-  return describeWork(holder, leader.sid, news);
+  return describeWork(name, leader.sid, news);
 }
 
-function describeWork(
-  { name, isPhone }: DemoClient,
-  leader: number,
-  news: News | null,
-): HeadlineMessage {
+function describeWork(name: string, leader: number, news: News | null): HeadlineMessage {
   switch (news?.kind) {
     case 'election':
       return {
@@ -110,21 +122,19 @@ function describeWork(
       };
     case 'expiry':
       return {
-        title: `${news.name}’s session expired, so ${name} holds the lock.`,
+        title:
+          news.name === name
+            ? `${name}’s old session expired, and ${name} holds the lock with a new one.`
+            : `${news.name}’s session expired, so ${name} holds the lock.`,
         detail:
-          news.absence === 'cutOff'
-            ? 'The servers deleted that session’s ephemeral znodes.'
-            : `${news.name} ran in the tab that closed. Losing only a server moves no lock.`,
+          news.absence === 'tabClosed'
+            ? `${news.name} ran in the tab that closed. Losing only a server moves no lock.`
+            : 'The servers deleted that session’s ephemeral znodes.',
       };
     case undefined:
-      return isPhone
-        ? {
-            title: `${name} holds the lock, on a phone.`,
-            detail: 'The workers wait for their turn.',
-          }
-        : {
-            title: `${name} holds the lock, so only ${name} does jobs.`,
-            detail: `The workers are clients. The servers, led by server ${leader}, keep the lock’s queue.`,
-          };
+      return {
+        title: `${name} holds the lock, so only ${name} does jobs.`,
+        detail: `The workers are clients. The servers, led by server ${leader}, keep the lock’s queue.`,
+      };
   }
 }

@@ -10,6 +10,8 @@ import type { Scene } from './story.ts';
 export const SUGGESTION_COUNT = 4;
 /** The crashed leader returns by itself, so that the next suggestions find every server. */
 const CRASH_MS = 10_000;
+/** The only worker returns by itself, after its session has expired. Servers check sessions every 2 s. */
+const LONE_CUT_MS = SESSION_TIMEOUT_MS + 5_000;
 
 export type SuggestedAction =
   | { readonly fault: Fault; readonly durationMs: number }
@@ -32,48 +34,50 @@ export interface Voters {
 
 export const HEAL: Suggestion = {
   button: 'Heal everything',
-  text: 'The servers restart from their disks, and the count goes on where it stopped.',
+  text: 'The servers restart from their disks, and the count goes on.',
   action: { fault: { verb: 'heal' }, durationMs: Infinity },
 };
 
 /** Returns null when all have been tried. */
 export function suggest(
-  { snapshot, leader, hasMajority, holderAbsence }: Scene,
+  { snapshot, leader, hasMajority, holderAbsence, successor }: Scene,
   voters: Voters,
 ): Suggestion | null {
   const [holder] = snapshot.queue;
-  const isReady = leader !== null && hasMajority && holder !== undefined;
+  // While the holder is absent, the lock is about to move for another reason than the suggestion.
+  const isReady = leader !== null && hasMajority && holder !== undefined && holderAbsence === null;
   const colours = [...COLOURS.keys()];
   const colour = colours[(colours.indexOf(snapshot.colour ?? '') + 1) % colours.length] ?? '';
   const servers = voters.running.slice(0, voters.running.length - majorityOf(voters.count) + 1);
   const suggestions: readonly Suggestion[] = [
     {
       button: 'Crash the leader’s server',
-      text: `The leader orders the writes. Does the lock move if that server is down for ${CRASH_MS / 1000} s?`,
+      text: `Does the lock move if the leader’s server is down for ${CRASH_MS / 1000} s?`,
       action: isReady
         ? { fault: { verb: 'crash', servers: [leader.sid] }, durationMs: CRASH_MS }
         : null,
     },
     {
       button: 'Cut off the lock’s holder',
-      text: `A client’s session lasts until no server has heard from it for ${SESSION_TIMEOUT_MS / 1000} s. Who gets the lock then?`,
-      action:
-        isReady && holderAbsence === null
-          ? {
-              fault: { verb: 'cut', client: sessionIdToString(holder.session) },
-              durationMs: Infinity,
-            }
-          : null,
+      text:
+        successor === null
+          ? `A session expires after ${SESSION_TIMEOUT_MS / 1000} s of silence. The only worker returns after ${LONE_CUT_MS / 1000} s. Is the lock still there?`
+          : `A session expires after ${SESSION_TIMEOUT_MS / 1000} s of silence. Who gets the lock then?`,
+      action: isReady
+        ? {
+            fault: { verb: 'cut', client: sessionIdToString(holder.session) },
+            durationMs: successor === null ? LONE_CUT_MS : Infinity,
+          }
+        : null,
     },
     {
       button: 'Change the colour',
       text: 'Every worker watches one znode. Who will see the change?',
-      // The previous suggestion has no result until the session expires.
-      action: leader !== null && hasMajority && holderAbsence === null ? { colour } : null,
+      action: isReady ? { colour } : null,
     },
     {
       button: 'Lose the quorum',
-      text: 'This crashes a majority of the servers. Without a majority, ZooKeeper accepts no write.',
+      text: 'This crashes servers until no majority is left. Is any job lost?',
       action:
         leader !== null && hasMajority && !voters.isRestarting
           ? { fault: { verb: 'crash', servers }, durationMs: Infinity }

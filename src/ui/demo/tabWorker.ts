@@ -3,6 +3,7 @@
 import type { TabServer } from '../../platform/browser/tabServer.ts';
 import type { Participant } from '../../room/demo/participant.ts';
 import { startWorker } from '../../room/demo/workerHost.ts';
+import { openAcknowledgementStore } from './acknowledgementStore.ts';
 import { RoamingClients } from './roamingClients.ts';
 
 export function startTabWorker(server: TabServer, changed: () => void): Participant {
@@ -11,6 +12,7 @@ export function startTabWorker(server: TabServer, changed: () => void): Particip
   return startWorker({
     clock,
     home: server.sid,
+    acknowledgements: openAcknowledgementStore(server.room),
     open: () => clients.open(),
     server: () => clients.sid,
     changed,

@@ -142,7 +142,7 @@
     if (openQuestionId !== false) untrack(showPolls);
   });
   $effect(() => {
-    if (demo.exists) untrack(() => showTab('audience'));
+    if (demo.isExpected) untrack(() => showTab('audience'));
   });
 
   onMount(() => {

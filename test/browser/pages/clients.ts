@@ -59,9 +59,15 @@ function at<T>(list: readonly T[], index: number): T {
 
 /** The clients as phones in the demo. */
 const demo = {
+  /** Every error that a phone has shown. */
+  errors: [] as string[],
   async join(): Promise<number> {
-    await createDemo(at(opened, 0).zk);
-    const changed = (): void => waits.forEach((check) => check());
+    const { zk } = at(opened, 0);
+    if ((await zk.exists('/demo')) === null) await createDemo(zk);
+    const changed = (): void => {
+      demo.errors.push(...phones.flatMap(({ participant }) => participant.error ?? []));
+      waits.forEach((check) => check());
+    };
     phones.push(
       ...opened.map(({ member }) => new Phone(member.clientWorld, [ANY_SERVER], changed)),
     );
@@ -71,6 +77,17 @@ const demo = {
     const timed = timePhones(() => phones.every(({ colour }) => colour === wanted));
     await at(opened, 0).zk.setData('/demo/colour', wanted);
     return timed;
+  },
+  /** Resolves when all have a place in the queue. */
+  async queue(): Promise<void> {
+    for (const phone of phones) phone.queue();
+    await timePhones(() =>
+      phones.every(({ aheadCount, outcome }) => (aheadCount ?? outcome) !== null),
+    );
+  },
+  /** Closes some phones' pages, which leaves their sessions to expire. */
+  walkOut(count: number): void {
+    for (const { member } of opened.slice(0, count)) member.leave();
   },
   /** All queue. Returns how long each of the first passes took. */
   async timePasses(count: number): Promise<number[]> {

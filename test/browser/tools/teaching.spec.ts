@@ -1,10 +1,9 @@
 /**
  * Follows the plans in the teaching guide, checking that every control they name exists and that
- * each step fits its time.
+ * each step fits its time. `room/talk.spec.ts` gives the live talk.
  */
 
 import type { Browser, BrowserContext, Page } from '@playwright/test';
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gradeAnswer } from '../../../src/lab/challenges/mark.ts';
@@ -15,41 +14,24 @@ import { cutInHalf, LESSONS, takeLesson } from '../harness/lessons.ts';
 import { PlainHost } from '../harness/plainHost.ts';
 import { openTab, serving } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
+import { planBelow, type Row } from '../harness/teachingPlans.ts';
 
 const PROJECTOR = { width: 1366, height: 768 };
-const PHONE = { viewport: { width: 390, height: 844 }, permissions: ['microphone'] };
 const FILE = pathToFileURL(resolve('dist/site/tabkeeper.html')).href;
-const MANUAL = readFileSync('docs/teaching.md', 'utf8');
-
-interface Row {
-  readonly minute: number;
-  readonly text: string;
-}
-
-function planBelow(heading: string): readonly Row[] {
-  const section = MANUAL.split(`\n## ${heading}`)[1]?.split('\n## ')[0] ?? '';
-  return [...section.matchAll(/^\| (\d+) +\| (.+?) +\|$/gm)].map(([, minute, text = '']) => ({
-    minute: Number(minute),
-    text,
-  }));
-}
 
 /** A speaker presenting to an audience. */
 class Talk {
   page: Page;
   readonly context: BrowserContext;
   readonly #homeUrl: string;
-  readonly #browser: Browser;
   /** The room's tabs that the speaker has opened besides the first. */
   readonly #tabs: Page[] = [];
-  readonly #phones: Page[] = [];
   /** The most recently opened lesson. Other tests play each lesson to its end. */
   #lesson: Lesson | null = null;
   /** Total length of the lessons opened in the current row of the plan. */
   lessonMinutes = 0;
 
-  private constructor(browser: Browser, context: BrowserContext, page: Page, homeUrl: string) {
-    this.#browser = browser;
+  private constructor(context: BrowserContext, page: Page, homeUrl: string) {
     this.context = context;
     this.page = page;
     this.#homeUrl = homeUrl;
@@ -60,7 +42,7 @@ class Talk {
       viewport: PROJECTOR,
       permissions: ['microphone', 'clipboard-read', 'clipboard-write'],
     });
-    return new Talk(browser, context, await openTab(context, homeUrl), homeUrl);
+    return new Talk(context, await openTab(context, homeUrl), homeUrl);
   }
 
   /** Skips the animations. */
@@ -93,7 +75,6 @@ class Talk {
   }
 
   async end(): Promise<void> {
-    for (const phone of this.#phones) await phone.context().close();
     await this.context.close();
   }
 
@@ -125,30 +106,6 @@ class Talk {
     await this.page.bringToFront();
   }
 
-  async openPhones(): Promise<void> {
-    const link = await this.page.getByTestId('room-link').inputValue();
-    await this.page.getByRole('button', { name: 'Close', exact: true }).click();
-    for (let count = 0; count < 2; count++) {
-      const phone = await openTab(await this.#browser.newContext(PHONE), link);
-      await expect(phone.getByTestId('audience-state')).toContainText('Connected to server');
-      await expect(phone.getByTestId('phone-demo')).toContainText('You are online');
-      this.#phones.push(phone);
-    }
-  }
-
-  async takeTurnOnPhone(): Promise<void> {
-    for (const name of ['Queue for the lock', 'Pass it on'])
-      await this.#phones[0]?.getByRole('button', { name }).click();
-    await expect(this.page.getByTestId('demo-queue').getByRole('listitem')).toHaveCount(3);
-  }
-
-  async answerOnPhones(): Promise<void> {
-    for (const phone of this.#phones) {
-      await phone.getByTestId('audience-question').getByRole('button').first().click();
-    }
-    await expect(this.page.getByTestId('poll-status')).toContainText('2 answers');
-  }
-
   async closeLeader(): Promise<void> {
     const { leader } = await splitByLeader([this.page, ...this.#tabs]);
     expect(leader, 'the speaker keeps the first tab').not.toBe(this.page);
@@ -159,13 +116,6 @@ class Talk {
     if (tab === undefined) throw new Error('no other tab is open');
     this.#tabs.splice(this.#tabs.indexOf(tab), 1);
     await closeTab(tab);
-  }
-
-  async phonesSayWhoWasRight(): Promise<void> {
-    for (const phone of this.#phones) {
-      await expect(phone.getByTestId('verdict')).toBeVisible();
-      await expect(phone.getByTestId('audience-state')).toContainText('Connected to server');
-    }
   }
 }
 
@@ -185,13 +135,7 @@ const ACTIONS: readonly (readonly [RegExp, Action])[] = [
       await talk.lesson(title, true);
     },
   ],
-  [/\*\*(\w+)\*\* tab/, (talk, name = '') => talk.page.getByRole('tab', { name }).click()],
-  [/queue for the lock, and pass it on/, (talk) => talk.takeTurnOnPhone()],
   [/\*\*(.+?)\*\*/, (talk, name = '') => talk.press(name)],
-  [/open its link in two more tabs/, (talk) => talk.openRoomTwice()],
-  [/Each phone gets a name/, (talk) => talk.openPhones()],
-  [/Wait for the bars/, (talk) => talk.answerOnPhones()],
-  [/The phones say who was right/, (talk) => talk.phonesSayWhoWasRight()],
   [/\[challenge\]\(.+?\) _(.+?)_/, (talk, name = '') => talk.solveChallenge(name)],
   [/tabkeeper mark/, (talk) => talk.markAnswer()],
   // These have their own tests.
@@ -234,10 +178,6 @@ for (const minutes of [10, 45, 60]) {
     await host.close();
   });
 }
-
-test('30 minutes, with tabs and phones', async ({ browser, appUrl }) => {
-  await giveTalk(await Talk.begin(browser, appUrl), planBelow('30 minutes'));
-});
 
 test('when the Wi-Fi fails, the single file still has the lessons and the tabs of a room keep serving', async ({
   browser,

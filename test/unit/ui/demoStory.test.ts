@@ -15,10 +15,19 @@ function sceneOf(names: string[], changes: Partial<Scene> = {}, step = 0): Scene
     number: '0',
   }));
   return {
-    snapshot: { colour: 'purple', online: queue, queue, jobCount: 1, problem: null, step },
+    snapshot: {
+      colour: 'purple',
+      online: queue,
+      queue,
+      microphone: [],
+      jobCount: 1,
+      problem: null,
+      step,
+    },
     leader: { sid: 3, epoch: 1n },
     hasMajority: true,
     holderAbsence: null,
+    successor: queue[1] ?? null,
     ...changes,
   };
 }
@@ -43,6 +52,30 @@ it('blames an expired session only if the holder was out of reach', () => {
     'expired',
   );
   expect(titleAfter(sceneOf(['Alice', 'Bob']), after)).not.toContain('expired');
+});
+
+it('says that a reloaded worker’s session is running out, and promises the lock to nobody who is gone too', () => {
+  const reloaded = sceneOf(['Alice', 'Bob'], { holderAbsence: 'reloaded', successor: null });
+  expect(tellStory(reloaded, null)).toEqual({
+    title: 'Alice’s tab is back, but its old session still holds the lock.',
+    detail: 'Work waits until that session runs out.',
+  });
+});
+
+it('does not offer to crash the leader while the lock is about to move anyway', () => {
+  const voters = { count: 3, running: [1, 2, 3], isRestarting: false };
+  expect(suggest(sceneOf(['Alice'], { holderAbsence: 'reloaded' }), voters)?.action).toBeNull();
+});
+
+it('cuts the only worker off just until its session has expired, and tells of its return', () => {
+  const voters = { count: 1, running: [1], isRestarting: false };
+  const actionWith = (...names: string[]) => suggest(sceneOf(names, {}, 1), voters)?.action;
+  expect(actionWith('Alice')).toMatchObject({ durationMs: 15_000 });
+  expect(actionWith('Alice', 'Bob')).toMatchObject({ durationMs: Infinity });
+  const expired = [sceneOf(['Alice'], { holderAbsence: 'cutOff' }), sceneOf([])];
+  expect(titleAfter(...expired)).toBe('Alice’s session expired, so nobody holds the lock.');
+  expect(titleAfter(...expired, sceneOf(['Alice']))).toContain('holds the lock with a new one');
+  expect(suggest(sceneOf([], {}, 2), voters)?.action).toBeNull();
 });
 
 it('offers the colour only once the cut-off holder has lost the lock', () => {

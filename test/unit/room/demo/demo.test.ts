@@ -1,10 +1,10 @@
-/** Workers and phones under faults. */
+/** Workers under faults, the check of their jobs, and starting and stopping the demo. */
 
 import { expect, it, vi } from 'vitest';
-import { withLock } from '../../../../src/client/recipes/lock.ts';
+import { Op } from '../../../../src/client/zooKeeper.ts';
 import { ErrorCode, KeeperError } from '../../../../src/core/wire/errorCodes.ts';
 import { createDemo } from '../../../../src/room/demo/director.ts';
-import { findJobProblem, readJobs } from '../../../../src/room/demo/jobs.ts';
+import { findJobProblem, identifyCounter, readJobs } from '../../../../src/room/demo/jobs.ts';
 import { TestDemo } from './testDemo.ts';
 
 it.each([1, 2, 3])(
@@ -32,7 +32,7 @@ it.each(['session', 'znode'])(
     const [holder = expect.fail(), next] = demo.snapshot?.queue ?? [];
     const zk = demo.client();
     const lastJob = async () =>
-      readJobs((await demo.settle(zk.getData('/demo/jobs'))).data).last[holder.name];
+      readJobs(await demo.settle(zk.getData('/demo/jobs'))).last[holder.name];
     if (lost === 'session') demo.ensemble.expireSession(holder.session);
     else await demo.settle(zk.delete(holder.path));
     await demo.until(() => demo.holder?.name === next?.name);
@@ -85,52 +85,75 @@ it('a job that is stored twice, or acknowledged to two workers, is reported as r
   await demo.start();
   const zk = demo.client();
   const stored = await demo.settle(zk.getData('/demo/jobs'));
-  expect(findJobProblem(stored, { worker: 'Dave', job: 1, counter: stored.stat.czxid })).toBe(
-    'repeated',
-  );
-  expect(findJobProblem(stored, { worker: 'Dave', job: 1, counter: 1n })).toBeNull();
+  expect(
+    findJobProblem(stored, [{ worker: 'Dave', job: 1, counter: identifyCounter(stored.stat) }]),
+  ).toBe('repeated');
+  expect(findJobProblem(stored, [{ worker: 'Dave', job: 1, counter: 'other' }])).toBeNull();
   await demo.settle(zk.setData('/demo/jobs', stored.data));
   await demo.moreJobs();
   expect(demo.snapshot?.problem).toBe('repeated');
 });
 
-it('phones get different names and the colour', async () => {
+it('an imported demo counts on, and still notices a repeated job', async () => {
   const demo = await TestDemo.open();
-  const director = await demo.start();
-  const phones = [await demo.phone()];
-  while (phones.length < 40) phones.push(await demo.phone());
-  await demo.settle(director.setColour('teal'));
-  await demo.until(() => phones.every(({ colour }) => colour === 'teal'), 1_000);
-  await demo.until(
-    () => demo.snapshot?.queue.every(({ status }) => status?.colour === 'teal') === true,
-  );
-  expect(new Set(phones.map(({ name }) => name)).size).toBe(40);
+  const zk = demo.client();
+  await demo.settle(createDemo(zk));
+  const imported = JSON.stringify({ done: 42, last: { Alice: 42 } });
+  await demo.settle(zk.multi([Op.delete('/demo/jobs'), Op.create('/demo/jobs', imported)]));
+  await demo.start();
+  await demo.moreJobs();
+  expect([demo.jobCount > 42, demo.snapshot?.problem]).toEqual([true, null]);
+  await demo.settle(zk.setData('/demo/jobs', (await demo.settle(zk.getData('/demo/jobs'))).data));
+  await demo.until(() => demo.snapshot?.problem === 'repeated', 1_000);
 });
 
-it('workers pass the lock to waiting phones, which do no jobs and give it up after 15 s', async () => {
-  const demo = await TestDemo.open();
-  await demo.start(false);
-  const [one, two] = [await demo.phone(), await demo.phone()];
-  one.queue();
-  await demo.until(() => one.turn === 'holding', 500);
-  two.queue();
-  await demo.until(() => demo.snapshot?.queue.length === 5);
-  const { jobCount } = demo;
-  one.leave();
-  await demo.until(() => two.turn === 'holding', 500);
-  await demo.ensemble.simulation.sleep(14_900);
-  expect([demo.holder?.name, demo.jobCount]).toEqual([two.name, jobCount]);
-  await demo.until(() => two.turn === 'none' && demo.jobCount > jobCount, 500);
+it('workers in reloaded tabs notice that the servers have an older backup', async () => {
+  // The same seed gives the same history, so the shorter run is a backup of the longer one.
+  const [later, restored] = [await TestDemo.open(), await TestDemo.open()];
+  await later.start();
+  await later.moreJobs();
+  await restored.start();
+  for (const home of [1, 2, 3]) restored.closeTab(home);
+  for (const latest of later.acknowledgements.read()) restored.acknowledgements.save(latest);
+  expect(restored.snapshot?.problem).toBeNull();
+  restored.startWorker(2);
+  await restored.until(() => restored.snapshot?.problem === 'lost', 1_000);
 });
 
-it('a phone that keeps the lock loses it after 15 s', async () => {
+it('a reloaded tab marks its previous worker as gone, and works when that session has expired', async () => {
   const demo = await TestDemo.open();
   await demo.start();
-  void withLock(demo.client(true), '/demo/lock', () => new Promise(() => {}));
-  await demo.until(() => demo.holder?.isPhone === true);
-  await demo.until(() => demo.holder?.isPhone === false, 15_500);
+  const abandoned = () => demo.snapshot?.queue.filter(({ status }) => status?.isAbandoned).length;
+  expect(abandoned()).toBe(0);
+  for (const home of [1, 2, 3]) {
+    demo.closeTab(home);
+    demo.startWorker(home);
+  }
+  await demo.until(() => abandoned() === 3, 1_000);
   await demo.moreJobs();
-  expect(demo.snapshot?.queue).toHaveLength(3);
+  expect([abandoned(), demo.snapshot?.queue.length, demo.snapshot?.problem]).toEqual([0, 3, null]);
+});
+
+it('a page adds the microphone to a demo of version 1.1.0', async () => {
+  const demo = await TestDemo.open();
+  const zk = demo.client();
+  await demo.settle(createDemo(zk));
+  await demo.settle(zk.delete('/demo/microphone'));
+  await demo.start();
+  expect(demo.snapshot?.microphone).toEqual([]);
+  expect(await demo.settle(zk.exists('/demo'))).toMatchObject({ version: 0 });
+});
+
+it('stopping without a quorum takes effect when it is back, also after the page gave up its session', async () => {
+  const demo = await TestDemo.open();
+  const director = await demo.start();
+  for (const sid of [1, 2]) demo.ensemble.crash(sid);
+  const stopped = director.stop();
+  await demo.ensemble.simulation.sleep(15_000);
+  await demo.settle(demo.directorClient?.close() ?? expect.fail());
+  demo.ensemble.start(1, 2);
+  await demo.settle(stopped);
+  await demo.until(() => demo.snapshot === null);
 });
 
 it('stopping ends workers and phones, and removes the znodes although one client stays', async () => {

@@ -6,22 +6,36 @@ import type { WritePolicy } from '../../../../src/core/config/writePolicy.ts';
 import { SimEnsemble } from '../../../../src/platform/sim/ensemble.ts';
 import { createViewerPolicy } from '../../../../src/room/audience/viewerPolicy.ts';
 import { createDemo, Director } from '../../../../src/room/demo/director.ts';
+import type { Acknowledgement } from '../../../../src/room/demo/jobs.ts';
 import { openDemoClient, type Participant } from '../../../../src/room/demo/participant.ts';
-import { Phone } from '../../../../src/room/demo/phone.ts';
+import { Phone, type SavedPhone } from '../../../../src/room/demo/phone.ts';
 import type { DemoSnapshot } from '../../../../src/room/demo/snapshot.ts';
-import { startWorker } from '../../../../src/room/demo/workerHost.ts';
+import { type AcknowledgementStore, startWorker } from '../../../../src/room/demo/workerHost.ts';
+
+type Machine = ReturnType<SimEnsemble['clientMachine']>;
 
 export class TestDemo {
   readonly ensemble: SimEnsemble;
   readonly workers: Participant[] = [];
   readonly workerClients: ZooKeeper[] = [];
   snapshot: DemoSnapshot | null = null;
+  directorClient: ZooKeeper | null = null;
+  /** Makes the leader refuse the microphone to viewers, as version 1.1.0 does. */
+  isLeaderOld = false;
+  readonly acknowledgements: AcknowledgementStore = {
+    read: () => [...this.#latest.values()],
+    save: (latest) => void this.#latest.set(latest.worker, latest),
+  };
+  readonly #latest = new Map<string, Acknowledgement>();
+  readonly #machines = new Map<Phone | number, Machine>();
   readonly #viewers = new Set<string | null>();
 
   private constructor(seed: number) {
     const forViewers = createViewerPolicy(() => []);
-    const writePolicy: WritePolicy = (source, ...rest) =>
-      !this.#viewers.has(source.client) || forViewers(source, ...rest);
+    const writePolicy: WritePolicy = (source, write, facts) =>
+      !this.#viewers.has(source.client) ||
+      (forViewers(source, write, facts) &&
+        !(this.isLeaderOld && write.path.includes('microphone')));
     const config = { maxSessionTimeoutMs: 40_000, maxNotificationIntervalMs: 1_000, writePolicy };
     this.ensemble = new SimEnsemble({ seed, participantCount: 3, config });
   }
@@ -45,36 +59,59 @@ export class TestDemo {
     return [1, 2, 3].map((sid) => this.ensemble.clientAddress(sid));
   }
 
-  #world(isViewer = false) {
+  #machine(isViewer = false): Machine {
     const machine = this.ensemble.clientMachine();
     if (isViewer) this.#viewers.add(machine.name);
-    return machine.boot();
+    return machine;
   }
 
   client(isViewer = false): ZooKeeper {
-    return openDemoClient(this.#world(isViewer), this.#addresses, '/');
+    return openDemoClient(this.#machine(isViewer).boot(), this.#addresses, '/');
   }
 
-  async phone(): Promise<Phone> {
-    const phone = new Phone(this.#world(true), this.#addresses, () => {});
+  async phone(saved: SavedPhone | null = null): Promise<Phone> {
+    const machine = this.#machine(true);
+    const phone = new Phone(machine.boot(), this.#addresses, () => {}, saved);
+    this.#machines.set(phone, machine);
     await this.until(() => phone.isOnline);
     return phone;
   }
 
-  async start(mayEdit = true): Promise<Director> {
+  machineOf(phone: Phone): Machine {
+    return this.#machines.get(phone) ?? expect.fail();
+  }
+
+  startWorker(home: number): void {
+    const machine = this.#machine();
+    const world = machine.boot();
+    const { acknowledgements } = this;
+    const open = () => (this.workerClients[home - 1] = openDemoClient(world, this.#addresses));
+    this.#machines.set(home, machine);
+    this.workers.push(
+      startWorker({
+        clock: world.clock,
+        home,
+        acknowledgements,
+        open,
+        server: () => home,
+        changed: () => {},
+      }),
+    );
+  }
+
+  /** Ends a worker without closing its session. */
+  closeTab(home: number): void {
+    this.#machines.get(home)?.crash();
+  }
+
+  async start(): Promise<Director> {
     await this.settle(createDemo(this.client()));
-    for (const home of [1, 2, 3]) {
-      const world = this.#world();
-      const open = () => (this.workerClients[home - 1] = openDemoClient(world, this.#addresses));
-      this.workers.push(
-        startWorker({ clock: world.clock, home, open, server: () => home, changed: () => {} }),
-      );
-    }
+    for (const home of [1, 2, 3]) this.startWorker(home);
     const errors: unknown[] = [];
     const director = new Director({
-      clock: this.#world().clock,
-      mayEdit,
-      open: () => this.client(),
+      clock: this.#machine().boot().clock,
+      mayEdit: true,
+      open: () => (this.directorClient = this.client()),
       changed: (snapshot) => (this.snapshot = snapshot),
       failed: (error) => errors.push(error),
     });

@@ -11,7 +11,7 @@ import { createDemo } from '../../../../src/room/demo/director.ts';
 import { TestDemo } from './testDemo.ts';
 
 const EPHEMERAL = { mode: CreateMode.EPHEMERAL };
-const LOCK = '/demo/lock/_c_01234567-0123-4123-8123-0123456789ab-lock-';
+const LOCK = '/demo/microphone/_c_01234567-0123-4123-8123-0123456789ab-lock-';
 const entry = (name: string) => Op.create(`/demo/workers/${name}`, null, EPHEMERAL);
 const contender = (path = LOCK) => Op.create(path, null, { mode: CreateMode.EPHEMERAL_SEQUENTIAL });
 
@@ -44,7 +44,8 @@ it.each<[string, MultiOp[]]>([
   ['two places in the queue in one multi', [contender(), contender()]],
   ['a name of its own', [entry('Hello')]],
   ['a worker’s name', [entry('Alice')]],
-  ['a lock name of its own', [contender('/demo/lock/hello-lock-')]],
+  ['a lock name of its own', [contender('/demo/microphone/hello-lock-')]],
+  ['the workers’ lock', [contender(LOCK.replace('microphone', 'lock'))]],
   ['the head of the queue', [Op.create(LOCK, null, EPHEMERAL)]],
   ['data', [Op.create('/demo/workers/Otter', 'x', EPHEMERAL)]],
   ['data afterwards', [entry('Otter'), Op.setData('/demo/workers/Otter', 'x')]],
@@ -52,10 +53,22 @@ it.each<[string, MultiOp[]]>([
   ['another ACL', [Op.create('/demo/workers/Otter', null, { ...EPHEMERAL, acl: READ_ACL_UNSAFE })]],
   ['another parent', [Op.create('/demo/Otter', null, EPHEMERAL)]],
   ['another client’s entry', [Op.delete('/demo/workers/Heron')]],
+  ['an entry that does not exist', [Op.delete('/demo/workers/Fox')]],
+  ['the microphone itself', [Op.delete('/demo/microphone')]],
   ['the colour', [Op.setData('/demo/colour', '')]],
 ])('a viewer is refused %s', async (_what, ops) => {
   const { demo, codeOf } = await open();
   expect(await demo.settle(codeOf(...ops))).toBe(ErrorCode.NoAuth);
+});
+
+it('a viewer cannot end another’s turn, and gets NoNode for a turn that is gone', async () => {
+  const { demo, host, codeOf } = await open();
+  const turn = await demo.settle(
+    host.create(LOCK, null, { mode: CreateMode.EPHEMERAL_SEQUENTIAL }),
+  );
+  expect(await demo.settle(codeOf(Op.delete(turn)))).toBe(ErrorCode.NoAuth);
+  await demo.settle(host.delete(turn));
+  expect(await demo.settle(codeOf(Op.delete(turn)))).toBe(ErrorCode.NoNode);
 });
 
 it.each([

@@ -1,0 +1,75 @@
+/**
+ * A phone's turn with the microphone, which is a lock with the queue of `withLock`. Unlike that recipe, it can continue
+ * with the znode of a resumed session, and it reports its position.
+ */
+
+import { join, leave, listContenders, type Queue } from '../../client/recipes/queue.ts';
+import { nullOn, retry } from '../../client/recipes/retry.ts';
+import { Wakeup } from '../../client/recipes/waiting.ts';
+import type { ZooKeeper } from '../../client/zooKeeper.ts';
+import type { Clock } from '../../core/ports/clock.ts';
+import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { MICROPHONE } from './layout.ts';
+
+/** How long a phone keeps the microphone if others are waiting. */
+export const TURN_MS = 5_000;
+/** A phone recounts after this time for each phone ahead, so a long queue is rarely read. */
+const RECOUNT_MS = 1_000;
+const QUEUE: Queue = { path: MICROPHONE, kind: 'lock-' };
+
+export type TurnEnd = 'left' | 'timeUp' | 'skipped';
+
+export class Turn {
+  readonly #wakeup = new Wakeup();
+  #isLeaving = false;
+
+  /** Leaves the queue, or passes the microphone on. */
+  leave(): void {
+    this.#isLeaving = true;
+    this.#wakeup.notify();
+  }
+
+  /** `moved` receives the number of phones ahead, which is 0 for the holder. */
+  async take(zk: ZooKeeper, clock: Clock, moved: (aheadCount: number) => void): Promise<TurnEnd> {
+    const znode = (await findOwnPlace(zk)) ?? (await join(zk, QUEUE));
+    const stopListening = zk.on('state', this.#wakeup.notify);
+    const end = await this.#follow(zk, clock, znode, moved).finally(stopListening);
+    if (end !== 'skipped') await leave(zk, znode);
+    return end;
+  }
+
+  async #follow(
+    zk: ZooKeeper,
+    clock: Clock,
+    znode: string,
+    moved: (aheadCount: number) => void,
+  ): Promise<TurnEnd> {
+    const { notify } = this.#wakeup;
+    let endMs: number | null = null;
+    while (!this.#isLeaving) {
+      const contenders = await listContenders(zk, QUEUE);
+      const aheadCount = contenders.indexOf(znode);
+      if (aheadCount < 0) return 'skipped';
+      moved(aheadCount);
+      if (aheadCount === 0) endMs ??= clock.now() + TURN_MS;
+      const waitMs = endMs === null ? aheadCount * RECOUNT_MS : endMs - clock.now();
+      if (waitMs <= 0) {
+        const { children } = await retry(() => zk.getChildren(MICROPHONE, notify));
+        if (children.length > 1) return 'timeUp';
+      }
+      // Each watches the phone ahead, so that a release wakes only one. The holder watches its own znode.
+      const watched = contenders[aheadCount - 1] ?? znode;
+      if ((await retry(() => zk.getData(watched, notify)).catch(nullOn(ErrorCode.NoNode))) === null)
+        continue;
+      const timer = waitMs > 0 ? clock.after(waitMs, notify) : null;
+      await this.#wakeup.wait(undefined);
+      timer?.cancel();
+    }
+    return 'left';
+  }
+}
+
+/** The session's znode in the queue, if it has one. */
+export async function findOwnPlace(zk: ZooKeeper): Promise<string | undefined> {
+  return (await retry(() => zk.getEphemerals(MICROPHONE)))[0];
+}
