@@ -20,6 +20,7 @@ const PAGES = specs(
   'layout',
   'lessons',
   'longLog',
+  'pagesProject',
   'simulate',
   'site',
 );

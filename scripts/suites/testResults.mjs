@@ -66,7 +66,7 @@ const describeSpecs = (suites, matches) =>
     .filter(matches)
     .map((spec) => `${spec.title}: ${firstLines(spec.tests[0]?.results[0]?.error?.message)}`);
 
-/** Includes retries. */
+/** Includes retries, but not `beforeAll`, which Playwright does not report. */
 const durationOf = (suite) =>
   specsOf(suite)
     .flatMap((spec) => spec.tests)

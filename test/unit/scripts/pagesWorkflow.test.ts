@@ -16,7 +16,7 @@ test('GitHub Pages builds the site as the browser tests do, and publishes the sa
   );
   const [folder = 'none', ...folders] = valuesOf('path');
   expect(folders).toEqual([]);
-  expect(textOf('test/browser/platforms/site.spec.ts')).toContain(
+  expect(textOf('test/browser/harness/site.ts')).toContain(
     `PlainHost.start({ [FOLDER]: '${folder}' })`,
   );
 });
