@@ -214,6 +214,12 @@ export default defineConfig({
     // For the unit tests, some of which wait for servers. Set here so that `--maxWorkers` overrides it.
     maxWorkers: availableParallelism() + 1,
     sequence: { sequencer: SlowFilesFirst },
+    // For `npm run test:unit -- --coverage`. It is a report, so it has no thresholds.
+    coverage: {
+      include: ['src/**/*.ts'],
+      reporter: ['text-summary', 'html', 'json'],
+      reportOnFailure: true,
+    },
     ...(reportFile === undefined
       ? {}
       : { reporters: ['dot', 'json'], outputFile: reportFile, silent: 'passed-only' }),
