@@ -7,8 +7,9 @@ import { request as secureRequest } from 'node:https';
 import { Server } from 'node:net';
 import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
+import { encodeRecords } from '../../../src/room/transport/sharedRecords.ts';
 import type { RoomServer } from '../../../src/roomServer/roomServer.ts';
 import { startRoomServer } from '../../../src/roomServer/roomServer.ts';
 import { selfSignedCertificate } from '../../../src/roomServer/selfSignedCertificate.ts';
@@ -363,6 +364,31 @@ describe('the signalling relay', () => {
     }
     await expect.poll(() => three.closeCode, WITHIN).toBe(1008);
     expect(two.closeCode).toBeNull();
+  });
+
+  it('drops a connection that stops reading, instead of buffering for it', async () => {
+    const limits = { ...DEFAULT_RELAY_LIMITS, bytesPerSecond: 2 ** 30, pingIntervalMs: 600_000 };
+    const { port } = await start({ relayLimits: { ...limits, maxBufferedBytes: 1_024 } });
+    const [sender, deaf] = [await tab(port), await tab(port)];
+    deaf.socket.pause();
+    // Far more than the kernel's socket buffers take.
+    const message = addressed(EVERYBODY, 'x'.repeat(60_000));
+    for (let count = 0; count < 500; count++) sender.socket.send(message);
+    await expect.poll(() => sender.heard.at(-1), WITHIN).toMatch(/^left /);
+    deaf.socket.terminate();
+  });
+
+  it('slows down a server that sends too much to its phones, and keeps it connected', async () => {
+    // A hub may send 16 times as much, and each message counts as 512 bytes.
+    const { port } = await start({ relayLimits: { ...LIMITS, bytesPerSecond: 64 } });
+    const hub = await tab(port, `${ROOM}/hub`);
+    const pause = vi.spyOn(WebSocket.prototype, 'pause');
+    onTestFinished(() => pause.mockRestore());
+    const [message = ''] = encodeRecords([{ kind: 'close', link: 'a'.repeat(32) }]);
+    for (let count = 0; count < 3; count++) hub.socket.send(message);
+    await expect.poll(() => pause.mock.calls.length, WITHIN).toBe(1);
+    hub.socket.send('ping');
+    await expect.poll(() => hub.heard.at(-1), WITHIN).toBe('pong');
   });
 
   it('answers a page’s ping', async () => {

@@ -1,7 +1,7 @@
 /** The seats of absent observers go to newcomers once all have been used. */
 
 import { describe, expect, it, vi } from 'vitest';
-import { mayReuse } from '../../../../../src/room/membership/seats/seatReuse.ts';
+import { listOutdatedDisks, mayReuse } from '../../../../../src/room/membership/seats/seatReuse.ts';
 import {
   readRoomRecord,
   toStoredRecord,
@@ -136,6 +136,17 @@ describe('a seat is kept', () => {
     expect((await visit(fourth.browser)).sid).toBe(4);
   });
 
+  it('by the leader of a closed room, even if a newcomer skips its claim', async () => {
+    const { room, fourth, fifth, close, leader } = await fullRoom();
+    const door = { isClosed: true, number: 1, signed: '' };
+    void leader().session.memory.update((record) => ({ ...record, door }));
+    await close(fourth);
+    vi.spyOn(fifth.session.seating, 'review').mockReturnValue();
+    fifth.session.roster.setSeat({ kind: 'claiming', sid: 4, diskId: 'd'.repeat(32) }, 'reuse');
+    await room.run(2_000);
+    expect(leader().browser.record.bindings[4]?.diskId).toBe(fourth.seat?.diskId);
+  });
+
   it('until a reconfiguration has ended', async () => {
     const { room, fourth, visit, close, serve, leader } = await fullRoom();
     await close(fourth);
@@ -214,6 +225,19 @@ describe('an observer whose seat was reused', () => {
     await close(await visit());
     expect((await visit(fourth.browser)).refusal).toContain(ALL_TAKEN);
     expect(fourth.browser.disks.get(4)).toBe(fourth.disk);
+  });
+
+  it('keeps its old copy while its new server’s data differs from the leader’s', async () => {
+    const { fourth, fifth, visit, close, serve } = await fullRoom();
+    await close(fourth);
+    await visit();
+    await close(fifth);
+    const { record } = fourth.browser;
+    const back = await visit(fourth.browser);
+    await serve(back);
+    const { view } = back.session.roster;
+    const diverged = { ...view, report: view.report && { ...view.report, hasDiverged: true } };
+    expect([view, diverged].map((each) => listOutdatedDisks(each, record))).toEqual([[4], []]);
   });
 
   it('keeps its old copy while its new server has not synchronized', async () => {
