@@ -210,6 +210,13 @@ describe('the limits of a room server', () => {
     );
   });
 
+  it('refuse more tabs from an address that has used its share of them', () => {
+    const admission = new RoomAdmission({ ...DEFAULT_RELAY_LIMITS, maxConnectionCount: 2 });
+    admission.enter(ROOM, '192.0.2.1');
+    expect(admission.refusal(ROOM, '192.0.2.1')).toContain('--max-tabs and --behind-proxy');
+    expect(admission.refusal(ROOM, '192.0.2.2')).toBeNull();
+  });
+
   it('leave room for an audience behind one address when another address uses its whole share', () => {
     const places = new RoomAdmission({
       maxRoomCount: 100,

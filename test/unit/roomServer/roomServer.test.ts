@@ -9,7 +9,7 @@ import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { encodeRecords } from '../../../src/room/transport/sharedRecords.ts';
+import { encodeRecords, SHARED_RELAY } from '../../../src/room/transport/sharedRecords.ts';
 import type { RoomServer } from '../../../src/roomServer/roomServer.ts';
 import { startRoomServer } from '../../../src/roomServer/roomServer.ts';
 import { selfSignedCertificate } from '../../../src/roomServer/selfSignedCertificate.ts';
@@ -338,6 +338,12 @@ describe('the signalling relay', () => {
     const { port } = await start();
     const one = await tab(port);
     one.socket.send(Buffer.alloc(4));
+    await expect.poll(() => one.closeCode, WITHIN).toBe(1008);
+  });
+
+  it('ends a connection that sends a truncated message for a relayed link', async () => {
+    const one = await tab((await start()).port);
+    one.socket.send(addressed(SHARED_RELAY, 'x'));
     await expect.poll(() => one.closeCode, WITHIN).toBe(1008);
   });
 
