@@ -87,7 +87,7 @@ async function run(source: string, read: () => ServerConfig): Promise<void> {
   for (const file of parsed.environmentFiles) log('INFO', `Read the variables in ${file}`);
   const misplaced = checkMisplacedSnapshots(parsed.config);
   if (misplaced !== null) warn(misplaced);
-  const network = new TcpNetwork(security.network);
+  const network = new TcpNetwork(security.network, parsed.config);
   const config = await tryClientPort(parsed.config, network);
   const disk = config === null ? null : await tryDisk(config);
   if (config === null || disk === null) return;

@@ -5,6 +5,7 @@ import { AUTH_DEFAULTS, findAuthProblems } from './authConfig.ts';
 import { ConfigError, NotAMemberError } from './configError.ts';
 import type { PeerConfig } from './peerConfig.ts';
 import { QuorumHierarchical } from './quorumHierarchical.ts';
+import { findSessionIdClash, maxSid } from './serverIds.ts';
 import type { QuorumVerifier } from './quorumVerifier.ts';
 
 /** Fields whose default depends on other fields. */
@@ -53,6 +54,7 @@ const DEFAULTS: Defaulted = {
   digestEnabled: true,
   cnxTimeoutMs: 5_000,
   electionPortBindRetryCount: 3,
+  tcpKeepAlive: false,
   minNotificationIntervalMs: 200,
   maxNotificationIntervalMs: 60_000,
   finalizeEarly: true,
@@ -83,12 +85,6 @@ const DEFAULTS: Defaulted = {
 
 const MIN_SESSION_TIMEOUT_TICKS = 2;
 const MAX_SESSION_TIMEOUT_TICKS = 20;
-/** The sid must fit in the top byte of a session id. */
-const SID_MAX = 255n;
-/** The owner of a TTL znode starts with 0xff, which would collide with server 255's session ids. */
-const SID_MAX_WITH_EXTENDED_TYPES = 254n;
-/** In ZooKeeper 3.5.3 every negative owner is a TTL, and session ids are negative from server 128 on. */
-const SID_MAX_WITH_353_TTLS = 127n;
 
 export type PeerConfigValues = Partial<PeerConfig> &
   Pick<PeerConfig, 'sid' | 'quorumVerifier' | 'dataDir'>;
@@ -214,12 +210,15 @@ function sidProblems(config: PeerConfig): readonly ConfigProblem[] {
         : `myid is ${sid}, but there is no line server.${sid}; if a reconfig removed this server, list the current servers and this one in zoo.cfg instead of dynamicConfigFile`;
     return [{ key: 'myid', message, notAMember: true }];
   }
-  const maxWithTTLs = config.emulate353TTLNodes
-    ? SID_MAX_WITH_353_TTLS
-    : SID_MAX_WITH_EXTENDED_TYPES;
-  const max = config.extendedTypesEnabled ? maxWithTTLs : SID_MAX;
-  if (sid < 0n || sid > max) return problem(`myid is ${sid}; it must be from 0 to ${max}`);
-  return [];
+  const max = maxSid(config);
+  if (sid < 0n || sid > max) {
+    const reason = config.extendedTypesEnabled ? ' with extendedTypesEnabled' : '';
+    return problem(`myid is ${sid}; it must be from 0 to ${max}${reason}`);
+  }
+  const clash = findSessionIdClash(quorumVerifier?.allMembers.keys() ?? []);
+  if (clash === null) return [];
+  const message = `servers ${clash.join(' and ')} could give out the same session ids, which hold only the low byte of a server's id; give one of them another id`;
+  return [{ key: `server.${clash[1]}`, message }];
 }
 
 const memberOf = (verifier: QuorumVerifier | null, sid: Sid | null) =>

@@ -92,6 +92,8 @@ export interface PeerConfig extends AuthConfig {
   readonly quorumCnxnTimeoutMs: number;
   /** `electionPortBindRetry`; 0: retry forever. */
   readonly electionPortBindRetryCount: number;
+  /** Sets TCP's keep-alive option on election connections. */
+  readonly tcpKeepAlive: boolean;
   /** `fastleader.minNotificationInterval` */
   readonly minNotificationIntervalMs: number;
   /** `fastleader.maxNotificationInterval` */

@@ -83,6 +83,8 @@ export const VALUE_KEYS: ReadonlyMap<string, Read> = new Map<string, Read>([
   ['snapshot.compression.method', (e) => ({ gzipSnapshots: e.value.toLowerCase() === 'gz' })],
   ['db.autocreate', (e) => ({ dbAutocreate: boolean(e) })],
   ['digest.enabled', (e) => ({ digestEnabled: boolean(e) })],
+  // Any other value means false, as in Java, because earlier versions accepted any.
+  ['tcpKeepAlive', (e) => ({ tcpKeepAlive: e.value.toLowerCase() === 'true' })],
   ['cnxTimeout', (e) => ({ cnxTimeoutMs: parseIntegerProperty(e, 1) })],
   ['quorumCnxnTimeoutMs', (e) => orDefault(e, (ms) => ({ quorumCnxnTimeoutMs: ms }))],
   ['electionPortBindRetry', (e) => unlessNegative(e, (n) => ({ electionPortBindRetryCount: n }))],
@@ -192,7 +194,6 @@ export const KEYS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
     'serializeLastProcessedZxid.enabled',
     'snapshots are read with or without the last zxid, and written without it',
   ],
-  ['tcpKeepAlive', UNSUPPORTED],
   ['audit.', UNSUPPORTED],
   [
     'requireClientAuthScheme',

@@ -1,16 +1,15 @@
 /** Listens on one election address and retries if binding fails (`QuorumCnxManager.Listener`). */
 
-import type { Clock, Timer } from '../ports/clock.ts';
-import type {
-  Address,
-  Connection,
-  ConnectionHandler,
-  Listener,
-  Network,
-} from '../ports/network.ts';
+import type { Timer } from '../ports/clock.ts';
+import type { Address, Connection, ConnectionHandler, Listener } from '../ports/network.ts';
+import type { World } from '../ports/world.ts';
 
 /** Delay between bind attempts (`ListenerHandler.acceptConnections`). */
 const BIND_RETRY_DELAY_MS = 1_000;
+/** Without a limit, the first failure is logged and then one of this many. */
+const FAILURES_PER_WARNING = 60;
+
+type Ports = Pick<World, 'clock' | 'network' | 'probe'>;
 
 type State =
   | { readonly kind: 'listening'; readonly listener: Listener }
@@ -18,8 +17,7 @@ type State =
   | { readonly kind: 'closed' };
 
 export class ElectionListener {
-  readonly #clock: Clock;
-  readonly #network: Network;
+  readonly #ports: Ports;
   readonly #address: Address;
   readonly #accept: (connection: Connection) => ConnectionHandler;
   readonly #onGiveUp: (reason: string) => void;
@@ -29,15 +27,13 @@ export class ElectionListener {
 
   /** @param maxAttempts consecutive failures before `onGiveUp` is called; 0 for no limit */
   constructor(
-    clock: Clock,
-    network: Network,
+    ports: Ports,
     address: Address,
     maxAttempts: number,
     accept: (connection: Connection) => ConnectionHandler,
     onGiveUp: (reason: string) => void,
   ) {
-    this.#clock = clock;
-    this.#network = network;
+    this.#ports = ports;
     this.#address = address;
     this.#maxAttempts = maxAttempts;
     this.#accept = accept;
@@ -52,7 +48,7 @@ export class ElectionListener {
   }
 
   #listen(): State {
-    const listener = this.#network.listen(
+    const listener = this.#ports.network.listen(
       'election',
       this.#address,
       (connection) => {
@@ -74,7 +70,13 @@ export class ElectionListener {
       );
       return;
     }
-    const timer = this.#clock.after(BIND_RETRY_DELAY_MS, () => {
+    const { clock, probe } = this.#ports;
+    const isDue = this.#maxAttempts === 0 && this.#failureCount % FAILURES_PER_WARNING === 1;
+    if (isDue && probe.watches('peer')) {
+      const message = `cannot listen at ${this.#address} for elections, and will keep trying: ${reason}`;
+      probe.emit({ topic: 'peer', type: 'warning', message });
+    }
+    const timer = clock.after(BIND_RETRY_DELAY_MS, () => {
       this.#state = this.#listen();
     });
     this.#state = { kind: 'waiting', timer };

@@ -125,12 +125,10 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
   #listen(): void {
     const addresses = this.#listenAddresses();
     const failures: string[] = [];
-    const { clock, network } = this.#world;
     this.#listeners = addresses.map(
       (address) =>
         new ElectionListener(
-          clock,
-          network,
+          this.#world,
           address,
           this.#config.electionPortBindRetryCount,
           (connection) => this.#accept(connection),

@@ -33,10 +33,13 @@ export interface TransportSecurity {
 
 export class TcpNetwork implements Network {
   readonly #security: TransportSecurity | null;
+  readonly #tcpKeepAlive: boolean;
   readonly #reserved = new Map<Address, ReservedPort>();
   #connectionCount = 0;
 
-  constructor(security: TransportSecurity | null = null) {
+  /** `tcpKeepAlive` applies to election connections, which are idle while there is a leader. */
+  constructor(security: TransportSecurity | null = null, { tcpKeepAlive = false } = {}) {
+    this.#tcpKeepAlive = tcpKeepAlive;
     this.#security = security;
   }
 
@@ -70,6 +73,7 @@ export class TcpNetwork implements Network {
   ): Listener {
     const handshake = this.#security?.accepting(port, address) ?? null;
     const connected = (socket: Socket): void => {
+      this.#setKeepAlive(socket, port);
       const connection =
         handshake === null
           ? new TcpConnection(this.#nextId(), socket, true)
@@ -103,9 +107,10 @@ export class TcpNetwork implements Network {
     return server;
   }
 
-  connect(address: Address, _port: Port, handler: ConnectionHandler): Connection {
+  connect(address: Address, kind: Port, handler: ConnectionHandler): Connection {
     const { host, port } = splitAddress(address);
     const socket = connect({ host, port, noDelay: true, allowHalfOpen: true });
+    this.#setKeepAlive(socket, kind);
     const handshake = this.#security?.connecting(host) ?? null;
     const connection =
       handshake === null
@@ -113,6 +118,11 @@ export class TcpNetwork implements Network {
         : new HandshakeConnection(this.#nextId(), socket, handshake, address);
     connection.handle(handler);
     return connection;
+  }
+
+  /** Without a delay, the operating system's settings apply, as in Java. */
+  #setKeepAlive(socket: Socket, port: Port): void {
+    if (this.#tcpKeepAlive && port === 'election') socket.setKeepAlive(true);
   }
 
   #nextId(): number {

@@ -7,6 +7,7 @@ export const READ_ONLY_COMMANDS: readonly string[] = [
   'cons',
   'dump',
   'envi',
+  'hash',
   'isro',
   'mntr',
   'ruok',

@@ -173,7 +173,8 @@ tabkeeper.finalizeEarly=false
     [ENSEMBLE, null, /myid file is missing/],
     [ENSEMBLE, 'one', /myid contains "one"/],
     [ENSEMBLE, '4', /there is no line server\.4/],
-    [`${ENSEMBLE}server.256=d:1:2`, '256', /from 0 to 255/],
+    [`${ENSEMBLE}server.257=d:1:2`, '2', /servers 1 and 257 could give out the same session ids/],
+    [`${ENSEMBLE}server.1001=d:1:2\nextendedTypesEnabled=true`, '1001', /from 0 to 254/],
     [`${ENSEMBLE}server.255=d:1:2\nextendedTypesEnabled=true`, '255', /from 0 to 254/],
     [
       `${ENSEMBLE}server.128=d:1:2\nextendedTypesEnabled=true\nemulate353TTLNodes=true`,
@@ -289,7 +290,7 @@ electionPortBindRetry=-1
   it.each([
     ['maxCnxns', 'connection_throttle_tokens', 'request_throttle_max_requests', 'audit.impl.class'],
     ['request_throttler.shutdownTimeout', 'request_stale_latency_check', 'throttled_op_wait_time'],
-    ['largeRequestMaxBytes', 'largeRequestThreshold', 'maxResponseCacheSize', 'tcpKeepAlive'],
+    ['largeRequestMaxBytes', 'largeRequestThreshold', 'maxResponseCacheSize'],
     ['maxGetChildrenResponseCacheSize', 'bitHashCacheSize', 'watchManagerName'],
     ['watcherCleanThreadsNum', 'watcherCleanThreshold', 'watcherCleanIntervalInSeconds'],
     ['maxInProcessingDeadWatchers', 'intBufferStartingSizeBytes'],

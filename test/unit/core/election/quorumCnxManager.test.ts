@@ -13,7 +13,7 @@ import type {
   Connection,
   ConnectionHandler,
 } from '../../../../src/core/ports/network.ts';
-import type { ConnectionEvent } from '../../../../src/core/ports/probe.ts';
+import type { ConnectionEvent, ProbeEvent } from '../../../../src/core/ports/probe.ts';
 import { Simulation, type SimWorld } from '../../../../src/platform/sim/simWorld.ts';
 import {
   encodePreamble,
@@ -800,12 +800,17 @@ describe('the election port', () => {
     ]);
 
     const unlimited = new ElectingPeer(3, fixture.verifier);
-    const manager = new QuorumCnxManager(world, unlimited, {
+    const warnings: string[] = [];
+    const emit = (event: ProbeEvent) => event.type === 'warning' && warnings.push(event.message);
+    const probe = { watches: () => true, emit };
+    const manager = new QuorumCnxManager({ ...world, probe }, unlimited, {
       ...CONFIG,
       electionPortBindRetryCount: 0,
     });
     manager.start(receiver);
-    fixture.settle(60_000);
+    fixture.settle(90_000);
+    const warning = expect.stringMatching(/^cannot listen at \S+:3888 .* keep trying/);
+    expect(warnings).toEqual([warning, warning]);
     taken.close();
     fixture.settle(1_100);
     const socket = fixture.dial(3);
