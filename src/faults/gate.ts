@@ -41,8 +41,9 @@ export function gatedDisk(disk: Disk, gate: () => Gate): Disk {
     <T>(done: DiskCallback<T>): DiskCallback<T> =>
     (result) =>
       gate().pass(() => done(result), 'disk');
-  const written = (done: DiskCallback<void>): DiskCallback<void> =>
-    read((result) => {
+  const { moveAside } = disk;
+  const written = <T>(done: DiskCallback<T>): DiskCallback<T> =>
+    read<T>((result) => {
       const error = gate().writeError;
       done(error === null ? result : { ok: false, error });
     });
@@ -54,5 +55,6 @@ export function gatedDisk(disk: Disk, gate: () => Gate): Disk {
     truncate: (name, sizeBytes, done) => disk.truncate(name, sizeBytes, written(done)),
     replace: (name, chunks, done) => disk.replace(name, chunks, written(done)),
     remove: (name, done) => disk.remove(name, written(done)),
+    ...(moveAside && { moveAside: (names, done) => moveAside(names, written(done)) }),
   };
 }

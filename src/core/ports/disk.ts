@@ -8,7 +8,7 @@
  * operations on it wait for the `replace`.
  *
  * After an error the state of the disk is unknown, so the server stops and reloads everything on
- * restart. Files are named as in ZooKeeper's `version-2` directory (`log.100000001`, `snapshot.0`,
+ * restart. Only a snapshot that does not fit may leave the disk usable. Files are named as in ZooKeeper's `version-2` directory (`log.100000001`, `snapshot.0`,
  * `acceptedEpoch`, ...).
  */
 
@@ -62,4 +62,9 @@ export interface Disk {
   replace(name: string, chunks: readonly Uint8Array[], done: DiskCallback<void>): void;
   /** Durably removes the file. Succeeds if the file does not exist. */
   remove(name: string, done: DiskCallback<void>): void;
+  /**
+   * Durably moves the files, in this order, to a place where nothing purges or overwrites them, and
+   * passes on the folders. A call after a crash continues with the same ones. Only Node has this.
+   */
+  readonly moveAside?: (names: readonly string[], done: DiskCallback<readonly string[]>) => void;
 }

@@ -140,7 +140,9 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
     }
     this.configs.load(() => {
       this.#memory.load((zxid) => {
-        this.#loadEpochs(zxid);
+        this.#cleanup.start(() => {
+          if (this.#lifecycle.kind === 'loading') this.#loadEpochs(zxid);
+        });
       });
     });
   }
@@ -160,7 +162,6 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
       this.#halt('clientPort', `clients cannot connect: ${reason}`);
     });
     this.#election.start();
-    this.#cleanup.start();
     this.#startElection({ kind: 'started' });
   }
 

@@ -53,11 +53,11 @@ export class StandalonePeer implements MonitoredPeer, ServerListener {
         if (this.#lifecycle !== 'loading') return;
         this.#lifecycle = 'serving';
         this.#emitServing(true, 'it runs standalone');
-        new DatadirCleanupManager(this.#scope, this.db, this.#config).start();
         this.cnxnFactory?.start((reason) => {
           this.#halt('clientPort', `clients cannot connect: ${reason}`);
         });
       }),
+      (purged) => new DatadirCleanupManager(this.#scope, this.db, this.#config).start(purged),
     );
   }
 

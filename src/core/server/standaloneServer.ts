@@ -32,22 +32,21 @@ export class StandaloneServer extends ZooKeeperServer {
 
   /**
    * Loads the database and starts serving. If `done` receives an error, nothing has been started.
+   * `purge` runs before the snapshot, which may need the space.
    */
-  start(done: StorageDone<void>): void {
-    this.db.load(
-      (loaded) => {
-        if (!loaded.ok) {
-          done(loaded);
-          return;
-        }
-        this.loadData();
-        this.startup();
-        this.cnxnFactory?.setServer(this);
-        done({ ok: true, value: undefined });
-      },
+  start(done: StorageDone<void>, purge = (purged: () => void): void => purged()): void {
+    const serve: StorageDone<void> = (saved) => {
+      if (!saved.ok) return done(saved);
+      this.loadData();
+      this.startup();
+      this.cnxnFactory?.setServer(this);
+      done(saved);
+    };
+    this.db.load((loaded) => {
+      if (!loaded.ok) return done(loaded);
       // Only a standalone server's log is all committed. A member's may still be truncated.
-      { snapshotsReplay: true },
-    );
+      purge(() => this.db.saveReplay(serve));
+    });
   }
 
   protected override setupRequestProcessors(): void {

@@ -63,7 +63,7 @@ export interface LoadedState extends DatabaseState {
 
 /** Loads the full history. Durably truncates any torn log tails before it completes. */
 export function loadDatabase(context: LoaderContext, done: StorageDone<LoadedState>): void {
-  finishInstallation(context.disk, (finished) => {
+  finishInstallation(context, (finished) => {
     if (!finished.ok) return done(finished);
     new DatabaseLoader(context, null, done).begin();
   });

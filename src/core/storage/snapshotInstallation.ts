@@ -9,12 +9,14 @@
  *    here no snapshot matches the marker, so it is discarded and the old history stays.
  * 2. Write `snapshot.<zxid>` atomically. This is the commit point: after a crash from here on the
  *    marker matches, and the next load resumes at step 3.
- * 3. Remove all other snapshots and all logs. This step is idempotent.
+ * 3. Remove all other snapshots and all logs. If a standalone server wrote them, they may be the only
+ *    copy of its data, and are moved aside instead. This step is idempotent.
  * 4. Remove the marker.
  */
 
 import type { Disk, DiskCallback } from '../ports/disk.ts';
-import { zxid as asZxid, type Zxid } from '../wire/ids.ts';
+import type { World } from '../ports/world.ts';
+import { epochOf, zxid as asZxid, type Zxid } from '../wire/ids.ts';
 import { INSTALLING_FILE, readDirectory, isGzipped, type DataFile } from './dataDirectory.ts';
 import { inSequence } from './diskSteps.ts';
 import { lastSealBytes } from './snapshotEnd.ts';
@@ -28,6 +30,8 @@ const MAX_MARKER_BYTES = 128;
 /** A gzip file ends with the CRC-32 and the size of its content. */
 const GZIP_TRAILER_BYTES = 8;
 
+type Ports = Pick<World, 'disk' | 'probe'>;
+
 interface Marker {
   readonly zxid: Zxid;
   readonly sizeBytes: number;
@@ -37,11 +41,12 @@ interface Marker {
 
 /** Passes the names of the superseded files to `done`. */
 export function installSnapshot(
-  disk: Disk,
+  ports: Ports,
   zxid: Zxid,
   { file, chunks, sizeBytes, isTooLarge }: ReceivedSnapshot,
   done: StorageDone<readonly string[]>,
 ): void {
+  const { disk } = ports;
   // The empty flush keeps the callback asynchronous.
   if (isTooLarge) return disk.flush(() => done(tooLargeError(file)));
   const seal = checksumOf(file, lastSealBytes(chunks));
@@ -52,12 +57,13 @@ export function installSnapshot(
       (next) => disk.replace(INSTALLING_FILE, [asciiOf(formatMarker(marker))], next),
       (next) => disk.replace(file, chunks, next),
     ],
-    (result) => (result.ok ? supersede(disk, file, done) : done(result)),
+    (result) => (result.ok ? supersede(ports, file, done) : done(result)),
   );
 }
 
 /** Completes an installation that a crash interrupted. Call it before loading anything. */
-export function finishInstallation(disk: Disk, done: StorageDone<void>): void {
+export function finishInstallation(ports: Ports, done: StorageDone<void>): void {
+  const { disk } = ports;
   disk.list((listed) => {
     if (!listed.ok) return done(listed);
     const directory = readDirectory(listed.value);
@@ -72,7 +78,7 @@ export function finishInstallation(disk: Disk, done: StorageDone<void>): void {
       findInstalled(disk, directory.snapshots, marker, (installed) => {
         if (!installed.ok) return done(installed);
         if (installed.value === null) return disk.remove(INSTALLING_FILE, done);
-        supersede(disk, installed.value, (result) =>
+        supersede(ports, installed.value, (result) =>
           done(result.ok ? { ok: true, value: undefined } : result),
         );
       });
@@ -81,17 +87,42 @@ export function finishInstallation(disk: Disk, done: StorageDone<void>): void {
 }
 
 /** Steps 3 and 4. */
-function supersede(disk: Disk, installed: string, done: StorageDone<readonly string[]>): void {
+function supersede(ports: Ports, installed: string, done: StorageDone<readonly string[]>): void {
+  const { disk } = ports;
   disk.list((listed) => {
     if (!listed.ok) return done(listed);
     const { logs, snapshots } = readDirectory(listed.value);
-    const superseded = [...snapshots, ...logs]
-      .map(({ name }) => name)
-      .filter((name) => name !== installed);
-    const steps = [...superseded, INSTALLING_FILE].map(
-      (name) => (next: DiskCallback<void>) => disk.remove(name, next),
+    const files = [...snapshots, ...logs].filter(({ name }) => name !== installed);
+    const superseded = files.map(({ name }) => name);
+    const remove = (name: string) => (next: DiskCallback<void>) => disk.remove(name, next);
+    const steps =
+      disk.moveAside !== undefined && isStandaloneHistory(files)
+        ? [(next: DiskCallback<void>) => keepFiles(ports, files, next)]
+        : superseded.map(remove);
+    inSequence([...steps, remove(INSTALLING_FILE)], (result) =>
+      done(result.ok ? { ok: true, value: superseded } : result),
     );
-    inSequence(steps, (result) => done(result.ok ? { ok: true, value: superseded } : result));
+  });
+}
+
+/** Only a standalone server writes in epoch 0. Every server starts with `snapshot.0`. */
+const isStandaloneHistory = (files: readonly DataFile[]): boolean =>
+  files.some(({ zxid }) => zxid > 0n) && files.every(({ zxid }) => epochOf(zxid) === 0n);
+
+function keepFiles(
+  { disk, probe }: Ports,
+  files: readonly DataFile[],
+  done: DiskCallback<void>,
+): void {
+  // Oldest first, so that what a crash leaves behind is still such a history.
+  const names = [...files]
+    .sort((one, other) => Number(one.zxid - other.zxid))
+    .map(({ name }) => name);
+  disk.moveAside?.(names, (moved) => {
+    if (!moved.ok) return done(moved);
+    const message = `The leader's snapshot has replaced the data that a standalone server wrote here. The old files are in ${moved.value.join(' and ')}`;
+    if (probe.watches('peer')) probe.emit({ topic: 'peer', type: 'warning', message });
+    done({ ok: true, value: undefined });
   });
 }
 

@@ -9,7 +9,7 @@ import type { DiskError, DiskResult, DiskCallback } from '../ports/disk.ts';
 import type { World } from '../ports/world.ts';
 import type { DataTree } from '../tree/dataTree.ts';
 import type { ProcessTxnResult } from '../tree/treeTransactions.ts';
-import { zxid as asZxid, zxidToString, type SessionId, type Zxid } from '../wire/ids.ts';
+import { epochOf, zxid as asZxid, zxidToString, type SessionId, type Zxid } from '../wire/ids.ts';
 import { maxFieldBytes } from '../wire/jute.ts';
 import type { Txn, TxnDigest, TxnHeader } from '../wire/txns.ts';
 import type { CommittedProposal } from './committedLog.ts';
@@ -23,6 +23,7 @@ import { installSnapshot } from './snapshotInstallation.ts';
 import { SnapshotStreamLoader } from './snapshotStreamLoader.ts';
 import { SnapshotWriter, type WrittenSnapshot } from './snapshotWriter.ts';
 import {
+  failure,
   isDiskErrorKind,
   type StorageDone,
   type StorageError,
@@ -86,6 +87,7 @@ export class ZKDatabase {
   /** Size of the newest snapshot; 0 if there is none. */
   #snapshotSizeBytes = 0;
   #snapshotWriter: SnapshotWriter | null = null;
+  #maySaveReplay = false;
 
   /** `failed` is called once, when a write to the disk fails: the server must stop. */
   constructor(
@@ -132,10 +134,9 @@ export class ZKDatabase {
   /**
    * Replaces the in-memory state with the newest valid snapshot plus the log. If the disk is empty
    * and trusted, writes `snapshot.0`. If logs were loaded without a snapshot
-   * (`snapshot.trust.empty`), writes a snapshot of the result. `snapshotsReplay` does that after any
-   * clean load that replayed transactions.
+   * (`snapshot.trust.empty`), writes a snapshot of the result.
    */
-  load(done: StorageDone<LoadedDatabase>, { snapshotsReplay = false } = {}): void {
+  load(done: StorageDone<LoadedDatabase>): void {
     this.#exclusively(done, (finish) => {
       this.clear();
       this.#failure = null;
@@ -147,10 +148,28 @@ export class ZKDatabase {
         const answer: StorageResult<LoadedDatabase> = { ok: true, value: summaryOf(loaded.value) };
         const { lacksSnapshot, isClean, replayedCount } = loaded.value;
         // A clean replay ends beyond the newest snapshot, so none is overwritten. Any other may have left a wrong tree.
-        const savesReplay = snapshotsReplay && isClean && replayedCount > 0;
-        if (!lacksSnapshot && !savesReplay) return finish(answer);
+        this.#maySaveReplay = !lacksSnapshot && isClean && replayedCount > 0;
+        if (!lacksSnapshot) return finish(answer);
         this.#writeFirstSnapshot((written) => finish(written.ok ? answer : written));
       });
+    });
+  }
+
+  /**
+   * Takes a snapshot if the last load replayed transactions and found no damage. The log has the
+   * same data, so a full disk is only a warning. Call it before anything is logged.
+   */
+  saveReplay(done: StorageDone<void>): void {
+    if (this.#failure !== null) return done({ ok: false, error: this.#failure });
+    if (!this.#maySaveReplay) return done(SUCCESS);
+    this.#writeSnapshot((written) => {
+      if (!written.ok && written.error.kind !== 'full') return done(this.#failOnError(written));
+      const { probe } = this.#context;
+      if (!written.ok && probe.watches('peer')) {
+        const message = `Starting without a new snapshot, which could not be written: ${written.error.message}`;
+        probe.emit({ topic: 'peer', type: 'warning', message });
+      }
+      done(SUCCESS);
     });
   }
 
@@ -353,6 +372,12 @@ export class ZKDatabase {
       this.abandonSnapshot();
       this.flush((flushed) => {
         if (!flushed.ok) return finish(flushed);
+        const last = this.#lastDurableZxid;
+        // A SNAP keeps these files, and a truncation would not.
+        if (this.#context.disk.moveAside !== undefined && last > zxid && epochOf(last) === 0n) {
+          const message = `Cannot truncate to ${zxidToString(zxid)}: a standalone server has committed transactions up to ${zxidToString(last)}.`;
+          return finish(failure('cannotTruncate', '', message));
+        }
         truncateDatabase(this.#context, zxid, (truncated) => {
           if (!truncated.ok) return finish(this.#failOnError(truncated));
           this.#adopt(truncated.value);
@@ -384,7 +409,7 @@ export class ZKDatabase {
       // written after it.
       this.#writer.roll();
       const received = loader.finish(zxid);
-      installSnapshot(this.#context.disk, zxid, received, (installed) => {
+      installSnapshot(this.#context, zxid, received, (installed) => {
         if (!installed.ok) return finish(this.#failOnError(installed));
         const { options, treeOptions } = this.#context;
         this.#snapshotSizeBytes = received.sizeBytes;
@@ -412,6 +437,10 @@ export class ZKDatabase {
    * {@link abandonSnapshot}, a truncation, a SNAP or a load.
    */
   takeSnapshot(done: StorageDone<WrittenSnapshot | null>): void {
+    this.#writeSnapshot((written) => done(this.#failOnError(written)));
+  }
+
+  #writeSnapshot(done: StorageDone<WrittenSnapshot | null>): void {
     assert(this.#snapshotWriter === null, 'a snapshot is already in progress');
     const { clock, disk, probe, options } = this.#context;
     const failed = this.#failure;
@@ -431,7 +460,7 @@ export class ZKDatabase {
         if (written.ok && written.value !== null) {
           this.#snapshotTaken(written.value, frozen.zxid, startMs);
         }
-        done(this.#failOnError(written));
+        done(written);
       },
     );
     this.#snapshotWriter = snapshotWriter;

@@ -30,7 +30,9 @@ import type {
   FileEntry,
 } from '../../core/ports/disk.ts';
 import { setImmediate } from './realTimers.ts';
+import { moveAside } from './moveAside.ts';
 import { renameFile } from './renameFile.ts';
+import { syncFolder } from './syncFolder.ts';
 
 /** ZooKeeper extends a log when less preallocated space than this is left (`FilePadding`). */
 const PADDING_MARGIN_BYTES = 4096;
@@ -78,6 +80,9 @@ interface Replacing {
   /** Resolves after the callback has run. Never rejects. */
   readonly finished: Promise<void>;
 }
+
+/** The partial file is gone, so the state of the disk is still known. */
+class SnapshotDoesNotFit extends Error {}
 
 export class FileDisk implements Disk {
   readonly prefersLargeGroups = true;
@@ -187,6 +192,20 @@ export class FileDisk implements Disk {
     });
   }
 
+  readonly moveAside = (names: readonly string[], done: DiskCallback<readonly string[]>): void => {
+    this.#enqueue('', done, async () => {
+      await Promise.all([...this.#replacing.values()].map(({ finished }) => finished));
+      this.#writePending();
+      await this.#syncAppended();
+      for (const name of names) this.#closeFile(name);
+      const { dataDir, dataLogDir } = this.#options;
+      return moveAside(
+        [dataDir, dataLogDir],
+        names.map((name) => this.#path(name)),
+      );
+    });
+  };
+
   /** Closes the files once all operations have completed. */
   close(): Promise<void> {
     return new Promise((resolve) => {
@@ -240,8 +259,8 @@ export class FileDisk implements Disk {
     try {
       return { ok: true, value: await run() };
     } catch (cause) {
-      const error = toDiskError(file, cause);
-      if (error.kind !== 'missing') this.#broken = error;
+      const error = toDiskError(file, cause instanceof SnapshotDoesNotFit ? cause.cause : cause);
+      if (error.kind !== 'missing' && !(cause instanceof SnapshotDoesNotFit)) this.#broken = error;
       return { ok: false, error };
     }
   }
@@ -308,7 +327,8 @@ export class FileDisk implements Disk {
     } catch (error) {
       // Frees the space, which others may need on a full disk.
       await rm(temporary, { force: true });
-      throw error;
+      const isHarmless = name.startsWith('snapshot.') && toDiskError(name, error).kind === 'full';
+      throw isHarmless ? new SnapshotDoesNotFit(name, { cause: error }) : error;
     }
     await this.#syncFolder(name);
   }
@@ -404,14 +424,8 @@ export class FileDisk implements Disk {
   }
 
   /** Syncs the folder that contains the file, which makes its directory entry durable. */
-  async #syncFolder(name: string): Promise<void> {
-    if (process.platform === 'win32') return;
-    const folder = await open(name.startsWith('log.') ? this.#logFolder : this.#dataFolder, 'r');
-    try {
-      await folder.sync();
-    } finally {
-      await folder.close();
-    }
+  #syncFolder(name: string): Promise<void> {
+    return syncFolder(name.startsWith('log.') ? this.#logFolder : this.#dataFolder);
   }
 }
 

@@ -13,12 +13,12 @@ import {
   existsSync,
   fdatasync,
   fstatSync,
+  ftruncateSync,
   openSync,
   readFileSync,
   readlinkSync,
   rmSync,
   statSync,
-  writeFileSync,
   writeSync,
 } from 'node:fs';
 import { hostname } from 'node:os';
@@ -59,15 +59,7 @@ export function tryLock(file: string): number | null {
   const descriptor = nullOn(['EEXIST'], () => openSync(file, 'wx'));
   if (descriptor === null) return null;
   try {
-    const owner = {
-      pid: process.pid,
-      host: hostname(),
-      pidNamespace: pidNamespace(),
-      descriptor,
-      sinceMs: wallNow(),
-      inode: String(fstatSync(descriptor, { bigint: true }).ino),
-    };
-    writeFileSync(descriptor, JSON.stringify(owner satisfies Owner));
+    writeOwner(descriptor);
     return descriptor;
   } catch (error) {
     unlock(file, descriptor);
@@ -75,9 +67,25 @@ export function tryLock(file: string): number | null {
   }
 }
 
+/** On a full disk the file stays empty, and only being touched keeps it. The server can then start, and purge. */
+function writeOwner(descriptor: number): void {
+  const owner: Owner = {
+    pid: process.pid,
+    host: hostname(),
+    pidNamespace: pidNamespace(),
+    descriptor,
+    sinceMs: wallNow(),
+    inode: String(fstatSync(descriptor, { bigint: true }).ino),
+  };
+  const text = JSON.stringify(owner);
+  const writtenBytes = nullOn(['ENOSPC', 'EDQUOT'], () => writeSync(descriptor, text, 0));
+  if (writtenBytes !== Buffer.byteLength(text)) ftruncateSync(descriptor, 0);
+}
+
 /** Rewrites the first byte, since only a file's owner may set its times, and a mount may show another owner. */
 export function touchLock(descriptor: number, failed: (error: Error) => void): void {
-  writeSync(descriptor, '{', 0);
+  if (fstatSync(descriptor).size === 0) writeOwner(descriptor);
+  else writeSync(descriptor, '{', 0);
   // A file server sees a write only once it is flushed. EBADF means that the lock has been released meanwhile.
   fdatasync(descriptor, (error) => {
     if (error !== null && error.code !== 'EBADF') failed(error);

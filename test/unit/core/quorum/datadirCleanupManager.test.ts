@@ -72,7 +72,7 @@ describe('DatadirCleanupManager', () => {
   test('purges at once, and then after every interval', () => {
     const server = new Fixture({ purgeIntervalHours: 2 });
     server.addSnapshots(4);
-    server.cleaner.start();
+    server.cleaner.start(() => {});
     server.wait(DISK_WAIT_MS);
     expect(server.purges).toEqual([['snapshot.0', 'snapshot.100000001']]);
     server.addSnapshots(1);
@@ -92,7 +92,7 @@ describe('DatadirCleanupManager', () => {
     ] as const) {
       const server = new Fixture({ purgeIntervalHours: 1, ...config });
       server.addSnapshots(7);
-      server.cleaner.start();
+      server.cleaner.start(() => {});
       server.wait(DISK_WAIT_MS);
       expect(server.snapshots).toHaveLength(kept);
       expect(server.snapshots).toContain('snapshot.100000007');
@@ -102,7 +102,7 @@ describe('DatadirCleanupManager', () => {
   test('never removes anything with an interval of 0, the default', () => {
     const server = new Fixture({});
     server.addSnapshots(7);
-    server.cleaner.start();
+    server.cleaner.start(() => {});
     server.wait(48 * HOUR_MS);
     expect(server.snapshots).toHaveLength(8);
     expect(server.purges).toEqual([]);
@@ -110,7 +110,7 @@ describe('DatadirCleanupManager', () => {
 
   test('stops purging when its server stops', () => {
     const server = new Fixture({ purgeIntervalHours: 1 });
-    server.cleaner.start();
+    server.cleaner.start(() => {});
     server.wait(DISK_WAIT_MS);
     server.addSnapshots(7);
     server.end();

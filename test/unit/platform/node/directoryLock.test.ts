@@ -215,6 +215,18 @@ test('a lock outlasts a failed refresh, and is refreshed where file times cannot
   expect(lost).not.toHaveBeenCalled();
 });
 
+test('a full disk can be locked, and the lock names its owner once there is space', async () => {
+  const freeSpace = failCalls('writeSync', 'ENOSPC');
+  lock();
+  expect(() => lock()).toThrow('is in use by a server that has just started');
+  setAge(HOUR_MS);
+  await expect
+    .poll(() => fs.statSync(file).mtimeMs, { timeout: 10_000 })
+    .toBeGreaterThan(Date.now() - 1_000);
+  freeSpace();
+  await expect.poll(() => readLock(file)?.owner?.pid, { timeout: 10_000 }).toBe(process.pid);
+});
+
 test('without /proc, a paused owner keeps its lock, but a copy, a reused pid and a killed owner do not', async () => {
   failCalls('readlinkSync', 'ENOENT');
   const child = spawn(process.execPath, ['--eval', 'process.stdin.resume()']);

@@ -1,0 +1,59 @@
+/** Growing a standalone server into an ensemble, in the wrong order and in the right one. Its ids are above 255. */
+
+import { renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { withClient } from './frame/client.ts';
+import { mixedEnsemble } from './frame/ensemble.ts';
+import { until } from './frame/patience.ts';
+import { HOST, type Kind, type ServerProcess } from './frame/serverProcess.ts';
+
+async function runAlone(server: ServerProcess, kind: Kind, dataDir: string): Promise<void> {
+  const lines = [`dataDir=${dataDir}`, `clientPort=${server.seat.clientPort}`];
+  const common = ['tickTime=500', `clientPortAddress=${HOST}`, 'admin.enableServer=false'];
+  writeFileSync(join(server.seat.folder, 'zoo.cfg'), [...lines, ...common].join('\n'));
+  server.resume(kind);
+  await until('it serves alone', async () => (await server.mode()) === 'standalone');
+}
+
+const hasZnode = ({ clientAddress }: ServerProcess): Promise<boolean> =>
+  withClient([clientAddress], async (client) => (await client.exists('/precious')) !== null);
+
+async function standaloneWithData() {
+  const kinds = { 1001: 'tabkeeper', 1002: 'tabkeeper', 1003: 'tabkeeper' } as const;
+  const ensemble = await mixedEnsemble(kinds, { startOrder: [] });
+  const old = ensemble.server(1001);
+  await runAlone(old, 'tabkeeper', old.dataDir);
+  await withClient([old.clientAddress], (client) => client.create('/precious'));
+  await old.stop();
+  return { ensemble, old };
+}
+
+test('the old server and one new server first keep the data', { retry: 0 }, async () => {
+  const { ensemble } = await standaloneWithData();
+  for (const sid of [1001, 1002]) ensemble.server(sid).start();
+  expect((await ensemble.waitForServing()).sid).toBe(1001);
+  ensemble.server(1003).start();
+  await ensemble.waitForServing();
+  expect(await hasZnode(ensemble.server(1003))).toBe(true);
+});
+
+test('two new servers first lose the data, whose files Apache opens', { retry: 0 }, async () => {
+  const { ensemble, old } = await standaloneWithData();
+  for (const sid of [1002, 1003]) ensemble.server(sid).start();
+  await ensemble.waitForServing();
+  old.start();
+  await ensemble.waitForServing();
+  expect(await hasZnode(old)).toBe(false);
+  const kept = join(old.dataDir, 'replaced-1');
+  expect(old.log()).toContain(`The old files are in ${kept}`);
+  await ensemble.stopAll();
+
+  await runAlone(old, 'apache', old.dataDir);
+  expect(await hasZnode(old)).toBe(false);
+  await old.stop();
+  renameSync(join(old.dataDir, 'version-2'), join(old.dataDir, 'version-2.empty'));
+  renameSync(join(kept, 'version-2'), join(old.dataDir, 'version-2'));
+  await runAlone(old, 'apache', old.dataDir);
+  expect(await hasZnode(old)).toBe(true);
+});
