@@ -193,6 +193,7 @@ const PUBLIC_MODULES = {
     'faultEvents',
     'faultText',
     'reconfigurer',
+    'restoreGuard',
     'roomClient',
     'roomControl',
     'roomSession',

@@ -21,6 +21,7 @@ import { StoredDirectory } from './disk/storedDirectory.ts';
 import type { EventLog } from './eventLog.ts';
 import { recordFaults, recordLinkTimeouts } from './faultRecording.ts';
 import type { ServerWorker } from './serverWorker.ts';
+import type { TabDirectory } from './tabDirectory.ts';
 import type { TabServer } from './tabServer.ts';
 import { CryptoRandom } from './worker/workerWorld.ts';
 
@@ -113,6 +114,10 @@ class FaultyTab implements FaultyServer {
     return this.#server.running;
   }
 
+  get keepsNewerData(): boolean {
+    return this.#server.newerData === 'kept';
+  }
+
   get leads(): boolean {
     const { state, serving } = this.#server.status();
     return state === 'LEADING' && serving;
@@ -139,10 +144,8 @@ class FaultyTab implements FaultyServer {
 
   async wipe(): Promise<void> {
     this.crash();
-    const { directory } = this.#server;
-    const { databaseName, diskId } = directory;
     try {
-      await directory.whileEnded((owner) => emptyDisk(databaseName, diskId, owner), false);
+      await wipeDisk(this.#server.directory, false);
     } catch (error) {
       throw new FaultError(`The disk of server ${this.sid} was not wiped: ${errorMessage(error)}`);
     }
@@ -181,6 +184,12 @@ async function sessionsOf(
   const names = text.matchAll(word === 'dump' ? /^\t(0x[\da-f]+)$/gm : /,sid=(0x[\da-f]+),/g);
   return [...names].map(([, id = '0']) => sessionId(BigInt.asIntN(64, BigInt(id))));
 }
+
+export const wipeDisk = (directory: TabDirectory, thenStart: boolean): Promise<void> =>
+  directory.whileEnded(
+    (owner) => emptyDisk(directory.databaseName, directory.diskId, owner),
+    thenStart,
+  );
 
 /**
  * Deletes all files and marks the directory as having lost its data, so that its server does not vote like a new one.

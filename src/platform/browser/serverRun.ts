@@ -9,7 +9,7 @@ type State =
   | { readonly kind: 'stopping'; readonly thenStart: boolean };
 
 export interface ServerRunWorld {
-  /** False while the server's files are being restored or wiped. */
+  /** False while the server's files are being restored or wiped, or must be kept as they are. */
   mayStart(): boolean;
   start(): void;
   /** {@link ServerRun.ended} is called when the shutdown is complete. */

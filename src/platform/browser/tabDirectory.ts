@@ -12,6 +12,8 @@ export interface DirectoryServer {
   readonly mayRestore: boolean;
   /** Creates an additional owner id under which the files still belong to this server. */
   newOwner(): string;
+  /** The files need no more protection. See `RestoreGuard`. */
+  release(reason: 'downloaded' | 'replaced'): Promise<void>;
   start(): void;
   stop(): void;
   takeSnapshot(): void;
@@ -49,6 +51,10 @@ export class TabDirectory implements DirectoryAdmin {
     this.#server.cancelSnapshot();
   }
 
+  downloaded(): Promise<void> {
+    return this.#server.release('downloaded');
+  }
+
   start(): void {
     this.#server.start();
   }
@@ -69,6 +75,7 @@ export class TabDirectory implements DirectoryAdmin {
     try {
       await this.#stopped();
       await work(this.#server.newOwner());
+      await this.#server.release('replaced');
       startAgain = thenStart;
     } finally {
       this.#held = false;

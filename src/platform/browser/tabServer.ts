@@ -25,10 +25,11 @@ import {
 import { formatRoomMembers } from '../../room/membership/seats/roomMembership.ts';
 import { buildServerReport } from '../../room/membership/signalling/serverReport.ts';
 import { newId } from '../../room/membership/signalling/signalling.ts';
-import { epoch, sid as sidOf, zxid } from '../../core/wire/ids.ts';
+import { epoch, sid as sidOf, type Zxid, zxid } from '../../core/wire/ids.ts';
 import type { EventLog } from './eventLog.ts';
-import { createRoomControl } from './faultyTab.ts';
+import { createRoomControl, wipeDisk } from './faultyTab.ts';
 import { EventSharing } from '../../room/session/eventSharing.ts';
+import { describeNewerData } from '../../room/session/restoreGuard.ts';
 import type { RoomControl } from '../../room/session/roomControl.ts';
 import { diskDatabaseName, readDiskOwner } from './disk/diskRecords.ts';
 import { watchForDeletion } from './deletionWatch.ts';
@@ -98,10 +99,12 @@ export class TabServer implements Admin {
    */
   #diskOwners: readonly string[] = [];
   readonly #run = new ServerRun({
-    mayStart: () => !this.directory.held,
+    mayStart: () => !this.directory.held && this.newerData !== 'kept',
     start: () => this.#startWorker(),
     stop: () => this.#worker.stop(),
   });
+  /** Its last zxid, from when it was found to be ahead of a restored room until its next start. */
+  #newerZxid: Zxid | null;
   #isDiskDeleted = false;
   /** Null from a start until the server has opened its disk. */
   #stopDeletionWatch: (() => void) | null = null;
@@ -124,6 +127,15 @@ export class TabServer implements Admin {
     this.#members = new MemberList(seat.sid, session, events);
     this.directory = this.#openDirectory();
     this.eventSharing = this.#shareEvents();
+    this.#newerZxid = session.restoreGuard.keptZxid;
+    if (this.#newerZxid !== null) {
+      this.#status = { ...NOT_RUNNING, zxid: this.#newerZxid, loggedZxid: this.#newerZxid };
+    }
+    events.listen((records) => {
+      if (!records.some(({ event }) => session.restoreGuard.observe(event))) return;
+      this.#newerZxid = session.restoreGuard.keptZxid;
+      this.stop();
+    });
     this.start();
     this.clients = new TabClients(this, worker.clock, random, () => this.#changed());
     this.roomControl = createRoomControl(link, session, worker, this, events);
@@ -153,8 +165,22 @@ export class TabServer implements Admin {
       sid: sidOf(this.sid),
       ...this.#status,
       servers: this.#session.roster.voters.sids.map(sidOf),
-      stopped: this.#run.stopReason,
+      stopped:
+        this.#newerZxid === null || this.running
+          ? this.#run.stopReason
+          : describeNewerData(this.#newerZxid),
     };
+  }
+
+  /** Null unless this server has writes that the rest of the room has lost. It cannot start while they are `kept`. */
+  get newerData(): 'kept' | 'downloaded' | null {
+    if (this.#newerZxid === null) return null;
+    return this.#session.restoreGuard.keptZxid === null ? 'downloaded' : 'kept';
+  }
+
+  /** Gives up this server's data for the leader's. */
+  wipeAndRejoin(): Promise<void> {
+    return wipeDisk(this.directory, true);
   }
 
   members(): readonly Member[] {
@@ -236,6 +262,7 @@ export class TabServer implements Admin {
     const { sid, diskId, history } = this.#seat;
     const owner = newId(this.#random);
     this.#diskOwners = [owner];
+    this.#newerZxid = null;
     // The Worker recreates a deleted disk, so reset the deletion watch.
     this.#stopDeletionWatch?.();
     this.#stopDeletionWatch = null;
@@ -289,6 +316,11 @@ export class TabServer implements Admin {
         const owner = newId(this.#random);
         this.#diskOwners = [...this.#diskOwners, owner];
         return owner;
+      },
+      release: async (reason) => {
+        await this.#session.restoreGuard.release();
+        if (reason === 'replaced') this.#newerZxid = null;
+        this.#changed();
       },
       start: () => this.start(),
       stop: () => this.stop(),

@@ -113,6 +113,8 @@ export interface DirectoryAdmin {
   takeSnapshot(): Promise<SnapshotRequestResult>;
   /** Cancels the requested snapshot, unless its file is already being written. */
   cancelSnapshot(): void;
+  /** Call once the user has a copy of the files. A server that was kept stopped to protect them may then start. */
+  downloaded?(): Promise<void>;
   /** Starts the server if it is stopped. */
   start(): void;
   /**

@@ -38,6 +38,8 @@ export interface FaultyServer {
   /** Also true while it is frozen or shutting down. */
   readonly running: boolean;
   readonly leads: boolean;
+  /** It stays stopped, because it has writes that the room has lost. See `RestoreGuard`. */
+  readonly keepsNewerData?: boolean;
   start(): void;
   stop(): void;
   /** Kills the server's process. */
@@ -157,6 +159,11 @@ export class SeatFaults {
   async #changeProcess(verb: ProcessVerb, order: FaultOrder): Promise<void> {
     const server = this.#server;
     if (verb === 'wipe') await server.wipe();
+    if (verb === 'start' && server.keepsNewerData === true) {
+      throw new FaultError(
+        `Server ${server.sid} has writes that the rest of the room lacks. Download or wipe its disk first.`,
+      );
+    }
     const fault = { verb, servers: [server.sid] };
     const process = this.#observeProcess(verb);
     const before = withProcessState(this.#state, server.sid, process);

@@ -1,11 +1,10 @@
 <!-- Shown when two copies of a room's data meet. Offers to download this browser's copy, or to give it up for the other. -->
 <script lang="ts">
-  import { onDestroy } from 'svelte';
   import { errorMessage } from '../../core/base/errors.ts';
   import type { Sid } from '../../core/wire/ids.ts';
   import type { TabServer } from '../../platform/browser/tabServer.ts';
   import Notice from '../design/Notice.svelte';
-  import type { StorageState } from '../storage/storageState.svelte.ts';
+  import DownloadCopy from './DownloadCopy.svelte';
   import { listServers } from './healthMessage.ts';
 
   interface Props {
@@ -18,30 +17,12 @@
 
   const { server, divergedSids, canJoin }: Props = $props();
 
-  let storage = $state.raw<StorageState | null>(null);
   let isConfirming = $state(false);
-  let failure: string | null = $state(null);
-
-  const error = $derived(failure ?? storage?.error ?? null);
-
-  async function download(): Promise<void> {
-    try {
-      const [{ makeStorageWorker }, state] = await Promise.all([
-        import('../storage/makeStorageWorker.ts'),
-        import('../storage/storageState.svelte.ts'),
-      ]);
-      storage ??= new state.StorageState(server, makeStorageWorker);
-      await storage.download();
-    } catch (caught) {
-      failure = errorMessage(caught);
-    }
-  }
+  let error: string | null = $state(null);
 
   function join(): void {
-    server.joinOtherHistory().catch((caught: unknown) => (failure = errorMessage(caught)));
+    server.joinOtherHistory().catch((caught: unknown) => (error = errorMessage(caught)));
   }
-
-  onDestroy(() => storage?.close());
 </script>
 
 <Notice data-testid="other-copy">
@@ -60,7 +41,7 @@
   {/if}
   {#if error !== null}<strong>{error}</strong>{/if}
   {#snippet actions()}
-    <button class="small" onclick={download}>Download this copy</button>
+    <DownloadCopy {server} onerror={(message) => (error = message)} />
     {#if canJoin}
       {#if isConfirming}<button class="small primary" onclick={join} data-testid="join-other-copy">
           Discard it and join

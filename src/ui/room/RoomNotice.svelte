@@ -5,6 +5,7 @@
   import Notice from '../design/Notice.svelte';
   import { FRONT_URL, NEW_ROOM_HASH } from '../util/pageUrl.ts';
   import MissingServersNotice from './MissingServersNotice.svelte';
+  import NewerDataNotice from './NewerDataNotice.svelte';
   import { describeObserver } from './observerText.ts';
   import OtherCopyNotice from './OtherCopyNotice.svelte';
   import RoomServerNotice from './RoomServerNotice.svelte';
@@ -36,7 +37,13 @@
 </script>
 
 <div>
-  {#if (room.seesOtherHistory || divergedSids.length > 0) && room.health.kind !== 'stopped'}
+  {#if room.newerData !== null && room.status.stopped !== null}
+    <NewerDataNotice
+      server={room.server}
+      text={room.status.stopped}
+      isDownloaded={room.newerData === 'downloaded'}
+    />
+  {:else if (room.seesOtherHistory || divergedSids.length > 0) && room.health.kind !== 'stopped'}
     <OtherCopyNotice server={room.server} {divergedSids} canJoin={room.seesOtherHistory} />
   {:else if trouble?.action === 'continue'}
     <MissingServersNotice {room} text={trouble.text} />

@@ -53,6 +53,7 @@ export class RoomState {
   readonly isStoppedByFault: boolean = $derived.by(() =>
     this.faults.some(({ server, part }) => server === this.server.sid && part === 'life'),
   );
+  newerData: TabServer['newerData'];
   readonly server: TabServer;
   readonly frames: ServerFrames;
   readonly #hasRoomServer: boolean;
@@ -65,6 +66,7 @@ export class RoomState {
     this.frames = new ServerFrames(server);
     this.status = $state.raw(server.status());
     this.members = $state.raw(server.members());
+    this.newerData = $state(server.newerData);
     this.seesOtherHistory = $state(server.seesOtherHistory);
     this.viewersCannotEdit = $state(server.roomControl.viewersCannotEdit);
     this.roomServerProblem = $state(server.roomServerProblem);
@@ -73,6 +75,7 @@ export class RoomState {
   /** Returns a function that stops listening. */
   listen(): () => void {
     return this.server.onChange(() => {
+      this.newerData = this.server.newerData;
       this.seesOtherHistory = this.server.seesOtherHistory;
       this.roomServerProblem = this.server.roomServerProblem;
       const { faults, viewersCannotEdit } = this.server.roomControl;

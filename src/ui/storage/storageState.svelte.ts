@@ -73,6 +73,7 @@ export class StorageState {
         const blob = await worker.answer(zipping, signal);
         const name = `server-${sid}-${zxidToString(zxid)}.zip`;
         saveFile(name, blob);
+        await this.server.directory.downloaded?.();
         return `Saved ${name} (${sizeText(blob.size)}). Unzip it to get a dataDir for Apache ZooKeeper.`;
       } finally {
         worker.end();

@@ -148,3 +148,46 @@ test(
     await server.stop();
   },
 );
+
+test(
+  'a server that is ahead of a restored room stays stopped until it is downloaded or wiped',
+  DURABILITY,
+  async ({ browser, context, appUrl }) => {
+    const url = appUrl + newLink(1);
+    let voter = await openTab(context, url);
+    await serving(voter);
+    const ahead = await openTab(await browser.newContext(), url);
+    await serving(ahead);
+    await closeTab(voter);
+    const backup = await context.storageState({ indexedDB: true });
+    for (const epoch of ['2', '3']) {
+      voter = await openTab(context, url);
+      await serving(voter);
+      await write(voter, '/epoch', epoch);
+      await serving(ahead);
+      expect(await read(ahead, '/epoch')).toBe(epoch);
+      await closeTab(voter);
+    }
+    await serving(await openTab(await browser.newContext({ storageState: backup }), url));
+
+    const notice = ahead.getByTestId('other-copy');
+    await expect(notice).toContainText('that the rest of the room lacks');
+    await ahead.reload();
+    await expect(notice).toContainText('This server has writes up to 0x3000000');
+    await expect(ahead.evaluate(() => globalThis.tabkeeper?.fault('start 2'))).rejects.toThrow(
+      'Download or wipe its disk first',
+    );
+    const startAgain = notice.getByRole('button', { name: 'Start it again' });
+    await expect(startAgain).toBeHidden();
+    await picture(ahead, 'ahead');
+    const download = ahead.waitForEvent('download');
+    await notice.getByRole('button', { name: 'Download this copy' }).click();
+    expect((await download).suggestedFilename()).toMatch(/^server-2-0x3/);
+    await expect(startAgain).toBeVisible();
+
+    await notice.getByRole('button', { name: 'Wipe and rejoin…' }).click();
+    await notice.getByRole('button', { name: 'Wipe it and rejoin' }).click();
+    await serving(ahead);
+    expect(await ahead.evaluate(() => globalThis.tabkeeper?.client.exists('/epoch'))).toBeNull();
+  },
+);

@@ -168,6 +168,7 @@ export class SimTab {
     const disk = this.browser.disks.get(sid) as BrowserDisk;
     [this.seat, this.disk, this.waitReason] = [seat, disk, null];
     disk.owner = this;
+    if (this.session.restoreGuard.keptZxid !== null) return;
     const unreachable = (handler: PipeHandler): Pipe => {
       clock.soon(() => handler.closed('that server is not in the room'));
       return { send: () => {}, close: () => {} };
@@ -209,8 +210,12 @@ export class SimTab {
       if (event.next !== null)
         this.#room.factsOf(this).proposed.push(toRoomMembership(this.link.servers, event.next));
     }
-    if (event.type === 'stopped' && this.disk?.owner === this)
+    if (event.type === 'stopped' && event.cause !== 'told' && this.disk?.owner === this)
       this.#room.violations.push(`stopped: ${String(this)}: ${event.reason}`);
+    if (this.session.restoreGuard.observe(event)) {
+      this.#room.violations.push(`kept stopped: ${String(this)}`);
+      this.#peer?.stop(() => {});
+    }
     const report = this.#report();
     const summary = `${report?.state} ${report?.serving} ${report?.epoch} ${report?.hasDiverged}`;
     if (summary === this.#reported) return;

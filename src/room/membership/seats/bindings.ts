@@ -40,6 +40,12 @@ export interface HeldDisk {
   readonly accepted: boolean;
 }
 
+export interface KeptDisk {
+  readonly diskId: DiskId;
+  /** Its last transaction, in hex. */
+  readonly zxid: string;
+}
+
 export interface RoomRecord {
   /** The initial number of voters. */
   readonly servers: number;
@@ -49,6 +55,8 @@ export interface RoomRecord {
   readonly discarded?: readonly DiskId[];
   readonly bindings: Bindings;
   readonly held: Readonly<Record<number, HeldDisk>>;
+  /** The disks whose servers stay stopped, because they have writes that the room has lost. */
+  readonly keptDisks?: readonly KeptDisk[];
   /** Undefined if the room was never closed. */
   readonly door?: AdmissionSetting;
   /** Undefined until the room is about to be reconfigured for the first time. */

@@ -9,6 +9,8 @@
  * it writes the record; the identity is then recovered from the disks.
  *
  * Format 4 adds `isReusable` to a binding, and is written only for rooms that have one. A seat that loses it is kept.
+ *
+ * Format 5 adds `keptDisks`, and is written only while there is one.
  */
 
 import {
@@ -22,8 +24,8 @@ import {
   shape,
   type Field,
 } from '../../../core/wire/fieldCodec.ts';
-import type { Binding, AdmissionSetting, HeldDisk, RoomRecord } from './bindings.ts';
-import { historyField, membershipField } from '../signalling/messages.ts';
+import type { Binding, AdmissionSetting, HeldDisk, KeptDisk, RoomRecord } from './bindings.ts';
+import { hexField, historyField, membershipField } from '../signalling/messages.ts';
 
 const admissionField = shape<AdmissionSetting>({ isClosed: flag, number, signed: anyText });
 const bindingField = shape<Binding>({
@@ -33,6 +35,7 @@ const bindingField = shape<Binding>({
   isReusable: maybe(flag),
 });
 const heldDiskField = shape<HeldDisk>({ diskId: anyText, accepted: flag });
+const keptDisksField = listOf(shape<KeptDisk>({ diskId: anyText, zxid: hexField }), Infinity);
 
 /** Returns null if the value is not a room record. Invalid entries inside a record are skipped. */
 export function readRoomRecord(value: unknown): RoomRecord | null {
@@ -43,8 +46,10 @@ export function readRoomRecord(value: unknown): RoomRecord | null {
   const membership = readOrNull(membershipField, value['membership']);
   const history = readOrNull(historyField, value['history']);
   const discarded = readOrNull(listOf(anyText, Infinity), value['discarded']);
+  const keptDisks = readOrNull(keptDisksField, value['keptDisks']);
   return {
     servers,
+    ...(keptDisks === null ? {} : { keptDisks }),
     ...(history === null ? {} : { history }),
     ...(discarded === null ? {} : { discarded }),
     bindings: readEntries(bindingField, value['bindings']),
@@ -54,7 +59,7 @@ export function readRoomRecord(value: unknown): RoomRecord | null {
   };
 }
 
-export const RECORD_FORMATS: readonly unknown[] = [1, 2, 3, 4];
+export const RECORD_FORMATS: readonly unknown[] = [1, 2, 3, 4, 5];
 
 export const toStoredRecord = (record: RoomRecord): object => ({
   ...record,
@@ -63,6 +68,7 @@ export const toStoredRecord = (record: RoomRecord): object => ({
     : { format: 2, servers: 0, initialServers: record.servers }),
   ...(record.history === undefined ? {} : { format: 3 }),
   ...(Object.values(record.bindings).some(({ isReusable }) => isReusable) ? { format: 4 } : {}),
+  ...(record.keptDisks === undefined ? {} : { format: 5 }),
 });
 
 /** Reads the fingerprint that identifies the room's key without revealing it. */

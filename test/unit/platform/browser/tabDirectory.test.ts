@@ -8,6 +8,7 @@ import {
 
 class FakeServer implements DirectoryServer {
   running = true;
+  release = (): Promise<void> => Promise.resolve();
   mayRestore = true;
   readonly owners: string[] = [];
   readonly told: string[] = [];

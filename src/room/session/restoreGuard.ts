@@ -1,0 +1,95 @@
+/**
+ * Protects a server that has later writes than the rest of its room, because the others were restored from backups. It
+ * refuses their leader for its older epoch, but only until their epoch has caught up. Then it would be overwritten.
+ */
+
+import type { Clock } from '../../core/ports/clock.ts';
+import type { ProbeEvent } from '../../core/ports/probe.ts';
+import { epochOf, zxid as zxidOf, type Zxid, zxidToString } from '../../core/wire/ids.ts';
+import { Membership } from '../../events/membership.ts';
+import type { Roster } from '../membership/seats/roster.ts';
+import { isSeated } from '../membership/signalling/messages.ts';
+
+/** A deposed leader may be refused once or twice, and after a stall the reports of its followers may be outdated. */
+const MIN_REFUSAL_COUNT = 3;
+const MIN_REFUSING_MS = 5_000;
+
+interface Refusals {
+  readonly epoch: bigint;
+  readonly sinceMs: number;
+  readonly count: number;
+}
+
+/** Why the server stays stopped, as a message for the user. */
+export const describeNewerData = (zxid: Zxid): string =>
+  `This server has writes up to ${zxidToString(zxid)} that the rest of the room lacks, probably because the others were restored from a backup. It stays stopped, since it would be overwritten.`;
+
+export class RestoreGuard {
+  readonly #roster: Roster;
+  readonly #clock: Clock;
+  #refusals: Refusals | null = null;
+  /** Takes effect before it is stored. Undefined until this member has changed it. */
+  #keptZxid: Zxid | null | undefined;
+
+  constructor(roster: Roster, clock: Clock) {
+    this.#roster = roster;
+    this.#clock = clock;
+  }
+
+  /** The last zxid of our disk while its server must not start, and otherwise null. */
+  get keptZxid(): Zxid | null {
+    if (this.#keptZxid !== undefined) return this.#keptZxid;
+    const { seat, ledger } = this.#roster;
+    const kept = ledger.record.keptDisks?.find(
+      ({ diskId }) => seat.kind !== 'none' && diskId === seat.diskId,
+    );
+    return kept === undefined ? null : zxidOf(BigInt(`0x${kept.zxid}`));
+  }
+
+  /** Call with our server's events. Returns true if the server must stop now. */
+  observe(event: ProbeEvent): boolean {
+    if (event.type === 'serving' && event.serving) this.#refusals = null;
+    if (event.type !== 'state' || event.cause.kind !== 'olderEpoch') return false;
+    const { epoch } = event.cause;
+    const nowMs = this.#clock.now();
+    const earlier = this.#refusals?.epoch === epoch ? this.#refusals : { sinceMs: nowMs, count: 0 };
+    this.#refusals = { epoch, sinceMs: earlier.sinceMs, count: earlier.count + 1 };
+    const isRepeated =
+      this.#refusals.count >= MIN_REFUSAL_COUNT && nowMs - earlier.sinceMs >= MIN_REFUSING_MS;
+    const logged = this.#roster.report?.loggedZxid ?? '0';
+    const zxid = zxidOf(BigInt.asIntN(64, BigInt(`0x${logged}`)));
+    // An epoch that was only proposed has no writes, and the next election lets such a server in again.
+    if (!isRepeated || epochOf(zxid) <= epoch || !this.#isServed(this.#refusals)) return false;
+    void this.#store(zxid);
+    return true;
+  }
+
+  /** Call once the user has a copy of the disk, or its files are gone. */
+  async release(): Promise<void> {
+    if (this.keptZxid !== null) await this.#store(null);
+  }
+
+  /** A majority has accepted the epoch of our writes, so only one that has lost this promise can serve an earlier epoch. */
+  #isServed({ epoch, sinceMs }: Refusals): boolean {
+    const { members, voters } = this.#roster;
+    const serving = [...members.values()].flatMap(({ admitted, silent, heardMs, state }) => {
+      const { seat, report } = state;
+      const isCurrent = admitted && !silent && heardMs > sinceMs;
+      const serves = report?.serving === true && report.epoch === epoch.toString(16);
+      return isCurrent && serves && isSeated(seat) ? [seat.sid] : [];
+    });
+    return new Membership(voters.sids).isQuorum(serving);
+  }
+
+  async #store(zxid: Zxid | null): Promise<void> {
+    const { seat, ledger } = this.#roster;
+    if (seat.kind === 'none') return;
+    this.#keptZxid = zxid;
+    this.#refusals = null;
+    await ledger.update(({ keptDisks: before = [], ...record }) => {
+      const keptDisks = before.filter(({ diskId }) => diskId !== seat.diskId);
+      if (zxid !== null) keptDisks.push({ diskId: seat.diskId, zxid: zxid.toString(16) });
+      return keptDisks.length === 0 ? record : { ...record, keptDisks };
+    });
+  }
+}
