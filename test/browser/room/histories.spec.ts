@@ -163,9 +163,9 @@ test(
     for (const epoch of ['2', '3']) {
       voter = await openTab(context, url);
       await serving(voter);
-      await write(voter, '/epoch', epoch);
+      await write(voter, `/epoch-${epoch}`, epoch);
       await serving(ahead);
-      expect(await read(ahead, '/epoch')).toBe(epoch);
+      expect(await read(ahead, `/epoch-${epoch}`)).toBe(epoch);
       await closeTab(voter);
     }
     await serving(await openTab(await browser.newContext({ storageState: backup }), url));
@@ -188,6 +188,6 @@ test(
     await notice.getByRole('button', { name: 'Wipe and rejoin…' }).click();
     await notice.getByRole('button', { name: 'Wipe it and rejoin' }).click();
     await serving(ahead);
-    expect(await ahead.evaluate(() => globalThis.tabkeeper?.client.exists('/epoch'))).toBeNull();
+    expect(await ahead.evaluate(() => globalThis.tabkeeper?.client.exists('/epoch-2'))).toBeNull();
   },
 );
