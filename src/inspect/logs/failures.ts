@@ -320,6 +320,15 @@ const TABLE = {
     remedy:
       'Check that they can reach this server’s election port and that no server.N line says 0.0.0.0. If so, restart the others one at a time, the leader last.',
   },
+  endlessElection: {
+    kind: 'noQuorum',
+    certainty: 'likely',
+    title: '{servers} were a majority, but their election never ended.',
+    cause:
+      'Their votes did not reach each other. Typically a firewall or proxy has silently dropped the election connections, which are idle while there is a leader.',
+    remedy:
+      'Restart these servers, one at a time. Set tcpKeepAlive=true, with a keep-alive time below the firewall’s idle timeout.',
+  },
   noQuorum: {
     kind: 'noQuorum',
     certainty: 'possible',

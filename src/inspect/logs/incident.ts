@@ -154,6 +154,8 @@ export interface Cause {
   readonly span: Span;
   /** The lines that show it, in order of time. Never empty. */
   readonly evidence: readonly Clue[];
+  /** The ensemble has repaired it by itself, so it comes after all other causes. */
+  readonly isRecovered?: true;
   /** Evidence against it. */
   readonly against: readonly Clue[];
 }

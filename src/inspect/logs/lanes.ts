@@ -59,7 +59,13 @@ const SAME_FRACTION = 0.8;
 export function groupIntoLanes(parts: readonly LogPart[]): ServerLanes {
   const repeated = new Map<number, number>();
   const groups = new Map<string, { myid: number | null; lanes: LogPart[][] }>();
-  for (const part of [...parts].sort(byTime)) {
+  const outputs = new Map(
+    parts.flatMap((part) => {
+      const log = findLogOfOutput(part, parts);
+      return log === undefined ? [] : [[part, log] as const];
+    }),
+  );
+  for (const part of parts.filter((each) => !outputs.has(each)).sort(byTime)) {
     const myid = myidOf(part, parts);
     const key = myid === null ? `of ${stemOf(part)}` : `${myid}`;
     const group = groups.get(key) ?? { myid, lanes: [] };
@@ -73,19 +79,28 @@ export function groupIntoLanes(parts: readonly LogPart[]): ServerLanes {
     if (lane === undefined) group.lanes.push([part]);
     else lane.push(part);
   }
+  const all = [...groups.values()].flatMap((group) => group.lanes);
+  for (const [output, log] of outputs) {
+    const file = repeated.get(log.file) ?? log.file;
+    const lane = all.find((others) => others.some((other) => other.file === file));
+    const news = withoutKnownFacts(output, lane ?? []);
+    if (news.source.facts.length === 0) repeated.set(output.file, file);
+    else lane?.push(news);
+    lane?.sort(byTime);
+  }
   const named = [...groups.values()].sort(
     (one, other) => (one.myid ?? Infinity) - (other.myid ?? Infinity),
   );
   let free = highestSid(parts, ({ type }) => type === 'vote');
-  const lanes = named.flatMap(({ myid, lanes: all }) => {
+  const lanes = named.flatMap(({ myid, lanes: own }) => {
     // Do not give a log without an id the number of a server that any log mentions.
     if (myid === null)
       free = Math.max(
         free,
         highestSid(parts, () => true),
       );
-    return all.map((each, at) =>
-      laneOf(each, myid, myid !== null && at === 0 ? myid : ++free, all.length > 1),
+    return own.map((each, at) =>
+      laneOf(each, myid, myid !== null && at === 0 ? myid : ++free, own.length > 1),
     );
   });
   return { lanes: lanes.sort((one, other) => one.server - other.server), repeated };
@@ -126,6 +141,34 @@ function myidOf(part: LogPart, all: readonly LogPart[]): number | null {
     (other) => stemOf(other) === stem && (other.chosenMyid ?? other.source.myid) !== null,
   );
   return piece?.chosenMyid ?? piece?.source.myid ?? null;
+}
+
+/** zkServer.sh saves the console output as `zookeeper.out`, or under the name of the log, in the log's folder. */
+function findLogOfOutput(output: LogPart, all: readonly LogPart[]): LogPart | undefined {
+  const [, folder, name] = /^(.*\/)?(zookeeper[^/]*)\.out $/.exec(stemOf(output)) ?? [];
+  if (name === undefined || output.chosenMyid !== null) return undefined;
+  const logs = all.filter((other) => {
+    const [, otherFolder, otherName] = /^(.*\/)?(zookeeper[^/]*)\.log $/.exec(stemOf(other)) ?? [];
+    const isNamed = otherName !== undefined && (name === 'zookeeper' || name === otherName);
+    const [myid, otherMyid] = [output.source.myid, other.source.myid];
+    return isNamed && otherFolder === folder && (myid ?? otherMyid) === (otherMyid ?? myid);
+  });
+  return new Set(logs.map(stemOf)).size === 1 ? logs[0] : undefined;
+}
+
+/** What the console output adds to the log, such as an uncaught error or an earlier period. */
+function withoutKnownFacts(output: LogPart, logs: readonly LogPart[]): LogPart {
+  const known = new Set(logs.flatMap(({ source }) => source.facts.map(markOf)));
+  const { facts, silences } = output.source;
+  const isUncovered = ({ fromMs, toMs }: Silence): boolean =>
+    logs.every(({ source }) => toMs <= source.firstMs || fromMs >= source.lastMs);
+  const source = {
+    ...output.source,
+    facts: facts.filter((fact) => !known.has(markOf(fact))),
+    // The console may have a higher threshold than the log.
+    silences: silences.filter(isUncovered),
+  };
+  return { ...output, source };
 }
 
 /** Returns a key shared by all rotated files of one log. */

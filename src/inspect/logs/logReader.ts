@@ -71,16 +71,21 @@ const MYID =
 const SERVER_START = /^Starting (?:quorum peer|server$)/;
 /** Maximum number of GC pauses buffered between two entries. A file with more is a GC log. */
 const MAX_PENDING_PAUSES = 1_000;
+/** Threads log slightly out of order, but not by this much. */
+const MIN_REWIND_MS = 1_000;
+/** A server names its id within this many entries of its start. */
+const MAX_UNDECIDED_COUNT = 500;
+const MAX_JOINED_COUNT = 200;
 
 export class LogReader {
   readonly #entries: EntryJoiner;
   readonly #lines: LineSplitter;
-  readonly #sources = new Map<string, SourceReader>();
+  readonly #origins = new Map<string, OriginReader>();
 
   constructor() {
     this.#entries = new EntryJoiner({
-      entry: (entry) => this.#source(entry.from).addEntry(entry),
-      otherLine: (line, number) => this.#source(line.from).addOtherLine(line, number),
+      entry: (entry) => this.#origin(entry.from).addEntry(entry),
+      otherLine: (line, number) => this.#origin(line.from).addOtherLine(line, number),
     });
     this.#lines = new LineSplitter((text, number) => this.#entries.line(text, number));
   }
@@ -91,7 +96,7 @@ export class LogReader {
 
   /** The long pauses if the file contains only GC output; otherwise null. Valid after `end`. */
   get collectorPauses(): readonly CollectorPause[] | null {
-    const sources = [...this.#sources.values()];
+    const sources = [...this.#origins.values()].flatMap((origin) => origin.sources);
     if (sources.some(({ hasEntries }) => hasEntries)) return null;
     return sources.map(({ collector }) => collector.pauses).find((each) => each !== null) ?? null;
   }
@@ -104,18 +109,72 @@ export class LogReader {
   end(): readonly LogSource[] {
     this.#lines.end();
     this.#entries.end();
-    return [...this.#sources.values()]
-      .filter(({ hasEntries }) => hasEntries)
-      .map((source) => source.end());
+    return [...this.#origins.values()].flatMap((origin) => origin.end());
   }
 
-  #source(from: string): SourceReader {
-    const known = this.#sources.get(from);
+  #origin(from: string): OriginReader {
+    const known = this.#origins.get(from);
     if (known !== undefined) return known;
-    const source = new SourceReader(copySubstring(from));
-    this.#sources.set(source.from, source);
-    return source;
+    const origin = new OriginReader(copySubstring(from));
+    this.#origins.set(origin.from, origin);
+    return origin;
   }
+}
+
+/** Tells apart the logs that `cat` has joined: where the next one starts, time goes back and the id changes. */
+class OriginReader {
+  readonly from: string;
+  readonly sources: SourceReader[];
+  #current: SourceReader;
+  #lastMs = -Infinity;
+  /** The entries since time went back, until one names its server. */
+  #undecided: LogEntry[] | null = null;
+
+  constructor(from: string) {
+    this.from = from;
+    this.#current = new SourceReader(from);
+    this.sources = [this.#current];
+  }
+
+  addEntry(entry: LogEntry): void {
+    if (entry.timeMs < this.#lastMs - MIN_REWIND_MS) {
+      this.#decide(null);
+      this.#undecided = [];
+    }
+    this.#lastMs = entry.timeMs;
+    if (this.#undecided === null) return this.#current.addEntry(entry);
+    this.#undecided.push(entry);
+    const myid = findMyid(entry);
+    if (myid !== null || this.#undecided.length >= MAX_UNDECIDED_COUNT) this.#decide(myid);
+  }
+
+  addOtherLine(line: LogLine, number: number): boolean {
+    return this.#current.addOtherLine(line, number);
+  }
+
+  end(): readonly LogSource[] {
+    this.#decide(null);
+    const sources = this.sources.filter(({ hasEntries }) => hasEntries).map((each) => each.end());
+    if (sources.length < 2) return sources;
+    return sources.map((each) => ({ ...each, from: `${this.from} myid ${each.myid}`.trim() }));
+  }
+
+  #decide(myid: number | null): void {
+    const isOther = myid !== null && (this.#current.myid ?? myid) !== myid;
+    if (isOther && this.sources.length < MAX_JOINED_COUNT) {
+      const known = this.sources.find((source) => source.myid === myid);
+      this.#current = known ?? new SourceReader(this.from);
+      if (known === undefined) this.sources.push(this.#current);
+    }
+    for (const entry of this.#undecided ?? []) this.#current.addEntry(entry);
+    this.#undecided = null;
+  }
+}
+
+function findMyid({ myid, thread, message }: LogEntry): number | null {
+  if (myid !== null) return myid;
+  const match = MYID.exec(thread) ?? MYID.exec(message);
+  return match === null ? null : Number(match[1] ?? match[2] ?? match[3]);
 }
 
 /** A GC pause found in a server's log. Its time is determined once the next entry is known. */
@@ -151,6 +210,10 @@ class SourceReader {
     return this.#entryCount > 0;
   }
 
+  get myid(): number | null {
+    return mostFrequent(this.#myids);
+  }
+
   addEntry(entry: LogEntry): void {
     if (this.#pauses.length > 0) this.#placePauses(entry, entry.line);
     this.#entryCount += 1;
@@ -183,7 +246,7 @@ class SourceReader {
       lastMs: this.#lastMs,
       isZoned: this.#isZoned,
       missingDate: this.#previous?.missingDate ?? 'none',
-      myid: mostFrequent(this.#myids),
+      myid: this.myid,
       mixedMyids: mixedIn(this.#myids),
       entryCount: this.#entryCount,
       isClient: this.#traits.isClient,
@@ -252,12 +315,9 @@ class SourceReader {
     this.#isZoned ||= isZoned;
   }
 
-  #noteMyid({ myid, thread, message }: LogEntry): void {
-    let named = myid;
-    if (named === null && (this.#entryCount <= MAX_SEARCHED_ENTRIES || this.#myids.size === 0)) {
-      const match = MYID.exec(thread) ?? MYID.exec(message);
-      if (match !== null) named = Number(match[1] ?? match[2] ?? match[3]);
-    }
+  #noteMyid(entry: LogEntry): void {
+    const isSearching = this.#entryCount <= MAX_SEARCHED_ENTRIES || this.#myids.size === 0;
+    const named = isSearching ? findMyid(entry) : entry.myid;
     if (named !== null) this.#myids.set(named, (this.#myids.get(named) ?? 0) + 1);
   }
 }

@@ -564,7 +564,9 @@ class ServerReplay {
       return [{ topic: 'session', type: 'opened', sessionId, timeoutMs, connection: 0 }];
     }
     const host = sidOfSession(sessionId);
-    if (host !== this.#self && this.#ensemble.myids.has(Number(host))) return [];
+    // A session id has only the low byte of its server's id.
+    const isHost = (myid: number): boolean => myid % 256 === Number(host);
+    if (!isHost(Number(this.#self)) && [...this.#ensemble.myids].some(isHost)) return [];
     return [logged('detail', `Opened session ${sessionIdToString(sessionId)}.`)];
   }
 }

@@ -25,6 +25,8 @@ const ROUTINE: readonly RegExp[] = [
   /: \d+ participants tolerate no more failures than /,
   /: only one server\.N line: /,
   /: peerType=\w+, but the server\.N line says /,
+  // The messages that were repeated are judged themselves. They may be harmless, such as frequent snapshots.
+  /^Suppressing repeated messages for a minute/,
   // The AdminServer's Jetty, which is optional. Debian's package lacks a part of it.
   /^Unable to load jetty, not starting JettyAdminServer/,
   /^\S+ contextPath ends with |^Empty contextPath|^\S+ has uncovered http methods/,

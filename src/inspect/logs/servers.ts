@@ -45,7 +45,7 @@ export interface Owner {
 }
 
 export function findLogOwner(part: LogPart, lanes: readonly ServerLane[]): Owner {
-  const lane = lanes.find(({ parts }) => parts.includes(part));
+  const lane = lanes.find(({ parts }) => parts.some(({ file }) => file === part.file));
   if (lane === undefined) return { server: null, reason: 'it only repeats another file' };
   const { chosenMyid, source } = part;
   if (chosenMyid !== null) return { server: lane.server, reason: 'you said so' };

@@ -41,6 +41,10 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
     (exception) => ({ message: 'Exception while listening', exception }),
   ],
   [
+    /^cannot listen at \S+ for elections, and will keep trying: (.*)/,
+    (exception) => ({ message: 'Exception while listening', exception }),
+  ],
+  [
     /^Storage error \((?:corrupt|incomplete)\)(?: in \S+)?: (.*)/,
     (exception) => ({ message: 'Unable to load database on disk', exception }),
   ],
@@ -105,6 +109,14 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
   ],
   [/^In sync with server \d+ /, () => 'Learner received UPTODATE message'],
   [
+    /^Lost the leader, server \d+: server \d+ did not answer in \d+ tries: (.*)/,
+    (reason) => ({ message: 'Failed connect to the leader', exception: exceptionFor(reason) }),
+  ],
+  [
+    /^Cannot follow server \d+: its epoch (\d+) is older than the accepted epoch (\d+)/,
+    (epoch, accepted) => `Leaders epoch, ${epoch} is less than accepted epoch, ${accepted}`,
+  ],
+  [
     /^Lost the leader, server \d+: (.*)/,
     (reason) => ({
       message: 'Exception when following the leader',
@@ -123,6 +135,14 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
     /^Stepping down: too few servers are in sync \(([\d, ]*)\)/,
     (synced) =>
       `Shutdown called. For the reason Not sufficient followers synced, only synced with sids: [ [${synced}] ]`,
+  ],
+  [
+    /^Stepping down: .*\(learners cannot connect: (.*)\)$/,
+    (exception) => ({ message: "Couldn't bind to the quorum port", exception }),
+  ],
+  [
+    /^Stepping down: .*\(waiting for .* took more than /,
+    () => 'Shutdown called. For the reason Timeout while waiting for epoch from quorum',
   ],
   [/^Stepping down: (.*)/, (reason) => `Shutdown called. For the reason ${reason}`],
   [

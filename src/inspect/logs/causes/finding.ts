@@ -1,5 +1,6 @@
 /** Runs every diagnosis, ranks the causes and decides the outcome. Pure. */
 
+import { majorityOf } from '../../../events/membership.ts';
 import { counted, serverList } from '../../../events/text/sentence.ts';
 import type { Cause, CauseKind, Certainty, Finding, UnexplainedLines } from '../incident.ts';
 import {
@@ -23,6 +24,7 @@ import {
   diagnoseStoppedServers,
 } from './restarts.ts';
 import { diagnosePeerTimeouts } from './peerTimeouts.ts';
+import { diagnoseReplacedData } from './replacedData.ts';
 import { diagnoseSplitEnsemble } from './splitEnsemble.ts';
 import { addStatusEvidence } from './statuses.ts';
 import { SpanIndex } from './timeSearch.ts';
@@ -50,10 +52,10 @@ const SERVER_KINDS: readonly CauseKind[] = [
   'zxidRollover',
   'unresolvedHost',
   'restartLoop',
-  'stoppedServer',
   'unreachablePeer',
   'failedSync',
   'noQuorum',
+  'stoppedServer',
 ];
 /** These mostly affect single clients, so they do not account for lost connections between servers. */
 const CLIENT_KINDS: readonly CauseKind[] = [
@@ -77,6 +79,7 @@ const SURVIVABLE_KINDS: readonly CauseKind[] = [
 ];
 const ORDER = [...SERVER_KINDS, ...CLIENT_KINDS];
 
+const NOBODY_SERVES = 'The logs end with no server serving clients.';
 const ALL_LOGS = 'Add the logs of all servers at level INFO, starting an hour before the incident.';
 const COLLECT: Readonly<Partial<Record<CauseKind, string>>> = {
   pause:
@@ -123,6 +126,7 @@ export function findCauses(log: MergedLog): Finding {
     .map(({ atMs }) => ({ span: { fromMs: atMs, toMs: atMs } }));
   found.push(
     ...diagnoseLostData(log),
+    ...diagnoseReplacedData(log),
     ...diagnoseLockConflicts(log),
     ...diagnoseExpiredSessions(log, [...ofServers(), ...unclear]),
   );
@@ -133,8 +137,10 @@ export function findCauses(log: MergedLog): Finding {
   const unexplained = groupWarnings(signs);
   const collect = adviceFor(causes, log);
   const [first] = causes;
+  const summarize = (text: string): string =>
+    isNobodyServing(log, availability, causes) ? `${NOBODY_SERVES} ${text}` : text;
   if (first !== undefined && first.certainty !== 'possible') {
-    return { outcome: 'found', summary: first.title, causes, unexplained, collect };
+    return { outcome: 'found', summary: summarize(first.title), causes, unexplained, collect };
   }
   const doubt =
     first === undefined
@@ -144,11 +150,33 @@ export function findCauses(log: MergedLog): Finding {
     ? { outcome: 'nothingWrong', summary: allClear(log), causes, unexplained, collect }
     : {
         outcome: 'cannotTell',
-        summary: doubt,
+        summary: summarize(doubt),
         causes,
         unexplained,
         collect: [ALL_LOGS, ...collect],
       };
+}
+
+/** Whether so many voters are down or without a leader at the end that the others cannot be a quorum. */
+function isNobodyServing(
+  log: MergedLog,
+  { outages }: Availability,
+  causes: readonly Cause[],
+): boolean {
+  const down = log.lanes.filter(
+    (lane) =>
+      outages.some((each) => each.lane === lane && each.end === 'endOfLog') ||
+      log.entriesOf(lane).at(-1)?.event.type === 'stopped' ||
+      causes.some(({ kind, servers }) => kind === 'stoppedServer' && servers.includes(lane.server)),
+  );
+  const voters = down.filter(({ myid }) => !log.lacksVote(myid, log.endMs));
+  const voterCount = log.voterCountAt(log.endMs);
+  const isStandalone = log.of('started').at(-1)?.event.isStandalone === true;
+  // One member's log may not even show that there are others.
+  if (voterCount === 1 && !isStandalone) return false;
+  const isSplit = causes.some(({ kind }) => kind === 'splitEnsemble' || kind === 'doubledId');
+  if (isSplit) return down.length === log.lanes.length;
+  return voters.length > 0 && voterCount - voters.length < majorityOf(voterCount);
 }
 
 function summarizePossible({ kind, servers }: Cause, log: MergedLog): string {
@@ -228,6 +256,7 @@ function byCertaintyAndEffect(
       ? certainty !== 'certain' && !downtime.overlaps(span.fromMs, span.toMs + log.syncLimitMs)
       : CLIENT_KINDS.includes(kind) && kind !== 'noClientPort';
   return (one, other) =>
+    Number(one.isRecovered === true) - Number(other.isRecovered === true) ||
     Number(one.certainty === 'possible') - Number(other.certainty === 'possible') ||
     Number(isMinor(one)) - Number(isMinor(other)) ||
     CERTAINTIES.indexOf(one.certainty) - CERTAINTIES.indexOf(other.certainty) ||

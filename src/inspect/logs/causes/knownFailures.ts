@@ -19,6 +19,7 @@ const SAME_FAILURE_MS = 5_000;
 /** See `KnownFailure.tolerated`. */
 const BRIEF_MS = 30_000;
 const BURST_GAP_MS = 60_000;
+const QUICK_SNAPSHOT_MS = 1_000;
 /** Failures that do harm by keeping a server from serving. */
 const STOPPING_KINDS: readonly CauseKind[] = ['failedStart', 'cannotBind', 'wrongJava'];
 
@@ -26,7 +27,7 @@ export function diagnoseKnownFailures(
   log: MergedLog,
   availability: Availability,
 ): readonly Cause[] {
-  const all = log.of('failure');
+  const all = log.of('failure').filter((each) => !isSkippedQuickSnapshot(each, log));
   const specific = new Map(
     log.lanes.map((lane) => [
       lane,
@@ -64,6 +65,16 @@ export function diagnoseKnownFailures(
     ];
     return { ...cause, certainty: 'possible', against };
   });
+}
+
+/** With a low `snapCount`, the next snapshot is due before even a fast disk has written the last. */
+function isSkippedQuickSnapshot(
+  { event, lane, atMs }: OccurrenceOf<'failure'>,
+  log: MergedLog,
+): boolean {
+  if (event.id !== 'slowSnapshots') return false;
+  const taken = firstBetween(log.of('snapshotTaken', lane), atMs);
+  return taken !== undefined && taken.event.tookMs < QUICK_SNAPSHOT_MS;
 }
 
 /** Whether the log shows that the server finished a normal start, or went on opening sessions. */

@@ -1,10 +1,12 @@
 /** Compares each server's successive starts, and reports data that went backwards. Pure. */
 
-import { counterOf, type Zxid, zxidToString } from '../../../core/wire/ids.ts';
+import { majorityOf } from '../../../events/membership.ts';
+import { counterOf, epochOf, type Zxid, zxidToString } from '../../../core/wire/ids.ts';
 import type { Cause } from '../incident.ts';
 import { capitalized, createLineClue, formatLaneNames } from './clues.ts';
 import { computeTimeSpan, groupBy, sampleEvenly, splitIntoBursts } from './grouping.ts';
 import type { MergedLog, Occurrence } from './mergedLog.ts';
+import { firstBetween } from './timeSearch.ts';
 
 /** Servers that lose their data this close together have one cause. */
 const SAME_LOSS_MS = 10 * 60_000;
@@ -122,7 +124,9 @@ function causeOf(losses: readonly Loss[], log: MergedLog): Cause {
   const isEmpty = losses.every(({ zxid }) => zxid <= 0n);
   const isProven = isEmpty && losses.some(({ before }) => before.event.type !== 'serving');
   const otherwise = losses.every(({ isDoubtful }) => isDoubtful) ? 'possible' : 'likely';
-  return {
+  const isMinority = lanes.length < majorityOf(log.voterCountAt(computeTimeSpan(losses).toMs));
+  const isRecovered = isMinority && losses.every((loss) => hasCaughtUp(loss, log));
+  const cause: Cause = {
     kind: 'lostData',
     certainty: isProven ? 'certain' : otherwise,
     title: isEmpty
@@ -146,6 +150,33 @@ function causeOf(losses: readonly Loss[], log: MergedLog): Cause {
       .sort((one, other) => (one.atMs ?? 0) - (other.atMs ?? 0)),
     against: [],
   };
+  if (!isRecovered) return cause;
+  return {
+    ...cause,
+    isRecovered,
+    title: isEmpty
+      ? `${names} started empty, and recovered the data from the leader.`
+      : `${names} started with older data, and recovered the rest from the leader.`,
+    text: 'A disk was replaced or emptied, or an older backup was put in place. The other servers still had the data.',
+    remedy:
+      'If this was not intended, keep dataDir and dataLogDir on persistent volumes, and out of /tmp.',
+  };
+}
+
+/** Whether the server then followed a leader that was at least as far as it had been itself. */
+function hasCaughtUp({ lane, atMs, before: { event } }: Loss, log: MergedLog): boolean {
+  const sync = firstBetween(log.of('syncReceived', lane), atMs);
+  if (sync === undefined || sync.event.zxid === null) return false;
+  const reached = 'zxid' in event ? event.zxid : null;
+  // Any leader's zxid is above a standalone server's, even that of an empty leader.
+  const isComparable = reached === null ? sync.event.zxid > 0n : epochOf(reached) > 0n;
+  const hasLed = log
+    .of('state', lane)
+    .some((each) => each.event.state === 'LEADING' && each.atMs >= atMs && each.atMs < sync.atMs);
+  const isReady = (['upToDate', 'serving'] as const).some(
+    (type) => firstBetween(log.of(type, lane), sync.atMs) !== undefined,
+  );
+  return isComparable && sync.event.zxid >= (reached ?? 0n) && isReady && !hasLed;
 }
 
 const describeEarlier = ({ lane, event }: Occurrence): string =>

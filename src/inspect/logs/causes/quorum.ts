@@ -1,5 +1,6 @@
 /** Diagnoses servers that could not reach their peers or found no leader. Pure. */
 
+import { majorityOf } from '../../../events/membership.ts';
 import { type FailureId, findFailure } from '../failures.ts';
 import type { Cause } from '../incident.ts';
 import type { LogEventType } from '../logEvent.ts';
@@ -81,13 +82,20 @@ export function diagnoseMissingQuorums(
   known: readonly Cause[],
 ): readonly Cause[] {
   const explained = new SpanIndex(known.map(({ span }) => span));
+  // A stopped server does not explain why a majority of the others elects nobody.
+  const explainedDespiteMajority = new SpanIndex(
+    known.flatMap(({ kind, span }) => (kind === 'stoppedServer' ? [] : span)),
+  );
+  const stuck = findStuckMajority(log, outages);
   const unexplained = outages.flatMap((outage) => {
     const { toMs, end, entries } = outage;
     const refusesClients =
       end === 'endOfLog' && entries.some(({ event }) => event.type === 'clientRefused');
-    const isExplained = explained.overlaps(toMs - RECOVERY_MS, toMs);
+    const isStuck = stuck.includes(outage);
+    const causes = isStuck ? explainedDespiteMajority : explained;
+    const isExplained = causes.overlaps(toMs - RECOVERY_MS, toMs);
     if (isExplained || !(isLongOutage(outage) || refusesClients)) return [];
-    const [id, signs] = diagnose(outage);
+    const [id, signs] = diagnose(outage, isStuck ? 'endlessElection' : 'noQuorum');
     return signs.length === 0 ? [] : [{ id, signs, outage }];
   });
   return groupBy(unexplained, ({ id }) => id).map((group) => {
@@ -100,8 +108,25 @@ export function diagnoseMissingQuorums(
   });
 }
 
+/** The last outages of the voters whose logs end in one long election, if they are a majority. */
+function findStuckMajority(log: MergedLog, outages: readonly Outage[]): readonly Outage[] {
+  const looking = outages.filter(({ end, lane, entries }) => {
+    const state = entries.findLast(({ event }) => event.type === 'state')?.event;
+    const isLooking = state?.type === 'state' && state.state === 'LOOKING';
+    return end === 'endOfLog' && isLooking && !log.lacksVote(lane.myid, log.endMs);
+  });
+  const fromMs = Math.max(...looking.map((outage) => outage.fromMs));
+  const together = looking.filter(
+    (outage) => isLongOutage({ ...outage, fromMs }) && outage.toMs > fromMs,
+  );
+  return together.length >= Math.max(2, majorityOf(log.voterCountAt(log.endMs))) ? together : [];
+}
+
 /** The row of the failure table that fits best, and the entries that show it. */
-function diagnose({ entries, lane }: Outage): readonly [FailureId, readonly Occurrence[]] {
+function diagnose(
+  { entries, lane }: Outage,
+  otherwise: FailureId,
+): readonly [FailureId, readonly Occurrence[]] {
   const voters = new Set(
     entries.flatMap(({ event }) =>
       event.type === 'vote' && Number(event.peer) !== lane.myid ? event.peer : [],
@@ -119,7 +144,7 @@ function diagnose({ entries, lane }: Outage): readonly [FailureId, readonly Occu
   ] as const;
   return (
     candidates.find(([, signs]) => signs.length >= MIN_REPEAT_COUNT) ?? [
-      'noQuorum',
+      otherwise,
       entries.filter(({ event }) => SIGNS_OF_NO_LEADER.has(event.type)),
     ]
   );

@@ -327,7 +327,7 @@ test('too many logs are refused, with the limit', async () => {
 
 test('a file shared by several servers is reported', async () => {
   const [one = [], two = []] = START;
-  const text = `${serverLog(1, one)}${serverLog(2, two)}`;
+  const text = `${serverLog(1, one)}${serverLog(2, two)}`.split('\n').sort().join('\n');
   const { files } = await new IncidentHost().read([file('all.log', text)], () => {});
   expect(files[0]?.problem).toMatch(/^Servers 1, 2 all wrote into it/);
 });

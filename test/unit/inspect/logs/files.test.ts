@@ -94,7 +94,7 @@ test.each([
 
 test('one server’s healthy lines do not clear another’s in the same file', async () => {
   const stuck = serverLog(2, START[1]?.slice(0, 4) ?? []);
-  const { finding } = await read(file('all.log', stuck + LOG));
+  const { finding } = await read(file('all.log', (stuck + LOG).split('\n').sort().join('\n')));
   expect(finding.outcome).toBe('cannotTell');
   expect(finding.summary).toContain('Servers 1, 2 all wrote into it');
 });
