@@ -565,7 +565,7 @@ class ServerReplay {
     }
     const host = sidOfSession(sessionId);
     // A session id has only the low byte of its server's id.
-    const isHost = (myid: number): boolean => myid % 256 === Number(host);
+    const isHost = (myid: number | null): boolean => myid !== null && myid % 256 === Number(host);
     if (!isHost(Number(this.#self)) && [...this.#ensemble.myids].some(isHost)) return [];
     return [logged('detail', `Opened session ${sessionIdToString(sessionId)}.`)];
   }

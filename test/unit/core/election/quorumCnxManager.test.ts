@@ -803,7 +803,8 @@ describe('the election port', () => {
     const warnings: string[] = [];
     const emit = (event: ProbeEvent) => event.type === 'warning' && warnings.push(event.message);
     const probe = { watches: () => true, emit };
-    const manager = new QuorumCnxManager({ ...world, probe }, unlimited, {
+    const { clock, network } = world;
+    const manager = new QuorumCnxManager({ clock, network, probe }, unlimited, {
       ...CONFIG,
       electionPortBindRetryCount: 0,
     });

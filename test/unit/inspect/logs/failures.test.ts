@@ -113,6 +113,8 @@ const EXCERPTS: Readonly<Record<FailureId, readonly (string | readonly string[])
     looking('INFO Have smaller server identifier, so dropping the connection: (2, 1)'),
     looking('INFO Have smaller server identifier, so dropping the connection: (myId:1 --> sid:2)'),
   ],
+  // It takes the logs of a majority: see endings.test.ts.
+  endlessElection: [],
   noQuorum: [
     looking('INFO Notification time out: 60000 ms'),
     '03:12:00.000 INFO Notification time out: 60000',

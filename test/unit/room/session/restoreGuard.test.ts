@@ -15,7 +15,7 @@ async function restoredRoom(isWritten = true) {
   await write([await open(a), await open(b), await open(c)][2] ?? expect.fail());
   await close(...b.tabs, ...c.tabs);
   const backups = [b, c].map((browser) => new Map(diskOf(browser).files.durableFiles()));
-  for (const _epoch of [2, 3]) {
+  for (let epoch = 2; epoch <= 3; epoch++) {
     const tab = await open(b);
     await (isWritten ? write(tab) : serve(tab));
     await close(tab);
@@ -39,7 +39,7 @@ it('stays stopped across reloads and later epochs, and keeps its files', async (
   expect(toStoredRecord(a.record)).toMatchObject({ format: 5 });
   const files = new Map(diskOf(a).files.durableFiles());
   const reloaded = tab.reload();
-  for (const _epoch of [3, 4]) {
+  for (let epoch = 3; epoch <= 4; epoch++) {
     await close(...b.tabs);
     await serve(await open(b));
   }
