@@ -42,7 +42,7 @@ test('the overview continues from progress that a released version saved', async
   await expect(page).toHaveURL(/#lesson=leader-crashes$/);
 });
 
-test('a lesson from an old link works by keyboard, and Back returns to the question', async ({
+test('a lesson from an old link works by keyboard, and Back returns to the answer', async ({
   page,
   appUrl,
 }) => {
@@ -54,12 +54,14 @@ test('a lesson from an old link works by keyboard, and Back returns to the quest
   await expect(page.getByTestId('verdict')).toContainText('Not quite.');
   await stopped(page);
   await expectAccessible(page, '[data-testid=lesson]');
+  await expect(page.getByTestId('lesson-next')).toHaveText('Next');
   await page.getByTestId('lesson-next').press('Enter');
   await page.getByTestId('lesson-back').press('Enter');
   await expect(page.getByTestId('lesson-answer')).toHaveCount(3);
+  await expect(page.getByTestId('verdict')).toContainText('The id only breaks ties.');
   await expect(page.locator('[data-testid=member][data-state=LEADING]')).toHaveAttribute(
     'data-sid',
-    '3',
+    '1',
   );
 });
 

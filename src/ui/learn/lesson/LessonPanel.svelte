@@ -50,9 +50,8 @@
   );
   const nextLabel = $derived.by(() => {
     const { prompt } = reader;
-    if (prompt === null)
-      return isPrediction && reader.answer?.isRight !== false ? 'Run it and see' : 'Next';
-    return reader.isShowingAnswer ? `Rewind: ${prompt.label}` : prompt.label;
+    if (prompt !== null) return prompt.label;
+    return isPrediction && !reader.isShowingAnswer ? 'Run it and see' : 'Next';
   });
 
   const link = $derived(new URL(stepFragment, location.href).href);

@@ -48,6 +48,8 @@ export class LessonState {
   #requestCount = 0;
   /** Returns the next time to show. Null once the animation has ended or the reader has moved the timeline. */
   #advance: ((elapsedMs: number) => number | null) | null = $state.raw(null);
+  /** The latest answer in each step. */
+  readonly #answers = new Map<number, LessonAnswer>();
   #firstAnswers: readonly { question: LessonQuestion; isRight: boolean }[] = $state.raw([]);
 
   constructor(lesson: Lesson, lab: LabState, play: PlayScript, stepIndex: number) {
@@ -66,10 +68,11 @@ export class LessonState {
     return this.answer === null && (this.step?.question ?? null) !== null;
   }
 
-  /** The fault that leads to the next step, once the reader may go on. */
+  /** The fault that leads to the next step, once the reader may go on. An answer's scene may have shown it already. */
   get prompt(): FaultPrompt | null {
     const next = this.#lesson.steps[this.stepIndex + 1];
-    return next === undefined || this.needsAnswer ? null : findFaultPrompt(next);
+    if (next === undefined || this.needsAnswer || this.isShowingAnswer) return null;
+    return findFaultPrompt(next);
   }
 
   /** Whether the picture has moved on from the question, to play the chosen answer. */
@@ -127,6 +130,7 @@ export class LessonState {
     const stepScene = this.#stepScenes[this.stepIndex];
     if (question === null || stepScene === undefined) return;
     this.answer = answer;
+    this.#answers.set(this.stepIndex, answer);
     if (this.#firstAnswers.every((first) => first.question !== question)) {
       this.#firstAnswers = [...this.#firstAnswers, { question, isRight: answer.isRight }];
     }
@@ -155,8 +159,9 @@ export class LessonState {
     const [step, scene] = [this.#lesson.steps[stepIndex], this.#stepScenes[stepIndex]];
     if (step === undefined || scene === undefined) return;
     this.stepIndex = stepIndex;
-    this.answer = null;
-    void this.#show(scene, animate && isAnimated(step));
+    this.answer = this.#answers.get(stepIndex) ?? null;
+    const answerScene = this.answer === null ? null : buildAnswerScene(scene, this.answer);
+    void this.#show(answerScene ?? scene, answerScene === null && animate && isAnimated(step));
   }
 
   async #show({ script, sceneIndex }: SceneReference, animate: boolean): Promise<void> {
