@@ -68,6 +68,7 @@ export class FailpointPorts {
       truncate: unlessHalted(disk.truncate),
       replace: unlessHalted(disk.replace),
       remove: unlessHalted(disk.remove),
+      ...(disk.moveAside && { moveAside: unlessHalted(disk.moveAside) }),
     };
   }
 
