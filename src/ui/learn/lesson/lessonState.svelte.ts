@@ -1,5 +1,6 @@
 /** A reader's way through a lesson: the current step, the chosen answer, and the scene that belongs to them. */
 
+import { SvelteMap } from 'svelte/reactivity';
 import { prefersReducedMotion } from 'svelte/motion';
 import { errorMessage } from '../../../core/base/errors.ts';
 import type { Lesson, LessonAnswer, LessonQuestion } from '../../../lab/lessons/lesson.ts';
@@ -49,7 +50,7 @@ export class LessonState {
   /** Returns the next time to show. Null once the animation has ended or the reader has moved the timeline. */
   #advance: ((elapsedMs: number) => number | null) | null = $state.raw(null);
   /** The latest answer in each step. */
-  readonly #answers = new Map<number, LessonAnswer>();
+  readonly #answers = new SvelteMap<number, LessonAnswer>();
   #firstAnswers: readonly { question: LessonQuestion; isRight: boolean }[] = $state.raw([]);
 
   constructor(lesson: Lesson, lab: LabState, play: PlayScript, stepIndex: number) {
