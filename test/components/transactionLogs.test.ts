@@ -2,7 +2,8 @@
 
 import { expect, test } from 'vitest';
 import type { ProbeRecord, SeatView } from '../../src/core/ports/probe.ts';
-import { epoch, makeZxid, sid } from '../../src/core/wire/ids.ts';
+import { epoch, makeZxid, sessionId, sid } from '../../src/core/wire/ids.ts';
+import { OpCode } from '../../src/core/wire/opCodes.ts';
 import TransactionLogs from '../../src/ui/logs/TransactionLogs.svelte';
 import { FakeStage } from './harness/fakeStage.ts';
 import { show } from './harness/shown.svelte.ts';
@@ -55,6 +56,40 @@ test('the logs show who lags and what is uncommitted, now and in the past, at a 
 
   fake.cluster.playhead.show(5);
   await expect.poll(() => statesOf(1)).toEqual(['committed']);
+});
+
+test('sessions are thin marks until they are unfolded, unless their end deletes a znode', async () => {
+  const { fake, host } = await showLogs();
+  const txns = [
+    [OpCode.createSession, null],
+    [OpCode.createSession, null],
+    [OpCode.create, '/lock'],
+    [OpCode.closeSession, null],
+    [OpCode.closeSession, '/lock'],
+  ] as const;
+  await fake.addEvents([
+    ...[1, 2, 3].map((server) => seatAt(1, server, txns.length)),
+    ...txns.map(([txnType, path], index): ProbeRecord => ({
+      ...seatAt(2 + index, 1, 1),
+      event: {
+        topic: 'txn',
+        type: 'applied',
+        zxid: nth(index + 1),
+        sessionId: sessionId(1n),
+        txnType,
+        path,
+      },
+    })),
+  ]);
+  const texts = () =>
+    select('[data-sid="1"] [data-testid=log-cell]').map(({ textContent }) => textContent.trim());
+  await expect.poll(texts).toEqual(['', 'create /lock', '', expect.stringMatching(/^end session/)]);
+  expect(select('.narrow').every(({ offsetWidth }) => offsetWidth < 8)).toBe(true);
+  expect(host.textContent).toMatch(/Epoch 1.*0x100000003/s);
+  host.querySelector<HTMLElement>('header button')?.click();
+  await expect
+    .poll(() => texts().slice(0, 3))
+    .toEqual(['new session', 'new session', 'create /lock']);
 });
 
 test('a long log fits a phone, and keeps a highlighted transaction in view', async () => {

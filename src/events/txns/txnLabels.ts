@@ -84,6 +84,11 @@ export class TxnLabels {
     };
   }
 
+  /** Whether it is known to open or close a session. Cheaper than `find`. */
+  isSession(zxid: Zxid): boolean {
+    return SESSION_TYPES.has(this.#versions.get(zxid)?.at(-1)?.txnType ?? OpCode.error);
+  }
+
   forgetBefore(oldest: Zxid): void {
     forgetOldTxns(this.#versions, oldest);
   }
@@ -173,6 +178,7 @@ function decodePayload(payload: Uint8Array): Pick<TxnLabel, 'path' | 'value'> | 
   try {
     const { txn } = decodeTxn(payload);
     const value = txn.type === OpCode.setData ? decodeShortText(txn.data) : null;
+    if (txn.type === OpCode.closeSession) return { path: txn.paths2Delete?.[0] ?? null, value };
     return { path: 'path' in txn ? txn.path : null, value };
   } catch (error) {
     if (error instanceof JuteError) return null;

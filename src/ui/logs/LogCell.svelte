@@ -4,7 +4,6 @@
 </script>
 
 <script lang="ts">
-  import Plug from '@lucide/svelte/icons/plug';
   import { epochOf } from '../../core/wire/ids.ts';
   import { type CellState, type LogColumn, rangeOf } from '../../events/txns/logGrid.ts';
   import { formatTxnLabel, type TxnLabel } from '../../events/txns/txnLabels.ts';
@@ -17,7 +16,7 @@
     state: CellState;
     count: number;
     label: TxnLabel | null;
-    /** Shows only an icon and the count of its session transactions. */
+    /** Draws its session transactions as a thin mark. */
     isNarrow: boolean;
     isNew: boolean;
     isHighlighted: boolean;
@@ -46,8 +45,8 @@
   const isCollapsed = $derived(column.kind === 'collapsed');
   const countText = $derived(count.toLocaleString('en'));
   const text = $derived.by(() => {
+    if (isNarrow) return '';
     if (state === 'unknown') return '?';
-    if (isNarrow) return countText;
     if (column.kind === 'unlabelled') return `${count} earlier`;
     if (zxid === null) return `… ${count < 10_000 ? countText : COMPACT.format(count)} more`;
     return label === null ? 'transaction' : fitLabel(label, LABEL_WIDTH_EM);
@@ -75,11 +74,9 @@
   const color = $derived(isCollapsed ? null : epochColor(epochOf(rangeOf(column)[0])));
 </script>
 
-{#snippet content()}{#if isNarrow && state !== 'unknown'}<Plug />{/if}{text}{/snippet}
-
-{#if onselect === null || zxid === null}
+{#if onselect === null || zxid === null || isNarrow}
   <div {...attributes} style:--color={color} role="img" aria-label={title} {title}>
-    {@render content()}
+    {text}
   </div>
 {:else}
   <!-- The content is not in the name, or a program that looks for "Delete" would find `delete /a` too. -->
@@ -91,7 +88,7 @@
     tabindex={isTabStop ? null : -1}
     onclick={onselect}
   >
-    {@render content()}
+    {text}
   </button>
 {/if}
 
@@ -137,7 +134,6 @@
   }
 
   /* Dimmed with a tint instead of opacity, which would make the label unreadable. */
-  .narrow.committed,
   :global(.stale) .committed:not(.collapsed) {
     background: color-mix(in srgb, var(--color) 16%, var(--surface));
     color: var(--text-muted);
@@ -173,5 +169,17 @@
   .collapsed.committed {
     background: var(--surface-muted);
     color: var(--text-muted);
+  }
+
+  /* Never red: a session that an election discards is no lost data. */
+  div.cell.narrow.narrow {
+    width: 0.25rem;
+    height: 1rem;
+    border: 0;
+    background: var(--wire);
+  }
+
+  div.cell.narrow.narrow:is(.removed, .unknown) {
+    background: var(--border);
   }
 </style>

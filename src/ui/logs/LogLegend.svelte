@@ -1,6 +1,5 @@
 <!-- What the marks of the transaction logs mean. -->
 <script lang="ts">
-  import Plug from '@lucide/svelte/icons/plug';
   import { STATE_TEXTS } from './logText.ts';
 
   const TEXTS = {
@@ -20,9 +19,7 @@
 {#if marks.length > 0}
   <ul class="muted" aria-label="Log cells">
     {#each marks as mark (mark)}
-      <li class={{ sessions: mark === 'sessions' }}>
-        {#if mark === 'sessions'}<Plug />{:else}<i class={mark}></i>{/if}{TEXTS[mark]}
-      </li>
+      <li><i class={mark}></i>{TEXTS[mark]}</li>
     {/each}
   </ul>
 {/if}
@@ -48,10 +45,10 @@
     vertical-align: -0.0625rem;
   }
 
-  .sessions {
-    display: flex;
-    gap: 0.125rem;
-    align-items: center;
+  i.sessions {
+    width: 0.25rem;
+    border: 0;
+    background: var(--wire);
   }
 
   .epochs {

@@ -10,9 +10,12 @@
   } from '../../events/txns/logGrid.ts';
   import { lastZxid } from '../../events/txns/logRuns.ts';
   import { findIndexAtTime } from '../../events/timeline/rows.ts';
+  import { findElection } from '../../events/text/candidates.ts';
   import { zxidText } from '../../events/text/zxidText.ts';
+  import { epochColor } from '../design/epochColor.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import { pageSize } from '../util/pageSize.svelte.ts';
+  import { type EpochGroup, groupByEpoch } from './epochGroups.ts';
   import LogCell from './LogCell.svelte';
   import { chooseRows, type LogRow } from './logRows.ts';
   import LogLegend from './LogLegend.svelte';
@@ -29,7 +32,8 @@
 
   /** Column widths, each including the gap after it. */
   const NAME_REM = 4.25;
-  const COLUMN_REM = { txn: 6.25, collapsed: 5.25, sessions: 2.5, unlabelled: 5.25 } as const;
+  const COLUMN_REM = { txn: 6.25, collapsed: 5.25, sessions: 0.625, unlabelled: 5.25 } as const;
+  const EPOCH_LABEL_REM = 4;
   /** If the log grows by more than this at once, nothing flashes. */
   const MAX_FLASH_COUNT = 3;
 
@@ -37,6 +41,7 @@
   const SAMPLED_MS = 2_000;
 
   let width = $state(0);
+  let showsSessions = $state(false);
 
   const rows = $derived(excerpt?.rows ?? chooseRows(cluster.servers, cluster.txnLogs.logs));
   const logs = $derived(rows.flatMap(({ log }) => log ?? []));
@@ -59,14 +64,30 @@
     Math.max(0, ...logs.map(({ runs }) => epochOf(lastZxid(runs))).map(Number)),
   );
 
+  /** The transaction that won the leader its election, if one did. */
+  const decidingZxid = $derived.by(() => {
+    const leader = cluster.servers.find(({ state }) => state === 'LEADING');
+    const election = leader && findElection(cluster.explanations, leader.sid, leader.epoch);
+    return election?.decidedBy === 'zxid' ? election.winner.zxid : null;
+  });
+
+  function leaderOf(epoch: bigint): bigint | null {
+    const start = cluster.explanations.findLast(
+      ({ record: { event } }) => event.type === 'established' && event.epoch === epoch,
+    );
+    return start?.record.sid ?? null;
+  }
+
   /** The labels of the current epoch may still arrive, so its unlabelled transactions keep their columns. */
   function kindOf(zxid: Zxid): GroupKind | null {
     const label = cluster.timeline.labels.find(zxid);
     if (label === null) return Number(epochOf(zxid)) < newestEpoch ? 'unlabelled' : null;
-    return label.session === null ? null : 'sessions';
+    // The end of a session has a path if it deletes ephemeral znodes.
+    const isFolded = label.session !== null && label.path === null && zxid !== decidingZxid;
+    return isFolded && !showsSessions ? 'sessions' : null;
   }
 
-  /** Session transactions are narrow and pale, so that the user's writes stand out. */
+  /** Session transactions are thin marks, so that the user's writes stand out. */
   const isMinor = (column: LogColumn): boolean =>
     column.kind === 'txn'
       ? kindOf(column.zxid) === 'sessions' && !highlighted.includes(column.zxid)
@@ -75,17 +96,28 @@
   const widthOf = (column: LogColumn): number =>
     COLUMN_REM[isMinor(column) ? 'sessions' : column.kind];
 
+  const hasEpochs = $derived(excerpt === undefined && !isBare);
+  const groupsOf = (all: readonly LogColumn[]): readonly EpochGroup[] =>
+    groupByEpoch(all, widthOf, hasEpochs ? EPOCH_LABEL_REM : 0);
+
   const columns = $derived.by(() => {
     const availableWidth = width / pageSize.rem - NAME_REM;
     const pinned = change === null ? highlighted : [...highlighted, change];
     const options = { availableWidth, widthOf, kindOf, pinned };
-    return chooseColumns(logs, options).map((column) => ({
+    const first = chooseColumns(logs, options);
+    const padding = groupsOf(first).reduce((sum, group) => sum + group.padding, 0);
+    const chosen =
+      first.reduce((sum, column) => sum + widthOf(column), padding) <= availableWidth
+        ? first
+        : chooseColumns(logs, { ...options, availableWidth: availableWidth - padding });
+    return chosen.map((column) => ({
       column,
       isNarrow: isMinor(column),
       last: rangeOf(column)[1],
       zxid: column.kind === 'txn' ? column.zxid : null,
     }));
   });
+  const groups = $derived(groupsOf(columns.map(({ column }) => column)));
   const grid = $derived(
     rows.map((row) => ({
       ...row,
@@ -98,7 +130,8 @@
 
   /** Only the unusual marks that are on screen. The cluster view's legend has them all. */
   const marks = $derived.by(() => {
-    const states = new Set(grid.flatMap(({ cells }) => cells.map(({ cell }) => cell?.state)));
+    const shown = grid.flatMap(({ cells }) => cells.filter(({ isNarrow }) => !isNarrow));
+    const states = new Set(shown.map(({ cell }) => cell?.state));
     // Every write passes through this state, so its entry would flicker. After a restart of all servers, nobody knows what was committed.
     const isCommitKnown = logs.some(({ committed, isServing }) => isServing || committed > 0n);
     const showsLogged = isCommitKnown && !cluster.playhead.isLive && !cluster.playhead.isPlaying;
@@ -138,6 +171,11 @@
       <p class="small muted">Sampled under load: rows may lag behind</p>
     {:else if columns.length > 0}
       <LogLegend {marks} />
+      {#if excerpt === undefined}
+        <button class="link" onclick={() => (showsSessions = !showsSessions)}>
+          {showsSessions ? 'Fold sessions' : 'Unfold sessions'}
+        </button>
+      {/if}
     {:else if cluster.isBeforeJoining}
       <p class="small muted">Not known: this tab joined later</p>
     {:else}
@@ -145,19 +183,42 @@
     {/if}
   </header>
   <table>
-    <thead class={{ bare: isBare }}>
+    <colgroup>
+      <col style:width="{NAME_REM}rem" />
+      {#each columns as { column }, index (index)}
+        {@const padding = groups.find(({ lastIndex }) => lastIndex === index)?.padding ?? 0}
+        <col style:width="{widthOf(column) + padding}rem" />
+      {/each}
+      <col />
+    </colgroup>
+    <thead hidden={isBare}>
+      {#if hasEpochs}
+        <tr class="epochs">
+          <td></td>
+          {#each groups as { epoch, columnCount }, index (index)}
+            {#if epoch === null}
+              <td></td>
+            {:else}
+              {@const leader = leaderOf(epoch)}
+              <th scope="col" colspan={columnCount} style:color={epochColor(epoch)}>
+                <div>
+                  <span>Epoch {epoch}</span>
+                  {#if leader !== null}<span>&nbsp;· led by server {leader}</span>{/if}
+                </div>
+              </th>
+            {/if}
+          {/each}
+          <td></td>
+        </tr>
+      {/if}
       <tr>
-        <th scope="col" style:width="{NAME_REM}rem">zxid</th>
+        <th scope="col">zxid</th>
         {#each columns as { column, last, isNarrow }, index (index)}
-          <th
-            scope="col"
-            class={['zxid', { joint: isJoint(last) }]}
-            style:width="{widthOf(column)}rem"
-          >
+          <th scope="col" class={['zxid', { joint: isJoint(last) }]}>
             {#if column.kind === 'collapsed'}
               <span class="visually-hidden">Earlier transactions</span>
             {:else if isNarrow}
-              <span translate="no">…{lastDigits(last)}</span>
+              <span class="visually-hidden">Sessions</span>
             {:else if column.kind !== 'txn'}
               <span translate="no">…{lastDigits(column.first)}–{lastDigits(column.last)}</span>
             {:else}
@@ -216,7 +277,15 @@
     flex-wrap: wrap;
     gap: 0 var(--space-3);
     align-items: center;
-    justify-content: space-between;
+  }
+
+  h2 {
+    flex: 1;
+    white-space: nowrap;
+  }
+
+  header button {
+    font-size: var(--text-sm);
   }
 
   th.joint span {
@@ -239,13 +308,18 @@
   }
 
   thead :is(th, td) {
-    height: 1.375rem;
+    height: 1rem;
     border: 0;
   }
 
-  /* It still gives the columns their widths. */
-  .bare {
-    visibility: collapse;
+  /* The leader's name wraps out of sight where it does not fit. */
+  .epochs div {
+    display: flex;
+    flex-wrap: wrap;
+    height: 1rem;
+    overflow: hidden;
+    font-size: var(--text-xs);
+    line-height: 1rem;
   }
 
   .zxid {
