@@ -65,7 +65,7 @@ function captionRecord({ event, sid }: ProbeRecord, self: number): Caption | nul
   if (Number(sid) !== self) return null;
   switch (event.state) {
     case 'closed':
-      return fault(`Tab ${event.peer} closed`);
+      return fault(`Server ${event.peer} closed`);
     case 'crashed':
       return fault(`Server ${event.peer} crashed`);
     case 'silent':

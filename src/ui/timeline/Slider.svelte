@@ -37,6 +37,7 @@
   const CAPTION_GAP_REM = 0.4;
 
   let width = $state(0);
+  let hoverTitle: string | undefined = $state();
 
   const fractionOf = (at: number): number =>
     max > min ? Math.max(0, Math.min(1, (at - min) / (max - min))) : 1;
@@ -50,6 +51,15 @@
       (caption) => (textWidth(caption, CAPTION_REM) + CAPTION_GAP_REM) * pageSize.rem,
     ),
   );
+
+  function explainGap({ clientX, currentTarget }: PointerEvent & { currentTarget: Element }): void {
+    const { left, width: inputWidth } = currentTarget.getBoundingClientRect();
+    const fraction = (clientX - left - (inputWidth - width) / 2) / width;
+    hoverTitle = marks.find(
+      ({ at, until = at, isGap }) =>
+        isGap && fraction >= fractionOf(at) && fraction <= fractionOf(until),
+    )?.title;
+  }
 </script>
 
 <div class={['slider', { disabled: isDisabled }]} bind:clientWidth={width}>
@@ -63,16 +73,21 @@
     aria-label={label}
     aria-valuetext={valueText}
     oninput={(event) => onchange(event.currentTarget.valueAsNumber)}
+    onpointermove={explainGap}
+    title={hoverTitle}
     data-testid={testid}
   />
   <div class="rail" aria-hidden="true">
-    {#each marks.toReversed() as { at, until, color }, index (index)}
+    {#each marks.toReversed() as { at, until, color, isGap }, index (index)}
       <i
-        class={until === undefined ? 'tick' : 'span'}
+        class={isGap ? 'gap' : until === undefined ? 'tick' : 'span'}
         style:left={percentOf(at)}
         style:width={until === undefined ? null : percentOf(min + until - at)}
         style:color
       ></i>
+    {/each}
+    {#each captions as { mark: { at, color } }, index (index)}
+      <i class="stem" style:left={percentOf(at)} style:color></i>
     {/each}
     <i class="knob" style:left={percentOf(value)}></i>
   </div>
@@ -159,6 +174,20 @@
     border-radius: 0.25rem;
     background: color-mix(in srgb, currentcolor 13%, var(--surface));
     translate: 0 -50%;
+  }
+
+  .gap {
+    height: 0.25rem;
+    margin-top: -0.125rem;
+    background: repeating-linear-gradient(90deg, var(--surface) 0 0.1875rem, transparent 0 0.5rem);
+  }
+
+  /* Joins a caption to its mark. */
+  .stem {
+    width: 1px;
+    height: 0.75rem;
+    margin-top: -0.75rem;
+    background: currentcolor;
   }
 
   .knob {

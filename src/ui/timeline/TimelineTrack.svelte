@@ -77,7 +77,7 @@
   /** In the order of their captions' priority, and the newest of each kind first. */
   const marks = $derived.by((): readonly SliderMark[] => {
     if (track === null) return [];
-    const { elections, joins, landmarks, writes, gaps, toMs, joinMs } = track;
+    const { elections, lastJoin, landmarks, writes, gaps, toMs, joinMs } = track;
     const reported = faults
       .filter(({ atMs }) => atMs <= toMs)
       .map((fault) => ({ ...fault, isFault: true }));
@@ -96,7 +96,7 @@
       testid: 'election',
       onclick: isDisabled ? undefined : () => cluster.replays.open({ kind: 'election', fromMs }),
     }));
-    const joined = joins.toReversed().map(({ sid, fromMs, untilMs }) => ({
+    const joined = (lastJoin === null ? [] : [lastJoin]).map(({ sid, fromMs, untilMs }) => ({
       at: positionOf(untilMs),
       color: 'var(--follower)',
       caption: `Server ${sid} joined`,
@@ -112,8 +112,9 @@
               at: 0,
               until: positionOf(joinMs),
               color: 'var(--wire)',
-              caption: 'Partly known',
-              title: 'This tab had not joined the room yet.',
+              isGap: true,
+              title:
+                'This tab had not joined the room yet, so it knows only a part of what happened.',
             },
           ];
     return [
@@ -131,10 +132,10 @@
         until: positionOf(untilMs),
         color: 'var(--danger)',
       })),
-      ...gaps.map((gap, index) => ({
+      ...gaps.map((gap) => ({
         ...gap,
         color: 'var(--wire)',
-        caption: index === 0 ? 'Only a sample recorded' : undefined,
+        isGap: true,
         title:
           'There were too many messages for this page to record them all. That does not affect the servers or their data.',
       })),

@@ -9,6 +9,8 @@ export interface SliderMark {
   readonly caption?: string | undefined;
   /** Gives the caption the mark's colour. */
   readonly isAlert?: boolean | undefined;
+  /** A span in which the recording is incomplete. It is drawn faintly, and its `title` appears on hover. */
+  readonly isGap?: boolean | undefined;
   /** Makes the caption a button. */
   readonly onclick?: (() => void) | undefined;
   readonly title?: string | undefined;

@@ -25,7 +25,7 @@ export interface Track {
   /** See `findJoinMs`. */
   readonly joinMs: number | null;
   readonly elections: readonly ElectionSpan[];
-  readonly joins: readonly JoinSpan[];
+  readonly lastJoin: JoinSpan | null;
   readonly landmarks: readonly Landmark[];
   readonly faultSpans: readonly FaultSpan[];
   readonly writes: readonly Commit[];
@@ -82,7 +82,7 @@ export function buildTrack(timeline: Timeline, toMs: number): Track | null {
     gaps,
     joinMs: findJoinMs(timeline),
     elections: spaceOut(elections, ({ fromMs }) => fromMs),
-    joins: spaceOut(findJoinSpans(explained), ({ untilMs }) => untilMs),
+    lastJoin: findJoinSpans(explained).at(-1) ?? null,
     landmarks: [false, true].flatMap((isFault) =>
       spaceOut(
         landmarks.filter((landmark) => landmark.isFault === isFault),
@@ -94,7 +94,10 @@ export function buildTrack(timeline: Timeline, toMs: number): Track | null {
       findFaultSpans(self === 0 ? explained : timeline.entries, timeline.sids, toMs),
       ({ fromMs }) => fromMs,
     ),
-    writes: spaceOut(writes, ({ atMs }) => atMs),
+    writes: spaceOut(
+      writes.filter(({ zxid }) => !timeline.labels.isSession(zxid)),
+      ({ atMs }) => atMs,
+    ),
   };
 }
 
