@@ -39,7 +39,7 @@ export async function recordAnimation(context) {
   tabs[leaderIndex] = null;
   await step('Close the leader’s tab, and the others elect a new one', async () => {
     await leader.close({ runBeforeUnload: true });
-    await everyTab((tab) => waitForHeadline(tab, 'is the new leader'));
+    await everyTab((tab) => waitForHeadline(tab, 'took over'));
   });
   frames.push(...(await recordReplay(followers[0], 'Then watch the election, step by step')));
 

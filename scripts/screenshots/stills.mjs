@@ -123,7 +123,7 @@ export async function captureRoom(context) {
   await page.getByTestId('tab-messages').click();
   await page.getByTestId('sequence-rows').waitFor();
   await leader.close({ runBeforeUnload: true });
-  await waitForHeadline(page, 'is the new leader');
+  await waitForHeadline(page, 'took over');
   await page.getByTestId('sequence-rows').press('End');
   const detail = page.getByTestId('message-detail');
   await stepUntil(page, 'ArrowUp', detail.filter({ hasText: 'LEADERINFO' }));

@@ -1,6 +1,8 @@
 /** Classifies the state of a cluster at one moment: who leads, and whether there is a quorum. Pure. */
 
 import type { RuleId } from '../../core/base/ruleSwitches.ts';
+import type { TxnLabels } from '../txns/txnLabels.ts';
+import type { ServerLog } from '../txns/txnLogs.ts';
 import type { EnsemblePicture } from './ensemblePicture.ts';
 import type { Membership } from '../membership.ts';
 import type { Explanation } from '../text/reasons.ts';
@@ -16,6 +18,8 @@ export interface Moment {
   readonly servers: readonly ServerView[];
   /** The latest explanations, in chronological order. */
   readonly explanations: readonly Explanation[];
+  /** Without them, nothing is said about single writes. */
+  readonly txns?: { readonly labels: TxnLabels; readonly logs: ReadonlyMap<number, ServerLog> };
   /** The rule or bug fix that is switched off in a simulated run. */
   readonly disabledRule?: RuleId | null;
 }

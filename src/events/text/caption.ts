@@ -18,6 +18,8 @@ export interface CaptionText {
 export interface Caption extends CaptionText {
   /** For a state that may last only milliseconds: what just happened, in words that stay true afterwards. */
   readonly summary?: CaptionText | undefined;
+  /** The result of what the user just did. It replaces whatever is on screen at once. */
+  readonly isOutcome?: boolean;
   /** The explanation in plain words. Empty if there is nothing to explain. */
   readonly why: string;
   /** The candidates of the election that is running, or that chose the leader. */

@@ -4,6 +4,7 @@ import { counterOf, epochOf } from '../../core/wire/ids.ts';
 import { type Election, findElection } from './candidates.ts';
 import { type Caption, leadsClaim } from './caption.ts';
 import { formatQuorum } from '../membership.ts';
+import { describeOutcome, describeTakeover } from './outcomeCaption.ts';
 import {
   type ChangeRemark,
   nonMembers,
@@ -37,10 +38,14 @@ export function leaderCaption(situation: Leading, moment: Moment, isPaused: bool
   const title = `Server ${leader.sid} is the leader.`;
   const claims = [title, leadsClaim(leader.sid)];
   const isFresh = election !== null && isUnchangedSince(election, situation, moment);
+  const urgent =
+    divergence(situation) ?? formerLeader(situation, moment) ?? pendingChange(leader, moment);
+  const isRoom = moment.scene === 'room';
+  const outcome = isRoom && urgent === null ? describeOutcome(situation, moment) : null;
+  if (outcome !== null && recentChange(leader, moment) === null)
+    return { title, ...outcome, claims, isOutcome: true, reasons: [] };
   const remark: Remark | ChangeRemark | null =
-    divergence(situation) ??
-    formerLeader(situation, moment) ??
-    pendingChange(leader, moment) ??
+    urgent ??
     (isPaused ? pendingWrite(situation, moment) : null) ??
     (isFresh ? null : (joiners(situation, moment) ?? absentees(situation, moment))) ??
     recentChange(leader, moment) ??
@@ -65,6 +70,8 @@ export function leaderCaption(situation: Leading, moment: Moment, isPaused: bool
     comparison: election,
     reasons: election?.reasons ?? reasonsOf([leader]),
   };
+  const takeover = isRoom && isFresh ? describeTakeover(situation, election, moment) : null;
+  if (takeover !== null) return { ...takeover, claims, isOutcome: true, ...explanation };
   // Without these, a vote does not go to the newest log.
   const isByLog = moment.disabledRule !== 'history' && moment.disabledRule !== 'fix-2845';
   const victory = isFresh && isByLog ? victoryText(election) : null;

@@ -59,7 +59,8 @@ export class CaptionPacer {
       const ageMs = nowMs - shown.sinceMs;
       const leftMs = readingMs(shown.caption) - ageMs;
       const isTrue = shown.caption.claims.every((claim) => present.claims.includes(claim));
-      if (isTrue && leftMs > 0) return { caption: shown.caption, recheckMs: leftMs };
+      const isAnswered = present.isOutcome === true && shown.caption.isOutcome !== true;
+      if (isTrue && leftMs > 0 && !isAnswered) return { caption: shown.caption, recheckMs: leftMs };
       this.#flashCount = ageMs < BASE_READING_MS ? this.#flashCount + 1 : 0;
     }
     const caption = this.#choose(present);
@@ -73,7 +74,7 @@ export class CaptionPacer {
     const isNew = summaryText !== this.#summarised;
     this.#summarised = summaryText;
     const caption = summary !== undefined && isNew ? { ...present, ...summary } : present;
-    const mayFlash = caption.claims.length > 0;
+    const mayFlash = caption.claims.length > 0 && caption.isOutcome !== true;
     return mayFlash && this.#flashCount >= MAX_FLASH_COUNT ? CHANGING_QUICKLY : caption;
   }
 }

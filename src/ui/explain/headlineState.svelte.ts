@@ -29,8 +29,9 @@ export class HeadlineState {
     const { scene, timeline, picture, servers, explanations } = this.#inputs.cluster();
     const { membership } = picture;
     const { disabledRule } = timeline;
+    const txns = { labels: timeline.labels, logs: this.#inputs.cluster().txnLogs.logs };
     return describeCluster(
-      { scene, membership, picture, servers, explanations, disabledRule },
+      { scene, membership, picture, servers, explanations, disabledRule, txns },
       this.#isPaused,
     );
   });

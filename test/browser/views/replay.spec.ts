@@ -25,7 +25,7 @@ test('a room replays an election that it had in the background, a write and a re
   await setVisibility('hidden');
   const former = await leaderLeaves(leader, [page, other]);
   await setVisibility('visible');
-  await expect(headline(page)).toContainText('is the new leader');
+  await expect(headline(page)).toContainText(`Server ${former} closed, and server`);
   await expect(page.locator('[data-testid=message][data-kind=vote]')).toHaveCount(0);
   const winner = await leaderCard(page).getAttribute('data-sid');
 
@@ -64,6 +64,7 @@ test('a room replays an election that it had in the background, a write and a re
   const opened = context.waitForEvent('page');
   await page.getByRole('link', { name: 'Add a server' }).click();
   expect((await serving(await opened)).sid).toBe(former);
+  await expect(headline(page)).toContainText('caught up: it received the write to /missed.');
   await page.getByRole('button', { name: `Watch server ${former} catch up` }).click();
   await step(page, 'sync').click();
   await expect(headline(page)).toContainText(/DIFF|TRUNC|SNAP/);
