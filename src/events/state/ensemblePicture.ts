@@ -176,6 +176,14 @@ export class EnsemblePicture {
     return isLeading ? change.ackedBy : [];
   }
 
+  /** Whether the server has won an election, but has not begun an epoch of its own. */
+  isOnlyElected(sid: number): boolean {
+    const [server, seat] = [this.servers.get(sid), this.seats.get(sid)];
+    if (server?.state)
+      return server.state === 'LEADING' && server.role !== null && !server.role.isEstablished;
+    return seat?.state === 'LEADING' && !seat.serving;
+  }
+
   /** Returns an independent copy. */
   copy(): EnsemblePicture {
     const copy = new EnsemblePicture(this.#self, this.#isLab);
@@ -342,7 +350,8 @@ export class EnsemblePicture {
 
   #remove(sid: number): void {
     const known = [this.servers.get(sid), this.seats.get(sid)].find((each) => each?.state);
-    if (known?.state) this.lastRoles.set(sid, { state: known.state, epoch: known.epoch });
+    const epoch = this.isOnlyElected(sid) ? null : (known?.epoch ?? null);
+    if (known?.state) this.lastRoles.set(sid, { state: known.state, epoch });
     this.servers.delete(sid);
     this.#connections = new Map([...this.#connections].filter(([, { opener }]) => opener !== sid));
   }

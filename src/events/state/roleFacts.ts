@@ -10,6 +10,8 @@ export interface RoleFacts {
   readonly electionMs: number | null;
   /** The learners that are connected to it. One that has just reconnected may appear twice. */
   readonly learners: readonly { readonly sid: number; readonly isObserver: boolean }[];
+  /** Whether a leader has begun its own epoch. Until then it has its predecessor's. */
+  readonly isEstablished?: boolean;
   /** How a learner caught up, and from whom: the leader, or for an observer perhaps a follower. */
   readonly sync: { readonly from: number; readonly kind: 'DIFF' | 'TRUNC' | 'SNAP' } | null;
 }
@@ -26,6 +28,7 @@ export function roleFactsAfter(facts: RoleFacts | null, event: ProbeEvent): Role
     return { ...NO_FACTS, electionMs: isElected ? (facts?.electionMs ?? null) : null };
   }
   if (facts === null || event.topic !== 'zab') return facts;
+  if (event.type === 'established') return { ...facts, isEstablished: true };
   if (event.type === 'synchronizing') {
     return { ...facts, sync: { from: Number(event.leader), kind: event.sync } };
   }

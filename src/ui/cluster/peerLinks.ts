@@ -36,6 +36,10 @@ const TAG_FRACTIONS = [0.5, 0.25, 0.75, 0.1, 0.9];
 export const isPresent = ({ presence }: ServerView): boolean =>
   presence === 'here' || presence === 'silent' || presence === 'cutOff';
 
+/** In a room, the tab of a crashed server stays linked to the others, although its server has no connections. */
+const hasProcess = (server: ServerView): boolean =>
+  isPresent(server) && (server.halt === null || server.halt === 'frozen');
+
 function faultOf(a: number, b: number, { directionOf, faults }: LinkContext): string | null {
   const [forward, back] = [directionOf(a, b), directionOf(b, a)];
   if (forward === 'held') return back === 'held' ? 'cut' : `cut ${a} → ${b}`;
@@ -54,7 +58,7 @@ export function drawnLinks(
   const polygon = boxes.filter(({ isOnPolygon }) => isOnPolygon);
   const all = pairsOf(polygon.toSorted((a, b) => a.sid - b.sid)).flatMap(([from, to]) => {
     const ends = servers.filter(({ sid }) => sid === from.sid || sid === to.sid);
-    const known = ends.every(isPresent) ? picture.link(from.sid, to.sid) : null;
+    const known = ends.every(hasProcess) ? picture.link(from.sid, to.sid) : null;
     const given = links?.find((link) => link.from === from.sid && link.to === to.sid);
     const state = (links === undefined ? known : given)?.state ?? null;
     // Observers do not connect to each other, and a page that supplies links knows of no others.

@@ -143,7 +143,7 @@ function formerRole({ sid, state, lastState, epoch }: ServerView, context: Statu
   const current = state ?? lastState;
   const last = current === null ? context.picture.lastRoles.get(sid) : { state: current, epoch };
   if (last === undefined) return '';
-  return last.state === 'LEADING' && last.epoch !== null
+  return last.state === 'LEADING' && last.epoch !== null && !context.picture.isOnlyElected(sid)
     ? `was the leader of epoch ${last.epoch}`
     : FORMER_ROLES[last.state];
 }

@@ -105,5 +105,5 @@ it('a partition separates clients and expires in a room, but not in the lab', ()
 it('a fault that this tab caused is “by you”', () => {
   expect(describeOrigin(2, 2, 58_200)).toBe('by you · heals in 59 s');
   expect(describeOrigin(2, 2, 3_500_000)).toBe('by you');
-  expect(describeOrigin(2, 1, -5)).toBe('by server 2 · heals in 0 s');
+  expect(describeOrigin(2, 1, -5)).toBe('by the user at server 2 · heals in 0 s');
 });
