@@ -1,6 +1,7 @@
 <!-- Describes the cluster at the shown moment in one or two sentences, with a button that explains them. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { findLeaderTimeout } from '../../events/state/serverViews.ts';
   import LoadError from '../design/LoadError.svelte';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import type { HeadlineMessage } from './headlineMessage.ts';
@@ -35,6 +36,11 @@
   const hasOffers = $derived(
     !isBrief && !isCompact && cluster.scene !== 'logs' && replays.request === null,
   );
+  /** The last election is old news while servers wait for the timeout that starts the next. */
+  const isCountingDown = $derived.by(() => {
+    const { servers, picture, timeline } = cluster;
+    return servers.some((server) => findLeaderTimeout(server, servers, picture, timeline) !== null);
+  });
   const headline = new HeadlineState({
     cluster: () => cluster,
     // Nobody reads a caption behind the page's own message, and a brief one must keep up with a lesson's picture.
@@ -83,7 +89,7 @@
       </button>
     {/if}
   </p>
-  {#if hasOffers}<ReplayOffers {replays} isMenuOnly={isGuided} />{/if}
+  {#if hasOffers}<ReplayOffers {replays} isMenuOnly={isGuided || isCountingDown} />{/if}
 </div>
 
 {#if isLoaded}

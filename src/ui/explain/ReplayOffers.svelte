@@ -1,4 +1,4 @@
-<!-- Beside the headline: a button for an election or join that has not been watched, and the menu of replays. -->
+<!-- Beside the headline: one button for the latest election or join that has not been watched, with the other replays in its menu. -->
 <script lang="ts">
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import Play from '@lucide/svelte/icons/play';
@@ -12,15 +12,12 @@
 
   const { replays, isMenuOnly }: Props = $props();
 
-  const { lastElection, lastWrite, lastJoin } = $derived(replays);
-  const { election, join } = $derived(isMenuOnly ? { election: null, join: null } : replays);
-  const hasButtons = $derived(election !== null || join !== null);
-  /** The menu appears once it has more to offer than the buttons. */
-  const hasMenu = $derived(
-    lastWrite !== null ||
-      (lastElection !== null && election === null) ||
-      (lastJoin !== null && join === null),
-  );
+  const { lastElection, lastWrite, lastJoin, election, join } = $derived(replays);
+  /** A join is always later than the election on offer, but before the first write it has nothing to show. */
+  const offer = $derived.by(() => {
+    if (isMenuOnly) return null;
+    return lastWrite === null ? (election ?? join) : (join ?? election);
+  });
   const items = $derived(
     [
       { label: 'Last election', subject: lastElection },
@@ -34,31 +31,17 @@
   );
 </script>
 
-{#if hasButtons || hasMenu}
-  <div class="offers">
-    {#if hasButtons}<div class="buttons">
-        {#if election !== null}
-          <button
-            class="election"
-            onclick={() => replays.open(election)}
-            data-testid="watch-election"
-          >
-            <Play /><span>Watch the election</span>
-          </button>
-        {/if}
-        {#if join !== null}
-          <button
-            class={{ link: election !== null }}
-            onclick={() => replays.open(join)}
-            data-testid="watch-join"
-          >
-            {#if election === null}<Play />{/if}<span>Watch server {join.sid} catch up</span>
-          </button>
-        {/if}
-      </div>{/if}
-    {#if hasMenu}<Menu {items} class="replays" testid="replay-menu">
-        Replay<ChevronDown />
-      </Menu>{/if}
+{#if offer !== null || items.some(({ isDisabled }) => !isDisabled)}
+  <div class={['offers', { split: offer !== null }]}>
+    {#if offer !== null}
+      <button onclick={() => replays.open(offer)} data-testid="watch-{offer.kind}">
+        <Play />
+        {offer.kind === 'join' ? `Watch server ${offer.sid} catch up` : 'Watch the election'}
+      </button>
+    {/if}
+    <Menu {items} class="replays" testid="replay-menu">
+      <span class={{ 'visually-hidden': offer !== null }}>Replay</span><ChevronDown />
+    </Menu>
   </div>
 {/if}
 
@@ -67,73 +50,43 @@
   .offers {
     position: relative;
     z-index: 2;
-    display: flex;
+    display: grid;
     flex: none;
-    gap: var(--space-2);
-    align-items: start;
+    grid-auto-flow: column;
+    grid-template-rows: max-content;
     height: 0;
     margin-top: -0.1875rem;
   }
 
-  .buttons {
-    display: grid;
-    gap: 0.125rem;
-  }
-
   button {
+    border-start-end-radius: 0;
+    border-end-end-radius: 0;
     color: var(--looking);
   }
 
-  button.link {
-    font-size: var(--text-sm);
-    line-height: 1.1;
-  }
-
-  .election,
-  .election:hover:enabled {
-    min-height: 2.25rem;
-    border-color: var(--looking);
-    background: var(--looking);
-    color: var(--on-accent);
-    font-weight: 650;
-  }
-
-  button :global(svg) {
-    fill: currentcolor;
+  .split :global(.replays) {
+    margin-left: -1px;
+    padding: 0 0.375rem;
+    border-start-start-radius: 0;
+    border-end-start-radius: 0;
   }
 
   @container (width < 36rem) {
-    .offers {
-      flex-direction: column;
-      gap: 0.125rem;
-      align-items: stretch;
-    }
-
-    .offers:has(.buttons) {
-      margin-top: -0.625rem;
-    }
-
-    .offers :global(.replays) {
-      flex: none;
+    .offers:not(.split) :global(.replays) {
       min-height: 1.625rem;
       padding: 0 var(--space-2);
       font-size: var(--text-sm);
     }
 
     button {
-      width: 5.25rem;
+      width: 5.75rem;
       padding: var(--space-1);
       font-size: var(--text-sm);
       line-height: 1.2;
       white-space: normal;
     }
 
-    button:not(.election) {
-      width: 6.5rem;
-    }
-
-    button :global(svg),
-    button.link {
+    button :global(svg) {
       display: none;
     }
   }

@@ -68,8 +68,8 @@
         <h1>A ZooKeeper cluster, running in your browser tabs</h1>
         <p class="lead muted">
           ZooKeeper keeps shared locks and settings safe when servers fail. Tabkeeper is an
-          independent implementation in which each tab is a server: start the demo, close the
-          leader, and watch the others take over.
+          independent implementation in which each tab is a server: open three, close the leader,
+          and watch the others take over.
         </p>
         <StartActions {onintent} {onopen} />
       </div>
@@ -141,12 +141,6 @@
   .lead {
     max-width: 33rem;
     font-size: clamp(1rem, 1.6cqi, 1.125rem);
-  }
-
-  .live:has(:global([data-testid='replay'])) {
-    --evidence-height: 9rem;
-
-    height: 34rem;
   }
 
   .live {

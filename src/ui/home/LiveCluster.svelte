@@ -24,7 +24,7 @@
   const leader = $derived(cluster.servers.find(({ state }) => state === 'LEADING'));
   const crashed = $derived(cluster.servers.find(({ presence }) => presence === 'crashed'));
 
-  const loader = new ReplayLoader(() => cluster);
+  const loader = new ReplayLoader(() => cluster, { isBrief: true });
   const replay = $derived(loader.open);
   /** The time of the last button's command, until the simulator has reported its outcome. */
   let commandMs: number | null = $state(null);
@@ -65,7 +65,6 @@
 {#if loader.hasFailed}<LoadError />{/if}
 {#if replay !== null}
   <replay.views.ReplayDiagram player={replay.player} />
-  <replay.views.ReplayEvidence player={replay.player} />
   <replay.views.ReplayControls player={replay.player} />
 {:else}
   <LabCluster {lab} controls="menus" />

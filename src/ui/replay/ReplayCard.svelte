@@ -54,7 +54,7 @@
       }
       return isServing ? `follows server ${leader}` : `joining server ${leader}`;
     }
-    if (!isServing) return 'no writes yet';
+    if (!isServing) return 'not serving yet';
     const mayFollow = (other: ReplayServer): boolean =>
       other.absence === 'unknown' ||
       (other.absence === null && other.state !== 'LOOKING' && (other.leader ?? sid) === sid);

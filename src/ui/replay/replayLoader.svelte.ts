@@ -10,7 +10,8 @@ export class ReplayLoader {
   hasFailed = $state(false);
   #views: typeof Views | null = $state.raw(null);
 
-  constructor(clusterOf: () => ClusterState) {
+  /** With `isBrief`, each replay has three steps in plain words. */
+  constructor(clusterOf: () => ClusterState, { isBrief = false } = {}) {
     const cluster = $derived(clusterOf());
     $effect(() => {
       const { replays } = cluster;
@@ -20,7 +21,7 @@ export class ReplayLoader {
         else if (views !== null) {
           this.open = {
             views,
-            player: new views.ReplayPlayer(cluster, request, this.open?.player),
+            player: new views.ReplayPlayer(cluster, request, this.open?.player, isBrief),
           };
         } else {
           import('./replayViews.ts').then(

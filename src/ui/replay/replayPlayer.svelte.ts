@@ -2,6 +2,7 @@
 
 import { untrack } from 'svelte';
 import { prefersReducedMotion } from 'svelte/motion';
+import { briefReplay } from '../../events/replay/briefReplay.ts';
 import { buildReplay, durationText } from '../../events/replay/buildReplay.ts';
 import type { Replay, ReplayStep } from '../../events/replay/replay.ts';
 import { readingMs } from '../explain/captionPacer.ts';
@@ -38,10 +39,17 @@ export class ReplayPlayer {
   #shownMs: number | null = null;
 
   /** `previous` is a replay that this one replaces. */
-  constructor(cluster: ClusterState, request: ReplayRequest, previous?: ReplayPlayer) {
+  constructor(
+    cluster: ClusterState,
+    request: ReplayRequest,
+    previous?: ReplayPlayer,
+    isBrief = false,
+  ) {
     const { playhead, replays, timeline } = cluster;
-    const build = (): Replay =>
-      buildReplay(timeline, request.subject, cluster.timeControls?.seenMs);
+    const build = (): Replay => {
+      const replay = buildReplay(timeline, request.subject, cluster.timeControls?.seenMs);
+      return isBrief ? briefReplay(replay) : replay;
+    };
     this.cluster = cluster;
     this.request = request;
     this.#origin = previous

@@ -35,8 +35,11 @@ test('the front page narrates the crash of its leader, and the restart', async (
 }) => {
   await page.emulateMedia({ reducedMotion: 'reduce' });
   await page.goto(appUrl);
+  const panel = page.getByRole('region', { name: 'A simulated cluster' });
+  const box = await panel.boundingBox();
   await page.getByTestId('crash-leader').click();
-  await expect(step(page, 'vote')).toBeVisible();
+  await expect(step(page, 'won')).toContainText('2 of 3');
+  expect(await panel.boundingBox()).toEqual(box);
   await page.getByTestId('back-to-live').click();
   await page.getByRole('button', { name: 'Restart server 3' }).click();
   await expect(page.getByTestId('replay')).toContainText('Server 3 joined');

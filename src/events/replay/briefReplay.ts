@@ -1,0 +1,36 @@
+/** Shortens the replay of an election or a join to three steps in plain words, for somebody new to ZooKeeper. Pure. */
+
+import type { Replay, ReplayStep, StepKind } from './replay.ts';
+
+/** Returns the replay unchanged if it lacks one of the steps. */
+export function briefReplay(replay: Replay): Replay {
+  const find = (kind: StepKind): ReplayStep | undefined =>
+    replay.steps.findLast((step) => step.kind === kind);
+  const [first, last] = [replay.steps[0], replay.steps.at(-1)];
+  const leader = last?.servers.find(({ state, isServing }) => state === 'LEADING' && isServing);
+  if (first === undefined || last === undefined || leader === undefined) return replay;
+  const [won, sync] = [find('won'), find('sync')];
+  const joiner = find('joined')?.sids[0];
+  const retell = (step: ReplayStep, title: string, detail: string): ReplayStep => ({
+    ...step,
+    title,
+    detail,
+    servers: step.servers.map((server) => ({ ...server, ballots: null })),
+    evidence: { kind: 'note', heading: '', text: '' },
+  });
+  if (won !== undefined) {
+    const steps = [
+      retell(first, first.title, 'Without a leader, nothing can be written.'),
+      retell(won, `A majority elects server ${leader.sid}`, 'None of them has newer data.'),
+      retell(last, 'Writes continue', 'Every committed write is still there.'),
+    ];
+    return { ...replay, steps };
+  }
+  if (sync === undefined || joiner === undefined) return replay;
+  const steps = [
+    retell(first, first.title, 'The others have carried on without it.'),
+    retell(sync, `Server ${leader.sid} brings it up to date`, 'The leader stays the same.'),
+    retell(last, `Server ${joiner} has caught up`, 'It has every committed write.'),
+  ];
+  return { ...replay, steps };
+}
