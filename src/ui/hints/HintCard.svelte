@@ -1,22 +1,25 @@
-<!-- One thing for a newcomer to try next. -->
+<!-- The guide: one thing for a newcomer to try next. Its action is the only filled button beside it. -->
 <script lang="ts">
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import X from '@lucide/svelte/icons/x';
   import IconButton from '../design/IconButton.svelte';
+  import type { RoomState } from '../room/roomState.svelte.ts';
+  import { formatSeatLink } from '../room/seatLink.ts';
   import type { Replays } from '../state/replays.svelte.ts';
   import { pageUrl } from '../util/pageUrl.ts';
   import type { Hint, Hints } from './hints.svelte.ts';
-  import { REPLAY_HINT } from './hintSteps.ts';
+  import { type HintAction, REPLAY_HINT, STEP_PREVIEWS } from './hintSteps.ts';
 
   interface Props {
     hint: Hint;
     hints: Hints;
     replays: Replays;
-    roomUrl: string;
+    room: RoomState;
     oncreate: () => void;
+    ondemo: () => void;
   }
 
-  const { hint: next, hints, replays, roomUrl, oncreate }: Props = $props();
+  const { hint: next, hints, replays, room, oncreate, ondemo }: Props = $props();
 
   let isReplaySkipped = $state(false);
 
@@ -26,23 +29,58 @@
   );
   const hint: Hint = $derived(asksToWatch ? { step: 'succession', ...REPLAY_HINT } : next);
   const { step } = $derived(hint);
+  const number = $derived(step === null ? hints.steps.length : hints.steps.indexOf(step) + 1);
+  const following = $derived(step === null ? null : hints.stepAfter(step));
+  const control = $derived(hint.action && controlOf(hint.action));
+
+  /** No label contains that of another button, which a program may look for by name. */
+  function controlOf(
+    action: HintAction,
+  ): { label: string } & ({ href: string } | { onclick: () => void }) {
+    const { frames, server } = room;
+    switch (action.kind) {
+      case 'openTab':
+        return { label: 'Open a tab', href: server.shareUrl };
+      case 'create':
+        return { label: 'Create one', onclick: oncreate };
+      case 'demo':
+        return { label: 'Run the demo', onclick: ondemo };
+      case 'replay':
+        return {
+          label: 'Show me',
+          onclick: () => void (replays.election && replays.open(replays.election)),
+        };
+      case 'reopen':
+        return frames.stateOf(action.sid) === null
+          ? { label: 'Bring it back', href: formatSeatLink(server.shareUrl, action.sid) }
+          : { label: 'Bring it back', onclick: () => frames.open(action.sid) };
+      case 'learn':
+        return { label: 'Start learning', href: pageUrl('learn') };
+    }
+  }
 </script>
 
-<section aria-label="Hint" data-testid="hint" data-step={step ?? 'done'}>
-  <span class="count muted">
-    {step === null ? 'All done' : `Step ${hints.steps.indexOf(step) + 1} of ${hints.steps.length}`}
-  </span>
-  <p role="status">
-    <strong>{hint.title}</strong>
-    {hint.text}
-    {#if hint.action === 'create'}
-      <button class="link" onclick={oncreate}>Create one</button>
-    {:else if hint.action === 'openTab'}
-      <a href={roomUrl} target="_blank" rel="noopener">Open a tab</a>
-    {:else if hint.action === 'learn'}
-      <a href={pageUrl('learn')} target="_blank">Start learning</a>
-    {/if}
-  </p>
+<section
+  class={{ acting: control !== undefined }}
+  aria-label="Hint"
+  data-testid="hint"
+  data-step={step ?? 'done'}
+>
+  <div class="progress">
+    {#each hints.steps as name, index (name)}<i class={{ reached: index < number }}></i>{/each}
+    <span class="visually-hidden">
+      {step === null ? 'All done' : `Step ${number} of ${hints.steps.length}`}
+    </span>
+    {#if following !== null}<span class="muted">Next: {STEP_PREVIEWS[following]}</span>{/if}
+  </div>
+  <p role="status"><strong>{hint.title}</strong> {hint.text}</p>
+  {#if control !== undefined && 'href' in control}
+    <a class="button primary action" href={control.href} target="_blank" rel="noopener">
+      {control.label}
+    </a>
+  {:else if control !== undefined}
+    <button class="primary action" onclick={control.onclick}>{control.label}</button>
+  {/if}
   <span class="buttons">
     {#if step !== null}
       <IconButton
@@ -59,46 +97,92 @@
 <style>
   section {
     display: grid;
-    grid-template: 'count buttons' auto 'text text' auto / 1fr auto;
+    flex: none;
+    grid-template: 'progress buttons' auto 'text action' auto / minmax(0, 1fr) auto;
     align-items: center;
-    padding: 0.375rem 0.375rem 0.625rem var(--space-3);
-    border-radius: 0.625rem;
+    padding: var(--space-1) 0.375rem 0.625rem var(--space-3);
+    border-radius: var(--radius-lg);
     background: var(--accent-soft);
     font-size: var(--text-sm);
   }
 
-  .count {
-    grid-area: count;
+  .acting + :global(.side .primary:not(.danger)) {
+    border-color: var(--border);
+    background: var(--surface);
+    color: var(--accent);
+  }
+
+  .progress {
+    display: flex;
+    grid-area: progress;
+    gap: 0.1875rem;
+    align-items: center;
+    white-space: nowrap;
+  }
+
+  .progress .muted {
+    margin-left: var(--space-2);
+    overflow: hidden;
+    font-size: var(--text-xs);
+    text-overflow: ellipsis;
+  }
+
+  i {
+    flex: none;
+    width: 0.875rem;
+    height: 0.25rem;
+    border-radius: 0.125rem;
+    background: var(--wire);
+  }
+
+  .reached {
+    background: var(--accent);
   }
 
   p {
     grid-area: text;
-    padding-right: 0.375rem;
+    padding-right: var(--space-2);
+  }
+
+  section:not(.acting) p {
+    grid-column: 1 / -1;
   }
 
   strong {
     display: block;
   }
 
-  a {
-    font-weight: 550;
+  .action {
+    grid-area: action;
+    margin-right: 0.375rem;
     white-space: nowrap;
   }
 
   .buttons {
     display: flex;
     grid-area: buttons;
+    justify-self: end;
   }
 
   /* Above the diagram on a phone, where every line of height counts. */
   @container (max-width: 32rem) {
     section {
-      grid-template: 'text buttons' auto / 1fr auto;
-      padding-block: 0.375rem;
+      grid-template: 'text buttons' auto 'text action' auto / minmax(0, 1fr) auto;
+      margin-inline: var(--space-3);
+      padding-block: var(--space-1);
     }
 
-    .count {
+    section:not(.acting) p {
+      grid-column: 1;
+    }
+
+    .progress {
       display: none;
+    }
+
+    .action {
+      min-height: 1.75rem;
+      padding-inline: var(--space-2);
     }
   }
 </style>

@@ -2,41 +2,60 @@
 
 import { majorityOf } from '../../events/membership.ts';
 import type { Member, RoomFault } from '../../room/membership/admin.ts';
+import { mayDeleteData, type RoomRight } from '../../room/membership/invites/roomLink.ts';
+import { isSeatFree } from '../room/seatLink.ts';
 
 /** These names are stored in `tabkeeper.tour`. */
-export type StepName = 'company' | 'replicated' | 'succession' | 'return' | 'cutOff';
+export type StepName = 'company' | 'replicated' | 'demo' | 'succession' | 'return' | 'cutOff';
+
+export type HintAction =
+  | { readonly kind: 'openTab' | 'create' | 'demo' | 'replay' | 'learn' }
+  | { readonly kind: 'reopen'; readonly sid: number };
 
 export interface HintText {
   readonly title: string;
   readonly text: string;
-  readonly action?: 'openTab' | 'create' | 'learn';
+  readonly action?: HintAction | undefined;
 }
 
 export interface RoomView {
   readonly members: readonly Member[];
   readonly faults: readonly RoomFault[];
   readonly mayInjectFaults: boolean;
+  readonly hasDemo: boolean;
   /** Whether the server runs in a frame of this tab. */
   readonly isInFrame: (sid: number) => boolean;
 }
 
 export const FINAL_HINT: HintText = {
   title: 'That’s the basics',
-  text: 'The Demo tab shows what it is for, and the lessons why it works.',
-  action: 'learn',
+  text: 'ZooKeeper lets programs agree, even when machines fail. The lessons show why it works.',
+  action: { kind: 'learn' },
 };
 
 export const REPLAY_HINT: HintText = {
   title: 'That was too fast to see',
-  text: 'Press “Watch the election” to see who voted for whom, and why.',
+  text: 'Watch the election again, slowly: who voted for whom, and why.',
+  action: { kind: 'replay' },
 };
 
-export function listSteps(voterCount: number, mayInjectFaults: boolean): readonly StepName[] {
+/** What each step is called while it is the next one. */
+export const STEP_PREVIEWS: Readonly<Record<StepName, string>> = {
+  company: 'start a server',
+  replicated: 'create a znode',
+  demo: 'see what ZooKeeper is for',
+  succession: 'close the leader',
+  return: 'bring it back',
+  cutOff: 'cut a server off',
+};
+
+export function listSteps(voterCount: number, right: RoomRight): readonly StepName[] {
   return [
     'company',
     'replicated',
+    ...(mayDeleteData(right) ? (['demo'] as const) : []),
     ...(voterCount > 1 ? (['succession', 'return'] as const) : []),
-    ...(mayInjectFaults ? (['cutOff'] as const) : []),
+    ...(right === 'control' ? (['cutOff'] as const) : []),
   ];
 }
 
@@ -117,19 +136,28 @@ export function describeStep(step: StepName, room: RoomView): HintText {
         ? {
             title: 'Add a second server',
             text: 'It joins as an observer and copies the data.',
-            action: 'openTab',
+            action: { kind: 'openTab' },
           }
         : describeSpare(room);
     case 'replicated':
       return {
         title: 'Create a znode',
         text: 'A znode is like a small file: a path with data. Every server gets a copy.',
-        action: 'create',
+        action: { kind: 'create' },
       };
-    case 'succession':
-      return countNeeded(members) > 0 ? describeSpare(room) : describeClosingLeader(room);
+    case 'demo':
+      return {
+        title: 'See what ZooKeeper is for',
+        text: 'Workers use znodes as a lock, so that exactly one of them does each job.',
+        action: { kind: 'demo' },
+      };
+    case 'succession': {
+      if (countNeeded(members) > 0) return describeSpare(room);
+      const hint = describeClosingLeader(room);
+      return room.hasDemo ? { ...hint, text: `${LEADER_AND_LOCK} ${hint.text}` } : hint;
+    }
     case 'return':
-      return describeOutOfReach(room) ?? describeReturn(listMissing(members)[0]);
+      return describeOutOfReach(room) ?? describeReturn(listMissing(members)[0], room);
     case 'cutOff':
       if (isLeaderPartitioned(room)) return PARTITION_HINT;
       return {
@@ -141,10 +169,17 @@ export function describeStep(step: StepName, room: RoomView): HintText {
   }
 }
 
+const LEADER_AND_LOCK =
+  'The leader is a server and orders the writes. The lock belongs to a client.';
+
 const describeSpare = (room: RoomView): HintText =>
   describeOutOfReach(room) ?? {
     title: 'Start one more server',
     text: 'Then the room can lose one and keep its quorum.',
+    // A new tab cannot take the seat of a server that is only halted.
+    action: room.members.some((member) => isVoter(member) && member.presence !== 'here')
+      ? { kind: 'openTab' }
+      : undefined,
   };
 
 /** Null unless all missing voters have their data in other browsers, so that a new tab could only observe. */
@@ -201,15 +236,17 @@ function describeClosingLeader({ members, mayInjectFaults, isInFrame }: RoomView
   };
 }
 
-function describeReturn(missing: Member | undefined): HintText {
+function describeReturn(missing: Member | undefined, { hasDemo }: RoomView): HintText {
   if (missing === undefined) {
     return { title: 'Bring a server back', text: 'Close one, reopen it and watch it catch up.' };
   }
+  const { presence } = missing;
+  const verb = presence === 'here' ? 'start' : 'reopen';
   return {
     title: `Bring server ${missing.sid} back`,
-    text:
-      missing.presence === 'here'
-        ? 'First create a znode that it will miss. Then start it and watch its log catch up.'
-        : 'First create a znode that it will miss. Then reopen it and watch its log catch up.',
+    text: hasDemo
+      ? `The workers keep writing without it. Now ${verb} it and watch its log catch up.`
+      : `First create a znode that it will miss. Then ${verb} it and watch its log catch up.`,
+    action: isSeatFree(missing) ? { kind: 'reopen', sid: Number(missing.sid) } : undefined,
   };
 }

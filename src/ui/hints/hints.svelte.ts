@@ -5,7 +5,6 @@
 
 import { KeeperError } from '../../core/wire/errorCodes.ts';
 import type { TabServer } from '../../platform/browser/tabServer.ts';
-import type { Member, RoomFault } from '../../room/membership/admin.ts';
 import type { MenuAction } from '../design/menuItems.ts';
 import { isProjector } from '../shell/theme.ts';
 import {
@@ -60,7 +59,13 @@ export class Hints {
 
   constructor(server: TabServer) {
     this.#server = server;
-    this.steps = listSteps(server.voterCount, server.right === 'control');
+    this.steps = listSteps(server.voterCount, server.right);
+  }
+
+  /** The step that will follow `step`, if any. */
+  stepAfter(step: StepName): StepName | null {
+    const later = this.steps.slice(this.steps.indexOf(step) + 1);
+    return later.find((each) => !this.#done.includes(each)) ?? null;
   }
 
   get menuItem(): MenuAction {
@@ -85,17 +90,15 @@ export class Hints {
     return () => controller.abort();
   }
 
-  /** Call after each change of the room's members or faults. */
-  update(
-    members: readonly Member[],
-    faults: readonly RoomFault[],
-    isInFrame: RoomView['isInFrame'],
-  ): void {
+  /** Call after each change of the room's members, faults or demo. */
+  update(room: Omit<RoomView, 'mayInjectFaults'>): void {
+    const { members, faults, hasDemo } = room;
+    if (hasDemo) this.complete('demo');
     const previousLeader = findLeader(this.#view?.members ?? [])?.sid ?? null;
     for (const step of findDoneSteps(members, previousLeader, this.#done, faults))
       this.complete(step);
     if (findLeader(members) === undefined) return;
-    this.#view = { members, faults, isInFrame, mayInjectFaults: this.#server.right === 'control' };
+    this.#view = { ...room, mayInjectFaults: this.#server.right === 'control' };
   }
 
   complete(step: StepName): void {
@@ -118,8 +121,7 @@ export class Hints {
     if (this.#isHidden) localStorage.removeItem(KEY);
     this.#isRequested = true;
     this.#load();
-    if (this.#view !== null)
-      this.update(this.#view.members, this.#view.faults, this.#view.isInFrame);
+    if (this.#view !== null) this.update(this.#view);
   }
 
   #load(): void {

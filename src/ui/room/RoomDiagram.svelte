@@ -1,4 +1,4 @@
-<!-- A room's cluster view, with the controls that start and close servers, and the current hint or the way back to live. -->
+<!-- A room's cluster view, with the controls that start and close servers, and the way back to live. -->
 <script lang="ts">
   import AppWindow from '@lucide/svelte/icons/app-window';
   import Plus from '@lucide/svelte/icons/plus';
@@ -10,31 +10,25 @@
   import type { ClientMark, SeatAction } from '../cluster/types.ts';
   import type { MenuItem } from '../design/menuItems.ts';
   import Quiz from '../explain/Quiz.svelte';
-  import HintCard from '../hints/HintCard.svelte';
-  import type { Hints } from '../hints/hints.svelte.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import BridgeList from './BridgeList.svelte';
   import { spellNumber } from './healthMessage.ts';
   import PastCard from './PastCard.svelte';
   import type { RoomState } from './roomState.svelte.ts';
-  import { formatSeatLink } from './seatLink.ts';
-  import { isSeatFree } from './serverFrames.svelte.ts';
+  import { formatSeatLink, isSeatFree } from './seatLink.ts';
   import VoterChangeDialog from './VoterChangeDialog.svelte';
   import { voterMenu } from './voterChanges.ts';
 
   interface Props {
     room: RoomState;
     cluster: ClusterState;
-    hints: Hints;
-    /** Set while the demo runs, whose suggestions then replace the hints. */
+    /** Set while the demo runs. */
     workers: readonly ClientMark[] | undefined;
-    /** Opens the dialog that creates a znode. */
-    oncreate: () => void;
     /** More buttons below the diagram. */
     children: Snippet;
   }
 
-  const { room, cluster, hints, workers, oncreate, children }: Props = $props();
+  const { room, cluster, workers, children }: Props = $props();
 
   /** The change of the voters that awaits confirmation. */
   let voterChange: MembershipCommand | null = $state.raw(null);
@@ -47,12 +41,6 @@
       .filter((member) => isSeatFree(member) && member.presence === 'absent')
       .map(({ sid }) => Number(sid))
       .filter((sid) => frames.stateOf(sid) === null),
-  );
-  // The two quorums of a change take the hint's place.
-  const hint = $derived(
-    room.message === null && cluster.nextVoters === null && workers === undefined
-      ? hints.current
-      : null,
   );
 
   const isInFrame = (sid: number): boolean => (frames.stateOf(sid) ?? 'closed') !== 'closed';
@@ -103,18 +91,12 @@
   }
 </script>
 
-{#snippet corner()}
-  {#if room.isPastShown}
-    <PastCard onlive={() => cluster.playhead.live()} />
-  {:else if hint !== null}
-    <HintCard replays={cluster.replays} {hint} {hints} roomUrl={server.shareUrl} {oncreate} />
-  {/if}
-{/snippet}
+{#snippet corner()}<PastCard onlive={() => cluster.playhead.live()} />{/snippet}
 
 {#snippet actions()}
   {#if mayOpenSeats && room.faults.length === 0}
     <a
-      class="button small"
+      class="button ghost small"
       href={server.shareUrl}
       target="_blank"
       rel="noopener"
@@ -138,7 +120,7 @@
   {workers}
   {menuItemsOf}
   tagOf={({ sid }) => (isInFrame(sid) ? 'this window' : null)}
-  corner={room.isPastShown || hint !== null ? corner : undefined}
+  corner={room.isPastShown ? corner : undefined}
 />
 {#if mayOpenSeats && unusedSids.length > 0}
   <p class="muted">

@@ -64,9 +64,9 @@
       isPastShown={room.isPastShown}
     />{/snippet}
   {#snippet actions()}
-    <!-- Without a quorum, the free seats are the primary action. -->
+    <!-- The free seats are the primary action without a quorum, and the guide's button while it shows. -->
     <button
-      class={{ primary: room.message === null && !room.isPastShown }}
+      class={{ primary: room.message === null && !room.isPastShown && hints?.current === null }}
       onclick={() => (room.isInviting = true)}
       data-testid="share"
     >

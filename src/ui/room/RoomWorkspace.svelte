@@ -14,6 +14,7 @@
   import EventList from '../explain/EventList.svelte';
   import Headline from '../explain/Headline.svelte';
   import type { HeadlineMessage } from '../explain/headlineMessage.ts';
+  import HintCard from '../hints/HintCard.svelte';
   import type { Hints } from '../hints/hints.svelte.ts';
   import HistoryDialog from '../history/HistoryDialog.svelte';
   import MessagesPanel from '../messages/MessagesPanel.svelte';
@@ -76,6 +77,12 @@
   });
   /** A new room has nothing to show before its first leader. */
   const hasLogs = $derived(room.members.some(({ epoch }) => epoch !== null && epoch > 0n));
+  /** The guide gives way to advice, to the past, and to the two quorums of a change. */
+  const hint = $derived(
+    room.message === null && !room.isPastShown && cluster.nextVoters === null
+      ? hints.current
+      : null,
+  );
   const { isOnProjector } = $derived(pageSize);
   const openQuestionId = $derived(speaker?.question?.outcome === null && speaker.question.id);
   const tabs: readonly Tab[] = $derived([
@@ -96,6 +103,12 @@
   function showPolls(): void {
     showsPolls = true;
     showTab('audience');
+  }
+
+  function startDemo(): void {
+    showsPolls = false;
+    showTab('audience');
+    void demo.start();
   }
 
   async function showZnode(path: string): Promise<void> {
@@ -133,7 +146,9 @@
   });
   $effect(() => {
     const { members, faults, frames } = room;
-    untrack(() => hints.update(members, faults, (sid) => frames.stateOf(sid) === 'running'));
+    const isInFrame = (sid: number): boolean => frames.stateOf(sid) === 'running';
+    const hasDemo = demo.exists;
+    untrack(() => hints.update({ members, faults, hasDemo, isInFrame }));
   });
   $effect(() => {
     if (room.isInvitingAudience && speaker !== null) untrack(showPolls);
@@ -235,8 +250,20 @@
       {/if}
     </div>
   {/snippet}
+  {#snippet guide()}
+    {#if hint !== null}
+      <HintCard
+        {hint}
+        {hints}
+        {room}
+        replays={cluster.replays}
+        oncreate={openCreateDialog}
+        ondemo={startDemo}
+      />
+    {/if}
+  {/snippet}
   {#snippet diagram()}
-    <RoomDiagram {room} {cluster} {hints} workers={demo.state?.marks} oncreate={openCreateDialog}>
+    <RoomDiagram {room} {cluster} workers={demo.state?.marks}>
       {#if isOnProjector}
         <button class="small" onclick={() => (wantsPanel = !wantsPanel)} data-testid="side-panel">
           {wantsPanel ? 'Hide the side panel' : 'Show the side panel'}

@@ -3,6 +3,7 @@
  * has its own Worker, disk and peer links, exactly like a tab.
  */
 
+import { isSeatFree } from './seatLink.ts';
 import type { Member } from '../../room/membership/admin.ts';
 
 /** Also makes the frame's URL differ from its parent's, which browsers would otherwise block as recursion. */
@@ -20,16 +21,6 @@ export const isServerFrame = (): boolean =>
 export function reportToParent(refusal: string | null): void {
   globalThis.frameElement?.dispatchEvent(new CustomEvent(JOIN_EVENT, { detail: refusal }));
 }
-
-/** Whether a new tab or frame of this browser can take the seat without replacing another browser's data. */
-export const isSeatFree = ({
-  kind,
-  presence,
-  disk,
-}: Pick<Member, 'kind' | 'presence' | 'disk'>): boolean =>
-  kind === 'participant' &&
-  (disk === 'here' || disk === 'none') &&
-  (presence === 'absent' || presence === 'closed' || presence === 'crashed');
 
 interface FrameHost {
   readonly room: string;

@@ -139,7 +139,7 @@
 </div>
 <textarea
   class="mono"
-  rows="2"
+  rows={draft === '' ? 1 : 2}
   translate="no"
   spellcheck="false"
   autocapitalize="off"
@@ -175,7 +175,7 @@
 </div>
 <div class="row">
   <button
-    class="primary"
+    class={isDirty ? 'primary' : 'ghost'}
     disabled={disabled || isSaving || znode.isDeleted || !isDirty || problem !== null}
     onclick={save}
     data-testid="save"

@@ -97,7 +97,11 @@
   </button>
 {/snippet}
 
-<section bind:this={pane} class={{ isExpanded }} aria-label="Selected znode">
+<section
+  bind:this={pane}
+  class={{ isExpanded, isEmptyRoot: znode?.path === '/' && znode.stat.dataLength === 0 }}
+  aria-label="Selected znode"
+>
   <div class="editor">
     {#if znode === null}
       {@render heading()}
@@ -151,6 +155,11 @@
     overflow-y: auto;
     border-top: 1px solid var(--border);
     container-type: inline-size;
+  }
+
+  /* The root is selected at first, and rarely has data. */
+  .isEmptyRoot {
+    --editor-height: 8.25rem;
   }
 
   .isExpanded {

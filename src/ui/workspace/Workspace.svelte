@@ -24,6 +24,8 @@
     /** The tabs of the side panel. With an `aside`, they are below the cluster view instead. */
     tabs?: readonly Tab[];
     activeTab?: string | undefined;
+    /** A card above the side panel. Where that panel is small or hidden, it is below the headline. */
+    guide?: Snippet | undefined;
     /** A panel to the left of the cluster, such as a lesson's text. On a phone it joins the `tabs`, if there are any. */
     aside?: Snippet | undefined;
     /** The name of the `aside` as a tab. */
@@ -43,6 +45,7 @@
     timeline,
     tabs = [],
     activeTab = $bindable(),
+    guide,
     aside,
     asideLabel = 'Task',
     asidePercent = 34,
@@ -73,6 +76,7 @@
   /** A phone has no room for a third panel. */
   const isAsideInTab = $derived(aside !== undefined && tabs.length > 0 && pageSize.isNarrow);
   const hasAsidePanel = $derived(aside !== undefined && !isAsideInTab);
+  const isGuideBeside = $derived(!pageSize.isNarrow && !isMaximized);
   const allTabs: readonly Tab[] = $derived([
     ...(isAsideInTab ? [{ id: 'task', label: asideLabel, content: asideContent }] : []),
     ...(hasLogs && areLogsInTab
@@ -108,6 +112,7 @@
   <section class="panel cluster" aria-label="Cluster" data-testid="stage">
     {#if replay !== null}<replay.views.ReplayBanner player={replay.player} />{/if}
     {@render headline()}
+    {#if !isGuideBeside}{@render guide?.()}{/if}
     {#if loader.hasFailed}<LoadError />{/if}
     <div class={['diagram', { projected: isProjected }]}>
       {#if replay === null}{@render diagram()}{:else}<replay.views.ReplayDiagram
@@ -131,20 +136,23 @@
 {/snippet}
 
 {#snippet sidePanel()}
-  <div class="panel side">
-    {@render (hasAsidePanel ? asideContent : tabStrip)()}
-    {#if replay !== null && hasStepList}
-      <replay.views.ReplayControls player={replay.player}>
-        {#if !pageSize.isTight && tabs.some(({ id }) => id === 'messages')}
-          <button
-            class="link"
-            onclick={() => (activeTab = activeTab === 'replay' ? 'messages' : 'replay')}
-          >
-            {activeTab === 'replay' ? 'Show the messages' : 'Show the steps'}
-          </button>
-        {/if}
-      </replay.views.ReplayControls>
-    {/if}
+  <div class="column">
+    {#if isGuideBeside}{@render guide?.()}{/if}
+    <div class="panel side">
+      {@render (hasAsidePanel ? asideContent : tabStrip)()}
+      {#if replay !== null && hasStepList}
+        <replay.views.ReplayControls player={replay.player}>
+          {#if !pageSize.isTight && tabs.some(({ id }) => id === 'messages')}
+            <button
+              class="link"
+              onclick={() => (activeTab = activeTab === 'replay' ? 'messages' : 'replay')}
+            >
+              {activeTab === 'replay' ? 'Show the messages' : 'Show the steps'}
+            </button>
+          {/if}
+        </replay.views.ReplayControls>
+      {/if}
+    </div>
   </div>
 {/snippet}
 
@@ -170,6 +178,17 @@
   /* The side panel stays in the page, and keeps what was typed into it. */
   .maximized > :global(.split > :not(:first-child)) {
     display: none;
+  }
+
+  .column {
+    display: flex;
+    flex-direction: column;
+    gap: var(--space-3);
+  }
+
+  .side {
+    flex: 1;
+    min-height: 0;
   }
 
   .cluster {

@@ -33,7 +33,7 @@ async function expectClearOfServers(page: Page): Promise<void> {
   await expect.poll(() => hint(page).evaluate(countCovered)).toBe(0);
 }
 
-test('a newcomer is welcomed, then follows the five hints across tabs', async ({
+test('a newcomer is welcomed, then follows the guide through the demo, across tabs', async ({
   context,
   appUrl,
 }) => {
@@ -50,7 +50,7 @@ test('a newcomer is welcomed, then follows the five hints across tabs', async ({
   const second = await openSeat(first, 2);
   await expect(first).toHaveTitle(/^Server 1: (Follower|Leader) /);
   await expect(icon).not.toHaveAttribute('href', lookingIcon);
-  await expect(hint(second)).toContainText('Step 1 of 5');
+  await expect(hint(second)).toContainText('Step 1 of 6');
   const { leader, others } = await splitByLeader([first, second, await openSeat(second, 3)]);
   const [page, other] = others as [Page, Page];
 
@@ -59,16 +59,23 @@ test('a newcomer is welcomed, then follows the five hints across tabs', async ({
   await hint(page).getByRole('button', { name: 'Create one' }).click();
   await page.getByTestId('create-path').fill('/hello');
   await page.getByTestId('create-confirm').click();
+  await expect(page.getByTestId('why-now')).toContainText('saved the write to /hello');
+  await expect(page.locator('.primary:visible')).toHaveText(['Run the demo']);
+  await hint(page).getByRole('button', { name: 'Run the demo' }).click();
+  await expect(page.getByTestId('suggestion')).toBeVisible();
   await expect(hint(page)).toContainText(`Close the tab of server ${await seated(leader)}`);
 
   const former = await leaderLeaves(leader, [page, other]);
-  await expect(hint(page)).toContainText('Watch the election');
   // Until the picture has caught up, the button still offers the first election.
-  await expect(page.getByTestId('why-now')).toContainText('is the new leader');
-  await page.getByTestId('watch-election').click();
+  await expect(page.getByTestId('election').last()).toHaveText(/^\s*Server \d elected/);
+  await expect(page.getByTestId('election').last()).not.toContainText(`Server ${former} `);
+  await hint(page).getByRole('button', { name: 'Show me' }).click();
   await page.getByTestId('back-to-live').click();
   await expect(hint(page)).toContainText(`Bring server ${former} back`);
-  const returned = await openSeat(page, former);
+  const opened = context.waitForEvent('page');
+  await hint(page).getByRole('link', { name: 'Bring it back' }).click();
+  const returned = await opened;
+  expect((await serving(returned)).sid).toBe(former);
   await expect(hint(returned)).toContainText('Cut a server off');
   await returned.evaluate(() => globalThis.tabkeeper?.fault('partition 1 | 2 3'));
   await expect(hint(other)).toHaveAttribute('data-step', 'done');
@@ -98,7 +105,7 @@ test('hints cover no server, can be skipped, hidden in every tab, and shown agai
   await expect(page.getByTestId('still-live')).toHaveCount(0);
 
   await hint(page).getByRole('button', { name: 'Skip this step' }).press('Enter');
-  await expect(hint(other)).toHaveAttribute('data-step', 'succession');
+  await expect(hint(other)).toHaveAttribute('data-step', 'demo');
   await hint(page).getByRole('button', { name: 'Hide hints' }).press('Enter');
   for (const tab of [page, other]) await expect(hint(tab)).toHaveCount(0);
 
@@ -126,5 +133,5 @@ test('an observer gets hints only on request, from the step that an earlier rele
   await expect(hint(observer)).toHaveCount(0);
   await expect(observer.getByTestId('why-observer')).toContainText('is an observer');
   await toggleHints(observer);
-  await expect(hint(observer)).toContainText('Step 3 of 3');
+  await expect(hint(observer)).toContainText('Step 3 of 4');
 });

@@ -38,14 +38,17 @@ const view = (members: readonly Member[], rest: Partial<RoomView> = {}): RoomVie
   members,
   faults: [],
   mayInjectFaults: true,
+  hasDemo: false,
   isInFrame: () => false,
   ...rest,
 });
 
 it('leaves out the steps that a room or a link does not allow', () => {
-  expect(listSteps(3, true)).toHaveLength(5);
-  expect(listSteps(1, true)).toEqual(['company', 'replicated', 'cutOff']);
-  expect(listSteps(3, false)).not.toContain('cutOff');
+  expect(listSteps(3, 'control').join(' ')).toBe(
+    'company replicated demo succession return cutOff',
+  );
+  expect(listSteps(1, 'control')).toEqual(['company', 'replicated', 'demo', 'cutOff']);
+  expect(listSteps(3, 'vote')).toEqual(['company', 'replicated', 'succession', 'return']);
 });
 
 describe('starting servers is done', () => {
@@ -112,6 +115,22 @@ describe('the hint to close the leader', () => {
 it('the hint to bring a server back asks for a write that it will miss', () => {
   const { text } = describeStep('return', view(room(follower, leader, closed)));
   expect(text).toMatch(/create a znode.*Then reopen/);
+});
+
+it('while the demo runs, the hints tell the leader from the lock’s holder, and ask for no write', () => {
+  const all = view(room(follower, leader, follower), { hasDemo: true });
+  expect(describeStep('succession', all).text).toMatch(
+    /leader is a server.*lock belongs to a client/,
+  );
+  const hint = describeStep('return', view(room(follower, leader, closed), { hasDemo: true }));
+  expect(hint.text).not.toContain('create');
+  expect(hint.action).toEqual({ kind: 'reopen', sid: 3 });
+});
+
+it('offers no new tab for a server that is only crashed', () => {
+  const crashed = view(room(follower, leader, down));
+  expect(describeStep('return', crashed).action).toBeUndefined();
+  expect(describeStep('succession', crashed).action).toBeUndefined();
 });
 
 describe('with server 3 cut off, the last step', () => {

@@ -161,7 +161,13 @@ it.each([
   ['elsewhere', 'Bring server 3 back'],
 ] as const)('the hint for a missing voter whose data is %s is "%s"', (disk, title) => {
   const members = [voter(1, {}), voter(2, {}), voter(3, { ...gone, disk })];
-  const room = { members, faults: [], mayInjectFaults: true, isInFrame: () => false };
+  const room = {
+    members,
+    faults: [],
+    mayInjectFaults: true,
+    hasDemo: false,
+    isInFrame: () => false,
+  };
   expect(describeStep('company', room).title).toBe(title);
 });
 
