@@ -3,7 +3,7 @@
 import { majorityOf } from '../../events/membership.ts';
 import type { Member, RoomFault } from '../../room/membership/admin.ts';
 import { mayDeleteData, type RoomRight } from '../../room/membership/invites/roomLink.ts';
-import { isSeatFree } from '../room/seatLink.ts';
+import { isSeatFree } from '../util/isSeatFree.ts';
 
 /** These names are stored in `tabkeeper.tour`. */
 export type StepName = 'company' | 'replicated' | 'demo' | 'succession' | 'return' | 'cutOff';

@@ -11,11 +11,12 @@
   import type { MenuItem } from '../design/menuItems.ts';
   import Quiz from '../explain/Quiz.svelte';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
+  import { isSeatFree } from '../util/isSeatFree.ts';
   import BridgeList from './BridgeList.svelte';
   import { spellNumber } from './healthMessage.ts';
   import PastCard from './PastCard.svelte';
   import type { RoomState } from './roomState.svelte.ts';
-  import { formatSeatLink, isSeatFree } from './seatLink.ts';
+  import { formatSeatLink } from './seatLink.ts';
   import VoterChangeDialog from './VoterChangeDialog.svelte';
   import { voterMenu } from './voterChanges.ts';
 

@@ -14,7 +14,6 @@
   import EventList from '../explain/EventList.svelte';
   import Headline from '../explain/Headline.svelte';
   import type { HeadlineMessage } from '../explain/headlineMessage.ts';
-  import HintCard from '../hints/HintCard.svelte';
   import type { Hints } from '../hints/hints.svelte.ts';
   import HistoryDialog from '../history/HistoryDialog.svelte';
   import MessagesPanel from '../messages/MessagesPanel.svelte';
@@ -27,6 +26,7 @@
   import DataPanel from '../tree/DataPanel.svelte';
   import { pageSize } from '../util/pageSize.svelte.ts';
   import Workspace from '../workspace/Workspace.svelte';
+  import HintCard from './HintCard.svelte';
   import RoomDiagram from './RoomDiagram.svelte';
   import type { RoomState } from './roomState.svelte.ts';
   import { recordSeats } from './seats.ts';

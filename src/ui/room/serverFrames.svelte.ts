@@ -3,7 +3,7 @@
  * has its own Worker, disk and peer links, exactly like a tab.
  */
 
-import { isSeatFree } from './seatLink.ts';
+import { isSeatFree } from '../util/isSeatFree.ts';
 import type { Member } from '../../room/membership/admin.ts';
 
 /** Also makes the frame's URL differ from its parent's, which browsers would otherwise block as recursion. */

@@ -84,6 +84,8 @@ test('a frozen leader and a partition show as the cause: live, in the replay and
   await leaderCard(page).getByTestId('server-menu').click();
   await page.getByTestId('fault-freeze').click();
   await expect(page.getByTestId('timeout').first()).toBeVisible();
+  // The first election has not been watched, but the next is counting down.
+  expect(await page.getByTestId('watch-election').count()).toBe(0);
   await expect(headline(page)).toContainText(`Server ${sid} is frozen`);
   await expect(page.getByTestId('faults')).toContainText(
     new RegExp(`Server ${sid} is frozen\\s+by you`),

@@ -8,7 +8,11 @@ import { serverViews } from '../../../../src/events/state/serverViews.ts';
 import { Timeline } from '../../../../src/events/timeline/timeline.ts';
 import { Playback } from '../../../../src/lab/playback.ts';
 import { pausedFlights } from '../../../../src/ui/cluster/pausedFlights.ts';
-import { describeConnections, describeTransport } from '../../../../src/ui/cluster/peerLinks.ts';
+import {
+  describeConnections,
+  describeTransport,
+  drawnLinks,
+} from '../../../../src/ui/cluster/peerLinks.ts';
 import { serverStatus } from '../../../../src/ui/cluster/serverStatus.ts';
 import { momentAt, playRun } from '../../events/labRun.ts';
 
@@ -89,6 +93,24 @@ describe('a server’s state line', () => {
       line: 'was the leader of epoch 1',
     });
   });
+});
+
+it('a link to a server that is crashed in its tab is not drawn as working, unlike one to a frozen server', () => {
+  const timeline = record();
+  const picture = timeline.pictureAt(Infinity);
+  const boxes = [1, 2, 3].map(
+    (id) =>
+      ({ sid: id, shape: 'card', isOnPolygon: true, x: 0, y: 0, width: 1, height: 1 }) as const,
+  );
+  const statesWith = (halt: 'crashed' | 'frozen') => {
+    const servers = serverViews(picture, timeline).map((server) =>
+      server.sid === 3 ? { ...server, halt } : server,
+    );
+    const context = { picture, servers, faults: [], directionOf: () => 'open' as const };
+    return drawnLinks(boxes, context).map(({ state }) => state);
+  };
+  expect(statesWith('crashed')).toEqual(['up', null, null]);
+  expect(statesWith('frozen')).toEqual(['up', 'up', 'up']);
 });
 
 it('messages that wait on a cut link are drawn as one for each direction', () => {

@@ -3,12 +3,12 @@
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import X from '@lucide/svelte/icons/x';
   import IconButton from '../design/IconButton.svelte';
-  import type { RoomState } from '../room/roomState.svelte.ts';
-  import { formatSeatLink } from '../room/seatLink.ts';
+  import type { RoomState } from './roomState.svelte.ts';
+  import { formatSeatLink } from './seatLink.ts';
   import type { Replays } from '../state/replays.svelte.ts';
   import { pageUrl } from '../util/pageUrl.ts';
-  import type { Hint, Hints } from './hints.svelte.ts';
-  import { type HintAction, REPLAY_HINT, STEP_PREVIEWS } from './hintSteps.ts';
+  import type { Hint, Hints } from '../hints/hints.svelte.ts';
+  import { type HintAction, REPLAY_HINT, STEP_PREVIEWS } from '../hints/hintSteps.ts';
 
   interface Props {
     hint: Hint;
