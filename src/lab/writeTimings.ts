@@ -3,6 +3,7 @@
  * majority restarts. ZooKeeper guarantees that the client's acknowledgement never comes earlier.
  */
 
+import { countLeading } from '../core/base/binarySearch.ts';
 import type { Sid } from '../core/wire/ids.ts';
 import { WriteTracker, hasWrite, type WriteId } from './writeTracker.ts';
 import { playTo } from './continuations.ts';
@@ -116,18 +117,9 @@ function safeAfterMs(
   survivors: readonly number[],
 ): number | null {
   if (write === null) return null;
-  let first = 0;
-  let end = moments.length;
-  while (first < end) {
-    const middle = (first + end) >> 1;
-    const { ensemble, leader } = restartFromDisks(
-      world,
-      moments[middle]?.disks ?? new Map(),
-      survivors,
-      salt,
-    );
-    if (leader !== null && hasWrite(ensemble, leader, write)) end = middle;
-    else first = middle + 1;
-  }
+  const first = countLeading(moments, ({ disks }) => {
+    const { ensemble, leader } = restartFromDisks(world, disks, survivors, salt);
+    return leader === null || !hasWrite(ensemble, leader, write);
+  });
   return moments[first]?.afterMs ?? null;
 }

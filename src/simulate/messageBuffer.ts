@@ -1,5 +1,7 @@
 /** Collects a byte stream until it holds whole messages, so that faults can act on one message at a time. */
 
+import { joinBytes } from '../core/base/joinBytes.ts';
+
 const EMPTY = new Uint8Array(0);
 
 export class MessageBuffer {
@@ -29,12 +31,5 @@ export class MessageBuffer {
 }
 
 export function concat(parts: readonly Uint8Array[]): Uint8Array {
-  if (parts.length <= 1) return parts[0] ?? EMPTY;
-  const all = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
-  let offset = 0;
-  for (const part of parts) {
-    all.set(part, offset);
-    offset += part.length;
-  }
-  return all;
+  return parts.length <= 1 ? (parts[0] ?? EMPTY) : joinBytes(parts);
 }

@@ -3,6 +3,7 @@
  * Flushed data goes into a map of files that outlives the disk. Given bytes are never modified.
  */
 
+import { joinBytes } from '../base/joinBytes.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Disk, DiskError, DiskCallback, FileEntry } from '../ports/disk.ts';
 
@@ -128,14 +129,7 @@ const missing = (file: string): DiskError => ({
 
 function joined(chunks: Chunks): Uint8Array {
   const [only] = chunks;
-  if (only !== undefined && chunks.length === 1) return only;
-  const bytes = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
-  let offset = 0;
-  for (const chunk of chunks) {
-    bytes.set(chunk, offset);
-    offset += chunk.length;
-  }
-  return bytes;
+  return only !== undefined && chunks.length === 1 ? only : joinBytes(chunks);
 }
 
 function chunksOf(files: MemoryFiles, name: string): Chunks {

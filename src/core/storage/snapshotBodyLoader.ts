@@ -3,6 +3,7 @@
  * file and in a SNAP. The caller handles whatever precedes and follows the body.
  */
 
+import { joinBytes } from '../base/joinBytes.ts';
 import { assert } from '../base/assert.ts';
 import type { DataTree } from '../tree/dataTree.ts';
 import type { DataTreeOptions } from '../tree/treeContents.ts';
@@ -75,13 +76,5 @@ export class SnapshotBodyLoader {
 
 /** Avoids the copy if one chunk holds all the bytes. */
 function concat(pieces: readonly Uint8Array[], totalBytes: number): Uint8Array {
-  const whole = pieces.find((piece) => piece.length === totalBytes);
-  if (whole !== undefined) return whole;
-  const bytes = new Uint8Array(totalBytes);
-  let at = 0;
-  for (const piece of pieces) {
-    bytes.set(piece, at);
-    at += piece.length;
-  }
-  return bytes;
+  return pieces.find((piece) => piece.length === totalBytes) ?? joinBytes(pieces);
 }

@@ -1,5 +1,6 @@
 /** The rows of a message sequence diagram: messages between servers, and events inside a server. Pure. */
 
+import { countLeading } from '../../core/base/binarySearch.ts';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { MessageKind } from './messages.ts';
 
@@ -41,14 +42,7 @@ export function findIndexAtTime(
   rows: readonly { readonly atMs: number }[],
   timeMs: number,
 ): number {
-  let low = 0;
-  let high = rows.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((rows[middle]?.atMs ?? Infinity) < timeMs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countLeading(rows, ({ atMs }) => atMs < timeMs);
 }
 
 /**

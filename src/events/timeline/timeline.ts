@@ -3,6 +3,7 @@
  * can come from a live room, a simulation or a recording. Pure.
  */
 
+import { countLeading } from '../../core/base/binarySearch.ts';
 import type { RuleId } from '../../core/base/ruleSwitches.ts';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { Sid, Zxid } from '../../core/wire/ids.ts';
@@ -219,14 +220,7 @@ export class Timeline {
     readonly nextMs: number;
   } {
     this.#orderPending();
-    let low = 0;
-    let high = this.#tracks.entries.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      const entry = this.#tracks.entries[middle];
-      if (entry !== undefined && had(entry.record)) low = middle + 1;
-      else high = middle;
-    }
+    const low = countLeading(this.#tracks.entries, ({ record }) => had(record));
     return {
       atMs: this.#tracks.entries[low - 1]?.atMs ?? -Infinity,
       nextMs: this.#tracks.entries[low]?.atMs ?? Infinity,

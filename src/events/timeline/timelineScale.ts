@@ -3,6 +3,8 @@
  * busy periods get more than their share of the width and idle periods get less. Pure.
  */
 
+import { countLeading } from '../../core/base/binarySearch.ts';
+
 /** Events closer together than this share a point. */
 const MIN_DISTANCE_MS = 0.2;
 /** Maximum number of points. No timeline bar is wider than this in pixels. */
@@ -66,13 +68,14 @@ function downsample(times: readonly number[]): readonly number[] {
 
 /** The value for `key`, by linear interpolation. `keys` and `values` are both ascending. */
 function interpolate(key: number, keys: readonly number[], values: readonly number[]): number {
-  let low = 0;
-  let high = keys.length - 1;
-  while (high - low > 1) {
-    const middle = (low + high) >> 1;
-    if ((keys[middle] ?? 0) <= key) low = middle;
-    else high = middle;
-  }
+  const high = Math.min(
+    keys.length - 1,
+    Math.max(
+      1,
+      countLeading(keys, (each) => each <= key),
+    ),
+  );
+  const low = Math.max(0, high - 1);
   const [from = 0, to = 0] = [keys[low], keys[high]];
   const [first = 0, last = 0] = [values[low], values[high]];
   if (to <= from) return last;

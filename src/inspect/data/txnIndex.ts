@@ -3,6 +3,7 @@
  * bytes per transaction; payloads are read from the files on demand.
  */
 
+import { partitionPoint } from '../../core/base/binarySearch.ts';
 import { LOG_RECORD_HEAD_BYTES } from '../../core/storage/txnLogFormat.ts';
 import { type Zxid, zxid } from '../../core/wire/ids.ts';
 import { LongColumn, NumberColumn } from './columns.ts';
@@ -93,14 +94,7 @@ export class TxnIndex {
 
   /** Like {@link countUpTo}, but by binary search. Requires ascending zxids. */
   momentOf(wanted: Zxid): number {
-    let low = 0;
-    let high = this.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#zxids.at(middle) <= wanted) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(this.length, (index) => this.#zxids.at(index) <= wanted);
   }
 
   /** Truncates the index to `length` transactions. */

@@ -3,6 +3,7 @@
  * Replacing a large file runs in the background, as the port allows.
  */
 
+import { joinBytes } from '../../core/base/joinBytes.ts';
 import { assert } from '../../core/base/assert.ts';
 import { allocateBytes } from '../../core/base/slab.ts';
 import type {
@@ -202,14 +203,4 @@ export class OpenDisk implements Disk {
   }
 }
 
-function concatenate(chunks: readonly Uint8Array[]): Uint8Array {
-  let length = 0;
-  for (const chunk of chunks) length += chunk.length;
-  const bytes = allocateBytes(length);
-  let offset = 0;
-  for (const chunk of chunks) {
-    bytes.set(chunk, offset);
-    offset += chunk.length;
-  }
-  return bytes;
-}
+const concatenate = (chunks: readonly Uint8Array[]): Uint8Array => joinBytes(chunks, allocateBytes);

@@ -1,5 +1,6 @@
 /** The global history of a run as {@link Invariants} sees it: what leaders proposed and what was committed. */
 
+import { countLeading } from '../../core/base/binarySearch.ts';
 import { type Epoch, type Zxid, epochOf, zxid, zxidToString } from '../../core/wire/ids.ts';
 import type { InvariantChecks } from './invariantChecks.ts';
 
@@ -83,13 +84,5 @@ export function findIndexAfterZxid<T>(
   zxid: Zxid,
   zxidOf: (item: T) => Zxid,
 ): number {
-  let low = 0;
-  let high = items.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    const item = items[middle];
-    if (item !== undefined && zxidOf(item) <= zxid) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countLeading(items, (item) => zxidOf(item) <= zxid);
 }

@@ -3,6 +3,7 @@
  * flow control window limits the bytes in flight, which also bounds every buffer in between.
  */
 
+import { joinBytes } from '../../core/base/joinBytes.ts';
 import type {
   Address,
   CloseReason,
@@ -186,14 +187,7 @@ export class ByteSocket implements Connection {
       count++;
     }
     const taken = this.#queue.splice(0, count);
-    if (taken.length === 1) return first;
-    const joined = new Uint8Array(length);
-    let offset = 0;
-    for (const bytes of taken) {
-      joined.set(bytes, offset);
-      offset += bytes.length;
-    }
-    return joined;
+    return taken.length === 1 ? first : joinBytes(taken);
   }
 
   #received(message: PipeMessage): void {

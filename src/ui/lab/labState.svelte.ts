@@ -4,6 +4,7 @@
  */
 
 import { prefersReducedMotion } from 'svelte/motion';
+import { countLeading } from '../../core/base/binarySearch.ts';
 import { errorMessage } from '../../core/base/errors.ts';
 import { sid } from '../../core/wire/ids.ts';
 import { findElectionSpans } from '../../events/timeline/elections.ts';
@@ -28,7 +29,7 @@ import { UNRESOLVED_EVENT_COUNT } from '../../lab/timedCommand.ts';
 import { ClusterState } from '../state/clusterState.svelte.ts';
 import { clientsAfter } from './clients/clientViews.ts';
 import { type EventBatch, Recording, timeOfPosition } from './recording.svelte.ts';
-import { countLeading, hasReached, START } from './runPosition.ts';
+import { hasReached, START } from './runPosition.ts';
 
 /** The part of a Worker that the page uses. */
 export interface LabPort {

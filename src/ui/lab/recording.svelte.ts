@@ -3,6 +3,7 @@
  * It also converts between that timeline's times and positions in the run.
  */
 
+import { countLeading } from '../../core/base/binarySearch.ts';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { Timeline } from '../../events/timeline/timeline.ts';
 import type {
@@ -14,7 +15,7 @@ import type {
 import type { RunPosition } from '../../lab/playback.ts';
 import type { ClientViolation } from '../../lab/rules/clientViolation.ts';
 import { type ClientMessage, ClientMessageLog } from './clients/clientMessageLog.ts';
-import { countLeading, hasReached, START } from './runPosition.ts';
+import { hasReached, START } from './runPosition.ts';
 
 export type EventBatch = Extract<LabReply, { type: 'events' }>;
 

@@ -1,5 +1,6 @@
 /** The geometry of the message sequence, shared by the view and the SVG export. All lengths are in rem. Pure. */
 
+import { partitionPoint } from '../../core/base/binarySearch.ts';
 import { describeMarkRow } from '../../events/text/messageLabels.ts';
 import type { MarkRow, MessageRow, TimelineRow } from '../../events/timeline/rows.ts';
 import { textWidth } from '../util/textWidth.ts';
@@ -122,14 +123,7 @@ export class SequenceLayout {
 
   /** The index of the row at `y`, or the number of rows if `y` is below them all. */
   indexAt(y: number): number {
-    let low = 0;
-    let high = this.#rows.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.heightOf(middle + 1) <= y) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(this.#rows.length, (index) => this.heightOf(index + 1) <= y);
   }
 
   /** The rows from index `from` up to, but not including, `to`. */

@@ -1,5 +1,6 @@
 /** Parses the file of an import in a Worker, since a large one would block the page for seconds. */
 
+import { joinBytes } from '../../core/base/joinBytes.ts';
 import { expose, transfer } from 'comlink';
 import { parseImport } from './importFormats.ts';
 import type { SubtreeZnode } from './subtreeFile.ts';
@@ -35,18 +36,12 @@ export class SubtreeWorker {
       sizeBytes += znode.data?.length ?? 0;
       this.#sentCount += 1;
     }
-    return pack(this.#znodes.slice(from, this.#sentCount), sizeBytes);
+    return pack(this.#znodes.slice(from, this.#sentCount));
   }
 }
 
-function pack(znodes: readonly SubtreeZnode[], sizeBytes: number): PackedZnodes {
-  const bytes = new Uint8Array(sizeBytes);
-  let at = 0;
-  for (const { data } of znodes) {
-    if (data === null) continue;
-    bytes.set(data, at);
-    at += data.length;
-  }
+function pack(znodes: readonly SubtreeZnode[]): PackedZnodes {
+  const bytes = joinBytes(znodes.flatMap(({ data }) => (data === null ? [] : [data])));
   const withoutData = znodes.map(({ data, ...znode }) => ({
     ...znode,
     sizeBytes: data?.length ?? null,

@@ -3,6 +3,8 @@
  * texts.
  */
 
+import { countLeading } from '../../core/base/binarySearch.ts';
+
 interface Span {
   readonly from: number;
   readonly to: number;
@@ -113,14 +115,8 @@ function longestIncreasing(anchors: readonly Anchor[]): readonly Anchor[] {
   /** For each length, the subsequence with the lowest end. */
   const ends: Chain[] = [];
   for (const anchor of anchors) {
-    let low = 0;
-    let high = ends.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((ends[middle]?.anchor.old ?? Infinity) < anchor.old) low = middle + 1;
-      else high = middle;
-    }
-    ends[low] = { anchor, before: ends[low - 1] ?? null };
+    const length = countLeading(ends, (end) => end.anchor.old < anchor.old);
+    ends[length] = { anchor, before: ends[length - 1] ?? null };
   }
   const increasing: Anchor[] = [];
   for (let chain = ends.at(-1) ?? null; chain !== null; chain = chain.before) {

@@ -5,16 +5,10 @@ export const nameOf = (path: string): string =>
 
 /** The index of `name` in the sorted `names`, or the one where it would be inserted. */
 export function lowerBound(names: readonly string[], name: string): number {
-  let low = 0;
-  let high = names.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((names[middle] ?? '') < name) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countLeading(names, (each) => each < name);
 }
 
+import { countLeading } from '../../core/base/binarySearch.ts';
 import { inSlices } from '../scheduling/inSlices.ts';
 import { type LongWork, withoutProgress } from '../scheduling/longWork.ts';
 

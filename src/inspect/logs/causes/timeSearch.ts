@@ -1,5 +1,6 @@
 /** Binary searches by time, which keep the analysis from scanning a whole log for each entry. Pure. */
 
+import { countLeading } from '../../../core/base/binarySearch.ts';
 import type { Span } from '../incident.ts';
 
 interface Timed {
@@ -12,14 +13,7 @@ interface Timed {
  * items too.
  */
 function firstIndex<Item>(all: readonly Item[], isPast: (item: Item) => boolean): number {
-  let [low, high] = [0, all.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const item = all[middle];
-    if (item === undefined || isPast(item)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return countLeading(all, (item) => !isPast(item));
 }
 
 /** Returns the items from `fromMs` to `toMs`, inclusive. `all` must be sorted by time. */

@@ -3,6 +3,8 @@
  * yet.
  */
 
+import { countLeading } from '../../../core/base/binarySearch.ts';
+
 /**
  * Maximum record size. It is large enough that a file needs few records, and small enough to write one in well under 5
  * ms and to read part of a file.
@@ -113,15 +115,7 @@ export class DiskFile {
   }
 
   #firstEndingAfter(offset: number): number {
-    let low = 0;
-    let high = this.#segments.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      const segment = this.#segments[middle];
-      if (segment !== undefined && segment.offset + segment.length <= offset) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countLeading(this.#segments, (segment) => segment.offset + segment.length <= offset);
   }
 }
 
