@@ -20,7 +20,7 @@ const MAX_STEP_COUNT = 60;
 /** A preview is shown small, so the front page's has only the title and the cluster. */
 const HERO_ONLY = '.hero { min-height: 84vh } .hero ~ * { display: none !important }';
 
-async function save(page, name) {
+export async function save(page, name) {
   await page.mouse.move(0, 0);
   await page.evaluate(async () => {
     document.activeElement?.blur();
