@@ -63,5 +63,6 @@ function outcomeOf(module: TestModule): SuiteOutcome {
 
 function runtimes(): string {
   const java = /"([\d.]+)"/.exec(spawnSync('java', ['-version'], { encoding: 'utf8' }).stderr)?.[1];
-  return `OpenJDK ${java} and Node ${process.versions.node}`;
+  const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
+  return `Tabkeeper ${version}, OpenJDK ${java} and Node ${process.versions.node}`;
 }
