@@ -4,7 +4,7 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { expect, type BrowserContext, type Page } from '@playwright/test';
+import { expect, type BrowserContext, type Frame, type Page } from '@playwright/test';
 import type {
   AutomationMember,
   AutomationStatus,
@@ -36,12 +36,35 @@ export async function openTab(context: BrowserContext, url: string): Promise<Pag
   return page;
 }
 
+interface Wanted {
+  readonly isServing?: boolean;
+  readonly formerLeader?: number;
+}
+
+/**
+ * Waits until the tab has a seat and the wanted state, across reloads. The function polls by itself, because older
+ * versions of Playwright repeat it with `eval`, which the app's Content Security Policy forbids.
+ */
+export async function waitInTab(tab: Page | Frame, wanted: Wanted = {}): Promise<void> {
+  await tab.waitForFunction(
+    async ({ isServing, formerLeader }) => {
+      const pollMs = 20;
+      for (;;) {
+        const now = globalThis.tabkeeper?.status();
+        const isReady = now !== undefined && (isServing !== true || now.serving);
+        if (isReady && now.leader !== formerLeader) return true;
+        await new Promise((resolve) => setTimeout(resolve, pollMs));
+      }
+    },
+    wanted,
+    { timeout: PATIENCE_MS },
+  );
+}
+
 /** Waits until the tab has taken a seat. Returns its sid. */
 export async function seated(page: Page): Promise<number> {
   checkTab(page);
-  await page.waitForFunction(() => globalThis.tabkeeper !== undefined, null, {
-    timeout: PATIENCE_MS,
-  });
+  await waitInTab(page);
   return (await status(page)).sid;
 }
 
@@ -57,23 +80,14 @@ export async function status(page: Page): Promise<AutomationStatus> {
 /** Waits until the tab's server answers clients. */
 export async function serving(page: Page): Promise<AutomationStatus> {
   checkTab(page);
-  await page.waitForFunction(() => globalThis.tabkeeper?.status().serving === true, null, {
-    timeout: PATIENCE_MS,
-  });
+  await waitInTab(page, { isServing: true });
   return status(page);
 }
 
 /** Waits until the tab serves under a leader other than `former`. */
 export async function servesWithout(page: Page, former: number): Promise<void> {
   checkTab(page);
-  await page.waitForFunction(
-    (old) => {
-      const now = globalThis.tabkeeper?.status();
-      return now?.serving === true && now.leader !== old;
-    },
-    former,
-    { timeout: PATIENCE_MS },
-  );
+  await waitInTab(page, { isServing: true, formerLeader: former });
 }
 
 /** Creates a znode through that tab's server. Returns its path. Rejects with a `KeeperError`, as a client does. */

@@ -14,7 +14,7 @@ import { isFrozen } from './frozenTab.ts';
 import { TabFilm } from './tabFilm.ts';
 import type { TabEnsembleOptions } from './tabOptions.ts';
 import { toServerSettings } from './tabSettings.ts';
-import { PATIENCE_MS } from './tabs.ts';
+import { PATIENCE_MS, waitInTab } from './tabs.ts';
 import { within } from './waiting.ts';
 
 const POLL_MS = 5;
@@ -184,9 +184,7 @@ export class TestChannel {
       throw new Error(`the tab of server ${server} is frozen; thaw it first`);
     }
     // The tab may be reloading.
-    await frame.waitForFunction(() => globalThis.tabkeeperTestPage !== undefined, null, {
-      timeout: PATIENCE_MS,
-    });
+    await waitInTab(frame);
     await frame.evaluate((at) => globalThis.tabkeeperTestPage?.setFailpoint(at), step);
   }
 }

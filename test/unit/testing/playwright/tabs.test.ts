@@ -1,6 +1,14 @@
 import type { Page } from '@playwright/test';
 import { afterEach, expect, test, vi } from 'vitest';
-import { linked, newLink, read, sees } from '../../../../src/testing/playwright/tabs.ts';
+import {
+  linked,
+  newLink,
+  read,
+  seated,
+  sees,
+  servesWithout,
+  serving,
+} from '../../../../src/testing/playwright/tabs.ts';
 import { ErrorCode, KeeperError } from '../../../../src/core/wire/errorCodes.ts';
 
 /** A page whose functions run in this process, with a client that can only read. */
@@ -61,3 +69,29 @@ test('newLink refuses a number of servers that no room can have', () => {
   expect(newLink(3)).toContain('servers=3');
   expect(() => newLink(4 as 3)).toThrow('a room has 1, 3, 5, 7 voting servers, not 4');
 });
+
+test.each([
+  ['seated', seated, 1],
+  ['serving', serving, 2],
+  ['servesWithout', (page: Page) => servesWithout(page, 3), 3],
+])(
+  '%s waits although Playwright 1.45 cannot repeat a function in the app',
+  async (_, wait, last) => {
+    const states = [
+      undefined,
+      { serving: false, leader: null },
+      { serving: true, leader: 3 },
+      { serving: true, leader: 2 },
+    ];
+    let at = -1;
+    vi.stubGlobal('tabkeeper', { status: () => states[++at] });
+    const page = {
+      evaluate: () => ({ sid: 1 }),
+      waitForFunction: async (task: (argument: unknown) => unknown, argument: unknown) => {
+        if (!(await task(argument))) throw new EvalError('refused by the Content Security Policy');
+      },
+    } as unknown as Page;
+    await wait(page);
+    expect(at).toBe(last);
+  },
+);
