@@ -3,15 +3,7 @@
 import type { Page } from '@playwright/test';
 import { readFileSync } from 'node:fs';
 import { unzip } from '../../../src/inspect/data/zipArchive.ts';
-import { freeze, thaw } from '../../../src/testing/playwright/frozenTab.ts';
-import {
-  leaderLeaves,
-  openAtFollower,
-  openRoom,
-  ready,
-  splitByLeader,
-  write,
-} from '../harness/ensemble.ts';
+import { leaderLeaves, openAtFollower, openRoom, ready, write } from '../harness/ensemble.ts';
 import { newLink, openTab, serving, status } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 import { shareRoom } from '../harness/sharedRoom.ts';
@@ -35,16 +27,6 @@ async function expectProgress(page: Page, server: Page): Promise<void> {
   }).toPass();
   await page.keyboard.press('Escape');
 }
-
-/** Checks every frame, because a leader without acknowledgements soon steps down. */
-const seesPendingWrite = (page: Page, sid: number) =>
-  page.waitForFunction(
-    (wanted) =>
-      document
-        .querySelector(`[data-testid="ring"] [data-testid="member"][data-sid="${wanted}"]`)
-        ?.textContent?.includes('ACKs'),
-    sid,
-  );
 
 /** Records the type of every message that the diagram draws from now on. */
 async function watchMessages(page: Page): Promise<() => Promise<string[]>> {
@@ -334,20 +316,19 @@ test('an observer shows the progress of other observers, though it has no link t
 });
 
 test('the cluster diagram shows that a log is ahead of the last commit, even if not every message is shown', async ({
-  context,
-  appUrl,
+  openEnsemble,
 }) => {
-  const { url, pages } = await openRoom(context, appUrl);
-  const { leader, others } = await splitByLeader(pages);
-  const { sid } = await status(leader);
-  const observer = await openTab(context, url);
-  await ready(observer);
-  const seen = [leader, observer].map((page) => seesPendingWrite(page, sid));
-  for (const page of others) await freeze(page);
+  // The leader must not step down while the pages draw the write.
+  const ensemble = await openEnsemble({ observers: 1, settings: { syncLimit: 100 } });
+  const leader = await ensemble.leader();
+  const sid = ensemble.id(leader);
+  const pages = [leader, ensemble.tab(4)];
+  await ready(...pages);
+  for (const voter of [1, 2, 3])
+    if (voter !== sid) await ensemble.hold(sid, voter, { oneWay: true });
   // No server is left to acknowledge it.
   await leader.evaluate(() => void globalThis.tabkeeper?.client.setData('/', 'x').catch(() => {}));
-  await Promise.all(seen);
-  for (const page of others) await thaw(page);
+  for (const page of pages) await expect(card(page, sid)).toContainText('ACKs');
 });
 
 test('a live view that loads after an election reports it in chronological order', async ({
