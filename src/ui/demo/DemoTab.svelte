@@ -42,7 +42,7 @@
   <demo.views.DemoPanel demo={demo.state} snapshot={demo.state.snapshot} {onpath} {footer} />
 {:else if demo.isExpected}
   <div class="scroll padded" data-testid="demo-waiting">
-    <EmptyState title={isServing ? 'Loading the demo…' : 'The demo is waiting for a quorum'}>
+    <EmptyState title={isServing ? 'Loading the demo…' : 'This server is waiting for a quorum'}>
       Its jobs and its lock are on the servers’ disks, so it continues where it stopped.
     </EmptyState>
     {#if demo.error !== null}<ErrorText>The demo did not load. {demo.error}</ErrorText>{/if}

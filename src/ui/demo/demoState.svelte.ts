@@ -59,10 +59,14 @@ export class DemoState {
       hasMajority,
       holderAbsence: holder === undefined ? null : this.absenceOf(holder),
       successor: waiting.find((contender) => this.absenceOf(contender) === null) ?? null,
+      orphan: waiting.find((contender) => this.absenceOf(contender) === 'tabClosed') ?? null,
+      cutOffSids: this.room.faults
+        .filter(({ part, state }) => part === `from ${leader?.sid}` && state === 'held')
+        .map(({ server }) => server),
     };
   });
 
-  /** Null under the faults that servers notice only later, which the cluster's own headline explains. */
+  /** Null under the faults that servers notice only later, which the cluster's own headline explains, until they move the lock. */
   readonly story: HeadlineMessage | null = $derived.by(() => {
     const scene = this.#scene;
     if (scene === null) return null;
@@ -71,7 +75,9 @@ export class DemoState {
     const hasOtherFault = this.room.faults.some(
       ({ part }) => part === 'sleep' || part.startsWith('from '),
     );
-    return isSilent || hasOtherFault ? null : tellStory(scene, this.#tracker.news);
+    const { news } = this.#tracker;
+    const hasMovedLock = news?.kind === 'partition' && scene.cutOffSids.includes(news.home);
+    return (isSilent || hasOtherFault) && !hasMovedLock ? null : tellStory(scene, news);
   });
 
   readonly suggestion: Suggestion | null = $derived.by(() => {

@@ -11,6 +11,8 @@ export type News =
   | { readonly kind: 'election' }
   | { readonly kind: 'quorumBack' }
   | { readonly kind: 'colour' }
+  /** The session of a holder expired while its tab, `home`, was cut off from the leader. */
+  | { readonly kind: 'partition'; readonly name: string; readonly home: number }
   | { readonly kind: 'expiry'; readonly name: string; readonly absence: Absence };
 
 export interface Scene {
@@ -21,6 +23,10 @@ export interface Scene {
   readonly holderAbsence: Absence | null;
   /** The first in the queue after the holder that is not absent too. */
   readonly successor: Contender | null;
+  /** A waiting worker whose tab has closed. */
+  readonly orphan: Contender | null;
+  /** The servers that a partition cuts off from the leader. */
+  readonly cutOffSids: readonly number[];
 }
 
 /** Remembers just enough of the earlier scenes to say what has changed. */
@@ -47,13 +53,15 @@ export class NewsTracker {
     const absence = before.holderAbsence;
     if (former !== undefined && absence !== null)
       this.news = { kind: 'expiry', name: former.name, absence };
+    else if (former?.status && scene.cutOffSids.includes(former.status.home))
+      this.news = { kind: 'partition', name: former.name, home: former.status.home };
     // After an expiry the queue may be empty for a while, and the news then applies to the next holder too.
     else if (former !== undefined || this.news?.kind !== 'expiry') this.news = null;
   }
 }
 
 export function tellStory(
-  { snapshot, leader, hasMajority, holderAbsence, successor }: Scene,
+  { snapshot, leader, hasMajority, holderAbsence, successor, orphan }: Scene,
   news: News | null,
 ): HeadlineMessage {
   const [holder] = snapshot.queue;
@@ -100,15 +108,28 @@ export function tellStory(
       detail: `${name} keeps the lock, because the session is still open.`,
     };
   }
-  return describeWork(name, leader.sid, news);
+  return describeWork(name, leader.sid, news, orphan);
 }
 
-function describeWork(name: string, leader: number, news: News | null): HeadlineMessage {
+function describeWork(
+  name: string,
+  leader: number,
+  news: News | null,
+  orphan: Contender | null,
+): HeadlineMessage {
   switch (news?.kind) {
     case 'election':
       return {
         title: `Server ${leader} was elected leader, and ${name} still holds the lock.`,
-        detail: 'A lock belongs to a client’s session, which continues on any server.',
+        detail:
+          orphan === null
+            ? 'A lock belongs to a client’s session, which continues on any server.'
+            : `${orphan.name} ran in the tab that closed, so that session runs out.`,
+      };
+    case 'partition':
+      return {
+        title: `${news.name}’s session expired, so ${name} holds the lock.`,
+        detail: `${news.name} runs in the tab that was cut off. A new leader alone moves no lock.`,
       };
     case 'quorumBack':
       return {

@@ -241,6 +241,8 @@ function describeReturn(missing: Member | undefined, { hasDemo }: RoomView): Hin
     return { title: 'Bring a server back', text: 'Close one, reopen it and watch it catch up.' };
   }
   const { presence } = missing;
+  if (presence === 'here' && missing.state !== null)
+    return { title: `Server ${missing.sid} is coming back`, text: 'Watch its log catch up.' };
   const verb = presence === 'here' ? 'start' : 'reopen';
   return {
     title: `Bring server ${missing.sid} back`,

@@ -23,9 +23,9 @@
 
   let isReplaySkipped = $state(false);
 
-  /** Closing the leader is followed by watching what that did. */
+  /** Closing the leader is followed by watching what that did, but not in the tab that is coming back. */
   const asksToWatch = $derived(
-    next.step === 'return' && replays.election !== null && !isReplaySkipped,
+    next.step === 'return' && room.status.serving && replays.election !== null && !isReplaySkipped,
   );
   const hint: Hint = $derived(asksToWatch ? { step: 'succession', ...REPLAY_HINT } : next);
   const { step } = $derived(hint);
@@ -106,7 +106,7 @@
     font-size: var(--text-sm);
   }
 
-  .acting + :global(.side .primary:not(.danger)) {
+  section + :global(.side .primary:not(.danger)) {
     border-color: var(--border);
     background: var(--surface);
     color: var(--accent);

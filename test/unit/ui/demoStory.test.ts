@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { sessionId } from '../../../src/core/wire/ids.ts';
+import type { WorkerStatus } from '../../../src/room/demo/snapshot.ts';
 import { NewsTracker, type Scene, tellStory } from '../../../src/ui/demo/story.ts';
 import { suggest } from '../../../src/ui/demo/suggestions.ts';
 
@@ -28,6 +29,8 @@ function sceneOf(names: string[], changes: Partial<Scene> = {}, step = 0): Scene
     hasMajority: true,
     holderAbsence: null,
     successor: queue[1] ?? null,
+    orphan: null,
+    cutOffSids: [],
     ...changes,
   };
 }
@@ -44,6 +47,21 @@ it('says that the lock stayed through an election only if it did', () => {
   const before = sceneOf(['Alice', 'Bob']);
   expect(titleAfter(before, sceneOf(['Alice', 'Bob'], ELECTED))).toContain('Alice still holds');
   expect(titleAfter(before, sceneOf(['Bob'], ELECTED))).toContain('Bob holds the lock, so');
+});
+
+it('says why a waiting worker is lost with the leader’s tab', () => {
+  const scene = sceneOf(['Alice', 'Bob'], ELECTED);
+  const { detail } = tellStory({ ...scene, orphan: scene.successor }, { kind: 'election' });
+  expect(detail).toContain('Bob ran in the tab that closed');
+});
+
+it('blames a partition for moving the lock only if it cut off the holder’s tab', () => {
+  const { snapshot, ...rest } = sceneOf(['Carol', 'Bob']);
+  const queue = snapshot.queue.map((each) => ({ ...each, status: { home: 3 } as WorkerStatus }));
+  const before = { ...rest, snapshot: { ...snapshot, queue } };
+  const after = (sid: number): Scene => sceneOf(['Bob'], { ...ELECTED, cutOffSids: [sid] });
+  expect(titleAfter(before, after(3))).toBe('Carol’s session expired, so Bob holds the lock.');
+  expect(titleAfter(before, after(1))).not.toContain('expired');
 });
 
 it('blames an expired session only if the holder was out of reach', () => {

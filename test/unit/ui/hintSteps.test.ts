@@ -127,6 +127,12 @@ it('while the demo runs, the hints tell the leader from the lock’s holder, and
   expect(hint.action).toEqual({ kind: 'reopen', sid: 3 });
 });
 
+it('does not ask to start a server that is already looking for its leader', () => {
+  expect(describeStep('return', view(room(looking, leader, follower))).title).toBe(
+    'Server 1 is coming back',
+  );
+});
+
 it('offers no new tab for a server that is only crashed', () => {
   const crashed = view(room(follower, leader, down));
   expect(describeStep('return', crashed).action).toBeUndefined();
