@@ -2,8 +2,7 @@
 
 import type { Port } from '../../core/ports/network.ts';
 import { LinkSockets } from './linkSockets.ts';
-import type { MigratablePipe } from './migratablePipe.ts';
-import { MAX_EVENTS_LENGTH, type PeerLinkHandler } from './peerLink.ts';
+import { MAX_EVENTS_LENGTH, type MovableSocket, type PeerLinkHandler } from './peerLink.ts';
 import type { Pipe, PipeHandler } from './pipe.ts';
 import type { PipeFrame } from './pipeMux.ts';
 
@@ -26,7 +25,7 @@ export class FramedLink {
     return this.sockets.count;
   }
 
-  get movable(): ReadonlyMap<number, MigratablePipe> {
+  get movable(): ReadonlyMap<number, MovableSocket> {
     return this.sockets.movable;
   }
 

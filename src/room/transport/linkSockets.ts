@@ -2,13 +2,13 @@
 
 import type { Port } from '../../core/ports/network.ts';
 import { MigratablePipe } from './migratablePipe.ts';
-import type { PeerLinkHandler } from './peerLink.ts';
+import type { MovableSocket, PeerLinkHandler } from './peerLink.ts';
 import type { Pipe, PipeHandler } from './pipe.ts';
 import { type MuxPipe, type PipeFrame, PipeMux } from './pipeMux.ts';
 
 export class LinkSockets {
   readonly #mux: PipeMux;
-  readonly #movable = new WeakMap<MuxPipe, MigratablePipe>();
+  readonly #movable = new WeakMap<MuxPipe, MovableSocket>();
 
   /** `opens` is true at exactly one of the two ends. */
   constructor(
@@ -22,7 +22,7 @@ export class LinkSockets {
         closed: (reason) => inner.closed(reason),
         take: (channel) => inner.take?.(channel) ?? false,
       });
-      this.#movable.set(pipe, socket);
+      this.#movable.set(pipe, { port, socket });
       const inner = handler.incoming(port, socket);
       inner.take?.(null);
       return socket.oldHandler;
@@ -34,8 +34,8 @@ export class LinkSockets {
   }
 
   /** The sockets that can migrate, keyed by ids that both ends share. */
-  get movable(): ReadonlyMap<number, MigratablePipe> {
-    const movable = new Map<number, MigratablePipe>();
+  get movable(): ReadonlyMap<number, MovableSocket> {
+    const movable = new Map<number, MovableSocket>();
     for (const [id, pipe] of this.#mux.pipes) {
       const socket = this.#movable.get(pipe);
       if (socket !== undefined) movable.set(id, socket);
@@ -54,7 +54,7 @@ export class LinkSockets {
       },
     );
     const socket = new MigratablePipe(pipe, handler);
-    this.#movable.set(pipe, socket);
+    this.#movable.set(pipe, { port, socket });
     return socket;
   }
 

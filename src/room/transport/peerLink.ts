@@ -10,8 +10,17 @@ import type { Pipe, PipeHandler } from './pipe.ts';
 
 export type LinkKind = 'webrtc' | 'broadcast' | 'relay';
 
-/** Identifies a socket migration: the old link's id, the socket's id on it, and the attempt number. */
-export type MigrationId = `${string}/${number}/${number}`;
+/**
+ * Identifies a socket migration, and labels its data channel: the old link's id, the socket's id on it, the attempt
+ * number and the port. The port comes last, because tabs up to 1.1.0 take a bare port for a new socket, and read the
+ * first two fields by position.
+ */
+export type MigrationId = `${string}/${number}/${number}/${Port}`;
+
+export interface MovableSocket {
+  readonly port: Port;
+  readonly socket: MigratablePipe;
+}
 
 /** Maximum length of an event stream message. A tab that sends a longer one is ignored from then on. */
 export const MAX_EVENTS_LENGTH = 64 * 1024;
@@ -42,7 +51,7 @@ export interface PeerLink {
   readonly kind: LinkKind;
   readonly pipeCount: number;
   /** Sockets that can migrate to a better link, keyed by ids that both ends share. Empty for WebRTC. */
-  readonly movable: ReadonlyMap<number, MigratablePipe>;
+  readonly movable: ReadonlyMap<number, MovableSocket>;
   /** Whether connecting has made progress, so that it is worth waiting. */
   readonly begun: boolean;
   /** Opens a socket, or the new path of a migrating socket. */

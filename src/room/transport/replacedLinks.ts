@@ -39,10 +39,10 @@ export class ReplacedLinks {
   /** Moves the sockets of all replaced links to this one. */
   moveSocketsTo({ id, link }: NamedLink): void {
     for (const old of this.#links.keys()) {
-      for (const [number, socket] of old.link.movable) {
+      for (const [number, { port, socket }] of old.link.movable) {
         if (this.#movedTo.get(socket) === id || !socket.canMove) continue;
         this.#movedTo.set(socket, id);
-        const name: MigrationId = `${old.id}/${number}/${++this.#moveCount}`;
+        const name: MigrationId = `${old.id}/${number}/${++this.#moveCount}/${port}`;
         const way: Pipe = link.open(
           name,
           socket.moveTo(name, () => way),
@@ -58,7 +58,7 @@ export class ReplacedLinks {
   socketMoved(name: string, way: Pipe, inUse: readonly (NamedLink | null)[]): PipeHandler | null {
     const [id, number] = name.split('/');
     const old = [...this.#links.keys(), ...inUse].find((link) => link?.id === id)?.link;
-    const socket = old?.movable.get(Number(number));
+    const socket = old?.movable.get(Number(number))?.socket;
     return socket?.canMove === true ? socket.moveTo(name, () => way) : null;
   }
 

@@ -9,10 +9,10 @@ import SimplePeer from 'simple-peer';
 import type { Port } from '../../../core/ports/network.ts';
 import type { IceServer } from '../../../room/membership/signalling/iceServers.ts';
 import { tryParseJson } from '../../../core/wire/fieldCodec.ts';
-import type { MigratablePipe } from '../../../room/transport/migratablePipe.ts';
 import {
   MAX_EVENTS_LENGTH,
   type MigrationId,
+  type MovableSocket,
   type PeerLink,
   type PeerLinkHandler,
 } from '../../../room/transport/peerLink.ts';
@@ -35,7 +35,7 @@ const MAX_EVENTS_BUFFER_BYTES = 128 * 1024;
  */
 const LINGER_MS = 1_000;
 const soon = new SoonQueue();
-const NONE: ReadonlyMap<number, MigratablePipe> = new Map();
+const NONE: ReadonlyMap<number, MovableSocket> = new Map();
 const CLOSED_BY_BROWSER = 'the browser has closed the connection';
 
 export class SimplePeerLink implements PeerLink {
@@ -106,7 +106,7 @@ export class SimplePeerLink implements PeerLink {
     return this.#pipes.size;
   }
 
-  get movable(): ReadonlyMap<number, MigratablePipe> {
+  get movable(): ReadonlyMap<number, MovableSocket> {
     return NONE;
   }
 

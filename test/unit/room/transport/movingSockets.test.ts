@@ -178,6 +178,16 @@ describe('sockets between two tabs', () => {
     }
   });
 
+  it('label their data channels with the port, after the fields that older tabs read', async () => {
+    const links = new SimLinks(7, false);
+    new Sockets(links).dial();
+    await links.run(5_000);
+    links.webRtcWorks = true;
+    links.near.pair.networkChanged();
+    await links.run(3_000);
+    expect(links.labels).toEqual([expect.stringMatching(/^[^/]+\/\d+\/1\/quorum$/)]);
+  });
+
   describe.for([false, true])('on a busy machine (channels bypass the pages: %s)', (moves) => {
     /** WebRTC gets 3 s, and each end learns at its own time that it has connected. */
     async function upgrade(openerMs: number, otherMs: number) {

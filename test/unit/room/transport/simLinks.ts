@@ -55,6 +55,8 @@ export class SimLinks {
   connectMs = (_opens: boolean): number => this.random.between(20, 300);
   /** Called when a socket begins to move. */
   moving = (): void => {};
+  /** The labels of all data channels that were opened. */
+  readonly labels: string[] = [];
   readonly relayed = new Map<string, RelayEnd[]>();
   /** Both ends of each WebRTC link. */
   readonly webRtc = new Map<string, SimWebRtcLink[]>();
@@ -283,6 +285,7 @@ class SimWebRtcLink implements PeerLink {
 
   open(purpose: Port | MigrationId, handler: PipeHandler): Pipe {
     const isCut = (): boolean => this.#isLost;
+    this.#links.labels.push(purpose);
     if (!isPort(purpose)) this.#links.moving();
     // Channels do not wait for each other.
     const wire = new Wire(this.#links, 10);
