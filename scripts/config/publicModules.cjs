@@ -333,7 +333,7 @@ const PUBLIC_MODULES = {
   ],
   'simulate/exercises': ['exercises'],
   testing: ['ensemble', 'ensembleFilm', 'ensembleOptions'],
-  'events/replay': ['briefReplay', 'buildReplay', 'replay'],
+  'events/replay': ['briefReplay', 'buildReplay', 'replay', 'stepProcessors'],
 };
 
 module.exports = { PUBLIC_MODULES };

@@ -1,6 +1,7 @@
 <!-- The list of a replay's steps with their real times. Steps that have been shown keep their explanation. -->
 <script lang="ts">
   import Check from '@lucide/svelte/icons/check';
+  import { findProcessors } from '../../events/replay/stepProcessors.ts';
   import Notice from '../design/Notice.svelte';
   import ReplayEvidence from './ReplayEvidence.svelte';
   import type { ReplayPlayer } from './replayPlayer.svelte.ts';
@@ -35,6 +36,7 @@
   </header>
   <ol bind:this={list}>
     {#each player.replay.steps as step, index (index)}
+      {@const processors = findProcessors(step)}
       <li>
         <button
           class={['pick', { ahead: index > player.index }]}
@@ -49,6 +51,11 @@
           <span class="title">{step.title}</span>
           <span class="time mono muted" translate="no">{player.timeOf(step)}</span>
           {#if index <= player.index}<span class="detail muted">{step.detail}</span>{/if}
+          {#if index <= player.index && processors.length > 0}
+            <span class="detail processors mono muted" translate="no" data-testid="step-processors">
+              {processors.join(', ')}
+            </span>
+          {/if}
         </button>
       </li>
     {/each}
@@ -115,5 +122,9 @@
   .detail {
     grid-column: 2 / -1;
     font-size: var(--text-sm);
+  }
+
+  .processors {
+    font-size: var(--text-xs);
   }
 </style>

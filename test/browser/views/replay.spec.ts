@@ -58,6 +58,9 @@ test('a room replays an election that it had in the background, a write and a re
   await expect(cells.nth(1)).toHaveAccessibleName(/^Transaction 0x\w+$/);
   await cells.nth(1).click();
   await step(page, 'commit').click();
+  await expect(step(page, 'propose').getByTestId('step-processors')).toHaveText(
+    'PrepRequestProcessor, ProposalRequestProcessor',
+  );
   await expect(headline(page)).toContainText(`Server ${winner} commits it.`);
   await page.getByTestId('back-to-live').click();
 

@@ -6,6 +6,7 @@ import { findElectionSpans, findJoinSpans } from '../../../../src/events/timelin
 import { findCell } from '../../../../src/events/txns/logGrid.ts';
 import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
 import type { Replay, ReplayStep, StepKind } from '../../../../src/events/replay/replay.ts';
+import { findProcessors } from '../../../../src/events/replay/stepProcessors.ts';
 import type { Timeline } from '../../../../src/events/timeline/timeline.ts';
 import { playRun } from '../labRun.ts';
 import { deliver, readTabFilm } from './tabFilms.ts';
@@ -210,4 +211,23 @@ describe('in the lab', () => {
     expect(sync?.detail).toMatch('(TRUNC)');
     expect([cellOf(sync, 3), cellOf(joined, 3)]).toEqual(['logged', 'removed']);
   });
+});
+
+it('each step of a write names its request processors, and no step of an election does', () => {
+  const timeline = run(WRITE);
+  const { steps } = buildReplay(timeline, CREATE);
+  const named = (kind: StepKind): string[] =>
+    [...new Set(steps.filter((step) => step.kind === kind).flatMap(findProcessors))].sort();
+  expect(named('request')).toEqual(['FollowerRequestProcessor']);
+  expect(named('forward')).toEqual(['FollowerRequestProcessor']);
+  expect(named('propose')).toEqual(['PrepRequestProcessor', 'ProposalRequestProcessor']);
+  expect(named('ack')).toEqual([
+    'AckRequestProcessor',
+    'SendAckRequestProcessor',
+    'SyncRequestProcessor',
+  ]);
+  expect(named('commit')).toEqual(['CommitProcessor']);
+  expect(named('apply')).toEqual(['CommitProcessor', 'FinalRequestProcessor']);
+  expect(named('reply')).toEqual(['FinalRequestProcessor']);
+  expect(election(timeline).steps.flatMap(findProcessors)).toEqual([]);
 });
