@@ -46,6 +46,7 @@ const LAYERS = {
     'znodes',
     'timeline',
     'logs',
+    'inside',
     'explain',
     'messages',
     'cluster',

@@ -3,6 +3,7 @@
  * time, so a new task never waits for an old one to finish. The caller chooses the task ids.
  */
 
+import type { ServerInside } from '../core/ports/inside.ts';
 import {
   type Continuation,
   simulateContinuations,
@@ -16,6 +17,8 @@ import type { Run } from './runText.ts';
 import { playScenes } from './scenes/scenes.ts';
 import { formatSharedRun, parseSharedRun } from './sharedRun.ts';
 import { type ServerTreeComparison, TreeReader } from './treeComparison.ts';
+
+type RunChange = Run | Pick<Run, 'commands'> | null;
 
 export class LabTasks {
   readonly formatSharedRun = formatSharedRun;
@@ -54,11 +57,20 @@ export class LabTasks {
   /**
    * Pass only what differs from the previous call, which saves copying and replaying: the run, its commands, or null.
    */
-  treesAt(change: Run | Pick<Run, 'commands'> | null, position: RunPosition): ServerTreeComparison {
+  treesAt(change: RunChange, position: RunPosition): ServerTreeComparison {
+    return this.#readerAfter(change).at(position);
+  }
+
+  /** Like {@link treesAt}, for the queues of one server. Null if it is down. */
+  insideAt(change: RunChange, position: RunPosition, sid: number): ServerInside | null {
+    return this.#readerAfter(change).ensembleAt(position).inside(sid);
+  }
+
+  #readerAfter(change: RunChange): TreeReader {
     if (change !== null && 'setup' in change) this.#trees = new TreeReader(change);
     else if (change !== null) this.#trees?.setCommands(change.commands);
     if (this.#trees === null) throw new Error('The first call of treesAt needs a run.');
-    return this.#trees.at(position);
+    return this.#trees;
   }
 
   /** Cancels a task. Its promise resolves before the next slice would run. */

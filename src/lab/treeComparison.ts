@@ -44,10 +44,15 @@ export class TreeReader {
   }
 
   at(position: RunPosition): ServerTreeComparison {
+    return compareServerTrees(this.ensembleAt(position));
+  }
+
+  /** The result is valid until the next call. */
+  ensembleAt(position: RunPosition): SimEnsemble {
     if (this.#playback.hasPassed(position)) this.#restart();
     // The trees change only with events, and a clock that has advanced would rule out a command before its time.
     this.#playback.playTo({ ...position, timeMs: 0 });
-    return compareServerTrees(this.#playback.world.ensemble);
+    return this.#playback.world.ensemble;
   }
 
   #restart(): void {

@@ -27,6 +27,8 @@ export interface ElectionChannel {
   hasLost(sid: Sid): boolean;
   /** Whether a connection to the server has completed its handshake. */
   connectedToPeer(sid: Sid): boolean;
+  /** Whether a message waits in the server's send queue. */
+  hasUnsent(sid: Sid): boolean;
   /** Call after a reconfiguration. Moves the election port if its address has changed. */
   membersChanged(): void;
   /** Closes all listeners and connections. No callbacks follow. */

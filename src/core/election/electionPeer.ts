@@ -80,6 +80,7 @@ export interface LeaderElection {
   membersChanged(): void;
   /** Whether the two servers have an election connection (`QuorumCnxManager.connectedToPeer`). */
   connectedToPeer(sid: Sid): boolean;
+  hasUnsentVote(sid: Sid): boolean;
   /** Closes all listeners and connections. No callbacks follow. */
   shutdown(): void;
   /** The round of the running or last election (`getLogicalClock`). */

@@ -149,6 +149,10 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     return this.#channel.connectedToPeer(sid);
   }
 
+  hasUnsentVote(sid: Sid): boolean {
+    return this.#channel.hasUnsent(sid);
+  }
+
   shutdown(): void {
     this.cancel();
     this.#state = { kind: 'stopped' };

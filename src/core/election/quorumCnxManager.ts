@@ -178,6 +178,10 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
     return this.#workers.has(sid);
   }
 
+  hasUnsent(sid: Sid): boolean {
+    return (this.#queues.get(sid)?.pending ?? null) !== null;
+  }
+
   halt(): void {
     this.#receiver = null;
     this.#loopback = [];

@@ -5,6 +5,9 @@
  */
 
 import { Queue } from '../base/queue.ts';
+import { RecentPeak } from '../server/recentPeak.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { QueueLength } from '../ports/inside.ts';
 import { isQuorumType, type Request } from '../server/request.ts';
 import type { RequestProcessor } from '../server/requestProcessor.ts';
 import type { SessionId } from '../wire/ids.ts';
@@ -15,29 +18,34 @@ export class CommitProcessor implements RequestProcessor {
   readonly #matchSyncs: boolean;
   /** The queued requests of each blocked session, starting with its first uncommitted write. */
   readonly #pending = new Map<SessionId, Queue<Request>>();
+  #pendingCount = 0;
+  readonly #peak: RecentPeak;
   #stopped = false;
 
   /**
    * With `matchSyncs`, a `sync` waits like a write. Learners use this to wait for the leader's
    * SYNC.
    */
-  constructor(next: RequestProcessor, matchSyncs: boolean) {
+  constructor(next: RequestProcessor, matchSyncs: boolean, clock: Pick<Clock, 'now'>) {
+    this.#peak = new RecentPeak(clock);
     this.#next = next;
     this.#matchSyncs = matchSyncs;
   }
 
   /** Total number of queued requests. */
   get pendingCount(): number {
-    let count = 0;
-    for (const queue of this.#pending.values()) count += queue.length;
-    return count;
+    return this.#pendingCount;
+  }
+
+  get queueLength(): QueueLength {
+    return this.#peak.read(this.#pendingCount);
   }
 
   /** Handles a request from a client of this server. */
   processRequest(request: Request): void {
     if (this.#stopped) return;
     const waiting = this.#pending.get(request.sessionId);
-    if (waiting !== undefined) waiting.push(request);
+    if (waiting !== undefined) this.#enqueue(waiting, request);
     else if (this.#needsCommit(request)) this.#startWaiting(request);
     else this.#next.processRequest(request);
   }
@@ -49,14 +57,19 @@ export class CommitProcessor implements RequestProcessor {
   commit(request: Request): void {
     if (this.#stopped) return;
     const queue = this.#pending.get(request.sessionId);
+    if (queue !== undefined) this.#peak.record(this.#pendingCount);
     const waiting = queue?.peek();
     if (queue === undefined || waiting === undefined || !completes(request, waiting)) {
       // Another server or the leader ended the session, so its waiting requests need no reply.
-      if (request.header?.type === OpCode.closeSession) this.#pending.delete(request.sessionId);
+      if (request.header?.type === OpCode.closeSession) {
+        this.#pendingCount -= queue?.length ?? 0;
+        this.#pending.delete(request.sessionId);
+      }
       this.#next.processRequest(request);
       return;
     }
     queue.shift();
+    this.#pendingCount -= 1;
     if (waiting !== request && request.header !== null && request.txnBytes !== null) {
       waiting.setTxn(request.header, request.txn, request.digest, request.txnBytes);
     }
@@ -67,13 +80,19 @@ export class CommitProcessor implements RequestProcessor {
   shutdown(): void {
     this.#stopped = true;
     this.#pending.clear();
+    this.#pendingCount = 0;
     this.#next.shutdown();
   }
 
   #startWaiting(request: Request): void {
     const queue = new Queue<Request>();
-    queue.push(request);
+    this.#enqueue(queue, request);
     this.#pending.set(request.sessionId, queue);
+  }
+
+  #enqueue(queue: Queue<Request>, request: Request): void {
+    queue.push(request);
+    this.#pendingCount += 1;
   }
 
   #drain(sessionId: SessionId, queue: Queue<Request>): void {
@@ -85,6 +104,7 @@ export class CommitProcessor implements RequestProcessor {
       }
       if (this.#stopped || this.#needsCommit(head)) return;
       queue.shift();
+      this.#pendingCount -= 1;
       this.#next.processRequest(head);
     }
   }

@@ -17,6 +17,7 @@ import type {
   TallyView,
 } from '../election/electionPeer.ts';
 import { ownVote, voteView, type Vote } from '../election/vote.ts';
+import type { ServerInside } from '../ports/inside.ts';
 import type { StateCause, StopCause, ZabState } from '../ports/probe.ts';
 import type { ServerState } from '../wire/serverStates.ts';
 import type { World } from '../ports/world.ts';
@@ -460,6 +461,22 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
         ? { nextVoters: [...next.votingMembers.keys()] }
         : {}),
       servers: [...this.configs.active.allMembers.values()],
+    };
+  }
+
+  inside(): ServerInside {
+    const { allMembers, votingMembers } = this.configs.active;
+    // Observers ask only the voters.
+    const peers = votingMembers.has(this.sid) ? allMembers : votingMembers;
+    return {
+      processors: this.runningServer?.processorQueues() ?? null,
+      election: [...peers.keys()]
+        .filter((sid) => sid !== this.sid)
+        .map((sid) => ({
+          peer: Number(sid),
+          isConnected: this.connectedToPeer(sid),
+          hasUnsentVote: this.#election.hasUnsentVote(sid),
+        })),
     };
   }
 

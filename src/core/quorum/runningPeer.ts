@@ -2,6 +2,7 @@
 
 import type { Oracle } from '../config/quorumOracleMaj.ts';
 import type { QuorumServer } from '../config/quorumServer.ts';
+import type { ServerInside } from '../ports/inside.ts';
 import type { FileDescriptors, ServerCnxnFactory } from '../server/serverCnxnFactory.ts';
 import type { ZooKeeperServer } from '../server/zooKeeperServer.ts';
 import type { ConfigStore } from '../storage/configStore.ts';
@@ -59,6 +60,8 @@ export type CancelSnapshot = () => void;
 
 export interface RunningPeer {
   status(): PeerStatus;
+  /** Reads the server's queues, without changing anything. */
+  inside(): ServerInside;
   /**
    * Writes a snapshot in the background, without rolling the log. `answer` is called once,
    * asynchronously.

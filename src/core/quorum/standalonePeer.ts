@@ -3,6 +3,7 @@
  */
 
 import type { PeerConfig } from '../config/peerConfig.ts';
+import type { ServerInside } from '../ports/inside.ts';
 import type { StopCause } from '../ports/probe.ts';
 import type { World } from '../ports/world.ts';
 import type { ServerCnxnFactory } from '../server/serverCnxnFactory.ts';
@@ -106,6 +107,10 @@ export class StandalonePeer implements MonitoredPeer, ServerListener {
     if (!probe.watches('peer')) return;
     const port = serving && this.cnxnFactory === null ? { withoutClientPort: true } : {};
     probe.emit({ topic: 'peer', type: 'serving', serving, reason, ...port });
+  }
+
+  inside(): ServerInside {
+    return { processors: this.runningServer?.processorQueues() ?? null, election: [] };
   }
 
   /** The server reports itself as the leader. */

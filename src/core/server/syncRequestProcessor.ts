@@ -7,8 +7,10 @@
 
 import { assert } from '../base/assert.ts';
 import { Queue } from '../base/queue.ts';
+import { RecentPeak } from './recentPeak.ts';
 import { isRuleOff } from '../base/ruleSwitches.ts';
 import type { Timer } from '../ports/clock.ts';
+import type { QueueLength } from '../ports/inside.ts';
 import type { Request } from './request.ts';
 import type { RequestProcessor } from './requestProcessor.ts';
 import { MAX_REQUESTS_BEFORE_YIELD } from './serverLimits.ts';
@@ -17,6 +19,7 @@ import type { ZooKeeperServer } from './zooKeeperServer.ts';
 export class SyncRequestProcessor implements RequestProcessor {
   readonly #server: ZooKeeperServer;
   readonly #next: RequestProcessor | null;
+  readonly #peak: RecentPeak;
   /** Transactions appended since the current flush began, and reads queued behind them. */
   #waiting: Request[] = [];
   /** Requests that the current flush makes durable; null if there is no flush. */
@@ -42,7 +45,13 @@ export class SyncRequestProcessor implements RequestProcessor {
   constructor(server: ZooKeeperServer, next: RequestProcessor | null) {
     this.#server = server;
     this.#next = next;
+    this.#peak = new RecentPeak(server.world.clock);
     this.#randomizeSnapshotLimits();
+  }
+
+  /** The requests that wait for a flush. */
+  get queueLength(): QueueLength {
+    return this.#peak.read(this.#waiting.length + (this.#flushing?.length ?? 0));
   }
 
   processRequest(request: Request): void {
@@ -113,6 +122,7 @@ export class SyncRequestProcessor implements RequestProcessor {
       const tookMs = world.clock.now() - startMs;
       summaries.fsynctime.add(tookMs);
       if (tookMs > SLOW_FLUSH_MS) serverStats.slowFlushCount += 1;
+      this.#peak.record(group.length + this.#waiting.length);
       this.#flushing = null;
       if (!result.ok) {
         this.#running = false;

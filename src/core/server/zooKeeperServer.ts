@@ -8,6 +8,7 @@ import { assert } from '../base/assert.ts';
 import { isRuleOff } from '../base/ruleSwitches.ts';
 import type { ServerMetrics } from '../base/serverMetrics.ts';
 import type { DiskError } from '../ports/disk.ts';
+import type { ProcessorQueues, ServerMode } from '../ports/inside.ts';
 import type { World } from '../ports/world.ts';
 import type { ZKDatabase } from '../storage/zkDatabase.ts';
 import { digestIds } from '../tree/authenticationProviders.ts';
@@ -41,9 +42,6 @@ import type { SessionExpirer, SessionTracker } from './sessionTracker.ts';
 import type { SyncRequestProcessor } from './syncRequestProcessor.ts';
 import type { JavaDouble } from './textFormat.ts';
 import { EndOfTurnQueue } from './turn.ts';
-
-/** The role's name in `srvr` (`Mode:`) and `mntr` (`zk_server_state`). */
-export type ServerMode = 'standalone' | 'leader' | 'follower' | 'observer' | 'read-only';
 
 /** Notified once when the server cannot continue. The listener must then shut it down. */
 export interface ServerListener {
@@ -116,6 +114,10 @@ export abstract class ZooKeeperServer implements SessionExpirer {
   protected abstract setupRequestProcessors(): void;
 
   protected abstract createSessionTracker(): SessionTracker;
+
+  processorQueues(): ProcessorQueues {
+    return { mode: this.mode, sync: this.syncProcessor?.queueLength };
+  }
 
   /** Role-specific `mntr` lines. */
   monitorValues(): readonly MonitorValue[] {

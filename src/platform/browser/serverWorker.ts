@@ -9,6 +9,7 @@ import type { ServerCondition } from '../../faults/serverCondition.ts';
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Port } from '../../core/ports/network.ts';
 import type { ConfigView, ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
+import type { ServerInside } from '../../core/ports/inside.ts';
 import type { SnapshotRequestResult } from '../../core/quorum/runningPeer.ts';
 import { reportStorageHealth } from './disk/storageHealth.ts';
 import { PageClock } from './pageClock.ts';
@@ -109,6 +110,10 @@ export class ServerWorker {
 
   cancelSnapshot(): void {
     void this.#reportFailure(this.#remote.cancelSnapshot());
+  }
+
+  inside(): Promise<ServerInside | null> {
+    return this.#remote.inside();
   }
 
   watch(topics: readonly ProbeTopic[], eventsPerSecondCount: number): void {

@@ -3,6 +3,7 @@
  * starting and stopping the server. Created by `joinRoom`.
  */
 
+import type { ServerInside } from '../../core/ports/inside.ts';
 import type { ProbeRecord, ProbeTopic, ServerRecord } from '../../core/ports/probe.ts';
 import type { Random } from '../../core/ports/random.ts';
 import type {
@@ -332,6 +333,10 @@ export class TabServer implements Admin {
   /** Shuts the server down cleanly. The tab stays in the room and keeps its seat. */
   stop(): void {
     this.#run.stop();
+  }
+
+  inside(): Promise<ServerInside | null> {
+    return this.#worker.inside();
   }
 
   get running(): boolean {

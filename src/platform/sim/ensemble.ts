@@ -14,6 +14,7 @@ import type { LearnerType } from '../../core/config/quorumServer.ts';
 import { memberLines, type QuorumVerifier } from '../../core/config/quorumVerifier.ts';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { Address } from '../../core/ports/network.ts';
+import type { ServerInside } from '../../core/ports/inside.ts';
 import { QuorumPeer } from '../../core/quorum/quorumPeer.ts';
 import { startPeer } from '../../core/quorum/quorumPeerMain.ts';
 import type { PeerOptions, PeerStatus, RunningPeer } from '../../core/quorum/runningPeer.ts';
@@ -223,6 +224,12 @@ export class SimEnsemble {
   status(sid: Sid | number): PeerStatus | null {
     const server = this.#servers.get(sidOf(sid));
     return server?.kind === 'up' ? server.peer.status() : null;
+  }
+
+  /** Null if the server is down. */
+  inside(sid: Sid | number): ServerInside | null {
+    const server = this.#servers.get(sidOf(sid));
+    return server?.kind === 'up' ? server.peer.inside() : null;
   }
 
   /** The server's in-memory tree, or null if it is not loaded. Do not modify it. */

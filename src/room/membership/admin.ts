@@ -3,6 +3,7 @@
  * client. The UI and `window.tabkeeper` use it; the browser implements it. Interfaces only.
  */
 
+import type { ServerInside } from '../../core/ports/inside.ts';
 import type { MembershipCommand } from '../../core/ports/command.ts';
 import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
 import type { ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
@@ -211,6 +212,8 @@ export interface Admin {
   /** The current number of voters. */
   readonly voterCount: number;
   status(): TabServerStatus;
+  /** Reads the queues of this tab's server. Null if it is not running. */
+  inside(): Promise<ServerInside | null>;
   /** All voters by sid, present or not, followed by the observers that are present. */
   members(): readonly Member[];
   /** Calls `listener` after each change of status or members. Returns an unsubscribe function. */

@@ -7,6 +7,7 @@
   import type { MessageRow } from '../../events/timeline/rows.ts';
   import type { ServerView } from '../../events/state/serverViews.ts';
   import type { MenuItem } from '../design/menuItems.ts';
+  import type { InsideReader } from '../inside/insideReader.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import { pageSize } from '../util/pageSize.svelte.ts';
   import ClientPills from './ClientPills.svelte';
@@ -45,6 +46,7 @@
     linesOf?: ((sid: number) => readonly string[]) | undefined;
     /** Replaces the links that the events report. */
     links?: readonly View.PeerLink[] | undefined;
+    inside?: InsideReader | undefined;
     absenceLabels?: View.AbsenceLabels | undefined;
     /** Shown in the top left corner. The diagram keeps clear of it. */
     corner?: Snippet | undefined;
@@ -232,6 +234,7 @@
     {cluster}
     server={selected.server}
     status={selected.status}
+    inside={page.inside}
     clients={clients
       .filter((each) => each.server === sid && each.isConnected)
       .map(({ label }) => label)}

@@ -6,6 +6,7 @@
   import type { Admin, ControlAdmin, Member, RoomFault } from '../../room/membership/admin.ts';
   import ErrorText from '../design/ErrorText.svelte';
   import type { MenuItem } from '../design/menuItems.ts';
+  import type { InsideReader } from '../inside/insideReader.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import ClusterView from './ClusterView.svelte';
   import { markCutOffClients } from './cutOffClients.ts';
@@ -70,6 +71,11 @@
     ...markCutOffClients(cluster).filter(({ id }) => !workers.some((worker) => worker.id === id)),
   ]);
 
+  const inside: InsideReader = {
+    canRead: (sid) => sid === cluster.timeline.self,
+    read: () => server.inside(),
+  };
+
   function processOf(view: ServerView): ProcessStatus {
     if (hasFault(faults, view.sid, 'sleep')) return 'frozen';
     if (hasFault(faults, view.sid, 'life')) return 'down';
@@ -106,7 +112,7 @@
   {cluster}
   {corner}
   absenceLabels={cluster.isBeforeJoining ? { absent: UNKNOWN_LABEL } : undefined}
-  {...isLive && { faults, controls, clients, seatActionOf, menuItemsOf, tagOf }}
+  {...isLive && { faults, controls, clients, seatActionOf, menuItemsOf, tagOf, inside }}
 >
   {#snippet footer()}
     {@render actions?.()}

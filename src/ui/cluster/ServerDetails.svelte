@@ -4,9 +4,11 @@
   import { explainServerState, type StateAnswer } from '../../events/text/explainServerState.ts';
   import type { ServerView } from '../../events/state/serverViews.ts';
   import Dialog from '../design/Dialog.svelte';
+  import LoadError from '../design/LoadError.svelte';
   import RoleBadge from '../design/RoleBadge.svelte';
   import Zxid from '../design/Zxid.svelte';
   import Evidence from '../explain/Evidence.svelte';
+  import type { InsideReader } from '../inside/insideReader.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import { isPresent } from './peerLinks.ts';
   import { roleRows } from './roleRows.ts';
@@ -18,16 +20,18 @@
     status: ServerStatus;
     /** The labels of its clients. */
     clients: readonly string[];
+    inside?: InsideReader | undefined;
     onlink: (peer: number) => void;
     onclose: () => void;
     footer?: Snippet | undefined;
   }
 
-  const { cluster, server, status, clients, onlink, onclose, footer }: Props = $props();
+  const { cluster, server, status, clients, inside, onlink, onclose, footer }: Props = $props();
 
   const sid = $derived(server.sid);
   const summary = $derived(status.summary);
   const isRunning = $derived(status.isRunning);
+  const reader = $derived(inside?.canRead(sid) === true ? inside : undefined);
   // Text logs leave out too much, such as the learners that a leader has lost.
   const rows = $derived(isRunning && cluster.scene !== 'logs' ? roleRows(server) : []);
   // They change only with the summary, not while the user is reading.
@@ -49,9 +53,9 @@
   }
 </script>
 
-<Dialog title="Server {sid}" {onclose} {footer} testid="why-server">
+<Dialog title="Server {sid}" {onclose} {footer} isWide={reader !== undefined} testid="why-server">
   <p class="summary">{summary}</p>
-  <dl>
+  <dl class={{ columns: reader !== undefined }}>
     <dt>State</dt>
     <dd class="row">
       <RoleBadge state={status.role} fallback={status.label} />
@@ -92,6 +96,13 @@
       </div>
     </details>
   {/each}
+  {#if reader !== undefined}
+    {#await import('../inside/ServerInside.svelte') then { default: ServerInside }}
+      <ServerInside {sid} {reader} />
+    {:catch}
+      <LoadError />
+    {/await}
+  {/if}
 </Dialog>
 
 <style>
@@ -105,6 +116,12 @@
     gap: var(--space-2) var(--space-4);
     align-items: center;
     margin: 0;
+  }
+
+  @media (width >= 52rem) {
+    .columns {
+      grid-template-columns: repeat(2, auto minmax(0, 1fr));
+    }
   }
 
   dt {

@@ -10,6 +10,7 @@
   import ErrorText from '../design/ErrorText.svelte';
   import { pageSize } from '../util/pageSize.svelte.ts';
   import { activeFaults, clientMarks, parseCommands, recentResets } from './labClusterModel.ts';
+  import { createInsideReader } from './labInside.ts';
   import type { LabState } from './labState.svelte.ts';
   import { membersMenu } from './membersMenu.ts';
 
@@ -31,6 +32,7 @@
   const RESET_MARK_MS = 1_500;
 
   const { cluster } = $derived(lab);
+  const inside = $derived(createInsideReader(lab));
   const { playhead, servers } = $derived(cluster);
   const commands = $derived(parseCommands(lab.executedCommands));
   const initialCount = $derived(lab.run.setup.participantCount + lab.run.setup.observerCount);
@@ -116,6 +118,7 @@
   {clients}
   {linesOf}
   {promptOf}
+  {inside}
   controls={controls === 'none' ? null : faultControls}
   footer={controls === 'all' ? footer : undefined}
 />

@@ -79,6 +79,27 @@ test.describe('in a healthy room', () => {
     }
   });
 
+  test('the dialog of this tab’s server, and no other, shows its queues', async () => {
+    const { leader, page } = room();
+    const { sid } = await status(leader);
+    await write(leader, '/inside', 'x');
+    await leader.bringToFront();
+    await card(leader, sid).getByTestId('explain-server').click();
+    await expect(leader.getByTestId('processor-Proposal')).toContainText(/peak [1-9]/);
+    await expect(leader.getByTestId('inside-election').getByText(/opened by/)).toHaveCount(2);
+    await leader.keyboard.press('Escape');
+    await page.bringToFront();
+    await card(page, (await status(page)).sid)
+      .getByTestId('explain-server')
+      .click();
+    await expect(page.getByTestId('processor-SendAck')).toBeVisible();
+    await page.keyboard.press('Escape');
+    await card(page, sid).getByTestId('explain-server').click();
+    await expect(page.getByTestId('why-server')).toContainText('Peer links');
+    await expect(page.getByTestId('inside-processors')).toHaveCount(0);
+    await page.keyboard.press('Escape');
+  });
+
   test('the first screen shows this tab’s role, the headline, the whole cluster, the data tree and the timeline', async () => {
     const { page } = room();
     const toggleProjector = async (): Promise<void> => {

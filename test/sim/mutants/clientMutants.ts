@@ -24,14 +24,14 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
   {
     name: 'a read overtakes the write before it',
     file: 'core/quorum/commitProcessor.ts',
-    from: 'if (waiting !== undefined) waiting.push(request);',
-    to: 'if (waiting !== undefined && isQuorumType(request.type)) waiting.push(request);',
+    from: 'if (waiting !== undefined) this.#enqueue(waiting, request);',
+    to: 'if (waiting !== undefined && isQuorumType(request.type)) this.#enqueue(waiting, request);',
   },
   {
     name: 'a follower answers sync without asking the leader',
     file: 'core/quorum/learner/learnerZooKeeperServer.ts',
-    from: 'new CommitProcessor(new FinalRequestProcessor(this), true)',
-    to: 'new CommitProcessor(new FinalRequestProcessor(this), false)',
+    from: 'new CommitProcessor(final, true,',
+    to: 'new CommitProcessor(final, false,',
     also: [
       {
         file: 'core/quorum/learner/learnerZooKeeperServer.ts',

@@ -74,6 +74,10 @@ export class Broadcast {
     return this.#lastProposed;
   }
 
+  get outstandingCount(): number {
+    return this.#outstanding.length;
+  }
+
   /** Number of proposals that a SYNC is waiting for. */
   get pendingSyncCount(): number {
     return this.#pendingSyncs.size;

@@ -492,6 +492,10 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
     ];
   }
 
+  get outstandingCount(): number {
+    return this.#broadcast?.outstandingCount ?? 0;
+  }
+
   get #currentBroadcast(): Broadcast {
     assert(this.#broadcast !== null, 'the epoch has not been chosen yet');
     return this.#broadcast;

@@ -1,6 +1,8 @@
 /** A leader's request pipeline: prepare, propose, log, commit, apply (`LeaderZooKeeperServer`). */
 
+import { RecentPeak } from '../../server/recentPeak.ts';
 import { nextConfig } from '../../config/nextConfig.ts';
+import type { ProcessorQueues } from '../../ports/inside.ts';
 import { ContainerManager } from '../../server/containerManager.ts';
 import { FinalRequestProcessor } from '../../server/finalRequestProcessor.ts';
 import { PrepRequestProcessor } from '../../server/prepRequestProcessor.ts';
@@ -32,6 +34,7 @@ export class LeaderZooKeeperServer extends ZooKeeperServer {
   readonly mode = 'leader';
   readonly #peer: RolePeer;
   readonly #leader: Leader;
+  readonly #outstandingPeak = new RecentPeak(this.world.clock);
   #commitProcessor: CommitProcessor | null = null;
   #proposalProcessor: ProposalRequestProcessor | null = null;
   #prepProcessor: PrepRequestProcessor | null = null;
@@ -80,7 +83,17 @@ export class LeaderZooKeeperServer extends ZooKeeperServer {
   }
 
   commit(request: Request): void {
+    // The request has just left the outstanding proposals.
+    this.#outstandingPeak.record(this.#leader.outstandingCount + 1);
     this.#commitProcessor?.commit(request);
+  }
+
+  override processorQueues(): ProcessorQueues {
+    return {
+      ...super.processorQueues(),
+      commit: this.#commitProcessor?.queueLength,
+      outstanding: this.#outstandingPeak.read(this.#leader.outstandingCount),
+    };
   }
 
   override coalesceReplies(task: () => void): void {
@@ -107,7 +120,7 @@ export class LeaderZooKeeperServer extends ZooKeeperServer {
 
   protected override setupRequestProcessors(): void {
     const final = new FinalRequestProcessor(this);
-    this.#commitProcessor = new CommitProcessor(final, false);
+    this.#commitProcessor = new CommitProcessor(final, false, this.world.clock);
     this.syncProcessor = new SyncRequestProcessor(this, new AckRequestProcessor(this.#leader));
     this.#proposalProcessor = new ProposalRequestProcessor(
       this.#leader,

@@ -4,6 +4,7 @@
  */
 
 import { Queue } from '../../base/queue.ts';
+import type { ProcessorQueues } from '../../ports/inside.ts';
 import { FinalRequestProcessor } from '../../server/finalRequestProcessor.ts';
 import type { Request } from '../../server/request.ts';
 import type { ServerCnxn } from '../../server/serverCnxn.ts';
@@ -71,6 +72,10 @@ export abstract class LearnerZooKeeperServer extends ZooKeeperServer {
     });
   }
 
+  override processorQueues(): ProcessorQueues {
+    return { ...super.processorQueues(), commit: this.#commitProcessor?.queueLength };
+  }
+
   override monitorValues(): readonly MonitorValue[] {
     return quorumMonitorValues(this.peer, this.mode === 'observer' ? 'observing' : 'following');
   }
@@ -80,7 +85,8 @@ export abstract class LearnerZooKeeperServer extends ZooKeeperServer {
   }
 
   protected override setupRequestProcessors(): void {
-    this.#commitProcessor = new CommitProcessor(new FinalRequestProcessor(this), true);
+    const final = new FinalRequestProcessor(this);
+    this.#commitProcessor = new CommitProcessor(final, true, this.world.clock);
     this.firstProcessor = new LearnerRequestProcessor(this, this.#commitProcessor);
   }
 

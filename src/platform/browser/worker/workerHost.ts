@@ -3,6 +3,7 @@
 import { expose } from 'comlink';
 import { errorMessage } from '../../../core/base/errors.ts';
 import type { Timer } from '../../../core/ports/clock.ts';
+import type { ServerInside } from '../../../core/ports/inside.ts';
 import type { ProbeTopic } from '../../../core/ports/probe.ts';
 import type { SnapshotRequestResult } from '../../../core/quorum/runningPeer.ts';
 import type { FailpointStep } from '../../../faults/failpoints.ts';
@@ -128,6 +129,10 @@ class WorkerHost implements WorkerApi {
 
   cancelSnapshot(): void {
     this.#parts?.cancelSnapshot();
+  }
+
+  inside(): ServerInside | null {
+    return this.#host.instance?.peer?.inside() ?? null;
   }
 
   setTestOptions(options: ServerTestOptions): void {

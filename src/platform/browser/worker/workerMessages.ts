@@ -7,6 +7,7 @@
  * Comlink ignores them, because they have neither `id` nor `type`.
  */
 
+import type { ServerInside } from '../../../core/ports/inside.ts';
 import type { ConfigView, ProbeRecord, ProbeTopic } from '../../../core/ports/probe.ts';
 import type { PeerStatus, SnapshotRequestResult } from '../../../core/quorum/runningPeer.ts';
 import type { SessionId } from '../../../core/wire/ids.ts';
@@ -37,6 +38,8 @@ export interface WorkerApi {
   /** Only one snapshot may be in progress. */
   takeSnapshot(): Promise<SnapshotRequestResult>;
   cancelSnapshot(): void;
+  /** Null if the server is not running. */
+  inside(): ServerInside | null;
   /** Applies from the next start on. */
   setTestOptions(options: ServerTestOptions): void;
   setFailpoint(server: number, step: FailpointStep | null): void;

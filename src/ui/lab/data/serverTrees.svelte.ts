@@ -11,7 +11,8 @@ interface Moment {
   readonly position: RunPosition;
 }
 
-function changeBetween(sent: Run | null, run: Run): Run | Pick<Run, 'commands'> | null {
+/** What a Worker that has the run `sent` needs to know of `run`. */
+export function changeBetween(sent: Run | null, run: Run): Run | Pick<Run, 'commands'> | null {
   if (run === sent) return null;
   const startsAlike =
     run.disks === sent?.disks && JSON.stringify(run.setup) === JSON.stringify(sent?.setup);

@@ -80,6 +80,7 @@ class ScriptedChannel implements ElectionChannel {
   halt = (): void => void (this.halted = true);
   electionEnded = (): void => void this.electionEndedCount++;
   hasLost = (from: Sid): boolean => this.disconnected.has(from);
+  hasUnsent = (): boolean => !this.delivered;
   connectedToPeer = (to: Sid): boolean => !this.disconnected.has(to);
 
   /** A summary of what the server has sent since the last call. */

@@ -46,7 +46,7 @@ function started(matchSyncs = true): {
 } {
   const sink = new Sink();
   const order = (): string[] => sink.passed.map((it) => `${it.sessionId}:${it.cxid}`);
-  return { commit: new CommitProcessor(sink, matchSyncs), sink, order };
+  return { commit: new CommitProcessor(sink, matchSyncs, { now: () => 0 }), sink, order };
 }
 
 describe('a session', () => {
