@@ -73,6 +73,9 @@ test('“Why?” marks the value that decided the election, and keeps the rule u
   await expect.element(source).not.toBeVisible();
   await popover.getByText('Details').click();
   await expect.element(source).toBeVisible();
+  const lesson = popover.getByRole('link', { name: 'Rounds and votes' }).first();
+  await expect.element(lesson).toHaveAttribute('href', './learn.html#lesson=rounds-and-votes');
+  await expect.element(lesson).toHaveAttribute('target', '_blank');
 });
 
 test('“Why?” closes on Escape and on a second click', async () => {

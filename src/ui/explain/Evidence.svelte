@@ -6,6 +6,8 @@
   import { voteText } from '../../events/text/sentence.ts';
   import { zxidText } from '../../events/text/zxidText.ts';
   import GlossaryText from '../design/GlossaryText.svelte';
+  import { findInsideLesson } from '../inside/insideLessons.ts';
+  import LessonLink from '../inside/LessonLink.svelte';
 
   interface Props {
     reason: Explanation;
@@ -14,6 +16,7 @@
   const { reason }: Props = $props();
 
   const hasSource = $derived(reason.source !== 'none');
+  const lesson = $derived(findInsideLesson(reason.record.event));
 
   function messageText({ event }: ProbeRecord): string {
     if (!isMessage(event)) return '';
@@ -42,6 +45,10 @@
       {#if hasSource}
         <dt>In ZooKeeper</dt>
         <dd><code translate="no" data-testid="source">{reason.source}</code></dd>
+      {/if}
+      {#if lesson !== null}
+        <dt>Lesson</dt>
+        <dd><LessonLink id={lesson} /></dd>
       {/if}
     </dl>
   </div>
