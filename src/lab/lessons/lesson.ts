@@ -26,6 +26,8 @@ export interface LessonStep {
   /** Classes and methods in Apache ZooKeeper, such as `Leader.tryToCommit`. */
   readonly javaNames: readonly string[];
   readonly variables: readonly string[];
+  /** The server whose request processors are drawn. */
+  readonly chainSid: number | null;
   readonly views: readonly LessonView[];
 }
 

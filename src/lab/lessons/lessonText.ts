@@ -52,6 +52,7 @@ interface DraftStep extends LessonStep {
   highlight: readonly string[] | null;
   javaNames: readonly string[];
   variables: readonly string[];
+  chainSid: number | null;
   views: readonly LessonView[];
 }
 
@@ -115,6 +116,8 @@ class StepReader {
     const step = this.#step;
     if (option === 'highlight') step.highlight = words;
     else if (option === 'java') step.javaNames = words;
+    else if (option === 'chain' && /^[1-9]\d*$/.test(words.join(' ')))
+      step.chainSid = Number(words[0]);
     else if (option === 'variables') {
       step.variables = words;
       if (words.length > 0) step.scene.push({ number, kind: 'variables', text: words.join(' ') });
@@ -123,7 +126,7 @@ class StepReader {
     } else {
       throw new LessonTextError(
         number,
-        'expected "+ highlight", "+ java", "+ variables", or "+ show" followed by "data", "logs" or both.',
+        'expected "+ highlight", "+ java", "+ variables", "+ chain" followed by a server’s id, or "+ show" followed by "data", "logs" or both.',
       );
     }
   }
@@ -219,6 +222,7 @@ class StepReader {
       highlight: null,
       javaNames: [],
       variables: [],
+      chainSid: null,
       views: this.#steps.at(-1)?.views ?? VIEWS,
     };
     this.#steps.push(step);

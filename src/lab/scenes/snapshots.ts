@@ -1,5 +1,6 @@
 /** Records what a lesson draws beside the cluster: znodes, variables, sessions and the resource outside ZooKeeper. */
 
+import type { ProcessorQueues } from '../../core/ports/inside.ts';
 import type { Sid, Zxid } from '../../core/wire/ids.ts';
 import type { SimEnsemble } from '../../platform/sim/ensemble.ts';
 import { compareServerTrees } from '../treeComparison.ts';
@@ -22,6 +23,7 @@ export interface ServerSnapshot {
   readonly sid: number;
   readonly isDown: boolean;
   readonly isServing: boolean;
+  readonly processors: ProcessorQueues | null;
   readonly variables: ReadonlyMap<string, string | null>;
 }
 
@@ -129,6 +131,7 @@ export class SnapshotRecorder {
       sid: Number(sid),
       isDown: this.#ensemble.status(sid) === null,
       isServing: this.#ensemble.serving(sid),
+      processors: this.#ensemble.inside(sid)?.processors ?? null,
       variables: new Map(
         peer === null ? [] : VARIABLE_NAMES.map((name) => [name, findVariable(name)(peer, events)]),
       ),

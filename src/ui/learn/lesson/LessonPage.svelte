@@ -1,13 +1,14 @@
 <!-- A lesson: its text beside the cluster, with the data and the logs that the text talks about. -->
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
-  import { innerHeight } from 'svelte/reactivity/window';
+  import { innerHeight, innerWidth } from 'svelte/reactivity/window';
   import type { Lesson } from '../../../lab/lessons/lesson.ts';
   import { isHypothetical, NOT_ZOOKEEPER } from '../../../lab/lessons/prompts.ts';
   import { describeDisabledRule } from '../../../lab/rules/rules.ts';
   import type { SeatActionOf } from '../../cluster/types.ts';
   import Headline from '../../explain/Headline.svelte';
   import type { HeadlineMessage } from '../../explain/headlineMessage.ts';
+  import ProcessorChain from '../../inside/ProcessorChain.svelte';
   import LabCluster from '../../lab/LabCluster.svelte';
   import { startLabWorker } from '../../lab/startLabWorker.ts';
   import TransactionLogs from '../../logs/TransactionLogs.svelte';
@@ -40,6 +41,8 @@
   /** The window height that the logs need below the cluster: a base, plus a row for each voter. */
   const LOGS_BASE_REM = 40;
   const LOG_ROW_REM = 1.5;
+  /** The window size that a processor chain needs below the cluster. */
+  const CHAIN_REM = { width: 75, height: 42 };
 
   const lab = startLab(null);
   const tasks = startLabWorker();
@@ -68,6 +71,10 @@
     pageSize.isNarrow ||
       (innerHeight.current ?? 0) / pageSize.rem <
         LOGS_BASE_REM + LOG_ROW_REM * lab.run.setup.participantCount,
+  );
+  const isChainInPanel = $derived(
+    (innerWidth.current ?? 0) / pageSize.rem < CHAIN_REM.width ||
+      (innerHeight.current ?? 0) / pageSize.rem < CHAIN_REM.height,
   );
   const message = $derived.by((): HeadlineMessage | null => {
     const { scene, error, answer } = reader;
@@ -122,12 +129,23 @@
   {/if}
 {/snippet}
 
+{#snippet chain()}
+  {@const server = reader.snapshot?.servers.find(({ sid }) => sid === reader.step?.chainSid)}
+  {#if server?.processors}
+    <section class="chain">
+      <h2>Inside server {server.sid} ({server.processors.mode})</h2>
+      <ProcessorChain queues={server.processors} isCompact />
+    </section>
+  {/if}
+{/snippet}
+
 <AppShell page="learn" fillsWindow {isEmbedded}>
   {#snippet actions()}<OpenInLab {lab} isDisabled={reader.scene === null} />{/snippet}
   <Workspace {cluster} hasLogs={hasLogs && !areLogsInPanel}>
     {#snippet aside()}
       <LessonPanel bind:this={panel} {lesson} {entry} {reader} {stepFragment} {isEmbedded}>
         {#if pageSize.isNarrow}{@render board('clients')}{/if}
+        {#if isChainInPanel}{@render chain()}{/if}
         {#if hasLogs && areLogsInPanel}<div class="logs"><TransactionLogs {cluster} /></div>{/if}
       </LessonPanel>
     {/snippet}
@@ -146,6 +164,7 @@
           </div>{/if}
       </div>
       {#if resource !== null && pageSize.isNarrow}<ResourceCard {resource} isCompact />{/if}
+      {#if !isChainInPanel}{@render chain()}{/if}
       {@render board(pageSize.isNarrow ? 'servers' : 'all')}
     {/snippet}
     {#snippet timeline()}
@@ -209,5 +228,15 @@
 
   .logs {
     border-top: 1px solid var(--border);
+  }
+
+  .chain {
+    padding: 0.625rem var(--space-4);
+    border-top: 1px solid var(--border);
+  }
+
+  h2 {
+    margin-bottom: var(--space-1);
+    font-size: var(--text-md);
   }
 </style>

@@ -38,7 +38,13 @@ it('A lesson’s text gives its commands, explanations and questions', () => {
     '= One is not enough.',
   );
   const line = (number: number, kind: string, content: string) => ({ number, kind, text: content });
-  const options = { highlight: null, javaNames: [], variables: [], views: ['data', 'logs'] };
+  const options = {
+    highlight: null,
+    javaNames: [],
+    variables: [],
+    chainSid: null,
+    views: ['data', 'logs'],
+  };
   expect(parseLesson(text)).toEqual({
     title: 'One server',
     description: 'What one server can do.',
@@ -190,5 +196,13 @@ it.each([
 it('An error in a lesson’s head names its line, counting comments and blank lines', () => {
   expect(() => parseLesson('// Mine.\n\ntabkeeper lesson 1\nNo title')).toThrow(
     /^Line 4: expected a title/,
+  );
+});
+
+it('A step draws the processors of the server that "+ chain" names', () => {
+  const { steps } = parseLesson(lesson('> start 1', '+ chain 1', 'One.', '> wait 5', 'Two.'));
+  expect(steps.map(({ chainSid }) => chainSid)).toEqual([1, null]);
+  expect(() => parseLesson(lesson('+ chain leader'))).toThrow(
+    '"+ chain" followed by a server’s id',
   );
 });
