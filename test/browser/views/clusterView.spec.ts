@@ -82,9 +82,9 @@ test.describe('in a healthy room', () => {
   test('the dialog of this tab’s server, and no other, shows its queues', async () => {
     const { leader, page } = room();
     const { sid } = await status(leader);
-    await write(leader, '/inside', 'x');
     await leader.bringToFront();
     await card(leader, sid).getByTestId('explain-server').click();
+    await write(leader, '/inside', 'x');
     await expect(leader.getByTestId('processor-Proposal')).toContainText(/peak [1-9]/);
     await expect(leader.getByTestId('inside-election').getByText(/opened by/)).toHaveCount(2);
     await leader.keyboard.press('Escape');
