@@ -1,23 +1,18 @@
 /**
  * Regenerates every image in `docs/images` from the built app: `npm run screenshots [-- <group>...]`. The groups are
- * `pages`, `room`, `talk`, `film`, `previews` and `animation`.
+ * `pages`, `room`, `previews` and `animation`.
  */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { chromium } from '@playwright/test';
 import { ensureChromium } from '../setup/chromium.mjs';
 import { recordAnimation } from './animation.mjs';
-import { captureFilm } from './film.mjs';
 import { capturePages, capturePreviews, captureRoom } from './stills.mjs';
-import { captureTalk } from './talk.mjs';
 
 const LAPTOP = { viewport: { width: 1366, height: 768 } };
 const GROUPS = {
   pages: { capture: capturePages, options: LAPTOP },
   room: { capture: captureRoom, options: LAPTOP },
-  // An invitation shows the room server's address, which must not be that of this machine.
-  talk: { capture: captureTalk, options: LAPTOP, flags: ['--public-url', 'https://demo.example'] },
-  film: { capture: captureFilm, options: LAPTOP },
   // Scales to the 1200 x 630 pixels that `vite/linkPreview.ts` declares, with room for the transaction logs.
   previews: {
     capture: capturePreviews,
@@ -33,6 +28,11 @@ if (unknown !== undefined) {
   process.exit(2);
 }
 
+const server = spawn(process.execPath, ['bin/tabkeeper.js', '--port', '0'], {
+  stdio: ['ignore', 'pipe', 'inherit'],
+});
+process.on('exit', () => server.kill());
+const baseURL = await readUrl(server.stdout);
 const browser = await chromium.launch({
   executablePath: await ensureChromium(),
   // Without subpixel antialiasing, text has no coloured fringes when an image is scaled.
@@ -40,18 +40,14 @@ const browser = await chromium.launch({
 });
 try {
   for (const name of names) {
-    const { capture, options, flags = [] } = GROUPS[name];
-    const server = spawn(process.execPath, ['bin/tabkeeper.js', '--port', '0', ...flags], {
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
-    process.on('exit', () => server.kill());
-    const baseURL = await readUrl(server.stdout);
+    const { capture, options } = GROUPS[name];
     const context = await browser.newContext({ baseURL, colorScheme: 'light', ...options });
-    await capture(context).finally(() => server.kill());
+    await capture(context);
     await context.close();
   }
 } finally {
   await browser.close();
+  server.kill();
 }
 
 async function readUrl(output) {

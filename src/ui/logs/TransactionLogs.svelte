@@ -34,6 +34,8 @@
   const NAME_REM = 4.25;
   const COLUMN_REM = { txn: 6.25, collapsed: 5.25, sessions: 0.625, unlabelled: 5.25 } as const;
   const EPOCH_LABEL_REM = 4;
+  /** With the name of its leader. */
+  const FULL_EPOCH_LABEL_REM = 10;
   /** If the log grows by more than this at once, nothing flashes. */
   const MAX_FLASH_COUNT = 3;
 
@@ -195,16 +197,13 @@
       {#if hasEpochs}
         <tr class="epochs">
           <td></td>
-          {#each groups as { epoch, columnCount }, index (index)}
+          {#each groups as { epoch, columnCount, width: groupRem }, index (index)}
             {#if epoch === null}
               <td></td>
             {:else}
-              {@const leader = leaderOf(epoch)}
+              {@const leader = groupRem < FULL_EPOCH_LABEL_REM ? null : leaderOf(epoch)}
               <th scope="col" colspan={columnCount} style:color={epochColor(epoch)}>
-                <div>
-                  <span>Epoch {epoch}</span>
-                  {#if leader !== null}<span>&nbsp;· led by server {leader}</span>{/if}
-                </div>
+                Epoch {epoch}{leader === null ? '' : ` · led by server ${leader}`}
               </th>
             {/if}
           {/each}
@@ -312,12 +311,7 @@
     border: 0;
   }
 
-  /* The leader's name wraps out of sight where it does not fit. */
-  .epochs div {
-    display: flex;
-    flex-wrap: wrap;
-    height: 1rem;
-    overflow: hidden;
+  .epochs th {
     font-size: var(--text-xs);
     line-height: 1rem;
   }

@@ -9,6 +9,7 @@ export interface EpochGroup {
   readonly columnCount: number;
   /** The index of its last column. */
   readonly lastIndex: number;
+  readonly width: number;
   /** What its columns lack of the width of a label. */
   readonly padding: number;
 }
@@ -23,12 +24,13 @@ export function groupByEpoch(
     const [first, last] = rangeOf(column).map(epochOf);
     const epoch = first === last ? (last ?? null) : null;
     const same = epoch !== null && groups.at(-1)?.epoch === epoch ? groups.pop() : undefined;
-    const lack = same?.padding ?? (epoch === null ? 0 : labelWidth);
+    const width = (same?.width ?? 0) + widthOf(column);
     groups.push({
       epoch,
       columnCount: (same?.columnCount ?? 0) + 1,
       lastIndex,
-      padding: Math.max(0, lack - widthOf(column)),
+      width,
+      padding: epoch === null ? 0 : Math.max(0, labelWidth - width),
     });
   }
   return groups;

@@ -58,6 +58,7 @@ export class Replays {
   });
   /** The same for the last server that has joined since. */
   readonly join = $derived.by(() => {
+    if (this.#established === null) return null;
     const span = this.#findUnwatched(this.#synced, findJoinSpans);
     return this.#offerJoin(span);
   });

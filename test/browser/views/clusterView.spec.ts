@@ -215,16 +215,14 @@ test.describe('after the leader’s tab has closed', () => {
     }
     await page.getByTestId('back-to-live').click();
     await expect(card(page, former)).toHaveAttribute('data-presence', 'closed');
-    await expect(page.getByTestId('why-now')).toContainText(
-      new RegExp(`Server ${next} is the (new )?leader`),
-    );
+    await expect(page.getByTestId('why-now')).toContainText(`closed, and server ${next} took over`);
   });
 
   test('every tab says which server was elected and why, and asks no question by default', async () => {
     const { page, other, next } = room();
     for (const tab of [other, page]) {
       await expect(tab.getByTestId('why-now')).toContainText(
-        new RegExp(`Server ${next} is the (new )?leader`),
+        `closed, and server ${next} took over`,
       );
       await expect(tab.getByTestId('quiz')).toBeHidden();
       await tab.getByTestId('tab-events').click();
@@ -366,7 +364,7 @@ test('a live view that loads after an election reports it in chronological order
   endWait();
   const { sid } = await status(page);
   await expect(page.getByTestId('why-now')).toContainText(
-    new RegExp(`Server ${sid} is the (new )?leader`),
+    new RegExp(`Server ${sid} (is the (new )?leader|took over)`, 'i'),
   );
   await expect(card(page, former)).toContainText('Closed');
 });
