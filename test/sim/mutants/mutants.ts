@@ -126,8 +126,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'SNAP does not delete the logs it replaces',
     file: 'core/storage/snapshotInstallation.ts',
-    from: 'const superseded = [...snapshots, ...logs]',
-    to: 'const superseded = [...snapshots]',
+    from: 'const files = [...snapshots, ...logs]',
+    to: 'const files = [...snapshots]',
   },
   {
     name: 'a SNAP interrupted by a crash is not completed',
