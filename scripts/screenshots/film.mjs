@@ -8,20 +8,20 @@ import { save } from './stills.mjs';
 const FAILING_TEST = `
 import assert from 'node:assert';
 import { test } from 'node:test';
-import { connect } from '${import.meta.resolve('tabkeeper/client')}';
+import { connect, CreateMode } from '${import.meta.resolve('tabkeeper/client')}';
 import { Ensemble } from '${import.meta.resolve('tabkeeper/testing')}';
 
 test('the lock outlives its holder', async (context) => {
   const ensemble = await Ensemble.start({ servers: 3, test: context, filmData: true });
   const holder = await connect(ensemble.connectString);
   ensemble.step('Take the lock');
-  await holder.create('/lock', '', { mode: 'ephemeral' });
+  await holder.create('/lock', '', { mode: CreateMode.EPHEMERAL });
+  ensemble.step('Close the holder');
+  await holder.close();
   ensemble.step('Kill the leader');
   await ensemble.kill(await ensemble.leader());
   await ensemble.waitForServing();
   const other = await connect(ensemble.connectString);
-  ensemble.step('Close the holder');
-  await holder.close();
   await other.sync('/');
   const stat = await other.exists('/lock');
   await other.close();

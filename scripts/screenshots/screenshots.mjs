@@ -1,18 +1,22 @@
 /**
  * Regenerates every image in `docs/images` from the built app: `npm run screenshots [-- <group>...]`. The groups are
- * `pages`, `room`, `previews` and `animation`.
+ * `pages`, `room`, `talk`, `film`, `previews` and `animation`.
  */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { chromium } from '@playwright/test';
 import { ensureChromium } from '../setup/chromium.mjs';
 import { recordAnimation } from './animation.mjs';
+import { captureFilm } from './film.mjs';
 import { capturePages, capturePreviews, captureRoom } from './stills.mjs';
+import { captureTalk } from './talk.mjs';
 
 const LAPTOP = { viewport: { width: 1366, height: 768 } };
 const GROUPS = {
   pages: { capture: capturePages, options: LAPTOP },
   room: { capture: captureRoom, options: LAPTOP },
+  talk: { capture: captureTalk, options: LAPTOP },
+  film: { capture: captureFilm, options: LAPTOP },
   // Scales to the 1200 x 630 pixels that `vite/linkPreview.ts` declares, with room for the transaction logs.
   previews: {
     capture: capturePreviews,

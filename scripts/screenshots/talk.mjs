@@ -20,7 +20,24 @@ async function showBeside(page, phone) {
   }, source);
 }
 
+/** Shows an example in place of this machine's address, also in the QR code, and no advice about its container. */
+async function hideAddress(context) {
+  const { controlUrl } = await (await context.request.get('/sharing')).json();
+  await context.routeWebSocket(
+    ({ href }) => href.startsWith(controlUrl),
+    (socket) =>
+      socket
+        .connectToServer()
+        .onMessage((text) =>
+          socket.send(
+            text.replace(/,"isolation":"\w+"/, '').replaceAll(/\d+(\.\d+){3}/g, '192.168.1.20'),
+          ),
+        ),
+  );
+}
+
 export async function captureTalk(context) {
+  await hideAddress(context);
   const { url, followers } = await openRoom(context);
   const [page] = followers;
   await page.bringToFront();
@@ -30,6 +47,9 @@ export async function captureTalk(context) {
   await save(page, 'demo');
 
   await page.getByTestId('invite-phones').click();
+  await page.getByRole('button', { name: 'Share on this network' }).click();
+  await expect(page.getByTestId('room-link')).toHaveValue(/192\.168/);
+  await page.getByRole('dialog').evaluate((dialog) => (dialog.style.marginLeft = '40px'));
   const { hash } = new URL(await page.getByTestId('room-link').inputValue());
   const phones = await context.browser().newContext({ ...PHONE, colorScheme: 'light' });
   const phone = await phones.newPage();
