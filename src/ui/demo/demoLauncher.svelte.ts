@@ -20,7 +20,8 @@ class DemoLauncher {
   #workerRun = 0;
 
   watch(server: TabServer): void {
-    const key = `tabkeeper/${server.room}/demo`;
+    const { room } = server;
+    const key = `tabkeeper/${room}/demo`;
     this.isRemembered = localStorage.getItem(key) === DEMO_MARK;
     let client: ZooKeeper | null = null;
     let follower: NodeFollower | null = null;

@@ -74,6 +74,7 @@ export const COMPARED: ReadonlyMap<string, string> = new Map([
     'explore/realClients.test.ts',
     '`tabkeeper explore` on buggy and correct programs for kazoo, Curator and node-zookeeper-client',
   ],
+  ['growing.test.ts', 'a standalone server that grows into an ensemble, with ids above 255'],
   [
     'hostile/hostile.test.ts',
     'malformed input on all three ports, which must not affect other connections',
