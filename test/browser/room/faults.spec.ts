@@ -67,7 +67,7 @@ test('a powered-off server is silent, and a server with a wiped disk gets all da
 
   await room.powerOff(sid);
   await expect(leader.getByTestId('faults')).toContainText(
-    new RegExp(`Server ${sid} has no power\\s+by (you|server)`),
+    new RegExp(`Server ${sid} has no power\\s+by (you|the user at server)`),
   );
   await sees(leader, sid, 'silent');
   await expect(victim.getByTestId('member').filter({ hasText: 'this tab' })).toContainText(
