@@ -53,7 +53,11 @@ export async function waitInTab(tab: Page | Frame, wanted: Wanted = {}): Promise
         const now = globalThis.tabkeeper?.status();
         const isReady = now !== undefined && (isServing !== true || now.serving);
         if (isReady && now.leader !== formerLeader) return true;
-        await new Promise((resolve) => setTimeout(resolve, pollMs));
+        // A test may throttle or pause the page's timers, but not its animations. A hidden page has only timers.
+        await new Promise((resolve) => {
+          setTimeout(resolve, pollMs);
+          document.documentElement?.animate(null, pollMs).addEventListener('finish', resolve);
+        });
       }
     },
     wanted,
