@@ -78,7 +78,8 @@ const DATA = {
 const attemptsFor = ({ host, udpHost }: Target, attempts: Record<string, string>): string =>
   `async () => {
     const udpHost = "${udpHost}";
-    const failed = (source) => new Promise((resolve) => (source.onerror = (event) => (event.preventDefault(), resolve())));
+    const sources = [];
+    const failed = (source) => new Promise((resolve) => (sources.push(source), source.onerror = (event) => (event.preventDefault(), resolve())));
     const toUrl = (text) => URL.createObjectURL(new Blob([text]));
     const found = [];
     for (const [name, attempt] of [${Object.entries(attempts)
@@ -111,7 +112,10 @@ const workerFor = (attempts: string, place: 'frame' | 'page') => ({
 function runInWorker({ script, srcdoc, sandbox }: ReturnType<typeof workerFor>): Promise<unknown> {
   const { port1, port2 } = new MessageChannel();
   if (srcdoc === null) {
-    new Worker(URL.createObjectURL(new Blob([script]))).postMessage(null, [port2]);
+    const worker = new Worker(URL.createObjectURL(new Blob([script])));
+    // Firefox may collect a Worker that nothing refers to.
+    Object.assign(globalThis, { worker });
+    worker.postMessage(null, [port2]);
   } else {
     const frame = Object.assign(document.createElement('iframe'), { srcdoc });
     frame.sandbox.value = sandbox;
