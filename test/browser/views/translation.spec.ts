@@ -31,7 +31,7 @@ test('a translated room follows a change of leader and the loss of its quorum', 
   await expect(former).toContainText(/closed/i);
   await expect(former).not.toContainText('Leader');
   await expect(page.getByTestId('my-epoch')).toHaveText(String(epoch));
-  await expect(page.getByTestId('why-now')).toContainText(`Server ${elected} is the`);
+  await expect(page.getByTestId('why-now')).toContainText(`server ${elected} took over`);
 
   await closeTab(other);
   await expect(page.getByTestId('standing')).toContainText('No quorum.');
