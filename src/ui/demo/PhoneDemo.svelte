@@ -22,7 +22,7 @@
 
   const { world, room, run, leader, isCompact, onoffline }: Props = $props();
 
-  // The page creates this component anew for each demo.
+  // The page creates a new instance for each demo.
   // svelte-ignore state_referenced_locally
   const phone = new Phone(world, [ANY_SERVER], update, takeSavedPhone(room, run));
   let shown = $state.raw(read());
