@@ -24,10 +24,11 @@ const GROUPS = {
   slow: [
     // Built once, so that parallel scripts do not write to the same folders.
     ['build:tests', ...SLOW_CHECKS],
-    // These are not retried, so they have the machine to themselves.
+    // These open rooms in tests that are not retried, so they have the machine to themselves.
     ['test:durability'],
     ['test:network'],
     ['test:released'],
+    ['test:package'],
     // `test:rooms` spends much of its time waiting for timeouts, so everything that opens no room runs beside it.
     [
       'test:rooms',
@@ -40,7 +41,7 @@ const GROUPS = {
       'test:compat',
       'test:size',
     ],
-    ['test:interop', 'test:package'],
+    ['test:interop'],
   ],
   release: [
     ['test:unit'],

@@ -1,3 +1,3 @@
 import { defineConfig } from '@playwright/test';
 
-export default defineConfig({ workers: 2, reporter: 'list' });
+export default defineConfig({ reporter: 'list' });

@@ -76,6 +76,20 @@ test('CI runs nothing twice, and the release tests run every other suite', () =>
   expect(outputs.map((output) => output.includes('with a fresh seed'))).toEqual([false, true]);
 });
 
+test('a suite that opens rooms without retries has the machine to itself', () => {
+  const { stdout } = createProject()('runSuites.mjs', ['slow']);
+  const running = new Set<string>();
+  const overlapping = new Set<string>();
+  for (const [, name = '', state] of stdout.matchAll(/^== (.+): (started|[\d.]+ s)$/gm)) {
+    if (state === 'started') running.add(name);
+    else running.delete(name);
+    if (running.size > 1) running.forEach((each) => overlapping.add(each));
+  }
+  expect(scriptsIn(stdout).filter((name) => !overlapping.has(name))).toEqual(
+    expect.arrayContaining(['test:durability', 'test:network', 'test:released', 'test:package']),
+  );
+});
+
 test('it continues after a failure and repeats every failure at the end', () => {
   const { status, stdout } = createProject()('runSuites.mjs', ['quick'], 'check:lint,test:memory');
   expect(scriptsIn(stdout)).toContain('check:format');
