@@ -2,8 +2,8 @@
 
 import { normalizeSpacing } from '../spacing.ts';
 
-/** Format 2 added the `+` marker and dropped the minutes from the header. */
-const FORMAT = 2;
+/** Format 2 added the `+` marker and dropped the minutes from the header. Format 3 added `+ chain`. */
+const FORMAT = 3;
 const FIRST_LINE = 'tabkeeper lesson';
 const MAX_LENGTH = 256 * 1024;
 
@@ -70,7 +70,7 @@ const treatPlusAsText = (line: Line): Line =>
 
 function parseFormat(line: string, number: number): number {
   const format = line.startsWith(`${FIRST_LINE} `) ? Number(line.slice(FIRST_LINE.length)) : NaN;
-  if (format === 1 || format === FORMAT) return format;
+  if (Number.isInteger(format) && format >= 1 && format <= FORMAT) return format;
   throw new LessonTextError(
     number,
     format > FORMAT

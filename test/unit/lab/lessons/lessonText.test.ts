@@ -3,7 +3,7 @@ import { buildStepScenes } from '../../../../src/lab/lessons/lessonScripts.ts';
 import { findMentions } from '../../../../src/lab/lessons/mentions.ts';
 import { parseLesson } from '../../../../src/lab/lessons/lessonText.ts';
 
-const HEAD = ['tabkeeper lesson 2', '# One server', '# What one server can do.', ''];
+const HEAD = ['tabkeeper lesson 3', '# One server', '# What one server can do.', ''];
 
 const lesson = (...lines: readonly string[]): string =>
   [...HEAD, '> ensemble 1 seed=2', ...lines].join('\n');
@@ -148,7 +148,7 @@ it('Finds the servers, clients, znodes and zxids that a text mentions', () => {
 
 it.each([
   ['Once upon a time', 'Line 1: this is not a lesson'],
-  ['tabkeeper lesson 3', 'Line 1: this lesson was written for a newer Tabkeeper'],
+  ['tabkeeper lesson 4', 'Line 1: this lesson was written for a newer Tabkeeper'],
   ['tabkeeper lesson 1\nOne server', 'Line 2: expected a title'],
   ['tabkeeper lesson 1\n# One server\nSoon', 'Line 3: expected a description'],
   [[...HEAD, '> start 1'].join('\n'), 'Line 5: expected the number of servers'],
@@ -197,6 +197,11 @@ it('An error in a lesson’s head names its line, counting comments and blank li
   expect(() => parseLesson('// Mine.\n\ntabkeeper lesson 1\nNo title')).toThrow(
     /^Line 4: expected a title/,
   );
+});
+
+it('A lesson in format 2 still opens, with its options', () => {
+  const text = lesson('> start 1', '+ highlight 1', 'One.').replace('lesson 3', 'lesson 2');
+  expect(parseLesson(text).steps).toMatchObject([{ highlight: ['1'], text: ['One.'] }]);
 });
 
 it('A step draws the processors of the server that "+ chain" names', () => {
