@@ -16,13 +16,17 @@ async function attachToWorker(session) {
     filter: [{ type: 'worker' }],
   });
   const { sessionId } = await attached;
+  const resolvers = [];
+  session.on('Target.receivedMessageFromTarget', ({ message }) => {
+    const reply = JSON.parse(message);
+    // The Worker also sends events, which have no id.
+    resolvers[reply.id]?.(reply);
+  });
   return async (method) => {
-    const reply = new Promise((resolve) =>
-      session.once('Target.receivedMessageFromTarget', resolve),
-    );
-    const message = JSON.stringify({ id: 1, method });
+    const message = JSON.stringify({ id: resolvers.length, method });
+    const reply = new Promise((resolve) => resolvers.push(resolve));
     await session.send('Target.sendMessageToTarget', { sessionId, message });
-    const { result, error } = JSON.parse((await reply).message);
+    const { result, error } = await reply;
     if (error !== undefined) throw new Error(`${method}: ${error.message}`);
     return result;
   };
