@@ -12,12 +12,8 @@
 
   const { replays, isMenuOnly }: Props = $props();
 
-  const { lastElection, lastWrite, lastJoin, election, join } = $derived(replays);
-  /** A join is always later than the election on offer, but before the first write it has nothing to show. */
-  const offer = $derived.by(() => {
-    if (isMenuOnly) return null;
-    return lastWrite === null ? (election ?? join) : (join ?? election);
-  });
+  const { lastElection, lastWrite, lastJoin } = $derived(replays);
+  const offer = $derived(isMenuOnly ? null : replays.offer);
   const items = $derived(
     [
       { label: 'Last election', subject: lastElection },

@@ -79,6 +79,7 @@ export class ClusterState {
     shownMs: () => this.#at((atMs) => atMs),
     stateOf: (id) => this.servers.find(({ sid }) => sid === id)?.state ?? null,
     lastWrite: () => this.picture.lastWrite,
+    hasWriteBefore: (atMs) => this.timeline.pictureAt(atMs).lastWrite !== null,
   });
   /** Increases when there are new events to draw, a few times a second at most. */
   version = $state(0);

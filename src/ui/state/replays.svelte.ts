@@ -27,6 +27,7 @@ interface Source {
   stateOf(sid: number): ServerState | null;
   /** The last write that was not just a session's start or end. */
   lastWrite(): Zxid | null;
+  hasWriteBefore(atMs: number): boolean;
 }
 
 export class Replays {
@@ -61,6 +62,12 @@ export class Replays {
     if (this.#established === null) return null;
     const span = this.#findUnwatched(this.#synced, findJoinSpans);
     return this.#offerJoin(span);
+  });
+  /** The later of the two, which is the join. One that came before the first write has nothing to show. */
+  readonly offer = $derived.by(() => {
+    const { election, join } = this;
+    if (election === null || join === null) return election ?? join;
+    return this.#source.hasWriteBefore(join.fromMs) ? join : election;
   });
 
   /** The last election, catch-up and write up to the shown moment, watched or not. */
