@@ -76,6 +76,22 @@ test('new events do not change a paused room, and Play returns to live', async (
   expect(fake.cluster.playhead.isLive).toBe(true);
 });
 
+test('a gap in the recording is explained on hover', async () => {
+  const fake = await showRoom();
+  const stopped = { topic: 'peer', type: 'stopped', cause: 'told', reason: '' } as const;
+  const records = [recordAt(fake.nowMs, stopped, 3)];
+  fake.cluster.addEvents({ sid: sid(3), records, missedCount: 500 });
+  const findGap = () => document.querySelector('.rail .gap')?.getBoundingClientRect();
+  await expect.poll(findGap).toBeDefined();
+  const { left, width } = findGap() ?? new DOMRect();
+  const input = slider.element().getBoundingClientRect();
+  const hoverAt = (x: number) => slider.hover({ position: { x, y: input.height / 2 } });
+  await hoverAt(left + width / 2 - input.left);
+  expect(slider.element().title).toContain('too many messages');
+  await hoverAt((left - input.left) / 2);
+  expect(slider.element().title).toBe('');
+});
+
 test('the Next button stops at every decision, up to the present', async () => {
   const { cluster } = await showRoom();
   await slider.fill('0');
