@@ -63,10 +63,11 @@ function describeWait({ waitsFor }: Health<'electing'>): HealthMessage | null {
   if (waitsFor === undefined) return null;
   const servers = listServers(waitsFor.sids);
   return {
-    title:
-      waitsFor.kind === 'grant'
-        ? `Waiting for ${servers} to let this server in.`
-        : `Connecting to ${servers}.`,
+    title: {
+      grant: `Waiting for ${servers} to let this server in.`,
+      link: `Connecting to ${servers}.`,
+      signalling: `The other voters may have no link to ${servers}.`,
+    }[waitsFor.kind],
     detail: 'A server must be awake and connected to the room server to meet a new one.',
   };
 }

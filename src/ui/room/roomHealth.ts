@@ -51,7 +51,10 @@ export type RoomHealth =
   /** Enough voters are running. `waitsFor` is set if an election alone will not let this server in. */
   | {
       readonly kind: 'electing';
-      readonly waitsFor?: { readonly kind: 'grant' | 'link'; readonly sids: readonly Sid[] };
+      readonly waitsFor?: {
+        readonly kind: 'grant' | 'link' | 'signalling';
+        readonly sids: readonly Sid[];
+      };
     }
   | (Shortage & {
       readonly kind: 'lostQuorum';
@@ -163,9 +166,16 @@ function assessElection(members: readonly Member[]): RoomHealth {
   const isShort = running.length - unlinked.length < majorityOf(voters.length);
   const needed = unlinked.filter(({ state }) => isShort || state === 'LEADING');
   const sids = [...unseenLeaders, ...needed].map(({ sid }) => sid);
-  return sids.length === 0
-    ? { kind: 'electing' }
-    : { kind: 'electing', waitsFor: { kind: 'link', sids } };
+  if (sids.length > 0) return { kind: 'electing', waitsFor: { kind: 'link', sids } };
+  // A tab that does not vote can have links to voters that came at different times, and cannot meet each other.
+  const cutOff = running.filter((one) => !isJoinable(one)).map(({ sid }) => sid);
+  const joinableCount = running.length - cutOff.length;
+  const mayBeApart =
+    Math.max(joinableCount, cutOff.length) < majorityOf(voters.length) &&
+    !running.some(({ isSelf, serving }) => isSelf || serving);
+  return mayBeApart
+    ? { kind: 'electing', waitsFor: { kind: 'signalling', sids: cutOff } }
+    : { kind: 'electing' };
 }
 
 function blameNetwork({

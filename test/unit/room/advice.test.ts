@@ -51,6 +51,19 @@ it('a tab without a network is told that, not that data is missing', async () =>
   expect(await followAdvice(room, tabs[0])).toEqual(['noRoomServer', 'serving']);
 });
 
+it('an observer that reaches two voters does not assume that they reach each other', async () => {
+  const { room, a, c, tabs, open, close } = await threeBrowsers();
+  const observer = await open(a);
+  room.network.setConnection(c, 'noSignalling');
+  await close(tabs[1]);
+  tabs[0].reload();
+  await room.run(20_000);
+  expect(describeHealth(observer.health as RoomHealth, {} as never)?.title).toBe(
+    'The other voters may have no link to server 3.',
+  );
+  expect(await followAdvice(room, observer)).toEqual(['wait (signalling)', 'serving']);
+});
+
 it('unused seats are not said to have data elsewhere when the founder leaves before the first quorum', async () => {
   const { room, a, b, open, close } = scene(5);
   const [founder, guest] = [await open(a), await open(b)];
