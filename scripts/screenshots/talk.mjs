@@ -20,19 +20,23 @@ async function showBeside(page, phone) {
   }, source);
 }
 
-/** Shows an example in place of this machine's address, also in the QR code, and no advice about its container. */
+/**
+ * Shows an example in place of this machine's address, also in the QR code, and no advice about its container. The
+ * phone runs on this machine, so the room server does not count it as a device.
+ */
 async function hideAddress(context) {
   const { controlUrl } = await (await context.request.get('/sharing')).json();
   await context.routeWebSocket(
     ({ href }) => href.startsWith(controlUrl),
     (socket) =>
-      socket
-        .connectToServer()
-        .onMessage((text) =>
-          socket.send(
-            text.replace(/,"isolation":"\w+"/, '').replaceAll(/\d+(\.\d+){3}/g, '192.168.1.20'),
-          ),
+      socket.connectToServer().onMessage((text) =>
+        socket.send(
+          text
+            .replace(/,"isolation":"\w+"/, '')
+            .replace('"deviceCount":0', '"deviceCount":1')
+            .replaceAll(/\d+(\.\d+){3}/g, '192.168.1.20'),
         ),
+      ),
   );
 }
 
