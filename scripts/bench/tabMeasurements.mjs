@@ -20,9 +20,11 @@ const BEFORE_IDLE_MS = 8_000;
 const IDLE_MS = 10_000;
 const WRITE_COUNT = 300;
 const THROUGHPUT = { outstanding: 100, forMs: 3_000 };
-const MINUTE_MS = 60_000;
-const MEMORY_LOAD = { outstanding: 10, forMs: MINUTE_MS };
-/** Long enough for the timeline to fill on a slow machine, where a page asks for fewer events. */
+/** Under load, a full timeline drops old events about once a minute. Rarer samples would miss the lows. */
+const SAMPLES_PER_MINUTE = 4;
+const SAMPLE_MS = 60_000 / SAMPLES_PER_MINUTE;
+const MEMORY_LOAD = { outstanding: 10, forMs: SAMPLE_MS };
+/** Long enough for the timeline to fill three times over on a slow machine, where a page asks for fewer events. */
 const MEMORY_MINUTES = 12;
 const DEMO_MINUTES = 60;
 
@@ -108,19 +110,20 @@ export const measureWrites = (appUrl, tabCount) =>
     };
   });
 
-/** Samples the leader's tab after each minute, and prints the samples as they come. */
-async function watchMemory(leader, minutes, spendMinute) {
+/** Samples the leader's tab after each `spendInterval`, and prints the samples as they come. */
+async function watchMemory(leader, minutes, spendInterval) {
   const samples = [];
-  while (samples.length < minutes) {
-    await spendMinute();
+  const count = minutes * SAMPLES_PER_MINUTE;
+  while (samples.length < count) {
+    await spendInterval();
     samples.push(await sampleMemory(leader));
     const parts = Object.entries(samples.at(-1)).map(([name, mb]) => `${name} ${mb.toFixed(1)} MB`);
-    console.log(`minute ${samples.length}: ${parts.join(', ')}`);
+    console.log(`minute ${samples.length / SAMPLES_PER_MINUTE}: ${parts.join(', ')}`);
   }
   // The timeline drops old events in batches, so growth shows in the lows.
   const thirds = {
-    middle: samples.slice(minutes / 3, -minutes / 3),
-    last: samples.slice(-minutes / 3),
+    middle: samples.slice(count / 3, -count / 3),
+    last: samples.slice(-count / 3),
   };
   return Object.fromEntries(
     Object.keys(samples[0]).flatMap((name) =>
@@ -145,7 +148,7 @@ export const measureDemo = (appUrl, tabCount) =>
   inRoom(appUrl, tabCount, async (leader) => {
     await leader.getByRole('tab', { name: 'Demo' }).click();
     await leader.getByTestId('start-demo').click();
-    const figures = await watchMemory(leader, DEMO_MINUTES, () => sleep(MINUTE_MS));
+    const figures = await watchMemory(leader, DEMO_MINUTES, () => sleep(SAMPLE_MS));
     const jobs = leader.getByTestId('demo-jobs');
     console.log(await jobs.innerText());
     return { ...figures, jobs: Number(await jobs.getAttribute('data-count')) };
