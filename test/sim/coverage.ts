@@ -112,6 +112,7 @@ const RECONFIG: readonly string[] = [
   'reconfig: no quorum in the new configuration',
   'reconfig: crash while in flight',
   'reconfig: partition while in flight',
+  'reconfig: restart at the commit',
   'state: LEADING to FOLLOWING (reconfigured)',
   'state: LEADING to OBSERVING (reconfigured)',
   'state: LEADING to LOOKING (reconfigured)',

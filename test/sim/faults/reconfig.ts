@@ -22,7 +22,7 @@ export interface Reconfig {
   readonly isIncremental: boolean;
   /** Selects the server that the operator connects to. */
   readonly pick: number;
-  readonly strike: Strike | null;
+  readonly strike: Strike | 'restart' | null;
 }
 
 /** A fault that follows the leader's proposal. */
@@ -36,6 +36,8 @@ interface Strike {
 const SESSION_TIMEOUT_MS = 1_000;
 /** How long a strike waits for the proposal, and how long its servers stay down. */
 const STRIKE_MS = 500;
+/** Long enough for restarted servers to elect a leader and write. */
+const RESTART_MS = 2_000;
 
 const OUTCOMES: ReadonlyMap<number, string> = new Map([
   [ErrorCode.Ok, 'reconfig: acknowledged'],
@@ -50,6 +52,7 @@ export const reconfig: FaultKind<Reconfig> = {
   text: ({ servers, groups, strike }) => {
     const members = [...servers, ...groups].join(', ');
     if (strike === null) return `reconfig to ${members}`;
+    if (strike === 'restart') return `reconfig to ${members}; the old voters restart at the commit`;
     const targets = strike.servers.map((sid) => (sid === 0 ? 'the leader' : sid)).join(', ');
     return `reconfig to ${members}; ${strike.kind} of ${targets} ${msText(strike.afterMs)} after the proposal`;
   },
@@ -58,7 +61,8 @@ export const reconfig: FaultKind<Reconfig> = {
     const serving = ensemble.sids.filter((sid) => ensemble.serving(sid));
     const server = serving[fault.pick % serving.length];
     if (server === undefined) return false;
-    if (fault.strike !== null) aim(fault.strike, context);
+    if (fault.strike === 'restart') restartAtCommit(context);
+    else if (fault.strike !== null) aim(fault.strike, context);
     send(toRequest(fault, context), server, context);
     return true;
   },
@@ -92,7 +96,7 @@ export function drawReconfig(
     groups: voters.length >= 5 && random.chance(0.2) ? groupLines(voters) : [],
     isIncremental: random.chance(0.5),
     pick: random.uint32(),
-    strike: random.chance(0.5) ? strike : null,
+    strike: random.pick([strike, strike, 'restart', null] as const),
   };
 }
 
@@ -162,4 +166,31 @@ function aim({ afterMs, kind, servers }: Strike, context: FaultContext): void {
   });
   context.after(STRIKE_MS, () => proposals.close());
   context.onRepair(() => proposals.close());
+}
+
+/** The other old voters restart before they hear of the commit, and then reach only each other. */
+function restartAtCommit(context: FaultContext): void {
+  const { ensemble } = context;
+  const { votingMembers } = ensemble.verifier;
+  let proposed: bigint | null = null;
+  const txns = ensemble.simulation.subscribe(['txn'], ({ sid: leader, event }) => {
+    if (event.type === 'proposed' && event.txnType === OpCode.reconfig) proposed = event.zxid;
+    if (event.type !== 'committed' || event.zxid !== proposed) return;
+    txns.close();
+    context.afterUnlessRepaired(0, () => {
+      context.note('reconfig: restart at the commit');
+      const voters = ensemble.sids.filter(
+        (sid) => sid !== leader && votingMembers.has(sid) && ensemble.machine(sid).world !== null,
+      );
+      ensemble.partition(
+        voters,
+        ensemble.sids.filter((sid) => !voters.includes(sid)),
+      );
+      for (const sid of voters) ensemble.crash(sid);
+      ensemble.start(...voters);
+      context.afterUnlessRepaired(RESTART_MS, context.repairAll);
+    });
+  });
+  context.after(STRIKE_MS, () => txns.close());
+  context.onRepair(() => txns.close());
 }
