@@ -87,9 +87,9 @@ test('a gap in the recording is explained on hover', async () => {
   const input = slider.element().getBoundingClientRect();
   const hoverAt = (x: number) => slider.hover({ position: { x, y: input.height / 2 } });
   await hoverAt(left + width / 2 - input.left);
-  expect(slider.element().title).toContain('too many messages');
+  expect(slider.element().getAttribute('title')).toContain('too many messages');
   await hoverAt((left - input.left) / 2);
-  expect(slider.element().title).toBe('');
+  expect(slider.element().getAttribute('title')).toBeNull();
 });
 
 test('the Next button stops at every decision, up to the present', async () => {
