@@ -27,6 +27,7 @@ const OFF_IN_PLAYWRIGHT = [
   'LensOverlay',
   'MediaRouter',
   'PaintHolding',
+  'SuppressFullscreenFromUnfocusedView',
   'ThirdPartyStoragePartitioning',
   'AvoidCorsURLLoaderRestartOnRedirect',
   'TcpPortRandomizationWin',
