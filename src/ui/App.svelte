@@ -4,6 +4,7 @@
   import CannotJoin from './room/CannotJoin.svelte';
   import Joining from './room/Joining.svelte';
   import RoomPage from './room/RoomPage.svelte';
+  import ServerLine from './room/ServerLine.svelte';
   import Waiting from './room/Waiting.svelte';
 
   interface Props {
@@ -19,6 +20,8 @@
   <Joining voterCount={page.voterCount} />
 {:else if page.kind === 'waiting'}
   <Waiting wait={page} />
+{:else if page.kind === 'room' && !state.hasViews}
+  <ServerLine server={page.server} />
 {:else if page.kind === 'room'}
   <RoomPage
     server={page.server}

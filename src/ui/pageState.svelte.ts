@@ -30,6 +30,8 @@ export type Page =
 
 export class PageState {
   page: Page;
+  /** False in a test that has opened the room with `ui: false`. */
+  hasViews = $state(true);
 
   constructor(voterCount: number) {
     this.page = $state.raw({ kind: 'joining', voterCount });

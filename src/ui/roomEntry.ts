@@ -21,6 +21,7 @@ import { acceptGuests } from './guests/acceptGuests.ts';
 import { type Page, PageState, type RoomWait } from './pageState.svelte.ts';
 import { parseSeatLink } from './room/seatLink.ts';
 import { isServerFrame, reportToParent } from './room/serverFrames.svelte.ts';
+import { viewsLoader } from './room/viewsLoader.svelte.ts';
 import { rememberRoom } from './util/recentRooms.ts';
 import { mayKeepData } from './util/siteData.ts';
 
@@ -77,7 +78,12 @@ async function runInTab(
     makeWorker,
     (wait) => (state.page = { kind: 'waiting', ...wait }),
   );
+  if (globalThis.tabkeeperTestProcess !== undefined) {
+    state.hasViews = (await globalThis.tabkeeperTestProcess(link.room))?.ui !== false;
+    globalThis.tabkeeperShowViews = () => (state.hasViews = true);
+  }
   mount(App, { target, props: { state } });
+  if (state.hasViews) viewsLoader.load();
   const page = await joining;
   state.page = page;
   if (page.kind !== 'room') return;

@@ -11,6 +11,8 @@ export interface TestSetup extends ServerTestOptions {
   readonly failpoints: readonly (readonly [server: number, step: FailpointStep])[];
   /** How long a server stays down after a failpoint. Undefined for the default. */
   readonly faultMs: number | undefined;
+  /** Whether this tab draws the room's views. */
+  readonly ui: boolean;
 }
 
 export type TestReport =
@@ -38,4 +40,5 @@ declare global {
     | ((room: string, report?: TestReport) => Promise<TestSetup | null>)
     | undefined;
   var tabkeeperTestPage: TestPage | undefined;
+  var tabkeeperShowViews: (() => void) | undefined;
 }

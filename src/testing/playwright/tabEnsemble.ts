@@ -30,7 +30,7 @@ import {
 import { closeTab, crash, newLink, PATIENCE_MS, seated, status } from './tabs.ts';
 import { ROOM_TICK_TIME_MS } from './tabSettings.ts';
 import { TestBridge } from './testBridge.ts';
-import { exposeChannels } from './testChannel.ts';
+import { exposeChannels, showViews } from './testChannel.ts';
 import { poll, timeoutError, waitForEffect, waitForQuorum, waitForTransport } from './waiting.ts';
 
 /** The ensembles that were opened on each context, so that the fixtures can report on them and close them. */
@@ -100,6 +100,14 @@ export class TabEnsemble extends TabFaults {
   /** The id of a tab's server, even after the tab has closed. */
   id(server: ServerRef): number {
     return this.#room.ownId(server);
+  }
+
+  /** Draws the views in one tab of a room that was opened with `ui: false`, until that tab closes. Returns the tab. */
+  async showViews(server: ServerRef): Promise<Page> {
+    const sid = await this.#room.resolve(server);
+    const tab = this.#tabOf(server, sid);
+    await reportStep(`Show the views of server ${sid}`, () => showViews(tab));
+    return tab;
   }
 
   async status(server: ServerRef): Promise<AutomationStatus> {
@@ -364,12 +372,17 @@ export class TabEnsemble extends TabFaults {
     end: (tab: Page) => Promise<void>,
   ): Promise<number> {
     const sid = await this.#room.resolve(server);
-    const tab = isPage(server) && !roomsByOwner.has(server) ? server : this.tab(sid);
+    const tab = this.#tabOf(server, sid);
     await reportStep(`${verb} the tab of server ${sid}`, async () => {
       await this.#room.channel.tabWillGo(tab);
       await end(tab);
     });
     return sid;
+  }
+
+  /** Like {@link tab}, and also accepts a tab of the room that the test has opened itself. */
+  #tabOf(server: ServerRef, sid: number): Page {
+    return isPage(server) && !roomsByOwner.has(server) ? server : this.tab(sid);
   }
 
   async #waitUntilServing(tab: Page): Promise<Page> {

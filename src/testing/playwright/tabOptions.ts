@@ -22,6 +22,8 @@ export interface TabEnsembleOptions {
   readonly separateContexts?: boolean;
   /** With false, faults last until they are healed or the test ends. By default they end after a minute. */
   readonly autoHeal?: boolean;
+  /** With false, a tab shows only its server and role, which takes far less CPU time. `showViews` adds one tab's views. */
+  readonly ui?: boolean;
   /** The tick length (default 2,000 ms). Servers notice a partition after five ticks. A short tick needs an idle machine. */
   readonly tickTimeMs?: number;
   /** Timing and snapshot settings for every server. */
@@ -77,6 +79,7 @@ export function resolveOptions(
     'transport',
     'separateContexts',
     'autoHeal',
+    'ui',
     'tickTimeMs',
     'settings',
     'topics',
@@ -87,6 +90,7 @@ export function resolveOptions(
     observers = 0,
     transport = 'auto',
     autoHeal = true,
+    ui = true,
     tickTimeMs = ROOM_TICK_TIME_MS,
     settings = {},
     topics = [],
@@ -95,7 +99,7 @@ export function resolveOptions(
   const { separateContexts = transport === 'relay' } = options;
   checkVoterCount(servers);
   checkOneOf('transport', ['auto', 'webrtc', 'relay'], transport);
-  const flags = { separateContexts, autoHeal, shared };
+  const flags = { separateContexts, autoHeal, ui, shared };
   for (const [name, value] of Object.entries(flags)) checkOneOf(name, [true, false], value);
   if (!Number.isInteger(observers) || observers < 0 || observers > OBSERVER_SEAT_COUNT) {
     throw wrongArgument('observers', `a whole number from 0 to ${OBSERVER_SEAT_COUNT}`, observers);

@@ -24,6 +24,7 @@ const LAST_EVENTS_TIMEOUT_MS = 5_000;
 /** By the name of their room. */
 const channels = new Map<string, TestChannel>();
 const exposed = new WeakMap<BrowserContext, Promise<unknown>>();
+const tabsWithViews = new WeakSet<Page>();
 
 export const findRoomName = (url: string): string | undefined => /#room=([^&]+)/.exec(url)?.[1];
 
@@ -38,6 +39,15 @@ export async function exposeChannels(context: BrowserContext): Promise<void> {
     );
   exposed.set(context, exposing);
   await exposing;
+}
+
+/** Draws the room's views in a tab that was opened without them, also after a reload. */
+export async function showViews(tab: Page): Promise<void> {
+  if (isFrozen(tab)) throw new Error('this tab is frozen; thaw it first');
+  tabsWithViews.add(tab);
+  await waitInTab(tab);
+  await tab.evaluate(() => globalThis.tabkeeperShowViews?.());
+  await tab.getByTestId('ring').waitFor({ state: 'attached', timeout: PATIENCE_MS });
 }
 
 export class TestChannel {
@@ -91,6 +101,7 @@ export class TestChannel {
           topics: this.events.topics,
           failpoints: this.failpoints.steps,
           faultMs: this.#options.autoHeal ? undefined : Infinity,
+          ui: this.#options.ui || tabsWithViews.has(frame.page()),
         };
       case 'seated':
         this.#seated(frame, report.sid);

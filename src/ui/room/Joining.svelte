@@ -4,7 +4,6 @@
   import Notice from '../design/Notice.svelte';
   import AppShell from '../shell/AppShell.svelte';
   import RoomPlaceholder from './RoomPlaceholder.svelte';
-  import { viewsLoader } from './viewsLoader.svelte.ts';
 
   interface Props {
     voterCount: number;
@@ -19,7 +18,6 @@
   let isSlow = $state(false);
 
   onMount(() => {
-    viewsLoader.load();
     const timer = setTimeout(() => (isSlow = true), SLOW_MS);
     return () => clearTimeout(timer);
   });

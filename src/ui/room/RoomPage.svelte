@@ -3,7 +3,6 @@
   import { onMount } from 'svelte';
   import LoadError from '../design/LoadError.svelte';
   import type { MenuItem } from '../design/menuItems.ts';
-  import { HALT_LABELS, ROLES } from '../design/roles.ts';
   import type { JoinedRoom } from '../pageState.svelte.ts';
   import AppShell from '../shell/AppShell.svelte';
   import { forgetRoom } from '../util/recentRooms.ts';
@@ -48,11 +47,7 @@
 </script>
 
 <svelte:head>
-  <title
-    >Server {server.sid}: {role === null
-      ? HALT_LABELS[room.present.ownHalt ?? 'stopped']
-      : ROLES[role].label} · Tabkeeper</title
-  >
+  <title>{room.title} · Tabkeeper</title>
 </svelte:head>
 
 {#snippet notice()}<RoomNotice {room} {signallingUrl} {isFirstVisit} />{/snippet}

@@ -3,6 +3,7 @@
 import type { TabServer } from '../../platform/browser/tabServer.ts';
 import type { Member, RoomFault, TabServerStatus } from '../../room/membership/admin.ts';
 import { listActiveFaults } from '../../room/session/faultText.ts';
+import { HALT_LABELS, ROLES } from '../design/roles.ts';
 import type { pacedDrawing } from '../scheduling/pacedDrawing.ts';
 import { describeHealth, type HealthMessage } from './healthMessage.ts';
 import { assessHealth, type RoomHealth } from './roomHealth.ts';
@@ -36,6 +37,12 @@ export class RoomState {
   readonly present: Present = $derived.by(() =>
     describePresent(this.members, listActiveFaults(this.faults)),
   );
+  /** This tab's server and its role: "Server 2: Follower". */
+  readonly title: string = $derived.by(() => {
+    const { ownRole, ownHalt } = this.present;
+    const label = ownRole === null ? HALT_LABELS[ownHalt ?? 'stopped'] : ROLES[ownRole].label;
+    return `Server ${this.server.sid}: ${label}`;
+  });
   readonly health: RoomHealth = $derived.by(() =>
     assessHealth(this.status, this.present.members, this.server.right !== 'watch', {
       isClosed: this.isClosed,

@@ -5,6 +5,7 @@ import { blockWebRtc } from '../../../src/testing/playwright/contexts.ts';
 import {
   expect,
   freeze,
+  openTab,
   read,
   status,
   type TabEnsemble,
@@ -14,7 +15,7 @@ import {
 
 test.use({ tabkeeperApp: 'dist/app' });
 
-const SHARED = { shared: true, autoHeal: false };
+const SHARED = { shared: true, autoHeal: false, ui: false };
 const BRIEFLY = { timeout: 100 };
 
 async function transportsOf({ tabs }: TabEnsemble): Promise<readonly unknown[]> {
@@ -27,7 +28,12 @@ async function transportsOf({ tabs }: TabEnsemble): Promise<readonly unknown[]> 
 
 for (const transport of ['webrtc', 'relay'] as const) {
   test(`separate contexts link over ${transport}, also after a crash`, async ({ openEnsemble }) => {
-    const ensemble = await openEnsemble({ transport, separateContexts: true, observers: 1 });
+    const ensemble = await openEnsemble({
+      transport,
+      separateContexts: true,
+      observers: 1,
+      ui: false,
+    });
     expect(await transportsOf(ensemble)).toEqual([transport]);
     expect(new Set(ensemble.tabs.map((tab) => tab.context())).size).toBe(4);
     await expect(ensemble).toHaveRole(4, 'observer');
@@ -45,9 +51,42 @@ for (const transport of ['webrtc', 'relay'] as const) {
   });
 }
 
+test('without views a tab shows one line and loads none of them, until the test asks', async ({
+  openEnsemble,
+  context,
+}) => {
+  const loaded: string[] = [];
+  context.on('request', (request) => loaded.push(request.url()));
+  const hasLoadedViews = () => loaded.some((url) => /\/views-.*\.js$/.test(url));
+  const ensemble = await openEnsemble({ servers: 1, observers: 1, ui: false });
+  const [voter, observer] = [ensemble.tab(1), ensemble.tab(2)];
+  await expect(voter.locator('#app')).toHaveText('Server 1: Leader');
+  await ensemble.kill(2);
+  await expect(observer.locator('#app')).toHaveText('Server 2: Crashed');
+  await ensemble.closeTab(2);
+  const reopened = await ensemble.reopen(2);
+  await reopened.reload();
+  await expect(reopened.locator('#app')).toHaveText('Server 2: Observer');
+  expect(hasLoadedViews()).toBe(false);
+
+  await write(voter, '/earlier', 'x');
+  expect(await ensemble.showViews(1)).toBe(voter);
+  expect(await voter.getByTestId('member').count()).toBe(2);
+  expect(hasLoadedViews()).toBe(true);
+  await voter.reload();
+  await expect(voter.getByRole('treeitem', { name: 'earlier' })).toBeVisible();
+  await expect(reopened.locator('#app')).toHaveText('Server 2: Observer');
+
+  const own = await openTab(context, ensemble.url);
+  await expect(own.locator('#app')).toHaveText('Server 3: Observer');
+  await expect((await ensemble.showViews(own)).getByTestId('my-sid')).toHaveText('Server 3');
+  const refused = await openTab(context, `${ensemble.url}&sid=1`);
+  await expect(refused.getByTestId('refused')).toContainText('Server 1 is running in another tab');
+});
+
 test('a fallback from WebRTC is reported', async ({ openEnsemble, context }, testInfo) => {
   await blockWebRtc(context);
-  await openEnsemble({ servers: 1, observers: 1 });
+  await openEnsemble({ servers: 1, observers: 1, ui: false });
   expect(testInfo.annotations).toMatchObject([
     { type: 'warning', description: expect.stringContaining('1 to 2: broadcast') },
   ]);
@@ -117,7 +156,7 @@ test('a follower behind a link slower than syncLimit is skipped', async ({ openE
 });
 
 test('faults that end with the last tab are reported', async ({ openEnsemble }, testInfo) => {
-  const ensemble = await openEnsemble(1);
+  const ensemble = await openEnsemble({ servers: 1, ui: false });
   await ensemble.disk(1, 'slow');
   await ensemble.restart(await ensemble.closeTab(1));
   expect(testInfo.annotations).toMatchObject([
@@ -183,6 +222,7 @@ test('a wrong argument fails at once and says what is accepted', async ({ openEn
     [() => openEnsemble(4 as never), '1, 3, 5, 7 voting servers, not 4'],
     [() => openEnsemble({ voters: 3 } as never), 'one of servers, observers'],
     [() => openEnsemble({ transport: 'tcp' as never }), 'one of auto, webrtc, relay'],
+    [() => openEnsemble({ ui: 'no' as never }), 'ui must be one of true, false'],
     [() => openEnsemble({ observers: -1 }), 'from 0 to 32'],
     [() => openEnsemble({ tickTimeMs: 5 }), 'tickTimeMs must be a whole number from 50 to 2000'],
     [() => openEnsemble({ settings: { skipACL: true } as never }), 'one of initLimit, syncLimit'],
