@@ -5,7 +5,7 @@ import { expect, test } from '../harness/servers.ts';
 test('a script in the page can close the client and use it again, build multis with Op, and find its own server’s events', async ({
   openEnsemble,
 }) => {
-  const tab = (await openEnsemble(1)).tab(1);
+  const tab = (await openEnsemble({ servers: 1, ui: false })).tab(1);
   const found = await tab.evaluate(async () => {
     const { tabkeeper } = globalThis;
     if (tabkeeper === undefined) throw new Error('this tab has no seat yet');

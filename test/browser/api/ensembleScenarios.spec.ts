@@ -104,7 +104,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
 
 for (const [title, scenario] of Object.entries(SCENARIOS)) {
   test(`in tabs, ${title}`, async ({ openEnsemble }) => {
-    await scenario<ServerRef>(await openEnsemble({ shared: true, autoHeal: false }));
+    await scenario<ServerRef>(await openEnsemble({ shared: true, autoHeal: false, ui: false }));
   });
 
   test(`in Node, ${title}`, async () => {

@@ -7,7 +7,7 @@ import { expect, test } from '../harness/servers.ts';
 test('a failpoint cuts a tab’s batch at its step, and its crash is a fault of the room', async ({
   openEnsemble,
 }) => {
-  const ensemble = await openEnsemble({ topics: ['packet'], autoHeal: false });
+  const ensemble = await openEnsemble({ topics: ['packet'], autoHeal: false, ui: false });
   const leader = ensemble.id(await ensemble.leader());
   const zk = await ensemble.connect({ server: leader });
   const failpoint = await ensemble.failpoint(leader, 'afterFirstCommit');
@@ -43,7 +43,12 @@ test('settings reach reopened and reloaded tabs, but no link, and a failpoint ne
   openEnsemble,
   context,
 }) => {
-  const ensemble = await openEnsemble({ servers: 1, tickTimeMs: 400, settings: { syncLimit: 30 } });
+  const ensemble = await openEnsemble({
+    servers: 1,
+    tickTimeMs: 400,
+    settings: { syncLimit: 30 },
+    ui: false,
+  });
   const link = parseRoomLink(ensemble.url);
   if (link.kind !== 'room') throw new Error('the ensemble has no room link');
 

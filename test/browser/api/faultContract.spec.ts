@@ -18,7 +18,7 @@ import { test } from '../harness/servers.ts';
 
 for (const script of scriptsFor('room').filter(({ inTabs }) => inTabs === true)) {
   test(script.title, async ({ openEnsemble }) => {
-    await runScript(script, await platformOf(await openEnsemble()));
+    await runScript(script, await platformOf(await openEnsemble({ ui: false })));
   });
 }
 

@@ -10,7 +10,7 @@ test('a test’s own launch options and permissions keep WebRTC', async ({
   launchOptions,
 }) => {
   expect(launchOptions.args).toEqual(['--no-sandbox', '--allow-loopback-in-peer-connection']);
-  const tab = (await openEnsemble()).tab(1);
+  const tab = (await openEnsemble({ ui: false })).tab(1);
   await linked(tab, 2, 'webrtc');
   for (const permission of ['geolocation', 'microphone'] as const) {
     const state = tab.evaluate(

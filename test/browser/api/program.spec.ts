@@ -11,12 +11,13 @@ import { promisify } from 'node:util';
 import type { Page } from '@playwright/test';
 import { connect } from '../../../src/platform/node/client.ts';
 import { reservePorts } from '../../interop/frame/ports.ts';
-import { openRoom, read, splitByLeader, write } from '../harness/ensemble.ts';
+import { openRoom, read, showViews, splitByLeader, write } from '../harness/ensemble.ts';
 import { Program } from '../harness/program.ts';
 import {
   closeTab,
   newLink,
   openTab,
+  openWithoutViews,
   PATIENCE_MS,
   seated,
   sees,
@@ -41,7 +42,7 @@ test(
   { tag: '@durability' },
   async ({ context, appUrl }) => {
     const url = appUrl + newLink(3);
-    const tabs = [await openTab(context, url), await openTab(context, url)];
+    const tabs = [await openWithoutViews(context, url), await openWithoutViews(context, url)];
     for (const tab of tabs) await serving(tab);
     const program = new Program('join', url, '--data', folder);
     await program.prints('Joined as server 3');
@@ -59,7 +60,7 @@ test(
     await write(other, '/later', 'without the first leader');
 
     await closeTab(other);
-    const again = await openTab(context, url);
+    const again = await openWithoutViews(context, url);
     await serving(again);
     expect(await read(again, '/kept')).toBe('by a process');
     expect(await read(again, '/later')).toBe('without the first leader');
@@ -71,7 +72,7 @@ test(
 
 test('a process that restarts is the same server', async ({ context, appUrl }) => {
   const url = appUrl + newLink(3);
-  const tab = await openTab(context, url);
+  const tab = await openWithoutViews(context, url);
   expect(await seated(tab)).toBe(1);
   const first = new Program('join', url, '--data', folder, '--sid', '3');
   await first.prints('Joined as server 3');
@@ -86,7 +87,7 @@ test('a process that restarts is the same server', async ({ context, appUrl }) =
 });
 
 test('an ensemble of tabs elects a process as its leader', async ({ openEnsemble }) => {
-  const ensemble = await openEnsemble(3);
+  const ensemble = await openEnsemble({ ui: false });
   const sids = await Promise.all(ensemble.tabs.map(seated));
   const third = ensemble.tabs[sids.indexOf(3)];
   if (third === undefined) throw new Error('there is no server 3');
@@ -113,10 +114,11 @@ test('an ensemble of tabs elects a process as its leader', async ({ openEnsemble
 
 test('the page can inject faults into a process, as into a tab', async ({ context, appUrl }) => {
   const url = appUrl + newLink(3);
-  const tabs = [await openTab(context, url), await openTab(context, url)];
+  const tabs = [await openWithoutViews(context, url), await openWithoutViews(context, url)];
   const program = new Program('join', url, '--data', folder, '--sid', '3');
   await program.prints('Serving clients');
   const [page] = tabs as [Page];
+  await showViews(page);
   await sees(page, 3, 'here');
   await page.bringToFront();
   const card = page.locator('[data-testid=member][data-sid="3"]');
@@ -149,6 +151,7 @@ test('a bridge connects programs to the tabs, appears on the page, and can be re
 }) => {
   const { url, pages } = await openRoom(context, appUrl);
   const [page] = pages as [Page];
+  await showViews(page);
   const block = await reservePorts();
   const [port = 0] = block.ports;
   const bridge = new Program('bridge', url, '--port', String(port));

@@ -4,8 +4,16 @@
  */
 
 import type { Page } from '@playwright/test';
-import { openRoom, read, write } from '../harness/ensemble.ts';
-import { newLink, openTab, PATIENCE_MS, seated, sees, serving } from '../harness/room.ts';
+import { openRoom, read, showViews, write } from '../harness/ensemble.ts';
+import {
+  newLink,
+  openTab,
+  openWithoutViews,
+  PATIENCE_MS,
+  seated,
+  sees,
+  serving,
+} from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 import { canMount, fillStorage } from '../harness/profile.ts';
 
@@ -39,7 +47,7 @@ test(
   'closing and reopening the leader’s tab loses no acknowledged write',
   { tag: '@durability' },
   async ({ openEnsemble }) => {
-    const ensemble = await openEnsemble();
+    const ensemble = await openEnsemble({ ui: false });
     await write(await ensemble.leader(), '/before', '1');
     const former = await ensemble.closeLeader();
     await write(await ensemble.leader(), '/while', '2');
@@ -58,7 +66,7 @@ test(
 test('the other two tabs keep serving when the leader’s renderer crashes', async ({
   openEnsemble,
 }) => {
-  const ensemble = await openEnsemble();
+  const ensemble = await openEnsemble({ ui: false });
   await write(await ensemble.leader(), '/kept', 'yes');
   const former = await ensemble.crash();
   await expect(ensemble).toHaveZnode('/kept', 'yes');
@@ -86,6 +94,7 @@ test('the last remaining voter stops serving, and its page says what it is waiti
 }) => {
   const { url, pages } = await openRoom(context, appUrl);
   const [kept, ...closed] = pages as [Page, Page, Page];
+  await showViews(kept);
   for (const page of closed) await page.close({ runBeforeUnload: true });
   await kept.waitForFunction(() => globalThis.tabkeeper?.status().serving === false, null, {
     timeout: PATIENCE_MS,
@@ -101,8 +110,9 @@ test('the last remaining voter stops serving, and its page says what it is waiti
 test('a session without a running tab expires with its ephemeral nodes, and the tab later opens a new one', async ({
   openEnsemble,
 }) => {
-  const ensemble = await openEnsemble();
+  const ensemble = await openEnsemble({ ui: false });
   const [paused] = (await ensemble.followers()) as [Page];
+  await ensemble.showViews(paused);
   await paused.evaluate(async () => {
     const room = globalThis.tabkeeper;
     await room?.client.create('/mine', 'x', { mode: 1 });
@@ -123,7 +133,7 @@ test('a session without a running tab expires with its ephemeral nodes, and the 
 test('a second browser joins through the room server', async ({ browser, appUrl }) => {
   const url = appUrl + newLink(3);
   const contexts = await Promise.all([browser.newContext(), browser.newContext()]);
-  const pages = await Promise.all(contexts.map((context) => openTab(context, url)));
+  const pages = await Promise.all(contexts.map((context) => openWithoutViews(context, url)));
   await Promise.all(pages.map(serving));
   await write(pages[0] as Page, '/across', 'browsers');
   expect(await read(pages[1] as Page, '/across')).toBe('browsers');
@@ -144,7 +154,7 @@ test(
 
     const after = await profile.launch();
     const again = [];
-    for (let count = 0; count < 3; count++) again.push(await openTab(after, url));
+    for (let count = 0; count < 3; count++) again.push(await openWithoutViews(after, url));
     await Promise.all(again.map(serving));
     for (let number = 0; number < 20; number++) {
       expect(await read(again[number % 3] as Page, `/n${number}`)).toBe(`value ${number}`);
@@ -160,9 +170,9 @@ test('a server with a full disk stops and reports it, and the others keep servin
   test.skip(!canMount, 'making a disk that is really full takes Linux and root');
   const narrow = await (await newProfile(48)).launch();
   const url = appUrl + newLink(3);
-  const first = await openTab(context, url);
+  const first = await openWithoutViews(context, url);
   await seated(first);
-  const second = await openTab(context, url);
+  const second = await openWithoutViews(context, url);
   await seated(second);
   const third = await openTab(narrow, url);
   await Promise.all([first, second, third].map(serving));

@@ -8,7 +8,7 @@ const QUORUM_WAIT_MS = 3_000;
 
 test('one of three is a quorum', async ({ openEnsemble }) => {
   const startMs = Date.now();
-  const ensemble = await openEnsemble(3);
+  const ensemble = await openEnsemble({ ui: false });
   await test.step('the leader is closed, and the next one too', async () => {
     await ensemble.closeLeader();
     await ensemble.closeLeader();

@@ -13,7 +13,7 @@ const test = base.extend({
 test.describe.configure({ timeout: 30_000 });
 
 test('in its own context', async ({ openEnsemble }, testInfo) => {
-  const ensemble = await openEnsemble(1);
+  const ensemble = await openEnsemble({ servers: 1, ui: false });
   const zk = await ensemble.connect();
   await ensemble.failpoint(1, 'beforeCommit');
   await expect(zk.create('/a')).rejects.toThrow();

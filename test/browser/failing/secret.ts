@@ -6,7 +6,7 @@ for (const filmData of [false, true]) {
   test.describe(() => {
     test.use({ filmData });
     test(`filmData is ${filmData}`, async ({ openEnsemble }) => {
-      const ensemble = await openEnsemble(3);
+      const ensemble = await openEnsemble({ ui: false });
       const [tab] = await ensemble.followers();
       if (tab === undefined) throw new Error('nobody follows');
       await write(tab, '/lock', 'a secret');

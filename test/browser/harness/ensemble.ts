@@ -9,9 +9,11 @@ import {
   servesWithout,
   status,
 } from '../../../src/testing/playwright/tabs.ts';
+import { showViews } from '../../../src/testing/playwright/testChannel.ts';
 import type { VoterCount } from '../../../src/room/membership/invites/roomLink.ts';
 
 export { crash, read, servesWithout, write } from '../../../src/testing/playwright/tabs.ts';
+export { showViews };
 
 export interface Room {
   readonly url: string;
@@ -19,24 +21,24 @@ export interface Room {
 }
 
 /**
- * Waits until each tab serves in a quorum, has a connected client and has drawn its views. A tab serves before the other
- * two: its requests fail if an election outlasts its client's connection attempt, and its views miss earlier messages.
+ * Waits until each tab serves in a quorum, has a connected client and has drawn its views, if it has any. A tab serves
+ * before the other two: its requests fail if an election outlasts its client's connection attempt, and its views miss earlier messages.
  */
 export async function ready(...pages: readonly Page[]): Promise<void> {
   const isReady = (): boolean =>
     globalThis.tabkeeper?.status().serving === true &&
     globalThis.tabkeeper.client.state === 'connected' &&
-    document.querySelector('[data-testid=ring]') !== null;
+    document.querySelector('[data-testid=ring], [data-testid=server-line]') !== null;
   for (const page of pages) await page.waitForFunction(isReady, null, { timeout: PATIENCE_MS });
 }
 
-/** Resolves when every tab is {@link ready}. */
+/** Resolves when every tab is {@link ready}. No tab of this context has views until {@link showViews}. */
 export async function openRoom(
   context: BrowserContext,
   appUrl: string,
   servers: VoterCount = 3,
 ): Promise<Room> {
-  const { url, tabs } = await TabEnsemble.open(context, appUrl, servers);
+  const { url, tabs } = await TabEnsemble.open(context, appUrl, { servers, ui: false });
   await ready(...tabs);
   return { url, pages: tabs };
 }
@@ -61,7 +63,7 @@ export async function splitByLeader(
 /** A room of three, seen from a follower's tab. */
 export interface FollowersView {
   readonly leader: Page;
-  /** The foreground tab. */
+  /** The foreground tab, and the only one with views. */
   readonly page: Page;
   readonly other: Page;
 }
@@ -74,6 +76,7 @@ export async function openAtFollower(
   const { leader, others } = await splitByLeader(pages);
   const [page, other] = others as [Page, Page];
   await page.bringToFront();
+  await showViews(page);
   return { leader, page, other };
 }
 

@@ -3,6 +3,9 @@
  * a tab's status.
  */
 
+import type { BrowserContext, Page } from '@playwright/test';
+import type { TestSetup } from '../../../src/platform/browser/testContract.ts';
+
 export {
   closeTab,
   linked,
@@ -14,3 +17,20 @@ export {
   serving,
   status,
 } from '../../../src/testing/playwright/tabs.ts';
+
+/** Like `openTab` with `ui: false`, for a room that the test opens tab by tab. */
+export async function openWithoutViews(context: BrowserContext, url: string): Promise<Page> {
+  const setup: TestSetup = {
+    settings: {},
+    topics: [],
+    failpoints: [],
+    faultMs: undefined,
+    ui: false,
+  };
+  const page = await context.newPage();
+  await page.addInitScript((own) => {
+    globalThis.tabkeeperTestProcess ??= () => Promise.resolve(own);
+  }, setup);
+  await page.goto(url);
+  return page;
+}

@@ -12,7 +12,10 @@ for (const kind of ['broadcast', 'relay', 'webrtc'] as const) {
     { tag: '@durability' },
     async ({ context, openEnsemble }) => {
       if (kind === 'broadcast') await blockWebRtc(context);
-      const ensemble = await openEnsemble({ transport: kind === 'broadcast' ? 'auto' : kind });
+      const ensemble = await openEnsemble({
+        transport: kind === 'broadcast' ? 'auto' : kind,
+        ui: false,
+      });
       const leader = await ensemble.leader();
       const [follower] = (await ensemble.followers()) as [Page];
       await linked(follower, ensemble.id(leader), kind);

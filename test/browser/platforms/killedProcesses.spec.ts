@@ -2,7 +2,7 @@
 
 import type { Page } from '@playwright/test';
 import { crash, read, write } from '../harness/ensemble.ts';
-import { openTab, serving } from '../harness/room.ts';
+import { openWithoutViews, serving } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 
 const WRITE_COUNT = 60;
@@ -30,7 +30,7 @@ test(
     const url = linkTo(appUrl, 3);
     const before = await profile.launch();
     const pages: Page[] = [];
-    for (let count = 0; count < 3; count++) pages.push(await openTab(before, url));
+    for (let count = 0; count < 3; count++) pages.push(await openWithoutViews(before, url));
     for (const page of pages) await serving(page);
     const killer = await before.newCDPSession(pages[0] as Page);
     await writeMany(pages, 'n');
@@ -40,7 +40,7 @@ test(
 
     const after = await profile.launch();
     const again: Page[] = [];
-    for (let count = 0; count < 3; count++) again.push(await openTab(after, url));
+    for (let count = 0; count < 3; count++) again.push(await openWithoutViews(after, url));
     for (const page of again) await serving(page);
     for (const page of again) await expectAll(page, 'n');
     await write(again[0] as Page, '/later', 'goes on');
@@ -52,11 +52,11 @@ test(
   { tag: '@durability' },
   async ({ context, appUrl }) => {
     const url = linkTo(appUrl, 1);
-    const page = await openTab(context, url);
+    const page = await openWithoutViews(context, url);
     await serving(page);
     await writeMany([page], 'n');
     await crash(page);
-    const again = await openTab(context, url);
+    const again = await openWithoutViews(context, url);
     expect((await serving(again)).sid).toBe(1);
     await expectAll(again, 'n');
     await writeMany([again], 'm');

@@ -6,7 +6,7 @@
 import type { Browser, Page } from '@playwright/test';
 import { closeTab } from '../../../src/testing/playwright/tabs.ts';
 import { expectAccessible } from '../harness/axe.ts';
-import { openRoom, splitByLeader } from '../harness/ensemble.ts';
+import { openRoom, showViews, splitByLeader } from '../harness/ensemble.ts';
 import { newLink, openTab, serving } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 
@@ -46,6 +46,7 @@ test('phones guess the next leader, and are connected after the leader’s tab c
   const [speaker] = others;
   if (speaker === undefined) throw new Error('there is no other tab');
   await speaker.setViewportSize({ width: 1366, height: 768 });
+  await showViews(speaker);
   const link = await invite(speaker);
   expect(link).toMatch(/&audience$/);
   expect(link).not.toMatch(/control=|vote=/);

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { closeTab, servesWithout } from '../../../src/testing/playwright/tabs.ts';
-import { openRoom, splitByLeader, write } from '../harness/ensemble.ts';
+import { openRoom, showViews, splitByLeader, write } from '../harness/ensemble.ts';
 import { type RestartableServer, startRestartableServer } from '../harness/restartableServer.ts';
 import { status } from '../harness/room.ts';
 import { expect, test as base } from '../harness/servers.ts';
@@ -55,6 +55,7 @@ for (const role of ['leader', 'follower'])
     const { leader, others } = await splitByLeader(tabs);
     const [staying, follower] = others;
     if (staying === undefined || follower === undefined) throw new Error('there is no other tab');
+    for (const tab of tabs) await showViews(tab);
     await write(staying, '/said', 'hello hall');
 
     const elsewhere = await browser.newContext({ permissions: ['microphone'] });

@@ -6,7 +6,7 @@ import { write } from '../../../src/testing/playwright/tabs.ts';
 import { openTab, seated, sees, status } from '../harness/room.ts';
 
 test('a server starts again straight after a crash', async ({ openEnsemble }) => {
-  const tab = (await openEnsemble(1)).tab(1);
+  const tab = (await openEnsemble({ servers: 1, ui: false })).tab(1);
   await tab.evaluate(async () => {
     await Promise.all(
       ['crash 1', 'start 1'].map(async (line) => globalThis.tabkeeper?.fault(line)),
@@ -19,8 +19,8 @@ test('a user cuts one direction of a link in the diagram, and the audience can o
   openEnsemble,
   context,
 }) => {
-  const room = await openEnsemble();
-  const opener = room.tab(1);
+  const room = await openEnsemble({ ui: false });
+  const opener = await room.showViews(1);
   const oneWay = 'Messages from server 1 do not reach server 2';
   await opener.bringToFront();
   await opener.locator('[data-testid=link][data-ends="1-2"]').click();
@@ -30,6 +30,7 @@ test('a user cuts one direction of a link in the diagram, and the audience can o
   const edited = room.url.replace(/&control=[\w-]+/, '');
   const watcher = await openTab(context, edited);
   expect(await seated(watcher)).toBe(4);
+  await room.showViews(watcher);
   await expect(watcher.getByTestId('faults')).toContainText(oneWay);
   await expect(watcher.getByTestId('server-menu')).toHaveCount(0);
   await expect(watcher.getByTestId('heal')).toHaveCount(0);
@@ -58,11 +59,12 @@ test('a user cuts one direction of a link in the diagram, and the audience can o
 test('a powered-off server is silent, and a server with a wiped disk gets all data back', async ({
   openEnsemble,
 }) => {
-  const room = await openEnsemble();
+  const room = await openEnsemble({ ui: false });
   const leader = await room.leader();
   const [victim] = await room.followers();
   if (victim === undefined) throw new Error('no tab is a follower');
   const { sid } = await status(victim);
+  for (const tab of [leader, victim]) await room.showViews(tab);
   await write(leader, '/before', 'kept');
 
   await room.powerOff(sid);
@@ -87,11 +89,12 @@ test('a powered-off server is silent, and a server with a wiped disk gets all da
 test('a server’s clock can jump, and broken connections are re-established', async ({
   openEnsemble,
 }) => {
-  const room = await openEnsemble();
+  const room = await openEnsemble({ ui: false });
   const leader = await room.leader();
   const [follower] = await room.followers();
   if (follower === undefined) throw new Error('no tab is a follower');
   const [first, second] = [room.id(leader), room.id(follower)];
+  await room.showViews(follower);
 
   await room.clock(first, 3_600_000);
   await write(leader, '/later', '');
@@ -112,10 +115,11 @@ test('a server’s clock can jump, and broken connections are re-established', a
 test('an expired session and a client cut off from the servers both lose their ephemeral nodes', async ({
   openEnsemble,
 }) => {
-  const room = await openEnsemble();
+  const room = await openEnsemble({ ui: false });
   const leader = await room.leader();
   const [follower] = await room.followers();
   if (follower === undefined) throw new Error('no tab is a follower');
+  await room.showViews(leader);
   await expect(room.expire('0x99')).rejects.toThrow('Open sessions: 0x');
 
   await room.expire(await ownerOf(follower, '/first'));

@@ -4,7 +4,7 @@ import type { Page } from '@playwright/test';
 import { read, write } from '../harness/ensemble.ts';
 import { withReleasedApp } from '../harness/releasedApp.ts';
 import { startRestartableServer } from '../harness/restartableServer.ts';
-import { closeTab, newLink, openTab, seated, serving } from '../harness/room.ts';
+import { closeTab, newLink, openTab, openWithoutViews, seated, serving } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 
 const DURABILITY = { tag: '@durability' };
@@ -42,7 +42,7 @@ test(
   DURABILITY,
   async ({ browser, context, appUrl }) => {
     const url = appUrl + newLink(1);
-    const earlier = await openTab(context, url);
+    const earlier = await openWithoutViews(context, url);
     await serving(earlier);
     await write(earlier, '/who', 'speaker');
     await closeTab(earlier);
@@ -119,7 +119,7 @@ test(
   async ({ browser, context }) => {
     const server = await startRestartableServer();
     const url = server.url + newLink(3);
-    const gone = await openTab(await browser.newContext(), url);
+    const gone = await openWithoutViews(await browser.newContext(), url);
     await seated(gone);
     const page = await openTab(context, url);
     await serving(page);
@@ -154,21 +154,21 @@ test(
   DURABILITY,
   async ({ browser, context, appUrl }) => {
     const url = appUrl + newLink(1);
-    let voter = await openTab(context, url);
+    let voter = await openWithoutViews(context, url);
     await serving(voter);
     const ahead = await openTab(await browser.newContext(), url);
     await serving(ahead);
     await closeTab(voter);
     const backup = await context.storageState({ indexedDB: true });
     for (const epoch of ['2', '3']) {
-      voter = await openTab(context, url);
+      voter = await openWithoutViews(context, url);
       await serving(voter);
       await write(voter, `/epoch-${epoch}`, epoch);
       await serving(ahead);
       expect(await read(ahead, `/epoch-${epoch}`)).toBe(epoch);
       await closeTab(voter);
     }
-    await serving(await openTab(await browser.newContext({ storageState: backup }), url));
+    await serving(await openWithoutViews(await browser.newContext({ storageState: backup }), url));
 
     const notice = ahead.getByTestId('other-copy');
     await expect(notice).toContainText('that the rest of the room lacks');

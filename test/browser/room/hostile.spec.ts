@@ -4,8 +4,17 @@
  */
 
 import type { BrowserContext, Page } from '@playwright/test';
-import { openRoom, read, splitByLeader, write } from '../harness/ensemble.ts';
-import { newLink, openTab, PATIENCE_MS, seated, sees, serving, status } from '../harness/room.ts';
+import { openRoom, read, showViews, splitByLeader, write } from '../harness/ensemble.ts';
+import {
+  newLink,
+  openTab,
+  openWithoutViews,
+  PATIENCE_MS,
+  seated,
+  sees,
+  serving,
+  status,
+} from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 import { clearSiteData } from '../harness/siteData.ts';
 import { startRestartableServer } from '../harness/restartableServer.ts';
@@ -60,7 +69,7 @@ test('when two tabs ask for the same seat, one gets it and the other waits until
   appUrl,
 }) => {
   const url = `${appUrl + newLink(3)}&sid=2`;
-  const pages = await Promise.all([openTab(context, url), openTab(context, url)]);
+  const pages = await Promise.all([openWithoutViews(context, url), openWithoutViews(context, url)]);
   const [winner, loser] = await Promise.all(
     pages.map(async (page) => {
       await page.waitForFunction(
@@ -84,6 +93,7 @@ test(
     const { url, pages } = await openRoom(context, appUrl, 7);
     const { others } = await splitByLeader(pages);
     const [kept, ...rest] = others as [Page, ...Page[]];
+    await showViews(kept);
     const closing = pages.filter((page) => page !== kept).slice(0, 3);
     await Promise.all(closing.map((page) => page.close({ runBeforeUnload: true })));
     await expect
@@ -184,7 +194,7 @@ test('running servers stop and say why when the browser deletes their site data,
 }) => {
   const url = appUrl + newLink(3);
   const [steady, careless] = await Promise.all([browser.newContext(), browser.newContext()]);
-  const pages = [await openTab(steady, url), await openTab(steady, url)];
+  const pages = [await openWithoutViews(steady, url), await openWithoutViews(steady, url)];
   await Promise.all(pages.map(serving));
   const victim = await openTab(careless, url);
   await serving(victim);
@@ -240,7 +250,7 @@ test('the page says that the room is over when only observers are left and the d
 }) => {
   const url = appUrl + newLink(3);
   const [owner, visitor] = await Promise.all([browser.newContext(), browser.newContext()]);
-  const voters = await Promise.all([1, 2, 3].map(() => openTab(owner, url)));
+  const voters = await Promise.all([1, 2, 3].map(() => openWithoutViews(owner, url)));
   await Promise.all(voters.map(seated));
   const observer = await openTab(visitor, url);
   expect(await seated(observer)).toBe(4);
@@ -277,14 +287,14 @@ test('links between two browsers survive a room server restart, and new tabs fin
     [1, 2, 3].map(() => browser.newContext({ permissions: ['microphone'] })),
   );
   const [one, two, late] = contexts as [BrowserContext, BrowserContext, BrowserContext];
-  const pages = [await openTab(one, url), await openTab(two, url)];
+  const pages = [await openWithoutViews(one, url), await openWithoutViews(two, url)];
   await Promise.all(pages.map(serving));
   const { epoch } = await status(pages[0] as Page);
   await server.stop();
   await write(pages[0] as Page, '/while', 'away');
   expect(await read(pages[1] as Page, '/while')).toBe('away');
   await server.start();
-  const third = await openTab(late, url);
+  const third = await openWithoutViews(late, url);
   expect((await serving(third)).sid).toBe(3);
   expect(await read(third, '/while')).toBe('away');
   expect((await status(pages[0] as Page)).epoch).toBe(epoch);

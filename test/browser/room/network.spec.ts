@@ -5,7 +5,7 @@
 import { createSocket } from 'node:dgram';
 import type { BrowserContext } from '@playwright/test';
 import { expect, test as base } from '../harness/servers.ts';
-import { linked, newLink, openTab, serving } from '../harness/room.ts';
+import { linked, newLink, openWithoutViews, serving } from '../harness/room.ts';
 
 // The fixtures' own browser always has the flag and the permission.
 const test = base.extend<{ plainContext: BrowserContext }>({
@@ -20,7 +20,7 @@ const test = base.extend<{ plainContext: BrowserContext }>({
 test('tabs link over WebRTC without any flag or permission', async ({ plainContext, appUrl }) => {
   test.skip(!(await hasRoute()), 'this machine has no route, so WebRTC has no address to offer');
   const url = appUrl + newLink(3);
-  const pages = await Promise.all([1, 2, 3].map(() => openTab(plainContext, url)));
+  const pages = await Promise.all([1, 2, 3].map(() => openWithoutViews(plainContext, url)));
   for (const page of pages) {
     const { sid } = await serving(page);
     for (const other of [1, 2, 3].filter((one) => one !== sid)) await linked(page, other, 'webrtc');

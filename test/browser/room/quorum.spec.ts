@@ -47,7 +47,7 @@ test(
 );
 
 test('the ensemble drops a tab that crashes or that the test closes', async ({ openEnsemble }) => {
-  const ensemble = await openEnsemble(5);
+  const ensemble = await openEnsemble({ servers: 5, ui: false });
   await ensemble.crash();
   const [follower] = await ensemble.followers();
   if (follower === undefined) throw new Error('no tab is a follower');
@@ -60,10 +60,11 @@ test('the ensemble drops a tab that crashes or that the test closes', async ({ o
 test('the room replaces a frozen leader and shows its last known state, and it follows when it thaws', async ({
   openEnsemble,
 }) => {
-  const ensemble = await openEnsemble(3);
+  const ensemble = await openEnsemble({ ui: false });
   const frozen = await ensemble.leader();
   const { sid } = await status(frozen);
   const others = await ensemble.followers();
+  await ensemble.showViews(others[0] as Page);
   await ready(...others);
   await freeze(frozen);
   for (const tab of others) await sees(tab, sid, 'silent');
@@ -87,7 +88,7 @@ test(
   'many tabs that open the link at once become observers, see each write, and follow the next leader',
   { tag: '@demanding' },
   async ({ openEnsemble, context }) => {
-    const ensemble = await openEnsemble(3);
+    const ensemble = await openEnsemble({ ui: false });
     const observers = await Promise.all(
       Array.from({ length: 6 }, () => openTab(context, ensemble.url)),
     );
@@ -96,7 +97,7 @@ test(
     expect(all.map(({ state }) => state)).toEqual(observers.map(() => 'OBSERVING'));
     expect(new Set(all.map(({ sid }) => sid)).size).toBe(observers.length);
     // Observers do not talk to each other, which must not be shown as a cut link.
-    const [one] = observers as [Page];
+    const one = await ensemble.showViews(observers[0] as Page);
     await expect(one.getByTestId('link').first()).toBeVisible();
     await expect(one.locator('[data-testid="link"][data-state="down"]')).toHaveCount(0);
 

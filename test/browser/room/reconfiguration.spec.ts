@@ -47,7 +47,7 @@ test(
   'a room goes from three voters to five and back while a client writes, and remembers them',
   { tag: '@durability' },
   async ({ context, appUrl }) => {
-    const ensemble = await TabEnsemble.open(context, appUrl);
+    const ensemble = await TabEnsemble.open(context, appUrl, { ui: false });
     const first = ensemble.tab(1);
     const stopWriting = await keepWriting(first);
     await ensemble.addServer();
@@ -74,8 +74,8 @@ test('the page warns before it changes the voters, and replaces one that is gone
   context,
   appUrl,
 }) => {
-  const ensemble = await TabEnsemble.open(context, appUrl);
-  const first = ensemble.tab(1);
+  const ensemble = await TabEnsemble.open(context, appUrl, { ui: false });
+  const first = await ensemble.showViews(1);
   await ensemble.addServer({ observer: true });
   await choose(first, 3, 'demote');
   await expect(first.getByTestId('voter-change-risk')).toContainText('reduces fault tolerance');
@@ -104,9 +104,12 @@ test('a room shows both quorums while its first change is in flight', async ({
   appUrl,
 }) => {
   // The leader must not give up on the change while the page draws it.
-  const ensemble = await TabEnsemble.open(context, appUrl, { settings: { syncLimit: 100 } });
+  const ensemble = await TabEnsemble.open(context, appUrl, {
+    settings: { syncLimit: 100 },
+    ui: false,
+  });
   await ensemble.addServer({ observer: true });
-  const page = await ensemble.leader();
+  const page = await ensemble.showViews(await ensemble.leader());
   const leader = ensemble.id(page);
   await page.bringToFront();
   await expect(page.getByTestId('play')).toBeEnabled();
@@ -156,12 +159,13 @@ test('the console reconfigures with the control link, and not with a watch-only 
   context,
   appUrl,
 }) => {
-  const ensemble = await TabEnsemble.open(context, appUrl, 1);
+  const ensemble = await TabEnsemble.open(context, appUrl, { servers: 1, ui: false });
   const [first] = ensemble.tabs as [Page];
   await ensemble.addServer({ observer: true });
   const watcher = await openTab(context, withoutControl(ensemble.url));
   await serving(watcher);
   const run = async (page: Page, line: string, output: string): Promise<void> => {
+    await ensemble.showViews(page);
     await page.bringToFront();
     await page.getByRole('tab', { name: 'Console' }).click();
     await page.getByTestId('console-line').fill(line);
@@ -180,7 +184,7 @@ test('release 365a8b7 blocks a reconfiguration while it is a member, and cannot 
   context,
 }) => {
   const server = await startRestartableServer();
-  const ensemble = await TabEnsemble.open(context, server.url, 1);
+  const ensemble = await TabEnsemble.open(context, server.url, { servers: 1, ui: false });
   const [first] = ensemble.tabs as [Page];
   await ensemble.addServer({ observer: true });
   await write(first, '/kept', 'yes');

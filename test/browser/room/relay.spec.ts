@@ -2,14 +2,13 @@
 
 import type { Browser, Page, WebSocket } from '@playwright/test';
 import {
-  openTab,
   read,
   servesWithout,
   serving,
   status,
   write,
 } from '../../../src/testing/playwright/tabs.ts';
-import { linked, newLink, seated } from '../harness/room.ts';
+import { linked, newLink, openWithoutViews, seated } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 
 /** A network that isolates its devices: WebRTC never connects, and reports no error. */
@@ -33,7 +32,7 @@ async function openRoom(browser: Browser, appUrl: string): Promise<ReadonlyMap<n
   for (let count = 0; count < 3; count++) {
     const context = await browser.newContext({ permissions: ['microphone'] });
     await context.addInitScript(withoutWebRtc);
-    const page = await openTab(context, url);
+    const page = await openWithoutViews(context, url);
     pages.set(await seated(page), page);
   }
   await Promise.all([...pages.values()].map(serving));

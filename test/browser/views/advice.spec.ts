@@ -1,8 +1,17 @@
 /** When a room is not serving, following the page's advice leads to one that is. */
 
 import type { Page } from '@playwright/test';
-import { openRoom, read, write } from '../harness/ensemble.ts';
-import { closeTab, newLink, openTab, PATIENCE_MS, seated, sees, serving } from '../harness/room.ts';
+import { openRoom, read, showViews, write } from '../harness/ensemble.ts';
+import {
+  closeTab,
+  newLink,
+  openTab,
+  openWithoutViews,
+  PATIENCE_MS,
+  seated,
+  sees,
+  serving,
+} from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 import { clearSiteData } from '../harness/siteData.ts';
 
@@ -26,6 +35,7 @@ test('after all voters lose their site data, the suggested new room works', asyn
   const context = await (await newProfile()).launch();
   const { pages, url } = await openRoom(context, appUrl);
   const [first] = pages as [Page];
+  for (const page of pages) await showViews(page);
   await clearSiteData(first);
   for (const page of pages) {
     await expect(standing(page).getByRole('link', { name: 'Open a new room' })).toBeVisible(
@@ -51,7 +61,7 @@ test('a server restarted after its data was deleted does not vote until it has s
 }) => {
   const url = appUrl + newLink(3);
   const [steady, careless] = await Promise.all([browser.newContext(), browser.newContext()]);
-  const [one, two] = [await openTab(steady, url), await openTab(steady, url)];
+  const [one, two] = [await openTab(steady, url), await openWithoutViews(steady, url)];
   await Promise.all([one, two].map(serving));
   const victim = await openTab(careless, url);
   const { sid } = await serving(victim);
@@ -86,11 +96,11 @@ test('a newcomer is told whose data is missing when the empty seats are reserved
     browser.newContext(),
     browser.newContext(),
   ]);
-  const first = await openTab(home, url);
+  const first = await openWithoutViews(home, url);
   await seated(first);
-  const second = await openTab(home, url);
+  const second = await openWithoutViews(home, url);
   await serving(second);
-  const third = await openTab(away, url);
+  const third = await openWithoutViews(away, url);
   await serving(third);
   await write(third, '/kept', 'yes');
   await closeTab(third);
@@ -104,7 +114,7 @@ test('a newcomer is told whose data is missing when the empty seats are reserved
     IN_TIME,
   );
   await expect(newcomer.locator('[data-testid=member][data-sid="3"]')).toContainText('Reserved');
-  await openTab(away, url);
+  await openWithoutViews(away, url);
   await serving(newcomer);
   expect(await read(newcomer, '/kept')).toBe('yes');
   for (const context of [home, away, fresh]) await context.close();
@@ -115,7 +125,7 @@ test('the tab offered to an observer becomes a voter, and observers do not count
   appUrl,
 }) => {
   const url = appUrl + newLink(3);
-  const voter = await openTab(context, url);
+  const voter = await openWithoutViews(context, url);
   await seated(voter);
   const observer = await openTab(context, `${url}&observer`);
   await observer.waitForFunction(() =>

@@ -3,8 +3,16 @@
 import type { Page } from '@playwright/test';
 import { readFileSync } from 'node:fs';
 import { unzip } from '../../../src/inspect/data/zipArchive.ts';
-import { leaderLeaves, openAtFollower, openRoom, ready, write } from '../harness/ensemble.ts';
-import { newLink, openTab, serving, status } from '../harness/room.ts';
+import {
+  leaderLeaves,
+  openAtFollower,
+  openRoom,
+  ready,
+  showViews,
+  splitByLeader,
+  write,
+} from '../harness/ensemble.ts';
+import { newLink, openTab, openWithoutViews, serving, status } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 import { shareRoom } from '../harness/sharedRoom.ts';
 
@@ -56,7 +64,11 @@ const countLeadersAtNoQuorum = (): Promise<number> =>
   });
 
 test.describe('in a healthy room', () => {
-  const room = shareRoom(openAtFollower);
+  const room = shareRoom(async (context, appUrl) => {
+    const tabs = await openAtFollower(context, appUrl);
+    for (const tab of [tabs.leader, tabs.other]) await showViews(tab);
+    return tabs;
+  });
 
   test('every tab shows the whole ensemble: the leader, the epoch, the zxids and all links', async () => {
     const { leader, page: follower, other: last } = room();
@@ -166,6 +178,7 @@ test.describe('in a healthy room', () => {
 test.describe('after the leader’s tab has closed', () => {
   const room = shareRoom(async (context, appUrl) => {
     const { leader, page, other } = await openAtFollower(context, appUrl);
+    await showViews(other);
     const former = await leaderLeaves(leader, [page, other]);
     const next = Math.max((await status(page)).sid, (await status(other)).sid);
     return { page, other, former, next };
@@ -234,15 +247,16 @@ test.describe('after the leader’s tab has closed', () => {
 
 test.describe('after a leader has lost its followers', () => {
   const room = shareRoom(async (context, appUrl) => {
-    const { leader, page, other } = await openAtFollower(context, appUrl);
+    const { leader, others } = await splitByLeader((await openRoom(context, appUrl)).pages);
     const { sid } = await status(leader);
     await leader.bringToFront();
+    await showViews(leader);
     await write(leader, '/kept', 'x');
     await expect(leader.getByRole('treeitem', { name: 'kept' })).toBeVisible();
     await expect(leader.getByTestId('last-known')).toHaveCount(0);
     await expect(card(leader, sid)).toHaveAttribute('data-state', 'LEADING');
     const leaderCount = leader.evaluate(countLeadersAtNoQuorum);
-    for (const tab of [page, other]) await tab.close({ runBeforeUnload: true });
+    for (const tab of others) await tab.close({ runBeforeUnload: true });
     return { leader, sid, leaderCountAtHeadline: await leaderCount };
   });
 
@@ -320,6 +334,7 @@ test('an observer shows the progress of other observers, though it has no link t
 }) => {
   const { url, pages } = await openRoom(context, appUrl, 1);
   const observers = [await openTab(context, url), await openTab(context, url)] as const;
+  await Promise.all(observers.map(showViews));
   await Promise.all(observers.map(serving));
   for (const path of ['/one', '/two']) {
     await write(pages[0] ?? observers[0], path, 'x');
@@ -338,10 +353,10 @@ test('the cluster diagram shows that a log is ahead of the last commit, even if 
   openEnsemble,
 }) => {
   // The leader must not step down while the pages draw the write.
-  const ensemble = await openEnsemble({ observers: 1, settings: { syncLimit: 100 } });
+  const ensemble = await openEnsemble({ observers: 1, settings: { syncLimit: 100 }, ui: false });
   const leader = await ensemble.leader();
   const sid = ensemble.id(leader);
-  const pages = [leader, ensemble.tab(4)];
+  const pages = [await ensemble.showViews(leader), await ensemble.showViews(4)];
   await ready(...pages);
   for (const voter of [1, 2, 3])
     if (voter !== sid) await ensemble.hold(sid, voter, { oneWay: true });
@@ -377,8 +392,8 @@ test('tabs exchange events over a BroadcastChannel too', async ({ context, appUr
     });
   });
   const link = appUrl + newLink(3);
-  const pages: Page[] = [];
-  for (let count = 0; count < 3; count++) pages.push(await openTab(context, link));
+  const pages = [await openTab(context, link)];
+  while (pages.length < 3) pages.push(await openWithoutViews(context, link));
   await Promise.all(pages.map(serving));
   const [page] = pages as [Page, Page, Page];
   await page.bringToFront();

@@ -1,7 +1,7 @@
 /** The console in a room. `test/components/consolePanel.test.ts` has its input and its commands. */
 
 import type { Page } from '@playwright/test';
-import { openRoom, read } from '../harness/ensemble.ts';
+import { openRoom, read, showViews } from '../harness/ensemble.ts';
 import { expect, test } from '../harness/servers.ts';
 
 test('the console writes to the room, switches between its servers and sends four-letter words to each', async ({
@@ -10,6 +10,7 @@ test('the console writes to the room, switches between its servers and sends fou
 }) => {
   const { pages } = await openRoom(context, appUrl, 3);
   const [page] = pages as [Page];
+  await showViews(page);
   await page.bringToFront();
   const line = page.getByTestId('console-line');
   const output = page.getByTestId('console-output');

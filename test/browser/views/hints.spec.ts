@@ -2,7 +2,7 @@
 
 import type { Page } from '@playwright/test';
 import { expectAccessible } from '../harness/axe.ts';
-import { leaderLeaves, openRoom, splitByLeader } from '../harness/ensemble.ts';
+import { leaderLeaves, openRoom, showViews, splitByLeader } from '../harness/ensemble.ts';
 import { newLink, openTab, seated, serving } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 
@@ -87,6 +87,8 @@ test('hints cover no server, can be skipped, hidden in every tab, and shown agai
 }) => {
   const { pages, url } = await openRoom(context, appUrl);
   const [page, other] = pages as [Page, Page, Page];
+  await showViews(page);
+  await showViews(other);
   await page.bringToFront();
   await expect(hint(page)).toContainText('Create a znode');
   await expectClearOfServers(page);
@@ -111,6 +113,7 @@ test('hints cover no server, can be skipped, hidden in every tab, and shown agai
 
   await page.close();
   const later = await openTab(context, url);
+  await showViews(later);
   await expect(later.getByTestId('tree')).toBeVisible();
   await expect(hint(later)).toHaveCount(0);
   await toggleHints(later);

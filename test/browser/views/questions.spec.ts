@@ -5,6 +5,7 @@ import {
   openAtFollower,
   openSingleServer,
   ready,
+  showViews,
   splitByLeader,
 } from '../harness/ensemble.ts';
 import { serving } from '../harness/room.ts';
@@ -16,6 +17,7 @@ test('a room with the quiz turned on asks who will lead next, and gives the verd
 }) => {
   await context.addInitScript(() => localStorage.setItem('tabkeeper.questions', 'on'));
   const { leader, page, other } = await openAtFollower(context, appUrl);
+  await showViews(other);
   await leaderLeaves(leader, [page, other]);
   const {
     leader: next,

@@ -1,7 +1,7 @@
 /** The narrated replay in a room of real tabs. */
 
 import type { Locator, Page } from '@playwright/test';
-import { leaderLeaves, openAtFollower, write } from '../harness/ensemble.ts';
+import { leaderLeaves, openAtFollower, showViews, write } from '../harness/ensemble.ts';
 import { leader as leaderCard } from '../harness/lab.ts';
 import { seated, serving } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
@@ -84,6 +84,7 @@ test('a frozen leader and a partition show as the cause: live, in the replay and
 }) => {
   const { leader, page } = await openAtFollower(context, appUrl);
   const sid = await seated(leader);
+  await showViews(leader);
   await leaderCard(page).getByTestId('server-menu').click();
   await page.getByTestId('fault-freeze').click();
   await expect(page.getByTestId('timeout').first()).toBeVisible();

@@ -10,7 +10,7 @@ import { groupFilesByServer } from '../../../src/inspect/data/dataFiles.ts';
 import { Inspection } from '../../../src/inspect/data/inspection.ts';
 import { unzip } from '../../../src/inspect/data/zipArchive.ts';
 import { TabEnsemble } from '../../../src/testing/playwright/tabEnsemble.ts';
-import { openRoom, openSingleServer, read, ready, write } from '../harness/ensemble.ts';
+import { openRoom, openSingleServer, read, ready, showViews, write } from '../harness/ensemble.ts';
 import { openInLab } from '../harness/lab.ts';
 import { serving } from '../harness/room.ts';
 import { checkView } from '../harness/screens.ts';
@@ -30,6 +30,7 @@ const upload = (name: string, bytes: Uint8Array): Upload => ({
 });
 
 async function openStorage(page: Page): Promise<void> {
+  await showViews(page);
   await page.bringToFront();
   await page.getByTestId('tab-storage').click();
   await expect(page.getByTestId('stored-file').first()).toBeVisible();
@@ -107,10 +108,8 @@ test.describe('in a room of three', () => {
     const { pages } = room();
     const [page] = pages as [Page];
     await write(page, '/from-the-room', 'here');
-    await page.bringToFront();
-    await page.getByTestId('tab-storage').click();
-    await page.getByTestId('storage-menu').click();
-    await page.getByTestId('try-in-lab').click();
+    await openStorage(page);
+    await selectAction(page, 'try-in-lab');
     await expect(page.getByTestId('taken-data')).toContainText('the data of servers 1, 2, and 3');
     const lab = await openInLab(page);
     const row = lab.getByTestId('server-data').getByRole('row', { name: '/from-the-room' });
@@ -242,7 +241,7 @@ test('a room keeps its voters when it restores another room’s reconfigured dat
   context,
   appUrl,
 }) => {
-  const other = await TabEnsemble.open(context, appUrl, 1);
+  const other = await TabEnsemble.open(context, appUrl, { servers: 1, ui: false });
   const [source] = other.tabs as [Page];
   await other.addServer();
   await write(source, '/theirs', 'yes');
@@ -250,7 +249,7 @@ test('a room keeps its voters when it restores another room’s reconfigured dat
   const archive = await downloadZip(source);
   for (const tab of other.tabs) await tab.close();
 
-  const room = await TabEnsemble.open(context, appUrl, 1);
+  const room = await TabEnsemble.open(context, appUrl, { servers: 1, ui: false });
   const [page] = room.tabs as [Page];
   await openStorage(page);
   await planRestore(page, upload('theirs.zip', archive));

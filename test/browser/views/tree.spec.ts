@@ -3,7 +3,7 @@
 import type { Page } from '@playwright/test';
 import { readFileSync } from 'node:fs';
 import { CreateMode } from '../../../src/core/wire/createModes.ts';
-import { openAtFollower, openRoom, read, write } from '../harness/ensemble.ts';
+import { openAtFollower, openRoom, read, showViews, write } from '../harness/ensemble.ts';
 import { newLink, openTab, serving, status } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 import { shareRoom } from '../harness/sharedRoom.ts';
@@ -29,6 +29,7 @@ test.describe('in a room of three', () => {
   test('a user creates, edits and deletes a node, and other tabs show it', async () => {
     const { page: first, other: second } = room();
     await createNode(first, '/color', 'red');
+    await showViews(second);
     const row = second.getByRole('treeitem', { name: 'color' });
     await second.bringToFront();
     await row.click();
@@ -146,6 +147,7 @@ test('every tab names the server that a session has moved to, even a tab opened 
 }) => {
   const { url, pages } = await openRoom(context, appUrl);
   const [page, ...others] = pages as [Page, Page, Page];
+  await showViews(page);
   await page.bringToFront();
   const sids = await Promise.all(others.map(async (other) => (await status(other)).sid));
   const line = page.getByTestId('console-line');
@@ -169,6 +171,7 @@ test('every tab names the server that a session has moved to, even a tab opened 
 
   const later = await openTab(context, url);
   await serving(later);
+  await showViews(later);
   await show(later, '/ephemeral');
   await expect(later.getByTestId('owner')).toContainText(`has moved to server ${second}`);
 });
