@@ -19,6 +19,7 @@ const IDLE_TAB_COUNT = 3;
 const BEFORE_IDLE_MS = 8_000;
 const IDLE_MS = 10_000;
 const WRITE_COUNT = 300;
+const TEST_WRITE_COUNT = 10;
 const THROUGHPUT = { outstanding: 100, forMs: 3_000 };
 /** Under load, a full timeline drops old events about once a minute. Rarer samples would miss the lows. */
 const SAMPLES_PER_MINUTE = 4;
@@ -51,7 +52,8 @@ async function openInTurn(browser, url, tabCount) {
   return context;
 }
 
-export async function measureStart(appUrl, tabCount) {
+/** Runs `measure` in a new browser. `countCpu` starts counting, and returns a function for the CPU seconds since then. */
+async function inNewBrowser(measure) {
   const { chromium } = await import('@playwright/test');
   const browser = await chromium.launch(await launchOptions());
   try {
@@ -60,27 +62,61 @@ export async function measureStart(appUrl, tabCount) {
       const { processInfo } = await session.send('SystemInfo.getProcessInfo');
       return new Map(processInfo.map(({ id, cpuTime }) => [id, cpuTime]));
     };
-    /** By process, because the time of one that has exited is no longer reported. */
-    const cpuSecondsSince = async (before) =>
-      [...(await cpuSeconds())].reduce((sum, [id, now]) => sum + now - (before.get(id) ?? 0), 0);
+    const countCpu = async () => {
+      const before = await cpuSeconds();
+      // By process, because the time of one that has exited is no longer reported.
+      return async () =>
+        [...(await cpuSeconds())].reduce((sum, [id, now]) => sum + now - (before.get(id) ?? 0), 0);
+    };
     // The browser's first page also pays for the browser's own start.
     await (await openInTurn(browser, 'about:blank', 1)).close();
-    const [beforeStart, startMs] = [await cpuSeconds(), performance.now()];
+    return await measure(browser, countCpu);
+  } finally {
+    await browser.close();
+  }
+}
+
+export const measureStart = (appUrl, tabCount) =>
+  inNewBrowser(async (browser, countCpu) => {
+    const [startCpu, startMs] = [await countCpu(), performance.now()];
     const context = await openInTurn(browser, newRoomUrl(appUrl, tabCount), tabCount);
     await waitUntilReady(context.pages());
     const figures = {
       'all serve, use WebRTC, and show cluster and tree, s': (performance.now() - startMs) / 1000,
-      "the browser's CPU time until then, s": await cpuSecondsSince(beforeStart),
+      "the browser's CPU time until then, s": await startCpu(),
     };
     if (tabCount !== IDLE_TAB_COUNT) return figures;
     await sleep(BEFORE_IDLE_MS);
-    const beforeIdle = await cpuSeconds();
+    const idleCpu = await countCpu();
     await sleep(IDLE_MS);
-    const idleShare = (await cpuSecondsSince(beforeIdle)) / (IDLE_MS / 1000);
+    const idleShare = (await idleCpu()) / (IDLE_MS / 1000);
     return { ...figures, 'idle CPU, % of one core': 100 * idleShare };
-  } finally {
-    await browser.close();
-  }
+  });
+
+/** A short cluster test: opens a room, writes, and stops the leader. Its tab stays open, so that its CPU time counts. */
+const measureTest = (appUrl, servers, ui) =>
+  inNewBrowser(async (browser, countCpu) => {
+    const { TabEnsemble } = await import('../../dist/node/playwright.js');
+    const context = await browser.newContext({ permissions: ['microphone'] });
+    const testCpu = await countCpu();
+    const ensemble = await TabEnsemble.open(context, appUrl, { servers, ui });
+    const zk = await ensemble.connect();
+    for (let count = 0; count < TEST_WRITE_COUNT; count++) await zk.create(`/${count}`);
+    await ensemble.kill(await ensemble.leader());
+    await (await ensemble.connect({ server: await ensemble.leader() })).create('/after');
+    const seconds = await testCpu();
+    await ensemble.close();
+    return seconds;
+  });
+
+export async function measureTests(appUrl, tabCount) {
+  const withViews = await measureTest(appUrl, tabCount, true);
+  const without = await measureTest(appUrl, tabCount, false);
+  return {
+    "the browser's CPU time in a short test, s": withViews,
+    'the same with ui: false, s': without,
+    'the same with ui: false, %': (100 * without) / withViews,
+  };
 }
 
 /** Runs `measure` with the leader's and a follower's tab, in a profile whose IndexedDB is on disk. */

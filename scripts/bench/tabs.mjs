@@ -5,15 +5,22 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { compareCheckouts, parseCount } from './comparison.mjs';
 import { startServer } from './roomTabs.mjs';
-import { measureDemo, measureMemory, measureStart, measureWrites } from './tabMeasurements.mjs';
+import {
+  measureDemo,
+  measureMemory,
+  measureStart,
+  measureTests,
+  measureWrites,
+} from './tabMeasurements.mjs';
 
 const PARTS = {
   start: { measure: measureStart, tabCounts: [3, 7] },
   writes: { measure: measureWrites, tabCounts: [3] },
+  tests: { measure: measureTests, tabCounts: [3] },
   memory: { measure: measureMemory, tabCounts: [3] },
   demo: { measure: measureDemo, tabCounts: [3] },
 };
-const USAGE = `npm run bench -- tabs [runs] [--only start,writes,memory,demo] [--tabs 3,7] [--against <built checkout>]`;
+const USAGE = `npm run bench -- tabs [runs] [--only start,writes,tests,memory,demo] [--tabs 3,7] [--against <built checkout>]`;
 
 const programOf = (checkout) => resolve(checkout, 'dist/node/tabkeeper.js');
 
@@ -22,7 +29,7 @@ function readCommandLine() {
     const { values, positionals } = parseArgs({
       allowPositionals: true,
       options: {
-        only: { type: 'string', default: 'start,writes' },
+        only: { type: 'string', default: 'start,writes,tests' },
         tabs: { type: 'string' },
         against: { type: 'string', multiple: true, default: [] },
       },
