@@ -1,4 +1,4 @@
-/** The Vitest projects. Select one with `--project`, as the `test:*` scripts do. See docs/internals/tests.md. */
+/** The Vitest projects. Select one with `--project`, as `scripts/suites/suites.mjs` does. See docs/internals/tests.md. */
 
 import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { playwright } from '@vitest/browser-playwright';
@@ -214,7 +214,7 @@ export default defineConfig({
     // For the unit tests, some of which wait for servers. Set here so that `--maxWorkers` overrides it.
     maxWorkers: availableParallelism() + 1,
     sequence: { sequencer: SlowFilesFirst },
-    // For `npm run test:unit -- --coverage`. It is a report, so it has no thresholds.
+    // For `npm run suite -- unit --coverage`. It is a report, so it has no thresholds.
     coverage: {
       include: ['src/**/*.ts'],
       reporter: ['text-summary', 'html', 'json'],

@@ -1,9 +1,8 @@
-# Runs the quick suites on each system, and the slow suites on Debian, in parallel jobs.
+# Runs `npm test` on each system, and the rest of `npm run test:all` on Debian, in parallel jobs.
 name: Test
 
 on:
   push:
-    branches: [main]
   pull_request:
 
 permissions:
@@ -35,20 +34,16 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # Together, the group `slow` of scripts/suites/runSuites.mjs. A unit test compares them.
+        # Together, the tier `all` of scripts/suites/suites.mjs. A unit test compares them.
         include:
-          - name: checks
-            scripts: check:svelte check:imports check:unused test:compat test:size sim:rooms test:clone
-          - name: durability
-            scripts: test:durability test:network
-          - name: rooms
-            scripts: test:rooms
-          - name: pages
-            scripts: test:pages test:components
-          - name: package
-            scripts: test:package test:released test:git-install test:languages
-          - name: interop
-            scripts: test:interop
+          - { name: checks, suites: 'svelte,imports,unused,compat,size,sim-rooms,clone' }
+          - { name: durability, suites: 'durability,network' }
+          - { name: rooms-1, suites: 'rooms --shard=1/3' }
+          - { name: rooms-2, suites: 'rooms --shard=2/3' }
+          - { name: rooms-3, suites: 'rooms --shard=3/3' }
+          - { name: pages, suites: 'pages,components' }
+          - { name: package, suites: 'package,examples,released,git-install,languages' }
+          - { name: interop, suites: 'interop' }
     runs-on: ubuntu-latest
     # The suites use Debian 12's packages, create network namespaces and mount small disks.
     container:
@@ -59,7 +54,7 @@ jobs:
       - uses: actions/checkout@v6
       # The checkout belongs to the runner's user, and some suites run git in it.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run ${{ matrix.scripts }}
+      - run: .ci/run ${{ matrix.suites }}
       # Also after a success, for the durations.
       - uses: actions/upload-artifact@v6
         if: ${{ !cancelled() }}

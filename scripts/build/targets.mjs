@@ -36,6 +36,12 @@ export const TARGETS = {
     output: 'dist/commonjs/types/package.json',
     sources: ['scripts/build/declarations.mjs'],
   },
+  // Packs what the targets above have built.
+  tarball: {
+    command: ['node', 'scripts/package/pack.mjs'],
+    output: 'dist/tarball/packed.json',
+    sources: [...MANUAL, 'README.md', 'LICENSE', 'bin', 'scripts/build', 'test/package/recipes'],
+  },
   pages: {
     command: vite('--mode', 'acceptance'),
     output: 'dist/acceptance/index.html',

@@ -1,5 +1,5 @@
 /**
- * `npm run test:git-install`: installs the package from a git repository, as `npm install git+<address>` does, and uses it. The
+ * `npm run suite -- git-install`: installs the package from a git repository, as `npm install git+<address>` does, and uses it. The
  * repository has these sources and no `dist`, so npm has to build the package (`postprepare`, scripts/build/buildPackage.mjs).
  * Node and the installing project are in folders with spaces in their names, as is usual on Windows.
  */

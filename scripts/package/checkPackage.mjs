@@ -1,10 +1,11 @@
 /**
- * Packs the package, installs the tarball in an empty project and uses it there. `--suite` selects the steps:
+ * Installs the tarball of `pack.mjs` in an empty project and uses it there. `--suite` selects the steps:
  *
- * - `package` (`npm run test:package`): the types, publint and attw, every command, the recipes in
+ * - `package`: the types, publint and attw, every command, the recipes in
  *   docs/testing-with-tabkeeper.md, and the programs and data directories of earlier releases (test/package/released)
- * - `released` (`npm run test:released`): those releases' Playwright specs and browser data. Other arguments select files.
- * - `languages` (`npm run test:languages`): the examples for pytest, JUnit, C and Jest
+ * - `examples`: docs/examples/playwright
+ * - `released`: those releases' Playwright specs and browser data. Other arguments select files.
+ * - `languages`: the examples for pytest, JUnit, C and Jest
  *
  * `--only <pattern>` selects steps by name. Later steps use the programs that the `types` step compiles.
  */
@@ -56,15 +57,9 @@ const run = (command, args, options = {}) =>
 
 const projectTool = (name, ...args) => run(name, args, { cwd: project });
 
-function pack() {
-  const [packed] = JSON.parse(
-    run('npm', ['pack', '--ignore-scripts', '--json', '--pack-destination', scratch], {
-      cwd: project,
-    }),
-  );
-  console.log(
-    `${packed.filename}: ${Math.round(packed.size / 1024)} KiB, ${Math.round(packed.unpackedSize / 1024)} KiB unpacked, ${packed.entryCount} files`,
-  );
+function copyTarball() {
+  const packed = json(join(project, 'dist/tarball/packed.json'));
+  cpSync(join(project, 'dist/tarball', packed.filename), join(scratch, packed.filename));
   return packed;
 }
 
@@ -401,10 +396,10 @@ const PACKAGE_STEPS = [
   ['recipe: tabs with another tool', anyToolRecipe],
   ['recipe: tabs in Playwright, without a configuration', withPlaywrightDefaults],
   ['recipe: a page as a client of a tab', pageRecipe],
-  ['the Playwright examples', playwrightExamples],
 ];
 const SUITES = {
   package: PACKAGE_STEPS,
+  examples: [['the Playwright examples', playwrightExamples]],
   released: [
     ['the scripts of the pages', compilePages],
     [
@@ -429,7 +424,7 @@ try {
   const { suite, only } = values;
   const steps = (SUITES[suite] ?? []).filter(([name]) => new RegExp(only).test(name));
   if (steps.length === 0) throw new Error(`no step matches --suite ${suite} --only "${only}"`);
-  const packed = pack();
+  const packed = copyTarball();
   install(packed);
   const failures = [];
   for (const [name, step] of steps) {

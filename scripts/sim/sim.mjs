@@ -31,7 +31,7 @@ const HELP = `npm run sim -- [options]
   --no-extras      omit fault sequences, slow readers and most setting changes
   --no-wide        omit held links, short maintenance intervals and rare requests
   --reconfig       enable dynamic reconfiguration and add random reconfig requests
-  --mutant NAME    inject this known bug (npm run sim:mutants lists them)
+  --mutant NAME    inject this known bug (npm run suite -- mutants lists them)
   --out DIR        directory for traces and diagrams (default test-results/sim)`;
 
 function readOptions() {

@@ -1,11 +1,11 @@
 /**
- * `npm run sim:mutants`: applies one mutant at a time and checks that the simulator detects it. Prints the seed
+ * `npm run suite -- mutants`: applies one mutant at a time and checks that the simulator detects it. Prints the seed
  * and the number of events it took. A mutant that survives is a hole in the checks.
  *
  * For each mutant it runs the scenarios in `test/unit/platform/sim/traps/` that name it, which must fail, and then random seeds.
  *
- *   npm run sim:mutants -- --only epoch --seeds 400
- *   npm run sim:mutants -- --traps
+ *   npm run suite -- mutants --only epoch --seeds 400
+ *   npm run suite -- mutants --traps
  */
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
@@ -17,7 +17,7 @@ const TRAPS_DIR = 'test/unit/platform/sim/traps';
 /** Some mutants only matter with an even voter count, weights or observers, which few seeds have. */
 const DEFAULT_SEEDS_COUNT = '400';
 
-const HELP = `npm run sim:mutants -- [options]
+const HELP = `npm run suite -- mutants [options]
   --only TEXT   only mutants whose name or ZooKeeper issue contains TEXT
   --seeds N     seeds to try for each (default ${DEFAULT_SEEDS_COUNT})
   --first N     the first seed (default 1)

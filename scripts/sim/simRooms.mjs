@@ -1,9 +1,9 @@
 /**
- * `npm run sim:rooms`: simulates whole rooms (`test/sim/rooms`), and prints the steps of each seed that fails.
+ * `npm run suite -- sim-rooms`: simulates whole rooms (`test/sim/rooms`), and prints the steps of each seed that fails.
  *
- *   npm run sim:rooms -- --seeds 10000
- *   npm run sim:rooms -- --first 17 --seeds 1
- *   npm run sim:rooms -- --mutants     also checks that the removal of each rule is noticed
+ *   npm run suite -- sim-rooms --seeds 10000
+ *   npm run suite -- sim-rooms --first 17 --seeds 1
+ *   npm run suite -- sim-rooms --mutants     also checks that the removal of each rule is noticed
  */
 import { parseArgs } from 'node:util';
 import { ensureDependencies } from '../setup/dependencies.mjs';

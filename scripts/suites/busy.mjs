@@ -1,5 +1,5 @@
 /**
- * `npm run test:browser:busy`: runs each browser test ten times, without retries, while keeping every core busy.
+ * `npm run suite -- busy`: runs each browser test ten times, without retries, while keeping every core busy.
  * This finds tests and code that assume a fast machine. Arguments go to Playwright.
  */
 import { spawn } from 'node:child_process';

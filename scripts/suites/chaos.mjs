@@ -17,7 +17,7 @@ const HELP = `npm run chaos -- [options]
   --minutes N    duration (default 5; 0.5 is half a minute)
   --seed N       selects the fault schedule (default: random, and printed)
   --servers N    3 or 5 voters (default 3)
-  --mutant NAME  inject this known bug (npm run sim:mutants lists them); the run fails if it detects it`;
+  --mutant NAME  inject this known bug (npm run suite -- mutants lists them); the run fails if it detects it`;
 
 function refuse(message) {
   console.error(`${message}\n${HELP}`);

@@ -1,63 +1,33 @@
 /**
- * Runs groups of npm scripts, or single scripts of the group `slow`: `node scripts/suites/runSuites.mjs quick test:rooms`. A failing
- * script does not stop the others. Ends by printing the durations, the failures and `N passed, N failed`.
+ * `npm run suite`: runs tiers or suites of `suites.mjs`. A failing suite does not stop the others. Ends by printing the durations,
+ * the failures and `N passed, N failed`.
  */
 import { spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { ensureChromium } from '../setup/chromium.mjs';
 import { ensureDependencies } from '../setup/dependencies.mjs';
-import { resolveCommand } from '../setup/programs.mjs';
+import { SUITES, TIERS } from './suites.mjs';
 import { printSummary, reportFile, resultOf, saveResults, summaryFile } from './testResults.mjs';
 
-const { scripts } = JSON.parse(readFileSync('package.json', 'utf8'));
-const CHECKS = Object.keys(scripts).filter((name) => name.startsWith('check:'));
+function describeSuite({ name, purpose, tiers }) {
+  const names = Object.entries(tiers)
+    .filter(([tier]) => tier !== 'check')
+    .map(([tier, args]) => (tier === 'gate' && args.length > 0 ? 'gate*' : tier));
+  return `  ${name.padEnd(13)}${names.join(' ').padEnd(19)}${purpose}`;
+}
 
-/** `npm test` leaves these checks to CI. */
-const SLOW_CHECKS = ['check:svelte', 'check:imports', 'check:unused'];
+const HELP = `npm run suite -- <suite> [arguments of its command]
+npm run suite -- <suite or tier>,<suite or tier>...
 
-/** A group is a list of stages. The scripts of a stage run in parallel, one per core, so the longest come first. */
-const GROUPS = {
-  check: [CHECKS],
-  quick: [['test:memory', 'test:journey', ...CHECKS.filter((name) => !SLOW_CHECKS.includes(name))]],
-  slow: [
-    // Built once, so that parallel scripts do not write to the same folders.
-    ['build:tests', ...SLOW_CHECKS],
-    // These open rooms in tests that are not retried, so they have the machine to themselves.
-    ['test:durability'],
-    ['test:network'],
-    ['test:released'],
-    ['test:package'],
-    // `test:rooms` spends much of its time waiting for timeouts, so everything that opens no room runs beside it.
-    [
-      'test:rooms',
-      'test:pages',
-      'test:clone -- --maxWorkers 2',
-      'test:components',
-      'test:git-install',
-      'sim:rooms -- --seeds 100',
-      'test:languages',
-      'test:compat',
-      'test:size',
-    ],
-    ['test:interop'],
-  ],
-  release: [
-    ['test:unit'],
-    ['sim:mutants', 'sim:rooms -- --seeds 2000 --mutants'],
-    ['test:recipes'],
-    ['test:interop'],
-    ['test:interop-3.8'],
-    ['test:third-party', 'test:kafka'],
-  ],
-};
+Suites, with their tiers (* runs a part of it):
+${SUITES.map(describeSuite).join('\n')}
 
-// So that GitHub can spread the slow scripts over parallel jobs.
-const SINGLE_SCRIPTS = Object.fromEntries(
-  GROUPS.slow.flat().map((commandLine) => [commandLine.split(' ')[0], [[commandLine]]]),
-);
-const STAGES = { ...GROUPS, ...SINGLE_SCRIPTS };
+Tiers:
+${Object.entries(TIERS)
+  .map(([tier, command]) => `  ${tier.padEnd(13)}${command}`)
+  .join('\n')}`;
 
 /** Makes the suites search fresh seeds, and run in full what they otherwise sample. */
 function releaseEnvironment() {
@@ -72,23 +42,9 @@ function releaseEnvironment() {
   };
 }
 
-/** Every other script must write a JSON report to `TEST_REPORT`. Without one, these count as one test each. */
-const REPORT_IS_OPTIONAL = [
-  'build:tests',
-  'sim:mutants',
-  'sim:rooms',
-  ...CHECKS,
-  'test:compat',
-  'test:size',
-  'test:package',
-  'test:recipes',
-  'test:languages',
-  'test:git-install',
-];
-
 /** Resolves to the exit status and the output, which also goes to `logFile` as it arrives. Without one, it goes to the terminal. */
-function npmRun(args, env, logFile) {
-  const child = spawn(...resolveCommand('npm', ['run', ...args]), {
+function prepareAndRun({ needs, command }, env, logFile) {
+  const child = spawn(process.execPath, ['scripts/prepare.mjs', ...needs, '--', ...command], {
     env: { ...process.env, ...env },
     stdio: logFile === undefined ? 'inherit' : ['ignore', 'pipe', 'pipe'],
   });
@@ -107,22 +63,23 @@ function npmRun(args, env, logFile) {
   });
 }
 
-async function runScript(commandLine, env, isAlone) {
-  const [script, ...args] = commandLine.split(' ');
-  const report = reportFile(script);
+async function runSuite(suite, env, isAlone) {
+  const { name } = suite;
+  const report = reportFile(name);
   const logFile = report.replace(/json$/, 'log');
   for (const file of [report, logFile]) rmSync(file, { force: true });
   const startMs = performance.now();
-  console.log(`== ${script}: started`);
-  const { status, output } = await npmRun(
-    [script, ...args],
+  console.log(`== ${name}: started`);
+  const { status, output } = await prepareAndRun(
+    suite,
     { ...env, TEST_REPORT: report },
     isAlone ? undefined : logFile,
   );
-  const isByStatus = REPORT_IS_OPTIONAL.includes(script) && !existsSync(report);
+  // A suite that is skipped writes a report too.
+  const isByStatus = suite.isOneTest && !existsSync(report);
   const durationMs = performance.now() - startMs;
   const result = resultOf({
-    script,
+    script: name,
     status,
     output,
     durationMs,
@@ -130,41 +87,71 @@ async function runScript(commandLine, env, isAlone) {
   });
   const seconds = (durationMs / 1000).toFixed(1);
   console.log(
-    result.failed > 0
-      ? `${output}== ${script}: FAILED, ${seconds} s`
-      : `== ${script}: ${seconds} s`,
+    result.failed > 0 ? `${output}== ${name}: FAILED, ${seconds} s` : `== ${name}: ${seconds} s`,
   );
   return result;
 }
 
+/** Runs the suites side by side, one per core. */
 async function runStage(stage, env) {
   const queue = [...stage];
   const results = [];
   const work = async () => {
-    while (queue.length > 0) results.push(await runScript(queue.shift(), env, stage.length === 1));
+    while (queue.length > 0) results.push(await runSuite(queue.shift(), env, stage.length === 1));
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));
   return results;
 }
 
-const groups = process.argv.slice(2);
-if (groups.length === 0 || !groups.every((group) => Object.hasOwn(STAGES, group))) {
-  console.error(
-    `Expected any of ${Object.keys(STAGES).join(', ')}, but got "${groups.join(' ')}".`,
-  );
+const withArguments = (suite, args) => ({ ...suite, command: [...suite.command, ...args] });
+
+function stagesOfTier(tier) {
+  const stages = [];
+  for (const suite of SUITES.filter(({ tiers }) => Object.hasOwn(tiers, tier))) {
+    if (suite.isAlone || stages.at(-1)?.[0].isAlone !== false) stages.push([]);
+    stages.at(-1).push(withArguments(suite, suite.tiers[tier]));
+  }
+  return stages;
+}
+
+/** A suite that is named runs as in `npm run test:all`. */
+function stagesOf(name, args) {
+  if (Object.hasOwn(TIERS, name)) return stagesOfTier(name);
+  const suite = SUITES.find((one) => one.name === name);
+  return [[withArguments(suite, [...(suite.tiers.all ?? []), ...args])]];
+}
+
+function refuse(message) {
+  console.error(`${message}\n\n${HELP}`);
   process.exit(2);
 }
 
-mkdirSync('test-results', { recursive: true });
-for (const group of groups) rmSync(summaryFile(group), { force: true });
-ensureDependencies();
-// Done once here, so that parallel scripts do not each install it.
-if (groups.some((group) => group !== 'check')) process.env.CHROMIUM_PATH = await ensureChromium();
-
-for (const group of groups) {
-  const env = group === 'release' ? releaseEnvironment() : {};
-  const results = [];
-  for (const stage of STAGES[group]) results.push(...(await runStage(stage, env)));
-  saveResults(group, results);
+const [list = '--help', ...args] = process.argv.slice(2);
+if (list === '--help') {
+  console.log(HELP);
+  process.exit(0);
 }
-process.exitCode = printSummary(groups);
+const names = list.split(',');
+const isSuite = (name) => SUITES.some((suite) => suite.name === name);
+const unknown = names.find((name) => !isSuite(name) && !Object.hasOwn(TIERS, name));
+if (unknown !== undefined) refuse(`There is no suite or tier named "${unknown}".`);
+if (args.length > 0 && !isSuite(list)) {
+  refuse(`Only a single suite takes arguments, so "${args.join(' ')}" cannot follow ${list}.`);
+}
+
+mkdirSync('test-results', { recursive: true });
+for (const name of names) rmSync(summaryFile(name), { force: true });
+ensureDependencies();
+// Done once here, so that parallel suites do not each install it.
+const suites = names.flatMap((name) => stagesOf(name, args)).flat();
+if (suites.some(({ needs }) => needs.includes('chromium'))) {
+  process.env.CHROMIUM_PATH = await ensureChromium();
+}
+
+for (const name of names) {
+  const env = name === 'release' ? releaseEnvironment() : {};
+  const results = [];
+  for (const stage of stagesOf(name, args)) results.push(...(await runStage(stage, env)));
+  saveResults(name, results);
+}
+process.exitCode = printSummary(names);

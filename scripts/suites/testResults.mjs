@@ -10,7 +10,7 @@ const OUTPUT_LINES = 30;
 const SLOW_FILE_MS = 20_000;
 const DURATIONS_FILE = 'test-results/durations.txt';
 
-export const reportFile = (script) => resolve(`test-results/${script.replace(':', '-')}.json`);
+export const reportFile = (script) => resolve(`test-results/${script}.json`);
 export const summaryFile = (group) => reportFile(`${group}.summary`);
 
 const readJson = (file) => JSON.parse(readFileSync(file, 'utf8'));
@@ -51,7 +51,7 @@ function readVitest({ testResults, numPassedTests, numPendingTests, numTodoTests
     failures,
     flaky,
     files: testResults.map(({ name = '', startTime, endTime }) => ({
-      // `test:clone` runs in a copy of the project.
+      // The suite `clone` runs in a copy of the project.
       name: name.slice(name.lastIndexOf('/test/') + 1),
       durationMs: endTime - startTime,
     })),

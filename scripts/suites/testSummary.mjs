@@ -1,4 +1,4 @@
-/** Prints one summary for groups that `runSuites.mjs` ran separately: `node scripts/suites/testSummary.mjs quick slow`. */
+/** Prints one summary for tiers that `runSuites.mjs` ran separately: `node scripts/suites/testSummary.mjs quick gate`. */
 import { printSummary } from './testResults.mjs';
 
 process.exitCode = printSummary(process.argv.slice(2));

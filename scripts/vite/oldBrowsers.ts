@@ -22,7 +22,7 @@ const toTargets = (versions: typeof browsers.app): string[] =>
 
 export const oldBrowsers: Plugin = {
   name: 'old-browsers',
-  // For the audience's versions, private fields would become slow WeakMaps on every page. `npm run test:compat` checks
+  // For the audience's versions, private fields would become slow WeakMaps on every page. `npm run suite -- compat` checks
   // that its scripts do not need that.
   config: () => ({
     build: { target: toTargets(browsers.app), cssTarget: toTargets(browsers.audience) },

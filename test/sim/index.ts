@@ -1,4 +1,4 @@
-/** The parts of the simulator that `npm run sim` and `npm run sim:mutants` use. */
+/** The parts of the simulator that `npm run sim` and `npm run suite -- mutants` use. */
 
 export { Coverage } from './coverage.ts';
 export { failureLines, replayLines, scheduleLines, traceFiles } from './failureText.ts';

@@ -71,7 +71,7 @@ test('the film of a failed test contains node data only with filmData', async ()
   expect([hasSecret(true), hasSecret(false)]).toEqual([true, false]);
 });
 
-test('a test with its own context gets the timeout, the summary, and a film that remembers closed tabs', async () => {
+test('a test with its own context gets the timeout, the summary, and a film that remembers closed tabs @gate', async () => {
   const [file = 'no film'] = await filmsOf('ownContext', 1, '', [
     'The timeout is 120000 ms.',
     '› zk.create("/a")',

@@ -4,7 +4,7 @@ import { formatRoomLink, parseRoomLink } from '../../../src/room/membership/invi
 import { openTab, seated } from '../../../src/testing/playwright/fixtures.ts';
 import { expect, test } from '../harness/servers.ts';
 
-test('a failpoint cuts a tab’s batch at its step, and its crash is a fault of the room', async ({
+test('a failpoint cuts a tab’s batch at its step, and its crash is a fault of the room @gate', async ({
   openEnsemble,
 }) => {
   const ensemble = await openEnsemble({ topics: ['packet'], autoHeal: false, ui: false });

@@ -51,7 +51,7 @@ for (const transport of ['webrtc', 'relay'] as const) {
   });
 }
 
-test('without views a tab shows one line and loads none of them, until the test asks', async ({
+test('without views a tab shows one line and loads none of them, until the test asks @gate', async ({
   openEnsemble,
   context,
 }) => {

@@ -108,7 +108,7 @@ test('a same-origin page uses the tab it opened without asking the user', async 
   await expect(tab.getByTestId('guest-question')).toHaveCount(0);
 });
 
-test('the user admits a cross-site page once for the lifetime of the tab', async ({
+test('the user admits a cross-site page once for the lifetime of the tab @gate', async ({
   guest,
   site,
   rooms,

@@ -39,7 +39,7 @@ test.afterEach(() => rmSync(folder, { recursive: true }));
 
 test(
   'a server in a process keeps the data when the tabs close',
-  { tag: '@durability' },
+  { tag: ['@durability', '@gate'] },
   async ({ context, appUrl }) => {
     const url = appUrl + newLink(3);
     const tabs = [await openWithoutViews(context, url), await openWithoutViews(context, url)];
@@ -145,7 +145,7 @@ test('the page can inject faults into a process, as into a tab', async ({ contex
   expect(await program.stop()).toBe(0);
 });
 
-test('a bridge connects programs to the tabs, appears on the page, and can be removed', async ({
+test('a bridge connects programs to the tabs, appears on the page, and can be removed @gate', async ({
   context,
   appUrl,
 }) => {

@@ -45,7 +45,7 @@ test('a watch set in one tab fires when another tab writes', async ({ context, a
 
 test(
   'closing and reopening the leader’s tab loses no acknowledged write',
-  { tag: '@durability' },
+  { tag: ['@durability', '@gate'] },
   async ({ openEnsemble }) => {
     const ensemble = await openEnsemble({ ui: false });
     await write(await ensemble.leader(), '/before', '1');
@@ -142,7 +142,7 @@ test('a second browser joins through the room server', async ({ browser, appUrl 
 
 test(
   'closing and reopening all tabs loses no acknowledged write',
-  { tag: '@durability' },
+  { tag: ['@durability', '@gate'] },
   async ({ newProfile, appUrl }) => {
     const profile = await newProfile();
     const before = await profile.launch();

@@ -24,7 +24,7 @@ async function expectAll(page: Page, prefix: string): Promise<void> {
 
 test(
   'a killed browser loses no acknowledged write',
-  { tag: '@durability' },
+  { tag: ['@durability', '@gate'] },
   async ({ newProfile, appUrl }) => {
     const profile = await newProfile();
     const url = linkTo(appUrl, 3);
@@ -49,7 +49,7 @@ test(
 
 test(
   'a killed renderer loses no acknowledged write, and its server comes back at once',
-  { tag: '@durability' },
+  { tag: ['@durability', '@gate'] },
   async ({ context, appUrl }) => {
     const url = linkTo(appUrl, 1);
     const page = await openWithoutViews(context, url);

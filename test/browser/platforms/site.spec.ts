@@ -72,7 +72,7 @@ async function readLog(page: Page): Promise<void> {
   await expect(page.getByTestId('txn').first()).toBeVisible();
 }
 
-test('the front page, lab, lessons, inspector and manual work below any path', async ({
+test('the front page, lab, lessons, inspector and manual work below any path @gate', async ({
   page,
   siteUrl,
 }) => {

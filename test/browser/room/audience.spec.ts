@@ -36,7 +36,7 @@ async function openPhone(browser: Browser, link: string): Promise<Page> {
   return phone;
 }
 
-test('phones guess the next leader, and are connected after the leader’s tab closes', async ({
+test('phones guess the next leader, and are connected after the leader’s tab closes @gate', async ({
   browser,
   context,
   appUrl,

@@ -23,7 +23,7 @@ async function expectMoreJobs(page: Page): Promise<void> {
   await expect(jobs).toContainText('none lost or repeated');
 }
 
-test('the demo runs in one window, loads only when started, and turns red when a job is repeated', async ({
+test('the demo runs in one window, loads only when started, and turns red when a job is repeated @gate', async ({
   page,
   appUrl,
 }) => {

@@ -15,7 +15,7 @@ test('a server starts again straight after a crash', async ({ openEnsemble }) =>
   await expect.poll(() => status(tab)).toMatchObject({ epoch: 2, serving: true });
 });
 
-test('a user cuts one direction of a link in the diagram, and the audience can only watch', async ({
+test('a user cuts one direction of a link in the diagram, and the audience can only watch @gate', async ({
   openEnsemble,
   context,
 }) => {

@@ -39,7 +39,7 @@ test(
 
 test(
   'two histories that meet keep their data, until a user downloads one and joins the other',
-  DURABILITY,
+  { tag: ['@durability', '@gate'] },
   async ({ browser, context, appUrl }) => {
     const url = appUrl + newLink(1);
     const earlier = await openWithoutViews(context, url);
@@ -151,7 +151,7 @@ test(
 
 test(
   'a server that is ahead of a restored room stays stopped until it is downloaded or wiped',
-  DURABILITY,
+  { tag: ['@durability', '@gate'] },
   async ({ browser, context, appUrl }) => {
     const url = appUrl + newLink(1);
     let voter = await openWithoutViews(context, url);

@@ -49,7 +49,7 @@ test(
   },
 );
 
-test('all tabs form the same ensemble again after reloading at once, five times', async ({
+test('all tabs form the same ensemble again after reloading at once, five times @gate', async ({
   context,
   appUrl,
 }) => {

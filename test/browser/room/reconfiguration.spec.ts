@@ -45,7 +45,7 @@ async function keepWriting(page: Page): Promise<() => Promise<string[]>> {
 
 test(
   'a room goes from three voters to five and back while a client writes, and remembers them',
-  { tag: '@durability' },
+  { tag: ['@durability', '@gate'] },
   async ({ context, appUrl }) => {
     const ensemble = await TabEnsemble.open(context, appUrl, { ui: false });
     const first = ensemble.tab(1);
@@ -69,7 +69,7 @@ test(
   },
 );
 
-test('the page warns before it changes the voters, and replaces one that is gone', async ({
+test('the page warns before it changes the voters, and replaces one that is gone @gate', async ({
   browser,
   context,
   appUrl,

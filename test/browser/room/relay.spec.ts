@@ -56,7 +56,7 @@ test.afterEach(async ({ browser }) => {
   for (const context of browser.contexts()) await context.close();
 });
 
-test('three browsers without WebRTC elect a leader, write, and keep serving without it', async ({
+test('three browsers without WebRTC elect a leader, write, and keep serving without it @gate', async ({
   browser,
   appUrl,
 }) => {
@@ -77,7 +77,7 @@ test('three browsers without WebRTC elect a leader, write, and keep serving with
 
 test(
   'links move from sockets to WebRTC once it connects, and lose no acknowledged write',
-  { tag: '@durability' },
+  { tag: ['@durability', '@gate'] },
   async ({ browser, appUrl }) => {
     const relayed: WebSocket[] = [];
     browser.on('context', (context) =>

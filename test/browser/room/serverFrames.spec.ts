@@ -28,7 +28,7 @@ const readInFrame = (page: Page, sid: number, path: string): Promise<string> =>
 
 test(
   'one tab forms a quorum, survives closing the leader’s frame, and loses no write',
-  { tag: '@durability' },
+  { tag: ['@durability', '@gate'] },
   async ({ context, appUrl }) => {
     const page = await openTab(context, appUrl + newLink(3));
     await page.getByRole('button', { name: 'Run the other two in this window' }).click();

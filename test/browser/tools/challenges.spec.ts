@@ -5,7 +5,7 @@ import { expectAccessible } from '../harness/axe.ts';
 import { cutInHalf } from '../harness/lessons.ts';
 import { expect, test } from '../harness/servers.ts';
 
-test('a player tries a challenge, restarts it and solves it, and can share the solution as a link', async ({
+test('a player tries a challenge, restarts it and solves it, and can share the solution as a link @gate', async ({
   page,
   context,
   appUrl,

@@ -4,7 +4,7 @@
 
 import { expect, test } from '../harness/servers.ts';
 
-test('the connection check shows that two browsers can connect directly', async ({
+test('the connection check shows that two browsers can connect directly @gate', async ({
   context,
   browser,
   appUrl,

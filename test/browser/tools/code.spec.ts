@@ -11,7 +11,7 @@ import { expect, test } from '../harness/servers.ts';
 
 test.use({ viewport: { width: 1366, height: 768 }, contextOptions: { reducedMotion: 'reduce' } });
 
-test('the search breaks the lock, and its account leads to lines and moments', async ({
+test('the search breaks the lock, and its account leads to lines and moments @gate', async ({
   page,
   appUrl,
 }) => {

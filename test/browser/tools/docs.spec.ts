@@ -3,7 +3,7 @@
 import { checkView } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
 
-test('search loads on demand, forgives a typo, and leads to the section by keyboard', async ({
+test('search loads on demand, forgives a typo, and leads to the section by keyboard @gate', async ({
   page,
   appUrl,
 }) => {

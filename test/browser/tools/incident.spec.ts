@@ -42,7 +42,7 @@ async function checkFinding(page: Page): Promise<void> {
   expect(overflow, 'the page fits its width').toBe(0);
 }
 
-test('the inspector finds the cause of an incident in the logs, with the lines that show it, and none in healthy logs', async ({
+test('the inspector finds the cause of an incident in the logs, with the lines that show it, and none in healthy logs @gate', async ({
   page,
   context,
   appUrl,

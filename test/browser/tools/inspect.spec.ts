@@ -31,7 +31,7 @@ async function inspect(page: Page, appUrl: string, files: readonly Upload[]): Pr
   await page.getByTestId('inspect-files').setInputFiles([...files]);
 }
 
-test('the inspector reads, verifies and steps through an Apache ZooKeeper data directory', async ({
+test('the inspector reads, verifies and steps through an Apache ZooKeeper data directory @gate', async ({
   page,
   appUrl,
 }) => {

@@ -9,7 +9,7 @@ const member = (page: Page, sid: number): Locator =>
 const link = (page: Page, ends: string): Locator =>
   page.locator(`[data-testid=link][data-ends="${ends}"]`);
 
-test('the lab opens with an election; a user crashes the leader, and steps back to when it led', async ({
+test('the lab opens with an election; a user crashes the leader, and steps back to when it led @gate', async ({
   page,
   appUrl,
 }) => {

@@ -65,7 +65,7 @@ test('a lesson from an old link works by keyboard, and Back returns to the answe
   );
 });
 
-test('the reader predicts without hints, and then cuts the leader off', async ({
+test('the reader predicts without hints, and then cuts the leader off @gate', async ({
   page,
   appUrl,
 }) => {

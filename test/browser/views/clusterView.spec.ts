@@ -184,7 +184,7 @@ test.describe('after the leader’s tab has closed', () => {
     return { page, other, former, next };
   });
 
-  test('the page shows an election and explains it, down to the votes and the rule', async () => {
+  test('the page shows an election and explains it, down to the votes and the rule @gate', async () => {
     const { page, former, next } = room();
     await expect(card(page, former)).toContainText('Closed');
     await expect(card(page, next)).toHaveAttribute('data-state', 'LEADING');

@@ -4,7 +4,7 @@ import type { Page } from '@playwright/test';
 import { openRoom, read, showViews } from '../harness/ensemble.ts';
 import { expect, test } from '../harness/servers.ts';
 
-test('the console writes to the room, switches between its servers and sends four-letter words to each', async ({
+test('the console writes to the room, switches between its servers and sends four-letter words to each @gate', async ({
   context,
   appUrl,
 }) => {

@@ -33,7 +33,7 @@ async function expectClearOfServers(page: Page): Promise<void> {
   await expect.poll(() => hint(page).evaluate(countCovered)).toBe(0);
 }
 
-test('a newcomer is welcomed, then follows the guide through the demo, across tabs', async ({
+test('a newcomer is welcomed, then follows the guide through the demo, across tabs @gate', async ({
   context,
   appUrl,
 }) => {

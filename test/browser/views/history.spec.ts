@@ -84,7 +84,7 @@ async function damageLog(text: string): Promise<boolean> {
   return hits > 0;
 }
 
-test('the history shows who changed a node, what it held before, and how two moments differ', async ({
+test('the history shows who changed a node, what it held before, and how two moments differ @gate', async ({
   context,
   appUrl,
 }) => {

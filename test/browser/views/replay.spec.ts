@@ -12,7 +12,7 @@ const headline = (page: Page): Locator => page.getByTestId('why-now');
 const step = (page: Page, kind: string): Locator =>
   page.locator(`[data-testid=replay-step][data-kind=${kind}]`).last();
 
-test('a room replays an election that it had in the background, a write and a return', async ({
+test('a room replays an election that it had in the background, a write and a return @gate', async ({
   context,
   appUrl,
 }) => {

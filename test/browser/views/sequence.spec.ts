@@ -109,7 +109,7 @@ test('the sequence shows an election and the start of a new leader, explains eve
   await expect(rows.getByRole('option').first()).toBeVisible();
 });
 
-test('a user finds a write by its znode, session, message types and servers, and clicks its arrow', async ({
+test('a user finds a write by its znode, session, message types and servers, and clicks its arrow @gate', async ({
   context,
   appUrl,
 }) => {

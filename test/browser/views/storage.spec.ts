@@ -203,7 +203,7 @@ test.describe('on a single server', () => {
   });
 });
 
-test('the downloaded zip is a complete data directory, and restoring it brings back the old tree', async ({
+test('the downloaded zip is a complete data directory, and restoring it brings back the old tree @gate', async ({
   context,
   appUrl,
 }) => {

@@ -26,7 +26,7 @@ test.describe('in a room of three', () => {
     }),
   );
 
-  test('a user creates, edits and deletes a node, and other tabs show it', async () => {
+  test('a user creates, edits and deletes a node, and other tabs show it @gate', async () => {
     const { page: first, other: second } = room();
     await createNode(first, '/color', 'red');
     await showViews(second);

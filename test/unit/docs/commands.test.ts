@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { SUITES } from '../../../scripts/suites/suites.mjs';
 import { USAGE } from '../../../src/cli/commandHelp.ts';
 import { readCommand } from '../../../src/cli/commandLine.ts';
 import { DOC_PAGES, shellLinesOf } from './docPages.ts';
@@ -26,8 +27,13 @@ function programProblem(words: readonly string[]): string | undefined {
 
 /** What is wrong with `npm run <name>` and these words behind it. */
 function scriptProblem(name: string, words: readonly string[]): string | undefined {
-  const script = scripts[name];
-  if (script === undefined) return `there is no script "${name}"`;
+  const [, suite] = name === 'suite' ? words : [];
+  if (suite !== undefined && /^--help$|^</.test(suite)) return undefined;
+  const script =
+    suite === undefined
+      ? scripts[name]
+      : SUITES.find((one) => one.name === suite)?.command.join(' ');
+  if (script === undefined) return `there is no "${suite ?? name}"`;
   const [, benchmark] = name === 'bench' ? words : [];
   // The last command of a script receives the arguments.
   const file =
@@ -89,6 +95,8 @@ test.each([
   ['npm test -- units'],
   ['npx vitest run test/unit/lesson'],
   ['UPDATE_TRANSCRIPTS=1 npm run test:units'],
+  ['npm run suite -- units'],
+  ['npm run suite -- sim-rooms --seed 7'],
 ])('%s would be found', (line) => {
   expect(problemOf(line)).toBeDefined();
 });

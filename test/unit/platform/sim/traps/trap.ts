@@ -12,7 +12,7 @@ declare module 'vitest' {
 
 /**
  * Defines a test that must fail under each of the named mutants (`test/sim/mutants/mutants.ts`).
- * `npm run sim:mutants` checks that it does.
+ * `npm run suite -- mutants` checks that it does.
  */
 export function trap(
   title: string,

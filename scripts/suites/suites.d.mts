@@ -1,0 +1,5 @@
+export const SUITES: readonly {
+  readonly name: string;
+  readonly purpose: string;
+  readonly command: readonly string[];
+}[];

@@ -1,0 +1,246 @@
+/**
+ * Every check and test suite. `runSuites.mjs` runs them in this order, so the longest of those that run side by side come first.
+ *
+ * - `tiers` names the tiers that run it, each with the arguments that it adds to the command.
+ * - `needs` are passed to `scripts/prepare.mjs`.
+ * - `isAlone` gives it the machine, because it keeps every core busy, or opens rooms in tests that are not retried.
+ * - `isOneTest` counts its exit status. Any other suite must write a JSON report to `TEST_REPORT`.
+ */
+
+export const TIERS = {
+  check: 'npm run check',
+  quick: 'npm test',
+  gate: '.ci/run, after npm test',
+  all: 'npm run test:all, after npm test',
+  release: 'npm run test:release',
+};
+
+const QUICK = { quick: '' };
+const GATE = { gate: '', all: '' };
+const ALL = { all: '' };
+const RELEASE = { release: '' };
+const TAGGED = { gate: '--grep @gate', all: '' };
+
+const BROWSER = 'app node pages site chromium';
+const playwright = (options) => `playwright test --grep-invert=@journey ${options}`;
+const vitest = (project) => `vitest run --project ${project}`;
+const inPackage = (suite) => `node scripts/package/checkPackage.mjs --suite ${suite}`;
+
+const check = (purpose, tiers, command) => ({
+  purpose,
+  tiers: { check: '', ...tiers },
+  command,
+  isOneTest: true,
+});
+
+const TABLE = {
+  memory: {
+    purpose: 'the unit tests that need no real sockets or timers, and simulated ensembles',
+    tiers: QUICK,
+    command: vitest('unit'),
+  },
+  journey: {
+    purpose: 'the main uses in real tabs: a quorum, a re-election and a shared link',
+    tiers: QUICK,
+    needs: 'app node chromium',
+    command: 'playwright test --grep @journey',
+  },
+  lint: check('oxlint', QUICK, 'oxlint --config scripts/config/oxlint.json --max-warnings 0'),
+  types: check(
+    'the types of TypeScript and Svelte files',
+    QUICK,
+    'svelte-check --tsgo --tsconfig tsconfig.json --fail-on-warnings',
+  ),
+  core: check(
+    'that the core uses no DOM or Node API',
+    QUICK,
+    'node node_modules/@typescript/native/bin/tsc --noEmit -p scripts/config/tsconfig.core.json',
+  ),
+  format: check('the formatting', QUICK, 'oxfmt --check'),
+  build: {
+    purpose: 'builds and packs once, so that suites do not write to the same folders',
+    tiers: GATE,
+    needs: 'package tarball pages site',
+    isOneTest: true,
+  },
+  svelte: check(
+    'ESLint, for Svelte files',
+    GATE,
+    'node --env-file=scripts/config/eslint.env node_modules/eslint/bin/eslint.js src --max-warnings 0',
+  ),
+  imports: check(
+    'the import rules between folders',
+    GATE,
+    'depcruise --config scripts/config/dependency-cruiser.cjs src',
+  ),
+  unused: check(
+    'unused files, exports and dependencies',
+    GATE,
+    'knip --config scripts/config/knip.json',
+  ),
+  durability: {
+    purpose: 'browser tests of acknowledged writes and of large rooms, and a short chaos run',
+    tiers: TAGGED,
+    needs: BROWSER,
+    command: playwright('--project=durability --project=demanding'),
+    isAlone: true,
+  },
+  network: {
+    purpose: 'rooms on open networks, behind NAT, without UDP, and when the network changes',
+    tiers: ALL,
+    needs: 'namespaces app node chromium',
+    command: vitest('network'),
+    isAlone: true,
+  },
+  released: {
+    purpose: 'the specs and browser data of earlier releases, against the packed package',
+    tiers: { gate: 'stored.spec profile.spec', all: '' },
+    needs: 'package tarball chromium',
+    command: inPackage('released'),
+    isAlone: true,
+  },
+  package: {
+    purpose: 'the packed package in an empty project, with programs and data of earlier releases',
+    tiers: GATE,
+    needs: 'package tarball chromium',
+    command: inPackage('package'),
+    isAlone: true,
+    isOneTest: true,
+  },
+  examples: {
+    purpose: 'the Playwright examples of the manual, against the packed package',
+    tiers: ALL,
+    needs: 'package tarball chromium',
+    command: inPackage('examples'),
+    isAlone: true,
+    isOneTest: true,
+  },
+  rooms: {
+    purpose: 'the other specs with rooms, one at a time, also in Firefox and WebKit',
+    tiers: TAGGED,
+    needs: BROWSER,
+    command: playwright('--project=rooms'),
+  },
+  pages: {
+    purpose: 'the specs that open no room',
+    tiers: TAGGED,
+    needs: BROWSER,
+    command: playwright('--project=pages --workers=50%'),
+  },
+  clone: {
+    purpose: 'the slow unit tests, in an unbuilt copy whose path has a space',
+    tiers: {
+      gate: 'unit/room/ unit/faults/ unit/testing/fa unit/platform/node/ unit/platform/sim/recovery',
+      all: '',
+    },
+    command: 'node scripts/suites/testInClone.mjs --maxWorkers 2',
+  },
+  components: {
+    purpose: 'single Svelte components in Chromium',
+    tiers: GATE,
+    needs: 'chromium',
+    command: vitest('components'),
+  },
+  'git-install': {
+    purpose: 'installing the package from git, where npm has to build it',
+    tiers: ALL,
+    command: 'node scripts/package/checkGitInstall.mjs',
+    isOneTest: true,
+  },
+  unit: {
+    purpose: 'all unit tests; --coverage reports their coverage',
+    tiers: RELEASE,
+    command: vitest('unit --project unit-slow'),
+    isAlone: true,
+  },
+  mutants: {
+    purpose: 'that the simulator detects known bugs',
+    tiers: RELEASE,
+    command: 'node scripts/sim/simMutants.mjs',
+    isOneTest: true,
+  },
+  'sim-rooms': {
+    purpose: 'whole rooms in the simulator',
+    tiers: { all: '--seeds 100', release: '--seeds 2000 --mutants' },
+    command: 'node scripts/sim/simRooms.mjs',
+    isOneTest: true,
+  },
+  languages: {
+    purpose: 'the examples for pytest, JUnit, C and Jest',
+    tiers: ALL,
+    needs: 'languages package tarball',
+    command: inPackage('languages'),
+    isOneTest: true,
+  },
+  compat: {
+    purpose: 'the bundles, against the oldest browsers in scripts/config/browsers.json',
+    tiers: GATE,
+    needs: 'app client recipes',
+    command: 'eslint --config scripts/config/eslint.bundles.js dist/app dist/browser',
+    isOneTest: true,
+  },
+  size: {
+    purpose: 'the download size of the pages',
+    tiers: GATE,
+    needs: 'app',
+    command: 'size-limit --config scripts/config/size-limit.js',
+    isOneTest: true,
+  },
+  recipes: {
+    purpose: 'each recipe under 500 fault schedules, and their mutants',
+    tiers: RELEASE,
+    command: 'node scripts/sim/simRecipes.mjs --runs 500 --mutants',
+    isAlone: true,
+    isOneTest: true,
+  },
+  interop: {
+    purpose: 'the servers, clients and data directories of ZooKeeper 3.9.6',
+    tiers: { gate: 'interop/leaders', all: '', release: '' },
+    needs: 'zookeeper node',
+    command: vitest('interop'),
+    isAlone: true,
+  },
+  'interop-3.8': {
+    purpose: 'the servers and data directories of ZooKeeper 3.8.0',
+    tiers: RELEASE,
+    needs: 'zookeeper node',
+    command: vitest('interop-3.8'),
+    isAlone: true,
+  },
+  'third-party': {
+    purpose: 'Patroni and the tests of Debian’s kazoo, against tabs',
+    tiers: RELEASE,
+    needs: 'app node chromium',
+    command: 'playwright test --project=third-party',
+  },
+  kafka: {
+    purpose: 'two Kafka 3.9 brokers on three tabkeeper server processes',
+    tiers: RELEASE,
+    needs: 'kafka node',
+    command: vitest('kafka'),
+  },
+  browser: {
+    purpose: 'any browser spec, such as test/browser/room/room.spec.ts',
+    needs: BROWSER,
+    command: 'playwright test',
+  },
+  busy: {
+    purpose: 'a browser spec ten times, while every core is kept busy',
+    needs: BROWSER,
+    command: 'node scripts/suites/busy.mjs',
+  },
+};
+
+const words = (text = '') => text.split(' ').filter((word) => word !== '');
+
+export const SUITES = Object.entries(TABLE).map(([name, suite]) => ({
+  name,
+  purpose: suite.purpose,
+  tiers: Object.fromEntries(
+    Object.entries(suite.tiers ?? {}).map(([tier, args]) => [tier, words(args)]),
+  ),
+  needs: words(suite.needs),
+  command: words(suite.command),
+  isAlone: suite.isAlone === true,
+  isOneTest: suite.isOneTest === true,
+}));
