@@ -3,9 +3,9 @@
 import type { Clock } from '../../core/ports/clock.ts';
 import { type Sid, sid as sidOf } from '../../core/wire/ids.ts';
 import { findHalt } from '../../events/state/recordedFaults.ts';
-import { FaultEvents } from '../../room/session/faultEvents.ts';
-import { listActiveFaults } from '../../room/session/faultText.ts';
-import type { RoomControl } from '../../room/session/roomControl.ts';
+import { FaultEvents } from '../../room/control/faultEvents.ts';
+import { listActiveFaults } from '../../room/control/faultText.ts';
+import type { RoomControl } from '../../room/control/roomControl.ts';
 import type { RoomSession } from '../../room/session/roomSession.ts';
 import type { EventLog } from './eventLog.ts';
 import type { TabServer } from './tabServer.ts';

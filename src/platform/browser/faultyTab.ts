@@ -5,9 +5,9 @@ import { askFourLetterWord } from '../../client/fourLetterWord.ts';
 import { FaultError } from '../../faults/fault.ts';
 import type { ServerCondition } from '../../faults/serverCondition.ts';
 import type { RoomLink } from '../../room/membership/invites/roomLink.ts';
-import { RoomControl } from '../../room/session/roomControl.ts';
+import { RoomControl } from '../../room/control/roomControl.ts';
 import type { RoomSession } from '../../room/session/roomSession.ts';
-import { type FaultyServer, SeatFaults } from '../../room/session/seatFaults.ts';
+import { type FaultyServer, SeatFaults } from '../../room/control/seatFaults.ts';
 import { formatSeatHost } from '../../room/membership/seats/seats.ts';
 import { type SessionId, sessionId, sessionIdToString, SUSPECT_ZXID } from '../../core/wire/ids.ts';
 import {
@@ -66,7 +66,7 @@ export function createRoomControl(
       server.members().flatMap(({ sid, zxid }) => (zxid === SUSPECT_ZXID ? [Number(sid)] : [])),
     carryOut: (order, share) => faults.carryOut(order, share),
     reconfigure: (request) =>
-      import('../../room/session/reconfigurer.ts').then(
+      import('../../room/control/reconfigurer.ts').then(
         ({ reconfigureRoom }) => {
           const { sid, superCredentials, clients } = server;
           const { servers } = link;

@@ -31,7 +31,7 @@ import type { EventLog } from './eventLog.ts';
 import { createRoomControl, wipeDisk } from './faultyTab.ts';
 import { EventSharing } from '../../room/session/eventSharing.ts';
 import { describeNewerData } from '../../room/session/restoreGuard.ts';
-import type { RoomControl } from '../../room/session/roomControl.ts';
+import type { RoomControl } from '../../room/control/roomControl.ts';
 import { diskDatabaseName, readDiskOwner } from './disk/diskRecords.ts';
 import { watchForDeletion } from './deletionWatch.ts';
 import { DeletedError, convertStorageError } from './disk/diskFailure.ts';

@@ -18,7 +18,7 @@ import {
   type EncodedEvent,
   encodeEvents,
 } from './encodedEvents.ts';
-import type { FaultEvents } from './faultEvents.ts';
+import type { FaultEvents } from '../control/faultEvents.ts';
 
 /** The number of past events kept for tabs that join later or have missed some. */
 const HISTORY_COUNT = 400;

@@ -28,7 +28,7 @@ import { VotingRight } from '../membership/invites/votingRight.ts';
 import { newId, Signalling } from '../membership/signalling/signalling.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import { RestoreGuard } from './restoreGuard.ts';
-import { SharedFaults } from './sharedFaults.ts';
+import { SharedFaults } from '../control/sharedFaults.ts';
 import { ClientHub } from './clientHub.ts';
 import { ClientLinks } from './clientLinks.ts';
 import { toTransportFields, LinkManager } from './linkManager.ts';

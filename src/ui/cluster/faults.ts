@@ -1,7 +1,7 @@
 /** Reads a list of active faults: the state of links and disks, and one line of text for each fault. Pure. */
 
 import type { ActiveFault } from '../../faults/faultState.ts';
-import { describeFault } from '../../room/session/faultText.ts';
+import { describeFault } from '../../room/control/faultText.ts';
 import type { ClientNameOf, ShownFault } from './types.ts';
 
 export type Direction = 'open' | 'slow' | 'held';

@@ -12,7 +12,7 @@ import {
 } from '../../faults/faultState.ts';
 import { listJoiners } from '../../lab/membership/serverIds.ts';
 import type { TimedCommand } from '../../lab/timedCommand.ts';
-import { describeBreak } from '../../room/session/faultText.ts';
+import { describeBreak } from '../../room/control/faultText.ts';
 import { showFaults } from '../cluster/faults.ts';
 import type { ClientMark, ClientMessageMark, ShownFault } from '../cluster/types.ts';
 import type { ClientMessage } from './clients/clientMessageLog.ts';

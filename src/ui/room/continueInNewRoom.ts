@@ -9,7 +9,7 @@ import { ControlKey, newRoomLink } from '../../room/membership/invites/control.t
 import { formatRoomLink, VOTER_COUNTS } from '../../room/membership/invites/roomLink.ts';
 import { voterSids } from '../../room/membership/seats/seats.ts';
 import { markStartOnce } from '../../room/membership/invites/startOnce.ts';
-import { signFirstSettings } from '../../room/session/roomSettings.ts';
+import { signFirstSettings } from '../../room/control/roomSettings.ts';
 import { OwnWorker } from '../scheduling/ownWorker.ts';
 import { makeStorageWorker } from '../storage/makeStorageWorker.ts';
 import type { StorageWorker } from '../storage/storageWorker.ts';

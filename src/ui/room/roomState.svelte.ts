@@ -2,7 +2,7 @@
 
 import type { TabServer } from '../../platform/browser/tabServer.ts';
 import type { Member, RoomFault, TabServerStatus } from '../../room/membership/admin.ts';
-import { listActiveFaults } from '../../room/session/faultText.ts';
+import { listActiveFaults } from '../../room/control/faultText.ts';
 import { HALT_LABELS, ROLES } from '../design/roles.ts';
 import type { pacedDrawing } from '../scheduling/pacedDrawing.ts';
 import { describeHealth, type HealthMessage } from './healthMessage.ts';

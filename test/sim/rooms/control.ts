@@ -2,9 +2,9 @@
 
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { HEALTHY } from '../../../src/faults/serverCondition.ts';
-import { FaultEvents } from '../../../src/room/session/faultEvents.ts';
-import { RoomControl } from '../../../src/room/session/roomControl.ts';
-import { type FaultyServer, SeatFaults } from '../../../src/room/session/seatFaults.ts';
+import { FaultEvents } from '../../../src/room/control/faultEvents.ts';
+import { RoomControl } from '../../../src/room/control/roomControl.ts';
+import { type FaultyServer, SeatFaults } from '../../../src/room/control/seatFaults.ts';
 import type { SimRoom } from './room.ts';
 import type { SimTab } from './tab.ts';
 

@@ -21,8 +21,8 @@ import type { Sealer } from '../../../src/room/membership/signalling/sealing.ts'
 import type { WaitReason } from '../../../src/room/membership/seats/seating.ts';
 import { buildServerReport } from '../../../src/room/membership/signalling/serverReport.ts';
 import { newId } from '../../../src/room/membership/signalling/signalling.ts';
-import { reconfigureRoom } from '../../../src/room/session/reconfigurer.ts';
-import type { RoomControl } from '../../../src/room/session/roomControl.ts';
+import { reconfigureRoom } from '../../../src/room/control/reconfigurer.ts';
+import type { RoomControl } from '../../../src/room/control/roomControl.ts';
 import { RoomSession } from '../../../src/room/session/roomSession.ts';
 import { loopback } from '../../../src/room/transport/loopback.ts';
 import type { Pipe, PipeHandler } from '../../../src/room/transport/pipe.ts';

@@ -3,7 +3,7 @@
  * issues any.
  */
 
-import { type ControlWorld, RoomControl } from '../../../room/session/roomControl.ts';
+import { type ControlWorld, RoomControl } from '../../../room/control/roomControl.ts';
 import type { RoomSession } from '../../../room/session/roomSession.ts';
 import type { RoomLink } from '../../../room/membership/invites/roomLink.ts';
 import { nodeClock, nodeRandom } from '../nodeClock.ts';

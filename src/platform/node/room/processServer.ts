@@ -24,7 +24,7 @@ import { roomConfig } from '../../../room/membership/roomConfig.ts';
 import { formatRoomMembers } from '../../../room/membership/seats/roomMembership.ts';
 import { formatSeatHost } from '../../../room/membership/seats/seats.ts';
 import { VOTER_COUNTS } from '../../../room/membership/invites/roomLink.ts';
-import type { FaultyServer } from '../../../room/session/seatFaults.ts';
+import type { FaultyServer } from '../../../room/control/seatFaults.ts';
 import { loopback } from '../../../room/transport/loopback.ts';
 import type { Pipe, PipeHandler } from '../../../room/transport/pipe.ts';
 import { type PipeHeader, SEATLESS } from '../../../room/transport/pipeMux.ts';

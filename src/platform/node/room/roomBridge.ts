@@ -5,7 +5,7 @@
 
 import { hostname } from 'node:os';
 import { RoomClient } from '../../../room/session/roomClient.ts';
-import { DISCONNECT_BRIDGE_ORDER, type RoomControl } from '../../../room/session/roomControl.ts';
+import { DISCONNECT_BRIDGE_ORDER, type RoomControl } from '../../../room/control/roomControl.ts';
 import { RoomSession } from '../../../room/session/roomSession.ts';
 import type { SessionMemory } from '../../../room/session/sessionWorld.ts';
 import { emptyRoomRecord, type RoomRecord } from '../../../room/membership/seats/bindings.ts';

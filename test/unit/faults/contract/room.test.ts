@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { RoomClient } from '../../../../src/room/session/roomClient.ts';
-import { RoomControl } from '../../../../src/room/session/roomControl.ts';
+import { RoomControl } from '../../../../src/room/control/roomControl.ts';
 import { RoomSession } from '../../../../src/room/session/roomSession.ts';
 import type { Invitation } from '../../../../src/platform/node/room/invitation.ts';
 import { nodeClock, nodeRandom } from '../../../../src/platform/node/nodeClock.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { HEALTHY } from '../../../../src/faults/serverCondition.ts';
-import { LOST_CONTACT_MS, MAX_ORDER_MS } from '../../../../src/room/session/deadlines.ts';
+import { LOST_CONTACT_MS, MAX_ORDER_MS } from '../../../../src/room/control/deadlines.ts';
 import { controlledRoom } from './controlledRoom.ts';
 
 const UNKNOWN = expect.stringMatching(/^Server 3 has not answered, so the outcome is unknown/);

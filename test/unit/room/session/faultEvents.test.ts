@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { recordFromJson, recordToJson } from '../../../../src/events/eventCodec.ts';
 import { readFault } from '../../../../src/faults/fault.ts';
 import { applyFault, type FaultState } from '../../../../src/faults/faultState.ts';
-import { describeFault, readOlderLabel } from '../../../../src/room/session/faultText.ts';
+import { describeFault, readOlderLabel } from '../../../../src/room/control/faultText.ts';
 import { controlledRoom, type Member } from './controlledRoom.ts';
 
 const listCommands = ({ records }: Member) =>

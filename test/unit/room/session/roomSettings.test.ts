@@ -6,9 +6,9 @@ import { emptyRoomRecord } from '../../../../src/room/membership/seats/bindings.
 import { ControlKey } from '../../../../src/room/membership/invites/control.ts';
 import type { RoomMemory } from '../../../../src/room/membership/seats/memory.ts';
 import type { Roster } from '../../../../src/room/membership/seats/roster.ts';
-import { SharedFaults } from '../../../../src/room/session/sharedFaults.ts';
-import { MemberReports } from '../../../../src/room/session/memberReports.ts';
-import { RoomSettings } from '../../../../src/room/session/roomSettings.ts';
+import { SharedFaults } from '../../../../src/room/control/sharedFaults.ts';
+import { MemberReports } from '../../../../src/room/control/memberReports.ts';
+import { RoomSettings } from '../../../../src/room/control/roomSettings.ts';
 
 const key = new ControlKey(new Uint8Array(16));
 const sign = (settings: object, by = key) =>

@@ -2,10 +2,10 @@
 
 import { describe, expect, it } from 'vitest';
 import { HEALTHY, type ServerCondition } from '../../../../src/faults/serverCondition.ts';
-import { type FaultyServer, SeatFaults } from '../../../../src/room/session/seatFaults.ts';
+import { type FaultyServer, SeatFaults } from '../../../../src/room/control/seatFaults.ts';
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
 import { type SessionId, sessionId, sessionIdToString } from '../../../../src/core/wire/ids.ts';
-import { SharedFaults } from '../../../../src/room/session/sharedFaults.ts';
+import { SharedFaults } from '../../../../src/room/control/sharedFaults.ts';
 import { fakeRoster } from './fakeRoster.ts';
 
 const CLIENT = sessionId(0x100002f3a8d0000n);

@@ -7,7 +7,7 @@ import { applyFault, type FaultState } from '../../../../src/faults/faultState.t
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
 import { ControlKey } from '../../../../src/room/membership/invites/control.ts';
 import type { RosterEntry } from '../../../../src/room/membership/seats/roster.ts';
-import { SharedFaults } from '../../../../src/room/session/sharedFaults.ts';
+import { SharedFaults } from '../../../../src/room/control/sharedFaults.ts';
 import { fakeRoster } from './fakeRoster.ts';
 
 const KEY = new ControlKey(new Uint8Array(16));

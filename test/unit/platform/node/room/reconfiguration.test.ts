@@ -17,7 +17,7 @@ import { seatSid } from '../../../../../src/room/membership/signalling/messages.
 import type { VoterCount } from '../../../../../src/room/membership/invites/roomLink.ts';
 import { Sealer } from '../../../../../src/room/membership/signalling/sealing.ts';
 import { newId } from '../../../../../src/room/membership/signalling/signalling.ts';
-import { RoomControl } from '../../../../../src/room/session/roomControl.ts';
+import { RoomControl } from '../../../../../src/room/control/roomControl.ts';
 import { RoomSession } from '../../../../../src/room/session/roomSession.ts';
 import { type RoomServer, startRoomServer } from '../../../../../src/roomServer/roomServer.ts';
 

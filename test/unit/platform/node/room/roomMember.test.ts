@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ZooKeeper } from '../../../../../src/client/zooKeeper.ts';
 import { EventSharing } from '../../../../../src/room/session/eventSharing.ts';
 import { RoomClient } from '../../../../../src/room/session/roomClient.ts';
-import { RoomControl } from '../../../../../src/room/session/roomControl.ts';
+import { RoomControl } from '../../../../../src/room/control/roomControl.ts';
 import { RoomSession } from '../../../../../src/room/session/roomSession.ts';
 import { connect } from '../../../../../src/platform/node/client.ts';
 import { ClientPorts } from '../../../../../src/platform/node/room/clientPorts.ts';

@@ -25,7 +25,7 @@ import type { RoomLink } from '../../../../../src/room/membership/invites/roomLi
 import { Sealer } from '../../../../../src/room/membership/signalling/sealing.ts';
 import { newId } from '../../../../../src/room/membership/signalling/signalling.ts';
 import { RoomClient } from '../../../../../src/room/session/roomClient.ts';
-import { RoomSettings } from '../../../../../src/room/session/roomSettings.ts';
+import { RoomSettings } from '../../../../../src/room/control/roomSettings.ts';
 import { type RoomServer, startRoomServer } from '../../../../../src/roomServer/roomServer.ts';
 
 /** Generous, for busy machines. */

@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from 'vitest';
 import type { Network } from '../../../../../src/core/ports/network.ts';
 import { nodeRandom } from '../../../../../src/platform/node/nodeClock.ts';
 import { emptyRoomRecord } from '../../../../../src/room/membership/seats/bindings.ts';
-import { reconfigureRoom } from '../../../../../src/room/session/reconfigurer.ts';
+import { reconfigureRoom } from '../../../../../src/room/control/reconfigurer.ts';
 import { TestBrowser, TestRoom, type TestTab } from '../testWorld.ts';
 
 const FOLLOWING = { state: 'FOLLOWING', serving: true, zxid: '0', epoch: '2' } as const;
