@@ -1,9 +1,14 @@
 /** A new leader is drawn immediately, and a new zxid with the next scheduled redraw. */
 
 import { expect, test, vi } from 'vitest';
+import { zxid } from '../../src/core/wire/ids.ts';
+import type { ServerState } from '../../src/core/wire/serverStates.ts';
 import { pacedDrawing } from '../../src/ui/scheduling/pacedDrawing.ts';
 
-const room = (zxid: bigint, state: string) => [{ state, zxid }, [{ sid: 1n, zxid }]];
+const room = (last: bigint, state: ServerState) => [
+  { state, zxid: zxid(last) },
+  { sid: 1n, zxid: zxid(last) },
+];
 
 test('a new zxid waits for the next redraw, and a new leader appears at once', async () => {
   let shown = room(1n, 'LOOKING');

@@ -10,6 +10,7 @@ import type { Epoch, SessionId, Sid, Zxid } from '../wire/ids.ts';
 import type { ServerState } from '../wire/serverStates.ts';
 import type { ActiveFault, EnsembleCommand, ProcessVerb } from './command.ts';
 import type { Address, Port } from './network.ts';
+import type { KnownStatus } from './serverStatus.ts';
 
 export interface Probe {
   watches(topic: ProbeTopic): boolean;
@@ -524,18 +525,9 @@ export type RoomEvent = { readonly topic: 'room' } & (
 export type PresenceVerb = Exclude<ProcessVerb, 'wipe'>;
 
 /** A seat of the room, and the last report of the server on it. */
-export interface SeatView {
+export interface SeatView extends KnownStatus {
   readonly kind: 'participant' | 'observer';
   /** Where the seat's data is: nowhere yet, in this browser, or in another one (or deleted). */
   readonly disk: 'none' | 'here' | 'elsewhere' | 'unknown';
   readonly presence: 'absent' | 'here' | 'closed' | 'crashed' | 'silent' | 'cutOff';
-  readonly state: ServerState | null;
-  readonly serving: boolean;
-  /** True in read-only mode. */
-  readonly readOnly?: boolean | undefined;
-  /** True while its tree does not match its leader's digest. */
-  readonly hasDiverged?: boolean | undefined;
-  readonly zxid: Zxid | null;
-  readonly loggedZxid: Zxid | null;
-  readonly epoch: Epoch | null;
 }

@@ -3,12 +3,12 @@
 import type { Oracle } from '../config/quorumOracleMaj.ts';
 import type { QuorumServer } from '../config/quorumServer.ts';
 import type { ServerInside } from '../ports/inside.ts';
+import type { ServerStatus } from '../ports/serverStatus.ts';
 import type { FileDescriptors, ServerCnxnFactory } from '../server/serverCnxnFactory.ts';
 import type { ZooKeeperServer } from '../server/zooKeeperServer.ts';
 import type { ConfigStore } from '../storage/configStore.ts';
 import type { ZKDatabase } from '../storage/zkDatabase.ts';
-import type { ServerState } from '../wire/serverStates.ts';
-import type { Epoch, SessionId, Sid, Zxid } from '../wire/ids.ts';
+import type { SessionId, Sid } from '../wire/ids.ts';
 
 /** Options that come from the host rather than the configuration file. */
 export interface PeerOptions {
@@ -25,23 +25,10 @@ export interface PeerOptions {
   readonly configStore?: ConfigStore;
 }
 
-export interface PeerStatus {
+export interface PeerStatus extends ServerStatus {
   readonly sid: Sid;
-  readonly state: ServerState;
   /** Null if the leader is unknown. */
   readonly leader: Sid | null;
-  /** The last epoch in which the server took part (`currentEpoch`). */
-  readonly epoch: Epoch;
-  /** The last transaction the server has applied. */
-  readonly zxid: Zxid;
-  /** The last transaction on its disk, committed or not. */
-  readonly loggedZxid: Zxid;
-  /** Whether it answers clients as part of a quorum. */
-  readonly serving: boolean;
-  /** True while it has no leader and answers only reads. `serving` is then false. */
-  readonly readOnly?: boolean | undefined;
-  /** True while it serves a tree that does not match its leader's digest. */
-  readonly hasDiverged?: boolean | undefined;
   /** The voters of a reconfiguration that it has logged, but not seen committed. */
   readonly nextVoters?: readonly Sid[] | undefined;
   readonly servers: readonly QuorumServer[];

@@ -4,19 +4,18 @@
  */
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
+import type { KnownStatus } from '../../core/ports/serverStatus.ts';
 import type { Member } from '../../room/membership/admin.ts';
 import { seatSid } from '../../room/membership/signalling/messages.ts';
 import type { RosterEntry as RosterMember } from '../../room/membership/seats/roster.ts';
 import { findNextVoters } from '../../room/membership/seats/rosterView.ts';
-import { epoch as asEpoch, sid as sidOf, type Zxid, zxid } from '../../core/wire/ids.ts';
+import { readStatus } from '../../room/membership/signalling/serverReport.ts';
+import { sid as sidOf } from '../../core/wire/ids.ts';
 import type { EventLog } from './eventLog.ts';
 import type { RoomSession } from '../../room/session/roomSession.ts';
 
-/** A server's report about itself. It has no state while the server is stopped. */
-export type ServerSelfReport = Pick<
-  Member,
-  'state' | 'serving' | 'readOnly' | 'zxid' | 'loggedZxid' | 'epoch' | 'hasDiverged' | 'disk'
->;
+/** What this member knows about its own server. */
+type OwnServer = KnownStatus & Pick<Member, 'disk'>;
 
 export class MemberList {
   readonly #sid: number;
@@ -29,8 +28,8 @@ export class MemberList {
     events.listen((records) => this.#noteDepartures(records));
   }
 
-  /** Returns the voters and then the observers, each in sid order. `own` is the report of this tab's server. */
-  members(own: ServerSelfReport): readonly Member[] {
+  /** Returns the voters and then the observers, each in sid order. */
+  members(own: OwnServer): readonly Member[] {
     const here = new Map<number, RosterMember>();
     for (const member of this.#session.roster.members.values()) {
       const sid = seatSid(member.state.seat);
@@ -48,7 +47,7 @@ export class MemberList {
     }));
   }
 
-  #self(own: ServerSelfReport): Member {
+  #self(own: OwnServer): Member {
     return {
       sid: sidOf(this.#sid),
       kind: this.#kindOf(this.#sid),
@@ -70,15 +69,9 @@ export class MemberList {
       mayVote: member === null ? undefined : this.#session.roster.mayVote(member),
       disk: this.#session.diskOf(sid),
       presence: this.#presence(sid, member),
-      state: report?.state ?? null,
-      serving: report?.serving ?? false,
-      readOnly: report?.readOnly,
+      ...readStatus(report),
       leader: report?.leader,
       lacksSignalling: member?.reach.size === 0,
-      hasDiverged: report?.hasDiverged,
-      zxid: zxidOf(report?.zxid),
-      loggedZxid: zxidOf(report?.loggedZxid),
-      epoch: report?.epoch === undefined ? null : asEpoch(BigInt(`0x${report.epoch}`)),
       clientCount: report?.clientCount ?? 0,
       link: member === null ? null : this.#session.links.linkTo(member.tab),
     };
@@ -100,6 +93,3 @@ export class MemberList {
     }
   }
 }
-
-const zxidOf = (hex: string | undefined): Zxid | null =>
-  hex === undefined ? null : zxid(BigInt.asIntN(64, BigInt(`0x${hex}`)));

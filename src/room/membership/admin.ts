@@ -7,27 +7,18 @@ import type { ServerInside } from '../../core/ports/inside.ts';
 import type { MembershipCommand } from '../../core/ports/command.ts';
 import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
 import type { ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
-import type { ServerState } from '../../core/wire/serverStates.ts';
+import type { KnownStatus, ServerStatus } from '../../core/ports/serverStatus.ts';
 import type { SnapshotRequestResult } from '../../core/quorum/runningPeer.ts';
-import type { Epoch, Sid, Zxid } from '../../core/wire/ids.ts';
+import type { Sid } from '../../core/wire/ids.ts';
 import type { RoomRight } from './invites/roomLink.ts';
 import type { Refusal, VoterChangePreview } from './seats/voterChange.ts';
 import type { ActiveFault } from '../../core/ports/command.ts';
 
 /** The current status of this tab's own server. */
-export interface TabServerStatus {
+export interface TabServerStatus extends Omit<ServerStatus, 'loggedZxid'> {
   readonly sid: Sid;
-  readonly state: ServerState;
   /** The leader's sid, while this server follows, observes or leads. */
   readonly leader: Sid | null;
-  /** The server's `currentEpoch`. */
-  readonly epoch: Epoch;
-  /** The last transaction applied. */
-  readonly zxid: Zxid;
-  /** Whether it answers clients. False without a quorum. */
-  readonly serving: boolean;
-  /** True while it has no leader and answers only reads. */
-  readonly readOnly?: boolean | undefined;
   /** The ensemble's voters. */
   readonly servers: readonly Sid[];
   /** A message for the user if this server has stopped permanently (disk full, directory taken over by another tab). */
@@ -35,7 +26,7 @@ export interface TabServerStatus {
 }
 
 /** A server of the room as this tab knows it. */
-export interface Member {
+export interface Member extends KnownStatus {
   readonly sid: Sid;
   readonly kind: 'participant' | 'observer';
   readonly isSelf: boolean;
@@ -47,20 +38,6 @@ export interface Member {
    */
   readonly disk: 'none' | 'here' | 'elsewhere' | 'unknown';
   readonly presence: 'absent' | 'here' | 'closed' | 'crashed' | 'silent' | 'cutOff';
-  /** The server's last reported state, or null while it is absent or stopped. */
-  readonly state: ServerState | null;
-  readonly serving: boolean;
-  readonly readOnly?: boolean | undefined;
-  readonly zxid: Zxid | null;
-  /**
-   * The last transaction on its disk, committed or not. Null if unknown, for example because its tab runs an older
-   * build.
-   */
-  readonly loggedZxid: Zxid | null;
-  /** The server's `currentEpoch`. Null in the same cases as `loggedZxid`. */
-  readonly epoch: Epoch | null;
-  /** True while it serves a tree that does not match its leader's digest. */
-  readonly hasDiverged?: boolean | undefined;
   /** The leader that another tab reports. */
   readonly leader?: number | undefined;
   /** Only its peer link reaches it, so no new tab can link to it. */

@@ -96,8 +96,8 @@ export class RoomState {
   /** Lets `paced` throttle updates from now on. It is passed in because its code loads with the live views. */
   pace(paced: typeof pacedDrawing): void {
     this.#scheduleUpdate = paced(
-      () => [this.status, this.members],
-      () => [this.server.status(), this.server.members()],
+      () => [this.status, ...this.members],
+      () => [this.server.status(), ...this.server.members()],
       this.#update,
     );
   }

@@ -5,6 +5,7 @@
 
 import type { Batch } from '../../events/timeline/timeline.ts';
 import type { ProbeRecord, SeatView } from '../../core/ports/probe.ts';
+import { compareStatus, pickStatus } from '../../core/ports/serverStatus.ts';
 import type { Member } from '../../room/membership/admin.ts';
 import { type Sid, sid as sidOf } from '../../core/wire/ids.ts';
 
@@ -60,11 +61,10 @@ export class Seats {
     for (const member of members) {
       const seat = toSeatView(member);
       const before = this.#sent.get(member.sid);
-      if (before !== undefined && isSame(before.seat, seat)) continue;
+      const change = before === undefined ? 'urgent' : compareStatus(before.seat, seat);
+      if (change === 'same') continue;
       const waitMs =
-        before === undefined || !isSameExceptZxids(before.seat, seat)
-          ? 0
-          : before.atMs + ZXID_INTERVAL_MS - nowMs;
+        before === undefined || change === 'urgent' ? 0 : before.atMs + ZXID_INTERVAL_MS - nowMs;
       if (waitMs > 0) {
         soonMs = Math.max(soonMs ?? 0, waitMs);
         continue;
@@ -87,39 +87,9 @@ export class Seats {
   }
 }
 
-export const toSeatView = ({
-  kind,
-  disk,
-  presence,
-  state,
-  serving,
-  readOnly,
-  hasDiverged,
-  zxid,
-  loggedZxid,
-  epoch,
-}: Member): SeatView => ({
-  kind,
-  disk,
-  presence,
-  state,
-  serving,
-  readOnly,
-  hasDiverged,
-  zxid,
-  loggedZxid,
-  epoch,
+export const toSeatView = (member: Member): SeatView => ({
+  kind: member.kind,
+  disk: member.disk,
+  presence: member.presence,
+  ...pickStatus(member),
 });
-
-const isSameExceptZxids = (one: SeatView, other: SeatView): boolean =>
-  one.kind === other.kind &&
-  one.disk === other.disk &&
-  one.presence === other.presence &&
-  one.state === other.state &&
-  one.serving === other.serving &&
-  one.readOnly === other.readOnly &&
-  one.hasDiverged === other.hasDiverged &&
-  one.epoch === other.epoch;
-
-const isSame = (one: SeatView, other: SeatView): boolean =>
-  isSameExceptZxids(one, other) && one.zxid === other.zxid && one.loggedZxid === other.loggedZxid;

@@ -1,0 +1,82 @@
+/**
+ * What a server reports about itself to the pages that show it. It travels as one object, so a new field needs only its
+ * source, its two encodings (`serverReport.ts` and `eventCodec.ts`) and its view. Pure.
+ */
+
+import { type Epoch, epoch, type Zxid, zxid } from '../wire/ids.ts';
+import type { ServerState } from '../wire/serverStates.ts';
+
+export interface ServerStatus {
+  readonly state: ServerState;
+  /** Whether it answers clients as part of a quorum. */
+  readonly serving: boolean;
+  /** True while it has no leader and answers only reads. `serving` is then false. */
+  readonly readOnly?: boolean | undefined;
+  /** True while it serves a tree that does not match its leader's digest. */
+  readonly hasDiverged?: boolean | undefined;
+  /** The last transaction the server has applied. */
+  readonly zxid: Zxid;
+  /** The last transaction on its disk, committed or not. */
+  readonly loggedZxid: Zxid;
+  /** The last epoch in which the server took part (`currentEpoch`). */
+  readonly epoch: Epoch;
+}
+
+/** A change of an `urgent` field is announced and drawn at once. A `paced` one changes too often for that. */
+const FIELDS: Readonly<Record<keyof ServerStatus, 'urgent' | 'paced'>> = {
+  state: 'urgent',
+  serving: 'urgent',
+  readOnly: 'urgent',
+  hasDiverged: 'urgent',
+  zxid: 'paced',
+  loggedZxid: 'paced',
+  epoch: 'urgent',
+};
+
+export const NOT_STARTED: ServerStatus = {
+  state: 'LOOKING',
+  serving: false,
+  zxid: zxid(0n),
+  loggedZxid: zxid(0n),
+  epoch: epoch(0),
+};
+
+type Nullable = 'state' | 'zxid' | 'loggedZxid' | 'epoch';
+
+/** A status as others know it. A server that is stopped or absent has no `state`, and an older version sends fewer fields. */
+export type KnownStatus = Pick<ServerStatus, 'serving'> & {
+  readonly [Name in Nullable]: ServerStatus[Name] | null;
+} & {
+  readonly [Name in Exclude<keyof ServerStatus, Nullable | 'serving'>]?:
+    | ServerStatus[Name]
+    | undefined;
+};
+
+/** Copies the status out of an object that has more fields. */
+export const pickStatus = (source: KnownStatus): KnownStatus =>
+  Object.fromEntries(Object.entries(source).filter(([name]) => name in FIELDS)) as KnownStatus;
+
+const PACED = Object.entries(FIELDS).flatMap(([name, pace]) => (pace === 'paced' ? [name] : []));
+
+/** Compares two objects that contain a status. `paced` means that only such fields differ. */
+export function compareStatus<Status extends Partial<KnownStatus>>(
+  before: Status,
+  after: Status,
+): 'same' | 'paced' | 'urgent' {
+  const changed = listDifferences(before, after);
+  if (changed.length === 0) return 'same';
+  return changed.every((name) => PACED.includes(name)) ? 'paced' : 'urgent';
+}
+
+function listDifferences(one: object, other: object): readonly string[] {
+  return Object.keys({ ...one, ...other }).filter(
+    (name) => !isEqual(Reflect.get(one, name), Reflect.get(other, name)),
+  );
+}
+
+function isEqual(one: unknown, other: unknown): boolean {
+  if (typeof one !== 'object' || typeof other !== 'object' || one === null || other === null) {
+    return one === other;
+  }
+  return listDifferences(one, other).length === 0;
+}
