@@ -35,7 +35,7 @@ const LAYERS = {
     'admin',
   ],
   'src/inspect': ['data', 'logs'],
-  'src/room': ['membership', 'transport', 'control', 'session', 'demo', 'audience'],
+  'src/room': ['membership', 'transport', 'control', 'session', 'demo', 'audience', 'member'],
   'src/platform/browser': ['disk', 'net', 'worker', 'guest'],
   'src/ui': [
     'util',

@@ -3,19 +3,13 @@
  * closes.
  */
 
-import type { ClaimedSeat, SeatRequest } from '../../room/membership/seats/claimSeat.ts';
-import { getRoomRight, type RoomLink } from '../../room/membership/invites/roomLink.ts';
-import { toRoomMembership } from '../../room/membership/seats/roomMembership.ts';
-import { sid as sidOf } from '../../core/wire/ids.ts';
-import { EventLog } from './eventLog.ts';
-import { EventSubscriptions } from '../../room/session/eventSubscriptions.ts';
+import type { ClaimedSeat } from '../../room/membership/seats/claimSeat.ts';
+import type { RoomLink } from '../../room/membership/invites/roomLink.ts';
+import { type JoinHandler, JoiningMember } from '../../room/member/joiningMember.ts';
 import { linkMismatchText } from '../../room/membership/seats/refusals.ts';
 import { explainStorageError } from './disk/storageErrors.ts';
 import { whenNetworkChanges } from './net/networkChanges.ts';
-import { RoomSession } from '../../room/session/roomSession.ts';
-import type { RoomSessionHandler } from '../../room/session/sessionWorld.ts';
-import type { Clock } from '../../core/ports/clock.ts';
-import type { Random } from '../../core/ports/random.ts';
+import type { RoomSession } from '../../room/session/roomSession.ts';
 import { Sealer } from '../../room/membership/signalling/sealing.ts';
 import { newId } from '../../room/membership/signalling/signalling.ts';
 import type { WaitReason } from '../../room/membership/seats/seating.ts';
@@ -59,78 +53,36 @@ export interface JoinOptions {
 
 /** @throws JoinError */
 export async function joinRoom(link: RoomLink, options: JoinOptions): Promise<TabServer> {
-  const random = new CryptoRandom();
-  const events = new EventLog(
-    new EventSubscriptions(({ topics, perSecondCount }) => worker.watch(topics, perSecondCount)),
-  );
+  const worker = new ServerWorker(options.makeWorker());
   let server: TabServer | null = null;
-  /** Null until the session is open. The Worker starts ticking before that. */
   let opened: RoomSession | null = null;
-  let workerBroke = (_reason: string): void => {};
-  const broken = new Promise<string>((resolve) => (workerBroke = resolve));
-  const worker: ServerWorker = new ServerWorker(options.makeWorker(), {
-    status: (status) => server?.statusChanged(status),
-    stopped: (failure) => {
-      if (server !== null) server.serverStopped(failure);
-      else if (failure !== null) workerBroke(failure);
-    },
-    events: (records, missedCount) => events.add(records, missedCount),
-    snapshot: (answer) => server?.directory.snapshotAnswered(answer),
-    reconfigured: (config) => opened?.roster.voters.learn(toRoomMembership(link.servers, config)),
-    tick: () => {
-      opened?.tick(server?.report() ?? null);
-      server?.tick();
-    },
-    dial: (to, port, handler) => opened?.links.dial(to, port, handler) ?? null,
-  });
   const leave = () => {
     opened?.leave();
     worker.terminate();
     // The browser may restore this page from the back-forward cache. It is not a server until it rejoins.
-    server?.serverStopped('This page was left.');
+    server?.member.serverStopped('This page was left.');
   };
   try {
     const test =
       globalThis.tabkeeperTestProcess === undefined
         ? null
         : await (await import('./testPage.ts')).TabTest.join(link, worker);
-    const session: RoomSession = await openSession(
-      link,
-      options.signallingUrl,
-      worker.clock,
-      random,
-      {
-        event: (event) => {
-          if (session.seat !== null) events.addRoomEvent(sidOf(session.seat.sid), event);
-        },
-        changed: () => server?.membersChanged(),
-        incoming: (from, port, pipe) =>
-          worker.accept({ port, to: session.seat?.sid ?? 0, from }, pipe),
-        ownsDisk: () => server?.ownsDisk() ?? Promise.resolve(false),
-        unseated: () => startOver(link, options.sidStorage),
-        waiting: (reason) => options.waiting?.(reason, session.serverProblem),
-        events: (tab, sid, text) => server?.eventSharing.received(tab, sid, text),
-        control: (member, text) => server?.roomControl.received(member, text),
-        linkUp: (tab, sid) => server?.eventSharing.linkUp(tab, sid),
-        tabGone: (tab) => server?.eventSharing.tabGone(tab),
-      },
-    );
+    const joining: JoiningMember = await openMember(link, options.signallingUrl, worker, {
+      event: (event) => joining.record(event),
+      ownsDisk: () => server?.directory.isOurs() ?? Promise.resolve(false),
+      unseated: () => startOver(link, options.sidStorage),
+      waiting: (reason) => options.waiting?.(reason, session.serverProblem),
+    });
+    const { session } = joining;
     opened = session;
     whenPageGoes(leave);
     whenNetworkChanges(globalThis, navigator, () => session.networkChanged());
     // The page's timers run in the Worker, so without it the claim would never time out.
-    const seat = await Promise.race([takeSeat(session, link, options), broken.then(refuse)]);
+    const seat = await Promise.race([takeSeat(joining, link, options), worker.broken.then(refuse)]);
     // A busy browser kills a page that does not handle "pagehide" within half a second, so warn the others early.
     globalThis.addEventListener('beforeunload', () => session.aboutToLeave());
     test?.seated(seat.sid);
-    server = new TabServer(link, {
-      pageUrl: options.pageUrl,
-      seat,
-      session,
-      worker,
-      events,
-      random,
-    });
+    server = new TabServer(link, { pageUrl: options.pageUrl, seat, joining, worker });
     test?.started(server);
     session.reportEarlierProblems();
     return server;
@@ -142,14 +94,15 @@ export async function joinRoom(link: RoomLink, options: JoinOptions): Promise<Ta
 }
 
 /** `serverUrl` is null if there is no room server. */
-async function openSession(
+async function openMember(
   link: RoomLink,
   serverUrl: string | null,
-  clock: Clock,
-  random: Random,
-  handler: RoomSessionHandler,
-): Promise<RoomSession> {
+  worker: ServerWorker,
+  handler: JoinHandler,
+): Promise<JoiningMember> {
   const { room } = link;
+  const { clock } = worker;
+  const random = new CryptoRandom();
   const sealer = new Sealer(room, link.key, random);
   const { relayName } = sealer;
   const tab = newId(random);
@@ -172,20 +125,20 @@ async function openSession(
     nearby: (received: (sealed: Uint8Array) => void) =>
       new BroadcastSignalling(relayName, tab, received),
   };
-  return new RoomSession(tab, link, sealer, world, handler);
+  return new JoiningMember(tab, link, sealer, world, worker, handler);
 }
 
 /** @throws JoinError */
 async function takeSeat(
-  session: RoomSession,
+  joining: JoiningMember,
   link: RoomLink,
   { sidStorage, isNewRoom }: JoinOptions,
 ): Promise<ClaimedSeat> {
-  const { knownServers, knowsAnotherKey } = session;
+  const { knownServers, knowsAnotherKey } = joining.session;
   if (knownServers !== link.servers || knowsAnotherKey) {
     return refuse(linkMismatchText(knownServers, link.servers));
   }
-  const result = await session.join(seatRequestOf(link, sidStorage), isNewRoom);
+  const result = await joining.claimSeat(readLastSid(link, sidStorage), isNewRoom);
   if (result.kind === 'refused') throw new JoinError(result.reason, result.isFull);
   preferSeat(link, result.seat.sid, sidStorage);
   return result.seat;
@@ -200,10 +153,9 @@ function refuse(reason: string): never {
   throw new JoinError(reason);
 }
 
-function seatRequestOf(link: RoomLink, sidStorage: Storage | null): SeatRequest {
+function readLastSid(link: RoomLink, sidStorage: Storage | null): number | null {
   const last = Number(sidStorage?.getItem(lastSidKey(link)));
-  const lastSid = Number.isSafeInteger(last) && last > 0 ? last : null;
-  return { sid: link.sid, observer: link.observer || getRoomRight(link) === 'watch', lastSid };
+  return Number.isSafeInteger(last) && last > 0 ? last : null;
 }
 
 /**

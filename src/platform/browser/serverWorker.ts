@@ -7,57 +7,46 @@ import { type Remote, wrap } from 'comlink';
 import type { FailpointStep } from '../../faults/failpoints.ts';
 import type { ServerCondition } from '../../faults/serverCondition.ts';
 import type { Clock } from '../../core/ports/clock.ts';
-import type { Port } from '../../core/ports/network.ts';
-import type { ConfigView, ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
+import type { ProbeTopic } from '../../core/ports/probe.ts';
 import type { ServerInside } from '../../core/ports/inside.ts';
 import type { SnapshotRequestResult } from '../../core/quorum/runningPeer.ts';
 import { reportStorageHealth } from './disk/storageHealth.ts';
 import { PageClock } from './pageClock.ts';
+import type { MemberServer, ServerFault, ServerHandler } from '../../room/member/memberPlatform.ts';
 import type { Pipe, PipeHandler } from '../../room/transport/pipe.ts';
 import type { MuxPipe, PipeHeader } from '../../room/transport/pipeMux.ts';
 import { isLocalPipe, PipeMux } from '../../room/transport/pipeMux.ts';
 import type { ServerTestOptions } from './worker/serverTestOptions.ts';
 import type {
   ControlEvent,
-  FaultMessage,
   ServerStartOptions,
   TestNotification,
   TimerRequest,
   WorkerApi,
   WorkerNotification,
   WorkerPorts,
-  WorkerStatus,
 } from './worker/workerMessages.ts';
 
-export interface ServerWorkerHandler {
-  status(status: WorkerStatus): void;
-  stopped(failure: string | null): void;
-  events(records: readonly ProbeRecord[], missedCount: number): void;
-  snapshot(answer: SnapshotRequestResult): void;
-  /** The server reports its active configuration, during or after a reconfiguration. */
-  reconfigured(config: ConfigView): void;
-  tick(): void;
-  /** Connects the server to another one. Returns null if that server is not in the room. */
-  dial(to: number, port: Port, handler: PipeHandler): Pipe | null;
-}
-
-export class ServerWorker {
+export class ServerWorker implements MemberServer {
   readonly clock: Clock;
+  /** Resolves with a message for the user if the Worker cannot be loaded, or has an uncaught error. */
+  readonly broken: Promise<string>;
   onTestNotification: ((notification: TestNotification) => void) | null = null;
   readonly #worker: Worker;
   readonly #remote: Remote<WorkerApi>;
   readonly #mux: PipeMux;
-  readonly #handler: ServerWorkerHandler;
+  #handler: ServerHandler | null = null;
+  #resolveBroken = (_reason: string): void => {};
   #editors: readonly number[] | null = null;
 
-  constructor(worker: Worker, handler: ServerWorkerHandler) {
+  constructor(worker: Worker) {
     this.#worker = worker;
-    this.#handler = handler;
+    this.broken = new Promise((resolve) => (this.#resolveBroken = resolve));
     const control = new MessageChannel();
     const pipes = new MessageChannel();
     const ports: WorkerPorts = { control: control.port2, pipes: pipes.port2 };
     worker.postMessage(ports, [control.port2, pipes.port2]);
-    worker.onerror = (event: Event) => handler.stopped(describeWorkerError(event));
+    worker.onerror = (event: Event) => this.#broke(describeWorkerError(event));
     this.#remote = wrap<WorkerApi>(control.port1);
     const post = (request: TimerRequest): void => control.port1.postMessage(request);
     const clock = new PageClock(
@@ -76,6 +65,10 @@ export class ServerWorker {
     pipes.port1.onmessage = ({ data }: MessageEvent<unknown>) => this.#mux.received(data);
   }
 
+  listen(handler: ServerHandler): void {
+    this.#handler = handler;
+  }
+
   start(options: ServerStartOptions): void {
     void this.#reportFailure(this.#remote.start(options));
   }
@@ -84,7 +77,7 @@ export class ServerWorker {
     void this.#reportFailure(this.#remote.stop());
   }
 
-  fault(fault: FaultMessage): void {
+  fault(fault: ServerFault): void {
     void this.#reportFailure(this.#remote.fault(fault));
   }
 
@@ -103,9 +96,8 @@ export class ServerWorker {
     void this.#reportFailure(this.#remote.learnMembers(members));
   }
 
-  takeSnapshot(): void {
-    const answered = this.#remote.takeSnapshot().then((answer) => this.#handler.snapshot(answer));
-    void this.#reportFailure(answered);
+  takeSnapshot(answer: (result: SnapshotRequestResult) => void): void {
+    void this.#reportFailure(this.#remote.takeSnapshot().then(answer));
   }
 
   cancelSnapshot(): void {
@@ -163,10 +155,8 @@ export class ServerWorker {
     };
     const way = isLocalPipe(header)
       ? this.open(header, handler)
-      : this.#handler.dial(header.to, header.port, {
-          ...handler,
-          take: (channel) => pipe.move(channel),
-        });
+      : (this.#handler?.dial(header, { ...handler, take: (channel) => pipe.move(channel) }) ??
+        null);
     if (way === null) {
       pipe.fail(`no tab of this room is server ${header.to} now`);
       return { message: () => {}, closed: () => {} };
@@ -177,13 +167,13 @@ export class ServerWorker {
   #received(message: WorkerNotification, clock: PageClock): void {
     switch (message.kind) {
       case 'status':
-        return this.#handler.status(message.status);
+        return this.#handler?.status(message.status);
       case 'stopped':
-        return this.#handler.stopped(message.failure);
+        return this.#handler?.stopped(message.failure);
       case 'events':
-        return this.#handler.events(message.records, message.missedCount);
+        return this.#handler?.events(message.records, message.missedCount);
       case 'reconfigured':
-        return this.#handler.reconfigured(message.config);
+        return this.#handler?.reconfigured(message.config);
       case 'storage':
         return reportStorageHealth('worker', message.health);
       case 'timer':
@@ -192,15 +182,18 @@ export class ServerWorker {
       case 'halted':
         return this.onTestNotification?.(message);
       case 'tick':
-        return this.#handler.tick();
+        return this.#handler?.tick();
     }
   }
 
   /** Treats a failed request like an uncaught error in the Worker. Comlink turns such errors into rejections. */
   #reportFailure(request: Promise<void>): Promise<void> {
-    return request.catch((error: unknown) =>
-      this.#handler.stopped(describeBreakdown(String(error))),
-    );
+    return request.catch((error: unknown) => this.#broke(describeBreakdown(String(error))));
+  }
+
+  #broke(reason: string): void {
+    this.#resolveBroken(reason);
+    this.#handler?.stopped(reason);
   }
 }
 

@@ -2,15 +2,11 @@
 
 import { readOnlyOptions } from '../../client/readOnlyMode.ts';
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
-import type { Random } from '../../core/ports/random.ts';
 import type { World } from '../../core/ports/world.ts';
 import type { Admin } from '../../room/membership/admin.ts';
 import { formatSeatHost } from '../../room/membership/seats/seats.ts';
 import { RenewingClient } from './renewingClient.ts';
 import { openClient } from './openClient.ts';
-import type { Pipe, PipeHandler } from '../../room/transport/pipe.ts';
-import type { PipeHeader } from '../../room/transport/pipeMux.ts';
-import { PipeNetwork } from '../../room/transport/pipeNetwork.ts';
 
 /**
  * This is within ZooKeeper's limits for a tick of 2 s. A hidden tab still pings, since its timers run in the Worker.
@@ -25,7 +21,6 @@ export interface TabClientsHost extends Pick<
 > {
   readonly sid: number;
   readonly readOnlyMode: boolean;
-  dialFromPage(header: PipeHeader, handler: PipeHandler): Pipe;
 }
 
 export class TabClients implements Pick<Admin, 'status' | 'members' | 'roomEvents' | 'right'> {
@@ -36,11 +31,9 @@ export class TabClients implements Pick<Admin, 'status' | 'members' | 'roomEvent
   readonly #pageClient: RenewingClient;
 
   /** `renewed` is called when an expired session has been replaced. */
-  constructor(server: TabClientsHost, clock: World['clock'], random: Random, renewed: () => void) {
+  constructor(server: TabClientsHost, clientWorld: TabClients['clientWorld'], renewed: () => void) {
     this.#server = server;
-    const dial = (header: PipeHeader, handler: PipeHandler): Pipe =>
-      server.dialFromPage(header, handler);
-    this.clientWorld = { clock, network: new PipeNetwork(0, dial, clock), random };
+    this.clientWorld = clientWorld;
     const open = (): ZooKeeper =>
       openClient(
         this.clientWorld,

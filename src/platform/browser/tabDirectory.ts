@@ -1,101 +1,133 @@
-/**
- * The part of the `Admin` port that manages a tab's data directory. It requests snapshots, and keeps the server stopped
- * while a caller modifies the files.
- */
+/** A tab's data directory in IndexedDB: who owns it, whether it still exists, and the part of the `Admin` port that manages it. */
 
+import type { SeatedMember } from '../../room/member/seatedMember.ts';
 import type { DirectoryAdmin, SnapshotAnswer } from '../../room/membership/admin.ts';
-
-/** The server operations that {@link TabDirectory} uses. */
-export interface DirectoryServer {
-  readonly running: boolean;
-  /** Whether this tab's invite link allows replacing the files. */
-  readonly mayRestore: boolean;
-  /** Creates an additional owner id under which the files still belong to this server. */
-  newOwner(): string;
-  /** The files need no more protection. See `RestoreGuard`. */
-  release(reason: 'downloaded' | 'replaced'): Promise<void>;
-  start(): void;
-  stop(): void;
-  takeSnapshot(): void;
-  cancelSnapshot(): void;
-}
+import { getRoomRight, mayDeleteData } from '../../room/membership/invites/roomLink.ts';
+import type { ClaimedSeat } from '../../room/membership/seats/claimSeat.ts';
+import { newId } from '../../room/membership/signalling/signalling.ts';
+import { watchForDeletion } from './deletionWatch.ts';
+import {
+  completed,
+  createDurableStore,
+  diskDatabaseName,
+  type DiskMeta,
+  META_KEY,
+  parseDiskMeta,
+  readDiskOwner,
+} from './disk/diskRecords.ts';
+import { StoredDirectory } from './disk/storedDirectory.ts';
+import type { ServerWorker } from './serverWorker.ts';
+import type { ServerStartOptions } from './worker/workerMessages.ts';
 
 export class TabDirectory implements DirectoryAdmin {
   readonly databaseName: string;
   readonly diskId: string;
-  readonly #server: DirectoryServer;
-  /** Callers that wait for the snapshot being written. */
-  #snapshotWaiters: ((answer: SnapshotAnswer) => void)[] = [];
-  #stopWaiters: (() => void)[] = [];
-  #held = false;
+  readonly #seat: ClaimedSeat;
+  readonly #member: SeatedMember;
+  readonly #worker: ServerWorker;
+  /** The owner ids that this tab has used since the last start. Any other id means that another tab took over the disk. */
+  #owners: string[] = [];
+  #isDeleted = false;
+  /** Null from a start until the server has opened its disk. */
+  #stopDeletionWatch: (() => void) | null = null;
+  /** The snapshot that is being written. */
+  #snapshot: Promise<SnapshotAnswer> | null = null;
 
-  constructor(databaseName: string, diskId: string, server: DirectoryServer) {
-    this.databaseName = databaseName;
-    this.diskId = diskId;
-    this.#server = server;
+  constructor(seat: ClaimedSeat, member: SeatedMember, worker: ServerWorker) {
+    this.databaseName = diskDatabaseName(member.parts.link.room, seat.sid);
+    this.diskId = seat.diskId;
+    this.#seat = seat;
+    this.#member = member;
+    this.#worker = worker;
   }
 
-  /** True while the files are being modified, during which the server must not run. */
-  get held(): boolean {
-    return this.#held;
+  /** Whether the browser has deleted it since the last start. */
+  get isDeleted(): boolean {
+    return this.#isDeleted;
+  }
+
+  /** Whether no other tab has opened it since the last start. */
+  async isOurs(): Promise<boolean> {
+    const owner = await readDiskOwner(this.databaseName);
+    return typeof owner === 'string' && this.#owners.includes(owner);
+  }
+
+  /** Returns what the Worker needs to open it for a new run. */
+  acquire(): Pick<ServerStartOptions, 'databaseName' | 'disk' | 'owner'> {
+    const { diskId, history } = this.#seat;
+    this.#owners = [];
+    const owner = this.#addOwner();
+    // The Worker recreates a deleted disk, so reset the deletion watch.
+    this.#stopDeletionWatch?.();
+    this.#stopDeletionWatch = null;
+    if (this.#isDeleted) void this.#member.parts.session.seating.restoreRecord();
+    this.#isDeleted = false;
+    // If the browser has deleted the disk since, the server must not vote until a leader has synchronised it.
+    return { databaseName: this.databaseName, disk: { diskId, history, trustEmpty: false }, owner };
+  }
+
+  /** Call once the server has opened it. */
+  opened(): void {
+    this.#stopDeletionWatch ??= watchForDeletion(this.databaseName, this.#worker.clock, () => {
+      this.#isDeleted = true;
+      // A clean shutdown would wait for the disk.
+      if (this.#member.run.running) this.#worker.fault({ type: 'crash' });
+      this.#member.changed();
+    });
   }
 
   takeSnapshot(): Promise<SnapshotAnswer> {
-    return new Promise((resolve) => {
-      this.#snapshotWaiters.push(resolve);
-      if (this.#snapshotWaiters.length === 1) this.#server.takeSnapshot();
-    });
+    return (this.#snapshot ??= new Promise((resolve) =>
+      this.#worker.takeSnapshot((answer) => {
+        this.#snapshot = null;
+        resolve(answer);
+      }),
+    ));
   }
 
   cancelSnapshot(): void {
-    this.#server.cancelSnapshot();
+    this.#worker.cancelSnapshot();
   }
 
   downloaded(): Promise<void> {
-    return this.#server.release('downloaded');
+    return this.#member.releaseNewerData();
   }
 
   start(): void {
-    this.#server.start();
+    this.#member.run.start();
   }
 
   async whileStopped(work: (owner: string) => Promise<void>, thenStart: boolean): Promise<void> {
-    if (!this.#server.mayRestore) throw new Error('This tab’s link does not let it restore data.');
-    await this.whileEnded(work, thenStart);
-  }
-
-  /**
-   * Like {@link whileStopped}, but without the permission check. Faults use it, since their sender is already
-   * authorized.
-   */
-  async whileEnded(work: (owner: string) => Promise<void>, thenStart: boolean): Promise<void> {
-    if (this.#held) throw new Error('Another operation on this server’s files is in progress.');
-    this.#held = true;
-    let startAgain = true;
-    try {
-      await this.#stopped();
-      await work(this.#server.newOwner());
-      await this.#server.release('replaced');
-      startAgain = thenStart;
-    } finally {
-      this.#held = false;
-      if (startAgain) this.#server.start();
+    if (!mayDeleteData(getRoomRight(this.#member.parts.link))) {
+      throw new Error('This tab’s link does not let it restore data.');
     }
+    await this.#member.replaceFiles(() => work(this.#addOwner()), thenStart);
   }
 
-  snapshotAnswered(answer: SnapshotAnswer): void {
-    for (const waiter of this.#snapshotWaiters.splice(0)) waiter(answer);
-  }
-
-  serverStopped(): void {
-    for (const waiter of this.#stopWaiters.splice(0)) waiter();
-  }
-
-  #stopped(): Promise<void> {
-    if (!this.#server.running) return Promise.resolve();
-    return new Promise((resolve) => {
-      this.#stopWaiters.push(resolve);
-      this.#server.stop();
+  /** See `SeatPlatform.wipe`. */
+  async wipe(): Promise<void> {
+    const { databaseName, diskId } = this;
+    const owner = this.#addOwner();
+    await createDurableStore(databaseName)('readwrite', (records) => {
+      const meta = records.get(META_KEY);
+      meta.onsuccess = () => {
+        const known = parseDiskMeta(meta.result);
+        if (known?.diskId !== diskId) return;
+        records.put({ ...known, trustEmpty: false } satisfies DiskMeta, META_KEY);
+      };
+      return completed(records.transaction);
     });
+    await new StoredDirectory(databaseName).replace(
+      [],
+      diskId,
+      owner,
+      new AbortController().signal,
+    );
+  }
+
+  #addOwner(): string {
+    const owner = newId(this.#member.parts.random);
+    this.#owners.push(owner);
+    return owner;
   }
 }

@@ -27,7 +27,6 @@ import type { Sealer } from '../membership/signalling/sealing.ts';
 import { VotingRight } from '../membership/invites/votingRight.ts';
 import { newId, Signalling } from '../membership/signalling/signalling.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
-import { RestoreGuard } from './restoreGuard.ts';
 import { SharedFaults } from '../control/sharedFaults.ts';
 import { ClientHub } from './clientHub.ts';
 import { ClientLinks } from './clientLinks.ts';
@@ -58,7 +57,6 @@ export class RoomSession {
   readonly seating: Seating;
   readonly links: LinkManager;
   readonly sharedFaults: SharedFaults;
-  readonly restoreGuard: RestoreGuard;
   /** The peer links to members without a seat. */
   readonly clients: ClientLinks;
   readonly #world: SessionWorld;
@@ -133,7 +131,6 @@ export class RoomSession {
       },
     );
     this.sharedFaults = new SharedFaults(link.room, this.roster, clock);
-    this.restoreGuard = new RestoreGuard(this.roster, clock);
     this.seating = new Seating(
       this.roster,
       {

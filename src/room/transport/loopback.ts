@@ -5,15 +5,15 @@ import type { Pipe, PipeHandler } from './pipe.ts';
 
 /** `accept` gets the other end. Messages are delivered asynchronously, as on any other pipe. */
 export function loopback(
-  { soon }: Pick<Clock, 'soon'>,
+  clock: Pick<Clock, 'soon'>,
   handler: PipeHandler,
   accept: (pipe: Pipe) => PipeHandler,
 ): Pipe {
   let isOpen = true;
   const endTo = (to: () => PipeHandler): Pipe => ({
-    send: (message) => void soon(() => isOpen && to().message(message)),
+    send: (message) => void clock.soon(() => isOpen && to().message(message)),
     close: () =>
-      void soon(() => {
+      void clock.soon(() => {
         if (!isOpen) return;
         isOpen = false;
         to().closed('the other side closed the connection');

@@ -46,3 +46,15 @@ export function withArrayBuffer(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
     ? new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength)
     : new Uint8Array(bytes);
 }
+
+/** Closes an incoming pipe that nobody can handle. */
+export function refusePipe(pipe: Pipe): PipeHandler {
+  pipe.close();
+  return { message: () => {}, closed: () => {} };
+}
+
+/** Returns a pipe that fails, because that server is not in the room. */
+export function unreachablePipe(sid: number, handler: PipeHandler): Pipe {
+  queueMicrotask(() => handler.closed(`no tab of this room is server ${sid} now`));
+  return { send: () => {}, close: () => {} };
+}

@@ -1,6 +1,6 @@
 /** A simulated browser: the storage and locks that its tabs share. */
 
-import type { SimClock } from '../../../src/platform/sim/simClock.ts';
+import type { ClockSettings, SimClock } from '../../../src/platform/sim/simClock.ts';
 import { SimDisk } from '../../../src/platform/sim/simDisk.ts';
 import { emptyRoomRecord, type RoomRecord } from '../../../src/room/membership/seats/bindings.ts';
 import {
@@ -33,6 +33,8 @@ export class SimBrowser implements Machine {
   readonly name: string;
   readonly latencyMs: number;
   connection: Machine['connection'] = 'online';
+  signallingDelayMs = 0;
+  readonly clockSettings: ClockSettings = { wallOffsetMs: 0, rate: 1 };
   record: RoomRecord;
   readonly disks = new Map<number, BrowserDisk>();
   /** The disks that the user has agreed to lose. */
@@ -58,7 +60,7 @@ export class SimBrowser implements Machine {
   }
 
   /** A transaction commits a moment before the tab hears of it. */
-  #transaction<Result>(clock: SimClock, run: () => Result): Promise<Result> {
+  transaction<Result>(clock: SimClock, run: () => Result): Promise<Result> {
     return new Promise((resolve) =>
       clock.after(this.storeMs, () => {
         const result = run();
@@ -74,7 +76,7 @@ export class SimBrowser implements Machine {
       knewRoom: false,
       lossReason: null,
       update: async (change: (record: RoomRecord) => RoomRecord) =>
-        (memory.record = await this.#transaction(clock, () => this.#store(change(this.record)))),
+        (memory.record = await this.transaction(clock, () => this.#store(change(this.record)))),
     };
     return memory;
   }
@@ -103,13 +105,13 @@ export class SimBrowser implements Machine {
   seatDisks(clock: SimClock): SeatDisks {
     return {
       read: (sid) =>
-        this.#transaction(clock, () => {
+        this.transaction(clock, () => {
           const disk = this.disks.get(sid);
           return disk === undefined
             ? null
             : { ...disk.meta, hasData: disk.files.names().some(isDataFile) };
         }),
-      create: (sid, meta) => this.#transaction(clock, () => void this.createDisk(sid, meta)),
+      create: (sid, meta) => this.transaction(clock, () => void this.createDisk(sid, meta)),
     };
   }
 

@@ -14,6 +14,8 @@ import { BURST_SECONDS, DEFAULT_RELAY_LIMITS } from '../../../src/roomServer/rel
 
 export interface Machine {
   readonly latencyMs: number;
+  /** Added to the latency of its connection to the room server. */
+  signallingDelayMs: number;
   /** Without signalling, existing peer links keep working. */
   connection: 'online' | 'noSignalling' | 'offline';
 }
@@ -32,6 +34,8 @@ export class RoomNetwork {
   readonly #handlers = new Map<Endpoint, RoomServerHandler>();
   readonly #connected = new Set<Endpoint>();
   readonly #nearby = new Map<Endpoint, (sealed: Uint8Array) => void>();
+  /** When the last message on each path through the room server arrives. */
+  readonly #arrivals = new Map<string, number>();
   readonly #links = new Map<string, SimLink[]>();
 
   constructor(time: SimTime, random: SimRandom) {
@@ -77,7 +81,15 @@ export class RoomNetwork {
   #relay(from: Endpoint, to: string | null, deliver: (handler: RoomServerHandler) => void): void {
     for (const other of this.#connected) {
       if (other === from || (to ?? other.id) !== other.id) continue;
-      other.clock.after(from.browser.latencyMs + other.browser.latencyMs, () => {
+      const [path, { nowMs }] = [from.id + other.id, this.#time];
+      const delayMs = [from.browser, other.browser].reduce(
+        (sum, { latencyMs, signallingDelayMs }) => sum + latencyMs + signallingDelayMs,
+        0,
+      );
+      // The gap keeps rounding errors from reordering messages.
+      const arrivalMs = Math.max(nowMs + delayMs, (this.#arrivals.get(path) ?? 0) + 1e-6);
+      this.#arrivals.set(path, arrivalMs);
+      other.clock.after(arrivalMs - nowMs, () => {
         const handler = this.#handlers.get(other);
         if (handler !== undefined && this.#connected.has(other)) deliver(handler);
       });

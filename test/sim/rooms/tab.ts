@@ -1,39 +1,30 @@
-/** A simulated tab: a real room session and a real server, wired together as `joinRoom` does. */
+/** A simulated tab: the real member and server, on a simulated browser's storage and links. */
 
 import { ZooKeeper } from '../../../src/client/zooKeeper.ts';
-import { parseQuorumVerifier } from '../../../src/core/config/configText.ts';
 import type { ProbeEvent } from '../../../src/core/ports/probe.ts';
-import { startMember } from '../../../src/core/quorum/startMember.ts';
-import type { ReconfigRequest } from '../../../src/core/wire/clientRequests.ts';
 import { KeeperError } from '../../../src/core/wire/errorCodes.ts';
-import { sid as sidOf } from '../../../src/core/wire/ids.ts';
-import { MemberList } from '../../../src/platform/browser/memberList.ts';
 import { SimClock } from '../../../src/platform/sim/simClock.ts';
+import { reconfigureRoom } from '../../../src/room/control/reconfigurer.ts';
+import type { RunPlatform } from '../../../src/room/member/hostedRun.ts';
+import { HostedServer } from '../../../src/room/member/hostedServer.ts';
+import { JoiningMember } from '../../../src/room/member/joiningMember.ts';
+import type { SeatedMember } from '../../../src/room/member/seatedMember.ts';
 import type { ClaimedSeat } from '../../../src/room/membership/seats/claimSeat.ts';
-import { roomConfig } from '../../../src/room/membership/roomConfig.ts';
-import { getRoomRight, type RoomLink } from '../../../src/room/membership/invites/roomLink.ts';
+import type { RoomLink } from '../../../src/room/membership/invites/roomLink.ts';
 import {
   formatMemberLines,
-  formatRoomMembers,
   toRoomMembership,
 } from '../../../src/room/membership/seats/roomMembership.ts';
 import type { Sealer } from '../../../src/room/membership/signalling/sealing.ts';
 import type { WaitReason } from '../../../src/room/membership/seats/seating.ts';
-import { buildServerReport } from '../../../src/room/membership/signalling/serverReport.ts';
 import { newId } from '../../../src/room/membership/signalling/signalling.ts';
-import { reconfigureRoom } from '../../../src/room/control/reconfigurer.ts';
-import type { RoomControl } from '../../../src/room/control/roomControl.ts';
-import { RoomSession } from '../../../src/room/session/roomSession.ts';
-import { loopback } from '../../../src/room/transport/loopback.ts';
-import type { Pipe, PipeHandler } from '../../../src/room/transport/pipe.ts';
-import { PipeNetwork } from '../../../src/room/transport/pipeNetwork.ts';
+import type { RoomSession } from '../../../src/room/session/roomSession.ts';
 import { assessHealth, type RoomHealth } from '../../../src/ui/room/roomHealth.ts';
 import type { BrowserDisk, SimBrowser } from './browser.ts';
 import type { SimRoom } from './room.ts';
 
-const TICK_MS = 500;
+const FENCE_CHECK_MS = 500;
 const WRITE_TIMEOUT_MS = 3_000;
-const superCredentials = 'super:simulation';
 
 /** Passes the text through, because encryption would take most of the time. */
 const NO_SEALER = {
@@ -47,16 +38,13 @@ export class SimTab {
   readonly browser: SimBrowser;
   readonly link: RoomLink;
   readonly session: RoomSession;
+  readonly server: HostedServer;
+  member: SeatedMember | null = null;
   seat: ClaimedSeat | null = null;
   disk: BrowserDisk | null = null;
   waitReason: WaitReason | null = null;
   refusal: string | null = null;
-  /** Only directed tests give a tab one. See `control.ts`. */
-  control: RoomControl | null = null;
   readonly #room: SimRoom;
-  #peer: ReturnType<typeof startMember> | null = null;
-  #pipes: PipeNetwork | null = null;
-  #reported = '';
   #reloaded: SimTab | null = null;
 
   constructor(
@@ -67,13 +55,14 @@ export class SimTab {
     isNewRoom: boolean,
   ) {
     const { random, network } = room;
-    const clock = new SimClock(room.time);
+    const clock = new SimClock(room.time, browser.clockSettings);
     this.#room = room;
     this.id = newId(random);
     this.clock = clock;
     this.browser = browser;
     this.link = link;
-    this.session = new RoomSession(
+    this.server = new HostedServer(clock, random);
+    const joining: JoiningMember = new JoiningMember(
       this.id,
       link,
       NO_SEALER,
@@ -87,27 +76,26 @@ export class SimTab {
         nearby: (received) => network.nearby(this, received),
         roomServer: (handler) => network.roomServer(this, handler),
       },
+      this.server,
       {
-        event: () => {},
-        changed: () => this.control?.membersChanged(),
-        incoming: (from, port, pipe) => this.#accept({ port, to: this.sid ?? 0, from }, pipe),
+        event: (event) => joining.record(event),
         ownsDisk: () => Promise.resolve(this.disk?.owner === this),
         unseated: () => clock.after(20, () => this.reload(null)),
         waiting: (reason) => (this.waitReason = reason),
-        events: () => {},
-        control: (member, text) => this.control?.received(member, text),
-        linkUp: () => {},
-        tabGone: () => {},
       },
     );
-    const observer = link.observer || getRoomRight(link) === 'watch';
-    void this.session.join({ sid: link.sid, observer, lastSid }, isNewRoom).then((result) => {
+    this.session = joining.session;
+    void joining.claimSeat(lastSid, isNewRoom).then((result) => {
       if (!clock.alive) return;
-      if (result.kind === 'seated') return this.#start(result.seat);
+      if (result.kind === 'seated') return this.#occupy(joining, result.seat);
       this.refusal = result.reason;
       this.close();
     });
-    this.#tick();
+    this.#reloadIfFenced();
+  }
+
+  get #peer() {
+    return this.server.run?.peer ?? null;
   }
 
   get sid(): number | null {
@@ -115,7 +103,8 @@ export class SimTab {
   }
 
   get isServing(): boolean {
-    return this.clock.running && this.disk?.owner === this && this.#peer?.status().serving === true;
+    const isAwake = this.clock.running && !this.server.host.condition.isFrozen;
+    return isAwake && this.disk?.owner === this && this.#peer?.status().serving === true;
   }
 
   get isLeader(): boolean {
@@ -129,17 +118,12 @@ export class SimTab {
 
   /** What the page would say. Null until the tab has a seat. */
   get health(): RoomHealth | null {
-    if (this.#peer === null) return null;
-    const status = this.#peer.status();
+    if (this.member === null) return null;
     const { roster, serverProblem: roomServerProblem } = this.session;
-    const { voters, mayVote, isClosed } = roster.view;
-    const list = new MemberList(Number(status.sid), this.session, { listen: () => () => {} });
-    return assessHealth(
-      { ...status, servers: voters.map(sidOf), stopped: null },
-      list.members({ ...status, disk: 'here' }),
-      mayVote,
-      { isClosed, roomServerProblem, isSharingOff: this.#room.isSharingOff, wasShared: true },
-    );
+    const { mayVote, isClosed } = roster.view;
+    const { isSharingOff } = this.#room;
+    const facts = { isClosed, roomServerProblem, isSharingOff, wasShared: true };
+    return assessHealth(this.member.status(), this.member.members(), mayVote, facts);
   }
 
   /** The znodes that clients have created, read from the server's memory. */
@@ -152,107 +136,59 @@ export class SimTab {
     return `${this.browser.name}/${this.sid ?? '-'} (history ${this.seat?.history.slice(0, 4)}, ${state}, 0x${zxid.toString(16)})`;
   }
 
-  #accept(header: Parameters<PipeNetwork['incoming']>[0], pipe: Pipe): PipeHandler {
-    if (this.#pipes !== null) return this.#pipes.incoming(header, pipe);
-    pipe.close();
-    return { message: () => {}, closed: () => {} };
-  }
-
-  #members(): string {
-    return formatRoomMembers(this.link.servers, this.session.roster.voters.current, this.sid);
-  }
-
-  #start(seat: ClaimedSeat): void {
-    const { clock } = this;
-    const { sid } = seat;
-    const disk = this.browser.disks.get(sid) as BrowserDisk;
+  #occupy(joining: JoiningMember, seat: ClaimedSeat): void {
+    const disk = this.browser.disks.get(seat.sid) as BrowserDisk;
     [this.seat, this.disk, this.waitReason] = [seat, disk, null];
     disk.owner = this;
-    if (this.session.restoreGuard.keptZxid !== null) return;
-    const unreachable = (handler: PipeHandler): Pipe => {
-      clock.soon(() => handler.closed('that server is not in the room'));
-      return { send: () => {}, close: () => {} };
+    this.member = joining.occupy(seat, {
+      start: (options) => this.server.start(options, this.#createRunPlatform(disk)),
+      wipe: () => this.browser.transaction(this.clock, () => wipeDisk(disk)),
+      loadReconfigurer: () => Promise.resolve({ reconfigureRoom }),
+      // Drawing one would change the runs of the seeds that tests name.
+      superPassword: 'simulation',
+      statusChanged: () => this.#room.checkServed(this),
+      failed: (reason) => {
+        if (disk.owner === this) this.#room.violations.push(`stopped: ${String(this)}: ${reason}`);
+      },
+    });
+    this.member.run.start();
+    this.#room.seated(this, seat.sid);
+  }
+
+  #createRunPlatform(disk: BrowserDisk): RunPlatform {
+    return {
+      environment: [],
+      probe: { watches: (topic) => topic === 'peer', emit: (event) => this.#peerEvent(event) },
+      openDisk: async () => ({
+        disk: disk.files.open(this.clock),
+        settings: { dbAutocreate: disk.meta.trustEmpty },
+      }),
+      close: () => void (disk.owner === this && disk.files.crash()),
     };
-    const network = new PipeNetwork(
-      sid,
-      ({ to, port }, handler) => this.session.links.dial(to, port, handler) ?? unreachable(handler),
-      clock,
-    );
-    const config = roomConfig(
-      { sid, members: this.#members(), superCredentials },
-      disk.meta.trustEmpty,
-    );
-    const probe = {
-      watches: (topic: string) => topic === 'peer',
-      emit: (event: ProbeEvent) => void clock.soon(() => this.#peerEvent(event)),
-    };
-    const world = {
-      clock,
-      network,
-      probe,
-      random: this.#room.random,
-      disk: disk.files.open(clock),
-    };
-    const member = {
-      sid: sidOf(sid),
-      verifier: config.quorumVerifier ?? parseQuorumVerifier(this.#members()),
-    };
-    this.#pipes = network;
-    this.#peer = startMember(config, member, world, { environment: [] });
-    this.#room.seated(this, sid);
   }
 
   #peerEvent(event: ProbeEvent): void {
-    if (event.type === 'membership') {
-      const membership = toRoomMembership(this.link.servers, event.active);
-      this.session.roster.voters.learn(membership);
-      this.#room.configured(this, membership);
-      if (event.next !== null)
-        this.#room.factsOf(this).proposed.push(toRoomMembership(this.link.servers, event.next));
-    }
-    if (event.type === 'stopped' && event.cause !== 'told' && this.disk?.owner === this)
-      this.#room.violations.push(`stopped: ${String(this)}: ${event.reason}`);
-    if (this.session.restoreGuard.observe(event)) {
-      this.#room.violations.push(`kept stopped: ${String(this)}`);
-      this.#peer?.stop(() => {});
-    }
-    const report = this.#report();
-    const summary = `${report?.state} ${report?.serving} ${report?.epoch} ${report?.hasDiverged}`;
-    if (summary === this.#reported) return;
-    this.#reported = summary;
-    this.session.setReport(report);
-    this.#room.checkServed(this);
+    if (event.type !== 'membership') return;
+    this.#room.configured(this, toRoomMembership(this.link.servers, event.active));
+    if (event.next !== null)
+      this.#room.factsOf(this).proposed.push(toRoomMembership(this.link.servers, event.next));
   }
 
-  #report() {
-    return this.#peer === null ? null : buildServerReport(this.#peer.status(), 0);
+  /** A fenced server stops with an error, and its user reloads the page. */
+  #reloadIfFenced(): void {
+    if (this.disk !== null && this.disk.owner !== this) this.reload(null);
+    else this.clock.after(FENCE_CHECK_MS, () => this.#reloadIfFenced());
   }
 
-  #tick(): void {
-    // A fenced server stops with an error, and its user reloads the page.
-    if (this.disk !== null && this.disk.owner !== this) return void this.reload(null);
-    const report = this.#report();
-    if (!this.session.links.isMuted) this.session.tick(report);
-    if (report?.state === 'LOOKING' && this.session.roster.voters.isDynamic) {
-      this.#peer?.learnConfig(parseQuorumVerifier(this.#members()));
-    }
-    this.clock.after(TICK_MS, () => this.#tick());
-  }
-
-  #clientWorld() {
-    const { clock } = this;
-    const soon = clock.soon.bind(clock);
-    const network = new PipeNetwork(
-      0,
-      (header, handler) => loopback({ soon }, handler, (pipe) => this.#accept(header, pipe)),
-      clock,
-    );
-    return { clock, network, random: this.#room.random };
+  /** Throws unless the tab has a seat. */
+  get seated(): SeatedMember {
+    if (this.member === null) throw new Error(`${String(this)} has no seat`);
+    return this.member;
   }
 
   /** Resolves with whether the write was acknowledged. */
   async write(name: string): Promise<boolean> {
-    const client = new ZooKeeper(this.#clientWorld(), { addresses: [`tab-${this.sid}`] });
+    const client = new ZooKeeper(this.seated.clientWorld, { addresses: [`tab-${this.sid}`] });
     const timer = this.clock.after(WRITE_TIMEOUT_MS, () => void client.close());
     try {
       await client.create(`/${name}`);
@@ -266,24 +202,15 @@ export class SimTab {
     }
   }
 
+  /** Changes the voters from the leader's tab, whatever the rights of its link. */
   reconfigure(voters: readonly number[]) {
     const target = { version: '0', voters, removed: [] };
     const newMembers = formatMemberLines(this.link.servers, target).join(',');
-    return this.lead({ joiningServers: null, leavingServers: null, newMembers, curConfigId: -1n });
-  }
-
-  /** Carries out a change of the voters, as the leader's tab does. */
-  lead(request: ReconfigRequest) {
-    const { servers } = this.link;
+    const { clientWorld, sid, superCredentials } = this.seated;
+    const { roster } = this.session;
     return reconfigureRoom(
-      {
-        ...this.#clientWorld(),
-        roster: this.session.roster,
-        servers,
-        sid: this.sid ?? 0,
-        superCredentials,
-      },
-      request,
+      { ...clientWorld, roster, servers: this.link.servers, sid, superCredentials },
+      { joiningServers: null, leavingServers: null, newMembers, curConfigId: -1n },
     );
   }
 
@@ -311,11 +238,13 @@ export class SimTab {
   /** The `wipe` fault, followed by a reload. */
   wipe(): SimTab {
     this.crash();
-    if (this.disk !== null) {
-      this.disk.files.wipe();
-      this.disk.served.clear();
-      this.disk.meta = { ...this.disk.meta, trustEmpty: false };
-    }
+    if (this.disk !== null) wipeDisk(this.disk);
     return this.reload();
   }
+}
+
+function wipeDisk(disk: BrowserDisk): void {
+  disk.files.wipe();
+  disk.served.clear();
+  disk.meta = { ...disk.meta, trustEmpty: false };
 }

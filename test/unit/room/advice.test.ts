@@ -130,8 +130,15 @@ it.each(['leader', 'follower'])(
   },
 );
 
+it('the advice leads past a takeover that is not granted yet', async () => {
+  const { room, tabs, open, close } = await threeBrowsers();
+  await close(...tabs.slice(0, 2));
+  const heir = await open(room.addBrowser(), 1);
+  expect(heir.seated.members().find(({ isSelf }) => isSelf)?.awaitsGrant).toBe(true);
+  expect((await followAdvice(room, heir)).at(-1)).toBe('serving');
+});
+
 it.each([
-  ['a takeover that is not granted yet', 20104536],
   ['a linked voter without signalling', 20103936],
   ['a leader without signalling', 20104611],
   ['a voter that fell asleep before its link came up', 20104164],

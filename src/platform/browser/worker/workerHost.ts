@@ -1,34 +1,32 @@
-/** The Worker's side of a tab's server: carries out the page's requests on a {@link ServerHost}. */
+/** The Worker's side of a tab's server: carries out the page's requests on a {@link HostedServer} with an IndexedDB disk. */
 
 import { expose } from 'comlink';
-import { errorMessage } from '../../../core/base/errors.ts';
 import type { Timer } from '../../../core/ports/clock.ts';
 import type { ServerInside } from '../../../core/ports/inside.ts';
 import type { ProbeTopic } from '../../../core/ports/probe.ts';
-import type { SnapshotRequestResult } from '../../../core/quorum/runningPeer.ts';
+import type { CancelSnapshot, SnapshotRequestResult } from '../../../core/quorum/runningPeer.ts';
+import { sid as sidOf } from '../../../core/wire/ids.ts';
+import { copyPacketPayload } from '../../../events/ownBytes.ts';
 import type { FailpointStep } from '../../../faults/failpoints.ts';
 import type { ServerCondition } from '../../../faults/serverCondition.ts';
-import type { ServerFaults } from '../../../faults/serverFaults.ts';
-import { ServerHost } from '../../../faults/serverHost.ts';
-import { createViewerPolicy } from '../../../room/audience/viewerPolicy.ts';
+import { HostedServer } from '../../../room/member/hostedServer.ts';
+import type { ServerFault } from '../../../room/member/memberPlatform.ts';
+import { BatchingProbe } from '../../../room/session/batchingProbe.ts';
 import { PipeMux } from '../../../room/transport/pipeMux.ts';
+import { IndexedDbDisk } from '../disk/indexedDbDisk.ts';
 import { explainStorageError } from '../disk/storageErrors.ts';
 import { onStorageHealth } from '../disk/storageHealth.ts';
 import type { ServerTestOptions } from './serverTestOptions.ts';
-import { NOT_RUNNING, TabServerParts } from './tabServerParts.ts';
 import type {
   ControlEvent,
-  FaultMessage,
   ServerStartOptions,
   TimerRequest,
   WorkerApi,
   WorkerNotification,
   WorkerPorts,
 } from './workerMessages.ts';
-import { WorkerClock } from './workerWorld.ts';
-
-/** The page sends a keep-alive on each tick. A peer link counts as dead after four missed ones. */
-const TICK_MS = 500;
+import { acceptPipe, openPipe } from './workerPipes.ts';
+import { CryptoRandom, WorkerClock } from './workerWorld.ts';
 
 type Notify = (notification: WorkerNotification) => void;
 
@@ -56,83 +54,115 @@ export function serveOnPorts({ control, pipes }: WorkerPorts): void {
 class WorkerHost implements WorkerApi {
   readonly #clock: WorkerClock;
   readonly #notify: Notify;
-  readonly #mux: PipeMux;
-  readonly #host: ServerHost<TabServerParts>;
-  /** The latest run, until the page has been notified that it stopped. */
-  #parts: TabServerParts | null = null;
-  /** True from a start until the page has been notified of the stop. */
-  #isActive = false;
-  #failure: string | null = null;
-  #editors: readonly number[] | null = null;
+  readonly #server: HostedServer;
   #test: ServerTestOptions | null = null;
+  /** A test gets its events apart from the page's, which are sampled. */
+  #testBatches: BatchingProbe | null = null;
+  #cancelSnapshot: CancelSnapshot = () => {};
+  #answerSnapshot = (_answer: SnapshotRequestResult): void => {};
 
   constructor(clock: WorkerClock, pipes: MessagePort, notify: Notify) {
     this.#clock = clock;
     this.#notify = notify;
-    this.#host = new ServerHost(clock);
-    this.#mux = new PipeMux(
+    // A reported error becomes the Worker's `error` event.
+    const server = new HostedServer(clock, new CryptoRandom(), (error) => reportError(error));
+    this.#server = server;
+    const mux = new PipeMux(
       { post: (frames, transfer) => pipes.postMessage(frames, transfer) },
       'second',
-      (header, through) => this.#parts?.accept(header, through) ?? null,
+      (header, through) =>
+        server.run === null
+          ? null
+          : acceptPipe(header, through, (pipe) => server.accept(header, pipe)),
     );
-    pipes.onmessage = ({ data }: MessageEvent<unknown>) => this.#mux.received(data);
-    this.#tick();
+    pipes.onmessage = ({ data }: MessageEvent<unknown>) => mux.received(data);
+    server.listen({
+      status: (status) => notify({ kind: 'status', status }),
+      stopped: (failure) => notify({ kind: 'stopped', failure }),
+      events: (batch, missedCount) => {
+        const records = batch.map((each) => ({ ...each, event: copyPacketPayload(each.event) }));
+        notify({ kind: 'events', records, missedCount });
+      },
+      reconfigured: (config) => notify({ kind: 'reconfigured', config }),
+      tick: () => notify({ kind: 'tick' }),
+      dial: (header, handler) => openPipe(mux, header, handler),
+    });
   }
 
   start(options: ServerStartOptions): void {
-    this.#isActive = true;
-    this.#failure = null;
-    this.stop();
-    const started = this.#host
-      .start((faults) => this.#createParts(options, faults))
-      .catch((error: unknown) => void (this.#failure ??= describeStartFailure(error)));
-    this.#notifyIfStoppedAfter(started);
+    const { sid, databaseName, disk: meta, owner } = options;
+    const test = this.#test;
+    const probe = (this.#testBatches = test === null ? null : this.#createTestProbe(sid, test));
+    this.#server.start(options, {
+      environment: [['os.name', navigator.userAgent]],
+      probe,
+      openDisk: async () => {
+        const disk = await IndexedDbDisk.open(databaseName, meta, owner).catch((error: unknown) => {
+          if (!(error instanceof DOMException)) throw error;
+          throw new Error(explainStorageError(error).message, { cause: error });
+        });
+        return { disk, settings: { dbAutocreate: disk.meta.trustEmpty, ...test?.settings } };
+      },
+      close: () => {
+        probe?.flush();
+        // A crashed server never answers.
+        this.#answerSnapshot({ kind: 'abandoned' });
+        this.#cancelSnapshot = () => {};
+      },
+    });
+  }
+
+  #createTestProbe(sid: number, { topics }: ServerTestOptions): BatchingProbe {
+    const probe = new BatchingProbe(sidOf(sid), this.#clock, (batch, missedCount) => {
+      const records = batch.map(({ event, ...head }) => ({
+        ...head,
+        event: event.topic === 'packet' ? { ...event, data: null } : event,
+      }));
+      this.#notify({ kind: 'testEvents', records, missedCount });
+    });
+    probe.watch(topics, Infinity);
+    return probe;
   }
 
   stop(): void {
-    this.#notifyIfStoppedAfter(this.#host.stop());
+    this.#server.stop();
   }
 
-  fault(fault: FaultMessage): void {
-    switch (fault.type) {
-      case 'crash':
-        this.#failure = 'This server was crashed.';
-        // A shutdown may hang, for example on a disk that the browser has deleted.
-        this.#host.abortStop();
-        return this.#notifyIfStoppedAfter(this.#host.crash());
-      case 'break':
-        return this.#parts?.connections.break(fault.server);
-      case 'expire':
-        return void this.#host.instance?.peer?.expireSession(fault.session);
-    }
+  fault(fault: ServerFault): void {
+    this.#server.fault(fault);
   }
 
   setCondition(condition: ServerCondition): void {
-    this.#host.setCondition(condition);
+    this.#server.host.setCondition(condition);
   }
 
   setEditors(editors: readonly number[] | null): void {
-    this.#editors = editors;
+    this.#server.setEditors(editors);
   }
 
   learnMembers(members: string): void {
-    if (!this.#host.condition.isFrozen) this.#parts?.learnMembers(members);
+    this.#server.learnMembers(members);
   }
 
   watch(topics: readonly ProbeTopic[], eventsPerSecondCount: number): void {
-    this.#parts?.watch(topics, eventsPerSecondCount);
+    this.#server.watch(topics, eventsPerSecondCount);
   }
 
-  async takeSnapshot(): Promise<SnapshotRequestResult> {
-    return this.#parts?.takeSnapshot() ?? NOT_RUNNING;
+  takeSnapshot(): Promise<SnapshotRequestResult> {
+    return new Promise((resolve) => {
+      const peer = this.#server.run?.peer ?? null;
+      this.#answerSnapshot = resolve;
+      if (peer === null) resolve({ kind: 'refused', reason: 'The server is not running.' });
+      else this.#cancelSnapshot = peer.takeSnapshot(resolve);
+    });
   }
 
   cancelSnapshot(): void {
-    this.#parts?.cancelSnapshot();
+    this.#cancelSnapshot();
   }
 
   inside(): ServerInside | null {
-    return this.#host.instance?.peer?.inside() ?? null;
+    return this.#server.host.instance?.peer?.inside() ?? null;
   }
 
   setTestOptions(options: ServerTestOptions): void {
@@ -140,8 +170,8 @@ class WorkerHost implements WorkerApi {
   }
 
   setFailpoint(server: number, step: FailpointStep | null): void {
-    if (step === null) return this.#host.setFailpoint(null);
-    this.#host.setFailpoint({
+    if (step === null) return this.#server.host.setFailpoint(null);
+    this.#server.host.setFailpoint({
       server,
       step,
       reached: (isCurrentRun) => this.#notify({ kind: 'halted', step, isCurrentRun }),
@@ -149,50 +179,7 @@ class WorkerHost implements WorkerApi {
   }
 
   flushEvents(): void {
-    this.#parts?.flushEvents();
+    this.#server.run?.batches.flush();
+    this.#testBatches?.flush();
   }
-
-  #createParts(options: ServerStartOptions, faults: ServerFaults): TabServerParts {
-    this.#failure = null;
-    const parts: TabServerParts = new TabServerParts(options, {
-      clock: this.#clock,
-      faults,
-      mux: this.#mux,
-      writePolicy: createViewerPolicy(() => this.#editors),
-      notify: this.#notify,
-      test: this.#test,
-      exited: (reason) => {
-        const isCurrent = (): boolean => this.#host.instance?.parts === parts;
-        if (!isCurrent()) return;
-        this.#failure = reason;
-        // Deferred, because the server is in the middle of emitting its event.
-        this.#clock.soon(() => isCurrent() && this.stop());
-      },
-    });
-    return (this.#parts = parts);
-  }
-
-  /**
-   * Notifies the page if the server is stopped once `command` completes. A rejection becomes the Worker's `error`
-   * event.
-   */
-  #notifyIfStoppedAfter(command: Promise<void>): void {
-    const notifyIfStopped = (): void => {
-      if (!this.#isActive || this.#host.isStarted || this.#parts?.isClosed === false) return;
-      this.#isActive = false;
-      this.#parts = null;
-      this.#notify({ kind: 'stopped', failure: this.#failure });
-    };
-    command.then(notifyIfStopped, (error: unknown) => reportError(error));
-  }
-
-  #tick(): void {
-    if (!this.#host.condition.isFrozen) this.#notify({ kind: 'tick' });
-    this.#clock.after(TICK_MS, () => this.#tick());
-  }
-}
-
-function describeStartFailure(error: unknown): string {
-  if (error instanceof DOMException) return explainStorageError(error).message;
-  return errorMessage(error);
 }

@@ -8,11 +8,12 @@
  */
 
 import type { ServerInside } from '../../../core/ports/inside.ts';
-import type { ConfigView, ProbeRecord, ProbeTopic } from '../../../core/ports/probe.ts';
-import type { PeerStatus, SnapshotRequestResult } from '../../../core/quorum/runningPeer.ts';
-import type { SessionId } from '../../../core/wire/ids.ts';
+import type { ConfigView, ProbeRecord } from '../../../core/ports/probe.ts';
+import type { SnapshotRequestResult } from '../../../core/quorum/runningPeer.ts';
 import type { FailpointStep } from '../../../faults/failpoints.ts';
 import type { ServerCondition } from '../../../faults/serverCondition.ts';
+import type { MemberServer, RunOptions } from '../../../room/member/memberPlatform.ts';
+import type { OwnStatus } from '../../../room/membership/signalling/serverReport.ts';
 import type { DiskMeta } from '../disk/diskRecords.ts';
 import type { StorageHealth } from '../disk/storageHealth.ts';
 import type { ServerTestOptions } from './serverTestOptions.ts';
@@ -23,18 +24,12 @@ export interface WorkerPorts {
   readonly pipes: MessagePort;
 }
 
-export interface WorkerApi {
-  /** Starts the server. If one is still running, as after an uncaught error in the Worker, it is stopped first. */
+export interface WorkerApi extends Pick<
+  MemberServer,
+  'stop' | 'fault' | 'setEditors' | 'learnMembers' | 'watch'
+> {
   start(options: ServerStartOptions): void;
-  stop(): void;
-  fault(fault: FaultMessage): void;
   setCondition(condition: ServerCondition): void;
-  /** See `RoomControl.editors`. It also applies to later runs. */
-  setEditors(editors: readonly number[] | null): void;
-  /** Gives a server without a leader the room's newest configuration. An outdated one is ignored. */
-  learnMembers(members: string): void;
-  /** Selects the topics to report. Per-request events are limited to about `eventsPerSecondCount` per second. */
-  watch(topics: readonly ProbeTopic[], eventsPerSecondCount: number): void;
   /** Only one snapshot may be in progress. */
   takeSnapshot(): Promise<SnapshotRequestResult>;
   cancelSnapshot(): void;
@@ -47,27 +42,12 @@ export interface WorkerApi {
   flushEvents(): void;
 }
 
-export interface ServerStartOptions {
-  readonly sid: number;
-  /** The room's `server.N` lines. */
-  readonly members: string;
-  readonly readOnlyMode?: boolean;
-  readonly superCredentials?: string;
+export interface ServerStartOptions extends RunOptions {
   readonly databaseName: string;
   readonly disk: DiskMeta;
   /** Identifies this run as the owner of the data directory. */
   readonly owner: string;
-  readonly watched: readonly ProbeTopic[];
-  readonly eventsPerSecondCount: number;
 }
-
-export type FaultMessage =
-  | { readonly type: 'crash' }
-  /** Breaks the connections with that server. They may reconnect at once. */
-  | { readonly type: 'break'; readonly server: number }
-  | { readonly type: 'expire'; readonly session: SessionId };
-
-export type WorkerStatus = Omit<PeerStatus, 'sid' | 'servers'>;
 
 /** The page's timers run in the Worker, because browsers throttle timers in hidden pages. */
 export type TimerRequest =
@@ -85,7 +65,7 @@ export type TestNotification =
 
 export type WorkerNotification =
   | TestNotification
-  | { readonly kind: 'status'; readonly status: WorkerStatus }
+  | { readonly kind: 'status'; readonly status: OwnStatus }
   /** `failure` is null after a requested shutdown. */
   | { readonly kind: 'stopped'; readonly failure: string | null }
   | {
@@ -95,8 +75,8 @@ export type WorkerNotification =
     }
   | { readonly kind: 'reconfigured'; readonly config: ConfigView }
   | { readonly kind: 'timer'; readonly timerId: number }
-  /** Sent twice a second, unless the server is frozen. */
   | { readonly kind: 'storage'; readonly health: StorageHealth }
+  /** Sent twice a second, unless the server is frozen. */
   | { readonly kind: 'tick' };
 
 /** An event on the control port: either a plain message or a Comlink message, which has no `kind`. */

@@ -5,16 +5,16 @@
 
 import { hostname } from 'node:os';
 import { RoomClient } from '../../../room/session/roomClient.ts';
-import { DISCONNECT_BRIDGE_ORDER, type RoomControl } from '../../../room/control/roomControl.ts';
+import { DISCONNECT_BRIDGE_ORDER, RoomControl } from '../../../room/control/roomControl.ts';
 import { RoomSession } from '../../../room/session/roomSession.ts';
 import type { SessionMemory } from '../../../room/session/sessionWorld.ts';
 import { emptyRoomRecord, type RoomRecord } from '../../../room/membership/seats/bindings.ts';
 import { Sealer } from '../../../room/membership/signalling/sealing.ts';
 import { newId } from '../../../room/membership/signalling/signalling.ts';
+import { refusePipe } from '../../../room/transport/pipe.ts';
 import type { RoomServers } from './clientPorts.ts';
 import type { Invitation } from './invitation.ts';
 import { nodeClock, nodeRandom } from '../nodeClock.ts';
-import { createProcessControl } from './processControl.ts';
 import { clientWorld, createMemberWorld, formatSignallingLog } from './roomWorld.ts';
 
 export interface RoomBridgeHandler {
@@ -46,27 +46,40 @@ export class RoomBridge implements RoomServers {
         handler.changed();
       },
       control: (member, text) => this.#control.received(member, text),
-      incoming: (_from, _port, pipe) => {
-        pipe.close();
-        return { message: () => {}, closed: () => {} };
-      },
+      incoming: (_from, _port, pipe) => refusePipe(pipe),
       ownsDisk: () => Promise.resolve(false),
       unseated: () => {},
       events: () => {},
       linkUp: () => {},
       tabGone: () => {},
     });
-    this.#control = createProcessControl(link, this.#session, {
-      sid: 0,
-      bridgeHost: hostname(),
-      ownFaults: () => [],
-      carryOut: ({ line }) => {
-        if (line !== DISCONNECT_BRIDGE_ORDER) return Promise.resolve('A bridge has no server.');
-        // Deferred, so that the reply is sent first.
-        nodeClock.soon(() => handler.sentAway());
-        return Promise.resolve(null);
+    const { roster, memory, tab, sharedFaults } = this.#session;
+    this.#control = new RoomControl(
+      { ...link, secret: null },
+      {
+        clock: nodeClock,
+        random: nodeRandom,
+        memory,
+        tab,
+        roster,
+        sharedFaults,
+        sid: 0,
+        bridgeHost: hostname(),
+        ownFaults: () => [],
+        carryOut: ({ line }) => {
+          if (line !== DISCONNECT_BRIDGE_ORDER) return Promise.resolve('A bridge has no server.');
+          // Deferred, so that the reply is sent first.
+          nodeClock.soon(() => handler.sentAway());
+          return Promise.resolve(null);
+        },
+        // A bridge gives no commands.
+        leader: () => null,
+        withoutData: () => [],
+        sessionsAt: () => Promise.resolve([]),
+        endOwnFaults: () => {},
+        changed: () => {},
       },
-    });
+    );
     this.#session.seating.follow();
     this.#client = new RoomClient(
       newId(nodeRandom),

@@ -8,10 +8,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { createAutomation } from '../../../../src/platform/browser/automation.ts';
-import { EventLog } from '../../../../src/platform/browser/eventLog.ts';
+import { EventLog } from '../../../../src/room/member/eventLog.ts';
 import { EventSubscriptions } from '../../../../src/room/session/eventSubscriptions.ts';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { ZooKeeper as NodeZooKeeper } from '../../../../src/platform/node/client.ts';
+import { nodeClock } from '../../../../src/platform/node/nodeClock.ts';
 import { TabEnsemble } from '../../../../src/testing/playwright/tabEnsemble.ts';
 import { TabFaults } from '../../../../src/testing/playwright/tabFaults.ts';
 import { SERVER_TOPICS, Simulation } from '../../../../src/platform/sim/simWorld.ts';
@@ -124,7 +125,7 @@ function automation(): ReturnType<typeof createAutomation> {
     clientCount: 0,
     link: null,
   } as const;
-  const log = new EventLog(new EventSubscriptions(() => {}));
+  const log = new EventLog(new EventSubscriptions(() => {}), nodeClock);
   const event = { topic: 'peer', type: 'zabState', state: 'ELECTION' } as const;
   log.add([{ sid: sid(1), timeMs: 0, wallTimeMs: 0, sequence: 1, event }], 0);
   const server: Parameters<typeof createAutomation>[0] = {

@@ -32,14 +32,14 @@ beforeEach(() => {
       onTestFinished(() => [ports.control, ports.pipes].forEach((port) => port.close()));
     },
   };
-  worker = new ServerWorker(thread as unknown as Worker, {
+  worker = new ServerWorker(thread as unknown as Worker);
+  worker.listen({
     status: ({ serving }) => (state.serving = serving),
     stopped: (failure) => {
       state.serving = false;
       state.stops.push(failure);
     },
     events: () => {},
-    snapshot: (answer) => state.snapshots.push(answer),
     reconfigured: () => {},
     tick: () => state.tickCount++,
     dial: () => null,
@@ -55,8 +55,6 @@ function start(diskId = 'a'.repeat(32)): void {
     databaseName: `worker/${expect.getState().currentTestName}`,
     disk: { diskId, trustEmpty: true },
     owner: crypto.randomUUID(),
-    watched: [],
-    eventsPerSecondCount: 0,
   });
 }
 
@@ -113,7 +111,7 @@ test('a crash interrupts a shutdown that hangs', async () => {
 test('a crash abandons the snapshot in progress', async () => {
   await startAndServe();
   await worker.setCondition(FROZEN);
-  worker.takeSnapshot();
+  worker.takeSnapshot((answer) => seen.snapshots.push(answer));
   worker.fault({ type: 'crash' });
   await until(() => seen.snapshots.length > 0);
   expect(seen.snapshots).toEqual([{ kind: 'abandoned' }]);

@@ -1,87 +1,41 @@
-/** A tab stops its server while somebody works on the data directory. */
+/** Who may work on a tab's data directory, and whose it is afterwards. */
 
-import { describe, expect, test } from 'vitest';
-import {
-  type DirectoryServer,
-  TabDirectory,
-} from '../../../../src/platform/browser/tabDirectory.ts';
+import 'fake-indexeddb/auto';
+import { expect, test, vi } from 'vitest';
+import { IndexedDbDisk } from '../../../../src/platform/browser/disk/indexedDbDisk.ts';
+import { TabDirectory } from '../../../../src/platform/browser/tabDirectory.ts';
+import { SimRandom } from '../../../../src/platform/sim/simRandom.ts';
+import { newRoomLink } from '../../../../src/room/membership/invites/control.ts';
 
-class FakeServer implements DirectoryServer {
-  running = true;
-  release = (): Promise<void> => Promise.resolve();
-  mayRestore = true;
-  readonly owners: string[] = [];
-  readonly told: string[] = [];
-  stopped = (): void => undefined;
+const random = new SimRandom(1, 'directories');
 
-  newOwner(): string {
-    this.owners.push(`owner ${this.owners.length + 1}`);
-    return this.owners.at(-1) ?? '';
-  }
-
-  start(): void {
-    this.told.push('start');
-    this.running = true;
-  }
-
-  stop(): void {
-    this.told.push('stop');
-    this.running = false;
-    this.stopped();
-  }
-
-  takeSnapshot(): void {
-    this.told.push('takeSnapshot');
-  }
-
-  cancelSnapshot(): void {
-    this.told.push('cancelSnapshot');
-  }
+function openDirectory(linkChanges = {}) {
+  const link = { ...newRoomLink(3, random), ...linkChanges };
+  const replaceFiles = vi.fn((work: () => Promise<void>) => work());
+  const member = { parts: { link, random }, replaceFiles };
+  const seat = { sid: 1, diskId: 'a'.repeat(32) };
+  return { directory: new TabDirectory(seat as never, member as never, {} as never), replaceFiles };
 }
 
-function directoryOf(server: FakeServer): TabDirectory {
-  const directory = new TabDirectory('a database', 'a disk', server);
-  server.stopped = () => directory.serverStopped();
-  return directory;
-}
+test('a tab whose link does not allow it cannot restore files', async () => {
+  const { directory, replaceFiles } = openDirectory({ secret: null });
+  const refused = directory.whileStopped(() => Promise.resolve(), true);
+  await expect(refused).rejects.toThrow('link does not let it restore');
+  expect(replaceFiles).not.toHaveBeenCalled();
+});
 
-describe('work on a server’s files', () => {
-  test('is refused to a tab whose link does not allow it', async () => {
-    const server = new FakeServer();
-    server.mayRestore = false;
-    const refused = directoryOf(server).whileStopped(() => Promise.resolve(), true);
-    await expect(refused).rejects.toThrow('link does not let it restore');
-    expect(server.told).toEqual([]);
-  });
-
-  test('stops the server first, and tells it the new owner of its files', async () => {
-    const server = new FakeServer();
-    let owner = '';
-    await directoryOf(server).whileStopped((given) => {
-      owner = given;
-      expect(server.running).toBe(false);
-      return Promise.resolve();
-    }, false);
-    expect(server.told).toEqual(['stop']);
-    expect(server.owners).toEqual([owner]);
-  });
-
-  test('starts the server again when the work fails', async () => {
-    const server = new FakeServer();
-    const failing = directoryOf(server).whileStopped(
-      () => Promise.reject(new Error('no room')),
-      false,
-    );
-    await expect(failing).rejects.toThrow('no room');
-    expect(server.told).toEqual(['stop', 'start']);
-  });
-
-  test('refuses a second piece of work at the same time', async () => {
-    const directory = directoryOf(new FakeServer());
-    await directory.whileStopped(async () => {
-      await expect(directory.whileStopped(() => Promise.resolve(), true)).rejects.toThrow(
-        'operation on this server’s files is in progress',
-      );
-    }, true);
-  });
+test('the directory stays the tab’s own through a restore and a wipe, until another tab opens it', async () => {
+  const { directory } = openDirectory();
+  const { databaseName, disk, owner } = directory.acquire();
+  const openAs = async (id: string) => void (await IndexedDbDisk.open(databaseName, disk, id));
+  await openAs(owner);
+  await directory.whileStopped(async (next) => {
+    expect(next).not.toBe(owner);
+    await openAs(next);
+  }, true);
+  expect(await directory.isOurs()).toBe(true);
+  await directory.wipe();
+  expect(await directory.isOurs()).toBe(true);
+  await openAs('another tab');
+  expect(await directory.isOurs()).toBe(false);
 });

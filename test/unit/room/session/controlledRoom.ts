@@ -1,13 +1,41 @@
 /** A simulated room of three voters and an observer, each in its own browser, whose tabs can give commands. */
 
-import { addControl } from '../../../sim/rooms/control.ts';
+import { expect } from 'vitest';
+import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
+import type { SimTab } from '../../../sim/rooms/tab.ts';
 import { scene } from '../scene.ts';
 
-export type Member = ReturnType<typeof addControl>;
+export type Member = ReturnType<typeof observe>;
+
+/** What tests read of a seated tab. `records` are its fault events, in the simulation's time. */
+function observe(tab: SimTab) {
+  const { sid, control, eventSharing } = tab.seated;
+  const records: ProbeRecord[] = [];
+  eventSharing.listen((batch) => {
+    for (const record of batch.records.filter(({ event }) => event.type === 'deed'))
+      records.push({ ...record, timeMs: record.timeMs - performance.timeOrigin });
+  });
+  const server = {
+    sid,
+    crashCount: 0,
+    get running() {
+      return tab.server.run !== null;
+    },
+    get condition() {
+      return tab.server.host.condition;
+    },
+  };
+  const fault = tab.server.fault.bind(tab.server);
+  tab.server.fault = (injected) => {
+    if (injected.type === 'crash') server.crashCount++;
+    fault(injected);
+  };
+  return { tab, control, server, records, events: eventSharing.faultEvents ?? expect.fail() };
+}
 
 export async function controlledRoom() {
   const { room, a, b, c, open, serve } = scene(3, 'control');
-  const join = async (browser = room.addBrowser()) => addControl(room, await open(browser));
+  const join = async (browser = room.addBrowser()) => observe(await open(browser));
   const [host, leader, third, viewer] = [await join(a), await join(b), await join(c), await join()];
   await serve(...room.tabs);
   // Links are more patient while they are new.

@@ -76,12 +76,13 @@ it('says nothing when a partitioned observer leaves, or a frozen server’s tab 
 it('learns from another tab when an earlier fault began, whatever that tab’s clock shows', async () => {
   const { room, host, join, give } = await controlledRoom();
   await give('hold 1 3');
+  await room.run(4_000);
   const late = await join();
   expect(listLines(late)).toEqual([]);
   const { history } = host.events;
-  for (const behindMs of [2_500, 3_000]) late.events.adopt(history, room.time.nowMs - behindMs);
+  for (const behindMs of [2_500, 3_000]) late.events.adopt(history, host.events.nowMs - behindMs);
   expect(listCommands(late)).toMatchObject([
-    { command: 'hold 1 3', timeMs: (history[0]?.timeMs ?? 0) + 2_500 },
+    { command: 'hold 1 3', timeMs: expect.closeTo((host.records[0]?.timeMs ?? 0) + 2_500) },
   ]);
 });
 

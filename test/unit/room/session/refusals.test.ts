@@ -2,7 +2,6 @@
 
 import { expect, it, vi } from 'vitest';
 import { withoutControl } from '../../../../src/room/membership/invites/invitations.ts';
-import { addControl } from '../../../sim/rooms/control.ts';
 import { controlledRoom } from './controlledRoom.ts';
 
 it.each([0, NaN, 3_600_001])('a fault of %d ms', async (durationMs) => {
@@ -24,12 +23,12 @@ it('a change of the voters or the settings without the control right', async () 
   const { room, leader } = await controlledRoom();
   const tab = room.open(room.addBrowser(), withoutControl(room.link));
   await room.run(4_000);
-  const { control } = addControl(room, tab);
-  const lead = vi.spyOn(leader.tab, 'lead');
+  const { control } = tab.seated;
   const request = { joiningServers: null, leavingServers: '3', newMembers: null, curConfigId: -1n };
   expect((await control.reconfigure(request))?.text).toContain('does not let it');
   await expect(control.setViewersCannotEdit(true)).rejects.toThrow('does not let it');
-  expect(lead).not.toHaveBeenCalled();
+  await room.run(4_000);
+  expect(leader.tab.session.roster.voters.sids).toEqual([1, 2, 3]);
 });
 
 it('a change of the voters while a member runs a version that would ignore it', async () => {

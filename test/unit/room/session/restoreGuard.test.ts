@@ -35,7 +35,10 @@ async function restoredRoom(isWritten = true) {
 
 it('stays stopped across reloads and later epochs, and keeps its files', async () => {
   const { room, a, b, tab, open, close, serve } = await restoredRoom();
-  expect(room.violations.splice(0)).toEqual([expect.stringMatching(/^kept stopped/)]);
+  expect(room.violations.splice(0)).toEqual([
+    expect.stringMatching(/^stopped.*would be overwritten/),
+  ]);
+  expect(tab.server.run).toBeNull();
   expect(toStoredRecord(a.record)).toMatchObject({ format: 5 });
   const files = new Map(diskOf(a).files.durableFiles());
   const reloaded = tab.reload();
@@ -43,24 +46,28 @@ it('stays stopped across reloads and later epochs, and keeps its files', async (
     await close(...b.tabs);
     await serve(await open(b));
   }
-  expect(reloaded.session.restoreGuard.keptZxid).toBe(0x3_0000_0003n);
+  expect(reloaded.seated.status().stopped).toContain('writes up to 0x300000003');
+  reloaded.seated.run.start();
+  await room.run(5_000);
+  expect(reloaded.server.run).toBeNull();
   expect(diskOf(a).files.durableFiles()).toEqual(files);
 });
 
-it('rejoins once it is released and wiped', async () => {
+it.each(['downloaded', 'kept'])('rejoins once its disk is wiped, if it was %s', async (state) => {
   const { room, a, tab, serve } = await restoredRoom();
   room.violations.length = 0;
-  void tab.session.restoreGuard.release();
+  if (state === 'downloaded') void tab.seated.releaseNewerData();
   await room.run(1_000);
+  expect(tab.seated.newerData).toBe(state);
+  void tab.seated.wipe(true);
+  await serve(tab);
+  expect([tab.names, tab.seated.newerData]).toEqual([['w1'], null]);
   expect(toStoredRecord(a.record)).toMatchObject({ format: 3 });
-  const wiped = tab.wipe();
-  await serve(wiped);
-  expect(wiped.names).toEqual(['w1']);
 });
 
 it('keeps running if it has no writes from its later epoch', async () => {
   const { tab } = await restoredRoom(false);
-  expect([tab.isServing, tab.session.restoreGuard.keptZxid]).toEqual([false, null]);
+  expect([tab.isServing, tab.seated.restoreGuard.keptZxid]).toEqual([false, null]);
 });
 
 it('keeps running while it refuses a deposed leader', async () => {
@@ -71,7 +78,7 @@ it('keeps running while it refuses a deposed leader', async () => {
   const cause = { kind: 'olderEpoch', leader: 2n, epoch: 0n, acceptedEpoch: 1n };
   const refusal = { topic: 'peer', type: 'state', state: 'LOOKING', cause } as never;
   for (let count = 0; count < 10; count++) {
-    expect(tab.session.restoreGuard.observe(refusal)).toBe(false);
+    expect(tab.seated.restoreGuard.observe(refusal)).toBe(false);
     await room.run(1_000);
   }
 });

@@ -1,8 +1,9 @@
-/** Stores this tab's latest server and room events in one sequence, so that views opened later can replay them. */
+/** Stores this member's latest server and room events in one sequence, so that views opened later can replay them. */
 
+import type { Clock } from '../../core/ports/clock.ts';
 import type { ProbeRecord, RoomEvent, ServerRecord } from '../../core/ports/probe.ts';
 import type { Sid } from '../../core/wire/ids.ts';
-import type { EventSubscriptions } from '../../room/session/eventSubscriptions.ts';
+import type { EventSubscriptions } from '../session/eventSubscriptions.ts';
 
 /** Beyond this number the oldest events are dropped. */
 const EVENTS_KEPT_COUNT = 2_000;
@@ -13,17 +14,24 @@ export class EventLog {
   /** Receives all events, including those that only other tabs subscribe to. */
   #sharing: ((records: readonly ProbeRecord[], missedCount: number) => void) | null = null;
   readonly subscriptions: EventSubscriptions;
+  readonly #clock: Clock;
   #sequence = 0;
 
-  constructor(subscriptions: EventSubscriptions) {
+  constructor(subscriptions: EventSubscriptions, clock: Clock) {
     this.subscriptions = subscriptions;
+    this.#clock = clock;
+  }
+
+  /** The time by the events' clock. */
+  get nowMs(): number {
+    return performance.timeOrigin + this.#clock.now();
   }
 
   get records(): readonly ServerRecord[] {
     return this.#records;
   }
 
-  /** Adds events from the Worker; `missedCount` events before them were lost. */
+  /** Adds events from the server; `missedCount` events before them were lost. */
   add(records: readonly ProbeRecord[], missedCount: number): void {
     this.#sequence += missedCount;
     const all = records.map((record) => ({
@@ -41,8 +49,8 @@ export class EventLog {
   }
 
   addRoomEvent(sid: Sid, event: RoomEvent): void {
-    const timeMs = performance.timeOrigin + performance.now();
-    const record = { sid, timeMs, wallTimeMs: Date.now(), sequence: 0, event };
+    const wallTimeMs = this.#clock.wallTime();
+    const record = { sid, timeMs: this.nowMs, wallTimeMs, sequence: 0, event };
     this.add([record], 0);
   }
 

@@ -1,10 +1,10 @@
-/** Applies faults to the pipes of one run of a tab's server: delays what they receive, and breaks them. */
+/** Applies faults to the pipes of one run of a member's server: delays what they receive, and breaks them. */
 
-import { readInitiator, readNewSession } from '../../../faults/handshake.ts';
-import type { ServerFaults } from '../../../faults/serverFaults.ts';
-import type { FaultyConnections } from '../../../faults/serverInstance.ts';
-import type { Pipe, PipeHandler } from '../../../room/transport/pipe.ts';
-import type { PipeHeader } from '../../../room/transport/pipeMux.ts';
+import { readInitiator, readNewSession } from '../../faults/handshake.ts';
+import type { ServerFaults } from '../../faults/serverFaults.ts';
+import type { FaultyConnections } from '../../faults/serverInstance.ts';
+import type { Pipe, PipeHandler } from '../transport/pipe.ts';
+import type { PipeHeader } from '../transport/pipeMux.ts';
 
 interface OpenPipe {
   readonly port: PipeHeader['port'];

@@ -5,31 +5,28 @@
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { KnownStatus } from '../../core/ports/serverStatus.ts';
-import type { Member } from '../../room/membership/admin.ts';
-import { seatSid } from '../../room/membership/signalling/messages.ts';
-import type { RosterEntry as RosterMember } from '../../room/membership/seats/roster.ts';
-import { findNextVoters } from '../../room/membership/seats/rosterView.ts';
-import { readStatus } from '../../room/membership/signalling/serverReport.ts';
+import type { Member } from '../membership/admin.ts';
+import { seatSid } from '../membership/signalling/messages.ts';
+import type { RosterEntry as RosterMember } from '../membership/seats/roster.ts';
+import { findNextVoters } from '../membership/seats/rosterView.ts';
+import { readStatus } from '../membership/signalling/serverReport.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import type { EventLog } from './eventLog.ts';
-import type { RoomSession } from '../../room/session/roomSession.ts';
-
-/** What this member knows about its own server. */
-type OwnServer = KnownStatus & Pick<Member, 'disk'>;
+import type { RoomSession } from '../session/roomSession.ts';
 
 export class MemberList {
   readonly #sid: number;
   readonly #session: RoomSession;
   readonly #departed = new Map<number, Member['presence']>();
 
-  constructor(sid: number, session: RoomSession, events: Pick<EventLog, 'listen'>) {
+  constructor(sid: number, session: RoomSession, events: EventLog) {
     this.#sid = sid;
     this.#session = session;
     events.listen((records) => this.#noteDepartures(records));
   }
 
   /** Returns the voters and then the observers, each in sid order. */
-  members(own: OwnServer): readonly Member[] {
+  members(own: KnownStatus): readonly Member[] {
     const here = new Map<number, RosterMember>();
     for (const member of this.#session.roster.members.values()) {
       const sid = seatSid(member.state.seat);
@@ -47,12 +44,13 @@ export class MemberList {
     }));
   }
 
-  #self(own: OwnServer): Member {
+  #self(own: KnownStatus): Member {
     return {
       sid: sidOf(this.#sid),
       kind: this.#kindOf(this.#sid),
       isSelf: true,
       presence: 'here',
+      disk: 'here',
       ...own,
       awaitsGrant: !this.#session.roster.hasSeat,
       clientCount: this.#session.clients.count,

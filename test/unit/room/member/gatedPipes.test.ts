@@ -1,7 +1,7 @@
 /** Which of a tab's connections a fault breaks, and which ends are notified. */
 
 import { beforeEach, describe, expect, it } from 'vitest';
-import { GatedPipes } from '../../../../src/platform/browser/worker/gatedPipes.ts';
+import { GatedPipes } from '../../../../src/room/member/gatedPipes.ts';
 import { HEALTHY } from '../../../../src/faults/serverCondition.ts';
 import { ServerFaults } from '../../../../src/faults/serverFaults.ts';
 import type { PipeHandler } from '../../../../src/room/transport/pipe.ts';

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { ServerRun } from '../../../../src/platform/browser/serverRun.ts';
+import { ServerRun } from '../../../../src/room/member/serverRun.ts';
 
 describe('starting and stopping a server', () => {
   let asked: string[];
@@ -31,7 +31,7 @@ describe('starting and stopping a server', () => {
     run.stop();
     run.ended('told to stop');
     expect(asked).toEqual(['start', 'stop']);
-    expect(run.stopReason).toBe('told to stop');
+    expect([run.stopReason, run.hasFailed]).toEqual(['told to stop', false]);
   });
 
   it('starts it once, however many requests come', () => {
@@ -46,15 +46,14 @@ describe('starting and stopping a server', () => {
 
   it('leaves it stopped after a failure, until somebody starts it', () => {
     run.ended('the disk is full');
-    expect(run.stopReason).toBe('the disk is full');
+    expect([run.stopReason, run.hasFailed]).toEqual(['the disk is full', true]);
     run.stop();
+    expect(run.hasFailed).toBe(false);
     run.start();
     expect(asked).toEqual(['start', 'start']);
   });
 
-  it('ignores a start while somebody works on its files', () => {
-    run.stop();
-    run.start();
+  it('ignores a start while its files must be kept', () => {
     isHeld = true;
     run.stop();
     run.start();
@@ -63,5 +62,32 @@ describe('starting and stopping a server', () => {
     isHeld = false;
     run.start();
     expect(asked).toEqual(['start', 'stop', 'start']);
+  });
+
+  it('begins work on its files once it has stopped, and ignores a start until that is done', async () => {
+    const work = async () => {
+      asked.push('work');
+      run.start();
+    };
+    const done = run.whileStopped(work, false);
+    await Promise.resolve();
+    asked.push('ended');
+    run.ended('told to stop');
+    await done;
+    expect(asked).toEqual(['start', 'stop', 'ended', 'work']);
+  });
+
+  it('starts it again when the work fails', async () => {
+    const failing = run.whileStopped(() => Promise.reject(new Error('no room')), false);
+    run.ended('told to stop');
+    await expect(failing).rejects.toThrow('no room');
+    expect(asked).toEqual(['start', 'stop', 'start']);
+  });
+
+  it('refuses a second piece of work at the same time', async () => {
+    void run.whileStopped(() => Promise.resolve(), true);
+    await expect(run.whileStopped(() => Promise.resolve(), true)).rejects.toThrow(
+      'operation on this server’s files is in progress',
+    );
   });
 });

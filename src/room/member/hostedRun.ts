@@ -1,0 +1,161 @@
+/** Provides the ports for one run of a member's server: the platform's disk, pipes, and a probe that reports to the member. */
+
+import { assert } from '../../core/base/assert.ts';
+import { parseQuorumVerifier } from '../../core/config/configText.ts';
+import type { PeerConfig } from '../../core/config/peerConfig.ts';
+import type { WritePolicy } from '../../core/config/writePolicy.ts';
+import type { Clock } from '../../core/ports/clock.ts';
+import type { Disk } from '../../core/ports/disk.ts';
+import type { Probe, ProbeEvent } from '../../core/ports/probe.ts';
+import type { Random } from '../../core/ports/random.ts';
+import { compareStatus } from '../../core/ports/serverStatus.ts';
+import type { World } from '../../core/ports/world.ts';
+import type { PeerOptions, RunningPeer } from '../../core/quorum/runningPeer.ts';
+import { startMember } from '../../core/quorum/startMember.ts';
+import { sid as sidOf } from '../../core/wire/ids.ts';
+import type { ServerFaults } from '../../faults/serverFaults.ts';
+import type { ServerParts } from '../../faults/serverInstance.ts';
+import { roomConfig } from '../membership/roomConfig.ts';
+import type { OwnStatus } from '../membership/signalling/serverReport.ts';
+import { BatchingProbe } from '../session/batchingProbe.ts';
+import { type Pipe, type PipeHandler, unreachablePipe } from '../transport/pipe.ts';
+import type { PipeHeader } from '../transport/pipeMux.ts';
+import { PipeNetwork } from '../transport/pipeNetwork.ts';
+import { GatedPipes } from './gatedPipes.ts';
+import type { RunOptions, ServerHandler } from './memberPlatform.ts';
+
+/** How often the member gets a status in which only the zxid has changed. State changes are reported at once. */
+const STATUS_INTERVAL_MS = 200;
+
+export interface RunPlatform {
+  readonly environment: PeerOptions['environment'];
+  /** Also gets the server's events, at once and without sampling. */
+  readonly probe: Probe | null;
+  /** `settings` override `config`. Only a new server's empty disk may have `dbAutocreate`. */
+  openDisk(config: PeerConfig): Promise<{ disk: Disk; settings: Partial<PeerConfig> }>;
+  /** See {@link ServerParts.close}. */
+  close(): void | Promise<void>;
+}
+
+interface RunContext {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly faults: ServerFaults;
+  readonly writePolicy: WritePolicy;
+  readonly handler: ServerHandler;
+  /** Called when the server has stopped, on request or by itself. */
+  exited(reason: string): void;
+  /** Called when the disk can be opened again. */
+  released(): void;
+}
+
+export class HostedRun implements ServerParts {
+  readonly network: PipeNetwork;
+  readonly connections: GatedPipes;
+  readonly random: Random;
+  readonly batches: BatchingProbe;
+  /** Always watches `peer`, to keep the status current. */
+  readonly probe: Probe = {
+    watches: (topic) =>
+      topic === 'peer' ||
+      this.batches.watches(topic) ||
+      this.#platform.probe?.watches(topic) === true,
+    emit: (event) => this.#emit(event),
+  };
+  readonly #platform: RunPlatform;
+  readonly #context: RunContext;
+  #config: PeerConfig;
+  #peer: ReturnType<typeof startMember> | null = null;
+  #isClosed = false;
+  #lastStatus: OwnStatus | null = null;
+
+  constructor(options: RunOptions, platform: RunPlatform, context: RunContext) {
+    const { clock, faults, handler, writePolicy } = context;
+    this.#platform = platform;
+    this.#context = context;
+    this.#config = { ...roomConfig(options, false), writePolicy };
+    this.random = context.random;
+    this.connections = new GatedPipes(faults);
+    this.network = new PipeNetwork(
+      options.sid,
+      (header, pipeHandler) =>
+        this.connections.dial(
+          header,
+          pipeHandler,
+          (gated) => handler.dial(header, gated) ?? unreachablePipe(header.to, gated),
+        ),
+      clock,
+    );
+    this.batches = new BatchingProbe(sidOf(options.sid), clock, (records, missedCount) =>
+      handler.events(records, missedCount),
+    );
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** Null until the disk is open, and again once the run has ended. */
+  get peer(): ReturnType<typeof startMember> | null {
+    return this.#peer;
+  }
+
+  async openDisk(): Promise<Disk> {
+    const { disk, settings } = await this.#platform.openDisk(this.#config);
+    this.#config = { ...this.#config, ...settings };
+    return disk;
+  }
+
+  startPeer(world: World): RunningPeer {
+    const { sid, quorumVerifier: verifier } = this.#config;
+    assert(sid !== null && verifier !== null, 'a seat is a member of its room');
+    const { environment } = this.#platform;
+    this.#peer = startMember(this.#config, { sid, verifier }, world, { environment });
+    this.#pollStatus();
+    return this.#peer;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#peer = null;
+    this.batches.flush();
+    await this.#platform.close();
+    this.#context.released();
+  }
+
+  accept(header: PipeHeader, pipe: Pipe): PipeHandler {
+    return this.connections.accept(header, pipe, (gated) => this.network.incoming(header, gated));
+  }
+
+  learnMembers(members: string): void {
+    this.#peer?.learnConfig(parseQuorumVerifier(members));
+  }
+
+  #emit(event: ProbeEvent): void {
+    if (event.topic === 'peer') {
+      const { clock, handler } = this.#context;
+      if (event.type === 'stopped') this.#context.exited(event.reason);
+      // Deferred, because the server is in the middle of a call.
+      clock.soon(() => {
+        if (event.type === 'membership') handler.reconfigured(event.active);
+        this.#reportStatus();
+      });
+    }
+    if (this.batches.watches(event.topic)) this.batches.emit(event);
+    if (this.#platform.probe?.watches(event.topic) === true) this.#platform.probe.emit(event);
+  }
+
+  #pollStatus(): void {
+    if (this.#isClosed) return;
+    this.#reportStatus();
+    this.#context.clock.after(STATUS_INTERVAL_MS, () => this.#pollStatus());
+  }
+
+  #reportStatus(): void {
+    if (this.#peer === null) return;
+    const { sid: _sid, servers: _servers, ...status } = this.#peer.status();
+    if (this.#lastStatus !== null && compareStatus(this.#lastStatus, status) === 'same') return;
+    this.#lastStatus = status;
+    this.#context.handler.status(status);
+  }
+}

@@ -1,0 +1,73 @@
+/** What a member needs from its platform, besides the links and the stored record of its `SessionWorld`. Interfaces only. */
+
+import type { ConfigView, ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
+import type { SessionId } from '../../core/wire/ids.ts';
+import type { ServerCondition } from '../../faults/serverCondition.ts';
+import type { reconfigureRoom } from '../control/reconfigurer.ts';
+import type { TabFault } from '../membership/admin.ts';
+import type { OwnStatus } from '../membership/signalling/serverReport.ts';
+import type { Pipe, PipeHandler } from '../transport/pipe.ts';
+import type { PipeHeader } from '../transport/pipeMux.ts';
+
+export interface RunOptions {
+  readonly sid: number;
+  /** The room's `server.N` lines. */
+  readonly members: string;
+  readonly readOnlyMode?: boolean;
+  readonly superCredentials?: string;
+}
+
+export type ServerFault =
+  | { readonly type: 'crash' }
+  /** Breaks the connections with that server. They may reconnect at once. */
+  | { readonly type: 'break'; readonly server: number }
+  | { readonly type: 'expire'; readonly session: SessionId };
+
+/** A member's server: a `HostedServer`, or the page's side of the Worker that holds one. Settings also apply to later runs. */
+export interface MemberServer {
+  listen(handler: ServerHandler): void;
+  stop(): void;
+  fault(fault: ServerFault): void;
+  /** Resolves when the condition is in force. */
+  setCondition(condition: ServerCondition): Promise<void>;
+  /** See `RoomControl.editors`. */
+  setEditors(editors: readonly number[] | null): void;
+  /** Gives a server without a leader the room's newest configuration. An outdated one is ignored. */
+  learnMembers(members: string): void;
+  /** Selects the topics to report. Per-request events are limited to about `eventsPerSecondCount` per second. */
+  watch(topics: readonly ProbeTopic[], eventsPerSecondCount: number): void;
+  /** Connects a client of this member to the server. */
+  open(header: PipeHeader, handler: PipeHandler): Pipe;
+  /** Passes another member's connection to the server. */
+  accept(header: PipeHeader, pipe: Pipe): PipeHandler;
+}
+
+export interface ServerHandler {
+  status(status: OwnStatus): void;
+  /** The server has released its disk. `failure` is null after a requested shutdown. */
+  stopped(failure: string | null): void;
+  events(records: readonly ProbeRecord[], missedCount: number): void;
+  /** The server reports its active configuration, during or after a reconfiguration. */
+  reconfigured(config: ConfigView): void;
+  /** Called twice a second, unless the server is frozen. */
+  tick(): void;
+  /** Connects the server to another one. Returns null if that server is not in the room. */
+  dial(header: PipeHeader, handler: PipeHandler): Pipe | null;
+}
+
+export interface SeatPlatform {
+  /** Takes ownership of the seat's disk, and starts the server on it. */
+  start(options: RunOptions): void;
+  /** Deletes the stopped server's files, and marks the disk so that it does not vote like a new one. */
+  wipe(): Promise<void>;
+  /** A page loads this code only when it needs it. */
+  loadReconfigurer(): Promise<{ readonly reconfigureRoom: typeof reconfigureRoom }>;
+  /** Whether a server that an injected full disk has stopped starts again when that fault ends. */
+  readonly restartsAfterFullDisk?: boolean;
+  /** Replaces the random password of the server's super user. */
+  readonly superPassword?: string;
+  statusChanged?(): void;
+  faultsChanged?(faults: readonly TabFault[]): void;
+  /** The server has stopped without a command, or could not start. `reason` is a message for the user. */
+  failed?(reason: string): void;
+}

@@ -1,0 +1,284 @@
+/** A member that has a seat: starts and stops its server, reports on it, and keeps it stopped while its data needs protection. */
+
+import type { Clock } from '../../core/ports/clock.ts';
+import type { Random } from '../../core/ports/random.ts';
+import { compareStatus, NOT_STARTED, pickStatus } from '../../core/ports/serverStatus.ts';
+import type { World } from '../../core/ports/world.ts';
+import { sid as sidOf, type Zxid } from '../../core/wire/ids.ts';
+import { HEALTHY, type ServerCondition } from '../../faults/serverCondition.ts';
+import type { RoomControl } from '../control/roomControl.ts';
+import type { SeatFaults } from '../control/seatFaults.ts';
+import type { Member, TabServerStatus } from '../membership/admin.ts';
+import type { RoomLink } from '../membership/invites/roomLink.ts';
+import type { ClaimedSeat } from '../membership/seats/claimSeat.ts';
+import { formatRoomMembers } from '../membership/seats/roomMembership.ts';
+import type { ServerReport } from '../membership/signalling/messages.ts';
+import { buildServerReport, type OwnStatus } from '../membership/signalling/serverReport.ts';
+import { newId } from '../membership/signalling/signalling.ts';
+import { EventSharing } from '../session/eventSharing.ts';
+import type { RoomSession } from '../session/roomSession.ts';
+import { PendingPipe } from '../transport/pendingPipe.ts';
+import { type Pipe, type PipeHandler, unreachablePipe } from '../transport/pipe.ts';
+import type { PipeHeader } from '../transport/pipeMux.ts';
+import { PipeNetwork } from '../transport/pipeNetwork.ts';
+import type { EventLog } from './eventLog.ts';
+import { connectControl } from './memberControl.ts';
+import { MemberList } from './memberList.ts';
+import type { MemberServer, SeatPlatform } from './memberPlatform.ts';
+import { describeNewerData, RestoreGuard } from './restoreGuard.ts';
+import { ServerRun } from './serverRun.ts';
+
+/** Minimum interval between change notifications. Short enough to look immediate, and limits rendering under load. */
+const CHANGE_INTERVAL_MS = 50;
+const NOT_RUNNING: OwnStatus = { ...NOT_STARTED, leader: null };
+
+const acceptsClients = ({ serving, readOnly }: OwnStatus): boolean => serving || readOnly === true;
+
+export interface MemberParts {
+  readonly link: RoomLink;
+  readonly session: RoomSession;
+  readonly server: MemberServer;
+  readonly events: EventLog;
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+export class SeatedMember {
+  readonly sid: number;
+  readonly parts: MemberParts;
+  /** For this member's server only. See `reconfigureRoom`. */
+  readonly superCredentials: string;
+  /** The ports for creating clients of any server in the room. Server 2 has the address `tab-2:2181`. */
+  readonly clientWorld: Pick<World, 'clock' | 'network' | 'random'>;
+  readonly eventSharing: EventSharing;
+  readonly control: RoomControl;
+  readonly restoreGuard: RestoreGuard;
+  readonly run = new ServerRun({
+    mayStart: () => !this.#hasLeft && this.newerData !== 'kept',
+    start: () => this.#startServer(),
+    stop: () => this.parts.server.stop(),
+  });
+  readonly #platform: SeatPlatform;
+  readonly #faults: SeatFaults;
+  readonly #members: MemberList;
+  readonly #changeListeners = new Set<() => void>();
+  #status = NOT_RUNNING;
+  /** Its last zxid, from when it was found to be ahead of a restored room until its next start. */
+  #newerZxid: Zxid | null;
+  #isDiskFull = false;
+  /** Whether the disk was full at any time in this run. The server may notice that after the fault has ended. */
+  #wasDiskFull = false;
+  #hasLeft = false;
+  #changePending = false;
+  /** Connections that wait for the server to start serving. The list stays short, because callers time out. */
+  #waitingDials: { header: PipeHeader; pipe: PendingPipe }[] = [];
+
+  constructor({ sid }: ClaimedSeat, parts: MemberParts, platform: SeatPlatform) {
+    const { session, events, clock, random } = parts;
+    this.sid = sid;
+    this.parts = parts;
+    this.#platform = platform;
+    this.superCredentials = `super:${platform.superPassword ?? newId(random)}`;
+    const network = new PipeNetwork(0, (header, handler) => this.dial(header, handler), clock);
+    this.clientWorld = { clock, network, random };
+    this.#members = new MemberList(sid, session, events);
+    this.eventSharing = this.#shareEvents();
+    this.restoreGuard = new RestoreGuard(session.roster, clock);
+    const zxid = (this.#newerZxid = this.restoreGuard.keptZxid);
+    if (zxid !== null) this.#status = { ...NOT_RUNNING, zxid, loggedZxid: zxid };
+    events.listen((records) => {
+      if (records.some(({ event }) => this.restoreGuard.observe(event))) this.#keepNewerData();
+    });
+    const { control, faults, start } = connectControl(this, platform);
+    this.control = control;
+    this.#faults = faults;
+    start();
+    this.membersChanged();
+  }
+
+  #shareEvents(): EventSharing {
+    const { session, events, clock } = this.parts;
+    const { links } = session;
+    const sharing = new EventSharing({
+      sid: this.sid,
+      now: () => clock.now(),
+      linked: () => links.linked(),
+      send: (to, text) => links.sendEvents(to, text),
+      close: (to) => links.closeEvents(to),
+      watch: (topics, perSecondCount) => events.subscriptions.setRoomTopics(topics, perSecondCount),
+    });
+    events.shareWith((records, missedCount) => sharing.own(records, missedCount));
+    return sharing;
+  }
+
+  status(): TabServerStatus {
+    return {
+      sid: sidOf(this.sid),
+      ...this.#status,
+      servers: this.parts.session.roster.voters.sids.map(sidOf),
+      stopped:
+        this.#newerZxid === null || this.run.running
+          ? this.run.stopReason
+          : describeNewerData(this.#newerZxid),
+    };
+  }
+
+  /** See `Admin.members`. */
+  members(): readonly Member[] {
+    const state = this.run.running ? this.#status.state : null;
+    return this.#members.members(pickStatus({ ...this.#status, state }));
+  }
+
+  /** Null unless this server has writes that the rest of the room has lost. It cannot start while they are `kept`. */
+  get newerData(): 'kept' | 'downloaded' | null {
+    if (this.#newerZxid === null) return null;
+    return this.restoreGuard.keptZxid === null ? 'downloaded' : 'kept';
+  }
+
+  /** Calls `listener` soon after each change of the status, the members or the faults. Returns an unsubscribe function. */
+  onChange(listener: () => void): () => void {
+    this.#changeListeners.add(listener);
+    return () => void this.#changeListeners.delete(listener);
+  }
+
+  crash(): void {
+    this.parts.server.fault({ type: 'crash' });
+    // Until the server answers, it would count as running, and a start would be ignored.
+    this.run.stop();
+  }
+
+  /** Shuts the server down for good, whatever its faults. */
+  async leave(): Promise<void> {
+    await this.setCondition(HEALTHY);
+    this.#hasLeft = true;
+    await this.run.stopAndWait();
+  }
+
+  /** See {@link ServerRun.whileStopped}. `work` must replace the server's files. */
+  replaceFiles(work: () => Promise<void>, thenStart: boolean): Promise<void> {
+    return this.run.whileStopped(async () => {
+      await work();
+      await this.releaseNewerData();
+      this.#newerZxid = null;
+    }, thenStart);
+  }
+
+  wipe(thenStart: boolean): Promise<void> {
+    return this.replaceFiles(() => this.#platform.wipe(), thenStart);
+  }
+
+  /** Call once the user has a copy of the files. */
+  async releaseNewerData(): Promise<void> {
+    await this.restoreGuard.release();
+    this.changed();
+  }
+
+  #keepNewerData(): void {
+    const zxid = (this.#newerZxid = this.restoreGuard.keptZxid);
+    this.run.stop();
+    if (zxid !== null) this.#platform.failed?.(describeNewerData(zxid));
+  }
+
+  /** Resolves when the condition is in force. */
+  async setCondition(condition: ServerCondition): Promise<void> {
+    if (this.#hasLeft) return;
+    const inForce = this.parts.server.setCondition(condition);
+    this.#isDiskFull = condition.disk === 'full';
+    this.#wasDiskFull ||= this.#isDiskFull;
+    if (!this.#isDiskFull && this.#restartsAfterFailure) this.run.start();
+    await inForce;
+  }
+
+  get #restartsAfterFailure(): boolean {
+    return this.run.hasFailed && this.#wasDiskFull && this.#platform.restartsAfterFullDisk === true;
+  }
+
+  #startServer(): void {
+    const { link, session } = this.parts;
+    const { sid, superCredentials } = this;
+    this.#newerZxid = null;
+    this.#wasDiskFull = this.#isDiskFull;
+    const readOnlyMode = link.readOnlyMode === true;
+    this.#platform.start({ sid, members: this.#formatMembers(), superCredentials, readOnlyMode });
+    // Report now. The first state change comes only after the election, too late to show that the server is running.
+    session.setReport(this.#report());
+    this.#faults.serverStarted();
+    this.changed();
+  }
+
+  #formatMembers(): string {
+    const { link, session } = this.parts;
+    return formatRoomMembers(link.servers, session.roster.voters.current, this.sid);
+  }
+
+  #report(): ServerReport | null {
+    if (!this.run.running) return null;
+    return buildServerReport(this.#status, this.parts.session.clients.count);
+  }
+
+  /** Sends keep-alives. A server that has missed a reconfiguration may know none of the current voters, and learns them here. */
+  tick(): void {
+    const { session, server } = this.parts;
+    session.tick(this.#report());
+    const isLooking = this.run.running && this.#status.state === 'LOOKING';
+    if (isLooking && session.roster.voters.isDynamic) server.learnMembers(this.#formatMembers());
+  }
+
+  statusChanged(status: OwnStatus): void {
+    const isUrgent = compareStatus(this.#status, status) === 'urgent';
+    this.#status = status;
+    this.#platform.statusChanged?.();
+    if (acceptsClients(status)) {
+      for (const { header, pipe } of this.#waitingDials.splice(0)) {
+        if (!pipe.closed) pipe.attach(this.parts.server.open(header, pipe.linkHandler));
+      }
+    }
+    if (isUrgent) this.parts.session.setReport(this.#report());
+    this.changed();
+  }
+
+  serverStopped(failure: string | null): void {
+    const { epoch, zxid, loggedZxid } = this.#status;
+    this.#status = { ...NOT_RUNNING, epoch, zxid, loggedZxid };
+    this.parts.session.setReport(null);
+    const reason = failure ?? 'This server was told to stop.';
+    this.run.ended(reason);
+    if (this.#restartsAfterFailure) {
+      if (!this.#isDiskFull) this.run.start();
+    } else if (this.run.hasFailed) this.#platform.failed?.(reason);
+    this.changed();
+  }
+
+  membersChanged(): void {
+    this.parts.server.setEditors(this.control.editors);
+    this.changed();
+  }
+
+  /**
+   * Connects a client of this member to any server of the room. It waits until its own server is serving, which would
+   * otherwise close the connection.
+   */
+  dial(header: PipeHeader, handler: PipeHandler): Pipe {
+    const { session, server } = this.parts;
+    const { to, port } = header;
+    if (to !== this.sid)
+      return session.links.dial(to, port, handler) ?? unreachablePipe(to, handler);
+    const pipe = new PendingPipe(handler);
+    if (acceptsClients(this.#status)) pipe.attach(server.open(header, pipe.linkHandler));
+    else {
+      this.#waitingDials = this.#waitingDials.filter((waiting) => !waiting.pipe.closed);
+      this.#waitingDials.push({ header, pipe });
+    }
+    return pipe;
+  }
+
+  /** Notifies the listeners of {@link onChange}. */
+  changed(): void {
+    if (this.#changePending) return;
+    this.#changePending = true;
+    this.parts.clock.after(CHANGE_INTERVAL_MS, () => {
+      this.#changePending = false;
+      for (const listener of this.#changeListeners) listener();
+    });
+  }
+}
