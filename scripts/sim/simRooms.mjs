@@ -9,6 +9,8 @@ import { parseArgs } from 'node:util';
 import { ensureDependencies } from '../setup/dependencies.mjs';
 
 const ENTRY = 'test/sim/rooms/run.ts';
+/** Each seed runs both. */
+const SCENARIOS = ['runRoom', 'runCommands'];
 const MUTANT_SEED_COUNT = 3000;
 
 const { values } = parseArgs({
@@ -27,17 +29,22 @@ const [seedCount, first] = [Number(values.seeds), Number(values.first)];
 ensureDependencies();
 const { buildSimulator } = await import('./simBuild.mjs');
 const { mutation } = await import('./mutation.mjs');
-const { runRoom, ROOM_MUTANTS } = await import(await buildSimulator([], ENTRY));
+const { ROOM_MUTANTS, ...scenarios } = await import(await buildSimulator([], ENTRY));
 
 const outcomes = [];
 let [writeCount, recoveryCount] = [0, 0];
 for (let seed = first; seed < first + seedCount; seed++) {
-  const { violations, steps, acknowledgedCount, recoveredCount } = await runRoom(seed);
-  writeCount += acknowledgedCount;
-  recoveryCount += recoveredCount;
-  outcomes.push(violations.length === 0);
-  if (violations.length > 0)
-    console.log([`FAILED seed ${seed}: ${violations[0]}`, ...steps].join('\n  '));
+  let hasPassed = true;
+  for (const scenario of SCENARIOS) {
+    const { violations, steps, acknowledgedCount, recoveredCount } =
+      await scenarios[scenario](seed);
+    writeCount += acknowledgedCount;
+    recoveryCount += recoveredCount;
+    if (violations.length === 0) continue;
+    hasPassed = false;
+    console.log([`FAILED ${scenario}(${seed}): ${violations[0]}`, ...steps].join('\n  '));
+  }
+  outcomes.push(hasPassed);
 }
 console.log(
   `${seedCount} seeds from ${first}: ${writeCount} acknowledged writes, ${recoveryCount} recoveries`,
@@ -46,7 +53,7 @@ console.log(
 async function findViolation(mutant) {
   const mutated = await import(await buildSimulator([mutation(mutant)], ENTRY));
   for (let seed = 1; seed <= MUTANT_SEED_COUNT; seed++) {
-    const [violation] = (await mutated.runRoom(seed)).violations;
+    const [violation] = (await mutated[mutant.scenario ?? 'runRoom'](seed)).violations;
     if (violation !== undefined) return `seed ${seed}, ${violation}`;
   }
   return null;

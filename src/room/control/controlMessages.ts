@@ -37,7 +37,7 @@ export interface FaultOrder {
   readonly isTimed?: boolean | undefined;
   /** The server ids that `line` may refer to. */
   readonly servers: readonly number[];
-  /** See {@link FaultCommand.number}. It tells whether a Heal came later. Versions before 1.2.0 do not send it. */
+  /** See {@link FaultCommand.number}. It orders its sender's process orders and Heals. Versions before 1.2.0 do not send it. */
   readonly number?: number | undefined;
 }
 

@@ -29,6 +29,7 @@ import {
 } from '../membership/seats/voterChange.ts';
 import {
   type ControlMessage,
+  type FaultCommand,
   faultCommandField,
   type FaultOrder,
   messageField,
@@ -64,7 +65,7 @@ export interface ControlWorld {
   /** The servers that have lost their data and not yet recovered it. */
   withoutData(): readonly number[];
   /** Resolves with null on success, or with a message for the user if the order is refused. See `SeatFaults`. */
-  carryOut(order: FaultOrder, share: () => void): Promise<string | null>;
+  carryOut(order: FaultOrder, sender: TabId, share: () => FaultCommand): Promise<string | null>;
   /** Resolves with null once the change is committed. Omitted by members without a server. */
   readonly reconfigure?: (request: ReconfigRequest) => Promise<Refusal | null>;
   sessionsAt(server: number): Promise<readonly string[]>;
@@ -98,7 +99,7 @@ export class RoomControl implements ControlAdmin {
       tab,
       roster,
       send: (to, message) => this.#send(to, message),
-      carryOut: (order) => this.#carryOut(order),
+      carryOut: (order, sender) => this.#carryOut(order, sender),
     });
     this.#settings = new RoomSettings(link.room, this.#key, {
       clock,
@@ -231,17 +232,19 @@ export class RoomControl implements ControlAdmin {
   }
 
   /** The order's signature covers its command. An older version sends none, so this member gives it instead. */
-  #share(order: UnsignedOrder): void {
+  #share(order: UnsignedOrder): FaultCommand {
     const { sharedFaults } = this.#world;
     if (order.command !== undefined) {
       const command = readOrNull(faultCommandField, tryParseJson(order.command.text));
       if (command === null)
         throw new FaultError(`Server ${this.#world.sid} cannot read this fault.`);
-      return sharedFaults.add(command, order.command);
+      sharedFaults.add(command, order.command);
+      return command;
     }
     const command = sharedFaults.prepare(order);
     sharedFaults.add(command, this.#key?.sign(JSON.stringify(command)) ?? null);
     sharedFaults.announce(command);
+    return command;
   }
 
   preview(command: MembershipCommand): VoterChangePreview {
@@ -275,10 +278,10 @@ export class RoomControl implements ControlAdmin {
     return result.kind === 'answered' ? result.refusal : UNKNOWN_OUTCOME;
   }
 
-  async #carryOut(order: UnsignedOrder): Promise<Refusal | null> {
+  async #carryOut(order: UnsignedOrder, sender: TabId): Promise<Refusal | null> {
     const { reconfig } = order;
     if (reconfig === undefined)
-      return toRefusal(await this.#world.carryOut(order, () => this.#share(order)));
+      return toRefusal(await this.#world.carryOut(order, sender, () => this.#share(order)));
     const request = { ...reconfig, curConfigId: BigInt(reconfig.curConfigId) };
     return this.#world.reconfigure?.(request) ?? NO_LEADER;
   }

@@ -18,6 +18,7 @@ import { tryParseSessionId, findSession } from '../../faults/sessionNames.ts';
 import type { Clock, Timer } from '../../core/ports/clock.ts';
 import type { ClientFault, ProcessVerb } from '../../core/ports/command.ts';
 import type { TabFault } from '../membership/admin.ts';
+import type { TabId } from '../membership/signalling/messages.ts';
 import { type SessionId, sessionIdToString } from '../../core/wire/ids.ts';
 import {
   describeBreak,
@@ -28,6 +29,7 @@ import {
 } from './faultText.ts';
 import { outlivesTab } from './faultCommands.ts';
 import type { FaultOrder } from './controlMessages.ts';
+import { type CommandId, ProcessCommands } from './processCommands.ts';
 import type { SharedFaults } from './sharedFaults.ts';
 
 /** How long pages show an instantaneous fault, such as a broken connection. */
@@ -37,6 +39,8 @@ export interface FaultyServer {
   readonly sid: number;
   /** Also true while it is frozen or shutting down. */
   readonly running: boolean;
+  /** It is shutting down, and will not start again by itself. */
+  readonly isStopping: boolean;
   readonly leads: boolean;
   /** It stays stopped, because it has writes that the room has lost. See `RestoreGuard`. */
   readonly keepsNewerData?: boolean;
@@ -61,8 +65,6 @@ export interface FaultyServer {
 interface Lease {
   readonly shown: TabFault;
   readonly timer: Timer;
-  /** See `FaultCommand.number`. */
-  readonly number: number;
 }
 
 export class SeatFaults {
@@ -72,6 +74,9 @@ export class SeatFaults {
   readonly #changed: () => void;
   #process: (Lease & { readonly fault: ActiveFault }) | null = null;
   readonly #notices = new Map<TabFault['part'], Lease>();
+  readonly #commands = new ProcessCommands();
+  /** Process commands run one at a time, so that a slow wipe does not end after a later Heal. */
+  #queue = Promise.resolve();
   /** Resolves when the last change has taken effect. */
   #settled = Promise.resolve();
 
@@ -85,12 +90,9 @@ export class SeatFaults {
 
   /** Enforces the shared faults from now on. Call it before the server handles its first message. */
   start(): void {
-    this.#shared.onChange((command) => {
-      // A member that slept through Heal gets only its command, and not the order.
-      const isHealed = command?.fault.verb === 'heal';
-      if (isHealed && command.number > (this.#process?.number ?? Infinity)) this.#endProcessFault();
-      this.#publish();
-    });
+    this.#shared.onChange(() => this.#publish());
+    // A member that slept through Heal gets only its announcement, and not the order.
+    this.#shared.onHeal((heal) => void this.#healProcess(heal, heal.givenAtMs));
     if (this.#shared.inForce.length > 0) this.#publish();
   }
 
@@ -113,14 +115,16 @@ export class SeatFaults {
    * Resolves with the reason if the command is refused, and otherwise with null once it has taken effect. `share` adds
    * it to the shared faults.
    */
-  async carryOut(order: FaultOrder, share: () => void): Promise<string | null> {
+  async carryOut(order: FaultOrder, sender: TabId, share: () => CommandId): Promise<string | null> {
     try {
       const fault = readFault(order.line, order.servers);
       if ('client' in fault) await this.#injectClientFault(fault, order);
-      if ('servers' in fault) await this.#changeProcess(fault.verb, order);
+      if ('servers' in fault) await this.#orderProcess(fault.verb, order, sender);
       if (fault.verb === 'break') this.#break(fault.between, order);
-      if (outlivesTab(fault)) share();
-      if (fault.verb === 'heal') this.#endUnshared();
+      if (fault.verb === 'heal') {
+        this.#endNotices();
+        await this.#healProcess(share());
+      } else if (outlivesTab(fault)) share();
       await this.#settled;
       return null;
     } catch (error) {
@@ -132,7 +136,9 @@ export class SeatFaults {
   /** Removes all faults of this server immediately. */
   end(): void {
     this.#shared.healOwn(this.#server.sid);
-    this.#endUnshared();
+    this.#endNotices();
+    this.#endProcessFault();
+    this.#publish();
   }
 
   /** Call when a stopped server starts. Its page can start it without a command. */
@@ -143,11 +149,37 @@ export class SeatFaults {
     this.#publish();
   }
 
-  #endUnshared(): void {
+  #endNotices(): void {
     for (const { timer } of this.#notices.values()) timer.cancel();
     this.#notices.clear();
-    this.#endProcessFault();
-    this.#publish();
+  }
+
+  #healProcess(heal: CommandId, givenAtMs?: number): Promise<void> {
+    return this.#enqueue(() => {
+      if (this.#commands.admitHeal(heal, givenAtMs)) this.#endProcessFault();
+      this.#publish();
+    });
+  }
+
+  #orderProcess(verb: ProcessVerb, order: FaultOrder, sender: TabId): Promise<void> {
+    const id = { tab: sender, number: order.number };
+    const arrivedAtMs = this.#clock.wallTime();
+    return this.#enqueue(async () => {
+      if (!this.#commands.admitOrder(id)) {
+        throw new FaultError(
+          `Server ${this.#server.sid} skipped "${order.line}", because a later command reached it first.`,
+        );
+      }
+      await this.#changeProcess(verb, order);
+      this.#commands.orderApplied(id, arrivedAtMs);
+    });
+  }
+
+  /** If a step fails, only its own promise rejects. */
+  #enqueue(step: () => Promise<void> | void): Promise<void> {
+    const done = this.#queue.then(step);
+    this.#queue = done.catch(() => undefined);
+    return done;
   }
 
   #break(between: readonly number[], order: FaultOrder): void {
@@ -192,8 +224,9 @@ export class SeatFaults {
     const recorded = getProcessState(this.#state, this.#server.sid);
     if (recorded === 'poweredOff') return recorded;
     if (!this.#server.running) return 'stopped';
-    // `running` is still true during a shutdown, which must not block `start`.
-    return recorded === 'frozen' || verb === 'start' ? recorded : 'running';
+    if (recorded === 'frozen') return recorded;
+    // A shutdown may hang, and then only a crash ends it.
+    return this.#server.isStopping && verb !== 'crash' ? 'stopped' : 'running';
   }
 
   #startAfter(process: ProcessState): void {
@@ -243,13 +276,13 @@ export class SeatFaults {
   }
 
   #lease(label: FaultLabel, order: FaultOrder, end: () => void): Lease {
-    const { by, durationMs, isTimed, number = this.#shared.nextNumber() } = order;
+    const { by, durationMs, isTimed } = order;
     const timer = this.#clock.after(durationMs, () => {
       end();
       this.#publish();
     });
     const endsAtMs = this.#clock.wallTime() + durationMs;
-    return { shown: { ...label, by, endsAtMs, durationMs, isTimed }, timer, number };
+    return { shown: { ...label, by, endsAtMs, durationMs, isTimed }, timer };
   }
 
   #endProcessFault(): void {

@@ -45,6 +45,7 @@ export class SharedFaults {
   readonly #roster: Members;
   readonly #clock: Clock;
   readonly #listeners = new Set<Listener>();
+  #healListener: ((heal: KnownCommand) => void) | null = null;
   /** How each member was connected when it was last sent the commands. */
   readonly #greeted = new WeakMap<RosterEntry, string>();
   #commands: readonly KnownCommand[] = [];
@@ -79,6 +80,12 @@ export class SharedFaults {
 
   onChange(listener: Listener): void {
     this.#listeners.add(listener);
+  }
+
+  /** Calls `listener` with the known Heal, and with each that arrives, even if its number is too low to end a shared fault. */
+  onHeal(listener: (heal: KnownCommand) => void): void {
+    this.#healListener = listener;
+    for (const known of this.#commands) if (known.fault.verb === 'heal') listener(known);
   }
 
   /** Returns a {@link FaultCommand.number} above all known ones. */
@@ -165,6 +172,7 @@ export class SharedFaults {
   close(): void {
     this.#timer?.cancel();
     this.#listeners.clear();
+    this.#healListener = null;
     this.#commands = [];
   }
 
@@ -185,6 +193,7 @@ export class SharedFaults {
     const added = { ...command, signed, fault, givenAtMs, healedBy };
     this.#commands = compactCommands([...this.#commands, added]);
     if (this.#commands.includes(added)) this.#update(added);
+    if (fault.verb === 'heal') this.#healListener?.(added);
   }
 
   /** A command is older than we thought if it waited in a queue while this member slept. */

@@ -38,7 +38,7 @@ interface OrdersWorld {
   readonly tab: TabId;
   readonly roster: Pick<Roster, 'members'>;
   send(to: TabId, message: ControlMessage): void;
-  carryOut(order: UnsignedOrder): Promise<Refusal | null>;
+  carryOut(order: UnsignedOrder, sender: TabId): Promise<Refusal | null>;
 }
 
 interface PendingOrder {
@@ -76,7 +76,7 @@ export class SignedOrders {
   ): Promise<OrderResult> {
     const { clock, random, roster } = this.#world;
     if (to === null || this.#key === null) {
-      return { kind: 'answered', refusal: await this.#world.carryOut(order) };
+      return { kind: 'answered', refusal: await this.#world.carryOut(order, this.#world.tab) };
     }
     const nonce = newId(random);
     const signed = this.#key.sign(JSON.stringify({ ...order, to, nonce } satisfies Order));
@@ -125,7 +125,7 @@ export class SignedOrders {
       return this.#world.send(from, toAnswer(nonce, NO_RIGHT_REFUSAL));
     }
     this.#answers.set(nonce, null);
-    void this.#world.carryOut(order).then((refusal) => {
+    void this.#world.carryOut(order, from).then((refusal) => {
       const answer = toAnswer(nonce, refusal);
       this.#answers.set(nonce, answer);
       this.#world.send(from, answer);

@@ -83,6 +83,9 @@ function toFaultyServer(member: SeatedMember): FaultyServer {
     get running() {
       return run.running;
     },
+    get isStopping() {
+      return run.isStopping;
+    },
     get keepsNewerData() {
       return member.newerData === 'kept';
     },

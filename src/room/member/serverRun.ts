@@ -32,6 +32,11 @@ export class ServerRun {
     return this.#state.kind !== 'stopped';
   }
 
+  /** Whether it is shutting down, and will stay stopped. */
+  get isStopping(): boolean {
+    return this.#state.kind === 'stopping' && !this.#state.thenStart;
+  }
+
   /** Why the server stopped, or null while it is running. */
   get stopReason(): string | null {
     return this.#state.kind === 'stopped' ? this.#state.reason : null;

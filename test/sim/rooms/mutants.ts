@@ -108,6 +108,20 @@ export const ROOM_MUTANTS = [
     'false',
   ),
   {
+    name: 'a repeated order undoes a later command of its sender',
+    scenario: 'runCommands',
+    file: 'room/control/processCommands.ts',
+    from: 'return isLatest',
+    to: 'return true',
+  },
+  {
+    name: 'a repeated Heal undoes a later order of its sender',
+    scenario: 'runCommands',
+    file: 'room/control/processCommands.ts',
+    from: ' || !this.#applied.isBelow(heal)',
+    to: '',
+  },
+  {
     name: 'servers of different histories link to each other',
     file: 'room/membership/seats/admission.ts',
     from: 'history?.id !== view.history.id',

@@ -6,6 +6,7 @@ import type { SimBrowser } from './browser.ts';
 import { hasMajority, type HistoryFacts, SimRoom } from './room.ts';
 import type { SimTab } from './tab.ts';
 
+export { runCommands } from './commands.ts';
 export { ROOM_MUTANTS } from './mutants.ts';
 
 const STEP_COUNT = 20;

@@ -14,6 +14,7 @@ const CLIENT = sessionId(0x100002f3a8d0000n);
 class FakeServer implements FaultyServer {
   readonly sid = 2;
   running = true;
+  isStopping = false;
   leads = true;
   condition = HEALTHY;
   readonly happened: string[] = [];
@@ -60,7 +61,11 @@ function serverWithFaults() {
   faults.start();
   const order = (line: string, durationMs = 60_000): Promise<string | null> => {
     const given = { line, by: 1, durationMs, servers: [1, 2, 3] };
-    return faults.carryOut(given, () => shared.add(shared.prepare(given), null));
+    return faults.carryOut(given, 'host', () => {
+      const command = shared.prepare(given);
+      shared.add(command, null);
+      return command;
+    });
   };
   return { time, server, faults, order };
 }
@@ -168,6 +173,13 @@ describe('a server that its own page has stopped or started', () => {
     expect(await order('freeze 2')).toBe('Server 2 is not running.');
     expect(await order('start 2')).toBeNull();
     expect(server.running).toBe(true);
+  });
+
+  it('is not frozen during its shutdown, which only a crash may interrupt', async () => {
+    const { server, order } = serverWithFaults();
+    server.isStopping = true;
+    expect(await order('freeze 2')).toBe('Server 2 is not running.');
+    expect(await order('crash 2')).toBeNull();
   });
 
   it('can be crashed again', async () => {
