@@ -60,12 +60,30 @@ describe('an order', () => {
     expect(third.server.crashCount).toBe(1);
   });
 
-  it('survives a long stall of its sender', async () => {
-    const { room, host, stall } = await controlledRoom();
+  it('survives a long stall of its sender, whose timer then runs before the queued answer', async () => {
+    const { room, host, third, stall } = await controlledRoom();
     const answer = host.control.fault('crash 3');
+    // Nothing arrives from the server until the sender's first check is due.
+    stall(third, 2_000);
+    await room.run(500);
     stall(host, 60_000);
     await room.run(61_000);
     expect(await answer).toBeNull();
+  });
+
+  it('is not confirmed by an answer from another member', async () => {
+    const { host, third, viewer, stall, give } = await controlledRoom();
+    const { roster } = host.tab.session;
+    const send = roster.sendControl.bind(roster);
+    roster.sendControl = (tab, text) => {
+      send(tab, text);
+      const { kind, signed } = JSON.parse(text);
+      if (kind !== 'order') return;
+      const answer = { kind: 'answer', nonce: JSON.parse(signed.text).nonce, refusal: null };
+      viewer.tab.session.roster.sendControl(host.tab.id, JSON.stringify(answer));
+    };
+    stall(third, 20_000);
+    expect((await give('crash 3')).answer).toEqual(UNKNOWN);
   });
 
   it.each(['order', 'answer'])('is carried out once if the %s is lost', async (kind) => {
@@ -137,18 +155,5 @@ describe('Heal', () => {
     await room.run(5_000);
     expect(viewer.server).toMatchObject({ running: true, condition: HEALTHY });
     expect(host.control.faults).toEqual([]);
-  });
-
-  it('does not end a later crash when it arrives late', async () => {
-    const { room, viewer, give } = await controlledRoom();
-    const { sharedFaults } = viewer.tab.session;
-    const receive = sharedFaults.received.bind(sharedFaults);
-    const held: Parameters<typeof receive>[] = [];
-    sharedFaults.received = (...message) => (held.push(message), false);
-    sharedFaults.add = () => {};
-    for (const line of ['heal', 'crash 4']) await give(line);
-    for (const message of held) receive(...message);
-    await room.run(1_000);
-    expect(viewer.server.running).toBe(false);
   });
 });

@@ -1,6 +1,6 @@
 /** Processes in a room, over a real room server: three servers with a directory each, and a bridge for clients. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -111,6 +111,38 @@ it('the ensemble serves again after the room server restarts', async () => {
   await vi.waitFor(() => expect(three.some(serves)).toBe(false), WITHIN);
   server = await serve(port);
   await vi.waitFor(() => expect(three.every(serves)).toBe(true), WITHIN);
+});
+
+it('a process with later writes than its restored room stops, and does not join again', async () => {
+  const serveTogether = async (...names: string[]): Promise<Member[]> => {
+    const opened = names.map((name) => open(name));
+    for (const { member } of opened) await member.join();
+    await vi.waitFor(() => expect(opened.every(serves)).toBe(true), WITHIN);
+    return opened;
+  };
+  const leave = (opened: Member[]) => Promise.all(opened.map(({ member }) => member.leave()));
+  await leave(await serveTogether('a', 'b', 'c'));
+  cpSync(join(folder, 'b'), join(folder, 'backup'), { recursive: true });
+  await leave(await serveTogether('a', 'b'));
+  const thirdEpoch = await serveTogether('a', 'b');
+  const sealer = new Sealer(link.room, link.key, nodeRandom);
+  const world = clientWorld(invitation(), sealer);
+  const seatless = new RoomClient(newId(nodeRandom), link, sealer, world, () => {});
+  const client = new ZooKeeper(seatless.clientWorld, { addresses: ['tab-1'] });
+  await client.create('/later');
+  await client.close();
+  seatless.leave();
+  await leave(thirdEpoch);
+
+  await serveTogether('backup', 'c');
+  const ahead = open('a');
+  await ahead.member.join();
+  const advice = /would be overwritten\. Keep its folder, .* --sid 1\./;
+  await vi.waitFor(() => expect(ahead.said).toContainEqual(expect.stringMatching(advice)), WITHIN);
+  const stopped = expect.objectContaining({ type: 'stopped' });
+  await vi.waitFor(() => expect(ahead.events).toContainEqual(stopped), WITHIN);
+  await ahead.member.leave();
+  await expect(open('a').member.join()).rejects.toThrow(advice);
 });
 
 it('a page receives the events of a server in a process', async () => {
