@@ -40,7 +40,7 @@ const SLOW_FILES = [
   'room/transport/movingSockets',
   'inspect/logs/scaling',
   'lab/lessons/lessons',
-  'room/session/{joiningAtOnce,roomClient}',
+  'room/session/{commandOrder,joiningAtOnce,roomClient}',
   'events/replay/consistency',
   'room/membership/seats/claimSeat',
   'room/wholeRooms',
