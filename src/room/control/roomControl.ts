@@ -332,6 +332,8 @@ export class RoomControl implements ControlAdmin {
       case 'door':
         return void this.#settings.receive(message.signed);
       case 'hello':
+        // It has dropped whatever we sent before it knew us, as when we return from being cut off.
+        this.#world.sharedFaults.sendAll(tab);
         this.#orders.resend(tab);
         this.#sendSettings(tab);
         return this.#sendReports(tab);

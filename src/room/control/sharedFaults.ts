@@ -159,14 +159,17 @@ export class SharedFaults {
       const connection = [reach.size, admitted, isForeign, silent, helloCount].join();
       if (this.#greeted.get(member) === connection) continue;
       this.#greeted.set(member, connection);
-      if (isForeign) continue;
-      // Newest first, so that a fault that has been ended is never in force in between.
-      for (const command of [...this.#commands].reverse()) this.#send(member.tab, command);
+      if (!isForeign) this.sendAll(member.tab);
     }
     const seatsText = [...this.#presentDisks()].join();
     if (seatsText === this.#seatsText) return;
     this.#seatsText = seatsText;
     this.#update();
+  }
+
+  /** Sends the newest command first, so that a fault that has been ended is never in force in between. */
+  sendAll(tab: TabId): void {
+    for (const command of [...this.#commands].reverse()) this.#send(tab, command);
   }
 
   close(): void {

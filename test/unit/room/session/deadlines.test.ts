@@ -143,6 +143,17 @@ describe('Heal', () => {
     expect(third.server.condition.isFrozen).toBe(false);
   });
 
+  it('reaches the others once a host that was cut off is back', async () => {
+    const { room, host, third, give } = await controlledRoom();
+    for (const line of ['crash 3', 'disk 3 slow']) await give(line, 600_000);
+    room.network.setConnection(host.tab.browser, 'offline');
+    await room.run(20_000);
+    expect((await give('heal')).answer).toBeNull();
+    room.network.setConnection(host.tab.browser, 'online');
+    await room.run(2_000);
+    expect(third.server).toMatchObject({ running: true, condition: HEALTHY });
+  });
+
   it('reaches a member that slept through it', async () => {
     const { room, host, viewer, give } = await controlledRoom();
     for (const line of ['crash 4', 'hold 1 4']) await give(line, 600_000);
