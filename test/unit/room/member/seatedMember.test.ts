@@ -4,10 +4,10 @@ import { expect, it, vi } from 'vitest';
 import { controlledRoom } from '../session/controlledRoom.ts';
 
 it('stops a server that has halted at a failpoint, which would wait for its disk forever', async () => {
-  const { room, host, third } = await controlledRoom();
-  const { tab } = third;
+  const { room, host, leader } = await controlledRoom();
+  const { tab } = leader;
   const reached = vi.fn();
-  tab.server.host.setFailpoint({ server: 3, step: 'beforeAck', reached });
+  tab.server.host.setFailpoint({ server: 2, step: 'afterProposal', reached });
   void room.write(host.tab);
   expect(await room.until(() => reached.mock.calls.length > 0, 5_000)).toBe(true);
   tab.seated.run.stop();
