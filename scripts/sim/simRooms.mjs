@@ -5,13 +5,22 @@
  *   npm run suite -- sim-rooms --first 17 --seeds 1
  *   npm run suite -- sim-rooms --mutants     also checks that the removal of each rule is noticed
  */
+import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ensureDependencies } from '../setup/dependencies.mjs';
 
 const ENTRY = 'test/sim/rooms/run.ts';
 /** Each seed runs both. */
 const SCENARIOS = ['runRoom', 'runCommands'];
+const PROGRESS_SEED_COUNT = 100;
 const MUTANT_SEED_COUNT = 3000;
+
+const CHEAP_SIGNATURES = {
+  name: 'cheap signatures',
+  enforce: 'pre',
+  resolveId: (id) =>
+    id === '@noble/secp256k1' ? resolve('test/sim/rooms/cheapSignatures.ts') : null,
+};
 
 const { values } = parseArgs({
   options: {
@@ -29,7 +38,9 @@ const [seedCount, first] = [Number(values.seeds), Number(values.first)];
 ensureDependencies();
 const { buildSimulator } = await import('./simBuild.mjs');
 const { mutation } = await import('./mutation.mjs');
-const { ROOM_MUTANTS, ...scenarios } = await import(await buildSimulator([], ENTRY));
+const { ROOM_MUTANTS, ...scenarios } = await import(
+  await buildSimulator([CHEAP_SIGNATURES], ENTRY)
+);
 
 const outcomes = [];
 let [writeCount, recoveryCount] = [0, 0];
@@ -45,13 +56,14 @@ for (let seed = first; seed < first + seedCount; seed++) {
     console.log([`FAILED ${scenario}(${seed}): ${violations[0]}`, ...steps].join('\n  '));
   }
   outcomes.push(hasPassed);
+  if (outcomes.length % PROGRESS_SEED_COUNT === 0) console.log(`${outcomes.length} seeds done`);
 }
 console.log(
   `${seedCount} seeds from ${first}: ${writeCount} acknowledged writes, ${recoveryCount} recoveries`,
 );
 
 async function findViolation(mutant) {
-  const mutated = await import(await buildSimulator([mutation(mutant)], ENTRY));
+  const mutated = await import(await buildSimulator([CHEAP_SIGNATURES, mutation(mutant)], ENTRY));
   for (let seed = 1; seed <= MUTANT_SEED_COUNT; seed++) {
     const [violation] = (await mutated[mutant.scenario ?? 'runRoom'](seed)).violations;
     if (violation !== undefined) return `seed ${seed}, ${violation}`;
