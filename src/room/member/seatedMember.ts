@@ -149,8 +149,8 @@ export class SeatedMember {
 
   /** Shuts the server down for good, whatever its faults. */
   async leave(): Promise<void> {
-    await this.setCondition(HEALTHY);
     this.#hasLeft = true;
+    await this.parts.server.setCondition(HEALTHY);
     await this.run.stopAndWait();
   }
 
