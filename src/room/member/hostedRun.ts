@@ -10,7 +10,7 @@ import type { Probe, ProbeEvent } from '../../core/ports/probe.ts';
 import type { Random } from '../../core/ports/random.ts';
 import { compareStatus } from '../../core/ports/serverStatus.ts';
 import type { World } from '../../core/ports/world.ts';
-import type { PeerOptions, RunningPeer } from '../../core/quorum/runningPeer.ts';
+import type { PeerOptions, PeerStatus, RunningPeer } from '../../core/quorum/runningPeer.ts';
 import { startMember } from '../../core/quorum/startMember.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import type { ServerFaults } from '../../faults/serverFaults.ts';
@@ -153,9 +153,11 @@ export class HostedRun implements ServerParts {
 
   #reportStatus(): void {
     if (this.#peer === null) return;
-    const { sid: _sid, servers: _servers, ...status } = this.#peer.status();
+    const status = toOwnStatus(this.#peer.status());
     if (this.#lastStatus !== null && compareStatus(this.#lastStatus, status) === 'same') return;
     this.#lastStatus = status;
     this.#context.handler.status(status);
   }
 }
+
+const toOwnStatus = ({ sid: _sid, servers: _servers, ...status }: PeerStatus): OwnStatus => status;
