@@ -29,6 +29,7 @@ const SLOW_FILES = [
   'scripts/ruleSwitches',
   'simulate/search',
   'testing/{ensemble*,events,failpoints,faults}',
+  'testing/contract/node',
   'testing/playwright/launch',
   'cli/monitoring/monitoringPorts',
   'simulate/exercises/exercises',

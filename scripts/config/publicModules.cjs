@@ -127,7 +127,7 @@ const PUBLIC_MODULES = {
   ],
   events: ['eventCodec', 'membership', 'ownBytes', 'thinning'],
   'events/txns': ['logGrid', 'logRuns', 'requestFacts', 'txnFacts', 'txnLabels', 'txnLogs'],
-  'events/film': ['film', 'filmRecorder'],
+  'events/film': ['film', 'filmOpening', 'filmRecorder'],
   'inspect/data': [
     'aclText',
     'byteFields',
@@ -325,7 +325,14 @@ const PUBLIC_MODULES = {
     'trace',
   ],
   'simulate/exercises': ['exercises'],
-  testing: ['ensemble', 'ensembleFilm', 'ensembleOptions'],
+  testing: [
+    'ensemble',
+    'ensembleFilm',
+    'ensembleOptions',
+    'ensembleServers',
+    'shared/arguments',
+    'shared/ensembleEvents',
+  ],
   'events/replay': ['briefReplay', 'buildReplay', 'replay', 'stepProcessors'],
 };
 

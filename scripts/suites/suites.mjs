@@ -130,7 +130,7 @@ const TABLE = {
   clone: {
     purpose: 'the slow unit tests, in an unbuilt copy whose path has a space',
     tiers: {
-      gate: 'unit/room/ unit/faults/ unit/testing/fa unit/platform/node/ unit/platform/sim/recovery',
+      gate: 'unit/room/ unit/faults/ unit/testing/fa unit/testing/contract/ unit/platform/node/ unit/platform/sim/recovery',
       all: '',
     },
     command: 'node scripts/suites/testInClone.mjs --maxWorkers 2',

@@ -25,6 +25,7 @@ import {
   bytes,
   epochField,
   type Field,
+  type FieldParts,
   flag,
   int64,
   isObject,
@@ -117,15 +118,21 @@ const recentTxns = maybe(
   ),
 );
 
+const paths = listOf(text);
+/** A multi can write thousands of znodes, and its event must still be sent. */
+const MAX_PATHS_COUNT = 16;
+const firstPaths: typeof paths = {
+  ...paths,
+  write: (all) => paths.write(all.slice(0, MAX_PATHS_COUNT)),
+};
+
 /** Written for other programs that read films, but never read back: {@link recordFromJson} parses the command text. */
 const writtenOnly: Field<EnsembleCommand | undefined> = {
   write: (value) => value,
   read: () => undefined,
 };
 
-const TOPICS: {
-  readonly [Topic in ProbeTopic]: Field<Events<Topic>> & { readonly kinds: readonly string[] };
-} = {
+const TOPICS: { readonly [Topic in ProbeTopic]: Field<Events<Topic>> } = {
   peer: variants('type', {
     state: { state: serverState, cause: stateCause, voters: maybe(sids) },
     membership: { active: config, next: nullable(config) },
@@ -209,7 +216,7 @@ const TOPICS: {
     pingCheck: { synced: sids, voterCount: whole, expiries, recentTxns },
   }),
   txn: variants('type', {
-    proposed: ofTxn,
+    proposed: { ...ofTxn, paths: maybe(firstPaths) },
     acked: { zxid: zxidField, by: sidField },
     committed: { zxid: zxidField, supporters: sids },
     appended: { zxid: zxidField, sizeBytes: whole },
@@ -283,7 +290,7 @@ const TOPICS: {
       faults: maybe(listOf(activeFaultField)),
       by: maybe(whole),
     },
-    note: { text, failed: flag },
+    note: { text, failed: flag, failpoint: maybe(text), isStart: maybe(flag) },
     cable: { peer: sidField, state: oneOf('open', 'slow', 'held') },
     seat: { peer: sidField, seat: nullable(seat) },
     signalling: { server: oneOf('connected', 'away'), ...reason },
@@ -297,7 +304,9 @@ const topics = new Map<unknown, Field<object>>(
 
 export const isTopic = (value: unknown): value is ProbeTopic => topics.has(value);
 
-export const listEventTypes = (topic: ProbeTopic): readonly string[] => TOPICS[topic].kinds;
+/** The types of a topic's events, each with its fields. */
+export const listEventTypes = (topic: ProbeTopic): NonNullable<FieldParts['rows']> =>
+  TOPICS[topic].rows ?? new Map();
 
 const head = shape<Omit<ProbeRecord, 'event'>>({
   sid: sidField,

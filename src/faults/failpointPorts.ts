@@ -7,7 +7,12 @@ import type { Clock } from '../core/ports/clock.ts';
 import type { Disk } from '../core/ports/disk.ts';
 import type { Network } from '../core/ports/network.ts';
 import type { Probe, ProbeEvent } from '../core/ports/probe.ts';
-import { FAILPOINT_TOPICS, type FailpointStep, StepFinder } from './failpoints.ts';
+import {
+  FAILPOINT_TOPICS,
+  type FailpointStep,
+  type FailpointTarget,
+  StepFinder,
+} from './failpoints.ts';
 import { HaltingNetwork } from './haltingNetwork.ts';
 
 /** A peer that does not read must not keep the server from crashing. */
@@ -47,8 +52,8 @@ export class FailpointPorts {
     return this.#isHalted;
   }
 
-  arm(step: FailpointStep, listener: FailpointListener): void {
-    this.#armed = { finder: new StepFinder(step), listener };
+  arm(target: FailpointTarget, listener: FailpointListener): void {
+    this.#armed = { finder: new StepFinder(target), listener };
   }
 
   disarm(): void {
@@ -87,7 +92,7 @@ export class FailpointPorts {
     this.#isHalted = true;
     this.network.halt();
     const text = `Server ${listener.server} reached the failpoint ${step}.`;
-    this.#probe.emit({ topic: 'room', type: 'note', text, failed: false });
+    this.#probe.emit({ topic: 'room', type: 'note', text, failed: false, failpoint: step });
     listener.halted();
     this.#clock.soon(() => {
       const isDrained = this.network.close();

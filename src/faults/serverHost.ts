@@ -6,14 +6,15 @@
  */
 
 import type { Clock } from '../core/ports/clock.ts';
-import type { FailpointStep } from './failpoints.ts';
+import type { FailpointTarget } from './failpoints.ts';
 import { HEALTHY, type ServerCondition } from './serverCondition.ts';
 import { ServerFaults } from './serverFaults.ts';
 import { ServerInstance, type ServerParts } from './serverInstance.ts';
 
-export interface ArmedFailpoint {
+export interface ArmedFailpoint extends FailpointTarget {
   readonly server: number;
-  readonly step: FailpointStep;
+  /** Called at the step, in the middle of the server's call, and before anybody else can notice. */
+  halted(): void;
   /**
    * Called when the server has halted at the step and its last packets have left. The caller must then crash it, unless
    * `isCurrentRun` is false because another command has ended that run.
@@ -65,9 +66,12 @@ export class ServerHost<Parts extends ServerParts = ServerParts> {
     this.#failpoint = failpoint;
     const instance = this.#instance;
     if (failpoint === null) return instance?.failpoints.disarm();
-    instance?.failpoints.arm(failpoint.step, {
+    instance?.failpoints.arm(failpoint, {
       server: failpoint.server,
-      halted: () => (this.#failpoint = null),
+      halted: () => {
+        this.#failpoint = null;
+        failpoint.halted();
+      },
       drained: () => failpoint.reached(this.#instance === instance),
     });
   }

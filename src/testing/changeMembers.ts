@@ -36,7 +36,7 @@ async function reconfigure(servers: EnsembleServers, after: Members): Promise<vo
     await client.close();
   }
   const isActive = (server: number): boolean => servers.configVersionOf(server) >= version;
-  await servers.waiter.until('the new configuration', () => {
+  await servers.waiter.until({ what: 'the new configuration' }, () => {
     const current = findLeader(servers);
     return (current !== null && reachableFrom(servers, current).every(isActive)) || null;
   });

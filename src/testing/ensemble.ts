@@ -12,14 +12,15 @@ import { membersAfter, readMembershipCommand } from '../faults/membershipCommand
 import { warnOfUnknownOptions } from '../client/unknownOptions.ts';
 import { type ConnectOptions, connect, type ZooKeeper } from '../platform/node/client.ts';
 import { waitForStaleLocks } from '../platform/node/directoryLock.ts';
-import type { Failpoint } from './shared/armedFailpoints.ts';
+import type { Failpoint, FailpointOptions } from './shared/armedFailpoints.ts';
 import { changeMembers } from './changeMembers.ts';
 import type { EnsembleEvent, EventFilter, EventName } from './shared/ensembleEvents.ts';
 import { type EnsembleFilm, saveFilmOnFailure } from './ensembleFilm.ts';
 import { allocateQuorumVerifier, checkOptions, type EnsembleOptions } from './ensembleOptions.ts';
-import { EnsembleServers } from './ensembleServers.ts';
+import { EnsembleServers, serversByEnsemble } from './ensembleServers.ts';
 import { reachableFrom, statusOf } from './ensembleStatus.ts';
 import type { ServerStatus } from './serverStatus.ts';
+import type { WaitOptions } from './shared/waits.ts';
 
 export type { ProbeRecord, ProbeTopic, ServerRecord } from '../core/ports/probe.ts';
 export type { ServerState } from '../core/wire/serverStates.ts';
@@ -44,7 +45,8 @@ export type {
 } from '../simulate/results.ts';
 export { simulate, SimulationError } from './simulate.ts';
 export type { FailpointStep } from '../faults/failpoints.ts';
-export type { Failpoint } from './shared/armedFailpoints.ts';
+export type { WaitOptions } from './shared/waits.ts';
+export type { Failpoint, FailpointOptions } from './shared/armedFailpoints.ts';
 export type { EnsembleEvent, EventFilter, EventName } from './shared/ensembleEvents.ts';
 export type { RunningTest } from './ensembleFilm.ts';
 export type { EnsembleOptions, ServerSettings } from './ensembleOptions.ts';
@@ -64,6 +66,7 @@ export class Ensemble {
 
   private constructor(options: EnsembleOptions, verifier: QuorumVerifier) {
     this.#servers = new EnsembleServers(options, verifier);
+    serversByEnsemble.set(this, this.#servers);
   }
 
   /** Starts the servers. Resolves when all of them serve. */
@@ -160,10 +163,11 @@ export class Ensemble {
   /** Resolves with the first such event in {@link events}, and waits for one if there is none yet. */
   waitForEvent<Name extends EventName>(
     name: Name,
-    filter?: EventFilter<Name>,
+    filter?: EventFilter<Name> | WaitOptions,
+    options?: WaitOptions,
   ): Promise<EnsembleEvent<Name>> {
     const { events, waiter } = this.#servers;
-    return events.waitFor(name, filter, (what, find) => waiter.until(what, find));
+    return events.waitFor((wait, find) => waiter.until(wait, find), name, filter, options);
   }
 
   /** Forgets the events so far. The film keeps them. */
@@ -175,8 +179,8 @@ export class Ensemble {
    * Crashes the server when it next reaches this step, once. On a server that is down, it applies to the next start.
    * Replaces that server's previous failpoint.
    */
-  failpoint(server: number, step: FailpointStep): Promise<Failpoint> {
-    return this.#servers.failpoints.arm(server, step);
+  failpoint(server: number, step: FailpointStep, options?: FailpointOptions): Promise<Failpoint> {
+    return this.#servers.failpoints.arm(server, step, options);
   }
 
   /** Kills the server like `kill -9`: unflushed data is lost and connections break. */
@@ -276,7 +280,7 @@ export class Ensemble {
     const leader = await this.leader();
     this.#servers.inject({ verb: 'expire', client: sessionIdToString(id) });
     this.#servers.get(leader).host.instance?.peer?.expireSession(id);
-    await this.#servers.waiter.until('the session to expire', () =>
+    await this.#servers.waiter.until({ what: 'the session to expire' }, () =>
       this.#servers.sessions.has(id) ? null : true,
     );
   }

@@ -6,13 +6,14 @@ import type { Fault, ProcessFault } from '../core/ports/command.ts';
 import type { Address } from '../core/ports/network.ts';
 import type { ProbeRecord, ProbeTopic } from '../core/ports/probe.ts';
 import { sid as sidOf } from '../core/wire/ids.ts';
-import type { FailpointStep } from '../faults/failpoints.ts';
+import type { FailpointTarget } from '../faults/failpoints.ts';
 import { FaultError, formatFault, readFault } from '../faults/fault.ts';
 import {
   applyFault,
   checkProcessFault,
   completeGroups,
   type FaultState,
+  getDiskCondition,
   getProcessState,
   hasProcess,
   initialFaultState,
@@ -34,20 +35,26 @@ import { Waiter } from './waiter.ts';
 
 const SERVING_TIMEOUT_MS = 30_000;
 
+/** The servers of each `Ensemble`, for `tabkeeper ensemble`. */
+export const serversByEnsemble = new WeakMap<object, EnsembleServers>();
+
 export class EnsembleServers {
   readonly members: EnsembleMembers;
   readonly sessions = new OpenSessions();
   readonly waiter: Waiter;
   readonly film: EnsembleFilm;
-  readonly events: EnsembleEvents;
+  readonly events = new EnsembleEvents([]);
   readonly failpoints = new ArmedFailpoints({
-    apply: (server, step) => this.#setFailpoint(server, step),
-    until: (what, find) => this.waiter.until(what, find),
+    apply: (server, target) => this.#setFailpoint(server, target),
+    until: (wait, find) => this.waiter.until(wait, find),
   });
   readonly #options: EnsembleOptions;
   readonly #serverAt = new Map<Address, number>();
   readonly #servers = new Map<number, TestServer>();
   readonly #locks = new DirectoryLocks((reason, folder) => this.#lockLost(reason, folder));
+  readonly #watched = new Set<ProbeTopic>();
+  /** The servers whose latest run has failed because of a full disk that the test has injected. */
+  readonly #stoppedByFault = new Set<number>();
   #faults: FaultState;
   /** The version of each server's active configuration, once it has been reconfigured. */
   readonly #versions = new Map<number, bigint>();
@@ -63,7 +70,7 @@ export class EnsembleServers {
       describe: () => describeServers(this),
     });
     this.film = new EnsembleFilm(verifier.votingMembers.size, options.filmData ?? false);
-    this.events = new EnsembleEvents(options.topics ?? []);
+    this.setTopics(options.topics ?? []);
     for (const sid of verifier.allMembers.keys()) this.#create(Number(sid), verifier);
     this.#faults = initialFaultState(this.ids);
   }
@@ -87,12 +94,14 @@ export class EnsembleServers {
   }
 
   waitForLeader(): Promise<number> {
-    return this.waiter.until('a leader', () => findLeader(this));
+    return this.waiter.until({ what: 'a leader' }, () => findLeader(this));
   }
 
   async waitForServing(servers: readonly number[] = []): Promise<void> {
     const wanted = servers.length > 0 ? `server ${servers.join(', ')}` : 'all servers';
-    const serving = await this.waiter.until(`${wanted} to serve`, () => findServing(this, servers));
+    const serving = await this.waiter.until({ what: `${wanted} to serve` }, () =>
+      findServing(this, servers),
+    );
     await Promise.all(serving.map((server) => waitUntilListening(this.clientAddress(server))));
   }
 
@@ -119,18 +128,36 @@ export class EnsembleServers {
     this.#applyConditions();
   }
 
-  #setFailpoint(server: number, step: FailpointStep | null): void {
+  /** Replaces the option `topics` for `events`, and clears them. */
+  setTopics(topics: readonly ProbeTopic[]): void {
+    const { test, filmData = false } = this.#options;
+    // Per-write events are costly, so they are recorded only with `test` or `filmData`.
+    const filmed = test !== undefined || filmData ? FILMED_TOPICS : RARE_TOPICS;
+    this.#watched.clear();
+    for (const topic of [...topics, ...filmed]) this.#watched.add(topic);
+    this.events.setTopics(topics);
+  }
+
+  #setFailpoint(server: number, target: FailpointTarget | null): void {
     this.waiter.checkSoon();
     // A server that was removed has nothing to disarm.
-    if (step === null) return this.#servers.get(server)?.host.setFailpoint(null);
-    const reached = (isCurrentRun: boolean): void => {
-      const markDown = this.failpoints.halted(server, step);
-      const crash = isCurrentRun && this.changeProcesses({ verb: 'crash', servers: [server] });
-      void Promise.resolve(crash)
-        .then(markDown, reportToConsole)
-        .finally(() => this.waiter.checkSoon());
-    };
-    this.get(server).host.setFailpoint({ server, step, reached });
+    if (target === null) return this.#servers.get(server)?.host.setFailpoint(null);
+    let markDown = (): void => {};
+    this.get(server).host.setFailpoint({
+      ...target,
+      server,
+      // The crash counts from here, although the server's last packets have yet to leave.
+      halted: () => {
+        markDown = this.failpoints.halted(server, target.step);
+        this.#advanceState({ verb: 'crash', servers: [server] });
+      },
+      reached: (isCurrentRun) => {
+        const crash = isCurrentRun && this.get(server).changeProcess('crash');
+        void Promise.resolve(crash)
+          .then(markDown, reportToConsole)
+          .finally(() => this.waiter.checkSoon());
+      },
+    });
   }
 
   #create(server: number, verifier: QuorumVerifier): void {
@@ -238,22 +265,23 @@ export class EnsembleServers {
     this.waiter.checkSoon();
   }
 
+  /** Why servers have exited by themselves, unless an injected fault made them. */
   get exitReasons(): readonly string[] {
-    return [...this.#servers.values()].flatMap(({ endedBecause }) => endedBecause ?? []);
-  }
-
-  /** Per-write events are costly, so they are recorded only with `test` or `filmData`. */
-  get #watched(): ReadonlySet<ProbeTopic> {
-    const { topics = [], test, filmData = false } = this.#options;
-    const hasMessages = test !== undefined || filmData;
-    return new Set([...topics, ...(hasMessages ? FILMED_TOPICS : RARE_TOPICS)]);
+    return [...this.#servers].flatMap(([server, { endedBecause }]) =>
+      this.#stoppedByFault.has(server) ? [] : (endedBecause ?? []),
+    );
   }
 
   #handleEvent(server: number, record: ProbeRecord): void {
     const { event } = record;
+    // A new run. The old reason for stopping is gone by now.
+    if (record.sequence === 1) this.#stoppedByFault.delete(server);
     this.film.add(record);
     this.events.add(record);
     this.waiter.checkSoon();
+    if (event.type === 'failed' && getDiskCondition(this.#faults, server) === 'full') {
+      this.#stoppedByFault.add(server);
+    }
     if (event.topic === 'session') this.sessions.handleEvent(server, event);
     if (event.topic === 'peer') {
       const one = this.get(server);

@@ -25,7 +25,7 @@ const DOWN = {
 
 export function statusOf(servers: Servers, server: number): ServerStatus {
   const { host, endedBecause } = servers.get(server);
-  const { instance } = host;
+  const instance = host.instance?.failpoints.isHalted === true ? null : host.instance;
   const { state, leader, epoch, zxid, serving, readOnly } = instance?.peer?.status() ?? DOWN;
   return {
     server,

@@ -1,9 +1,10 @@
 /** Waits for a condition of an ensemble, and checks it again after each event. */
 
 import { clearTimeout, setImmediate, setTimeout } from '../platform/node/realTimers.ts';
+import { type Wait, withStackOf } from './shared/waits.ts';
 
 export interface EnsembleSummary {
-  /** Whether a server has exited by itself. If so, pending waits fail immediately. */
+  /** Whether a server has exited by itself, and not because of an injected fault. If so, pending waits fail immediately. */
   hasFailedServer(): boolean;
   /** The state of the servers, for error messages. */
   describe(): string;
@@ -33,17 +34,19 @@ export class Waiter {
   }
 
   /** Resolves with the first non-null result of `find`. Rejects on timeout or if a server exits unexpectedly. */
-  until<T>(what: string, find: () => T | null): Promise<T> {
+  until<T>({ what, timeoutMs = this.#timeoutMs, explain }: Wait, find: () => T | null): Promise<T> {
+    const site = new Error();
     return new Promise((resolve, reject) => {
       const settle = (finish: () => void): void => {
         clearTimeout(timeout);
         this.#checks.delete(check);
         finish();
       };
-      const fail = (why: string): void =>
-        settle(() =>
-          reject(new Error(`${why} while waiting for ${what}${this.#summary.describe()}`)),
-        );
+      const fail = (why: string, more?: string): void => {
+        const first = `${why} while waiting for ${what}${this.#summary.describe()}`;
+        const error = new Error(more === undefined ? first : `${first}\n${more}`);
+        settle(() => reject(withStackOf(site, error)));
+      };
       const check = (): void => {
         try {
           const value = find();
@@ -54,8 +57,8 @@ export class Waiter {
         }
       };
       const timeout = setTimeout(
-        () => fail(`timed out after ${this.#timeoutMs} ms`),
-        this.#timeoutMs,
+        () => fail(`timed out after ${timeoutMs} ms`, explain?.()),
+        timeoutMs,
       );
       this.#checks.add(check);
       check();

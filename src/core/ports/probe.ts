@@ -240,6 +240,7 @@ export interface PacketEvent {
   readonly topic: 'packet';
   readonly type: 'sent' | 'received';
   readonly connection: number;
+  /** -1 if a first packet does not name its sender. Older versions have -1 for every first packet. */
   readonly peer: Sid;
   /** Set for a SASL step on the election port. */
   readonly onElectionPort?: boolean;
@@ -340,6 +341,8 @@ export type TxnEvent = { readonly topic: 'txn' } & (
       readonly zxid: Zxid;
       readonly sessionId: SessionId;
       readonly txnType: number;
+      /** The znodes that it writes. Outside its server the list may be truncated. Absent in older versions. */
+      readonly paths?: readonly string[];
     }
   | { readonly type: 'acked'; readonly zxid: Zxid; readonly by: Sid }
   | { readonly type: 'committed'; readonly zxid: Zxid; readonly supporters: readonly Sid[] }
@@ -512,7 +515,15 @@ export type RoomEvent = { readonly topic: 'room' } & (
       readonly by?: number;
     }
   /** In a film: a step of the test that was recorded, or why it failed. */
-  | { readonly type: 'note'; readonly text: string; readonly failed: boolean }
+  | {
+      readonly type: 'note';
+      readonly text: string;
+      readonly failed: boolean;
+      /** The step at which this server has crashed. */
+      readonly failpoint?: string;
+      /** The test starts here, in a room that earlier tests have used. */
+      readonly isStart?: boolean;
+    }
   /** In the lab: the new state of the link from this server to `peer`. */
   | { readonly type: 'cable'; readonly peer: Sid; readonly state: 'open' | 'slow' | 'held' }
   /** The room's own view of a server, even of a silent one; null if it is no longer a member. */

@@ -13,6 +13,7 @@ import {
 import type { EndedBy, Probe } from '../ports/probe.ts';
 import { sid as sidOf, type Sid, type Zxid } from '../wire/ids.ts';
 import { JuteError, JuteWriter } from '../wire/jute.ts';
+import { findIntroducedSid } from '../wire/learnerPayloads.ts';
 import {
   encodeQuorumPacket,
   QuorumPacketReader,
@@ -355,7 +356,8 @@ export class QuorumStream implements ConnectionHandler {
         topic: 'packet',
         type: 'received',
         connection: this.#connection.id,
-        peer: this.peer,
+        peer:
+          this.peer >= 0n ? this.peer : (findIntroducedSid(packet.type, packet.data) ?? this.peer),
         offsetBytes,
         packetType: packet.type,
         zxid: packet.zxid,

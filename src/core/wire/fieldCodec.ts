@@ -20,7 +20,20 @@ export class InvalidJsonError extends Error {
   override readonly name = 'InvalidJsonError';
 }
 
-export interface Field<Value> {
+/** What a codec is made of, so that a filter can be checked against it. A codec of a single value has none of these. */
+export interface FieldParts {
+  /** The only strings that it accepts. */
+  readonly values?: readonly string[];
+  readonly items?: FieldParts;
+  /** The codec of a value that can also be `absent`. */
+  readonly present?: FieldParts;
+  readonly absent?: null | undefined;
+  /** The fields of an object, for each value of `tag` if it is a union. */
+  readonly rows?: ReadonlyMap<unknown, readonly (readonly [string, FieldParts])[]>;
+  readonly tag?: string;
+}
+
+export interface Field<Value> extends FieldParts {
   /** @throws InvalidJsonError if the value is too large to send. */
   readonly write: (value: Value) => unknown;
   /** @throws InvalidJsonError if the JSON is invalid. */
@@ -139,6 +152,7 @@ export const epochField: Field<Epoch> = {
 
 export function oneOf<const Value extends string>(...values: readonly Value[]): Field<Value> {
   return {
+    values,
     write: (value) => value,
     read: (json) =>
       values.find((value) => value === json) ?? expected(`one of ${values.join(', ')}`),
@@ -150,6 +164,7 @@ export function listOf<Value>(
   maxCount = MAX_LIST_COUNT,
 ): Field<readonly Value[]> {
   return {
+    items: field,
     write: (values) =>
       values.length <= maxCount
         ? values.map((value) => field.write(value))
@@ -163,6 +178,8 @@ export function listOf<Value>(
 
 export function nullable<Value>(field: Field<Value>): Field<Value | null> {
   return {
+    present: field,
+    absent: null,
     write: (value) => (value === null ? null : field.write(value)),
     read: (json) => (json === null ? null : field.read(json)),
   };
@@ -171,6 +188,7 @@ export function nullable<Value>(field: Field<Value>): Field<Value | null> {
 /** An optional field. */
 export function maybe<Value>(field: Field<Value>): Field<Value | undefined> {
   return {
+    present: field,
     write: (value) => (value === undefined ? undefined : field.write(value)),
     read: (json) => (json === undefined ? undefined : field.read(json)),
   };
@@ -224,6 +242,7 @@ const fieldList = (fields: Fields<object>): FieldList =>
 export function shape<Shape extends object>(fields: Fields<Shape>): Field<Shape> {
   const untyped = fieldList(fields);
   return {
+    rows: new Map([[null, untyped]]),
     write: (value) => writeFields(untyped, value),
     read: (json) => (isObject(json) ? (readFields(untyped, json) as Shape) : expected('an object')),
   };
@@ -235,13 +254,14 @@ export function variants<Tag extends string, Shape extends Readonly<Record<Tag, 
   rows: {
     readonly [Kind in Shape[Tag]]: Fields<Omit<Variant<Shape, Tag, Kind>, Tag>>;
   },
-): Field<Shape> & { readonly kinds: readonly string[] } {
+): Field<Shape> {
   const table = new Map<unknown, FieldList>(
     Object.entries<Fields<object>>(rows).map(([kind, fields]) => [kind, fieldList(fields)]),
   );
   const rowOf = (kind: unknown): FieldList => table.get(kind) ?? expected(`a known ${tag}`);
   return {
-    kinds: Object.keys(rows),
+    tag,
+    rows: table,
     write: (value) => ({ [tag]: value[tag], ...writeFields(rowOf(value[tag]), value) }),
     read: (json) =>
       isObject(json)

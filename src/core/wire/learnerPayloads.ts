@@ -2,6 +2,7 @@
 
 import { type SessionId, type Sid, sessionId, sid } from './ids.ts';
 import { JuteReader, malformedRecordError, toBytes } from './jute.ts';
+import { PacketType } from './quorumPackets.ts';
 
 /** The learner protocol version used since ZooKeeper 3.4. */
 export const LEARNER_PROTOCOL_VERSION = 0x10000;
@@ -46,6 +47,7 @@ export interface InformAndActivatePayload {
 }
 
 const SESSION_TOUCH_BYTES = 12;
+const SID_BYTES = 8;
 const EMPTY = new Uint8Array(0);
 
 export function encodeLearnerInfo(info: LearnerInfo): Uint8Array {
@@ -64,6 +66,14 @@ export function decodeLearnerInfo(data: Uint8Array): LearnerInfo {
     protocolVersion: reader.remaining >= 4 ? reader.int() : OLDEST_PROTOCOL_VERSION,
     configVersion: reader.remaining >= 8 ? reader.long() : 0n,
   };
+}
+
+/** The server that a FOLLOWERINFO or OBSERVERINFO names, or null for any other packet. */
+export function findIntroducedSid(type: number, data: Uint8Array | null): Sid | null {
+  const introduces = type === PacketType.FOLLOWERINFO || type === PacketType.OBSERVERINFO;
+  return introduces && data !== null && data.length >= SID_BYTES
+    ? decodeLearnerInfo(data).serverid
+    : null;
 }
 
 /** LEADERINFO: the protocol version. ACKEPOCH: the learner's current epoch, or -1. */

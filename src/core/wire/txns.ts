@@ -187,6 +187,13 @@ export function txnPaths(txn: Txn): readonly string[] {
   }
 }
 
+/** Like {@link txnPaths}, but without checks. A failed multi still contains the operations before its error, but writes nothing. */
+export function writtenPaths(txn: Txn): readonly string[] {
+  if (txn.type !== OpCode.multi) return txnPaths(txn);
+  if (txn.txns.some(({ type }) => type === OpCode.error)) return [];
+  return txn.txns.flatMap((sub) => (sub.type === OpCode.check ? [] : txnPaths(decodeSubTxn(sub))));
+}
+
 export function encodeSubTxn(txn: Txn): SubTxn {
   return { type: txn.type, data: toBytes((writer) => writeTxn(writer, txn)) };
 }

@@ -50,8 +50,13 @@ export function formatFilmRecord(record: ProbeRecord): string | null {
 }
 
 /** Serializes a note as one line. A note records a test step or the reason why the test failed. */
-export function formatFilmNote(text: string, wallTimeMs: number, failed: boolean): string {
-  const event = { topic: 'room', type: 'note', text, failed } as const;
+export function formatFilmNote(
+  text: string,
+  wallTimeMs: number,
+  failed: boolean,
+  isStart = false,
+): string {
+  const event = { topic: 'room', type: 'note', text, failed, ...(isStart && { isStart }) } as const;
   const record = { sid: sid(0), timeMs: wallTimeMs, wallTimeMs, sequence: 0, event };
   return JSON.stringify(recordToJson(record));
 }

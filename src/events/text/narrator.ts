@@ -200,6 +200,7 @@ function roomSentence(event: RoomEvent, self: Sid): Sentence | null {
     case 'deed':
       return commandSentence(event, self);
     case 'note':
+      if (event.failpoint !== undefined) return makeSentence('turn', event.text, 'none');
       return makeSentence(
         'turn',
         event.failed ? `The test failed: ${event.text}` : `Test step: ${event.text}`,

@@ -56,8 +56,22 @@ const isSameCommand = ({ event, timeMs }: ProbeRecord, other: ProbeRecord | unde
   other.event.type === 'presence' &&
   other.event.byHand === event.byHand;
 
+/** The caption of a fault that a test has injected or seen, or null for any other event. */
+export function captionFault(record: ProbeRecord, self: number): string | null {
+  const { event } = record;
+  const caption =
+    event.type === 'presence' && event.byHand !== undefined
+      ? captionProcess(event.byHand, Number(event.peer))
+      : captionRecord(record, self);
+  return caption?.isFault === true ? caption.label : null;
+}
+
 function captionRecord({ event, sid }: ProbeRecord, self: number): Caption | null {
-  if (event.type === 'note') return event.failed ? fault('Test fails') : action('Test step');
+  if (event.type === 'note') {
+    if (event.failpoint !== undefined) return fault(`Failpoint ${event.failpoint}`);
+    if (event.failed) return fault('Test fails');
+    return action(event.isStart === true ? 'Test starts' : 'Test step');
+  }
   if (event.type === 'deed') {
     return event.parsed === undefined ? action('Command') : captionCommand(event.parsed);
   }

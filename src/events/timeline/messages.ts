@@ -8,6 +8,7 @@ import type {
   ProbeEvent,
   ProbeRecord,
 } from '../../core/ports/probe.ts';
+import { findIntroducedSid } from '../../core/wire/learnerPayloads.ts';
 import { saslStepName } from '../../core/wire/quorumAuthPackets.ts';
 import { PacketType, packetTypeName } from '../../core/wire/quorumPackets.ts';
 import { formatCandidate } from '../text/sentence.ts';
@@ -80,17 +81,10 @@ export function classifyMessageEvent(record: ProbeRecord): MessageEnd | null {
   return { kind, from, to, end, key };
 }
 
-/**
- * Returns the other server's sid. A leader does not know a new learner's sid yet, so it is read from the first packet.
- */
+/** Returns the other server's sid. Older versions leave it out of a learner's first packet, which names it. */
 function peerOf(event: MessageEvent): number {
-  if (event.peer >= 0n || event.topic !== 'packet' || event.data === null)
-    return Number(event.peer);
-  const introduces =
-    event.packetType === PacketType.FOLLOWERINFO || event.packetType === PacketType.OBSERVERINFO;
-  if (!introduces || event.data.length < 8) return -1;
-  const view = new DataView(event.data.buffer, event.data.byteOffset, event.data.byteLength);
-  return Number(view.getBigInt64(0));
+  if (event.peer >= 0n || event.topic !== 'packet') return Number(event.peer);
+  return Number(findIntroducedSid(event.packetType, event.data) ?? event.peer);
 }
 
 export const packetName = ({ packetType }: PacketEvent): string =>

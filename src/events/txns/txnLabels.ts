@@ -1,6 +1,6 @@
 /** Remembers what each recent transaction does, from whichever event reveals it. Pure. */
 
-import type { ProbeRecord, TxnSummary } from '../../core/ports/probe.ts';
+import type { ProbeRecord, TxnEvent, TxnSummary } from '../../core/ports/probe.ts';
 import type { Zxid } from '../../core/wire/ids.ts';
 import { JuteError } from '../../core/wire/jute.ts';
 import { OpCode, opName } from '../../core/wire/opCodes.ts';
@@ -95,7 +95,7 @@ export class TxnLabels {
 
   read(record: ProbeRecord): void {
     const { event } = record;
-    if (event.type === 'proposed') this.#propose(record, event.zxid, event.txnType);
+    if (event.type === 'proposed') this.#propose(record, event);
     else if (event.type === 'applied') this.#summarize(record, event);
     else if (event.type === 'pingCheck' || event.type === 'syncChosen') {
       for (const summary of event.recentTxns ?? []) this.#summarize(record, summary);
@@ -107,11 +107,14 @@ export class TxnLabels {
     }
   }
 
-  #propose(record: ProbeRecord, zxid: Zxid, txnType: number): void {
+  #propose(
+    record: ProbeRecord,
+    { zxid, txnType, paths }: Extract<TxnEvent, { type: 'proposed' }>,
+  ): void {
     // A follower's events can arrive before the leader's, so only a second proposal starts a new version.
     const versions = this.#versions.get(zxid) ?? [];
     if (versions.at(-1)?.proposedMs === -Infinity) return;
-    const version = { proposedMs: record.timeMs, txnType, path: null, payload: null };
+    const version = { proposedMs: record.timeMs, txnType, path: paths?.[0] ?? null, payload: null };
     this.#store(record, zxid, [...versions, version].slice(-MAX_VERSION_COUNT));
   }
 

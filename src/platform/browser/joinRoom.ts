@@ -81,7 +81,7 @@ export async function joinRoom(link: RoomLink, options: JoinOptions): Promise<Ta
     const seat = await Promise.race([takeSeat(joining, link, options), worker.broken.then(refuse)]);
     // A busy browser kills a page that does not handle "pagehide" within half a second, so warn the others early.
     globalThis.addEventListener('beforeunload', () => session.aboutToLeave());
-    test?.seated(seat.sid);
+    if (test !== null) await test.seated(seat.sid);
     server = new TabServer(link, { pageUrl: options.pageUrl, seat, joining, worker });
     test?.started(server);
     session.reportEarlierProblems();

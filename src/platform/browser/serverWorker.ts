@@ -4,7 +4,7 @@
  */
 
 import { type Remote, wrap } from 'comlink';
-import type { FailpointStep } from '../../faults/failpoints.ts';
+import type { FailpointTarget } from '../../faults/failpoints.ts';
 import type { ServerCondition } from '../../faults/serverCondition.ts';
 import type { Clock } from '../../core/ports/clock.ts';
 import type { ProbeTopic } from '../../core/ports/probe.ts';
@@ -116,8 +116,8 @@ export class ServerWorker implements MemberServer {
     void this.#reportFailure(this.#remote.setTestOptions(options));
   }
 
-  setFailpoint(server: number, step: FailpointStep | null): Promise<void> {
-    return this.#reportFailure(this.#remote.setFailpoint(server, step));
+  setFailpoint(server: number, target: FailpointTarget | null): Promise<void> {
+    return this.#reportFailure(this.#remote.setFailpoint(server, target));
   }
 
   /** Resolves when the page has received the events that the server has emitted so far. */
@@ -179,7 +179,9 @@ export class ServerWorker implements MemberServer {
       case 'timer':
         return clock.fired(message.timerId);
       case 'testEvents':
+      case 'filmEvents':
       case 'halted':
+      case 'drained':
         return this.onTestNotification?.(message);
       case 'tick':
         return this.#handler?.tick();

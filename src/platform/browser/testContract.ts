@@ -8,7 +8,11 @@ import type { FailpointStep } from '../../faults/failpoints.ts';
 import type { ServerTestOptions } from './worker/serverTestOptions.ts';
 
 export interface TestSetup extends ServerTestOptions {
-  readonly failpoints: readonly (readonly [server: number, step: FailpointStep])[];
+  readonly failpoints: readonly (readonly [
+    server: number,
+    step: FailpointStep,
+    path: string | null,
+  ])[];
   /** How long a server stays down after a failpoint. Undefined for the default. */
   readonly faultMs: number | undefined;
   /** Whether this tab draws the room's views. */
@@ -16,7 +20,8 @@ export interface TestSetup extends ServerTestOptions {
 }
 
 export type TestReport =
-  | { readonly kind: 'seated'; readonly sid: number }
+  /** Answered with the setup, whose failpoints may have changed while the tab was joining. */
+  | { readonly kind: 'seated'; readonly sid: number; readonly knowsPaths?: true }
   | {
       readonly kind: 'events';
       readonly records: readonly ProbeRecord[];
@@ -28,14 +33,14 @@ export type TestReport =
   | { readonly kind: 'reached'; readonly sid: number; readonly step: FailpointStep };
 
 export interface TestPage {
-  /** Resolves when the test has received every event so far. */
+  /** Resolves when the test has received every event so far, and a server that has halted at a failpoint is down. */
   flushEvents(): Promise<void>;
   /** Null disarms it. Rejects without the control right. */
-  setFailpoint(step: FailpointStep | null): Promise<void>;
+  setFailpoint(step: FailpointStep | null, path: string | null): Promise<void>;
 }
 
 declare global {
-  /** Set by the test before the page loads. Without a report, returns the room's setup, or null if the test has none. */
+  /** Set by the test before the page loads. Without a report, returns the tab's setup, or null if the test has none. */
   var tabkeeperTestProcess:
     | ((room: string, report?: TestReport) => Promise<TestSetup | null>)
     | undefined;

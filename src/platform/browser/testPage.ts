@@ -1,5 +1,6 @@
 /** A tab's side of a Playwright test: applies the test's settings and failpoints, and reports events to it. Loaded only in tests. */
 
+import type { ProbeRecord } from '../../core/ports/probe.ts';
 import { formatFilmRecord } from '../../events/film/film.ts';
 import { isRare } from '../../events/thinning.ts';
 import type { FailpointStep } from '../../faults/failpoints.ts';
@@ -14,6 +15,8 @@ export class TabTest {
   readonly #setup: TestSetup;
   /** Resolves when the test has received the last report, and so all earlier ones. */
   #reported: Promise<unknown> | undefined;
+  /** Resolves when the server that last halted at a failpoint is down. */
+  #crashed: Promise<void> | undefined;
 
   private constructor(link: RoomLink, worker: ServerWorker, setup: TestSetup) {
     this.#link = link;
@@ -28,38 +31,59 @@ export class TabTest {
   }
 
   /** Call before the server starts. */
-  seated(sid: number): void {
-    const { settings, topics, failpoints } = this.#setup;
+  async seated(sid: number): Promise<void> {
+    const seated = { kind: 'seated', sid, knowsPaths: true } as const;
+    const current = await globalThis.tabkeeperTestProcess?.(this.#link.room, seated);
+    const { settings, topics, failpoints } = current ?? this.#setup;
     this.#worker.setTestOptions({ settings, topics });
-    const [, step] = failpoints.find(([server]) => server === sid) ?? [];
-    if (step !== undefined && this.#mayControl) void this.#worker.setFailpoint(sid, step);
-    this.#report({ kind: 'seated', sid });
+    const [, step, path = null] = failpoints.find(([server]) => server === sid) ?? [];
+    if (step !== undefined && this.#mayControl) void this.#worker.setFailpoint(sid, { step, path });
   }
 
   started(server: TabServer): void {
     const { sid } = server;
+    const hasAllEvents = globalThis.tabkeeperFilmData === true;
+    let drained = (_isCurrentRun: boolean): void => {};
     this.#worker.onTestNotification = (notification) => {
-      if (notification.kind === 'testEvents') this.#report({ ...notification, kind: 'events' });
-      else void this.#crash(server, notification.step, notification.isCurrentRun);
+      switch (notification.kind) {
+        case 'testEvents':
+          return this.#report({ ...notification, kind: 'events' });
+        case 'filmEvents':
+          return this.#addToFilm(hasAllEvents ? [] : notification.records);
+        case 'halted':
+          this.#crashed = new Promise<boolean>((resolve) => (drained = resolve)).then(
+            (isCurrentRun) => this.#crash(server, notification.step, isCurrentRun),
+          );
+          return;
+        case 'drained':
+          return drained(notification.isCurrentRun);
+      }
     };
-    server.eventSharing.listen(({ records }) => {
-      const lines = records
-        .filter(({ event }) => globalThis.tabkeeperFilmData === true || isRare(event))
-        .flatMap((record) => formatFilmRecord(record) ?? []);
-      if (lines.length > 0) this.#report({ kind: 'film', lines });
-    });
+    server.eventSharing.listen(({ records }) =>
+      this.#addToFilm(records.filter(({ event }) => hasAllEvents || isRare(event))),
+    );
     globalThis.tabkeeperTestPage = {
-      flushEvents: async () => {
-        await this.#worker.flushEvents();
-        await this.#reported;
-      },
-      setFailpoint: async (step) => {
+      flushEvents: () => this.#settle(this.#worker.flushEvents()),
+      setFailpoint: async (step, path) => {
         if (step !== null && !this.#mayControl) {
           throw new Error(`the tab of server ${sid} needs the control right for a failpoint`);
         }
-        await this.#worker.setFailpoint(sid, step);
+        if (step === null) await this.#settle(this.#worker.setFailpoint(sid, null));
+        else await this.#worker.setFailpoint(sid, { step, path });
       },
     };
+  }
+
+  /** Waits until the test knows all that happened before the Worker handled this request. */
+  async #settle(request: Promise<void>): Promise<void> {
+    await request;
+    await this.#crashed;
+    await this.#reported;
+  }
+
+  #addToFilm(records: readonly ProbeRecord[]): void {
+    const lines = records.flatMap((record) => formatFilmRecord(record) ?? []);
+    if (lines.length > 0) this.#report({ kind: 'film', lines });
   }
 
   get #mayControl(): boolean {

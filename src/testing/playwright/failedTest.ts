@@ -13,6 +13,8 @@ import { findRoomName, type TestChannel } from './testChannel.ts';
 export interface TestStep {
   readonly title: string;
   readonly atMs: number;
+  /** The test starts here, in a shared room. */
+  readonly isStart?: true;
 }
 
 /** How long to wait for a page's film, in case the page hangs. */
@@ -28,7 +30,7 @@ export async function attachFilms(
 ): Promise<void> {
   if (testInfo.status === testInfo.expectedStatus) return;
   const notes = [
-    ...steps.map(({ title, atMs }) => formatFilmNote(title, atMs, false)),
+    ...steps.map(({ title, atMs, isStart }) => formatFilmNote(title, atMs, false, isStart)),
     ...testInfo.errors.map(({ message = 'the test failed' }) =>
       formatFilmNote(firstLine(message), Date.now(), true),
     ),

@@ -32,7 +32,8 @@ export type {
 } from '../../platform/browser/automationContract.ts';
 export type { VoterCount } from '../../room/membership/invites/roomLink.ts';
 export type { FailpointStep } from '../../faults/failpoints.ts';
-export type { Failpoint } from '../shared/armedFailpoints.ts';
+export type { WaitOptions } from '../shared/waits.ts';
+export type { Failpoint, FailpointOptions } from '../shared/armedFailpoints.ts';
 export type { EnsembleEvent, EventFilter, EventName } from '../shared/ensembleEvents.ts';
 export { freeze, thaw } from './frozenTab.ts';
 export { TabEnsemble } from './tabEnsemble.ts';

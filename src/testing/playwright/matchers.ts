@@ -10,6 +10,8 @@ import {
 } from '@playwright/test';
 import { errorMessage } from '../../core/base/errors.ts';
 import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
+import { checkOneOf, checkOptionNames, wrongArgument } from '../shared/arguments.ts';
+import { MAX_TIMEOUT_MS } from '../shared/waits.ts';
 import {
   describeRoom,
   findPossibleQuorum,
@@ -22,13 +24,7 @@ import {
 } from './roomState.ts';
 import { roomsByOwner, type RoomTabs } from './roomTabs.ts';
 import type { TabEnsemble } from './tabEnsemble.ts';
-import {
-  checkOneOf,
-  checkOptionNames,
-  isPage,
-  type ServerRef,
-  wrongArgument,
-} from './tabOptions.ts';
+import { isPage, type ServerRef } from './tabOptions.ts';
 import { read } from './tabs.ts';
 import { findDifference, readTree } from './tabTrees.ts';
 import { isServing, poll, within } from './waiting.ts';
@@ -36,8 +32,6 @@ import { isServing, poll, within } from './waiting.ts';
 const PLAYWRIGHT_DEFAULT_TIMEOUT_MS = 5_000;
 /** Replaces Playwright's default, because servers take `syncLimit`, 10 s, to notice a partition. */
 const DEFAULT_TIMEOUT_MS = 30_000;
-/** The longest delay of a timer, for Playwright's `timeout: 0`. */
-const NO_TIMEOUT_MS = 2 ** 31 - 1;
 /** The last attempt gets at least this long, so that the message says what the servers have. */
 const MIN_ATTEMPT_MS = 1_000;
 
@@ -185,7 +179,7 @@ async function retry(
   } = options;
   if (typeof timeout !== 'number' || !(timeout >= 0))
     throw wrongArgument('timeout', 'milliseconds', timeout);
-  const timeoutMs = Math.min(timeout || Infinity, NO_TIMEOUT_MS);
+  const timeoutMs = Math.min(timeout || Infinity, MAX_TIMEOUT_MS);
   const endMs = performance.now() + timeoutMs;
   let received = '';
   for await (const room of poll(tabs, timeoutMs)) {

@@ -1,6 +1,7 @@
 /** Writes steps and warnings to the report of the running test. `TabEnsemble` also works in scripts, which have none. */
 
 import { test, type TestInfo } from '@playwright/test';
+import { withStackOf } from '../shared/waits.ts';
 
 function findTestInfo(): TestInfo | null {
   try {
@@ -11,14 +12,21 @@ function findTestInfo(): TestInfo | null {
   }
 }
 
-/** Runs `body` as a step that points to the calling line of the test. */
+/** Runs `body` as a step that points to the calling line of the test. So does its error, unless the test's own code threw it. */
 export function reportStep<T>(title: string, body: () => Promise<T>): Promise<T> {
   const file = findTestInfo()?.file;
   if (file === undefined) return body();
-  const afterFile = new Error(title).stack?.split(file)[1] ?? '';
+  const site = new Error();
+  const afterFile = site.stack?.split(file)[1] ?? '';
   const [, line, column] = /^:(\d+):(\d+)/.exec(afterFile) ?? [];
   const location = { file, line: Number(line), column: Number(column) };
-  return test.step(title, body, line === undefined ? {} : { location });
+  if (line === undefined) return test.step(title, body);
+  const located = (): Promise<T> =>
+    body().catch((error: unknown) => {
+      const isUnlocated = error instanceof Error && error.stack?.includes(file) !== true;
+      throw isUnlocated ? withStackOf(site, error) : error;
+    });
+  return test.step(title, located, { location });
 }
 
 /** A step costs far more than a request, so a test that puts load on a room reports only its first calls. */

@@ -2,13 +2,14 @@
 
 import type { BrowserContext, Page } from '@playwright/test';
 import type { AutomationFault } from '../../platform/browser/automationContract.ts';
+import { wrongArgument } from '../shared/arguments.ts';
 import { FaultExpiry } from './faultExpiry.ts';
 import { isFrozen } from './frozenTab.ts';
 import { reportWarning } from './report.ts';
 import { isComplete, type RoomState, type SilentTab, type TabState } from './roomState.ts';
-import { isPage, type ServerRef, type TabEnsembleOptions, wrongArgument } from './tabOptions.ts';
+import { isPage, type ServerRef, type TabEnsembleOptions } from './tabOptions.ts';
 import { getSyncLimitMs } from './tabSettings.ts';
-import { openTab, seated } from './tabs.ts';
+import { openTab, status, waitInTab } from './tabs.ts';
 import { exposeChannels, findRoomName, TestChannel } from './testChannel.ts';
 import { timeoutError, within } from './waiting.ts';
 
@@ -25,6 +26,7 @@ export const roomsByOwner = new WeakMap<object, RoomTabs>();
 
 export class RoomTabs {
   readonly channel: TestChannel;
+  readonly timeoutMs: number;
   readonly #url: string;
   readonly #syncLimitMs: number;
   readonly #contextForNewServer: () => Promise<BrowserContext>;
@@ -43,7 +45,8 @@ export class RoomTabs {
     options: Required<TabEnsembleOptions>,
     contextForNewServer: () => Promise<BrowserContext>,
   ) {
-    this.channel = new TestChannel(url, options, (what) => timeoutError(this, what));
+    this.channel = new TestChannel(url, options, (wait) => timeoutError(this, wait));
+    this.timeoutMs = options.timeoutMs;
     this.#url = url;
     this.#syncLimitMs = getSyncLimitMs(options);
     this.#contextForNewServer = contextForNewServer;
@@ -84,7 +87,7 @@ export class RoomTabs {
     this.#returning.add(like);
     try {
       const tab = await this.add(ending, like);
-      const sid = await seated(tab);
+      const sid = await this.seated(tab);
       this.#sids.set(tab, sid);
       this.removed.delete(sid);
       // Reports the faults that ended with the last tab.
@@ -93,6 +96,12 @@ export class RoomTabs {
     } finally {
       this.#returning.delete(like);
     }
+  }
+
+  /** Waits until the tab has taken a seat. Returns its sid. */
+  async seated(tab: Page): Promise<number> {
+    await waitInTab(tab, { timeoutMs: this.timeoutMs });
+    return (await status(tab)).sid;
   }
 
   /** Any id is accepted, since the room may have members that the test has opened itself. */
@@ -106,7 +115,7 @@ export class RoomTabs {
   async resolve(server: ServerRef): Promise<number> {
     const isOther =
       isPage(server) && !this.#sids.has(server) && findRoomName(server.url()) === this.channel.room;
-    return isOther ? seated(server) : this.id(server);
+    return isOther ? this.seated(server) : this.id(server);
   }
 
   /** The id of a server that has or had one of these tabs. */
@@ -174,7 +183,10 @@ export class RoomTabs {
   async #ask(tab: Page): Promise<Report | SilentTab> {
     const sid = this.#sids.get(tab) ?? null;
     if (isFrozen(tab)) return { sid, why: 'frozen' };
-    const report = await within(ANSWER_TIMEOUT_MS, tab.evaluate(reportInPage));
+    const report = await within(
+      ANSWER_TIMEOUT_MS,
+      tab.evaluate(reportInPage, !this.channel.failpoints.isEmpty),
+    );
     if (report instanceof Error) return { sid, why: 'not answering' };
     if (report === null) return { sid, why: 'without a seat' };
     this.#sids.set(tab, report.sid);
@@ -190,9 +202,11 @@ export class RoomTabs {
   }
 }
 
-async function reportInPage(): Promise<Report | null> {
+async function reportInPage(hasFailpoints: boolean): Promise<Report | null> {
   const { tabkeeper } = globalThis;
   if (tabkeeper === undefined) return null;
+  // The test may have seen the effects of a failpoint before this page has heard of it.
+  if (hasFailpoints) await globalThis.tabkeeperTestPage?.flushEvents();
   // `tabkeeperApp` may be an earlier release, which does not list its faults.
   const faults = Object.hasOwn(tabkeeper, 'faults') ? await tabkeeper.faults() : [];
   return {

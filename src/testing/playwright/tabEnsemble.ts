@@ -10,8 +10,10 @@ import type { AutomationStatus } from '../../platform/browser/automationContract
 import type { ConnectOptions, ZooKeeper } from '../../platform/node/client.ts';
 import type { VoterCount } from '../../room/membership/invites/roomLink.ts';
 import { voterSids } from '../../room/membership/seats/seats.ts';
-import type { Failpoint } from '../shared/armedFailpoints.ts';
+import { checkOptionNames, wrongArgument } from '../shared/arguments.ts';
+import type { Failpoint, FailpointOptions } from '../shared/armedFailpoints.ts';
 import type { EnsembleEvent, EventFilter, EventName } from '../shared/ensembleEvents.ts';
+import type { WaitOptions } from '../shared/waits.ts';
 import { reportCalls } from './clientSteps.ts';
 import { blockWebRtc, newContextLike } from './contexts.ts';
 import { isFrozen, thaw } from './frozenTab.ts';
@@ -19,15 +21,8 @@ import { reportStep } from './report.ts';
 import { agreesOnVoters, findQuorum, hasTimedOutage, roleOf } from './roomState.ts';
 import { roomsByOwner, RoomTabs } from './roomTabs.ts';
 import { TabFaults } from './tabFaults.ts';
-import {
-  checkOptionNames,
-  isPage,
-  resolveOptions,
-  type ServerRef,
-  type TabEnsembleOptions,
-  wrongArgument,
-} from './tabOptions.ts';
-import { closeTab, crash, newLink, PATIENCE_MS, seated, status } from './tabs.ts';
+import { isPage, resolveOptions, type ServerRef, type TabEnsembleOptions } from './tabOptions.ts';
+import { closeTab, crash, newLink, status } from './tabs.ts';
 import { ROOM_TICK_TIME_MS } from './tabSettings.ts';
 import { TestBridge } from './testBridge.ts';
 import { exposeChannels, showViews } from './testChannel.ts';
@@ -69,7 +64,7 @@ export class TabEnsemble extends TabFaults {
       for (const sid of voterSids(servers)) {
         const tab = await room.add(separateContexts ? `&sid=${sid}` : '');
         // The first browser starts the room's history, and the others join it.
-        if (separateContexts && sid === 1) await seated(tab);
+        if (separateContexts && sid === 1) await room.seated(tab);
       }
       await waitForQuorum(room, 'a quorum');
       if (resolved.tickTimeMs !== ROOM_TICK_TIME_MS || Object.keys(resolved.settings).length > 0) {
@@ -106,12 +101,14 @@ export class TabEnsemble extends TabFaults {
   async showViews(server: ServerRef): Promise<Page> {
     const sid = await this.#room.resolve(server);
     const tab = this.#tabOf(server, sid);
-    await reportStep(`Show the views of server ${sid}`, () => showViews(tab));
+    await reportStep(`Show the views of server ${sid}`, () => showViews(tab, this.#room.timeoutMs));
     return tab;
   }
 
   async status(server: ServerRef): Promise<AutomationStatus> {
-    return status(this.tab(server));
+    const tab = this.tab(server);
+    if (!this.#room.channel.failpoints.isEmpty) await this.#room.channel.flush(tab);
+    return status(tab);
   }
 
   /**
@@ -167,7 +164,7 @@ export class TabEnsemble extends TabFaults {
   /** The servers' events since the start or {@link clearEvents}: all, or those with this name that pass the filter. */
   async events<Name extends EventName>(
     name?: Name,
-    filter?: EventFilter<Name>,
+    filter?: EventFilter<Name, Page>,
   ): Promise<EnsembleEvent<Name>[]> {
     const { channel } = this.#room;
     channel.requireSupport('events');
@@ -178,12 +175,13 @@ export class TabEnsemble extends TabFaults {
   /** Resolves with the first such event in {@link events}, and waits for one if there is none yet. */
   async waitForEvent<Name extends EventName>(
     name: Name,
-    filter?: EventFilter<Name>,
+    filter?: EventFilter<Name, Page> | WaitOptions,
+    options?: WaitOptions,
   ): Promise<EnsembleEvent<Name>> {
     const { channel } = this.#room;
     channel.requireSupport('events');
     return reportStep(`Wait for the event ${name}`, () =>
-      channel.events.waitFor(name, filter, (what, find) => channel.until(what, find)),
+      channel.events.waitFor((wait, find) => channel.until(wait, find), name, filter, options),
     );
   }
 
@@ -197,16 +195,20 @@ export class TabEnsemble extends TabFaults {
    * Crashes the server when it next reaches this step, once. On a server that is down, it applies to the next start.
    * Replaces that server's previous failpoint.
    */
-  async failpoint(server: ServerRef, step: FailpointStep): Promise<Failpoint> {
+  async failpoint(
+    server: ServerRef,
+    step: FailpointStep,
+    options: FailpointOptions = {},
+  ): Promise<Failpoint> {
     const { channel } = this.#room;
     const sid = typeof server === 'number' && channel.hasTab(server) ? server : this.id(server);
     channel.requireSupport('failpoints');
     const name = `the failpoint ${step} of server ${sid}`;
-    const armed = await reportStep(`Arm ${name}`, () => channel.failpoints.arm(sid, step));
+    const armed = await reportStep(`Arm ${name}`, () => channel.failpoints.arm(sid, step, options));
     return {
-      reached: () =>
+      reached: (waitOptions) =>
         reportStep(`Wait for ${name}`, async () => {
-          await armed.reached();
+          await armed.reached(waitOptions);
           // Starts the watch for the crash's expiry.
           await this.#room.read();
         }),
@@ -276,7 +278,7 @@ export class TabEnsemble extends TabFaults {
         sender === undefined ? this.tabs.find((one) => !isFrozen(one)) : this.tab(sender.sid);
       if (tab === undefined)
         throw new Error('injecting a fault needs an open tab that is not frozen');
-      await seated(tab);
+      await this.#room.seated(tab);
       await tab.evaluate((args) => globalThis.tabkeeper?.fault(...args), [line, ms] as const);
       await waitForEffect(this.#room, line);
     });
@@ -386,12 +388,12 @@ export class TabEnsemble extends TabFaults {
   }
 
   async #waitUntilServing(tab: Page): Promise<Page> {
-    for await (const { tabs } of poll(this.#room, PATIENCE_MS)) {
+    for await (const { tabs } of poll(this.#room)) {
       if (!tabs.some(({ sid, serving }) => sid === this.id(tab) && serving)) continue;
       await waitForTransport(this.#room, this.#options.transport);
       return tab;
     }
-    throw await timeoutError(this.#room, `server ${this.id(tab)} to serve`);
+    throw await timeoutError(this.#room, { what: `server ${this.id(tab)} to serve` });
   }
 
   async #contextForNewServer(first: BrowserContext): Promise<BrowserContext> {

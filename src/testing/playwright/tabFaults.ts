@@ -1,6 +1,7 @@
 /** The methods of `TabEnsemble` that stand for one line of the fault language each. */
 
-import { checkOneOf, checkOptionNames, type ServerRef, wrongArgument } from './tabOptions.ts';
+import { checkOneOf, checkOptionNames, wrongArgument } from '../shared/arguments.ts';
+import type { ServerRef } from './tabOptions.ts';
 
 export abstract class TabFaults {
   readonly #idOf: (server: ServerRef) => Promise<number>;

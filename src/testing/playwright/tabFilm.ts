@@ -3,6 +3,7 @@
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import { formatFilmRecord } from '../../events/film/film.ts';
+import { isCrashOf } from '../../events/film/filmOpening.ts';
 import { FilmRecorder } from '../../events/film/filmRecorder.ts';
 
 type Presence = 'here' | 'closed' | 'crashed';
@@ -17,6 +18,9 @@ export class TabFilm {
   /** The time of the last event of each server that has or had a tab. */
   readonly #lastMs = new Map<number, number>();
   readonly #presences: { server: number; state: Presence; timeMs: number }[] = [];
+  readonly #faults: ProbeRecord[] = [];
+  /** When each server halted at a failpoint. */
+  readonly #halts: { server: number; timeMs: number }[] = [];
   #narrator: number | null = null;
   #narratedMs = -Infinity;
   /** A new narrator may repeat what the previous one has told. */
@@ -38,6 +42,9 @@ export class TabFilm {
     const isOwn = Number(record.sid) === reporter;
     if (isOwn && event.type !== 'deed' && event.type !== 'presence') {
       this.#lastMs.set(reporter, Math.max(timeMs, this.#lastMs.get(reporter) ?? timeMs));
+      if (event.type === 'note' && event.failpoint !== undefined) {
+        this.#halts.push({ server: reporter, timeMs });
+      }
       return this.#recorder.add(record);
     }
     if (!isNarrator || (!isOwn && this.#lastMs.has(Number(record.sid)))) return;
@@ -53,7 +60,7 @@ export class TabFilm {
       }
     } else if (event.type === 'deed' && event.by !== undefined) {
       // Whichever tab has sent the command, it is the test's.
-      this.#recorder.add({ ...record, sid: sidOf(event.by) });
+      this.#faults.push({ ...record, sid: sidOf(event.by) });
     } else this.#recorder.add(record);
   }
 
@@ -66,7 +73,22 @@ export class TabFilm {
       const record = { sid: sidOf(self), timeMs, wallTimeMs: timeMs, sequence: 0, event };
       return formatFilmRecord(record) ?? [];
     });
-    return [...this.#recorder.lines({ title, voterCount, self }), ...presences].join('\n');
+    const faults = this.#datedFaults().flatMap((record) => formatFilmRecord(record) ?? []);
+    const lines = this.#recorder.lines({ title, voterCount, self });
+    return [...lines, ...faults, ...presences].join('\n');
+  }
+
+  /** A failpoint's crash becomes a fault of the room only when the last packets have left, which can be after the election. */
+  #datedFaults(): readonly ProbeRecord[] {
+    const faults = [...this.#faults];
+    for (const { server, timeMs } of this.#halts) {
+      const at = faults.findIndex(
+        (record) => record.timeMs >= timeMs && isCrashOf(server, record.event),
+      );
+      const crash = faults[at];
+      if (crash !== undefined) faults[at] = { ...crash, timeMs };
+    }
+    return faults;
   }
 
   #presenceOf(server: number): Presence {

@@ -6,7 +6,12 @@ import type { ProbeTopic } from '../../core/ports/probe.ts';
 import { isTopic } from '../../events/eventCodec.ts';
 import { VOTER_COUNTS, type VoterCount } from '../../room/membership/invites/roomLink.ts';
 import { OBSERVER_SEAT_COUNT } from '../../room/membership/seats/seats.ts';
+import { checkOneOf, checkOptionNames, wrongArgument } from '../shared/arguments.ts';
+import { MAX_TIMEOUT_MS } from '../shared/waits.ts';
 import { checkTiming, ROOM_TICK_TIME_MS, SETTING_NAMES, type TabSettings } from './tabSettings.ts';
+
+/** The default timeout of every wait. It is longer than any election takes on a busy machine. */
+export const PATIENCE_MS = 60_000;
 
 /** A server, by its id or its tab. */
 export type ServerRef = number | Page;
@@ -24,6 +29,8 @@ export interface TabEnsembleOptions {
   readonly autoHeal?: boolean;
   /** With false, a tab shows only its server and role, which takes far less CPU time. `showViews` adds one tab's views. */
   readonly ui?: boolean;
+  /** The timeout of opening the room and of the methods that wait (default 60,000). */
+  readonly timeoutMs?: number;
   /** The tick length (default 2,000 ms). Servers notice a partition after five ticks. A short tick needs an idle machine. */
   readonly tickTimeMs?: number;
   /** Timing and snapshot settings for every server. */
@@ -40,32 +47,10 @@ export interface OpenEnsembleOptions extends TabEnsembleOptions {
 export const isPage = (value: unknown): value is Page =>
   typeof value === 'object' && value !== null && 'mainFrame' in value;
 
-export function wrongArgument(name: string, accepted: string, value: unknown): TypeError {
-  const found =
-    value instanceof Promise ? 'a promise (is an await missing?)' : inspect(value, { depth: -1 });
-  return new TypeError(`${name} must be ${accepted}, not ${found}`);
-}
-
 export function checkTab(tab: unknown): void {
   // A frame can run a server too.
   if (typeof tab === 'object' && tab !== null && 'evaluate' in tab) return;
   throw wrongArgument('the tab', 'a Page, such as ensemble.tab(2)', tab);
-}
-
-export function checkOneOf(name: string, accepted: readonly unknown[], value: unknown): void {
-  if (!accepted.includes(value)) throw wrongArgument(name, `one of ${accepted.join(', ')}`, value);
-}
-
-export function checkOptionNames(
-  options: unknown,
-  names: readonly string[],
-  noun: 'option' | 'setting' = 'option',
-): void {
-  if (typeof options !== 'object' || options === null) {
-    throw wrongArgument(`the ${noun}s`, `an object with ${names.join(', ')}`, options);
-  }
-  const one = noun === 'option' ? 'an option' : 'a setting';
-  for (const name of Object.keys(options)) checkOneOf(one, names, name);
 }
 
 /** Checks the options, and adds their defaults. */
@@ -80,6 +65,7 @@ export function resolveOptions(
     'separateContexts',
     'autoHeal',
     'ui',
+    'timeoutMs',
     'tickTimeMs',
     'settings',
     'topics',
@@ -91,6 +77,7 @@ export function resolveOptions(
     transport = 'auto',
     autoHeal = true,
     ui = true,
+    timeoutMs = PATIENCE_MS,
     tickTimeMs = ROOM_TICK_TIME_MS,
     settings = {},
     topics = [],
@@ -104,6 +91,9 @@ export function resolveOptions(
   if (!Number.isInteger(observers) || observers < 0 || observers > OBSERVER_SEAT_COUNT) {
     throw wrongArgument('observers', `a whole number from 0 to ${OBSERVER_SEAT_COUNT}`, observers);
   }
+  if (!Number.isInteger(timeoutMs) || timeoutMs < 1 || timeoutMs > MAX_TIMEOUT_MS) {
+    throw wrongArgument('timeoutMs', 'a positive whole number', timeoutMs);
+  }
   if (transport === 'relay' && !separateContexts) {
     throw new TypeError(
       'the relay needs separateContexts, because tabs of one browser never use it',
@@ -114,7 +104,7 @@ export function resolveOptions(
   if (!Array.isArray(topics) || !topics.every(isTopic)) {
     throw new TypeError(`topics must be a list such as ['packet', 'txn'], not ${inspect(topics)}`);
   }
-  return { servers, observers, transport, tickTimeMs, settings, topics, ...flags };
+  return { servers, observers, transport, timeoutMs, tickTimeMs, settings, topics, ...flags };
 }
 
 export function checkVoterCount(servers: VoterCount): void {

@@ -18,11 +18,10 @@ import {
 } from '../../room/membership/invites/roomLink.ts';
 import { highestSid } from '../../room/membership/seats/seats.ts';
 import { ErrorCode, hasCode, KeeperError } from '../../core/wire/errorCodes.ts';
-import { checkTab, checkVoterCount } from './tabOptions.ts';
+import { checkTab, checkVoterCount, PATIENCE_MS } from './tabOptions.ts';
 import { requireChromium } from './chromiumOnly.ts';
 
-/** The timeout for every wait. It is longer than any election takes on a busy machine. */
-export const PATIENCE_MS = 60_000;
+export { PATIENCE_MS };
 
 /** Returns the URL fragment (`#room=...`) of a new room, with full permissions. */
 export function newLink(servers: VoterCount): string {
@@ -39,6 +38,7 @@ export async function openTab(context: BrowserContext, url: string): Promise<Pag
 interface Wanted {
   readonly isServing?: boolean;
   readonly formerLeader?: number;
+  readonly timeoutMs?: number;
 }
 
 /**
@@ -61,7 +61,7 @@ export async function waitInTab(tab: Page | Frame, wanted: Wanted = {}): Promise
       }
     },
     wanted,
-    { timeout: PATIENCE_MS },
+    { timeout: wanted.timeoutMs ?? PATIENCE_MS },
   );
 }
 

@@ -2,21 +2,13 @@
 
 import { expect } from '@playwright/test';
 import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
-import {
-  connect,
-  type Session,
-  type ConnectOptions,
-  type ZooKeeper,
-} from '../../platform/node/client.ts';
+import { connect, type ConnectOptions, type ZooKeeper } from '../../platform/node/client.ts';
 import { ClientPorts } from '../../platform/node/room/clientPorts.ts';
 import { readInvitation } from '../../platform/node/room/invitation.ts';
 import { RoomBridge } from '../../platform/node/room/roomBridge.ts';
 import { reportWarning } from './report.ts';
 import type { RoomTabs } from './roomTabs.ts';
-import { PATIENCE_MS } from './tabs.ts';
 import { commitNothing, poll, timeoutError } from './waiting.ts';
-
-const CLIENT_DEFAULTS = { maxReconnectPauseMs: 50, connectTimeoutMs: PATIENCE_MS };
 
 export class TestBridge {
   readonly #tabs: RoomTabs;
@@ -41,16 +33,18 @@ export class TestBridge {
 
   /** Waits until the bridge knows the open tabs, because it resets connections to a server that it does not know. */
   async connectString(sids: readonly number[]): Promise<string> {
-    for await (const { tabs } of poll(this.#tabs, PATIENCE_MS)) {
+    for await (const { tabs } of poll(this.#tabs)) {
       if (tabs.some(({ sid }) => sids.includes(sid) && !this.#bridge.isHere(sid))) continue;
       return (await Promise.all(sids.map((sid) => this.#ports.open(sid)))).join(',');
     }
-    throw await timeoutError(this.#tabs, 'the bridge to reach the room through its room server');
+    throw await timeoutError(this.#tabs, {
+      what: 'the bridge to reach the room through its room server',
+    });
   }
 
   async connect(sids: readonly number[], options: ConnectOptions): Promise<ZooKeeper> {
     const client = await connect(await this.connectString(sids), {
-      ...CLIENT_DEFAULTS,
+      ...this.#clientDefaults,
       ...options,
     });
     this.#clients.push(client);
@@ -66,10 +60,12 @@ export class TestBridge {
       .filter(({ sessionId }) => sessionId !== 0n);
     await Promise.all(clients.map((client) => client.close()));
     const address = await this.connectString(this.#tabs.open.map((tab) => this.#tabs.id(tab)));
-    await Promise.all(sessions.map((session) => endSession(address, session)));
+    await Promise.all(
+      sessions.map((session) => endSession(address, { ...this.#clientDefaults, session })),
+    );
     // A page's own client may still be reconnecting, or renewing its session.
     await expect(() => Promise.all(this.#tabs.open.map(commitNothing))).toPass({
-      timeout: PATIENCE_MS,
+      timeout: this.#tabs.timeoutMs,
     });
   }
 
@@ -79,12 +75,16 @@ export class TestBridge {
     this.#bridge.leave();
     await Promise.all(closing);
   }
+
+  get #clientDefaults(): ConnectOptions {
+    return { maxReconnectPauseMs: 50, connectTimeoutMs: this.#tabs.timeoutMs };
+  }
 }
 
 /** A client that closes without a working connection leaves its session open, so only the servers know if it has ended. */
-async function endSession(address: string, session: Session): Promise<void> {
+async function endSession(address: string, options: ConnectOptions): Promise<void> {
   try {
-    for (;;) await (await connect(address, { ...CLIENT_DEFAULTS, session })).close();
+    for (;;) await (await connect(address, options)).close();
   } catch (error) {
     if (!hasCode(error, ErrorCode.SessionExpired)) throw error;
   }

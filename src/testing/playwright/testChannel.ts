@@ -6,10 +6,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { BrowserContext, Frame, Page } from '@playwright/test';
 import { recordFromJson } from '../../events/eventCodec.ts';
-import type { FailpointStep } from '../../faults/failpoints.ts';
+import type { FailpointTarget } from '../../faults/failpoints.ts';
 import type { TestReport, TestSetup } from '../../platform/browser/testContract.ts';
 import { ArmedFailpoints } from '../shared/armedFailpoints.ts';
 import { EnsembleEvents } from '../shared/ensembleEvents.ts';
+import type { Wait } from '../shared/waits.ts';
 import { isFrozen } from './frozenTab.ts';
 import { TabFilm } from './tabFilm.ts';
 import type { TabEnsembleOptions } from './tabOptions.ts';
@@ -42,38 +43,42 @@ export async function exposeChannels(context: BrowserContext): Promise<void> {
 }
 
 /** Draws the room's views in a tab that was opened without them, also after a reload. */
-export async function showViews(tab: Page): Promise<void> {
+export async function showViews(tab: Page, timeoutMs = PATIENCE_MS): Promise<void> {
   if (isFrozen(tab)) throw new Error('this tab is frozen; thaw it first');
   tabsWithViews.add(tab);
-  await waitInTab(tab);
+  await waitInTab(tab, { timeoutMs });
   await tab.evaluate(() => globalThis.tabkeeperShowViews?.());
-  await tab.getByTestId('ring').waitFor({ state: 'attached', timeout: PATIENCE_MS });
+  await tab.getByTestId('ring').waitFor({ state: 'attached', timeout: timeoutMs });
 }
 
 export class TestChannel {
   readonly room: string;
-  readonly events: EnsembleEvents;
+  readonly events: EnsembleEvents<Page>;
   readonly failpoints: ArmedFailpoints;
   readonly #film = new TabFilm();
   readonly #options: Required<TabEnsembleOptions>;
-  readonly #timeoutError: (what: string) => Promise<Error>;
+  readonly #timeoutError: (wait: Wait) => Promise<Error>;
   /** The open frames that have a seat, oldest first. A tab can run further servers in frames of its own. */
   readonly #sids = new Map<Frame, number>();
+  /** Includes closed tabs. */
+  readonly #sidsByTab = new WeakMap<object, number>();
+  /** False if `tabkeeperApp` is release 1.2.0, which would ignore the path of a failpoint. */
+  #knowsPaths = true;
   /** When the test began to close or crash a tab. Playwright reports that only after its first effects. */
   readonly #leavingMs = new WeakMap<Page, number>();
 
   constructor(
     url: string,
     options: Required<TabEnsembleOptions>,
-    timeoutError: (what: string) => Promise<Error>,
+    timeoutError: (wait: Wait) => Promise<Error>,
   ) {
     this.room = findRoomName(url) ?? '';
     this.#options = options;
     this.#timeoutError = timeoutError;
-    this.events = new EnsembleEvents(options.topics);
+    this.events = new EnsembleEvents(options.topics, (tab) => this.#sidsByTab.get(tab) ?? null);
     this.failpoints = new ArmedFailpoints({
-      apply: (server, step) => this.#setFailpoint(server, step),
-      until: (what, find) => this.until(what, find),
+      apply: (server, target) => this.#setFailpoint(server, target),
+      until: (wait, find) => this.until(wait, find),
     });
     channels.set(this.room, this);
   }
@@ -96,16 +101,11 @@ export class TestChannel {
   received(frame: Frame, report: TestReport | undefined): TestSetup | null {
     switch (report?.kind) {
       case undefined:
-        return {
-          settings: toServerSettings(this.#options),
-          topics: this.events.topics,
-          failpoints: this.failpoints.steps,
-          faultMs: this.#options.autoHeal ? undefined : Infinity,
-          ui: this.#options.ui || tabsWithViews.has(frame.page()),
-        };
+        return this.#setupOf(frame);
       case 'seated':
+        this.#knowsPaths = report.knowsPaths === true;
         this.#seated(frame, report.sid);
-        break;
+        return this.#setupOf(frame);
       case 'events':
         if (report.missedCount > 0) this.events.markIncomplete();
         for (const record of report.records) this.events.add(record);
@@ -140,14 +140,14 @@ export class TestChannel {
   }
 
   /** Resolves with the first non-null result of `find`. It asks no tab, so it adds nothing to the trace. */
-  async until<T>(what: string, find: () => T | null): Promise<T> {
-    const endMs = performance.now() + PATIENCE_MS;
+  async until<T>(wait: Wait, find: () => T | null): Promise<T> {
+    const endMs = performance.now() + (wait.timeoutMs ?? this.#options.timeoutMs);
     for (;;) {
       const found = find();
       if (found !== null) return found;
       if (!channels.has(this.room))
-        throw new Error(`The ensemble closed while waiting for ${what}.`);
-      if (performance.now() >= endMs) throw await this.#timeoutError(what);
+        throw new Error(`The ensemble closed while waiting for ${wait.what}.`);
+      if (performance.now() >= endMs) throw await this.#timeoutError(wait);
       await pause(POLL_MS);
     }
   }
@@ -162,7 +162,18 @@ export class TestChannel {
     return [...this.#sids.keys()].filter((frame) => !isFrozen(frame.page()));
   }
 
+  #setupOf(frame: Frame): TestSetup {
+    return {
+      settings: toServerSettings(this.#options),
+      topics: this.events.topics,
+      failpoints: this.failpoints.targets.map(([server, { step, path }]) => [server, step, path]),
+      faultMs: this.#options.autoHeal ? undefined : Infinity,
+      ui: this.#options.ui || tabsWithViews.has(frame.page()),
+    };
+  }
+
   #seated(frame: Frame, sid: number): void {
+    if (frame.parentFrame() === null) this.#sidsByTab.set(frame.page(), sid);
     if (!this.#sids.has(frame)) {
       const page = frame.page();
       page.once('close', () => this.#gone(frame, 'closed'));
@@ -187,15 +198,22 @@ export class TestChannel {
     for (const line of lines) this.#film.add(sid, isNarrator, recordFromJson(JSON.parse(line)));
   }
 
-  /** A server without a tab gets its failpoint with its setup. */
-  async #setFailpoint(server: number, step: FailpointStep | null): Promise<void> {
+  /** A server without a tab gets its failpoint when it reports its seat. */
+  async #setFailpoint(server: number, target: FailpointTarget | null): Promise<void> {
+    const { step = null, path = null } = target ?? {};
+    if (path !== null && !this.#knowsPaths) {
+      throw new Error('the app in tabkeeperApp is too old for the path of a failpoint');
+    }
     const [frame] = [...this.#sids].findLast(([, sid]) => sid === server) ?? [];
     if (frame === undefined) return;
     if (isFrozen(frame.page())) {
       throw new Error(`the tab of server ${server} is frozen; thaw it first`);
     }
     // The tab may be reloading.
-    await waitInTab(frame);
-    await frame.evaluate((at) => globalThis.tabkeeperTestPage?.setFailpoint(at), step);
+    await waitInTab(frame, { timeoutMs: this.#options.timeoutMs });
+    await frame.evaluate((args) => globalThis.tabkeeperTestPage?.setFailpoint(...args), [
+      step,
+      path,
+    ] as const);
   }
 }

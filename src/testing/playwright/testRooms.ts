@@ -17,10 +17,12 @@ export class TestRooms {
   /** Those that the current test has asked for. */
   readonly #used = new Set<BrowserContext>();
   #file = '';
+  #startMs = 0;
 
   async beforeTest({ file }: TestInfo): Promise<void> {
     if (file !== this.#file) await this.closeShared();
     this.#file = file;
+    this.#startMs = Date.now();
     this.#used.clear();
   }
 
@@ -54,7 +56,13 @@ export class TestRooms {
     }
     const pages = new Set([...context.pages(), ...ensembles.flatMap(({ tabs }) => tabs)]);
     const channels = ensembles.flatMap((ensemble) => roomsByOwner.get(ensemble)?.channel ?? []);
-    await attachFilms(channels, [...pages], steps, testInfo);
+    const start = { title: testInfo.title, atMs: this.#startMs, isStart: true } as const;
+    await attachFilms(
+      channels,
+      [...pages],
+      this.#used.size > 0 ? [start, ...steps] : steps,
+      testInfo,
+    );
     for (const ensemble of ensemblesOf(context)) await ensemble.close();
     // A project's own context may serve the next test too.
     ensemblesByContext.delete(context);

@@ -3,6 +3,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Page } from '@playwright/test';
 import { errorMessage } from '../../core/base/errors.ts';
+import type { Wait } from '../shared/waits.ts';
 import { reportWarning } from './report.ts';
 import {
   describeRoom,
@@ -12,7 +13,6 @@ import {
   roleOf,
   type RoomState,
 } from './roomState.ts';
-import { PATIENCE_MS } from './tabs.ts';
 
 /** Every poll is an entry in Playwright's trace, so a long wait polls less often. */
 const FIRST_POLL_MS = 25;
@@ -23,6 +23,7 @@ const WEBRTC_WAIT_PER_TAB_MS = 2_000;
 
 interface Tabs {
   readonly open: readonly Page[];
+  readonly timeoutMs: number;
   read(): Promise<RoomState>;
   tab(sid: number): Page;
 }
@@ -43,7 +44,7 @@ export async function within<T>(timeoutMs: number, work: Promise<T>): Promise<T 
 }
 
 /** Yields the room's state until the time is up, and at least once. */
-export async function* poll(tabs: Tabs, timeoutMs: number): AsyncGenerator<RoomState> {
+export async function* poll(tabs: Tabs, timeoutMs = tabs.timeoutMs): AsyncGenerator<RoomState> {
   const endMs = performance.now() + timeoutMs;
   for (let pauseMs = FIRST_POLL_MS; ; pauseMs = Math.min(1.1 * pauseMs, LAST_POLL_MS)) {
     yield await tabs.read();
@@ -58,17 +59,19 @@ export async function waitForQuorum(
   what: string,
   isReady: (quorum: Quorum, room: RoomState) => boolean = () => true,
 ): Promise<Quorum> {
-  for await (const room of poll(tabs, PATIENCE_MS)) {
+  for await (const room of poll(tabs)) {
     const quorum = findQuorum(room);
     if (quorum !== null && isReady(quorum, room) && (await isServing(tabs, quorum))) return quorum;
   }
-  throw await timeoutError(tabs, what);
+  throw await timeoutError(tabs, { what });
 }
 
-export const timeoutError = async (tabs: Tabs, what: string): Promise<Error> =>
-  new Error(
-    `Timed out after ${PATIENCE_MS} ms while waiting for ${what}.\n\n${describeRoom(await tabs.read())}`,
-  );
+export async function timeoutError(tabs: Tabs, wait: Wait): Promise<Error> {
+  const { what, timeoutMs = tabs.timeoutMs, explain } = wait;
+  const first = `Timed out after ${timeoutMs} ms while waiting for ${what}.`;
+  const lines = explain === undefined ? first : `${first}\n${explain()}`;
+  return new Error(`${lines}\n\n${describeRoom(await tabs.read())}`);
+}
 
 /** Commits a transaction that changes nothing. The tab's server has then applied all earlier ones. */
 export const commitNothing = (tab: Page): Promise<void> =>
@@ -95,13 +98,13 @@ export async function isServing(tabs: Tabs, quorum: Quorum): Promise<boolean> {
 export async function waitForEffect(tabs: Tabs, line: string): Promise<void> {
   const [verb, ...words] = line.trim().split(/\s+/);
   const ended = verb === 'crash' || verb === 'stop' ? words.map(Number) : [];
-  for await (const room of poll(tabs, PATIENCE_MS)) {
+  for await (const room of poll(tabs)) {
     const isEnding = room.tabs.some(
       ({ sid, stopped }) => ended.includes(sid) && stopped === null && roleOf(room, sid) === 'down',
     );
     if (!isEnding) return;
   }
-  throw await timeoutError(tabs, `"${line}" to take effect`);
+  throw await timeoutError(tabs, { what: `"${line}" to take effect` });
 }
 
 export async function waitForTransport(
@@ -109,13 +112,14 @@ export async function waitForTransport(
   transport: 'auto' | 'webrtc' | 'relay',
 ): Promise<void> {
   const isRequired = transport !== 'auto';
-  const timeoutMs = isRequired ? PATIENCE_MS : WEBRTC_WAIT_PER_TAB_MS * tabs.open.length;
+  const timeoutMs = isRequired ? tabs.timeoutMs : WEBRTC_WAIT_PER_TAB_MS * tabs.open.length;
   let others: readonly string[] = [];
   for await (const room of poll(tabs, timeoutMs)) {
     others = findOtherLinks((findQuorum(room) ?? room).tabs, isRequired ? transport : 'webrtc');
     if (others.length === 0) return;
   }
-  if (isRequired) throw await timeoutError(tabs, `links over ${transport} (${others.join(', ')})`);
+  if (isRequired)
+    throw await timeoutError(tabs, { what: `links over ${transport} (${others.join(', ')})` });
   reportWarning(
     `WebRTC did not connect within ${timeoutMs} ms, so the test goes on with a fallback (${others.join(', ')}). To require WebRTC, use openEnsemble({ transport: 'webrtc' }).`,
   );

@@ -1,10 +1,21 @@
 /** The servers' events as tests see them, in Node and in tabs: the list so far, and waits that search it first. */
 
-import { inspect, isDeepStrictEqual } from 'node:util';
+import { types } from 'node:util';
 import type { ProbeEvent, ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
 import type { Epoch, SessionId, Sid, Zxid } from '../../core/wire/ids.ts';
 import { packetTypeName } from '../../core/wire/quorumPackets.ts';
-import { isTopic, listEventTypes } from '../../events/eventCodec.ts';
+import { isTopic } from '../../events/eventCodec.ts';
+import { ArgumentError, isPlainObject } from './arguments.ts';
+import {
+  type Condition,
+  FilterReader,
+  type FindServer,
+  formatConditions,
+  listEventFields,
+  listNearestMisses,
+  meetsAll,
+} from './eventFilter.ts';
+import { readTimeoutMs, type Until, type WaitOptions } from './waits.ts';
 
 type ServerEvent = Exclude<ProbeEvent, { topic: 'room' }>;
 
@@ -34,8 +45,27 @@ type AnyEvent<Event = ServerEvent> = Event extends ServerEvent
 /** An event's topic and type, such as `zab.syncChosen`. */
 export type EventName = AnyEvent['name'];
 export type EnsembleEvent<Name extends EventName = EventName> = Extract<AnyEvent, { name: Name }>;
-/** The fields that an event must have, or a predicate. */
-export type EventFilter<Name extends EventName> =
+
+/** The fields whose numbers can be servers. */
+type ServerField = Exclude<NumberField<ServerEvent>, `${string}poch`> | 'server';
+
+type Wanted<Key, Value, Server> = Value extends bigint
+  ? bigint | string
+  : Value extends readonly (infer Item)[]
+    ? readonly Wanted<Key, Item, Server>[]
+    : Value extends object
+      ? WantedFields<Value, Server>
+      : Value | (Value extends number ? (Key extends ServerField ? Server : never) : never);
+
+type WantedFields<Fields, Server> = {
+  readonly [Key in keyof Fields]?: Wanted<Key, Fields[Key], Server>;
+};
+
+/** The fields that an event must have, or a predicate. `Server` is what can stand for a server besides its id. */
+export type EventFilter<Name extends EventName, Server = never> =
+  | (WantedFields<EnsembleEvent<Name>, Server> & {
+      readonly [nested: `${string}.${string}`]: unknown;
+    })
   | Partial<EnsembleEvent<Name>>
   | ((event: EnsembleEvent<Name>) => boolean);
 
@@ -72,14 +102,37 @@ const NUMBER_FIELDS: Readonly<Record<NumberField<ServerEvent>, true>> = {
 const DEFAULT_TOPICS = ['peer', 'election', 'zab', 'storage', 'connection', 'session'] as const;
 const MAX_EVENTS_COUNT = 100_000;
 
-export class EnsembleEvents {
-  readonly topics: readonly ProbeTopic[];
+const ASYNC_PREDICATE =
+  'the filter must not be async, because every promise would count as a match';
+
+interface Matcher<Name extends EventName> {
+  readonly matches: (event: EnsembleEvent) => event is EnsembleEvent<Name>;
+  /** Empty for a predicate. */
+  readonly conditions: readonly Condition[];
+}
+
+export class EnsembleEvents<Server = never> {
+  readonly #reader: FilterReader;
   readonly #listeners = new Set<(event: EnsembleEvent) => void>();
+  #topics: readonly ProbeTopic[] = [];
   /** Null once an event has been lost, so that no answer rests on a part of the list. */
   #list: EnsembleEvent[] | null = [];
 
-  constructor(topics: readonly ProbeTopic[]) {
-    this.topics = [...new Set([...DEFAULT_TOPICS, ...topics])].filter((topic) => topic !== 'room');
+  constructor(topics: readonly ProbeTopic[], findServer: FindServer = () => null) {
+    this.#reader = new FilterReader(findServer);
+    this.setTopics(topics);
+  }
+
+  get topics(): readonly ProbeTopic[] {
+    return this.#topics;
+  }
+
+  /** Also clears the list, which lacks the earlier events of a new topic. */
+  setTopics(topics: readonly ProbeTopic[]): void {
+    this.#topics = [...new Set([...DEFAULT_TOPICS, ...topics])].filter(
+      (topic) => isTopic(topic) && topic !== 'room',
+    );
+    this.clear();
   }
 
   add(record: ProbeRecord): void {
@@ -100,69 +153,103 @@ export class EnsembleEvents {
     this.#list = [];
   }
 
-  list<Name extends EventName>(name?: Name, filter?: EventFilter<Name>): EnsembleEvent<Name>[] {
-    const matches = this.#matcher(name, filter);
-    if (this.#list !== null) return this.#list.filter(matches);
-    throw new Error(
-      `there were too many events to keep (the limit is ${MAX_EVENTS_COUNT}); call clearEvents() before the part of the test that needs them`,
-    );
+  list<Name extends EventName>(
+    name?: Name,
+    filter?: EventFilter<Name, Server>,
+  ): EnsembleEvent<Name>[] {
+    const { matches } = this.#matcher(name, filter);
+    return this.#completeList.filter(matches);
   }
 
-  /** Resolves with the first match, past or future. `until` is the ensemble's way to wait, with its timeout and message. */
+  /** Resolves with the first match, past or future. The options may take the place of the filter. */
   async waitFor<Name extends EventName>(
+    until: Until,
     name: Name,
-    filter: EventFilter<Name> | undefined,
-    until: <T>(what: string, find: () => T | null) => Promise<T>,
+    filter?: EventFilter<Name, Server> | WaitOptions,
+    options?: WaitOptions,
   ): Promise<EnsembleEvent<Name>> {
-    if (typeof name !== 'string') throw new TypeError('waitForEvent needs the name of an event');
-    const [past] = this.list(name, filter);
+    if (typeof name !== 'string')
+      throw new ArgumentError('waitForEvent needs the name of an event');
+    const isOptions =
+      options === undefined && isPlainObject(filter) && Object.keys(filter).join() === 'timeout';
+    const timeoutMs = readTimeoutMs(isOptions ? (filter as WaitOptions) : options);
+    const { matches, conditions } = this.#matcher(name, isOptions ? {} : filter);
+    const past = this.#completeList.find(matches);
     if (past !== undefined) return past;
-    const matches = this.#matcher(name, filter);
     // The filter is the test's code, and must not throw in the middle of a server's call.
     const fresh: EnsembleEvent[] = [];
     const listener = (event: EnsembleEvent): void =>
       void (event.name === name && fresh.push(event));
     this.#listeners.add(listener);
-    const fields = typeof filter === 'object' ? ` with ${inspect(filter)}` : '';
+    const fields = conditions.length === 0 ? '' : ` with ${formatConditions(conditions)}`;
+    const explain = (): string => this.#describeMisses(name, conditions);
     try {
-      return await until(`the event ${name}${fields}`, () => fresh.splice(0).find(matches) ?? null);
+      const wait = { what: `the event ${name}${fields}`, timeoutMs, explain };
+      return await until(wait, () => fresh.splice(0).find(matches) ?? null);
     } finally {
       this.#listeners.delete(listener);
     }
   }
 
-  #matcher<Name extends EventName>(name: Name | undefined, filter: EventFilter<Name> = {}) {
+  get #completeList(): readonly EnsembleEvent[] {
+    if (this.#list !== null) return this.#list;
+    throw new Error(
+      `there were too many events to keep (the limit is ${MAX_EVENTS_COUNT}); call clearEvents() before the part of the test that needs them`,
+    );
+  }
+
+  #describeMisses(name: EventName, conditions: readonly Condition[]): string {
+    if (this.#list === null) return 'There were too many events to keep.';
+    const named = this.#list.filter((event) => event.name === name);
+    if (named.length === 0)
+      return `There was no ${name} since the start or the last clearEvents().`;
+    const lines = listNearestMisses(named, conditions).map((line) => `\n  ${line}`);
+    return `The nearest of ${named.length} with that name:${lines.join('')}`;
+  }
+
+  #matcher<Name extends EventName>(name: Name | undefined, filter: unknown = {}): Matcher<Name> {
     if (name !== undefined) this.#checkName(name);
-    if (typeof filter !== 'function') checkFields(filter);
-    const isNamed = (event: EnsembleEvent): event is EnsembleEvent<Name> =>
-      name === undefined || event.name === name;
-    return (event: EnsembleEvent): event is EnsembleEvent<Name> =>
-      isNamed(event) && (typeof filter === 'function' ? filter(event) : hasFields(event, filter));
+    if (types.isAsyncFunction(filter)) throw new ArgumentError(ASYNC_PREDICATE);
+    const candidates = [...listEventFields(this.topics)].filter(
+      ([each]) => name === undefined || each === name,
+    );
+    const conditions =
+      typeof filter === 'function' ? [] : this.#reader.read(filter, new Map(candidates));
+    const passes = (event: EnsembleEvent): boolean => {
+      if (typeof filter !== 'function') return meetsAll(event, conditions);
+      const result: unknown = filter(event);
+      if (types.isPromise(result)) throw new ArgumentError(ASYNC_PREDICATE);
+      return Boolean(result);
+    };
+    return {
+      conditions,
+      matches: (event): event is EnsembleEvent<Name> =>
+        (name === undefined || event.name === name) && passes(event),
+    };
   }
 
   /** An event that cannot come is an error, and not a timeout or an empty list. */
   #checkName(name: string): void {
     const [topic] = String(name).split('.');
     if (!isTopic(topic) || topic === 'room') {
-      throw new TypeError(`there is no event "${name}"; a name is like "zab.syncChosen"`);
+      throw new ArgumentError(`there is no event "${name}"; a name is like "zab.syncChosen"`);
     }
-    const names = listEventTypes(topic).map((type) => `${topic}.${type}`);
+    const names = [...listEventFields([topic]).keys()];
     if (!names.includes(name)) {
-      throw new TypeError(`there is no event "${name}"; try ${names.join(', ')}`);
+      throw new ArgumentError(`there is no event "${name}"; try ${names.join(', ')}`);
     }
-    if (this.topics.includes(topic)) return;
-    throw new TypeError(`${name} is recorded only with the option topics: ['${topic}']`);
+    if (!this.topics.includes(topic)) throw new MissingTopicError(name, topic);
   }
 }
 
-function checkFields(fields: unknown): void {
-  if (typeof fields !== 'object' || fields === null) {
-    throw new TypeError('the filter must be a function, or fields such as { server: 2 }');
+export class MissingTopicError extends ArgumentError {
+  readonly topic: ProbeTopic;
+
+  constructor(name: string, topic: ProbeTopic) {
+    super(`${name} is recorded only with the option topics: ['${topic}']`);
+    this.topic = topic;
   }
 }
-
-const hasFields = (event: object, fields: object): boolean =>
-  Object.entries(fields).every(([key, value]) => isDeepStrictEqual(Reflect.get(event, key), value));
 
 function toEnsembleEvent({ sid, wallTimeMs, event }: ProbeRecord): EnsembleEvent {
   const { topic, type, ...fields } = event;

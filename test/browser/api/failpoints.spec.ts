@@ -1,7 +1,14 @@
 /** What tabs add to failpoints, events and settings. The steps themselves are tested in Node, and the examples use them in tabs. */
 
 import { formatRoomLink, parseRoomLink } from '../../../src/room/membership/invites/roomLink.ts';
-import { openTab, seated } from '../../../src/testing/playwright/fixtures.ts';
+import {
+  closeTab,
+  freeze,
+  openTab,
+  seated,
+  thaw,
+  write,
+} from '../../../src/testing/playwright/fixtures.ts';
 import { expect, test } from '../harness/servers.ts';
 
 test('a failpoint cuts a tab’s batch at its step, and its crash is a fault of the room @gate', async ({
@@ -74,5 +81,53 @@ test('settings reach reopened and reloaded tabs, but no link, and a failpoint ne
   const viewer = await seated(await openTab(context, new URL(viewerLink, ensemble.url).href));
   await expect(ensemble.failpoint(viewer, 'afterElection')).rejects.toThrow(
     'needs the control right',
+  );
+});
+
+test('a failpoint stays disarmed after a refused attempt, and in a tab that was still joining', async ({
+  openEnsemble,
+  context,
+}) => {
+  const ensemble = await openEnsemble({ servers: 1, autoHeal: false, ui: false });
+  const tab = ensemble.tab(1);
+  const failpoint = await ensemble.failpoint(tab, 'beforeCommit');
+  await freeze(tab);
+  await expect(failpoint.disarm()).rejects.toThrow('thaw it first');
+  await thaw(tab);
+  await failpoint.disarm();
+  await ensemble.waitForQuorum();
+  expect(await write(tab, '/passes', '')).toBe('/passes');
+
+  // The tab has its setup before it opens signalling, and cannot take a seat without that.
+  await closeTab(tab);
+  const atStart = await ensemble.failpoint(1, 'afterElection');
+  await context.routeWebSocket(/\/signal\//, async (socket) => {
+    await atStart.disarm();
+    socket.connectToServer();
+  });
+  expect(await write(await ensemble.reopen(1), '/again', '')).toBe('/again');
+});
+
+test('a filter takes a tab as a server, and a timeout points at the test’s line', async ({
+  openEnsemble,
+  page,
+}) => {
+  const ensemble = await openEnsemble({ servers: 1, observers: 1, ui: false, timeoutMs: 30_000 });
+  const [leader, observer] = [ensemble.tab(1), ensemble.tab(2)];
+  await ensemble.closeTab(observer);
+  const filter = { server: leader, learner: observer };
+  expect(await ensemble.events('zab.syncChosen', filter)).toMatchObject([
+    { server: 1, learner: 2 },
+  ]);
+  await ensemble.waitForEvent('election.decided', { vote: { leader }, supporters: [leader] });
+  await expect(ensemble.events('zab.syncChosen', { learner: page })).rejects.toThrow('a server');
+  await expect(ensemble.waitForEvent('session.expired', { timeout: 1 })).rejects.toMatchObject({
+    stack: expect.stringMatching(/^Error: Timed out after 1 ms[^]*failpoints\.spec\.ts/),
+  });
+});
+
+test('timeoutMs limits the waits of a room', async ({ openEnsemble }) => {
+  await expect(openEnsemble({ ui: false, timeoutMs: 1 })).rejects.toThrow(
+    'Timed out after 1 ms while waiting for a quorum',
   );
 });

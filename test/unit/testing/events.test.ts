@@ -39,10 +39,44 @@ it('a filter that throws rejects its wait', async () => {
   await Promise.all([expect(waiting).rejects.toThrow('my mistake'), ensemble.connect()]);
 });
 
-it('a wait that times out names the event and its fields', async () => {
-  const ensemble = await start(1_500, 1);
-  await expect(ensemble.waitForEvent('zab.syncChosen', { sync: 'SNAP' })).rejects.toThrow(
-    "while waiting for the event zab.syncChosen with { sync: 'SNAP' }",
+it('a wait that times out points at the line of the test', async () => {
+  const ensemble = await start(30_000, 1);
+  const error = await ensemble
+    .waitForEvent('zab.syncChosen', { timeout: 1 })
+    .catch((e: Error) => e);
+  expect(error).toMatchObject({
+    stack: expect.stringMatching(/^Error: timed out after 1 ms[^]*\n +at .*events.test.ts/),
+  });
+});
+
+it('a mistake that only JavaScript allows is refused, even before there is an event', () => {
+  const events = new EnsembleEvents(['txn']);
+  const mistakes: readonly (readonly [unknown, string])[] = [
+    [async () => true, 'must not be async'],
+    [Promise.resolve({}), 'is an await missing?'],
+    [[{ server: 1 }], 'fields such as { server: 2 }'],
+    [{ server: Promise.resolve(1) }, 'server must be a server, not a promise'],
+    [{ server: undefined }, 'server must be a server, not undefined'],
+    [{ zxid: 2 ** 60 }, 'zxid must be a bigint or text'],
+    [{ path: /a/ }, 'path must be a string'],
+    [{ name: 'txn.committed' }, 'name must be one of txn.applied'],
+  ];
+  for (const [filter, message] of mistakes) {
+    expect(() => events.list('txn.applied', filter as never)).toThrow(message);
+  }
+  expect(events.list('txn.applied', { path: null })).toEqual([]);
+});
+
+it('the objects of a list match partly, a missing field is undefined, and a promise is no match', async () => {
+  const ensemble = await start();
+  const [decided] = ensemble.events('election.decided');
+  const { recvset = [], server = 0 } = decided ?? {};
+  const voters = recvset.map(({ voter }) => ({ voter }));
+  expect(ensemble.events('election.decided', { server, recvset: voters })).toContain(decided);
+  expect(ensemble.events('election.decided', { server, recvset: voters.slice(1) })).toEqual([]);
+  expect(ensemble.events('peer.serving', { readOnly: undefined } as never)).not.toEqual([]);
+  expect(() => ensemble.events('peer.state', (() => Promise.resolve(false)) as never)).toThrow(
+    'must not be async',
   );
 });
 

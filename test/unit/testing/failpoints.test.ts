@@ -1,15 +1,19 @@
 /** Failpoints on real sockets. Each step is checked by what the other servers received, and by what is on the disk. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { readFilm } from '../../../src/events/film/film.ts';
+import { findOpening } from '../../../src/events/film/filmOpening.ts';
 import { ErrorCode } from '../../../src/platform/node/client.ts';
 import {
   Ensemble,
   type EnsembleOptions,
   type FailpointStep,
 } from '../../../src/testing/ensemble.ts';
+import { serversByEnsemble } from '../../../src/testing/ensembleServers.ts';
 
 const WITH_SASL: EnsembleOptions = {
   settings: {
@@ -36,8 +40,7 @@ async function start(options: EnsembleOptions = {}) {
 async function received(ensemble: Ensemble, server: number, peer: number): Promise<string[]> {
   await ensemble.waitForEvent('connection.closed', { server, peer, port: 'quorum' });
   return ensemble
-    .events('packet.received', { server })
-    .filter((event) => event.peer === peer || event.peer < 0)
+    .events('packet.received', { server, peer })
     .map(({ packet }) => packet)
     .filter((packet) => COMPARED.test(packet));
 }
@@ -200,20 +203,46 @@ describe('a failpoint', () => {
     await failpoint.reached();
   });
 
-  it('is not reached once it is disarmed or replaced', async () => {
-    const { ensemble, leader } = await start();
-    const replaced = await ensemble.failpoint(leader, 'afterProposal');
-    const disarmed = await ensemble.failpoint(leader, 'beforeCommit');
-    await disarmed.disarm();
-    expect(await (await ensemble.connect()).create('/a')).toBe('/a');
-    await expect(replaced.reached()).rejects.toThrow('afterProposal of server');
-    await expect(disarmed.reached()).rejects.toThrow('was disarmed or replaced');
-  });
+  it.each(['afterProposal', 'beforeAck', 'beforeCommit', 'afterFirstCommit'] as const)(
+    '%s treats a reconfiguration as a write, even one that demotes the leader',
+    async (step) => {
+      for (const demoted of ['leader', 'low'] as const) {
+        const started = await start({ servers: 4, settings: { reconfigEnabled: true } });
+        const { ensemble, leader } = started;
+        const failpoint = await ensemble.failpoint(leader, step, { path: '/zookeeper/config' });
+        await expect(ensemble.demote(started[demoted])).rejects.toMatchObject({
+          code: ErrorCode.ConnectionLoss,
+        });
+        await failpoint.reached();
+        const commits = ensemble.events('packet.sent', {
+          server: leader,
+          packet: 'COMMITANDACTIVATE',
+        });
+        expect(commits).toHaveLength(step === 'afterFirstCommit' ? 1 : 0);
+      }
+    },
+  );
 
-  it('names the steps and servers that there are', async () => {
-    const { ensemble } = await start();
-    // @ts-expect-error
-    await expect(ensemble.failpoint(1, 'beforeLunch')).rejects.toThrow('there are beforeNewVote,');
-    await expect(ensemble.failpoint(9, 'afterAck')).rejects.toThrow('there is no server 9');
+  it('comes before the election in the film, which opens there and has the write’s path', async () => {
+    const { ensemble, leader } = await start();
+    const zk = await ensemble.connect({ server: leader });
+    await ensemble.failpoint(leader, 'afterProposal');
+    await expect(zk.create('/order')).rejects.toThrow();
+    await ensemble.waitForQuorum();
+    const servers = serversByEnsemble.get(ensemble);
+    servers?.film.note('on purpose', true);
+    const folder = mkdtempSync(join(tmpdir(), 'failpoints-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    await ensemble.saveFilm(join(folder, 'film'));
+    const film = readFilm(gunzipSync(readFileSync(join(folder, 'film'))).toString());
+    const { atMs, fault } = findOpening(film);
+    expect(fault).toBe(`Server ${leader} reached the failpoint afterProposal.`);
+    const lost = film.records.find(
+      ({ event }) => event.type === 'state' && event.cause.kind === 'leaderLost',
+    );
+    expect(lost?.timeMs).toBeGreaterThan(atMs);
+    expect(film.records.map(({ event }) => event)).toContainEqual(
+      expect.objectContaining({ paths: ['/order'] }),
+    );
   });
 });

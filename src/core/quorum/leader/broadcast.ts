@@ -15,6 +15,7 @@ import type { Id } from '../../wire/dataRecords.ts';
 import { counterOf, type Sid, type Zxid } from '../../wire/ids.ts';
 import { encodeActivatedInform, encodeDesignatedLeader } from '../../wire/learnerPayloads.ts';
 import { PacketType, type QuorumPacket } from '../../wire/quorumPackets.ts';
+import { writtenPaths } from '../../wire/txns.ts';
 
 export interface Proposal {
   readonly zxid: Zxid;
@@ -101,6 +102,7 @@ export class Broadcast {
         zxid,
         sessionId: header.clientId,
         txnType: header.type,
+        paths: request.txn === null ? [] : writtenPaths(request.txn),
       });
     }
     this.#target.sendToFollowers(createQuorumPacket(PacketType.PROPOSAL, zxid, txnBytes));

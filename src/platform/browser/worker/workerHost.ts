@@ -5,18 +5,17 @@ import type { Timer } from '../../../core/ports/clock.ts';
 import type { ServerInside } from '../../../core/ports/inside.ts';
 import type { ProbeTopic } from '../../../core/ports/probe.ts';
 import type { CancelSnapshot, SnapshotRequestResult } from '../../../core/quorum/runningPeer.ts';
-import { sid as sidOf } from '../../../core/wire/ids.ts';
 import { copyPacketPayload } from '../../../events/ownBytes.ts';
-import type { FailpointStep } from '../../../faults/failpoints.ts';
+import type { FailpointTarget } from '../../../faults/failpoints.ts';
 import type { ServerCondition } from '../../../faults/serverCondition.ts';
 import { HostedServer } from '../../../room/member/hostedServer.ts';
 import type { ServerFault } from '../../../room/member/memberPlatform.ts';
-import { BatchingProbe } from '../../../room/session/batchingProbe.ts';
 import { PipeMux } from '../../../room/transport/pipeMux.ts';
 import { IndexedDbDisk } from '../disk/indexedDbDisk.ts';
 import { explainStorageError } from '../disk/storageErrors.ts';
 import { onStorageHealth } from '../disk/storageHealth.ts';
 import type { ServerTestOptions } from './serverTestOptions.ts';
+import { TestProbe } from './testProbe.ts';
 import type {
   ControlEvent,
   ServerStartOptions,
@@ -56,8 +55,7 @@ class WorkerHost implements WorkerApi {
   readonly #notify: Notify;
   readonly #server: HostedServer;
   #test: ServerTestOptions | null = null;
-  /** A test gets its events apart from the page's, which are sampled. */
-  #testBatches: BatchingProbe | null = null;
+  #testProbe: TestProbe | null = null;
   #cancelSnapshot: CancelSnapshot = () => {};
   #answerSnapshot = (_answer: SnapshotRequestResult): void => {};
 
@@ -92,7 +90,8 @@ class WorkerHost implements WorkerApi {
   start(options: ServerStartOptions): void {
     const { sid, databaseName, disk: meta, owner } = options;
     const test = this.#test;
-    const probe = (this.#testBatches = test === null ? null : this.#createTestProbe(sid, test));
+    const probe = (this.#testProbe =
+      test === null ? null : new TestProbe(sid, test.topics, this.#clock, this.#notify));
     this.#server.start(options, {
       environment: [['os.name', navigator.userAgent]],
       probe,
@@ -110,18 +109,6 @@ class WorkerHost implements WorkerApi {
         this.#cancelSnapshot = () => {};
       },
     });
-  }
-
-  #createTestProbe(sid: number, { topics }: ServerTestOptions): BatchingProbe {
-    const probe = new BatchingProbe(sidOf(sid), this.#clock, (batch, missedCount) => {
-      const records = batch.map(({ event, ...head }) => ({
-        ...head,
-        event: event.topic === 'packet' ? { ...event, data: null } : event,
-      }));
-      this.#notify({ kind: 'testEvents', records, missedCount });
-    });
-    probe.watch(topics, Infinity);
-    return probe;
   }
 
   stop(): void {
@@ -169,17 +156,18 @@ class WorkerHost implements WorkerApi {
     this.#test = options;
   }
 
-  setFailpoint(server: number, step: FailpointStep | null): void {
-    if (step === null) return this.#server.host.setFailpoint(null);
+  setFailpoint(server: number, target: FailpointTarget | null): void {
+    if (target === null) return this.#server.host.setFailpoint(null);
     this.#server.host.setFailpoint({
+      ...target,
       server,
-      step,
-      reached: (isCurrentRun) => this.#notify({ kind: 'halted', step, isCurrentRun }),
+      halted: () => this.#notify({ kind: 'halted', step: target.step }),
+      reached: (isCurrentRun) => this.#notify({ kind: 'drained', isCurrentRun }),
     });
   }
 
   flushEvents(): void {
     this.#server.run?.batches.flush();
-    this.#testBatches?.flush();
+    this.#testProbe?.flush();
   }
 }

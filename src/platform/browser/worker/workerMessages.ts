@@ -10,7 +10,7 @@
 import type { ServerInside } from '../../../core/ports/inside.ts';
 import type { ConfigView, ProbeRecord } from '../../../core/ports/probe.ts';
 import type { SnapshotRequestResult } from '../../../core/quorum/runningPeer.ts';
-import type { FailpointStep } from '../../../faults/failpoints.ts';
+import type { FailpointStep, FailpointTarget } from '../../../faults/failpoints.ts';
 import type { ServerCondition } from '../../../faults/serverCondition.ts';
 import type { MemberServer, RunOptions } from '../../../room/member/memberPlatform.ts';
 import type { OwnStatus } from '../../../room/membership/signalling/serverReport.ts';
@@ -37,7 +37,7 @@ export interface WorkerApi extends Pick<
   inside(): ServerInside | null;
   /** Applies from the next start on. */
   setTestOptions(options: ServerTestOptions): void;
-  setFailpoint(server: number, step: FailpointStep | null): void;
+  setFailpoint(server: number, target: FailpointTarget | null): void;
   /** Sends the events that wait in a batch. */
   flushEvents(): void;
 }
@@ -60,8 +60,11 @@ export type TestNotification =
       readonly records: readonly ProbeRecord[];
       readonly missedCount: number;
     }
-  /** See `ArmedFailpoint.reached`. */
-  | { readonly kind: 'halted'; readonly step: FailpointStep; readonly isCurrentRun: boolean };
+  /** A sample of the events of single writes. */
+  | { readonly kind: 'filmEvents'; readonly records: readonly ProbeRecord[] }
+  /** See `ArmedFailpoint.halted` and `reached`. */
+  | { readonly kind: 'halted'; readonly step: FailpointStep }
+  | { readonly kind: 'drained'; readonly isCurrentRun: boolean };
 
 export type WorkerNotification =
   | TestNotification

@@ -75,3 +75,23 @@ it('counts the servers that remain while every tab closes', () => {
   const text = records.map((each) => explainer.read(each, membership)?.sentence).join(' ');
   expect(text.match(/\d of 3/g)).toEqual(['2 of 3', '1 of 3', '0 of 3']);
 });
+
+it('a failpoint’s crash comes before the election, however late the room learns of it', () => {
+  const film = filmOfTwoTabs();
+  const note = {
+    topic: 'room',
+    type: 'note',
+    text: '',
+    failed: false,
+    failpoint: 'afterAck',
+  } as const;
+  const parsed = { verb: 'crash', servers: [2] } as const;
+  film.add(2, false, record(2, 1, note));
+  film.add(1, true, warning(1, 2));
+  film.add(
+    1,
+    true,
+    record(1, 3, { topic: 'room', type: 'deed', command: 'crash 2', parsed, by: 2 }),
+  );
+  expect(summarize(film)).toEqual(['2 note', '2 deed', '1 warning']);
+});
