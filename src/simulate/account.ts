@@ -91,6 +91,17 @@ export function buildAccount(input: AccountInput): AccountStep[] {
   );
 }
 
+/** The last list that arrived in reverse order, preferably at the client that failed. */
+export function explainReversal({ reversedLists }: Trace, verdict: Verdict): DecisiveSteps {
+  const earlier = reversedLists.filter(({ end }) => end !== null && end.order <= verdict.order);
+  const call = earlier.findLast(({ client }) => client === verdict.client) ?? earlier.at(-1);
+  if (call === undefined || call.end === null) return { calls: [], notes: [] };
+  const { order, timeMs } = call.end;
+  const text =
+    'In this run, lists arrive newest first. ZooKeeper promises no order, so sort the names.';
+  return { calls: [call], notes: [{ order, timeMs, text }] };
+}
+
 /** Whether this write repeats one that the server had applied, but whose reply was lost. */
 function isRepeat(call: Call, { faults }: Trace): boolean {
   return faults.some(

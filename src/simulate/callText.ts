@@ -51,10 +51,8 @@ export function describeResult(method: string, value: unknown): string | null {
       return String(field(value, 'path'));
     case 'getData':
       return briefData(field(value, 'data'));
-    case 'getChildren': {
-      const children = field(value, 'children');
-      return brief(Array.isArray(children) ? children.map(String).sort() : children);
-    }
+    case 'getChildren':
+      return brief(field(value, 'children'));
     case 'exists':
       return value === null ? null : 'exists';
     case 'remote':

@@ -2,6 +2,7 @@
 
 import { type ClientState, ZooKeeper } from '../client/zooKeeper.ts';
 import type { Clock } from '../core/ports/clock.ts';
+import { isObject } from '../core/wire/fieldCodec.ts';
 import type { WatcherEvent } from '../core/wire/watchRecords.ts';
 import { eventTypeFromInt, eventTypeName } from '../core/wire/watchTypes.ts';
 import type { Actor } from './actor.ts';
@@ -31,6 +32,9 @@ const REQUEST_METHODS = new Map<keyof ZooKeeper, number | null>([
   ['getEphemerals', null],
   ['getAllChildrenNumber', null],
 ]);
+
+/** Apache ZooKeeper keeps both lists in hash sets. */
+const LIST_METHODS: readonly (keyof ZooKeeper)[] = ['getChildren', 'getEphemerals'];
 
 const TRACED_METHODS = [...REQUEST_METHODS.keys(), 'connected', 'close', 'addAuth'] as const;
 
@@ -139,8 +143,22 @@ export class ClientSession {
           () => {},
         );
       }
+      if (this.#run.schedule.reverseChildren === true && LIST_METHODS.includes(method)) {
+        reply.then(
+          (value) => this.#reverse(call, value),
+          () => {},
+        );
+      }
       return reply;
     });
+  }
+
+  /** In place, before the caller sees it. A promise in between would let later replies overtake this one. */
+  #reverse(call: Call, reply: unknown): void {
+    const list = isObject(reply) ? reply['children'] : reply;
+    if (!Array.isArray(list) || list.length < 2) return;
+    list.reverse();
+    this.#run.trace.reversedLists.push(call);
   }
 
   get #server(): number {

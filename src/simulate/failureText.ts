@@ -38,6 +38,7 @@ export function formatFailure(
     length === 0
       ? `Found in run ${formatNumber(run)}, without any fault.`
       : `Found in run ${formatNumber(run)}, with ${formatCounted(length, 'fault')}.`,
+    ...(schedule.reverseChildren === true ? ['It depends on the order of a list of znodes.'] : []),
     '',
     ...steps,
     ...(output.length === 0 ? [] : ['', 'Last output:', ...output]),

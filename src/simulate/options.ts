@@ -1,7 +1,7 @@
 /** Validates the options of a simulation and fills in the defaults. */
 
 import { formatValue } from './formatValue.ts';
-import { parseReplay } from './replay.ts';
+import { parseReplay, REVERSE_CHILDREN } from './replay.ts';
 import type { FaultKind, Schedule, SimulateOptions } from './results.ts';
 import { DEFAULT_FAULT_KINDS, FAULT_KINDS, MAX_SEED } from './schedules.ts';
 
@@ -15,6 +15,7 @@ const NUMBERS = {
 } as const;
 
 const SERVER_COUNTS = [3, 5, 7];
+const FAULT_NAMES = [...FAULT_KINDS, REVERSE_CHILDREN, 'default'];
 
 const NAMES: readonly string[] = [
   'runs',
@@ -31,6 +32,7 @@ const NAMES: readonly string[] = [
 
 export interface Settings extends Record<keyof typeof NUMBERS, number> {
   readonly faults: readonly FaultKind[];
+  readonly mayReverseChildren: boolean;
   readonly servers: number;
   readonly replay: Schedule | null;
   readonly sourceFile: string | null;
@@ -48,23 +50,9 @@ export function resolveOptions(program: unknown, options: SimulateOptions): Sett
   if (unknown !== undefined) {
     throw new TypeError(`There is no option "${unknown}". The options are ${NAMES.join(', ')}.`);
   }
-  const {
-    faults = DEFAULT_FAULT_KINDS,
-    servers = 3,
-    replay,
-    sourceFile,
-    signal,
-    onProgress,
-  } = options;
-  if (
-    !Array.isArray(faults) ||
-    !faults.every((kind) => kind === 'default' || FAULT_KINDS.includes(kind))
-  ) {
-    throw invalid(
-      'The option faults',
-      `a list of some of ${FAULT_KINDS.join(', ')}, default`,
-      faults,
-    );
+  const { faults = ['default'], servers = 3, replay, sourceFile, signal, onProgress } = options;
+  if (!Array.isArray(faults) || !faults.every((kind) => FAULT_NAMES.includes(kind))) {
+    throw invalid('The option faults', `a list of some of ${FAULT_NAMES.join(', ')}`, faults);
   }
   if (!SERVER_COUNTS.includes(servers)) throw invalid('The option servers', '3, 5 or 7', servers);
   for (const [name, value, type] of [
@@ -88,6 +76,7 @@ export function resolveOptions(program: unknown, options: SimulateOptions): Sett
       (kind) =>
         faults.includes(kind) || (faults.includes('default') && DEFAULT_FAULT_KINDS.includes(kind)),
     ),
+    mayReverseChildren: faults.includes('default') || faults.includes(REVERSE_CHILDREN),
     servers,
     replay: replay === undefined ? null : parseReplay(replay),
     sourceFile: sourceFile ?? null,

@@ -1,4 +1,4 @@
-/** The text form of a schedule, as in `v1 seed 7; lostReply Alice create#2; pause Bob 1500ms for 20000ms`. */
+/** The text form of a schedule, as in `v1 seed 7; reverseChildren; lostReply Alice create#2; pause Bob 1500ms for 20000ms`. */
 
 import { shorten } from './formatValue.ts';
 import type { Schedule, ScheduledFault } from './results.ts';
@@ -8,11 +8,17 @@ import { FAULT_KINDS, MAX_SEED } from './schedules.ts';
 const VERSION = 1;
 const MAX_FAULT_COUNT = 100;
 
+export const REVERSE_CHILDREN = 'reverseChildren';
+
 const HEAD = /^v(\d+) seed (\d+)$/;
 const FAULT = /^(\w+) (\S+) (?:(\w+)#([1-9]\d{0,8})|(\d{1,8})ms)(?: for (\d{1,6})ms)?$/;
 
-export const formatReplay = ({ seed, faults }: Schedule): string =>
-  [`v${VERSION} seed ${seed}`, ...faults.map(formatScheduledFault)].join('; ');
+export const formatReplay = ({ seed, faults, reverseChildren }: Schedule): string =>
+  [
+    `v${VERSION} seed ${seed}`,
+    ...(reverseChildren === true ? [REVERSE_CHILDREN] : []),
+    ...faults.map(formatScheduledFault),
+  ].join('; ');
 
 export function formatScheduledFault({ kind, client, at, durationMs }: ScheduledFault): string {
   const moment = 'method' in at ? `${at.method}#${at.count}` : `${at.timeMs}ms`;
@@ -21,7 +27,8 @@ export function formatScheduledFault({ kind, client, at, durationMs }: Scheduled
 
 /** @throws TypeError with a message for the user */
 export function parseReplay(text: string): Schedule {
-  const [head = '', ...faults] = text.split(';').map((part) => part.trim().replace(/\s+/g, ' '));
+  const [head = '', ...entries] = text.split(';').map((part) => part.trim().replace(/\s+/g, ' '));
+  const faults = entries.filter((entry) => entry !== REVERSE_CHILDREN);
   const [, version, seed] = HEAD.exec(head) ?? [];
   if (seed === undefined || Number(seed) > MAX_SEED) throw unreadable(head);
   if (Number(version) !== VERSION) {
@@ -32,7 +39,11 @@ export function parseReplay(text: string): Schedule {
   if (faults.length > MAX_FAULT_COUNT) {
     throw new TypeError(`The option replay has more than ${MAX_FAULT_COUNT} faults.`);
   }
-  return { seed: Number(seed), faults: faults.map(parseFault) };
+  return {
+    seed: Number(seed),
+    faults: faults.map(parseFault),
+    ...(faults.length < entries.length && { reverseChildren: true }),
+  };
 }
 
 function parseFault(text: string): ScheduledFault {

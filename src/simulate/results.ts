@@ -20,8 +20,8 @@ export interface SimulateOptions {
   readonly runs?: number;
   /** Determines every run (default 1). A whole number from 0 to 4,294,967,295. */
   readonly seed?: number;
-  /** The kinds of fault to inject. `default` stands for all but `kill`, and is the default. */
-  readonly faults?: readonly (FaultKind | 'default')[];
+  /** The kinds of fault to inject, and `reverseChildren`. `default` stands for all but `kill`, and is the default. */
+  readonly faults?: readonly (FaultKind | 'reverseChildren' | 'default')[];
   /** The size of the ensemble: 3 (the default), 5 or 7. */
   readonly servers?: number;
   /** The clients' session timeout, from 4,000 to 40,000 (default 10,000). */
@@ -74,6 +74,8 @@ export interface ScheduledFault {
 export interface Schedule {
   readonly seed: number;
   readonly faults: readonly ScheduledFault[];
+  /** Lists of znodes arrive newest first. ZooKeeper promises no order. */
+  readonly reverseChildren?: true;
 }
 
 /** A place in the program. Lines count from 1. */

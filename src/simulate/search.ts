@@ -1,6 +1,6 @@
 /** Searches for a schedule that makes a program fail, shrinks it, and records it. Runs in Node and in Workers. */
 
-import { buildAccount } from './account.ts';
+import { buildAccount, explainReversal } from './account.ts';
 import { formatSummary } from './failureText.ts';
 import { browserHost, type Host } from './host.ts';
 import { resolveOptions, type Settings } from './options.ts';
@@ -96,9 +96,13 @@ class Search {
       staleReads.notePassed(run.trace);
     }
     const staleReadEnd = faults.includes('lag') ? this.#runs + runs * STALE_READ_SHARE : 0;
-    while (this.#runs < runs) {
+    for (let count = 0; this.#runs < runs; count++) {
       const staleRead = this.#runs < staleReadEnd ? staleReads.next() : null;
-      const run = await this.#try(staleRead ?? schedules.next(), 'schedules');
+      const drawn = staleRead ?? schedules.next();
+      // By turns and not by a draw, so that a program that sorts its lists gets the same runs either way.
+      const isReversed = this.#settings.mayReverseChildren && count % 2 === 0;
+      const schedule = isReversed ? ({ ...drawn, reverseChildren: true } as const) : drawn;
+      const run = await this.#try(schedule, 'schedules');
       if (run.verdict !== null) return this.#failed(await this.#shrink(run, schedules));
       if (staleRead !== null) staleReads.notePassed(run.trace);
     }
@@ -139,9 +143,10 @@ class Search {
     this.#options.onProgress?.({ phase, run: this.#runs, runs: replay === null ? runs : 1 });
   }
 
-  /** Removes faults and gives them their usual durations, for as long as the run still fails in the same way. */
+  /** Restores the order of lists, removes faults and gives them their usual durations, for as long as the run still fails in the same way. */
   async #shrink(failed: Run, schedules: Schedules): Promise<Run> {
-    const { seed, faults } = injectedPart(failed);
+    const schedule = injectedPart(failed);
+    const { seed, faults, reverseChildren } = schedule;
     const simpler = [
       ...faults.map((_, index) => faults.toSpliced(index, 1)),
       ...faults.flatMap((fault, index) => {
@@ -150,9 +155,9 @@ class Search {
           ? []
           : [faults.with(index, { ...fault, durationMs })];
       }),
-    ];
-    for (const candidate of simpler) {
-      const run = await this.#execute({ seed, faults: candidate });
+    ].map((fewer): Schedule => ({ ...schedule, faults: fewer }));
+    for (const candidate of reverseChildren === true ? [{ seed, faults }, ...simpler] : simpler) {
+      const run = await this.#execute(candidate);
       this.#reportProgress('shrinking');
       if (run.verdict?.kind === failed.verdict?.kind) return this.#shrink(run, schedules);
     }
@@ -190,7 +195,7 @@ class Search {
 /** The run's schedule without the faults whose moment never came. */
 function injectedPart({ schedule, trace }: Run): Schedule {
   const injected = new Set(trace.faults.map(({ scheduled }) => scheduled));
-  return { seed: schedule.seed, faults: schedule.faults.filter((fault) => injected.has(fault)) };
+  return { ...schedule, faults: schedule.faults.filter((fault) => injected.has(fault)) };
 }
 
 /** `expected` is how the same schedule ended when it was not recorded: null if it passed. */
@@ -212,6 +217,7 @@ async function report(
     owners,
     endMs,
     sourceFile: settings.sourceFile,
+    decisive: explainReversal(trace, verdict),
   });
   const { kind, message } = verdict;
   const recording = recorder.finish(message, account);
