@@ -1,6 +1,7 @@
 /** Completes the options with which a Playwright worker launches Chromium. */
 
-import type { BrowserType, LaunchOptions } from '@playwright/test';
+import type { Browser, BrowserType, LaunchOptions } from '@playwright/test';
+import { isPlainObject } from '../shared/arguments.ts';
 import { findSystemChromium } from './systemChromium.ts';
 
 /**
@@ -8,6 +9,7 @@ import { findSystemChromium } from './systemChromium.ts';
  * access.
  */
 const LOOPBACK_ARG = '--allow-loopback-in-peer-connection';
+const LAUNCH_HEADER = 'x-playwright-launch-options';
 
 /**
  * Adds the loopback flag to the defaults of every launch, and a browser unless the project has chosen one. Returns a
@@ -31,10 +33,32 @@ export function completeLaunches(
   // For tests that start a browser of their own from `launchOptions`. Frozen options stay as they are.
   for (const [name, value] of Object.entries(added)) Reflect.set(launchOptions, name, value);
 
-  const { launch, launchPersistentContext, launchServer } = chromium;
+  const { connect, launch, launchPersistentContext, launchServer } = chromium;
+  const connectWith = connect.bind(chromium) as (...args: unknown[]) => Promise<Browser>;
+  chromium.connect = (...args: unknown[]) =>
+    connectWith(...args.map((each) => completeConnection(each, added)));
   chromium.launch = (options) => launch.call(chromium, { ...added, ...options });
   chromium.launchServer = (options) => launchServer.call(chromium, { ...added, ...options });
   chromium.launchPersistentContext = (folder, options) =>
     launchPersistentContext.call(chromium, folder, { ...added, ...options });
-  return () => void Object.assign(chromium, { launch, launchPersistentContext, launchServer });
+  return () =>
+    void Object.assign(chromium, { connect, launch, launchPersistentContext, launchServer });
+}
+
+/**
+ * A Playwright server, as the VS Code extension uses, launches the browser with options that the `browser` fixture sends
+ * when it connects. Earlier versions of Playwright have already encoded them in a header.
+ */
+export function completeConnection(options: unknown, added: LaunchOptions): unknown {
+  if (!isPlainObject(options)) return options;
+  const { launchOptions, headers } = options;
+  if (isPlainObject(launchOptions)) {
+    return { ...options, launchOptions: { ...launchOptions, ...added } };
+  }
+  if (!isPlainObject(headers) || typeof headers[LAUNCH_HEADER] !== 'string') return options;
+  const json = JSON.stringify({ ...JSON.parse(headers[LAUNCH_HEADER]), ...added }).replaceAll(
+    /[^ -~]/g,
+    (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+  return { ...options, headers: { ...headers, [LAUNCH_HEADER]: json } };
 }

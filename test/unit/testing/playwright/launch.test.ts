@@ -1,11 +1,13 @@
 /** Runs Playwright on projects that have launch settings of their own. Node stands in for the browser, and exits at once. */
 
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { resolveCommand } from '../../../../scripts/setup/programs.mjs';
+import { completeConnection } from '../../../../src/testing/playwright/launch.ts';
 
 const FIXTURES = new URL('../../../../src/testing/playwright/fixtures.ts', import.meta.url);
 
@@ -42,4 +44,36 @@ test('projects with their own launch fixtures or frozen options start, with the 
   const [command, args] = resolveCommand('playwright', ['test', '--reporter=list']);
   const { stdout, stderr } = spawnSync(command, args, { cwd, env, encoding: 'utf8' });
   expect(stdout + stderr).toContain('3 passed');
+});
+
+test('a browser that a Playwright server launches is the chosen one, with the flag for WebRTC', async () => {
+  const cwd = mkdtempSync(join(tmpdir(), 'tabkeeper-launch-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const spec = `import { test } from '${FIXTURES.href}';\ntest('launches', ({ browser }) => {});`;
+  writeFileSync(join(cwd, 'own.spec.mjs'), spec);
+  // As the VS Code extension starts it.
+  const options = ['run-server', '--mode=extension', '--host=127.0.0.1'];
+  const server = spawn(...resolveCommand('playwright', options), { cwd });
+  onTestFinished(async () => void (await Promise.all([once(server, 'exit'), server.kill()])));
+  const [endpoint] = /ws:\S+/.exec(String(await once(server.stdout, 'data'))) ?? [];
+  const env = {
+    ...process.env,
+    CHROMIUM_PATH: process.execPath,
+    PW_TEST_CONNECT_WS_ENDPOINT: endpoint,
+  };
+  const { stdout } = spawnSync(...resolveCommand('playwright', ['test']), {
+    cwd,
+    env,
+    encoding: 'utf8',
+  });
+  expect(stdout).toContain('browserType.connect');
+  expect(stdout).toContain(`<launching> ${process.execPath}`);
+  expect(stdout).toContain('--allow-loopback-in-peer-connection');
+});
+
+test('an earlier Playwright sends the server its launch options in a header, which stays ASCII', () => {
+  const headers = { 'x-playwright-launch-options': '{"headless":true}' };
+  expect(completeConnection({ headers }, { executablePath: '/é' })).toEqual({
+    headers: { 'x-playwright-launch-options': '{"headless":true,"executablePath":"/\\u00e9"}' },
+  });
 });
