@@ -1,7 +1,8 @@
-<!-- A film in the shared workspace. It opens where the test failed, or else at the end. -->
+<!-- A film in the shared workspace. It opens at a failed test's last fault, or else at the end. -->
 <script lang="ts">
   import { sid } from '../../core/wire/ids.ts';
   import type { Film } from '../../events/film/film.ts';
+  import { findOpening } from '../../events/film/filmOpening.ts';
   import { formatCount } from '../../inspect/data/formatCount.ts';
   import ClusterView from '../cluster/ClusterView.svelte';
   import EventList from '../explain/EventList.svelte';
@@ -21,6 +22,8 @@
 
   // svelte-ignore state_referenced_locally (another film gets a new player)
   const { records, membership, self, missedCount, unreadCount } = film;
+  // svelte-ignore state_referenced_locally
+  const opening = findOpening(film);
   const endMs = records.at(-1)?.timeMs ?? 0;
   const cluster = new ClusterState(
     self,
@@ -28,16 +31,25 @@
     () => endMs,
     () => endMs,
   );
-  const time = new RecordingControls(cluster.playhead, 0, endMs);
+  const time = new RecordingControls(cluster.playhead, opening.startMs, endMs);
   /** Without per-write events or a room's seats, a log would stay at its server's last sync. */
   const hasLogs = records.some(({ event }) => event.topic === 'txn' || event.type === 'seat');
   const failures = records.flatMap(({ timeMs, event }) =>
     event.type === 'note' && event.failed ? [{ timeMs, text: event.text }] : [],
   );
-  const failure = $derived(failures.findLast(({ timeMs }) => timeMs <= cluster.playhead.atMs));
+  const message = $derived.by(() => {
+    const { atMs } = cluster.playhead;
+    const failure = failures.findLast(({ timeMs }) => timeMs <= atMs);
+    if (failure !== undefined) return { title: 'The test failed.', detail: failure.text };
+    if (opening.fault === null || atMs !== opening.atMs) return undefined;
+    return {
+      title: `The test failed after this fault: ${opening.fault}`,
+      detail: failures.at(-1)?.text,
+    };
+  });
 
   cluster.addEvents({ sid: sid(0), records, missedCount });
-  time.show(failures.at(-1)?.timeMs ?? endMs);
+  time.show(opening.atMs);
 </script>
 
 {#snippet events(isActive: boolean)}<EventList {cluster} {isActive} />{/snippet}
@@ -60,13 +72,10 @@
         {#if unreadCount > 0}Skipped {formatCount(unreadCount, 'unreadable line')}.{/if}
       </span>
     </div>
-    <Headline
-      {cluster}
-      message={failure && { title: 'The test failed.', detail: failure.text, tone: 'danger' }}
-    />
+    <Headline {cluster} message={message && { ...message, tone: 'danger' }} />
   {/snippet}
   {#snippet diagram()}<ClusterView {cluster} />{/snippet}
-  {#snippet timeline()}<TimelineBar {cluster} {time} />{/snippet}
+  {#snippet timeline()}<TimelineBar {cluster} {time} startMs={opening.startMs} />{/snippet}
 </Workspace>
 
 <style>

@@ -27,12 +27,22 @@
     faults?: readonly TimelineFault[];
     /** The user cannot leave this range, and nothing after it is drawn. An empty range disables the controls. */
     range?: TimeRange | undefined;
+    /** Nothing before this time is drawn. */
+    startMs?: number;
     /** Slowdown factors. */
     speeds?: readonly number[] | undefined;
     timeText?: ((atMs: number) => string) | undefined;
   }
 
-  const { cluster, time, faults = [], range, speeds, timeText = virtualTimeText }: Props = $props();
+  const {
+    cluster,
+    time,
+    faults = [],
+    range,
+    startMs = -Infinity,
+    speeds,
+    timeText = virtualTimeText,
+  }: Props = $props();
 
   /** Whether the page was live when a drag started. The layout stays until it ends, so that the track keeps its width. */
   let wasLive: boolean | null = $state(null);
@@ -137,6 +147,7 @@
         {cluster}
         {faults}
         {isDisabled}
+        {startMs}
         endMs={controls.seenMs}
         valueText={momentText}
         onseek={seek}

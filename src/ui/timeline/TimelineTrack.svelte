@@ -19,6 +19,8 @@
 
   interface Props {
     cluster: ClusterState;
+    /** Nothing before this time is drawn. */
+    startMs: number;
     /** The time at the right end. */
     endMs: number;
     faults: readonly TimelineFault[];
@@ -28,7 +30,7 @@
     onseek: (atMs: number | null) => void;
   }
 
-  const { cluster, endMs, faults, valueText, isDisabled, onseek }: Props = $props();
+  const { cluster, startMs, endMs, faults, valueText, isDisabled, onseek }: Props = $props();
 
   /** A room's track changes slowly. */
   const LIVE_PAUSE_MS = 500;
@@ -54,7 +56,7 @@
   let builtKey = '';
   const rebuild = new Throttle(() => {
     builtKey = marksKey();
-    track = buildTrack(cluster.timeline, endMs);
+    track = buildTrack(cluster.timeline, endMs, startMs);
   });
 
   $effect(() => {

@@ -33,17 +33,22 @@ export interface Track {
   readonly gaps: readonly { readonly at: number; readonly until: number }[];
 }
 
-/** Returns the track up to `toMs`, or null if there are no events. */
-export function buildTrack(timeline: Timeline, toMs: number): Track | null {
+/** Returns the track from `startMs` to `toMs`, or null if there are no events. */
+export function buildTrack(timeline: Timeline, toMs: number, startMs = -Infinity): Track | null {
   const { span, self, thinnedUntilMs } = timeline;
   if (span === null) return null;
-  const explained = timeline.explained.filter(({ atMs }) => atMs <= toMs);
-  const writes = timeline.commits.filter(({ atMs }) => atMs <= toMs);
+  const isShown = ({ atMs }: { readonly atMs: number }): boolean => atMs >= startMs && atMs <= toMs;
+  const explained = timeline.explained.filter(isShown);
+  const writes = timeline.commits.filter(isShown);
   const times = [...explained, ...findBurstBoundaries(writes)].map(({ atMs }) => atMs);
   const elections = findElectionSpans(explained);
   const electionStarts = elections.map(({ fromMs }) => ({ atMs: fromMs }));
   const scale = new TimelineScale(
-    [Math.min(span.fromMs, toMs), ...times.sort((one, other) => one - other), toMs],
+    [
+      Math.min(Math.max(span.fromMs, startMs), toMs),
+      ...times.sort((one, other) => one - other),
+      toMs,
+    ],
     (atMs) => {
       const election = elections[findIndexAtTime(electionStarts, atMs + MIN_EVENT_GAP_MS / 2) - 1];
       // The servers' startup counts as part of the first election.
@@ -91,7 +96,9 @@ export function buildTrack(timeline: Timeline, toMs: number): Track | null {
     ),
     // In a room, a fault can end with its tab, which has no explanation.
     faultSpans: spaceOut(
-      findFaultSpans(self === 0 ? explained : timeline.entries, timeline.sids, toMs),
+      findFaultSpans(self === 0 ? explained : timeline.entries, timeline.sids, toMs).filter(
+        ({ fromMs }) => fromMs >= startMs,
+      ),
       ({ fromMs }) => fromMs,
     ),
     writes: spaceOut(

@@ -48,7 +48,7 @@ test('a test that times out saves a film of its steps, which the inspector plays
   await page.getByTestId('inspect-files').setInputFiles(film);
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('one of three is a quorum');
   const sentence = page.getByTestId('why-now');
-  await expect(sentence).toContainText('The test failed');
+  await expect(sentence).toContainText(/The test failed after this fault: Server \d closed/);
   await expect(page.locator('[data-testid=member][data-presence=closed]')).toHaveText([
     /Closed/,
     /Closed/,
@@ -92,4 +92,22 @@ test('a test with its own context gets the timeout, the summary, and a film that
     'epoch 2',
     'Error: expect(received).toHaveZnode("/missing") failed',
   ]);
+});
+
+test('a film of a shared room starts with its test, opens at the failpoint, and shows the writes', async ({
+  page,
+  appUrl,
+}) => {
+  const [film = 'no film'] = await filmsOf('sharedRoom', 1, '', ['sharedRoom.ts:19:']);
+  await page.goto(new URL('inspect', appUrl).href);
+  await page.getByTestId('inspect-files').setInputFiles(film);
+  await expect(page.getByTestId('why-now')).toContainText(
+    /The test failed after this fault: Server \d reached the failpoint beforeCommit/,
+  );
+  await expect(page.getByTestId('member').filter({ hasText: 'Crashed' })).toHaveCount(1);
+  await expect(page.getByTestId('logs')).toContainText('/order');
+  await expect(page.getByTestId('ribbon')).not.toContainText('freezes');
+  await page.screenshot({ path: test.info().outputPath('film.png') });
+  await page.getByTestId('moment').press('Home');
+  await expect(page.getByTestId('why-now')).toContainText('Test step: fails after a failpoint');
 });

@@ -1,0 +1,42 @@
+/** Where the player opens a film, and what it says there. Pure. */
+
+import type { ProbeEvent } from '../../core/ports/probe.ts';
+import { captionFault } from '../timeline/landmarks.ts';
+import type { Film } from './film.ts';
+
+export interface FilmOpening {
+  /** Earlier events are those of other tests in a shared room. */
+  readonly startMs: number;
+  /** The failed test's last fault, or else its failure, or else the end. */
+  readonly atMs: number;
+  /** A sentence about that fault, if there is one. */
+  readonly fault: string | null;
+}
+
+export function findOpening({ records, self }: Film): FilmOpening {
+  const startMs =
+    records.findLast(({ event }) => event.type === 'note' && event.isStart)?.timeMs ?? 0;
+  const failure = records.findLast(({ event }) => event.type === 'note' && event.failed);
+  if (failure === undefined) return { startMs, atMs: records.at(-1)?.timeMs ?? 0, fault: null };
+  const faults = records.flatMap((record) => {
+    const { event, timeMs } = record;
+    const isOfTest = timeMs >= startMs && timeMs <= failure.timeMs;
+    const label =
+      isOfTest && !(event.type === 'note' && event.failed) && captionFault(record, self);
+    return typeof label === 'string' ? [{ ...record, label }] : [];
+  });
+  const [last, previous] = [faults.at(-1), faults.at(-2)];
+  if (last === undefined) return { startMs, atMs: failure.timeMs, fault: null };
+  const isFailpoint =
+    previous?.event.type === 'note' && isCrashOf(Number(previous.sid), last.event);
+  const { event, label } = isFailpoint ? previous : last;
+  return { startMs, atMs: last.timeMs, fault: event.type === 'note' ? event.text : `${label}.` };
+}
+
+/** A room records the crash of a server as a command, and Node as a change of its presence. */
+export const isCrashOf = (server: number, event: ProbeEvent): boolean =>
+  event.type === 'presence'
+    ? event.byHand === 'crash' && Number(event.peer) === server
+    : event.type === 'deed' &&
+      event.parsed?.verb === 'crash' &&
+      event.parsed.servers.includes(server);

@@ -1,0 +1,47 @@
+import { expect, it } from 'vitest';
+import type { RoomEvent } from '../../../src/core/ports/probe.ts';
+import { sid } from '../../../src/core/wire/ids.ts';
+import { formatFilmRecord, readFilm } from '../../../src/events/film/film.ts';
+import { findOpening } from '../../../src/events/film/filmOpening.ts';
+
+const command = (text: string): RoomEvent => ({ topic: 'room', type: 'deed', command: text });
+const note = { topic: 'room', type: 'note', text: 'A note.', failed: false } as const;
+const [START, FAILURE] = [
+  { ...note, isStart: true },
+  { ...note, failed: true },
+];
+const FAILPOINT = { ...note, text: 'At the failpoint.', failpoint: 'beforeCommit' };
+
+/** The events are of server 1, one each millisecond. */
+function openingOf(...events: readonly RoomEvent[]) {
+  const lines = events.map((event, timeMs) =>
+    formatFilmRecord({ sid: sid(1), timeMs, wallTimeMs: 0, sequence: 0, event }),
+  );
+  return findOpening(readFilm(lines.join('\n')));
+}
+
+it('a failed test opens at its last fault, and not at a repair', () => {
+  expect(openingOf(command('freeze 2'), command('crash 3'), command('start 3'), FAILURE)).toEqual({
+    startMs: 0,
+    atMs: 1,
+    fault: 'Server 3 crashes.',
+  });
+});
+
+it('a crash at a failpoint is named after it, but a later fault is not', () => {
+  const crash = [FAILPOINT, command('crash 1')];
+  expect(openingOf(...crash, FAILURE)).toMatchObject({ atMs: 1, fault: 'At the failpoint.' });
+  expect(openingOf(...crash, command('crash 2'), FAILURE).fault).toBe('Server 2 crashes.');
+});
+
+it('the faults of earlier tests in a shared room do not count', () => {
+  expect(openingOf(command('crash 3'), START, note, FAILURE)).toEqual({
+    startMs: 1,
+    atMs: 3,
+    fault: null,
+  });
+});
+
+it('a film without a failure opens at its end', () => {
+  expect(openingOf(command('crash 3'), note, note)).toMatchObject({ atMs: 2, fault: null });
+});
