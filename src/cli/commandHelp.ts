@@ -31,7 +31,8 @@ tabkeeper server <port> <folder> [<tickTime> [<maxClientCnxns>]]
 tabkeeper ensemble [--servers <number>] [--observers <number>] [--port <number>]
                    [--set <key>=<value>]
   Runs an in-memory ensemble for tests in any language. Prints its addresses as one line
-  of JSON, accepts faults over HTTP, and exits with the process that started it.
+  of JSON, offers faults, failpoints and events over HTTP, and exits with the process
+  that started it.
   --servers <number>    voting servers (default: 3)
   --observers <number>  observers (default: 0)
   --port <number>       client port of server 1; the others count up from it

@@ -1,7 +1,7 @@
 /**
  * An HTTP API for injecting faults from tests in any language: `POST /servers/2/freeze`,
- * `POST /sessions/0x.../expire`, or `POST /faults` with any fault command. `GET /` describes the ensemble. It accepts
- * only local programs, never web pages.
+ * `POST /sessions/0x.../expire`, or `POST /faults` with any fault command. `GET /` describes the ensemble, and
+ * `testRoutes.ts` adds events and failpoints. It accepts only local programs, never web pages.
  */
 
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
@@ -11,6 +11,8 @@ import { FAULT_EXAMPLES, FaultError } from '../faults/fault.ts';
 import { MEMBERSHIP_EXAMPLES } from '../faults/membershipCommand.ts';
 import { joinWords } from '../faults/words.ts';
 import type { Ensemble } from '../testing/ensemble.ts';
+import { ArgumentError } from '../testing/shared/arguments.ts';
+import { TEST_ROUTES, TestRoutes } from './testRoutes.ts';
 
 const HOST = '127.0.0.1';
 /** Far more than the longest fault command. */
@@ -23,9 +25,10 @@ interface JsonResponse {
 
 /** Resolves to the base URL, such as `http://127.0.0.1:40001`. */
 export function serveFaults(ensemble: Ensemble): Promise<string> {
+  const testRoutes = new TestRoutes(ensemble);
   return new Promise((resolve, reject) => {
     const server = createServer((request, response) => {
-      void handleRequest(request, ensemble).then((result) => send(response, result));
+      void handleRequest(request, ensemble, testRoutes).then((result) => send(response, result));
     });
     server.once('error', reject);
     server.listen(0, HOST, () => {
@@ -45,13 +48,18 @@ function send(response: ServerResponse, { status, body }: JsonResponse): void {
   response.end(`${JSON.stringify(body, null, 2)}\n`);
 }
 
-async function handleRequest(request: IncomingMessage, ensemble: Ensemble): Promise<JsonResponse> {
+async function handleRequest(
+  request: IncomingMessage,
+  ensemble: Ensemble,
+  testRoutes: TestRoutes,
+): Promise<JsonResponse> {
   const reason = forbiddenReason(request);
   if (reason !== null) return errorResponse(403, reason);
   try {
-    return await route(request, ensemble);
+    return await route(request, ensemble, testRoutes);
   } catch (error) {
-    if (error instanceof FaultError) return errorResponse(400, error.message);
+    if (error instanceof FaultError || error instanceof ArgumentError)
+      return errorResponse(400, error.message);
     if (error instanceof KeeperError) return errorResponse(409, error.message);
     return errorResponse(500, errorMessage(error));
   }
@@ -77,23 +85,36 @@ function forbiddenReason({ headers, socket }: IncomingMessage): string | null {
     : 'requests from web pages are not allowed';
 }
 
-async function route(request: IncomingMessage, ensemble: Ensemble): Promise<JsonResponse> {
+async function route(
+  request: IncomingMessage,
+  ensemble: Ensemble,
+  testRoutes: TestRoutes,
+): Promise<JsonResponse> {
   const { method = '', url = '' } = request;
-  const path = url.split('/').slice(1).map(decodeSegment);
+  const [pathname = ''] = url.split('?', 1);
+  const query = new URLSearchParams(url.slice(pathname.length));
+  const body = await testRoutes.respond({
+    method,
+    path: splitPath(pathname),
+    query,
+    readBody: () => readBody(request),
+  });
+  if (body !== null) return { status: 200, body };
   if (method === 'GET' && url === '/') return { status: 200, body: overview(ensemble) };
   if (method === 'GET' && url === '/serving') {
     await ensemble.waitForServing();
     return { status: 200, body: overview(ensemble) };
   }
-  const line = method === 'POST' ? await readFaultCommand(path, request, ensemble) : null;
+  const line = method === 'POST' ? await readFaultCommand(splitPath(url), request, ensemble) : null;
   if (line === null)
     return errorResponse(404, `there is no ${method} ${url}. The routes are: ${ROUTES}.`);
   await ensemble.fault(line);
   return { status: 200, body: overview(ensemble) };
 }
 
-const ROUTES =
-  'GET /, GET /serving, POST /servers/2/freeze, POST /sessions/0x.../expire, and POST /faults with a fault command';
+const ROUTES = `GET /, GET /serving, POST /servers/2/freeze, POST /sessions/0x.../expire, ${TEST_ROUTES.join(', ')}, and POST /faults with a fault command`;
+
+const splitPath = (path: string): readonly string[] => path.split('/').slice(1).map(decodeSegment);
 
 /** The fault command for a request; null for an unknown path. */
 async function readFaultCommand(

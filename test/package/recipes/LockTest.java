@@ -1,4 +1,6 @@
+import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertNotNull;
+import static org.junit.Assert.assertThrows;
 import static org.junit.Assert.assertTrue;
 
 import java.io.BufferedReader;
@@ -12,6 +14,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException.ConnectionLossException;
 import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -34,8 +37,8 @@ public class LockTest {
     ensemble =
         new ProcessBuilder(npx, "--no-install", "tabkeeper", "ensemble", "--servers", "3").start();
     String line = new BufferedReader(new InputStreamReader(ensemble.getInputStream())).readLine();
-    hosts = line.replaceAll(".*\"connectString\":\"([^\"]+)\".*", "$1");
-    faults = line.replaceAll(".*\"faults\":\"([^\"]+)\".*", "$1");
+    hosts = field(line, "connectString");
+    faults = field(line, "faults");
   }
 
   @AfterClass
@@ -55,10 +58,35 @@ public class LockTest {
         if (event.getType() == EventType.NodeDeleted) isFree.countDown();
       }));
 
-      post("/sessions/" + owner.getSessionId() + "/expire");
+      send("POST", "/sessions/" + owner.getSessionId() + "/expire");
       assertTrue(isFree.await(LIMIT_SECONDS, TimeUnit.SECONDS));
       assertTrue(ownerKnows.await(LIMIT_SECONDS, TimeUnit.SECONDS));
     }
+  }
+
+  @Test
+  public void aBlindRetryQueuesAJobTwice() throws Exception {
+    try (ZooKeeper client = connect(new CountDownLatch(1))) {
+      client.create("/jobs", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+      // The leader crashes when a quorum has logged the write, and before it replies.
+      String armed = send("POST", "/servers/leader/failpoint/beforeCommit?path=/jobs");
+      assertThrows(ConnectionLossException.class, () -> queueJob(client));
+      send("GET", field(armed, "failpoint"));
+      send("POST", "/servers/" + field(armed, "server") + "/start");
+      send("GET", "/serving");
+
+      queueJob(client); // The mistake: it does not look first.
+      assertEquals(2, client.getChildren("/jobs", false).size());
+    }
+  }
+
+  private static void queueJob(ZooKeeper client) throws Exception {
+    client.create("/jobs/job-", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL);
+  }
+
+  /** Stands in for a JSON parser. */
+  private static String field(String json, String name) {
+    return json.replaceAll("(?s).*\"" + name + "\": ?(?:\"([^\"]+)\"|(\\d+)).*", "$1$2");
   }
 
   /** Waits for a session. {@code expired} is counted down when that is over. */
@@ -73,11 +101,12 @@ public class LockTest {
   }
 
   /** Makes something go wrong: see docs/faults.md. */
-  private static void post(String path) throws Exception {
+  private static String send(String method, String path) throws Exception {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create(faults + path)).POST(BodyPublishers.noBody()).build();
+        HttpRequest.newBuilder(URI.create(faults + path)).method(method, BodyPublishers.noBody()).build();
     HttpResponse<String> answer =
         HttpClient.newHttpClient().send(request, BodyHandlers.ofString());
     assertTrue(answer.body(), answer.statusCode() == 200);
+    return answer.body();
   }
 }

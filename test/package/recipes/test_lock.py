@@ -7,6 +7,7 @@ import urllib.request
 
 import pytest
 from kazoo.client import KazooClient
+from kazoo.exceptions import ConnectionLoss
 
 
 class Ensemble:
@@ -22,7 +23,8 @@ class Ensemble:
 
     def post(self, path):
         """Makes something go wrong: see docs/faults.md."""
-        urllib.request.urlopen(self.faults + path, data=b"").close()
+        with urllib.request.urlopen(self.faults + path, data=b"") as answer:
+            return json.load(answer)
 
     def get(self, path):
         with urllib.request.urlopen(self.faults + path) as answer:
@@ -73,3 +75,19 @@ def test_writes_go_on_while_the_leader_is_frozen(ensemble, connect):
     client.retry(client.ensure_path, "/while/frozen")
     assert client.retry(client.exists, "/while/frozen")
     ensemble.post(f"/servers/{leader}/thaw")
+
+
+def test_a_blind_retry_queues_a_job_twice(ensemble, connect):
+    client = connect()
+    client.ensure_path("/jobs")
+    # The leader crashes when a quorum has logged the write, and before it replies.
+    armed = ensemble.post("/servers/leader/failpoint/beforeCommit?path=/jobs")
+    with pytest.raises(ConnectionLoss):
+        client.create("/jobs/job-", sequence=True)
+    ensemble.get(armed["failpoint"])
+    ensemble.get("/serving")
+
+    client.retry(client.create, "/jobs/job-", sequence=True)  # The mistake: it does not look first.
+    assert len(client.get_children("/jobs")) == 2
+    ensemble.post(f"/servers/{armed['server']}/start")
+    ensemble.get("/serving")

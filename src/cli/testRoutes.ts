@@ -1,0 +1,145 @@
+/** The routes of `tabkeeper ensemble` for events and failpoints. Each does what a method of `Ensemble` does. */
+
+import { assert } from '../core/base/assert.ts';
+import { longToHex } from '../core/wire/ids.ts';
+import { isTopic } from '../events/eventCodec.ts';
+import { readFailpointTarget } from '../faults/failpoints.ts';
+import type { Ensemble, EventName, Failpoint, WaitOptions } from '../testing/ensemble.ts';
+import { serversByEnsemble } from '../testing/ensembleServers.ts';
+import { ArgumentError, checkOptionNames } from '../testing/shared/arguments.ts';
+import { MissingTopicError } from '../testing/shared/ensembleEvents.ts';
+
+export interface RouteRequest {
+  readonly method: string;
+  /** The decoded segments of the URL's path. */
+  readonly path: readonly string[];
+  readonly query: URLSearchParams;
+  readBody(): Promise<string>;
+}
+
+export const TEST_ROUTES = [
+  'POST /servers/2/failpoint/beforeCommit',
+  'GET /failpoints/1',
+  'DELETE /failpoints/1',
+  'GET /events/zab.syncChosen',
+  'GET /events/zab.syncChosen/first',
+  'DELETE /events',
+  'PUT /topics',
+];
+
+/** These are counters. Any other 64-bit number is a zxid, a session id or a digest. */
+const ROUND_FIELDS = ['round', 'oldRound'];
+
+export class TestRoutes {
+  readonly #ensemble: Ensemble;
+  /** By their number in the URL, minus one. */
+  readonly #failpoints: Failpoint[] = [];
+
+  constructor(ensemble: Ensemble) {
+    this.#ensemble = ensemble;
+  }
+
+  /** Resolves with the response's body, or with null if the request is for none of these routes. */
+  async respond(request: RouteRequest): Promise<object | null> {
+    try {
+      return await this.#route(request);
+    } catch (error) {
+      if (!(error instanceof MissingTopicError)) throw error;
+      throw new ArgumentError(
+        `these events are recorded only after PUT /topics with the body "${error.topic}"`,
+        { cause: error },
+      );
+    }
+  }
+
+  async #route({ method, path, query, readBody }: RouteRequest): Promise<object | null> {
+    const ensemble = this.#ensemble;
+    const [kind, name, last = '', step] = path;
+    // `Ensemble` checks the name.
+    const event = name as EventName;
+    switch (`${method} ${kind} ${path.length}`) {
+      case 'GET events 1':
+      case 'GET events 2':
+        return toJson(ensemble.events(event, readParameters(query)));
+      case 'GET events 3': {
+        if (last !== 'first') return null;
+        const { timeout, ...filter } = readParameters(query);
+        return toJson(await ensemble.waitForEvent(event, filter, readWaitOptions({ timeout })));
+      }
+      case 'DELETE events 1':
+        if (query.size > 0) throw new ArgumentError('DELETE /events takes no filter');
+        ensemble.clearEvents();
+        return {};
+      case 'PUT topics 1':
+        return this.#setTopics(await readBody());
+      case 'POST servers 4':
+        return last === 'failpoint' ? this.#arm(name, step, readParameters(query)) : null;
+      case 'GET failpoints 2':
+        await this.#find(name).reached(readWaitOptions(readParameters(query)));
+        return {};
+      case 'DELETE failpoints 2':
+        await this.#find(name).disarm();
+        return {};
+      default:
+        return null;
+    }
+  }
+
+  #setTopics(body: string): object {
+    const words: readonly string[] = body.match(/[^\s,]+/g) ?? [];
+    const unknown = words.find((word) => !isTopic(word) || word === 'room');
+    if (unknown !== undefined) {
+      throw new ArgumentError(`there is no topic "${unknown}"; send a list such as "packet txn"`);
+    }
+    const servers = serversByEnsemble.get(this.#ensemble);
+    assert(servers !== undefined, 'every ensemble has servers');
+    servers.setTopics(words.filter(isTopic));
+    return { topics: servers.events.topics };
+  }
+
+  async #arm(
+    target: string | undefined,
+    name: string | undefined,
+    options: Readonly<Record<string, string>>,
+  ): Promise<object> {
+    const ensemble = this.#ensemble;
+    const { step } = readFailpointTarget(name, undefined);
+    const server = target === 'leader' ? await ensemble.leader() : Number(target);
+    if (!ensemble.servers.includes(server)) {
+      throw new ArgumentError(
+        `there is no server ${target}; there are ${ensemble.servers.join(', ')}`,
+      );
+    }
+    const number = this.#failpoints.push(await ensemble.failpoint(server, step, options));
+    return { server, failpoint: `/failpoints/${number}` };
+  }
+
+  #find(number: string | undefined): Failpoint {
+    const failpoint = this.#failpoints[Number(number) - 1];
+    if (failpoint !== undefined) return failpoint;
+    throw new ArgumentError(`there is no failpoint ${number}; use the path that arming returned`);
+  }
+}
+
+function readParameters(query: URLSearchParams): Readonly<Record<string, string>> {
+  const repeated = [...query.keys()].find((name) => query.getAll(name).length > 1);
+  if (repeated === undefined) return Object.fromEntries(query);
+  throw new ArgumentError(`the parameter "${repeated}" is given twice; separate a list by commas`);
+}
+
+function readWaitOptions(parameters: Readonly<Record<string, string | undefined>>): WaitOptions {
+  checkOptionNames(parameters, ['timeout']);
+  const { timeout } = parameters;
+  if (timeout === undefined) return {};
+  if (/^\d+$/.test(timeout)) return { timeout: Number(timeout) };
+  throw new ArgumentError(`timeout must be a whole number of milliseconds, not "${timeout}"`);
+}
+
+/** JSON's numbers cannot hold 64 bits, so zxids and session ids become text, as in ZooKeeper's logs. */
+const toJson = (events: object): object =>
+  JSON.parse(
+    JSON.stringify(events, (key, value: unknown) => {
+      if (typeof value !== 'bigint') return value;
+      return ROUND_FIELDS.includes(key) ? Number(value) : longToHex(value);
+    }),
+  );

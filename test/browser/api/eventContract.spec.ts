@@ -1,0 +1,29 @@
+/** Runs the contract of events and failpoints against `TabEnsemble`. The unit tests run it in Node and over HTTP. */
+
+import { test } from '../../../src/testing/playwright/fixtures.ts';
+import { CASES, TOPICS } from '../../unit/testing/contract/cases.ts';
+
+test.use({ tabkeeperApp: 'dist/app' });
+
+for (const [title, run] of Object.entries(CASES)) {
+  test(title, { tag: '@gate' }, async ({ openEnsemble }) => {
+    const ensemble = await openEnsemble({
+      shared: true,
+      autoHeal: false,
+      ui: false,
+      topics: TOPICS,
+    });
+    await run({
+      leader: async () => ensemble.id(await ensemble.leader()),
+      followers: async () => (await ensemble.followers()).map((tab) => ensemble.id(tab)),
+      waitForQuorum: () => ensemble.waitForQuorum(),
+      connect: (server) => ensemble.connect(server === undefined ? {} : { server }),
+      fault: (line) => ensemble.fault(line),
+      events: (name, filter) => ensemble.events(name as never, filter as never),
+      waitForEvent: (name, filter, options) =>
+        ensemble.waitForEvent(name as never, filter as never, options),
+      clearEvents: () => ensemble.clearEvents(),
+      failpoint: (server, step, options) => ensemble.failpoint(server, step as never, options),
+    });
+  });
+}
