@@ -9,9 +9,9 @@ export interface Timeout {
   readonly timeoutMs: number;
 }
 
-/** `endsAtMs` is by the clock of server `sid`. */
+/** `endsAtMs` is by the clock of the event that reported it. */
 export interface ReportedTimeout extends Timeout {
-  readonly sid: number;
+  readonly record: ProbeRecord;
 }
 
 interface Learner {
@@ -20,9 +20,9 @@ interface Learner {
   /** `syncLimit`. Null until the learner is up to date, and in older versions. */
   readonly timeoutMs: number | null;
   /** Null unless its packets are recorded. */
-  readonly heardMs: number | null;
+  readonly heard: ProbeRecord | null;
   /** In a room, the peer link to a silent tab breaks before `syncLimit` is over. */
-  readonly link: Timeout | null;
+  readonly link: ReportedTimeout | null;
 }
 
 /** The leader reports only the sessions that expire first, and no view shows more. */
@@ -50,13 +50,13 @@ export class Timeouts {
 
   /** When the learner will give up, unless it hears from its master. `isTabSilent`: keep-alives have stopped too. */
   ofLearner(sid: number, isTabSilent: boolean): ReportedTimeout | null {
-    const { timeoutMs = null, heardMs = null, link = null } = this.#learners.get(sid) ?? {};
+    const { timeoutMs = null, heard = null, link = null } = this.#learners.get(sid) ?? {};
     const own =
-      timeoutMs === null || heardMs === null
+      timeoutMs === null || heard === null
         ? null
-        : { sid, timeoutMs, endsAtMs: heardMs + timeoutMs };
+        : { record: heard, timeoutMs, endsAtMs: heard.timeMs + timeoutMs };
     if (!isTabSilent) return own;
-    return link && (own !== null && own.endsAtMs < link.endsAtMs ? own : { ...link, sid });
+    return link && (own !== null && own.endsAtMs < link.endsAtMs ? own : link);
   }
 
   ofSession(id: SessionId): ReportedTimeout | null {
@@ -68,14 +68,15 @@ export class Timeouts {
     this.#readSessions(record);
   }
 
-  #readLearner({ sid, event, timeMs }: ProbeRecord): void {
+  #readLearner(record: ProbeRecord): void {
+    const { sid, event, timeMs } = record;
     const id = Number(sid);
     if (event.type === 'state') this.#learners.delete(id);
     else if (event.type === 'synchronizing') {
       this.#learners.set(id, {
         master: Number(event.leader),
         timeoutMs: null,
-        heardMs: null,
+        heard: null,
         link: null,
       });
     }
@@ -85,7 +86,7 @@ export class Timeouts {
       this.#learners.set(id, { ...learner, timeoutMs: event.timeoutMs ?? null });
     if (!('peer' in event) || Number(event.peer) !== learner.master) return;
     if (event.type === 'received' && (this.#hasEveryPacket || !isRare(event))) {
-      this.#learners.set(id, { ...learner, heardMs: timeMs });
+      this.#learners.set(id, { ...learner, heard: record });
     } else if (
       event.type === 'link' &&
       event.state !== 'down' &&
@@ -93,15 +94,16 @@ export class Timeouts {
     ) {
       const { timeout } = event;
       const link = timeout
-        ? { timeoutMs: timeout.timeoutMs, endsAtMs: timeMs + timeout.leftMs }
+        ? { record, timeoutMs: timeout.timeoutMs, endsAtMs: timeMs + timeout.leftMs }
         : null;
       this.#learners.set(id, { ...learner, link });
     }
   }
 
-  #readSessions({ sid, event, timeMs }: ProbeRecord): void {
+  #readSessions(record: ProbeRecord): void {
+    const { event, timeMs } = record;
     const start = (id: SessionId, timeoutMs: number, leftMs = timeoutMs): void =>
-      void this.#sessions.set(id, { sid: Number(sid), timeoutMs, endsAtMs: timeMs + leftMs });
+      void this.#sessions.set(id, { record, timeoutMs, endsAtMs: timeMs + leftMs });
     if (event.type === 'pingCheck') {
       this.#sessions.clear();
       for (const { sessionId, timeoutMs, leftMs } of event.expiries ?? [])

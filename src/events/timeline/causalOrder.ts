@@ -20,8 +20,8 @@ export interface Entry {
   row: TimelineRow | null;
   /** Whether the event is the sending or the receipt of a message. Null for other events. */
   readonly end: 'sent' | 'received' | null;
-  /** Set if `count` events of this server are missing between `sinceMs` and this event. */
-  readonly missed: { readonly count: number; readonly sinceMs: number } | null;
+  /** Set if `count` events of this server are missing between `since` and this event. */
+  readonly missed: { readonly count: number; readonly since: ProbeRecord } | null;
   /** The explanation of the event, or null if it needs none. */
   why: Explanation | null;
 }

@@ -1,5 +1,5 @@
 /**
- * Estimates the offsets between the servers' clocks from their messages. No message arrives before it was sent, so the
+ * Estimates the offsets between numbered clocks from the messages between them. No message arrives before it was sent, so the
  * fastest messages give the tightest bounds. Tabs on one machine share a clock, so offsets are 0 until a message proves
  * otherwise. Pure.
  */
@@ -14,7 +14,7 @@ const TOLERANCE_MS = 0.05;
 /** Samples needed to confirm a minimum latency, because a single message may have been paired wrongly. */
 const AGREEING_COUNT = 3;
 
-/** The minimum latency from one server to another, as measured by their two clocks. */
+/** The minimum latency from one clock's server to another's, as measured by the two clocks. */
 class MinLatency {
   #sinceMs = -Infinity;
   /** The lowest latencies of the current and the previous window, in ms. */
@@ -40,22 +40,33 @@ const shortest = (times: readonly number[]): readonly number[] =>
   [...times].sort((one, other) => one - other).slice(0, AGREEING_COUNT);
 
 export class ClockOffsets {
-  /** The server whose clock all others are compared with. */
+  /** The clock that all others are compared with. */
   readonly #reference: number;
   readonly #minLatencies = new Map<number, Map<number, MinLatency>>();
-  #offsets = new Map<number, number>();
+  readonly #offsets = new Map<number, number>();
 
   constructor(reference: number) {
     this.#reference = reference;
   }
 
-  /** Returns the offset in milliseconds to add to that server's timestamps. */
-  of(sid: number): number {
-    return this.#offsets.get(sid) ?? 0;
+  /** Returns the offset in milliseconds to add to that clock's times. */
+  of(clock: number): number {
+    return this.#offsets.get(clock) ?? 0;
+  }
+
+  /** Sets a new clock's offset until a message proves otherwise. */
+  assume(clock: number, offsetMs: number): void {
+    this.#offsets.set(clock, offsetMs);
+  }
+
+  /** Keeps the offset of a clock that has no more messages, and leaves it out of later estimates. */
+  retire(clock: number): void {
+    this.#minLatencies.delete(clock);
+    for (const all of this.#minLatencies.values()) all.delete(clock);
   }
 
   /**
-   * Records when a message was sent and received, each by that server's own clock. Returns the largest change of any
+   * Records when a message was sent and received, each by its own clock. Returns the largest change of any
    * offset, which is 0 if the message fits the current offsets.
    */
   note(from: number, sentMs: number, to: number, receivedMs: number): number {
@@ -77,46 +88,46 @@ export class ClockOffsets {
   }
 
   /**
-   * Recomputes the offsets and returns the largest change. Starts at the reference server, then repeatedly adds the
-   * server whose offset from an already added server has the tightest bounds.
+   * Recomputes the offsets and returns the largest change. Starts at the reference, then repeatedly adds the
+   * clock whose offset from an already added one has the tightest bounds.
    */
   #estimate(): number {
-    const sids = new Set([this.#reference]);
+    const clocks = new Set([this.#reference]);
     for (const [from, all] of this.#minLatencies)
-      for (const sid of [from, ...all.keys()]) sids.add(sid);
+      for (const clock of [from, ...all.keys()]) clocks.add(clock);
     const offsets = new Map([[this.#reference, 0]]);
-    while (offsets.size < sids.size) {
-      const next = this.#nearest(sids, offsets);
-      offsets.set(next.sid, next.offset);
+    while (offsets.size < clocks.size) {
+      const next = this.#nearest(clocks, offsets);
+      offsets.set(next.clock, next.offset);
     }
     let largestChange = 0;
-    for (const [sid, offset] of offsets) {
-      largestChange = Math.max(largestChange, Math.abs(offset - this.of(sid)));
+    for (const [clock, offset] of offsets) {
+      largestChange = Math.max(largestChange, Math.abs(offset - this.of(clock)));
+      this.#offsets.set(clock, offset);
     }
-    this.#offsets = offsets;
     return largestChange;
   }
 
   #nearest(
-    sids: ReadonlySet<number>,
+    clocks: ReadonlySet<number>,
     offsets: ReadonlyMap<number, number>,
-  ): { readonly sid: number; readonly offset: number } {
+  ): { readonly clock: number; readonly offset: number } {
     let smallestRange = Infinity;
-    let best: { sid: number; offset: number } | null = null;
-    for (const sid of sids) {
-      if (offsets.has(sid)) continue;
-      best ??= { sid, offset: this.of(sid) };
+    let best: { clock: number; offset: number } | null = null;
+    for (const clock of clocks) {
+      if (offsets.has(clock)) continue;
+      best ??= { clock, offset: this.of(clock) };
       for (const [other, offset] of offsets) {
-        const earliest = offset - this.#tookMs(other, sid);
-        const latest = offset + this.#tookMs(sid, other);
+        const earliest = offset - this.#tookMs(other, clock);
+        const latest = offset + this.#tookMs(clock, other);
         // Messages in one direction alone give an infinite range, which is still better than no messages.
         const range = Math.min(latest - earliest, Number.MAX_VALUE);
         if ((earliest === -Infinity && latest === Infinity) || range >= smallestRange) continue;
         smallestRange = range;
-        best = { sid, offset: between(earliest, latest, [this.of(sid), offset]) };
+        best = { clock, offset: between(earliest, latest, [this.of(clock), offset]) };
       }
     }
-    if (best === null) throw new Error('No server without an offset is left');
+    if (best === null) throw new Error('No clock without an offset is left');
     return best;
   }
 }

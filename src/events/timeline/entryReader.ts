@@ -29,8 +29,7 @@ export class EntryReader {
   readonly #messages: TimelineMessages;
   /** The number of events missing since each server's last known event. */
   readonly #missedSinceLastEvent = new Map<number, number>();
-  /** The time of each server's last event, by its own clock. */
-  readonly #lastEventMs = new Map<number, number>();
+  readonly #lastEvents = new Map<number, ProbeRecord>();
   /** Entries with an explanation that later expiries may extend, by the explanation's id. */
   readonly #expiries = new Map<number, Entry>();
   readonly #initialContext: EventContext;
@@ -70,6 +69,7 @@ export class EntryReader {
 
   /** Returns null if no view needs the event. `count` is the number of entries before it. */
   read(record: ProbeRecord, count: number): Entry | null {
+    this.#messages.readClock(record);
     this.txns.read(record);
     this.labels.read(record);
     const why = this.#context.read(record);
@@ -136,15 +136,16 @@ export class EntryReader {
     this.#undoLog?.add(record, () => this.sids.delete(sid));
   }
 
-  #missedBefore({ sid: of, timeMs, event }: ProbeRecord): Entry['missed'] {
+  #missedBefore(record: ProbeRecord): Entry['missed'] {
+    const { sid: of, event } = record;
     // Seats and faults are not part of the server's own stream, so they neither start nor end a gap.
     if (event.type === 'seat' || isRoomFault(event)) return null;
     const sid = Number(of);
-    const sinceMs = this.#lastEventMs.get(sid) ?? timeMs;
-    this.#lastEventMs.set(sid, timeMs);
+    const since = this.#lastEvents.get(sid) ?? record;
+    this.#lastEvents.set(sid, record);
     const count = this.#missedSinceLastEvent.get(sid) ?? 0;
     this.#missedSinceLastEvent.delete(sid);
-    return count === 0 ? null : { count, sinceMs };
+    return count === 0 ? null : { count, since };
   }
 
   #markOf(record: ProbeRecord, why: Explanation | null): TimelineRow | null {

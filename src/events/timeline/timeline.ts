@@ -88,7 +88,7 @@ export class Timeline {
     this.#reader = new EntryReader(new MembershipTracker(self, membership), messages, isLab);
     this.labels = this.#reader.labels;
     this.#tracks = new TimelineTracks(new EnsemblePicture(self, isLab, membership), capacityCount, {
-      clockOffsetMs: (sid) => messages.clocks.of(sid),
+      clockMs: messages.clockMs,
       messageEvicted: (row) => messages.forget(row),
       thinnedUntil: (fromMs) => {
         messages.dropFreshUntil(fromMs);
@@ -172,8 +172,8 @@ export class Timeline {
   }
 
   /** Converts a timeout from its server's clock to the timeline's. */
-  localize({ sid, endsAtMs, timeoutMs }: ReportedTimeout): Timeout {
-    return { endsAtMs: endsAtMs + this.#messages.clocks.of(sid), timeoutMs };
+  localize({ record, endsAtMs, timeoutMs }: ReportedTimeout): Timeout {
+    return { endsAtMs: endsAtMs + this.#messages.clocks.offsetMsOf(record), timeoutMs };
   }
 
   txn(zxid: Zxid): TxnFacts | null {

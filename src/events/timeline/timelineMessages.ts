@@ -2,10 +2,10 @@
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { Entry } from './causalOrder.ts';
-import { ClockOffsets } from './clockOffsets.ts';
 import { MessagePairs } from './messagePairs.ts';
 import { classifyMessageEvent, type MessageEnd } from './messages.ts';
 import type { MessageRow } from './rows.ts';
+import { ServerClocks } from './serverClocks.ts';
 
 /** If a clock offset changes by more than this, all events are reordered. */
 const LARGE_CLOCK_CHANGE_MS = 20;
@@ -14,7 +14,7 @@ const SMALL_CLOCK_CHANGE_MS = 0.5;
 const FEW_EVENTS_COUNT = 20_000;
 
 export class TimelineMessages {
-  readonly clocks: ClockOffsets;
+  readonly clocks: ServerClocks;
   readonly #isLab: boolean;
   #pairs = new MessagePairs();
   /** The messages that `takeFresh` has not returned yet. */
@@ -24,12 +24,18 @@ export class TimelineMessages {
   #nextId = 1;
 
   constructor(self: number, isLab: boolean) {
-    this.clocks = new ClockOffsets(self);
+    this.clocks = new ServerClocks(self);
     this.#isLab = isLab;
   }
 
   /** The time of an event by the reference clock. */
-  readonly clockMs = ({ sid, timeMs }: ProbeRecord): number => timeMs + this.clocks.of(Number(sid));
+  readonly clockMs = (record: ProbeRecord): number =>
+    record.timeMs + this.clocks.offsetMsOf(record);
+
+  /** Call with every event before its time is used. */
+  readClock(record: ProbeRecord): void {
+    if (!this.#isLab) this.#clockChangeMs = Math.max(this.#clockChangeMs, this.clocks.read(record));
+  }
 
   /** An id for a row of any type. */
   newRowId(): number {
@@ -41,7 +47,7 @@ export class TimelineMessages {
     const { row, isPaired, isUnique } = this.#pairs.join(record, end, this.#nextId++, this.clockMs);
     if (!isPaired) this.#fresh.add(row);
     else if (isUnique && !this.#isLab && row.sent !== null && row.received !== null) {
-      const changeMs = this.clocks.note(row.from, row.sent.timeMs, row.to, row.received.timeMs);
+      const changeMs = this.clocks.note(row.sent, row.received);
       this.#clockChangeMs = Math.max(this.#clockChangeMs, changeMs);
     }
     return row;

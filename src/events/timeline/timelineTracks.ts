@@ -1,5 +1,6 @@
 /** Stores a timeline's entries in order of time, with the lists and checkpoints derived from them, up to a capacity. Pure. */
 
+import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { Zxid } from '../../core/wire/ids.ts';
 import { type Entry, sortCausally } from './causalOrder.ts';
 import { Checkpoints } from './checkpoints.ts';
@@ -24,7 +25,7 @@ export interface Commit {
 }
 
 interface TracksOwner {
-  clockOffsetMs(sid: number): number;
+  clockMs(record: ProbeRecord): number;
   messageEvicted(row: MessageRow): void;
   /** Only rare events remain before this time. */
   thinnedUntil(fromMs: number): void;
@@ -113,7 +114,7 @@ export class TimelineTracks {
     if (why !== null) this.explained.push(entry);
     if (missed !== null) {
       const sid = Number(record.sid);
-      const fromMs = Math.min(atMs, missed.sinceMs + this.#owner.clockOffsetMs(sid));
+      const fromMs = Math.min(atMs, this.#owner.clockMs(missed.since));
       this.gaps.push({ sid, fromMs, atMs, count: missed.count });
     }
     const { event } = record;

@@ -38,5 +38,6 @@ export async function wholeStory(seed = 7): Promise<readonly ProbeRecord[]> {
   await ensemble.untilServing(1, 2, 3);
   ensemble.crash(3);
   await ensemble.untilServing(1, 2);
-  return records;
+  // As in tabs, whose clocks start at the wall clock's time.
+  return records.map((record) => ({ ...record, wallTimeMs: record.timeMs }));
 }

@@ -11,6 +11,9 @@ import { epoch, sessionId, sid, zxid } from '../../../src/core/wire/ids.ts';
 import { PacketType } from '../../../src/core/wire/quorumPackets.ts';
 import { wholeStory } from './simulatedStory.ts';
 
+/** On a machine whose clock is wrong. `replay/sleeps.test.ts` covers machines that sleep. */
+const at = (record: ProbeRecord, timeMs: number) => ({ ...record, timeMs, wallTimeMs: timeMs });
+
 const SEEDS = [7, 8, 9];
 let stories: readonly (readonly ProbeRecord[])[] = [];
 let story: readonly ProbeRecord[] = [];
@@ -61,7 +64,7 @@ function tell(
   const queues = [1, 2, 3].map((each) =>
     records
       .filter((record) => Number(record.sid) === each)
-      .map((record) => ({ ...record, timeMs: record.timeMs + (clockMs[each - 1] ?? 0) })),
+      .map((record) => at(record, record.timeMs + (clockMs[each - 1] ?? 0))),
   );
   const come = (index: number): void => {
     const next = queues[index]?.splice(0, batchCount[index]) ?? [];
@@ -213,7 +216,7 @@ const message = (
 ): ProbeRecord => ({
   sid: sid(type === 'sent' ? 1 : 2),
   timeMs,
-  wallTimeMs: 0,
+  wallTimeMs: timeMs,
   sequence: 1,
   event: {
     topic: 'packet',
