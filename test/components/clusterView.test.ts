@@ -308,6 +308,15 @@ describe('faults', () => {
     expect(injected).toEqual([{ verb: 'partition', groups: [[1], [2, 3]] }]);
     expect(page.getByRole('dialog').elements()).toEqual([]);
   });
+
+  test('include no partition for a drag that starts on a card', async () => {
+    const injected = await showWithControls();
+    await expect.element(link('1 and 2')).toBeVisible();
+    const names = page.getByTestId('explain-server');
+    await names.nth(2).dropTo(link('1 and 2'));
+    await names.nth(0).dropTo(link('2 and 3'));
+    expect(injected).toEqual([]);
+  });
 });
 
 describe('the cluster diagram on a phone', () => {

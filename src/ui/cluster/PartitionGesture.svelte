@@ -37,7 +37,7 @@
   });
   const sidsOf = (boxes: readonly ServerBox[]): number[] => boxes.map(({ sid }) => sid);
 
-  /** Listens on the parent, since a drag may start on a link or a server. */
+  /** Listens on the parent, since a drag may start on a link. */
   function listen({ parentElement: canvas }: Element): (() => void) | undefined {
     if (canvas === null) return undefined;
     let start: Point | null = null;
@@ -53,9 +53,10 @@
     };
     const press = (event: PointerEvent): void => {
       hasDragged = false;
-      // A menu opens on the press, and the pointer may then be dragged to one of its entries.
-      const isOnMenu = event.target instanceof Element && event.target.closest('.menu') !== null;
-      start = event.isPrimary && event.button === 0 && !isOnMenu ? pointOf(event) : null;
+      // A drag from a card is an attempt to move it or to select its text. One from a menu leads to an entry.
+      const isOnCard =
+        event.target instanceof Element && event.target.closest('li, .menu') !== null;
+      start = event.isPrimary && event.button === 0 && !isOnCard ? pointOf(event) : null;
     };
     const move = (event: PointerEvent): void => {
       if (start === null || !event.isPrimary) return;

@@ -93,3 +93,11 @@
     onclose={() => (room.isInviting = room.isInvitingPhones = false)}
   />
 {/if}
+
+<style>
+  /* A swipe to go back, or a pull to reload, would stop this tab's server. */
+  :global(html),
+  :global(body) {
+    overscroll-behavior: none;
+  }
+</style>
