@@ -34,7 +34,13 @@ function showZnode(znode: SelectedZnode) {
     saved.push(data);
     return Promise.resolve(true);
   };
-  const { change } = show(DataEditor, { znode, disabled: false, onsave });
+  const { change } = show(DataEditor, {
+    znode,
+    disabled: false,
+    mayEdit: true,
+    drafts: new Map(),
+    onsave,
+  });
   return { saved, change };
 }
 
@@ -175,12 +181,48 @@ test('a draft carries over to another view, or the editor says why it cannot', a
   expect(saved.map((bytes) => decoder.decode(bytes))).toEqual(['{"a":']);
 });
 
-test('the editor is read-only while the server is not serving', async () => {
+test('an outage disables Save and not the field, which only a viewer cannot edit', async () => {
   const { change } = showZnode(znodeOf('read'));
   await expect.element(field).toHaveValue('read');
+  await field.fill('typed');
   change({ disabled: true });
-  await expect.element(field).toBeDisabled();
+  await userEvent.keyboard(' on');
+  await expect.element(field).toHaveValue('typed on');
   await expect.element(save).toBeDisabled();
+  change({ mayEdit: false });
+  await expect.element(field).toHaveAttribute('readonly');
+  await expect.element(field).toHaveFocus();
+});
+
+test('a draft survives a look at other znodes, until it is saved or its znode is created again', async () => {
+  const { change } = showZnode(znodeOf('stored'));
+  const other = { ...znodeOf('other'), path: '/other' };
+  const lookAway = async (): Promise<void> => {
+    change({ znode: { ...other, path: '/in-passing' } });
+    change({ znode: other });
+    await expect.element(field).toHaveValue('other');
+  };
+  await expect.element(field).toHaveValue('stored');
+  await switchTo('hex');
+  await field.fill('41');
+  await lookAway();
+  change({ znode: { ...other, path: '/in-passing' } });
+  await expect.element(save).toBeDisabled();
+  change({ znode: znodeOf('changed', 2n) });
+  await expect.element(field).toHaveValue('41');
+  await expect.element(page.getByTestId('conflict')).toBeVisible();
+
+  await save.click();
+  await lookAway();
+  change({ znode: znodeOf('A', 3n) });
+  await expect.element(field).toHaveValue('41');
+  await expect.element(save).toBeDisabled();
+
+  await field.fill('42');
+  await lookAway();
+  const again = znodeOf('C', 4n);
+  change({ znode: { ...again, stat: { ...again.stat, czxid: zxid(4n) } } });
+  await expect.element(field).toHaveValue('43');
 });
 
 test('the editor shows the beginning of large data, and all of it on request', async () => {

@@ -34,8 +34,13 @@
   const reader = $derived(inside?.canRead(sid) === true ? inside : undefined);
   // Text logs leave out too much, such as the learners that a leader has lost.
   const rows = $derived(isRunning && cluster.scene !== 'logs' ? roleRows(server) : []);
-  // They change only with the summary, not while the user is reading.
-  const answers = $derived(summary === '' ? [] : untrack(currentAnswers));
+  let openQuestion: string | null = $state(null);
+  let lastAnswers: readonly StateAnswer[] = [];
+  // They change only with the summary, and not while the user is reading one.
+  const answers = $derived.by(() => {
+    if (openQuestion === null) lastAnswers = summary === '' ? [] : untrack(currentAnswers);
+    return lastAnswers;
+  });
   const peers = $derived(
     cluster.servers.filter(
       (peer) =>
@@ -88,7 +93,13 @@
     {/if}
   </dl>
   {#each answers as { question, why } (question)}
-    <details name="why-server">
+    <details
+      name="why-server"
+      ontoggle={({ currentTarget }) => {
+        if (currentTarget.open) openQuestion = question;
+        else if (openQuestion === question) openQuestion = null;
+      }}
+    >
       <summary>{question}</summary>
       <div class="stack">
         <p>{why.sentence}</p>

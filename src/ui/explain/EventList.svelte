@@ -26,24 +26,41 @@
 
   /** A sid, or `ALL`. */
   let filter = $state(ALL);
-  const matching = $derived(
-    cluster.explanations.filter(
-      (each) => filter === ALL || [each.sid, subjectOf(each)].includes(Number(filter)),
-    ),
-  );
-  const shown = $derived(matching.slice(-MAX_ROW_COUNT));
-  let focusedId: number | null = $state(null);
-  const tabStopId = $derived(
-    shown.some(({ id }) => id === focusedId) ? focusedId : shown.at(-1)?.id,
-  );
+  const isWanted = (each: Explanation): boolean =>
+    (cluster.details || each.weight !== 'detail') &&
+    (filter === ALL || [each.sid, subjectOf(each)].includes(Number(filter)));
+  const matching = $derived(cluster.explanations.filter(isWanted));
+  let opened: readonly Explanation[] = $state.raw([]);
+  let focused: Explanation | null = $state.raw(null);
+  /** The newest events, after any older ones that the user has opened or focused. */
+  const shown = $derived.by(() => {
+    const newest = matching.slice(-MAX_ROW_COUNT);
+    const ids = new Set(newest.map(({ id }) => id));
+    const lastId = Math.max(...ids);
+    const held = new Map([...opened, ...(focused ? [focused] : [])].map((each) => [each.id, each]));
+    const older = [...held.values()].filter(
+      (each) => !ids.has(each.id) && each.id < lastId && isWanted(each),
+    );
+    return [...older.toSorted((one, other) => one.id - other.id), ...newest];
+  });
+  const tabStopId = $derived((shown.find(({ id }) => id === focused?.id) ?? shown.at(-1))?.id);
 
   let log: HTMLElement;
   /** Zero while the list is hidden and cannot scroll. */
   let heightPixels = $state(0);
   let isFollowing = $state(true);
+  /** An event that was just opened stays in view, even at the end of the list. */
+  let isReading = $state(false);
   let lastScrollTop = 0;
 
+  function setOpen(reason: Explanation, isOpen: boolean): void {
+    const others = opened.filter(({ id }) => id !== reason.id);
+    opened = isOpen ? [...others, reason] : others;
+    isReading = isOpen || (isReading && others.length > 0);
+  }
+
   function scrollToNewest(): void {
+    isReading = false;
     log.scrollTo({ top: log.scrollHeight });
     // The scroll event arrives later, possibly after the user has scrolled up again.
     lastScrollTop = log.scrollTop;
@@ -58,7 +75,12 @@
   }
 
   $effect(() => {
-    if (isActive && heightPixels > 0 && shown.length > 0 && untrack(() => isFollowing))
+    if (
+      isActive &&
+      heightPixels > 0 &&
+      shown.length > 0 &&
+      untrack(() => isFollowing && !isReading)
+    )
       scrollToNewest();
   });
 
@@ -119,7 +141,8 @@
           time={timeOf(reason)}
           tabindex={reason.id === tabStopId ? 0 : -1}
           {onkeydown}
-          onfocus={() => (focusedId = reason.id)}
+          onfocus={() => (focused = reason)}
+          onopenchange={(isOpen) => setOpen(reason, isOpen)}
           onjump={() => jumpTo(reason)}
         />
       {/each}
@@ -128,7 +151,7 @@
       <EmptyState title="No events yet">Elections, syncs and faults will appear here.</EmptyState>
     {/if}
   </div>
-  {#if !isFollowing}
+  {#if !isFollowing || isReading}
     <button class="newest small" onclick={scrollToNewest}><ArrowDown /> Newest</button>
   {/if}
 </div>

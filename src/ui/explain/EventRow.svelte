@@ -1,5 +1,6 @@
 <!-- One event in the Events tab: its time and sentence, which expand to its evidence. -->
 <script lang="ts">
+  import { untrack } from 'svelte';
   import type { HTMLAttributes } from 'svelte/elements';
   import type { Explanation } from '../../events/text/reasons.ts';
   import Evidence from './Evidence.svelte';
@@ -9,15 +10,19 @@
     time: string;
     /** Shows the moment of this event. */
     onjump: () => void;
+    onopenchange: (isOpen: boolean) => void;
   }
 
-  const { reason, time, onjump, ...summaryProps }: Props = $props();
+  const { reason, time, onjump, onopenchange, ...summaryProps }: Props = $props();
 
   let isOpen = $state(false);
   let item: HTMLElement;
 
   $effect(() => {
-    if (isOpen) item.scrollIntoView({ block: 'nearest' });
+    if (!isOpen) return;
+    item.scrollIntoView({ block: 'nearest' });
+    untrack(() => onopenchange(true));
+    return () => onopenchange(false);
   });
 </script>
 

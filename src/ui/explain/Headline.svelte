@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { findLeaderTimeout } from '../../events/state/serverViews.ts';
+  import type { Caption } from '../../events/text/caption.ts';
   import LoadError from '../design/LoadError.svelte';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import type { HeadlineMessage } from './headlineMessage.ts';
@@ -47,10 +48,12 @@
     isPaced: () => message === null && !isBrief,
   });
   const shown = $derived(message ?? headline.caption);
+  let held: Caption | null = $state.raw(null);
   const hasWhy = $derived(
-    message === null
-      ? headline.caption.why !== ''
-      : why !== undefined && replays.narration === null,
+    held !== null ||
+      (message === null
+        ? headline.caption.why !== ''
+        : why !== undefined && replays.narration === null),
   );
 
   let button: HTMLElement | null = $state(null);
@@ -67,6 +70,7 @@
 
   $effect(() => {
     if (!hasWhy) isOpen = false;
+    if (!isOpen) held = null;
   });
 </script>
 
@@ -96,6 +100,7 @@
   {#await import('./WhyPopover.svelte') then { default: WhyPopover }}
     <WhyPopover
       bind:isOpen
+      bind:held
       anchor={button}
       caption={headline.caption}
       content={message === null ? undefined : why}

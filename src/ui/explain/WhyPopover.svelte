@@ -9,19 +9,28 @@
 
   interface Props {
     isOpen: boolean;
+    /** The caption whose details the user has opened. It stays, whatever happens to the cluster. */
+    held: Caption | null;
     anchor: HTMLElement | null;
     caption: Caption;
     /** Replaces the explanation of the caption. */
     content: Snippet | undefined;
   }
 
-  let { isOpen = $bindable(), anchor, caption, content }: Props = $props();
+  let {
+    isOpen = $bindable(),
+    held = $bindable(),
+    anchor,
+    caption: latest,
+    content,
+  }: Props = $props();
 
+  const caption = $derived(held ?? latest);
   const comparison = $derived(caption.comparison ?? null);
 </script>
 
 <Popover label="Why?" bind:isOpen {anchor} align="end" width="28rem" testid="why-popover">
-  {#if content !== undefined}
+  {#if content !== undefined && held === null}
     {@render content()}
   {:else}
     <p><GlossaryText text={caption.why} /></p>
@@ -29,7 +38,7 @@
       <CandidateTable {comparison} />
     {/if}
     {#if caption.reasons.length > 0}
-      <details>
+      <details ontoggle={({ currentTarget }) => (held = currentTarget.open ? caption : null)}>
         <summary class="muted small">Details</summary>
         {#each caption.reasons as reason (reason.id)}
           <div class="stack reason small">

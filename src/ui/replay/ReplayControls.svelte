@@ -41,9 +41,9 @@
   }
 
   onMount(() => {
-    // The button that opened the replay is gone. A replay that opens by itself must not interrupt typing.
-    const isBusy = document.activeElement?.closest('input, textarea, [role=dialog], [role=menu]');
-    if (!player.request.isAutomatic || !isBusy) playButton.focus({ preventScroll: true });
+    // The button that opened the replay is gone. A replay that opens by itself leaves the focus where it is.
+    if (!player.request.isAutomatic || document.activeElement === document.body)
+      playButton.focus({ preventScroll: true });
   });
 </script>
 

@@ -4,6 +4,7 @@ import { untrack } from 'svelte';
 import type { MenuItem } from '../design/menuItems.ts';
 import { isProjector } from '../shell/theme.ts';
 import type { ClusterState } from '../state/clusterState.svelte.ts';
+import { isUserBusy } from '../util/isUserBusy.ts';
 import { mayKeepData } from '../util/siteData.ts';
 
 const KEY = 'tabkeeper.autoplay';
@@ -43,7 +44,10 @@ export function autoplayElections(
     if (election === null || election.fromMs <= sinceMs) return;
     if (!untrack(isOn) || isSuspended()) return void (sinceMs = cluster.liveMs);
     if (!isVisible() || !playhead.isLive) return;
-    const timer = setTimeout(() => replays.open(election, true), DELAY_MS);
+    const timer = setTimeout(() => {
+      if (isUserBusy()) sinceMs = cluster.liveMs;
+      else replays.open(election, true);
+    }, DELAY_MS);
     return () => clearTimeout(timer);
   });
 }

@@ -1,7 +1,17 @@
-<!-- Edits a znode's data as text, JSON, hex or gzipped text. A draft survives changes by other clients. -->
+<!-- Edits a znode's data as text, JSON, hex or gzipped text. A draft survives changes by other clients, and a look at another znode. -->
+<script module lang="ts">
+  /** An unsaved edit of a znode that is not on screen. */
+  export interface Draft {
+    readonly base: SelectedZnode;
+    readonly view: ContentView;
+    readonly text: string;
+    readonly lastSaved: Uint8Array | null;
+  }
+</script>
+
 <script lang="ts">
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
-  import { type Snippet, untrack } from 'svelte';
+  import { onDestroy, type Snippet, untrack } from 'svelte';
   import Menu from '../design/Menu.svelte';
   import {
     CONTENT_VIEWS,
@@ -18,14 +28,18 @@
 
   interface Props {
     znode: SelectedZnode;
+    /** Disables Save. The field stays enabled, since it would lose the focus. */
     disabled: boolean;
+    mayEdit?: boolean;
+    /** By path. The editor is removed while an unreadable znode is selected. */
+    drafts: Map<string, Draft>;
     onsave: (data: Uint8Array) => Promise<boolean>;
     heading?: Snippet;
     /** Buttons beside Save. */
     actions?: Snippet;
   }
 
-  const { znode, disabled, onsave, heading, actions }: Props = $props();
+  const { znode, disabled, mayEdit = true, drafts, onsave, heading, actions }: Props = $props();
   const uid = $props.id();
 
   /** Laying out more text blocks the page for seconds, which can cost the tab its peer links and its session. */
@@ -43,6 +57,8 @@
   let isSaving = $state(false);
   /** Identifies the znode, version and view on screen. */
   let shownKey = '';
+  /** The znode that `draft` belongs to, which lags behind `base` while its content is read. */
+  let draftPath: string | null = null;
   /** The draft of the previous view, converted to the new one. */
   let convertedDraft: string | null = null;
   let lastSaved: Uint8Array | null = null;
@@ -73,10 +89,13 @@
   $effect(() => {
     const isOwnSave = lastSaved !== null && sameBytes(lastSaved, znode.data);
     const isSameZnode = znode.path === untrack(() => base.path);
-    if (isDirty && isSameZnode && !isOwnSave) return;
-    base = znode;
-    lastSaved = null;
+    if (isDirty && isSameZnode && !isOwnSave && draftPath === znode.path) return;
+    untrack(() => {
+      if (!isSameZnode) putDraftAside();
+      show(znode);
+    });
   });
+  onDestroy(putDraftAside);
 
   $effect(() => {
     const key = `${base.path} ${base.stat.mzxid} ${view}`;
@@ -89,8 +108,29 @@
       // The draft can be valid in a view in which the stored data is not.
       content = converted === null || result.ok ? result : { ok: true, text: '' };
       draft = converted ?? storedText();
+      draftPath = base.path;
+      drafts.delete(base.path);
     });
   });
+
+  function putDraftAside(): void {
+    if (isDirty && draftPath === base.path)
+      drafts.set(base.path, { base, view, text: draft, lastSaved });
+    draftPath = null;
+  }
+
+  function show(next: SelectedZnode): void {
+    const { path } = next;
+    const kept = drafts.get(path);
+    const isSaved = Boolean(kept?.lastSaved && sameBytes(kept.lastSaved, next.data));
+    lastSaved = null;
+    if (kept?.base.stat.czxid !== next.stat.czxid || isSaved) return void (base = next);
+    base = kept.base;
+    chosen = { path, view: kept.view };
+    fullPath = path;
+    convertedDraft = kept.text;
+    shownKey = '';
+  }
 
   function storedText(): string {
     if (!content.ok) return '';
@@ -146,8 +186,7 @@
   placeholder="No data"
   bind:value={draft}
   oninput={() => (conversionProblem = null)}
-  disabled={disabled || !content.ok}
-  readonly={isTruncated}
+  readonly={!mayEdit || !content.ok || isTruncated}
   aria-label="Data"
   aria-invalid={problem !== null}
   aria-describedby="{uid}-problem"
@@ -202,7 +241,7 @@
     resize: none;
   }
 
-  textarea:disabled {
+  textarea:read-only {
     border-style: dashed;
     color: var(--text-muted);
   }

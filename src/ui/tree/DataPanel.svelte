@@ -87,7 +87,9 @@
   const canWrite = $derived(isServing && mayEdit);
   const canRead = $derived(isServing || isServerReadOnly);
   $effect(() => {
-    if (canRead) hasServed = true;
+    if (!canRead) return;
+    hasServed = true;
+    untrack(() => search.retry());
   });
 
   function open(name: DialogName): void {
@@ -176,7 +178,6 @@
           aria-label="Find a znode"
           autocapitalize="off"
           spellcheck="false"
-          disabled={!canRead}
           data-testid="search"
         />
       </form>
@@ -214,6 +215,7 @@
     {members}
     {sessions}
     {canWrite}
+    {mayEdit}
     {canRead}
     {onhistory}
     ondelete={() => open('delete')}

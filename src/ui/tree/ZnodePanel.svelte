@@ -12,7 +12,7 @@
   import { statFacts } from '../util/statFacts.ts';
   import { describeError } from '../znodes/problemText.ts';
   import ZnodeHeading from '../znodes/ZnodeHeading.svelte';
-  import DataEditor from './DataEditor.svelte';
+  import DataEditor, { type Draft } from './DataEditor.svelte';
   import OwnerText from './OwnerText.svelte';
   import { isReservedPath } from './subtreeFile.ts';
   import type { TreeState } from './treeState.svelte.ts';
@@ -22,6 +22,7 @@
     members: readonly Member[];
     sessions: SessionSource;
     canWrite: boolean;
+    mayEdit: boolean;
     /** Also true while the server is read-only. */
     canRead: boolean;
     onhistory: (path: string) => void;
@@ -29,9 +30,10 @@
     onacl: () => void;
   }
 
-  const { tree, members, sessions, canWrite, canRead, onhistory, ondelete, onacl }: Props =
+  const { tree, members, sessions, canWrite, mayEdit, canRead, onhistory, ondelete, onacl }: Props =
     $props();
 
+  const drafts = new Map<string, Draft>();
   let pane: HTMLElement;
   let details: HTMLElement;
   let isExpanded = $state(false);
@@ -111,6 +113,8 @@
       <DataEditor
         {znode}
         disabled={!canWrite}
+        {mayEdit}
+        {drafts}
         onsave={(data) => tree.save(data)}
         {heading}
         {actions}

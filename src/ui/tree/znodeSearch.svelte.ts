@@ -38,6 +38,11 @@ export class ZnodeSearch {
     else this.#timer = setTimeout(() => void this.run(MAX_INSTANT_ZNODE_COUNT), TYPING_PAUSE_MS);
   }
 
+  /** Repeats a search that has failed, as one does without a quorum. */
+  retry(): void {
+    if ((this.result?.problem ?? null) !== null) this.setText(this.text);
+  }
+
   clear(): void {
     this.setText('');
   }
