@@ -1,6 +1,7 @@
 import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type UserConfig } from 'vite';
+import { entryError } from './scripts/vite/entryError.ts';
 import { linkPreview } from './scripts/vite/linkPreview.ts';
 import { manual } from './scripts/vite/manual.ts';
 import { notFoundPage } from './scripts/vite/notFoundPage.ts';
@@ -8,6 +9,7 @@ import { collectNotices, noticesFile, noticesInPage } from './scripts/vite/notic
 import { oldBrowsers } from './scripts/vite/oldBrowsers.ts';
 import { oneFile } from './scripts/vite/oneFile.ts';
 import { chunksByPage, preloadPage } from './scripts/vite/pageChunks.ts';
+import { roomCode } from './scripts/vite/roomCode.ts';
 import { sandboxWorker } from './scripts/vite/sandboxWorker.ts';
 import { scriptHashes } from './scripts/vite/scriptHashes.ts';
 import { SIMPLE_PEER_ALIASES } from './scripts/vite/simplePeerAliases.ts';
@@ -30,7 +32,9 @@ const app: UserConfig = {
   plugins: [
     svelte({ configFile: false }),
     oldBrowsers,
+    entryError(),
     preloadPage,
+    roomCode,
     scriptHashes,
     sandboxWorker,
     manual({ hasImages: true }),

@@ -87,7 +87,7 @@ export const preloadPage: Plugin = {
 };
 
 /** The scripts and style sheets that the page needs for its first view. */
-function filesOf(page: keyof typeof ENTRIES, bundle: Rolldown.OutputBundle): string[] {
+export function filesOf(page: keyof typeof ENTRIES, bundle: Rolldown.OutputBundle): string[] {
   const entries = Object.values(bundle).filter(
     (chunk) =>
       chunk.type === 'chunk' &&

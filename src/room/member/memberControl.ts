@@ -54,7 +54,9 @@ export function connectControl(
             request,
           );
         },
-        () => ({ text: `Server ${sid} could not load a part of the app. Reload its tab.` }),
+        () => ({
+          text: `Server ${sid} could not load a part of the app. Start Tabkeeper again if it has stopped, and only then reload that tab.`,
+        }),
       ),
     sessionsAt: async (at) => {
       const found = await listSessions(member, at, 'cons').catch(() => []);

@@ -1,8 +1,22 @@
 <!-- Shown in place of a part of the page whose code failed to load. -->
 <script lang="ts">
+  import { checkHost } from '../shell/host.ts';
   import ErrorText from './ErrorText.svelte';
+
+  const host = checkHost();
 </script>
 
 <div class="padded">
-  <ErrorText>This part of the page failed to load. Check your connection, then reload.</ErrorText>
+  <ErrorText>
+    This part of the page failed to load.
+    {#await host then state}
+      {#if state === 'unreachable'}
+        <!-- A reload would lose the page, and in a room its server. -->
+        Do not reload until <span translate="no">{location.host}</span> answers: start Tabkeeper there
+        again, or check your connection.
+      {:else}
+        Reload the page to try again.
+      {/if}
+    {/await}
+  </ErrorText>
 </div>

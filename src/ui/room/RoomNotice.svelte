@@ -3,6 +3,7 @@
   import { onMount } from 'svelte';
   import { watchWebRtcRefusal } from '../../platform/browser/net/webRtcRefusal.ts';
   import Notice from '../design/Notice.svelte';
+  import { checkHost } from '../shell/host.ts';
   import { FRONT_URL, NEW_ROOM_HASH } from '../util/pageUrl.ts';
   import MissingServersNotice from './MissingServersNotice.svelte';
   import NewerDataNotice from './NewerDataNotice.svelte';
@@ -53,7 +54,11 @@
       {#snippet actions()}
         {#if trouble.action === 'start'}
           <button class="small" onclick={() => room.server.start()}>Start it again</button>
-          <button class="small" onclick={() => location.reload()}>Reload</button>
+          {#await checkHost() then host}
+            {#if host !== 'unreachable'}
+              <button class="small" onclick={() => location.reload()}>Reload</button>
+            {/if}
+          {/await}
         {:else}
           <a class="button small" href={FRONT_URL + NEW_ROOM_HASH}>Open a new room</a>
         {/if}

@@ -8,7 +8,7 @@
   import ConsolePanel from '../console/ConsolePanel.svelte';
   import { DemoLoader } from '../demo/demoLoader.svelte.ts';
   import DemoTab from '../demo/DemoTab.svelte';
-  import ErrorText from '../design/ErrorText.svelte';
+  import LoadError from '../design/LoadError.svelte';
   import Notice from '../design/Notice.svelte';
   import type { Tab } from '../design/tab.ts';
   import EventList from '../explain/EventList.svelte';
@@ -24,9 +24,11 @@
   import StorageTab from '../storage/StorageTab.svelte';
   import TimelineBar from '../timeline/TimelineBar.svelte';
   import DataPanel from '../tree/DataPanel.svelte';
+  import { isUserBusy } from '../util/isUserBusy.ts';
   import { pageSize } from '../util/pageSize.svelte.ts';
   import Workspace from '../workspace/Workspace.svelte';
   import HintCard from './HintCard.svelte';
+  import { prefetchRoomCode } from './prefetchRoomCode.svelte.ts';
   import RoomDiagram from './RoomDiagram.svelte';
   import type { RoomState } from './roomState.svelte.ts';
   import { recordSeats } from './seats.ts';
@@ -127,6 +129,7 @@
   }
 
   onMount(() => recordSeats(server, nowMs, (batch) => cluster.addEvents(batch)));
+  prefetchRoomCode(() => room.status.serving && visibilityState === 'visible');
   cluster.followRoom(() => room.present);
   $effect(() => cluster.setVisible(visibilityState === 'visible'));
   // A replay would hide what an election does to the demo's workers.
@@ -154,10 +157,10 @@
     if (room.isInvitingAudience && speaker !== null) untrack(showPolls);
   });
   $effect(() => {
-    if (openQuestionId !== false) untrack(showPolls);
+    if (openQuestionId !== false && !isUserBusy()) untrack(showPolls);
   });
   $effect(() => {
-    if (demo.isExpected) untrack(() => showTab('audience'));
+    if (demo.isExpected && !isUserBusy()) untrack(() => showTab('audience'));
   });
 
   onMount(() => {
@@ -245,9 +248,7 @@
         why={message?.why === undefined ? undefined : why}
       />
       {@render notice()}
-      {#if cluster.loadError !== null}
-        <div class="padded"><ErrorText>{cluster.loadError}</ErrorText></div>
-      {/if}
+      {#if cluster.hasLoadFailed}<LoadError />{/if}
     </div>
   {/snippet}
   {#snippet guide()}

@@ -4,17 +4,15 @@
  * nothing once they run.
  */
 
+import { checkHost } from './host.ts';
 import { showReloadNotice } from './reloadNotice.ts';
 
 const NOTICE =
   'There is a new version of Tabkeeper. Parts of this page will not work until you reload it.';
 
 export function watchForNewVersion(): void {
-  const entry = document.querySelector<HTMLScriptElement>('script[type=module][src]');
-  // `tabkeeper.html` contains all its code.
-  if (entry === null) return;
   const check = async (): Promise<void> => {
-    if (await isRemoved(entry.src)) showReloadNotice('new-version', NOTICE);
+    if ((await checkHost()) === 'replaced') showReloadNotice('new-version', NOTICE);
   };
   // Vite dispatches this for every `import()` that fails.
   addEventListener('vite:preloadError', () => void check());
@@ -26,17 +24,4 @@ export function watchForNewVersion(): void {
       this.addEventListener('error', () => void check());
     }
   };
-}
-
-/** The entry script's hash covers everything it loads, so a deployment that removes any of that removes it too. */
-async function isRemoved(scriptUrl: string): Promise<boolean> {
-  try {
-    const { ok, status, headers } = await fetch(scriptUrl, { method: 'HEAD', cache: 'no-store' });
-    // Some hosts answer every unknown path with the front page.
-    return ok ? headers.get('Content-Type')?.startsWith('text/html') === true : status === 404;
-  } catch (error) {
-    // The host is unreachable, so a reload would only lose the page. The part that failed shows its own message.
-    if (error instanceof TypeError) return false;
-    throw error;
-  }
 }

@@ -87,8 +87,8 @@ export class ClusterState {
   everyMessage = $state(true);
   details = $state(false);
   missedCount = $state(0);
-  /** The error message if the events could not be loaded. */
-  loadError: string | null = $state(null);
+  /** The code that reads the events could not be loaded. */
+  hasLoadFailed = $state(false);
   /** The row selected in the message sequence. The cluster view highlights it. */
   selectedRow: TimelineRow | null = $state.raw(null);
   highlight: Highlight = $state.raw({});
@@ -223,7 +223,8 @@ export class ClusterState {
         ];
       },
       (error: unknown) => {
-        this.loadError = `Could not load the servers’ events (${String(error)}). Reload the page.`;
+        this.hasLoadFailed = true;
+        reportError(error);
       },
     );
     return () => {

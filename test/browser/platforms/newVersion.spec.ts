@@ -1,8 +1,9 @@
-/** A deployment removes the files of the previous build while pages of that build are still open. */
+/** A page's code goes missing, because a deployment has removed the previous build or the host has stopped. */
 
 import { cp, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import type { Page } from '@playwright/test';
 import { newLink, openTab, serving } from '../harness/room.ts';
 import { expect, test as base } from '../harness/servers.ts';
@@ -36,6 +37,7 @@ test('a room keeps working after a deployment, and offers a reload when a partâ€
   context,
   host,
 }) => {
+  await context.route(/room-code\.json/, (route) => route.abort());
   const page = await openTab(context, host.url + newLink(1));
   await serving(page);
   await expect(page.getByTestId('console-line')).toBeVisible();
@@ -85,4 +87,50 @@ test('a part that fails to load without a deployment is not reported as a new ve
   await checked;
   await expect(page.getByRole('alert')).toContainText('failed to load');
   await expect(notice(page)).toHaveCount(0);
+});
+
+test('an idle room fetches its code, and opens every part without its host', async ({
+  context,
+  host,
+}) => {
+  const files: string[] = JSON.parse(await readFile('dist/app/room-code.json', 'utf8'));
+  const fetched = context.waitForEvent('requestfinished', (request) =>
+    request.url().endsWith(files.at(-1) ?? 'none'),
+  );
+  const page = await openTab(context, host.url + newLink(1));
+  await fetched;
+  await host.stop();
+  await page.getByTestId('znode-history').click();
+  await expect(page.getByLabel('Go to zxid')).toBeVisible();
+  await page.keyboard.press('Escape');
+  await page.getByTestId('tab-storage').click();
+  await expect(page.getByTestId('download-zip')).toBeVisible();
+  await page.getByTestId('tab-audience').click();
+  await page.getByTestId('start-demo').click();
+  await expect(page.getByTestId('start-demo')).toHaveCount(0);
+  await expect(page.getByText(/failed to load|did not (load|start)/)).toHaveCount(0);
+  await host.start();
+});
+
+test('a part that fails to load advises no reload while the host is unreachable', async ({
+  context,
+  host,
+}) => {
+  await context.route(/room-code\.json/, (route) => route.abort());
+  const page = await openTab(context, host.url + newLink(1));
+  await expect(page.getByTestId('console-line')).toBeVisible();
+  await host.stop();
+  await page.getByTestId('tab-storage').click();
+  await expect(page.getByText(/failed to load/)).toContainText(/Do not reload.*start Tabkeeper/s);
+  await host.start();
+});
+
+test('a page whose script cannot load says why', async ({ page, appUrl }) => {
+  await page.goto(pathToFileURL('dist/site/index.html').href);
+  await expect(page.getByRole('alert')).toContainText('needs a web server');
+  await page.getByRole('link', { name: 'tabkeeper.html' }).click();
+  await expect(page.getByRole('heading').first()).toBeVisible();
+  await page.route(/assets\/.*\.js/, (route) => route.abort());
+  await page.goto(`${appUrl}lab.html`);
+  await expect(page.getByRole('alert')).toContainText('failed to load its script');
 });

@@ -1,0 +1,39 @@
+/** Fetches the rest of a room's code into the browser's cache, without running it, so that the room outlives its host. */
+
+/** Written by `scripts/vite/roomCode.ts`. */
+const LIST = 'room-code.json';
+/** The room's other tabs may still be starting. */
+const DELAY_MS = 3_000;
+
+/** Call while a component initialises. After a failure it tries again when `isReady` next becomes true. */
+export function prefetchRoomCode(isReady: () => boolean): void {
+  let hasStarted = false;
+  const ready = $derived(isReady());
+  $effect(() => {
+    if (!ready || hasStarted || import.meta.env.DEV) return;
+    const timer = setTimeout(() => {
+      hasStarted = true;
+      // Nothing is missing yet. A part that fails to load later says so itself.
+      fetchAll().catch(() => (hasStarted = false));
+    }, DELAY_MS);
+    return () => clearTimeout(timer);
+  });
+}
+
+async function fetchAll(): Promise<void> {
+  const files: unknown = await (await get(LIST)).json();
+  if (!Array.isArray(files)) throw new TypeError(`${LIST} is not a list`);
+  for (const file of files) {
+    // Safari has no `requestIdleCallback`.
+    if ('requestIdleCallback' in globalThis)
+      await new Promise((resolve) => requestIdleCallback(resolve, { timeout: 100 }));
+    // Only a response that was read to its end is cached.
+    await (await get(String(file))).blob();
+  }
+}
+
+async function get(file: string): Promise<Response> {
+  const response = await fetch(file, { priority: 'low' });
+  if (!response.ok) throw new Error(`${file}: ${response.status}`);
+  return response;
+}

@@ -1,0 +1,21 @@
+/** Asks the host that served this page what a reload would bring. */
+
+/** `replaced`: a new version was deployed, which has removed the hashed files of this one. */
+export type HostState = 'unchanged' | 'replaced' | 'unreachable';
+
+export async function checkHost(): Promise<HostState> {
+  // The entry script's hash covers everything it loads, so a deployment that removes any of that removes it too.
+  const entry = document.querySelector<HTMLScriptElement>('script[type=module][src]');
+  // `tabkeeper.html` contains all its code.
+  if (entry === null) return 'unchanged';
+  try {
+    const { ok, status, headers } = await fetch(entry.src, { method: 'HEAD', cache: 'no-store' });
+    // A proxy or a tunnel answers for a host that has stopped.
+    if (!ok) return status === 404 ? 'replaced' : 'unreachable';
+    // Some hosts answer every unknown path with the front page.
+    return headers.get('Content-Type')?.startsWith('text/html') === true ? 'replaced' : 'unchanged';
+  } catch (error) {
+    if (error instanceof TypeError) return 'unreachable';
+    throw error;
+  }
+}
