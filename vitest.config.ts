@@ -23,7 +23,7 @@ const SLOW_FILES = [
   'room/membership/seats/seatReuse',
   'platform/sim/runs',
   'platform/node/room/*',
-  'platform/sim/largeNodes',
+  'platform/sim/{largeNodes,operatorMistakes}',
   'faults/contract/node',
   'cli/serverProcess',
   'scripts/ruleSwitches',

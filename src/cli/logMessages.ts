@@ -237,7 +237,7 @@ function storageMessages(event: StorageEvent): readonly LogMessage[] {
     case 'truncated':
       return info(
         'FileTxnLog',
-        `Truncated the log to zxid ${zxidToString(event.zxid)}; later transactions were never committed`,
+        `Truncated the log to zxid ${zxidToString(event.zxid)}; the leader lacks the later transactions`,
       );
     case 'digestMismatch':
       return error(

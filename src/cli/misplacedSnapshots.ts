@@ -3,7 +3,7 @@
 import { closeSync, type Dirent, openSync, readdirSync, readSync, realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { PeerConfig } from '../core/config/peerConfig.ts';
-import { readDirectory } from '../core/storage/dataDirectory.ts';
+import { isKeptFolderName, readDirectory } from '../core/storage/dataDirectory.ts';
 
 const SNAPSHOT_MAGIC = 'ZKSN';
 /** A data directory may be a large folder such as a home directory. */
@@ -57,6 +57,8 @@ function filesBelow(roots: readonly string[]): readonly string[] {
   for (const folder of folders) {
     for (const entry of list(folder)) {
       if (folders.size + files.length > MAX_SEARCHED_COUNT) return files;
+      // An old history is where it belongs, and needs its logs too.
+      if (isKeptFolderName(entry.name)) continue;
       if (entry.isDirectory()) folders.add(join(folder, entry.name));
       else if (entry.isFile()) files.push(join(folder, entry.name));
     }

@@ -99,7 +99,9 @@ export class LogProbe implements Probe {
     if (this.#isLeavingRole && event.type === 'learnerDropped') return;
     if (this.#isAlreadyLogged(event)) return;
     for (const message of logMessagesFor(event, this.#sid)) {
-      const mayRepeat = message.level !== 'ERROR' && REPEATED_TOPICS.has(event.topic);
+      const namesFolder = event.type === 'warning' && event.folder !== undefined;
+      const mayRepeat =
+        message.level !== 'ERROR' && REPEATED_TOPICS.has(event.topic) && !namesFolder;
       if (mayRepeat) this.#repeated.add(message);
       else this.#write(message);
     }

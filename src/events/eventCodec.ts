@@ -142,7 +142,7 @@ const TOPICS: { readonly [Topic in ProbeTopic]: Field<Events<Topic>> } = {
       cause: oneOf('told', 'configuration', 'disk', 'clientPort', 'electionPort'),
       ...reason,
     },
-    warning: { message: text },
+    warning: { message: text, folder: maybe(text) },
     logged: { text, weight: oneOf('turn', 'step', 'detail') },
   }),
   election: variants('type', {

@@ -73,7 +73,7 @@ export class FailpointPorts {
       truncate: unlessHalted(disk.truncate),
       replace: unlessHalted(disk.replace),
       remove: unlessHalted(disk.remove),
-      ...(disk.moveAside && { moveAside: unlessHalted(disk.moveAside) }),
+      ...(disk.kept && { kept: { ...disk.kept, change: unlessHalted(disk.kept.change) } }),
     };
   }
 

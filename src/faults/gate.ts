@@ -41,7 +41,7 @@ export function gatedDisk(disk: Disk, gate: () => Gate): Disk {
     <T>(done: DiskCallback<T>): DiskCallback<T> =>
     (result) =>
       gate().pass(() => done(result), 'disk');
-  const { moveAside } = disk;
+  const { kept } = disk;
   const written = <T>(done: DiskCallback<T>): DiskCallback<T> =>
     read<T>((result) => {
       const error = gate().writeError;
@@ -55,6 +55,12 @@ export function gatedDisk(disk: Disk, gate: () => Gate): Disk {
     truncate: (name, sizeBytes, done) => disk.truncate(name, sizeBytes, written(done)),
     replace: (name, chunks, done) => disk.replace(name, chunks, written(done)),
     remove: (name, done) => disk.remove(name, written(done)),
-    ...(moveAside && { moveAside: (names, done) => moveAside(names, written(done)) }),
+    ...(kept && {
+      kept: {
+        list: (done) => kept.list(read(done)),
+        change: (change, done) => kept.change(change, written(done)),
+        hasRoom: (snapshotBytes, done) => kept.hasRoom(snapshotBytes, read(done)),
+      },
+    }),
   };
 }

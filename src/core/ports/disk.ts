@@ -62,9 +62,39 @@ export interface Disk {
   replace(name: string, chunks: readonly Uint8Array[], done: DiskCallback<void>): void;
   /** Durably removes the file. Succeeds if the file does not exist. */
   remove(name: string, done: DiskCallback<void>): void;
-  /**
-   * Durably moves the files, in this order, to a place where nothing purges or overwrites them, and
-   * passes on the folders. A call after a crash continues with the same ones. Only Node has this.
-   */
-  readonly moveAside?: (names: readonly string[], done: DiskCallback<readonly string[]>) => void;
+  /** Without this, as in a tab and in the lab, a TRUNC or SNAP deletes the old history. */
+  readonly kept?: KeptFolders;
 }
+
+/**
+ * Folders with old histories, each of which is a data directory of its own. The operations are in order with those
+ * of the `Disk`, but an error leaves the disk usable.
+ */
+export interface KeptFolders {
+  list(done: DiskCallback<readonly KeptFolder[]>): void;
+  /** Completes once the change is durable. */
+  change(change: KeptChange, done: DiskCallback<void>): void;
+  /** Whether there is space for a snapshot of this size, and for the log to grow. */
+  hasRoom(snapshotBytes: number, done: DiskCallback<boolean>): void;
+}
+
+export interface KeptFolder {
+  /** Such as `superseded-1`. */
+  readonly name: string;
+  /** Where a person finds it. There are two if logs have their own directory. */
+  readonly paths: readonly string[];
+  readonly files: readonly string[];
+  readonly sizeBytes: number;
+  /** A wall time. */
+  readonly modifiedMs: number;
+}
+
+/** `name` is a file of the data directory. */
+export type KeptChange = { readonly folder: string } & (
+  | { readonly kind: 'create' }
+  | { readonly kind: 'remove' }
+  /** A link shares the file's bytes, so the file must never change in place. */
+  | { readonly kind: 'move' | 'link'; readonly name: string }
+  /** Copies the first `sizeBytes`. */
+  | { readonly kind: 'copy'; readonly name: string; readonly sizeBytes: number }
+);

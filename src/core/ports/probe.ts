@@ -103,7 +103,8 @@ export type PeerEvent = { readonly topic: 'peer' } & (
     }
   /** The server has stopped and will not restart by itself. */
   | { readonly type: 'stopped'; readonly cause: StopCause; readonly reason: string }
-  | { readonly type: 'warning'; readonly message: string }
+  /** `folder` is set if the message is about a folder with an old history. */
+  | { readonly type: 'warning'; readonly message: string; readonly folder?: string }
   /** A line from a server's text log that maps to no other event. `text` starts with a verb. */
   | { readonly type: 'logged'; readonly text: string; readonly weight: LogImportance }
 );

@@ -39,6 +39,7 @@ export const buildDatabaseOptions = (config: PeerConfig): ZKDatabaseOptions => (
   snapshotSizeFactor: config.snapshotSizeFactor,
   snapshotTrustEmpty: config.snapshotTrustEmpty,
   dbAutocreate: config.dbAutocreate,
+  purgeIntervalHours: config.purgeIntervalHours,
   gzipSnapshots: config.gzipSnapshots,
   initialZxidCounter: config.initialZxidCounter,
   digestEnabled: config.digestEnabled,

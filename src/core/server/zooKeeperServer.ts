@@ -168,6 +168,7 @@ export abstract class ZooKeeperServer implements SessionExpirer {
   /** Tracks the sessions of the database, builds the chain, and starts to accept requests. */
   startup(): void {
     assert(this.runState === 'initial', 'the server has already been started');
+    this.db.markServed();
     this.tracker = this.createSessionTracker();
     this.setupRequestProcessors();
     this.runState = 'running';

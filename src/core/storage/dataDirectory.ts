@@ -16,6 +16,10 @@ export const INITIALIZE_FILE = 'initialize';
  */
 export const INSTALLING_FILE = 'installingSnapshot';
 
+/** The folders of `historyKeeper.ts`. */
+export const isKeptFolderName = (name: string): boolean =>
+  /^(?:superseded|replaced)-[1-9]\d{0,14}$/.test(name);
+
 const LOG_NAME = /^log\.([0-9a-fA-F]{1,16})$/;
 const SNAPSHOT_NAME = /^snapshot\.([0-9a-fA-F]{1,16})(?:\.(?:gz|snappy))?$/;
 

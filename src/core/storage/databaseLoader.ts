@@ -4,10 +4,7 @@
  * otherwise start without transactions that it has acknowledged.
  */
 
-import type { Clock } from '../ports/clock.ts';
 import type { Disk } from '../ports/disk.ts';
-import type { Probe } from '../ports/probe.ts';
-import type { DataTreeOptions } from '../tree/treeContents.ts';
 import {
   zxid as asZxid,
   counterOf,
@@ -22,8 +19,10 @@ import { decodeTxn } from '../wire/txns.ts';
 import { logsFrom, readDirectory, type DataDirectory, type DataFile } from './dataDirectory.ts';
 import { applyTxn, createDatabaseState, type DatabaseState } from './databaseState.ts';
 import { inSequence } from './diskSteps.ts';
+import type { HistoryKeeper } from './historyKeeper.ts';
 import { finishInstallation } from './snapshotInstallation.ts';
 import { loadSnapshot, type LoadedSnapshot } from './snapshotReader.ts';
+import type { StorageContext } from './storageContext.ts';
 import {
   failure,
   type StorageDone,
@@ -38,12 +37,9 @@ import { follows } from './zxidOrder.ts';
 const MAX_SNAPSHOTS_TRIED_COUNT = 100;
 const NO_ZXID = asZxid(0n);
 
-export interface LoaderContext {
-  readonly disk: Disk;
-  readonly clock: Clock;
-  readonly probe: Probe;
-  readonly options: ZKDatabaseOptions;
-  readonly treeOptions: DataTreeOptions;
+export interface LoaderContext extends StorageContext {
+  /** Null if the disk keeps no old histories. */
+  readonly keeper: HistoryKeeper | null;
 }
 
 /** A database loaded from disk, with the file details that truncation needs. */
@@ -63,9 +59,11 @@ export interface LoadedState extends DatabaseState {
 
 /** Loads the full history. Durably truncates any torn log tails before it completes. */
 export function loadDatabase(context: LoaderContext, done: StorageDone<LoadedState>): void {
+  const load: StorageDone<void> = (ready) =>
+    ready.ok ? new DatabaseLoader(context, null, done).begin() : done(ready);
   finishInstallation(context, (finished) => {
-    if (!finished.ok) return done(finished);
-    new DatabaseLoader(context, null, done).begin();
+    if (finished.ok && context.keeper !== null) context.keeper.recover(load);
+    else load(finished);
   });
 }
 

@@ -9,16 +9,22 @@
  *    here no snapshot matches the marker, so it is discarded and the old history stays.
  * 2. Write `snapshot.<zxid>` atomically. This is the commit point: after a crash from here on the
  *    marker matches, and the next load resumes at step 3.
- * 3. Remove all other snapshots and all logs. If a standalone server wrote them, they may be the only
- *    copy of its data, and are moved aside instead. This step is idempotent.
+ * 3. Remove all other snapshots and all logs, or let the `HistoryKeeper` move them. This step is
+ *    idempotent.
  * 4. Remove the marker.
  */
 
 import type { Disk, DiskCallback } from '../ports/disk.ts';
-import type { World } from '../ports/world.ts';
-import { epochOf, zxid as asZxid, type Zxid } from '../wire/ids.ts';
-import { INSTALLING_FILE, readDirectory, isGzipped, type DataFile } from './dataDirectory.ts';
+import { zxid as asZxid, type Zxid } from '../wire/ids.ts';
+import {
+  INITIALIZE_FILE,
+  INSTALLING_FILE,
+  readDirectory,
+  isGzipped,
+  type DataFile,
+} from './dataDirectory.ts';
 import { inSequence } from './diskSteps.ts';
+import type { HistoryKeeper } from './historyKeeper.ts';
 import { lastSealBytes } from './snapshotEnd.ts';
 import { readFinalSealChecksum, SEAL_BYTES } from './snapshotFormat.ts';
 import { tooLargeError } from './snapshotStream.ts';
@@ -30,7 +36,10 @@ const MAX_MARKER_BYTES = 128;
 /** A gzip file ends with the CRC-32 and the size of its content. */
 const GZIP_TRAILER_BYTES = 8;
 
-type Ports = Pick<World, 'disk' | 'probe'>;
+interface Ports {
+  readonly disk: Disk;
+  readonly keeper: HistoryKeeper | null;
+}
 
 interface Marker {
   readonly zxid: Zxid;
@@ -39,25 +48,30 @@ interface Marker {
   readonly seal: number;
 }
 
-/** Passes the names of the superseded files to `done`. */
+/** `last` is the last zxid of the old history. Passes the names of the superseded files to `done`. */
 export function installSnapshot(
   ports: Ports,
-  zxid: Zxid,
+  { last, zxid }: { readonly last: Zxid; readonly zxid: Zxid },
   { file, chunks, sizeBytes, isTooLarge }: ReceivedSnapshot,
   done: StorageDone<readonly string[]>,
 ): void {
-  const { disk } = ports;
+  const { disk, keeper } = ports;
   // The empty flush keeps the callback asynchronous.
   if (isTooLarge) return disk.flush(() => done(tooLargeError(file)));
   const seal = checksumOf(file, lastSealBytes(chunks));
   if (seal === null) throw new RangeError('the snapshot does not end with a seal');
   const marker = { zxid, sizeBytes, seal };
-  inSequence(
-    [
-      (next) => disk.replace(INSTALLING_FILE, [asciiOf(formatMarker(marker))], next),
-      (next) => disk.replace(file, chunks, next),
-    ],
-    (result) => (result.ok ? supersede(ports, file, done) : done(result)),
+  const install = (): void =>
+    inSequence(
+      [
+        (next) => disk.replace(INSTALLING_FILE, [asciiOf(formatMarker(marker))], next),
+        (next) => disk.replace(file, chunks, next),
+      ],
+      (result) => (result.ok ? supersede(ports, file, done) : done(result)),
+    );
+  if (keeper === null) return install();
+  keeper.beforeSnapshot(last, zxid, { name: file, sizeBytes }, (prepared) =>
+    prepared.ok ? install() : done(prepared),
   );
 }
 
@@ -88,41 +102,22 @@ export function finishInstallation(ports: Ports, done: StorageDone<void>): void 
 
 /** Steps 3 and 4. */
 function supersede(ports: Ports, installed: string, done: StorageDone<readonly string[]>): void {
-  const { disk } = ports;
+  const { disk, keeper } = ports;
   disk.list((listed) => {
     if (!listed.ok) return done(listed);
-    const { logs, snapshots } = readDirectory(listed.value);
+    const { logs, snapshots, hasInitializeFile } = readDirectory(listed.value);
     const files = [...snapshots, ...logs].filter(({ name }) => name !== installed);
     const superseded = files.map(({ name }) => name);
     const remove = (name: string) => (next: DiskCallback<void>) => disk.remove(name, next);
-    const steps =
-      disk.moveAside !== undefined && isStandaloneHistory(files)
-        ? [(next: DiskCallback<void>) => keepFiles(ports, files, next)]
-        : superseded.map(remove);
-    inSequence([...steps, remove(INSTALLING_FILE)], (result) =>
-      done(result.ok ? { ok: true, value: superseded } : result),
-    );
-  });
-}
-
-/** Only a standalone server writes in epoch 0. Every server starts with `snapshot.0`. */
-const isStandaloneHistory = (files: readonly DataFile[]): boolean =>
-  files.some(({ zxid }) => zxid > 0n) && files.every(({ zxid }) => epochOf(zxid) === 0n);
-
-function keepFiles(
-  { disk, probe }: Ports,
-  files: readonly DataFile[],
-  done: DiskCallback<void>,
-): void {
-  // Oldest first, so that what a crash leaves behind is still such a history.
-  const names = [...files]
-    .sort((one, other) => Number(one.zxid - other.zxid))
-    .map(({ name }) => name);
-  disk.moveAside?.(names, (moved) => {
-    if (!moved.ok) return done(moved);
-    const message = `The leader's snapshot has replaced the data that a standalone server wrote here. The old files are in ${moved.value.join(' and ')}`;
-    if (probe.watches('peer')) probe.emit({ topic: 'peer', type: 'warning', message });
-    done({ ok: true, value: undefined });
+    const markers = [...(hasInitializeFile ? [INITIALIZE_FILE] : []), INSTALLING_FILE];
+    const finish: StorageDone<void> = (cleared) => {
+      if (!cleared.ok) return done(cleared);
+      inSequence(markers.map(remove), (result) =>
+        done(result.ok ? { ok: true, value: superseded } : result),
+      );
+    };
+    if (keeper === null) inSequence(superseded.map(remove), finish);
+    else keeper.afterSnapshot(files, finish);
   });
 }
 

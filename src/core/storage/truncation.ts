@@ -25,10 +25,13 @@ import { endsWithSeal } from './snapshotEnd.ts';
 import { failure, type StorageDone } from './storageError.ts';
 import { LOG_HEADER_BYTES } from './txnLogFormat.ts';
 
-/** Fails with `cannotTruncate`, changing nothing, unless the history can end at exactly `zxid`. */
+/**
+ * Fails with `cannotTruncate`, changing nothing, unless the history can end at exactly `zxid`. It now
+ * ends at `last`.
+ */
 export function truncateDatabase(
   context: LoaderContext,
-  zxid: Zxid,
+  { last, zxid }: { readonly last: Zxid; readonly zxid: Zxid },
   done: StorageDone<LoadedState>,
 ): void {
   loadDatabaseUpTo(context, zxid, (loaded) => {
@@ -37,7 +40,8 @@ export function truncateDatabase(
       return done(failure('cannotTruncate', '', describeFailure(loaded.value, zxid)));
     }
     const { steps, removed } = planTruncation(context, loaded.value, zxid);
-    inSequence(steps, (result) => {
+    const truncate: DiskStep = (next) => inSequence(steps, next);
+    const finish: StorageDone<void> = (result) => {
       if (!result.ok) return done(result);
       const { probe } = context;
       if (probe.watches('storage')) {
@@ -45,7 +49,10 @@ export function truncateDatabase(
       }
       if (isRuleOff(context.treeOptions.switches, 'fix-1549')) reloadNewest(context, zxid, done);
       else done(loaded);
-    });
+    };
+    const history = { from: last, base: loaded.value.snapshot };
+    if (context.keeper === null) truncate(finish);
+    else context.keeper.aroundTruncation(zxid, history, truncate, finish);
   });
 }
 

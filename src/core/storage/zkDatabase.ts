@@ -9,7 +9,7 @@ import type { DiskError, DiskResult, DiskCallback } from '../ports/disk.ts';
 import type { World } from '../ports/world.ts';
 import type { DataTree } from '../tree/dataTree.ts';
 import type { ProcessTxnResult } from '../tree/treeTransactions.ts';
-import { epochOf, zxid as asZxid, zxidToString, type SessionId, type Zxid } from '../wire/ids.ts';
+import { zxid as asZxid, zxidToString, type SessionId, type Zxid } from '../wire/ids.ts';
 import { maxFieldBytes } from '../wire/jute.ts';
 import type { Txn, TxnDigest, TxnHeader } from '../wire/txns.ts';
 import type { CommittedProposal } from './committedLog.ts';
@@ -18,6 +18,7 @@ import { loadDatabase, type LoadedState, type LoaderContext } from './databaseLo
 import { applyTxn, createDatabaseState, type DatabaseState } from './databaseState.ts';
 import { ExclusiveTasks } from './exclusiveTasks.ts';
 import { FrozenDatabase } from './frozenDatabase.ts';
+import { HistoryKeeper } from './historyKeeper.ts';
 import { purgeTxnLog, type PurgeProgress } from './purgeTxnLog.ts';
 import { installSnapshot } from './snapshotInstallation.ts';
 import { SnapshotStreamLoader } from './snapshotStreamLoader.ts';
@@ -110,7 +111,9 @@ export class ZKDatabase {
         }
       },
     };
-    this.#context = { clock, disk, probe, options, treeOptions };
+    const context = { clock, disk, probe, options, treeOptions };
+    const keeper = disk.kept === undefined ? null : new HistoryKeeper(context, disk.kept);
+    this.#context = { ...context, keeper };
     this.#failed = failed;
     this.#writer = new TxnLogWriter(disk, (error) => this.#fail(error));
     this.#state = createDatabaseState(options, treeOptions);
@@ -171,6 +174,11 @@ export class ZKDatabase {
       }
       done(SUCCESS);
     });
+  }
+
+  /** Call when clients may see this history, or a quorum may depend on it. */
+  markServed(): void {
+    this.#context.keeper?.served();
   }
 
   /** Clears the in-memory state without touching the disk. */
@@ -373,12 +381,7 @@ export class ZKDatabase {
       this.flush((flushed) => {
         if (!flushed.ok) return finish(flushed);
         const last = this.#lastDurableZxid;
-        // A SNAP keeps these files, and a truncation would not.
-        if (this.#context.disk.moveAside !== undefined && last > zxid && epochOf(last) === 0n) {
-          const message = `Cannot truncate to ${zxidToString(zxid)}: a standalone server has committed transactions up to ${zxidToString(last)}.`;
-          return finish(failure('cannotTruncate', '', message));
-        }
-        truncateDatabase(this.#context, zxid, (truncated) => {
+        truncateDatabase(this.#context, { last, zxid }, (truncated) => {
           if (!truncated.ok) return finish(this.#failOnError(truncated));
           this.#adopt(truncated.value);
           this.tree.lastProcessedZxid = zxid;
@@ -409,8 +412,10 @@ export class ZKDatabase {
       // written after it.
       this.#writer.roll();
       const received = loader.finish(zxid);
-      installSnapshot(this.#context, zxid, received, (installed) => {
+      const last = this.#lastAppendedZxid;
+      installSnapshot(this.#context, { last, zxid }, received, (installed) => {
         if (!installed.ok) return finish(this.#failOnError(installed));
+        this.#context.keeper?.snapshotReceived();
         const { options, treeOptions } = this.#context;
         this.#snapshotSizeBytes = received.sizeBytes;
         this.#setState(createDatabaseState(options, treeOptions, received), zxid);
@@ -487,7 +492,7 @@ export class ZKDatabase {
 
   /**
    * Keeps the newest `retainCount` (at least 3) snapshots and the logs they need, and removes the
-   * rest. Passes the names of the removed files to `done`.
+   * rest, and then the old histories that are due. Passes the names of the removed files to `done`.
    *
    * Removing many files can take longer than `initLimit`, so other operations go first. The purge
    * then lists the files again, since a truncation may have changed which of them are needed.
@@ -497,10 +502,18 @@ export class ZKDatabase {
     const resume: StorageDone<PurgeProgress> = (purged) => {
       if (!purged.ok) return done(purged);
       for (const name of purged.value.removed) removed.push(name);
-      if (purged.value.isComplete) done({ ok: true, value: removed });
+      if (purged.value.isComplete) this.#purgeKeptFolders({ ok: true, value: removed }, done);
       else this.#purgeUntilContended(retainCount, resume);
     };
     this.#purgeUntilContended(retainCount, resume);
+  }
+
+  #purgeKeptFolders<T>(result: StorageResult<T>, done: StorageDone<T>): void {
+    const { keeper } = this.#context;
+    if (keeper === null) return done(result);
+    this.#exclusively(done, (finish) =>
+      keeper.purge(this.#snapshotSizeBytes, () => finish(result)),
+    );
   }
 
   #purgeUntilContended(retainCount: number, done: StorageDone<PurgeProgress>): void {

@@ -22,6 +22,8 @@ export interface ZKDatabaseOptions {
    * that begins there; null for 0.
    */
   readonly initialZxidCounter: bigint | null;
+  /** `autopurge.purgeInterval`; with 0, nothing removes the folders with old histories. */
+  readonly purgeIntervalHours: number;
   /** `snapshot.compression.method=gz` */
   readonly gzipSnapshots: boolean;
   /** `digest.enabled` */
@@ -38,6 +40,7 @@ export const DEFAULT_DATABASE_OPTIONS: ZKDatabaseOptions = {
   snapshotTrustEmpty: false,
   dbAutocreate: true,
   initialZxidCounter: null,
+  purgeIntervalHours: 0,
   gzipSnapshots: false,
   digestEnabled: true,
   extendedTypesEnabled: false,

@@ -28,9 +28,10 @@ import type {
   DiskResult,
   DiskCallback,
   FileEntry,
+  KeptFolders,
 } from '../../core/ports/disk.ts';
 import { setImmediate } from './realTimers.ts';
-import { moveAside } from './moveAside.ts';
+import { KeptDirectories } from './keptDirectories.ts';
 import { renameFile } from './renameFile.ts';
 import { syncFolder } from './syncFolder.ts';
 
@@ -81,14 +82,18 @@ interface Replacing {
   readonly finished: Promise<void>;
 }
 
-/** The partial file is gone, so the state of the disk is still known. */
-class SnapshotDoesNotFit extends Error {}
+/** The state of the server's files is still known, as after a snapshot that did not fit and is gone. */
+class HarmlessFailure extends Error {}
+
+/** An I/O error breaks the disk, so every later operation fails with it. */
+const reportedByNextOperation = (): void => {};
 
 export class FileDisk implements Disk {
   readonly prefersLargeGroups = true;
   readonly #options: FileDiskOptions;
   readonly #dataFolder: string;
   readonly #logFolder: string;
+  readonly #kept: KeptDirectories;
   readonly #appended = new Map<string, Appended>();
   readonly #operations: Operation[] = [];
   readonly #replacing = new Map<string, Replacing>();
@@ -105,6 +110,7 @@ export class FileDisk implements Disk {
     mkdirSync(this.#logFolder, { recursive: true });
     accessSync(this.#dataFolder, constants.R_OK | constants.W_OK);
     accessSync(this.#logFolder, constants.R_OK | constants.W_OK);
+    this.#kept = new KeptDirectories(this.#dataFolder, this.#logFolder);
     this.#removeUnfinishedSnapshots();
   }
 
@@ -192,18 +198,21 @@ export class FileDisk implements Disk {
     });
   }
 
-  readonly moveAside = (names: readonly string[], done: DiskCallback<readonly string[]>): void => {
-    this.#enqueue('', done, async () => {
-      await Promise.all([...this.#replacing.values()].map(({ finished }) => finished));
-      this.#writePending();
-      await this.#syncAppended();
-      for (const name of names) this.#closeFile(name);
-      const { dataDir, dataLogDir } = this.#options;
-      return moveAside(
-        [dataDir, dataLogDir],
-        names.map((name) => this.#path(name)),
-      );
-    });
+  readonly kept: KeptFolders = {
+    list: (done) => this.#enqueueKept(done, () => this.#kept.list()),
+    hasRoom: (snapshotBytes, done) =>
+      this.#enqueueKept(done, () => this.#kept.hasRoom(snapshotBytes)),
+    change: (change, done) => {
+      // The file must be complete and durable under its old name first.
+      if ('name' in change) {
+        this.#enqueue(change.name, reportedByNextOperation, async () => {
+          this.#writePending();
+          await this.#syncAppended();
+          if (change.kind === 'move') this.#closeFile(change.name);
+        });
+      }
+      this.#enqueueKept(done, () => this.#kept.change(change));
+    },
   };
 
   /** Closes the files once all operations have completed. */
@@ -241,6 +250,13 @@ export class FileDisk implements Disk {
     this.#work();
   }
 
+  /** A failure in a kept folder says nothing about the server's own files. */
+  #enqueueKept<T>(done: DiskCallback<T>, run: () => Promise<T>): void {
+    this.#enqueue('', done, () =>
+      run().catch((cause: unknown) => Promise.reject(new HarmlessFailure('', { cause }))),
+    );
+  }
+
   /** `beforeDone` is called just before the callback. */
   async #complete<T>(
     file: string,
@@ -259,8 +275,8 @@ export class FileDisk implements Disk {
     try {
       return { ok: true, value: await run() };
     } catch (cause) {
-      const error = toDiskError(file, cause instanceof SnapshotDoesNotFit ? cause.cause : cause);
-      if (error.kind !== 'missing' && !(cause instanceof SnapshotDoesNotFit)) this.#broken = error;
+      const error = toDiskError(file, cause instanceof HarmlessFailure ? cause.cause : cause);
+      if (error.kind !== 'missing' && !(cause instanceof HarmlessFailure)) this.#broken = error;
       return { ok: false, error };
     }
   }
@@ -328,7 +344,7 @@ export class FileDisk implements Disk {
       // Frees the space, which others may need on a full disk.
       await rm(temporary, { force: true });
       const isHarmless = name.startsWith('snapshot.') && toDiskError(name, error).kind === 'full';
-      throw isHarmless ? new SnapshotDoesNotFit(name, { cause: error }) : error;
+      throw isHarmless ? new HarmlessFailure(name, { cause: error }) : error;
     }
     await this.#syncFolder(name);
   }

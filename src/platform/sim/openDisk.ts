@@ -12,6 +12,7 @@ import type {
   DiskResult,
   DiskCallback,
   FileEntry,
+  KeptFolders,
 } from '../../core/ports/disk.ts';
 import type { SimClock } from './simClock.ts';
 import type { Operation, ReplaceOperation, SimDisk } from './simDisk.ts';
@@ -21,6 +22,7 @@ const MAX_QUEUED_OPERATIONS_COUNT = 1_000_000;
 
 export class OpenDisk implements Disk {
   readonly prefersLargeGroups: boolean;
+  kept?: KeptFolders;
   readonly #medium: SimDisk;
   readonly #clock: SimClock;
   #queue: Operation[] = [];

@@ -4,7 +4,13 @@
  */
 
 import { assert } from '../../core/base/assert.ts';
-import type { Disk, DiskError, DiskCallback, FileEntry } from '../../core/ports/disk.ts';
+import type {
+  Disk,
+  DiskError,
+  DiskCallback,
+  FileEntry,
+  KeptFolders,
+} from '../../core/ports/disk.ts';
 import { OpenDisk } from './openDisk.ts';
 import type { SimClock, SimTime } from './simClock.ts';
 import { SimFile } from './simFile.ts';
@@ -104,6 +110,8 @@ export class SimDisk {
   #changed: ((change: DurableChange) => void) | null = null;
   /** Called at each {@link DiskCrashPoint}. May crash the machine. */
   stepping: ((step: DiskCrashPoint) => void) | null = null;
+  /** Set by tests of a server on files. The lab keeps no old histories. */
+  openKeptFolders: ((disk: Disk) => KeptFolders) | null = null;
 
   constructor(time: SimTime, random: SimRandom, options: SimDiskOptions = DEFAULT_DISK) {
     this.#time = time;
@@ -116,6 +124,7 @@ export class SimDisk {
     this.#owner?.fence();
     const owner = new OpenDisk(this, clock, this.#options.prefersLargeGroups === true);
     this.#owner = owner;
+    if (this.openKeptFolders !== null) owner.kept = this.openKeptFolders(owner);
     return owner;
   }
 

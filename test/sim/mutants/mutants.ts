@@ -333,8 +333,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'TRUNC leaves the files on disk unchanged',
     file: 'core/storage/truncation.ts',
-    from: '    inSequence(steps, (result) => {',
-    to: '    inSequence(steps.slice(0, 0), (result) => {',
+    from: 'inSequence(steps, next);',
+    to: 'inSequence(steps.slice(0, 0), next);',
     issues: ['ZOOKEEPER-5094'],
   },
   {

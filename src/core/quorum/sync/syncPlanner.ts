@@ -191,7 +191,7 @@ function planFromHistory(
   }
   if (epochOf(next.zxid) !== epochOf(peerLastZxid)) {
     const reason =
-      'it has transactions of an older epoch that were never committed, and TRUNC cannot cross an epoch';
+      'it has transactions of an older epoch that the leader lacks, and TRUNC cannot cross an epoch';
     return { ...snapshot(lastProcessedZxid, reason), cause: 'uncommitted' };
   }
   if (gap !== null) return snapshot(lastProcessedZxid, gap);
@@ -201,7 +201,7 @@ function planFromHistory(
     proposals,
     lastQueuedZxid,
     cause: 'uncommitted',
-    reason: `it has transactions after ${zxidToString(common)} that were never committed`,
+    reason: `it has transactions after ${zxidToString(common)} that the leader lacks`,
   };
 }
 

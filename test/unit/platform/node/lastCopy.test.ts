@@ -1,7 +1,16 @@
-/** A standalone server's files survive a leader's snapshot, and a full disk does not keep it from starting. */
+/** A server's files survive a leader's TRUNC or SNAP, and a full disk does not keep it from starting. */
 
-import { mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { open } from 'node:fs/promises';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import { open, rename, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -20,13 +29,20 @@ import { nodeClock, nodeRandom } from '../../../../src/platform/node/nodeClock.t
 import { PipeNetwork } from '../../../../src/room/transport/pipeNetwork.ts';
 import { createsAfter, StorageWorld, z, zxidsIn } from '../../core/storage/storageWorld.ts';
 
+vi.mock('node:fs/promises', { spy: true });
+const real = await vi.importActual<typeof import('node:fs/promises')>('node:fs/promises');
+
 let root: string;
 let warnings: string[];
 
 beforeEach(() => {
   const folder = mkdtempSync(join(tmpdir(), 'tabkeeper-copy-'));
   [root, warnings] = [folder, []];
-  return () => rmSync(folder, { recursive: true, force: true });
+  return () => {
+    vi.mocked(rename).mockReset();
+    vi.mocked(statfs).mockReset();
+    rmSync(folder, { recursive: true, force: true });
+  };
 });
 
 const probe = {
@@ -36,7 +52,7 @@ const probe = {
 
 function openDisk(below = ''): FileDisk {
   const [dataDir = '', dataLogDir = ''] = ['data', 'logs'].map((name) => join(root, name, below));
-  const disk = new FileDisk({ dataDir, dataLogDir, preAllocSizeBytes: 0, forceSync: false });
+  const disk = new FileDisk({ dataDir, dataLogDir, preAllocSizeBytes: 8192, forceSync: false });
   onTestFinished(() => disk.close());
   return disk;
 }
@@ -48,8 +64,9 @@ const call = <T>(begin: (done: StorageDone<T>) => void): Promise<T> =>
     ),
   );
 
-async function load(disk: Disk = openDisk()): Promise<ZKDatabase> {
-  const db = new ZKDatabase({ clock: nodeClock, disk, probe }, DEFAULT_DATABASE_OPTIONS, () => {});
+async function load(disk: Disk = openDisk(), purgeIntervalHours = 1): Promise<ZKDatabase> {
+  const options = { ...DEFAULT_DATABASE_OPTIONS, purgeIntervalHours };
+  const db = new ZKDatabase({ clock: nodeClock, disk, probe }, options, () => {});
   await call((done) => db.load(done));
   return db;
 }
@@ -71,17 +88,20 @@ async function writeHistory(epoch = 0, logCount = 2) {
 }
 
 /** Installs the snapshot of a leader without data. */
-function install(db: ZKDatabase, epoch = 1): Promise<void> {
+function install(db: ZKDatabase, epoch = 1, counter = 0): Promise<void> {
   const leader = new StorageWorld();
   leader.load();
   const [stream, loader] = [leader.db.beginSnapshotStream(), db.beginSnapshotLoad()];
   for (let slice = stream.next(); slice !== null; slice = stream.next()) loader.push(slice);
-  return call((done) => db.installSnapshot(loader, z(epoch, 0), done));
+  return call((done) => db.installSnapshot(loader, z(epoch, counter), done));
 }
 
 const list = (...path: string[]): string[] => readdirSync(join(root, ...path)).sort();
 
-/** Lets `count` changes of single files happen. Calls `crashed` in place of the next. */
+const truncate = (db: ZKDatabase, epoch: number, counter: number): Promise<unknown> =>
+  call((done) => db.truncateLog(z(epoch, counter), done));
+
+/** Lets `count` changes happen. Calls `crashed` in place of the next. */
 function crashAfter(count: number, crashed: () => void): Disk {
   const disk = openDisk();
   let left = count;
@@ -90,81 +110,212 @@ function crashAfter(count: number, crashed: () => void): Disk {
     read: (...args) => disk.read(...args),
     append: (...args) => disk.append(...args),
     flush: (done) => disk.flush(done),
-    truncate: (...args) => disk.truncate(...args),
+    truncate: (...args) => (left-- > 0 ? disk.truncate(...args) : crashed()),
     replace: (...args) => (left-- > 0 ? disk.replace(...args) : crashed()),
     remove: (...args) => (left-- > 0 ? disk.remove(...args) : crashed()),
-    moveAside: (names, done) => {
-      const moved = names.slice(0, left);
-      left -= moved.length;
-      disk.moveAside(moved, moved.length < names.length ? crashed : done);
+    kept: {
+      ...disk.kept,
+      change: (...args) => (left-- > 0 ? disk.kept.change(...args) : crashed()),
     },
   };
 }
 
-describe('a snapshot that replaces a standalone server’s history', () => {
-  it('leaves the old files as a data directory, and says where', async () => {
-    const written = await writeHistory();
+/** Nothing can be renamed out of a `version-2`. */
+function mountVersionFolders(): void {
+  const mountOf = (path: unknown) => /^.*?(?:data|logs).version-2/.exec(String(path))?.[0];
+  vi.mocked(rename).mockImplementation((from, to) =>
+    mountOf(from) === mountOf(to)
+      ? real.rename(from, to)
+      : Promise.reject(Object.assign(new Error('cross-device link'), { code: 'EXDEV' })),
+  );
+}
+
+const loadKept = async (name: string) => zxidsIn(await load(openDisk(name)));
+
+describe.each([
+  ['SNAP', 'replaced-1', 0, (db: ZKDatabase) => install(db)],
+  ['SNAP', 'superseded-1', 1, (db: ZKDatabase) => install(db, 2)],
+  [
+    'SNAP with the name of its own snapshot',
+    'superseded-1',
+    1,
+    (db: ZKDatabase) => install(db, 1, 2),
+  ],
+  ['TRUNC', 'replaced-1', 0, (db: ZKDatabase) => truncate(db, 0, 1)],
+  ['TRUNC', 'superseded-1', 1, (db: ZKDatabase) => truncate(db, 1, 1)],
+] as const)('before a %s, the folder %s', (_sync, name, epoch, synchronize) => {
+  it('gets the old history, and the log says where', async () => {
+    const written = await writeHistory(epoch);
     const db = await load();
-    await install(db);
+    await synchronize(db);
     await call((done) => db.purge(3, done));
-    expect([list('data', 'version-2'), list('logs', 'version-2')]).toEqual([
-      ['snapshot.100000000'],
-      [],
-    ]);
-    expect(zxidsIn(await load(openDisk('replaced-1')))).toEqual(written);
-    const folders = ['data', 'logs'].map((name) => join(root, name, 'replaced-1'));
-    expect(warnings).toEqual([expect.stringContaining(folders.join(' and '))]);
+    expect(zxidsIn(await load()).length).toBeLessThan(2);
+    const folders = ['data', 'logs'].map((directory) => join(root, directory, name));
+    expect(warnings).toEqual([expect.stringContaining(`are in ${folders.join(' and ')} (`)]);
+    expect(warnings[0]).toMatch(
+      new RegExp(`zxid 0x${z(epoch, 4).toString(16)} to 0x.*[1-9].*B\\)$`),
+    );
+    // The log of the folder alone would rebuild the same tree from an older snapshot.
+    rmSync(join(root, 'data', name, 'version-2', 'snapshot.0'), { force: true });
+    expect(await loadKept(name)).toEqual(written);
   });
 
-  // The marker, the snapshot, four old files, and the marker's removal.
-  it.each([0, 1, 2, 3, 4, 5, 6])('loses no file in a crash after %i steps', async (count) => {
-    const written = await writeHistory();
-    await new Promise<void>((crashed) => void load(crashAfter(count, crashed)).then(install));
-    const isInstalled = count >= 2;
-    expect(zxidsIn(await load())).toEqual(isInstalled ? [] : written);
-    if (!isInstalled) await install(await load());
-    expect(list('data')).toEqual(['replaced-1', 'version-2']);
-    expect(list('data', 'replaced-1', 'version-2')).toEqual(['snapshot.0', 'snapshot.2']);
-    expect(list('logs', 'replaced-1', 'version-2')).toEqual(['log.1', 'log.3']);
-  });
+  it('is the only one, and complete, after a crash at any step', async () => {
+    let count = 0;
+    for (let hasCrashed = true; hasCrashed; count++) {
+      for (const directory of list()) rmSync(join(root, directory), { recursive: true });
+      const written = await writeHistory(epoch);
+      hasCrashed = await new Promise((ended, failed) => {
+        const disk = crashAfter(count, () => ended(true));
+        load(disk)
+          .then(synchronize)
+          .then(() => ended(false), failed);
+      });
+      const db = await load();
+      if (zxidsIn(db).length > 1) await synchronize(db);
+      expect([list('data'), list('logs')]).toEqual([0, 1].map(() => [name, 'version-2']));
+      expect(list('data', 'version-2').filter((file) => !file.startsWith('snapshot.'))).toEqual([]);
+      expect(await loadKept(name)).toEqual(written);
+    }
+    expect(count).toBeGreaterThan(8);
+  }, 30_000);
 
-  it('does not overwrite the files of an earlier time', async () => {
-    const first = await writeHistory();
-    await install(await load());
-    rmSync(join(root, 'data', 'version-2'), { recursive: true });
-    const second = await writeHistory(0, 3);
-    await install(await load());
-    expect(zxidsIn(await load(openDisk('replaced-1')))).toEqual(first);
-    expect(zxidsIn(await load(openDisk('replaced-2')))).toEqual(second);
-  });
-
-  it('fails without deleting anything until the files can be moved', async () => {
-    const written = await writeHistory();
-    writeFileSync(join(root, 'logs', 'replaced-1'), 'in the way');
-    await expect(install(await load())).rejects.toThrow('replaced-1');
-    await expect(load()).rejects.toThrow('replaced-1');
-    renameSync(join(root, 'logs', 'replaced-1'), join(root, 'logs', 'other'));
-    await load();
-    expect(zxidsIn(await load(openDisk('replaced-1')))).toEqual(written);
-  });
-
-  it('takes the place of a truncation, which would delete transactions', async () => {
-    const written = await writeHistory();
-    const db = await load();
-    const result = await new Promise((done) => db.truncateLog(z(0, 0), done));
-    expect(result).toMatchObject({ error: { kind: 'cannotTruncate' } });
-    expect(zxidsIn(await load())).toEqual(written);
+  it('is inside a version-2 that is a mount point', async () => {
+    const written = await writeHistory(epoch);
+    mountVersionFolders();
+    await synchronize(await load());
+    expect(list('data')).toEqual(['version-2']);
+    expect(warnings[0]).toContain(join(root, 'data', 'version-2', name));
+    expect(await loadKept(join('version-2', name))).toEqual(written);
+    expect(zxidsIn(await load()).length).toBeLessThan(2);
   });
 });
 
-it.each([
-  ['an empty', 0],
-  ['a member’s', 2],
-])('%s history is deleted when a snapshot replaces it', async (_whose, logCount) => {
-  await writeHistory(1, logCount);
-  await install(await load(), 2);
+describe('the copy before a TRUNC', () => {
+  const stat = (...path: string[]) => statSync(join(root, ...path));
+  const kept = ['superseded-1', 'version-2'];
+
+  it('links the newest snapshot, and copies only the later log, without padding', async () => {
+    await writeHistory(1);
+    await truncate(await load(), 1, 3);
+    expect([list('data', ...kept), list('logs', ...kept)]).toEqual([
+      ['snapshot.100000002'],
+      ['log.100000003'],
+    ]);
+    expect(stat('data', ...kept, 'snapshot.100000002').nlink).toBe(2);
+    expect(stat('logs', ...kept, 'log.100000003').nlink).toBe(1);
+    expect(stat('logs', ...kept, 'log.100000003').size).toBeLessThan(1000);
+  });
+
+  it('passes over a damaged snapshot', async () => {
+    const written = await writeHistory(1);
+    const file = await open(join(root, 'data', 'version-2', 'snapshot.100000002'), 'r+');
+    await file.write('damage', 60);
+    await file.close();
+    await truncate(await load(), 1, 1);
+    expect(await loadKept('superseded-1')).toEqual(written);
+  });
+});
+
+it('a second history gets a folder of its own', async () => {
+  const first = await writeHistory();
+  await install(await load());
+  rmSync(join(root, 'data', 'version-2'), { recursive: true });
+  const second = await writeHistory(0, 3);
+  await install(await load());
+  expect([await loadKept('replaced-1'), await loadKept('replaced-2')]).toEqual([first, second]);
+});
+
+it('an empty history is not kept, nor a snapshot that the server has received but not served', async () => {
+  const db = await load();
+  await install(db, 1, 5);
+  await install(db, 2);
   expect([list('data'), list('logs'), warnings]).toEqual([['version-2'], ['version-2'], []]);
   expect(list('data', 'version-2')).toEqual(['snapshot.200000000']);
+  await install(await load(), 3);
+  expect(list('data', 'superseded-1', 'version-2')).toEqual(['snapshot.200000000']);
+});
+
+it.each([false, true])(
+  'a move that version 1.2.0 began is completed (mount point: %s)',
+  async (isMounted) => {
+    const written = await writeHistory();
+    // The marker, the folder, and the leader's snapshot with its own marker.
+    await new Promise<void>(
+      (crashed) => void load(crashAfter(4, crashed)).then((db) => install(db)),
+    );
+    rmSync(join(root, 'data', 'version-2', 'keepingHistory'));
+    const first = (...folder: string[]) => join(root, 'data', ...folder, 'version-2', 'snapshot.0');
+    if (isMounted) mountVersionFolders();
+    else renameSync(first(), first('replaced-1'));
+    expect(zxidsIn(await load())).toEqual([]);
+    expect(await loadKept(join(isMounted ? 'version-2' : '', 'replaced-1'))).toEqual(written);
+  },
+);
+
+it('a folder with moved files stays if the leader’s snapshot is deleted by hand', async () => {
+  await writeHistory(1);
+  await new Promise<void>(
+    (crashed) => void load(crashAfter(6, crashed)).then((db) => install(db, 2)),
+  );
+  rmSync(join(root, 'data', 'version-2', 'snapshot.200000000'));
+  await load();
+  expect(list('data', 'superseded-1', 'version-2')).toEqual(['snapshot.100000002']);
+});
+
+describe('autopurge', () => {
+  const DAY_MS = 24 * 3_600_000;
+
+  function makeFolders(ageDays: Record<string, number>): void {
+    for (const [name, days] of Object.entries(ageDays)) {
+      for (const directory of ['data', 'logs']) {
+        mkdirSync(join(root, directory, name, 'version-2'), { recursive: true });
+        const time = new Date(Date.now() - days * DAY_MS);
+        utimesSync(join(root, directory, name), time, time);
+      }
+    }
+  }
+
+  /** The disk has this much space once the folder is gone, and none before. */
+  function fillDiskUntilRemoved(name: string): void {
+    vi.mocked(statfs).mockImplementation(async (path) => {
+      const stats = await real.statfs(path);
+      return list('data').includes(name) ? { ...stats, bavail: 0 } : stats;
+    });
+  }
+
+  async function purge(): Promise<void> {
+    const db = await load();
+    await call((done) => db.purge(3, done));
+  }
+
+  it('removes a member’s history after seven days, and says so', async () => {
+    makeFolders({ 'replaced-1': 99, 'superseded-1': 7.1, 'superseded-2': 6.9, 'superseded-x': 99 });
+    await purge();
+    for (const directory of ['data', 'logs'])
+      expect(list(directory)).toEqual(['replaced-1', 'superseded-2', 'superseded-x', 'version-2']);
+    expect(warnings).toEqual([expect.stringMatching(/^Purged .*superseded-1 .*seven days old$/)]);
+  });
+
+  it('removes the oldest first on a full disk, until there is room', async () => {
+    makeFolders({ 'replaced-1': 4, 'superseded-9': 3, 'superseded-10': 2, 'superseded-11': 1 });
+    fillDiskUntilRemoved('superseded-10');
+    await purge();
+    expect(list('data')).toEqual(['replaced-1', 'superseded-11', 'version-2']);
+    expect(warnings).toEqual(
+      [9, 10].map((number) => expect.stringMatching(`superseded-${number} .*disk is full$`)),
+    );
+  });
+
+  it.each([
+    [1, []],
+    [0, ['superseded-1']],
+  ])('with an interval of %i, leaves %j when a SNAP needs the room', async (hours, left) => {
+    makeFolders({ 'superseded-1': 1 });
+    fillDiskUntilRemoved('superseded-1');
+    await install(await load(openDisk(), hours));
+    expect(list('data')).toEqual([...left, 'version-2']);
+  });
 });
 
 describe('a server on a disk that is full of snapshots', () => {
