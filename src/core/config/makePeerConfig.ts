@@ -5,7 +5,7 @@ import { AUTH_DEFAULTS, findAuthProblems } from './authConfig.ts';
 import { ConfigError, NotAMemberError } from './configError.ts';
 import type { PeerConfig } from './peerConfig.ts';
 import { QuorumHierarchical } from './quorumHierarchical.ts';
-import { findSessionIdClash, maxSid } from './serverIds.ts';
+import { maxSid } from './serverIds.ts';
 import type { QuorumVerifier } from './quorumVerifier.ts';
 
 /** Fields whose default depends on other fields. */
@@ -215,10 +215,7 @@ function sidProblems(config: PeerConfig): readonly ConfigProblem[] {
     const reason = config.extendedTypesEnabled ? ' with extendedTypesEnabled' : '';
     return problem(`myid is ${sid}; it must be from 0 to ${max}${reason}`);
   }
-  const clash = findSessionIdClash(quorumVerifier?.allMembers.keys() ?? []);
-  if (clash === null) return [];
-  const message = `servers ${clash.join(' and ')} could give out the same session ids, which hold only the low byte of a server's id; give one of them another id`;
-  return [{ key: `server.${clash[1]}`, message }];
+  return [];
 }
 
 const memberOf = (verifier: QuorumVerifier | null, sid: Sid | null) =>

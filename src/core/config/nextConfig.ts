@@ -13,7 +13,7 @@ import type { PeerConfig } from './peerConfig.ts';
 import { QuorumMaj } from './quorumMaj.ts';
 import { parseQuorumServer, type QuorumServer } from './quorumServer.ts';
 import type { QuorumVerifier } from './quorumVerifier.ts';
-import { findSessionIdClash } from './serverIds.ts';
+import { addsSessionIdClash } from './serverIds.ts';
 
 type Settings = Pick<PeerConfig, 'standaloneEnabled' | 'multiAddressEnabled'>;
 
@@ -32,9 +32,8 @@ export function nextConfig(
   const hasEnoughVoters = next.votingMembers.size >= (standaloneEnabled ? 2 : 1);
   const hasAddressLists = [...next.allMembers.values()].some((one) => one.endpoints.length > 1);
   if (!hasEnoughVoters || (hasAddressLists && !multiAddressEnabled)) throw badArguments();
-  // A member that leaves keeps serving until the change is committed.
-  const clash = findSessionIdClash([...current.allMembers.keys(), ...next.allMembers.keys()]);
-  if (clash !== null) throw badArguments();
+  if (addsSessionIdClash([...current.allMembers.keys()], [...next.allMembers.keys()]))
+    throw badArguments();
   return next;
 }
 

@@ -14,14 +14,23 @@ export function maxSid({ extendedTypesEnabled, emulate353TTLNodes }: PeerConfig)
   return emulate353TTLNodes ? SID_MAX_WITH_353_TTLS : SID_MAX_WITH_EXTENDED_TYPES;
 }
 
-/** Returns two servers whose session ids could be the same, or null. */
-export function findSessionIdClash(sids: Iterable<Sid>): readonly [Sid, Sid] | null {
-  const byLowByte = new Map<bigint, Sid>();
-  for (const sid of sids) {
-    const lowByte = BigInt.asUintN(8, sid);
-    const other = byLowByte.get(lowByte) ?? sid;
-    if (other !== sid) return [other, sid];
-    byLowByte.set(lowByte, sid);
-  }
-  return null;
+const haveSameLowByte = (one: Sid, other: Sid): boolean =>
+  one !== other && BigInt.asUintN(8, one) === BigInt.asUintN(8, other);
+
+/** Returns the pairs of servers whose session ids could be the same. */
+export const findSessionIdClashes = (sids: readonly Sid[]): readonly (readonly [Sid, Sid])[] =>
+  sids.flatMap((sid, at) => {
+    const earlier = sids.slice(0, at).find((other) => haveSameLowByte(sid, other));
+    return earlier === undefined ? [] : [[earlier, sid] as const];
+  });
+
+/** Whether a reconfiguration makes servers share a low byte. Existing clashes may stay or go. */
+export function addsSessionIdClash(current: readonly Sid[], next: readonly Sid[]): boolean {
+  const countClashes = (joiner: Sid, sids: readonly Sid[]): number =>
+    sids.filter((other) => haveSameLowByte(joiner, other)).length;
+  // A member that leaves keeps serving until the change is committed. If several leave, they clash already.
+  return next.some(
+    (sid) =>
+      !current.includes(sid) && (countClashes(sid, next) > 0 || countClashes(sid, current) === 1),
+  );
 }

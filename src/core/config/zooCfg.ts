@@ -8,6 +8,7 @@ import { sid, type Sid } from '../wire/ids.ts';
 import type { AuthConfig } from './authConfig.ts';
 import { isAuthKey, readAuthSettings } from './authKeys.ts';
 import { ConfigError, type ConfigWarning } from './configError.ts';
+import { findSessionIdClashes } from './serverIds.ts';
 import { isMemberKey, buildQuorumVerifier } from './configText.ts';
 import { ANY_IPV4_HOST, canonicalHost, isWildcardHost, joinHostPort } from './hostPort.ts';
 import { parseProperties, type PropertyEntry } from './javaProperties.ts';
@@ -408,6 +409,11 @@ function ensembleWarnings(cfg: ZooCfg, config: PeerConfig): readonly ConfigWarni
       key: 'server',
       message: 'only one server.N line: the server runs standalone and ignores it',
     });
+  }
+  for (const clash of findSessionIdClashes([...(config.quorumVerifier?.allMembers.keys() ?? [])])) {
+    const key = `server.${clash[1]}`;
+    const message = `servers ${clash.join(' and ')} could give out the same session ids, which hold only the low byte of a server's id; give one of them another id`;
+    warnings.push({ line: cfg.lineOf(key), key, message });
   }
   const asked = readPeerType(cfg);
   if (asked !== null && asked !== config.learnerType) {

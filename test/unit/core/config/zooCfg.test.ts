@@ -173,7 +173,6 @@ tabkeeper.finalizeEarly=false
     [ENSEMBLE, null, /myid file is missing/],
     [ENSEMBLE, 'one', /myid contains "one"/],
     [ENSEMBLE, '4', /there is no line server\.4/],
-    [`${ENSEMBLE}server.257=d:1:2`, '2', /servers 1 and 257 could give out the same session ids/],
     [`${ENSEMBLE}server.1001=d:1:2\nextendedTypesEnabled=true`, '1001', /from 0 to 254/],
     [`${ENSEMBLE}server.255=d:1:2\nextendedTypesEnabled=true`, '255', /from 0 to 254/],
     [
