@@ -16,7 +16,13 @@ import {
 import { JuteError } from '../wire/jute.ts';
 import { OpCode } from '../wire/opCodes.ts';
 import { decodeTxn } from '../wire/txns.ts';
-import { logsFrom, readDirectory, type DataDirectory, type DataFile } from './dataDirectory.ts';
+import {
+  INITIALIZE_FILE,
+  logsFrom,
+  readDirectory,
+  type DataDirectory,
+  type DataFile,
+} from './dataDirectory.ts';
 import { applyTxn, createDatabaseState, type DatabaseState } from './databaseState.ts';
 import { inSequence } from './diskSteps.ts';
 import type { HistoryKeeper } from './historyKeeper.ts';
@@ -95,7 +101,14 @@ class DatabaseLoader {
       if (!listed.ok) return this.#done(listed);
       const directory = readDirectory(listed.value);
       const candidates = directory.snapshots.filter(({ zxid }) => this.#isWithinLimit(zxid));
-      this.#trySnapshot(directory, candidates.slice(0, MAX_SNAPSHOTS_TRIED_COUNT));
+      const load = (): void =>
+        this.#trySnapshot(directory, candidates.slice(0, MAX_SNAPSHOTS_TRIED_COUNT));
+      // A leftover would let this server vote after it has lost its data.
+      const isLeftover = directory.hasInitializeFile && directory.snapshots.length > 0;
+      if (!isLeftover || this.#limit !== null) return load();
+      this.#context.disk.remove(INITIALIZE_FILE, (removed) =>
+        removed.ok ? load() : this.#done(removed),
+      );
     });
   }
 
@@ -129,9 +142,11 @@ class DatabaseLoader {
     const { options } = this.#context;
     const fresh = directory.logs.length === 0;
     if (this.#rejected.length > 0) {
-      const reasons = this.#rejected.map(({ message }) => message).join('; ');
-      return this.#fail(
-        `no readable snapshot: ${reasons}. Restore one from a copy, or replace this server with a new one.`,
+      const areEmpty = directory.snapshots.every(({ sizeBytes }) => sizeBytes === 0);
+      if (!areEmpty || this.#limit !== null) return this.#failWithoutSnapshot('');
+      if (options.snapshotTrustEmpty) return this.#replay(directory, null, null);
+      return this.#failWithoutSnapshot(
+        ' If the logs hold the whole history, snapshot.trust.empty=true loads them.',
       );
     }
     if (this.#limit !== null && directory.snapshots.length > 0) {
@@ -160,6 +175,13 @@ class DatabaseLoader {
     this.#done({ ok: true, value: { ...state, ...found, lacksSnapshot: trusted } });
   }
 
+  #failWithoutSnapshot(note: string): void {
+    const reasons = this.#rejected.map(({ message }) => message).join('; ');
+    this.#fail(
+      `no readable snapshot: ${reasons}.${note} Restore one from a copy, or replace this server with a new one.`,
+    );
+  }
+
   #replay(
     directory: DataDirectory,
     snapshot: DataFile | null,
@@ -169,14 +191,21 @@ class DatabaseLoader {
     const state = createDatabaseState(options, treeOptions, loaded ?? undefined);
     const replay = new Replay(state, options, snapshot?.zxid ?? NO_ZXID, this.#limit);
     const files = logsFrom(directory.logs, snapshot?.zxid ?? NO_ZXID);
+    const lost =
+      snapshot === null && this.#rejected.length > 0 ? new LostSnapshots(directory) : null;
     readTxnLogs(
       disk,
       clock,
       files,
-      (record, file) => replay.visit(record, file),
+      (record, file) => {
+        lost?.replayed(record.zxid);
+        return replay.visit(record, file);
+      },
       (scan) => {
         if (!scan.ok) return this.#done(scan);
         state.tree.finishReplay();
+        if (lost !== null && (!lost.areCovered || state.tree.digestMismatchCount > 0))
+          return this.#failWithoutSnapshot(' The logs do not hold the whole history.');
         const { lastZxid: zxid, replayedCount, beyond } = replay;
         const isClean =
           this.#rejected.length + scan.value.torn.length + state.tree.digestMismatchCount === 0;
@@ -230,6 +259,29 @@ function isErrorTxn({ payload }: LogRecord): boolean {
   } catch (error) {
     if (error instanceof JuteError) return false;
     throw error;
+  }
+}
+
+/** Checks that the logs hold everything that was in snapshots which are now empty files. */
+class LostSnapshots {
+  readonly #startsAtBeginning: boolean;
+  /** The snapshots' last transactions. A counter of 0 marks the start of an epoch, which is in no log. */
+  readonly #missing: Set<Zxid>;
+
+  constructor({ snapshots, logs }: DataDirectory) {
+    const first = logs[0]?.zxid ?? asZxid(1n);
+    // The first write may come in any epoch, but a purge would have removed `snapshot.0`.
+    const isUnpurged = epochOf(first) <= 1n || snapshots.some(({ zxid }) => zxid === NO_ZXID);
+    this.#startsAtBeginning = follows(NO_ZXID, first) && isUnpurged;
+    this.#missing = new Set(snapshots.map(({ zxid }) => zxid).filter((at) => counterOf(at) > 0n));
+  }
+
+  replayed(zxid: Zxid): void {
+    this.#missing.delete(zxid);
+  }
+
+  get areCovered(): boolean {
+    return this.#startsAtBeginning && this.#missing.size === 0;
   }
 }
 

@@ -10,7 +10,7 @@ export interface ZKDatabaseOptions {
    * on disk.
    */
   readonly snapshotSizeFactor: number;
-  /** `snapshot.trust.empty`: replay logs without a snapshot, starting from an empty tree. */
+  /** `snapshot.trust.empty`: replay logs without a snapshot, or with only empty files, starting from an empty tree. */
   readonly snapshotTrustEmpty: boolean;
   /**
    * `db.autocreate`: treat an empty disk as a new server's. Otherwise its zxid is -1, and the

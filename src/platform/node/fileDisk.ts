@@ -10,6 +10,7 @@ import {
   accessSync,
   closeSync,
   constants,
+  existsSync,
   fdatasync,
   ftruncateSync,
   fstatSync,
@@ -21,7 +22,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { type FileHandle, open, readdir, rm, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type {
   Disk,
   DiskError,
@@ -30,6 +31,7 @@ import type {
   FileEntry,
   KeptFolders,
 } from '../../core/ports/disk.ts';
+import { INITIALIZE_FILE } from '../../core/storage/dataDirectory.ts';
 import { setImmediate } from './realTimers.ts';
 import { KeptDirectories } from './keptDirectories.ts';
 import { renameFile } from './renameFile.ts';
@@ -122,8 +124,11 @@ export class FileDisk implements Disk {
       const lists = await Promise.all(
         [...folders].map((folder) => this.#listFolder(folder, replacing)),
       );
+      const files = lists.flat().filter(({ name }) => name !== INITIALIZE_FILE);
+      const isNew = this.#initializePaths().some((path) => existsSync(path));
       return [
-        ...lists.flat(),
+        ...files,
+        ...(isNew ? [{ name: INITIALIZE_FILE, sizeBytes: 0 }] : []),
         ...[...replacing].map(([name, { sizeBytes }]) => ({ name, sizeBytes })),
       ];
     });
@@ -192,6 +197,7 @@ export class FileDisk implements Disk {
 
   remove(name: string, done: DiskCallback<void>): void {
     this.#enqueue(name, done, async () => {
+      if (name === INITIALIZE_FILE) return this.#removeInitializeFiles();
       this.#closeFile(name);
       await rm(this.#path(name), { force: true });
       await this.#syncFolder(name);
@@ -231,6 +237,21 @@ export class FileDisk implements Disk {
   #removeUnfinishedSnapshots(): void {
     for (const name of readdirSync(this.#dataFolder)) {
       if (UNFINISHED_SNAPSHOT.test(name)) rmSync(join(this.#dataFolder, name));
+    }
+  }
+
+  /** `zkServer-initialize.sh` puts it beside `myid`, ZooKeeper looks in `dataLogDir`, and earlier releases in `version-2`. */
+  #initializePaths(): readonly string[] {
+    const { dataDir, dataLogDir } = this.#options;
+    const folders = [dataDir, dataLogDir, this.#dataFolder, this.#logFolder];
+    return folders.map((folder) => join(folder, INITIALIZE_FILE));
+  }
+
+  async #removeInitializeFiles(): Promise<void> {
+    for (const path of this.#initializePaths()) {
+      if (!existsSync(path)) continue;
+      await rm(path);
+      await syncFolder(dirname(path));
     }
   }
 

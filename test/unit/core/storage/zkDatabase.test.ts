@@ -1,12 +1,24 @@
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import { LOG_HEADER_BYTES, TxnLogParser } from '../../../../src/core/storage/txnLogFormat.ts';
+import {
+  LOG_HEADER_BYTES,
+  logHeader,
+  TxnLogParser,
+} from '../../../../src/core/storage/txnLogFormat.ts';
 import type { LoggedHistory } from '../../../../src/core/storage/txnLogProposals.ts';
 import { sessionId, zxid, type Zxid } from '../../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
 import { decodeTxn, encodeTxn } from '../../../../src/core/wire/txns.ts';
 import { crashAtEveryEvent } from './crashes.ts';
-import { createAt, createsAfter, StorageWorld, txnAt, z, zxidsIn } from './storageWorld.ts';
+import {
+  createAt,
+  createsAfter,
+  logRecord,
+  StorageWorld,
+  txnAt,
+  z,
+  zxidsIn,
+} from './storageWorld.ts';
 
 function loaded(...parameters: ConstructorParameters<typeof StorageWorld>): StorageWorld {
   const world = new StorageWorld(...parameters);
@@ -299,6 +311,78 @@ describe('startup', () => {
     orphan.crash({ snapshotTrustEmpty: false });
     const snapshot = 'snapshot.100000003';
     expect(orphan.load()).toEqual({ zxid: z(1, 3), snapshot, replayedCount: 0 });
+  });
+
+  describe('with snapshots of 0 bytes', () => {
+    /** Each log is given by its epoch, and its first and last counter. */
+    function load(
+      snapshots: string,
+      logs: readonly (readonly number[])[],
+      isTrusted = true,
+      digest: bigint | null = null,
+    ) {
+      const world = new StorageWorld({ snapshotTrustEmpty: isTrusted });
+      for (const name of snapshots.split(' '))
+        world.disk.put(`snapshot.${name}`, new Uint8Array(0));
+      for (const [epoch = 0, first = 0, last = 0] of logs) {
+        const records = createsAfter(z(epoch, first - 1), last - first + 1).map(({ bytes }) =>
+          logRecord(
+            encodeTxn({
+              ...decodeTxn(bytes),
+              digest: digest === null ? null : { version: 2, treeDigest: digest },
+            }),
+          ),
+        );
+        world.disk.put(
+          `log.${z(epoch, first).toString(16)}`,
+          Buffer.concat([logHeader(), ...records]),
+        );
+      }
+      return { world, result: world.call((done: (r: unknown) => void) => world.db.load(done)) };
+    }
+
+    it.each([
+      ['0', [[0, 1, 3]]],
+      [
+        '0 2',
+        [
+          [0, 1, 2],
+          [0, 3, 3],
+        ],
+      ],
+      ['100000002', [[1, 1, 3]]],
+      ['0 300000000', [[3, 1, 3]]],
+    ])('snapshot.trust.empty replays a whole history, once (%s)', (snapshots, logs) => {
+      const { world } = load(snapshots, logs);
+      expect(zxidsIn(world.db)).toHaveLength(3);
+      world.crash({ snapshotTrustEmpty: false });
+      expect(world.load().replayedCount).toBe(0);
+      expect(zxidsIn(world.db)).toHaveLength(3);
+    });
+
+    it.each([
+      ['its start', '0 5', [[0, 4, 6]], null],
+      ['its end', '0 5', [[0, 1, 3]], null],
+      ['an earlier epoch', '300000002', [[3, 1, 3]], null],
+      [
+        'the end of an epoch',
+        '0 100000009',
+        [
+          [1, 1, 3],
+          [2, 1, 3],
+        ],
+        null,
+      ],
+      ['what a digest covers', '0', [[1, 1, 3]], 7n],
+    ])('a history without %s is refused', (_missing, snapshots, logs, digest) => {
+      const message = expect.stringContaining('The logs do not hold the whole history');
+      expect(load(snapshots, logs, true, digest).result).toMatchObject({ error: { message } });
+    });
+
+    it('the error names the setting if it is off', () => {
+      const message = expect.stringContaining('snapshot.trust.empty=true');
+      expect(load('0', [[0, 1, 3]], false).result).toMatchObject({ error: { message } });
+    });
   });
 
   it('fails without a readable snapshot, and reports that Snappy is unsupported', () => {

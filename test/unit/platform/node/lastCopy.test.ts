@@ -318,6 +318,37 @@ describe('autopurge', () => {
   });
 });
 
+describe.each([['data'], ['logs'], [join('data', 'version-2')]])(
+  'the file initialize in %s',
+  (folder) => {
+    const create = (): void => writeFileSync(join(root, folder, 'initialize'), '');
+
+    async function loadWithoutAutocreate(): Promise<ZKDatabase> {
+      const options = { ...DEFAULT_DATABASE_OPTIONS, dbAutocreate: false };
+      const db = new ZKDatabase({ clock: nodeClock, disk: openDisk(), probe }, options, () => {});
+      await call((done) => db.load(done));
+      return db;
+    }
+
+    it('lets an empty server vote once', async () => {
+      expect((await loadWithoutAutocreate()).lastDurableZxid).toBe(-1n);
+      create();
+      expect((await loadWithoutAutocreate()).lastDurableZxid).toBe(0n);
+      expect(list(folder)).not.toContain('initialize');
+    });
+
+    it('is deleted as soon as there is a snapshot', async () => {
+      const db = await loadWithoutAutocreate();
+      create();
+      await install(db);
+      expect(list(folder)).not.toContain('initialize');
+      create();
+      await loadWithoutAutocreate();
+      expect(list(folder)).not.toContain('initialize');
+    });
+  },
+);
+
 describe('a server on a disk that is full of snapshots', () => {
   async function start(purgeIntervalHours: number, isMember = false) {
     await writeHistory(0, 6);
