@@ -6,7 +6,7 @@
  * operations run in between.
  */
 
-import { keys, promisifyRequest, type UseStore } from 'idb-keyval';
+import { getMany, keys, type UseStore } from 'idb-keyval';
 import type {
   Disk,
   DiskError,
@@ -267,11 +267,8 @@ export class IndexedDbDisk implements Disk {
   ): Promise<Uint8Array> {
     const result = new Uint8Array(Math.max(0, end - offset));
     const stored = segments.filter((segment) => segment.bytes === null);
-    const values = await this.#store('readonly', (records) =>
-      Promise.all(
-        stored.map((segment) => promisifyRequest(records.get(segmentKey(name, segment)))),
-      ),
-    );
+    const wanted = stored.map((segment) => segmentKey(name, segment));
+    const values = await getMany<unknown>(wanted, this.#store);
     const found = new Map(stored.map((segment, index) => [segment, asBytes(values[index])]));
     for (const segment of segments) {
       const bytes = segment.bytes ?? found.get(segment) ?? new Uint8Array(0);

@@ -4,7 +4,7 @@
  * mark, and only then is the file emptied, so a crash at any point loses nothing.
  */
 
-import { promisifyRequest, type UseStore } from 'idb-keyval';
+import { get, type UseStore } from 'idb-keyval';
 import { type JournalAppend, readPendingAppends } from './journalFormat.ts';
 import { joinRecords } from './diskFile.ts';
 import { completed, segmentKey } from './diskRecords.ts';
@@ -110,8 +110,7 @@ function readJournalMark(value: unknown): number {
   return Number(value.number);
 }
 
-const markOf = (store: UseStore): Promise<unknown> =>
-  store('readonly', (records) => promisifyRequest<unknown>(records.get(JOURNAL_KEY)));
+const markOf = (store: UseStore): Promise<unknown> => get<unknown>(JOURNAL_KEY, store);
 
 function throwReadError(error: unknown): never {
   throw error instanceof DOMException

@@ -1,6 +1,6 @@
 /** What this browser knows about its rooms, stored in IndexedDB and shared by all its tabs. */
 
-import type { UseStore } from 'idb-keyval';
+import { get, type UseStore } from 'idb-keyval';
 import type { SessionMemory } from '../../../room/session/sessionWorld.ts';
 import { emptyRoomRecord, type RoomRecord } from '../../../room/membership/seats/bindings.ts';
 import {
@@ -40,10 +40,8 @@ export class StoredRoomMemory implements SessionMemory {
   /** `keyMark` identifies the room's key without revealing it. */
   static async open(room: string, servers: number, keyMark: string): Promise<StoredRoomMemory> {
     const memory = new StoredRoomMemory(room, servers, keyMark);
-    await memory.update((record) => {
-      memory.#knewRoom = Object.keys(record.bindings).length > 0;
-      return record;
-    });
+    memory.#record = memory.#parse(await get<unknown>(room, memory.#store));
+    memory.#knewRoom = Object.keys(memory.#record.bindings).length > 0;
     return memory;
   }
 
@@ -74,6 +72,12 @@ export class StoredRoomMemory implements SessionMemory {
     return this.#batch[1];
   }
 
+  #parse(stored: unknown): RoomRecord {
+    this.#knowsAnotherKey = (readKeyFingerprint(stored) ?? this.#keyMark) !== this.#keyMark;
+    return readRoomRecord(stored) ?? emptyRoomRecord(this.#servers);
+  }
+
+  /** idb-keyval's `update` would also write and flush a record that has not changed. */
   async #apply(changes: readonly Change[]): Promise<RoomRecord> {
     let after = this.#record;
     const closeBatch = (): void => {
@@ -83,10 +87,8 @@ export class StoredRoomMemory implements SessionMemory {
       const reading = records.get(this.#room);
       reading.onsuccess = () => {
         closeBatch();
-        const before = readRoomRecord(reading.result) ?? emptyRoomRecord(this.#servers);
+        const before = this.#parse(reading.result);
         after = changes.reduce((record, change) => change(record), before);
-        this.#knowsAnotherKey =
-          (readKeyFingerprint(reading.result) ?? this.#keyMark) !== this.#keyMark;
         if (after !== before)
           records.put({ ...toStoredRecord(after), keyMark: this.#keyMark }, this.#room);
       };
