@@ -174,6 +174,7 @@ export interface ControlAdmin {
   readonly bridges: readonly Bridge[];
   /** Disconnects the bridge. Resolves with null, or with a message for the user if that failed. */
   sendAway(bridge: Bridge): Promise<string | null>;
+  readonly viewersCannotEdit: boolean;
   readonly isDoorClosed: boolean;
   /** Closes the room to new servers, or reopens it. Servers that have joined before can always return. */
   setDoor(isClosed: boolean): Promise<void>;

@@ -4,6 +4,7 @@
  */
 
 import { isSeatFree } from '../util/isSeatFree.ts';
+import { framesKey, type FrameState, saveFrames } from '../util/savedFrames.ts';
 import type { Member } from '../../room/membership/admin.ts';
 
 /** Also makes the frame's URL differ from its parent's, which browsers would otherwise block as recursion. */
@@ -28,22 +29,6 @@ interface FrameHost {
   members(): readonly Member[];
 }
 
-type FrameState = 'starting' | 'running' | 'closed';
-
-/** Holds `1`, the format's version, followed by `<sid>:open` or `<sid>:closed` for each frame. */
-const storageKey = (room: string): string => `tabkeeper/${room}/frames`;
-
-/** Sets the frames that this tab restores when it next opens the room. */
-export function saveFrames(
-  room: string,
-  states: Readonly<Record<number, FrameState | null>>,
-): void {
-  const entries = Object.entries(states).flatMap(([id, current]) =>
-    current === null ? [] : [`${id}:${current === 'closed' ? 'closed' : 'open'}`],
-  );
-  sessionStorage.setItem(storageKey(room), ['1', ...entries].join(' '));
-}
-
 export class ServerFrames {
   /** Why the last frame could not start. */
   failure: { readonly sid: number; readonly reason: string } | null = $state.raw(null);
@@ -63,7 +48,7 @@ export class ServerFrames {
   /** Reopens the frames that were open before a reload, except for seats that others have taken since. */
   restore(): void {
     const [version, ...entries] =
-      sessionStorage.getItem(storageKey(this.#host.room))?.split(' ') ?? [];
+      sessionStorage.getItem(framesKey(this.#host.room))?.split(' ') ?? [];
     if (version !== '1') return;
     for (const member of this.#host.members().filter(isSeatFree)) {
       const sid = Number(member.sid);

@@ -1,4 +1,4 @@
-<!-- Restores a data directory, after showing what it would replace and what that does to the ensemble. -->
+<!-- Opens a data directory as a new room, or restores it in place after showing what it would replace and what that does to the ensemble. -->
 <script lang="ts">
   import { onMount } from 'svelte';
   import { zxidToString } from '../../core/wire/ids.ts';
@@ -71,7 +71,7 @@
     Restart afterwards
   </label>
   <button
-    class="primary danger"
+    class={['danger', { primary: undoFiles !== null }]}
     disabled={restore.work.running !== null}
     onclick={apply}
     data-testid="restore-apply"
@@ -133,6 +133,25 @@
           status,
           members,
         )}
+        {#if undoFiles === null}
+          <Notice tone="info" role={null}>
+            <b>Open these files as a new room, which erases nothing.</b>
+            <p class="detail">
+              This tab leaves the room, which keeps its data. The others need the new invite link.
+            </p>
+            {#snippet actions()}
+              <button
+                class="primary"
+                disabled={restore.work.running !== null}
+                onclick={() => restore.openAsNewRoom()}
+                data-testid="restore-new-room"
+              >
+                Open as a new room
+              </button>
+            {/snippet}
+          </Notice>
+          <p>Or replace the files of server {status.sid} in this room:</p>
+        {/if}
         <Notice
           tone={isLossy ? 'danger' : 'info'}
           role={null}

@@ -18,9 +18,13 @@ export interface RestoreEffect {
 
 type Restored = Pick<RestoredServerState, 'zxid' | 'currentEpoch'>;
 
+const ABSENT_SERVERS =
+  'Once a majority has the restored data, servers that are absent now will lose their later writes too.';
+
 const CAVEATS = [
   'This server forgets the writes it has acknowledged since. If another server loses its disk too, committed writes can be lost.',
   'To roll back the whole ensemble, restore the same zip on every server before you start any of them.',
+  ABSENT_SERVERS,
 ];
 
 export function predictRestoreEffect(
@@ -81,7 +85,11 @@ function effectOnEnsemble(
       kind: 'replicated',
       isLossy: true,
       summary: 'This server will win the next election, and the others will adopt its data.',
-      details: [positions, 'If the files are from another ensemble, all data in this one is lost.'],
+      details: [
+        positions,
+        'If the files are from another ensemble, all data in this one is lost.',
+        ABSENT_SERVERS,
+      ],
     };
   }
   return {

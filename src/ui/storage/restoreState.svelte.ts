@@ -1,8 +1,9 @@
-/** One restore: unpacks and checks the files in a Worker, then replaces the server's directory with them. */
+/** One restore: unpacks and checks the files in a Worker, then opens them as a new room or replaces the server's directory. */
 
 import { proxy } from 'comlink';
 import type { NamedBytes } from '../../inspect/data/dataFiles.ts';
 import type { RestorePlan } from '../../inspect/data/restorePlan.ts';
+import { openSeededRoom } from './openSeededRoom.ts';
 import { OwnWorker } from '../scheduling/ownWorker.ts';
 import { WorkState } from '../scheduling/work.svelte.ts';
 import { problemOf } from '../znodes/problemText.ts';
@@ -51,6 +52,20 @@ export class RestoreState {
     if (worker === null) return;
     this.plan = null;
     await this.#attempt(worker, () => this.#makePlan(worker, index));
+  }
+
+  /** Opens the files as a new room in this tab. This room's data stays as it is. */
+  async openAsNewRoom(): Promise<void> {
+    const worker = this.#worker;
+    if (worker === null) return;
+    const { server } = this.#storage;
+    await this.#attempt(worker, () =>
+      this.work.run('Opening a new room', null, async ({ signal }) =>
+        openSeededRoom(server.voterCount, await server.control(), (link, settings) =>
+          worker.answer(worker.remote.restoreToNewRoom(link, settings), signal),
+        ),
+      ),
+    );
   }
 
   /** Stops the server and replaces its files. Resolves to whether they were replaced. */

@@ -146,6 +146,12 @@ export class StorageWorker {
     await seedRoom(link, filesToWrite(newest, null), settings);
   }
 
+  /** Starts the room `link` with the planned files. */
+  async restoreToNewRoom(link: RoomLink, settings: AdmissionSetting): Promise<void> {
+    if (this.#prepared === null) throw new Error('There is nothing to restore.');
+    await seedRoom(link, filesToWrite(this.#prepared, null), settings);
+  }
+
   /** Cancels a running restore and rolls it back. */
   cancel(): void {
     this.#abort.abort();

@@ -237,6 +237,30 @@ test('the downloaded zip is a complete data directory, and restoring it brings b
   expect(await read(page, '/later')).toBe('lost');
 });
 
+test('a backup opens as a new room, and the old room keeps its later writes', async ({
+  context,
+  appUrl,
+}) => {
+  const { pages } = await openRoom(context, appUrl);
+  const [page, other] = pages as [Page, Page];
+  await write(page, '/before', 'x');
+  await openStorage(page);
+  const archive = await downloadZip(page);
+  await write(page, '/after', 'y');
+  const oldLink = page.url();
+  await planRestore(page, upload('old.zip', archive));
+  await expect(page.getByTestId('restore-effect')).toContainText('will lose their later writes');
+  await page.getByTestId('restore-new-room').click();
+  await expect(page.getByRole('dialog')).toHaveCount(0);
+  await serving(page);
+  await ready(page);
+  expect(page.url()).not.toBe(oldLink);
+  expect(await read(page, '/before')).toBe('x');
+  expect(await read(page, '/after')).toBeNull();
+  await ready(other);
+  expect(await read(other, '/after')).toBe('y');
+});
+
 test('a room keeps its voters when it restores another room’s reconfigured data, and can change them later', async ({
   context,
   appUrl,

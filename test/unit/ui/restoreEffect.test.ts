@@ -75,6 +75,15 @@ test('the page cannot predict the effect of a restore when no other server is pr
   expect(predictRestoreEffect(restored(1, 4), status(3), [member(1), gone]).kind).toBe('unknown');
 });
 
+test('a restore in an ensemble warns that absent servers lose their later writes', () => {
+  for (const members of [[member(1)], [member(1), member(2)]]) {
+    for (const backup of [restored(1, 4), restored(3, 1)]) {
+      const effect = predictRestoreEffect(backup, status(3), members);
+      expect(text(effect)).toContain('absent now will lose their later writes too');
+    }
+  }
+});
+
 test('an observer always takes its leader’s history', () => {
   const observer = member(1, { kind: 'observer' });
   expect(predictRestoreEffect(restored(9, 1), status(3), [observer, member(2)]).kind).toBe(
