@@ -65,7 +65,11 @@ export function jsonReport({ finding, files, servers }: Incident): string {
       place: locationJson(group.place),
     })),
     collect: finding.collect,
-    servers: servers.map(({ server, myid, name }) => ({ server, myid, name })),
+    servers: servers.map(({ server, myid, largeMyid, name }) => ({
+      server,
+      myid: largeMyid ?? myid,
+      name,
+    })),
     files: files.map(({ path, kind, server, problem }) => ({ path, kind, server, problem })),
   };
   // `stringify` escapes only the C0 controls, so escape the rest. Any remaining newlines are its own formatting.
@@ -130,7 +134,9 @@ function fileLines(file: IncidentFile, { servers }: Incident): readonly string[]
   const owner = servers.find(({ server }) => server === file.server);
   const details = [
     FILE_KINDS[file.kind],
-    ...(owner === undefined || owner.myid === null ? [] : [`server ${owner.myid}`]),
+    ...(owner === undefined || owner.myid === null
+      ? []
+      : [`server ${owner.largeMyid ?? owner.myid}`]),
     ...(file.kind === 'log' ? [counted(file.lineCount, 'line')] : []),
   ];
   return [

@@ -62,7 +62,11 @@ function peerMessages(event: PeerEvent): readonly LogMessage[] {
         const text = event.readOnly ? 'Serving read-only clients' : 'Leaving read-only mode';
         return info('ReadOnlyZooKeeperServer', `${text}: ${event.reason}`);
       }
-      if (!event.serving) return info('ZooKeeperServer', `Not serving clients: ${event.reason}`);
+      if (!event.serving) {
+        const last =
+          event.zxid === undefined ? '' : `; the last zxid is ${zxidToString(event.zxid)}`;
+        return info('ZooKeeperServer', `Not serving clients: ${event.reason}${last}`);
+      }
       return event.withoutClientPort === true
         ? info('ZooKeeperServer', 'Ready, but clients cannot connect: no client port is configured')
         : info('ZooKeeperServer', 'Serving clients');
@@ -199,6 +203,10 @@ function zabMessages(event: ZabEvent): readonly LogMessage[] {
         `Epoch ${event.epoch} is established with ${serverList(event.supporters)}`,
       );
     case 'upToDate':
+      if (event.hasDiverged === true) {
+        const text = `Caught up with server ${event.leader} at zxid ${zxidToString(event.zxid)}, but their trees differ`;
+        return warn('Learner', text);
+      }
       return info(
         'Learner',
         `In sync with server ${event.leader} at zxid ${zxidToString(event.zxid)}`,

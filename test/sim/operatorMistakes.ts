@@ -76,6 +76,7 @@ export async function makeMistake(
   await writeZnodes(ensemble, 'late', writeCount);
   await stopAll(ensemble);
   for (const sid of old) ensemble.configure(sid, {});
+  await ensemble.simulation.sleep(5_000);
 
   const majority = mistake === 'growing from three to seven' ? [4, 5, 6, 7] : [2, 3];
   for (const [index, sid] of majority.entries()) {

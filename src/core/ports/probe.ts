@@ -96,6 +96,8 @@ export type PeerEvent = { readonly topic: 'peer' } & (
       readonly type: 'serving';
       readonly serving: boolean;
       readonly reason: string;
+      /** When it stops: the last zxid that its clients could see. */
+      readonly zxid?: Zxid;
       /** The server is ready to serve, but its configuration names no client port. */
       readonly withoutClientPort?: boolean;
       /** True when read-only mode starts and false when it ends. `serving` is false in both cases. */
@@ -317,6 +319,8 @@ export type ZabEvent = { readonly topic: 'zab' } & (
       readonly leader: Sid;
       readonly epoch: Epoch;
       readonly zxid: Zxid;
+      /** Its tree does not match the digests in the leader's transactions. */
+      readonly hasDiverged?: boolean;
       /** How long the learner will wait for a silent leader (`syncLimit`). */
       readonly timeoutMs?: number;
     }

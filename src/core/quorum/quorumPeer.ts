@@ -377,7 +377,8 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
     this.#serving = false;
     const { probe } = this.world;
     if (probe.watches('peer')) {
-      probe.emit({ topic: 'peer', type: 'serving', serving: false, reason });
+      const zxid = this.db.tree.lastProcessedZxid;
+      probe.emit({ topic: 'peer', type: 'serving', serving: false, reason, zxid });
     }
   }
 

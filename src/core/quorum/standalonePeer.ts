@@ -106,7 +106,8 @@ export class StandalonePeer implements MonitoredPeer, ServerListener {
     const { probe } = this.#world;
     if (!probe.watches('peer')) return;
     const port = serving && this.cnxnFactory === null ? { withoutClientPort: true } : {};
-    probe.emit({ topic: 'peer', type: 'serving', serving, reason, ...port });
+    const last = serving ? {} : { zxid: this.db.tree.lastProcessedZxid };
+    probe.emit({ topic: 'peer', type: 'serving', serving, reason, ...port, ...last });
   }
 
   inside(): ServerInside {

@@ -33,7 +33,7 @@ const numberOf = ({ name }: KeptFolder): number => Number(name.slice(name.indexO
 export const describeFolder = ({ paths, sizeBytes }: KeptFolder): string =>
   `${paths.join(' and ')} (${sizeText(sizeBytes)})`;
 
-/** The log analyser parses these messages in `src/inspect/logs/tabkeeperMessages.ts`. */
+/** The log analyser parses these messages in `src/inspect/logs`. */
 export function warnOfFolder({ probe }: Ports, folder: string, message: string): void {
   if (probe.watches('peer')) probe.emit({ topic: 'peer', type: 'warning', message, folder });
 }

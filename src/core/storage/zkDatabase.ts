@@ -24,7 +24,6 @@ import { installSnapshot } from './snapshotInstallation.ts';
 import { SnapshotStreamLoader } from './snapshotStreamLoader.ts';
 import { SnapshotWriter, type WrittenSnapshot } from './snapshotWriter.ts';
 import {
-  failure,
   isDiskErrorKind,
   type StorageDone,
   type StorageError,

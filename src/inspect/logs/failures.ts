@@ -33,7 +33,8 @@ export interface KnownFailure {
 }
 
 const STARTING = /exiting abnormally|^Unable to load database on disk/;
-const BINDING = /exiting abnormally|^Exception while listening|^Couldn't bind to/;
+const BINDING =
+  /exiting abnormally|^Exception while listening|^Couldn't bind to|^learners cannot connect|^clients cannot connect at/;
 const PORT_IN_USE = /Address already in use|EADDRINUSE/;
 const DIALING = /^Cannot open (?:secure )?channel to/;
 const REPLICATING =
@@ -117,7 +118,7 @@ const TABLE = {
     kind: 'cannotBind',
     certainty: 'likely',
     patterns: [
-      /^(?:Exception while listening|Couldn't bind to|Leaving listener thread|As I'm leaving the listener)|Leader failed to initialize any/,
+      /^(?:Exception while listening|Couldn't bind to|Leaving listener thread|As I'm leaving the listener)|Leader failed to initialize any|^learners cannot connect: /,
     ],
     isFallback: true,
     title: '{servers} could not listen on the election or quorum port.',
@@ -250,6 +251,14 @@ const TABLE = {
     remedy:
       'Install the binary release (-bin.tar.gz), remove jars of other versions, and use a Java version that the release supports.',
   },
+  lostLock: {
+    kind: 'stoppedServer',
+    certainty: 'certain',
+    patterns: [STARTING, /^Lost the lock on /m],
+    title: '{servers} stopped after losing the lock on the data directory.',
+    cause: 'The file lock was deleted, or another server took the directory over.',
+    remedy: 'Make sure that only one server uses the directory, and start it again.',
+  },
   failedStart: {
     kind: 'failedStart',
     certainty: 'certain',
@@ -258,6 +267,45 @@ const TABLE = {
     title: '{servers} could not start: {reason}.',
     cause: 'The process exited with an error during start-up.',
     remedy: 'Read the stack trace below this line. The last “Caused by” is the root cause.',
+  },
+
+  // Settings, in Tabkeeper's words.
+  questionableSetting: {
+    kind: 'wrongSetting',
+    certainty: 'possible',
+    patterns: [
+      /^Questionable setting|cannot be replaced, so reconfigurations are saved|^cannot read the oracle file|because (?:reconfigEnabled is not set|localSessionsEnabled is not true|TTL nodes are disabled)/,
+    ],
+    isFallback: true,
+    title: '{servers} warned about a setting.',
+    cause:
+      'A setting is missing, has no effect or is risky, so the server may not do what you expect.',
+    remedy: 'The warning names the setting. Correct it, and restart the server.',
+  },
+  reconfiguredAddress: {
+    kind: 'noClientPort',
+    certainty: 'certain',
+    patterns: [/^(?:clients cannot connect at )?the reconfigured address /],
+    title: '{servers} did not open the client address that a reconfiguration named.',
+    cause: 'The address is unavailable, or the server accepts only TLS.',
+    remedy: 'Reconfigure the server with a client address that it can use.',
+  },
+  misplacedSnapshot: {
+    kind: 'lostData',
+    certainty: 'possible',
+    patterns: [/^Starting with an empty tree, although /],
+    title: '{servers} started empty, next to a snapshot that was not loaded.',
+    cause: 'A snapshot is loaded only from version-2 in dataDir, and only under its own name.',
+    remedy: 'If you meant to restore it, stop all servers and put it where the warning says.',
+  },
+  roomProblem: {
+    kind: 'roomProblem',
+    certainty: 'possible',
+    patterns: [/^Problem in the room/],
+    isFallback: true,
+    title: '{servers} reported a problem in the room.',
+    cause: 'The room server or another member was out of reach, or a member injected a fault.',
+    remedy: 'Open the room in a browser, which shows its members and the active faults.',
   },
 
   // Connecting and electing.
@@ -349,6 +397,16 @@ const TABLE = {
     remedy:
       'Allow only ensemble members on that port. Compare the servers’ versions, sslQuorum and multiAddress.enabled.',
   },
+  refusedPeer: {
+    kind: 'wrongProtocol',
+    certainty: 'possible',
+    patterns: [/^Refused .{1,300} at the \w+ port: /],
+    isFallback: true,
+    title: '{servers} refused a connection on the election or quorum port.',
+    cause:
+      'It came from a scanner or health check, or from a server with other members, credentials or TLS settings.',
+    remedy: 'The line has the address and the reason. Allow only ensemble members on these ports.',
+  },
   quorumAuthentication: {
     kind: 'failedAuthentication',
     certainty: 'certain',
@@ -405,7 +463,7 @@ const TABLE = {
     kind: 'failedSync',
     certainty: 'likely',
     patterns: [
-      /is less than accepted epoch|is less than our accepted epoch|Epoch of leader is lower|Follower is ahead of the leader/,
+      /is less than accepted epoch|is less than our accepted epoch|Epoch of leader is lower|Follower is ahead of the leader|^This server has writes up to 0x/m,
     ],
     title: '{servers} reported a follower that is ahead of its leader.',
     cause:
@@ -433,10 +491,20 @@ const TABLE = {
   digestMismatch: {
     kind: 'damagedData',
     certainty: 'likely',
-    patterns: [/^First digest mismatch on txn|Digests are not matching/],
+    patterns: [/^First digest mismatch on txn|Digests are not matching|^Digest mismatch: /m],
     title: '{servers} reported data that does not match the leader’s digest.',
     cause: 'The replicas may have diverged, so clients can read different data from each.',
     remedy: `Compare zk_znode_count in mntr on all servers to find the odd one. ${REBUILD}`,
+  },
+  skippedSnapshot: {
+    kind: 'damagedData',
+    certainty: 'possible',
+    patterns: [/^Skipping snapshot\./],
+    isFallback: true,
+    title: '{servers} skipped a snapshot that cannot be read.',
+    cause:
+      'A crash or a full disk cut it short, or the disk has damaged it. An older one was tried.',
+    remedy: 'Check the disk and its free space.',
   },
 
   // Refused clients.
@@ -492,6 +560,7 @@ const TABLE = {
   garbageOnClientPort: {
     kind: 'wrongProtocol',
     certainty: 'likely',
+    patterns: [/^Refused a client at .{1,100}: (?:it sent a )?malformed request/],
     title: '{servers} received data on the client port that is not ZooKeeper’s protocol.',
     cause: 'The announced length is negative or implausibly large, as from a port scanner.',
     remedy: 'Find the program at the address in the log. Do not raise jute.maxbuffer.',
@@ -527,17 +596,28 @@ const TABLE = {
   tlsUnfinished: {
     kind: 'failedTls',
     certainty: 'possible',
-    patterns: [/^Unsuccessful handshake with session/],
+    // Every other reason for which Tabkeeper refuses a client has its own row or pattern.
+    patterns: [
+      /^Unsuccessful handshake with session|^Closed an HTTPS connection from |^Refused a client at /,
+    ],
     isFallback: true,
     title: '{servers} reported TLS handshakes that did not finish.',
     cause: 'A TCP health check closes the connection early, or a client’s TLS settings are wrong.',
     remedy: 'Compare the times with your health checks, and read the client’s log.',
   },
+  ownCertificate: {
+    kind: 'failedTls',
+    certainty: 'likely',
+    patterns: [/^Cannot reload the certificates|\.location=.* \(valid from /],
+    title: '{servers} had a key store that is unreadable, expired or not yet valid.',
+    cause: 'Peers and clients refuse a certificate outside its dates.',
+    remedy: 'Put a valid certificate in the key store, and check the clock.',
+  },
   clientAuthentication: {
     kind: 'failedAuthentication',
     certainty: 'certain',
     patterns: [
-      /failed to SASL authenticate|^Closing client connection due to|^Authentication failed for (?:scheme|session)|^No authentication provider for scheme|^Client authentication scheme|^cnxn\.saslServer is null/,
+      /failed to SASL authenticate|^Closing client connection due to|^Authentication failed for (?:scheme|session)|^No authentication provider for scheme|^Client authentication scheme|^cnxn\.saslServer is null|^allowSaslFailedClients keeps|^Refused a client at .{1,100}: (?:(?:SASL )?authentication failed|it did not authenticate|its credentials)/,
     ],
     title: '{servers} could not authenticate a client.',
     cause: 'Its credentials are wrong, or the client and the server use different schemes.',
@@ -553,15 +633,50 @@ const TABLE = {
       'A subtree has more znodes or bytes than its quota. Writes fail only for a hard quota with enforceQuota on.',
     remedy: 'Delete znodes under the path in the log, or raise the quota.',
   },
+  slowClient: {
+    kind: 'slowClient',
+    certainty: 'possible',
+    patterns: [
+      /^Refused a client at .{1,100}: it does not read its replies|^The AdminServer could not send /,
+    ],
+    title: '{servers} gave up on a client that did not read what it had asked for.',
+    cause: 'The client was paused or went away, or its network is too slow.',
+    remedy: 'Read that client’s log.',
+  },
 
   // Resources.
+  historyPurgedEarly: {
+    kind: 'fullDisk',
+    certainty: 'likely',
+    patterns: [/^Purged the old history in .*, because the disk is full$/],
+    title: '{servers} purged old histories early, because the disk was full.',
+    cause: 'There was no room for another snapshot, so autopurge removed superseded-<n> folders.',
+    remedy: 'Free some space, or use a larger disk.',
+  },
+  historyNotRemoved: {
+    kind: 'fullDisk',
+    certainty: 'possible',
+    patterns: [/^Cannot (?:purge the old histories|remove the unfinished copy)/],
+    title: '{servers} could not remove a folder with an old history.',
+    cause: 'The folder may belong to another user. Such folders can fill the disk.',
+    remedy: 'Remove the folder that the warning names.',
+  },
   outOfFiles: {
     kind: 'tooManyConnections',
     certainty: 'certain',
-    patterns: [/Too many open files/],
+    patterns: [/Too many open files|^Cannot accept a connection on .*\bE[MN]FILE\b/],
     title: '{servers} ran out of file descriptors.',
     cause: 'Every connection and file takes one. Without them a server cannot accept or write.',
     remedy: 'Raise the limit (ulimit -n, LimitNOFILE), and look for leaked connections with cons.',
+  },
+  cannotAccept: {
+    kind: 'tooManyConnections',
+    certainty: 'possible',
+    patterns: [/^Cannot accept a connection on /],
+    isFallback: true,
+    title: '{servers} could not accept an HTTP connection.',
+    cause: 'The machine was short of memory or sockets.',
+    remedy: 'Check its limits, and the number of open connections.',
   },
   slowSnapshots: {
     kind: 'slowDisk',

@@ -12,16 +12,17 @@ import { GzipError } from './gunzip.ts';
 import { detectTextEncoding, LineSplitter } from './lineSplitter.ts';
 import { LogReader, type LogSource } from './logReader.ts';
 import { type SupportFile, identifyDataFile, parseSupportFile } from './supportFiles.ts';
+import type { LoggedId } from './textLayout.ts';
 
-export interface ScannedFile {
+export interface ScannedFile<Id = number> {
   readonly content: UnpackedInput;
   /** The size after decompression. */
   readonly sizeBytes: number;
   readonly lineCount: number;
   /** Empty if it is not a server's log. */
-  readonly sources: readonly LogSource[];
+  readonly sources: readonly LogSource<Id>[];
   /** Null if it is a server's log. */
-  readonly parsed: SupportFile | null;
+  readonly parsed: SupportFile<Id> | null;
   /** Why the file could not be read in full; null if it could. */
   readonly problem: string | null;
   readonly checkpoints: readonly Checkpoint[];
@@ -55,7 +56,7 @@ export async function scanFile(
   content: UnpackedInput,
   maxBytes: number,
   onRead: (sizeBytes: number) => void,
-): Promise<ScannedFile> {
+): Promise<ScannedFile<LoggedId>> {
   const start = await readHead(content, MAGIC_BYTES);
   const binary = identifyBinary(String.fromCharCode(...start));
   if (binary !== null) {

@@ -86,6 +86,8 @@ export interface IncidentServer {
   readonly server: number;
   /** Null if unknown. */
   readonly myid: number | null;
+  /** The id in decimal if it is 2^53 or more. `myid` is then a small number that stands in for it. */
+  readonly largeMyid?: string;
   /** The display name, such as “Server 2”. It includes the file or host if the id is ambiguous. */
   readonly name: string;
   /** Host names and addresses, without ports. */
@@ -193,7 +195,10 @@ export type CauseKind =
   | 'failedAuthentication'
   | 'clientAhead'
   | 'wrongProtocol'
-  | 'quotaExceeded';
+  | 'quotaExceeded'
+  | 'slowClient'
+  | 'wrongSetting'
+  | 'roomProblem';
 
 export interface Clue {
   /** What the line shows, or what is missing. */

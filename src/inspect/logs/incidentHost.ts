@@ -22,6 +22,7 @@ import type {
   LoggedRecord,
 } from './incident.ts';
 import { type ServerLanes, groupIntoLanes, type LogPart } from './lanes.ts';
+import { type LargeIds, replaceLargeIds } from './largeIds.ts';
 import type { LogSource } from './logReader.ts';
 import { inferDateShifts } from './missingDates.ts';
 import { findDynamicVersion, type OwnedSupportFile } from './supportFiles.ts';
@@ -32,6 +33,7 @@ import {
   summarizeServerLane,
   mergeSpans,
 } from './servers.ts';
+import type { LoggedId } from './textLayout.ts';
 import { MINUTE_MS } from './timestamps.ts';
 import { TransactionLogs } from './transactionLogs.ts';
 
@@ -49,6 +51,7 @@ const NO_CORRECTIONS: Corrections = { servers: {}, offsetsMs: {}, zoneMinutes: 0
 
 export class IncidentHost implements IncidentAnalyzer {
   #parts: readonly FilePart[] = [];
+  #largeIds: LargeIds = new Map();
   #ended: readonly EndedSession[] = [];
 
   async read(files: readonly InputFile[], progress: ReadingProgress): Promise<Incident> {
@@ -56,7 +59,7 @@ export class IncidentHost implements IncidentAnalyzer {
     const totalBytes = contents.reduce((sum, { bytes }) => sum + bytes.size, 0);
     let doneBytes = 0;
     let readBytes = 0;
-    const parts: FilePart[] = [];
+    const scanned: ScannedFile<LoggedId>[] = [];
     const transactionLogs = new TransactionLogs();
     for (const content of contents) {
       const read = await scanFile(content, MAX_READ_BYTES - readBytes, (bytes) => {
@@ -66,9 +69,11 @@ export class IncidentHost implements IncidentAnalyzer {
       readBytes += read.sizeBytes;
       const isTransactionLog = read.parsed?.kind === 'data' && read.parsed.isLog;
       const problem = isTransactionLog ? await transactionLogs.add(content) : read.problem;
-      parts.push(...partsOf({ ...read, problem }));
+      scanned.push({ ...read, problem });
     }
-    this.#parts = withDates(parts);
+    const { files: numbered, largeIds } = replaceLargeIds(scanned);
+    this.#parts = withDates(numbered.flatMap(partsOf));
+    this.#largeIds = largeIds;
     this.#ended = findEndedSessions(transactionLogs.files);
     return this.correct(NO_CORRECTIONS);
   }
@@ -87,13 +92,14 @@ export class IncidentHost implements IncidentAnalyzer {
             },
           ],
     );
-    const found = groupIntoLanes(logs);
+    const found = groupIntoLanes(logs, this.#largeIds);
     const supportFiles = this.#parts.flatMap(({ read, path }, file): readonly OwnedSupportFile[] =>
       read.parsed === null
         ? []
         : [
             {
               file,
+              path,
               parsed: read.parsed,
               dynamicVersion: findDynamicVersion(path),
               owner: findSupportFileOwner(path, corrections.servers[file] ?? null, found.lanes),
@@ -104,7 +110,14 @@ export class IncidentHost implements IncidentAnalyzer {
     const clocks = estimateClocks(lanes, corrections.offsetsMs);
     const servers = lanes.map((lane) => summarizeServerLane(lane, clocks));
     const voterCount = voterCountOf(supportFiles, logs);
-    const merged = new MergedLog(lanes, clocks, supportFiles, voterCount, this.#ended);
+    const merged = new MergedLog(
+      lanes,
+      clocks,
+      supportFiles,
+      voterCount,
+      this.#ended,
+      this.#largeIds,
+    );
     const finding = findCauses(merged);
     const initial = merged.members?.initial;
     return Promise.resolve({

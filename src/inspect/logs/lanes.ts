@@ -4,6 +4,7 @@
  */
 
 import type { LogFact } from './factStore.ts';
+import type { LargeIds } from './largeIds.ts';
 import type { LogEvent } from './logEvent.ts';
 import type { LogSource, Silence } from './logReader.ts';
 
@@ -21,6 +22,8 @@ export interface ServerLane {
   /** See `IncidentServer.server`. */
   readonly server: number;
   readonly myid: number | null;
+  /** The real id, if `myid` only stands in for it. */
+  readonly largeMyid?: bigint | undefined;
   readonly name: string;
   /** Sorted by time. */
   readonly parts: readonly LogPart[];
@@ -56,7 +59,7 @@ const COMPARED_COUNT = 200;
 /** The fraction that must match. Different servers also log some identical entries at the same time. */
 const SAME_FRACTION = 0.8;
 
-export function groupIntoLanes(parts: readonly LogPart[]): ServerLanes {
+export function groupIntoLanes(parts: readonly LogPart[], largeIds: LargeIds): ServerLanes {
   const repeated = new Map<number, number>();
   const groups = new Map<string, { myid: number | null; lanes: LogPart[][] }>();
   const outputs = new Map(
@@ -100,7 +103,7 @@ export function groupIntoLanes(parts: readonly LogPart[]): ServerLanes {
         highestSid(parts, () => true),
       );
     return own.map((each, at) =>
-      laneOf(each, myid, myid !== null && at === 0 ? myid : ++free, own.length > 1),
+      laneOf(each, myid, myid !== null && at === 0 ? myid : ++free, own.length > 1, largeIds),
     );
   });
   return { lanes: lanes.sort((one, other) => one.server - other.server), repeated };
@@ -111,13 +114,16 @@ function laneOf(
   myid: number | null,
   server: number,
   hasDuplicateId: boolean,
+  largeIds: LargeIds,
 ): ServerLane {
   const [first] = parts;
   const where = first === undefined ? '' : first.source.from || first.path;
-  const number = myid === null ? 'Server' : `Server ${myid}`;
+  const largeMyid = myid === null ? undefined : largeIds.get(myid);
+  const number = myid === null ? 'Server' : `Server ${largeMyid ?? myid}`;
   return {
     server,
     myid,
+    largeMyid,
     name: myid === null || hasDuplicateId ? `${number} (${where})` : number,
     parts,
     facts: parts

@@ -4,7 +4,7 @@ import { matchKnownPrefix } from './linePrefix.ts';
 import { isStackFrame, type LogLine, parseLogLine, withoutColours } from './logLine.ts';
 import { completeTimestamp, RolloverCounter } from './missingDates.ts';
 import { translateTabkeeperMessage } from './tabkeeperMessages.ts';
-import type { LayoutRecord, Level } from './textLayout.ts';
+import type { LayoutRecord, Level, LoggedId } from './textLayout.ts';
 import type { MissingDate } from './timestamps.ts';
 
 export interface LogEntry {
@@ -21,7 +21,7 @@ export interface LogEntry {
   readonly missingDate: MissingDate;
   readonly level: Level;
   /** The server id, if the layout has a field for it. */
-  readonly myid: number | null;
+  readonly myid: LoggedId | null;
   /** Empty if the layout has none. */
   readonly thread: string;
   /** Empty if the layout has none. */
@@ -146,7 +146,9 @@ export class EntryJoiner {
     }
     const whole = content.length === text.length ? '' : withoutColours(text);
     origin.prefix = whole.endsWith(content) ? whole.slice(0, -content.length) : '';
-    const translated = translateTabkeeperMessage(record);
+    // A log that was copied from a terminal has spaces at the ends of its lines.
+    const message = record.message.trimEnd();
+    const translated = translateTabkeeperMessage({ ...record, message });
     this.#open(origin, {
       from: origin.name,
       line,
@@ -158,7 +160,7 @@ export class EntryJoiner {
       myid: record.myid,
       thread: translated?.thread ?? record.thread,
       logger: record.logger,
-      message: translated?.message ?? record.message.trimEnd(),
+      message: translated?.message ?? message,
       trace: translated?.exception === undefined ? [] : [translated.exception],
     });
     return true;

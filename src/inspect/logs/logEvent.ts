@@ -42,6 +42,9 @@ type StartEvent =
   | { readonly type: 'setting'; readonly name: Setting; readonly value: number }
   /** A standalone server or a leader has finished starting. */
   | { readonly type: 'serving' }
+  /** Only Tabkeeper logs these two. `zxid` is the last one that clients could see. */
+  | { readonly type: 'servingEnded'; readonly zxid: Zxid }
+  | { readonly type: 'shutDown' }
   /** The process exits by itself. */
   | { readonly type: 'stopped'; readonly reason: string };
 
@@ -141,7 +144,9 @@ type SnapshotEvent =
   /** The AdminServer's `restore` command replaced the data. */
   | { readonly type: 'restored' }
   | { readonly type: 'snapshotStarted'; readonly zxid: Zxid }
-  | { readonly type: 'snapshotTaken'; readonly tookMs: number };
+  | { readonly type: 'snapshotTaken'; readonly tookMs: number; readonly zxid?: Zxid }
+  /** Tabkeeper has kept the history up to `zxid` before a TRUNC or SNAP. Version 1.2.0 logs no zxid. */
+  | { readonly type: 'historyKept'; readonly folders: string; readonly zxid: Zxid | null };
 
 type ClientEvent =
   | {

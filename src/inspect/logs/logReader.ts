@@ -14,6 +14,7 @@ import { EntryJoiner, type LogEntry } from './logEntries.ts';
 import { LineSplitter } from './lineSplitter.ts';
 import type { LogLine } from './logLine.ts';
 import { ProcessTraits } from './processTraits.ts';
+import { type LoggedId, parseMyid } from './textLayout.ts';
 import { type MissingDate, type Timestamp, toEpochMs, roundToDays } from './timestamps.ts';
 
 /** A period without any log line. */
@@ -29,7 +30,7 @@ export interface Silence {
  * One server's entries in one file. The output of `docker compose logs` or `kubectl logs` can
  * contain several servers.
  */
-export interface LogSource {
+export interface LogSource<Id = number> {
   /** The container, pod or host that the lines' prefix names; empty if there is none. */
   readonly from: string;
   /** The relevant entries, in file order. */
@@ -44,9 +45,9 @@ export interface LogSource {
   /** The part of the date that the timestamps lack. See `inferDateShifts`. */
   readonly missingDate: MissingDate;
   /** The server id that appears most often; null if none appears. */
-  readonly myid: number | null;
+  readonly myid: Id | null;
   /** The ids of the servers whose lines are mixed in this source; empty if there is only one. */
-  readonly mixedMyids: readonly number[];
+  readonly mixedMyids: readonly LoggedId[];
   readonly entryCount: number;
   /** An application wrote it, with a ZooKeeper client and no server. */
   readonly isClient: boolean;
@@ -67,7 +68,7 @@ const MIXED_FRACTION = 0.1;
 const MAX_SEARCHED_ENTRIES = 20_000;
 /** Thread names and messages in which a server gives its own id, never a peer's. */
 const MYID =
-  /\b(?:my[iI]d[=:] ?|[Mm]y id = +|SyncThread:|CommitProcessor:|RequestProcessor:|ProcessThread\(sid:)(\d{1,9})\b|^(\d{1,9}) is accepting connections now|^Have smaller server identifier, so dropping the connection: \(\d+, (\d{1,9})\)/;
+  /\b(?:my[iI]d[=:] ?|[Mm]y id = +|SyncThread:|CommitProcessor:|RequestProcessor:|ProcessThread\(sid:)(\d{1,19})\b|^(\d{1,19}) is accepting connections now|^Have smaller server identifier, so dropping the connection: \(\d+, (\d{1,19})\)/;
 const SERVER_START = /^Starting (?:quorum peer|server$)/;
 /** Maximum number of GC pauses buffered between two entries. A file with more is a GC log. */
 const MAX_PENDING_PAUSES = 1_000;
@@ -106,7 +107,7 @@ export class LogReader {
   }
 
   /** Finishes reading and returns one source per server, or none if no line has a known layout. */
-  end(): readonly LogSource[] {
+  end(): readonly LogSource<LoggedId>[] {
     this.#lines.end();
     this.#entries.end();
     return [...this.#origins.values()].flatMap((origin) => origin.end());
@@ -152,14 +153,14 @@ class OriginReader {
     return this.#current.addOtherLine(line, number);
   }
 
-  end(): readonly LogSource[] {
+  end(): readonly LogSource<LoggedId>[] {
     this.#decide(null);
     const sources = this.sources.filter(({ hasEntries }) => hasEntries).map((each) => each.end());
     if (sources.length < 2) return sources;
     return sources.map((each) => ({ ...each, from: `${this.from} myid ${each.myid}`.trim() }));
   }
 
-  #decide(myid: number | null): void {
+  #decide(myid: LoggedId | null): void {
     const isOther = myid !== null && (this.#current.myid ?? myid) !== myid;
     if (isOther && this.sources.length < MAX_JOINED_COUNT) {
       const known = this.sources.find((source) => source.myid === myid);
@@ -171,10 +172,10 @@ class OriginReader {
   }
 }
 
-function findMyid({ myid, thread, message }: LogEntry): number | null {
+function findMyid({ myid, thread, message }: LogEntry): LoggedId | null {
   if (myid !== null) return myid;
   const match = MYID.exec(thread) ?? MYID.exec(message);
-  return match === null ? null : Number(match[1] ?? match[2] ?? match[3]);
+  return match === null ? null : parseMyid(match[1] ?? match[2] ?? match[3]);
 }
 
 /** A GC pause found in a server's log. Its time is determined once the next entry is known. */
@@ -191,7 +192,7 @@ class SourceReader {
   readonly #facts = new FactStore();
   readonly #traits = new ProcessTraits();
   readonly #silences = new BoundedList<Silence>(MAX_SILENCE_COUNT);
-  readonly #myids = new Map<number, number>();
+  readonly #myids = new Map<LoggedId, number>();
   #pauses: PendingPause[] = [];
   /** The log collector's timestamp for the current line. */
   #collectedAt: Timestamp | null = null;
@@ -210,7 +211,7 @@ class SourceReader {
     return this.#entryCount > 0;
   }
 
-  get myid(): number | null {
+  get myid(): LoggedId | null {
     return mostFrequent(this.#myids);
   }
 
@@ -235,7 +236,7 @@ class SourceReader {
     return this.collector.line(text.trimStart(), number);
   }
 
-  end(): LogSource {
+  end(): LogSource<LoggedId> {
     if (this.#previous !== null) this.#placePauses(this.#previous, Infinity);
     return {
       from: this.from,
@@ -325,14 +326,14 @@ class SourceReader {
 /**
  * Returns the frequent ids if there are several, which means that several servers share the log.
  */
-function mixedIn(counts: ReadonlyMap<number, number>): readonly number[] {
+function mixedIn(counts: ReadonlyMap<LoggedId, number>): readonly LoggedId[] {
   const most = Math.max(0, ...counts.values());
   const frequent = [...counts].filter(([, count]) => count >= MIXED_FRACTION * most);
-  return frequent.length > 1 ? frequent.map(([myid]) => myid).sort((a, b) => a - b) : [];
+  return frequent.length > 1 ? frequent.map(([myid]) => myid).sort((a, b) => (a < b ? -1 : 1)) : [];
 }
 
-function mostFrequent(counts: ReadonlyMap<number, number>): number | null {
-  let best: number | null = null;
+function mostFrequent(counts: ReadonlyMap<LoggedId, number>): LoggedId | null {
+  let best: LoggedId | null = null;
   for (const [value, count] of counts) if (count > (counts.get(best ?? NaN) ?? 0)) best = value;
   return best;
 }

@@ -269,7 +269,7 @@ const PATTERNS: Readonly<Record<string, readonly Pattern[]>> = {
     { text: /^Becoming a voting/, read: () => ({ type: 'roleChanged', role: 'voter' }) },
     { text: /^Becoming a non-voting/, read: () => ({ type: 'roleChanged', role: 'none' }) },
   ],
-  // These three are Tabkeeper's own. ZooKeeper has no equivalent to translate them to.
+  // These are Tabkeeper's own. ZooKeeper has no equivalent to translate them to.
   Active: [{ text: CONFIGURATION, read: readConfiguration }],
   Proposed: [{ text: CONFIGURATION, read: readConfiguration }],
   The: [
@@ -280,7 +280,22 @@ const PATTERNS: Readonly<Record<string, readonly Pattern[]>> = {
           ? { type: 'reconfigRestart' }
           : { type: 'state', state, leader: sidOf(leader) },
     },
+    {
+      text: /^The leader's (?:\w+ takes this server from zxid (?<last>0x[0-9a-f]+) to \w+|snapshot has replaced [^.]+)\. The old files are in (?<folders>.+?)(?: \([\d.]+ \w+\))?$/,
+      read: ({ last, folders = '' }) => ({
+        type: 'historyKept',
+        folders,
+        zxid: last === undefined ? null : zxidOf(last),
+      }),
+    },
   ],
+  Not: [
+    {
+      text: /^Not serving clients: .*; the last zxid is (?<last>0x[0-9a-f]+)$/,
+      read: ({ last }) => ({ type: 'servingEnded', zxid: zxidOf(last) }),
+    },
+  ],
+  Stopped: [{ text: /^Stopped on request$/, read: () => ({ type: 'shutDown' }) }],
 
   // The machine.
   'fsync-ing': [
@@ -336,8 +351,12 @@ const PATTERNS: Readonly<Record<string, readonly Pattern[]>> = {
       read: ({ last }) => ({ type: 'loaded', zxid: zxidOf(last) }),
     },
     {
-      text: /^Snapshot taken in (?<tookMs>\d+) ms/,
-      read: ({ tookMs }) => ({ type: 'snapshotTaken', tookMs: Number(tookMs) }),
+      text: /^Snapshot taken in (?<tookMs>\d+) ms(?:: snapshot\.(?<last>[0-9a-f]{1,16})\b)?/,
+      read: ({ tookMs, last }) => ({
+        type: 'snapshotTaken',
+        tookMs: Number(tookMs),
+        ...(last !== undefined && { zxid: zxidOf(`0x${last}`) }),
+      }),
     },
   ],
 
@@ -392,6 +411,10 @@ const EXHAUSTED: readonly Pattern[] = [
   {
     text: /(?<message>Input\/output error|Read-only file system)/,
     read: ({ message = '' }) => ({ type: 'diskFailed', isFull: false, message }),
+  },
+  {
+    text: /^Storage error \((?<kind>full|failed|missing|fenced)\)(?: in \S+)?: (?<message>.*)/,
+    read: ({ kind, message = '' }) => ({ type: 'diskFailed', isFull: kind === 'full', message }),
   },
   {
     text: /OutOfMemoryError:? ?(?<message>.*)/,

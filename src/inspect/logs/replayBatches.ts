@@ -236,6 +236,8 @@ class ServerReplay {
       case 'awaitsCallback':
       case 'reconfigured':
       case 'roleChanged':
+      case 'servingEnded':
+      case 'shutDown':
       case 'routine':
       case 'unrecognized':
         return [];
@@ -254,6 +256,8 @@ class ServerReplay {
         return event.isFatal
           ? [{ topic: 'peer', type: 'stopped', cause: 'told', reason: event.reason }]
           : [logged('step', `Reported a failure: ${event.reason}.`)];
+      case 'historyKept':
+        return [logged('step', `Kept its old files in ${event.folders}.`)];
       case 'clientRefused':
         return [logged('detail', 'Refused a client, because it was not serving.')];
       case 'stopped':

@@ -27,6 +27,11 @@ const ROUTINE: readonly RegExp[] = [
   /: peerType=\w+, but the server\.N line says /,
   // The messages that were repeated are judged themselves. They may be harmless, such as frequent snapshots.
   /^Suppressing repeated messages for a minute/,
+  /^Refused \d+ more connections for similar reasons$/,
+  // Tabkeeper's notes on what went as planned.
+  /^Purged the old history in .*, because it is seven days old$/,
+  /^Joined as an observer because the room has all its voters/,
+  /^All faults of server \d+ are over/,
   // The AdminServer's Jetty, which is optional. Debian's package lacks a part of it.
   /^Unable to load jetty, not starting JettyAdminServer/,
   /^\S+ contextPath ends with |^Empty contextPath|^\S+ has uncovered http methods/,

@@ -19,6 +19,7 @@ export function summarizeServerLane(
   return {
     server: lane.server,
     myid: lane.myid,
+    ...(lane.largeMyid !== undefined && { largeMyid: String(lane.largeMyid) }),
     name: lane.name,
     addresses: [...hosts],
     version,
@@ -50,7 +51,7 @@ export function findLogOwner(part: LogPart, lanes: readonly ServerLane[]): Owner
   const { chosenMyid, source } = part;
   if (chosenMyid !== null) return { server: lane.server, reason: 'you said so' };
   if (source.myid !== null)
-    return { server: lane.server, reason: `its lines name myid ${source.myid}` };
+    return { server: lane.server, reason: `its lines name myid ${lane.largeMyid ?? source.myid}` };
   const reason =
     lane.myid === null ? 'its lines name no server' : 'another part of this log names it';
   return { server: lane.server, reason };

@@ -4,9 +4,10 @@ import { type Zxid, zxidFromString } from '../../core/wire/ids.ts';
 import { parseProperties } from '../../core/config/javaProperties.ts';
 import type { CollectorPause } from './collectorLog.ts';
 import type { Owner } from './servers.ts';
+import { type LoggedId, toLoggedId } from './textLayout.ts';
 
-export type SupportFile =
-  | ConfigurationFile
+export type SupportFile<Id = number> =
+  | ConfigurationFile<Id>
   | StatusFile
   | CollectorFile
   | { readonly kind: 'data'; readonly isLog: boolean }
@@ -18,14 +19,16 @@ export interface OwnedSupportFile {
   readonly dynamicVersion?: Zxid | undefined;
   /** The index in `Incident.files`. */
   readonly file: number;
+  readonly path: string;
   readonly owner: Owner;
   readonly parsed: SupportFile;
 }
 
-export interface ConfigurationFile {
+export interface ConfigurationFile<Id = number> {
   readonly kind: 'configuration';
   /** The `server.N` values by id. */
-  readonly members: ReadonlyMap<number, string>;
+  readonly members: ReadonlyMap<Id, string>;
+  readonly isReconfigurable: boolean;
   readonly voterCount: number;
   /** Null if the file sets no timing at all, like a dynamic configuration file. */
   readonly tickTimeMs: number | null;
@@ -89,17 +92,17 @@ export function identifyDataFile(head: string): SupportFile | null {
  * short.
  * @throws ConfigError for a configuration with a malformed escape
  */
-export function parseSupportFile(head: string): SupportFile {
+export function parseSupportFile(head: string): SupportFile<LoggedId> {
   if (CONFIGURATION.test(head)) return readConfiguration(head);
   return STATUS.test(head) ? readStatus(head) : { kind: 'other' };
 }
 
-function readConfiguration(text: string): ConfigurationFile {
+function readConfiguration(text: string): ConfigurationFile<LoggedId> {
   const values = new Map(parseProperties(text).map(({ key, value }) => [key, value.trim()]));
-  const members = new Map<number, string>();
+  const members = new Map<LoggedId, string>();
   for (const [key, value] of values) {
     const myid = MEMBER.exec(key)?.[1];
-    if (myid !== undefined) members.set(Number(myid), value);
+    if (myid !== undefined) members.set(toLoggedId(myid), value);
   }
   const observerCount = [...members.values()].filter((value) => /:observer\b/.test(value)).length;
   const positive = (key: string): number | null => {
@@ -111,6 +114,7 @@ function readConfiguration(text: string): ConfigurationFile {
   return {
     kind: 'configuration',
     members,
+    isReconfigurable: values.get('reconfigEnabled')?.toLowerCase() === 'true',
     voterCount: members.size - observerCount,
     tickTimeMs: positive('tickTime') ?? (hasLimits ? DEFAULT_TICK_MS : null),
     initLimit,

@@ -3,6 +3,7 @@
  * set of patterns and causes serves both. Pure.
  */
 
+import { isRoutineWarning } from './routineWarnings.ts';
 import type { LayoutRecord } from './textLayout.ts';
 
 export interface Translation {
@@ -35,6 +36,10 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
   [
     /^Cannot start: the AdminServer cannot listen: (.*)/,
     (exception) => ({ message: 'Unable to start AdminServer, exiting abnormally', exception }),
+  ],
+  [
+    /^Continuing, but the AdminServer cannot listen: (.*)/,
+    (exception) => ({ message: 'Problem starting AdminServer', exception }),
   ],
   [
     /^Stopped after an error: the election port cannot be used: (.*)/,
@@ -82,8 +87,11 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
     }),
   ],
   [
-    /^(?:Server|Observer) (\d+) connected; /,
-    (learner) => ({ message: `Follower sid: ${learner} : info`, thread: handlerOf(learner) }),
+    /^(Server|Observer) (\d+) connected; /,
+    (kind, learner) => ({
+      message: `Follower sid: ${learner} : info${kind === 'Observer' ? ' : server:observer' : ''}`,
+      thread: handlerOf(learner),
+    }),
   ],
   [
     /^Sending (DIFF|TRUNC)\S* to server (\d+), from zxid \w+ to (0x\w+): /,
@@ -106,6 +114,10 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
     /^Epoch (\d+) is established with servers? ([\d, ]+)$/,
     (epoch, supporters) =>
       `Have quorum of supporters, sids: [[${supporters}]]; starting up and setting last processed zxid: ${hex(epoch)}00000000`,
+  ],
+  [
+    /^Caught up with server \d+ .*, but their trees differ$/,
+    () => 'Digests are not matching after synchronization',
   ],
   [/^In sync with server \d+ /, () => 'Learner received UPTODATE message'],
   [
@@ -164,6 +176,19 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
     /^(?:Two|Refused .* two) servers have the same myid/,
     () => 'We got a connection request from a server with our own ID.',
   ],
+  [
+    /^Refused a client at \S+: this server is read-only/,
+    () => 'Close of session 0x0: ZooKeeperServer not running',
+  ],
+  [
+    /^Refused a client at (\S+): it has seen newer data/,
+    (client) => `Refusing session request for client /${client} as it has seen zxid ahead of ours`,
+  ],
+  [/^quota of (.*)/, (rest) => `Quota exceeded: ${rest}`],
+  [
+    /^Starting without a new snapshot, which could not be written: (.*)/,
+    (reason) => `Storage error (full): ${reason}`,
+  ],
 ];
 
 /** Returns null for ZooKeeper's own records and for messages without a ZooKeeper equivalent. */
@@ -176,7 +201,22 @@ export function translateTabkeeperMessage(record: LayoutRecord): Translation | n
     const translation = translate(...match.slice(1));
     return typeof translation === 'string' ? { message: translation } : translation;
   }
-  return null;
+  return translateByLogger(record);
+}
+
+/** The warnings about a configuration start with the name of its file. */
+const CONFIGURATION_WARNING =
+  /^(?:configuration|\S*[./\\]\S*|.*\.(?:cfg|conf|properties)|.*, line \d+): /;
+
+/** The process exits after every error of its own, and a room's warnings have the page's wording. */
+function translateByLogger({ logger, level, message }: LayoutRecord): Translation | null {
+  if (logger === 'tabkeeper' && level === 'error')
+    return { message: 'Unexpected exception, exiting abnormally', exception: message };
+  if (level !== 'warn' || isRoutineWarning(message)) return null;
+  if (logger === 'room') return { message: 'Problem in the room', exception: message };
+  return logger === 'tabkeeper' && CONFIGURATION_WARNING.test(message)
+    ? { message: 'Questionable setting', exception: message }
+    : null;
 }
 
 const exceptionFor = (reason: string): string =>

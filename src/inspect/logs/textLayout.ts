@@ -12,7 +12,7 @@ export interface LayoutRecord {
   /** Null if the layout has no timestamp and relies on the log collector's. */
   readonly timestamp: Timestamp | null;
   readonly level: Level;
-  readonly myid: number | null;
+  readonly myid: LoggedId | null;
   /** Empty if the layout has none. */
   readonly thread: string;
   /** The class that wrote the record; empty if the layout has none. */
@@ -191,6 +191,12 @@ function parseTime(
   return { timestamp, end: isClosed ? timestamp.end + 1 : timestamp.end };
 }
 
+/** A server's id. It is a bigint only if a number cannot hold it. */
+export type LoggedId = number | bigint;
+
+export const toLoggedId = (digits: string): LoggedId =>
+  Number.isSafeInteger(Number(digits)) ? Number(digits) : BigInt(digits);
+
 /** ZooKeeper logs an empty id before it has read `myid`, and -1 if there is none. */
-export const parseMyid = (text: string | undefined): number | null =>
-  text === undefined || text === '' || !(Number(text) >= 0) ? null : Number(text);
+export const parseMyid = (text: string | undefined): LoggedId | null =>
+  text !== undefined && /^\d{1,19}$/.test(text) ? toLoggedId(text) : null;

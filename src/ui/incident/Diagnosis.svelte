@@ -18,9 +18,12 @@
 
   const { outcome, summary, causes, unexplained, collect } = $derived(incident.finding);
   const unreadCount = $derived(incident.files.filter(({ problem }) => problem !== null).length);
-  /** Servers that share a myid need different numbers in the replay. */
+  /** Servers that share a myid, or have a very large one, need different numbers in the replay. */
   const renumbered = $derived(
-    incident.servers.filter(({ server, myid }) => myid !== null && myid !== server),
+    incident.servers.filter(
+      ({ server, myid, largeMyid }) =>
+        largeMyid !== undefined || (myid !== null && myid !== server),
+    ),
   );
 </script>
 

@@ -398,6 +398,7 @@ export abstract class Learner implements Role, QuorumStreamOwner {
         leader: this.#vote.id,
         epoch: newEpoch,
         zxid: this.zk.lastProcessedZxid,
+        ...(this.peer.db.tree.hasDiverged && { hasDiverged: true }),
         timeoutMs: this.peer.config.syncLimit * this.peer.config.tickTimeMs,
       });
     }

@@ -2,7 +2,7 @@
 
 import type { Clue } from '../incident.ts';
 import type { ServerLane } from '../lanes.ts';
-import { type Occurrence, toLineLocation } from './mergedLog.ts';
+import { type MergedLog, type Occurrence, toLineLocation } from './mergedLog.ts';
 
 /** Creates evidence that refers to a log entry. */
 export const createLineClue = (text: string, { atMs, lane, fact }: Occurrence): Clue => ({
@@ -31,15 +31,18 @@ const LIST = new Intl.ListFormat('en-GB');
 
 /** Formats server names for use within a sentence: `server 2`, `servers 1 and 3`. */
 export function formatLaneNames(lanes: readonly ServerLane[]): string {
-  const myids = lanes.flatMap(({ myid, name }) =>
-    myid !== null && name === `Server ${myid}` ? myid : [],
+  const myids = lanes.flatMap(({ myid, largeMyid, name }) =>
+    myid !== null && name === `Server ${largeMyid ?? myid}` ? (largeMyid ?? myid) : [],
   );
-  if (myids.length === lanes.length) return formatMyids(myids);
+  if (myids.length === lanes.length) return formatIds(myids);
   return LIST.format(lanes.map(({ name }) => name.replace(/^Server/, 'server')));
 }
 
-export function formatMyids(myids: readonly number[]): string {
-  const distinct = [...new Set(myids)].sort((a, b) => a - b).map(String);
+export const formatMyids = (myids: readonly number[], log: MergedLog): string =>
+  formatIds(myids.map((myid) => BigInt(log.formatMyid(myid))));
+
+function formatIds(ids: readonly (number | bigint)[]): string {
+  const distinct = [...new Set(ids)].sort((a, b) => (a < b ? -1 : 1)).map(String);
   return `${distinct.length === 1 ? 'server' : 'servers'} ${LIST.format(distinct)}`;
 }
 

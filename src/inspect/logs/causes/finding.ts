@@ -1,7 +1,7 @@
 /** Runs every diagnosis, ranks the causes and decides the outcome. Pure. */
 
 import { majorityOf } from '../../../events/membership.ts';
-import { counted, serverList } from '../../../events/text/sentence.ts';
+import { counted } from '../../../events/text/sentence.ts';
 import type { Cause, CauseKind, Certainty, Finding, UnexplainedLines } from '../incident.ts';
 import {
   diagnoseExpiredSessions,
@@ -11,9 +11,10 @@ import {
 import { diagnoseFullDisks, diagnoseSlowDisks } from './disks.ts';
 import { diagnoseKnownFailures } from './knownFailures.ts';
 import { diagnoseLostData } from './lostData.ts';
+import { describeRemovals, diagnoseLostWrites, listRemovals } from './lostWrites.ts';
 import { Maintenance } from './maintenance.ts';
 import { diagnoseDuplicateIds, diagnoseMemberLists } from './members.ts';
-import { capitalized, formatLaneNames } from './clues.ts';
+import { capitalized, formatLaneNames, formatMyids } from './clues.ts';
 import type { MergedLog, Occurrence } from './mergedLog.ts';
 import { type Availability, computeAvailability, isLongOutage, isStartUp } from './outages.ts';
 import { diagnoseLockConflicts } from './owners.ts';
@@ -24,7 +25,6 @@ import {
   diagnoseStoppedServers,
 } from './restarts.ts';
 import { diagnosePeerTimeouts } from './peerTimeouts.ts';
-import { diagnoseReplacedData } from './replacedData.ts';
 import { diagnoseSplitEnsemble } from './splitEnsemble.ts';
 import { addStatusEvidence } from './statuses.ts';
 import { SpanIndex } from './timeSearch.ts';
@@ -69,6 +69,9 @@ const CLIENT_KINDS: readonly CauseKind[] = [
   'wrongProtocol',
   'quotaExceeded',
   'expiredSession',
+  'slowClient',
+  'wrongSetting',
+  'roomProblem',
 ];
 /** Server failures that an ensemble often rides out. */
 const SURVIVABLE_KINDS: readonly CauseKind[] = [
@@ -124,9 +127,11 @@ export function findCauses(log: MergedLog): Finding {
   const unclear = signs
     .filter(({ event }) => event.type !== 'unrecognized')
     .map(({ atMs }) => ({ span: { fromMs: atMs, toMs: atMs } }));
+  const removals = listRemovals(log);
+  const lostData = diagnoseLostData(log);
   found.push(
-    ...diagnoseLostData(log),
-    ...diagnoseReplacedData(log),
+    ...lostData,
+    ...diagnoseLostWrites(removals, lostData),
     ...diagnoseLockConflicts(log),
     ...diagnoseExpiredSessions(log, [...ofServers(), ...unclear]),
   );
@@ -147,7 +152,13 @@ export function findCauses(log: MergedLog): Finding {
       ? findDoubt(log, availability, maintenance, signs, unexplained)
       : summarizePossible(first, log);
   return doubt === null
-    ? { outcome: 'nothingWrong', summary: allClear(log), causes, unexplained, collect }
+    ? {
+        outcome: 'nothingWrong',
+        summary: [allClear(log), ...describeRemovals(removals)].join(' '),
+        causes,
+        unexplained,
+        collect,
+      }
     : {
         outcome: 'cannotTell',
         summary: summarize(doubt),
@@ -232,7 +243,7 @@ function allClear(log: MergedLog): string {
   if (last === undefined) return verdict;
   const count = counted(changes.length, 'reconfiguration');
   return changes.every(({ isKnown }) => isKnown)
-    ? `${verdict} After ${count}, the voters were ${serverList(last.membership.voters)}.`
+    ? `${verdict} After ${count}, the voters were ${formatMyids(last.membership.voters, log)}.`
     : `${verdict} The logs show ${count}, but not all of the new members.`;
 }
 

@@ -126,7 +126,10 @@ export function causeFromTable(
   const lanes = [...new Set(entries.map(({ lane }) => lane))];
   const values: Readonly<Record<string, string>> = {
     servers: formatLaneNames(lanes),
-    peers: formatMyids(entries.flatMap((each) => log.peerOf(each) ?? [])),
+    peers: formatMyids(
+      entries.flatMap((each) => log.peerOf(each) ?? []),
+      log,
+    ),
     reason,
   };
   return {

@@ -1,65 +1,366 @@
-/** Diagnoses a standalone server that joined an ensemble whose leader lacked its data. Pure. */
+/**
+ * Diagnoses a server that went behind a zxid that its log shows to be committed, and lists the other
+ * truncations, about which the logs prove nothing. Pure.
+ */
 
-import { epochOf, type Zxid, zxidToString } from '../../../core/wire/ids.ts';
+import {
+  counterOf,
+  epochOf,
+  type Zxid,
+  zxid as asZxid,
+  zxidToString,
+} from '../../../core/wire/ids.ts';
 import type { Cause } from '../incident.ts';
-import { createLineClue } from './clues.ts';
-import { computeTimeSpan } from './grouping.ts';
-import type { MergedLog, Occurrence } from './mergedLog.ts';
-import { findLastAtOrBefore, firstBetween } from './timeSearch.ts';
+import type { ServerLane } from '../lanes.ts';
+import { capitalized, createLineClue, formatLaneNames } from './clues.ts';
+import { computeTimeSpan, groupBy, sampleEvenly, splitIntoBursts } from './grouping.ts';
+import type { MergedLog, Occurrence, OccurrenceOf } from './mergedLog.ts';
+import { between, findLastAtOrBefore, firstBetween } from './timeSearch.ts';
 
-interface Election {
-  readonly entry: Occurrence;
+/** Servers that lose writes this close together have one cause. */
+const SAME_LOSS_MS = 10 * 60_000;
+/** A leader and its followers log one synchronization within this time. */
+const SAME_SYNC_MS = 1_000;
+const NO_ZXID = asZxid(0n);
+
+interface Election extends Occurrence {
   /** The last zxid of its winner. */
   readonly zxid: Zxid;
+  /** The epoch that the winner established, or a lower one if the logs do not say. */
+  readonly epoch: bigint;
+  /** An earlier leader had established this epoch or a later one, which intact disks rule out. */
+  readonly reusesEpoch: boolean;
 }
 
-export function diagnoseReplacedData(log: MergedLog): readonly Cause[] {
+interface Committed extends Occurrence {
+  readonly zxid: Zxid;
+  /** Otherwise the logs show only that a quorum had logged it. */
+  readonly wasServed: boolean;
+}
+
+/** A server takes a history that lacks some of its transactions. */
+export interface Removal extends Occurrence {
+  /** Null unless a committed transaction is among them. */
+  readonly committed: Committed | null;
+  readonly election: Election | null;
+  /** The line that names the folder with the old files. */
+  readonly kept: OccurrenceOf<'historyKept'> | null;
+}
+
+export function listRemovals(log: MergedLog): readonly Removal[] {
   const elections = listElections(log);
-  return log.lanes.flatMap((lane): readonly Cause[] => {
-    // Only a standalone server writes in epoch 0, and it commits whatever it has logged.
-    const start = log
-      .of('electionStarted', lane)
-      .findLast(({ event: { zxid } }) => zxid > 0n && epochOf(zxid) === 0n);
-    const sync = start && firstBetween(log.of('syncReceived', lane), start.atMs);
-    if (start === undefined || sync === undefined || sync.event.sync === 'DIFF') return [];
-    const election = elections.findLast(({ entry }) => entry.atMs <= sync.atMs);
-    if (election === undefined || election.zxid >= start.event.zxid) return [];
-    const [had, elected] = [start.event.zxid, election.zxid].map(zxidToString);
-    return [
-      {
-        kind: 'lostData',
-        certainty: 'certain',
-        title: `${lane.name} lost its data to a leader that was elected without it.`,
-        text: 'It had run standalone. The new servers were a majority, and elected a leader before it joined. That leader then replaced its tree.',
-        remedy:
-          'Stop all servers, and back up this one’s data directories before a purge: ZooKeeper leaves the old files in version-2, and Tabkeeper moves them to replaced-1. Restore only those, empty the new servers, and start this server with just one of them.',
-        servers: [lane.server],
-        span: computeTimeSpan([start, sync]),
-        evidence: [
-          createLineClue(`A leader is elected with zxid ${elected}.`, election.entry),
-          createLineClue(`${lane.name} has zxid ${had}.`, start),
-          createLineClue(`${lane.name} takes the leader’s data (${sync.event.sync}).`, sync),
-        ].sort((one, other) => (one.atMs ?? 0) - (other.atMs ?? 0)),
-        against: [],
-      },
-    ];
-  });
+  return log.lanes
+    .flatMap((lane) => {
+      const history = new ServerHistory(lane, log, elections);
+      // A file may contain the same lines twice.
+      const entries = groupBy(log.entriesOf(lane), ({ atMs, fact }) => `${atMs} ${fact.text}`);
+      for (const [entry] of entries) history.add(entry);
+      return history.removals;
+    })
+    .sort((one, other) => one.atMs - other.atMs);
 }
 
-/** The elections that were won in epoch 0, from a winner's own log or its replies to others. Later leaders inherit its data. */
-function listElections(log: MergedLog): readonly Election[] {
-  const replies = log
-    .of('vote')
-    .flatMap((entry) =>
-      entry.event.state === 'LEADING' ? { entry, zxid: entry.event.vote.zxid } : [],
+/** `known` has the servers that started with older data, which need no second cause. */
+export function diagnoseLostWrites(
+  removals: readonly Removal[],
+  known: readonly Cause[],
+): readonly Cause[] {
+  const reported = known.filter(
+    ({ kind, certainty, isRecovered }) =>
+      kind === 'lostData' && certainty !== 'possible' && isRecovered !== true,
+  );
+  const losses = removals.flatMap(({ committed, ...removal }) => {
+    if (committed === null) return [];
+    const isReported = reported.some(
+      ({ servers, span }) =>
+        servers.includes(removal.lane.server) &&
+        span.fromMs <= removal.atMs &&
+        span.toMs >= committed.atMs,
     );
-  const wins = log.of('state').flatMap((entry) => {
-    const start = findLastAtOrBefore(log.of('electionStarted', entry.lane), entry.atMs);
-    return entry.event.state === 'LEADING' && start !== undefined
-      ? { entry, zxid: start.event.zxid }
-      : [];
+    return isReported ? [] : { ...removal, committed };
   });
+  return splitIntoBursts(losses, SAME_LOSS_MS).map(causeOf);
+}
+
+/** What one server's log shows about the transactions that it must keep. */
+class ServerHistory {
+  readonly removals: Removal[] = [];
+  readonly #lane: ServerLane;
+  readonly #log: MergedLog;
+  readonly #elections: readonly Election[];
+  #committed: Committed | null = null;
+  /** The last zxid in its files, as of its last start or election. */
+  #logged: Zxid | null = null;
+  #sync: OccurrenceOf<'syncReceived'>['event'] | null = null;
+  #joinedMs = -Infinity;
+  #startMs = Infinity;
+  #isServing = false;
+  #isStandalone = false;
+  #isObserver = false;
+  /** It has served standalone since its files were last read. */
+  #wasStandalone = false;
+
+  constructor(lane: ServerLane, log: MergedLog, elections: readonly Election[]) {
+    this.#lane = lane;
+    this.#log = log;
+    this.#elections = elections;
+  }
+
+  add(entry: Occurrence): void {
+    const { event } = entry;
+    switch (event.type) {
+      case 'started':
+        this.#startMs = entry.atMs;
+        this.#isStandalone = event.isStandalone === true;
+        this.#isServing = false;
+        this.#logged = null;
+        return;
+      case 'state':
+        this.#isServing = false;
+        this.#isObserver = event.state === 'OBSERVING';
+        return;
+      case 'loaded':
+      case 'electionStarted':
+        // An observer's vote has no real zxid.
+        if (event.zxid >= -1n) this.#read(entry, event.zxid);
+        return;
+      case 'syncReceived':
+        this.#sync = event;
+        return this.#follow(entry, event);
+      case 'upToDate':
+        this.#isServing = true;
+        return this.#note(entry, this.#sync?.zxid ?? null);
+      case 'established':
+        return this.#lead(entry);
+      case 'serving':
+        if (!this.#isStandalone) return;
+        this.#lead(entry);
+        this.#wasStandalone = true;
+        return;
+      case 'snapshotStarted':
+      case 'snapshotTaken':
+        return this.#note(entry, this.#isServing ? (event.zxid ?? null) : null);
+      case 'servingEnded':
+        return this.#note(entry, event.zxid);
+      case 'restored':
+        // ZooKeeper's procedure for a restore starts with an empty directory.
+        if ((this.removals.at(-1)?.atMs ?? -Infinity) >= this.#startMs) this.removals.pop();
+        this.#committed = this.#logged = null;
+        return;
+      default:
+        return;
+    }
+  }
+
+  #note(entry: Occurrence, zxid: Zxid | null, wasServed = true): void {
+    if (zxid === null || !isTransaction(zxid)) return;
+    if (zxid > (this.#committed?.zxid ?? 0n)) this.#committed = { ...entry, zxid, wasServed };
+  }
+
+  #read(entry: Occurrence, zxid: Zxid): void {
+    this.#logged = zxid;
+    // A standalone server commits whatever it has logged, and only it writes in epoch 0.
+    if (this.#wasStandalone || epochOf(zxid) === 0n) this.#note(entry, zxid);
+    else this.#noteLoggedByQuorum(entry, zxid);
+    this.#wasStandalone = false;
+  }
+
+  /** A transaction that all of its leader's first supporters have logged is in every later leader's history. */
+  #noteLoggedByQuorum(entry: Occurrence, zxid: Zxid): void {
+    const log = this.#log;
+    // A leader's first followers synchronize before it establishes its epoch.
+    const established = [
+      findLastAtOrBefore(log.of('established'), this.#joinedMs),
+      firstBetween(log.of('established'), this.#joinedMs, entry.atMs),
+    ].find((each) => each !== undefined && epochOf(each.event.zxid) === epochOf(zxid));
+    if (established === undefined || this.#joinedMs === -Infinity) return;
+    const { supporters } = established.event;
+    if (supporters.length === 0 || (log.members?.changes.length ?? 0) > 0) return;
+    const logged = supporters.map((supporter) => {
+      const lane = log.laneOf(Number(supporter));
+      if (lane === null) return NO_ZXID;
+      const next = firstBetween(log.of('electionStarted', lane), established.atMs + 1);
+      const created = firstBetween(log.of('logCreated', lane), established.atMs);
+      const last = (next ?? created)?.event.zxid;
+      return last !== undefined && epochOf(last) === epochOf(zxid) ? last : NO_ZXID;
+    });
+    const least = logged.reduce((one, other) => (other < one ? other : one), zxid);
+    this.#note(entry, least, supporters.length === 1);
+  }
+
+  #lead(entry: Occurrence): void {
+    const [committed, logged] = [this.#committed, this.#logged];
+    if (committed !== null && logged !== null && logged < committed.zxid)
+      this.removals.push({ ...entry, committed, election: null, kept: null });
+    this.#joined(entry);
+    this.#isServing = true;
+    this.#note(entry, logged);
+  }
+
+  #follow(entry: Occurrence, { sync, zxid }: OccurrenceOf<'syncReceived'>['event']): void {
+    const [committed, logged] = [this.#committed, this.#logged];
+    // An observer may be ahead of the follower that it synchronizes with.
+    const endsBefore = (last: Zxid): boolean =>
+      sync !== 'DIFF' && zxid !== null && zxid < last && !this.#isObserver;
+    const goesBack =
+      committed !== null && (sync !== 'DIFF' || (logged ?? Infinity) < committed.zxid);
+    const election = goesBack ? this.#findElectionWithout(committed.zxid, entry) : null;
+    const isLoss = goesBack && (election !== null || endsBefore(committed.zxid));
+    const dropsTail =
+      sync === 'SNAP' &&
+      logged !== null &&
+      isTransaction(logged) &&
+      (endsBefore(logged) || this.#findElectionWithout(logged, entry) !== null);
+    if (isLoss || dropsTail || sync === 'TRUNC') {
+      const nextMs = firstBetween(this.#log.of('upToDate', this.#lane), entry.atMs)?.atMs;
+      const kept =
+        firstBetween(this.#log.of('historyKept', this.#lane), entry.atMs, nextMs) ?? null;
+      this.removals.push({ ...entry, committed: isLoss ? committed : null, election, kept });
+    }
+    this.#joined(entry);
+  }
+
+  /** From here on, the server has the history of that leader. */
+  #joined({ atMs }: Occurrence): void {
+    this.#joinedMs = atMs;
+    this.#committed = this.#logged = null;
+  }
+
+  /** An election since this server was last in sync whose winner lacked `zxid`, and cannot have written it later. */
+  #findElectionWithout(zxid: Zxid, { atMs }: Occurrence): Election | null {
+    const toMs = atMs + SAME_SYNC_MS;
+    const recent = between(this.#elections, this.#joinedMs, toMs);
+    const latest = findLastAtOrBefore(this.#elections, toMs);
+    const lacks = (election: Election): boolean =>
+      election.zxid < zxid &&
+      (epochOf(zxid) === 0n ||
+        election.epoch > epochOf(zxid) ||
+        (election.reusesEpoch && election.atMs > this.#joinedMs + SAME_SYNC_MS));
+    return (latest === undefined ? recent : [...recent, latest]).findLast(lacks) ?? null;
+  }
+}
+
+/** A counter of 0 marks the start of an epoch, which is in no log. */
+const isTransaction = (zxid: Zxid): boolean => zxid > 0n && counterOf(zxid) > 0n;
+
+/** From a winner's own log, or from its replies to others. */
+function listElections(log: MergedLog): readonly Election[] {
+  const replies = log.of('vote').flatMap((entry) => {
+    const { state, vote } = entry.event;
+    if (state !== 'LEADING') return [];
+    return { ...entry, zxid: vote.zxid, epoch: vote.peerEpoch, reusesEpoch: false };
+  });
+  const reused = new Set<Occurrence>();
+  let newest: OccurrenceOf<'established'> | undefined;
+  for (const entry of log.of('established')) {
+    if (newest === undefined || entry.event.zxid > newest.event.zxid) newest = entry;
+    else if (entry.atMs > newest.atMs) reused.add(entry);
+  }
+  const wins = log.lanes.flatMap((lane) =>
+    log.of('state', lane).flatMap((entry, at, states) => {
+      const start = findLastAtOrBefore(log.of('electionStarted', lane), entry.atMs);
+      // A reconfiguration can name a leader without an election.
+      const isElected = (states[at - 1]?.event.state ?? 'LOOKING') === 'LOOKING';
+      if (entry.event.state !== 'LEADING' || start === undefined || !isElected) return [];
+      const { zxid } = start.event;
+      const established = firstBetween(
+        log.of('established', lane),
+        entry.atMs,
+        states[at + 1]?.atMs,
+      );
+      const epoch = epochOf(established?.event.zxid ?? zxid);
+      return {
+        ...entry,
+        zxid,
+        epoch,
+        reusesEpoch: established !== undefined && reused.has(established),
+      };
+    }),
+  );
   return [...replies, ...wins]
-    .filter(({ zxid }) => zxid >= 0n && epochOf(zxid) === 0n)
-    .sort((one, other) => one.entry.atMs - other.entry.atMs);
+    .filter(({ zxid }) => zxid >= 0n)
+    .sort((one, other) => one.atMs - other.atMs);
+}
+
+type Loss = Removal & { readonly committed: Committed };
+
+function causeOf(losses: readonly Loss[]): Cause {
+  const lanes = [...new Set(losses.map(({ lane }) => lane))].sort((a, b) => a.server - b.server);
+  const names = capitalized(formatLaneNames(lanes));
+  const wasStandalone =
+    lanes.length === 1 && losses.every(({ committed }) => epochOf(committed.zxid) === 0n);
+  const isReplaced = losses.some(
+    ({ event }) => event.type === 'syncReceived' && event.sync !== 'DIFF',
+  );
+  const words = isReplaced
+    ? {
+        title: wasStandalone
+          ? `${names} lost its data to a leader that was elected without it.`
+          : `${names} lost committed writes to a leader that was elected without them.`,
+        text: 'New, emptied or restored servers were a majority, and elected a leader among themselves. That leader then replaced the data of those who joined it.',
+        remedy: `Stop all servers, and back up their data directories before a purge. ${describeOldFiles(losses)} Restore only those, empty the other servers, and start that server with just enough of them for a quorum.`,
+      }
+    : {
+        title: `${names} started with older data, and no leader had the rest.`,
+        text: 'An older backup was put in place, or the newest files were deleted. The writes since then are lost, unless another disk has them.',
+        remedy:
+          'If this was not intended, back up every data directory now, above all those of servers that are still down.',
+      };
+  return {
+    kind: 'lostData',
+    certainty: losses.some(({ committed }) => committed.wasServed) ? 'certain' : 'likely',
+    ...words,
+    servers: lanes.map(({ server }) => server),
+    span: computeTimeSpan(losses),
+    evidence: sampleEvenly(losses)
+      .flatMap(listClues)
+      .sort((one, other) => (one.atMs ?? 0) - (other.atMs ?? 0)),
+    against: [],
+  };
+}
+
+function listClues(loss: Loss): Cause['evidence'] {
+  const { lane, event, committed, election, kept } = loss;
+  const zxid = zxidToString(committed.zxid);
+  const before = committed.wasServed
+    ? `${lane.name} has served up to zxid ${zxid}.`
+    : `${lane.name} and a quorum have logged zxid ${zxid}.`;
+  const after =
+    event.type === 'syncReceived'
+      ? `${lane.name} takes the leader’s data (${event.sync}).`
+      : `${lane.name} serves without it.`;
+  return [
+    createLineClue(before, committed),
+    ...(election === null
+      ? []
+      : [
+          createLineClue(`A leader is elected with zxid ${zxidToString(election.zxid)}.`, election),
+        ]),
+    createLineClue(after, loss),
+    ...(kept === null ? [] : [createLineClue(`${lane.name} keeps its old files.`, kept)]),
+  ];
+}
+
+function describeOldFiles(removals: readonly Removal[]): string {
+  // The server that was furthest ahead has the most to bring back.
+  const [kept] = removals
+    .flatMap((removal) => removal.kept ?? [])
+    .sort((one, other) => Number((other.event.zxid ?? 0n) - (one.event.zxid ?? 0n)));
+  return kept === undefined
+    ? 'After a SNAP, Apache ZooKeeper leaves the old files in version-2; after a TRUNC, only a backup has them.'
+    : describeKept(kept);
+}
+
+const describeKept = ({ lane, event }: OccurrenceOf<'historyKept'>): string =>
+  `${lane.name} kept the old files in ${event.folders}.`;
+
+/** Sentences for an all-clear. Empty if nothing was removed. */
+export function describeRemovals(removals: readonly Removal[]): readonly string[] {
+  if (removals.length === 0) return [];
+  const lanes = [...new Set(removals.map(({ lane }) => lane))];
+  const kept = removals.findLast((removal) => removal.kept !== null)?.kept ?? null;
+  return [
+    `${capitalized(formatLaneNames(lanes))} truncated transactions that the leader lacked. That is normal after a leader fails, and nothing here shows that they were committed.`,
+    ...(kept === null ? [] : [describeKept(kept)]),
+  ];
 }

@@ -3,10 +3,13 @@
 import type { Cause } from '../incident.ts';
 import { createLineClue, createGeneralClue, formatLaneNames } from './clues.ts';
 import { sampleEvenly, computeTimeSpan, groupBy } from './grouping.ts';
+import { compareMemberLines } from './memberLines.ts';
 import type { Occurrence, MergedLog } from './mergedLog.ts';
 
 const UNIQUE_IDS =
   'Give every machine its own id in the file myid, and its own address in the matching server.N line.';
+const DIFFERENT_LISTS = 'The servers have different lists of members.';
+const SAME_LINES = 'Give every server the same server.N lines, and restart them one at a time.';
 
 export function diagnoseDuplicateIds(log: MergedLog): readonly Cause[] {
   const byMyid = new Map<number, Occurrence[]>();
@@ -23,13 +26,13 @@ export function diagnoseDuplicateIds(log: MergedLog): readonly Cause[] {
     kind: 'doubledId',
     // Logs from two different ensembles would also have duplicate ids.
     certainty: met.length > 0 || shareASession(firsts, log) ? 'certain' : 'likely',
-    title: `Two servers have the id ${myid}.`,
+    title: `Two servers have the id ${log.formatMyid(myid)}.`,
     text: 'The other servers cannot tell these two apart, so they keep replacing the connection to one with the connection to the other.',
     remedy: UNIQUE_IDS,
     servers: firsts.map(({ lane }) => lane.server),
     span: computeTimeSpan([...firsts, ...met]),
     evidence: [
-      ...firsts.map((each) => createLineClue(`This log has the id ${myid}.`, each)),
+      ...firsts.map((each) => createLineClue(`This log has the id ${log.formatMyid(myid)}.`, each)),
       ...sampleEvenly(met).map((each) =>
         createLineClue('It is contacted by a server with its own id.', each),
       ),
@@ -81,11 +84,20 @@ export function diagnoseMemberLists(log: MergedLog): readonly Cause[] {
         !log.isOutsider(Number(event.peer), atMs) ||
         !memberships.some((each) => each.isVoter(event.peer)),
     );
-  if (unknown.length === 0) return [];
+  const differences = compareMemberLines(log);
+  if (unknown.length === 0)
+    return differences.length === 0 ? [] : [differingFiles(differences, log)];
   const lists = log.supportFiles.flatMap(({ parsed }) =>
     parsed.kind === 'configuration' && parsed.members.size > 0 ? [[...parsed.members.keys()]] : [],
   );
-  const texts = new Set(lists.map((myids) => myids.sort((a, b) => a - b).join(', ')));
+  const texts = new Set(
+    lists.map((myids) =>
+      myids
+        .sort((a, b) => a - b)
+        .map((myid) => log.formatMyid(myid))
+        .join(', '),
+    ),
+  );
   const isConfirmed = unknown.some(({ event }) => {
     const listing = lists.filter((myids) => myids.includes(Number(event.peer)));
     return listing.length > 0 && listing.length < lists.length;
@@ -94,15 +106,15 @@ export function diagnoseMemberLists(log: MergedLog): readonly Cause[] {
     {
       kind: 'wrongMembers',
       certainty: isConfirmed ? 'certain' : 'likely',
-      title: 'The servers have different lists of members.',
+      title: DIFFERENT_LISTS,
       text: 'A server heard from an id that is not in its configuration. A server of another ensemble or a port scanner has the same effect.',
-      remedy: 'Give every server the same server.N lines, and restart them one at a time.',
+      remedy: SAME_LINES,
       servers: [...new Set(unknown.map(({ lane }) => lane.server))],
       span: computeTimeSpan(unknown),
       evidence: [
         ...sampleEvenly(unknown).map((each) =>
           createLineClue(
-            `It hears from server ${each.event.peer}, which is not in its list.`,
+            `It hears from server ${log.formatMyid(each.event.peer)}, which is not in its list.`,
             each,
           ),
         ),
@@ -112,9 +124,22 @@ export function diagnoseMemberLists(log: MergedLog): readonly Cause[] {
                 `The configurations name different servers: ${[...texts].join('; ')}.`,
               ),
             ]
-          : []),
+          : differences),
       ],
       against: [],
     },
   ];
 }
+
+const differingFiles = (evidence: Cause['evidence'], log: MergedLog): Cause => ({
+  kind: 'wrongMembers',
+  // A file may have been edited since, or be an unused copy.
+  certainty: 'likely',
+  title: DIFFERENT_LISTS,
+  text: 'Their configuration files disagree, so they connect to the wrong peers or count different majorities.',
+  remedy: SAME_LINES,
+  servers: log.lanes.map(({ server }) => server),
+  span: { fromMs: log.all[0]?.atMs ?? log.endMs, toMs: log.endMs },
+  evidence,
+  against: [],
+});

@@ -2,6 +2,7 @@
 
 import type { LogLineLocation, ServerClock, Span } from '../incident.ts';
 import type { ServerLane, FactWithFile, SilenceWithFile } from '../lanes.ts';
+import type { LargeIds } from '../largeIds.ts';
 import type { EndedSession } from '../endedSessions.ts';
 import type { OwnedSupportFile } from '../supportFiles.ts';
 import type { LogEvent, LogEventType } from '../logEvent.ts';
@@ -53,6 +54,7 @@ export class MergedLog {
   readonly silences: readonly AlignedSilence[];
   /** The time of the last line in any log. */
   readonly endMs: number;
+  readonly #largeIds: LargeIds;
   readonly #voterCount: number;
   readonly #clocks: ReadonlyMap<number, ServerClock>;
   readonly #byLane: ReadonlyMap<ServerLane, readonly Occurrence[]>;
@@ -75,11 +77,13 @@ export class MergedLog {
     supportFiles: readonly OwnedSupportFile[],
     voterCount: number | null,
     ended: readonly EndedSession[],
+    largeIds: LargeIds,
   ) {
     const offsetOf = ({ server }: ServerLane): number => clocks.get(server)?.offsetMs ?? 0;
     this.lanes = lanes;
     this.supportFiles = supportFiles;
     this.ended = ended;
+    this.#largeIds = largeIds;
     this.#voterCount = voterCount ?? lanes.length;
     this.#clocks = clocks;
     const entries = lanes
@@ -282,6 +286,11 @@ export class MergedLog {
   /** Whether another server has the same id, which makes lines that name the id ambiguous. */
   hasDuplicateId({ myid }: ServerLane): boolean {
     return this.lanes.filter((lane) => lane.myid === myid).length > 1;
+  }
+
+  /** The id as the logs have it. */
+  formatMyid(myid: number | bigint): string {
+    return String(this.#largeIds.get(Number(myid)) ?? myid);
   }
 
   laneOf(myid: number): ServerLane | null {

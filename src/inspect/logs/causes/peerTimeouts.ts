@@ -291,7 +291,7 @@ function overdueText(occurrence: Occurrence, log: MergedLog): string {
     default:
       return peer === null
         ? 'It noticed a lost connection late.'
-        : `It noticed late that it had lost server ${peer}.`;
+        : `It noticed late that it had lost server ${log.formatMyid(peer)}.`;
   }
 }
 
@@ -332,7 +332,10 @@ function cutCause(group: readonly Verdict[], log: MergedLog): Cause {
     timeouts.push(occurrence);
     lanes.set(by.server, by);
     clues.push(
-      createLineClue(`${by.name} hears nothing from server ${timeout.about}.`, occurrence),
+      createLineClue(
+        `${by.name} hears nothing from server ${log.formatMyid(timeout.about)}.`,
+        occurrence,
+      ),
     );
     if (noticed === null) continue;
     lanes.set(noticed.lane.server, noticed.lane);
@@ -386,9 +389,13 @@ function unknownCauses(group: readonly Verdict[], log: MergedLog): readonly Caus
     servers: [...new Set([log.laneOf(about), by])].flatMap((lane) => lane?.server ?? []),
     span: computeTimeSpan(occurrences),
     evidence: sampleEvenly(occurrences).map((each) =>
-      createLineClue(`${each.lane.name} hears nothing from server ${about}.`, each),
+      createLineClue(`${each.lane.name} hears nothing from server ${log.formatMyid(about)}.`, each),
     ),
-    against: [createGeneralClue(`The log of server ${about} does not show what it was doing.`)],
+    against: [
+      createGeneralClue(
+        `The log of server ${log.formatMyid(about)} does not show what it was doing.`,
+      ),
+    ],
   } as const;
   const isLate = group.some(({ timeout }) => timeout.isLate);
   return [
@@ -397,7 +404,7 @@ function unknownCauses(group: readonly Verdict[], log: MergedLog): readonly Caus
           {
             ...shared,
             kind: 'slowDisk',
-            title: `The disk of server ${about} was slow.`,
+            title: `The disk of server ${log.formatMyid(about)} was slow.`,
             text: 'It did not acknowledge transactions in time. Its own log would show each slow flush.',
             remedy: SLOW_DISK_REMEDY,
           } as const,
@@ -406,14 +413,14 @@ function unknownCauses(group: readonly Verdict[], log: MergedLog): readonly Caus
     {
       ...shared,
       kind: 'pause',
-      title: `Server ${about} or its machine was paused.`,
+      title: `Server ${log.formatMyid(about)} or its machine was paused.`,
       text: `Its own log would show a silence, and then everything overdue at once. ${LOOKS_ALIKE}`,
       remedy: PAUSE_REMEDY,
     },
     {
       ...shared,
       kind: 'cutLink',
-      title: `The network to server ${about} was cut.`,
+      title: `The network to server ${log.formatMyid(about)} was cut.`,
       text: 'Its own log would show that it lost the others at the same time.',
       remedy: NETWORK_REMEDY,
     },

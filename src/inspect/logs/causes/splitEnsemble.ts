@@ -2,13 +2,12 @@
 
 import type { Cause } from '../incident.ts';
 import { capitalized, createLineClue, formatLaneNames, formatMyids } from './clues.ts';
-import { computeTimeSpan, sampleEvenly } from './grouping.ts';
+import { computeTimeSpan, groupBy, sampleEvenly } from './grouping.ts';
 import type { MergedLog, Occurrence } from './mergedLog.ts';
 import type { Availability } from './outages.ts';
 import { between, findLastAtOrBefore, firstBetween } from './timeSearch.ts';
+import { findTwoLeaders, IDLE_MS } from './twoLeaders.ts';
 
-/** An idle server logs nothing, so it is taken to run for this long after its last line. */
-const IDLE_MS = 10 * 60_000;
 const EFFECT =
   'Each side accepts writes that the other never sees. This is harmless only if the logs are from separate installations.';
 const REMEDY =
@@ -61,7 +60,7 @@ function diagnoseStandalone(log: MergedLog, { served }: Availability): readonly 
             ? []
             : [
                 createLineClue(
-                  `${dial.lane.name} counts server ${dial.event.peer} as a member.`,
+                  `${dial.lane.name} counts server ${log.formatMyid(dial.event.peer)} as a member.`,
                   dial,
                 ),
               ]),
@@ -72,39 +71,27 @@ function diagnoseStandalone(log: MergedLog, { served }: Availability): readonly 
   ];
 }
 
-/** Any two quorums of one ensemble share a server, unless its members change. */
 function diagnoseSeparateQuorums(log: MergedLog): readonly Cause[] {
-  if (log.members !== null) return [];
-  const quorums = log.of('established').filter(({ event }) => event.supporters.length > 0);
-  const separate = new Set(
-    quorums.flatMap((later, at) => {
-      const earlier = quorums[at - 1];
-      if (
-        earlier === undefined ||
-        earlier.lane === later.lane ||
-        endOfRun(earlier, log) < later.atMs
-      )
-        return [];
-      return earlier.event.supporters.some((sid) => later.event.supporters.includes(sid))
-        ? []
-        : [earlier, later];
-    }),
-  );
-  if (separate.size === 0) return [];
-  const entries = [...separate];
-  const lanes = [...new Set(entries.map(({ lane }) => lane))];
+  const pairs = findTwoLeaders(log);
+  if (pairs.length === 0) return [];
+  const sides = groupBy(pairs.flat(), ({ established }) => established)
+    .map(([side]) => ({ ...side.established, quorum: side.quorum }))
+    .sort((one, other) => one.atMs - other.atMs);
+  const lanes = [...new Set(sides.map(({ lane }) => lane))];
   return [
     {
       kind: 'splitEnsemble',
-      certainty: 'likely',
+      certainty: pairs.some((pair) => pair.every(({ isProven }) => isProven))
+        ? 'certain'
+        : 'likely',
       title: capitalized(`${formatLaneNames(lanes)} led separate ensembles.`),
-      text: `Their quorums have no server in common, so their server.N lines differ. ${EFFECT}`,
+      text: `Each kept a quorum of its own for longer than syncLimit, so their server.N lines differ. ${EFFECT}`,
       remedy: REMEDY,
       servers: lanes.map(({ server }) => server),
-      span: computeTimeSpan(entries),
-      evidence: sampleEvenly(entries).map((each) =>
+      span: computeTimeSpan(sides),
+      evidence: sampleEvenly(sides).map((each) =>
         createLineClue(
-          `${each.lane.name} leads a quorum of ${formatMyids(each.event.supporters.map(Number))}.`,
+          `${each.lane.name} leads a quorum of ${formatMyids(each.quorum, log)}.`,
           each,
         ),
       ),
@@ -116,6 +103,8 @@ function diagnoseSeparateQuorums(log: MergedLog): readonly Cause[] {
 /** Until when the process that logged this entry is taken to have run. */
 function endOfRun({ lane, atMs }: Occurrence, log: MergedLog): number {
   const restart = firstBetween(log.of('started', lane), atMs + 1);
+  const stop = firstBetween(log.of('shutDown', lane), atMs, restart?.atMs);
+  if (stop !== undefined) return stop.atMs;
   if (restart === undefined) return log.endOf(lane) + IDLE_MS;
   return findLastAtOrBefore(log.entriesOf(lane), restart.atMs - 1)?.atMs ?? atMs;
 }

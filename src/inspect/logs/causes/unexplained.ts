@@ -15,6 +15,7 @@ const AFTERMATH_MS = 30_000;
 const ACCOUNTED_FOR: ReadonlySet<LogEventType> = new Set([
   'clientLost',
   'syncReceived',
+  'historyKept',
   'clientRefused',
   'failure',
   'diskFailed',

@@ -206,6 +206,19 @@ const EXCERPTS: Readonly<Record<FailureId, readonly (string | readonly string[])
   quota: [warn('Quota exceeded: /app [current count=11, softCountLimit=10]')],
   outOfFiles: [warn('Ignoring exception | java.io.IOException: Too many open files')],
   slowSnapshots: [warn('Too busy to snap, skipping')],
+  // Tabkeeper's own.
+  lostLock: [exit('Lost the lock on /data: its file was deleted.')],
+  questionableSetting: [warn('/a is refused because TTL nodes are disabled')],
+  reconfiguredAddress: [warn('the reconfigured address zk1:2181 stays closed')],
+  misplacedSnapshot: [warn('Starting with an empty tree, although /a looks like a snapshot')],
+  roomProblem: [warn('Problem in the room | No connection to the room server')],
+  refusedPeer: [warn('Refused 10.0.0.9 at the quorum port: malformed packet')],
+  skippedSnapshot: [warn('Skipping snapshot.5: it ends within the tree')],
+  ownCertificate: [warn('Cannot reload the certificates, so the previous ones stay in use')],
+  slowClient: [warn('Refused a client at 10.0.0.9: it does not read its replies')],
+  historyPurgedEarly: [warn('Purged the old history in /a (1 B), because the disk is full')],
+  historyNotRemoved: [warn('Cannot purge the old histories: EACCES')],
+  cannotAccept: [warn('Cannot accept a connection on 0.0.0.0:8080: accept ENOBUFS')],
 };
 
 const ROWS = Object.entries(EXCERPTS).flatMap(([id, excerpts]) =>

@@ -6,7 +6,7 @@ import { LogReader, type LogSource } from '../../../../src/inspect/logs/logReade
 
 const encoder = new TextEncoder();
 
-function sourcesOf(...pieces: readonly Uint8Array[]): readonly LogSource[] {
+function sourcesOf(...pieces: readonly Uint8Array[]): readonly LogSource<number | bigint>[] {
   const reader = new LogReader();
   for (const piece of pieces) reader.push(piece);
   return reader.end();

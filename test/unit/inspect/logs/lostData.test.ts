@@ -41,8 +41,18 @@ const CASES: readonly [
   ['an unused server', null, start('0x0'), start('0x0')],
   ['an epoch without writes', null, vote('0x0'), vote('0x100000000').slice(1), vote('0x0')],
   ['an observer', null, start('0x9'), vote('0x8000000000000000')],
-  ['TRUNC', null, start('0x9'), 'Truncating log to get in sync with the leader 0x5', start('0x5')],
-  ['SNAP', null, start('0x9'), 'Getting a snapshot from leader 0x5', start('0x5')],
+  ...['Truncating log to get in sync with the leader', 'Getting a snapshot from leader'].flatMap(
+    (sync): typeof CASES => [
+      [
+        `${sync}, of a member`,
+        null,
+        vote('0x100000009'),
+        `${sync} 0x100000005`,
+        vote('0x100000005'),
+      ],
+      [`${sync}, of what was served`, 'certain', start('0x9'), `${sync} 0x5`, start('0x5')],
+    ],
+  ),
   ['a current backup', null, start('0x9'), start('0x9')],
   ['the restore command', null, start('0x9'), start('0x0'), 'Restore taken in 9 ms', start('0x5')],
 ];

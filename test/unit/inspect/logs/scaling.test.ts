@@ -16,7 +16,7 @@ function readSources(incident: string): readonly LogSource[] {
   return readdirSync(join(RECORDINGS, incident)).flatMap((name) => {
     const reader = new LogReader();
     reader.push(gunzipSync(readFileSync(join(RECORDINGS, incident, name))));
-    return reader.end();
+    return reader.end().map((source) => ({ ...source, myid: Number(source.myid) }));
   });
 }
 
@@ -38,8 +38,9 @@ function repeat(source: LogSource, count: number, stepMs: number): LogSource {
 function countReads(sources: readonly LogSource[]): number {
   const { lanes } = groupIntoLanes(
     sources.map((source, file) => ({ file, path: `${file}.log`, source, chosenMyid: null })),
+    new Map(),
   );
-  const log = new MergedLog(lanes, new Map(), [], 3, []);
+  const log = new MergedLog(lanes, new Map(), [], 3, [], new Map());
   let count = 0;
   for (const each of [...log.all, ...log.silences]) {
     for (const [key, value] of Object.entries<unknown>({ ...each })) {

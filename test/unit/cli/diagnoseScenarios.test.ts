@@ -1,0 +1,317 @@
+/** What `diagnose` makes of the logs that simulated servers write. */
+
+import { describe, expect, test } from 'vitest';
+import { jsonReport } from '../../../src/cli/diagnoseReport.ts';
+import { LogProbe, logStart } from '../../../src/cli/serverLog.ts';
+import { isDistributed } from '../../../src/core/config/makePeerConfig.ts';
+import { type Sid, sid as sidOf } from '../../../src/core/wire/ids.ts';
+import type { Finding } from '../../../src/inspect/logs/incident.ts';
+import { IncidentHost } from '../../../src/inspect/logs/incidentHost.ts';
+import { SERVER_TOPICS } from '../../../src/platform/sim/simWorld.ts';
+import { SimKeptFolders } from '../../sim/keptFolders.ts';
+import {
+  ALONE,
+  ensembleSizeFor,
+  makeMistake,
+  MISTAKES,
+  STANDALONE,
+  stopAll,
+  writeZnodes,
+} from '../../sim/operatorMistakes.ts';
+import { ScriptedEnsemble } from '../../sim/scriptedEnsemble.ts';
+
+const START_MS = Date.UTC(2026, 2, 4);
+const CONFIG = { tickTimeMs: 2_000, initLimit: 10, syncLimit: 5 };
+
+/** Each server writes the log of `tabkeeper server`. */
+class LoggedEnsemble extends ScriptedEnsemble {
+  readonly logs = new Map<Sid, string[]>();
+  readonly #probes = new Map<Sid, LogProbe>();
+
+  constructor(participantCount = 3, seed = 1) {
+    super({ seed, participantCount, config: CONFIG, checked: false });
+    for (const sid of this.sids) new SimKeptFolders(this.machine(sid).disk);
+    this.simulation.subscribe(SERVER_TOPICS, ({ sid, event }) => {
+      const probe = this.#probes.get(sid);
+      if (probe?.watches(event.topic) === true) probe.emit(event);
+    });
+  }
+
+  override start(...sids: readonly (Sid | number)[]): void {
+    for (const sid of sids.map(sidOf)) {
+      const lines = this.logs.get(sid) ?? [];
+      this.logs.set(sid, lines);
+      const { time } = this.simulation;
+      const output = {
+        clock: { now: () => time.nowMs, after: time.schedule.bind(time) },
+        write: (line: string) =>
+          lines.push(`${new Date(START_MS + time.nowMs).toISOString()} ${line}`),
+      };
+      const config = this.configOf(sid);
+      logStart(isDistributed(config) ? config : { ...config, sid: null }, output);
+      this.#probes.set(sid, new LogProbe(sid, () => {}, output));
+      super.start(sid);
+    }
+  }
+
+  analyse(
+    sids: readonly number[] = [...this.logs.keys()].map(Number),
+    edit = (text: string) => text,
+  ) {
+    const files = sids.map((sid) => ({
+      path: `zk${sid}.log`,
+      content: new Blob([edit(`${this.logs.get(sidOf(sid))?.join('\n')}\n`)]),
+    }));
+    return new IncidentHost().read(files, () => {});
+  }
+
+  async finding(sids?: readonly number[]): Promise<Finding> {
+    return (await this.analyse(sids)).finding;
+  }
+}
+
+const alarmsIn = ({ causes }: Finding): readonly string[] =>
+  causes.flatMap(({ kind }) => (kind === 'lostData' || kind === 'splitEnsemble' ? kind : []));
+
+async function healthy(participantCount = 3, seed = 1): Promise<LoggedEnsemble> {
+  const ensemble = new LoggedEnsemble(participantCount, seed);
+  ensemble.startAll();
+  await writeZnodes(ensemble, 'first', 2);
+  return ensemble;
+}
+
+describe.each(MISTAKES)('after %s', (mistake) => {
+  test.each([1, 2])(
+    'and %i elections, the loss is reported with the kept folder',
+    async (electionCount) => {
+      const ensemble = new LoggedEnsemble(ensembleSizeFor(mistake));
+      await makeMistake(ensemble, mistake, { writeCount: electionCount, electionCount });
+      ensemble.start(1);
+      await ensemble.untilServing();
+      const folder = mistake === 'growing a standalone server' ? 'replaced-1' : 'superseded-1';
+      for (const sids of [undefined, [1]]) {
+        const finding = await ensemble.finding(sids);
+        const loss = finding.causes.find(({ remedy }) =>
+          remedy.includes(`Server 1 kept the old files in /data/${folder}.`),
+        );
+        expect(loss, finding.summary).toMatchObject({ kind: 'lostData', certainty: 'certain' });
+        expect(alarmsIn(finding)).not.toContain('splitEnsemble');
+      }
+    },
+  );
+});
+
+test('a loss is likely if the old servers were killed, but a quorum had logged the writes', async () => {
+  const ensemble = new LoggedEnsemble(7);
+  ensemble.stop = async (sid) => ensemble.crash(sid);
+  await makeMistake(ensemble, 'growing from three to seven', { writeCount: 1, electionCount: 2 });
+  ensemble.start(1, 2, 3);
+  await ensemble.untilServing();
+  const { causes } = await ensemble.finding();
+  expect(causes[0]).toMatchObject({ kind: 'lostData', certainty: 'likely', servers: [1, 2, 3] });
+});
+
+test('restoring every server from a recent backup is a loss', async () => {
+  const ensemble = await healthy();
+  const backups = ensemble.sids.map(
+    (sid) => [sid, ensemble.machine(sid).disk.durableFiles()] as const,
+  );
+  await writeZnodes(ensemble, 'late', 1);
+  await stopAll(ensemble);
+  for (const [sid, files] of backups) {
+    ensemble.machine(sid).disk.wipe();
+    for (const [name, bytes] of files) ensemble.machine(sid).disk.put(name, bytes);
+  }
+  ensemble.startAll();
+  await ensemble.untilServing();
+  expect((await ensemble.finding()).summary).toBe(
+    'Servers 1, 2 and 3 started with older data, and no leader had the rest.',
+  );
+});
+
+describe('a founding member that comes back alone', () => {
+  async function split(forMs: number): Promise<LoggedEnsemble> {
+    const ensemble = new LoggedEnsemble();
+    ensemble.start(1, 3);
+    await ensemble.untilServing();
+    ensemble.start(2);
+    await writeZnodes(ensemble, 'first', 1);
+    await ensemble.stop(1);
+    ensemble.configure(1, ALONE);
+    ensemble.start(1);
+    await ensemble.simulation.sleep(forMs);
+    return ensemble;
+  }
+
+  test('is a second leader, although both established their epochs with it', async () => {
+    const ensemble = await split(35_000);
+    const summary = 'Servers 1 and 3 led separate ensembles.';
+    for (const sids of [undefined, [1, 3]])
+      expect((await ensemble.finding(sids)).summary).toBe(summary);
+    await stopAll(ensemble);
+    expect((await ensemble.finding()).causes[0]).toMatchObject({
+      kind: 'splitEnsemble',
+      certainty: 'certain',
+    });
+  });
+
+  test('is not, if it stops within syncLimit', async () => {
+    const ensemble = await split(5_000);
+    await ensemble.stop(1);
+    expect(alarmsIn(await ensemble.finding())).toEqual([]);
+  });
+
+  test.each(['stop', 'crash'] as const)('is not, after a %s of the whole ensemble', async (how) => {
+    const ensemble = await healthy();
+    for (const sid of ensemble.sids)
+      await (how === 'stop' ? ensemble.stop(sid) : ensemble.crash(sid));
+    ensemble.configure(1, ALONE);
+    ensemble.start(1);
+    await ensemble.simulation.sleep(35_000);
+    expect(alarmsIn(await ensemble.finding())).toEqual([]);
+  });
+
+  test('is named by its whole id from 2^53 on', async () => {
+    const ensemble = await split(35_000);
+    const large = (id: string): string => String(2n ** 53n + BigInt(id) - 1n);
+    const incident = await ensemble.analyse(undefined, (text) =>
+      text.replace(/(?<=myid:|[sS]ervers? (?:\d, )*)\d\b/g, large),
+    );
+    expect(incident.finding.summary).toBe(
+      `Servers ${large('1')} and ${large('3')} led separate ensembles.`,
+    );
+    expect(JSON.parse(jsonReport(incident)).servers).toMatchObject(
+      ['1', '2', '3'].map((id) => ({ myid: large(id), name: `Server ${large(id)}` })),
+    );
+  });
+});
+
+describe.each([3, 5])('in an ensemble of %i', (count) => {
+  const FAULTS: Record<string, (ensemble: LoggedEnsemble, leader: Sid) => () => void> = {
+    partition: (ensemble, leader) => {
+      const minority = [leader, ...ensemble.sids.filter((sid) => sid !== leader)].slice(
+        0,
+        count >> 1,
+      );
+      ensemble.partition(
+        minority,
+        ensemble.sids.filter((sid) => !minority.includes(sid)),
+      );
+      return () => ensemble.heal();
+    },
+    freeze: (ensemble, leader) => {
+      ensemble.machine(leader).freeze();
+      return () => ensemble.machine(leader).thaw();
+    },
+    'silent crash': (ensemble, leader) => {
+      ensemble.crash(leader, 'silent');
+      return () => ensemble.start(leader);
+    },
+  };
+
+  test.each(Object.entries(FAULTS))(
+    'a %s of the leader is no loss and no split, whichever logs there are',
+    async (_name, inject) => {
+      const ensemble = await healthy(count);
+      const leader = await ensemble.untilQuorum();
+      const client = await ensemble.connect(leader);
+      const repair = inject(ensemble, leader);
+      client.create('/unacknowledged', new Uint8Array(0)).catch(() => {});
+      await ensemble.simulation.sleep(60_000);
+      const successor = ensemble.running.find(
+        (sid) => sid !== leader && ensemble.status(sid)?.state === 'LEADING',
+      );
+      const choices = [undefined, [Number(leader)], [Number(leader), Number(successor)]];
+      for (const sids of choices) expect(alarmsIn(await ensemble.finding(sids))).toEqual([]);
+      repair();
+      await writeZnodes(ensemble, 'after', 1, Number(successor));
+      await stopAll(ensemble);
+      for (const sids of choices) expect(alarmsIn(await ensemble.finding(sids))).toEqual([]);
+    },
+  );
+});
+
+test.each([
+  ['a standalone server', STANDALONE],
+  ['an ensemble of one', ALONE],
+])('growing %s in the manual’s order is no trouble', async (_what, config) => {
+  const ensemble = new LoggedEnsemble();
+  ensemble.configure(1, config);
+  ensemble.start(1);
+  await writeZnodes(ensemble, 'first', 2);
+  await ensemble.simulation.sleep(60_000);
+  await ensemble.stop(1);
+  await ensemble.simulation.sleep(5_000);
+  ensemble.configure(1, {});
+  ensemble.start(1, 2);
+  await ensemble.untilServing();
+  ensemble.start(3);
+  await ensemble.untilServing();
+  expect((await ensemble.finding()).summary).toMatch(/^No trouble found: [^.]*\.$/);
+});
+
+test('an all-clear mentions a truncation, and where the transactions went', async () => {
+  const ensemble = await healthy();
+  const leader = await ensemble.untilQuorum();
+  const client = await ensemble.connect(leader);
+  ensemble.partition(
+    [leader],
+    ensemble.sids.filter((sid) => sid !== leader),
+  );
+  client.create('/unacknowledged', new Uint8Array(0)).catch(() => {});
+  await ensemble.simulation.sleep(100);
+  for (const sid of ensemble.sids) ensemble.crash(sid);
+  ensemble.heal();
+  ensemble.start(1, 2);
+  await ensemble.untilServing();
+  ensemble.start(leader);
+  await ensemble.untilServing();
+  expect((await ensemble.finding()).summary).toMatch(
+    /^No trouble found: .* Server 3 truncated transactions .* in \/data\/superseded-1\.$/,
+  );
+});
+
+describe('the member lines of several zoo.cfg files', () => {
+  async function causesWith(...files: readonly string[]) {
+    const ensemble = await healthy();
+    const logs = [...ensemble.logs].map(([sid, lines]) => ({
+      path: `zk${sid}.log`,
+      content: new Blob([lines.join('\n')]),
+    }));
+    const configs = files.map((hosts, at) => ({
+      path: `zoo${at + 1}.cfg`,
+      content: new Blob(
+        hosts
+          .split(' ')
+          .map((host, id) =>
+            host.includes('=')
+              ? `${host}\n`
+              : `server.${id + 1}=${host.replace(/(:observer)?$/, ':2888:3888$1')}\n`,
+          ),
+      ),
+    }));
+    return (await new IncidentHost().read([...logs, ...configs], () => {})).finding.causes;
+  }
+
+  test.each([
+    ['c b a', 'a:2888:3888 is server 1 in zoo1.cfg, but server 3 in zoo2.cfg.'],
+    ['a b', 'The voters are servers 1, 2 and 3 in zoo1.cfg, but servers 1 and 2 in zoo2.cfg.'],
+    [
+      'a b c:observer',
+      'The voters are servers 1, 2 and 3 in zoo1.cfg, but servers 1 and 2 in zoo2.cfg.',
+    ],
+  ])('contradict each other with %s', async (other, text) => {
+    expect(await causesWith('a b c', other)).toMatchObject([
+      { kind: 'wrongMembers', evidence: [{ text }] },
+    ]);
+  });
+
+  test.each([
+    ['0.0.0.0 b c', 'a 0.0.0.0 c'],
+    ['localhost b c', 'a localhost c'],
+    ['a b c', 'A 10.0.0.2 c d:observer'],
+    ['a b c', 'a b c d reconfigEnabled=true'],
+  ])('agree with %s and %s', async (...files) => {
+    expect(await causesWith(...files)).toEqual([]);
+  });
+});
