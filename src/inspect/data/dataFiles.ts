@@ -1,6 +1,10 @@
 /** Classifies the files given to the inspector and groups them by server. */
 
-import { readDirectory, type DataFile } from '../../core/storage/dataDirectory.ts';
+import {
+  isKeptFolderName,
+  readDirectory,
+  type DataFile,
+} from '../../core/storage/dataDirectory.ts';
 import { decodeUtf8 } from '../../core/wire/utf8.ts';
 import { isLegacyFormatLog, isLegacyFormatSnapshot } from './firstFormat.ts';
 
@@ -47,9 +51,25 @@ const VERSION_FOLDER = /(?:^|\/)version-\d+$/;
 /**
  * Groups the files by server, sorted by folder. One server's logs and snapshots can be in different
  * folders (`dataLogDir`), so folders are treated as separate servers only if a file name occurs
- * twice.
+ * twice. The old histories that a server has kept are separate too, and come last.
  */
 export function groupFilesByServer(files: readonly NamedBytes[]): readonly FileSet[] {
+  const keptFolderOf = ({ path }: NamedBytes): string =>
+    folderOf(path).split('/').findLast(isKeptFolderName) ?? '';
+  const histories = [...new Set(files.map(keptFolderOf))].sort();
+  if (histories.length <= 1) return groupHistory(files);
+  return histories.flatMap((name) => {
+    const sets = groupHistory(files.filter((file) => keptFolderOf(file) === name));
+    // With a separate dataLogDir, the common folder is the same for all of them.
+    return sets.map((set) =>
+      set.folder.endsWith(name) || set.folder.includes(`${name}/`)
+        ? set
+        : { ...set, folder: [set.folder, name].filter((part) => part !== '').join('/') },
+    );
+  });
+}
+
+function groupHistory(files: readonly NamedBytes[]): readonly FileSet[] {
   const names = files.map(({ path }) => nameOf(path));
   const isOneServer = new Set(names).size === names.length;
   if (isOneServer) return [fileSet(commonFolder(files.map(({ path }) => folderOf(path))), files)];

@@ -40,7 +40,14 @@ const CAUSES: readonly StateCause[] = [
   { kind: 'leaderLost', leader: TWO, reason: 'nothing arrived for 10000 ms' },
   { kind: 'leaderLost', leader: TWO, reason: 'the log cannot be truncated to 0x1' },
   { kind: 'olderEpoch', leader: TWO, epoch: epoch(1), acceptedEpoch: epoch(2) },
-  { kind: 'steppedDown', synced: [ONE], voterCount: 3, reason: 'too few' },
+  {
+    kind: 'steppedDown',
+    synced: [ONE],
+    voterCount: 3,
+    reason: 'too few',
+    syncLimitTicks: 5,
+    tickTimeMs: 2_000,
+  },
   { kind: 'epochNotAgreed', reason: 'server 2 is ahead' },
 ];
 const EVENTS: readonly ProbeEvent[] = [

@@ -128,7 +128,7 @@ test('the reader keeps the first and last of many repeated lines', () => {
   expect(source?.facts.at(-1)).toMatchObject({ line: 10_000, event: { timeoutMs: 9_999 } });
 });
 
-const read = (...lines: readonly string[]): LogSource | undefined =>
+const read = (...lines: readonly string[]): LogSource<number | bigint> | undefined =>
   sourcesOf(encoder.encode(lines.join('\n')))[0];
 const kafka = (message: string): string =>
   `[2026-12-22 03:12:00,123] INFO ${message} (org.apache.zookeeper.server.quorum.QuorumPeer)`;

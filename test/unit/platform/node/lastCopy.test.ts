@@ -30,7 +30,9 @@ import { PipeNetwork } from '../../../../src/room/transport/pipeNetwork.ts';
 import { createsAfter, StorageWorld, z, zxidsIn } from '../../core/storage/storageWorld.ts';
 
 vi.mock('node:fs/promises', { spy: true });
-const real = await vi.importActual<typeof import('node:fs/promises')>('node:fs/promises');
+const real = await vi.importActual<{ rename: typeof rename; statfs: typeof statfs }>(
+  'node:fs/promises',
+);
 
 let root: string;
 let warnings: string[];
@@ -280,7 +282,7 @@ describe('autopurge', () => {
   function fillDiskUntilRemoved(name: string): void {
     vi.mocked(statfs).mockImplementation(async (path) => {
       const stats = await real.statfs(path);
-      return list('data').includes(name) ? { ...stats, bavail: 0 } : stats;
+      return list('data').includes(name) ? Object.assign(stats, { bavail: 0 }) : stats;
     });
   }
 
