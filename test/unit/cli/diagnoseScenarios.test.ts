@@ -7,6 +7,7 @@ import { isDistributed } from '../../../src/core/config/makePeerConfig.ts';
 import { type Sid, sid as sidOf } from '../../../src/core/wire/ids.ts';
 import type { Finding } from '../../../src/inspect/logs/incident.ts';
 import { IncidentHost } from '../../../src/inspect/logs/incidentHost.ts';
+import { SimRandom } from '../../../src/platform/sim/simRandom.ts';
 import { SERVER_TOPICS } from '../../../src/platform/sim/simWorld.ts';
 import { SimKeptFolders } from '../../sim/keptFolders.ts';
 import {
@@ -230,6 +231,47 @@ describe.each([3, 5])('in an ensemble of %i', (count) => {
     },
   );
 });
+
+const SEED_COUNT = process.env['TEST_FULL'] === '1' ? 200 : 8;
+
+test.each(Array.from({ length: SEED_COUNT }, (_, at) => at + 1))(
+  'ordinary faults during writes raise no alarm (seed %i)',
+  async (seed) => {
+    const random = new SimRandom(seed);
+    const ensemble = await healthy(seed % 2 === 0 ? 3 : 5, seed);
+    const pick = (): Sid => sidOf(random.integer(1, ensemble.sids.length));
+    for (let round = 0; round < 8; round++) {
+      const target = random.chance(0.6) ? (ensemble.leader() ?? pick()) : pick();
+      const client = ensemble.serving(target)
+        ? await ensemble.connect(target).catch(() => null)
+        : null;
+      const write = (): void =>
+        void client?.create(`/n${round}`, new Uint8Array(0)).catch(() => {});
+      const others = ensemble.sids.filter((sid) => sid !== target);
+      const kind = random.integer(0, 4);
+      if (kind <= 1) ensemble.partition([target], others);
+      write();
+      await ensemble.simulation.sleep(random.between(0, 3));
+      if (kind === 1) for (const sid of ensemble.sids) ensemble.crash(sid);
+      if (kind === 2) ensemble.crash(target, random.chance(0.5) ? 'silent' : 'reset');
+      if (kind === 3) await ensemble.stop(target);
+      if (kind === 4) ensemble.machine(target).freeze();
+      await ensemble.simulation.sleep(random.between(100, 30_000));
+      ensemble.heal();
+      if (kind === 4) ensemble.machine(target).thaw();
+      for (const sid of [...others, target]) {
+        if (!ensemble.running.includes(sid)) ensemble.start(sid);
+        await ensemble.simulation.sleep(random.between(0, 1_000));
+      }
+      if (random.chance(0.7)) await ensemble.untilServing();
+    }
+    for (const sids of [undefined, [1], [2, 3]]) {
+      const { causes } = await ensemble.finding(sids);
+      const alarms = causes.filter(({ kind }) => kind === 'lostData' || kind === 'splitEnsemble');
+      expect(alarms).toEqual([]);
+    }
+  },
+);
 
 test.each([
   ['a standalone server', STANDALONE],
