@@ -104,10 +104,11 @@ test('a film of a shared room starts with its test, opens at the failpoint, and 
   await expect(page.getByTestId('why-now')).toContainText(
     /The test failed after this fault: Server \d reached the failpoint beforeCommit/,
   );
-  await expect(page.getByTestId('member').filter({ hasText: 'Crashed' })).toHaveCount(1);
   await expect(page.getByTestId('logs')).toContainText('/order');
   await expect(page.getByTestId('ribbon')).not.toContainText('freezes');
   await page.screenshot({ path: test.info().outputPath('film.png') });
+  await page.getByTestId('moment').press('End');
+  await expect(page.getByTestId('member').filter({ hasText: 'Crashed' })).toHaveCount(1);
   await page.getByTestId('moment').press('Home');
   await expect(page.getByTestId('why-now')).toContainText('Test step: fails after a failpoint');
 });

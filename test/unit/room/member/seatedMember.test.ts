@@ -7,7 +7,13 @@ it('stops a server that has halted at a failpoint, which would wait for its disk
   const { room, host, leader } = await controlledRoom();
   const { tab } = leader;
   const reached = vi.fn();
-  tab.server.host.setFailpoint({ server: 2, step: 'afterProposal', reached });
+  tab.server.host.setFailpoint({
+    server: 2,
+    step: 'afterProposal',
+    path: null,
+    halted: vi.fn(),
+    reached,
+  });
   void room.write(host.tab);
   expect(await room.until(() => reached.mock.calls.length > 0, 5_000)).toBe(true);
   tab.seated.run.stop();
