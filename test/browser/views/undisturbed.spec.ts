@@ -1,7 +1,8 @@
 /** What happens in a room never moves the focus, or discards text or an opened item. */
 
 import type { Locator, Page } from '@playwright/test';
-import { openRoom, ready, showViews } from '../harness/ensemble.ts';
+import { openAtFollower, openRoom, ready, showViews } from '../harness/ensemble.ts';
+import { status } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 
 type Reach = (page: Page) => Promise<Locator>;
@@ -45,11 +46,12 @@ const FIELDS: Readonly<Record<string, Reach>> = {
 };
 
 const ITEMS: Readonly<Record<string, Reach>> = {
+  // First, since the headline after an outage is about its outcome, and has no details.
+  'the headline’s details': behind('data', [/^Why\?$/], firstItem('why-popover')),
   'a common question': behind('events', [/Common questions/], (page) =>
     page.getByRole('dialog').locator('summary').first(),
   ),
   'a server’s answer': behind('data', ['explain-server'], firstItem('why-server')),
-  'the headline’s details': behind('data', [/^Why\?$/], firstItem('why-popover')),
   'an event': behind('events', ['details'], (page) =>
     page.getByTestId('reason').last().locator('summary'),
   ),
@@ -60,11 +62,12 @@ const WRITE_COUNT = 110;
 
 /** Resolves when `page` has shown the outage, and then the new quorum. */
 async function loseAndRegainQuorum(page: Page, other: Page, writeCount: number): Promise<void> {
+  const { sid } = await status(other);
   const fault = (line: string) => other.evaluate((text) => globalThis.tabkeeper?.fault(text), line);
   const standing = page.getByTestId('standing');
-  await fault('crash 2');
+  await fault(`crash ${sid}`);
   await expect(standing).not.toHaveAttribute('data-standing', 'serving');
-  await fault('start 2');
+  await fault(`start ${sid}`);
   await ready(page, other);
   await page.evaluate(async (count) => {
     for (let at = 0; at < count; at++) await globalThis.tabkeeper?.client.setData('/', `${at}`);
@@ -76,17 +79,27 @@ test('typing and reading go on through the loss of the quorum, under writes', as
   context,
   appUrl,
 }) => {
-  test.slow();
-  const [page, other, third] = (await openRoom(context, appUrl)).pages as [Page, Page, Page];
+  context.setDefaultTimeout(45_000);
+  const { leader: other, page, other: third } = await openAtFollower(context, appUrl);
   await third.close();
-  await page.bringToFront();
-  await showViews(page);
   await ready(page, other);
 
   const closeDialog = async (): Promise<void> => {
     if ((await page.getByRole('dialog').count()) > 0) await page.keyboard.press('Escape');
     await expect(page.getByRole('dialog')).toHaveCount(0);
   };
+  for (const [name, reach] of Object.entries(ITEMS)) {
+    await test.step(name, async () => {
+      await (await reach(page)).click();
+      const item = page.locator('details[open]:focus-within');
+      await expect(item).toBeVisible();
+      const text = await item.locator('summary').innerText();
+      await loseAndRegainQuorum(page, other, name === 'an event' ? WRITE_COUNT : 3);
+      await expect(item.locator('summary')).toHaveText(text, { useInnerText: true });
+      await expect(item).toBeInViewport();
+      await closeDialog();
+    });
+  }
   for (const [name, reach] of Object.entries(FIELDS)) {
     await test.step(name, async () => {
       const field = await reach(page);
@@ -97,18 +110,6 @@ test('typing and reading go on through the loss of the quorum, under writes', as
       await expect(field).toBeFocused();
       await expect(field).toBeInViewport();
       await expect(page.getByTestId('still-live')).toHaveCount(0);
-      await closeDialog();
-    });
-  }
-  for (const [name, reach] of Object.entries(ITEMS)) {
-    await test.step(name, async () => {
-      await (await reach(page)).click();
-      const item = page.locator('details[open]:focus-within');
-      await expect(item).toBeVisible();
-      const text = await item.locator('summary').innerText();
-      await loseAndRegainQuorum(page, other, name === 'an event' ? WRITE_COUNT : 3);
-      await expect(item.locator('summary')).toHaveText(text, { useInnerText: true });
-      await expect(item).toBeInViewport();
       await closeDialog();
     });
   }
