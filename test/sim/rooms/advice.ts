@@ -69,6 +69,9 @@ function act(room: SimRoom, tab: SimTab, health: RoomHealth, isRepeated: boolean
     const { remedy, missingCount } = health;
     if (remedy.kind === 'resume') {
       for (const { clock } of tabsOf(remedy.sids)) clock.thaw();
+      // Without Web Locks and the room server, a crashed tab looks frozen. Its user reloads it.
+      for (const sid of remedy.sids.filter((each) => tabsOf([each]).length === 0))
+        room.open(browser, {}, { lastSid: Number(sid) });
     } else if (remedy.kind === 'admitNewcomers') {
       void tab.session.memory.update(({ door: _closed, ...record }) => record);
     } else if (isRepeated && browser.tabs.some(({ clock }) => !clock.running)) {
