@@ -3,13 +3,17 @@
 import { type SessionId, sessionId, sessionIdToString } from '../core/wire/ids.ts';
 import { FaultError } from './fault.ts';
 
-/** @throws FaultError if the session is not open. The message lists the open sessions. */
+const MAX_LISTED_COUNT = 5;
+
+/** @throws FaultError if the session is not open. The message lists a few of the open sessions. */
 export function findSession(name: string | bigint, open: Iterable<SessionId>): SessionId {
   const found = typeof name === 'string' ? tryParseSessionId(name) : sessionId(name);
   const there = [...open];
   if (found !== null && there.includes(found)) return found;
   const wanted = typeof name === 'string' ? name : sessionIdToString(sessionId(name));
-  const list = there.map(sessionIdToString).join(', ') || 'none';
+  const listed = there.slice(0, MAX_LISTED_COUNT).map(sessionIdToString).join(', ') || 'none';
+  const moreCount = there.length - MAX_LISTED_COUNT;
+  const list = moreCount > 0 ? `${listed} and ${moreCount} more` : listed;
   throw new FaultError(`there is no session ${wanted}. Open sessions: ${list}.`);
 }
 
