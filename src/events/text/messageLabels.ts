@@ -131,5 +131,9 @@ export function describeMarkRow(record: ProbeRecord): Sentence | null {
     return makeSentence('detail', `Server ${sid} wrote ${txn} to its own log.`, 'Leader');
   }
   if (event.type !== 'committed') return null;
-  return makeSentence('step', `A quorum has ${txn}, so server ${sid} committed it.`, 'Leader');
+  return makeSentence(
+    'step',
+    `A quorum acknowledged ${txn}, so server ${sid} committed it.`,
+    'Leader',
+  );
 }

@@ -33,7 +33,7 @@ export function narrate(
         jointCommitSentence(event, sid, known) ??
         makeSentence(
           'detail',
-          `Server ${sid} committed ${zxidText(event.zxid)} after ${serverList(event.supporters)} had logged it.`,
+          `Server ${sid} committed ${zxidText(event.zxid)} after ${serverList(event.supporters)} had acknowledged it.`,
           'Leader',
         )
       );

@@ -93,6 +93,6 @@ function describeWrite({ leader, missing }: Leading, moment: Moment): Outcome | 
       absent.length === 0
         ? `A majority saved ${nameWrite(path)}.`
         : `It committed ${nameWrite(path)}. ${serverListTitle(absent)} missed it.`,
-    why: 'The leader gives each write a zxid and sends it to its followers. The write is committed when a majority of the servers has saved it, so it survives the loss of any minority.',
+    why: 'The leader gives each write a zxid and sends it to its followers. The write is committed when the leader hears that a majority has saved it, so it survives the loss of any minority.',
   };
 }

@@ -39,7 +39,7 @@ export function pendingChange(leader: Voter, moment: Moment): ChangeRemark | nul
     };
   }
   const acks = picture.changeAcks;
-  const rule = `The change commits once ${formatQuorum(membership)} have logged it.`;
+  const rule = `The change commits once ${formatQuorum(membership)} have acknowledged it.`;
   const progress = `So far, ${formatTally(membership, acks)} have acknowledged it.`;
   return {
     detail: changeText(membership, next, leader.sid),
@@ -89,7 +89,7 @@ export function recentChange(leader: Voter, moment: Moment): ChangeRemark | null
     event?.type === 'committed'
       ? formatTally(joint, event.supporters)
       : `at least ${formatQuorum(joint)}`;
-  const why = `The change committed after ${count} had logged it, which is a majority of each. From now on, a quorum is ${formatQuorum(membership)}.`;
+  const why = `The change committed after ${count} had acknowledged it, which is a majority of each. From now on, a quorum is ${formatQuorum(membership)}.`;
   const { cause, reason } = leader.history;
   const isSuccessor =
     cause?.kind === 'reconfigured' &&

@@ -74,7 +74,7 @@ export function jointCommitSentence(
   if (known?.nextVoters?.version !== zxid) return null;
   return makeSentence(
     'turn',
-    `Server ${self} committed the membership change ${zxidText(zxid)} after ${formatTally(known, supporters)} had logged it.`,
+    `Server ${self} committed the membership change ${zxidText(zxid)} after ${formatTally(known, supporters)} had acknowledged it.`,
     'Leader',
   );
 }

@@ -143,7 +143,7 @@ const RULES: Readonly<Record<string, RuleDescription>> = {
     source: 'LearnerHandler.run',
   },
   'txn/committed': {
-    rule: 'The leader commits a transaction once a quorum has logged it and all earlier transactions are committed.',
+    rule: 'The leader commits a transaction once a quorum has acknowledged it and all earlier transactions are committed.',
     source: 'Leader.tryToCommit',
   },
   'session/expired': {

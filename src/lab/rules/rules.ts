@@ -29,7 +29,7 @@ export const RULES: readonly Rule[] = [
   {
     id: 'quorum',
     name: 'A commit needs a majority',
-    text: 'A write is committed once a majority of the servers has it on disk. It then survives the failure of any one server.',
+    text: 'A write is committed once the leader hears that a majority of the servers has it on disk. It then survives the failure of any one server.',
     zooKeeper: 'Leader.tryToCommit',
     voters: 3,
     script: [

@@ -22,7 +22,7 @@ it('a write appears as its steps, in order and under ZooKeeper’s names', () =>
     'REQUEST create /color',
     'PROPOSAL 0x100000002',
     'ACK 0x100000002',
-    'A quorum has 0x100000002, so server 3 committed it.',
+    'A quorum acknowledged 0x100000002, so server 3 committed it.',
     'COMMIT 0x100000002',
   ];
   expect([...new Set(texts)].filter((text) => steps.includes(text ?? ''))).toEqual(steps);

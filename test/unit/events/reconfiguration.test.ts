@@ -135,7 +135,9 @@ describe('a change in flight', () => {
     const committed = timelineOf(records);
     expect(captionAt(committed)).toMatchObject({
       detail: 'The voters are now servers 1, 2, 3, 4 and 5.',
-      why: expect.stringContaining('after 2 of 3 old voters and 3 of 5 new voters had logged it'),
+      why: expect.stringContaining(
+        'after 2 of 3 old voters and 3 of 5 new voters had acknowledged it',
+      ),
     });
     const before = committed.pictureAt(stalled.span?.toMs ?? 0).membership;
     expect([before.voterCount, committed.membership.voterCount]).toEqual([3, 5]);
