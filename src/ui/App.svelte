@@ -27,6 +27,7 @@
     server={page.server}
     signallingUrl={page.signallingUrl}
     isFirstVisit={page.isFirstVisit}
+    isNewRoom={page.isNewRoom}
   />
 {:else}
   <CannotJoin failure={page} />

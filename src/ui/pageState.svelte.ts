@@ -9,6 +9,8 @@ export interface JoinedRoom {
   readonly signallingUrl: string | null;
   /** The page was opened from a link, and this browser had no data for the room at this origin. */
   readonly isFirstVisit: boolean;
+  /** This page has just created the room. */
+  readonly isNewRoom: boolean;
 }
 
 export type JoinFailure =

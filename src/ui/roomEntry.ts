@@ -121,7 +121,13 @@ async function join(
     });
     globalThis.tabkeeper = createAutomation(server, server.clients, globalThis.tabkeeperFilmData);
     demoLauncher.watch(server);
-    return { kind: 'room', server, signallingUrl, isFirstVisit: !isNewRoom && !server.knewRoom };
+    return {
+      kind: 'room',
+      server,
+      signallingUrl,
+      isNewRoom,
+      isFirstVisit: !isNewRoom && !server.knewRoom,
+    };
   } catch (error) {
     if (error instanceof JoinError)
       return { kind: 'refused', reason: error.message, isFull: error.isFull };

@@ -481,3 +481,10 @@ describe('a message in flight', () => {
     await expect.poll(message).toBeNull();
   });
 });
+
+test('the note about the messages is visible in a calm room, since released programs wait for it', async () => {
+  await showCluster(MEMBERS, { footer: createRawSnippet(() => ({ render: () => '<i></i>' })) });
+  await expect
+    .element(page.getByTestId('drawn'))
+    .toHaveTextContent('Messages are shown slowed down');
+});

@@ -1,9 +1,8 @@
 /** The demo's panel and a phone's page, on simulated servers. */
 
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
 import { Op, type ZooKeeper } from '../../src/client/zooKeeper.ts';
-import type { World } from '../../src/core/ports/world.ts';
 import { CreateMode } from '../../src/core/wire/createModes.ts';
 import { createDemo } from '../../src/room/demo/director.ts';
 import type { WorkerStatus } from '../../src/room/demo/snapshot.ts';
@@ -14,19 +13,12 @@ import type { DemoLoader } from '../../src/ui/demo/demoLoader.svelte.ts';
 import { type DemoRoom, DemoState } from '../../src/ui/demo/demoState.svelte.ts';
 import DemoTab from '../../src/ui/demo/DemoTab.svelte';
 import * as views from '../../src/ui/demo/demoViews.ts';
+import { openAcknowledgementStore } from '../../src/ui/demo/acknowledgementStore.ts';
+import { HEAL } from '../../src/ui/demo/suggestions.ts';
 import { FakeStage } from './harness/fakeStage.ts';
 import { show } from './harness/shown.svelte.ts';
-import { type LiveServer, liveServer } from './harness/simulated.ts';
-
-/** Every address leads to the one live server. */
-const worldOf = ({ world, address }: LiveServer): Pick<World, 'clock' | 'network' | 'random'> => ({
-  clock: world.clock,
-  random: world.random,
-  network: {
-    listen: (...args) => world.network.listen(...args),
-    connect: (_address, port, handler) => world.network.connect(address, port, handler),
-  },
-});
+import { liveServer, worldOf } from './harness/simulated.ts';
+import { textOf } from './harness/textOf.ts';
 
 const enter = (zk: ZooKeeper, name: string, parent: string, status?: WorkerStatus) =>
   zk.multi([
@@ -39,7 +31,14 @@ const enter = (zk: ZooKeeper, name: string, parent: string, status?: WorkerStatu
   ]);
 
 function showTab(demo: Partial<DemoLoader>, isServing = true): void {
-  const props = { isServing, polls: null, showsPolls: false, oninvite() {}, onpath() {} };
+  const props = {
+    isServing,
+    place: 'panel' as const,
+    polls: null,
+    showsPolls: false,
+    oninvite() {},
+    onpath() {},
+  };
   show(DemoTab, { ...props, demo: { error: null, ...demo } as DemoLoader });
 }
 
@@ -55,13 +54,21 @@ async function openPanel(alice: Partial<WorkerStatus> = {}, right = 'control') {
     { sid: 3, presence: 'absent', state: null, serving: false, epoch: null },
   ].map((member) => ({ kind: 'participant', ...member })) as unknown as Member[];
   const clients = { clientWorld: worldOf(live) };
-  const server = { sid: 1, right, running: true, clients, members: () => members };
+  const fault = vi.fn<(line: string) => Promise<string | null>>(() => Promise.resolve(null));
+  const server = {
+    sid: 1,
+    right,
+    running: true,
+    clients,
+    members: () => members,
+    roomControl: { fault },
+  };
   const room = { server, present: { members }, faults: [], viewersCannotEdit: true };
   const state = new DemoState(room as unknown as DemoRoom, new FakeStage(3).cluster);
   onTestFinished(() => state.director.close());
   showTab({ room: state.room, views, state, isExpected: true });
   await expect.element(page.getByTestId('demo-queue')).toHaveTextContent('Alice');
-  return { live, state, status };
+  return { live, state, status, fault };
 }
 
 test('workers whose tabs were reloaded or are not back are shown as expiring', async () => {
@@ -110,6 +117,82 @@ test('the host is asked to reload an older leader’s tab once phones are there'
   await expect
     .element(page.getByTestId('demo'))
     .toHaveTextContent('Server 1 runs an older version');
+});
+
+test('the second click of a double click does not carry out the next suggestion', async () => {
+  const { state, fault } = await openPanel();
+  const button = page.getByTestId('suggestion');
+  await button.click();
+  await expect.element(button).toHaveTextContent('Cut off the lock’s holder');
+  await expect.element(button).toBeEnabled();
+  const follow = vi.spyOn(state, 'follow');
+  button.element().dispatchEvent(new MouseEvent('click', { bubbles: true, detail: 2 }));
+  expect([follow.mock.calls, fault.mock.calls]).toEqual([[], [['crash 1', 10_000]]]);
+});
+
+test('a suggestion that another tab has just brought up cannot be pressed at once', async () => {
+  const { live } = await openPanel();
+  const button = page.getByTestId('suggestion');
+  const seen: (readonly [text: string, isDisabled: boolean])[] = [];
+  const observer = new MutationObserver(() =>
+    seen.push([textOf(button.element()), button.element().hasAttribute('disabled')]),
+  );
+  observer.observe(button.element(), { attributes: true, characterData: true, subtree: true });
+  onTestFinished(() => observer.disconnect());
+  await live.client().setData('/demo/step', '1');
+  await expect
+    .poll(() => seen)
+    .toEqual([true, false].map((isDisabled) => ['Cut off the lock’s holder', isDisabled]));
+});
+
+test('healing does not wait for a suggestion that waits for the servers', async () => {
+  const { live, state, fault } = await openPanel();
+  await live.meanwhile(async () => {
+    await page.getByTestId('suggestion').click();
+    await state.follow(HEAL);
+    expect(fault.mock.calls).toEqual([['heal', Infinity]]);
+  });
+});
+
+test('a refusal is one sentence that can be dismissed, and the suggestion stays', async () => {
+  const { fault } = await openPanel();
+  fault.mockResolvedValue('there is no session 0x9. Open sessions: 0x1, 0x2.');
+  await page.getByTestId('suggestion').click();
+  const alert = page.getByRole('alert');
+  await expect.element(alert).toHaveTextContent(/^That did not work: there is no session 0x9\.$/);
+  await expect.element(page.getByTestId('suggestion')).toHaveTextContent('Crash the leader');
+  await page.getByRole('button', { name: 'Dismiss' }).click();
+  await expect.element(alert).not.toBeInTheDocument();
+});
+
+test.each([
+  ['in the leader’s tab', 1, false, 'Alice'],
+  ['in a frame of the leader’s tab', 2, true, 'Alice'],
+  ['in a follower’s tab', 2, false, null],
+])('closing the leader with the holder %s', async (_where, home, isInFrame, ended) => {
+  const { state } = await openPanel({ home });
+  expect(state.findHolderWithLeader(() => isInFrame)).toBe(ended);
+});
+
+test('the code opens at the lock, which is highlighted', async () => {
+  await page.viewport(1280, 400);
+  onTestFinished(() => page.viewport(1280, 900));
+  await openPanel();
+  await page.getByRole('button', { name: 'Show the code' }).click();
+  const mark = page.getByTestId('demo-code').getByRole('mark');
+  await expect.element(mark).toHaveTextContent(/^\/\/ The lock.*withLock\(zk.*options\);$/);
+  await expect.element(mark).toBeInViewport({ ratio: 0.9 });
+});
+
+test('a worker remembers its latest job although localStorage is full', () => {
+  const setItem = vi.spyOn(Storage.prototype, 'setItem').mockImplementation(() => {
+    throw new DOMException('full', 'QuotaExceededError');
+  });
+  onTestFinished(() => setItem.mockRestore());
+  const store = openAcknowledgementStore('full');
+  const latest = { worker: 'Alice', job: 8, counter: '1/1' };
+  store.save(latest);
+  expect(store.read()).toEqual([latest]);
 });
 
 test('Stop waits for the servers, and says so', async () => {

@@ -7,6 +7,7 @@ import { getRoomRight, parseRoomLink } from '../../src/room/membership/invites/r
 import InviteDialog from '../../src/ui/room/InviteDialog.svelte';
 import { setProjector } from '../../src/ui/shell/theme.ts';
 import { show } from './harness/shown.svelte.ts';
+import { textOf } from './harness/textOf.ts';
 
 const SECRET = 'A'.repeat(22);
 const LAN = 'http://192.168.1.7:8080';
@@ -52,6 +53,20 @@ afterEach(async () => {
   await page.viewport(1280, 900);
 });
 
+test('the complete text of the dialog, for an audience', async () => {
+  invite(`${LAN}/${ROOM}&control=${SECRET}`, { role: 'audience' });
+  await expect.element(code).toBeVisible();
+  expect(textOf(page.getByRole('dialog').element())).toMatchSnapshot();
+});
+
+test('the QR code is an image, which forced colours and extensions do not repaint', async () => {
+  invite(`${LAN}/${ROOM}&observer`);
+  await expect.element(code).toBeVisible();
+  const image = code.element() as HTMLImageElement;
+  await image.decode();
+  expect(image.src).toMatch(/^data:image\/svg/);
+});
+
 test('each role has its own link and QR code, with only that role’s secrets', async () => {
   invite(`${LAN}/${ROOM}&control=${SECRET}`);
   const reveal = page.getByRole('button', { name: 'Show QR code' });
@@ -68,7 +83,7 @@ test('each role has its own link and QR code, with only that role’s secrets', 
     await page.getByRole('radio', { name }).click();
     const { value } = field.element() as HTMLInputElement;
     expect(value.replace(`${LAN}/${ROOM}`, '')).toMatch(ending);
-    codes.add(code.element().innerHTML);
+    codes.add(code.element().getAttribute('src') ?? '');
   }
   expect(codes.size).toBe(4);
 });

@@ -40,9 +40,15 @@ test('the dialog of a partitioned leader shows its writes pile up, and reads onl
 });
 
 test('a server without a leader says who must connect, and which votes wait', async () => {
-  const election = [{ peer: 3, isConnected: false, hasUnsentVote: true }];
+  // The configuration of a room also has its unused observer seats.
+  const election = [3, 4, 35].map((peer) => ({ peer, isConnected: false, hasUnsentVote: true }));
   const read = () => Promise.resolve({ processors: null, election });
-  show(ServerInside, { sid: 2, reader: { canRead: () => true, read } });
+  show(ServerInside, {
+    sid: 2,
+    mode: null,
+    sids: [1, 2, 3],
+    reader: { canRead: () => true, read },
+  });
   await expect.element(page.getByTestId('inside-processors')).toHaveTextContent('None yet.');
   await expect
     .element(page.getByRole('row'))
@@ -51,6 +57,6 @@ test('a server without a leader says who must connect, and which votes wait', as
 
 test('a failed read is shown', async () => {
   const read = () => Promise.reject(new Error('The simulator failed to load.'));
-  show(ServerInside, { sid: 1, reader: { canRead: () => true, read } });
+  show(ServerInside, { sid: 1, mode: null, sids: [1], reader: { canRead: () => true, read } });
   await expect.element(page.getByText('The simulator failed to load.')).toBeVisible();
 });

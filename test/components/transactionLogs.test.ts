@@ -1,9 +1,11 @@
 /** The transaction log view, fed with the seats of a room. */
 
 import { expect, test } from 'vitest';
+import { page } from 'vitest/browser';
 import type { ProbeRecord, SeatView } from '../../src/core/ports/probe.ts';
 import { epoch, makeZxid, sessionId, sid } from '../../src/core/wire/ids.ts';
 import { OpCode } from '../../src/core/wire/opCodes.ts';
+import { nameDemoWrite } from '../../src/ui/demo/writeNames.ts';
 import TransactionLogs from '../../src/ui/logs/TransactionLogs.svelte';
 import { FakeStage } from './harness/fakeStage.ts';
 import { show } from './harness/shown.svelte.ts';
@@ -90,6 +92,33 @@ test('sessions are thin marks until they are unfolded, unless their end deletes 
   await expect
     .poll(() => texts().slice(0, 3))
     .toEqual(['new session', 'new session', 'create /lock']);
+});
+
+test('a program’s writes get its names, its minor ones are folded, and each cell’s name has its write', async () => {
+  const { fake } = await showLogs();
+  const paths = ['/demo/step', '/demo/workers/Carol', '/demo/colour', '/x'];
+  fake.cluster.nameWrite = (label) => nameDemoWrite(label, new Map());
+  await fake.addEvents([
+    ...[1, 2, 3].map((server) => seatAt(1, server, paths.length)),
+    ...paths.map((path, index): ProbeRecord => ({
+      ...seatAt(2 + index, 1, 1),
+      event: {
+        topic: 'txn',
+        type: 'applied',
+        zxid: nth(index + 1),
+        sessionId: sessionId(1n),
+        txnType: OpCode.setData,
+        path,
+      },
+    })),
+  ]);
+  const cells = () => select('[data-sid="1"] [data-testid=log-cell]');
+  await expect
+    .poll(() => cells().map(({ textContent }) => textContent.trim()))
+    .toEqual(['', 'new colour', 'set /x']);
+  expect(cells().at(-1)).toHaveAccessibleName('0x100000004: set /x (committed)');
+  // Released programs find the button "Delete" by a part of its name.
+  expect(page.getByRole('button', { name: 'set' }).elements()).toEqual([]);
 });
 
 test('a long log fits a phone, and keeps a highlighted transaction in view', async () => {

@@ -173,8 +173,8 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
       leader === null
         ? 'An unfinished election'
         : first.atMs - fromMs < MIN_WAIT_MS
-          ? `An election that took ${durationText(endMs - (steps[0]?.atMs ?? fromMs))}`
-          : `${durationText(first.atMs - fromMs)} to notice, ${durationText(endMs - first.atMs)} to elect`,
+          ? `${durationText(endMs - (steps[0]?.atMs ?? fromMs))} until a leader was serving`
+          : `${durationText(first.atMs - fromMs)} to notice, ${durationText(endMs - first.atMs)} to elect and sync`,
     voters: membership.allVoters,
     steps: withWaitStep(steps, excerpt, first),
     caveats: describeMissing(isLeaderReported ? unreported : [...unreported, leader]),

@@ -16,7 +16,7 @@ export type ReplaySubject =
 export interface Replay {
   /** `How server 3 became the leader` */
   readonly title: string;
-  /** `An election that took 174 ms` */
+  /** `174 ms until a leader was serving` */
   readonly summary: string;
   readonly voters: readonly number[];
   /** At least one. */

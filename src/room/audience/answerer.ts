@@ -13,6 +13,7 @@ import { CreateMode } from '../../core/wire/createModes.ts';
 import { type ACL, Perms } from '../../core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../../core/wire/errorCodes.ts';
 import { EventType } from '../../core/wire/watchTypes.ts';
+import { DEMO_PATH, DEMO_READ_INTERVAL_MS, STEP } from '../demo/layout.ts';
 import { NodeFollower } from './nodeFollower.ts';
 import {
   answersPath,
@@ -32,8 +33,6 @@ export interface GivenAnswer {
 }
 
 export class Answerer {
-  /** Null until a question is asked. */
-  question: PollQuestion | null = null;
   /** The total number of taps, or null until a speaker's page has created the counter. */
   count: number | null = null;
   given: GivenAnswer | null;
@@ -42,6 +41,10 @@ export class Answerer {
   readonly #changed: () => void;
   readonly #followers: readonly NodeFollower[];
   #isWriting = false;
+  #question: PollQuestion | null = null;
+  #questionZxid = 0n;
+  /** When the demo last moved on to another suggestion. */
+  #stepZxid = 0n;
 
   /**
    * `secret` must be random and stable across reloads, so that each device has only one answer. `given` is the device's
@@ -60,7 +63,8 @@ export class Answerer {
     this.#changed = changed;
     this.#followers = [
       new NodeFollower(zk, clock, QUESTION_PATH, 0, (node) => {
-        this.question = node === null ? null : readQuestion(node.text);
+        this.#question = node === null ? null : readQuestion(node.text);
+        this.#questionZxid = node?.mzxid ?? 0n;
         this.#changed();
         void this.#write();
       }),
@@ -68,7 +72,16 @@ export class Answerer {
         this.count = node?.version ?? null;
         this.#changed();
       }),
+      new NodeFollower(zk, clock, DEMO_PATH + STEP, DEMO_READ_INTERVAL_MS, (node) => {
+        this.#stepZxid = node?.mzxid ?? this.#stepZxid;
+        this.#changed();
+      }),
     ];
+  }
+
+  /** Null until a question is asked, once it is cleared, and from the first suggestion after its verdict. */
+  get question(): PollQuestion | null {
+    return this.#question?.outcome && this.#questionZxid < this.#stepZxid ? null : this.#question;
   }
 
   /** The option chosen on this device, or null. */

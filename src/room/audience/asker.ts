@@ -110,6 +110,12 @@ export class Asker {
     await ignoreError(ErrorCode.BadVersion, this.#zk.setData(QUESTION_PATH, settled, version));
   }
 
+  /** Removes the question from every page, unless another has replaced it. */
+  async clear(): Promise<void> {
+    if (this.question === null) return;
+    await ignoreError(ErrorCode.BadVersion, this.#zk.setData(QUESTION_PATH, '', this.#version));
+  }
+
   /** Records a new leader, which may decide an open "who will lead next?" question. */
   ledBy(sid: number, epoch: number): Promise<void> {
     this.#leader = { sid, epoch };

@@ -13,6 +13,8 @@ export interface WatchedZnode {
   readonly version: number;
   /** Tells it from an earlier znode with the same path. */
   readonly czxid: bigint;
+  /** Orders its last change among those of other znodes. */
+  readonly mzxid: bigint;
 }
 
 export class NodeFollower {
@@ -66,7 +68,7 @@ export class NodeFollower {
       try {
         const { data, stat } = await this.#zk.getData(this.#path, watch);
         const text = new TextDecoder().decode(data ?? new Uint8Array());
-        return { text, version: stat.version, czxid: stat.czxid };
+        return { text, version: stat.version, czxid: stat.czxid, mzxid: stat.mzxid };
       } catch (error) {
         if (!(error instanceof KeeperError) || error.code !== ErrorCode.NoNode) throw error;
       }

@@ -15,6 +15,7 @@ import {
   LOCK,
   MICROPHONE,
   PROBLEM,
+  readStep,
   STEP,
   WORKERS,
 } from './layout.ts';
@@ -40,7 +41,7 @@ export async function createDemo(zk: ZooKeeper): Promise<void> {
   const existing = await retry(() => zk.getData(DEMO_PATH)).catch(nullOn(ErrorCode.NoAuth));
   if (decodeText(existing?.data) === DEMO_MARK) return;
   throw new Error(
-    `This room already has its own ${DEMO_PATH}. Delete that znode, or open a new room.`,
+    `this room already has its own ${DEMO_PATH}, so delete that znode or open a new room.`,
   );
 }
 
@@ -82,8 +83,20 @@ export class Director {
     return this.#request((zk) => zk.setData(DEMO_PATH + COLOUR, colour));
   }
 
-  setStep(step: number): Promise<void> {
-    return this.#request((zk) => zk.setData(DEMO_PATH + STEP, String(step)));
+  /**
+   * Resolves with whether this call made the change, so that of two pages only one carries out a suggestion. After a
+   * lost reply that is unknown, and the result is false.
+   */
+  async moveStep(from: number, to: number): Promise<boolean> {
+    let hasMoved = false;
+    await this.#request(async (zk) => {
+      await zk.sync(DEMO_PATH + STEP);
+      const { data, stat } = await zk.getData(DEMO_PATH + STEP);
+      if (readStep(data) !== from) return;
+      const written = zk.setData(DEMO_PATH + STEP, String(to), stat.version);
+      hasMoved = (await written.catch(nullOn(ErrorCode.BadVersion))) !== null;
+    });
+    return hasMoved;
   }
 
   /** Ends a phone's turn, given its znode. */

@@ -18,6 +18,8 @@ export const JOBS = '/jobs';
 export const PROBLEM = '/problem';
 /** The number of suggestions that have been tried. */
 export const STEP = '/step';
+/** The step at which the next suggestion is to change the colour. */
+export const COLOUR_STEP = 2;
 
 export const PHONE_NAMES: readonly string[] =
   'Otter Heron Fox Lynx Wren Badger Crane Dolphin Eagle Finch Gecko Hare Ibis Jaguar Koala Lemur Moose Newt Owl Panda Quail Robin Seal Tiger Urchin Vole Walrus Yak Zebra Puffin'.split(
@@ -31,3 +33,6 @@ export const isPhoneName = (name: string): boolean => PHONE_NAME.test(name);
 
 export const decodeText = (data: Uint8Array | null | undefined): string =>
   new TextDecoder().decode(data ?? new Uint8Array());
+
+export const readStep = (data: Uint8Array | null | undefined): number =>
+  Number(decodeText(data)) || 0;

@@ -6,7 +6,17 @@ import type { Session, ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Address } from '../../core/ports/network.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
-import { COLOUR, decodeText, DEMO_PATH, MAX_NAME_NUMBER, PHONE_NAMES, WORKERS } from './layout.ts';
+import {
+  COLOUR,
+  COLOUR_STEP,
+  decodeText,
+  DEMO_PATH,
+  MAX_NAME_NUMBER,
+  PHONE_NAMES,
+  readStep,
+  STEP,
+  WORKERS,
+} from './layout.ts';
 import { findOwnPlace, Turn, type TurnEnd } from './microphone.ts';
 import { type DemoWorld, openDemoClient, Participant } from './participant.ts';
 
@@ -39,13 +49,16 @@ export class Phone {
   turn: TurnState;
   /** The phones ahead in the queue when it last looked, including the holder. Null until it has a place. */
   aheadCount: number | null = null;
-  /** Null again once it queues. */
+  /** Null again once it queues, or the talk moves on to the next suggestion. */
   outcome: Outcome | null = null;
   readonly participant: Participant;
   readonly #world: DemoWorld;
   readonly #changed: () => void;
   #session: { readonly zk: ZooKeeper; fail(error: unknown): void } | null = null;
   #turn: Turn | null = null;
+  #step: number | null = null;
+  /** The colour has changed since the last suggestion. */
+  #isColourNew = false;
 
   constructor(
     world: DemoWorld,
@@ -79,6 +92,11 @@ export class Phone {
     return this.#session?.zk.state === 'connected';
   }
 
+  /** Whether the talk is about the colour, so that the audience may be holding up their phones. */
+  get showsColour(): boolean {
+    return this.#isColourNew || this.#step === COLOUR_STEP || this.#step === COLOUR_STEP + 1;
+  }
+
   /** Null if there is nothing to continue. */
   save(): SavedPhone | null {
     const { name, turn } = this;
@@ -103,10 +121,13 @@ export class Phone {
   async #run(zk: ZooKeeper, fail: (error: unknown) => void): Promise<void> {
     const readColour = (): void =>
       void retry(() => zk.getData(COLOUR, readColour)).then(({ data }) => {
-        this.colour = decodeText(data);
+        const colour = decodeText(data);
+        this.#isColourNew ||= this.colour !== '' && this.colour !== colour;
+        this.colour = colour;
         this.#changed();
       }, fail);
     readColour();
+    this.#followStep(zk, fail, true);
     const entry = await retry(() => this.#register(zk));
     if ((await findOwnPlace(zk)) !== undefined) {
       if (this.turn === 'none') this.turn = 'waiting';
@@ -116,6 +137,20 @@ export class Phone {
     this.#session = { zk, fail };
     this.#changed();
     await waitForDeletion(zk, entry);
+  }
+
+  #followStep(zk: ZooKeeper, fail: (error: unknown) => void, isFirstRead: boolean): void {
+    retry(() => zk.getData(STEP, () => this.#followStep(zk, fail, false)))
+      .then(({ data }) => {
+        const step = readStep(data);
+        if (step === this.#step) return;
+        // A phone that has slept through a suggestion has yet to show that its session expired.
+        if (!isFirstRead && this.outcome !== 'refused') this.outcome = null;
+        this.#step = step;
+        this.#isColourNew = false;
+        this.#changed();
+      }, nullOn(ErrorCode.NoNode))
+      .catch(fail);
   }
 
   async #register(zk: ZooKeeper): Promise<string> {

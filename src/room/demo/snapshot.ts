@@ -22,6 +22,7 @@ import {
   LOCK,
   MICROPHONE,
   PROBLEM,
+  readStep,
   STEP,
   WORKERS,
 } from './layout.ts';
@@ -121,6 +122,6 @@ export function readSnapshot(tree: CachedTree): DemoSnapshot | null {
     microphone: tree.has(DEMO_PATH + MICROPHONE) ? queueOf(MICROPHONE) : null,
     jobCount: jobs === undefined ? 0 : readJobs(jobs).done,
     problem: reported === 'lost' || reported === 'repeated' ? reported : found,
-    step: Number(textOf(STEP)) || 0,
+    step: readStep(tree.get(DEMO_PATH + STEP)?.data),
   };
 }

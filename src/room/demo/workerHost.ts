@@ -1,17 +1,20 @@
 /** Runs the worker beside one voter: paces it, publishes its state for the pages, and audits its jobs. */
 
 import { nullOn, retry } from '../../client/recipes/retry.ts';
+import { Wakeup } from '../../client/recipes/waiting.ts';
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Stat } from '../../core/wire/dataRecords.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import { type Acknowledgement, findJobProblem, identifyCounter } from './jobs.ts';
-import { JOBS, PROBLEM, WORKERS } from './layout.ts';
+import { JOBS, LOCK, PROBLEM, WORKERS } from './layout.ts';
 import { Participant } from './participant.ts';
 import { readStatus, type WorkerStatus } from './snapshot.ts';
 import { runWorker } from './worker.ts';
 
 const JOB_INTERVAL_MS = 1_500;
+/** How long the leader's worker lets the others go first. A voter in a Node process has no worker. */
+const HEAD_START_MS = 5_000;
 const NAMES = ['Alice', 'Bob', 'Carol', 'Dave', 'Erin', 'Frank', 'Grace'];
 
 /** What `worker.ts` needs from its host. */
@@ -37,6 +40,8 @@ export interface WorkerWorld {
   open(): ZooKeeper;
   /** The server of the latest connection. */
   server(): number;
+  /** Whether its own server is the leader, and another voter is running. */
+  leadsOthers(): boolean;
   changed(): void;
 }
 
@@ -83,6 +88,7 @@ export function startWorker(world: WorkerWorld): Participant {
     });
     audit();
     await retry(() => markAbandoned(zk, entry, home));
+    if (world.leadsOthers()) await waitForContender(zk, clock);
     return runWorker(zk, {
       name,
       fail,
@@ -103,6 +109,16 @@ export function startWorker(world: WorkerWorld): Participant {
   }
 
   return new Participant({ ...world, open, run });
+}
+
+/** Closing the leader's tab also ends its worker. If that held the lock, the election would seem to have moved it. */
+async function waitForContender(zk: ZooKeeper, clock: Clock): Promise<void> {
+  const wakeup = new Wakeup();
+  const { children } = await retry(() => zk.getChildren(LOCK, wakeup.notify));
+  if (children.length > 0) return;
+  const timer = clock.after(HEAD_START_MS, wakeup.notify);
+  await wakeup.wait(undefined);
+  timer.cancel();
 }
 
 /** A reloaded tab finds the entry of its previous worker. Only it can tell the pages that that worker is gone. */

@@ -35,7 +35,7 @@
   const verdict = $derived.by(() => {
     if (question === null || outcome === null) return '';
     const answer = outcome.right === null ? undefined : question.options[outcome.right];
-    if (answer === undefined) return 'None of these was correct.';
+    if (answer === undefined) return 'The question has ended without an answer.';
     if (audience.chosen === null) return `The answer is: ${answer}.`;
     return audience.chosen === outcome.right
       ? 'You were right!'
@@ -130,7 +130,7 @@
           right={outcome.right}
           own={audience.chosen}
         />
-        {#if question.leaderAfter !== null}
+        {#if question.leaderAfter !== null && outcome.right !== null}
           <p class="muted">
             The server with the newest log is elected. In a tie, the highest id wins.
           </p>

@@ -7,6 +7,7 @@
   import type { Member, TabServerStatus } from '../../room/membership/admin.ts';
   import EmptyState from '../design/EmptyState.svelte';
   import ErrorText from '../design/ErrorText.svelte';
+  import { warnOfHolder } from '../hints/hintSteps.ts';
   import AnswerBars from './AnswerBars.svelte';
   import AskForm from './AskForm.svelte';
   import { nextLeaders } from './nextLeaders.ts';
@@ -18,18 +19,19 @@
     members: readonly Member[];
     /** The user of this page has asked for polls. */
     isInviting: boolean;
+    /** The demo's lock holder, if closing the leader's tab would end it too. */
+    holderWithLeader: string | null;
   }
 
-  const { speaker, status, members, isInviting }: Props = $props();
+  const { speaker, status, members, isInviting, holderWithLeader }: Props = $props();
 
   let isWriting = $state(false);
   let error: string | null = $state(null);
-  let clearedId: string | null = $state(null);
 
   const isServing = $derived(status.serving);
   const phoneCount = $derived(members.reduce((sum, { clientCount }) => sum + clientCount, 0));
   const candidates = $derived(nextLeaders(status, members));
-  const question = $derived(speaker.question?.id === clearedId ? null : speaker.question);
+  const { question } = $derived(speaker);
   const outcome = $derived(question?.outcome ?? null);
   const answerCount = $derived(speaker.counts.reduce((sum, count) => sum + count, 0));
 
@@ -71,7 +73,7 @@
     <Smartphone />
     {phoneCount === 1 ? '1 phone connected' : `${phoneCount} phones connected`}
   </p>
-  {#if error !== null}<ErrorText>{error}</ErrorText>{/if}
+  {#if error !== null}<ErrorText ondismiss={() => (error = null)}>{error}</ErrorText>{/if}
   {#if isWriting}
     <AskForm onask={ask} oncancel={() => (isWriting = false)} />
   {:else if question === null}
@@ -92,7 +94,8 @@
       {answerCount === 1 ? '1 answer.' : `${answerCount} answers.`}
       {#if question.leaderAfter !== null && outcome === null}
         Now close the leader, and watch the election.
-      {:else if question.leaderAfter !== null}
+        {#if holderWithLeader !== null}{warnOfHolder(holderWithLeader)}{/if}
+      {:else if question.leaderAfter !== null && outcome?.right !== null}
         The server with the newest log is elected. In a tie, the highest id wins.
       {/if}
     </p>
@@ -101,7 +104,7 @@
         <button onclick={() => report(speaker.settle(null))}>End without an answer</button>
       {:else}
         {@render askButtons()}
-        <button class="ghost" onclick={() => (clearedId = question.id)}>Clear</button>
+        <button class="ghost" onclick={() => report(speaker.clear())}>Clear</button>
       {/if}
     </div>
     {#if outcome !== null && candidates.problem !== null}

@@ -5,7 +5,7 @@ import { CryptoRandom } from '../../platform/browser/worker/workerWorld.ts';
 import { fromBase64Url, toBase64Url } from '../../room/membership/invites/encoding.ts';
 import { tryParseJson } from '../../core/wire/fieldCodec.ts';
 import { SECRET_BYTES } from '../../room/membership/invites/roomLink.ts';
-import { mayKeepData } from '../util/siteData.ts';
+import { mayKeepData, tryToKeep } from '../util/siteData.ts';
 
 export class AnswerStore {
   readonly secret: Uint8Array;
@@ -26,8 +26,7 @@ export class AnswerStore {
 
   save(given: GivenAnswer | null): void {
     this.#given = given;
-    if (!mayKeepData()) return;
-    localStorage.setItem(this.#key, JSON.stringify({ secret: toBase64Url(this.secret), given }));
+    tryToKeep(this.#key, JSON.stringify({ secret: toBase64Url(this.secret), given }));
   }
 }
 

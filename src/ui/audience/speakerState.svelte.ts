@@ -56,6 +56,10 @@ export class SpeakerState {
     await this.#asker?.settle(right);
   }
 
+  async clear(): Promise<void> {
+    await this.#asker?.clear();
+  }
+
   close(): void {
     this.#follower?.stop();
     this.#asker?.stop();

@@ -3,7 +3,6 @@
   import CircleCheck from '@lucide/svelte/icons/circle-check';
   import CircleX from '@lucide/svelte/icons/circle-x';
   import Smartphone from '@lucide/svelte/icons/smartphone';
-  import { renderSVG } from 'uqr';
   import {
     type ConnectivityState,
     startConnectivityCheck,
@@ -12,6 +11,7 @@
   import { fromBase64Url, toBase64Url } from '../../room/membership/invites/encoding.ts';
   import { trimPastedLink } from '../../room/membership/invites/pastedLink.ts';
   import { SECRET_BYTES } from '../../room/membership/invites/roomLink.ts';
+  import QrImage from '../design/QrImage.svelte';
   import AppShell from '../shell/AppShell.svelte';
   import { FRONT_URL, NEW_ROOM_HASH, pageUrl } from '../util/pageUrl.ts';
 
@@ -87,10 +87,7 @@
           </p>
         {:else}
           <p>Scan this code with a phone on the network that your audience will use.</p>
-          <div class="qr" role="img" aria-label="QR code of the link below">
-            <!-- eslint-disable-next-line svelte/no-at-html-tags -- the QR library's SVG of our own link -->
-            {@html renderSVG(link, { border: 2 })}
-          </div>
+          <div class="qr"><QrImage text={link} label="QR code of the link below" /></div>
           <a class="url mono" href={link} translate="no">{link}</a>
           <details>
             <summary>The page does not load on the phone within ten seconds</summary>

@@ -77,6 +77,10 @@
   const needsRoomForFaults = $derived(
     faults.length > 0 && (pageSize.isNarrow || pageSize.isOnProjector),
   );
+  const note = $derived.by(() => {
+    if (!isLive || needsRoomForFaults) return '';
+    return countText || 'Messages are shown slowed down';
+  });
   const selected = $derived(
     diagram.servers.find(
       ({ server }) => selection?.type === 'server' && server.sid === selection.sid,
@@ -218,12 +222,7 @@
 {#if page.footer !== undefined}
   <div class="footer">
     <div class="row grow">{@render page.footer(askPartition)}</div>
-    <span class="count muted" data-testid="drawn">
-      {isLive && !needsRoomForFaults ? countText : ''}
-    </span>
-    {#if isLive && countText === '' && !pageSize.isNarrow && !needsRoomForFaults && diagram.links.some(({ state }) => state === 'up')}
-      <span class="count muted">Messages are shown slowed down</span>
-    {/if}
+    <span class="count muted" data-testid="drawn">{note}</span>
     <Legend canInjectFaults={controls !== null} {isLive} />
   </div>
 {/if}
@@ -321,7 +320,7 @@
   }
 
   .count {
-    max-width: 50%;
+    max-width: 60%;
     font-size: var(--text-xs);
     font-variant-numeric: tabular-nums;
     text-align: end;

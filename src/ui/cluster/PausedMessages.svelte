@@ -28,7 +28,7 @@
   const serverBox = (sid: number): Box | undefined => layout.servers.find((box) => box.sid === sid);
 
   const placed = $derived.by(() => {
-    const { timeline, picture, playhead, selectedRow } = cluster;
+    const { timeline, picture, playhead, selectedRow, focus } = cluster;
     const obstacles = [...space.obstacles];
     function place(
       [from, to]: readonly (Box | undefined)[],
@@ -40,17 +40,23 @@
       if (pill !== null) obstacles.push(pill);
       return pill;
     }
-    const flights = pausedFlights(timeline, picture, playhead.atMs, selectedRow);
+    const flights = pausedFlights(
+      timeline,
+      picture,
+      playhead.atMs,
+      selectedRow,
+      focus?.messageKinds,
+    );
     const peer = flights.slice(0, MAX_MESSAGE_COUNT).map(({ row, fraction, queuedCount }) => {
       const hasLabel = row.id === selectedRow?.id || flights.length <= MAX_LABEL_COUNT;
-      const labels =
-        queuedCount > 0
-          ? [`${counted(queuedCount, 'message')} waiting`, `${queuedCount} waiting`]
-          : pillLabels(row);
+      const isQueue = queuedCount > (focus === null ? 0 : 1);
+      const labels = isQueue
+        ? [`${counted(queuedCount, 'message')} waiting`, `${queuedCount} waiting`]
+        : pillLabels(row);
       const ends = [serverBox(row.from), serverBox(row.to)];
-      return { row, isQueue: queuedCount > 0, pill: place(ends, hasLabel ? labels : [], fraction) };
+      return { row, isQueue, pill: place(ends, hasLabel ? labels : [], fraction) };
     });
-    const client = clients.flatMap(({ id, server, messages }) =>
+    const client = (focus === null ? clients : []).flatMap(({ id, server, messages }) =>
       messages.map((message) => {
         const { label, isPing, isToServer, fraction } = message;
         const ends = [layout.clients.boxes.get(id), serverBox(server)];

@@ -2,7 +2,8 @@
 <script lang="ts">
   import { type Snippet, untrack } from 'svelte';
   import { explainServerState, type StateAnswer } from '../../events/text/explainServerState.ts';
-  import type { ServerView } from '../../events/state/serverViews.ts';
+  import type { ServerMode } from '../../core/ports/inside.ts';
+  import { isReadOnly, isServing, type ServerView } from '../../events/state/serverViews.ts';
   import Dialog from '../design/Dialog.svelte';
   import LoadError from '../design/LoadError.svelte';
   import RoleBadge from '../design/RoleBadge.svelte';
@@ -28,10 +29,24 @@
 
   const { cluster, server, status, clients, inside, onlink, onclose, footer }: Props = $props();
 
+  const MODES = {
+    LEADING: 'leader',
+    FOLLOWING: 'follower',
+    OBSERVING: 'observer',
+    LOOKING: null,
+    none: 'standalone',
+  } as const;
+
   const sid = $derived(server.sid);
   const summary = $derived(status.summary);
   const isRunning = $derived(status.isRunning);
   const reader = $derived(inside?.canRead(sid) === true ? inside : undefined);
+  const mode: ServerMode | null = $derived.by(() => {
+    if (!isRunning || cluster.scene === 'logs') return null;
+    if (isReadOnly(server, cluster.picture)) return 'read-only';
+    return isServing(server, cluster.picture) ? MODES[server.state ?? 'none'] : null;
+  });
+  const hasInside = $derived(reader !== undefined || mode !== null);
   // Text logs leave out too much, such as the learners that a leader has lost.
   const rows = $derived(isRunning && cluster.scene !== 'logs' ? roleRows(server) : []);
   let openQuestion: string | null = $state(null);
@@ -58,9 +73,9 @@
   }
 </script>
 
-<Dialog title="Server {sid}" {onclose} {footer} isWide={reader !== undefined} testid="why-server">
+<Dialog title="Server {sid}" {onclose} {footer} isWide={hasInside} testid="why-server">
   <p class="summary">{summary}</p>
-  <dl class={{ columns: reader !== undefined }}>
+  <dl class={{ columns: hasInside }}>
     <dt>State</dt>
     <dd class="row">
       <RoleBadge state={status.role} fallback={status.label} />
@@ -107,9 +122,9 @@
       </div>
     </details>
   {/each}
-  {#if reader !== undefined}
+  {#if hasInside}
     {#await import('../inside/ServerInside.svelte') then { default: ServerInside }}
-      <ServerInside {sid} {reader} />
+      <ServerInside {sid} {reader} {mode} sids={cluster.servers.map((each) => each.sid)} />
     {:catch}
       <LoadError />
     {/await}

@@ -53,7 +53,8 @@ export class Diagram {
     const { cluster, faults, links, absenceLabels } = this.#input;
     const { scene, picture, servers } = cluster;
     const { directionOf } = this;
-    return { scene, picture, servers, faults, links, absenceLabels, directionOf };
+    const { disabledRule } = cluster.timeline;
+    return { scene, picture, servers, faults, links, absenceLabels, directionOf, disabledRule };
   });
 
   readonly servers = $derived(

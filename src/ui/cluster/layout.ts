@@ -60,6 +60,8 @@ const MAX_POLYGON_COUNT = 9;
 const MAX_ROW_CHIP_COUNT = 8;
 /** The minimum distance between two servers on the polygon. */
 const GAPS: Readonly<Record<Shape, number>> = { card: 1, chip: 0.5, dot: 0.25 };
+/** Three cards need a visible link between them, unless the area is as narrow as a phone's. */
+const TRIANGLE = { gap: 2.5, minWidth: 32 };
 const ROW_GAP = 0.25;
 const MIN_MARGIN = 0.5;
 /** Larger areas than this enlarge the drawing, up to `MAX_SCALE`. */
@@ -209,11 +211,13 @@ function arrangeRows(
 function fits({ area, corner, servers }: ServerLayout, shape: Shape): boolean {
   const polygon = servers.filter(({ isOnPolygon }) => isOnPolygon);
   const links = pairsOf(polygon);
+  const isTriangle = shape === 'card' && polygon.length === 3 && area.width > TRIANGLE.minWidth;
+  const gap = isTriangle ? TRIANGLE.gap : GAPS[shape];
   const isClear = (box: ServerBox): boolean =>
     isInside(box, area, ROW_GAP) &&
     (corner.width === 0 || !overlaps(box, corner, ROW_GAP)) &&
     polygon.every(
-      (other) => other === box || !overlaps(box, other, box.isOnPolygon ? GAPS[shape] : ROW_GAP),
+      (other) => other === box || !overlaps(box, other, box.isOnPolygon ? gap : ROW_GAP),
     );
   // With few servers every link is drawn, so none may pass behind a third server.
   const covers = (box: Box): boolean =>

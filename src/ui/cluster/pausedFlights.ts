@@ -1,6 +1,7 @@
 /** Finds the messages in flight at a moment of the timeline, and how far each has travelled. Pure. */
 
 import type { EnsemblePicture } from '../../events/state/ensemblePicture.ts';
+import type { MessageKind } from '../../events/timeline/messages.ts';
 import type { MessageRow, TimelineRow } from '../../events/timeline/rows.ts';
 import type { Timeline } from '../../events/timeline/timeline.ts';
 
@@ -15,14 +16,17 @@ export interface PausedFlight {
 /** On a link that is cut, messages queue up near their sender. */
 const QUEUE_FRACTION = 0.05;
 
-/** `picture` must be the state at `atMs`. The selected message comes first, so that it gets the best place. */
+/** `picture` must be the state at `atMs`. The selected message comes first, so that it gets the best place. `kinds` leaves out all others. */
 export function pausedFlights(
   timeline: Timeline,
   picture: EnsemblePicture,
   atMs: number,
   selected: TimelineRow | null,
+  kinds?: readonly MessageKind[],
 ): readonly PausedFlight[] {
-  const inFlight = [...timeline.waitingAt(atMs, picture), ...timeline.inFlightAt(atMs)];
+  const inFlight = [...timeline.waitingAt(atMs, picture), ...timeline.inFlightAt(atMs)].filter(
+    ({ kind }) => kinds?.includes(kind) ?? true,
+  );
   // A message whose arrival is unknown is shown only while it is selected.
   const showsSelected =
     selected?.type === 'message' && (selected.atMs === atMs || inFlight.includes(selected));

@@ -47,8 +47,8 @@ export function roleRows({ state, picture }: ServerView): readonly RoleRow[] {
   if (sync !== null) rows.push({ label: 'Catch-up', text: SYNC_KINDS[sync.kind] });
   if (electionMs !== null && state !== 'OBSERVING') {
     rows.push({
-      label: 'Election took',
-      text: `${Math.round(electionMs).toLocaleString('en')} ms`,
+      label: 'Voting ended',
+      text: `${Math.round(electionMs).toLocaleString('en')} ms after its first vote`,
     });
   }
   return rows;

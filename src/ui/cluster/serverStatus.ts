@@ -3,9 +3,10 @@
 import type { ServerState } from '../../core/wire/serverStates.ts';
 import { counterOf, epochOf, SUSPECT_ZXID, type Zxid } from '../../core/wire/ids.ts';
 import { type EnsemblePicture, tally } from '../../events/state/ensemblePicture.ts';
-import { formatQuorum, formatTally } from '../../events/membership.ts';
+import { formatQuorum, formatTally, type Membership } from '../../events/membership.ts';
 import { votesForNobody } from '../../events/text/sentence.ts';
 import { isReadOnly, isServing, type ServerView } from '../../events/state/serverViews.ts';
+import type { Timeline } from '../../events/timeline/timeline.ts';
 import type { Scene } from '../state/clusterState.svelte.ts';
 import { type DirectionOf, diskFaultOf, hasFault, wasEnded } from './faults.ts';
 import { memberTexts } from './memberTexts.ts';
@@ -18,6 +19,7 @@ export interface StatusContext {
   readonly faults: readonly ShownFault[];
   readonly directionOf: DirectionOf;
   readonly absenceLabels?: AbsenceLabels | undefined;
+  readonly disabledRule?: Timeline['disabledRule'];
 }
 
 export interface ServerStatus {
@@ -204,6 +206,15 @@ function isCutOff(
   return !membership.isQuorum(reachable);
 }
 
+function countNeededAcks(
+  { quorumSize, voterCount }: Membership,
+  { disabledRule }: StatusContext,
+): number {
+  if (disabledRule === 'everybody') return voterCount;
+  if (disabledRule === 'majority') return Math.ceil(voterCount / 2);
+  return disabledRule === 'quorum' ? 1 : quorumSize;
+}
+
 function leaderTexts(server: ServerView, context: StatusContext): Texts {
   const { sid, saved, applied, epoch, knownMembership: known } = server;
   const { scene, picture } = context;
@@ -220,7 +231,7 @@ function leaderTexts(server: ServerView, context: StatusContext): Texts {
     epochOf(write.zxid) === epoch &&
     write.zxid > (applied ?? 0n);
   const ackCount = known.countVoters(write?.ackedBy ?? []);
-  const needed = known.quorumSize;
+  const needed = countNeededAcks(known, context);
   const isJoint = known.nextVoters !== null;
   // Without the events of single writes, only the two zxids show that a write is waiting.
   const isAhead = scene !== 'logs' && (saved ?? 0n) > (applied ?? 0n) && write?.zxid !== saved;
@@ -230,7 +241,7 @@ function leaderTexts(server: ServerView, context: StatusContext): Texts {
   const cutLine = isPending ? `cut off · ${acks}` : withEpoch(server, 'cut off');
   return {
     line: isCutOff(server, context) ? cutLine : withEpoch(server, detail),
-    summary: `Server ${sid} is the leader. It orders all writes, and commits each one once ${isJoint ? formatQuorum(known) : `${needed} of ${known.voterCount} servers`} have logged it.`,
+    summary: `Server ${sid} is the leader. It orders all writes, and commits each one once ${isJoint ? formatQuorum(known) : `${needed} of ${known.voterCount} servers`} have acknowledged it.`,
   };
 }
 

@@ -5,24 +5,25 @@
   import type { Snippet } from 'svelte';
   import { COLOUR, DEMO_PATH, LOCK, WORKERS } from '../../room/demo/layout.ts';
   import type { DemoClient, DemoSnapshot } from '../../room/demo/snapshot.ts';
-  import source from '../../room/demo/worker.ts?raw';
   import { mayDeleteData } from '../../room/membership/invites/roomLink.ts';
-  import Dialog from '../design/Dialog.svelte';
   import ErrorText from '../design/ErrorText.svelte';
   import { pageSize } from '../util/pageSize.svelte.ts';
   import { COLOURS, toCssColour } from './colours.ts';
   import { demoLauncher } from './demoLauncher.svelte.ts';
   import type { DemoState } from './demoState.svelte.ts';
-  import { HEAL, SUGGESTION_COUNT } from './suggestions.ts';
+  import NextSuggestion from './NextSuggestion.svelte';
+  import type { SuggestionPlace } from './suggestions.ts';
+  import WorkerCode from './WorkerCode.svelte';
 
   interface Props {
     demo: DemoState;
     snapshot: DemoSnapshot;
+    place: SuggestionPlace;
     onpath: (path: string) => void;
     footer: Snippet<[more: Snippet]>;
   }
 
-  const { demo, snapshot, onpath, footer }: Props = $props();
+  const { demo, snapshot, place, onpath, footer }: Props = $props();
 
   const MAX_ROW_COUNT = 3;
   const MAX_AVATAR_COUNT = 7;
@@ -30,8 +31,8 @@
 
   let showsCode = $state(false);
 
-  const { queue, online, colour, jobCount, problem, step } = $derived(snapshot);
-  const { suggestion, director, room } = $derived(demo);
+  const { queue, online, colour, jobCount, problem } = $derived(snapshot);
+  const { suggestion, director, room, isStale } = $derived(demo);
   const { right } = $derived(room.server);
   const outdated = $derived(
     demo.workers.filter(
@@ -48,7 +49,9 @@
       ? null
       : `Server ${demo.outdatedLeader} runs an older version. Reload its tab, so that phones can queue.`;
   });
-  const error = $derived(demo.error ?? demoLauncher.error);
+  const error = $derived(
+    demo.error ?? (demoLauncher.error && `This tab’s worker cannot work: ${demoLauncher.error}`),
+  );
 </script>
 
 {#snippet heading(title: string, path: string)}
@@ -96,35 +99,16 @@
 {/snippet}
 
 <div class={['scroll', { compact: pageSize.isShort }]} data-testid="demo">
-  {#if error !== null}<div class="padded"><ErrorText>{error}</ErrorText></div>{/if}
+  {#if error !== null}<div class="padded">
+      <ErrorText ondismiss={() => (demo.error = demoLauncher.error = null)}>{error}</ErrorText>
+    </div>{/if}
   {#if colour === null}
     <p class="padded muted" role="status">Stopping the workers…</p>
   {:else}
-    {#if right === 'control'}
+    {#if right === 'control' && (place === 'panel' || note !== null)}
       <section class="suggestion">
-        {#if suggestion === null && note === null}
-          <p>
-            That is what ZooKeeper is for: programs agree, even when some of them or some servers
-            fail.
-            <button class="link" onclick={() => demo.attempt(() => director.setStep(0))}>
-              Try it again
-            </button>
-          </p>
-        {:else if suggestion !== null}
-          <div class="row">
-            <button
-              class="primary"
-              disabled={suggestion.action === null || demo.isBusy}
-              onclick={() => demo.follow(suggestion)}
-              data-testid="suggestion"
-            >
-              {suggestion.button}
-            </button>
-            {#if suggestion !== HEAL}<span class="muted small">
-                Try this · {step + 1} of {SUGGESTION_COUNT}
-              </span>{/if}
-          </div>
-          {#if note === null}<p>{suggestion.text}</p>{/if}
+        {#if place === 'panel' && (suggestion !== null || note === null)}
+          <NextSuggestion {demo} hasText={note === null} />
         {/if}
         {#if note !== null}<p role="status"><b>{note}</b></p>{/if}
       </section>
@@ -139,12 +123,14 @@
           <li class={{ holder: ahead === undefined }} data-name={contender.name}>
             {@render avatar(contender)}
             <b class="truncate" translate="no">{contender.name}</b>
-            <span class="grow mono muted small">…{contender.number.slice(-3)}</span>
+            <span class="grow mono muted small" title="The sequence number of its znode">
+              …{contender.number.slice(-3)}
+            </span>
             {#if ahead === undefined}<Lock />{/if}
             {#if demo.absenceOf(contender) !== null}
               <span class="error truncate">session running out</span>
             {:else if ahead === undefined}
-              <b>holds the lock</b>
+              <b>{isStale ? 'last known holder' : 'holds the lock'}</b>
             {:else}
               <span class="muted truncate">watches {ahead.name}</span>
             {/if}
@@ -155,8 +141,9 @@
         {/each}
       </ol>
       <p class={problem === null ? 'muted' : 'error'} data-testid="demo-jobs" data-count={jobCount}>
-        <b>{jobCount === 1 ? '1 job done' : `${jobCount} jobs done`}</b>,
-        {problem === null ? 'none lost or repeated' : VERDICTS[problem]}
+        <b class={['count', { stale: isStale }]}>{jobCount}</b>
+        {jobCount === 1 ? 'job done' : 'jobs done'},
+        {problem !== null ? VERDICTS[problem] : isStale ? 'last known' : 'none lost or repeated'}
       </p>
     </section>
     <section>
@@ -168,7 +155,9 @@
             )}{/each}
         </span>
         <span class="muted truncate">
-          {online.length} online{absentCount > 0 ? `, ${absentCount} expiring` : ''}
+          {online.length} online{absentCount > 0 ? `, ${absentCount} expiring` : ''}{isStale
+            ? ', last known'
+            : ''}
         </span>
       </div>
       {#if phoneCount > 0 || speaking !== undefined}
@@ -213,15 +202,15 @@
           </span>{/each}
       </div>
     </section>
+    <!-- Last, so that nothing moves when the guide takes the suggestions over. -->
+    {#if right === 'control' && place === 'quiet'}
+      <section><NextSuggestion {demo} isQuiet /></section>
+    {/if}
   {/if}
 </div>
 {@render footer(more)}
 
-{#if showsCode}
-  <Dialog title="The code that each worker runs" isWide onclose={() => (showsCode = false)}>
-    <pre translate="no" data-testid="demo-code">{source}</pre>
-  </Dialog>
-{/if}
+{#if showsCode}<WorkerCode onclose={() => (showsCode = false)} />{/if}
 
 <style>
   section {
@@ -318,8 +307,17 @@
     margin-block: 0.125rem;
   }
 
-  pre {
-    font-size: var(--text-xs);
-    white-space: pre-wrap;
+  .count {
+    font-size: 2rem;
+    font-variant-numeric: tabular-nums;
+    line-height: 1;
+  }
+
+  .muted .count:not(.stale) {
+    color: var(--text);
+  }
+
+  .compact .count {
+    line-height: 0.875;
   }
 </style>

@@ -5,10 +5,12 @@
   import EmptyState from '../design/EmptyState.svelte';
   import ErrorText from '../design/ErrorText.svelte';
   import type { DemoLoader } from './demoLoader.svelte.ts';
+  import type { SuggestionPlace } from './suggestions.ts';
 
   interface Props {
     demo: DemoLoader;
     isServing: boolean;
+    place: SuggestionPlace;
     /** Null if this tab's link does not allow polls. */
     polls: Snippet | null;
     showsPolls: boolean;
@@ -16,9 +18,18 @@
     onpath: (path: string) => void;
   }
 
-  let { demo, isServing, polls, showsPolls = $bindable(), oninvite, onpath }: Props = $props();
+  let {
+    demo,
+    isServing,
+    place,
+    polls,
+    showsPolls = $bindable(),
+    oninvite,
+    onpath,
+  }: Props = $props();
 
   const mayStart = $derived(mayDeleteData(demo.room.server.right));
+  const ondismiss = (): void => demo.dismissError();
 </script>
 
 {#snippet footer(more?: Snippet)}
@@ -39,13 +50,22 @@
   {@render polls()}
   {@render footer()}
 {:else if demo.views !== null && demo.state?.snapshot}
-  <demo.views.DemoPanel demo={demo.state} snapshot={demo.state.snapshot} {onpath} {footer} />
+  <demo.views.DemoPanel
+    demo={demo.state}
+    snapshot={demo.state.snapshot}
+    {place}
+    {onpath}
+    {footer}
+  />
 {:else if demo.isExpected}
   <div class="scroll padded" data-testid="demo-waiting">
-    <EmptyState title={isServing ? 'Loading the demo…' : 'This server is waiting for a quorum'}>
-      Its jobs and its lock are on the servers’ disks, so it continues where it stopped.
+    <EmptyState title={isServing ? 'Loading the demo…' : 'The demo is waiting for a quorum'}>
+      The job count and the workers’ queue are on the servers’ disks, so the work continues where it
+      stopped.
     </EmptyState>
-    {#if demo.error !== null}<ErrorText>The demo did not load. {demo.error}</ErrorText>{/if}
+    {#if demo.error !== null}<ErrorText {ondismiss}>
+        The demo did not load: {demo.error}
+      </ErrorText>{/if}
   </div>
   {@render footer()}
 {:else}
@@ -69,7 +89,9 @@
         {/if}
       {/snippet}
     </EmptyState>
-    {#if demo.error !== null}<ErrorText>The demo did not start. {demo.error}</ErrorText>{/if}
+    {#if demo.error !== null}<ErrorText {ondismiss}>
+        The demo did not start: {demo.error}
+      </ErrorText>{/if}
   </div>
   {@render footer()}
 {/if}

@@ -29,10 +29,17 @@
 
   const { title, text, button } = $derived(describePhone(shown, leader));
 
-  function read(): PhoneView & Pick<Phone, 'colour'> & { readonly isStopped: boolean } {
-    const { name, colour, turn, aheadCount, outcome, isOnline } = phone;
+  const isFilled = $derived(shown.showsColour && !shown.isStopped && !isCompact);
+
+  $effect(() => {
+    if (isFilled) scrollTo(0, 0);
+  });
+
+  function read(): PhoneView &
+    Pick<Phone, 'colour' | 'showsColour'> & { readonly isStopped: boolean } {
+    const { name, colour, showsColour, turn, aheadCount, outcome, isOnline } = phone;
     const { error, isStopped } = phone.participant;
-    return { name, colour, turn, aheadCount, outcome, isOnline, error, isStopped };
+    return { name, colour, showsColour, turn, aheadCount, outcome, isOnline, error, isStopped };
   }
 
   function update(): void {
@@ -58,7 +65,11 @@
 
 {#if !shown.isStopped}
   <section
-    class={{ compact: isCompact, holding: shown.isOnline && shown.turn === 'holding' }}
+    class={{
+      compact: isCompact,
+      filled: isFilled,
+      holding: shown.isOnline && shown.turn === 'holding',
+    }}
     style:--colour={toCssColour(shown.colour)}
     data-testid="phone-demo"
     data-colour={shown.colour}
@@ -97,6 +108,28 @@
   .holding {
     background: var(--colour);
     color: #fff;
+  }
+
+  /* Covers the first screen. The rest of the page moves below it. */
+  .filled {
+    position: absolute;
+    inset: 0 0 auto;
+    height: 100dvh;
+    border-radius: 0;
+    background: var(--colour);
+    color: #fff;
+    forced-color-adjust: none;
+  }
+
+  :global(main):has(> .filled) {
+    padding-top: 100dvh;
+  }
+
+  .filled.holding div {
+    padding: var(--space-6) var(--space-4);
+    border-radius: 1.25rem;
+    background: #fff;
+    color: var(--colour);
   }
 
   h2 {

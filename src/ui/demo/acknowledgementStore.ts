@@ -10,6 +10,7 @@ import {
 } from '../../core/wire/fieldCodec.ts';
 import type { Acknowledgement } from '../../room/demo/jobs.ts';
 import type { AcknowledgementStore } from '../../room/demo/workerHost.ts';
+import { tryToKeep } from '../util/siteData.ts';
 
 const storedField = listOf(
   shape<Acknowledgement>({ worker: anyText, job: whole, counter: anyText }),
@@ -17,13 +18,17 @@ const storedField = listOf(
 
 export function openAcknowledgementStore(room: string): AcknowledgementStore {
   const key = `tabkeeper/${room}/demo-jobs.1`;
-  const read = (): readonly Acknowledgement[] =>
-    readOrNull(storedField, tryParseJson(localStorage.getItem(key) ?? '')) ?? [];
+  /** The latest job, while the storage is too full for it. */
+  let unsaved: Acknowledgement | null = null;
+  function readWith(latest: Acknowledgement | null): readonly Acknowledgement[] {
+    const stored = readOrNull(storedField, tryParseJson(localStorage.getItem(key) ?? '')) ?? [];
+    if (latest === null) return stored;
+    return [...stored.filter(({ worker }) => worker !== latest.worker), latest];
+  }
   return {
-    read,
+    read: () => readWith(unsaved),
     save: (latest) => {
-      const others = read().filter(({ worker }) => worker !== latest.worker);
-      localStorage.setItem(key, JSON.stringify([...others, latest]));
+      unsaved = tryToKeep(key, JSON.stringify(readWith(latest))) ? null : latest;
     },
   };
 }

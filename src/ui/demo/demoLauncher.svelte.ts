@@ -6,6 +6,7 @@ import type { TabServer } from '../../platform/browser/tabServer.ts';
 import { NodeFollower } from '../../room/audience/nodeFollower.ts';
 import { DEMO_MARK, DEMO_PATH, DEMO_READ_INTERVAL_MS } from '../../room/demo/layout.ts';
 import type { Participant } from '../../room/demo/participant.ts';
+import { tryToKeep } from '../util/siteData.ts';
 
 class DemoLauncher {
   /** Counts the times that this tab's server has reported a demo. 0 while it has none. */
@@ -39,7 +40,7 @@ class DemoLauncher {
         (node) => {
           this.run = node?.text === DEMO_MARK ? ++this.#runCount : 0;
           this.isRemembered = this.run > 0;
-          if (this.isRemembered) localStorage.setItem(key, DEMO_MARK);
+          if (this.isRemembered) tryToKeep(key, DEMO_MARK);
           else localStorage.removeItem(key);
           void this.#updateWorker(server);
         },

@@ -25,9 +25,11 @@ export class DemoLoader {
         return void this.#load().catch((error: unknown) => (this.error = errorMessage(error)));
       const state = untrack(() => new views.DemoState(room, cluster));
       this.state = state;
+      cluster.nameWrite = (label) => state.nameWrite(label);
       return () => {
         state.director.close();
         this.state = null;
+        cluster.nameWrite = null;
       };
     });
   }
@@ -36,6 +38,10 @@ export class DemoLoader {
     this.error = await this.#load()
       .then(({ createDemo }) => createDemo(this.room.server.clients.pageClient))
       .then(() => null, errorMessage);
+  }
+
+  dismissError(): void {
+    this.error = null;
   }
 
   async #load(): Promise<typeof Views> {

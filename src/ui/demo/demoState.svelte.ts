@@ -1,8 +1,10 @@
 /** A page's view of the running demo: its znodes, combined with what the room knows of servers and faults. */
 
+import { SvelteMap } from 'svelte/reactivity';
 import { errorMessage } from '../../core/base/errors.ts';
 import { type SessionId, sessionIdToString } from '../../core/wire/ids.ts';
 import { majorityOf } from '../../events/membership.ts';
+import type { TxnLabel } from '../../events/txns/txnLabels.ts';
 import { formatFault } from '../../faults/fault.ts';
 import type { TabServer } from '../../platform/browser/tabServer.ts';
 import { Director } from '../../room/demo/director.ts';
@@ -10,11 +12,17 @@ import type { DemoClient, DemoSnapshot } from '../../room/demo/snapshot.ts';
 import type { Member, RoomFault } from '../../room/membership/admin.ts';
 import type { ClientMark } from '../cluster/types.ts';
 import type { HeadlineMessage } from '../explain/headlineMessage.ts';
-import type { ClusterState } from '../state/clusterState.svelte.ts';
+import type { ClusterState, WriteName } from '../state/clusterState.svelte.ts';
 import { toCssColour } from './colours.ts';
 import { RoamingClients } from './roamingClients.ts';
 import { type Absence, NewsTracker, type Scene, tellStory } from './story.ts';
 import { HEAL, suggest, type SuggestedAction, type Suggestion } from './suggestions.ts';
+import { nameDemoWrite } from './writeNames.ts';
+
+/** A new suggestion cannot be pressed at once, since that click was meant for the one before, perhaps in another tab. */
+const SETTLE_MS = 1_000;
+/** The log shows only recent writes. */
+const MAX_QUEUED_NAME_COUNT = 200;
 
 export interface DemoRoom {
   readonly server: TabServer;
@@ -27,7 +35,6 @@ export class DemoState {
   /** Null until it is read, and once the demo is removed. */
   snapshot: DemoSnapshot | null = $state.raw(null);
   error: string | null = $state(null);
-  isBusy = $state(false);
   /** The user has pressed Stop, and no server has confirmed that yet. */
   isStopping = $state(false);
   /** Those online, and those whose session expired while they were absent, until they return. */
@@ -36,6 +43,10 @@ export class DemoState {
   readonly director: Director;
   readonly #cluster: ClusterState;
   readonly #tracker = new NewsTracker();
+  /** Who created each znode of the lock's queue. */
+  readonly #queuedNames = new SvelteMap<string, string>();
+  #isBusy = $state(false);
+  #settling: ReturnType<typeof setTimeout> | null = $state.raw(null);
 
   readonly #voters = $derived.by(() =>
     this.room.present.members.filter(({ kind }) => kind === 'participant'),
@@ -59,7 +70,8 @@ export class DemoState {
       hasMajority,
       holderAbsence: holder === undefined ? null : this.absenceOf(holder),
       successor: waiting.find((contender) => this.absenceOf(contender) === null) ?? null,
-      orphan: waiting.find((contender) => this.absenceOf(contender) === 'tabClosed') ?? null,
+      orphan:
+        waiting.find((contender) => (this.absenceOf(contender) ?? 'cutOff') !== 'cutOff') ?? null,
       cutOffSids: this.room.faults
         .filter(({ part, state }) => part === `from ${leader?.sid}` && state === 'held')
         .map(({ server }) => server),
@@ -96,6 +108,9 @@ export class DemoState {
       (faults.length > 0 ? HEAL : null)
     );
   });
+
+  /** Without a leader and its majority, the snapshot is only the last that this page has seen. */
+  readonly isStale: boolean = $derived.by(() => !this.#scene?.leader || !this.#scene.hasMajority);
 
   /** The leader, if it would refuse the microphone to viewers. */
   readonly outdatedLeader: number | null = $derived.by(() => {
@@ -159,9 +174,26 @@ export class DemoState {
     return isClosed ? 'tabClosed' : null;
   }
 
+  /** The lock's holder, if closing the leader's tab would end it too. `isInFrame` is true of the servers in this tab's frames. */
+  findHolderWithLeader(isInFrame: (sid: number) => boolean): string | null {
+    const [holder, leader] = [this.snapshot?.queue[0], this.#scene?.leader?.sid];
+    if (!holder?.status || this.absenceOf(holder) !== null) return null;
+    const { home } = holder.status;
+    const isFramedByLeader = leader === this.room.server.sid && isInFrame(home);
+    return home === leader || isFramedByLeader ? holder.name : null;
+  }
+
+  nameWrite(label: TxnLabel): WriteName | null {
+    return nameDemoWrite(label, this.#queuedNames);
+  }
+
   /** Runs a user's request, and shows why it failed. */
-  async attempt(request: () => Promise<void>): Promise<void> {
-    this.error = await request().then(() => null, errorMessage);
+  async attempt(request: () => Promise<unknown>): Promise<void> {
+    // A refusal may go on with details for scripts, such as the open sessions.
+    this.error = await request().then(
+      () => null,
+      (error: unknown) => `That did not work: ${errorMessage(error).replace(/\. .*/s, '.')}`,
+    );
   }
 
   async stop(): Promise<void> {
@@ -170,20 +202,30 @@ export class DemoState {
     this.isStopping = false;
   }
 
-  async follow({ action }: Suggestion): Promise<void> {
-    const step = this.snapshot?.step;
-    if (action === null || step === undefined) return;
-    if (action === HEAL.action) return this.attempt(() => this.#carryOut(action));
-    this.isBusy = true;
+  /** Healing needs no quorum, so it must not wait for a suggestion that does. */
+  canFollow(suggestion: Suggestion): boolean {
+    const isReady = suggestion.action !== null && !this.#isBusy && this.#settling === null;
+    return suggestion === HEAL || isReady;
+  }
+
+  async follow(suggestion: Suggestion): Promise<void> {
+    const [{ action }, step] = [suggestion, this.snapshot?.step];
+    if (action === null || step === undefined || !this.canFollow(suggestion)) return;
+    if (suggestion === HEAL) return this.attempt(() => this.#carryOut(action));
+    this.#isBusy = true;
     await this.attempt(async () => {
       // First, because afterwards there may be no quorum to store it.
-      await this.director.setStep(step + 1);
+      if (!(await this.director.moveStep(step, step + 1))) return;
       await this.#carryOut(action).catch(async (error: unknown) => {
-        await this.director.setStep(step);
+        await this.director.moveStep(step + 1, step);
         throw error;
       });
     });
-    this.isBusy = false;
+    this.#isBusy = false;
+  }
+
+  startOver(): Promise<void> {
+    return this.attempt(() => this.director.moveStep(this.snapshot?.step ?? 0, 0));
   }
 
   async #carryOut(action: SuggestedAction): Promise<void> {
@@ -206,7 +248,14 @@ export class DemoState {
   }
 
   #show(snapshot: DemoSnapshot | null): void {
+    if (this.snapshot !== null && this.snapshot.step !== snapshot?.step) {
+      clearTimeout(this.#settling ?? undefined);
+      this.#settling = setTimeout(() => (this.#settling = null), SETTLE_MS);
+    }
     this.snapshot = snapshot;
+    for (const { path, name } of snapshot?.queue ?? []) this.#queuedNames.set(path, name);
+    for (const path of [...this.#queuedNames.keys()].slice(0, -MAX_QUEUED_NAME_COUNT))
+      this.#queuedNames.delete(path);
     const online = snapshot?.online.filter(({ isPhone }) => !isPhone) ?? [];
     const gone = this.workers.filter(
       (worker) =>

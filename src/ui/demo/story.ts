@@ -8,7 +8,8 @@ export type Absence = 'cutOff' | 'tabClosed' | 'reloaded';
 
 /** The latest change, which the headline tells until the next one. */
 export type News =
-  | { readonly kind: 'election' }
+  /** `former` was the leader before it. */
+  | { readonly kind: 'election'; readonly former: number }
   | { readonly kind: 'quorumBack' }
   | { readonly kind: 'colour' }
   /** The session of a holder expired while its tab, `home`, was cut off from the leader. */
@@ -23,7 +24,7 @@ export interface Scene {
   readonly holderAbsence: Absence | null;
   /** The first in the queue after the holder that is not absent too. */
   readonly successor: Contender | null;
-  /** A waiting worker whose tab has closed. */
+  /** A waiting worker whose tab has closed, even if it is back. */
   readonly orphan: Contender | null;
   /** The servers that a partition cuts off from the leader. */
   readonly cutOffSids: readonly number[];
@@ -33,7 +34,7 @@ export interface Scene {
 export class NewsTracker {
   news: News | null = null;
   #before: Scene | null = null;
-  #epoch: bigint | null = null;
+  #leader: Scene['leader'] = null;
   #lackedMajority = false;
 
   update(scene: Scene): void {
@@ -42,10 +43,19 @@ export class NewsTracker {
     const [former, holder] = [before.snapshot.queue[0], snapshot.queue[0]];
     this.#before = scene;
     this.#lackedMajority ||= !hasMajority;
+    if (before.holderAbsence === null && scene.holderAbsence !== null) {
+      // A page may learn of an election before it learns that the old leader's tab has closed.
+      const hadLed = this.news?.kind === 'election' && this.news.former === holder?.status?.home;
+      if (!hadLed || scene.holderAbsence === 'cutOff') this.news = null;
+    }
+    // What happened before a partition is old news once that heals.
+    if (before.leader !== null && before.cutOffSids.length === 0 && scene.cutOffSids.length > 0)
+      this.news = null;
     if (leader !== null && hasMajority) {
       if (this.#lackedMajority) this.news = { kind: 'quorumBack' };
-      else if (leader.epoch > (this.#epoch ?? leader.epoch)) this.news = { kind: 'election' };
-      this.#epoch = leader.epoch;
+      else if (this.#leader !== null && leader.epoch > this.#leader.epoch)
+        this.news = { kind: 'election', former: this.#leader.sid };
+      this.#leader = leader;
       this.#lackedMajority = false;
     }
     if (snapshot.colour !== before.snapshot.colour) this.news = { kind: 'colour' };
@@ -72,14 +82,22 @@ export function tellStory(
         'The jobs and the lock are on the servers’ disks. Work resumes when a majority is back.',
     };
   }
+  const isElected = leader !== null && (news?.kind === 'election' || news?.kind === 'quorumBack');
+  const afterElection = ({
+    title,
+    detail,
+  }: Required<Pick<HeadlineMessage, 'title' | 'detail'>>): HeadlineMessage =>
+    isElected
+      ? { title: `Server ${leader.sid} was elected leader.`, detail: `${title} ${detail}` }
+      : { title, detail };
   if (holder === undefined) {
-    return {
+    return afterElection({
       title:
         news?.kind === 'expiry'
           ? `${news.name}’s session expired, so nobody holds the lock.`
           : 'Nobody holds the lock.',
       detail: 'The first worker to ask for it gets it.',
-    };
+    });
   }
   const { name } = holder;
   if (holderAbsence !== null) {
@@ -88,19 +106,19 @@ export function tellStory(
       tabClosed: `The tab that closed also ran ${name}, who still holds the lock.`,
       reloaded: `${name}’s tab is back, but its old session still holds the lock.`,
     };
-    return {
+    return afterElection({
       title: titles[holderAbsence],
       detail:
         successor === null
           ? 'Work waits until that session runs out.'
           : `${successor.name} gets it when that session expires.`,
-    };
+    });
   }
   if (holder.isPhone) {
-    return {
+    return afterElection({
       title: `${name} holds the lock, but is not a worker.`,
       detail: 'No job is done until it lets go.',
-    };
+    });
   }
   if (leader === null) {
     return {
@@ -124,17 +142,17 @@ function describeWork(
         detail:
           orphan === null
             ? 'A lock belongs to a client’s session, which continues on any server.'
-            : `${orphan.name} ran in the tab that closed, so that session runs out.`,
+            : `${orphan.name} ran in the tab that closed, so that session will expire.`,
       };
     case 'partition':
       return {
         title: `${news.name}’s session expired, so ${name} holds the lock.`,
-        detail: `${news.name} runs in the tab that was cut off. A new leader alone moves no lock.`,
+        detail: `${news.name} runs in the tab that was cut off. Server ${leader} is the leader.`,
       };
     case 'quorumBack':
       return {
         title: `The quorum is back, and ${name} still holds the lock.`,
-        detail: 'No session expires while there is no leader.',
+        detail: `Server ${leader} was elected leader. No session expires without a leader.`,
       };
     case 'colour':
       return {

@@ -24,6 +24,9 @@ export interface Suggestion {
   readonly action: SuggestedAction | null;
 }
 
+/** While the guide shows, the panel has one quiet line. After its last step, the guide's card has the suggestion. */
+export type SuggestionPlace = 'panel' | 'quiet' | 'guide';
+
 export interface Voters {
   readonly count: number;
   /** This tab's own server last, so that it stays up. */
@@ -34,7 +37,7 @@ export interface Voters {
 
 export const HEAL: Suggestion = {
   button: 'Heal everything',
-  text: 'The servers restart from their disks, and the count goes on.',
+  text: 'Every fault ends, and the count goes on.',
   action: { fault: { verb: 'heal' }, durationMs: Infinity },
 };
 

@@ -15,6 +15,13 @@ export function startTabWorker(server: TabServer, changed: () => void): Particip
     acknowledgements: openAcknowledgementStore(server.room),
     open: () => clients.open(),
     server: () => clients.sid,
+    leadsOthers: () =>
+      server.status().state === 'LEADING' &&
+      server
+        .members()
+        .some(
+          ({ isSelf, kind, presence }) => !isSelf && kind === 'participant' && presence === 'here',
+        ),
     changed,
   });
 }

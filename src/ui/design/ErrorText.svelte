@@ -7,10 +7,11 @@
     testid?: string;
     /** Whether screen readers announce it as soon as it appears. */
     alert?: boolean;
+    ondismiss?: () => void;
     children: Snippet;
   }
 
-  const { testid, alert = true, children }: Props = $props();
+  const { testid, alert = true, ondismiss, children }: Props = $props();
 </script>
 
-<Notice tone="danger" role={alert ? 'alert' : null} data-testid={testid} {children} />
+<Notice tone="danger" role={alert ? 'alert' : null} data-testid={testid} {ondismiss} {children} />

@@ -154,7 +154,7 @@
     content: '';
   }
 
-  @container (width < 36rem) {
+  @container (width < 40rem) {
     .headline p {
       font-size: 1.0625rem;
     }

@@ -1,7 +1,7 @@
 /** Whether quiz questions pop up over the cluster view. They are off until the user turns them on. */
 
 import type { MenuItem } from '../design/menuItems.ts';
-import { mayKeepData } from '../util/siteData.ts';
+import { mayKeepData, tryToKeep } from '../util/siteData.ts';
 
 /** Holds `on` or `off`. Earlier releases, in which questions were on by default, stored only `off`. */
 const KEY = 'tabkeeper.questions';
@@ -14,7 +14,7 @@ export const quizSetting = {
   },
   set isOn(value: boolean) {
     isOn = value;
-    if (mayKeepData()) localStorage.setItem(KEY, value ? 'on' : 'off');
+    tryToKeep(KEY, value ? 'on' : 'off');
   },
 };
 

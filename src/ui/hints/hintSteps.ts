@@ -6,7 +6,14 @@ import { mayDeleteData, type RoomRight } from '../../room/membership/invites/roo
 import { isSeatFree } from '../util/isSeatFree.ts';
 
 /** These names are stored in `tabkeeper.tour`. */
-export type StepName = 'company' | 'replicated' | 'demo' | 'succession' | 'return' | 'cutOff';
+export type StepName =
+  | 'company'
+  | 'replicated'
+  | 'demo'
+  | 'succession'
+  | 'return'
+  | 'cutOff'
+  | 'heal';
 
 export type HintAction =
   | { readonly kind: 'openTab' | 'create' | 'demo' | 'replay' | 'learn' }
@@ -23,6 +30,8 @@ export interface RoomView {
   readonly faults: readonly RoomFault[];
   readonly mayInjectFaults: boolean;
   readonly hasDemo: boolean;
+  /** The demo's lock holder, if closing the leader's tab would end it too. */
+  readonly holderWithLeader: string | null;
   /** Whether the server runs in a frame of this tab. */
   readonly isInFrame: (sid: number) => boolean;
 }
@@ -39,15 +48,8 @@ export const REPLAY_HINT: HintText = {
   action: { kind: 'replay' },
 };
 
-/** What each step is called while it is the next one. */
-export const STEP_PREVIEWS: Readonly<Record<StepName, string>> = {
-  company: 'start a server',
-  replicated: 'create a znode',
-  demo: 'see what ZooKeeper is for',
-  succession: 'close the leader',
-  return: 'bring it back',
-  cutOff: 'cut a server off',
-};
+export const warnOfHolder = (name: string): string =>
+  `Closing it also ends ${name}, who holds the lock, so the lock will move.`;
 
 export function listSteps(voterCount: number, right: RoomRight): readonly StepName[] {
   return [
@@ -55,7 +57,7 @@ export function listSteps(voterCount: number, right: RoomRight): readonly StepNa
     'replicated',
     ...(mayDeleteData(right) ? (['demo'] as const) : []),
     ...(voterCount > 1 ? (['succession', 'return'] as const) : []),
-    ...(right === 'control' ? (['cutOff'] as const) : []),
+    ...(right === 'control' ? (['cutOff', 'heal'] as const) : []),
   ];
 }
 
@@ -96,6 +98,12 @@ const listCutOff = (
     ),
   );
 
+const hasPartition = (faults: readonly RoomFault[]): boolean =>
+  faults.some(({ part, state }) => part.startsWith('from ') && state === 'held');
+
+const isRejoining = ({ presence, state, serving }: Member): boolean =>
+  presence === 'here' && state !== null && !serving;
+
 /** Whether a partition has had its effect: one side has a leader with a quorum, and the other has stopped serving. */
 function hasPartitionSettled(
   leader: Member,
@@ -119,11 +127,13 @@ export function findDoneSteps(
   if (leader === undefined) return [];
   const isLeaderReplaced = members.some((each) => each.sid === previousLeader && isDown(each));
   const isEveryoneBack = done.includes('succession') && listMissing(members).length === 0;
+  const isHealed = done.includes('cutOff') && !hasPartition(faults) && !members.some(isRejoining);
   return [
     ...(countNeeded(members) === 0 ? (['company'] as const) : []),
     ...(isLeaderReplaced ? (['succession'] as const) : []),
     ...(isEveryoneBack ? (['return'] as const) : []),
     ...(hasPartitionSettled(leader, members, faults) ? (['cutOff'] as const) : []),
+    ...(isHealed ? (['heal'] as const) : []),
   ];
 }
 
@@ -151,11 +161,8 @@ export function describeStep(step: StepName, room: RoomView): HintText {
         text: 'Workers use znodes as a lock, so that exactly one of them does each job.',
         action: { kind: 'demo' },
       };
-    case 'succession': {
-      if (countNeeded(members) > 0) return describeSpare(room);
-      const hint = describeClosingLeader(room);
-      return room.hasDemo ? { ...hint, text: `${LEADER_AND_LOCK} ${hint.text}` } : hint;
-    }
+    case 'succession':
+      return countNeeded(members) > 0 ? describeSpare(room) : describeClosingLeader(room);
     case 'return':
       return describeOutOfReach(room) ?? describeReturn(listMissing(members)[0], room);
     case 'cutOff':
@@ -164,13 +171,19 @@ export function describeStep(step: StepName, room: RoomView): HintText {
         title: 'Cut a server off',
         text: hasOneVoter
           ? 'Choose Partition… in the observer’s ⋯ menu. The leader keeps serving.'
-          : 'Choose Partition… in its ⋯ menu. Only the majority keeps serving.',
+          : 'Choose Partition… in any server’s ⋯ menu. Only the majority keeps serving.',
       };
+    case 'heal':
+      return hasPartition(room.faults)
+        ? {
+            title: 'Heal the network',
+            text: 'The minority has stopped serving. Press Heal below the diagram.',
+          }
+        : { title: 'The network is healed', text: 'Watch the logs catch up.' };
   }
 }
 
-const LEADER_AND_LOCK =
-  'The leader is a server and orders the writes. The lock belongs to a client.';
+const LEADER_AND_LOCK = 'The leader is a server, and the lock belongs to a client.';
 
 const describeSpare = (room: RoomView): HintText =>
   describeOutOfReach(room) ?? {
@@ -209,31 +222,31 @@ function isLeaderPartitioned({ members, faults }: RoomView): boolean {
   return leader !== undefined && listCutOff(leader, members, faults).length > 0;
 }
 
-function describeClosingLeader({ members, mayInjectFaults, isInFrame }: RoomView): HintText {
+function describeClosingLeader(room: RoomView): HintText {
+  const { members, mayInjectFaults, isInFrame, hasDemo, holderWithLeader } = room;
   const leader = findLeader(members);
   const sid = Number(leader?.sid);
-  if (isInFrame(sid)) {
-    return {
-      title: 'Close the leader',
-      text: `Choose Close in server ${sid}’s ⋯ menu, and watch the election.`,
-    };
-  }
+  const hint = (title: string, text: string, endsWorker: boolean): HintText => {
+    if (endsWorker && holderWithLeader !== null)
+      return { title, text: `${text} ${warnOfHolder(holderWithLeader)}` };
+    return { title, text: hasDemo ? `${text} ${LEADER_AND_LOCK}` : text };
+  };
+  const close = (text: string): HintText => hint('Close the leader', text, true);
+  if (isInFrame(sid))
+    return close(`Choose Close in server ${sid}’s ⋯ menu, and watch the election.`);
   // Closing this tab would also close its frames, and another browser's tab is out of reach.
   const canCloseTab = leader?.isSelf
     ? !members.some((member) => isInFrame(Number(member.sid)))
     : leader?.disk === 'here';
   if (!canCloseTab && mayInjectFaults) {
-    return {
-      title: 'Crash the leader',
-      text: `Choose Crash in server ${sid}’s ⋯ menu, and watch the election.`,
-    };
+    const text = `Choose Crash in server ${sid}’s ⋯ menu, and watch the election.`;
+    return hint('Crash the leader', text, false);
   }
-  return {
-    title: 'Close the leader',
-    text: leader?.isSelf
+  return close(
+    leader?.isSelf
       ? 'That is this tab. Close it, and continue in another one.'
       : `Close the tab of server ${sid}, and watch the election.`,
-  };
+  );
 }
 
 function describeReturn(missing: Member | undefined, { hasDemo }: RoomView): HintText {

@@ -7,6 +7,7 @@ import { KeeperError } from '../../core/wire/errorCodes.ts';
 import type { TabServer } from '../../platform/browser/tabServer.ts';
 import type { MenuAction } from '../design/menuItems.ts';
 import { isProjector } from '../shell/theme.ts';
+import { tryToKeep } from '../util/siteData.ts';
 import {
   describeStep,
   FINAL_HINT,
@@ -62,12 +63,6 @@ export class Hints {
     this.steps = listSteps(server.voterCount, server.right);
   }
 
-  /** The step that will follow `step`, if any. */
-  stepAfter(step: StepName): StepName | null {
-    const later = this.steps.slice(this.steps.indexOf(step) + 1);
-    return later.find((each) => !this.#done.includes(each)) ?? null;
-  }
-
   get menuItem(): MenuAction {
     return {
       label: 'Show hints',
@@ -107,14 +102,15 @@ export class Hints {
     this.#load();
     if (localStorage.getItem(KEY) === HIDDEN) return;
     this.#addDone([step]);
-    localStorage.setItem(KEY, [this.#server.room, ...this.#done].join(' '));
+    tryToKeep(KEY, [this.#server.room, ...this.#done].join(' '));
     void this.#checkTree();
   }
 
   /** Hides the hints in every tab. When the user asks for them again, they start over. */
   hide(): void {
-    localStorage.setItem(KEY, HIDDEN);
-    this.#load();
+    tryToKeep(KEY, HIDDEN);
+    this.#isHidden = true;
+    this.#done = [];
   }
 
   #show(): void {

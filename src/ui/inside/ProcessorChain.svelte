@@ -5,11 +5,13 @@
 
   interface Props {
     queues: ProcessorQueues;
+    /** False if only the role is known. */
+    hasCounts?: boolean;
     /** Leaves out the sentences and the peaks. */
     isCompact?: boolean;
   }
 
-  const { queues, isCompact = false }: Props = $props();
+  const { queues, hasCounts = true, isCompact = false }: Props = $props();
 
   const { main, log } = $derived(CHAINS[queues.mode]);
   const isBranch = $derived(log?.from !== undefined);
@@ -49,7 +51,7 @@
     style:--log-column={logColumn}
   >
     {@render chain(main, 'Main chain')}
-    {#if log !== undefined && queues.sync !== undefined}
+    {#if log !== undefined && (!hasCounts || queues.sync !== undefined)}
       <div class={['log', { branch: isBranch }]}>
         <p class="muted">{log.text}</p>
         {@render chain(log.stages, 'Logging chain')}

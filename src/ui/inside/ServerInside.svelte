@@ -2,21 +2,35 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { errorMessage } from '../../core/base/errors.ts';
-  import type { ElectionQueue, ServerInside } from '../../core/ports/inside.ts';
+  import type { ElectionQueue, ServerInside, ServerMode } from '../../core/ports/inside.ts';
   import ErrorText from '../design/ErrorText.svelte';
   import { describeQueues } from './chains.ts';
   import type { InsideReader } from './insideReader.ts';
   import LessonLink from './LessonLink.svelte';
   import ProcessorChain from './ProcessorChain.svelte';
 
-  const { sid, reader }: { sid: number; reader: InsideReader } = $props();
+  interface Props {
+    sid: number;
+    /** Undefined if this page cannot read the server's queues. Its chain is then drawn from `mode`. */
+    reader: InsideReader | undefined;
+    mode: ServerMode | null;
+    /** The servers that exist. A room's configuration also lists its unused observer seats. */
+    sids: readonly number[];
+  }
+
+  const { sid, reader, mode, sids }: Props = $props();
 
   const POLL_INTERVAL_MS = 200;
 
   let inside = $state.raw<ServerInside | null>(null);
   let error = $state<string | null>(null);
 
+  const shown: ServerInside | null = $derived(
+    reader === undefined ? { processors: mode && { mode }, election: [] } : inside,
+  );
+
   onMount(() => {
+    if (reader === undefined) return;
     const opened = reader;
     let isOpen = true;
     let timer: ReturnType<typeof setTimeout> | undefined;
@@ -50,19 +64,25 @@
 
 {#if error !== null}
   <ErrorText>{error}</ErrorText>
-{:else if inside !== null}
-  {@const { processors, election } = inside}
+{:else if shown !== null}
+  {@const { processors } = shown}
+  {@const election = shown.election.filter(({ peer }) => sids.includes(peer))}
   <section data-testid="inside-processors">
     <header>
       <h3>Request processors</h3>
       <p class="muted grow">
         {processors === null
           ? 'None yet. A server builds its chain when it starts to serve.'
-          : describeQueues(processors)}
+          : reader === undefined
+            ? 'The lengths of its queues are not reported here.'
+            : describeQueues(processors)}
       </p>
       <span class="small">Lesson: <LessonLink id="request-processors" /></span>
     </header>
-    {#if processors !== null}<ProcessorChain queues={processors} />{/if}
+    {#if processors !== null}<ProcessorChain
+        queues={processors}
+        hasCounts={reader !== undefined}
+      />{/if}
   </section>
   {#if election.length > 0}
     <section data-testid="inside-election">
@@ -83,8 +103,8 @@
         </tbody>
       </table>
       <p class="muted small">
-        <code>QuorumCnxManager</code> queues only the newest vote for each server. Received votes
-        wait in <code>recvQueue</code> in Apache only.
+        <code>QuorumCnxManager</code> queues only the newest vote for each server. Apache ZooKeeper
+        also queues the votes that it receives, in <code>recvQueue</code>.
       </p>
     </section>
   {/if}

@@ -1,6 +1,6 @@
 /** The lessons finished, and the challenges and code exercises solved, in this browser. */
 
-import { mayKeepData } from '../util/siteData.ts';
+import { mayKeepData, tryToKeep } from '../util/siteData.ts';
 
 /** Lesson ids, separated by spaces. */
 const LESSONS_KEY = 'tabkeeper.lessons';
@@ -55,7 +55,7 @@ function add(key: string, known: readonly string[], entry: string): readonly str
   const entries = [...load(key), ...known, entry].filter(
     (each, index, all) => all.indexOf(each) === index,
   );
-  if (mayKeepData()) localStorage.setItem(key, entries.join(' '));
+  tryToKeep(key, entries.join(' '));
   return entries;
 }
 

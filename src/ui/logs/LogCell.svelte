@@ -9,6 +9,7 @@
   import { formatTxnLabel, type TxnLabel } from '../../events/txns/txnLabels.ts';
   import { zxidText } from '../../events/text/zxidText.ts';
   import { epochColor } from '../design/epochColor.ts';
+  import type { ClusterState } from '../state/clusterState.svelte.ts';
   import { fitLabel, STATE_TEXTS } from './logText.ts';
 
   interface Props {
@@ -16,6 +17,7 @@
     state: CellState;
     count: number;
     label: TxnLabel | null;
+    nameWrite: ClusterState['nameWrite'];
     /** Draws its session transactions as a thin mark. */
     isNarrow: boolean;
     isNew: boolean;
@@ -31,6 +33,7 @@
     state,
     count,
     label,
+    nameWrite,
     isNarrow,
     isNew,
     isHighlighted,
@@ -43,22 +46,27 @@
 
   const zxid = $derived(column.kind === 'txn' ? column.zxid : null);
   const isCollapsed = $derived(column.kind === 'collapsed');
+  const name = $derived(label === null ? undefined : nameWrite?.(label)?.text);
   const countText = $derived(count.toLocaleString('en'));
   const text = $derived.by(() => {
     if (isNarrow) return '';
     if (state === 'unknown') return '?';
     if (column.kind === 'unlabelled') return `${count} earlier`;
     if (zxid === null) return `… ${count < 10_000 ? countText : COMPACT.format(count)} more`;
-    return label === null ? 'transaction' : fitLabel(label, LABEL_WIDTH_EM);
+    return label === null ? 'transaction' : (name ?? fitLabel(label, LABEL_WIDTH_EM));
   });
   const title = $derived.by(() => {
     if (state === 'unknown') return STATE_TEXTS.unknown;
     if (column.kind === 'sessions') {
-      return `${zxidText(column.first)} to ${zxidText(column.last)}: ${count} transactions that open or close a session (${STATE_TEXTS[state]})`;
+      const content =
+        nameWrite === null
+          ? `${count} transactions that open or close a session`
+          : `${count} transactions for sessions or the demo’s bookkeeping`;
+      return `${zxidText(column.first)} to ${zxidText(column.last)}: ${content} (${STATE_TEXTS[state]})`;
     }
     if (zxid === null) return `${countText} more transactions (${STATE_TEXTS[state]})`;
     const content = label === null ? 'transaction' : formatTxnLabel(label);
-    return `${zxidText(zxid)}: ${content} (${STATE_TEXTS[state]})`;
+    return `${zxidText(zxid)}: ${name === undefined ? content : `${name}, ${content}`} (${STATE_TEXTS[state]})`;
   });
   const attributes = $derived({
     class: [
@@ -79,11 +87,12 @@
     {text}
   </div>
 {:else}
-  <!-- The content is not in the name, or a program that looks for "Delete" would find `delete /a` too. -->
+  <!-- A link to its replay. As a button, `delete /a` would match a program's search for the button "Delete". -->
   <button
     {...attributes}
     style:--color={color}
-    aria-label="Transaction {zxidText(zxid)}"
+    role="link"
+    aria-label={title}
     title="{title}. Click to replay it."
     tabindex={isTabStop ? null : -1}
     onclick={onselect}

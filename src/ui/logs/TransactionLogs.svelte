@@ -85,8 +85,9 @@
     const label = cluster.timeline.labels.find(zxid);
     if (label === null) return Number(epochOf(zxid)) < newestEpoch ? 'unlabelled' : null;
     // The end of a session has a path if it deletes ephemeral znodes.
-    const isFolded = label.session !== null && label.path === null && zxid !== decidingZxid;
-    return isFolded && !showsSessions ? 'sessions' : null;
+    const isSession = label.session !== null && label.path === null;
+    const isFolded = isSession || cluster.nameWrite?.(label)?.isMinor === true;
+    return isFolded && zxid !== decidingZxid && !showsSessions ? 'sessions' : null;
   }
 
   /** Session transactions are thin marks, so that the user's writes stand out. */
@@ -243,6 +244,7 @@
                   state={cell.state}
                   count={cell.count}
                   label={zxid === null ? null : cluster.timeline.labels.find(zxid, cell.writtenMs)}
+                  nameWrite={cluster.nameWrite}
                   isNew={isNew(zxid)}
                   isHighlighted={zxid !== null && highlighted.includes(zxid)}
                   isTabStop={grid.findIndex((row) => row.cells[index]?.cell) === rowIndex}

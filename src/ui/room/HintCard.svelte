@@ -2,13 +2,14 @@
 <script lang="ts">
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import X from '@lucide/svelte/icons/x';
+  import type { Snippet } from 'svelte';
   import IconButton from '../design/IconButton.svelte';
   import type { RoomState } from './roomState.svelte.ts';
   import { formatSeatLink } from './seatLink.ts';
   import type { Replays } from '../state/replays.svelte.ts';
   import { pageUrl } from '../util/pageUrl.ts';
   import type { Hint, Hints } from '../hints/hints.svelte.ts';
-  import { type HintAction, REPLAY_HINT, STEP_PREVIEWS } from '../hints/hintSteps.ts';
+  import { type HintAction, REPLAY_HINT } from '../hints/hintSteps.ts';
 
   interface Props {
     hint: Hint;
@@ -17,9 +18,11 @@
     room: RoomState;
     oncreate: () => void;
     ondemo: () => void;
+    /** Takes the place of the hint's text and button. */
+    content: Snippet | null;
   }
 
-  const { hint: next, hints, replays, room, oncreate, ondemo }: Props = $props();
+  const { hint: next, hints, replays, room, oncreate, ondemo, content }: Props = $props();
 
   let isReplaySkipped = $state(false);
 
@@ -30,8 +33,7 @@
   const hint: Hint = $derived(asksToWatch ? { step: 'succession', ...REPLAY_HINT } : next);
   const { step } = $derived(hint);
   const number = $derived(step === null ? hints.steps.length : hints.steps.indexOf(step) + 1);
-  const following = $derived(step === null ? null : hints.stepAfter(step));
-  const control = $derived(hint.action && controlOf(hint.action));
+  const control = $derived(content === null ? hint.action && controlOf(hint.action) : undefined);
 
   /** No label contains that of another button, which a program may look for by name. */
   function controlOf(
@@ -71,9 +73,10 @@
     <span class="visually-hidden">
       {step === null ? 'All done' : `Step ${number} of ${hints.steps.length}`}
     </span>
-    {#if following !== null}<span class="muted">Next: {STEP_PREVIEWS[following]}</span>{/if}
   </div>
-  <p role="status"><strong>{hint.title}</strong> {hint.text}</p>
+  <div class="text" role="status">
+    {#if content === null}<strong>{hint.title}</strong> {hint.text}{:else}{@render content()}{/if}
+  </div>
   {#if control !== undefined && 'href' in control}
     <a class="button primary action" href={control.href} target="_blank" rel="noopener">
       {control.label}
@@ -98,7 +101,7 @@
   section {
     display: grid;
     flex: none;
-    grid-template: 'progress buttons' auto 'text action' auto / minmax(0, 1fr) auto;
+    grid-template: 'progress buttons' auto 'text action' minmax(3lh, auto) / minmax(0, 1fr) auto;
     align-items: center;
     padding: var(--space-1) 0.375rem 0.625rem var(--space-3);
     border-radius: var(--radius-lg);
@@ -120,13 +123,6 @@
     white-space: nowrap;
   }
 
-  .progress .muted {
-    margin-left: var(--space-2);
-    overflow: hidden;
-    font-size: var(--text-xs);
-    text-overflow: ellipsis;
-  }
-
   i {
     flex: none;
     width: 0.875rem;
@@ -139,12 +135,12 @@
     background: var(--accent);
   }
 
-  p {
+  .text {
     grid-area: text;
     padding-right: var(--space-2);
   }
 
-  section:not(.acting) p {
+  section:not(.acting) .text {
     grid-column: 1 / -1;
   }
 
@@ -164,15 +160,14 @@
     justify-self: end;
   }
 
-  /* Above the diagram on a phone, where every line of height counts. */
-  @container (max-width: 32rem) {
+  /* Above the diagram in a narrow window, where every line of height counts. */
+  @container (max-width: 48rem) {
     section {
       grid-template: 'text buttons' auto 'text action' auto / minmax(0, 1fr) auto;
-      margin-inline: var(--space-3);
       padding-block: var(--space-1);
     }
 
-    section:not(.acting) p {
+    section:not(.acting) .text {
       grid-column: 1;
     }
 

@@ -1,6 +1,6 @@
 <!-- The QR code of an invite link. A click makes it fill the window, so that the back row can scan it. -->
 <script lang="ts">
-  import { renderSVG } from 'uqr';
+  import QrImage from '../design/QrImage.svelte';
 
   interface Props {
     text: string;
@@ -16,10 +16,7 @@
   aria-expanded={isEnlarged}
   onclick={() => (isEnlarged = !isEnlarged)}
 >
-  <span class="code" role="img" aria-label="QR code of the link">
-    <!-- eslint-disable-next-line svelte/no-at-html-tags -- the library's SVG contains only shapes, never the text -->
-    {@html renderSVG(text, { border: 2 })}
-  </span>
+  <span class="code"><QrImage {text} label="QR code of the link" /></span>
   <span class="muted small">{isEnlarged ? 'Click to go back' : 'Click to enlarge'}</span>
 </button>
 

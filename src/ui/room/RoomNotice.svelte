@@ -80,6 +80,10 @@
       problem={room.roomServerProblem}
       ondismiss={() => (room.isRoomServerNoticeDismissed = true)}
     />
+  {:else if room.hasSharingEnded}
+    <Notice ondismiss={() => (room.hasSharingEnded = false)} data-testid="sharing-ended">
+      Sharing has ended, so other devices cannot join. You can share the room again from Invite.
+    </Notice>
   {:else if isUnknownRoom}
     <Notice data-testid="unknown-room">
       Expecting data? This browser has none for this room at

@@ -14,7 +14,7 @@
   import { RoomState } from './roomState.svelte.ts';
   import { viewsLoader } from './viewsLoader.svelte.ts';
 
-  const { server, signallingUrl, isFirstVisit }: JoinedRoom = $props();
+  const { server, signallingUrl, isFirstVisit, isNewRoom }: JoinedRoom = $props();
 
   // The page's server never changes.
   // svelte-ignore state_referenced_locally
@@ -69,7 +69,7 @@
     </button>
   {/snippet}
   {#if views !== null && hints !== null}
-    <views.RoomWorkspace {room} {hints} {isFirstVisit} {notice} />
+    <views.RoomWorkspace {room} {hints} {isFirstVisit} {isNewRoom} {notice} />
   {:else}
     <RoomPlaceholder
       message={room.message ?? { title: `This tab is server ${server.sid}.` }}

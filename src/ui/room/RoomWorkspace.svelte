@@ -8,6 +8,7 @@
   import ConsolePanel from '../console/ConsolePanel.svelte';
   import { DemoLoader } from '../demo/demoLoader.svelte.ts';
   import DemoTab from '../demo/DemoTab.svelte';
+  import type { SuggestionPlace } from '../demo/suggestions.ts';
   import LoadError from '../design/LoadError.svelte';
   import Notice from '../design/Notice.svelte';
   import type { Tab } from '../design/tab.ts';
@@ -32,16 +33,18 @@
   import RoomDiagram from './RoomDiagram.svelte';
   import type { RoomState } from './roomState.svelte.ts';
   import { recordSeats } from './seats.ts';
+  import { watchSharing } from './watchSharing.svelte.ts';
 
   interface Props {
     room: RoomState;
     hints: Hints;
     isFirstVisit: boolean;
+    isNewRoom: boolean;
     /** Shown below the headline. */
     notice: Snippet;
   }
 
-  const { room, hints, isFirstVisit, notice }: Props = $props();
+  const { room, hints, isFirstVisit, isNewRoom, notice }: Props = $props();
 
   const nowMs = (): number => performance.timeOrigin + performance.now();
 
@@ -80,12 +83,19 @@
   /** A new room has nothing to show before its first leader. */
   const hasLogs = $derived(room.members.some(({ epoch }) => epoch !== null && epoch > 0n));
   /** The guide gives way to advice, to the past, and to the two quorums of a change. */
-  const hint = $derived(
-    room.message === null && !room.isPastShown && cluster.nextVoters === null
-      ? hints.current
-      : null,
-  );
+  const hint = $derived.by(() => {
+    // Its card keeps the demo's suggestions, one of which is to lose the quorum.
+    const hasSuggestion = hints.current?.step === null && Boolean(demo.state?.suggestion);
+    const hasAdvice = room.message !== null && !hasSuggestion;
+    return hasAdvice || room.isPastShown || cluster.nextVoters !== null ? null : hints.current;
+  });
   const { isOnProjector } = $derived(pageSize);
+  const isInFrame = (sid: number): boolean => room.frames.stateOf(sid) === 'running';
+  const holderWithLeader = $derived(demo.state?.findHolderWithLeader(isInFrame) ?? null);
+  const place: SuggestionPlace = $derived.by(() => {
+    if (hint === null || isOnProjector || server.right !== 'control') return 'panel';
+    return hint.step === null && demo.state?.suggestion ? 'guide' : 'quiet';
+  });
   const openQuestionId = $derived(speaker?.question?.outcome === null && speaker.question.id);
   const tabs: readonly Tab[] = $derived([
     { id: 'data', label: 'Data', content: data },
@@ -132,6 +142,8 @@
   prefetchRoomCode(() => room.status.serving && visibilityState === 'visible');
   cluster.followRoom(() => room.present);
   $effect(() => cluster.setVisible(visibilityState === 'visible'));
+  // svelte-ignore state_referenced_locally
+  watchSharing(room, isNewRoom);
   // A replay would hide what an election does to the demo's workers.
   autoplayElections(
     cluster,
@@ -148,10 +160,9 @@
     room.hasPolls = speaker?.isOpen ?? false;
   });
   $effect(() => {
-    const { members, faults, frames } = room;
-    const isInFrame = (sid: number): boolean => frames.stateOf(sid) === 'running';
-    const hasDemo = demo.exists;
-    untrack(() => hints.update({ members, faults, hasDemo, isInFrame }));
+    const { members, faults } = room;
+    const view = { members, faults, hasDemo: demo.exists, holderWithLeader, isInFrame };
+    untrack(() => hints.update(view));
   });
   $effect(() => {
     if (room.isInvitingAudience && speaker !== null) untrack(showPolls);
@@ -220,6 +231,7 @@
   <DemoTab
     {demo}
     isServing={room.status.serving}
+    {place}
     polls={speaker && polls}
     bind:showsPolls
     oninvite={() => (room.isInviting = room.isInvitingPhones = true)}
@@ -233,8 +245,14 @@
       status={room.status}
       members={room.members}
       isInviting={room.isInvitingAudience}
+      {holderWithLeader}
     />
   {/if}
+{/snippet}
+{#snippet suggestion()}
+  {#if demo.views !== null && demo.state !== null}<demo.views.NextSuggestion
+      demo={demo.state}
+    />{/if}
 {/snippet}
 {#snippet why()}<p>{message?.why}</p>{/snippet}
 
@@ -260,6 +278,7 @@
         replays={cluster.replays}
         oncreate={openCreateDialog}
         ondemo={startDemo}
+        content={place === 'guide' ? suggestion : null}
       />
     {/if}
   {/snippet}

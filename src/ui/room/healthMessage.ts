@@ -127,6 +127,13 @@ function describeMissingQuorum(health: Health<'lostQuorum'>, status: Status): He
             why: `${why} If a new tab only observes, a frozen tab of this browser still holds the seat: switch to it or close it.`,
           };
     case 'resume':
+      if (remedy.hearsNobody) {
+        return {
+          title: 'This tab hears no other server.',
+          detail: `A quorum needs ${goal}. Check that the other tabs are awake, or reload this one.`,
+          why,
+        };
+      }
       return {
         title: 'No quorum.',
         detail:

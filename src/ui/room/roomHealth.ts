@@ -8,7 +8,12 @@ type QuorumRemedy =
   /** Another tab of this browser would become a voter. */
   | { readonly kind: 'openTab' }
   /** The tabs of these voters are open, but their servers are stopped or frozen. */
-  | { readonly kind: 'resume'; readonly sids: readonly Sid[] }
+  | {
+      readonly kind: 'resume';
+      readonly sids: readonly Sid[];
+      /** No other member answers, so the fault may be with this tab. */
+      readonly hearsNobody: boolean;
+    }
   /** Seats are free, but this tab's link may not vote. */
   | { readonly kind: 'askHost' }
   /** Seats are unused, but the room is closed to new servers. */
@@ -125,7 +130,9 @@ function assessQuorum(
   const isResumable = suffice(...stalled, ...members.filter(isVoting));
   const inReach = [...stalled, ...stored, ...unused];
   if (isResumable || suffice(...inReach)) {
-    if (stalled.length > 0) return advise({ kind: 'resume', sids: stalled.map(({ sid }) => sid) });
+    const hearsNobody = members.every(({ isSelf, presence }) => isSelf || presence !== 'here');
+    if (stalled.length > 0)
+      return advise({ kind: 'resume', sids: stalled.map(({ sid }) => sid), hearsNobody });
     return advise({ kind: mayVote ? 'admitNewcomers' : 'askHost' });
   }
 

@@ -22,6 +22,8 @@ export class RoomState {
   isClosed: boolean;
   /** Kept current only while the room waits for servers of other browsers. */
   isSharingOff = $state(false);
+  /** The room was shared while this page was open, and the user has not dismissed the news that it no longer is. */
+  hasSharingEnded = $state(false);
   /** The Invite dialog is open. */
   isInviting = $state(false);
   /** It was opened for an audience's phones. */

@@ -3,7 +3,7 @@
  * because only the tab on the projector needs to be larger.
  */
 
-import { mayKeepData } from '../util/siteData.ts';
+import { mayKeepData, tryToKeep } from '../util/siteData.ts';
 
 const THEME_KEY = 'tabkeeper.theme';
 const SIZE_KEY = 'tabkeeper.size';
@@ -22,7 +22,7 @@ export function setTheme(theme: Theme): void {
   dataset['theme'] = theme;
   if (!mayKeepData()) return;
   if (theme === 'system') localStorage.removeItem(THEME_KEY);
-  else localStorage.setItem(THEME_KEY, theme);
+  else tryToKeep(THEME_KEY, theme);
 }
 
 export const isProjector = (): boolean => dataset['size'] === PROJECTOR;

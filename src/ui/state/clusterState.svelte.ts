@@ -16,6 +16,8 @@ import { findLeaderTimeout, serverViews, type ServerView } from '../../events/st
 import { ignoresMajority } from '../../events/state/situation.ts';
 import { type Batch, Timeline, type TimelineOptions } from '../../events/timeline/timeline.ts';
 import type { Timeout } from '../../events/state/timeouts.ts';
+import type { MessageKind } from '../../events/timeline/messages.ts';
+import type { TxnLabel } from '../../events/txns/txnLabels.ts';
 import type { TxnLogs } from '../../events/txns/txnLogs.ts';
 import type { ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
 import type { SessionId, Zxid } from '../../core/wire/ids.ts';
@@ -42,6 +44,18 @@ export interface Highlight {
   /** Names of the lab's clients. */
   readonly clients?: readonly string[];
   readonly paths?: readonly string[];
+}
+
+/** The only messages and timeouts that a still picture draws. */
+export interface Focus {
+  readonly messageKinds: readonly MessageKind[];
+  readonly hasTimeouts: boolean;
+}
+
+/** What a program calls one of its writes. A minor one is folded in the logs, like a session's. */
+export interface WriteName {
+  readonly text: string;
+  readonly isMinor: boolean;
 }
 
 export interface FreshMessages {
@@ -91,6 +105,10 @@ export class ClusterState {
   hasLoadFailed = $state(false);
   /** The row selected in the message sequence. The cluster view highlights it. */
   selectedRow: TimelineRow | null = $state.raw(null);
+  /** Null draws everything. */
+  focus: Focus | null = $state.raw(null);
+  /** Set while the demo runs. */
+  nameWrite: ((label: TxnLabel) => WriteName | null) | null = $state.raw(null);
   highlight: Highlight = $state.raw({});
   /** Set by the page's timeline. Other views move through time with it, and so respect its limits. */
   timeControls: { readonly seenMs: number; show(atMs: number): void } | null = $state.raw(null);
@@ -262,12 +280,14 @@ export class ClusterState {
 
   /** The timeout of a server that waits for a silent leader. */
   leaderTimeout(server: ServerView): Timeout | undefined {
+    if (this.focus?.hasTimeouts === false) return undefined;
     const timeout = findLeaderTimeout(server, this.servers, this.picture, this.timeline);
     return timeout === null ? undefined : this.timeline.localize(timeout);
   }
 
   /** When the session expires if its client stays away. No session expires without a leader. */
   sessionTimeout(id: SessionId): Timeout | undefined {
+    if (this.focus?.hasTimeouts === false) return undefined;
     const timeout = this.picture.timeouts.ofSession(id);
     const hasLeader = this.servers.some(
       ({ state, picture }) => state === 'LEADING' || (state === null && picture?.serving === true),

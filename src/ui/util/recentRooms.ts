@@ -1,6 +1,6 @@
 /** The rooms that this browser has joined, for the front page. Their links contain the rooms' keys. */
 
-import { mayKeepData } from './siteData.ts';
+import { mayKeepData, tryToKeep } from './siteData.ts';
 
 const KEY = 'tabkeeper.rooms';
 const VERSION = 1;
@@ -70,11 +70,6 @@ function isVisit(value: unknown): value is Visit {
 function writeVisits(visits: readonly Visit[]): void {
   if (!mayKeepData()) return;
   const rooms = visits.slice(0, MAX_ROOM_COUNT);
-  try {
-    if (rooms.length === 0) localStorage.removeItem(KEY);
-    else localStorage.setItem(KEY, JSON.stringify({ version: VERSION, rooms }));
-  } catch (error) {
-    // The list is a convenience. A full storage must not keep a tab from joining its room.
-    if (!(error instanceof DOMException)) throw error;
-  }
+  if (rooms.length === 0) localStorage.removeItem(KEY);
+  else tryToKeep(KEY, JSON.stringify({ version: VERSION, rooms }));
 }

@@ -8,3 +8,15 @@ export function mayKeepData(): boolean {
     return false;
   }
 }
+
+/** Stores something in `localStorage` that the page can work without. Returns false if that is forbidden or full. */
+export function tryToKeep(key: string, value: string): boolean {
+  if (!mayKeepData()) return false;
+  try {
+    localStorage.setItem(key, value);
+    return true;
+  } catch (error) {
+    if (!(error instanceof DOMException)) throw error;
+    return false;
+  }
+}

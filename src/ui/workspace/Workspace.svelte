@@ -112,7 +112,7 @@
   <section class="panel cluster" aria-label="Cluster" data-testid="stage">
     {#if replay !== null}<replay.views.ReplayBanner player={replay.player} />{/if}
     {@render headline()}
-    {#if !isGuideBeside}{@render guide?.()}{/if}
+    {#if !isGuideBeside}<div class="guide">{@render guide?.()}</div>{/if}
     {#if loader.hasFailed}<LoadError />{/if}
     <div class={['diagram', { projected: isProjected }]}>
       {#if replay === null}{@render diagram()}{:else}<replay.views.ReplayDiagram
@@ -194,6 +194,14 @@
   .cluster {
     position: relative;
     container-type: inline-size;
+  }
+
+  .guide {
+    flex: none;
+  }
+
+  .guide > :global(*) {
+    margin: var(--space-1) var(--space-3);
   }
 
   .diagram,

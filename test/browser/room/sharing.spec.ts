@@ -77,6 +77,25 @@ test(
   },
 );
 
+test('the next room starts with “Viewers cannot edit” too, and says when sharing has ended', async ({
+  page,
+  context,
+  urls,
+}) => {
+  await openInvite(page, urls.local);
+  await share(page);
+  const next = await context.newPage();
+  await openInvite(next, urls.local);
+  await expect(next.getByLabel('Viewers cannot edit')).toBeChecked();
+  await press(next, 'Close');
+  const notice = next.getByTestId('sharing-ended');
+  await expect(notice).toBeHidden();
+  await press(page, 'Stop sharing');
+  await expect(notice).toBeVisible();
+  await share(page);
+  await expect(notice).toBeHidden();
+});
+
 test('after all tabs have closed, the speaker’s observer can write and a viewer’s cannot', async ({
   page,
   context,

@@ -286,6 +286,11 @@ test('the 30-minute talk, while thirty phones queue, sleep, reload and leave', a
     await talk.press('Change the colour');
     for (const phone of [one, two])
       await expect(cardOf(phone)).toHaveAttribute('data-colour', 'teal');
+    for (const phone of [one, two]) {
+      await expect(phone.getByTestId('audience-question')).toBeHidden();
+      expect(await cardOf(phone).boundingBox()).toEqual({ x: 0, y: 0, ...PHONE });
+    }
+    await shoot('phone-colour', one);
     await expect(speaker.getByTestId('demo-online').locator('[data-colour=teal]')).toHaveCount(2);
     await expect(speaker.getByTestId('demo')).toContainText(`${holder} has not seen this change`);
     await thaw(viewer);

@@ -50,7 +50,7 @@ test('a newcomer is welcomed, then follows the guide through the demo, across ta
   const second = await openSeat(first, 2);
   await expect(first).toHaveTitle(/^Server 1: (Follower|Leader) /);
   await expect(icon).not.toHaveAttribute('href', lookingIcon);
-  await expect(hint(second)).toContainText('Step 1 of 6');
+  await expect(hint(second)).toContainText('Step 1 of 7');
   const { leader, others } = await splitByLeader([first, second, await openSeat(second, 3)]);
   const [page, other] = others as [Page, Page];
 
@@ -62,10 +62,17 @@ test('a newcomer is welcomed, then follows the guide through the demo, across ta
   await expect(page.getByTestId('why-now')).toContainText('saved the write to /hello');
   await expect(page.locator('.primary:visible')).toHaveText(['Run the demo']);
   await hint(page).getByRole('button', { name: 'Run the demo' }).click();
+  const queue = page.getByTestId('demo-queue');
+  await expect(queue.getByRole('listitem')).toHaveCount(3);
+  const holder = await queue.getByRole('listitem').first().getAttribute('data-name');
   await expect(page.getByTestId('suggestion')).toBeVisible();
+  await expect(page.locator('.primary:visible')).toHaveCount(0);
   await expect(hint(page)).toContainText(`Close the tab of server ${await seated(leader)}`);
 
   const former = await leaderLeaves(leader, [page, other]);
+  await expect(page.getByTestId('why-now')).toContainText(
+    new RegExp(`Server \\d was elected leader, and ${holder} still holds the lock`),
+  );
   // Until the picture has caught up, the button still offers the first election.
   await expect(page.getByTestId('election').last()).toHaveText(/^\s*Server \d elected/);
   await expect(page.getByTestId('election').last()).not.toContainText(`Server ${former} `);
@@ -78,7 +85,14 @@ test('a newcomer is welcomed, then follows the guide through the demo, across ta
   expect((await serving(returned)).sid).toBe(former);
   await expect(hint(returned)).toContainText('Cut a server off');
   await returned.evaluate(() => globalThis.tabkeeper?.fault('partition 1 | 2 3'));
+  await page.bringToFront();
+  await expect(hint(page)).toContainText('Heal the network');
+  const top = (await queue.boundingBox())?.y;
+  await page.getByTestId('heal').click();
   await expect(hint(other)).toHaveAttribute('data-step', 'done');
+  await expect(hint(page).getByTestId('suggestion')).toHaveText('Crash the leader’s server');
+  await expect(page.locator('.primary:visible')).toHaveCount(1);
+  expect((await queue.boundingBox())?.y).toBe(top);
 });
 
 test('hints cover no server, can be skipped, hidden in every tab, and shown again', async ({
@@ -136,5 +150,5 @@ test('an observer gets hints only on request, from the step that an earlier rele
   await expect(hint(observer)).toHaveCount(0);
   await expect(observer.getByTestId('why-observer')).toContainText('is an observer');
   await toggleHints(observer);
-  await expect(hint(observer)).toContainText('Step 3 of 4');
+  await expect(hint(observer)).toContainText('Step 3 of 5');
 });

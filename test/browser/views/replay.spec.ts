@@ -55,7 +55,7 @@ test('a room replays an election that it had in the background, a write and a re
 
   await write(page, '/missed', 'x');
   const cells = page.locator('[data-testid=log-cell][data-state=committed]', { hasText: 'missed' });
-  await expect(cells.nth(1)).toHaveAccessibleName(/^Transaction 0x\w+$/);
+  await expect(cells.nth(1)).toHaveAccessibleName(/^0x\w+: create \/missed.* \(committed\)$/);
   await cells.nth(1).click();
   await step(page, 'commit').click();
   await expect(step(page, 'propose').getByTestId('step-processors')).toHaveText(

@@ -67,6 +67,19 @@ export async function liveServer(): Promise<LiveServer> {
   };
 }
 
+/** Every address leads to the one live server. */
+export const worldOf = ({
+  world,
+  address,
+}: LiveServer): Pick<World, 'clock' | 'network' | 'random'> => ({
+  clock: world.clock,
+  random: world.random,
+  network: {
+    listen: (...args) => world.network.listen(...args),
+    connect: (_address, port, handler) => world.network.connect(address, port, handler),
+  },
+});
+
 function keepGoing({ simulation }: SimEnsemble): void {
   let over = false;
   const going = (async () => {

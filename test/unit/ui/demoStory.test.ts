@@ -51,8 +51,38 @@ it('says that the lock stayed through an election only if it did', () => {
 
 it('says why a waiting worker is lost with the leader’s tab', () => {
   const scene = sceneOf(['Alice', 'Bob'], ELECTED);
-  const { detail } = tellStory({ ...scene, orphan: scene.successor }, { kind: 'election' });
+  const { detail } = tellStory(
+    { ...scene, orphan: scene.successor },
+    { kind: 'election', former: 3 },
+  );
   expect(detail).toContain('Bob ran in the tab that closed');
+});
+
+it.each(['before', 'after'])(
+  'names the new leader if the holder’s tab was seen to close %s the election',
+  (order) => {
+    const { snapshot, ...rest } = sceneOf(['Carol', 'Bob']);
+    const queue = snapshot.queue.map((each) => ({ ...each, status: { home: 3 } as WorkerStatus }));
+    const start = { ...rest, snapshot: { ...snapshot, queue } };
+    const closed = { holderAbsence: 'tabClosed' } as const;
+    const between = { ...start, ...(order === 'before' ? closed : ELECTED) };
+    expect(titleAfter(start, between, { ...start, ...closed, ...ELECTED })).toBe(
+      'Server 2 was elected leader.',
+    );
+  },
+);
+
+it('names the new leader while nobody holds the lock', () => {
+  expect(titleAfter(sceneOf([]), sceneOf([], ELECTED))).toBe('Server 2 was elected leader.');
+});
+
+it.each<Partial<Scene>>([
+  { holderAbsence: 'cutOff' },
+  { holderAbsence: 'tabClosed' },
+  { cutOffSids: [1] },
+])('does not repeat an election after %o', (later) => {
+  const scenes = [{}, ELECTED, { ...ELECTED, ...later }].map((each) => sceneOf(['Alice'], each));
+  expect(titleAfter(...scenes)).not.toContain('elected');
 });
 
 it('blames a partition for moving the lock only if it cut off the holder’s tab', () => {

@@ -39,15 +39,16 @@ const view = (members: readonly Member[], rest: Partial<RoomView> = {}): RoomVie
   faults: [],
   mayInjectFaults: true,
   hasDemo: false,
+  holderWithLeader: null,
   isInFrame: () => false,
   ...rest,
 });
 
 it('leaves out the steps that a room or a link does not allow', () => {
   expect(listSteps(3, 'control').join(' ')).toBe(
-    'company replicated demo succession return cutOff',
+    'company replicated demo succession return cutOff heal',
   );
-  expect(listSteps(1, 'control')).toEqual(['company', 'replicated', 'demo', 'cutOff']);
+  expect(listSteps(1, 'control')).toEqual(['company', 'replicated', 'demo', 'cutOff', 'heal']);
   expect(listSteps(3, 'vote')).toEqual(['company', 'replicated', 'succession', 'return']);
 });
 
@@ -106,6 +107,15 @@ describe('the hint to close the leader', () => {
     expect(hint(view(room(follower, follower, remote)))).toContain('Choose Crash');
   });
 
+  it('warns of the lock’s holder if it asks to close, but not if it asks to crash', () => {
+    const demo = { hasDemo: true, holderWithLeader: 'Carol' };
+    const members = room(follower, follower, leader);
+    expect(hint(view(members, demo))).toContain('also ends Carol');
+    expect(hint(view(members, { ...demo, isInFrame: () => true }))).toContain('also ends Carol');
+    const remote = { ...leader, disk: 'elsewhere' } as const;
+    expect(hint(view(room(follower, follower, remote), demo))).not.toContain('Carol');
+  });
+
   it('asks for another server first if the room would lose its quorum', () => {
     const { title } = describeStep('succession', view(room(follower, leader, closed)));
     expect(title).toBe('Start one more server');
@@ -139,7 +149,7 @@ it('offers no new tab for a server that is only crashed', () => {
   expect(describeStep('succession', crashed).action).toBeUndefined();
 });
 
-describe('with server 3 cut off, the last step', () => {
+describe('with server 3 cut off, the step that asks for it', () => {
   const cut = (server: number, from: number): RoomFault =>
     ({ server, part: `from ${from}`, state: 'held' }) as RoomFault;
   const faults = [cut(1, 3), cut(2, 3), cut(3, 1), cut(3, 2)];
@@ -156,6 +166,15 @@ describe('with server 3 cut off, the last step', () => {
 
   it('waits until server 3 stops serving if it was following', () => {
     expect(isDone(follower, leader, follower)).toBe(false);
+  });
+
+  it('is followed by healing, which is done when the server is back', () => {
+    const isHealed = (third: Partial<Member>, active: readonly RoomFault[], done = ['cutOff']) =>
+      findDoneSteps(room(follower, leader, third), null, done, active).includes('heal');
+    expect(isHealed(follower, [], [])).toBe(false);
+    expect(isHealed(follower, faults)).toBe(false);
+    expect(isHealed(looking, [])).toBe(false);
+    expect(isHealed(follower, [])).toBe(true);
   });
 
   it('says what to watch in the meantime', () => {

@@ -102,6 +102,14 @@ describe('without a leader', () => {
     );
   });
 
+  it('a tab that hears nobody says that, and does not blame the others', () => {
+    const found = assess({ isSelf: true }, { presence: 'silent' }, { presence: 'silent' });
+    expect(describeHealth(found, looking)).toMatchObject({
+      title: 'This tab hears no other server.',
+      detail: 'A quorum needs 2 of 3. Check that the other tabs are awake, or reload this one.',
+    });
+  });
+
   it('a link that cannot vote is not offered another tab', () => {
     const free = { ...gone, disk: 'none' } as const;
     const found = assessHealth(looking, [voter(1, {}), voter(2, free), voter(3, free)], false);
@@ -166,6 +174,7 @@ it.each([
     faults: [],
     mayInjectFaults: true,
     hasDemo: false,
+    holderWithLeader: null,
     isInFrame: () => false,
   };
   expect(describeStep('company', room).title).toBe(title);

@@ -5,6 +5,7 @@ import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { Answerer, type GivenAnswer } from '../../../../src/room/audience/answerer.ts';
 import { Asker, type QuestionDraft } from '../../../../src/room/audience/asker.ts';
 import { answersPath, readQuestion } from '../../../../src/room/audience/question.ts';
+import { createDemo } from '../../../../src/room/demo/director.ts';
 import type { World } from '../../../../src/core/ports/world.ts';
 import { SimEnsemble } from '../../../../src/platform/sim/ensemble.ts';
 import { CreateMode } from '../../../../src/core/wire/createModes.ts';
@@ -115,6 +116,30 @@ describe('a question to the audience', () => {
     expect(two.part.question?.outcome).toEqual({ right: 0, counts: [1, 1] });
     two.part.answer(0);
     expect(two.part.chosen).toBe(1);
+  });
+
+  it('leaves the phones and the other pages when it is cleared', async () => {
+    const { hall, speaker, one } = await answered();
+    const other = await hall.speaker();
+    await hall.settle(speaker.settle(0));
+    await hall.until(() => Boolean(speaker.question?.outcome && other.question?.outcome));
+    await hall.settle(speaker.clear());
+    await hall.until(() => one.part.question === null && other.question === null);
+    await hall.settle(speaker.ask(COLOURS));
+    await hall.until(() => one.part.question?.outcome === null);
+  });
+
+  it('leaves the phones at the first suggestion after its verdict, and not before', async () => {
+    const { hall, speaker, one } = await answered();
+    const [zk] = await hall.client();
+    await hall.settle(createDemo(zk));
+    await hall.settle(zk.setData('/demo/step', '1'));
+    await hall.settle(speaker.settle(0));
+    const late = await hall.phone(3);
+    await hall.until(() => [one, late].every(({ part }) => part.question?.outcome?.right === 0));
+    await hall.settle(zk.setData('/demo/step', '2'));
+    await hall.until(() => [one, late].every(({ part }) => part.question === null));
+    expect(speaker.question?.outcome?.right).toBe(0);
   });
 
   it('is not replaced by an older question that was still being closed', async () => {

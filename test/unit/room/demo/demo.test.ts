@@ -179,3 +179,39 @@ it('a user’s own /demo is never overwritten', async () => {
   await expect(demo.settle(createDemo(zk))).rejects.toThrow('its own /demo');
   expect(await demo.settle(zk.exists('/demo'))).toMatchObject({ version: 0, numChildren: 0 });
 });
+
+async function startLeadersWorker() {
+  const demo = await TestDemo.open();
+  await demo.settle(createDemo(demo.client()));
+  demo.direct();
+  const leader = Number(demo.ensemble.leader());
+  demo.startWorker(leader);
+  await demo.ensemble.simulation.sleep(4_000);
+  const homes = () => demo.snapshot?.queue.map(({ status }) => status?.home) ?? [];
+  return { demo, leader, follower: leader === 1 ? 2 : 1, homes };
+}
+
+it('the leader’s worker queues as soon as a slower one has', async () => {
+  const { demo, leader, follower, homes } = await startLeadersWorker();
+  demo.startWorker(follower);
+  await demo.ensemble.simulation.sleep(500);
+  expect(homes()).toEqual([follower, leader]);
+});
+
+it('the leader’s worker takes the lock after 5 s, and keeps it when another arrives', async () => {
+  const { demo, leader, follower, homes } = await startLeadersWorker();
+  await demo.ensemble.simulation.sleep(1_500);
+  expect(homes()).toEqual([leader]);
+  demo.startWorker(follower);
+  await demo.moreJobs();
+  expect(homes()).toEqual([leader, follower]);
+});
+
+it('of two pages that move on from the same suggestion, only one does, however late the other is', async () => {
+  const demo = await TestDemo.open();
+  const pages = [await demo.start(), demo.direct()];
+  const moves = await demo.settle(Promise.all(pages.map((page) => page.moveStep(0, 1))));
+  expect(moves.toSorted()).toEqual([false, true]);
+  expect(await demo.settle(demo.direct().moveStep(0, 1))).toBe(false);
+  expect(demo.snapshot?.step).toBe(1);
+});

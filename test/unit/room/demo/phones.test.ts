@@ -140,3 +140,28 @@ it('under an older leader a phone is refused the microphone, and stays online', 
   phone.queue();
   await demo.until(() => phone.turn === 'holding', 400);
 });
+
+it('an expiry notice outlasts a suggestion that the phone slept through, but not the next one', async () => {
+  const { demo, director, at, sleep } = await openQueue(1);
+  const [phone, machine] = [at(0), demo.machineOf(at(0))];
+  machine.freeze();
+  await demo.settle(director.moveStep(0, 1));
+  await sleep(15_000);
+  machine.thaw();
+  await sleep(5_000);
+  expect([phone.isOnline, phone.outcome]).toEqual([true, 'expiredHolding']);
+  await demo.settle(director.moveStep(1, 2));
+  await demo.until(() => phone.outcome === null, 1_000);
+});
+
+it('a phone shows the colour around that suggestion, and after any change until the next suggestion', async () => {
+  const { demo, director, at, sleep } = await openQueue(1);
+  const after = async (change: Promise<unknown>): Promise<boolean> => {
+    await demo.settle(change);
+    await sleep(500);
+    return at(0).showsColour;
+  };
+  const shown = [at(0).showsColour, await after(director.setColour('teal'))];
+  for (const step of [0, 1, 2, 3]) shown.push(await after(director.moveStep(step, step + 1)));
+  expect(shown).toEqual([false, true, false, true, true, false]);
+});

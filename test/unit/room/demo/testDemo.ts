@@ -94,6 +94,8 @@ export class TestDemo {
         acknowledgements,
         open,
         server: () => home,
+        leadsOthers: () =>
+          Number(this.ensemble.leader()) === home && this.ensemble.running.length > 1,
         changed: () => {},
       }),
     );
@@ -107,6 +109,13 @@ export class TestDemo {
   async start(): Promise<Director> {
     await this.settle(createDemo(this.client()));
     for (const home of [1, 2, 3]) this.startWorker(home);
+    const director = this.direct();
+    await this.until(() => this.snapshot?.queue.length === 3 && this.jobCount >= 2);
+    return director;
+  }
+
+  /** Opens a page that follows the demo. */
+  direct(): Director {
     const errors: unknown[] = [];
     const director = new Director({
       clock: this.#machine().boot().clock,
@@ -119,7 +128,6 @@ export class TestDemo {
       director.close();
       expect([...errors, ...this.workers.flatMap(({ error }) => error ?? [])]).toEqual([]);
     });
-    await this.until(() => this.snapshot?.queue.length === 3 && this.jobCount >= 2);
     return director;
   }
 

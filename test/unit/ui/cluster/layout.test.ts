@@ -254,3 +254,13 @@ it.each([3, 5, 7])('draws every worker of %i servers on a small projector', (cou
     expectTidy(boxesOf(layout), layout, area);
   }
 });
+
+it('keeps a visible link between three cards in a third of a screen, or uses chips', () => {
+  for (let height = 190; height <= 400; height += 10) {
+    const cards = layoutOf(inRem(640, height), 3).servers.filter(({ shape }) => shape === 'card');
+    for (const [one, other] of pairsOf(cards)) {
+      const gaps = [Math.abs(one.x - other.x) - one.width, Math.abs(one.y - other.y) - one.height];
+      expect(Math.max(...gaps), `${height} px`).toBeGreaterThan(2.4);
+    }
+  }
+});

@@ -36,12 +36,12 @@ function rowsAt(records: readonly ProbeRecord[], server: number, atMs = Infinity
 
 it('describes a leader, a follower and an observer', () => {
   const records = record();
-  const took = expect.stringMatching(/^\d+ ms$/);
+  const took = expect.stringMatching(/^\d+ ms after its first vote$/);
   const common = { Phase: 'Broadcast: replicating writes' };
   const learner = { ...common, 'Catch-up': 'DIFF: only what it was missing' };
   expect([3, 1, 4].map((server) => rowsAt(records, server))).toEqual([
-    { ...common, Followers: 'Servers 1 and 2', Observers: 'Server 4', 'Election took': took },
-    { ...learner, Leader: 'Server 3', 'Election took': took },
+    { ...common, Followers: 'Servers 1 and 2', Observers: 'Server 4', 'Voting ended': took },
+    { ...learner, Leader: 'Server 3', 'Voting ended': took },
     { ...learner, 'Gets writes from': 'Server 3' },
   ]);
 });

@@ -1,0 +1,58 @@
+<!-- The demo's next thing to try, with the button that carries it out. -->
+<script lang="ts">
+  import type { DemoState } from './demoState.svelte.ts';
+  import { HEAL, SUGGESTION_COUNT } from './suggestions.ts';
+
+  interface Props {
+    demo: DemoState;
+    /** One muted line, because the guide is asking for something else. */
+    isQuiet?: boolean;
+    hasText?: boolean;
+  }
+
+  const { demo, isQuiet = false, hasText = true }: Props = $props();
+
+  const { suggestion } = $derived(demo);
+  const step = $derived(demo.snapshot?.step ?? 0);
+
+  /** The second click of a double click would hit the button that has taken the place of the first. */
+  const once =
+    (action: () => unknown) =>
+    ({ detail: clickCount }: MouseEvent): void => {
+      if (clickCount <= 1) void action();
+    };
+</script>
+
+{#if suggestion === null}
+  <p class={{ 'muted small': isQuiet }}>
+    {isQuiet
+      ? 'You have tried every suggestion.'
+      : 'That is what ZooKeeper is for: programs agree, even when some of them or some servers fail.'}
+    <button class="link" onclick={once(() => demo.startOver())}>Try it again</button>
+  </p>
+{:else}
+  <div class={['row', { 'muted small': isQuiet }]}>
+    {#if isQuiet}After the guide:{/if}
+    <button
+      class={isQuiet ? 'link' : 'primary'}
+      disabled={!demo.canFollow(suggestion)}
+      onclick={once(() => demo.follow(suggestion))}
+      data-testid="suggestion"
+    >
+      {suggestion.button}
+    </button>
+    {#if !isQuiet && suggestion !== HEAL}
+      <span class="muted small">Try this · {step + 1} of {SUGGESTION_COUNT}</span>
+    {/if}
+  </div>
+  {#if hasText && !isQuiet}<p>{suggestion.text}</p>{/if}
+{/if}
+
+<style>
+  .muted button {
+    color: inherit;
+    font-size: inherit;
+    font-weight: inherit;
+    text-decoration: underline;
+  }
+</style>
