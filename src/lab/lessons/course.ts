@@ -13,6 +13,8 @@ export interface ChapterInfo {
   readonly description: string;
   /** The ids of the challenges that close the chapter. */
   readonly challenges: readonly string[];
+  /** A step's last picture draws only the messages and timeouts that its text mentions. */
+  readonly hidesLeftovers?: boolean;
 }
 
 export interface CourseLesson {
@@ -38,14 +40,13 @@ export function buildCourse(
   chapters: Readonly<Record<string, ChapterInfo>>,
   texts: Readonly<Record<string, string>>,
 ): readonly Chapter[] {
-  return sortByPath(chapters).map(([path, { title, description, challenges }]) => {
+  return sortByPath(chapters).map(([path, { challenges, ...info }]) => {
     const folder = path.replace(/[^/]*$/, '');
     const files = sortByPath(texts).filter(([file]) => file.startsWith(folder));
     const all = files.map(([file, text]) => parseFile(file, text));
     const lessons = addMinutes(all.filter(({ lesson }) => !isQuiz(lesson)));
     return {
-      title,
-      description,
+      ...info,
       lessons,
       minutes: lessons.reduce((sum, { minutes }) => sum + minutes, 0),
       quizzes: addMinutes(all.filter(({ lesson }) => isQuiz(lesson))),

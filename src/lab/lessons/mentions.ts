@@ -1,6 +1,7 @@
 /** Finds the servers, clients, znodes and log entries that a lesson's text mentions, so that the page can highlight them. */
 
 import { type Zxid, zxid } from '../../core/wire/ids.ts';
+import type { MessageKind } from '../../events/timeline/messages.ts';
 
 export interface Mentions {
   readonly servers: readonly number[];
@@ -40,3 +41,16 @@ export function resolveHighlight(
     zxids: [...mentions.zxids, ...newest],
   };
 }
+
+const MESSAGE_PATTERNS: readonly (readonly [MessageKind, RegExp])[] = [
+  ['ack', /\backnowledgement/],
+  ['vote', /\bvoting\b/],
+];
+
+/** The messages in flight and the running timeouts that a text talks about. */
+export const findFocus = (
+  text: string,
+): { readonly messageKinds: readonly MessageKind[]; readonly hasTimeouts: boolean } => ({
+  messageKinds: MESSAGE_PATTERNS.flatMap(([kind, pattern]) => (pattern.test(text) ? kind : [])),
+  hasTimeouts: /\btimeout\b/.test(text),
+});

@@ -84,6 +84,30 @@ test('the reader predicts without hints, and then cuts the leader off @gate', as
   await expect(page.getByTestId('lesson-words')).toContainText('still believes it leads');
 });
 
+test('a step of the Basics draws only the messages, timeouts and znodes that it mentions', async ({
+  page,
+  appUrl,
+}) => {
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  const open = async (fragment: string): Promise<void> => {
+    await page.goto('about:blank');
+    await page.goto(`${appUrl}learn#lesson=${fragment}`);
+    await stopped(page);
+  };
+  await open('leader-crashes&step=2');
+  await expect(page.getByTestId('message')).toHaveText([/ACK/]);
+  await expect(page.getByRole('timer')).toHaveCount(0);
+  await open('when-done');
+  await expect(page.getByTestId('message')).toHaveCount(0);
+  await answerButton(page, 'When all three have it').click();
+  await expect(page.locator('[data-testid=member][data-sid="3"]')).toContainText('2 of 3 ACKs');
+  await open('one-job&step=3');
+  await answerButton(page, 'It is deleted at once').click();
+  await expect(page.getByRole('timer')).toHaveCount(1);
+  await answerButton(page, 'It stays forever').click();
+  await expect(page.getByTestId('lesson-state').locator('tbody tr')).toHaveText(['No znodes']);
+});
+
 test('the timeline stays within the step, and the lab opens at the same moment', async ({
   page,
   appUrl,

@@ -3,6 +3,7 @@
   import { onDestroy, untrack } from 'svelte';
   import { innerHeight, innerWidth } from 'svelte/reactivity/window';
   import type { Lesson } from '../../../lab/lessons/lesson.ts';
+  import { findFocus } from '../../../lab/lessons/mentions.ts';
   import { isHypothetical, NOT_ZOOKEEPER } from '../../../lab/lessons/prompts.ts';
   import { describeDisabledRule } from '../../../lab/rules/rules.ts';
   import type { SeatActionOf } from '../../cluster/types.ts';
@@ -106,6 +107,13 @@
     const isLeading = server?.state === 'LEADING' && server.picture?.serving === true;
     return reader.needsAnswer && isLeading ? [`leads epoch ${server.epoch}`] : [];
   }
+
+  $effect.pre(() => {
+    const isStill = !reader.isMoving && !reader.isRewound;
+    const text = (reader.isShowingAnswer ? reader.answer?.explanation : reader.step?.text) ?? [];
+    cluster.focus =
+      isStill && entry?.chapter.hidesLeftovers === true ? findFocus(text.join(' ')) : null;
+  });
 
   $effect(() =>
     history.replaceState(null, '', isEmbedded ? `${stepFragment}&embed` : stepFragment),

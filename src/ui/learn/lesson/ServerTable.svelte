@@ -14,7 +14,14 @@
   const { snapshot, hasData, variables, highlight }: Props = $props();
 
   const { servers, clients } = $derived(snapshot);
-  const znodes = $derived(hasData ? snapshot.znodes : []);
+  /** A znode that every server has deleted is no longer listed, unless a client still watches it. */
+  const znodes = $derived(
+    (hasData ? snapshot.znodes : []).filter(
+      ({ path, copies }) =>
+        copies.some(({ data, logged, lost }) => (data ?? logged ?? lost) !== null) ||
+        clients.some(({ watches }) => watches.includes(path)),
+    ),
+  );
   const title = $derived.by(() => {
     if (!hasData) return 'Variables';
     return variables.length > 0 ? 'State' : 'Znodes';
@@ -70,7 +77,7 @@
           {/each}
         </tr>
       {:else}
-        {#if hasData}<tr><td class="muted" colspan={servers.length + 1}>No znodes yet</td></tr>{/if}
+        {#if hasData}<tr><td class="muted" colspan={servers.length + 1}>No znodes</td></tr>{/if}
       {/each}
       {#each variables as name, index (index)}
         <tr data-variable={name}>
