@@ -5,6 +5,7 @@
   import type { Caption } from '../../events/text/caption.ts';
   import LoadError from '../design/LoadError.svelte';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
+  import { pageSize } from '../util/pageSize.svelte.ts';
   import type { HeadlineMessage } from './headlineMessage.ts';
   import { HeadlineState } from './headlineState.svelte.ts';
   import ReplayOffers from './ReplayOffers.svelte';
@@ -74,7 +75,12 @@
   });
 </script>
 
-<div class={['headline', { compact: isCompact, brief: isBrief && replays.narration === null }]}>
+<div
+  class={[
+    'headline',
+    { compact: isCompact || pageSize.isNarrow, brief: isBrief && replays.narration === null },
+  ]}
+>
   <p>
     <span aria-live="polite" aria-atomic="true" data-testid="why-now">
       <strong class={{ error: message?.tone === 'danger' }}>{shown.title}</strong>
@@ -154,7 +160,7 @@
     content: '';
   }
 
-  @container (width < 40rem) {
+  @container (width < 36rem) {
     .headline p {
       font-size: 1.0625rem;
     }
