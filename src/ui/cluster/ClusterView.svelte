@@ -320,7 +320,7 @@
   }
 
   .count {
-    max-width: 60%;
+    max-width: max(50%, 100% - 16rem);
     font-size: var(--text-xs);
     font-variant-numeric: tabular-nums;
     text-align: end;

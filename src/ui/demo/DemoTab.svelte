@@ -103,8 +103,8 @@
     border-top: 1px solid var(--border);
   }
 
-  /* Keeps the buttons on one line on a small projector. */
-  @container (width < 24rem) {
+  /* Keeps the buttons on one line on a phone or a small projector. */
+  @container (width < 26rem) {
     .footer {
       gap: var(--space-1);
       padding: var(--space-1) var(--space-2);
