@@ -130,7 +130,7 @@ function describeMissingQuorum(health: Health<'lostQuorum'>, status: Status): He
       if (remedy.hearsNobody) {
         return {
           title: 'This tab hears no other server.',
-          detail: `A quorum needs ${goal}. Check that the other tabs are awake, or reload this one.`,
+          detail: `A quorum needs ${goal}. Check that the other tabs are awake${remedy.hasRoomServer ? ', or reload this one' : ', and that the room server runs'}.`,
           why,
         };
       }

@@ -13,6 +13,8 @@ type QuorumRemedy =
       readonly sids: readonly Sid[];
       /** No other member answers, so the fault may be with this tab. */
       readonly hearsNobody: boolean;
+      /** Without the room server, a reload may not bring the page back. */
+      readonly hasRoomServer: boolean;
     }
   /** Seats are free, but this tab's link may not vote. */
   | { readonly kind: 'askHost' }
@@ -131,8 +133,9 @@ function assessQuorum(
   const inReach = [...stalled, ...stored, ...unused];
   if (isResumable || suffice(...inReach)) {
     const hearsNobody = members.every(({ isSelf, presence }) => isSelf || presence !== 'here');
-    if (stalled.length > 0)
-      return advise({ kind: 'resume', sids: stalled.map(({ sid }) => sid), hearsNobody });
+    const hasRoomServer = (circumstances.roomServerProblem ?? null) === null;
+    const sids = stalled.map(({ sid }) => sid);
+    if (sids.length > 0) return advise({ kind: 'resume', sids, hearsNobody, hasRoomServer });
     return advise({ kind: mayVote ? 'admitNewcomers' : 'askHost' });
   }
 

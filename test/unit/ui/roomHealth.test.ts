@@ -108,6 +108,11 @@ describe('without a leader', () => {
       title: 'This tab hears no other server.',
       detail: 'A quorum needs 2 of 3. Check that the other tabs are awake, or reload this one.',
     });
+    const silent = [2, 3].map((each) => voter(each, { presence: 'silent' }));
+    const alone = assessHealth(looking, [voter(1, { isSelf: true }), ...silent], true, {
+      roomServerProblem: 'it does not answer',
+    });
+    expect(describeHealth(alone, looking)?.detail).toMatch(/awake, and that the room server runs/);
   });
 
   it('a link that cannot vote is not offered another tab', () => {
