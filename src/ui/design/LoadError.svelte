@@ -1,6 +1,6 @@
 <!-- Shown in place of a part of the page whose code failed to load. -->
 <script lang="ts">
-  import { checkHost } from '../shell/host.ts';
+  import { checkHost } from '../util/host.ts';
   import ErrorText from './ErrorText.svelte';
 
   const host = checkHost();

@@ -3,7 +3,7 @@
   import { onMount } from 'svelte';
   import { watchWebRtcRefusal } from '../../platform/browser/net/webRtcRefusal.ts';
   import Notice from '../design/Notice.svelte';
-  import { checkHost } from '../shell/host.ts';
+  import { checkHost } from '../util/host.ts';
   import { FRONT_URL, NEW_ROOM_HASH } from '../util/pageUrl.ts';
   import MissingServersNotice from './MissingServersNotice.svelte';
   import NewerDataNotice from './NewerDataNotice.svelte';

@@ -4,7 +4,7 @@
  * nothing once they run.
  */
 
-import { checkHost } from './host.ts';
+import { checkHost } from '../util/host.ts';
 import { showReloadNotice } from './reloadNotice.ts';
 
 const NOTICE =

@@ -21,7 +21,7 @@ for (const [title, run] of Object.entries(CASES)) {
       fault: (line) => ensemble.fault(line),
       events: (name, filter) => ensemble.events(name as never, filter as never),
       waitForEvent: (name, filter, options) =>
-        ensemble.waitForEvent(name as never, filter as never, options),
+        ensemble.waitForEvent(name as never, filter, options),
       clearEvents: () => ensemble.clearEvents(),
       failpoint: (server, step, options) => ensemble.failpoint(server, step as never, options),
     });

@@ -20,8 +20,7 @@ async function inProcess(): Promise<Subject> {
     connect: (server) => ensemble.connect(server === undefined ? {} : { server }),
     fault: (line) => ensemble.fault(line),
     events: (name, filter) => ensemble.events(name as never, filter as never),
-    waitForEvent: (name, filter, options) =>
-      ensemble.waitForEvent(name as never, filter as never, options),
+    waitForEvent: (name, filter, options) => ensemble.waitForEvent(name as never, filter, options),
     clearEvents: () => ensemble.clearEvents(),
     failpoint: (server, step, options) => ensemble.failpoint(server, step as never, options),
   };

@@ -54,7 +54,11 @@ test('a browser that a Playwright server launches is the chosen one, with the fl
   // As the VS Code extension starts it.
   const options = ['run-server', '--mode=extension', '--host=127.0.0.1'];
   const server = spawn(...resolveCommand('playwright', options), { cwd });
-  onTestFinished(async () => void (await Promise.all([once(server, 'exit'), server.kill()])));
+  onTestFinished(async () => {
+    const exited = once(server, 'exit');
+    server.kill();
+    await exited;
+  });
   const [endpoint] = /ws:\S+/.exec(String(await once(server.stdout, 'data'))) ?? [];
   const env = {
     ...process.env,
