@@ -110,5 +110,7 @@ test('a film of a shared room starts with its test, opens at the failpoint, and 
   await page.getByTestId('moment').press('End');
   await expect(page.getByTestId('member').filter({ hasText: 'Crashed' })).toHaveCount(1);
   await page.getByTestId('moment').press('Home');
-  await expect(page.getByTestId('why-now')).toContainText('Test step: fails after a failpoint');
+  await expect(page.getByTestId('reason').last()).toContainText(
+    'Test step: fails after a failpoint',
+  );
 });
