@@ -14,6 +14,7 @@ import { sandboxWorker } from './scripts/vite/sandboxWorker.ts';
 import { scriptHashes } from './scripts/vite/scriptHashes.ts';
 import { SIMPLE_PEER_ALIASES } from './scripts/vite/simplePeerAliases.ts';
 import { siteSettings } from './scripts/vite/siteSettings.ts';
+import { stripHistoryKeeper } from './scripts/vite/stripHistoryKeeper.ts';
 import { stripRuleSwitches } from './scripts/vite/stripRuleSwitches.ts';
 
 const source = (file: string): string => fileURLToPath(new URL(`src/${file}`, import.meta.url));
@@ -142,7 +143,11 @@ const shared: UserConfig = {
   resolve: { alias: SIMPLE_PEER_ALIASES },
   worker: {
     format: 'es',
-    plugins: () => [stripRuleSwitches('src/platform/browser/worker/worker.ts'), collectNotices],
+    plugins: () => [
+      stripRuleSwitches('src/platform/browser/worker/worker.ts'),
+      stripHistoryKeeper,
+      collectNotices,
+    ],
     // One file each: a running server must not need a chunk that a later deployment has removed.
     rolldownOptions: { output: { codeSplitting: false }, checks: { pluginTimings: false } },
   },

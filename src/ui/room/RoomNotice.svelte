@@ -3,7 +3,7 @@
   import { onMount } from 'svelte';
   import { watchWebRtcRefusal } from '../../platform/browser/net/webRtcRefusal.ts';
   import Notice from '../design/Notice.svelte';
-  import { checkHost } from '../util/host.ts';
+  import { watchHost } from '../util/hostState.svelte.ts';
   import { FRONT_URL, NEW_ROOM_HASH } from '../util/pageUrl.ts';
   import MissingServersNotice from './MissingServersNotice.svelte';
   import NewerDataNotice from './NewerDataNotice.svelte';
@@ -23,6 +23,7 @@
   let webRtcRefusal: string | null = $state(null);
 
   const trouble = $derived(room.isStoppedByFault ? undefined : room.message?.trouble);
+  const host = watchHost(() => trouble?.action === 'start');
   /** The user may be looking for data that is stored under another origin. */
   const isUnknownRoom = $derived(
     isFirstVisit &&
@@ -54,11 +55,9 @@
       {#snippet actions()}
         {#if trouble.action === 'start'}
           <button class="small" onclick={() => room.server.start()}>Start it again</button>
-          {#await checkHost() then host}
-            {#if host !== 'unreachable'}
-              <button class="small" onclick={() => location.reload()}>Reload</button>
-            {/if}
-          {/await}
+          {#if host.state !== null && host.state !== 'unreachable'}
+            <button class="small" onclick={() => location.reload()}>Reload</button>
+          {/if}
         {:else}
           <a class="button small" href={FRONT_URL + NEW_ROOM_HASH}>Open a new room</a>
         {/if}
