@@ -196,10 +196,10 @@ class CommandRun {
       this.#given.every(({ tab, isAnswered }) => isAnswered || !tab.clock.alive);
     if (!(await room.until(isCalm, LIMIT_MS))) room.violations.push('stuck: a command or a reload');
     await room.run(CATCH_UP_MS);
-    for (const { command, isShared } of this.#given) {
+    for (const { command, tab, isShared } of this.#given) {
       // A shared command is lost with the only tabs that knew it, and a new tab may number its own too low.
-      if (isShared && this.#hasReloaded && command.settledMs === Infinity)
-        command.outcome = 'unknown';
+      const mayBeUnheard = command.settledMs === Infinity || !tab.clock.alive;
+      if (isShared && this.#hasReloaded && mayBeUnheard) command.outcome = 'unknown';
       command.settledMs = Math.min(command.settledMs, room.time.nowMs);
     }
     [this.#given, this.#calmMs, this.#hasReloaded] = [[], null, false];
