@@ -31,7 +31,7 @@ export class TestBridge {
     this.#ports = new ClientPorts(0, this.#bridge);
   }
 
-  /** Waits until the bridge knows the open tabs, because it resets connections to a server that it does not know. */
+  /** Waits until the bridge knows the open tabs, because it closes connections to a server that it does not know. */
   async connectString(sids: readonly number[]): Promise<string> {
     for await (const { tabs } of poll(this.#tabs)) {
       if (tabs.some(({ sid }) => sids.includes(sid) && !this.#bridge.isHere(sid))) continue;

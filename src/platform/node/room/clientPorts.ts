@@ -81,15 +81,19 @@ function listen(server: Server, port: number): Promise<void> {
 }
 
 /**
- * Forwards a client's connection to the server. If the server is absent, the connection is reset.
+ * Closes without a reset, which tools such as Solr's status take for their own failure rather than a server that is down.
+ * The system would send one for unread bytes, so reading continues until the client has closed too.
  */
+function closeCleanly(socket: Socket): void {
+  socket.resume();
+  socket.end(() => setTimeout(() => socket.destroy(), HALF_CLOSED_MS).unref());
+}
+
+/** Forwards a client's connection to the server. If the server is down, the connection is closed. */
 function forward(socket: Socket, sid: number, room: RoomServers): void {
   // A `close` event follows every error and does the cleanup.
   socket.on('error', () => undefined);
-  if (!room.isHere(sid)) {
-    socket.resetAndDestroy();
-    return;
-  }
+  if (!room.isHere(sid)) return closeCleanly(socket);
   const filter = new ConfigFilter();
   const server = room.network.connect(formatSeatHost(sid), 'client', {
     opened: () => {},
@@ -97,11 +101,7 @@ function forward(socket: Socket, sid: number, room: RoomServers): void {
       if (!socket.write(filter.filterReplies(bytes))) server.pause();
     },
     drained: () => socket.resume(),
-    closed: ({ kind }) => {
-      // Resetting a socket that is already shutting down would leak its handle.
-      if (kind === 'ended' || socket.writableEnded) socket.destroySoon();
-      else socket.resetAndDestroy();
-    },
+    closed: () => closeCleanly(socket),
   });
   socket.on('data', (chunk: Buffer) => {
     const bytes = new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength);
