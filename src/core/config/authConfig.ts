@@ -35,7 +35,7 @@ export interface AuthConfig {
   readonly saslSuperUsers: readonly string[];
   /** `SASLAuthenticationProvider.superPassword`: replaces the password of the user `super`. */
   readonly saslSuperPassword: string | null;
-  /** `fips-mode`: forbids this server to log in with DIGEST-MD5. */
+  /** `fips-mode`: forbids DIGEST-MD5, both to clients and for this server's own login. */
   readonly fipsMode: boolean;
 }
 

@@ -66,6 +66,7 @@ export class ClientAuthentication {
   }
 
   #evaluate(cnxn: ServerCnxn, token: Uint8Array): Uint8Array {
+    if (this.#config.fipsMode) throw new SaslError('fips-mode=true forbids DIGEST-MD5');
     const exchange =
       this.#exchanges.get(cnxn) ??
       new DigestMd5Server(CLIENT_SERVICE, this.#passwords, this.#world.random);

@@ -98,6 +98,7 @@ test.each([
     WRONG,
     /rejected/,
   ],
+  ['a server in FIPS mode', { fipsMode: true }, ALICE, /does not offer DIGEST-MD5/],
   ['a server without SASL', { jaas: null }, ALICE, /does not offer DIGEST-MD5/],
 ])('%s ends in authFailed without ever connecting', async (_, config, credentials, message) => {
   const { client, settle, expectCode } = await start(config);
@@ -181,6 +182,17 @@ test('the cause of a failed login that the server tolerates is reported', async 
   });
   await expectCode(client(WRONG).connected(), ErrorCode.AuthFailed);
   expect(warnings).toEqual([expect.stringMatching(/SASL authentication failed: .*password/)]);
+});
+
+test('a server in FIPS mode reports why it refuses a correct password', async () => {
+  const { ensemble, client, expectCode } = await start({ fipsMode: true });
+  const details: unknown[] = [];
+  ensemble.simulation.subscribe(['connection'], ({ event }) => {
+    if ('detail' in event) details.push(event.detail);
+  });
+  await expectCode(client(ALICE).connected(), ErrorCode.AuthFailed);
+  await ensemble.until(() => details.length > 0, 'the connection is closed');
+  expect(details).toEqual(['SASL authentication failed: fips-mode=true forbids DIGEST-MD5']);
 });
 
 test('a read-only server without local sessions is retried until it has a leader', async () => {
