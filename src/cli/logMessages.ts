@@ -59,7 +59,7 @@ function peerMessages(event: PeerEvent): readonly LogMessage[] {
       return stateMessages(event);
     case 'serving':
       if (event.readOnly !== undefined) {
-        const text = event.readOnly ? 'Serving read-only clients' : 'Leaving read-only mode';
+        const text = event.readOnly ? 'Read-only server started' : 'Leaving read-only mode';
         return info('ReadOnlyZooKeeperServer', `${text}: ${event.reason}`);
       }
       if (!event.serving) {
@@ -119,7 +119,7 @@ function stateMessages({ state, cause }: PeerEvent & { type: 'state' }): readonl
       return [...warn('Learner', text), ...looking];
     }
     case 'steppedDown': {
-      const text = `Stepping down: too few servers are in sync (${idList(cause.synced)}); a quorum is ${majorityOf(cause.voterCount)} of ${cause.voterCount}`;
+      const text = `Stepping down: too few servers are in sync (ids: ${idList(cause.synced)}); a quorum is ${majorityOf(cause.voterCount)} of ${cause.voterCount}`;
       return [...warn('Leader', text), ...looking];
     }
     case 'epochNotAgreed': {

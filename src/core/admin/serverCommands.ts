@@ -1,6 +1,7 @@
 /** The AdminServer's commands about one server: its statistics, connections, sessions and watches. */
 
 import type { FileEntry } from '../ports/disk.ts';
+import { versionFolderOf } from '../server/fourLetterWords.ts';
 import { monitorValues, uptimeMs } from '../server/monitorValues.ts';
 import { ServerCnxn } from '../server/serverCnxn.ts';
 import type { ServerCnxnFactory } from '../server/serverCnxnFactory.ts';
@@ -88,8 +89,8 @@ function configuration({ factory, server }: CommandContext): JsonObject {
   const { tickTimeMs, minSessionTimeoutMs, maxSessionTimeoutMs, serverId } = server.options;
   return {
     client_port: portOf(factory.options.clientAddress),
-    data_dir: dataDir,
-    data_log_dir: dataLogDir,
+    data_dir: versionFolderOf(dataDir),
+    data_log_dir: versionFolderOf(dataLogDir),
     tick_time: tickTimeMs,
     max_client_cnxns: maxClientCnxns,
     min_session_timeout: minSessionTimeoutMs,

@@ -201,15 +201,19 @@ function enviText(factory: ServerCnxnFactory): string {
   return `Environment:\n${facts.map(([name, value]) => `${name}=${value}\n`).join('')}`;
 }
 
+/** ZooKeeper reports the folder that holds the files, not the configured one. */
+export const versionFolderOf = (directory: string): string =>
+  `${directory.replace(/[/\\]$/, '')}/version-2`;
+
 function confText(factory: ServerCnxnFactory, server: ZooKeeperServer, sizeText: string): string {
   const { options } = factory;
   const roleLines = server.confLines();
   const lines = [
     `clientPort=${portOf(factory.clientAddress)}`,
     `secureClientPort=${portOf(options.secureClientAddress)}`,
-    `dataDir=${options.dataDir}`,
+    `dataDir=${versionFolderOf(options.dataDir)}`,
     `dataDirSize=${sizeText}`,
-    `dataLogDir=${options.dataLogDir}`,
+    `dataLogDir=${versionFolderOf(options.dataLogDir)}`,
     `dataLogSize=${sizeText}`,
     `tickTime=${server.options.tickTimeMs}`,
     `maxClientCnxns=${options.maxClientCnxns}`,

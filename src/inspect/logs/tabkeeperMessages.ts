@@ -144,7 +144,8 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
     }),
   ],
   [
-    /^Stepping down: too few servers are in sync \(([\d, ]*)\)/,
+    // Up to 1.2.0, the list had no label.
+    /^Stepping down: too few servers are in sync \((?:ids: )?([\d, ]*)\)/,
     (synced) =>
       `Shutdown called. For the reason Not sufficient followers synced, only synced with sids: [ [${synced}] ]`,
   ],

@@ -202,6 +202,26 @@ test.each([...HARMLESS, ...OTHERS].map(toLine))(
   },
 );
 
+test('a step-down labels its ids, and means the same as the line of earlier releases', () => {
+  const line = OTHERS.map(toLine).find((each) => each.includes('too few servers')) ?? '';
+  expect(line).toContain('in sync (ids: 1);');
+  const apache = 'Not sufficient followers synced, only synced with sids: [ [1] ]';
+  for (const each of [line, line.replace('ids: ', '')]) {
+    expect(eventsIn(each)).toEqual(eventsIn(line.replace(/too few.*/, apache)));
+  }
+});
+
+test('read-only mode is announced in ZooKeeper’s words, for which tests of clients wait', () => {
+  const event = {
+    topic: 'peer',
+    type: 'serving',
+    serving: false,
+    readOnly: true,
+    reason: '',
+  } as const;
+  expect(logMessagesFor(event, ONE)[0]?.text).toContain('Read-only server started');
+});
+
 test.each(HARMLESS.map(toLine))('%s leaves an all-clear', async (line) => {
   expect(await outcomeWith(line)).toBe('nothingWrong');
 });

@@ -66,6 +66,12 @@ describe('the answers have the format of ZooKeeper’s', () => {
     expect(ask(new TestServer(), word)).toBe(golden('standalone', word));
   });
 
+  test('conf names the folders that hold the files', () => {
+    for (const text of [ask(busyServer(), 'conf'), golden('standalone', 'conf')]) {
+      expect(text.match(/^data(Log)?Dir=.*[^/]\/version-2$/gm)).toHaveLength(2);
+    }
+  });
+
   test('dump', () => {
     expect(uniqueLines(ask(busyServer(), 'dump'))).toBe(uniqueLines(golden('leader', 'dump')));
   });
