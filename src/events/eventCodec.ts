@@ -19,6 +19,7 @@ import type {
   TxnSummary,
   VoteView,
 } from '../core/ports/probe.ts';
+import type { ServerSessions } from '../core/ports/serverStatus.ts';
 import { SERVER_STATES, type ServerState } from '../core/wire/serverStates.ts';
 import {
   InvalidJsonError,
@@ -75,6 +76,13 @@ const stateCause = variants<'kind', StateCause>('kind', {
   reconfigured: { leader: maybe(sidField) },
 });
 
+const sessionIds = maybe(listOf(sessionField));
+const sessions = shape<ServerSessions>({
+  count: whole,
+  connected: sessionIds,
+  dropped: sessionIds,
+  pages: maybe(listOf(shape({ id: sessionField, tab: whole }))),
+});
 const seat = shape<SeatView>({
   kind: oneOf('participant', 'observer'),
   disk: oneOf('none', 'here', 'elsewhere', 'unknown'),
@@ -86,6 +94,7 @@ const seat = shape<SeatView>({
   zxid: nullable(zxidField),
   loggedZxid: nullable(zxidField),
   epoch: nullable(epochField),
+  sessions: maybe(sessions),
 });
 
 const recvset = maybe(listOf(shape<Ballot>({ voter: sidField, leader: sidField })));

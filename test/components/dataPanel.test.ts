@@ -50,10 +50,15 @@ test('a lost connection is reported for a write, but not for a read that will be
 });
 
 test('rows preview their values, follow changes, and name the owner of an ephemeral znode', async () => {
-  const { writer } = await showTree();
+  const { writer, owners } = await showTree();
   await writer.create('/lock', 'held', { mode: CreateMode.EPHEMERAL });
   await writer.create('/binary', new Uint8Array([0, 255]));
-  await expect.element(znode('lock')).toHaveAccessibleDescription(/^ephemeral · tab \d+ held$/);
+  await expect
+    .element(znode('lock'))
+    .toHaveAccessibleDescription(/^ephemeral · session 0x\d…\w{4} held$/);
+  const sessions = { count: 0, pages: [{ id: writer.sessionId, tab: 3 }] };
+  owners.read([{ sid: sid(1), presence: 'here', serving: true, sessions }]);
+  await expect.element(znode('lock')).toHaveAccessibleDescription('ephemeral · tab 3 held');
   await expect.element(znode('binary')).toHaveTextContent('binary, 2 B');
   await writer.setData('/app', '{\n  "replicas": 3\n}');
   await expect.element(znode('app')).toHaveTextContent('{ "replicas": 3 }');

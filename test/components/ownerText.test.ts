@@ -8,6 +8,7 @@ import type { HolderReply } from '../../src/ui/state/roomSessions.ts';
 import type { Holder } from '../../src/ui/state/sessionHolders.ts';
 import OwnerText from '../../src/ui/tree/OwnerText.svelte';
 import { sessionId, sid } from '../../src/core/wire/ids.ts';
+import { SessionOwners } from '../../src/ui/state/sessionOwners.ts';
 import { show } from './harness/shown.svelte.ts';
 
 /** Opened at server 2. */
@@ -41,6 +42,7 @@ function showOwner(ownSession = sessionId(0n)) {
     members: withSecond('here'),
     ownSession,
     sessions: {
+      owners: new SessionOwners(),
       holderOf: (session: bigint) => reported.get(session) ?? null,
       ask: () => (servers.answer === null ? never : Promise.resolve(servers.answer)),
       endings: [],

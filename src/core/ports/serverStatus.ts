@@ -3,8 +3,23 @@
  * source, its two encodings (`serverReport.ts` and `eventCodec.ts`) and its view. Pure.
  */
 
-import { type Epoch, epoch, type Zxid, zxid } from '../wire/ids.ts';
+import { type Epoch, epoch, type SessionId, type Zxid, zxid } from '../wire/ids.ts';
 import type { ServerState } from '../wire/serverStates.ts';
+
+/** Limits each list of `ServerSessions`, so that a status stays small whatever the number of clients. */
+export const MAX_LISTED_SESSION_COUNT = 24;
+
+/** The sessions of a room's server. A _client_ is anything but a tab's own page: a phone, a guest, a bridge or a test. */
+export interface ServerSessions {
+  /** The number of clients' sessions that are connected. */
+  readonly count: number;
+  /** Their ids, unless there are too many. The lists travel only on peer links between servers. */
+  readonly connected?: readonly SessionId[] | undefined;
+  /** The latest clients' sessions that lost their connection here. They may have moved since. */
+  readonly dropped?: readonly SessionId[] | undefined;
+  /** The connected sessions of pages, each with the seat of its tab. */
+  readonly pages?: readonly { readonly id: SessionId; readonly tab: number }[] | undefined;
+}
 
 export interface ServerStatus {
   readonly state: ServerState;
@@ -20,6 +35,8 @@ export interface ServerStatus {
   readonly loggedZxid: Zxid;
   /** The last epoch in which the server took part (`currentEpoch`). */
   readonly epoch: Epoch;
+  /** Only in a room. */
+  readonly sessions?: ServerSessions | undefined;
 }
 
 /** A change of an `urgent` field is announced and drawn at once. A `paced` one changes too often for that. */
@@ -31,6 +48,7 @@ const FIELDS: Readonly<Record<keyof ServerStatus, 'urgent' | 'paced'>> = {
   zxid: 'paced',
   loggedZxid: 'paced',
   epoch: 'urgent',
+  sessions: 'paced',
 };
 
 export const NOT_STARTED: ServerStatus = {

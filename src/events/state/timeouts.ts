@@ -59,6 +59,10 @@ export class Timeouts {
     return link && (own !== null && own.endsAtMs < link.endsAtMs ? own : link);
   }
 
+  get sessionIds(): readonly SessionId[] {
+    return [...this.#sessions.keys()];
+  }
+
   ofSession(id: SessionId): ReportedTimeout | null {
     return this.#sessions.get(id) ?? null;
   }

@@ -177,6 +177,6 @@ export class TabServer implements Admin {
 
   /** Connects to the client port of this tab's server, for a guest page that has been admitted. */
   openClientPipe(handler: PipeHandler): Pipe {
-    return this.member.dial({ port: 'client', to: this.sid, from: 0 }, handler);
+    return this.member.dial({ port: 'client', to: this.sid, from: 0, isGuest: true }, handler);
   }
 }

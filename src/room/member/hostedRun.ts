@@ -23,8 +23,9 @@ import type { PipeHeader } from '../transport/pipeMux.ts';
 import { PipeNetwork } from '../transport/pipeNetwork.ts';
 import { GatedPipes } from './gatedPipes.ts';
 import type { RunOptions, ServerHandler } from './memberPlatform.ts';
+import { SessionCensus } from './sessionCensus.ts';
 
-/** How often the member gets a status in which only the zxid has changed. State changes are reported at once. */
+/** How often the member gets a status in which only zxids or sessions have changed. State changes are reported at once. */
 const STATUS_INTERVAL_MS = 200;
 
 export interface RunPlatform {
@@ -54,16 +55,18 @@ export class HostedRun implements ServerParts {
   readonly connections: GatedPipes;
   readonly random: Random;
   readonly batches: BatchingProbe;
-  /** Always watches `peer`, to keep the status current. */
+  /** Always watches `peer` and `session`, to keep the status current. */
   readonly probe: Probe = {
     watches: (topic) =>
       topic === 'peer' ||
+      topic === 'session' ||
       this.batches.watches(topic) ||
       this.#platform.probe?.watches(topic) === true,
     emit: (event) => this.#emit(event),
   };
   readonly #platform: RunPlatform;
   readonly #context: RunContext;
+  readonly #census: SessionCensus;
   #config: PeerConfig;
   #peer: ReturnType<typeof startMember> | null = null;
   #isClosed = false;
@@ -74,6 +77,7 @@ export class HostedRun implements ServerParts {
     this.#platform = platform;
     this.#context = context;
     this.#config = { ...roomConfig(options, false), writePolicy };
+    this.#census = new SessionCensus(options.sid, () => this.#peer?.cnxnFactory?.cnxns ?? []);
     this.random = context.random;
     this.connections = new GatedPipes(faults);
     this.network = new PipeNetwork(
@@ -141,6 +145,7 @@ export class HostedRun implements ServerParts {
         this.#reportStatus();
       });
     }
+    if (event.topic === 'session') this.#census.observe(event);
     if (this.batches.watches(event.topic)) this.batches.emit(event);
     if (this.#platform.probe?.watches(event.topic) === true) this.#platform.probe.emit(event);
   }
@@ -153,7 +158,7 @@ export class HostedRun implements ServerParts {
 
   #reportStatus(): void {
     if (this.#peer === null) return;
-    const status = toOwnStatus(this.#peer.status());
+    const status = { ...toOwnStatus(this.#peer.status()), sessions: this.#census.count() };
     if (this.#lastStatus !== null && compareStatus(this.#lastStatus, status) === 'same') return;
     this.#lastStatus = status;
     this.#context.handler.status(status);

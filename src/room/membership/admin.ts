@@ -46,7 +46,7 @@ export interface Member extends KnownStatus {
   readonly awaitsGrant?: boolean | undefined;
   /** Whether it votes after the unfinished reconfiguration. Undefined if there is none. */
   readonly isNextVoter?: boolean | undefined;
-  /** The number of seatless clients connected to it, such as an audience's phones. */
+  /** The number of seatless members linked to it, such as an audience's phones. Each can have any number of `sessions`. */
   readonly clientCount: number;
   /** The peer link to this server. Null for this tab's own server and for absent servers. */
   readonly link: {

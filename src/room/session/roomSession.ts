@@ -28,6 +28,7 @@ import { VotingRight } from '../membership/invites/votingRight.ts';
 import { newId, Signalling } from '../membership/signalling/signalling.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import { SharedFaults } from '../control/sharedFaults.ts';
+import { withoutSessionIds } from '../membership/signalling/serverReport.ts';
 import { ClientHub } from './clientHub.ts';
 import { ClientLinks } from './clientLinks.ts';
 import { toTransportFields, LinkManager } from './linkManager.ts';
@@ -255,7 +256,8 @@ export class RoomSession {
    * Broadcasts a change of our server's state. The steps of an election wait for the next tick, since a message to
    * every tab for each of them would slow it down.
    */
-  setReport(report: ServerReport | null): void {
+  setReport(full: ServerReport | null): void {
+    const report = withoutSessionIds(full);
     this.#isReportPending = this.roster.report !== null && report?.serving === false;
     if (this.#isReportPending) this.roster.noteReport(report);
     else this.roster.setReport(report);
@@ -264,11 +266,12 @@ export class RoomSession {
   }
 
   /** Called by the Worker's timer twice a second, with our server's report. */
-  tick(report: ServerReport | null): void {
+  tick(full: ServerReport | null): void {
+    const report = withoutSessionIds(full);
     if (this.#isReportPending) this.roster.setReport(report);
     else this.roster.noteReport(report);
     this.#isReportPending = false;
-    this.links.tick(report);
+    this.links.tick(full);
     this.clients.tick(report);
   }
 

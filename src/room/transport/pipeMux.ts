@@ -13,6 +13,8 @@ export interface PipeHeader {
   readonly to: number;
   /** The source sid, 0 for the page's own client, or {@link SEATLESS}. */
   readonly from: number;
+  /** The page opens it for a page of another origin. */
+  readonly isGuest?: boolean;
 }
 
 /** The source id of a member without a seat. */

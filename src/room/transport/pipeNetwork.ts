@@ -23,6 +23,8 @@ import { type PipeHeader, SEATLESS, TRUSTED_SEATLESS } from './pipeMux.ts';
  */
 const LISTENER_WAIT_MS = 250;
 const MAX_BACKLOG_COUNT = 64;
+/** A guest has the host of the page that admitted it, and therefore its rights. */
+const GUEST_ADDRESS = `${remoteOf(0)}:guest`;
 
 /** An incoming connection to a port that has no listener yet. */
 interface PendingConnection {
@@ -91,7 +93,8 @@ export class PipeNetwork implements Network {
 
   /** Handles an incoming connection. */
   incoming(header: PipeHeader, pipe: Pipe): PipeHandler {
-    const socket = new ByteSocket(this.#nextConnection++, remoteOf(header.from), null);
+    const remote = header.isGuest === true ? GUEST_ADDRESS : remoteOf(header.from);
+    const socket = new ByteSocket(this.#nextConnection++, remote, null);
     socket.attach(pipe);
     const acceptor = this.#acceptors.get(header.port);
     if (acceptor === undefined) this.#addToBacklog(header, socket);

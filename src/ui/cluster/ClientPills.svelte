@@ -46,7 +46,7 @@
           highlight: highlighted.includes(id),
         },
       ]}
-      title={status === null ? `Clients without a seat that use server ${sid}` : status}
+      title={status === null ? `Sessions on server ${sid}, apart from the tabs’ own` : status}
       data-testid={status === null ? 'client-count' : 'client-mark'}
       data-name={status === null ? null : id}
       data-sid={sid}

@@ -8,11 +8,12 @@
   import type { MenuItem } from '../design/menuItems.ts';
   import type { InsideReader } from '../inside/insideReader.ts';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
+  import type { SessionSource } from '../state/roomSessions.ts';
   import ClusterView from './ClusterView.svelte';
-  import { markCutOffClients } from './cutOffClients.ts';
   import FaultList from './FaultList.svelte';
   import { hasFault } from './faults.ts';
   import { isPresent } from './peerLinks.ts';
+  import { markClientCounts, markCutOffClients, markDisconnectedClients } from './roomClients.ts';
   import { UNKNOWN_LABEL } from './serverStatus.ts';
   import type { ClientMark, FaultControls, ProcessStatus, SeatActionOf } from './types.ts';
 
@@ -20,6 +21,7 @@
     cluster: ClusterState;
     server: Admin;
     members: readonly Member[];
+    sessions: SessionSource;
     /** The demo's workers, by session id. */
     workers?: readonly ClientMark[] | undefined;
     seatActionOf?: SeatActionOf | undefined;
@@ -36,6 +38,7 @@
     cluster,
     server,
     members,
+    sessions,
     workers = [],
     seatActionOf,
     menuItemsOf,
@@ -62,14 +65,15 @@
       clientsOf: (sid) => admin.sessionsAt(sid),
     };
   });
-  const clients = $derived([
-    ...workers,
-    // The clients of a silent tab move to other servers, which it cannot report.
-    ...members
-      .filter(({ clientCount, presence }) => clientCount > 0 && presence !== 'silent')
-      .map(audienceOf),
-    ...markCutOffClients(cluster).filter(({ id }) => !workers.some((worker) => worker.id === id)),
-  ]);
+  // A session gets only its first pill, which says the most about it.
+  const clients = $derived(
+    [
+      ...workers,
+      ...markClientCounts(members),
+      ...markCutOffClients(cluster),
+      ...markDisconnectedClients(cluster, members, sessions),
+    ].filter((mark, at, all) => all.findIndex(({ id }) => id === mark.id) === at),
+  );
 
   const inside: InsideReader = {
     canRead: (sid) => sid === cluster.timeline.self,
@@ -81,18 +85,6 @@
     if (hasFault(faults, view.sid, 'life')) return 'down';
     if (!isPresent(view)) return 'unavailable';
     return view.presence === 'here' && view.state === null ? 'down' : 'running';
-  }
-
-  function audienceOf({ sid, clientCount }: Member): ClientMark {
-    return {
-      id: String(sid),
-      label: clientCount === 1 ? '1 client' : `${clientCount} clients`,
-      server: Number(sid),
-      isConnected: true,
-      status: null,
-      isFailed: false,
-      messages: [],
-    };
   }
 
   onMount(() => {

@@ -11,6 +11,7 @@
   import type { MenuItem } from '../design/menuItems.ts';
   import Quiz from '../explain/Quiz.svelte';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
+  import type { SessionSource } from '../state/roomSessions.ts';
   import { isSeatFree } from '../util/isSeatFree.ts';
   import BridgeList from './BridgeList.svelte';
   import { spellNumber } from './healthMessage.ts';
@@ -23,13 +24,14 @@
   interface Props {
     room: RoomState;
     cluster: ClusterState;
+    sessions: SessionSource;
     /** Set while the demo runs. */
     workers: readonly ClientMark[] | undefined;
     /** More buttons below the diagram. */
     children: Snippet;
   }
 
-  const { room, cluster, workers, children }: Props = $props();
+  const { room, cluster, sessions, workers, children }: Props = $props();
 
   /** The change of the voters that awaits confirmation. */
   let voterChange: MembershipCommand | null = $state.raw(null);
@@ -117,6 +119,7 @@
   {cluster}
   {server}
   members={room.members}
+  {sessions}
   {seatActionOf}
   {workers}
   {menuItemsOf}

@@ -141,6 +141,11 @@
   onMount(() => recordSeats(server, nowMs, (batch) => cluster.addEvents(batch)));
   prefetchRoomCode(() => room.status.serving && visibilityState === 'visible');
   cluster.followRoom(() => room.present);
+  onMount(() => {
+    const read = (): void => sessions.owners.read(server.members());
+    read();
+    return server.onChange(read);
+  });
   $effect(() => cluster.setVisible(visibilityState === 'visible'));
   // svelte-ignore state_referenced_locally
   watchSharing(room, isNewRoom);
@@ -283,7 +288,7 @@
     {/if}
   {/snippet}
   {#snippet diagram()}
-    <RoomDiagram {room} {cluster} workers={demo.state?.marks}>
+    <RoomDiagram {room} {cluster} {sessions} workers={demo.state?.marks}>
       {#if isOnProjector}
         <button class="small" onclick={() => (wantsPanel = !wantsPanel)} data-testid="side-panel">
           {wantsPanel ? 'Hide the side panel' : 'Show the side panel'}

@@ -7,6 +7,7 @@ import { formatSeatHost } from '../../room/membership/seats/seats.ts';
 import { sidOfSession, zxid, zxidToString } from '../../core/wire/ids.ts';
 import { type SessionEnding, SessionEndings } from './sessionEndings.ts';
 import { type Holder, SessionHolders } from './sessionHolders.ts';
+import { SessionOwners } from './sessionOwners.ts';
 
 export type SessionsServer = Pick<Admin, 'members' | 'roomEvents'> & {
   readonly clientWorld: Pick<World, 'clock' | 'network'>;
@@ -20,9 +21,13 @@ export type HolderReply =
   | { readonly kind: 'unknown' };
 
 /** The part that views use. */
-export type SessionSource = Pick<RoomSessions, 'holderOf' | 'ask' | 'endings' | 'endingOf'>;
+export type SessionSource = Pick<
+  RoomSessions,
+  'owners' | 'holderOf' | 'ask' | 'endings' | 'endingOf'
+>;
 
 export class RoomSessions {
+  readonly owners = new SessionOwners();
   readonly #server: SessionsServer;
   readonly #holders = new SessionHolders();
   readonly #endings = new SessionEndings();

@@ -2,11 +2,11 @@
 
 import type { CreateOptions, ZooKeeper } from '../../client/zooKeeper.ts';
 import { parentPath } from '../../core/tree/paths.ts';
-import { sidOfSession } from '../../core/wire/ids.ts';
 import type { Stat } from '../../core/wire/dataRecords.ts';
 import { frameBudget } from '../scheduling/frameBudget.ts';
 import type { LongWork } from '../scheduling/longWork.ts';
 import type { SessionSource } from '../state/roomSessions.ts';
+import { shortSessionText } from '../state/sessionOwners.ts';
 import { saveFile } from '../util/saveFile.ts';
 import {
   isConnectionLoss,
@@ -126,9 +126,12 @@ export class TreeState implements ShownTree {
     const { text: preview, stat } = known;
     if (stat === null) return { preview, tag: 'no access' };
     if (stat.ephemeralOwner === 0n) return { preview };
-    const holder = this.#sessions?.holderOf(stat.ephemeralOwner);
-    const sid = holder && 'sid' in holder ? holder.sid : sidOfSession(stat.ephemeralOwner);
-    return { preview, tag: `ephemeral · tab ${sid}` };
+    const owner = this.#sessions?.owners.of(stat.ephemeralOwner);
+    const name =
+      owner?.kind === 'page'
+        ? `tab ${owner.sid}`
+        : `session ${shortSessionText(stat.ephemeralOwner)}`;
+    return { preview, tag: `ephemeral · ${name}` };
   }
 
   setVisibleRows(rows: readonly TreeRow[]): void {

@@ -144,6 +144,7 @@ test('a guest page is notified of changes, even after the tab restarts', async (
   }, rooms);
   await room.getByTestId('guest-allow').click();
   await expect(guest).toHaveTitle('watching');
+  await expect(room.getByTestId('client-count')).toHaveText('1 client');
   await reload(room);
   await room.evaluate(async () => {
     await globalThis.tabkeeper?.client.setData('/door', 'open');

@@ -3,6 +3,7 @@
 import { expect, vi } from 'vitest';
 import { page } from 'vitest/browser';
 import { SessionEndings } from '../../../src/ui/state/sessionEndings.ts';
+import { SessionOwners } from '../../../src/ui/state/sessionOwners.ts';
 import DataPanel from '../../../src/ui/tree/DataPanel.svelte';
 import { show } from './shown.svelte.ts';
 import { liveServer } from './simulated.ts';
@@ -19,6 +20,7 @@ export async function showTree(isServing = true) {
   const client = server.client();
   const endings = new SessionEndings();
   const sessions = {
+    owners: new SessionOwners(),
     holderOf: () => null,
     ask: () => new Promise<never>(() => {}),
     get endings() {
@@ -54,7 +56,16 @@ export async function showTree(isServing = true) {
     pageClient = next;
     notify();
   };
-  return { server, writer, client, change, renewSession, endings, onhistory };
+  return {
+    server,
+    writer,
+    client,
+    change,
+    renewSession,
+    endings,
+    onhistory,
+    owners: sessions.owners,
+  };
 }
 
 export async function chooseInMenu(testId: string): Promise<void> {

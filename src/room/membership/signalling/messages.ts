@@ -108,6 +108,16 @@ export interface ServerReport {
   readonly nextVoters?: readonly number[] | undefined;
   /** True if its tree did not match the digest of the last transaction. */
   readonly hasDiverged?: boolean | undefined;
+  /** Older builds do not send it. */
+  readonly sessions?: SessionsReport | undefined;
+}
+
+/** `ServerSessions`, with its ids in the same format as `zxid`. */
+export interface SessionsReport {
+  readonly count: number;
+  readonly connected?: readonly string[] | undefined;
+  readonly dropped?: readonly string[] | undefined;
+  readonly pages?: readonly { readonly id: string; readonly tab: number }[] | undefined;
 }
 
 export interface Claim {
@@ -203,6 +213,14 @@ const idField = matching(/^[0-9a-f]{32}$/);
 export const hexField = matching(/^[0-9a-f]{1,16}$/);
 const seatNumber = where(whole, 'a server id from 1 to 255', (sid) => sid >= 1 && sid <= 255);
 
+const sessionIds = maybe(listOf(hexField, 255));
+const sessionsField = shape<SessionsReport>({
+  count: nonNegative,
+  connected: sessionIds,
+  dropped: sessionIds,
+  pages: maybe(listOf(shape({ id: hexField, tab: seatNumber }), 255)),
+});
+
 const reportField = shape<ServerReport>({
   state: oneOf(...SERVER_STATES),
   serving: flag,
@@ -214,6 +232,7 @@ const reportField = shape<ServerReport>({
   clientCount: maybe(nonNegative),
   nextVoters: maybe(listOf(seatNumber, 255)),
   hasDiverged: maybe(flag),
+  sessions: maybe(sessionsField),
 });
 
 export const membershipField = shape<RoomMembership>({

@@ -1,9 +1,20 @@
 /** Converts a server's status to and from the report that it sends to the other members of its room. Pure. */
 
-import type { KnownStatus, ServerStatus } from '../../../core/ports/serverStatus.ts';
+import type {
+  KnownStatus,
+  ServerSessions,
+  ServerStatus,
+} from '../../../core/ports/serverStatus.ts';
 import type { PeerStatus } from '../../../core/quorum/runningPeer.ts';
-import { type Epoch, epoch, SUSPECT_ZXID, type Zxid, zxid } from '../../../core/wire/ids.ts';
-import type { ServerReport } from './messages.ts';
+import {
+  type Epoch,
+  epoch,
+  type SessionId,
+  sessionId,
+  type Zxid,
+  zxid,
+} from '../../../core/wire/ids.ts';
+import type { ServerReport, SessionsReport } from './messages.ts';
 
 /** The status of a member's own server. */
 export type OwnStatus = Omit<PeerStatus, 'sid' | 'servers'>;
@@ -20,6 +31,7 @@ export const buildServerReport = (status: OwnStatus, clientCount: number): Serve
     leader: status.leader === null ? undefined : Number(status.leader),
     clientCount,
     hasDiverged: status.hasDiverged,
+    sessions: status.sessions && reportSessions(status.sessions),
     nextVoters: status.nextVoters?.map(Number),
   }) satisfies Record<keyof OwnStatus | keyof ServerReport, unknown>;
 
@@ -30,16 +42,35 @@ export const readStatus = (report: ServerReport | null): KnownStatus =>
     serving: report?.serving ?? false,
     readOnly: report?.readOnly,
     hasDiverged: report?.hasDiverged,
+    sessions: report?.sessions && readSessions(report.sessions),
     zxid: zxidOf(report?.zxid),
     loggedZxid: zxidOf(report?.loggedZxid),
     epoch: report?.epoch === undefined ? null : epoch(BigInt(`0x${report.epoch}`)),
   }) satisfies Record<keyof ServerStatus, unknown>;
 
-const hexOf = (value: Zxid | Epoch): string => BigInt.asUintN(64, value).toString(16);
+/** For signalling and for seatless clients, where each byte is sent to a whole audience. */
+export const withoutSessionIds = (report: ServerReport | null): ServerReport | null =>
+  report?.sessions === undefined
+    ? report
+    : { ...report, sessions: { count: report.sessions.count } };
+
+const reportSessions = ({ count, connected, dropped, pages }: ServerSessions): SessionsReport => ({
+  count,
+  connected: connected?.map(hexOf),
+  dropped: dropped?.map(hexOf),
+  pages: pages?.map(({ id, tab }) => ({ id: hexOf(id), tab })),
+});
+
+const readSessions = ({ count, connected, dropped, pages }: SessionsReport): ServerSessions => ({
+  count,
+  connected: connected?.map(sessionIdOf),
+  dropped: dropped?.map(sessionIdOf),
+  pages: pages?.map(({ id, tab }) => ({ id: sessionIdOf(id), tab })),
+});
+
+const sessionIdOf = (hex: string): SessionId => sessionId(BigInt.asIntN(64, BigInt(`0x${hex}`)));
+
+const hexOf = (value: Zxid | Epoch | SessionId): string => BigInt.asUintN(64, value).toString(16);
 
 const zxidOf = (hex: string | undefined): Zxid | null =>
   hex === undefined ? null : zxid(BigInt.asIntN(64, BigInt(`0x${hex}`)));
-
-/** Whether the server has lost its data, and casts no vote until it is synchronized. */
-export const isAbstaining = (report: ServerReport | null): boolean =>
-  report?.zxid === hexOf(SUSPECT_ZXID);

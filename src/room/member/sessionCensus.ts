@@ -1,0 +1,63 @@
+/** Counts the sessions of a room's server for its status, and tells those of pages from those of clients. */
+
+import type { Connection } from '../../core/ports/network.ts';
+import type { SessionEvent } from '../../core/ports/probe.ts';
+import { MAX_LISTED_SESSION_COUNT, type ServerSessions } from '../../core/ports/serverStatus.ts';
+import type { SessionId } from '../../core/wire/ids.ts';
+import { parseSeatAddress } from '../membership/seats/seats.ts';
+import { remoteOf } from '../transport/pipeNetwork.ts';
+
+/** A connection of the client port. Its session id is 0 until it has asked for one. */
+interface Cnxn {
+  readonly sessionId: SessionId;
+  readonly connection: Pick<Connection, 'remoteAddress'>;
+}
+
+export class SessionCensus {
+  readonly #sid: number;
+  readonly #cnxns: () => Iterable<Cnxn>;
+  /** The clients' sessions that have been connected here and have not ended, the latest at the end. */
+  readonly #seen = new Set<SessionId>();
+
+  constructor(sid: number, cnxns: () => Iterable<Cnxn>) {
+    this.#sid = sid;
+    this.#cnxns = cnxns;
+  }
+
+  /** A short program can connect and exit between two counts. */
+  observe(event: SessionEvent): void {
+    const id = event.sessionId;
+    if (event.type === 'closed') this.#seen.delete(id);
+    if (event.type !== 'opened' && !(event.type === 'reattached' && event.valid)) return;
+    this.#seen.delete(id);
+    for (const cnxn of this.#cnxns()) {
+      if (cnxn.sessionId === id && this.#tabOf(cnxn) === null) this.#seen.add(id);
+    }
+  }
+
+  count(): ServerSessions {
+    const connected = new Set<SessionId>();
+    const pages: { id: SessionId; tab: number }[] = [];
+    for (const cnxn of this.#cnxns()) {
+      if (cnxn.sessionId === 0n) continue;
+      const tab = this.#tabOf(cnxn);
+      if (tab === null) connected.add(cnxn.sessionId);
+      else pages.push({ id: cnxn.sessionId, tab });
+    }
+    const dropped = [...this.#seen].filter((id) => !connected.has(id));
+    for (const id of dropped.splice(0, dropped.length - MAX_LISTED_SESSION_COUNT)) {
+      this.#seen.delete(id);
+    }
+    return {
+      count: connected.size,
+      connected: connected.size > MAX_LISTED_SESSION_COUNT ? undefined : [...connected],
+      dropped,
+      pages: pages.slice(0, MAX_LISTED_SESSION_COUNT),
+    };
+  }
+
+  /** The seat of the tab whose page has opened the connection; null for a client. */
+  #tabOf({ connection: { remoteAddress } }: Cnxn): number | null {
+    return remoteAddress === remoteOf(0) ? this.#sid : parseSeatAddress(remoteAddress);
+  }
+}
