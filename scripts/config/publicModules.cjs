@@ -101,6 +101,7 @@ const PUBLIC_MODULES = {
     'describeCluster',
     'explainServerState',
     'messageLabels',
+    'pathText',
     'quizQuestions',
     'reasons',
     'sentence',

@@ -10,6 +10,7 @@ import { jointCommitSentence } from './reconfigSentences.ts';
 import { electionSentence, peerSentence, zabSentence } from './protocolSentences.ts';
 import { counted, makeSentence, reporterName, type Sentence, serverList } from './sentence.ts';
 import { sessionEndText } from '../state/sessionEnd.ts';
+import { pathText } from './pathText.ts';
 import { zxidText } from './zxidText.ts';
 
 /**
@@ -47,7 +48,7 @@ export function narrate(
       if (event.type !== 'watchFired') return null;
       return makeSentence(
         'detail',
-        `Server ${sid} fired a watch on ${event.path} for session ${sessionIdToString(event.sessionId)}.`,
+        `Server ${sid} fired a watch on ${pathText(event.path)} for session ${sessionIdToString(event.sessionId)}.`,
         'WatchManager',
       );
     case 'connection':
@@ -160,7 +161,7 @@ function sessionSentence(event: SessionEvent, self: Sid): Sentence | null {
       return detail(
         event.ephemerals.length === 0
           ? `Server ${self} removed session ${id}, which ${sessionEndText(event)}.`
-          : `Server ${self} removed session ${id}, which ${sessionEndText(event)}. That deleted ${event.ephemerals.join(', ')}.`,
+          : `Server ${self} removed session ${id}, which ${sessionEndText(event)}. That deleted ${event.ephemerals.map(pathText).join(', ')}.`,
       );
     case 'moved':
       return detail(`Server ${self} released session ${id}: ${event.reason}.`);

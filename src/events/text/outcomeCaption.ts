@@ -5,6 +5,7 @@ import type { Leading, Moment, Voter } from '../state/situation.ts';
 import { lastZxid } from '../txns/logRuns.ts';
 import type { Election } from './candidates.ts';
 import type { CaptionText } from './caption.ts';
+import { pathText } from './pathText.ts';
 import { serverListTitle } from './sentence.ts';
 
 /** An epoch with more transactions than this has a program writing, whose writes are too many to read about. */
@@ -17,7 +18,7 @@ export interface Outcome {
 }
 
 const nameWrite = (path: string): string =>
-  path.length > MAX_PATH_LENGTH ? 'the last write' : `the write to ${path}`;
+  path.length > MAX_PATH_LENGTH ? 'the last write' : `the write to ${pathText(path)}`;
 
 /** Null unless the previous leader is down, and the winner had all that it had committed. */
 export function describeTakeover(

@@ -6,6 +6,7 @@ import { JuteError } from '../../core/wire/jute.ts';
 import { OpCode, opName } from '../../core/wire/opCodes.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
 import { decodeTxn, peekTxnType } from '../../core/wire/txns.ts';
+import { pathText } from '../text/pathText.ts';
 import { peekFirstWrite } from './multiWrites.ts';
 import { forgetOldTxns } from './txnFacts.ts';
 import type { UndoLog } from '../timeline/undoLog.ts';
@@ -199,6 +200,6 @@ function decodeShortText(data: Uint8Array | null): string | null {
 /** `set /app/x 42` */
 export function formatTxnLabel({ action, path, value, excerpt, laterCount = 0 }: TxnLabel): string {
   const content = value ?? (excerpt === undefined ? null : `${excerpt}…`);
-  const text = [action, path, content].filter((part) => part !== null).join(' ');
+  const text = [action, path && pathText(path), content].filter((part) => part !== null).join(' ');
   return laterCount === 0 ? text : `${text} and ${laterCount} more`;
 }

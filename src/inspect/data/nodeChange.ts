@@ -1,6 +1,7 @@
 /** Classifies and describes the change to one znode between two moments. */
 
 import { decodeUtf8 } from '../../core/wire/utf8.ts';
+import { pathText } from '../../events/text/pathText.ts';
 import { aclText } from './aclText.ts';
 import { formatCount } from './formatCount.ts';
 import { nodeKind, type NodeState } from './nodeReport.ts';
@@ -38,10 +39,11 @@ export function changeKind(before: NodeState | null, after: NodeState | null): C
 
 /** Describes the change as a verb phrase, such as `created /a with “blue”`. */
 export function changeText(
-  path: string,
+  rawPath: string,
   before: NodeState | null,
   after: NodeState | null,
 ): string {
+  const path = pathText(rawPath);
   switch (changeKind(before, after)) {
     case 'created':
       return `created ${path} ${withData(after)}${kindText(after)}`;

@@ -5,6 +5,7 @@ import { keeperError } from '../../core/wire/errorMeanings.ts';
 import { sidOfSession } from '../../core/wire/ids.ts';
 import { OpCode, Xid } from '../../core/wire/opCodes.ts';
 import type { TxnLogEntry } from '../../core/wire/txns.ts';
+import { pathText } from '../../events/text/pathText.ts';
 import { formatCount } from './formatCount.ts';
 import { changeKind, changeText } from './nodeChange.ts';
 import type { NodeState } from './nodeReport.ts';
@@ -55,9 +56,9 @@ export function txnSentence(entry: TxnLogEntry | null, steps: readonly NodeStep[
     case OpCode.error:
       return `${who} sent a request that the leader rejected (${keeperError(txn.err).message}). Nothing changed.`;
     case OpCode.check:
-      return `${who} checked that ${txn.path} has version ${txn.version - 1}. Nothing changed.`;
+      return `${who} checked that ${pathText(txn.path)} has version ${txn.version - 1}. Nothing changed.`;
     case OpCode.deleteContainer:
-      return `The leader removed ${txn.path}: it was an empty container, or its TTL had expired.`;
+      return `The leader removed ${pathText(txn.path)}: it was an empty container, or its TTL had expired.`;
     case OpCode.reconfig:
       return `${who} reconfigured the ensemble (version ${txn.version}).`;
     case OpCode.multi:
@@ -87,7 +88,7 @@ const secondsText = (ms: number): string => formatCount(ms / 1_000, 'second');
 
 function deletedEphemeralsText(own: readonly NodeStep[]): string {
   if (own.length === 0) return '';
-  const named = own.slice(0, MAX_LISTED_STEPS).map(({ path }) => path);
+  const named = own.slice(0, MAX_LISTED_STEPS).map(({ path }) => pathText(path));
   return `. Its ephemeral znodes were deleted: ${listed(named, own.length)}`;
 }
 

@@ -1,36 +1,47 @@
-<!-- Two panes with a draggable divider: side by side, or one above the other on a narrow screen. -->
+<!-- Two panes with a draggable divider: by default side by side, or one above the other on a narrow screen. -->
 <script lang="ts">
   import { Pane, PaneGroup, PaneResizer } from 'paneforge';
-  import type { Snippet } from 'svelte';
+  import { type Snippet, untrack } from 'svelte';
   import { pageSize } from '../util/pageSize.svelte.ts';
 
   interface Props {
     first: Snippet;
     second: Snippet;
-    /** The first pane's initial share of the width. */
+    /** The first pane's share, until the user moves the divider. */
     firstPercent: number;
+    direction?: 'horizontal' | 'vertical';
+    /** The divider's name for screen readers. */
+    label?: string;
   }
 
-  const { first, second, firstPercent }: Props = $props();
+  const { first, second, firstPercent, direction, label = 'Resize the panels' }: Props = $props();
 
   const STACKED_PERCENT = 52;
   const MIN_PERCENT = 20;
 
   let firstPane: Pane | undefined = $state();
-  const percent = $derived(pageSize.isNarrow ? STACKED_PERCENT : firstPercent);
+  let applied: { readonly size: number; readonly isStacked: boolean } | undefined;
+  const isStacked = $derived(direction === undefined && pageSize.isNarrow);
+  const percent = $derived(isStacked ? STACKED_PERCENT : firstPercent);
 
   // Not `{#key}`: turning a phone must not discard what the panes hold.
   $effect(() => {
-    const size = percent;
-    const pane = firstPane;
-    const frame = requestAnimationFrame(() => pane?.resize(size));
+    const [size, pane] = [percent, firstPane];
+    const isTurned = applied?.isStacked !== isStacked;
+    const frame = requestAnimationFrame(() => {
+      if (!pane || (!isTurned && pane.getSize() !== applied?.size)) return;
+      pane.resize(size);
+      applied = { size: pane.getSize(), isStacked };
+    });
     return () => cancelAnimationFrame(frame);
   });
 </script>
 
-<PaneGroup class="split" direction={pageSize.isNarrow ? 'vertical' : 'horizontal'}>
-  <Pane bind:this={firstPane} defaultSize={percent} minSize={MIN_PERCENT}>{@render first()}</Pane>
-  <PaneResizer aria-label="Resize the panels" />
+<PaneGroup class="split" direction={direction ?? (isStacked ? 'vertical' : 'horizontal')}>
+  <Pane bind:this={firstPane} defaultSize={untrack(() => percent)} minSize={MIN_PERCENT}>
+    {@render first()}
+  </Pane>
+  <PaneResizer aria-label={label} />
   <Pane minSize={MIN_PERCENT}>{@render second()}</Pane>
 </PaneGroup>
 

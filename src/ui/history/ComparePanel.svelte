@@ -2,6 +2,7 @@
 <script lang="ts">
   import Crosshair from '@lucide/svelte/icons/crosshair';
   import type { Remote } from 'comlink';
+  import { pathText } from '../../events/text/pathText.ts';
   import { formatCount } from '../../inspect/data/formatCount.ts';
   import type { HistoryReport, TreeHistory } from '../../inspect/data/treeHistory.ts';
   import EmptyState from '../design/EmptyState.svelte';
@@ -112,7 +113,7 @@
             data-path={path}
             data-kind={kind}
           >
-            <span class="mono" translate="no">{path}</span>
+            <span class="mono" translate="no">{pathText(path)}</span>
             <ChangeMark {kind} />
           </button>
         </li>

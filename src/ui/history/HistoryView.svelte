@@ -181,7 +181,7 @@
     flex-direction: column;
     gap: var(--space-2);
     /* The dialog keeps its size while the content changes. */
-    height: clamp(26rem, 100dvh - 7.25rem, 48rem);
+    height: clamp(26rem, 100dvh - 7.25rem, 56rem);
   }
 
   .panel {

@@ -1,9 +1,11 @@
 <!-- The tree at one position of a log, with the selected znode's value and its history. -->
 <script lang="ts">
   import type { Remote } from 'comlink';
+  import { pathText } from '../../events/text/pathText.ts';
   import { formatCount } from '../../inspect/data/formatCount.ts';
   import type { HistoryReport, TreeHistory } from '../../inspect/data/treeHistory.ts';
   import Notice from '../design/Notice.svelte';
+  import SplitView from '../design/SplitView.svelte';
   import TreeList from '../znodes/TreeList.svelte';
   import ZnodeView from '../znodes/ZnodeView.svelte';
   import type { PastTree } from './pastTree.svelte.ts';
@@ -22,7 +24,7 @@
   const page = $derived(tree.page);
 </script>
 
-<div class="layout">
+{#snippet rows()}
   <div class="tree">
     <div class="row head muted small">
       <span class="grow" data-testid="history-counts">
@@ -35,6 +37,9 @@
     </div>
     <TreeList {tree} label="Znodes after this transaction" testid="past-tree" />
   </div>
+{/snippet}
+
+{#snippet selected()}
   <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls, so the keyboard must reach it) -->
   <div class="znode stack padded" tabindex="0" role="group" aria-label="Selected znode">
     {#if page?.node}
@@ -46,10 +51,20 @@
       <ZnodeView znode={page.node} />
     {:else if page !== null}
       <p class="muted" data-testid="node-missing">
-        <code translate="no">{tree.selectedPath}</code> did not exist at this point.
+        <code translate="no">{pathText(tree.selectedPath)}</code> did not exist at this point.
       </p>
     {/if}
   </div>
+{/snippet}
+
+<div class="layout">
+  <SplitView
+    first={rows}
+    second={selected}
+    firstPercent={42}
+    direction="horizontal"
+    label="Resize the tree and the value"
+  />
   <div class="history">
     <ZnodeHistory
       {history}
@@ -66,7 +81,7 @@
   .layout {
     display: grid;
     flex: 1;
-    grid-template: minmax(0, 4fr) minmax(0, 3fr) / minmax(0, 5fr) minmax(0, 6fr);
+    grid-template: minmax(0, 1fr) min(43%, 14rem) / minmax(0, 1fr);
     min-height: 18rem;
   }
 
@@ -92,11 +107,19 @@
   }
 
   .history {
-    grid-column: 1 / -1;
     border-top: 1px solid var(--border);
   }
 
   @container (width < 32rem) {
+    .layout > :global(.split),
+    .layout > :global(.split > [data-pane]) {
+      display: contents !important;
+    }
+
+    .layout > :global(.split > [data-pane-resizer]) {
+      display: none;
+    }
+
     .layout {
       flex: none;
       grid-template: 13rem auto auto / minmax(0, 1fr);

@@ -1,5 +1,6 @@
 <!-- A znode at two zxids: a line diff of its data, and its versions and ACL side by side. -->
 <script lang="ts">
+  import { pathText } from '../../events/text/pathText.ts';
   import { formatCount } from '../../inspect/data/formatCount.ts';
   import type { NodeReport } from '../../inspect/data/nodeReport.ts';
   import type { ZnodeDiff } from '../../inspect/data/treeHistory.ts';
@@ -35,7 +36,7 @@
   data-testid="difference"
 >
   <h3>
-    <span class="mono" translate="no">{diff.path}</span>
+    <span class="mono" translate="no">{pathText(diff.path)}</span>
     {#if diff.kind !== null}<ChangeMark kind={diff.kind} />{/if}
   </h3>
   {#if data.comparedBytes !== null}

@@ -1,6 +1,7 @@
 <!-- Every change to one znode, newest first. Selecting a change moves to its transaction. -->
 <script lang="ts">
   import type { Remote } from 'comlink';
+  import { pathText } from '../../events/text/pathText.ts';
   import { formatCount } from '../../inspect/data/formatCount.ts';
   import type { NodeHistory } from '../../inspect/data/nodeHistory.ts';
   import type { HistoryReport, TreeHistory } from '../../inspect/data/treeHistory.ts';
@@ -42,7 +43,7 @@
 </script>
 
 <section data-testid="znode-changes">
-  <h3>Changes to <span class="mono" translate="no">{path}</span></h3>
+  <h3>Changes to <span class="mono" translate="no">{pathText(path)}</span></h3>
   {#if changes?.path === path}
     {@const { lines, lineCount, before, childrenCount } = changes}
     <ol>

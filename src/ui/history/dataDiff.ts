@@ -1,7 +1,7 @@
 /** Compares the data of two znodes line by line, as JSON, text or hex. Pure. */
 
 import { diffArrays } from 'diff/lib/diff/array.js';
-import { hexOf, textOf } from '../znodes/contentViews.ts';
+import { hexOf, printableOf, readableTextOf, textOf } from '../znodes/contentViews.ts';
 
 export interface DiffLine {
   readonly mark: 'same' | 'added' | 'removed';
@@ -23,6 +23,8 @@ const MAX_EDIT_COUNT = 600;
 /** Equal lines shown around each difference. */
 const CONTEXT_LINES = 3;
 const MAX_SHOWN_BYTES = 64 * 1024;
+
+const HEX_LINE_LENGTH = 47;
 
 const NO_BYTES = new Uint8Array(0);
 
@@ -55,7 +57,7 @@ interface Sides {
 }
 
 function kindOf(left: Uint8Array, right: Uint8Array): DataDiff['as'] {
-  const texts = [textOf(left), textOf(right)];
+  const texts = [readableTextOf(left), readableTextOf(right)];
   if (texts.includes(null)) return 'hex';
   const isJson = texts.some((text) => prettyJson(text ?? '') !== null);
   const isAllJson = texts.every((text) => text === '' || prettyJson(text ?? '') !== null);
@@ -64,7 +66,10 @@ function kindOf(left: Uint8Array, right: Uint8Array): DataDiff['as'] {
 
 function linesOf(data: Uint8Array, as: DataDiff['as']): readonly string[] {
   if (data.length === 0) return [];
-  if (as === 'hex') return hexOf(data).split('\n');
+  if (as === 'hex') {
+    const lines = hexOf(data).split('\n');
+    return lines.map((line) => `${line.padEnd(HEX_LINE_LENGTH)}  ${printableOf(line)}`);
+  }
   const text = textOf(data) ?? '';
   return (as === 'json' ? (prettyJson(text) ?? text) : text).split('\n');
 }

@@ -2,12 +2,15 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { zxidFromString } from '../../core/wire/ids.ts';
+  import { pathText } from '../../events/text/pathText.ts';
   import type { InspectionReport } from '../../inspect/data/inspection.ts';
   import type { TxnRow } from '../../inspect/data/txnRow.ts';
   import Zxid from '../design/Zxid.svelte';
   import { listKeys } from '../util/listKeys.ts';
   import { uniformRows, VirtualList } from '../util/virtualList.svelte.ts';
   import { preciseTimeOfDay } from '../util/timeText.ts';
+  import { splitName } from '../znodes/nameParts.ts';
+  import ZnodeName from '../znodes/ZnodeName.svelte';
   import type { DirectoryState } from './directoryState.svelte.ts';
 
   interface Props {
@@ -133,9 +136,11 @@
         <span role="gridcell"><Zxid value={zxidFromString(row.zxid)} /></span>
         <span role="gridcell" class="time mono muted">{preciseTimeOfDay(row.time)}</span>
         <span role="gridcell" class="type truncate">{row.type}</span>
-        <span role="gridcell" class="truncate">
-          <span class="mono">{row.paths.join(' ')}</span>
-          <span class="muted">{row.summary}</span>
+        <span role="gridcell" class="content truncate">
+          {#if row.paths.length > 0}
+            <ZnodeName parts={splitName(row.paths.map(pathText).join(' '))} class="mono" />
+          {/if}
+          <span class="summary muted truncate">{row.summary}</span>
         </span>
       </div>
     {/each}
@@ -166,6 +171,16 @@
     gap: var(--space-3);
     align-items: center;
     padding-inline: var(--space-2);
+  }
+
+  .content {
+    display: flex;
+    gap: var(--space-1);
+    align-items: baseline;
+  }
+
+  .summary {
+    flex: 1;
   }
 
   .type {

@@ -5,6 +5,7 @@
   import { onMount, untrack } from 'svelte';
   import { generateDigest } from '../../core/tree/passwordDigest.ts';
   import { type ACL, Perms } from '../../core/wire/dataRecords.ts';
+  import { pathText } from '../../events/text/pathText.ts';
   import Dialog from '../design/Dialog.svelte';
   import ErrorText from '../design/ErrorText.svelte';
   import IconButton from '../design/IconButton.svelte';
@@ -79,7 +80,7 @@
 </script>
 
 <Dialog title="Edit ACL" {onclose} isSticky>
-  <code translate="no">{path}</code>
+  <code translate="no">{pathText(path)}</code>
   {#each entries as entry, index (index)}
     <div class="entry stack" data-testid="acl-entry">
       <div class="who">

@@ -23,6 +23,7 @@
     viewFor,
     writeContent,
   } from '../znodes/contentViews.ts';
+  import HexColumns from '../znodes/HexColumns.svelte';
   import { sameBytes } from './subtreeFile.ts';
   import type { SelectedZnode } from './treeState.svelte.ts';
 
@@ -34,16 +35,29 @@
     /** By path. The editor is removed while an unreadable znode is selected. */
     drafts: Map<string, Draft>;
     onsave: (data: Uint8Array) => Promise<boolean>;
+    /** Called when a value is shown that needs more than a few lines. */
+    onlongvalue?: () => void;
     heading?: Snippet;
     /** Buttons beside Save. */
     actions?: Snippet;
   }
 
-  const { znode, disabled, mayEdit = true, drafts, onsave, heading, actions }: Props = $props();
+  const {
+    znode,
+    disabled,
+    mayEdit = true,
+    drafts,
+    onsave,
+    onlongvalue,
+    heading,
+    actions,
+  }: Props = $props();
   const uid = $props.id();
 
   /** Laying out more text blocks the page for seconds, which can cost the tab its peer links and its session. */
   const MAX_SHOWN_LENGTH = 100_000;
+  /** More than three lines, or enough characters to wrap that often. */
+  const LONG_VALUE = /^(?:.*\n){3}|^[^]{150}/;
   const VIEW_NAMES = { text: 'Text', json: 'JSON', hex: 'Hex', gzip: 'Gzip' } as const;
 
   let chosen = $state.raw<{ readonly path: string; readonly view: ContentView } | null>(null);
@@ -110,6 +124,7 @@
       draft = converted ?? storedText();
       draftPath = base.path;
       drafts.delete(base.path);
+      if (LONG_VALUE.test(draft)) onlongvalue?.();
     });
   });
 
@@ -177,20 +192,22 @@
     {VIEW_NAMES[view]}<ChevronDown />
   </Menu>
 </div>
-<textarea
-  class="mono"
-  rows={draft === '' ? 1 : 2}
-  translate="no"
-  spellcheck="false"
-  autocapitalize="off"
-  placeholder="No data"
-  bind:value={draft}
-  oninput={() => (conversionProblem = null)}
-  readonly={!mayEdit || !content.ok || isTruncated}
-  aria-label="Data"
-  aria-invalid={problem !== null}
-  aria-describedby="{uid}-problem"
-  data-testid="data"></textarea>
+<HexColumns hex={view === 'hex' ? draft : null}>
+  <textarea
+    class="mono"
+    rows={draft === '' ? 1 : 2}
+    translate="no"
+    spellcheck="false"
+    autocapitalize="off"
+    placeholder="No data"
+    bind:value={draft}
+    oninput={() => (conversionProblem = null)}
+    readonly={!mayEdit || !content.ok || isTruncated}
+    aria-label="Data"
+    aria-invalid={problem !== null}
+    aria-describedby="{uid}-problem"
+    data-testid="data"></textarea>
+</HexColumns>
 <div class="notes small">
   <p id="{uid}-problem" class="error" role="status" data-testid="data-problem">
     {conversionProblem ?? problem ?? ''}

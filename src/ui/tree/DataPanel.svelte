@@ -16,8 +16,10 @@
   import Menu from '../design/Menu.svelte';
   import type { MenuItem } from '../design/menuItems.ts';
   import Notice from '../design/Notice.svelte';
+  import SplitView from '../design/SplitView.svelte';
   import { WorkState } from '../scheduling/work.svelte.ts';
   import type { SessionSource } from '../state/roomSessions.ts';
+  import { pageSize } from '../util/pageSize.svelte.ts';
   import TreeList from '../znodes/TreeList.svelte';
   import AclDialog from './AclDialog.svelte';
   import CompareDialog from './CompareDialog.svelte';
@@ -92,6 +94,19 @@
     untrack(() => search.retry());
   });
 
+  /** The editor's height in rem. The root is selected at first, and rarely has data. */
+  const EDITOR_REM = { emptyRoot: 8.25, short: 12.5, long: 28 } as const;
+  const MIN_TREE_PERCENT = 40;
+  let heightPixels = $state(0);
+  let isExpanded = $state(false);
+  /** Never reset, so that the rows do not jump while the user goes through long and short values. */
+  let hasShownLongValue = $state(false);
+  const treePercent = $derived.by(() => {
+    const isEmptyRoot = tree.znode?.path === '/' && tree.znode.stat.dataLength === 0;
+    const size = hasShownLongValue || isExpanded ? 'long' : isEmptyRoot ? 'emptyRoot' : 'short';
+    return Math.max(MIN_TREE_PERCENT, 100 - (100 * EDITOR_REM[size] * pageSize.rem) / heightPixels);
+  });
+
   function open(name: DialogName): void {
     // These two show the tree's `problem` as their own.
     if (name === 'create' || name === 'delete') tree.clearProblem();
@@ -159,7 +174,17 @@
     ZooKeeper serves reads and writes only while a majority of its servers is up.
   </EmptyState>
 {/if}
-<div class="data" hidden={!hasServed} data-testid="tree-view">
+<div class="data" hidden={!hasServed} bind:clientHeight={heightPixels} data-testid="tree-view">
+  <SplitView
+    first={browser}
+    second={selected}
+    firstPercent={treePercent}
+    direction="vertical"
+    label="Resize the tree and the editor"
+  />
+</div>
+
+{#snippet browser()}
   <div class="browser" style:--row-count={tree.rows.length}>
     <div class="toolbar">
       <form
@@ -210,6 +235,9 @@
     />
     <WatchList watches={tree.watches} onchoose={goTo} />
   </div>
+{/snippet}
+
+{#snippet selected()}
   <ZnodePanel
     {tree}
     {members}
@@ -220,8 +248,10 @@
     {onhistory}
     ondelete={() => open('delete')}
     onacl={() => open('acl')}
+    onlongvalue={() => (hasShownLongValue = true)}
+    bind:isExpanded
   />
-</div>
+{/snippet}
 
 {#if dialog === 'create'}
   <CreateDialog {tree} onclose={close} />
@@ -255,10 +285,21 @@
     display: flex;
     flex: 1 0 auto;
     flex-direction: column;
+    overflow: hidden auto;
+    border-bottom: 1px solid var(--border);
   }
 
   /* Too short for two panes: the whole tab scrolls. The tree grows with its rows until only the editor's heading shows. */
   @container data (height < 27rem) {
+    .data > :global(.split),
+    .data > :global(.split > [data-pane]) {
+      display: contents !important;
+    }
+
+    .data > :global(.split > [data-pane-resizer]) {
+      display: none;
+    }
+
     .browser > :global([role='tree']) {
       min-height: min(var(--row-count) * 1.875rem + var(--space-1), max(100cqh - 6rem, 5.625rem));
     }

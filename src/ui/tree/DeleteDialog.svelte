@@ -1,6 +1,7 @@
 <!-- Deletes the selected znode and its descendants. Says first how many there are and what Undo cannot restore. -->
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
+  import { pathText } from '../../events/text/pathText.ts';
   import Dialog from '../design/Dialog.svelte';
   import ErrorText from '../design/ErrorText.svelte';
   import { WorkState } from '../scheduling/work.svelte.ts';
@@ -54,7 +55,7 @@
 </script>
 
 <Dialog title="Delete this znode?" {onclose} isSticky={work.running !== null}>
-  <code translate="no">{path}</code>
+  <code translate="no">{pathText(path)}</code>
   <p data-testid="delete-count">
     {#if descendantCount === null}
       {tree.problem === null ? 'Counting its descendants…' : ''}

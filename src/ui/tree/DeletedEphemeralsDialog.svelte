@@ -1,5 +1,6 @@
 <!-- Lists the ephemeral znodes that were deleted with their sessions, and why each session ended. -->
 <script lang="ts">
+  import { pathText } from '../../events/text/pathText.ts';
   import Dialog from '../design/Dialog.svelte';
   import GlossaryText from '../design/GlossaryText.svelte';
   import { endingText, type SessionEnding } from '../state/sessionEndings.ts';
@@ -27,7 +28,7 @@
       <time class="mono muted">{timeOfDay(wallTimeMs)}</time>
       <div class="field">
         <p>
-          <code translate="no">{paths.slice(0, MAX_LISTED_COUNT).join(', ')}</code>
+          <code translate="no">{paths.slice(0, MAX_LISTED_COUNT).map(pathText).join(', ')}</code>
           {#if paths.length > MAX_LISTED_COUNT}… and {paths.length - MAX_LISTED_COUNT} more{/if}
         </p>
         <p class="muted small">{endingText(ending)}</p>

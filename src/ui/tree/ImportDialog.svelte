@@ -1,6 +1,7 @@
 <!-- Imports a subtree from a file, after a preview of what would change. -->
 <script lang="ts">
   import { untrack } from 'svelte';
+  import { pathText } from '../../events/text/pathText.ts';
   import Dialog from '../design/Dialog.svelte';
   import ErrorText from '../design/ErrorText.svelte';
   import FileButton from '../design/FileButton.svelte';
@@ -151,7 +152,7 @@
         <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls, so the keyboard must reach it) -->
         <pre tabindex="0" translate="no">{plan.steps
             .slice(0, MAX_SHOWN_STEPS)
-            .map(({ kind, path }) => `${COMMANDS[kind]} ${path}`)
+            .map(({ kind, path }) => `${COMMANDS[kind]} ${pathText(path)}`)
             .join('\n')}</pre>
       {/if}
       {#if plan.steps.length > MAX_SHOWN_STEPS}

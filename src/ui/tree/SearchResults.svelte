@@ -1,5 +1,6 @@
 <!-- The znodes that match the search, above the tree. -->
 <script lang="ts">
+  import { pathText } from '../../events/text/pathText.ts';
   import ErrorText from '../design/ErrorText.svelte';
   import WorkBar from '../scheduling/WorkBar.svelte';
   import type { SearchResult, ZnodeSearch } from './znodeSearch.svelte.ts';
@@ -40,7 +41,7 @@
     {/if}
     <ul translate="no" data-testid="search-results">
       {#each paths as path (path)}
-        <li><button class="pick mono" onclick={() => onchoose(path)}>{path}</button></li>
+        <li><button class="pick mono" onclick={() => onchoose(path)}>{pathText(path)}</button></li>
       {/each}
     </ul>
   </div>

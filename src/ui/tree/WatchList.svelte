@@ -3,6 +3,7 @@
   import BellRing from '@lucide/svelte/icons/bell-ring';
   import Eye from '@lucide/svelte/icons/eye';
   import X from '@lucide/svelte/icons/x';
+  import { pathText } from '../../events/text/pathText.ts';
   import IconButton from '../design/IconButton.svelte';
   import { timeOfDay } from '../util/timeText.ts';
   import type { OneShotWatches } from './oneShotWatches.svelte.ts';
@@ -18,7 +19,9 @@
 </script>
 
 {#snippet link(path: string)}
-  <button class="link mono truncate" translate="no" onclick={() => onchoose(path)}>{path}</button>
+  <button class="link mono truncate" translate="no" onclick={() => onchoose(path)}>
+    {pathText(path)}
+  </button>
 {/snippet}
 
 <div class={['watches small', { hasAny: hasPast || watches.pending.length > 0 }]}>

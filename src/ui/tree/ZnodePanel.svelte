@@ -28,15 +28,28 @@
     onhistory: (path: string) => void;
     ondelete: () => void;
     onacl: () => void;
+    onlongvalue: () => void;
+    /** Whether the stat and ACL are in view. */
+    isExpanded: boolean;
   }
 
-  const { tree, members, sessions, canWrite, mayEdit, canRead, onhistory, ondelete, onacl }: Props =
-    $props();
+  let {
+    tree,
+    members,
+    sessions,
+    canWrite,
+    mayEdit,
+    canRead,
+    onhistory,
+    ondelete,
+    onacl,
+    onlongvalue,
+    isExpanded = $bindable(),
+  }: Props = $props();
 
   const drafts = new Map<string, Draft>();
   let pane: HTMLElement;
   let details: HTMLElement;
-  let isExpanded = $state(false);
   let acl = $state('');
 
   const znode = $derived(tree.znode);
@@ -99,11 +112,7 @@
   </button>
 {/snippet}
 
-<section
-  bind:this={pane}
-  class={{ isExpanded, isEmptyRoot: znode?.path === '/' && znode.stat.dataLength === 0 }}
-  aria-label="Selected znode"
->
+<section bind:this={pane} class={{ isExpanded }} aria-label="Selected znode">
   <div class="editor">
     {#if znode === null}
       {@render heading()}
@@ -116,6 +125,7 @@
         {mayEdit}
         {drafts}
         onsave={(data) => tree.save(data)}
+        {onlongvalue}
         {heading}
         {actions}
       />
@@ -151,45 +161,33 @@
 
 <style>
   section {
-    --editor-height: 13.25rem;
-
     position: relative;
+    display: flex;
     flex: none;
-    height: var(--editor-height);
+    flex-direction: column;
     overflow-y: auto;
-    border-top: 1px solid var(--border);
     container-type: inline-size;
   }
 
-  /* The root is selected at first, and rarely has data. */
-  .isEmptyRoot {
-    --editor-height: 8.25rem;
+  .editor {
+    --min-value-height: 3.5rem;
+
+    display: flex;
+    flex: 1 0 100%;
+    flex-direction: column;
+    gap: var(--space-2);
+    padding: 0 0.875rem var(--space-3);
   }
 
-  .isExpanded {
-    --editor-height: 9.25rem;
-
-    flex: 0 1 auto;
-    height: auto;
-    min-height: 13.25rem;
+  :where(.isExpanded) .editor {
+    flex-basis: 0;
   }
 
   @container data (height < 27rem) {
-    section,
-    .isExpanded {
-      --editor-height: 9.25rem;
-
-      flex: none;
-      height: auto;
+    .editor {
+      flex-basis: 9.25rem;
+      padding-top: var(--space-2);
     }
-  }
-
-  .editor {
-    display: flex;
-    flex-direction: column;
-    gap: var(--space-2);
-    min-height: calc(var(--editor-height) - 1px);
-    padding: var(--space-2) 0.875rem var(--space-3);
   }
 
   .details {

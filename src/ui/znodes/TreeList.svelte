@@ -3,9 +3,12 @@
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import { untrack } from 'svelte';
   import { parentPath } from '../../core/tree/paths.ts';
+  import { pathText } from '../../events/text/pathText.ts';
   import { listKeys } from '../util/listKeys.ts';
   import { uniformRows, VirtualList } from '../util/virtualList.svelte.ts';
+  import { splitName } from './nameParts.ts';
   import type { ShownTree } from './treeRows.ts';
+  import ZnodeName from './ZnodeName.svelte';
 
   interface Props {
     tree: ShownTree;
@@ -39,6 +42,7 @@
 
   const { from: firstIndex, height } = $derived(list);
   const rows = $derived(tree.rows.slice(list.from, list.to));
+  const names = $derived(rows.map(({ name }) => pathText(name)));
   const selectedIndex = $derived(tree.rows.indexOf(tree.selectedPath));
   const selectedRow = $derived(tree.rows.at(selectedIndex));
 
@@ -136,6 +140,9 @@
     {#each rows as { path, name, level, expanded, childCount, ...row }, index (path)}
       {@const mark = tree.markOf?.(path) ?? null}
       {@const summary = tree.summaryOf?.(path) ?? null}
+      {@const shownName = pathText(name)}
+      {@const parts = splitName(shownName, names)}
+      {@const count = childCount ? childCount.toLocaleString('en') : null}
       <!-- svelte-ignore a11y_click_events_have_key_events (the tree handles the keys) -->
       <div
         id="{uid}-{firstIndex + index}"
@@ -149,6 +156,7 @@
         ]}
         role="treeitem"
         tabindex="-1"
+        aria-label={parts.length > 1 ? [shownName, count, mark].filter(Boolean).join(' ') : null}
         aria-describedby="{uid}-{firstIndex + index}-tag {uid}-{firstIndex + index}-preview"
         aria-level={level}
         aria-setsize={row.setSize}
@@ -175,14 +183,12 @@
         >
           {#if childCount !== 0}<ChevronRight />{/if}
         </button>
-        <span class="name truncate" translate="no">{name}</span>
-        {#if childCount !== null && childCount > 0}
-          <span class="count muted" title="Children">{childCount.toLocaleString('en')}</span>
-        {/if}
+        <ZnodeName {parts} class="name" />
+        {#if count !== null}<span class="count muted" title="Children">{count}</span>{/if}
         <!-- The tag and the preview describe the row, but are not part of its name. -->
         <span
           id="{uid}-{firstIndex + index}-tag"
-          class="tag"
+          class="tag truncate"
           hidden={summary?.tag === undefined}
           aria-hidden="true"
         >
@@ -242,11 +248,11 @@
     rotate: 90deg;
   }
 
-  .name {
+  .znode :global(.name) {
     font-weight: 550;
   }
 
-  .removed .name {
+  .removed :global(.name) {
     color: var(--danger);
     text-decoration: line-through;
   }

@@ -1,6 +1,7 @@
 <!-- A znode's path, with its version and size. -->
 <script lang="ts">
   import type { Stat } from '../../core/wire/dataRecords.ts';
+  import { pathText } from '../../events/text/pathText.ts';
   import { sizeText } from '../util/sizeText.ts';
 
   interface Props {
@@ -13,7 +14,7 @@
 </script>
 
 <div>
-  <h2 class="mono" translate="no" data-testid={testid}>{path}</h2>
+  <h2 class="mono" translate="no" data-testid={testid}>{pathText(path)}</h2>
   {#if stat !== undefined}
     <span class="muted small">version {stat.version} · {sizeText(stat.dataLength)}</span>
   {/if}

@@ -3,7 +3,8 @@
   import type { NodeReport } from '../../inspect/data/nodeReport.ts';
   import FactList from '../design/FactList.svelte';
   import { statFacts } from '../util/statFacts.ts';
-  import { hexOf, textOf } from './contentViews.ts';
+  import { hexOf, readableTextOf } from './contentViews.ts';
+  import HexColumns from './HexColumns.svelte';
   import ZnodeHeading from './ZnodeHeading.svelte';
 
   interface Props {
@@ -12,12 +13,12 @@
 
   const { znode }: Props = $props();
 
-  const MAX_HEX_BYTES = 1_024;
+  const MAX_HEX_BYTES = 4_096;
   /** Laying out more text would block the page for seconds. */
   const MAX_TEXT_LENGTH = 20_000;
 
   const data = $derived(znode.data ?? new Uint8Array());
-  const decoded = $derived(textOf(data));
+  const decoded = $derived(readableTextOf(data));
   const text = $derived(decoded ?? hexOf(data.subarray(0, MAX_HEX_BYTES)));
   const hiddenCount = $derived(
     decoded === null ? data.length - MAX_HEX_BYTES : decoded.length - MAX_TEXT_LENGTH,
@@ -34,11 +35,13 @@
   {#if data.length === 0}
     <pre class="muted" data-testid="node-at-data">{znode.data === null ? 'null' : '(empty)'}</pre>
   {:else}
-    <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls, so the keyboard must reach it) -->
-    <pre tabindex="0" translate="no" data-testid="node-at-data">{text.slice(
-        0,
-        MAX_TEXT_LENGTH,
-      )}</pre>
+    <HexColumns hex={decoded === null ? text : null}>
+      <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls, so the keyboard must reach it) -->
+      <pre tabindex="0" translate="no" data-testid="node-at-data">{text.slice(
+          0,
+          MAX_TEXT_LENGTH,
+        )}</pre>
+    </HexColumns>
   {/if}
   {#if hiddenCount > 0}
     <p class="muted small">
@@ -50,11 +53,13 @@
 
 <style>
   .stack {
+    --max-value-height: 24rem;
+
     gap: var(--space-2);
   }
 
   pre {
-    max-height: 12rem;
+    max-height: var(--max-value-height);
     padding: var(--space-2) var(--space-3);
     overflow: auto;
     border-radius: var(--radius);

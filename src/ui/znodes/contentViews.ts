@@ -36,7 +36,7 @@ const encoder = new TextEncoder();
 /** The most readable view for `data`. */
 export function viewFor(data: Uint8Array): ContentView {
   if (isGzip(data)) return 'gzip';
-  const text = textOf(data);
+  const text = readableTextOf(data);
   if (text === null) return 'hex';
   return /^\s*[[{]/.test(text) && jsonProblem(text) === null ? 'json' : 'text';
 }
@@ -119,6 +119,13 @@ export function hexOf(data: Uint8Array): string {
   return lines.join('\n');
 }
 
+/** The printable bytes of each line of hex digits, with a dot for any other. A line that is not valid stays empty. */
+export function printableOf(hex: string): string {
+  const characterOf = (byte: number): string =>
+    byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '·';
+  return hex.replaceAll(/.+/g, (line) => Array.from(bytesOfHex(line) ?? [], characterOf).join(''));
+}
+
 const HEX_PROBLEM = 'Enter pairs of hex digits (0-9, a-f). Whitespace is ignored.';
 
 function bytesOfHex(text: string): Uint8Array | null {
@@ -151,6 +158,12 @@ export function textOf(data: Uint8Array): string | null {
     if (error instanceof TypeError) return null;
     throw error;
   }
+}
+
+/** Null also for UTF-8 with control characters, such as a protobuf message of small numbers. */
+export function readableTextOf(data: Uint8Array): string | null {
+  const text = textOf(data);
+  return text === null || /[\0-\x08\x0e-\x1a\x1c-\x1f]/.test(text) ? null : text;
 }
 
 /** The decompressed bytes, or why that failed. */

@@ -4,6 +4,7 @@ import { errorMessage } from '../../core/base/errors.ts';
 import { InvitePermissionError } from '../../platform/browser/openClient.ts';
 import { UnreadableReply } from '../../client/outstanding.ts';
 import { ErrorCode, hasCode, KeeperError } from '../../core/wire/errorCodes.ts';
+import { pathText } from '../../events/text/pathText.ts';
 import { isCancelled } from '../scheduling/work.svelte.ts';
 
 /** Resolves with null if `task` succeeds, or else with the error message. */
@@ -39,7 +40,7 @@ export const isConnectionLoss = (error: unknown): boolean =>
 export function describeError(error: unknown): string {
   if (isCancelled(error)) return 'Cancelled. Changes made so far were kept.';
   if (!(error instanceof KeeperError)) return errorMessage(error);
-  const path = error.path ?? 'the znode';
+  const path = pathText(error.path ?? 'the znode');
   switch (error.code) {
     case ErrorCode.ConnectionLoss:
       if (error instanceof UnreadableReply) return sentenceOf(error);

@@ -46,6 +46,13 @@ it('labels it without the events of single writes too', async () => {
   expect(formatTxnLabel(await labelOf(JOB, ({ event }) => isRare(event)))).toBe('set /jobs');
 });
 
+it.each([
+  ['/lock-0000000112', /…112$/],
+  ['/a ', /a␣$/],
+])('tells %j from its neighbours in a narrow cell', async (path, end) => {
+  expect(fitLabel(await labelOf([Op.create(path, '')]), 7.7)).toMatch(end);
+});
+
 it('keeps a job’s number in a narrow cell', async () => {
   expect(fitLabel(await labelOf(JOB), 7.7)).toContain('done=1042');
 });

@@ -48,7 +48,10 @@ describe('a comparison of data', () => {
   test('compares binary data as hex', () => {
     const diff = dataDiff(new Uint8Array([0xff, 1]), bytes('a'));
     expect(diff.as).toBe('hex');
-    expect(diff.lines.map(({ text }) => text)).toEqual(['ff 01', '61']);
+    expect(diff.lines.map(({ text }) => text.split(/ {2,}/))).toEqual([
+      ['ff 01', '··'],
+      ['61', 'a'],
+    ]);
   });
 
   test('leaves out equal lines far from any change, and counts them', () => {

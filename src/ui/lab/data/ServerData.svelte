@@ -2,6 +2,7 @@
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
   import type { Attachment } from 'svelte/attachments';
+  import { pathText } from '../../../events/text/pathText.ts';
   import ErrorText from '../../design/ErrorText.svelte';
   import type { LabState } from '../labState.svelte.ts';
   import { hasReached } from '../runPosition.ts';
@@ -100,7 +101,9 @@
                 highlight: lab.cluster.highlight.paths?.includes(path),
               }}
             >
-              <th scope="row" class="mono truncate" title={path} translate="no">{path}</th>
+              <th scope="row" class="mono truncate" title={path} translate="no">
+                {pathText(path)}
+              </th>
               {#each sids as sid (sid)}
                 {@const value = data[runningSids.indexOf(sid)]}
                 {#if value === undefined}

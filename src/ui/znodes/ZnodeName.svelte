@@ -1,0 +1,36 @@
+<!-- A name or path on one line of a flex row. If it does not fit, it loses the parts that do not identify it. -->
+<script lang="ts">
+  import type { NamePart } from './nameParts.ts';
+
+  interface Props {
+    parts: readonly NamePart[];
+    class?: string;
+  }
+
+  const { parts, class: className }: Props = $props();
+
+  const columns = $derived(
+    parts.map(({ isKept }) => (isKept ? 'max-content' : 'minmax(2em, max-content)')).join(' '),
+  );
+</script>
+
+<span
+  class={['parts', className]}
+  style:grid-template-columns={columns}
+  title={parts.length > 1 ? parts.map(({ text }) => text).join('') : null}
+  translate="no"
+>
+  {#each parts as { text }, index (index)}<span class="truncate">{text}</span>{/each}
+</span>
+
+<style>
+  .parts {
+    display: grid;
+    /* It gives way first. A fraction of a pixel less would already give its neighbour an ellipsis. */
+    flex-shrink: 1000000;
+  }
+
+  .truncate {
+    white-space: pre;
+  }
+</style>
