@@ -56,6 +56,7 @@ export default defineConfig({
     project('demanding', { testIgnore: THIRD_PARTY, grep: DEMANDING, grepInvert: DURABILITY }),
     project('durability', { testIgnore: THIRD_PARTY, grep: DURABILITY, retries: 0 }),
     project('third-party', { testMatch: THIRD_PARTY }),
+    project('solr', { testMatch: 'solr/*.spec.ts', retries: 0 }),
   ],
   globalSetup: './test/browser/harness/buildPages.ts',
   // Starting three tabs is slow on a busy machine. A passing test never waits for these timeouts.

@@ -17,6 +17,8 @@ export const ZOOKEEPER_POM = fileURLToPath(
 
 export const KAFKA_POM = fileURLToPath(new URL('../../test/kafka/pom.xml', import.meta.url));
 
+export const SOLR_POM = fileURLToPath(new URL('../../test/solr/pom.xml', import.meta.url));
+
 /** Named after the pom's content, so a changed pom is downloaded again. */
 export const jarFolder = (pom) =>
   join(CACHE, createHash('sha256').update(readFileSync(pom)).digest('hex').slice(0, 16));

@@ -1,7 +1,7 @@
 /** The Debian packages that the slow suites need, each with a file that shows it is installed. */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { downloadJars, KAFKA_POM, ZOOKEEPER_POM } from './mavenJars.mjs';
+import { downloadJars, KAFKA_POM, SOLR_POM, ZOOKEEPER_POM } from './mavenJars.mjs';
 
 const ZOOKEEPER = {
   'default-jre-headless': '/usr/bin/java',
@@ -65,7 +65,7 @@ const PATRONI = {
   'util-linux': ZOOKEEPER['util-linux'],
 };
 
-const KAFKA = {
+const JAVA_APPLICATIONS = {
   'default-jdk-headless': LANGUAGES['default-jdk-headless'],
   maven: ZOOKEEPER.maven,
   'util-linux': ZOOKEEPER['util-linux'],
@@ -99,7 +99,8 @@ function namespaceProblem() {
 /** Each returns why a suite cannot run on this machine, or undefined if it can. */
 export const REQUIREMENTS = {
   zookeeper: () => packageProblem(ZOOKEEPER) ?? downloadJars(ZOOKEEPER_POM),
-  kafka: () => packageProblem(KAFKA) ?? downloadJars(KAFKA_POM),
+  kafka: () => packageProblem(JAVA_APPLICATIONS) ?? downloadJars(KAFKA_POM),
+  solr: () => packageProblem(JAVA_APPLICATIONS) ?? downloadJars(SOLR_POM),
   languages: () => packageProblem(LANGUAGES),
   patroni: () => packageProblem(PATRONI),
   namespaces: () => packageProblem(NETWORKS) ?? namespaceProblem(),

@@ -219,6 +219,13 @@ const TABLE = {
     needs: 'kafka node',
     command: vitest('kafka'),
   },
+  solr: {
+    purpose: 'two SolrCloud 9.10 nodes on three tabs',
+    tiers: RELEASE,
+    needs: 'solr app node chromium',
+    command: 'playwright test --project=solr',
+    isAlone: true,
+  },
   browser: {
     purpose: 'any browser spec, such as test/browser/room/room.spec.ts',
     needs: BROWSER,
