@@ -214,7 +214,7 @@ function describeOutOfReach({ members, mayInjectFaults }: RoomView): HintText | 
 
 const PARTITION_HINT: HintText = {
   title: 'Watch both sides',
-  text: 'Their pings will time out. Only a majority can have a leader.',
+  text: 'Their pings will time out. Only a majority can commit, or elect a leader.',
 };
 
 function isLeaderPartitioned({ members, faults }: RoomView): boolean {
