@@ -2,12 +2,9 @@
  * Checks the built bundles against `browsers.json`, with ESLint's own rules and MDN's compatibility data.
  * eslint-plugin-compat knows neither static methods such as `AbortSignal.any` nor the methods of instances.
  */
-import { createRequire } from 'node:module';
-import semver from 'semver';
+import { AUDIENCE_CHUNKS, browsers, compatData, isSupported } from './browserSupport.js';
 
-const require = createRequire(import.meta.url);
-const { api, javascript } = require('@mdn/browser-compat-data');
-const browsers = require('./browsers.json');
+const { api, javascript } = compatData;
 
 /** Used only after a check that they exist. */
 const GUARDED = [
@@ -71,17 +68,6 @@ const MEMBERS = TYPES.flatMap(([type, members]) =>
   })),
 );
 
-const isSupported = ({ __compat: { support } }, versions) =>
-  Object.entries(versions).every(([browser, version]) =>
-    [support[browser]].flat().some((entry) => {
-      const added = semver.coerce(entry.version_added);
-      const removed = semver.coerce(entry.version_removed);
-      const oldest = semver.coerce(version);
-      if (added === null || entry.flags || entry.prefix || entry.alternative_name) return false;
-      return semver.lte(added, oldest) && (removed === null || semver.gt(removed, oldest));
-    }),
-  );
-
 /** Experimental features have many everyday names, and TypeScript does not know them anyway. */
 const isInEveryEngine = (feature) =>
   isSupported(feature, { safari: '999', chrome: '999', firefox: '999' });
@@ -129,11 +115,8 @@ export default [
     linterOptions: { reportUnusedDisableDirectives: 'off' },
     rules: rulesFor(browsers.app),
   },
-  // Chunks are named after the pages that load them (scripts/vite/pageChunks.ts).
   {
-    files: [
-      '**/{*audience*,common-*,index-*,rolldown-runtime-*,PhoneDemo-*,colours-*,participant-*,queue-*}.js',
-    ],
+    files: [(file) => AUDIENCE_CHUNKS.test(file)],
     rules: rulesFor(browsers.audience),
   },
 ];

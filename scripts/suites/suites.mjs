@@ -179,6 +179,13 @@ const TABLE = {
     command: 'eslint --config scripts/config/eslint.bundles.js dist/app dist/browser',
     isOneTest: true,
   },
+  'compat-css': {
+    purpose: 'the style sheets, against the same browsers',
+    tiers: GATE,
+    needs: 'app',
+    command: 'node scripts/suites/checkCss.mjs',
+    isOneTest: true,
+  },
   size: {
     purpose: 'the download size of the pages',
     tiers: GATE,

@@ -112,8 +112,6 @@
 
   /* Covers the first screen. The rest of the page moves below it. */
   .filled {
-    position: absolute;
-    inset: 0 0 auto;
     height: 100dvh;
     border-radius: 0;
     background: var(--colour);
@@ -121,8 +119,15 @@
     forced-color-adjust: none;
   }
 
-  :global(main):has(> .filled) {
-    padding-top: 100dvh;
+  @supports selector(:has(*)) {
+    .filled {
+      position: absolute;
+      inset: 0 0 auto;
+    }
+
+    :global(main):has(> .filled) {
+      padding-top: 100dvh;
+    }
   }
 
   .filled.holding div {

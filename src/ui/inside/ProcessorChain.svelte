@@ -67,24 +67,26 @@
 
   .chains {
     --gap: 1rem;
+    --span: var(--columns);
 
-    display: grid;
-    grid-template-columns: repeat(var(--columns), minmax(0, 1fr));
-    column-gap: var(--gap);
     font-size: var(--text-xs);
     line-height: 1.35;
   }
 
+  .chains,
   ol,
   .log {
     display: grid;
     grid-column: 1 / -1;
-    grid-template-columns: subgrid;
+    grid-template-columns: repeat(var(--span), minmax(0, 1fr));
+    column-gap: var(--gap);
     margin: 0;
     padding: 0;
   }
 
   .log {
+    --span: calc(var(--columns) - var(--log-column) + 1);
+
     grid-column-start: var(--log-column);
   }
 
@@ -149,6 +151,7 @@
     top: calc(50% - 0.5em);
     right: calc(100% + 1px);
     width: var(--gap);
+    content: '→';
     content: '→' / '';
   }
 
@@ -161,10 +164,12 @@
     .branch li::after {
       bottom: calc(100% + 0.5rem);
       left: var(--space-3);
+      content: '↓';
       content: '↓' / '';
     }
 
     .branch li:last-child::after {
+      content: '↑';
       content: '↑' / '';
     }
   }
@@ -198,6 +203,7 @@
     li + li::before {
       top: calc(-1 * var(--gap));
       right: 50%;
+      content: '↓';
       content: '↓' / '';
     }
 

@@ -41,9 +41,7 @@
   }
 
   li {
-    display: grid;
-    grid-column: 1 / -1;
-    grid-template-columns: subgrid;
+    display: contents;
   }
 
   .time {
