@@ -78,7 +78,7 @@
     if (
       isActive &&
       heightPixels > 0 &&
-      shown.length > 0 &&
+      matching.length > 0 &&
       untrack(() => isFollowing && !isReading)
     )
       scrollToNewest();
