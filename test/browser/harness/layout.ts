@@ -26,7 +26,7 @@ export function findLayoutProblems(): string[] {
     const mayTruncate = element.closest('.truncate, [translate=no]') !== null;
     for (let parent: Element | null = element; parent !== null; parent = parent.parentElement) {
       const { overflowX, overflowY, position, display } = getComputedStyle(parent);
-      if (overflowX !== 'visible' && display !== 'inline') {
+      if (overflowX !== 'visible' && display !== 'inline' && display !== 'contents') {
         const inside = intersect(box, parent.getBoundingClientRect());
         const isCutX = inside.left - box.left + box.right - inside.right > TOLERANCE_PX;
         const isCutY = inside.top - box.top + box.bottom - inside.bottom > TOLERANCE_PX;

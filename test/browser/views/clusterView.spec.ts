@@ -108,7 +108,8 @@ test.describe('in a healthy room', () => {
     await page.keyboard.press('Escape');
     await card(page, sid).getByTestId('explain-server').click();
     await expect(page.getByTestId('why-server')).toContainText('Peer links');
-    await expect(page.getByTestId('inside-processors')).toHaveCount(0);
+    await expect(page.getByTestId('processor-Proposal')).toBeVisible();
+    await expect(page.getByTestId('inside-processors')).not.toContainText('peak');
     await page.keyboard.press('Escape');
   });
 
@@ -334,7 +335,7 @@ test('an observer shows the progress of other observers, though it has no link t
 }) => {
   const { url, pages } = await openRoom(context, appUrl, 1);
   const observers = [await openTab(context, url), await openTab(context, url)] as const;
-  await Promise.all(observers.map(showViews));
+  await Promise.all(observers.map((page) => showViews(page)));
   await Promise.all(observers.map(serving));
   for (const path of ['/one', '/two']) {
     await write(pages[0] ?? observers[0], path, 'x');

@@ -40,6 +40,10 @@ const names = (text: string): string[] =>
 const firstColumn = (text: string): string =>
   [...text.matchAll(/^\| ([^|]*`[^|]*)\|/gm)].map((found) => found[1]).join(' ');
 
+/** The names that the table of aliases lists for these owners, such as `Ensemble.` or ` in a status`. */
+const aliases = (pattern: RegExp): string[] =>
+  matches(page.slice(page.indexOf('| Alias ')), pattern);
+
 /** What the first block of signatures in the section declares. */
 const declared = (text: string): string[] =>
   [...(/```ts\n([\s\S]*?)```/.exec(text)?.[1] ?? '').matchAll(/^(?:static )?(\w+)(?=[(:])/gm)].map(
@@ -95,7 +99,7 @@ function storedKeys(): string[] {
       .replace(/\$\{(\w+)\}/, '<$1>');
   };
   const keys = sources.flatMap((source) =>
-    matches(source, /localStorage\.setItem\((?:this\.#)?(\w+)/g)
+    matches(source, /(?<!function )tryToKeep\((?:this\.#)?(\w+)/g)
       // A function that takes the key as a parameter stores each of its file's keys.
       .flatMap((name) =>
         source.includes(`(${name}: string`) ? matches(source, /const (\w+_KEY) =/g) : [name],
@@ -159,8 +163,12 @@ describe('the page on the API', () => {
 
   test('lists the fields of status() and members()', () => {
     const { status, members } = automation();
-    expect(fieldsOf('AutomationStatus')).toEqual(Object.keys(status()));
-    expect(fieldsOf('AutomationMember')).toEqual(Object.keys(members()[0] ?? {}));
+    const [ofStatus, ofMember] = [
+      [...fieldsOf('AutomationStatus'), ...aliases(/^\| `(\w+)` in a status/gm)],
+      [...fieldsOf('AutomationMember'), ...aliases(/^\| `(\w+)` in [^|]*a member/gm)],
+    ];
+    expect(ofStatus.sort()).toEqual(Object.keys(status()).sort());
+    expect(ofMember.sort()).toEqual(Object.keys(members()[0] ?? {}).sort());
   });
 
   test('numbers the servers the same way in every answer', () => {
@@ -174,7 +182,10 @@ describe('the page on the API', () => {
     const client = new Set(declared(section('## The client')));
     const members = new Set([...membersOf(ZooKeeper), ...membersOf(NodeZooKeeper)]);
     expect([...client].sort()).toEqual([...members].sort());
-    const ensemble = declared(section('## `tabkeeper/testing`'));
+    const ensemble = [
+      ...declared(section('## `tabkeeper/testing`')),
+      ...aliases(/^\| `Ensemble\.(\w+)/gm),
+    ];
     expect(ensemble.sort()).toEqual(membersOf(Ensemble).sort());
     const tabs = declared(section('## `tabkeeper/playwright`'));
     expect(tabs.sort()).toEqual(
