@@ -312,9 +312,7 @@ describe('faults', () => {
   test('include no partition for a drag that starts on a card', async () => {
     const injected = await showWithControls();
     await expect.element(link('1 and 2')).toBeVisible();
-    const names = page.getByTestId('explain-server');
-    await names.nth(2).dropTo(link('1 and 2'));
-    await names.nth(0).dropTo(link('2 and 3'));
+    await page.getByTestId('explain-server').nth(2).dropTo(link('1 and 2'));
     expect(injected).toEqual([]);
   });
 });

@@ -41,8 +41,8 @@
   }
 
   onMount(() => {
-    // The button that opened the replay is gone. A replay that opens by itself leaves the focus where it is.
-    if (!player.request.isAutomatic || document.activeElement === document.body)
+    // The button that opened the replay is gone. A replay that opens by itself takes the keys, unless a field has them.
+    if (!player.request.isAutomatic || !document.activeElement?.matches('input, textarea'))
       playButton.focus({ preventScroll: true });
   });
 </script>
