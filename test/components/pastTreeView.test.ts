@@ -33,5 +33,8 @@ test('a collapsed znode can be expanded only if it has children', async () => {
   });
   await expect.element(row('zookeeper')).toHaveAttribute('aria-expanded', 'false');
   await row('zookeeper').dblClick();
+  await expect.element(row('quota')).toBeInTheDocument();
+  // A scroll that renders no other rows must not cancel the request for these.
+  page.getByRole('tree').element().dispatchEvent(new Event('scroll'));
   await expect.element(row('quota')).not.toHaveAttribute('aria-expanded');
 });

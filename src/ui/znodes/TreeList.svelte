@@ -68,13 +68,14 @@
 
   // A throttle, not a debounce: constant writes must not postpone it forever.
   let settleTimer: ReturnType<typeof setTimeout> | undefined;
-  $effect(() => {
+  function reportRowsSoon(): void {
     if (rows.length === 0) return;
     settleTimer ??= setTimeout(() => {
       settleTimer = undefined;
       tree.setVisibleRows?.(rows);
     }, SETTLE_MS);
-  });
+  }
+  $effect(reportRowsSoon);
   $effect(() => () => clearTimeout(settleTimer));
 
   export function focus(): void {
@@ -85,6 +86,8 @@
     clearTimeout(settleTimer);
     settleTimer = undefined;
     list.onscroll();
+    // A short scroll renders no other rows.
+    reportRowsSoon();
   }
 
   async function go(index: number): Promise<void> {
