@@ -116,7 +116,7 @@ export default [
     rules: rulesFor(browsers.app),
   },
   {
-    files: [(file) => AUDIENCE_CHUNKS.test(file)],
+    files: [['**/*.js', (file) => AUDIENCE_CHUNKS.test(file)]],
     rules: rulesFor(browsers.audience),
   },
 ];
