@@ -17,12 +17,12 @@ export default [
     name: "First view of a room: page, styles and the server's Worker",
     path: [...filesOf('room'), `${app}/assets/worker-*.js`],
     gzip: true,
-    limit: '275 kB',
+    limit: '280 kB',
   },
   {
     name: "An audience's phone",
     path: filesOf('audience'),
     gzip: true,
-    limit: '90 kB',
+    limit: '94 kB',
   },
 ];

@@ -18,7 +18,7 @@
 
 <ul class="stack" data-testid="answer-bars">
   {#each options as option, index (index)}
-    {@const count = counts[index] ?? 0}
+    {const count = $derived(counts[index] ?? 0)}
     <li class={{ right: index === right }}>
       <div class="row">
         <span class="name">{option}</span>

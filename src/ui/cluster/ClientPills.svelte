@@ -20,12 +20,13 @@
 </script>
 
 {#each clients as { id, label, server: sid, isConnected, status, isFailed, timeout, colour, hasLock } (id)}
-  {@const box = layout.clients.boxes.get(id)}
-  {@const server = layout.servers.find((each) => each.sid === sid)}
-  {@const shape =
-    colour !== undefined && layout.clients.shape === 'stacked' ? 'name' : layout.clients.shape}
+  {const box = $derived(layout.clients.boxes.get(id))}
+  {const server = $derived(layout.servers.find((each) => each.sid === sid))}
+  {const shape = $derived(
+    colour !== undefined && layout.clients.shape === 'stacked' ? 'name' : layout.clients.shape,
+  )}
   {#if box !== undefined && server !== undefined}
-    {@const size = { width: distance(box, server), height: 0 }}
+    {const size = $derived({ width: distance(box, server), height: 0 })}
     <span
       class={['line', { broken: !isConnected }]}
       style={boxStyle(boxAt(pointAt([box, server], 0.5), size))}

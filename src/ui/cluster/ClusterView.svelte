@@ -135,7 +135,7 @@
 <!-- A dot has no room for its button and menu, so its details have them. -->
 {#snippet dotActions()}
   {#if selected !== undefined}
-    {@const action = actionOf(selected.server, selected.status.isRunning)}
+    {const action = $derived(actionOf(selected.server, selected.status.isRunning))}
     {@render serverMenu(selected.server, true)}
     {#if action !== null}<SeatButton {action} />{/if}
   {/if}
@@ -175,8 +175,8 @@
     />
     <ul aria-label="Servers" data-testid="members">
       {#each diagram.servers as { server, status, lines } (server.sid)}
-        {@const box = layout.servers.find(({ sid }) => sid === server.sid)}
-        {@const wait = server.picture?.finalizeWait ?? null}
+        {const box = $derived(layout.servers.find(({ sid }) => sid === server.sid))}
+        {const wait = $derived(server.picture?.finalizeWait ?? null)}
         {#if box !== undefined}
           <ServerCard
             {server}
@@ -228,7 +228,7 @@
 {/if}
 
 {#if selected !== undefined}
-  {@const { sid } = selected.server}
+  {const { sid } = $derived(selected.server)}
   <ServerDetails
     {cluster}
     server={selected.server}
@@ -244,7 +244,7 @@
       : undefined}
   />
 {:else if selection?.type === 'link'}
-  {@const { low, high } = selection}
+  {const { low, high } = $derived(selection)}
   <LinkDetails
     {cluster}
     {low}

@@ -22,7 +22,7 @@
   <h2>The change needs both quorums</h2>
   <div class="groups">
     {#each groups as { name, members } (name)}
-      {@const count = members.countVoters(acks)}
+      {const count = $derived(members.countVoters(acks))}
       <div class="group" data-testid="quorum">
         <p>
           <b>{name}</b>
@@ -39,7 +39,7 @@
         </p>
         <ul translate="no">
           {#each members.voters as sid (sid)}
-            {@const hasAcked = acks.includes(sid)}
+            {const hasAcked = $derived(acks.includes(sid))}
             <li
               class={{ acked: hasAcked }}
               title={hasAcked ? `Server ${sid} has acknowledged the change` : `Server ${sid}`}

@@ -146,8 +146,8 @@
 
 <div aria-hidden="true" {@attach onScreen.attach}>
   {#each pills.keys() as flight (pills.get(flight) ?? flight)}
-    {@const pill = pills.get(flight) ?? null}
-    {@const fraction = fractionOf(flight)}
+    {const pill = $derived(pills.get(flight) ?? null)}
+    {const fraction = $derived(fractionOf(flight))}
     {#if pill !== null}
       <MessagePill
         pill={fraction === null ? pill : { ...pill, ...pointAt(pill.path, fraction) }}

@@ -17,18 +17,23 @@
 </script>
 
 {#each links as link (`${link.from.sid}-${link.to.sid}`)}
-  {@const { from, to, state, fault } = link}
-  {@const path = pathBetween(from, to)}
-  {@const tag = tags.get(link)}
+  {const { from, to, state, fault } = $derived(link)}
+  {const path = $derived(pathBetween(from, to))}
+  {const tag = $derived(tags.get(link))}
   {#if path !== null}
-    {@const box = boxAt(pointAt(path, 0.5), { width: distance(...path), height: TARGET_HEIGHT })}
-    {@const style = `${boxStyle(box)};rotate:${angleOf(path)}rad`}
+    {const box = $derived(
+      boxAt(pointAt(path, 0.5), { width: distance(...path), height: TARGET_HEIGHT }),
+    )}
+    {const style = $derived(`${boxStyle(box)};rotate:${angleOf(path)}rad`)}
     {#if state === null}
       <span class={['line', 'missing', { faulty: fault !== null }]} {style}></span>
     {:else}
       <button
-        class={['line', state, { faulty: fault !== null, leader: link.hasLeader }]}
-        class:slow={fault === 'slow'}
+        class={[
+          'line',
+          state,
+          { faulty: fault !== null, slow: fault === 'slow', leader: link.hasLeader },
+        ]}
         {style}
         aria-label="Link between servers {from.sid} and {to.sid}: {fault ?? state}"
         aria-haspopup="dialog"

@@ -101,7 +101,7 @@
     <button onclick={() => session && share(session)} data-testid="share-code">Share</button>
   {/snippet}
   {#if session !== null}
-    {@const current = session}
+    {const current = $derived(session)}
     {#key session}
       <CodeWorkspace {session} {idleReplay}>
         {#snippet notices()}
@@ -111,7 +111,7 @@
             </Notice>
           {/if}
           {#if current.shared !== null}
-            {@const hasDraft = loadDraft(current.exercise.id) !== null}
+            {const hasDraft = $derived(loadDraft(current.exercise.id) !== null)}
             <Notice data-testid="shared-code">
               This code is from a link. It runs only when you start it.
               {#snippet actions()}

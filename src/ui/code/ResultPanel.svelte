@@ -60,7 +60,7 @@
       <p>
         <InlineCode text={run.detail} />
         {#if run.line !== null && !isStale}
-          {@const { line } = run}
+          {const line = $derived(run.line)}
           <button class="link" onclick={() => onshowline(line)}>Line {line}</button>
         {/if}
       </p>
@@ -92,7 +92,7 @@
     {/if}
   </div>
   {#if run.type === 'running' && run.job.mode === 'search'}
-    {@const count = run.progress?.run ?? 0}
+    {const count = $derived(run.progress?.run ?? 0)}
     <progress max={session.options.runs} value={count} aria-label="Runs"></progress>
     <p class="small muted" data-testid="search-progress">
       {format(count)} of {formatCount(session.options.runs, 'run')}.

@@ -119,7 +119,7 @@
       {@render heading('Who does the work?', LOCK)}
       <ol data-testid="demo-queue">
         {#each queue.slice(0, MAX_ROW_COUNT) as contender, index (contender.path)}
-          {@const ahead = queue[index - 1]}
+          {const ahead = $derived(queue[index - 1])}
           <li class={{ holder: ahead === undefined }} data-name={contender.name}>
             {@render avatar(contender)}
             <b class="truncate" translate="no">{contender.name}</b>

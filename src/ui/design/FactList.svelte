@@ -15,7 +15,7 @@
 <div class="facts">
   <dl data-testid={testId}>
     {#each facts as [name, value] (name)}
-      {@const term = findTerm(name)}
+      {const term = $derived(findTerm(name))}
       <div>
         <dt>
           {#if term === null}{name}{:else}<GlossaryTerm {term} text={name} />{/if}

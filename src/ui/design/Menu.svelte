@@ -59,7 +59,7 @@
         {@render entries(item.items)}
       </DropdownMenu.Group>
     {:else}
-      {@const common = { disabled: item.isDisabled ?? false, 'data-testid': item.testid }}
+      {const common = $derived({ disabled: item.isDisabled ?? false, 'data-testid': item.testid })}
       {#if 'items' in item}
         <DropdownMenu.Sub>
           <DropdownMenu.SubTrigger {...common}>

@@ -19,7 +19,7 @@
     {#if isFrozen}<Snowflake />{/if}{fallback}
   </span>
 {:else}
-  {@const { icon: Glyph, label, color } = ROLES[state]}
+  {const { icon: Glyph, label, color } = $derived(ROLES[state])}
   <span class="badge" style:color="var({color})" style:background="var({color}-soft)">
     <Glyph />{label}
   </span>

@@ -28,7 +28,7 @@
   {#await index}
     <p class="muted" role="status">Searching…</p>
   {:then search}
-    {@const hits = search(query)}
+    {const hits = $derived(search(query))}
     <p class="muted" role="status">
       {hits.length === 0 ? `Nothing matches “${query}”.` : `The best matches for “${query}”:`}
     </p>

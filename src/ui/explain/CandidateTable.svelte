@@ -36,7 +36,7 @@
   </thead>
   <tbody>
     {#each candidates as vote (vote.leader)}
-      {@const isWinner = vote.leader === winner.leader}
+      {const isWinner = $derived(vote.leader === winner.leader)}
       <tr>
         <th scope="row">Server {vote.leader}</th>
         {#each COLUMNS as [field] (field)}

@@ -81,7 +81,7 @@
       {/each}
     </ol>
     {#if page?.txn}
-      {@const { type, session, cxid, file, offset, sid } = page.txn}
+      {const { type, session, cxid, file, offset, sid } = $derived(page.txn)}
       <FactList
         facts={[
           ['type', type],

@@ -67,8 +67,8 @@
     </thead>
     <tbody>
       {#each FIELDS as [name, read] (name)}
-        {@const [before, after] = [diff.before, diff.after].map((znode) =>
-          znode === null ? '–' : read(znode),
+        {const [before, after] = $derived(
+          [diff.before, diff.after].map((znode) => (znode === null ? '–' : read(znode))),
         )}
         <tr>
           <th scope="row" class="muted">{name}</th>

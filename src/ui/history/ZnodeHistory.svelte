@@ -45,7 +45,7 @@
 <section data-testid="znode-changes">
   <h3>Changes to <span class="mono" translate="no">{pathText(path)}</span></h3>
   {#if changes?.path === path}
-    {@const { lines, lineCount, before, childrenCount } = changes}
+    {const { lines, lineCount, before, childrenCount } = $derived(changes)}
     <ol>
       {#each lines as line (line.moment)}
         <li>

@@ -91,8 +91,8 @@
 {:else if result.incident.span === null}
   <div class="panel alone"><TabStrip label="Details" tabs={[DIAGNOSIS_TAB, FILES_TAB]} /></div>
 {:else}
-  {@const { replay } = result}
-  {@const { cluster } = replay}
+  {const { replay } = $derived(result)}
+  {const { cluster } = $derived(replay)}
   <Workspace
     {cluster}
     hasLogs={false}
@@ -105,7 +105,7 @@
   >
     {#snippet headline()}{#key cluster}<Headline {cluster} />{/key}{/snippet}
     {#snippet diagram()}
-      {@const record = replay.currentRecord}
+      {const record = $derived(replay.currentRecord)}
       {#key cluster}
         <ClusterView {cluster} links={replay.links} absenceLabels={ABSENCE_LABELS} />
       {/key}
@@ -113,7 +113,7 @@
         {#if record === null}
           <span class="muted">No log line yet</span>
         {:else}
-          {@const location = record.place}
+          {const location = $derived(record.place)}
           <Popover label="Log lines" side="top" width="44rem">
             {#snippet trigger(props)}
               <button

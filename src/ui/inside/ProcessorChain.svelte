@@ -21,7 +21,7 @@
 {#snippet chain(stages: readonly Stage[], label: string)}
   <ol aria-label={label}>
     {#each stages as { name, suffix, text, queue, isApacheOnly } (name)}
-      {@const length = queue && queues[queue]}
+      {const length = $derived(queue && queues[queue])}
       <li
         class={{ busy: (length?.count ?? 0) > 0, apache: isApacheOnly }}
         title={isCompact ? text : undefined}

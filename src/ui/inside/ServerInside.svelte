@@ -65,8 +65,8 @@
 {#if error !== null}
   <ErrorText>{error}</ErrorText>
 {:else if shown !== null}
-  {@const { processors } = shown}
-  {@const election = shown.election.filter(({ peer }) => sids.includes(peer))}
+  {const { processors } = $derived(shown)}
+  {const election = $derived(shown.election.filter(({ peer }) => sids.includes(peer)))}
   <section data-testid="inside-processors">
     <header>
       <h3>Request processors</h3>

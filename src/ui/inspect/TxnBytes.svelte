@@ -48,7 +48,7 @@
     </dl>
     <p class="bytes mono">
       {#each bytes as byte, offset (offset)}
-        {@const field = fieldByOffset[offset] ?? -1}
+        {const field = $derived(fieldByOffset[offset] ?? -1)}
         <span class={{ odd: field % 2 === 1, hovered: field === hoveredField }} {...hover(field)}>
           {byte.toString(16).padStart(2, '0')}
         </span>

@@ -118,7 +118,7 @@
 >
   <div style:height="{list.totalHeight}rem" translate="no">
     {#each directory.rows as row, index (row.index)}
-      {@const at = directory.firstRow + index}
+      {const at = $derived(directory.firstRow + index)}
       <!-- svelte-ignore a11y_click_events_have_key_events (the grid handles the keys) -->
       <div
         id="txn:{row.index}"

@@ -83,7 +83,7 @@
 </script>
 
 {#snippet footer(partition: (sid: number) => void)}
-  {@const small = pageSize.isNarrow}
+  {const small = $derived(pageSize.isNarrow)}
   <button
     class={{ small }}
     disabled={leader === undefined}

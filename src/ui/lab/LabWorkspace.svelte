@@ -90,7 +90,7 @@
 {/snippet}
 
 {#snippet headline()}
-  {@const { error, undoable } = session}
+  {const { error, undoable } = $derived(session)}
   <Headline {cluster} {message} why={message?.tone === 'danger' ? violation : undefined} />
   <div class="notices">
     {#if error !== null}

@@ -56,7 +56,7 @@
 <div class="scroll" bind:this={list}>
   <ol data-testid="run" translate="no">
     {#each shown as { timeMs, eventCount, command }, index (firstIndex + index)}
-      {@const commandCount = firstIndex + index + 1}
+      {const commandCount = $derived(firstIndex + index + 1)}
       <li class={{ later: commandCount > executedCount }}>
         <button
           class="pick"

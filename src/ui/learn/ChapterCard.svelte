@@ -53,7 +53,7 @@
           </li>
         {/each}
         {#each chapter.challenges as { id, name, task } (id)}
-          {@const score = progress.getScore(id)}
+          {const score = $derived(progress.getScore(id))}
           <li>
             <a class="button small" href={challengeFragment(id)} title={task}>
               {#if score === null}<Flag />{:else}{@render check('challenge-solved')}{/if}

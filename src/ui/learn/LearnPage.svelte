@@ -36,7 +36,7 @@
 {#snippet overview(error: string | null)}<CourseOverview {error} onfile={openFile} />{/snippet}
 
 {#snippet builtInLesson(id: string, stepIndex: number)}
-  {@const entry = findLesson(id)}
+  {const entry = $derived(findLesson(id))}
   {#if entry === null}
     {@render overview(`There is no lesson “${id}”. Choose one below.`)}
   {:else}
@@ -56,7 +56,7 @@
   {:else if route.kind === 'lesson'}
     {@render builtInLesson(route.id, route.stepIndex)}
   {:else if route.kind === 'ownLesson'}
-    {@const { encodedText, stepIndex } = route}
+    {const { encodedText, stepIndex } = $derived(route)}
     {#await decompressFromLink(encodedText).then(parseLesson) then lesson}
       <LessonPage
         {lesson}
@@ -69,9 +69,11 @@
       {@render overview(errorMessage(error))}
     {/await}
   {:else if route.kind === 'challenge'}
-    {@const { id, encodedRun } = route}
-    {@const chapter = CHAPTERS.find(({ challenges }) => challenges.some((each) => each.id === id))}
-    {@const challenge = chapter?.challenges.find((each) => each.id === id)}
+    {const { id, encodedRun } = $derived(route)}
+    {const chapter = $derived(
+      CHAPTERS.find(({ challenges }) => challenges.some((each) => each.id === id)),
+    )}
+    {const challenge = $derived(chapter?.challenges.find((each) => each.id === id))}
     {#if chapter === undefined || challenge === undefined}
       {@render overview(`There is no challenge “${id}”. Choose one below.`)}
     {:else}

@@ -189,7 +189,9 @@
     <colgroup>
       <col style:width="{NAME_REM}rem" />
       {#each columns as { column }, index (index)}
-        {@const padding = groups.find(({ lastIndex }) => lastIndex === index)?.padding ?? 0}
+        {const padding = $derived(
+          groups.find(({ lastIndex }) => lastIndex === index)?.padding ?? 0,
+        )}
         <col style:width="{widthOf(column) + padding}rem" />
       {/each}
       <col />
@@ -202,7 +204,7 @@
             {#if epoch === null}
               <td></td>
             {:else}
-              {@const leader = groupRem < FULL_EPOCH_LABEL_REM ? null : leaderOf(epoch)}
+              {const leader = $derived(groupRem < FULL_EPOCH_LABEL_REM ? null : leaderOf(epoch))}
               <th scope="col" colspan={columnCount} style:color={epochColor(epoch)}>
                 Epoch {epoch}{leader === null ? '' : ` · led by server ${leader}`}
               </th>

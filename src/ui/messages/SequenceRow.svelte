@@ -20,10 +20,10 @@
 </script>
 
 {#if row.type === 'message'}
-  {@const [from, to] = [lanes.x(row.from), lanes.x(row.to)]}
-  {@const end = lanes.endOf(row)}
-  {@const label = formatMessageLabel(row)}
-  {@const width = Math.min(textWidth(label, FONT_REM, true), lanes.width - 2 * INSET_REM)}
+  {const [from, to] = $derived([lanes.x(row.from), lanes.x(row.to)])}
+  {const end = $derived(lanes.endOf(row))}
+  {const label = $derived(formatMessageLabel(row))}
+  {const width = $derived(Math.min(textWidth(label, FONT_REM, true), lanes.width - 2 * INSET_REM))}
   <div class="message" style:--color="var(--{row.kind})" title={explainMessage(row)}>
     <div
       class="label truncate"
@@ -41,7 +41,7 @@
     ></i>
   </div>
 {:else}
-  {@const sentence = describeMarkRow(row.record)}
+  {const sentence = $derived(describeMarkRow(row.record))}
   <div class="event">
     <p
       class={{ major: sentence?.weight === 'turn' }}

@@ -105,7 +105,7 @@
         title="Its ballot box: the latest vote that it has from each server"
       >
         {#each voters as voter (voter)}
-          {@const candidate = ballots.get(voter)}
+          {const candidate = $derived(ballots.get(voter))}
           {#key candidate}
             <li
               class={{

@@ -216,7 +216,7 @@
       </div>
       <ul aria-label="Servers" data-testid="members">
         {#each cards as { server, box } (server.sid)}
-          {@const waitMs = step.waitsMs?.get(server.sid) ?? 0}
+          {const waitMs = $derived(step.waitsMs?.get(server.sid) ?? 0)}
           {#snippet timeout()}<ReplayTimeout {waitMs} stepMs={player.stepMs} />{/snippet}
           <ReplayCard
             timeout={waitMs > 0 ? timeout : undefined}

@@ -46,7 +46,7 @@
       {#if evidence.kind === 'note'}
         <p>{evidence.text}</p>
       {:else}
-        {@const deciding = FIELDS.findIndex(({ field }) => field === evidence.decidedBy)}
+        {const deciding = $derived(FIELDS.findIndex(({ field }) => field === evidence.decidedBy))}
         <table>
           <thead>
             <tr>
@@ -71,7 +71,7 @@
               <tr>
                 <th scope="row">{label}</th>
                 {#each FIELDS as { field }, at (field)}
-                  {@const wins = at === deciding && row === evidence.rows.length - 1}
+                  {const wins = $derived(at === deciding && row === evidence.rows.length - 1)}
                   <td class={{ wins, muted: deciding >= 0 && at > deciding }}>
                     {#if field === 'zxid'}<Zxid value={vote.zxid} />{:else}{field === 'sid'
                         ? vote.leader

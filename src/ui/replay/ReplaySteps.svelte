@@ -36,7 +36,7 @@
   </header>
   <ol bind:this={list}>
     {#each player.replay.steps as step, index (index)}
-      {@const processors = findProcessors(step)}
+      {const processors = $derived(findProcessors(step))}
       <li>
         <button
           class={['pick', { ahead: index > player.index }]}

@@ -44,8 +44,8 @@
       data-testid={health && 'members'}
     >
       {#each seats as { x, y }, index (index)}
-        {@const member = members[index]}
-        {@const state = member?.presence === 'here' ? member.state : null}
+        {const member = $derived(members[index])}
+        {const state = $derived(member?.presence === 'here' ? member.state : null)}
         <li
           class={{ up: state !== null }}
           style:--x={x}

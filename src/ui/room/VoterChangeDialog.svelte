@@ -51,7 +51,7 @@
 <Dialog {title} {onclose} testid="voter-change">
   <p>{effect}</p>
   {#if preview !== null}
-    {@const outlooks = [preview.before, preview.after]}
+    {const outlooks = $derived([preview.before, preview.after])}
     <table>
       <thead>
         <tr><td></td><th scope="col">Now</th><th scope="col">After</th></tr>

@@ -34,7 +34,7 @@
   {/if}
   <ul aria-label="Files">
     {#each report.files as { name, kind, holds, sizeBytes, verdict } (name)}
-      {@const { icon: Icon, label } = VERDICTS[verdict]}
+      {const { icon: Icon, label } = $derived(VERDICTS[verdict])}
       <li data-testid="file" data-verdict={verdict}>
         <span class={verdict} role="img" aria-label={label} title={label}><Icon /></span>
         <span class="grow">

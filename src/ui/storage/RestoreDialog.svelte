@@ -128,10 +128,8 @@
         <ErrorText testid="restore-refusal" alert={false}>{plan.refusal}</ErrorText>
       {/if}
       {#if restored !== null}
-        {@const { kind, isLossy, summary, details } = predictRestoreEffect(
-          restored,
-          status,
-          members,
+        {const { kind, isLossy, summary, details } = $derived(
+          predictRestoreEffect(restored, status, members),
         )}
         {#if undoFiles === null}
           <Notice tone="info" role={null}>

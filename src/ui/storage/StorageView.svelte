@@ -108,7 +108,7 @@
     {#if files.length > 0}
       <ul aria-label="Files">
         {#each files as { name, kind, description, sizeBytes, recordCount } (name)}
-          {@const Icon = ICONS[kind]}
+          {const Icon = $derived(ICONS[kind])}
           <li data-testid="stored-file" data-name={name} data-kind={kind}>
             <span class="glyph {kind}"><Icon /></span>
             <span class="grow">

@@ -23,7 +23,7 @@
     {#if endings.length === 0}That has not happened since this tab was opened.{/if}
   </p>
   {#each endings as ending (ending.sessionId)}
-    {@const { paths, wallTimeMs } = ending}
+    {const { paths, wallTimeMs } = $derived(ending)}
     <div class="ending">
       <time class="mono muted">{timeOfDay(wallTimeMs)}</time>
       <div class="field">

@@ -98,7 +98,7 @@
     {#if file === null}
       <span class="muted">An export from Tabkeeper, ZooNavigator or zkui</span>
     {:else}
-      {@const { znodes, root } = file.subtree}
+      {const { znodes, root } = $derived(file.subtree)}
       <span data-testid="import-chosen">
         <code translate="no">{file.name}</code>:
         {znodes.length === 1 ? '1 znode' : `${znodes.length.toLocaleString('en')} znodes`} from

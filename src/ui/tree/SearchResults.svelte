@@ -24,7 +24,7 @@
 </script>
 
 {#if search.result !== null}
-  {@const { paths, status, unreadableCount, problem } = search.result}
+  {const { paths, status, unreadableCount, problem } = $derived(search.result)}
   <div class="results small">
     <WorkBar work={search.work} />
     {#if problem !== null}

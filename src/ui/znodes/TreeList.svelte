@@ -141,11 +141,11 @@
 >
   <div class="rows" style:height="{list.totalHeight}rem">
     {#each rows as { path, name, level, expanded, childCount, ...row }, index (path)}
-      {@const mark = tree.markOf?.(path) ?? null}
-      {@const summary = tree.summaryOf?.(path) ?? null}
-      {@const shownName = pathText(name)}
-      {@const parts = splitName(shownName, names)}
-      {@const count = childCount ? childCount.toLocaleString('en') : null}
+      {const mark = $derived(tree.markOf?.(path) ?? null)}
+      {const summary = $derived(tree.summaryOf?.(path) ?? null)}
+      {const shownName = $derived(pathText(name))}
+      {const parts = $derived(splitName(shownName, names))}
+      {const count = $derived(childCount ? childCount.toLocaleString('en') : null)}
       <!-- svelte-ignore a11y_click_events_have_key_events (the tree handles the keys) -->
       <div
         id="{uid}-{firstIndex + index}"

@@ -124,8 +124,8 @@
     </div>
   {/if}
   {#each names as name (name)}
-    {@const client = lab.clients.find((each) => each.name === name) ?? newClient(name)}
-    {@const retry = retryCommand(client)}
+    {const client = $derived(lab.clients.find((each) => each.name === name) ?? newClient(name))}
+    {const retry = $derived(retryCommand(client))}
     <div
       class={['client', { highlight: lab.cluster.highlight.clients?.includes(name) }]}
       role="group"

@@ -105,7 +105,7 @@
                 {pathText(path)}
               </th>
               {#each sids as sid (sid)}
-                {@const value = data[runningSids.indexOf(sid)]}
+                {const value = $derived(data[runningSids.indexOf(sid)])}
                 {#if value === undefined}
                   <td class="muted truncate" title="This server has no data in memory">down</td>
                 {:else}

@@ -69,7 +69,7 @@
       </button>
     </div>
     {#if result !== null}
-      {@const { violation, isOn, isOver } = result}
+      {const { violation, isOn, isOver } = $derived(result)}
       {#if violation !== null}
         <Notice tone="danger" data-testid="violation">
           {describeViolation(violation)}

@@ -51,8 +51,8 @@
   <section class="field">
     <h3>Recent runs</h3>
     {#each recent as saved (saved)}
-      {@const { setup, commands } = saved.run}
-      {@const latest = commands.slice(-PREVIEW_COUNT).map(({ command }) => command)}
+      {const { setup, commands } = $derived(saved.run)}
+      {const latest = $derived(commands.slice(-PREVIEW_COUNT).map(({ command }) => command))}
       <button class="pick" onclick={() => restore(saved)} data-testid="recent-run">
         <span class="row">
           <span class="grow">

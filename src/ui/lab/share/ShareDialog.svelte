@@ -55,7 +55,7 @@
   {#await sharing}
     <p role="status">Preparing the run…</p>
   {:then { text, link }}
-    {@const hasLink = disks === undefined && link.length <= LONGEST_LINK_LENGTH}
+    {const hasLink = $derived(disks === undefined && link.length <= LONGEST_LINK_LENGTH)}
     {#if hasLink}
       <div class="row">
         <input

@@ -111,8 +111,8 @@
     {:else}
       <div class="branches">
         {#each lab.branches.all as branch (branch.id)}
-          {@const outcome = whatIf.outcomes.get(branch.run)}
-          {@const command = firstCommandAfterFork(branch)}
+          {const outcome = $derived(whatIf.outcomes.get(branch.run))}
+          {const command = $derived(firstCommandAfterFork(branch))}
           <button
             class="pick"
             aria-current={branch.id === lab.branches.current ? 'true' : undefined}

@@ -138,7 +138,9 @@
 {/snippet}
 
 {#snippet chain()}
-  {@const server = reader.snapshot?.servers.find(({ sid }) => sid === reader.step?.chainSid)}
+  {const server = $derived(
+    reader.snapshot?.servers.find(({ sid }) => sid === reader.step?.chainSid),
+  )}
   {#if server?.processors}
     <section class="chain">
       <h2>Inside server {server.sid} ({server.processors.mode})</h2>

@@ -21,7 +21,7 @@
 <div class="question" role="group" aria-labelledby={id}>
   <h2 {id}>{question.text.replaceAll('`', '')}</h2>
   {#each question.answers as answer (answer)}
-    {@const isRevealed = chosen !== null && answer.isRight}
+    {const isRevealed = $derived(chosen !== null && answer.isRight)}
     <button
       class={{ right: isRevealed }}
       aria-pressed={answer === chosen}

@@ -70,7 +70,7 @@
             {/each}
           </th>
           {#each servers as { sid, isDown, isServing }, index (sid)}
-            {@const each = copies[index]}
+            {const each = $derived(copies[index])}
             <td class={{ muted: !isServing }}>
               {#if each !== undefined}{@render copy(each, isDown)}{/if}
             </td>
@@ -83,7 +83,7 @@
         <tr data-variable={name}>
           <th scope="row"><code translate="no">{name}</code></th>
           {#each servers as { sid, variables: values } (sid)}
-            {@const value = values.get(name) ?? '–'}
+            {const value = $derived(values.get(name) ?? '–')}
             <td>
               {#key value}<span class="value mono" translate="no">{value}</span>{/key}
             </td>
