@@ -1,5 +1,6 @@
 /** A browser that is too old, or whose storage stalls or is lost. All are imitated in Chromium. */
 
+import type { Page } from '@playwright/test';
 import { newLink, read, serving, write } from '../../../src/testing/playwright/tabs.ts';
 import { expect, test } from '../harness/servers.ts';
 
@@ -22,23 +23,41 @@ function loseStorage(): void {
   };
 }
 
+async function writeToLostStorage(page: Page): Promise<void> {
+  for (const worker of page.workers()) await worker.evaluate(loseStorage);
+  await page.evaluate(
+    () => void Promise.allSettled([globalThis.tabkeeper?.client.create('/b', '')]),
+  );
+}
+
+/** The page asks for its host with HEAD, and loads its code with GET. */
+const hideHost = (page: Page) =>
+  page.route('**/assets/*', (route) =>
+    route.request().method() === 'HEAD' ? route.abort() : route.continue(),
+  );
+
+test('lost storage does not reload a page whose host is unreachable', async ({ page, appUrl }) => {
+  await page.goto(appUrl + newLink(1));
+  await serving(page);
+  await hideHost(page);
+  await Promise.all([page.waitForEvent('requestfailed'), writeToLostStorage(page)]);
+  await expect(page.getByText('lost the connection to its storage').first()).toBeVisible();
+  expect(
+    await page.evaluate(() => sessionStorage.getItem('tabkeeper/storageReloadedAt')),
+  ).toBeNull();
+});
+
 test('lost storage reloads the page once, and after that is explained', async ({
   page,
   appUrl,
 }) => {
-  const writeToLostStorage = async (): Promise<void> => {
-    for (const worker of page.workers()) await worker.evaluate(loseStorage);
-    await page.evaluate(
-      () => void Promise.allSettled([globalThis.tabkeeper?.client.create('/b', '')]),
-    );
-  };
   await page.goto(appUrl + newLink(1));
   await serving(page);
   await write(page, '/a', 'kept');
-  await Promise.all([page.waitForEvent('load'), writeToLostStorage()]);
+  await Promise.all([page.waitForEvent('load'), writeToLostStorage(page)]);
   await serving(page);
   expect(await read(page, '/a')).toBe('kept');
-  await writeToLostStorage();
+  await writeToLostStorage(page);
   await expect(page.getByText('lost the connection to its storage').first()).toBeVisible();
 });
 
@@ -63,6 +82,11 @@ test('a start that waits for storage says so, until the storage answers', async 
   await expect(page.getByTestId('storage-stalled')).toContainText(
     'Waiting for the browser’s storage',
   );
+  await expect(page.getByTestId('storage-stalled').getByRole('button')).toHaveText('Reload');
+  await hideHost(page);
+  await page.reload();
+  await expect(page.getByTestId('storage-stalled')).toContainText('Do not reload');
+  await expect(page.getByTestId('storage-stalled').getByRole('button')).toHaveCount(0);
   await blocker.close();
   await serving(page);
   await expect(page.getByTestId('storage-stalled')).toBeHidden();

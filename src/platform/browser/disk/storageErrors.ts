@@ -34,7 +34,7 @@ export function explainStorageError(error: unknown): StorageFailure {
     return {
       isFull: false,
       message:
-        'The browser has lost the connection to its storage. Reload the page to continue with the stored data.',
+        'The browser has lost the connection to its storage. To continue with the stored data, reload the page once its address can be reached.',
     };
   }
   const failed = `The browser's storage failed: ${name} ${message}`.trim();
