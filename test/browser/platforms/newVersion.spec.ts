@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Page } from '@playwright/test';
-import { newLink, openTab, serving } from '../harness/room.ts';
+import { newLink, openTab, openWithoutViews, serving } from '../harness/room.ts';
 import { expect, test as base } from '../harness/servers.ts';
 import { type RestartableServer, startRestartableServer } from '../harness/restartableServer.ts';
 
@@ -110,6 +110,40 @@ test('an idle room fetches its code, and opens every part without its host', asy
   await expect(page.getByTestId('start-demo')).toHaveCount(0);
   await expect(page.getByText(/failed to load|did not (load|start)/)).toHaveCount(0);
   await host.start();
+});
+
+test('a tab fetches no code ahead while it is hidden or has no views', async ({
+  context,
+  appUrl,
+}) => {
+  const files: string[] = JSON.parse(await readFile('dist/app/room-code.json', 'utf8'));
+  const isFetching = new Set<Page>();
+  context.on('request', (request) => {
+    if (request.url().endsWith('room-code.json')) isFetching.add(request.frame().page());
+  });
+  const link = appUrl + newLink(3);
+  const bare = await openWithoutViews(context, link);
+  const hidden = await context.newPage();
+  await hidden.addInitScript(() =>
+    Object.defineProperty(document, 'visibilityState', { value: 'hidden', configurable: true }),
+  );
+  await hidden.goto(link);
+  await Promise.all([serving(bare), serving(hidden)]);
+  await expect(hidden.getByTestId('ring')).toBeVisible();
+
+  // This tab serves last, so the others would have begun before it has finished.
+  const fetched = context.waitForEvent('requestfinished', (request) =>
+    request.url().endsWith(files.at(-1) ?? 'none'),
+  );
+  const visible = await openTab(context, link);
+  await fetched;
+  expect([bare, hidden, visible].map((page) => isFetching.has(page))).toEqual([false, false, true]);
+
+  await hidden.evaluate(() => {
+    Reflect.deleteProperty(document, 'visibilityState');
+    document.dispatchEvent(new Event('visibilitychange'));
+  });
+  await expect.poll(() => isFetching.has(hidden)).toBe(true);
 });
 
 test('a part that fails to load advises no reload while the host is unreachable', async ({
