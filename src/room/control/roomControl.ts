@@ -44,6 +44,7 @@ import { MemberReports } from './memberReports.ts';
 import { RoomSettings } from './roomSettings.ts';
 import { MAX_FAULT_MS, type SharedFaults } from './sharedFaults.ts';
 import { type OrderResult, SignedOrders } from './signedOrders.ts';
+import { WipedServers } from './wipedServers.ts';
 
 /** Default duration of a fault. */
 const FAULT_MS = 60_000;
@@ -64,6 +65,8 @@ export interface ControlWorld {
   leader(): number | null;
   /** The servers that have lost their data and not yet recovered it. */
   withoutData(): readonly number[];
+  /** The servers that serve as part of a quorum. */
+  serving(): readonly number[];
   /** Resolves with null on success, or with a message for the user if the order is refused. See `SeatFaults`. */
   carryOut(order: FaultOrder, sender: TabId, share: () => FaultCommand): Promise<string | null>;
   /** Resolves with null once the change is committed. Omitted by members without a server. */
@@ -85,6 +88,7 @@ export class RoomControl implements ControlAdmin {
   readonly #orders: SignedOrders;
   readonly #reports: MemberReports;
   readonly #settings: RoomSettings;
+  readonly #wiped = new WipedServers();
   #greeted: ReadonlySet<TabId> = new Set();
 
   constructor(link: RoomLink, world: ControlWorld) {
@@ -186,7 +190,10 @@ export class RoomControl implements ControlAdmin {
       const fault = readFault(line, servers);
       if (fault.verb === 'wipe') this.#checkWipe(fault.servers);
       const order = { line, by: this.#world.sid, durationMs, servers, ...timed };
-      return await this.#inject(fault, order, this.#key);
+      const answer = this.#inject(fault, order, this.#key);
+      if (fault.verb !== 'wipe') return await answer;
+      const present = fault.servers.filter((server) => this.#tabs().has(server));
+      return await this.#wiped.track(present, answer);
     } catch (error) {
       if (error instanceof FaultError) return error.message;
       throw error;
@@ -288,14 +295,18 @@ export class RoomControl implements ControlAdmin {
 
   /** A server without data cannot vote, so the room is lost permanently unless a quorum keeps its data. */
   #checkWipe(servers: readonly number[]): void {
-    const wiped = this.faults.flatMap(({ server, state }) => (state === 'empty' ? [server] : []));
-    const lost = new Set([...servers, ...wiped, ...this.#world.withoutData()]);
+    this.#updateWiped();
+    const lost = new Set([...servers, ...this.#wiped.all, ...this.#world.withoutData()]);
     const membership = new Membership(this.#world.roster.voters.sids);
     const withData = membership.voters.filter((server) => !lost.has(server));
     if (membership.isQuorum(withData)) return;
     throw new FaultError(
       'More than half of the voting servers must keep their data, or the room could never elect a leader again.',
     );
+  }
+
+  #updateWiped(): void {
+    this.#wiped.update(this.faults, this.#world.serving());
   }
 
   endOwnFaults(): void {
@@ -308,6 +319,7 @@ export class RoomControl implements ControlAdmin {
 
   /** Sends this server's current faults to the other tabs. */
   ownFaultsChanged(): void {
+    this.#updateWiped();
     for (const { tab } of this.#world.roster.members.values()) this.#sendReports(tab);
     this.#world.changed();
   }
@@ -340,6 +352,7 @@ export class RoomControl implements ControlAdmin {
       case 'faults':
       case 'bridge': {
         this.#reports.receive(tab, message);
+        this.#updateWiped();
         const sentAtMs = message.kind === 'faults' ? message.sentAtMs : undefined;
         const atMs = sentAtMs === undefined ? null : this.#reports.clocks.toLocalMs(tab, sentAtMs);
         return this.#world.changed(atMs ?? undefined);
@@ -354,6 +367,7 @@ export class RoomControl implements ControlAdmin {
     this.#greeted = new Set(tabs);
     this.#reports.membersChanged(this.#greeted);
     this.#orders.membersChanged();
+    if (this.#wiped.all.length > 0) this.#updateWiped();
     for (const tab of fresh) {
       this.#sendSettings(tab);
       this.#sendReports(tab);

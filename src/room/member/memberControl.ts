@@ -44,6 +44,7 @@ export function connectControl(
     },
     withoutData: () =>
       member.members().flatMap((each) => (each.zxid === SUSPECT_ZXID ? [Number(each.sid)] : [])),
+    serving: () => member.members().flatMap((each) => (each.serving ? [Number(each.sid)] : [])),
     carryOut: (...order) => faults.carryOut(...order),
     reconfigure: (request) =>
       platform.loadReconfigurer().then(

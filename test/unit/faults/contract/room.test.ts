@@ -156,6 +156,7 @@ async function startController(invitation: Invitation, folder: string): Promise<
     leader,
     sharedFaults: session.sharedFaults,
     withoutData: () => [],
+    serving: () => [],
     carryOut: () => Promise.resolve(null),
     sessionsAt: () => Promise.resolve([]),
     ownFaults: () => [],

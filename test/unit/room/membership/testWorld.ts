@@ -258,6 +258,7 @@ export class TestTab {
       sharedFaults: new SharedFaults(link.room, this.roster, room.clock),
       leader: () => 1,
       withoutData: () => [],
+      serving: () => [],
       carryOut: ({ line }) => {
         this.carriedOut.push(line);
         return Promise.resolve(null);

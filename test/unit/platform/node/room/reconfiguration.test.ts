@@ -125,6 +125,7 @@ function openControlPage() {
     leader,
     sharedFaults: session.sharedFaults,
     withoutData: () => [],
+    serving: () => [],
     carryOut: () => Promise.resolve(null),
     sessionsAt: () => Promise.resolve([]),
     ownFaults: () => [],

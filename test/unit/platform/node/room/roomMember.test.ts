@@ -288,6 +288,7 @@ async function watchingPage(): Promise<WatchingPage> {
     },
     sharedFaults: session.sharedFaults,
     withoutData: () => [],
+    serving: () => [],
     carryOut: () => Promise.resolve(null),
     sessionsAt: () => Promise.resolve([]),
     ownFaults: () => [],
