@@ -1,5 +1,6 @@
 /** Changes the members of a test ensemble as an operator would: starts the new servers, reconfigures, and stops the old ones. */
 
+import { ErrorCode, KeeperError } from '../core/wire/errorCodes.ts';
 import { sid as sidOf } from '../core/wire/ids.ts';
 import type { Members } from '../faults/membershipCommand.ts';
 import { connect } from '../platform/node/client.ts';
@@ -17,6 +18,8 @@ export async function changeMembers(servers: EnsembleServers, after: Members): P
     await servers.waitForServing();
     await reconfigure(servers, after);
   } catch (error) {
+    // The next leader may still commit the change, and needs the new servers for its quorum.
+    if (error instanceof KeeperError && error.code === ErrorCode.ConnectionLoss) throw error;
     const { allMembers } = servers.members.verifier;
     const unused = joiners.filter((server) => !allMembers.has(sidOf(server)));
     await servers.discard(unused.filter((server) => servers.ids.includes(server)));

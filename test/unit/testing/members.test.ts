@@ -80,3 +80,12 @@ test('tabkeeper ensemble changes members over HTTP', async () => {
   expect(await (await post('/servers/5/demote')).json()).toMatchObject({ voters: [1, 2, 3, 4] });
   expect((await post('/servers/5/demote')).status).toBe(400);
 });
+
+test('a new server keeps running if the leader crashes while adding it', async () => {
+  const ensemble = await start({ servers: 3 });
+  await ensemble.failpoint(await ensemble.leader(), 'beforeCommit', { path: '/zookeeper/config' });
+  await expect(ensemble.addServer()).rejects.toThrow('ConnectionLoss');
+  expect(ensemble.servers).toEqual([1, 2, 3, 4]);
+  await ensemble.waitForQuorum();
+  expect(ensemble.voters).toEqual([1, 2, 3, 4]);
+});
