@@ -164,9 +164,15 @@ export class StepFinder {
   }
 }
 
-/** Sessions open and close in the background, and would trigger a failpoint that is meant for the test's write. */
+/** These happen in the background, and would trigger a failpoint that is meant for the test's write. */
+const BACKGROUND_TXNS: readonly number[] = [
+  OpCode.createSession,
+  OpCode.closeSession,
+  OpCode.deleteContainer,
+];
+
 const isWrite = (txnType: number | null): boolean =>
-  txnType !== null && txnType !== OpCode.createSession && txnType !== OpCode.closeSession;
+  txnType !== null && !BACKGROUND_TXNS.includes(txnType);
 
 /** A client that creates a sequential znode knows its path only without the number. */
 const isWithin = (written: string, path: string): boolean =>

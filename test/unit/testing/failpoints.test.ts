@@ -5,9 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { OpCode } from '../../../src/core/wire/opCodes.ts';
 import { readFilm } from '../../../src/events/film/film.ts';
 import { findOpening } from '../../../src/events/film/filmOpening.ts';
-import { ErrorCode } from '../../../src/platform/node/client.ts';
+import { CreateMode, ErrorCode } from '../../../src/platform/node/client.ts';
 import {
   Ensemble,
   type EnsembleOptions,
@@ -245,4 +246,15 @@ describe('a failpoint', () => {
       expect.objectContaining({ paths: ['/order'] }),
     );
   });
+});
+
+it('the deletion of an empty container is no client’s write', async () => {
+  const { ensemble, leader } = await start({ settings: { containerCheckIntervalMs: 100 } });
+  const zk = await ensemble.connect({ server: leader });
+  await zk.create('/locks', null, { mode: CreateMode.CONTAINER });
+  await zk.create('/locks/held', null, { mode: CreateMode.EPHEMERAL });
+  await ensemble.failpoint(leader, 'beforeCommit');
+  await zk.close();
+  await ensemble.waitForEvent('txn.applied', { txnType: OpCode.deleteContainer });
+  expect(ensemble.status(leader).running).toBe(true);
 });
