@@ -120,7 +120,7 @@ export class ServerWorker implements MemberServer {
     return this.#reportFailure(this.#remote.setFailpoint(server, target));
   }
 
-  /** Resolves when the page has received the events that the server has emitted so far. */
+  /** Resolves when the page has received the server's current status, and the events that it has emitted so far. */
   flushEvents(): Promise<void> {
     return this.#reportFailure(this.#remote.flushEvents());
   }

@@ -142,7 +142,7 @@ export class HostedRun implements ServerParts {
       // Deferred, because the server is in the middle of a call.
       clock.soon(() => {
         if (event.type === 'membership') handler.reconfigured(event.active);
-        this.#reportStatus();
+        this.reportStatus();
       });
     }
     if (event.topic === 'session') this.#census.observe(event);
@@ -152,11 +152,12 @@ export class HostedRun implements ServerParts {
 
   #pollStatus(): void {
     if (this.#isClosed) return;
-    this.#reportStatus();
+    this.reportStatus();
     this.#context.clock.after(STATUS_INTERVAL_MS, () => this.#pollStatus());
   }
 
-  #reportStatus(): void {
+  /** Does nothing if the status is unchanged. */
+  reportStatus(): void {
     if (this.#peer === null) return;
     const status = { ...toOwnStatus(this.#peer.status()), sessions: this.#census.count() };
     if (this.#lastStatus !== null && compareStatus(this.#lastStatus, status) === 'same') return;

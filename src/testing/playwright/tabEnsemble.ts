@@ -107,7 +107,9 @@ export class TabEnsemble extends TabFaults {
 
   async status(server: ServerRef): Promise<AutomationStatus> {
     const tab = this.tab(server);
-    if (!this.#room.channel.failpoints.isEmpty) await this.#room.channel.flush(tab);
+    const { channel } = this.#room;
+    // The page's copy of the status lags behind the Worker's. Only a failpoint is worth waiting for a Worker that hangs.
+    await (channel.failpoints.isEmpty ? channel.collectLastEvents(tab) : channel.flush(tab));
     return status(tab);
   }
 

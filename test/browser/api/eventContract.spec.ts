@@ -1,5 +1,6 @@
 /** Runs the contract of events and failpoints against `TabEnsemble`. The unit tests run it in Node and over HTTP. */
 
+import { expect } from '@playwright/test';
 import { test } from '../../../src/testing/playwright/fixtures.ts';
 import { CASES, TOPICS } from '../../unit/testing/contract/cases.ts';
 
@@ -27,3 +28,16 @@ for (const [title, run] of Object.entries(CASES)) {
     });
   });
 }
+
+test('a server’s status includes the write that it has just acknowledged', async ({
+  openEnsemble,
+}) => {
+  const ensemble = await openEnsemble({ shared: true, autoHeal: false, ui: false, topics: TOPICS });
+  for (const server of ensemble.servers) {
+    const zk = await ensemble.connect({ server });
+    for (let count = 0; count < 5; count++) {
+      const { mzxid } = await zk.setData('/', 'x');
+      expect(BigInt((await ensemble.status(server)).zxid)).toBeGreaterThanOrEqual(mzxid);
+    }
+  }
+});

@@ -167,6 +167,7 @@ class WorkerHost implements WorkerApi {
   }
 
   flushEvents(): void {
+    this.#server.run?.reportStatus();
     this.#server.run?.batches.flush();
     this.#testProbe?.flush();
   }
