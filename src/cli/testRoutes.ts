@@ -73,7 +73,14 @@ export class TestRoutes {
       case 'PUT topics 1':
         return this.#setTopics(await readBody());
       case 'POST servers 4':
-        return last === 'failpoint' ? this.#arm(name, step, readParameters(query)) : null;
+        if (last !== 'failpoint') return null;
+        // Some HTTP libraries send an empty object.
+        if (!['', '{}'].includes((await readBody()).trim())) {
+          throw new ArgumentError(
+            'a failpoint takes no body; put its path in the URL, as in ?path=/jobs',
+          );
+        }
+        return this.#arm(name, step, readParameters(query));
       case 'GET failpoints 2':
         await this.#find(name).reached(readWaitOptions(readParameters(query)));
         return {};

@@ -90,9 +90,10 @@ export class FilterReader {
   /** Returns the value in the form that events have. The objects in a list become their conditions. */
   #readValue(name: string, value: unknown, codecs: readonly FieldParts[]): unknown {
     if (codecs.some((codec) => canBeAbsent(codec, value))) return value;
+    if (value === 'null' && codecs.some((codec) => canBeAbsent(codec, null))) return null;
     const present = codecs.map(withoutAbsence);
     const items = present.flatMap((codec) => codec.items ?? []);
-    const list = typeof value === 'string' ? (value.match(/[^,]+/g) ?? []) : value;
+    const list = typeof value === 'string' ? splitList(value) : value;
     if (items.length > 0 && Array.isArray(list)) {
       return list.map((item: unknown) =>
         isPlainObject(item) && items.some(({ rows }) => rows !== undefined)
@@ -185,10 +186,15 @@ const withoutAbsence = (codec: FieldParts): FieldParts =>
 const canBeAbsent = ({ present, absent }: FieldParts, value: unknown): boolean =>
   present !== undefined && (value === absent || canBeAbsent(present, value));
 
-/** A number above 2^53 has lost digits, so it is none. */
+/** A path can have commas, so only a comma before a slash ends one. */
+const splitList = (text: string): readonly string[] =>
+  text.startsWith('/') ? text.split(/,(?=\/)/) : (text.match(/[^,]+/g) ?? []);
+
+/** A number above 2^53 has lost digits, so it is none. An observer's empty vote has `Long.MIN_VALUE`, which is exact. */
 function toInteger(value: unknown): bigint | undefined {
   if (typeof value === 'bigint') return value;
-  if (typeof value === 'number') return Number.isSafeInteger(value) ? BigInt(value) : undefined;
+  if (typeof value === 'number')
+    return Number.isSafeInteger(value) || value === -(2 ** 63) ? BigInt(value) : undefined;
   const isInteger = typeof value === 'string' && /^(-?\d{1,20}|0x[\da-f]{1,16})$/i.test(value);
   return isInteger ? BigInt(value) : undefined;
 }

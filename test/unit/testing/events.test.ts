@@ -103,3 +103,10 @@ it('a list that has lost events gives no answer until it is cleared', () => {
   events.add(record);
   expect(events.list()).toEqual([{ name: 'peer.warning', server: 1, wallTimeMs: 0, message: '' }]);
 });
+
+it('a filter takes back the empty vote with which an observer starts', async () => {
+  const ensemble = await Ensemble.start({ servers: 3, observers: 1 });
+  onTestFinished(() => ensemble.close());
+  const { vote } = await ensemble.waitForEvent('election.roundStarted', { server: 4 });
+  expect(ensemble.events('election.roundStarted', { vote })).toMatchObject([{ server: 4 }]);
+});

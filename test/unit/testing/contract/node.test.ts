@@ -116,3 +116,19 @@ test('over HTTP, new topics clear the events, and a mistake is a bad request', a
     await expect(request()).rejects.toThrow(message);
   }
 });
+
+test('over HTTP, a path in the body is refused, instead of arming a failpoint for every write', async () => {
+  const { ensemble, ask } = await startHttp();
+  await expect(ask('POST', '/servers/1/failpoint/beforeAck', {}, 'path=/jobs')).rejects.toThrow(
+    '400: a failpoint takes no body',
+  );
+  await (await ensemble.connect({ server: 1 })).create('/other');
+});
+
+test('over HTTP, a filter finds a null and a path with a comma', async () => {
+  const { ensemble, ask } = await startHttp();
+  expect(await ask('GET', '/events/storage.loaded', { snapshot: 'null' })).toHaveLength(3);
+  await ask('PUT', '/topics', {}, 'txn');
+  await (await ensemble.connect()).transaction().create('/a,b').create('/c').commit();
+  expect(await ask('GET', '/events/txn.proposed', { paths: '/a,b,/c' })).toHaveLength(1);
+});
