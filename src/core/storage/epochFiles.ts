@@ -24,6 +24,9 @@ type EpochFile = typeof ACCEPTED_EPOCH_FILE | typeof CURRENT_EPOCH_FILE;
 /** Read limit. A 64-bit number takes at most 20 characters. */
 const MAX_FILE_BYTES = 64;
 
+/** The epoch of zxid -1, which an empty server has with `db.autocreate=false`. */
+const NO_EPOCH = -1n;
+
 /** The contents of the files; null for a missing file. */
 interface EpochsFound {
   accepted: Epoch | null;
@@ -113,8 +116,11 @@ export class EpochFiles {
    */
   #reconcile(found: EpochsFound, lastZxid: Zxid, done: StorageDone<void>): void {
     const logEpoch = epochOf(lastZxid);
-    const accepted = found.accepted ?? logEpoch;
-    const current = recoverCurrentEpoch(found, logEpoch);
+    // A server that never accepted an epoch got its data from an operator, so it counts as new.
+    // ZooKeeper refuses to start.
+    const isNew = found.accepted === NO_EPOCH && (found.current ?? NO_EPOCH) === NO_EPOCH;
+    const accepted = isNew ? logEpoch : (found.accepted ?? logEpoch);
+    const current = isNew ? logEpoch : recoverCurrentEpoch(found, logEpoch);
     if (accepted < current) {
       return done(
         failure(

@@ -105,6 +105,24 @@ describe('a member of an ensemble', () => {
     await ensemble.checkTreesEqual();
   });
 
+  test('votes if initialize is created after a start without it (db.autocreate=false)', async () => {
+    const ensemble = new ScriptedEnsemble({
+      seed: 15,
+      participantCount: 3,
+      config: { dbAutocreate: false },
+    });
+    ensemble.startAll();
+    await ensemble.simulation.sleep(5_000);
+    expect(ensemble.leader()).toBeNull();
+    for (const one of ensemble.sids) {
+      await ensemble.stop(one);
+      ensemble.machine(one).disk.put('initialize', NO_BYTES);
+    }
+    ensemble.startAll();
+    await ensemble.untilServing();
+    expect(ensemble.leader()).not.toBeNull();
+  });
+
   test('cannot vote after losing its disk until it has resynchronized (db.autocreate=false)', async () => {
     const ensemble = new ScriptedEnsemble({
       seed: 15,

@@ -41,6 +41,24 @@ describe('the epoch files', () => {
     expect(text(world.disk.durable('currentEpoch'))).toBe('3');
   });
 
+  it.each([
+    ['the file initialize', zxid(0n), '0/0'],
+    ['a restored snapshot', z(3, 7), '3/3'],
+  ])('of a server that had no data do not block a start with %s', (_, lastZxid, epochs) => {
+    const world = withFiles({});
+    expect(load(world, zxid(-1n)).ok).toBe(true);
+    expect(epochsOf(world)).toBe('-1/-1');
+    world.crash();
+    expect(load(world, lastZxid).ok).toBe(true);
+    expect(epochsOf(world)).toBe(epochs);
+  });
+
+  it('keep the current epoch -1 of a server that crashed during its first synchronization', () => {
+    const world = withFiles({ acceptedEpoch: '3', currentEpoch: '-1' });
+    expect(load(world, z(3, 7)).ok).toBe(true);
+    expect(epochsOf(world)).toBe('3/-1');
+  });
+
   it('may end with a newline, as after editing by hand', () => {
     const world = withFiles({ acceptedEpoch: '5\n', currentEpoch: '4\r\n' });
     expect(load(world, z(4, 1)).ok).toBe(true);
