@@ -100,8 +100,10 @@ export class LogProbe implements Probe {
     if (this.#isAlreadyLogged(event)) return;
     for (const message of logMessagesFor(event, this.#sid)) {
       const namesFolder = event.type === 'warning' && event.folder !== undefined;
+      // Once a tree differs, every later transaction has the wrong digest.
       const mayRepeat =
-        message.level !== 'ERROR' && REPEATED_TOPICS.has(event.topic) && !namesFolder;
+        event.type === 'digestMismatch' ||
+        (message.level !== 'ERROR' && REPEATED_TOPICS.has(event.topic) && !namesFolder);
       if (mayRepeat) this.#repeated.add(message);
       else this.#write(message);
     }

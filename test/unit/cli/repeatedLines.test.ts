@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { RepeatedLines } from '../../../src/cli/repeatedLines.ts';
+import { LogProbe } from '../../../src/cli/serverLog.ts';
 import { Simulation } from '../../../src/platform/sim/simWorld.ts';
-import { sid } from '../../../src/core/wire/ids.ts';
+import { sid, zxid } from '../../../src/core/wire/ids.ts';
 
 function logOf(simulation: Simulation): { texts: string[]; add: (text: string) => void } {
   const texts: string[] = [];
@@ -37,4 +38,16 @@ test('infrequent lines and lines about different servers are never suppressed', 
   }
   expect(texts).toHaveLength(90);
   expect(texts.every((text) => text.startsWith('Meets'))).toBe(true);
+});
+
+test('a tree that differs is not logged again for every transaction', () => {
+  const lines: string[] = [];
+  const { clock } = new Simulation(1).machine('server', sid(1)).boot();
+  const probe = new LogProbe(sid(1), () => {}, { clock, write: (line) => void lines.push(line) });
+  for (let count = 1n; count <= 100n; count++) {
+    const digests = { expected: count, actual: count + 1n };
+    probe.emit({ topic: 'storage', type: 'digestMismatch', zxid: zxid(count), ...digests });
+  }
+  expect(lines).toHaveLength(6);
+  expect(lines[0]).toMatch(/^ERROR .* Digest mismatch: .* after 0x1 /);
 });
