@@ -488,6 +488,15 @@ const TABLE = {
     cause: 'An epoch holds about four billion transactions. Then the leader steps down by design.',
     remedy: 'Write less, or restart the leader at a quiet time before the counter runs out.',
   },
+  // Every `join` process logs this, also those whose data is not in question.
+  roomDivergence: {
+    kind: 'damagedData',
+    certainty: 'likely',
+    patterns: [/^Problem in the room/, /Digest mismatch: server \d+ and its leader/],
+    title: '{servers} warned that a server of the room and its leader have different data.',
+    cause: 'A folder or browser profile was probably copied, and both copies were written to.',
+    remedy: 'Copy the data of both. The warning names them, and says how to keep either.',
+  },
   digestMismatch: {
     kind: 'damagedData',
     certainty: 'likely',
@@ -612,6 +621,14 @@ const TABLE = {
     title: '{servers} had a key store that is unreadable, expired or not yet valid.',
     cause: 'Peers and clients refuse a certificate outside its dates.',
     remedy: 'Put a valid certificate in the key store, and check the clock.',
+  },
+  fipsMode: {
+    kind: 'failedAuthentication',
+    certainty: 'certain',
+    patterns: [/SASL authentication failed: fips-mode=true forbids/],
+    title: '{servers} refused a client’s SASL login because of fips-mode.',
+    cause: 'With fips-mode=true, DIGEST-MD5 is refused whatever the password.',
+    remedy: 'Set fips-mode=false, or authenticate clients with TLS certificates.',
   },
   clientAuthentication: {
     kind: 'failedAuthentication',

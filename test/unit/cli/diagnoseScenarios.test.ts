@@ -96,6 +96,8 @@ describe.each(MISTAKES)('after %s', (mistake) => {
           remedy.includes(`Server 1 kept the old files in /data/${folder}.`),
         );
         expect(loss, finding.summary).toMatchObject({ kind: 'lostData', certainty: 'certain' });
+        expect(loss?.remedy).toMatch(/If they still exist, restore only those, on a voter\./);
+        expect(loss?.remedy).toContain('In a room, ');
         expect(alarmsIn(finding)).not.toContain('splitEnsemble');
       }
     },

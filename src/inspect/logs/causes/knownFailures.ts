@@ -130,7 +130,7 @@ export function causeFromTable(
       entries.flatMap((each) => log.peerOf(each) ?? []),
       log,
     ),
-    reason,
+    reason: reason.replace(/\.$/, ''),
   };
   return {
     kind,

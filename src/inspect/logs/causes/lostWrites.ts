@@ -298,7 +298,7 @@ function causeOf(losses: readonly Loss[]): Cause {
           ? `${names} lost its data to a leader that was elected without it.`
           : `${names} lost committed writes to a leader that was elected without them.`,
         text: 'New, emptied or restored servers were a majority, and elected a leader among themselves. That leader then replaced the data of those who joined it.',
-        remedy: `Stop all servers, and back up their data directories before a purge. ${describeOldFiles(losses)} Restore only those, empty the other servers, and start that server with just enough of them for a quorum.`,
+        remedy: `Stop all servers, and back up their data directories before a purge. ${describeRestore(losses)}`,
       }
     : {
         title: `${names} started with older data, and no leader had the rest.`,
@@ -341,14 +341,18 @@ function listClues(loss: Loss): Cause['evidence'] {
   ];
 }
 
-function describeOldFiles(removals: readonly Removal[]): string {
+/** The old files may have been purged since, and an observer's data wins no election. */
+const RESTORE =
+  'If they still exist, restore only those, on a voter. Empty the other servers, and start that voter with just enough of them for a quorum.';
+
+function describeRestore(removals: readonly Removal[]): string {
   // The server that was furthest ahead has the most to bring back.
   const [kept] = removals
     .flatMap((removal) => removal.kept ?? [])
     .sort((one, other) => Number((other.event.zxid ?? 0n) - (one.event.zxid ?? 0n)));
   return kept === undefined
-    ? 'After a SNAP, Apache ZooKeeper leaves the old files in version-2; after a TRUNC, only a backup has them.'
-    : describeKept(kept);
+    ? `After a SNAP, Apache ZooKeeper leaves the old files in version-2; after a TRUNC, only a backup has them. ${RESTORE}`
+    : `${describeKept(kept)} ${RESTORE} In a room, open them with Restore… instead.`;
 }
 
 const describeKept = ({ lane, event }: OccurrenceOf<'historyKept'>): string =>

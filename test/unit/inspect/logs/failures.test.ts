@@ -212,6 +212,19 @@ const EXCERPTS: Readonly<Record<FailureId, readonly (string | readonly string[])
   reconfiguredAddress: [warn('the reconfigured address zk1:2181 stays closed')],
   misplacedSnapshot: [warn('Starting with an empty tree, although /a looks like a snapshot')],
   roomProblem: [warn('Problem in the room | No connection to the room server')],
+  roomDivergence: [
+    warn(
+      'Problem in the room | Digest mismatch: server 2 and its leader, server 3, have different data',
+    ),
+  ],
+  fipsMode: [
+    warn(
+      'Refused a client at 10.0.0.9: SASL authentication failed: fips-mode=true forbids DIGEST-MD5',
+    ),
+    warn(
+      'allowSaslFailedClients keeps a client at 10.0.0.9 whose SASL authentication failed: fips-mode=true forbids DIGEST-MD5',
+    ),
+  ],
   refusedPeer: [warn('Refused 10.0.0.9 at the quorum port: malformed packet')],
   skippedSnapshot: [warn('Skipping snapshot.5: it ends within the tree')],
   ownCertificate: [warn('Cannot reload the certificates, so the previous ones stay in use')],
@@ -249,4 +262,9 @@ test('one cause names every server that logged the failure, and every peer', asy
 test('a full disk is blamed, and not the start that it prevents', async () => {
   const { finding } = await read(unloadable('java.io.IOException: No space left on device'));
   expect(finding.causes.map(({ kind }) => kind)).toEqual(['fullDisk']);
+});
+
+test('a reason that is a sentence does not double the full stop', async () => {
+  const { finding } = await read([error('Unable to load database on disk | It is damaged.')]);
+  expect(finding.causes[0]?.title).toMatch(/: It is damaged\.$/);
 });
