@@ -45,6 +45,8 @@ const EPOCH_FILES: ReadonlySet<string> = new Set([
 ]);
 /** Maximum bytes shown of an epoch file, which should hold only a decimal number. */
 const EPOCH_SHOWN_BYTES = 64;
+/** One server can have these in each of its folders: Tabkeeper's lock, and hidden files. */
+const PER_FOLDER_FILE = /^(?:lock$|\.)/;
 /** ZooKeeper's name for the folder of a format version. */
 const VERSION_FOLDER = /(?:^|\/)version-\d+$/;
 
@@ -70,7 +72,7 @@ export function groupFilesByServer(files: readonly NamedBytes[]): readonly FileS
 }
 
 function groupHistory(files: readonly NamedBytes[]): readonly FileSet[] {
-  const names = files.map(({ path }) => nameOf(path));
+  const names = files.map(({ path }) => nameOf(path)).filter((name) => !PER_FOLDER_FILE.test(name));
   const isOneServer = new Set(names).size === names.length;
   if (isOneServer) return [fileSet(commonFolder(files.map(({ path }) => folderOf(path))), files)];
   const byFolder = new Map<string, NamedBytes[]>();

@@ -34,3 +34,10 @@ test('an old history in dataDir and dataLogDir is one directory', () => {
     ['zk/superseded-1', 'snapshot.0', 'log.1'],
   ]);
 });
+
+test.each(['lock', '.DS_Store'])('%s in dataDir and dataLogDir makes no second server', (name) => {
+  const data = ['zk/data/version-2/snapshot.9', 'zk/logs/version-2/log.a'];
+  expect(group(...data, `zk/data/${name}`, `zk/logs/${name}`)).toEqual([
+    ['zk', 'snapshot.9', 'log.a'],
+  ]);
+});
