@@ -87,12 +87,13 @@ for (const writer of ['tabkeeper', 'apache'] as const) {
         await client.create('/many');
         for (let i = 0; i < WRITES_COUNT; i++) await client.create(`/many/${i}`, `${i}`);
       });
-      await until('there are snapshots', () => filesOf(server).filter(isSnapshot).length > 1);
+      // Only the names are read, because the running server renames its files.
+      await until('there are snapshots', () => namesOf(server).filter(isSnapshot).length > 1);
       const tree = await treeOf(server);
       await server.stop();
 
       const files = await CONVERSIONS[writer](filesOf(server), server.sid);
-      expect(files.filter(isSnapshot).length).toBeGreaterThan(1);
+      expect(files.filter(({ path }) => isSnapshot(path)).length).toBeGreaterThan(1);
       rmSync(server.dataDir, { recursive: true });
       for (const { path, bytes } of files) {
         const file = join(server.dataDir, path);
@@ -109,7 +110,10 @@ for (const writer of ['tabkeeper', 'apache'] as const) {
   );
 }
 
-const isSnapshot = ({ path }: NamedBytes): boolean => /(?:^|\/)snapshot\./.test(path);
+const isSnapshot = (path: string): boolean => /(?:^|\/)snapshot\.[\da-f]+$/.test(path);
+
+const namesOf = (server: ServerProcess): readonly string[] =>
+  readdirSync(join(server.dataDir, 'version-2'));
 
 const isStandalone = (server: ServerProcess): Promise<true> =>
   until('it serves alone', async () => {
@@ -119,7 +123,7 @@ const isStandalone = (server: ServerProcess): Promise<true> =>
 
 function filesOf(server: ServerProcess): readonly NamedBytes[] {
   const folder = join(server.dataDir, 'version-2');
-  return readdirSync(folder).map((path) => ({
+  return namesOf(server).map((path) => ({
     path,
     bytes: new Uint8Array(readFileSync(join(folder, path))),
   }));
