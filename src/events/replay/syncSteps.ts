@@ -85,7 +85,7 @@ function describeSync(
       title: `${sender} sends ${learners} a snapshot`,
       detail:
         cause === 'uncommitted'
-          ? 'A copy of the whole tree (SNAP) replaces a log with transactions that were never committed.'
+          ? 'A copy of the whole tree (SNAP) replaces a log with transactions that the leader lacks.'
           : 'It copies the whole tree (SNAP) instead of single transactions.',
     };
   }
@@ -94,7 +94,7 @@ function describeSync(
       title: `${sender} tells ${learners} to roll back`,
       detail:
         proposalCount === 0
-          ? 'Transactions that the leader has not committed must go (TRUNC).'
+          ? 'Transactions that the leader does not have must go (TRUNC).'
           : `Transactions that the leader does not have must go (TRUNC), and it sends ${missed}.`,
     };
   }

@@ -209,7 +209,7 @@ function joiners(situation: Leading, { scene, disabledRule }: Moment): Remark | 
         : hasStarted
           ? `Server ${first.sid} has started.`
           : looking,
-    why: 'A server that finds a working leader joins it, and the leader stays. The leader sends the transactions it is missing (DIFF), has it drop uncommitted ones (TRUNC), or sends a snapshot (SNAP).',
+    why: 'A server that finds a working leader joins it, and the leader stays. The leader sends the transactions it is missing (DIFF), has it drop those that the leader lacks (TRUNC), or sends a snapshot (SNAP).',
     about,
   };
 }

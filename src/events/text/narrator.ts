@@ -96,7 +96,7 @@ function storageSentence(event: StorageEvent, self: Sid): Sentence | null {
     case 'truncated':
       return makeSentence(
         'step',
-        `Server ${self} dropped the uncommitted transactions after ${zxidText(event.zxid)} from its log.`,
+        `Server ${self} dropped the transactions after ${zxidText(event.zxid)} from its log.`,
         'FileTxnLog',
       );
     case 'purged':

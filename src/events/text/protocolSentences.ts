@@ -237,9 +237,9 @@ function syncText(event: Extract<ZabEvent, { type: 'syncChosen' }>, self: Sid): 
     case 'SNAP':
       return `Server ${self} sent server ${learner} a full snapshot (SNAP): ${reason}.`;
     case 'TRUNC':
-      return `Server ${learner} had transactions that were never committed. Server ${self} told it to drop them (TRUNC).`;
+      return `Server ${learner} had transactions that the leader lacks. Server ${self} told it to drop them (TRUNC).`;
     case 'TRUNC+DIFF':
-      return `Server ${learner} had transactions that were never committed. Server ${self} told it to drop them (TRUNC) and sent ${missing} (DIFF).`;
+      return `Server ${learner} had transactions that the leader lacks. Server ${self} told it to drop them (TRUNC) and sent ${missing} (DIFF).`;
     default:
       return unreachable(sync);
   }

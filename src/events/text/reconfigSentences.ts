@@ -30,7 +30,7 @@ export function membershipSentence(
   }
   if (isRepeated && before.next !== null) {
     const version = zxidText(before.next.version);
-    return step(`Server ${self} dropped the change ${version}, which was never committed.`);
+    return step(`Server ${self} dropped the unfinished change ${version}.`);
   }
   const members = formatMembers(now);
   if (isRepeated) return step(`Server ${self} loaded its saved configuration: ${members}.`);

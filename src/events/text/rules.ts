@@ -119,7 +119,7 @@ const RULES: Readonly<Record<string, RuleDescription>> = {
     source: 'Leader.waitForEpochAck',
   },
   'zab/syncChosen': {
-    rule: 'The leader sends only the missing transactions if it still has them (DIFF), and tells the server to drop uncommitted ones (TRUNC). It sends a snapshot (SNAP) if its log does not reach back far enough, the missing part is too large (snapshotSizeFactor), or the logs diverge across an epoch.',
+    rule: 'The leader sends only the missing transactions if it still has them (DIFF), and tells the server to drop those that the leader lacks (TRUNC). It sends a snapshot (SNAP) if its log does not reach back far enough, the missing part is too large (snapshotSizeFactor), or the logs diverge across an epoch.',
     source: 'LearnerHandler.syncFollower',
   },
   'zab/synchronizing': {
@@ -163,7 +163,7 @@ const RULES: Readonly<Record<string, RuleDescription>> = {
     source: 'DataTree.compareDigest',
   },
   'storage/truncated': {
-    rule: 'Transactions that the new leader does not have were never committed. They are removed before anything is appended.',
+    rule: 'Transactions that the leader lacks are removed before anything is appended. They were never committed, unless a server has lost its data or was restored from a backup.',
     source: 'FileTxnLog.truncate',
   },
   'storage/loaded': {
