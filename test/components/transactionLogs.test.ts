@@ -60,6 +60,42 @@ test('the logs show who lags and what is uncommitted, now and in the past, at a 
   await expect.poll(() => statesOf(1)).toEqual(['committed']);
 });
 
+test('the live view explains a dashed cell that stays, until its write is committed', async () => {
+  const { fake, host } = await showLogs();
+  await fake.addEvents([seatAt(1, 1, 2, { zxid: nth(1) }), seatAt(1, 2, 1), seatAt(1, 3, 1)]);
+  await expect.poll(() => statesOf(1)).toEqual(['committed', 'logged']);
+  expect(host.textContent).not.toContain('not committed yet');
+  await expect.element(page.getByText('on disk, not committed yet')).toBeVisible();
+  await fake.addEvents([1, 2, 3].map((server) => seatAt(9, server, 2)));
+  await expect.poll(() => host.textContent).not.toContain('not committed yet');
+});
+
+test.each([
+  [['/worker-eu-01', '/worker-us-01', '/worker-us-02']],
+  [['/service-payments-eu-west-0000000112', '/service-payments-us-east-0000000112']],
+  [['/configuration-a1.json', '/configuration-a2.json', '/configuration-b1.json']],
+])('the cells of %j have different texts', async (paths) => {
+  const { fake } = await showLogs();
+  await fake.addEvents([
+    ...[1, 2, 3].map((server) => seatAt(1, server, paths.length)),
+    ...paths.map((path, index): ProbeRecord => ({
+      ...seatAt(2 + index, 1, 1),
+      event: {
+        topic: 'txn',
+        type: 'applied',
+        zxid: nth(index + 1),
+        sessionId: sessionId(1n),
+        txnType: OpCode.create,
+        path,
+      },
+    })),
+  ]);
+  const texts = () =>
+    select('[data-sid="1"] [data-testid=log-cell]').map(({ textContent }) => textContent.trim());
+  await expect.poll(texts).toEqual(paths.map(() => expect.stringMatching(/^create .*…/)));
+  expect([...new Set(texts())]).toEqual(texts());
+});
+
 test('sessions are thin marks until they are unfolded, unless their end deletes a znode', async () => {
   const { fake, host } = await showLogs();
   const txns = [

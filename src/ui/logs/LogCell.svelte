@@ -17,6 +17,8 @@
     state: CellState;
     count: number;
     label: TxnLabel | null;
+    /** The paths in all columns, which a shortened name must not be mistaken for. */
+    paths: readonly string[];
     nameWrite: ClusterState['nameWrite'];
     /** Draws its session transactions as a thin mark. */
     isNarrow: boolean;
@@ -33,6 +35,7 @@
     state,
     count,
     label,
+    paths,
     nameWrite,
     isNarrow,
     isNew,
@@ -53,7 +56,7 @@
     if (state === 'unknown') return '?';
     if (column.kind === 'unlabelled') return `${count} earlier`;
     if (zxid === null) return `… ${count < 10_000 ? countText : COMPACT.format(count)} more`;
-    return label === null ? 'transaction' : (name ?? fitLabel(label, LABEL_WIDTH_EM));
+    return label === null ? 'transaction' : (name ?? fitLabel(label, LABEL_WIDTH_EM, paths));
   });
   const title = $derived.by(() => {
     if (state === 'unknown') return STATE_TEXTS.unknown;

@@ -42,6 +42,9 @@
   /** How long after a gap in the events the rows count as approximate. */
   const SAMPLED_MS = 2_000;
 
+  /** A write that waits this long for its commit is worth explaining. */
+  const STUCK_MS = 1_000;
+
   let width = $state(0);
   let showsSessions = $state(false);
 
@@ -131,13 +134,34 @@
     })),
   );
 
+  const paths = $derived(
+    columns.flatMap(({ zxid }) =>
+      zxid === null ? [] : (cluster.timeline.labels.find(zxid)?.path ?? []),
+    ),
+  );
+
+  const oldestLogged = $derived(
+    columns.find(
+      ({ isNarrow }, index) =>
+        !isNarrow && grid.some(({ cells }) => cells[index]?.cell?.state === 'logged'),
+    )?.last ?? null,
+  );
+  let isStuck = $state(false);
+  $effect(() => {
+    isStuck = false;
+    if (oldestLogged === null) return;
+    const timer = setTimeout(() => (isStuck = true), STUCK_MS);
+    return () => clearTimeout(timer);
+  });
+
   /** Only the unusual marks that are on screen. The cluster view's legend has them all. */
   const marks = $derived.by(() => {
     const shown = grid.flatMap(({ cells }) => cells.filter(({ isNarrow }) => !isNarrow));
     const states = new Set(shown.map(({ cell }) => cell?.state));
-    // Every write passes through this state, so its entry would flicker. After a restart of all servers, nobody knows what was committed.
+    // Every write passes through this state, so its entry would flicker unless it waited. After a restart of all servers, nobody knows what was committed.
     const isCommitKnown = logs.some(({ committed, isServing }) => isServing || committed > 0n);
-    const showsLogged = isCommitKnown && !cluster.playhead.isLive && !cluster.playhead.isPlaying;
+    const isPaused = !cluster.playhead.isLive && !cluster.playhead.isPlaying;
+    const showsLogged = isCommitKnown && (isPaused || isStuck);
     const unusual = (['logged', 'snapshot', 'removed'] as const).filter(
       (state) => states.has(state) && (state !== 'logged' || showsLogged),
     );
@@ -243,6 +267,7 @@
                 <LogCell
                   {column}
                   {isNarrow}
+                  {paths}
                   state={cell.state}
                   count={cell.count}
                   label={zxid === null ? null : cluster.timeline.labels.find(zxid, cell.writtenMs)}

@@ -13,22 +13,52 @@ export const STATE_TEXTS: Readonly<Record<CellState, string>> = {
   unknown: 'not reported to this page',
 };
 
+const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1) || path;
+
+const KEPT_LENGTHS = [8, 6, 5, 4, 3, 2, 1, 0];
+
+/** Ever shorter forms of `name`. Those that could also stand for one of `others` come last. */
+function shortenName(name: string, others: readonly string[]): readonly string[] {
+  const characters = [...name];
+  const part = (from: number, to?: number): string => characters.slice(from, to).join('');
+  // A sequence number needs all its digits, apart from the leading zeros.
+  const end = /[1-9]\d{2,9}$/.exec(name)?.[0] ?? part(-2);
+  const withEnd = (count: number): string => `${part(0, count)}…${end}`;
+  // The name that shares the longest beginning is the hardest to tell from this one.
+  const common = Math.max(
+    -1,
+    ...others
+      .filter((other) => other !== name && other.endsWith(end))
+      .map((other) => [...other].findIndex((character, at) => character !== characters[at])),
+  );
+  const aroundDifference = (count: number): string =>
+    common + count + end.length < characters.length
+      ? `…${part(common, common + count)}…${end}`
+      : `…${part(common)}`;
+  return [
+    ...KEPT_LENGTHS.filter((count) => count > common).map(withEnd),
+    ...(common > 0 ? KEPT_LENGTHS.slice(0, -1).map(aroundDifference) : []),
+    ...KEPT_LENGTHS.map(withEnd),
+    `…${part(-2)}`,
+  ];
+}
+
 /**
  * The longest form of a label that fits in `maxWidth`, given in multiples of the font size. Drops the value and the
- * parent path first, and then the middle of the name, because sequential znodes differ at the end.
+ * parent path first, and then the middle of the name, because sequential znodes differ at the end. If one of
+ * `otherPaths` would be shortened to the same text, it keeps the part in which they differ instead.
  */
-export function fitLabel(label: TxnLabel, maxWidth: number): string {
+export function fitLabel(
+  label: TxnLabel,
+  maxWidth: number,
+  otherPaths: readonly string[] = [],
+): string {
   const { action, value, excerpt, laterCount = 0 } = label;
   if (label.path === null) return action;
   const path = pathText(label.path);
-  const name = path.slice(path.lastIndexOf('/') + 1) || path;
-  const characters = [...name];
-  const shorten = (count: number, end: string): string =>
-    `${characters.slice(0, count).join('')}…${end}`;
-  // A sequence number needs all its digits, apart from the leading zeros.
-  const end = /[1-9]\d{2,9}$/.exec(name)?.[0] ?? characters.slice(-2).join('');
-  const shortened = [8, 6, 5, 4, 3, 2, 1, 0].map((count) => shorten(count, end));
-  shortened.push(shorten(0, characters.slice(-2).join('')));
+  const name = nameOf(path);
+  const others = otherPaths.map((other) => nameOf(pathText(other)));
+  const shortened = shortenName(name, others);
   const withValue = value === null ? [] : [`${path} ${value}`, `${name} ${value}`];
   // Successive writes to a counter differ only in their excerpts.
   const withExcerpt =
