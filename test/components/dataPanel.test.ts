@@ -182,6 +182,7 @@ test('a draft for a znode that another client deletes can be copied, and is not 
   await field.fill('half a');
   await writer.delete('/app/part');
   await expect.element(deleted).toHaveTextContent('This znode was deleted.');
+  await expect.element(deleted).not.toHaveTextContent('last value');
   await field.click();
   await userEvent.keyboard('{End} sentence');
   await expect.element(field).toHaveValue('half a sentence');

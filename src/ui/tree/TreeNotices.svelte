@@ -47,7 +47,7 @@
   {#if deleted !== null}
     <Notice data-testid="deleted">
       {#if ending === undefined}
-        This znode was deleted. Its last value is shown below.
+        This znode was deleted.
       {:else}
         This ephemeral znode was deleted with its session. {endingText(ending)}
       {/if}
