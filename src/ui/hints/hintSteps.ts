@@ -255,13 +255,16 @@ function describeReturn(missing: Member | undefined, { hasDemo }: RoomView): Hin
   }
   const { presence } = missing;
   if (presence === 'here' && missing.state !== null)
-    return { title: `Server ${missing.sid} is coming back`, text: 'Watch its log catch up.' };
+    return {
+      title: `Server ${missing.sid} is coming back`,
+      text: 'That takes only a moment. The button above the diagram replays it.',
+    };
   const verb = presence === 'here' ? 'start' : 'reopen';
   return {
     title: `Bring server ${missing.sid} back`,
     text: hasDemo
-      ? `The workers keep writing without it. Now ${verb} it and watch its log catch up.`
-      : `First create a znode that it will miss. Then ${verb} it and watch its log catch up.`,
+      ? `The workers keep writing without it. Now ${verb} it, and replay how it catches up.`
+      : `First create a znode that it will miss. Then ${verb} it, and replay how it catches up.`,
     action: isSeatFree(missing) ? { kind: 'reopen', sid: Number(missing.sid) } : undefined,
   };
 }
