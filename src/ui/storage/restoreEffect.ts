@@ -7,7 +7,7 @@ import type { Member, TabServerStatus } from '../../room/membership/admin.ts';
 export interface RestoreEffect {
   /**
    * `permanent`: this is the only server. `overwritten`: the leader replaces the restored data. `replicated`: the other
-   * servers adopt it. `unknown`: it depends on servers that are absent.
+   * servers adopt it. `unknown`: it depends on who takes part in the next election.
    */
   readonly kind: 'permanent' | 'overwritten' | 'replicated' | 'unknown';
   /** Whether clients can expect to lose data. */
@@ -90,6 +90,15 @@ function effectOnEnsemble(
         'If the files are from another ensemble, all data in this one is lost.',
         ABSENT_SERVERS,
       ],
+    };
+  }
+  if (!members.some(({ isSelf, kind, serving }) => !isSelf && kind === 'participant' && serving)) {
+    return {
+      kind: 'unknown',
+      isLossy: zxid < status.zxid,
+      summary:
+        'There is no leader. Later writes are lost unless a server that has them votes in the next election.',
+      details: [positions, ...CAVEATS],
     };
   }
   return {

@@ -75,6 +75,17 @@ test('the page cannot predict the effect of a restore when no other server is pr
   expect(predictRestoreEffect(restored(1, 4), status(3), [member(1), gone]).kind).toBe('unknown');
 });
 
+test('a restore without a leader promises nothing, and warns if no other server has the latest writes', () => {
+  const looking = { ...status(3), state: 'LOOKING', leader: null, serving: false } as const;
+  const beside = (zxid: Zxid) =>
+    predictRestoreEffect(restored(1, 4), looking, [
+      member(1, { state: 'LOOKING', serving: false }),
+      member(2, { state: 'LOOKING', serving: false, zxid }),
+    ]);
+  expect(beside(at(1, 4))).toMatchObject({ kind: 'unknown', isLossy: true });
+  expect(beside(at(2, 9))).toMatchObject({ kind: 'unknown', isLossy: false });
+});
+
 test('a restore in an ensemble warns that absent servers lose their later writes', () => {
   for (const members of [[member(1)], [member(1), member(2)]]) {
     for (const backup of [restored(1, 4), restored(3, 1)]) {
