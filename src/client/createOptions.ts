@@ -57,6 +57,9 @@ function modeOf(path: string, options: unknown): CreateMode {
   const flags: unknown = given ?? (ephemeral === true ? 'ephemeral: true' : CreateMode.PERSISTENT);
   const mode = typeof flags === 'number' ? createModeFromFlags(flags) : null;
   if (mode !== null) return mode;
+  if (typeof flags === 'string' && Object.hasOwn(CreateMode, flags)) {
+    throw badOptions(path, `${flags} is not a valid mode as a string; use CreateMode.${flags}`);
+  }
   const names = Object.keys(CreateMode).join(', ');
   throw badOptions(path, `${String(flags)} is not a valid mode; CreateMode has ${names}`);
 }

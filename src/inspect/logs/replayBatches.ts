@@ -30,7 +30,7 @@ interface Moment {
 
 const SYNC_DESCRIPTIONS: Readonly<Record<SyncKind, string>> = {
   DIFF: 'the missing transactions (DIFF)',
-  TRUNC: 'an instruction to drop uncommitted transactions (TRUNC)',
+  TRUNC: 'an instruction to drop the transactions that the leader lacks (TRUNC)',
   SNAP: 'a full snapshot (SNAP)',
 };
 /** ZooKeeper's reason for stepping down when too few followers answer. */

@@ -7,18 +7,27 @@ import { readInvitation } from '../../../src/platform/node/room/invitation.ts';
 
 it.each([
   [' Rooms.example ', 'https://rooms.example/'],
+  ['laptop:8443', 'https://laptop:8443/'],
   ['http://rooms.example:81/zk', 'http://rooms.example:81/zk/'],
   ['https://rooms.example/zk/index.html?a#room=secret', 'https://rooms.example/zk/'],
 ])('--public-url "%s" means %s', (text, publicUrl) => {
   expect(readCommand(['--public-url', text], undefined)).toMatchObject({ hosting: { publicUrl } });
 });
 
-it.each(['', '8080', '/zk', 'https:/a.example', 'ftp://a.example', 'https://me:secret@a.example'])(
-  '--public-url "%s" is refused',
-  (text) => {
-    expect(readCommand(['--public-url', text], undefined).kind).toBe('bad');
-  },
-);
+it.each([
+  '',
+  '8080',
+  '/zk',
+  'https:/a.example',
+  'HTTPS:/a.example',
+  'htp:/a.example',
+  'https//a.example',
+  'https;//a.example',
+  'ftp://a.example',
+  'https://me:secret@a.example',
+])('--public-url "%s" is refused', (text) => {
+  expect(readCommand(['--public-url', text], undefined).kind).toBe('bad');
+});
 
 it('join and bridge take a link whose sub-path has no final slash', () => {
   const link = `https://rooms.example/zk#room=a&servers=3&key=${'A'.repeat(22)}`;

@@ -128,7 +128,7 @@ describe('the options of a create', () => {
     ['half a millisecond', { ttlMs: 1.5 }, 'ttlMs is 1.5'],
     ['a TTL too long', { ttlMs: 2 ** 40 }, 'ttlMs is 1099511627776'],
     ['an invalid mode', { mode: 7 }, '7 is not a valid mode; CreateMode has PERSISTENT, EPHEMERAL'],
-    ['a mode by its name', { mode: 'EPHEMERAL' }, 'EPHEMERAL is not a valid mode'],
+    ['a mode by its name', { mode: 'EPHEMERAL' }, 'as a string; use CreateMode.EPHEMERAL'],
     [
       'an ephemeral node without its mode',
       { ephemeral: true },

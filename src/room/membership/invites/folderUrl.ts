@@ -23,10 +23,13 @@ function parseUrl(text: string): URL | null {
   }
 }
 
+/** Such as `htp:/x` and `https//x`, whose first word would be taken for the host. */
+const MISTYPED_SCHEME = /^\s*(https?:(?!\/\/)|[a-z]+(:(?!\d|\/\/)|;?\/\/))/i;
+
 /** Like {@link toFolderUrl}, for the address that guests get. It defaults to HTTPS and must not contain a password. */
 export function toPublicUrl(text: string): string | null {
   const url = toFolderUrl(text.includes('://') ? text : `https://${text.trim()}`);
-  if (url === null || /^\s*(\d*\s*$|\/|https?:(?!\/\/))/.test(text)) return null;
+  if (url === null || /^\s*(\d*\s*$|\/)/.test(text) || MISTYPED_SCHEME.test(text)) return null;
   const { username, password } = new URL(url);
   return username === '' && password === '' ? url : null;
 }
