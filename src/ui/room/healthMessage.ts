@@ -108,6 +108,7 @@ function describeMissingQuorum(health: Health<'lostQuorum'>, status: Status): He
       ? 'a majority of both the old and the new voters'
       : `${majorityOf(servers.length)} of ${servers.length}`;
   const why = explainQuorum(servers.length);
+  const whyNewTab = `${why} If a new tab only observes, a frozen tab of its browser still holds the seat: switch to it or close it.`;
   const more = spellNumber(missingCount);
   switch (remedy.kind) {
     case 'openTab':
@@ -124,7 +125,7 @@ function describeMissingQuorum(health: Health<'lostQuorum'>, status: Status): He
               readOnly === true
                 ? `Open ${more} more to resume writes.`
                 : `${describeShortage(health, status)} Open ${more} more to resume reads and writes.`,
-            why: `${why} If a new tab only observes, a frozen tab of this browser still holds the seat: switch to it or close it.`,
+            why: whyNewTab,
           };
     case 'resume':
       if (remedy.hearsNobody) {
@@ -152,7 +153,7 @@ function describeMissingQuorum(health: Health<'lostQuorum'>, status: Status): He
       return {
         title: 'No quorum.',
         detail: `Your link can only watch. Ask the person who invited you to open ${more} more of the room’s servers.`,
-        why,
+        why: whyNewTab,
       };
   }
 }

@@ -29,7 +29,7 @@ export async function followAdvice(room: SimRoom, first: SimTab): Promise<string
     const step =
       health === null
         ? waitForSeat(room, tab)
-        : act(room, tab, health, followed.at(-1) === 'openTab');
+        : act(room, tab, health, ['openTab', 'askHost'].includes(followed.at(-1) ?? ''));
     // The last step may still be taking effect.
     const isFinal = step === 'newRoom' && followed.at(-1) === step;
     if (isFinal) {
