@@ -156,4 +156,8 @@ const shared: UserConfig = {
   server: { watch: { ignored: ['**/dist/**', '**/test-results/**'] } },
 };
 
-export default defineConfig(({ mode }) => ({ ...shared, ...(products[mode] ?? app) }));
+export default defineConfig(({ command, mode }) => {
+  // Vite would keep a shell's NODE_ENV. The page would then be larger and slower, and Rolldown 1.6 fails on Svelte's development code.
+  if (command === 'build') process.env['NODE_ENV'] = 'production';
+  return { ...shared, ...(products[mode] ?? app) };
+});

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { build, createBuilder } from 'vite';
-import { afterAll, assert, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, assert, beforeAll, describe, expect, it, vi } from 'vitest';
 
 /** The property that `isRuleOff` reads, and three rule ids that mean nothing else. All survive minification. */
 const MARKERS = ['disabledRule', 'catchUp', 'noWayBack', 'fix-1549'];
@@ -13,6 +13,12 @@ const SERVER_MARKER = 'client_zxid_ahead';
 
 const outDir = mkdtempSync(join(tmpdir(), 'tabkeeper-switches-'));
 afterAll(() => rmSync(outDir, { recursive: true }));
+
+// As in a developer's shell. The build overrides it.
+beforeAll(() => {
+  vi.stubEnv('NODE_ENV', 'development');
+  return () => void vi.unstubAllEnvs();
+});
 
 /** The markers in a built file and in all files that it imports, except `skipped`. */
 function markersIn(entry: string, skipped?: string): readonly string[] {
