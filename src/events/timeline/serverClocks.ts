@@ -44,7 +44,7 @@ const streamOf = ({ event: { topic } }: ProbeRecord): keyof Period['sequences'] 
 
 export class ServerClocks {
   readonly #self: number;
-  readonly #offsets = new ClockOffsets(REFERENCE);
+  #offsets = new ClockOffsets(REFERENCE);
   /** The first event of each of the viewer's periods. Empty if the viewer has no server. */
   readonly #ownFirsts: ProbeRecord[] = [];
   readonly #latestPeriods = new Map<number, Period>();
@@ -95,6 +95,11 @@ export class ServerClocks {
   #readOwn(record: ProbeRecord): number {
     const first = this.#ownFirsts.at(-1);
     if (first !== undefined && !hasSlept(first, record)) return 0;
+    const isAnyApart = [...this.#latestPeriods.values()].some(
+      (each) => !lagsAlike(each.first, record),
+    );
+    // Until now there were no estimates, so the offsets include what those will add.
+    if (first === undefined && isAnyApart) this.#offsets = new ClockOffsets(REFERENCE);
     this.#ownFirsts.push(record);
     // Other servers' events may have arrived before this first sign of the viewer's waking.
     return this.#latestPeriods.size === 0 ? 0 : Infinity;

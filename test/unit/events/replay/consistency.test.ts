@@ -278,6 +278,8 @@ const perServer = (min: number, max: number) =>
   fc.array(fc.integer({ min, max }), { minLength: 3, maxLength: 3 });
 const DELIVERIES = [
   {},
+  // The others' history reaches the reopened tab before its own first event.
+  { delaysMs: [651, 124, 239], skewsMs: [-4_999, -2, 4_998] },
   ...fc.sample(
     fc.record({ delaysMs: perServer(0, 800), skewsMs: perServer(-5_000, 5_000) }),
     sampleSize(2, 40),
