@@ -13,6 +13,9 @@ export interface Outage {
 
 export type Outages = ReadonlyMap<Entry, Outage>;
 
+/** How wrong a clock's offset can be while few messages have corrected it. */
+const CLOCK_ERROR_MS = 1_000;
+
 const COMMANDS: Readonly<Record<ProcessVerb, Outage['absence'] | undefined>> = {
   start: undefined,
   stop: 'stopped',
@@ -74,9 +77,11 @@ export function findOutages(entries: readonly Entry[]): Outages {
       const sid = Number(entry.record.sid);
       const isStart =
         event.type === 'loaded' || (event.type === 'state' && event.cause.kind === 'started');
-      const isAlive =
-        event.topic === 'election' || event.type === 'pingCheck' || event.type === 'upToDate';
       const report = unconfirmed.get(sid);
+      // A leader that lives checks again, so a check that may have come before the report need not count.
+      const isCheck =
+        event.type === 'pingCheck' && entry.atMs > (report?.atMs ?? -Infinity) + CLOCK_ERROR_MS;
+      const isAlive = event.topic === 'election' || isCheck || event.type === 'upToDate';
       if (isAlive && report !== undefined) outages.delete(report);
       if (isStart || (isAlive && report !== undefined)) {
         down.delete(sid);

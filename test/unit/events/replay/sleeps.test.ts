@@ -89,6 +89,15 @@ function summarize(timeline: Timeline) {
   };
 }
 
+/** Without an event of its own between two sleeps, the viewer knows only of one, during which the others were awake. */
+function missesWaking({ sleeps }: Clocks): boolean {
+  const nextOwn = ({ atMs }: { atMs: number }): number =>
+    records.findIndex(
+      ({ sid, sequence, timeMs }) => Number(sid) === self && sequence > 0 && timeMs > atMs,
+    );
+  return new Set(sleeps.map(nextOwn)).size < sleeps.length;
+}
+
 const STEADY = { sleeps: [], reloadsMs: [], earlierSleepsMs: [], wallErrorsMs: [], delaysMs: [] };
 
 it('every message is sent before it is received, and each election starts with its fault', () => {
@@ -101,8 +110,21 @@ it('every message is sent before it is received, and each election starts with i
     fc.property(clocks, (drawn) => {
       // A viewer that stays awake sees the pause, which parts a fault from its election and a vote from its arrival.
       const seesPause = drawn.sleeps.some(({ isAwake }) => isAwake[self - 1]);
-      expect(summarize(play(drawn))).toMatchObject(seesPause ? { backwards: [] } : expected);
+      const isParted = seesPause || missesWaking(drawn);
+      expect(summarize(play(drawn))).toMatchObject(isParted ? { backwards: [] } : expected);
     }),
     { numRuns: sampleSize(25, 500) },
   );
+});
+
+it('a leader’s last ping check does not undo its closing when its clock is known only roughly', () => {
+  const after = (timeMs: number): number => PAUSES.find((atMs) => atMs > timeMs) ?? NaN;
+  const timeline = play({
+    ...STEADY,
+    sleeps: [{ atMs: after(3_390), forMs: 10_000, isAwake: [] }],
+    reloadsMs: [[], [after(9_830)], [after(7_010)]],
+    earlierSleepsMs: [10_000, 10_000, 10_000],
+    wallErrorsMs: [0, 0, 378],
+  });
+  expect(summarize(timeline).firstSteps).toContain('Server 2 closes');
 });
