@@ -112,6 +112,8 @@ test('buttons partition the network and heal it', async ({ page, appUrl }) => {
   await isolateLeader(page);
   await expect(executed(page)).toHaveText(['start 1 2 3', 'partition 3 | 1 2']);
   await expect(leader(page)).toHaveAttribute('data-sid', '2');
+  // Until the new leader serves, server 3 could still win again.
+  await expect(page.getByTestId('crash-leader')).toBeVisible();
   await page.getByTestId('heal').click();
   await expect(member(page, 3)).toHaveAttribute('data-state', 'FOLLOWING');
 });
