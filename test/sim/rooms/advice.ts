@@ -82,6 +82,8 @@ function act(room: SimRoom, tab: SimTab, health: RoomHealth, isRepeated: boolean
   }
   if (health.kind === 'electing' && health.waitsFor !== undefined) {
     for (const other of tabsOf(health.waitsFor.sids)) room.wake(other.browser);
+    // If this tab has lost the room server, a notice says so.
+    room.network.setConnection(browser, 'online');
     return `wait (${health.waitsFor.kind})`;
   }
   if (health.kind !== 'lostData') return health.kind;
