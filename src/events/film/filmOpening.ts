@@ -1,6 +1,7 @@
 /** Where the player opens a film, and what it says there. Pure. */
 
-import type { ProbeEvent } from '../../core/ports/probe.ts';
+import type { ProbeEvent, ProbeRecord } from '../../core/ports/probe.ts';
+import type { Entry } from '../timeline/causalOrder.ts';
 import { captionFault } from '../timeline/landmarks.ts';
 import type { Film } from './film.ts';
 
@@ -13,7 +14,10 @@ export interface FilmOpening {
   readonly fault: string | null;
 }
 
-export function findOpening({ records, self }: Film): FilmOpening {
+/** `entries` are the film's timeline, which can place an event later than it was recorded. */
+export function findOpening({ records, self }: Film, entries: readonly Entry[] = []): FilmOpening {
+  const shownMs = (record: ProbeRecord): number =>
+    Math.max(record.timeMs, entries.findLast((entry) => entry.record === record)?.atMs ?? 0);
   const startMs =
     records.findLast(({ event }) => event.type === 'note' && event.isStart)?.timeMs ?? 0;
   const failure = records.findLast(({ event }) => event.type === 'note' && event.failed);
@@ -23,14 +27,18 @@ export function findOpening({ records, self }: Film): FilmOpening {
     const isOfTest = timeMs >= startMs && timeMs <= failure.timeMs;
     const label =
       isOfTest && !(event.type === 'note' && event.failed) && captionFault(record, self);
-    return typeof label === 'string' ? [{ ...record, label }] : [];
+    return typeof label === 'string' ? [{ ...record, record, label }] : [];
   });
   const [last, previous] = [faults.at(-1), faults.at(-2)];
   if (last === undefined) return { startMs, atMs: failure.timeMs, fault: null };
   const isFailpoint =
     previous?.event.type === 'note' && isCrashOf(Number(previous.sid), last.event);
   const { event, label } = isFailpoint ? previous : last;
-  return { startMs, atMs: last.timeMs, fault: event.type === 'note' ? event.text : `${label}.` };
+  return {
+    startMs,
+    atMs: shownMs(last.record),
+    fault: event.type === 'note' ? event.text : `${label}.`,
+  };
 }
 
 /** A room records the crash of a server as a command, and Node as a change of its presence. */

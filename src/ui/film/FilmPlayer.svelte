@@ -22,8 +22,6 @@
 
   // svelte-ignore state_referenced_locally (another film gets a new player)
   const { records, membership, self, missedCount, unreadCount } = film;
-  // svelte-ignore state_referenced_locally
-  const opening = findOpening(film);
   const endMs = records.at(-1)?.timeMs ?? 0;
   const cluster = new ClusterState(
     self,
@@ -31,6 +29,9 @@
     () => endMs,
     () => endMs,
   );
+  cluster.addEvents({ sid: sid(0), records, missedCount });
+  // svelte-ignore state_referenced_locally
+  const opening = findOpening(film, cluster.timeline.entries);
   const time = new RecordingControls(cluster.playhead, opening.startMs, endMs);
   /** Without per-write events or a room's seats, a log would stay at its server's last sync. */
   const hasLogs = records.some(({ event }) => event.topic === 'txn' || event.type === 'seat');
@@ -48,7 +49,6 @@
     };
   });
 
-  cluster.addEvents({ sid: sid(0), records, missedCount });
   time.show(opening.atMs);
 </script>
 

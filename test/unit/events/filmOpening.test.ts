@@ -3,6 +3,7 @@ import type { RoomEvent } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 import { formatFilmRecord, readFilm } from '../../../src/events/film/film.ts';
 import { findOpening } from '../../../src/events/film/filmOpening.ts';
+import { Timeline } from '../../../src/events/timeline/timeline.ts';
 
 const command = (text: string): RoomEvent => ({ topic: 'room', type: 'deed', command: text });
 const note = { topic: 'room', type: 'note', text: 'A note.', failed: false } as const;
@@ -44,4 +45,17 @@ it('the faults of earlier tests in a shared room do not count', () => {
 
 it('a film without a failure opens at its end', () => {
   expect(openingOf(command('crash 3'), note, note)).toMatchObject({ atMs: 2, fault: null });
+});
+
+it('a fault has happened at the opening, even if another event has the same time', () => {
+  const closed = { topic: 'room', type: 'presence', peer: sid(2), state: 'closed' } as const;
+  const lines = [note, closed, FAILURE].map((event, index) =>
+    formatFilmRecord({ sid: sid(1), timeMs: index < 2 ? 5 : 9, wallTimeMs: 0, sequence: 0, event }),
+  );
+  const film = { ...readFilm(lines.join('\n')), self: 1 };
+  const timeline = new Timeline(film);
+  timeline.add({ sid: sid(0), records: film.records, missedCount: 0 });
+  const { atMs } = findOpening(film, timeline.entries);
+  const shown = timeline.entries.filter((entry) => entry.atMs <= atMs);
+  expect(shown.map(({ record }) => record.event.type)).toEqual(['note', 'presence']);
 });
