@@ -49,6 +49,8 @@ export class SharedFaults {
   /** How each member was connected when it was last sent the commands. */
   readonly #greeted = new WeakMap<RosterEntry, string>();
   #commands: readonly KnownCommand[] = [];
+  /** Kept even after another tab's Heal has replaced it, since only this one ends this tab's earlier process orders. */
+  #ownHeal: KnownCommand | null = null;
   #inForce: readonly FaultInForce[] = [];
   #lastNumber = 0;
   #seatsText = '';
@@ -170,6 +172,8 @@ export class SharedFaults {
   /** Sends the newest command first, so that a fault that has been ended is never in force in between. */
   sendAll(tab: TabId): void {
     for (const command of [...this.#commands].reverse()) this.#send(tab, command);
+    if (this.#ownHeal !== null && this.#find(this.#ownHeal) === undefined)
+      this.#send(tab, this.#ownHeal);
   }
 
   close(): void {
@@ -177,6 +181,7 @@ export class SharedFaults {
     this.#listeners.clear();
     this.#healListener = null;
     this.#commands = [];
+    this.#ownHeal = null;
   }
 
   #find({ tab, number }: FaultCommand): KnownCommand | undefined {
@@ -196,7 +201,10 @@ export class SharedFaults {
     const added = { ...command, signed, fault, givenAtMs, healedBy };
     this.#commands = compactCommands([...this.#commands, added]);
     if (this.#commands.includes(added)) this.#update(added);
-    if (fault.verb === 'heal') this.#healListener?.(added);
+    if (fault.verb !== 'heal') return;
+    if (command.tab === this.#roster.tab && command.number > (this.#ownHeal?.number ?? 0))
+      this.#ownHeal = added;
+    this.#healListener?.(added);
   }
 
   /** A command is older than we thought if it waited in a queue while this member slept. */
@@ -226,6 +234,7 @@ export class SharedFaults {
     const nowMs = this.#clock.wallTime();
     const present = [...this.#presentDisks().keys()];
     this.#commands = this.#commands.filter(({ givenAtMs }) => nowMs - givenAtMs < MAX_FAULT_MS);
+    if (this.#commands.length === 0) this.#ownHeal = null;
     const hadFaults = this.#inForce.length > 0;
     this.#inForce = findFaultsInForce(this.#commands, nowMs, present, this.#diskLookup());
     this.#timer?.cancel();
