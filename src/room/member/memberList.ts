@@ -87,7 +87,10 @@ export class MemberList {
   #noteDepartures(records: readonly ProbeRecord[]): void {
     for (const { event } of records) {
       if (event.topic !== 'room' || event.type !== 'presence') continue;
-      this.#departed.set(Number(event.peer), event.state);
+      // A tab can leave the roster without an event, and must not stay `here` then.
+      if (event.state === 'here' || event.state === 'silent')
+        this.#departed.delete(Number(event.peer));
+      else this.#departed.set(Number(event.peer), event.state);
     }
   }
 }

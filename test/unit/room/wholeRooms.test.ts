@@ -229,8 +229,8 @@ describe('a room that an older build has stored', () => {
 });
 
 it.each([
-  1, 2, 3, 4, 5, 6, 7, 8, 132, 7340094, 30122154, 30122382, 481516443, 481516929, 481517273,
-  481517640,
+  1, 2, 3, 4, 5, 6, 7, 8, 132, 7340094, 30122154, 30122382, 30122937, 481516443, 481516929,
+  481517273, 481517640,
 ])('random comings and goings break no rule (seed %i)', async (seed) => {
   const { violations, steps } = await runRoom(seed);
   expect(violations, steps.join('\n')).toEqual([]);
