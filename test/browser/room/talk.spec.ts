@@ -272,7 +272,7 @@ test('the 30-minute talk, while thirty phones queue, sleep, reload and leave', a
     await talk.press('Cut off the lock’s holder');
     await expect(headline).toContainText(`${holder} is cut off, but still holds the lock. ${next}`);
     // The phones that have left have rings too.
-    const pill = speaker.getByTestId('client-mark').filter({ hasText: holder });
+    const pill = speaker.getByTestId('client-mark').filter({ hasText: `${holder}` });
     await expect(pill.getByRole('timer', { name: 'Session timeout' })).toBeVisible();
     await talk.expectFit();
     await expect(headline).toContainText(`${holder}’s session expired, so ${next} holds the lock`);
