@@ -12,10 +12,6 @@ export interface GivenCommand {
   outcome: 'unknown' | 'confirmed' | 'refused';
   /** From then on it is no longer under way. */
   settledMs: number;
-  /** By its host's clock, which orders it against the commands that the host has not heard of. */
-  readonly wallTimeMs: number;
-  /** How long after `settledMs` another host may not have heard of it. */
-  readonly unheardMs: number;
 }
 
 interface Expectation<State> {
@@ -30,15 +26,7 @@ export class CommandModel<State> {
 
   constructor(normal: State) {
     this.#normal = normal;
-    const start = {
-      line: 'the start',
-      host: {},
-      givenMs: -1,
-      durationMs: 0,
-      settledMs: -1,
-      wallTimeMs: 0,
-      unheardMs: 0,
-    };
+    const start = { line: 'the start', host: {}, givenMs: -1, durationMs: 0, settledMs: -1 };
     this.#candidates = [{ command: { ...start, outcome: 'confirmed' }, state: normal }];
   }
 
@@ -65,6 +53,4 @@ export class CommandModel<State> {
 
 const replaces = (later: GivenCommand, earlier: GivenCommand): boolean =>
   later.outcome === 'confirmed' &&
-  (later.host === earlier.host ||
-    earlier.settledMs + (later.wallTimeMs < earlier.wallTimeMs + 1 ? earlier.unheardMs : 0) <
-      later.givenMs);
+  (later.host === earlier.host || earlier.settledMs < later.givenMs);

@@ -11,8 +11,6 @@ const ROUND_COUNT = 4;
 /** Long enough for the members to find each other again, and to pass on what one of them has missed. */
 const CATCH_UP_MS = 2_000;
 /** Longer than any order, and than any election. */
-/** From one slow connection through the room server to another. */
-const RELAY_MS = 300;
 const LIMIT_MS = 90_000;
 const SKEWS_MS = [0, 0, 300, -300, 5_000, -5_000, 600_000, -7_200_000];
 
@@ -138,14 +136,7 @@ class CommandRun {
 
   #give({ tab, sid }: Server, line: string, durationMs: number, isShared: boolean): GivenCommand {
     const { time } = this.#room;
-    const given = {
-      line,
-      host: tab,
-      givenMs: time.nowMs,
-      durationMs,
-      wallTimeMs: tab.clock.wallTime(),
-      unheardMs: isShared ? RELAY_MS : 0,
-    };
+    const given = { line, host: tab, givenMs: time.nowMs, durationMs };
     const command: GivenCommand = { ...given, outcome: 'unknown', settledMs: Infinity };
     const entry = { command, tab, isShared, isAnswered: false };
     this.#given.push(entry);

@@ -89,15 +89,6 @@ function summarize(timeline: Timeline) {
   };
 }
 
-/** Without an event of its own between two sleeps, the viewer knows only of one, during which the others were awake. */
-function missesWaking({ sleeps }: Clocks): boolean {
-  const nextOwn = ({ atMs }: { atMs: number }): number =>
-    records.findIndex(
-      ({ sid, sequence, timeMs }) => Number(sid) === self && sequence > 0 && timeMs > atMs,
-    );
-  return new Set(sleeps.map(nextOwn)).size < sleeps.length;
-}
-
 const STEADY = { sleeps: [], reloadsMs: [], earlierSleepsMs: [], wallErrorsMs: [], delaysMs: [] };
 
 it('every message is sent before it is received, and each election starts with its fault', () => {
@@ -110,8 +101,7 @@ it('every message is sent before it is received, and each election starts with i
     fc.property(clocks, (drawn) => {
       // A viewer that stays awake sees the pause, which parts a fault from its election and a vote from its arrival.
       const seesPause = drawn.sleeps.some(({ isAwake }) => isAwake[self - 1]);
-      const isParted = seesPause || missesWaking(drawn);
-      expect(summarize(play(drawn))).toMatchObject(isParted ? { backwards: [] } : expected);
+      expect(summarize(play(drawn))).toMatchObject(seesPause ? { backwards: [] } : expected);
     }),
     { numRuns: sampleSize(25, 500) },
   );
