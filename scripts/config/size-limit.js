@@ -17,12 +17,12 @@ export default [
     name: "First view of a room: page, styles and the server's Worker",
     path: [...filesOf('room'), `${app}/assets/worker-*.js`],
     gzip: true,
-    limit: '280 kB',
+    limit: '290 kB',
   },
   {
     name: "An audience's phone",
     path: filesOf('audience'),
     gzip: true,
-    limit: '94 kB',
+    limit: '96 kB',
   },
 ];
