@@ -1,7 +1,7 @@
 /** How a member stops and starts its real server. */
 
 import { expect, it, vi } from 'vitest';
-import { controlledRoom } from '../session/controlledRoom.ts';
+import { controlledRoom } from '../control/controlledRoom.ts';
 
 it('stops a server that has halted at a failpoint, which would wait for its disk forever', async () => {
   const { room, host, leader } = await controlledRoom();
