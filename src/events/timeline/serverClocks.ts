@@ -1,7 +1,8 @@
 /**
  * Converts each server's times to those of the viewer's server. A tab's clock starts at the wall clock's time, and is paused
  * while its machine sleeps. So a reopened tab has another clock than its predecessor, and an offset holds only for one run of a
- * tab, between two sleeps of its machine or the viewer's. The wall clocks give the first estimate, and messages correct it. Pure.
+ * tab, between two sleeps of its machine or the viewer's. The wall clocks give the first estimate, and messages correct it.
+ * A wall clock that is set back says nothing about the tab's clock, so that step is taken out first. Pure.
  */
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
@@ -14,7 +15,9 @@ const REFERENCE = 0;
 
 /** A run of a tab between two sleeps of its machine. */
 interface Period {
+  /** With its wall time corrected by `wall`. */
   readonly first: ProbeRecord;
+  readonly wall: SteadyWallClock;
   /** The last `sequence` of the page's events and of the server's, which arrive interleaved. */
   readonly sequences: { room: number; server: number };
   /** Its ids in `ClockOffsets`, one for each of the viewer's periods that it overlaps. */
@@ -35,18 +38,55 @@ const lagMsOf = ({ wallTimeMs, timeMs }: ProbeRecord): number => wallTimeMs - ti
 const lagsAlike = (one: ProbeRecord, other: ProbeRecord): boolean =>
   Math.abs(lagMsOf(one) - lagMsOf(other)) <= MIN_SLEEP_MS;
 
-const hasSlept = (before: ProbeRecord, now: ProbeRecord): boolean =>
+const hasLagChanged = (before: ProbeRecord, now: ProbeRecord): boolean =>
   now.timeMs >= before.timeMs && !lagsAlike(before, now);
 
 /** A test's film numbers the events of writes apart from the others. */
 const streamOf = ({ event: { topic } }: ProbeRecord): keyof Period['sequences'] | null =>
   topic === 'txn' ? null : topic === 'room' ? 'room' : 'server';
 
+/** One tab's wall clock, as if it had never been set back. A sleep only adds to the lag, so a smaller lag shows such a step. */
+class SteadyWallClock {
+  setBackMs: number;
+  #latest: ProbeRecord | null = null;
+
+  constructor(setBackMs = 0) {
+    this.setBackMs = setBackMs;
+  }
+
+  get latestWallTimeMs(): number {
+    return (this.#latest?.wallTimeMs ?? 0) + this.setBackMs;
+  }
+
+  /** How much less this event lags than the latest one; 0 if not noticeably. */
+  dropMsAt(record: ProbeRecord): number {
+    const latest = this.#latest ?? record;
+    return hasLagChanged(latest, record) ? Math.max(0, lagMsOf(latest) - lagMsOf(record)) : 0;
+  }
+
+  correct(record: ProbeRecord): ProbeRecord {
+    this.setBackMs += this.dropMsAt(record);
+    if (this.#latest === null || record.timeMs >= this.#latest.timeMs) this.#latest = record;
+    if (this.setBackMs === 0) return record;
+    // An event from before the step can arrive after it.
+    const lagMs = Math.min(lagMsOf(record), lagMsOf(this.#latest));
+    return { ...record, wallTimeMs: record.timeMs + lagMs + this.setBackMs };
+  }
+}
+
+function isReopened({ sequences, wall }: Period, record: ProbeRecord): boolean {
+  const stream = streamOf(record);
+  if (stream !== null && record.sequence < sequences[stream]) return true;
+  // A new tab starts without a lag.
+  return wall.dropMsAt(record) > 0 && Math.abs(lagMsOf(record)) <= MIN_SLEEP_MS;
+}
+
 export class ServerClocks {
   readonly #self: number;
   #offsets = new ClockOffsets(REFERENCE);
   /** The first event of each of the viewer's periods. Empty if the viewer has no server. */
   readonly #ownFirsts: ProbeRecord[] = [];
+  readonly #ownWall = new SteadyWallClock();
   readonly #latestPeriods = new Map<number, Period>();
   readonly #periods = new WeakMap<ProbeRecord, Period>();
   /** Each other server's latest clock, and the one before, whose messages may still arrive. */
@@ -68,12 +108,9 @@ export class ServerClocks {
     const sid = Number(record.sid);
     // An event without a number was not recorded at the moment that it describes.
     const isMeasured = record.sequence > 0;
-    if (sid === this.#self) return isMeasured ? this.#readOwn(record) : 0;
+    if (sid === this.#self) return isMeasured ? this.#readOwn(this.#ownWall.correct(record)) : 0;
     const latest = this.#latestPeriods.get(sid);
-    const period =
-      latest !== undefined && (!isMeasured || this.#continues(latest, record))
-        ? latest
-        : { first: record, sequences: { room: 0, server: 0 }, clocks: new Map<number, number>() };
+    const period = latest !== undefined && !isMeasured ? latest : this.#findPeriod(latest, record);
     const stream = streamOf(record);
     if (isMeasured && stream !== null) period.sequences[stream] = record.sequence;
     this.#latestPeriods.set(sid, period);
@@ -94,7 +131,7 @@ export class ServerClocks {
 
   #readOwn(record: ProbeRecord): number {
     const first = this.#ownFirsts.at(-1);
-    if (first !== undefined && !hasSlept(first, record)) return 0;
+    if (first !== undefined && !hasLagChanged(first, record)) return 0;
     const isAnyApart = [...this.#latestPeriods.values()].some(
       (each) => !lagsAlike(each.first, record),
     );
@@ -105,10 +142,23 @@ export class ServerClocks {
     return this.#latestPeriods.size === 0 ? 0 : Infinity;
   }
 
-  #continues({ first, sequences }: Period, record: ProbeRecord): boolean {
-    const stream = streamOf(record);
-    if (stream !== null && record.sequence < sequences[stream]) return false;
-    return this.#ownFirsts.length === 0 || lagsAlike(first, record);
+  #findPeriod(latest: Period | undefined, record: ProbeRecord): Period {
+    const isSameTab = latest !== undefined && !isReopened(latest, record);
+    const wall = isSameTab ? latest.wall : this.#guessWallClock(latest, record);
+    const first = wall.correct(record);
+    if (isSameTab && (this.#ownFirsts.length === 0 || lagsAlike(latest.first, first)))
+      return latest;
+    const sequences = isSameTab ? latest.sequences : { room: 0, server: 0 };
+    return { first, wall, sequences, clocks: new Map() };
+  }
+
+  /** A new tab has the viewer's wall clock or its predecessor's: whichever puts its first event nearer to the present. */
+  #guessWallClock(predecessor: Period | undefined, { wallTimeMs }: ProbeRecord): SteadyWallClock {
+    const [ownMs, otherMs] = [this.#ownWall.setBackMs, predecessor?.wall.setBackMs ?? 0];
+    const behindMs = this.#ownWall.latestWallTimeMs - wallTimeMs;
+    return new SteadyWallClock(
+      Math.abs(behindMs - ownMs) < Math.abs(behindMs - otherMs) ? ownMs : otherMs,
+    );
   }
 
   #conversionOf(record: ProbeRecord): Conversion {

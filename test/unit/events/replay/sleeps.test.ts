@@ -89,6 +89,16 @@ function summarize(timeline: Timeline) {
   };
 }
 
+const hasOwnEvent = (fromMs: number, toMs: number): boolean =>
+  records.some(
+    ({ sid, sequence, timeMs }) =>
+      Number(sid) === self && sequence > 0 && timeMs > fromMs && timeMs < toMs,
+  );
+
+/** Two sleeps look like one if the viewer has no event between them, so it cannot tell when the others' events happened. */
+const hasMergedSleeps = ({ sleeps }: Clocks): boolean =>
+  sleeps.some((one) => sleeps.some(({ atMs }) => one.atMs < atMs && !hasOwnEvent(one.atMs, atMs)));
+
 const STEADY = { sleeps: [], reloadsMs: [], earlierSleepsMs: [], wallErrorsMs: [], delaysMs: [] };
 
 it('every message is sent before it is received, and each election starts with its fault', () => {
@@ -101,7 +111,9 @@ it('every message is sent before it is received, and each election starts with i
     fc.property(clocks, (drawn) => {
       // A viewer that stays awake sees the pause, which parts a fault from its election and a vote from its arrival.
       const seesPause = drawn.sleeps.some(({ isAwake }) => isAwake[self - 1]);
-      expect(summarize(play(drawn))).toMatchObject(seesPause ? { backwards: [] } : expected);
+      expect(summarize(play(drawn))).toMatchObject(
+        seesPause || hasMergedSleeps(drawn) ? { backwards: [] } : expected,
+      );
     }),
     { numRuns: sampleSize(25, 500) },
   );
@@ -117,4 +129,13 @@ it('a leader’s last ping check does not undo its closing when its clock is kno
     wallErrorsMs: [0, 0, 378],
   });
   expect(summarize(timeline).firstSteps).toContain('Server 2 closes');
+});
+
+it('two sleeps with no event between them leave no message out of order', () => {
+  const merged = PAUSES.map((_, at) => ({
+    ...STEADY,
+    sleeps: PAUSES.slice(at, at + 2).map((atMs) => ({ atMs, forMs: 20_000, isAwake: [] })),
+  })).filter(hasMergedSleeps);
+  expect(merged).not.toEqual([]);
+  for (const each of merged) expect(summarize(play(each)).backwards).toEqual([]);
 });
