@@ -87,6 +87,14 @@ export interface SignedSettings extends SignedText {
   readonly earlier?: SignedText;
 }
 
+/** A voter's announcement that its disk is empty or about to be, or that it has its data again. */
+export interface WipeNotice {
+  readonly sid: number;
+  /** Orders one server's notices: its wall clock, raised above its previous number. */
+  readonly number: number;
+  readonly isWiped: boolean;
+}
+
 /** What a member reports about itself. */
 export type MemberReport =
   | {
@@ -97,6 +105,8 @@ export type MemberReport =
       readonly canRestrictViewers?: boolean;
       /** By the sender's wall clock. Version 1.0.0 and older, which ignore signed commands, do not send it. */
       readonly sentAtMs?: number;
+      /** The latest notice of each server, as far as the sender knows. Version 1.3.0 and older do not send it. */
+      readonly wipes?: readonly WipeNotice[];
     }
   /** The sender is a bridge on the machine with this name. */
   | { readonly kind: 'bridge'; readonly host: string };
@@ -158,6 +168,9 @@ export const messageField = variants<'kind', ControlMessage>('kind', {
     faults: listOf(faultField, MAX_FAULT_COUNT),
     canRestrictViewers: maybe(flag),
     sentAtMs: maybe(number),
+    wipes: maybe(
+      listOf(shape<WipeNotice>({ sid: number, number, isWiped: flag }), MAX_FAULT_COUNT),
+    ),
   },
   bridge: { host: displayText },
   hello: {},

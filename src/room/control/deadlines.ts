@@ -9,6 +9,8 @@
 export const LOST_CONTACT_MS = 10_000;
 /** A lasting fault waits only this long for an observer whose link is silent. Viewers' devices sleep all the time. */
 export const SLEEPING_OBSERVER_MS = 2_000;
+/** Signalling loses messages while it reconnects, so an unanswered request is repeated this often. */
+export const REPEAT_MS = 3_000;
 /** Contact is checked this often. */
 const CHECK_INTERVAL_MS = 1_000;
 
@@ -17,9 +19,11 @@ export const MAX_STORE_MS = 25_000;
 /** For all requests of one change of the voters. */
 export const MAX_CHANGE_MS = 30_000;
 /** For an order and its answer to travel, if either member stalls. */
-const MAX_TRANSIT_MS = LOST_CONTACT_MS + 5 * CHECK_INTERVAL_MS;
+export const MAX_TRANSIT_MS = LOST_CONTACT_MS + 5 * CHECK_INTERVAL_MS;
 /** For the answer to a fault. */
 export const MAX_ORDER_MS = MAX_TRANSIT_MS + MAX_STORE_MS;
+/** For the answer to a wipe, whose server first waits for the other members' answers. */
+export const MAX_WIPE_MS = MAX_ORDER_MS + MAX_TRANSIT_MS;
 /** For the answer to a change of the voters, which is stored before and after its requests. */
 export const MAX_RECONFIG_MS = MAX_TRANSIT_MS + MAX_STORE_MS + MAX_CHANGE_MS + MAX_STORE_MS;
 

@@ -4,7 +4,7 @@ import type { Clock } from '../../core/ports/clock.ts';
 import type { Bridge, RoomFault, TabFault } from '../membership/admin.ts';
 import { seatSid, type TabId } from '../membership/signalling/messages.ts';
 import type { Roster } from '../membership/seats/roster.ts';
-import type { MemberReport } from './controlMessages.ts';
+import type { MemberReport, WipeNotice } from './controlMessages.ts';
 import { isOlderNotice, listSharedFaults, readOlderLabel } from './faultText.ts';
 import { MemberClocks } from './memberClocks.ts';
 import type { SharedFaults } from './sharedFaults.ts';
@@ -83,7 +83,7 @@ export class MemberReports {
   }
 
   /** What this member reports. */
-  own(): readonly MemberReport[] {
+  own(wipes: readonly WipeNotice[]): readonly MemberReport[] {
     const { bridgeHost: host, clock } = this.#world;
     const nowMs = clock.wallTime();
     const faults = this.#world
@@ -94,6 +94,7 @@ export class MemberReports {
       faults,
       canRestrictViewers: true,
       sentAtMs: nowMs,
+      wipes,
     };
     return host === undefined ? [report] : [{ kind: 'bridge', host }, report];
   }

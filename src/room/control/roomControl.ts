@@ -5,7 +5,6 @@
 
 import type { Clock } from '../../core/ports/clock.ts';
 import { tryParseJson, readOrNull } from '../../core/wire/fieldCodec.ts';
-import { Membership } from '../../events/membership.ts';
 import type { Fault, MembershipCommand } from '../../core/ports/command.ts';
 import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
 import type { Random } from '../../core/ports/random.ts';
@@ -37,14 +36,20 @@ import {
   NO_RIGHT_REFUSAL,
   type UnsignedOrder,
 } from './controlMessages.ts';
-import { LOST_CONTACT_MS, SLEEPING_OBSERVER_MS } from './deadlines.ts';
+import {
+  LOST_CONTACT_MS,
+  MAX_ORDER_MS,
+  MAX_RECONFIG_MS,
+  MAX_WIPE_MS,
+  SLEEPING_OBSERVER_MS,
+} from './deadlines.ts';
 import { type KnownCommand, outlivesTab } from './faultCommands.ts';
 import { routeFault } from './faultRouting.ts';
 import { MemberReports } from './memberReports.ts';
 import { RoomSettings } from './roomSettings.ts';
 import { MAX_FAULT_MS, type SharedFaults } from './sharedFaults.ts';
 import { type OrderResult, SignedOrders } from './signedOrders.ts';
-import { WipedServers } from './wipedServers.ts';
+import { WipeGuard } from './wipeGuard.ts';
 
 /** Default duration of a fault. */
 const FAULT_MS = 60_000;
@@ -58,15 +63,11 @@ export interface ControlWorld {
   readonly sid: number;
   readonly roster: Pick<
     Roster,
-    'members' | 'sendControl' | 'voters' | 'occupiedSeats' | 'mayVote' | 'holderOf'
+    'members' | 'sendControl' | 'voters' | 'occupiedSeats' | 'mayVote' | 'holderOf' | 'report'
   >;
   readonly sharedFaults: SharedFaults;
   /** Returns the leader's sid, or null if there is no leader. */
   leader(): number | null;
-  /** The servers that have lost their data and not yet recovered it. */
-  withoutData(): readonly number[];
-  /** The servers that serve as part of a quorum. */
-  serving(): readonly number[];
   /** Resolves with null on success, or with a message for the user if the order is refused. See `SeatFaults`. */
   carryOut(order: FaultOrder, sender: TabId, share: () => FaultCommand): Promise<string | null>;
   /** Resolves with null once the change is committed. Omitted by members without a server. */
@@ -82,13 +83,13 @@ export interface ControlWorld {
 }
 
 export class RoomControl implements ControlAdmin {
+  readonly wipeGuard: WipeGuard;
   readonly #world: ControlWorld;
   readonly #servers: number;
   readonly #key: ControlKey | null;
   readonly #orders: SignedOrders;
   readonly #reports: MemberReports;
   readonly #settings: RoomSettings;
-  readonly #wiped = new WipedServers();
   #greeted: ReadonlySet<TabId> = new Set();
 
   constructor(link: RoomLink, world: ControlWorld) {
@@ -97,6 +98,12 @@ export class RoomControl implements ControlAdmin {
     this.#servers = link.servers;
     this.#key = link.secret?.right === 'control' ? new ControlKey(link.secret.seed) : null;
     this.#reports = new MemberReports(world);
+    this.wipeGuard = new WipeGuard(world, {
+      faults: () => this.faults,
+      isAsleep: (to) => this.#isAsleep(to),
+      sendReport: (to) => this.#sendReports(to),
+      requestReport: (to) => this.#send(to, { kind: 'hello' }),
+    });
     this.#orders = new SignedOrders(link.room, this.#key, {
       clock,
       random,
@@ -188,12 +195,9 @@ export class RoomControl implements ControlAdmin {
       const command = readMembershipCommand(line);
       if (command !== null) return textOf(await this.#changeVoters(command));
       const fault = readFault(line, servers);
-      if (fault.verb === 'wipe') this.#checkWipe(fault.servers);
+      if (fault.verb === 'wipe') this.wipeGuard.checkOrder(fault.servers);
       const order = { line, by: this.#world.sid, durationMs, servers, ...timed };
-      const answer = this.#inject(fault, order, this.#key);
-      if (fault.verb !== 'wipe') return await answer;
-      const present = fault.servers.filter((server) => this.#tabs().has(server));
-      return await this.#wiped.track(present, answer);
+      return await this.#inject(fault, order, this.#key);
     } catch (error) {
       if (error instanceof FaultError) return error.message;
       throw error;
@@ -223,11 +227,24 @@ export class RoomControl implements ControlAdmin {
             ? null
             : `Server ${sid} is not in the room. Open its tab to start it.`;
         }
-        const result = await this.#orders.send(tab, sent, () => mayBeAway && this.#isAsleep(tab));
+        if (fault.verb === 'wipe') return this.#orderWipe(sid, tab, sent);
+        const result = await this.#orders.send(
+          tab,
+          sent,
+          MAX_ORDER_MS,
+          () => mayBeAway && this.#isAsleep(tab),
+        );
         const isAway = mayBeAway && result.kind === 'lostContact';
         return isAway ? null : describeResult(`Server ${sid}`, result);
       },
     });
+  }
+
+  async #orderWipe(sid: number, tab: TabId | null, order: FaultOrder): Promise<string | null> {
+    const settled = this.wipeGuard.wiped.ordered(sid);
+    const result = await this.#orders.send(tab, order, MAX_WIPE_MS);
+    settled(result.kind === 'answered');
+    return describeResult(`Server ${sid}`, result);
   }
 
   #isAsleep(tab: TabId | null): boolean {
@@ -281,7 +298,7 @@ export class RoomControl implements ControlAdmin {
     if (tab === undefined) return NO_LEADER;
     const reconfig = { ...request, curConfigId: String(request.curConfigId) };
     const order = { line: 'reconfig', by: this.#world.sid, durationMs: 0, servers: [], reconfig };
-    const result = await this.#orders.send(tab, order);
+    const result = await this.#orders.send(tab, order, MAX_RECONFIG_MS);
     return result.kind === 'answered' ? result.refusal : UNKNOWN_OUTCOME;
   }
 
@@ -291,22 +308,6 @@ export class RoomControl implements ControlAdmin {
       return toRefusal(await this.#world.carryOut(order, sender, () => this.#share(order)));
     const request = { ...reconfig, curConfigId: BigInt(reconfig.curConfigId) };
     return this.#world.reconfigure?.(request) ?? NO_LEADER;
-  }
-
-  /** A server without data cannot vote, so the room is lost permanently unless a quorum keeps its data. */
-  #checkWipe(servers: readonly number[]): void {
-    this.#updateWiped();
-    const lost = new Set([...servers, ...this.#wiped.all, ...this.#world.withoutData()]);
-    const membership = new Membership(this.#world.roster.voters.sids);
-    const withData = membership.voters.filter((server) => !lost.has(server));
-    if (membership.isQuorum(withData)) return;
-    throw new FaultError(
-      'More than half of the voting servers must keep their data, or the room could never elect a leader again.',
-    );
-  }
-
-  #updateWiped(): void {
-    this.#wiped.update(this.faults, this.#world.serving());
   }
 
   endOwnFaults(): void {
@@ -319,7 +320,6 @@ export class RoomControl implements ControlAdmin {
 
   /** Sends this server's current faults to the other tabs. */
   ownFaultsChanged(): void {
-    this.#updateWiped();
     for (const { tab } of this.#world.roster.members.values()) this.#sendReports(tab);
     this.#world.changed();
   }
@@ -333,7 +333,8 @@ export class RoomControl implements ControlAdmin {
     return tabs;
   }
 
-  received({ tab }: RosterEntry, text: string): void {
+  received(from: RosterEntry, text: string): void {
+    const { tab } = from;
     const message = readOrNull(messageField, tryParseJson(text));
     if (message === null) return;
     switch (message.kind) {
@@ -352,7 +353,8 @@ export class RoomControl implements ControlAdmin {
       case 'faults':
       case 'bridge': {
         this.#reports.receive(tab, message);
-        this.#updateWiped();
+        if (message.kind === 'faults') this.wipeGuard.wiped.receive(from, message.wipes);
+        this.wipeGuard.update();
         const sentAtMs = message.kind === 'faults' ? message.sentAtMs : undefined;
         const atMs = sentAtMs === undefined ? null : this.#reports.clocks.toLocalMs(tab, sentAtMs);
         return this.#world.changed(atMs ?? undefined);
@@ -367,7 +369,7 @@ export class RoomControl implements ControlAdmin {
     this.#greeted = new Set(tabs);
     this.#reports.membersChanged(this.#greeted);
     this.#orders.membersChanged();
-    if (this.#wiped.all.length > 0) this.#updateWiped();
+    this.wipeGuard.update();
     for (const tab of fresh) {
       this.#sendSettings(tab);
       this.#sendReports(tab);
@@ -381,7 +383,7 @@ export class RoomControl implements ControlAdmin {
   }
 
   #sendReports(tab: TabId): void {
-    for (const report of this.#reports.own()) this.#send(tab, report);
+    for (const report of this.#reports.own(this.wipeGuard.wiped.notices)) this.#send(tab, report);
   }
 
   #send(tab: TabId, message: ControlMessage): void {

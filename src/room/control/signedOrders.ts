@@ -19,13 +19,10 @@ import {
 import {
   LOST_CONTACT_MS,
   MAX_ORDER_MS,
-  MAX_RECONFIG_MS,
+  REPEAT_MS,
   waitWhileInContact,
   type WaitResult,
 } from './deadlines.ts';
-
-/** Signalling loses messages while it reconnects, so an unanswered order is repeated this often. */
-const REPEAT_MS = 3_000;
 
 /** Without an answer, the order may have been carried out, or may be later. */
 export type OrderResult =
@@ -72,6 +69,7 @@ export class SignedOrders {
   async send(
     to: TabId | null,
     order: UnsignedOrder,
+    maxMs = MAX_ORDER_MS,
     isAsleep = (): boolean => false,
   ): Promise<OrderResult> {
     const { clock, random, roster } = this.#world;
@@ -92,7 +90,7 @@ export class SignedOrders {
       },
       // A bridge or a frozen server sends no keep-alives, so its silence counts only from the order on.
       () => clock.now() - Math.max(startMs, roster.members.get(to)?.heardMs ?? 0) < LOST_CONTACT_MS,
-      order.reconfig === undefined ? MAX_ORDER_MS : MAX_RECONFIG_MS,
+      maxMs,
     );
     this.#pending.delete(nonce);
     return pending.result ?? { kind: waited === 'done' ? 'lostContact' : waited };

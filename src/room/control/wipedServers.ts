@@ -1,30 +1,145 @@
 /**
- * Remembers a wiped server from the command until it serves again. Its own reports leave gaps: before the wipe is
- * done, while it restarts, and after its tab has closed.
+ * Tracks which voters are without their data. A voter announces that itself, from before its wipe until it serves again.
+ * Members pass the announcements on, so a wipe stays known after the wiped server's tab has closed.
  */
 
+import type { Clock } from '../../core/ports/clock.ts';
 import type { RoomFault } from '../membership/admin.ts';
+import type { Roster, RosterEntry } from '../membership/seats/roster.ts';
+import { currentReport, isAbstaining } from '../membership/seats/rosterView.ts';
+import { seatSid } from '../membership/signalling/messages.ts';
+import type { WipeNotice } from './controlMessages.ts';
+
+export interface WipesWorld {
+  readonly clock: Clock;
+  readonly sid: number;
+  readonly roster: Pick<Roster, 'members' | 'voters' | 'holderOf' | 'report'>;
+}
+
+/** A wipe that its server may not have announced, because it has not answered the order or runs an older version. */
+interface Suspicion {
+  readonly sid: number;
+  /** Only a later report can show that the server has its data. Infinity while the order awaits its answer. */
+  sinceMs: number;
+}
+
+/** A watch-only tab must neither block wipes nor hide one. */
+export const isTrusted = ({ admitted, mayVote }: RosterEntry): boolean => admitted && mayVote;
+
+const supersedes = (one: WipeNotice, other: WipeNotice | undefined): boolean =>
+  other === undefined ||
+  (one.number === other.number ? one.isWiped && !other.isWiped : one.number > other.number);
 
 export class WipedServers {
-  readonly #servers = new Set<number>();
-  /** The servers of each wipe that awaits its answer. They may still serve. */
-  readonly #pending = new Set<readonly number[]>();
+  readonly #world: WipesWorld;
+  /** The latest notice of each server. */
+  readonly #notices = new Map<number, WipeNotice>();
+  /** The notices in each member's last report. Null for version 1.3.0 and older, which send none. */
+  readonly #reported = new WeakMap<RosterEntry, readonly WipeNotice[] | null>();
+  readonly #suspicions = new Set<Suspicion>();
+  /** Whether our own disk has its data. Null until the server has served, or has found its disk empty. */
+  #hasData: boolean | null = null;
+  #ownWipeCount = 0;
 
-  get all(): readonly number[] {
-    return [...this.#servers];
+  constructor(world: WipesWorld) {
+    this.#world = world;
   }
 
-  /** Counts `servers` as wiped from now on, whatever the outcome of `wipe`. */
-  track<T>(servers: readonly number[], wipe: Promise<T>): Promise<T> {
-    this.#pending.add(servers);
-    for (const server of servers) this.#servers.add(server);
-    return wipe.finally(() => this.#pending.delete(servers));
+  get notices(): readonly WipeNotice[] {
+    return [...this.#notices.values()];
   }
 
-  /** Call when the faults or the serving servers may have changed. */
-  update(faults: readonly RoomFault[], serving: readonly number[]): void {
-    const pending = [...this.#pending].flat();
-    for (const server of serving) if (!pending.includes(server)) this.#servers.delete(server);
-    for (const { server, state } of faults) if (state === 'empty') this.#servers.add(server);
+  get announced(): readonly number[] {
+    return this.notices.filter(({ isWiped }) => isWiped).map(({ sid }) => sid);
+  }
+
+  get suspected(): readonly number[] {
+    return [...this.#suspicions].map(({ sid }) => sid);
+  }
+
+  receive(from: RosterEntry, notices: readonly WipeNotice[] | undefined): void {
+    this.#reported.set(from, notices ?? null);
+  }
+
+  isOlder(member: RosterEntry | null): boolean {
+    return member !== null && this.#reported.get(member) === null;
+  }
+
+  /** Whether the member has passed our latest notice back, along with all the others that it knew by then. */
+  hasAnswered(member: RosterEntry): boolean {
+    const own = this.#notices.get(this.#world.sid);
+    const theirs = this.#reported.get(member)?.find(({ sid }) => sid === this.#world.sid);
+    return own !== undefined && !supersedes(own, theirs);
+  }
+
+  serves(sid: number, sinceMs?: number): boolean {
+    const { roster } = this.#world;
+    const report =
+      sid === this.#world.sid ? roster.report : currentReport(roster.holderOf(sid), sinceMs);
+    return report?.serving === true;
+  }
+
+  /** Counts the server as wiped from an order on. Call the result when the wait for its answer ends. */
+  ordered(sid: number): (isAnswered: boolean) => void {
+    const { roster, clock } = this.#world;
+    const suspicion = { sid, sinceMs: Infinity };
+    this.#suspicions.add(suspicion);
+    return (isAnswered) => {
+      suspicion.sinceMs = clock.now();
+      if (isAnswered && !this.isOlder(roster.holderOf(sid))) this.#suspicions.delete(suspicion);
+    };
+  }
+
+  /** Our own server counts as wiped until {@link endOwnWipe}, even while it still serves. */
+  startOwnWipe(): void {
+    this.#ownWipeCount++;
+  }
+
+  endOwnWipe(mayBeEmpty: boolean): void {
+    this.#ownWipeCount--;
+    if (mayBeEmpty) this.#hasData = false;
+  }
+
+  /** Call when a report, a fault or a member may have changed. */
+  update(faults: () => readonly RoomFault[]): void {
+    for (const suspicion of this.#suspicions) {
+      const { sid, sinceMs } = suspicion;
+      if (sinceMs < Infinity && this.serves(sid, sinceMs)) this.#suspicions.delete(suspicion);
+    }
+    for (const member of [...this.#world.roster.members.values()].filter(isTrusted)) {
+      if (this.isOlder(member)) this.#observeOlder(member, faults());
+      for (const notice of this.#reported.get(member) ?? []) {
+        if (supersedes(notice, this.#notices.get(notice.sid)))
+          this.#notices.set(notice.sid, notice);
+      }
+    }
+    this.#observeOwn();
+  }
+
+  /** An older version announces nothing, so its faults and reports have to show its wipe. */
+  #observeOlder({ state: { seat, report } }: RosterEntry, faults: readonly RoomFault[]): void {
+    const sid = seatSid(seat);
+    if (sid === null) return;
+    const hasFault = faults.some(({ server, state }) => server === sid && state === 'empty');
+    if (hasFault || isAbstaining(report)) {
+      if (!this.suspected.includes(sid))
+        this.#suspicions.add({ sid, sinceMs: this.#world.clock.now() });
+    } else if (this.serves(sid)) this.#announce(sid, false);
+  }
+
+  #observeOwn(): void {
+    const { sid, roster } = this.#world;
+    if (this.serves(sid)) this.#hasData = true;
+    else if (isAbstaining(roster.report)) this.#hasData = false;
+    if (!roster.voters.has(sid)) return;
+    if (this.#ownWipeCount > 0) this.#announce(sid, true);
+    else if (this.#hasData !== null) this.#announce(sid, !this.#hasData);
+  }
+
+  #announce(sid: number, isWiped: boolean): void {
+    const known = this.#notices.get(sid);
+    if (isWiped === (known?.isWiped ?? false)) return;
+    const number = Math.max((known?.number ?? 0) + 1, Math.floor(this.#world.clock.wallTime()));
+    this.#notices.set(sid, { sid, number, isWiped });
   }
 }

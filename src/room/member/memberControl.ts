@@ -2,7 +2,7 @@
 
 import { askFourLetterWord } from '../../client/fourLetterWord.ts';
 import { errorMessage } from '../../core/base/errors.ts';
-import { type SessionId, sessionId, sessionIdToString, SUSPECT_ZXID } from '../../core/wire/ids.ts';
+import { type SessionId, sessionId, sessionIdToString } from '../../core/wire/ids.ts';
 import { FaultError } from '../../faults/fault.ts';
 import { RoomControl } from '../control/roomControl.ts';
 import { type FaultyServer, SeatFaults } from '../control/seatFaults.ts';
@@ -42,9 +42,6 @@ export function connectControl(
       const leader = member.members().find(({ state, serving }) => state === 'LEADING' && serving);
       return leader === undefined ? null : Number(leader.sid);
     },
-    withoutData: () =>
-      member.members().flatMap((each) => (each.zxid === SUSPECT_ZXID ? [Number(each.sid)] : [])),
-    serving: () => member.members().flatMap((each) => (each.serving ? [Number(each.sid)] : [])),
     carryOut: (...order) => faults.carryOut(...order),
     reconfigure: (request) =>
       platform.loadReconfigurer().then(
@@ -103,12 +100,7 @@ function toFaultyServer(member: SeatedMember): FaultyServer {
       member.crash();
       run.start();
     },
-    wipe: () => {
-      member.crash();
-      return member.wipe(false).catch((error: unknown) => {
-        throw new FaultError(`The disk of server ${sid} was not wiped: ${errorMessage(error)}`);
-      });
-    },
+    wipe: () => wipeIfSafe(member),
     setCondition: (condition) => member.setCondition(condition),
     break: (other) => server.fault({ type: 'break', server: other }),
     expire: (session) => server.fault({ type: 'expire', session }),
@@ -117,6 +109,27 @@ function toFaultyServer(member: SeatedMember): FaultyServer {
         throw new FaultError(`Server ${sid} did not list its sessions: ${errorMessage(error)}`);
       }),
   };
+}
+
+function wipeIfSafe(member: SeatedMember): Promise<void> {
+  const wipe = (): Promise<void> => {
+    member.crash();
+    return member.wipe(false).catch((error: unknown) => {
+      throw new FaultError(
+        `The disk of server ${member.sid} was not wiped: ${errorMessage(error)}`,
+      );
+    });
+  };
+  return member.control.wipeGuard.wipeIfSafe(wipe, {
+    reachesRoomServer: () => member.parts.session.reachesServer,
+    mayRunElsewhere: (voter) =>
+      member
+        .members()
+        .some(
+          ({ sid, disk, presence }) =>
+            Number(sid) === voter && disk === 'elsewhere' && presence !== 'closed',
+        ),
+  });
 }
 
 /** `dump` on the leader returns all open sessions; `cons` returns those connected to the given server. */

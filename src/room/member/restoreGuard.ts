@@ -8,6 +8,7 @@ import type { ProbeEvent } from '../../core/ports/probe.ts';
 import { epochOf, zxid as zxidOf, type Zxid, zxidToString } from '../../core/wire/ids.ts';
 import { Membership } from '../../events/membership.ts';
 import type { Roster } from '../membership/seats/roster.ts';
+import { currentReport } from '../membership/seats/rosterView.ts';
 import { isSeated } from '../membership/signalling/messages.ts';
 
 /** A deposed leader may be refused once or twice, and after a stall the reports of its followers may be outdated. */
@@ -72,11 +73,11 @@ export class RestoreGuard {
   /** A majority has accepted the epoch of our writes, so only one that has lost this promise can serve an earlier epoch. */
   #isServed({ epoch, sinceMs }: Refusals): boolean {
     const { members, voters } = this.#roster;
-    const serving = [...members.values()].flatMap(({ admitted, silent, heardMs, state }) => {
-      const { seat, report } = state;
-      const isCurrent = admitted && !silent && heardMs > sinceMs;
+    const serving = [...members.values()].flatMap((member) => {
+      const { seat } = member.state;
+      const report = currentReport(member, sinceMs);
       const serves = report?.serving === true && report.epoch === epoch.toString(16);
-      return isCurrent && serves && isSeated(seat) ? [seat.sid] : [];
+      return serves && isSeated(seat) ? [seat.sid] : [];
     });
     return new Membership(voters.sids).isQuorum(serving);
   }

@@ -164,7 +164,10 @@ export class SeatedMember {
   }
 
   wipe(thenStart: boolean): Promise<void> {
-    return this.replaceFiles(() => this.#platform.wipe(), thenStart);
+    if (this.#hasLeft) return Promise.reject(new Error('It has left the room.'));
+    return this.control.wipeGuard.announce(() =>
+      this.replaceFiles(() => this.#platform.wipe(), thenStart),
+    );
   }
 
   /** Call once the user has a copy of the files. */

@@ -32,6 +32,7 @@ import { withoutSessionIds } from '../membership/signalling/serverReport.ts';
 import { ClientHub } from './clientHub.ts';
 import { ClientLinks } from './clientLinks.ts';
 import { toTransportFields, LinkManager } from './linkManager.ts';
+import { UnlinkedMembers } from './unlinkedMembers.ts';
 import type { LinkState } from '../transport/linkPair.ts';
 import type { LinkKind } from '../transport/peerLink.ts';
 import type { RoomServerChannel, RoomSessionHandler, SessionWorld } from './sessionWorld.ts';
@@ -65,6 +66,7 @@ export class RoomSession {
   readonly #handler: RoomSessionHandler;
   readonly #signalling: Signalling;
   readonly #server: RoomServerChannel | null;
+  readonly #unlinked: UnlinkedMembers;
   readonly #watches = new Map<TabId, () => void>();
   /** The tabs whose link is up. */
   readonly #linkedTabs = new Set<TabId>();
@@ -160,6 +162,7 @@ export class RoomSession {
       reported: (tab, report) => this.roster.reported(tab, report),
       events: (tab, sid, text) => handler.events(tab, sid, text),
     });
+    this.#unlinked = new UnlinkedMembers(this.roster, this.links);
     this.clients = new ClientLinks({
       clock,
       makeLink: world.makeLink,
@@ -271,6 +274,7 @@ export class RoomSession {
     if (this.#isReportPending) this.roster.setReport(report);
     else this.roster.noteReport(report);
     this.#isReportPending = false;
+    this.#unlinked.tick(this.#world.clock.now());
     this.links.tick(full);
     this.clients.tick(report);
   }

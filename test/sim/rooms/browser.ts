@@ -19,6 +19,8 @@ export interface BrowserDisk {
   readonly files: SimDisk;
   /** The tab that opened it last, and so has fenced the others. */
   owner?: SimTab;
+  /** From a wipe until its server serves again. */
+  isWiped?: boolean;
   /** The acknowledged writes that its server has served. */
   readonly served: Set<string>;
 }

@@ -1,7 +1,9 @@
 /** One seed of a room whose two hosts give commands, while signalling fails, clocks differ, and tabs stall and reload. */
 
+import { majorityOf } from '../../../src/events/membership.ts';
 import { HEALTHY } from '../../../src/faults/serverCondition.ts';
 import { SimRandom } from '../../../src/platform/sim/simRandom.ts';
+import { REPEAT_MS } from '../../../src/room/control/deadlines.ts';
 import { CommandModel, type GivenCommand } from './commandModel.ts';
 import { SimRoom } from './room.ts';
 import type { RoomRun } from './run.ts';
@@ -13,6 +15,7 @@ const CATCH_UP_MS = 2_000;
 /** Longer than any order, and than any election. */
 const LIMIT_MS = 90_000;
 const SKEWS_MS = [0, 0, 300, -300, 5_000, -5_000, 600_000, -7_200_000];
+const TROUBLES = ['outage', 'outage', 'outage', 'offline', 'delay', 'stall', 'reload'];
 
 type Process = 'running' | 'frozen' | 'down';
 
@@ -52,7 +55,7 @@ class CommandRun {
   readonly #plan: SimRandom;
   readonly #servers: readonly Server[];
   readonly #hosts: readonly [Server, Server];
-  /** Most commands and troubles concern this server, so that they meet. Only its disk is wiped. */
+  /** Most commands and troubles concern this server, so that they meet. */
   readonly #target: Server;
   /** The commands of this round. `isShared`: it also succeeds without a server that is away. */
   #given: { command: GivenCommand; tab: SimTab; isShared: boolean; isAnswered: boolean }[] = [];
@@ -67,6 +70,7 @@ class CommandRun {
     const first = plan.pick(this.#servers);
     this.#hosts = [first, plan.pick(this.#servers.filter((other) => other !== first))];
     this.#target = plan.pick(this.#servers);
+    room.onWiped = () => this.#checkMajority();
   }
 
   async playRound(): Promise<void> {
@@ -81,6 +85,31 @@ class CommandRun {
     }
     await this.#settle();
     this.#check();
+  }
+
+  /** Any tab wipes any server, while any tab is in trouble. */
+  async playWipes(): Promise<void> {
+    const plan = this.#plan;
+    for (let count = plan.integer(4, 10); count > 0; count--) {
+      const [host, server] = [plan.pick(this.#servers), plan.pick(this.#servers)];
+      if (plan.chance(0.4)) this.#trouble(server, ['stall', 'stall', 'reload', ...TROUBLES]);
+      else if (host.tab.member !== null && host.tab.clock.running) {
+        const durationMs = plan.pick([1_000, 600_000]);
+        server.process.expect(this.#give(host, `wipe ${server.sid}`, durationMs, false), 'down');
+      }
+      await this.#room.run(plan.between(0, plan.pick([5, 5, 200, 1_000, 12_000])));
+    }
+    await this.#settle();
+    this.#check();
+  }
+
+  #checkMajority(): void {
+    const { link, violations } = this.#room;
+    const withData = this.#servers.filter(
+      ({ sid, tab }) => sid <= link.servers && tab.browser.disks.get(sid)?.isWiped !== true,
+    );
+    if (withData.length < majorityOf(link.servers))
+      violations.push(`wiped: only ${withData.length} of ${link.servers} voters have their data`);
   }
 
   /** A Heal in a calm room ends every fault, and the room then serves every acknowledged write. */
@@ -111,7 +140,7 @@ class CommandRun {
     const kind = plan.pick(['heal', 'heal', 'process', 'process', 'process', 'disk', 'other']);
     if (kind === 'heal') this.#giveHeal(host);
     else if (kind === 'process') {
-      const verb = plan.pick(VERBS.filter((each) => each !== 'wipe' || server === this.#target));
+      const verb = plan.pick(VERBS);
       const command = this.#give(host, `${verb} ${sid}`, durationMs, false);
       server.process.expect(command, PROCESS_AFTER[verb]);
     } else if (kind === 'disk') {
@@ -146,23 +175,24 @@ class CommandRun {
       entry.isAnswered = true;
       if (answer?.includes('outcome is unknown') === true) return;
       command.outcome = answer === null ? 'confirmed' : 'refused';
-      if (!isShared || this.#calmMs === null) command.settledMs = time.nowMs;
+      // Until the other host has heard of a shared command, its own cross it, and the wall clocks decide.
+      const heardMs = this.#hosts.reduce(
+        (ms, host) => ms + host.tab.browser.latencyMs,
+        given.givenMs,
+      );
+      if (!isShared) command.settledMs = time.nowMs;
+      else if (this.#calmMs === null) command.settledMs = Math.max(time.nowMs, heardMs);
     });
     return command;
   }
 
-  #trouble(server: Server): void {
+  #trouble(server: Server, kinds = TROUBLES): void {
     const { network, time } = this.#room;
     const { browser, clock } = server.tab;
-    const kind = this.#plan.pick([
-      'outage',
-      'outage',
-      'outage',
-      'offline',
-      'delay',
-      'stall',
-      'reload',
-    ]);
+    const kind = this.#plan.pick(kinds);
+    // It may hold up a confirmed command that is still on its way to the other host.
+    for (const { command } of this.#given)
+      if (command.settledMs > time.nowMs) command.settledMs = Infinity;
     const durationMs = this.#plan.between(100, this.#plan.pick([600, 600, 3_000, 15_000]));
     const until = (end: () => void): void => void time.schedule(durationMs, end);
     this.#calmMs = Math.max(
@@ -196,6 +226,13 @@ class CommandRun {
       this.#given.every(({ tab, isAnswered }) => isAnswered || !tab.clock.alive);
     if (!(await room.until(isCalm, LIMIT_MS))) room.violations.push('stuck: a command or a reload');
     await room.run(CATCH_UP_MS);
+    // A wipe whose sender has given up or reloaded may still be waiting for answers.
+    if (
+      this.#given.some(
+        ({ command }) => command.line.startsWith('wipe') && command.outcome === 'unknown',
+      )
+    )
+      await room.run(REPEAT_MS);
     for (const { command, tab, isShared } of this.#given) {
       // A shared command is lost with the only tabs that knew it, and a new tab may number its own too low.
       const mayBeUnheard = command.settledMs === Infinity || !tab.clock.alive;
@@ -228,9 +265,9 @@ class CommandRun {
 
 export async function runCommands(seed: number): Promise<RoomRun> {
   const plan = new SimRandom(seed, 'commands');
-  const room = new SimRoom(seed, 3, 'control');
-  // Three voters and an observer.
-  while (room.tabs.length < 4) {
+  const room = new SimRoom(seed, seed % 8 === 0 ? 5 : 3, 'control');
+  // The voters and an observer.
+  while (room.tabs.length <= room.link.servers) {
     const browser = room.addBrowser();
     browser.clockSettings.wallOffsetMs = plan.pick(SKEWS_MS);
     const tab = room.open(browser);
@@ -240,6 +277,7 @@ export async function runCommands(seed: number): Promise<RoomRun> {
   const run = new CommandRun(room, plan);
   for (let round = 0; round < ROUND_COUNT && room.violations.length === 0; round++)
     await run.playRound();
+  if (room.violations.length === 0) await run.playWipes();
   if (room.violations.length === 0) await run.heal();
   const acknowledgedCount = [...room.histories.values()].flatMap(
     (each) => each.acknowledged,

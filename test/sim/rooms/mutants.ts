@@ -122,6 +122,20 @@ export const ROOM_MUTANTS = [
     to: '',
   },
   {
+    name: 'a voter is wiped without waiting for answers',
+    scenario: 'runCommands',
+    file: 'room/control/wipeGuard.ts',
+    from: 'await this.#awaitAnswers(reachability)',
+    to: '[]',
+  },
+  {
+    name: 'a voter is wiped although too few have answered',
+    scenario: 'runCommands',
+    file: 'room/control/wipeGuard.ts',
+    from: ', ...unheard]',
+    to: ']',
+  },
+  {
     name: 'servers of different histories link to each other',
     file: 'room/membership/seats/admission.ts',
     from: 'history?.id !== view.history.id',

@@ -47,6 +47,8 @@ export class SimRoom {
   /** If set, only this many observers' seats can be used, so that they run out soon. */
   observerSeatCount: number | null = null;
   isSharingOff = false;
+  /** Called when a member has wiped its disk. */
+  onWiped: (() => void) | null = null;
   readonly #acknowledged = new Set<string>();
   #startsOnce: boolean;
   #isNew = true;
@@ -182,6 +184,7 @@ export class SimRoom {
   checkServed(tab: SimTab): void {
     const { disk, sid } = tab;
     if (!tab.isServing || disk === null || sid === null) return;
+    disk.isWiped = false;
     this.#requireWrites(tab, [...disk.served], 'lost write');
     for (const name of tab.names) if (this.#acknowledged.has(name)) disk.served.add(name);
     this.factsOf(tab).disks.set(sid, disk);

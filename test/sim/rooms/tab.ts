@@ -142,7 +142,11 @@ export class SimTab {
     disk.owner = this;
     this.member = joining.occupy(seat, {
       start: (options) => this.server.start(options, this.#createRunPlatform(disk)),
-      wipe: () => this.browser.transaction(this.clock, () => wipeDisk(disk)),
+      wipe: () =>
+        this.browser.transaction(this.clock, () => {
+          wipeDisk(disk);
+          this.#room.onWiped?.();
+        }),
       loadReconfigurer: () => Promise.resolve({ reconfigureRoom }),
       // Drawing one would change the runs of the seeds that tests name.
       superPassword: 'simulation',
@@ -246,5 +250,6 @@ export class SimTab {
 function wipeDisk(disk: BrowserDisk): void {
   disk.files.wipe();
   disk.served.clear();
+  disk.isWiped = true;
   disk.meta = { ...disk.meta, trustEmpty: false };
 }

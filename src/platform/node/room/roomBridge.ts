@@ -74,8 +74,6 @@ export class RoomBridge implements RoomServers {
         },
         // A bridge gives no commands.
         leader: () => null,
-        withoutData: () => [],
-        serving: () => [],
         sessionsAt: () => Promise.resolve([]),
         endOwnFaults: () => {},
         changed: () => {},

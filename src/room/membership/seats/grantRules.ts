@@ -19,7 +19,13 @@ import {
 } from './bindings.ts';
 import * as older from './olderVersions.ts';
 import type { RosterEntry } from './rosterEntry.ts';
-import { activeMembers, isBelieved, isInUse, type RosterView } from './rosterView.ts';
+import {
+  activeMembers,
+  currentReport,
+  isBelieved,
+  isInUse,
+  type RosterView,
+} from './rosterView.ts';
 import { hasOnlyObserved, mayReuse } from './seatReuse.ts';
 
 type Grant =
@@ -150,7 +156,10 @@ function isQuorum(
   counts: (state: VoterState) => boolean,
 ): boolean {
   const { seat, report, storedBindings: bindings } = view;
-  const states: VoterState[] = activeMembers(view).map(({ state }) => state);
+  const states: VoterState[] = activeMembers(view).map((member) => ({
+    ...member.state,
+    report: currentReport(member),
+  }));
   if (isSeated(seat)) states.push({ seat, report, bindings, hasStalePeer: hasStalePeer(view) });
   return new Membership(voters).isQuorum(
     voters.filter((sid) => states.some((state) => seatSid(state.seat) === sid && counts(state))),

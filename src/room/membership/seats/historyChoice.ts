@@ -6,7 +6,7 @@ import type { SeatWorld } from './claimSeat.ts';
 import { compareHistories, isBlank } from './history.ts';
 import * as older from './olderVersions.ts';
 import type { Roster, RosterEntry } from './roster.ts';
-import { activeMembers, findLeader, isBelieved, type RosterView } from './rosterView.ts';
+import { currentReport, findLeader, isBelieved, type RosterView } from './rosterView.ts';
 import type { StoredDisk } from './seatDisks.ts';
 
 type HistoryRoster = Pick<Roster, 'view' | 'ledger'>;
@@ -116,7 +116,7 @@ function findDivergedCopy(view: RosterView): RosterEntry | undefined {
   const differing =
     view.report.hasDiverged === true
       ? [findLeader(view)]
-      : activeMembers(view).filter(({ state }) => state.report?.hasDiverged === true);
+      : view.members.filter((member) => currentReport(member)?.hasDiverged === true);
   return differing.find((member) => member?.mayVote === true && !member.reach.has('broadcast'));
 }
 

@@ -10,7 +10,7 @@ import { Claims } from './claims.ts';
 import { Conditions } from './conditions.ts';
 import { Grants } from './grants.ts';
 import * as older from './olderVersions.ts';
-import type { RosterView } from './rosterView.ts';
+import { currentReport, type RosterView } from './rosterView.ts';
 import { Ledger } from './ledger.ts';
 import { isSeated, seatSid } from '../signalling/messages.ts';
 import type {
@@ -129,12 +129,13 @@ export class Roster {
       seats.push({ sid: this.seat.sid, isServing, mayVote: true, canReconfigure: true });
     }
     for (const member of this.#members.values()) {
-      const { state, admitted, silent } = member;
+      const { state, admitted } = member;
       if (!admitted || state.seat.kind !== 'holding') continue;
-      const isUnfit = state.report?.hasDiverged === true && !this.voters.has(state.seat.sid);
+      const report = currentReport(member);
+      const isUnfit = report?.hasDiverged === true && !this.voters.has(state.seat.sid);
       seats.push({
         sid: state.seat.sid,
-        isServing: !silent && !isUnfit && state.report?.serving === true,
+        isServing: !isUnfit && report?.serving === true,
         mayVote: member.mayVote,
         canReconfigure: !older.cannotReconfigure(state),
       });

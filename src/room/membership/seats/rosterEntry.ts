@@ -13,7 +13,7 @@ export interface RosterEntry {
   readonly reach: ReadonlySet<ChannelKind>;
   /** Whether the tab holds a seat with the disk that this browser has bound to it. Only then are peer links allowed. */
   readonly admitted: boolean;
-  /** Its link has been silent for too long. The tab may be frozen, or gone without a goodbye. */
+  /** Its link has been silent for too long, or it has none and does not answer. The tab may be frozen, or gone without a goodbye. */
   readonly silent: boolean;
   /** When its last message or keep-alive arrived. */
   readonly heardMs: number;

@@ -1,5 +1,6 @@
 /** What one tab knows of its room at one moment. The seat rules are pure functions of this value. */
 
+import { SUSPECT_ZXID, zxidFromString } from '../../../core/wire/ids.ts';
 import {
   type DiskId,
   isSeated,
@@ -40,9 +41,25 @@ export interface RosterView {
 /** Whether other tabs take our word for a history: we have a seat, and a link that allows voting. */
 export const isBelieved = ({ seat, mayVote }: RosterView): boolean => isSeated(seat) && mayVote;
 
+const isActive = ({ admitted, silent }: RosterEntry): boolean => admitted && !silent;
+
+/**
+ * The member's report, or null if there is no current one: its server is stopped, or its tab is absent, silent or has not
+ * been heard after `sinceMs`. A sleeping tab's last report still says "serving", so decisions use this, not `state.report`.
+ */
+export const currentReport = (
+  member: RosterEntry | null,
+  sinceMs = -Infinity,
+): ServerReport | null =>
+  member !== null && isActive(member) && member.heardMs > sinceMs ? member.state.report : null;
+
+/** Whether the server has lost its data, and casts no vote until it is synchronized. An outdated report counts too. */
+export const isAbstaining = (report: ServerReport | null): boolean =>
+  report !== null && zxidFromString(`0x${report.zxid}`) === SUSPECT_ZXID;
+
 /** The admitted members that are not silent. */
 export const activeMembers = ({ members }: RosterView): readonly RosterEntry[] =>
-  members.filter(({ admitted, silent }) => admitted && !silent);
+  members.filter(isActive);
 
 export const holdsVote = ({ voters }: RosterView, seat: Seat): boolean =>
   isSeated(seat) && voters.includes(seat.sid);
@@ -75,12 +92,15 @@ export function isInUse({ seat, members }: RosterView, diskId: DiskId): boolean 
 
 /** Another tab whose server leads. */
 export const findLeader = (view: RosterView): RosterEntry | undefined =>
-  activeMembers(view).find(
-    ({ mayVote, state: { report } }) => mayVote && report?.state === 'LEADING' && report.serving,
-  );
+  view.members.find((member) => {
+    const report = currentReport(member);
+    return member.mayVote && report?.state === 'LEADING' && report.serving;
+  });
 
 /** The voters of an unfinished reconfiguration that a running voter has logged, or null. */
 export const findNextVoters = (view: RosterView): readonly number[] | null =>
-  [view, ...activeMembers(view).map(({ state }) => state)].find(
-    ({ seat, report }) => holdsVote(view, seat) && report?.nextVoters !== undefined,
-  )?.report?.nextVoters ?? null;
+  [
+    view,
+    ...view.members.map((each) => ({ seat: each.state.seat, report: currentReport(each) })),
+  ].find(({ seat, report }) => holdsVote(view, seat) && report?.nextVoters !== undefined)?.report
+    ?.nextVoters ?? null;

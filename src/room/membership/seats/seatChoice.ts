@@ -1,14 +1,7 @@
 /** Which seats a tab tries, and whether a new disk has a chance in one. Pure. */
 
-import { SUSPECT_ZXID, zxidFromString } from '../../../core/wire/ids.ts';
 import type { Member } from '../admin.ts';
-import {
-  type Application,
-  type DiskId,
-  isSeated,
-  type Seat,
-  type ServerReport,
-} from '../signalling/messages.ts';
+import { type Application, type DiskId, isSeated, type Seat } from '../signalling/messages.ts';
 import { bindDisk, type RoomRecord, setHeldDisk } from './bindings.ts';
 import type { Obstacle, SeatRequest } from './claimSeat.ts';
 import {
@@ -22,6 +15,7 @@ import * as older from './olderVersions.ts';
 import {
   findLeader,
   findNextVoters,
+  isAbstaining,
   isInUse,
   needsGrant,
   occupantOf,
@@ -173,7 +167,3 @@ export function findWaitReason(view: RosterView): WaitReason {
   if (!hasMajority(view)) return 'noQuorum';
   return findLeader(view) === undefined ? 'noLeader' : 'grant';
 }
-
-/** Whether the server has lost its data, and casts no vote until it is synchronized. */
-const isAbstaining = (report: ServerReport | null): boolean =>
-  report !== null && zxidFromString(`0x${report.zxid}`) === SUSPECT_ZXID;

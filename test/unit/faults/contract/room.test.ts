@@ -155,8 +155,6 @@ async function startController(invitation: Invitation, folder: string): Promise<
     roster: session.roster,
     leader,
     sharedFaults: session.sharedFaults,
-    withoutData: () => [],
-    serving: () => [],
     carryOut: () => Promise.resolve(null),
     sessionsAt: () => Promise.resolve([]),
     ownFaults: () => [],

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { HEALTHY } from '../../../../src/faults/serverCondition.ts';
-import { LOST_CONTACT_MS, MAX_ORDER_MS } from '../../../../src/room/control/deadlines.ts';
+import { LOST_CONTACT_MS, MAX_WIPE_MS } from '../../../../src/room/control/deadlines.ts';
 import { controlledRoom } from './controlledRoom.ts';
 
 const UNKNOWN = expect.stringMatching(/^Server 3 has not answered, so the outcome is unknown/);
@@ -46,8 +46,8 @@ describe('an order', () => {
 
   it('has an unknown outcome at its maximum', async () => {
     const { third, give } = await controlledRoom();
-    third.tab.browser.storeMs = 2 * MAX_ORDER_MS;
-    expect(await give('wipe 3')).toEqual({ answer: UNKNOWN, tookMs: MAX_ORDER_MS });
+    third.tab.browser.storeMs = 2 * MAX_WIPE_MS;
+    expect(await give('wipe 3')).toEqual({ answer: UNKNOWN, tookMs: MAX_WIPE_MS });
   });
 
   it('has an unknown outcome once contact is lost, and may still take effect', async () => {

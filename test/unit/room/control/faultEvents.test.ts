@@ -29,7 +29,8 @@ it.each([
   const times: number[] = [];
   for (const line of lines) {
     if (line !== 'stop 4') stall(viewer, 4_000);
-    times.push(room.time.nowMs);
+    // A wipe first waits for the answer of the tab that stalls.
+    times.push(room.time.nowMs + (line === 'wipe 2' ? 4_000 : 0));
     expect((await give(line)).answer).toBeNull();
     await room.run(5_000);
   }

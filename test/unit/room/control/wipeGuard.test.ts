@@ -1,6 +1,8 @@
 /** No sequence of wipes leaves a room without a majority that has data. */
 
 import { expect, it } from 'vitest';
+import type { SimTab } from '../../../sim/rooms/tab.ts';
+import { scene } from '../scene.ts';
 import { controlledRoom, type Member } from './controlledRoom.ts';
 
 const REFUSAL = 'must keep their data';
@@ -63,4 +65,137 @@ it('does not count a wipe of a server that is not in the room', async () => {
   await room.run(5_000);
   expect((await give('wipe 3')).answer).toContain('not in the room');
   expect((await give('wipe 2')).answer).toBeNull();
+});
+
+const isWiped = ({ tab }: Member): boolean => tab.disk?.isWiped === true;
+
+/** Changes the notices in the tab's reports. Without any, it looks like version 1.3.0. */
+function replaceNotices({ session: { roster }, seated }: SimTab, wipes: unknown): void {
+  const send = roster.sendControl.bind(roster);
+  roster.sendControl = (to, text) => send(to, JSON.stringify({ ...JSON.parse(text), wipes }));
+  seated.control.ownFaultsChanged();
+}
+
+it('refuses a second wipe while a tab sleeps through the first', async () => {
+  const { third, stall, give } = await controlledRoom();
+  stall(third, 60_000);
+  expect((await give('wipe 3')).answer).toContain('outcome is unknown');
+  expect((await give('wipe 2')).answer).toContain(REFUSAL);
+});
+
+it('skips a wipe that a tab has slept through, if another tab has wiped a server since', async () => {
+  const { room, leader, third, viewer, stall, give } = await controlledRoom();
+  stall(third, 20_000);
+  await give('wipe 3');
+  void viewer.control.fault('wipe 2');
+  await room.run(20_000);
+  expect([leader, third].map(isWiped)).toEqual([true, false]);
+});
+
+it('carries out at most one of two simultaneous wipes, and forgets a refused one', async () => {
+  const { room, leader, third, give } = await controlledRoom();
+  const answers = [leader.control.fault('wipe 2'), third.control.fault('wipe 3')];
+  await room.run(2_000);
+  expect(await Promise.all(answers)).toContainEqual(expect.stringContaining(REFUSAL));
+  expect([leader, third].map(({ server }) => server.crashCount)).toContain(0);
+  await give('heal');
+  await room.run(10_000);
+  expect((await give('wipe 1')).answer).toBeNull();
+});
+
+it('refuses to wipe a voter that has lost its network', async () => {
+  const { room, third, give } = await controlledRoom();
+  room.network.setConnection(third.tab.browser, 'offline');
+  await room.run(20_000);
+  expect((await give('wipe 2')).answer).toBeNull();
+  const answer = third.control.fault('wipe 3');
+  await room.run(15_000);
+  expect(await answer).toContain('too few voting servers have confirmed');
+});
+
+it('passes the wipe of a closed tab on to tabs that reload', async () => {
+  const { room, host, leader, third, give } = await controlledRoom();
+  await give('wipe 3');
+  third.tab.close();
+  for (const { tab } of [host, leader]) tab.reload();
+  await room.run(5_000);
+  const answer = host.tab.latest.seated.control.fault('wipe 2');
+  await room.run(2_000);
+  expect(await answer).toContain(REFUSAL);
+});
+
+it.each(['stop 1 2', 'freeze 1 2'])('gets its answers at once after "%s"', async (line) => {
+  const { room, give } = await controlledRoom();
+  await give(line);
+  await room.run(12_000);
+  const { answer, tookMs } = await give('wipe 3');
+  expect(answer).toBeNull();
+  expect(tookMs).toBeLessThan(1_500);
+});
+
+it.each(['close', 'crash'] as const)('wipes the last voter after the others %s', async (end) => {
+  const { room, leader, third, give } = await controlledRoom();
+  for (const { tab } of [leader, third]) tab[end]();
+  await room.run(15_000);
+  expect((await give('wipe 1')).answer).toBeNull();
+});
+
+it('wipes two of five voters at once, but not a third', async () => {
+  const { room, a, open, serve } = scene(5, 'control');
+  const { control } = (await open(a)).seated;
+  while (room.tabs.length < 5) await open(a);
+  await serve(...room.tabs);
+  const answer = control.fault('wipe 4 5');
+  await room.run(1_000);
+  expect(await answer).toBeNull();
+  expect(await control.fault('wipe 3')).toContain(REFUSAL);
+});
+
+it('needs no answers for an observer, or for "Wipe and rejoin"', async () => {
+  const { room, host, leader, third, viewer, stall } = await controlledRoom();
+  for (const member of [host, leader]) stall(member, 60_000);
+  void viewer.control.fault('wipe 4');
+  delayStart(third);
+  void third.tab.seated.wipe(true);
+  await room.run(1_000);
+  expect([viewer, third].map(isWiped)).toEqual([true, true]);
+  expect(await viewer.control.fault('wipe 2')).toContain(REFUSAL);
+});
+
+it('does not wait for older members, and counts their wipes', async () => {
+  const { room, leader, third, viewer, give } = await controlledRoom();
+  for (const { tab } of [leader, third]) {
+    replaceNotices(tab, undefined);
+    tab.seated.control.wipeGuard.wipeIfSafe = (wipe) => wipe();
+  }
+  void viewer.control.fault('wipe 3');
+  await room.run(2_000);
+  expect((await give('wipe 1')).answer).toContain(REFUSAL);
+  await give('heal');
+  await room.run(10_000);
+  const { answer, tookMs } = await give('wipe 1');
+  expect(answer).toBeNull();
+  expect(tookMs).toBeLessThan(1_500);
+});
+
+it('does not let a watch-only tab hide a wipe', async () => {
+  const { room, third, give } = await controlledRoom();
+  const watcher = room.open(room.addBrowser(), { observer: true, secret: null });
+  await room.run(5_000);
+  await give('wipe 3');
+  third.tab.close();
+  replaceNotices(watcher, [{ sid: 3, number: Number.MAX_SAFE_INTEGER, isWiped: false }]);
+  await room.run(1_000);
+  expect((await give('wipe 2')).answer).toContain(REFUSAL);
+});
+
+it('keeps the disk of a member that leaves while it waits for answers', async () => {
+  const { room, leader, third, stall } = await controlledRoom();
+  stall(leader, 3_000);
+  const answer = third.control.fault('wipe 3');
+  await room.run(1_000);
+  void third.tab.seated.leave();
+  await room.run(4_000);
+  expect(await answer).toContain('has left the room');
+  expect(isWiped(third)).toBe(false);
 });

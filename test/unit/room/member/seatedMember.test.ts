@@ -43,3 +43,28 @@ it('leaves although its server is frozen, and starts it for no later command', a
   for (const line of ['heal', 'start 3']) await give(line);
   expect(third.server.running).toBe(false);
 });
+
+it('counts a server as running until its last run has released the disk', async () => {
+  const { room, third } = await controlledRoom();
+  const { server, seated, clock } = third.tab;
+  const run = server.run ?? expect.fail();
+  const close = run.close.bind(run);
+  run.close = () => new Promise<void>((resolve) => clock.after(2_000, resolve)).then(close);
+  // An earlier command completes only after the stop has begun.
+  vi.spyOn(server.host, 'stop').mockResolvedValueOnce();
+  server.stop();
+  seated.run.stop();
+  await room.run(1_000);
+  expect(seated.run.running).toBe(true);
+  await room.run(2_000);
+  expect(seated.run.running).toBe(false);
+});
+
+it('sends session ids to the other servers, but not to phones', async () => {
+  const { room, host } = await controlledRoom();
+  const { links, clients } = host.tab.session;
+  const [toServers, toPhones] = [vi.spyOn(links, 'tick'), vi.spyOn(clients, 'tick')];
+  await room.run(1_000);
+  expect(toServers.mock.lastCall?.[0]?.sessions).toHaveProperty('connected');
+  expect(toPhones.mock.lastCall?.[0]?.sessions).toEqual({ count: 0 });
+});

@@ -257,8 +257,6 @@ export class TestTab {
       roster: this.roster,
       sharedFaults: new SharedFaults(link.room, this.roster, room.clock),
       leader: () => 1,
-      withoutData: () => [],
-      serving: () => [],
       carryOut: ({ line }) => {
         this.carriedOut.push(line);
         return Promise.resolve(null);

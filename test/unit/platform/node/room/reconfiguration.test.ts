@@ -124,8 +124,6 @@ function openControlPage() {
     roster: session.roster,
     leader,
     sharedFaults: session.sharedFaults,
-    withoutData: () => [],
-    serving: () => [],
     carryOut: () => Promise.resolve(null),
     sessionsAt: () => Promise.resolve([]),
     ownFaults: () => [],

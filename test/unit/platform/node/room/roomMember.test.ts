@@ -287,8 +287,6 @@ async function watchingPage(): Promise<WatchingPage> {
       return leads === undefined ? null : seatSid(leads.state.seat);
     },
     sharedFaults: session.sharedFaults,
-    withoutData: () => [],
-    serving: () => [],
     carryOut: () => Promise.resolve(null),
     sessionsAt: () => Promise.resolve([]),
     ownFaults: () => [],

@@ -1,0 +1,173 @@
+/**
+ * Refuses a wipe that would end the room. A server without data cannot vote, so a majority of the voters must keep theirs.
+ *
+ * The sender of the order checks that, but its order may arrive late or cross another. So the voter to be wiped announces
+ * its wipe, waits for the others' answers, and checks again. Of two simultaneous wipes, at least one then sees the other.
+ */
+
+import { Membership } from '../../events/membership.ts';
+import { FaultError } from '../../faults/fault.ts';
+import type { RoomFault } from '../membership/admin.ts';
+import { Conditions } from '../membership/seats/conditions.ts';
+import type { RosterEntry } from '../membership/seats/roster.ts';
+import { seatSid, type TabId } from '../membership/signalling/messages.ts';
+import { LOST_CONTACT_MS, MAX_TRANSIT_MS, REPEAT_MS, waitWhileInContact } from './deadlines.ts';
+import { isTrusted, WipedServers, type WipesWorld } from './wipedServers.ts';
+
+interface Messaging {
+  faults(): readonly RoomFault[];
+  isAsleep(tab: TabId): boolean;
+  /** Our report includes the notices. */
+  sendReport(tab: TabId): void;
+  requestReport(tab: TabId): void;
+}
+
+/** What tells a closed tab from one that we cannot reach. */
+interface Reachability {
+  reachesRoomServer(): boolean;
+  /** Whether the absent voter's disk is in another browser, and we have not seen its tab close. */
+  mayRunElsewhere(sid: number): boolean;
+}
+
+const NO_MAJORITY =
+  'More than half of the voting servers must keep their data, or the room could never elect a leader again.';
+
+export class WipeGuard {
+  readonly wiped: WipedServers;
+  readonly #world: WipesWorld;
+  readonly #messaging: Messaging;
+  readonly #conditions: Conditions;
+  /** The notices that each member was last sent, and how it was connected then. */
+  readonly #sent = new WeakMap<RosterEntry, string>();
+
+  constructor(world: WipesWorld, messaging: Messaging) {
+    this.#world = world;
+    this.#messaging = messaging;
+    this.wiped = new WipedServers(world);
+    this.#conditions = new Conditions(world.clock);
+  }
+
+  /** Call when a report, a fault or a member may have changed. Sends the notices to each member that may lack some. */
+  update(): void {
+    this.wiped.update(this.#messaging.faults);
+    const { notices } = this.wiped;
+    if (notices.length === 0) return;
+    for (const member of this.#members) {
+      const sent = JSON.stringify([notices, member.reach.size, member.helloCount]);
+      if (this.#sent.get(member) === sent) continue;
+      this.#sent.set(member, sent);
+      this.#messaging.sendReport(member.tab);
+    }
+    this.#conditions.check();
+  }
+
+  /** The sender's check. Throws a {@link FaultError}. */
+  checkOrder(servers: readonly number[]): void {
+    this.update();
+    // The news that a server serves again can arrive before its notice.
+    const announced = this.wiped.announced.filter((sid) => !this.wiped.serves(sid));
+    this.#requireMajority([...servers, ...announced], NO_MAJORITY);
+  }
+
+  /** Announces a wipe of our own disk, and runs it without waiting for answers. */
+  announce(wipe: () => Promise<void>): Promise<void> {
+    return this.#whileAnnounced(wipe, true);
+  }
+
+  /** The check of the server to be wiped. Calls `wipe`, which must use {@link announce}, or rejects with a {@link FaultError}. */
+  wipeIfSafe(wipe: () => Promise<void>, reachability: Reachability): Promise<void> {
+    const { sid, roster } = this.#world;
+    if (!roster.voters.has(sid)) return wipe();
+    return this.#whileAnnounced(async () => {
+      const unheard = await this.#awaitAnswers(reachability);
+      this.#requireMajority(this.wiped.announced, NO_MAJORITY);
+      this.#requireMajority(
+        [...this.wiped.announced, ...unheard],
+        `Server ${sid} was not wiped, because too few voting servers have confirmed that they keep their data. Try again when it can reach them.`,
+      );
+      await wipe();
+    }, false);
+  }
+
+  async #whileAnnounced(work: () => Promise<void>, emptiesDisk: boolean): Promise<void> {
+    this.wiped.startOwnWipe();
+    this.update();
+    try {
+      await work();
+    } finally {
+      this.wiped.endOwnWipe(emptiesDisk);
+      this.update();
+    }
+  }
+
+  /** Resolves with the voters that could be wiping their disks without hearing of our wipe. */
+  async #awaitAnswers({ reachesRoomServer, mayRunElsewhere }: Reachability): Promise<number[]> {
+    const { clock } = this.#world;
+    const startMs = clock.now();
+    let askedMs = startMs;
+    let wasOffline = false;
+    const awaited = (): RosterEntry[] =>
+      this.#members.filter(
+        (each) =>
+          this.#owesAnswer(each) && each.reach.size > 0 && !this.#messaging.isAsleep(each.tab),
+      );
+    const isOver = (): boolean =>
+      awaited().length === 0 && this.#findUnheard(mayRunElsewhere).length === 0;
+    await waitWhileInContact(
+      (timeoutMs) => {
+        wasOffline ||= !reachesRoomServer();
+        if (clock.now() - askedMs >= REPEAT_MS) {
+          askedMs = clock.now();
+          this.#askAgain();
+        }
+        return this.#conditions.when(isOver, timeoutMs);
+      },
+      () =>
+        clock.now() - Math.max(startMs, ...awaited().map(({ heardMs }) => heardMs)) <
+        LOST_CONTACT_MS,
+      MAX_TRANSIT_MS,
+    );
+    this.update();
+    return this.#findUnheard((sid) => (wasOffline || !reachesRoomServer()) && mayRunElsewhere(sid));
+  }
+
+  /** The report goes to all members, since the order's sender gets no keep-alives from a frozen server. */
+  #askAgain(): void {
+    for (const member of this.#members) {
+      this.#messaging.sendReport(member.tab);
+      if (this.#owesAnswer(member)) this.#messaging.requestReport(member.tab);
+    }
+  }
+
+  /** Empty once a majority has answered, because any other voter's majority then includes one that knows of our wipe. */
+  #findUnheard(mayBeOpen: (sid: number) => boolean): number[] {
+    const { roster } = this.#world;
+    const { sids } = roster.voters;
+    const answered = sids.filter((sid) => {
+      const holder = roster.holderOf(sid);
+      return sid === this.#world.sid || (holder !== null && !this.#owesAnswer(holder));
+    });
+    if (new Membership(sids).isQuorum(answered)) return [];
+    const present = [...roster.members.values()].flatMap(({ isForeign, state }) =>
+      isForeign ? [] : [seatSid(state.seat)],
+    );
+    return sids.filter(
+      (sid) => !answered.includes(sid) && (present.includes(sid) || mayBeOpen(sid)),
+    );
+  }
+
+  get #members(): RosterEntry[] {
+    return [...this.#world.roster.members.values()].filter(isTrusted);
+  }
+
+  #owesAnswer(member: RosterEntry): boolean {
+    return !this.wiped.isOlder(member) && !this.wiped.hasAnswered(member);
+  }
+
+  #requireMajority(withoutData: readonly number[], refusal: string): void {
+    const lost = new Set([...withoutData, ...this.wiped.suspected]);
+    const { sids } = this.#world.roster.voters;
+    if (!new Membership(sids).isQuorum(sids.filter((sid) => !lost.has(sid))))
+      throw new FaultError(refusal);
+  }
+}
