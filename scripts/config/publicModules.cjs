@@ -29,7 +29,14 @@ const PUBLIC_MODULES = {
   'core/election': ['vote'],
   'core/ports': ['*'],
   'core/quorum/leader': ['connectedAgain'],
-  'core/quorum': ['quorumPeer', 'quorumPeerMain', 'runningPeer', 'standalonePeer', 'startMember'],
+  'core/quorum': [
+    'leader/recentTxns',
+    'quorumPeer',
+    'quorumPeerMain',
+    'runningPeer',
+    'standalonePeer',
+    'startMember',
+  ],
   'core/sasl': ['authenticatingNetwork', 'digestMd5', 'directives', 'handshakeGate'],
   'core/storage': [
     'adler32',
@@ -126,7 +133,7 @@ const PUBLIC_MODULES = {
     'situation',
     'timeouts',
   ],
-  events: ['eventCodec', 'membership', 'ownBytes', 'thinning'],
+  events: ['eventCodec', 'membership', 'outlineCodec', 'ownBytes', 'thinning'],
   'events/txns': ['logGrid', 'logRuns', 'requestFacts', 'txnFacts', 'txnLabels', 'txnLogs'],
   'events/film': ['film', 'filmOpening', 'filmRecorder'],
   'inspect/data': [

@@ -16,7 +16,6 @@ import type {
   SeatView,
   SessionExpiry,
   StateCause,
-  TxnSummary,
   VoteView,
 } from '../core/ports/probe.ts';
 import type { ServerSessions } from '../core/ports/serverStatus.ts';
@@ -44,6 +43,7 @@ import {
   zxidField,
 } from '../core/wire/fieldCodec.ts';
 import { withCauseCode } from './olderEvents.ts';
+import { outlineField, txnSummariesField } from './outlineCodec.ts';
 
 /** A topic's events without the `topic` field. A plain `Omit` would merge the members of the union into one type. */
 type Events<Topic extends ProbeTopic> = EachWithoutTopic<Extract<ProbeEvent, { topic: Topic }>>;
@@ -95,6 +95,8 @@ const seat = shape<SeatView>({
   loggedZxid: nullable(zxidField),
   epoch: nullable(epochField),
   sessions: maybe(sessions),
+  outline: maybe(outlineField),
+  leader: maybe(whole),
 });
 
 const recvset = maybe(listOf(shape<Ballot>({ voter: sidField, leader: sidField })));
@@ -116,16 +118,7 @@ const ofSession = { sessionId: sessionField };
 const ofTxn = { zxid: zxidField, sessionId: sessionField, txnType: whole };
 const ofRequest = { ...ofSession, connection: whole, xid: whole, op: whole };
 const ofEpoch = { epoch: epochField };
-const recentTxns = maybe(
-  listOf(
-    shape<TxnSummary>({
-      zxid: zxidField,
-      txnType: whole,
-      path: nullable(text),
-      writeType: maybe(whole),
-    }),
-  ),
-);
+const recentTxns = maybe(txnSummariesField);
 
 const paths = listOf(text);
 /** A multi can write thousands of znodes, and its event must still be sent. */

@@ -10,6 +10,7 @@ import type { Epoch, SessionId, Sid, Zxid } from '../wire/ids.ts';
 import type { ServerState } from '../wire/serverStates.ts';
 import type { ActiveFault, EnsembleCommand, ProcessVerb } from './command.ts';
 import type { Address, Port } from './network.ts';
+import type { TxnSummary } from './serverOutline.ts';
 import type { KnownStatus } from './serverStatus.ts';
 
 export interface Probe {
@@ -257,15 +258,7 @@ export interface PacketEvent {
   readonly dataBytes: number;
 }
 
-/** What a committed transaction did. */
-export interface TxnSummary {
-  readonly zxid: Zxid;
-  readonly txnType: number;
-  /** Null if the transaction has no single path, or a very long one. A multi has that of its first write. */
-  readonly path: string | null;
-  /** The type of a multi's first write. Older versions do not report it. */
-  readonly writeType?: number | undefined;
-}
+export type { TxnSummary };
 
 /** The learner's log is a `prefix` of the leader's history (perhaps all of it), or ends with `uncommitted` transactions. */
 export type SyncCause = 'prefix' | 'uncommitted';
@@ -542,6 +535,8 @@ export type PresenceVerb = Exclude<ProcessVerb, 'wipe'>;
 
 /** A seat of the room, and the last report of the server on it. */
 export interface SeatView extends KnownStatus {
+  /** The leader that it reports. */
+  readonly leader?: number | undefined;
   readonly kind: 'participant' | 'observer';
   /** Where the seat's data is: nowhere yet, in this browser, or in another one (or deleted). */
   readonly disk: 'none' | 'here' | 'elsewhere' | 'unknown';

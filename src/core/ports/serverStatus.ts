@@ -5,6 +5,7 @@
 
 import { type Epoch, epoch, type SessionId, type Zxid, zxid } from '../wire/ids.ts';
 import type { ServerState } from '../wire/serverStates.ts';
+import type { ServerOutline } from './serverOutline.ts';
 
 /** Limits each list of `ServerSessions`, so that a status stays small whatever the number of clients. */
 export const MAX_LISTED_SESSION_COUNT = 24;
@@ -37,6 +38,8 @@ export interface ServerStatus {
   readonly epoch: Epoch;
   /** Only in a room. */
   readonly sessions?: ServerSessions | undefined;
+  /** Only in a room. */
+  readonly outline?: ServerOutline | undefined;
 }
 
 /** A change of an `urgent` field is announced and drawn at once. A `paced` one changes too often for that. */
@@ -49,6 +52,7 @@ const FIELDS: Readonly<Record<keyof ServerStatus, 'urgent' | 'paced'>> = {
   loggedZxid: 'paced',
   epoch: 'urgent',
   sessions: 'paced',
+  outline: 'paced',
 };
 
 export const NOT_STARTED: ServerStatus = {
@@ -93,8 +97,9 @@ function listDifferences(one: object, other: object): readonly string[] {
 }
 
 function isEqual(one: unknown, other: unknown): boolean {
+  if (one === other) return true;
   if (typeof one !== 'object' || typeof other !== 'object' || one === null || other === null) {
-    return one === other;
+    return false;
   }
   return listDifferences(one, other).length === 0;
 }

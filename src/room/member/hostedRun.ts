@@ -23,6 +23,7 @@ import type { PipeHeader } from '../transport/pipeMux.ts';
 import { PipeNetwork } from '../transport/pipeNetwork.ts';
 import { GatedPipes } from './gatedPipes.ts';
 import type { RunOptions, ServerHandler } from './memberPlatform.ts';
+import { OutlineTracker } from './outlineTracker.ts';
 import { SessionCensus } from './sessionCensus.ts';
 
 /** How often the member gets a status in which only zxids or sessions have changed. State changes are reported at once. */
@@ -55,11 +56,12 @@ export class HostedRun implements ServerParts {
   readonly connections: GatedPipes;
   readonly random: Random;
   readonly batches: BatchingProbe;
-  /** Always watches `peer` and `session`, to keep the status current. */
+  /** Always watches `peer`, `session` and `connection`, to keep the status current. */
   readonly probe: Probe = {
     watches: (topic) =>
       topic === 'peer' ||
       topic === 'session' ||
+      topic === 'connection' ||
       this.batches.watches(topic) ||
       this.#platform.probe?.watches(topic) === true,
     emit: (event) => this.#emit(event),
@@ -67,6 +69,7 @@ export class HostedRun implements ServerParts {
   readonly #platform: RunPlatform;
   readonly #context: RunContext;
   readonly #census: SessionCensus;
+  readonly #outline: OutlineTracker;
   #config: PeerConfig;
   #peer: ReturnType<typeof startMember> | null = null;
   #isClosed = false;
@@ -78,6 +81,7 @@ export class HostedRun implements ServerParts {
     this.#context = context;
     this.#config = { ...roomConfig(options, false), writePolicy };
     this.#census = new SessionCensus(options.sid, () => this.#peer?.cnxnFactory?.cnxns ?? []);
+    this.#outline = new OutlineTracker(options.sid, () => performance.timeOrigin + clock.now());
     this.random = context.random;
     this.connections = new GatedPipes(faults);
     this.network = new PipeNetwork(
@@ -148,6 +152,8 @@ export class HostedRun implements ServerParts {
     if (event.topic === 'session') this.#census.observe(event);
     if (this.batches.watches(event.topic)) this.batches.emit(event);
     if (this.#platform.probe?.watches(event.topic) === true) this.#platform.probe.emit(event);
+    // Last, so that the outline's time is not before the event's.
+    this.#outline.observe(event);
   }
 
   #pollStatus(): void {
@@ -159,7 +165,9 @@ export class HostedRun implements ServerParts {
   /** Does nothing if the status is unchanged. */
   reportStatus(): void {
     if (this.#peer === null) return;
-    const status = { ...toOwnStatus(this.#peer.status()), sessions: this.#census.count() };
+    const own = toOwnStatus(this.#peer.status());
+    const outline = this.#outline.describe(this.#peer.db, own);
+    const status = { ...own, sessions: this.#census.count(), outline };
     if (this.#lastStatus !== null && compareStatus(this.#lastStatus, status) === 'same') return;
     this.#lastStatus = status;
     this.#context.handler.status(status);

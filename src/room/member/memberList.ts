@@ -60,6 +60,11 @@ export class MemberList {
 
   #other(sid: number, member: RosterMember | null): Member {
     const report = member?.state.report ?? null;
+    const {
+      outline,
+      links,
+      sessions = report?.sessions,
+    } = member === null || report === null ? {} : this.#session.links.extrasOf(member.tab);
     return {
       sid: sidOf(sid),
       kind: this.#kindOf(sid),
@@ -67,7 +72,9 @@ export class MemberList {
       mayVote: member === null ? undefined : this.#session.roster.mayVote(member),
       disk: this.#session.diskOf(sid),
       presence: this.#presence(sid, member),
-      ...readStatus(report),
+      ...readStatus(report && { ...report, sessions }),
+      outline,
+      links,
       leader: report?.leader,
       lacksSignalling: member?.reach.size === 0,
       clientCount: report?.clientCount ?? 0,

@@ -222,6 +222,7 @@ export class SeatedMember {
   /** Sends keep-alives. A server that has missed a reconfiguration may know none of the current voters, and learns them here. */
   tick(): void {
     const { session, server } = this.parts;
+    session.links.outline = this.#status.outline;
     session.tick(this.#report());
     const isLooking = this.run.running && this.#status.state === 'LOOKING';
     if (isLooking && session.roster.voters.isDynamic) server.learnMembers(this.#formatMembers());

@@ -49,12 +49,20 @@ export interface Member extends KnownStatus {
   /** The number of seatless members linked to it, such as an audience's phones. Each can have any number of `sessions`. */
   readonly clientCount: number;
   /** The peer link to this server. Null for this tab's own server and for absent servers. */
-  readonly link: {
-    readonly state: 'connecting' | 'up' | 'silent' | 'down';
-    /** The link's transport. Null if the link is not up or is relayed through the room server. */
-    readonly via: 'webrtc' | 'broadcast' | null;
-    readonly relayed?: boolean;
-  } | null;
+  readonly link: LinkStatus | null;
+  /** Its own peer links to the voters. Older versions do not report them. */
+  readonly links?: readonly ReportedLink[] | undefined;
+}
+
+interface LinkStatus {
+  readonly state: 'connecting' | 'up' | 'silent' | 'down';
+  /** The link's transport. Null if the link is not up or is relayed through the room server. */
+  readonly via: 'webrtc' | 'broadcast' | null;
+  readonly relayed?: boolean;
+}
+
+export interface ReportedLink extends LinkStatus {
+  readonly peer: number;
 }
 
 /** Events of one server, in order. */

@@ -2,7 +2,14 @@
 
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Port } from '../../core/ports/network.ts';
-import type { LinkSignal, ServerReport, TabId } from '../membership/signalling/messages.ts';
+import type { ServerOutline } from '../../core/ports/serverOutline.ts';
+import { type Extras, type ForwardedSessions, readExtras, SentExtras } from './reportExtras.ts';
+import type {
+  LinkSignal,
+  ServerReport,
+  SessionsReport,
+  TabId,
+} from '../membership/signalling/messages.ts';
 import { FORWARDED_KEYS, type ForwardedField, readObserverZxids } from './forwardedZxids.ts';
 import { readReport, seatSid } from '../membership/signalling/messages.ts';
 import { tryParseJson } from '../../core/wire/fieldCodec.ts';
@@ -45,17 +52,28 @@ export const toTransportFields = (
 interface Linked {
   readonly sid: number;
   readonly pair: LinkPair;
+  sent: SentExtras;
+  outline?: Extras['outline'];
+  links?: Extras['links'];
+  /** An observer's own, from its keep-alives. Replaced only when they change. */
+  sessions?: SessionsReport | undefined;
 }
+
+/** A voter can forward an observer's sessions before this tab has met that observer, so they need a limit of their own. */
+const MAX_FORWARDED_TAB_COUNT = 128;
 
 export class LinkManager {
   readonly #world: LinkManagerWorld;
   readonly #links = new Map<TabId, Linked>();
   readonly #members = new Map<TabId, RosterEntry>();
+  readonly #forwarded = new Map<TabId, SessionsReport>();
   #sid: number | null = null;
   readonly #stalls = new StallDetector();
   readonly #lateness = new KeepAliveGapTracker();
   /** Simulates a frozen tab: no signals are sent or handled. */
   isMuted = false;
+  /** Of our own server, for the next keep-alives. */
+  outline: ServerOutline | undefined;
 
   constructor(world: LinkManagerWorld) {
     this.#world = world;
@@ -76,7 +94,7 @@ export class LinkManager {
     if (sid === null || this.#sid === null || sid === this.#sid) return;
     if (this.#links.has(member.tab)) return;
     const pair = this.#pair(member.tab, sid, this.#sid);
-    this.#links.set(member.tab, { sid, pair });
+    this.#links.set(member.tab, { sid, pair, sent: new SentExtras() });
     if (this.#isWanted(sid, this.#sid)) pair.connect();
   }
 
@@ -92,6 +110,7 @@ export class LinkManager {
     const linked = this.#links.get(tab);
     this.#members.delete(tab);
     this.#links.delete(tab);
+    for (const { sent } of this.#links.values()) sent.forget(tab);
     linked?.pair.peerGone(reason);
   }
 
@@ -132,6 +151,12 @@ export class LinkManager {
       : { state, ...toTransportFields(via) };
   }
 
+  /** What is known of a tab beyond its last report. `sessions` is set only if no peer link brings them. */
+  extrasOf(tab: TabId): Pick<Linked, 'outline' | 'links' | 'sessions'> {
+    const { outline, links } = this.#links.get(tab) ?? {};
+    return this.linkTo(tab) === null ? { sessions: this.#forwarded.get(tab) } : { outline, links };
+  }
+
   forecastTimeout(server: number): ReturnType<LinkPair['forecastTimeout']> {
     const linked = [...this.#links.values()].find(({ sid }) => sid === server);
     return linked?.pair.forecastTimeout(this.#world.clock.now()) ?? null;
@@ -141,19 +166,35 @@ export class LinkManager {
   tick(report: ServerReport | null): void {
     const nowMs = this.#world.clock.now();
     const wasStalled = this.#stalls.at(nowMs);
-    const text = JSON.stringify(report);
-    const toObservers =
+    const zxids =
       report?.state === 'LEADING'
-        ? JSON.stringify({
-            ...report,
-            ...this.#observerZxids('zxid'),
-            ...this.#observerZxids('loggedZxid'),
-          })
-        : text;
-    for (const { sid, pair } of this.#links.values()) {
+        ? { ...this.#observerZxids('zxid'), ...this.#observerZxids('loggedZxid') }
+        : {};
+    const toVoters = { outline: this.outline, links: this.#linksToVoters() };
+    const toObservers = { ...toVoters, forwarded: this.#observerSessions() };
+    for (const { sid, pair, sent } of this.#links.values()) {
+      if (pair.via === null) continue;
       if (wasStalled) pair.forgiveSilence(nowMs);
-      pair.tick(this.#isObserver(sid) ? toObservers : text, nowMs);
+      const isObserver = this.#isObserver(sid);
+      const keepAlive = report && {
+        ...report,
+        ...(isObserver && zxids),
+        ...sent.takeChanges(isObserver ? toObservers : toVoters, report.serving),
+      };
+      pair.tick(JSON.stringify(keepAlive), nowMs);
     }
+  }
+
+  #linksToVoters(): Extras['links'] {
+    return [...this.#links.values()]
+      .filter(({ sid }) => !this.#isObserver(sid))
+      .map(({ sid, pair }) => ({ peer: sid, state: pair.state, ...toTransportFields(pair.via) }));
+  }
+
+  #observerSessions(): readonly ForwardedSessions[] {
+    return [...this.#links].flatMap(([tab, { pair, sessions }]) =>
+      pair.state === 'up' && sessions !== undefined ? { tab, sessions } : [],
+    );
   }
 
   /**
@@ -192,7 +233,11 @@ export class LinkManager {
       incoming: (port, pipe) => this.#world.incoming(sid, port, pipe),
       control: (text) => this.#control(tab, text),
       events: (text) => this.#world.events(tab, sid, text),
-      changed: (state, via, reason) => this.#world.linkChanged(tab, sid, state, via, reason),
+      changed: (state, via, reason) => {
+        const linked = this.#links.get(tab);
+        if (linked !== undefined && state === 'up') linked.sent = new SentExtras();
+        this.#world.linkChanged(tab, sid, state, via, reason);
+      },
     };
     return new LinkPair(self > sid, world, new AdaptiveTimeout(), this.#lateness);
   }
@@ -206,10 +251,26 @@ export class LinkManager {
     // A stopped server's keep-alives count too. Its last report may have arrived after the news of its stop.
     const report = text === 'null' ? null : readReport(message);
     if (report === undefined) return;
+    this.#keepExtras(tab, report, report === null ? {} : readExtras(message));
     this.#world.reported(tab, report);
     for (const field of ['zxid', 'loggedZxid'] as const) {
       for (const [sid, zxid] of readObserverZxids(message, field))
         this.#applyForwardedZxid(sid, field, zxid);
+    }
+  }
+
+  #keepExtras(tab: TabId, report: ServerReport | null, extras: Extras): void {
+    const linked = this.#links.get(tab);
+    if (linked === undefined) return;
+    linked.sent.heard();
+    linked.links = extras.links ?? linked.links;
+    linked.outline = report === null ? undefined : (extras.outline ?? linked.outline);
+    const sessions = this.#isObserver(linked.sid) ? report?.sessions : undefined;
+    if (JSON.stringify(sessions) !== JSON.stringify(linked.sessions)) linked.sessions = sessions;
+    for (const each of extras.forwarded ?? []) this.#forwarded.set(each.tab, each.sessions);
+    if (this.#forwarded.size <= MAX_FORWARDED_TAB_COUNT) return;
+    for (const known of this.#forwarded.keys()) {
+      if (!this.#members.has(known)) this.#forwarded.delete(known);
     }
   }
 

@@ -4,10 +4,12 @@ import type { TxnSummary } from '../../ports/probe.ts';
 import type { CommittedProposal } from '../../storage/committedLog.ts';
 import type { Zxid } from '../../wire/ids.ts';
 import { OpCode } from '../../wire/opCodes.ts';
-import { decodeSubTxn, decodeTxn, type SubTxn, type Txn } from '../../wire/txns.ts';
+import { decodeSubTxn, decodeTxn, peekTxnType, type SubTxn, type Txn } from '../../wire/txns.ts';
 
 /** About as many as a wide screen shows. */
-const MAX_SUMMARY_COUNT = 16;
+const MAX_WRITE_COUNT = 16;
+/** Sessions have their own limit, so that a few reloads do not crowd out the user's writes. */
+const MAX_SESSION_TXN_COUNT = 32;
 /** Longer paths are left out, to keep the event small. */
 const MAX_PATH_LENGTH = 200;
 
@@ -16,20 +18,24 @@ export function summarizeRecentTxns(
   committedLog: readonly CommittedProposal[],
   afterZxid: Zxid | null = null,
 ): readonly TxnSummary[] {
-  return committedLog
-    .slice(-MAX_SUMMARY_COUNT)
-    .filter(({ zxid }) => afterZxid === null || zxid > afterZxid)
-    .map(({ zxid, bytes }) => {
-      const { txn } = decodeTxn(bytes);
-      const write = txn.type === OpCode.multi ? findFirstWrite(txn.txns) : undefined;
-      if (write === undefined) return { zxid, txnType: txn.type, path: findPath(txn) };
-      return {
-        zxid,
-        txnType: txn.type,
-        path: findPath(decodeSubTxn(write)),
-        writeType: write.type,
-      };
-    });
+  const summaries: TxnSummary[] = [];
+  const left = { writes: MAX_WRITE_COUNT, sessions: MAX_SESSION_TXN_COUNT };
+  for (let at = committedLog.length - 1; left.writes > 0; at--) {
+    const proposal = committedLog[at];
+    if (proposal === undefined || (afterZxid !== null && proposal.zxid <= afterZxid)) break;
+    const type = peekTxnType(proposal.bytes);
+    const isSession = type === OpCode.createSession || type === OpCode.closeSession;
+    if (left[isSession ? 'sessions' : 'writes']-- > 0) summaries.push(summarize(proposal));
+  }
+  return summaries.reverse();
+}
+
+function summarize({ zxid, bytes }: CommittedProposal): TxnSummary {
+  const { txn } = decodeTxn(bytes);
+  const write = txn.type === OpCode.multi ? findFirstWrite(txn.txns) : undefined;
+  return write === undefined
+    ? { zxid, txnType: txn.type, path: findPath(txn) }
+    : { zxid, txnType: txn.type, path: findPath(decodeSubTxn(write)), writeType: write.type };
 }
 
 /** A failed multi still contains the operations before the error, but writes nothing. */

@@ -214,7 +214,7 @@ export const hexField = matching(/^[0-9a-f]{1,16}$/);
 const seatNumber = where(whole, 'a server id from 1 to 255', (sid) => sid >= 1 && sid <= 255);
 
 const sessionIds = maybe(listOf(hexField, 255));
-const sessionsField = shape<SessionsReport>({
+export const sessionsField = shape<SessionsReport>({
   count: nonNegative,
   connected: sessionIds,
   dropped: sessionIds,

@@ -19,7 +19,7 @@ import type { ServerReport, SessionsReport } from './messages.ts';
 /** The status of a member's own server. */
 export type OwnStatus = Omit<PeerStatus, 'sid' | 'servers'>;
 
-/** `clientCount` is the number of seatless clients connected to the server. */
+/** `clientCount` is the number of seatless clients connected to the server. The outline travels in `reportExtras.ts`. */
 export const buildServerReport = (status: OwnStatus, clientCount: number): ServerReport =>
   ({
     state: status.state,
@@ -33,7 +33,7 @@ export const buildServerReport = (status: OwnStatus, clientCount: number): Serve
     hasDiverged: status.hasDiverged,
     sessions: status.sessions && reportSessions(status.sessions),
     nextVoters: status.nextVoters?.map(Number),
-  }) satisfies Record<keyof OwnStatus | keyof ServerReport, unknown>;
+  }) satisfies Record<Exclude<keyof OwnStatus, 'outline'> | keyof ServerReport, unknown>;
 
 /** `report` is null while the server is stopped or absent. */
 export const readStatus = (report: ServerReport | null): KnownStatus =>
@@ -46,7 +46,7 @@ export const readStatus = (report: ServerReport | null): KnownStatus =>
     zxid: zxidOf(report?.zxid),
     loggedZxid: zxidOf(report?.loggedZxid),
     epoch: report?.epoch === undefined ? null : epoch(BigInt(`0x${report.epoch}`)),
-  }) satisfies Record<keyof ServerStatus, unknown>;
+  }) satisfies Record<Exclude<keyof ServerStatus, 'outline'>, unknown>;
 
 /** For signalling and for seatless clients, where each byte is sent to a whole audience. */
 export const withoutSessionIds = (report: ServerReport | null): ServerReport | null =>

@@ -1,0 +1,106 @@
+/**
+ * The parts of a server's report that are too large for every keep-alive: its outline, its peer links, and the sessions
+ * that a voter forwards between observers. Each peer link carries them once after it comes up, and again when they change.
+ * They are optional fields of a keep-alive, which older versions ignore.
+ */
+
+import type { ServerOutline } from '../../core/ports/serverOutline.ts';
+import {
+  anyText,
+  flag,
+  listOf,
+  maybe,
+  nullable,
+  oneOf,
+  readOrNull,
+  shape,
+  whole,
+} from '../../core/wire/fieldCodec.ts';
+import { epochOf } from '../../core/wire/ids.ts';
+import { outlineField } from '../../events/outlineCodec.ts';
+import type { ReportedLink } from '../membership/admin.ts';
+import {
+  type SessionsReport,
+  sessionsField,
+  type TabId,
+} from '../membership/signalling/messages.ts';
+
+/** Keeps a keep-alive small. The other observers follow in the next ones. */
+const MAX_FORWARDED_COUNT = 4;
+
+export interface ForwardedSessions {
+  readonly tab: TabId;
+  readonly sessions: SessionsReport;
+}
+
+export interface Extras {
+  readonly outline?: ServerOutline | undefined;
+  readonly links?: readonly ReportedLink[] | undefined;
+  readonly forwarded?: readonly ForwardedSessions[] | undefined;
+}
+
+const extrasField = shape<Extras>({
+  outline: maybe(outlineField),
+  links: maybe(
+    listOf(
+      shape<ReportedLink>({
+        peer: whole,
+        state: oneOf('connecting', 'up', 'silent', 'down'),
+        via: nullable(oneOf('webrtc', 'broadcast')),
+        relayed: maybe(flag),
+      }),
+    ),
+  ),
+  forwarded: maybe(listOf(shape({ tab: anyText, sessions: sessionsField }), MAX_FORWARDED_COUNT)),
+});
+
+/** Invalid extras are left out, since the keep-alive still counts. */
+export const readExtras = (json: unknown): Extras => readOrNull(extrasField, json) ?? {};
+
+/** A write changes only the ends of the ranges, and the report's own zxids already say that. */
+const shapeOf = (
+  { ranges, committedZxid, connectionsAtMs, connections }: ServerOutline,
+  isServing: boolean,
+): string =>
+  [
+    ranges.map(({ first }) => epochOf(first)),
+    isServing || [committedZxid, ranges.at(-1)?.last],
+    connectionsAtMs,
+    connections.length,
+  ].join(' ');
+
+/** Remembers what one peer link has carried. */
+export class SentExtras {
+  #outline = '';
+  #links = '';
+  readonly #sessions = new Map<TabId, SessionsReport>();
+  #isHeard = false;
+
+  /** The other tab drops messages until it uses the link too, so everything is repeated until it is heard. */
+  heard(): void {
+    this.#isHeard = true;
+  }
+
+  /** Returns the fields for the next keep-alive, as JSON. */
+  takeChanges({ outline, links, forwarded = [] }: Extras, isServing: boolean): object {
+    const outlineKey = outline === undefined ? '' : shapeOf(outline, isServing);
+    const linksKey = JSON.stringify(links);
+    const sessions = forwarded
+      .filter((each) => each.sessions !== this.#sessions.get(each.tab))
+      .slice(0, MAX_FORWARDED_COUNT);
+    const changes = {
+      outline: outline && outlineKey !== this.#outline ? outlineField.write(outline) : undefined,
+      links: linksKey === this.#links ? undefined : links,
+      forwarded: sessions.length === 0 ? undefined : sessions,
+    };
+    if (this.#isHeard) {
+      [this.#outline, this.#links] = [outlineKey, linksKey];
+      for (const each of sessions) this.#sessions.set(each.tab, each.sessions);
+    }
+    return changes;
+  }
+
+  forget(tab: TabId): void {
+    this.#sessions.delete(tab);
+  }
+}
