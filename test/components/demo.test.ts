@@ -1,5 +1,6 @@
 /** The demo's panel and a phone's page, on simulated servers. */
 
+import { describePresent } from '../../src/ui/room/roomPresent.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
 import { Op, type ZooKeeper } from '../../src/client/zooKeeper.ts';
@@ -63,7 +64,12 @@ async function openPanel(alice: Partial<WorkerStatus> = {}, right = 'control') {
     members: () => members,
     roomControl: { fault },
   };
-  const room = { server, present: { members }, faults: [], viewersCannotEdit: true };
+  const room = {
+    server,
+    present: describePresent(members, []),
+    faults: [],
+    viewersCannotEdit: true,
+  };
   const state = new DemoState(room as unknown as DemoRoom, new FakeStage(3).cluster);
   onTestFinished(() => state.director.close());
   showTab({ room: state.room, views, state, isExpected: true });

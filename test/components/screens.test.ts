@@ -3,6 +3,8 @@
  * a newcomer would before accepting it with `--update`.
  */
 
+import { describePresent } from '../../src/ui/room/roomPresent.ts';
+import { listActiveFaults } from '../../src/room/control/faultText.ts';
 import type { ComponentProps } from 'svelte';
 import { expect, test } from 'vitest';
 import { type Locator, page } from 'vitest/browser';
@@ -110,7 +112,12 @@ test.each<[MomentName, SuggestionPlace]>([
   const { members, faults, snapshot } = readMoment(name);
   const clients = { clientWorld: worldOf(await liveServer()) };
   const server = { sid: 1, right: 'control', running: true, clients, members: () => members };
-  const room = { server, present: { members }, faults, viewersCannotEdit: false };
+  const room = {
+    server,
+    present: describePresent(members, listActiveFaults(faults)),
+    faults,
+    viewersCannotEdit: false,
+  };
   const state = new DemoState(room as unknown as DemoRoom, new FakeStage(3).cluster);
   state.director.close();
   state.snapshot = snapshot;

@@ -1,10 +1,9 @@
 /**
  * The state of an ensemble at one moment, for display: roles, epochs, zxids, votes, waits and links. It is computed
- * from the servers' probe events alone. Pure.
+ * from the servers' probe events and, in a room, their reports. Pure.
  */
 
 import type {
-  ConnectionEvent,
   ElectionEvent,
   PacketEvent,
   PeerEvent,
@@ -19,7 +18,7 @@ import type {
 } from '../../core/ports/probe.ts';
 import type { ActiveFault } from '../../core/ports/command.ts';
 import { getLinkDelayMs } from '../../faults/faultState.ts';
-import type { Port } from '../../core/ports/network.ts';
+import type { OpenConnection } from '../../core/ports/serverOutline.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
 import type { ServerState } from '../../core/wire/serverStates.ts';
 import { OpCode } from '../../core/wire/opCodes.ts';
@@ -28,7 +27,14 @@ import { type BallotBox, ballotBoxAfter, EMPTY_BOX } from './ballotBox.ts';
 import { Membership } from '../membership.ts';
 import { MembershipTracker } from './membershipTracker.ts';
 import { type RoleFacts, roleFactsAfter } from './roleFacts.ts';
-import { faultsAfter } from './recordedFaults.ts';
+import {
+  connectionsAfter,
+  type ConnectionState,
+  findConnectionState,
+  type PeerConnections,
+  withoutOpener,
+} from './peerConnections.ts';
+import { cutsLink, faultsAfter, findHalt } from './recordedFaults.ts';
 import { Timeouts } from './timeouts.ts';
 
 export interface FinalizeWait {
@@ -85,13 +91,6 @@ export interface LastRole {
   readonly epoch: Epoch | null;
 }
 
-/** A connection between two servers, as the one that opened it reports it. */
-interface PeerConnection {
-  readonly id: number;
-  readonly opener: number;
-  readonly state: 'open' | 'closed';
-}
-
 const unknown = (): ServerPicture => ({
   state: null,
   zab: null,
@@ -119,6 +118,10 @@ interface Cable {
 export interface RoomPresent {
   readonly seats: ReadonlyMap<number, SeatView>;
   readonly faults: readonly ActiveFault[];
+  /** The servers that do not run, or whose keep-alives do not reach this tab. Their zxids and sessions may be outdated. */
+  readonly lastKnown: ReadonlySet<number>;
+  /** The peer link between two tabs. Null if neither has a current report of it. */
+  linkBetween(one: number, other: number): Omit<LinkPicture, 'reason'> | null;
 }
 
 /** A server's report of its role may lag behind its events for this long. */
@@ -134,6 +137,8 @@ export class EnsemblePicture {
   write: WritePicture | null = null;
   /** The last proposal that neither opens nor closes a session. */
   lastWrite: Zxid | null = null;
+  /** A cut or a partition has ended, and no write, fault or departure has come since. */
+  isJustHealed = false;
   members: MembershipTracker;
   /** The injected faults. */
   faults: readonly ActiveFault[] = [];
@@ -149,8 +154,11 @@ export class EnsemblePicture {
   readonly #links = new Map<string, LinkPicture>();
   /** Keyed by direction, as `from>to`. */
   readonly #cables = new Map<string, Cable>();
-  /** The latest one by `connectionKey`. Replaced on each change, so that copies can share it. */
-  #connections: ReadonlyMap<string, PeerConnection> = new Map();
+  #connections: PeerConnections = new Map();
+  /** The servers whose start this picture has seen, so that their events show all their connections. */
+  #seenFromStart: readonly number[] = [];
+  /** Only at the live moment of a room. */
+  #present: RoomPresent | null = null;
 
   /**
    * `self` is the id of the viewing page's own server. Set `isLab` for a simulation, where all events are available and
@@ -196,6 +204,8 @@ export class EnsemblePicture {
     for (const [key, cable] of this.#cables) copy.#cables.set(key, cable);
     for (const [sid, role] of this.lastRoles) copy.lastRoles.set(sid, role);
     copy.#connections = this.#connections;
+    copy.#seenFromStart = this.#seenFromStart;
+    copy.isJustHealed = this.isJustHealed;
     copy.lastWrite = this.lastWrite;
     copy.write = this.write;
     copy.muted = new Set(this.muted);
@@ -234,8 +244,10 @@ export class EnsemblePicture {
           event.type === 'proposed' &&
           event.txnType !== OpCode.createSession &&
           event.txnType !== OpCode.closeSession
-        )
+        ) {
           this.lastWrite = event.zxid;
+          this.isJustHealed = false;
+        }
         this.write = writeAfter(this.write, sid, event);
         this.#readChange(sid, event);
         return;
@@ -244,10 +256,12 @@ export class EnsemblePicture {
         this.#readChange(sid, event);
         return;
       case 'connection':
-        this.#readConnection(sid, event);
+        this.#connections = connectionsAfter(this.#connections, record);
         return;
       case 'storage':
         readStorage(this.#server(sid), event);
+        if (event.type === 'loaded' && !this.#seenFromStart.includes(sid))
+          this.#seenFromStart = [...this.#seenFromStart, sid];
         return;
       case 'room':
         this.#readRoom(sid, event, record.timeMs);
@@ -258,20 +272,34 @@ export class EnsemblePicture {
   }
 
   /** Corrects the newest picture by what the room reports now, since events can be late or lost. */
-  confirm({ seats, faults }: RoomPresent, nowMs: number): void {
+  confirm(present: RoomPresent, nowMs: number): void {
+    const { seats, faults, lastKnown } = present;
+    this.#present = present;
     this.faults = faults;
     for (const [sid, seat] of seats) {
       if (seat.state === null) this.#remove(sid);
       this.#readSeat(sid, seat, nowMs);
       const server = this.servers.get(sid);
       const isSettled = nowMs - (this.#seatChangedMs.get(sid) ?? nowMs) >= REPORT_LAG_MS;
-      if (server === undefined || (sid !== this.#self && !isSettled)) continue;
-      if (server.state !== seat.state) this.missed(sid);
+      if (server === undefined) continue;
+      // Signalling still brings the role of a server whose events have stopped.
+      const hasNoEvents = lastKnown.has(sid) && seat.presence === 'here';
+      if (sid !== this.#self && !isSettled && !hasNoEvents) continue;
+      const hasMissedEpoch = (seat.epoch ?? 0n) > (server.epoch ?? seat.epoch ?? 0n);
+      if (server.state !== seat.state || hasMissedEpoch) this.missed(sid);
+      if (hasMissedEpoch) this.timeouts.forgetLearner(sid);
       server.serving = seat.serving;
+      if (seat.serving) server.readOnly = false;
       // A former leader that still reports is cut off from the servers only.
-      if (seat.presence === 'here' && this.link(this.#self, sid)?.state !== 'down')
+      const isOwnFault = lastKnown.has(this.#self);
+      if (seat.presence === 'here' && (isOwnFault || this.link(this.#self, sid)?.state !== 'down'))
         server.isOutOfReach = false;
     }
+  }
+
+  /** See {@link RoomPresent.lastKnown}. Always false in the past and outside a room. */
+  isLastKnown(sid: number): boolean {
+    return this.#present?.lastKnown.has(sid) ?? false;
   }
 
   /** Clears the server's state and votes. Call it when some of its events were lost. */
@@ -285,12 +313,53 @@ export class EnsemblePicture {
 
   link(one: number, other: number): LinkPicture | null {
     if (this.#isLab) return this.#cablesBetween(one, other);
-    return this.#links.get(linkKey(one, other)) ?? null;
+    const recorded = this.#links.get(linkKey(one, other)) ?? null;
+    const reported = this.#present?.linkBetween(one, other) ?? null;
+    if (reported !== null) return { ...reported, reason: recorded?.reason ?? '' };
+    // The link may have come back, and this tab would not have heard of it.
+    const isOutdated = this.isLastKnown(one) && this.isLastKnown(other) && recorded?.state !== 'up';
+    return isOutdated ? null : recorded;
   }
 
-  /** Returns the state of the last connection that `opener` made to that port of `peer`, or null if none is known. */
-  connection(port: Port, opener: number, peer: number): PeerConnection['state'] | null {
-    return this.#connections.get(connectionKey(port, opener, peer))?.state ?? null;
+  /** Returns the state of the last connection that `opener` made to that port of `acceptor`, or null if none is known. */
+  connection(
+    port: OpenConnection['port'],
+    opener: number,
+    acceptor: number,
+  ): ConnectionState | null {
+    const [own, other] = [this.seats.get(opener)?.outline, this.seats.get(acceptor)?.outline];
+    // A frozen server does not notice that the other end has closed.
+    const asksAcceptor =
+      !this.#isReporting(opener) && this.#isReporting(acceptor) && other !== undefined;
+    const report = asksAcceptor ? { ...other, connectionsAtMs: Infinity } : own;
+    return findConnectionState(this.#connections, { port, opener, acceptor }, report);
+  }
+
+  /** The open election and quorum connections between two servers. Null if they are not known. */
+  connectionsBetween(one: number, other: number): readonly OpenConnection[] | null {
+    const ends = [one, other];
+    const isDown = (sid: number): boolean =>
+      !this.servers.has(sid) && (this.seats.get(sid)?.state ?? null) === null;
+    // Text logs mention only some connections.
+    if (this.#self === 0 && !this.#isLab) return null;
+    if (ends.some(isDown)) return [];
+    const isKnown =
+      this.#isLab ||
+      ends.every((sid) => this.#isReporting(sid)) ||
+      ends.some((sid) => this.#isReporting(sid) && this.seats.get(sid)?.outline !== undefined);
+    if (!isKnown) return null;
+    return (['election', 'quorum'] as const)
+      .flatMap((port) => [
+        { port, opener: one, acceptor: other },
+        { port, opener: other, acceptor: one },
+      ])
+      .filter(({ port, opener, acceptor }) => this.connection(port, opener, acceptor) === 'open');
+  }
+
+  /** Whether this picture knows all connections that the server has opened, and keeps hearing of them. */
+  #isReporting(sid: number): boolean {
+    if (this.isLastKnown(sid) || findHalt(this.faults, sid) !== null) return false;
+    return this.seats.get(sid)?.outline !== undefined || this.#seenFromStart.includes(sid);
   }
 
   /** Returns the state of one direction of a link, as far as injected faults affect it. */
@@ -345,7 +414,8 @@ export class EnsemblePicture {
   #stop(sid: number): void {
     this.#remove(sid);
     const seat = this.seats.get(sid);
-    if (seat !== undefined) this.seats.set(sid, { ...seat, state: null, serving: false });
+    if (seat !== undefined)
+      this.seats.set(sid, { ...seat, state: null, serving: false, outline: undefined });
   }
 
   #remove(sid: number): void {
@@ -353,18 +423,7 @@ export class EnsemblePicture {
     const epoch = this.isOnlyElected(sid) ? null : (known?.epoch ?? null);
     if (known?.state) this.lastRoles.set(sid, { state: known.state, epoch });
     this.servers.delete(sid);
-    this.#connections = new Map([...this.#connections].filter(([, { opener }]) => opener !== sid));
-  }
-
-  #readConnection(opener: number, event: ConnectionEvent): void {
-    if (event.peer === undefined) return;
-    const key = connectionKey(event.port, opener, Number(event.peer));
-    const id = event.connection;
-    const isOpened = event.type === 'opened' && event.direction === 'dialled';
-    const isClosed = event.type === 'closed' && this.#connections.get(key)?.id === id;
-    if (!isOpened && !isClosed) return;
-    const state = isOpened ? 'open' : 'closed';
-    this.#connections = new Map(this.#connections).set(key, { id, opener, state });
+    this.#connections = withoutOpener(this.#connections, sid);
   }
 
   /** A former leader that has not reported a new state is probably cut off, so it no longer counts as leading. */
@@ -385,7 +444,11 @@ export class EnsemblePicture {
       if (event.state === 'crashed') this.#dropQueuedMessages(`${event.peer}>`, timeMs);
     } else if (event.type === 'deed') {
       const known = [...this.membership.allVoters, ...this.servers.keys(), ...this.gone.keys()];
-      this.faults = faultsAfter(this.faults, event, known);
+      const before = this.faults;
+      this.faults = faultsAfter(before, event, known);
+      // One Heal can end its faults in several events.
+      const isHealing = before.some(cutsLink) || (this.isJustHealed && event.by === undefined);
+      this.isJustHealed = isHealing && !this.faults.some(cutsLink);
       if (event.parsed?.verb !== 'break') return;
       // Broken connections lose the messages in flight.
       const [one, other] = event.parsed.between;
@@ -441,6 +504,7 @@ export class EnsemblePicture {
     if (isGone) {
       this.#remove(peer);
       this.gone.set(peer, state);
+      this.isJustHealed = false;
     }
     if (seat !== undefined) {
       this.seats.set(peer, { ...seat, presence: state, state: isGone ? null : seat.state });
@@ -465,9 +529,6 @@ export function changesPicture({ event }: ProbeRecord): boolean {
       return event.topic !== 'request';
   }
 }
-
-const connectionKey = (port: Port, opener: number, peer: number): string =>
-  `${port} ${opener}>${peer}`;
 
 const linkKey = (one: number, other: number): string =>
   `${Math.min(one, other)}-${Math.max(one, other)}`;

@@ -29,6 +29,12 @@ export function findHalt(active: readonly ActiveFault[], server: number): Halt |
   return state === 'running' ? null : state;
 }
 
+type Cut = Extract<ActiveFault, { readonly from: number }>;
+
+/** Whether the fault holds all messages from one server to another. */
+export const cutsLink = (fault: ActiveFault): fault is Cut =>
+  fault.kind === 'partition' || (fault.kind === 'delay' && fault.delayMs === Infinity);
+
 export interface FaultSpan {
   readonly fromMs: number;
   readonly untilMs: number;

@@ -26,6 +26,8 @@ export interface ServerView {
   readonly disk: SeatView['disk'];
   /** The fault that was injected into its process in a room. */
   readonly halt: Halt | null;
+  /** This tab does not hear from it now, so its zxids and votes may be outdated. */
+  readonly isLastKnown: boolean;
   /** Null while the server is stopped or unreachable. */
   readonly state: ServerState | null;
   /** The last known state of a server that is silent, cut off or halted. */
@@ -104,6 +106,7 @@ function serverView(picture: EnsemblePicture, sid: number, isSelf: boolean): Ser
     knownMembership: picture.members.knownTo(sid),
     presence,
     halt,
+    isLastKnown: picture.isLastKnown(sid),
     disk: seat?.disk ?? 'none',
     state: isReachable ? state : null,
     lastState: halt !== null || (isLost && !isSelf) ? state : null,

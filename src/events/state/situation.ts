@@ -74,7 +74,7 @@ export function describeVoters(moment: Moment): readonly Voter[] {
   return moment.servers
     .filter(({ sid }) => moment.membership.allVoters.includes(sid))
     .map((server) => {
-      const history = histories.get(server.sid) ?? emptyHistory();
+      const history = confirmHistory(histories.get(server.sid) ?? emptyHistory(), server, moment);
       if (server.halt !== null) {
         return {
           ...server,
@@ -91,6 +91,17 @@ export function describeVoters(moment: Moment): readonly Voter[] {
         isSynced: isServing(server, moment.picture) || history.isSynced,
       };
     });
+}
+
+/** If a server's events are missing, its role comes from its report, and so must its leader. */
+function confirmHistory(
+  history: ServerHistory,
+  server: ServerView,
+  { picture }: Moment,
+): ServerHistory {
+  const seat = picture.seats.get(server.sid);
+  if (server.state === null || server.picture?.state || seat?.leader === undefined) return history;
+  return seat.leader === history.leader ? history : { ...emptyHistory(), leader: seat.leader };
 }
 
 function healthOf(server: ServerView, history: ServerHistory, { scene }: Moment): Health {

@@ -48,6 +48,11 @@ export class Timeouts {
     return this.#learners.get(sid)?.master ?? null;
   }
 
+  /** Call it if the learner has changed its leader unseen. */
+  forgetLearner(sid: number): void {
+    this.#learners.delete(sid);
+  }
+
   /** When the learner will give up, unless it hears from its master. `isTabSilent`: keep-alives have stopped too. */
   ofLearner(sid: number, isTabSilent: boolean): ReportedTimeout | null {
     const { timeoutMs = null, heard = null, link = null } = this.#learners.get(sid) ?? {};

@@ -80,7 +80,13 @@ export function leaderCaption(situation: Leading, moment: Moment, isPaused: bool
     const newTitle = isNew ? `Server ${leader.sid} is the new leader.` : title;
     return { title: newTitle, detail: victory, claims, ...explanation };
   }
-  const detail = followersText(followers, moment);
+  const late = followers.findLast(
+    ({ sid, history }) => sid > leader.sid && history.cause?.kind === 'joined',
+  );
+  const detail =
+    isRoom && late !== undefined
+      ? `${followersText(followers, moment)} Server ${late.sid} came later, and a higher id does not replace a working leader.`
+      : followersText(followers, moment);
   return { title, detail, claims: [...claims, detail], ...explanation };
 }
 

@@ -41,11 +41,21 @@ function describeEnd({ halt, presence }: Voter): string {
   return presence === 'closed' ? 'closed' : 'stopped';
 }
 
-/** The last write or the last catch-up, whichever is later. Null if neither is news. */
+/** The last Heal, write or catch-up, whichever is latest. Null if none is news. */
 export const describeOutcome = (situation: Leading, moment: Moment): Outcome | null =>
   situation.joining.length > 0 || situation.followers.some(({ isSynced }) => !isSynced)
     ? null
-    : (describeCatchUp(situation, moment) ?? describeWrite(situation, moment));
+    : (describeHeal(situation, moment) ??
+      describeCatchUp(situation, moment) ??
+      describeWrite(situation, moment));
+
+function describeHeal(situation: Leading, moment: Moment): Outcome | null {
+  if (!moment.picture.isJustHealed || situation.missing.length > 0) return null;
+  return {
+    detail: `The network is healed. ${describeCatchUp(situation, moment)?.detail ?? 'Every voter is in sync with it again.'}`,
+    why: 'A server that was cut off joins the leader that the majority has. It drops any write that this leader lacks (TRUNC), and receives those that it missed (DIFF).',
+  };
+}
 
 function describeCatchUp({ leader, followers, missing }: Leading, moment: Moment): Outcome | null {
   // The syncs before the epoch is established belong to the election.

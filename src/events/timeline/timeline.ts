@@ -184,6 +184,7 @@ export class Timeline {
     this.#version++;
     if (batch.missedCount > 0) this.#reader.noteMissed(Number(batch.sid), batch.missedCount);
     for (const record of batch.records) {
+      this.#tracks.epochStarts.read(record);
       const entry = this.#reader.read(record, this.#tracks.entries.length + this.#pending.length);
       if (entry !== null) this.#pending.push(entry);
     }

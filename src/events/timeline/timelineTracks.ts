@@ -8,6 +8,7 @@ import type { EnsemblePicture } from '../state/ensemblePicture.ts';
 import { findIndexAtTime, type MessageRow, type TimelineRow } from './rows.ts';
 import { isRare } from '../thinning.ts';
 import { findBurstBoundaries } from './timelineScale.ts';
+import { EpochStarts } from '../txns/epochStarts.ts';
 import { TxnLogs } from '../txns/txnLogs.ts';
 
 /** A period in which events of a server are missing. */
@@ -52,7 +53,8 @@ export class TimelineTracks {
   commits: Commit[] = [];
   gaps: Gap[] = [];
   readonly pictures: Checkpoints<EnsemblePicture>;
-  readonly logs = new Checkpoints(new TxnLogs());
+  readonly epochStarts = new EpochStarts();
+  readonly logs = new Checkpoints(new TxnLogs(this.epochStarts));
   forgottenCount = 0;
   thinnedUntilMs = -Infinity;
   readonly #capacityCount: number;

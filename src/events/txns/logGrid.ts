@@ -1,6 +1,6 @@
 /** Lays out the servers' transaction logs as a grid: chooses the columns that fit and fills in the cells. Pure. */
 
-import { type Zxid, zxid as toZxid } from '../../core/wire/ids.ts';
+import { epochOf, type Zxid, zxid as toZxid } from '../../core/wire/ids.ts';
 import {
   countTxns,
   findPrevious,
@@ -21,8 +21,11 @@ export type LogColumn =
   | { readonly kind: GroupKind; readonly first: Zxid; readonly last: Zxid }
   | { readonly kind: 'collapsed'; readonly after: Zxid; readonly before: Zxid };
 
-/** `logged`: on disk, but not committed. `unknown`: older than anything known about this server's log. */
-export type CellState = 'committed' | 'logged' | 'snapshot' | 'removed' | 'unknown';
+/**
+ * `logged`: on disk, but not committed. `earlier`: on disk, and this page cannot tell whether it was committed.
+ * `unknown`: older than anything known about this server's log.
+ */
+export type CellState = 'committed' | 'logged' | 'earlier' | 'snapshot' | 'removed' | 'unknown';
 
 export interface LogCell {
   readonly state: CellState;
@@ -73,7 +76,16 @@ export function chooseColumns(
     }
     return groups.get(zxid) ?? null;
   }
-  const columnsOf = (zxids: readonly Zxid[]) => mergeGroups(toColumns(zxids, all), groupOf);
+  const hasStart =
+    logs.some(({ isComplete, runs }) => isComplete && runs.length > 0) ||
+    logs.every(({ isComplete }) => isComplete);
+  function columnsOf(zxids: readonly Zxid[]): readonly LogColumn[] {
+    const columns = mergeGroups(toColumns(zxids, all), groupOf);
+    const [first] = columns;
+    if (hasStart || first === undefined || first.kind === 'collapsed') return columns;
+    // Without this column, the logs would seem to start where this page's knowledge does.
+    return [{ kind: 'collapsed', after: NO_ZXID, before: rangeOf(first)[0] }, ...columns];
+  }
 
   function tryToShow(zxid: Zxid): boolean {
     if (shown.includes(zxid)) return true;
@@ -129,7 +141,7 @@ interface Group {
   readonly states: string;
 }
 
-/** Merges consecutive zxids of the same group. */
+/** Merges consecutive zxids of the same group. Unlabelled ones merge across epochs, which have nothing else to show. */
 function mergeGroups(
   columns: readonly LogColumn[],
   groupOf: (zxid: Zxid) => Group | null,
@@ -141,7 +153,7 @@ function mergeGroups(
       const [first, last] = rangeOf(previous);
       const [group, before] = [groupOf(column.zxid), groupOf(last)];
       const isSame = group?.kind === before?.kind && group?.states === before?.states;
-      if (group !== null && column.zxid === last + 1n && isSame) {
+      if (group !== null && isSame && (column.zxid === last + 1n || group.kind === 'unlabelled')) {
         merged[merged.length - 1] = { kind: group.kind, first, last: column.zxid };
         continue;
       }
@@ -166,24 +178,34 @@ export function findCell(
 ): LogCell | null {
   const [from, to] = rangeOf(column);
   const present = sliceRuns(log.runs, from, to);
+  if (present.length === 0 && !log.isComplete && to < (log.runs[0]?.first ?? log.end)) {
+    // A log of a later epoch has everything that was committed before.
+    const witness = logs.find(
+      ({ runs, committed }) => to <= committed && findRun(runs, to) !== undefined,
+    );
+    const count = countTxns(sliceRuns(witness?.runs ?? [], from, to));
+    return { state: witness === undefined ? 'unknown' : 'committed', count, writtenMs: Infinity };
+  }
   const runs = present.length > 0 ? present : sliceRuns(log.removed, from, to);
   const last = runs.at(-1);
-  if (last === undefined) {
-    const isUnknown = !log.isComplete && to < (log.runs[0]?.first ?? NO_ZXID);
-    return isUnknown ? { state: 'unknown', count: 0, writtenMs: Infinity } : null;
-  }
+  if (last === undefined) return null;
   const cell = { count: countTxns(runs), writtenMs: last.writtenMs };
   if (present.length === 0) return { ...cell, state: 'removed' };
   if (last.last <= log.snapshot) return { ...cell, state: 'snapshot' };
-  return { ...cell, state: isCommitted(log, last.last, logs) ? 'committed' : 'logged' };
+  if (isCommitted(log, last.last, logs)) return { ...cell, state: 'committed' };
+  const isUnseen = ({ earlier, runs: own }: ServerLog): boolean =>
+    last.last <= earlier && findRun(own, last.last) !== undefined;
+  return { ...cell, state: !log.isServing && logs.some(isUnseen) ? 'earlier' : 'logged' };
 }
 
 /**
  * A serving server learns of a commit by a message, so its cell fills only then. A server that is down or electing
- * does not keep track, so what the other servers know counts.
+ * does not keep track, so what the other servers know counts. A leader commits its whole log before its first proposal.
  */
 function isCommitted(log: ServerLog, zxid: Zxid, logs: readonly ServerLog[]): boolean {
   return (log.isServing ? [log] : logs).some(
-    ({ runs, committed }) => zxid <= committed && findRun(runs, zxid) !== undefined,
+    ({ runs, committed }) =>
+      (zxid <= committed || epochOf(zxid) < epochOf(lastZxid(runs))) &&
+      findRun(runs, zxid) !== undefined,
   );
 }

@@ -59,6 +59,8 @@ export class TxnLabels {
   /** A zxid has several versions only if the ensemble has reused an epoch, for example after losing its disks. */
   readonly #versions = new Map<Zxid, readonly Version[]>();
   readonly #undoLog: UndoLog | null;
+  /** The newest transaction in a server's report. An older one without a label will not get one. */
+  reportedZxid = 0n;
 
   constructor(undoLog: UndoLog | null = null) {
     this.#undoLog = undoLog;
@@ -100,6 +102,11 @@ export class TxnLabels {
     else if (event.type === 'applied') this.#summarize(record, event);
     else if (event.type === 'pingCheck' || event.type === 'syncChosen') {
       for (const summary of event.recentTxns ?? []) this.#summarize(record, summary);
+    } else if (event.type === 'seat') {
+      for (const summary of event.seat?.outline?.recentTxns ?? []) {
+        this.#summarize(record, summary);
+        if (summary.zxid > this.reportedZxid) this.reportedZxid = summary.zxid;
+      }
     } else if (event.topic === 'packet' && event.data !== null) {
       const { packetType, zxid, data } = event;
       if (packetType !== PacketType.PROPOSAL && packetType !== PacketType.INFORM) return;

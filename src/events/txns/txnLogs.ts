@@ -1,13 +1,16 @@
 /**
- * What the events reveal about each server's transaction log at one moment. Pure.
+ * What events and reports reveal about each server's transaction log at one moment. Pure.
  *
  * Per-write events may be missing, so the model relies on two properties of Zab instead of counting them: an epoch's
  * counter has no gaps, and a log with a transaction of epoch e starts with the history that e's leader had when it took
- * office. One zxid from any event then determines the whole log.
+ * office. One zxid then determines the whole log. A room's servers report where each epoch started (`epochStarts.ts`). For
+ * older members, films and text logs, that is inferred from the elections among the events.
  */
 
 import type { ProbeRecord, SeatView } from '../../core/ports/probe.ts';
 import { type Epoch, epochOf, type Zxid, zxid } from '../../core/wire/ids.ts';
+import type { RoomPresent } from '../state/ensemblePicture.ts';
+import { EpochStarts } from './epochStarts.ts';
 import {
   findRun,
   firstOfEpoch,
@@ -31,6 +34,10 @@ interface History {
 }
 
 export interface ServerLog extends History {
+  /** The zxid at which its disk ends. After a SNAP, that can be the start of an epoch instead of a transaction. */
+  readonly end: Zxid;
+  /** Everything up to here was on its disk before this page knew of it, and may have been committed unseen. */
+  readonly earlier: Zxid;
   /** The server knows that everything up to here is committed. */
   readonly committed: Zxid;
   /** Everything up to here arrived in a snapshot (SNAP) and is in no log file. */
@@ -43,6 +50,8 @@ export interface ServerLog extends History {
 const UNKNOWN_LOG: ServerLog = {
   runs: [],
   isComplete: false,
+  end: NO_ZXID,
+  earlier: NO_ZXID,
   committed: NO_ZXID,
   snapshot: NO_ZXID,
   removed: [],
@@ -54,13 +63,20 @@ export class TxnLogs {
   /** The history with which each recent epoch started. */
   #histories = new Map<Epoch, History & { readonly sinceMs: number }>();
 
+  readonly #starts: EpochStarts;
+
+  constructor(starts = new EpochStarts()) {
+    this.#starts = starts;
+  }
+
   /** By server id. Servers of which nothing is known are missing. */
   get logs(): ReadonlyMap<number, ServerLog> {
-    return this.#logs;
+    if (this.#starts.isEmpty) return this.#logs;
+    return new Map([...this.#logs].map(([server, log]) => [server, this.#complete(log)]));
   }
 
   copy(): TxnLogs {
-    const copy = new TxnLogs();
+    const copy = new TxnLogs(this.#starts);
     copy.#logs = new Map(this.#logs);
     copy.#histories = new Map(this.#histories);
     return copy;
@@ -69,7 +85,7 @@ export class TxnLogs {
   read({ sid, event, timeMs }: ProbeRecord): void {
     const server = Number(sid);
     const log = this.#logs.get(server) ?? UNKNOWN_LOG;
-    const set = (next: ServerLog): void => void this.#logs.set(server, next);
+    const set = (next: ServerLog): void => this.#set(server, next, event.type === 'flushed');
     switch (event.type) {
       case 'flushed':
         return set(this.#extend(log, event.zxid, timeMs));
@@ -95,7 +111,7 @@ export class TxnLogs {
         return set(serve(this.#extend(log, event.zxid, timeMs), event.zxid));
       case 'serving':
         // A standalone server has no election, and everything on its disk counts as committed.
-        if (!event.serving) return set({ ...log, isServing: false });
+        if (!event.serving) return set(stop(commit(log, event.zxid ?? NO_ZXID)));
         return log.isServing ? undefined : set(serve(log, lastZxid(log.runs)));
       case 'stopped':
         return this.#update(server, stop);
@@ -115,6 +131,60 @@ export class TxnLogs {
     }
   }
 
+  /** Corrects the newest logs by what the servers report now. Events may be ahead of a report, but not contradict it. */
+  confirm({ seats, lastKnown }: RoomPresent, nowMs: number): void {
+    for (const [server, seat] of seats) {
+      const { state, serving, loggedZxid, epoch } = seat;
+      const known = this.#logs.get(server) ?? UNKNOWN_LOG;
+      // A server reports zxid 0 while it loads its disk.
+      if (state !== null && loggedZxid !== null && (serving || loggedZxid !== NO_ZXID)) {
+        const isCut = serving && known.end > loggedZxid && epochOf(known.end) < (epoch ?? 0n);
+        const log =
+          isCut || loggedZxid < 0n
+            ? this.#reload(this.#complete(known), isCut ? loggedZxid : NO_ZXID, nowMs)
+            : this.#extend(known, loggedZxid, nowMs);
+        this.#setReported(server, log, seat);
+      }
+      if (lastKnown.has(server)) this.#update(server, stop);
+    }
+  }
+
+  /** `isWitnessed`: this page would know if the log's last transactions had been committed. */
+  #set(server: number, log: ServerLog, isWitnessed: boolean): void {
+    const known = this.#logs.get(server) ?? UNKNOWN_LOG;
+    const isFirstSight = known.end === NO_ZXID && !known.isComplete && !isWitnessed;
+    this.#logs.set(server, isFirstSight ? { ...log, earlier: log.end } : log);
+  }
+
+  #setReported(server: number, log: ServerLog, seat: SeatView): void {
+    const { serving, presence, outline } = seat;
+    const isServing = serving && presence !== 'closed' && presence !== 'crashed';
+    const committed = (isServing ? seat.zxid : outline?.committedZxid) ?? null;
+    const next = committed === null ? log : (isServing ? serve : commit)(log, committed);
+    this.#set(server, next, committed !== null);
+  }
+
+  /** Follows the reported starts of epochs back from the log's end. Where they stop, what the events showed remains. */
+  #complete(log: ServerLog): ServerLog {
+    let epoch = epochOf(log.end);
+    const runsOf = (): Runs => log.runs.filter(({ first }) => epochOf(first) === epoch);
+    let last = this.#starts.lastBefore(epoch);
+    let runs = runsOf();
+    let isConnected = true;
+    for (;;) {
+      last ??= isConnected
+        ? log.runs.findLast(({ first }) => epochOf(first) < epoch)?.last
+        : undefined;
+      if (last === undefined) break;
+      epoch = epochOf(last);
+      const seen = runsOf().at(-1);
+      isConnected = seen !== undefined;
+      runs = [{ first: firstOfEpoch(last), last, writtenMs: seen?.writtenMs ?? Infinity }, ...runs];
+      last = this.#starts.lastBefore(epoch);
+    }
+    return withRuns({ ...log, isComplete: epoch === 1n || (isConnected && log.isComplete) }, runs);
+  }
+
   #update(server: number, change: (log: ServerLog) => ServerLog): void {
     const log = this.#logs.get(server);
     if (log !== undefined) this.#logs.set(server, change(log));
@@ -128,13 +198,15 @@ export class TxnLogs {
     if (loggedZxid === null) return;
     if (known !== undefined && !serving && presence === 'here') return;
     if (known !== undefined && findRun(known.removed, loggedZxid) !== undefined) return;
-    const log = this.#extend(known ?? UNKNOWN_LOG, loggedZxid, timeMs);
-    const isServing = serving && presence !== 'closed' && presence !== 'crashed';
-    this.#logs.set(server, isServing && seat.zxid !== null ? serve(log, seat.zxid) : log);
+    this.#setReported(server, this.#extend(known ?? UNKNOWN_LOG, loggedZxid, timeMs), seat);
+  }
+
+  #extend(log: ServerLog, to: Zxid, writtenMs: number): ServerLog {
+    return this.#extendRuns(to > log.end ? { ...log, end: to } : log, to, writtenMs);
   }
 
   /** The first transaction of an epoch follows the history with which the epoch started. */
-  #extend(log: ServerLog, to: Zxid, writtenMs: number): ServerLog {
+  #extendRuns(log: ServerLog, to: Zxid, writtenMs: number): ServerLog {
     const last = lastZxid(log.runs);
     if (to <= last) return log;
     const history = this.#histories.get(epochOf(to));
@@ -145,7 +217,8 @@ export class TxnLogs {
         ? withRuns(log, [...log.runs, { first: zxid(last + 1n), last: to, writtenMs }])
         : withRuns(log, log.runs.with(-1, { ...lastRun, last: to, writtenMs }));
     }
-    if (history === undefined && !isTxnZxid(to)) return log;
+    if (history === undefined && !isTxnZxid(to))
+      return lastRun === undefined && epochOf(to) > 1n ? { ...log, isComplete: false } : log;
     const start = history ?? { runs: [], isComplete: epochOf(to) <= 1n };
     const added = isTxnZxid(to) ? [{ first: firstOfEpoch(to), last: to, writtenMs }] : [];
     const isConnected = start.isComplete || (start.runs[0]?.first ?? to) <= last;
@@ -161,6 +234,8 @@ export class TxnLogs {
     const kept: ServerLog = {
       runs: sliceRuns(log.runs, 0n, to),
       isComplete: log.isComplete || to === NO_ZXID,
+      end: to,
+      earlier: log.earlier < to ? log.earlier : to,
       committed: log.committed < to ? log.committed : to,
       snapshot: log.snapshot < to ? log.snapshot : to,
       removed: lost.length > 0 ? lost : log.removed,
@@ -183,7 +258,7 @@ export class TxnLogs {
     const lost = subtractRuns(comparable, runs);
     const removed = lost.length > 0 ? lost : log.removed;
     const committed = lost.length > 0 ? NO_ZXID : log.committed;
-    return withoutRegained({ ...log, runs, isComplete, committed, snapshot: to, removed });
+    return withoutRegained({ ...log, runs, isComplete, committed, end: to, snapshot: to, removed });
   }
 
   #rememberHistory(epoch: Epoch, { runs, isComplete }: History, sinceMs: number): void {

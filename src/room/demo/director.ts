@@ -79,6 +79,10 @@ export class Director {
     );
   }
 
+  get sessionId(): ZooKeeper['sessionId'] {
+    return this.#zk.sessionId;
+  }
+
   setColour(colour: string): Promise<void> {
     return this.#request((zk) => zk.setData(DEMO_PATH + COLOUR, colour));
   }

@@ -69,7 +69,7 @@
   const clients = $derived(
     [
       ...workers,
-      ...markClientCounts(members),
+      ...markClientCounts(members, (sid) => cluster.picture.isLastKnown(sid)),
       ...markCutOffClients(cluster),
       ...markDisconnectedClients(cluster, members, sessions),
     ].filter((mark, at, all) => all.findIndex(({ id }) => id === mark.id) === at),

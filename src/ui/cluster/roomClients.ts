@@ -8,7 +8,10 @@ import type { SessionSource } from '../state/roomSessions.ts';
 import { hasClients, shortSessionText } from '../state/sessionOwners.ts';
 import type { ClientMark } from './types.ts';
 
-export function markClientCounts(members: readonly Member[]): readonly ClientMark[] {
+export function markClientCounts(
+  members: readonly Member[],
+  isLastKnown: (sid: number) => boolean = () => false,
+): readonly ClientMark[] {
   return members.filter(hasClients).flatMap(({ sid, sessions, clientCount }) => {
     // An older version reports only its links.
     const count = sessions?.count ?? clientCount;
@@ -18,7 +21,7 @@ export function markClientCounts(members: readonly Member[]): readonly ClientMar
       label: count === 1 ? '1 client' : `${count} clients`,
       server: Number(sid),
       isConnected: true,
-      status: null,
+      status: isLastKnown(Number(sid)) ? 'last known' : null,
       isFailed: false,
       messages: [],
     };

@@ -151,6 +151,13 @@ function formerRole({ sid, state, lastState, epoch }: ServerView, context: Statu
 }
 
 function roleTexts(server: ServerView, state: ServerState, context: StatusContext): Texts {
+  if (server.isLastKnown) {
+    return {
+      line: state === 'LOOKING' ? 'last known' : withEpoch(server, 'last known'),
+      chipLine: 'last known',
+      summary: `This tab has no working peer link to server ${server.sid}, so it shows what that server last reported.`,
+    };
+  }
   if (isReadOnly(server, context.picture)) {
     return {
       line: 'read-only',
@@ -174,7 +181,9 @@ function lookingTexts(server: ServerView, { scene }: StatusContext): Texts {
   if (picture === null || !known.allVoters.includes(sid) || !isCounted) {
     const summary = `Server ${sid} is looking for a leader. It does not serve clients until it has one.`;
     if (saved !== null) return { line: 'last zxid', zxid: saved, summary };
-    return { line: scene === 'logs' ? '' : 'empty log', summary };
+    // After a snapshot from the start of an epoch, a server has data but reports no transaction.
+    const isEmpty = scene !== 'logs' && (server.epoch ?? 0n) <= 1n;
+    return { line: isEmpty ? 'empty log' : '', summary };
   }
   const candidate = Number(vote.leader) === sid ? 'itself' : `server ${vote.leader}`;
   const chipLine = Number(vote.leader) === sid ? 'votes for itself' : `votes for S${vote.leader}`;
@@ -234,7 +243,10 @@ function leaderTexts(server: ServerView, context: StatusContext): Texts {
   const needed = countNeededAcks(known, context);
   const isJoint = known.nextVoters !== null;
   // Without the events of single writes, only the two zxids show that a write is waiting.
-  const isAhead = scene !== 'logs' && (saved ?? 0n) > (applied ?? 0n) && write?.zxid !== saved;
+  const isAhead =
+    scene !== 'logs' &&
+    countInEpoch(saved, epoch) > countInEpoch(applied, epoch) &&
+    write?.zxid !== saved;
   const acks = isJoint ? 'awaiting ACKs' : `${Math.min(ackCount, needed)} of ${needed} ACKs`;
   const detail = isPending ? acks : isAhead ? 'awaiting ACKs' : '';
   // A card has room for two parts.
@@ -267,7 +279,7 @@ function learnerTexts(server: ServerView, context: StatusContext): Texts {
   const leader = servers.find((each) => each.state === 'LEADING' && each.epoch === epoch);
   const isComparable = leader !== undefined && scene !== 'logs';
   const isCut = isComparable && directionOf(leader.sid, sid) === 'held';
-  const lag = isComparable ? lagText(server.applied, leader.applied) : '';
+  const lag = isComparable ? lagText(server, leader) : '';
   const cutLine = isCutOff(server, context) ? withEpoch(server, 'cut off') : 'leader unreachable';
   return {
     line: isCut ? cutLine : withEpoch(server, lag),
@@ -278,8 +290,11 @@ function learnerTexts(server: ServerView, context: StatusContext): Texts {
   };
 }
 
-function lagText(own: Zxid | null, leaders: Zxid | null): string {
-  if (leaders === null || (own !== null && own >= leaders)) return 'in sync';
-  if (own === null || epochOf(own) !== epochOf(leaders)) return 'behind';
-  return `${(counterOf(leaders) - counterOf(own)).toLocaleString('en')} behind`;
+/** A serving server has all transactions of earlier epochs, so only those of its own epoch can be missing. */
+const countInEpoch = (zxid: Zxid | null, epoch: ServerView['epoch']): bigint =>
+  zxid !== null && epochOf(zxid) === epoch ? counterOf(zxid) : 0n;
+
+function lagText({ applied, epoch }: ServerView, leader: ServerView): string {
+  const count = countInEpoch(leader.applied, epoch) - countInEpoch(applied, epoch);
+  return count > 0n ? `${count.toLocaleString('en')} behind` : 'in sync';
 }

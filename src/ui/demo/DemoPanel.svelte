@@ -127,7 +127,7 @@
               …{contender.number.slice(-3)}
             </span>
             {#if ahead === undefined}<Lock />{/if}
-            {#if demo.absenceOf(contender) !== null}
+            {#if demo.absenceOf(contender) !== null && !isStale}
               <span class="error truncate">session running out</span>
             {:else if ahead === undefined}
               <b>{isStale ? 'last known holder' : 'holds the lock'}</b>

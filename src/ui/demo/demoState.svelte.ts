@@ -3,16 +3,17 @@
 import { SvelteMap } from 'svelte/reactivity';
 import { errorMessage } from '../../core/base/errors.ts';
 import { type SessionId, sessionIdToString } from '../../core/wire/ids.ts';
-import { majorityOf } from '../../events/membership.ts';
+import { cutsLink } from '../../events/state/recordedFaults.ts';
 import type { TxnLabel } from '../../events/txns/txnLabels.ts';
 import { formatFault } from '../../faults/fault.ts';
 import type { TabServer } from '../../platform/browser/tabServer.ts';
 import { Director } from '../../room/demo/director.ts';
 import type { DemoClient, DemoSnapshot } from '../../room/demo/snapshot.ts';
-import type { Member, RoomFault } from '../../room/membership/admin.ts';
+import type { RoomFault } from '../../room/membership/admin.ts';
 import type { ClientMark } from '../cluster/types.ts';
 import type { HeadlineMessage } from '../explain/headlineMessage.ts';
 import type { ClusterState, WriteName } from '../state/clusterState.svelte.ts';
+import type { Present } from '../state/present.ts';
 import { toCssColour } from './colours.ts';
 import { RoamingClients } from './roamingClients.ts';
 import { type Absence, NewsTracker, type Scene, tellStory } from './story.ts';
@@ -26,7 +27,7 @@ const MAX_QUEUED_NAME_COUNT = 200;
 
 export interface DemoRoom {
   readonly server: TabServer;
-  readonly present: { readonly members: readonly Member[] };
+  readonly present: Present;
   readonly faults: readonly RoomFault[];
   readonly viewersCannotEdit: boolean;
 }
@@ -48,55 +49,53 @@ export class DemoState {
   #isBusy = $state(false);
   #settling: ReturnType<typeof setTimeout> | null = $state.raw(null);
 
-  readonly #voters = $derived.by(() =>
-    this.room.present.members.filter(({ kind }) => kind === 'participant'),
-  );
-  readonly #running = $derived.by(() =>
-    this.#voters.filter(({ presence, state }) => presence === 'here' && state !== null),
-  );
-
   readonly #scene: Scene | null = $derived.by(() => {
     const { snapshot } = this;
     if (snapshot === null || snapshot.colour === null) return null;
     const [holder, ...waiting] = snapshot.queue;
-    const [leader = null] = this.#running
-      .filter(({ state, serving }) => state === 'LEADING' && serving)
-      .map(({ sid, epoch }) => ({ sid: Number(sid), epoch: epoch ?? 0n }))
-      .sort((one, other) => Number(other.epoch - one.epoch));
-    const hasMajority = this.#running.length >= majorityOf(this.#voters.length);
+    const { leader, hasQuorum, members, reaches } = this.room.present;
     return {
       snapshot,
-      leader,
-      hasMajority,
+      leader: leader && { sid: Number(leader.sid), epoch: leader.epoch ?? 0n },
+      hasMajority: hasQuorum,
+      isSplit: this.room.present.faults.some(cutsLink),
       holderAbsence: holder === undefined ? null : this.absenceOf(holder),
       successor: waiting.find((contender) => this.absenceOf(contender) === null) ?? null,
       orphan:
         waiting.find((contender) => (this.absenceOf(contender) ?? 'cutOff') !== 'cutOff') ?? null,
-      cutOffSids: this.room.faults
-        .filter(({ part, state }) => part === `from ${leader?.sid}` && state === 'held')
-        .map(({ server }) => server),
+      cutOffSids: members
+        .filter(({ sid }) => leader !== null && !reaches(leader.sid, sid))
+        .map(({ sid }) => Number(sid)),
     };
   });
 
-  /** Null under the faults that servers notice only later, which the cluster's own headline explains, until they move the lock. */
+  /** Null under the faults that servers notice only later, which the cluster's own headline explains, unless they stall or move the lock. */
   readonly story: HeadlineMessage | null = $derived.by(() => {
     const scene = this.#scene;
     if (scene === null) return null;
     this.#tracker.update(scene);
-    const isSilent = this.#voters.some(({ presence }) => presence === 'silent');
+    if (this.#isLeftBehind) return null;
+    const isSilent = this.room.present.voters.some(({ presence }) => presence === 'silent');
     const hasOtherFault = this.room.faults.some(
       ({ part }) => part === 'sleep' || part.startsWith('from '),
     );
     const { news } = this.#tracker;
     const hasMovedLock = news?.kind === 'partition' && scene.cutOffSids.includes(news.home);
-    return (isSilent || hasOtherFault) && !hasMovedLock ? null : tellStory(scene, news);
+    const isStalled = scene.leader !== null && scene.holderAbsence === 'cutOff';
+    return (isSilent || hasOtherFault) && !hasMovedLock && !isStalled
+      ? null
+      : tellStory(scene, news);
   });
 
   readonly suggestion: Suggestion | null = $derived.by(() => {
     const scene = this.#scene;
     if (scene === null) return null;
-    const { faults } = this.room;
-    const running = this.#running
+    const { faults, present } = this.room;
+    // Each suggestion first stores its step, which this tab could not do.
+    if (this.#isLeftBehind && faults.length > 0) return HEAL;
+    if (!scene.hasMajority && scene.isSplit === true) return HEAL;
+    const running = present.voters
+      .filter(({ presence, state }) => presence === 'here' && state !== null)
       .toSorted((one, other) => Number(one.isSelf) - Number(other.isSelf))
       .map(({ sid }) => Number(sid));
     const isRestarting = faults.some(({ part, isTimed }) => part === 'life' && isTimed === true);
@@ -104,13 +103,21 @@ export class DemoState {
     if (!scene.hasMajority && !isRestarting && faults.some(({ part }) => part === 'life'))
       return HEAL;
     return (
-      suggest(scene, { count: this.#voters.length, running, isRestarting }) ??
+      suggest(scene, { count: present.voters.length, running, isRestarting }) ??
       (faults.length > 0 ? HEAL : null)
     );
   });
 
-  /** Without a leader and its majority, the snapshot is only the last that this page has seen. */
-  readonly isStale: boolean = $derived.by(() => !this.#scene?.leader || !this.#scene.hasMajority);
+  /** Unless its client reaches a quorum, the snapshot is only the last that this page has seen. */
+  readonly isStale: boolean = $derived.by(() => {
+    const { present, server } = this.room;
+    return !present.reachesQuorum(server.sid) || present.isSessionCutOff(this.director.sessionId);
+  });
+
+  /** The others can work on without this page, so the lock may have moved. */
+  readonly #isLeftBehind: boolean = $derived.by(
+    () => this.isStale && this.room.present.leader !== null,
+  );
 
   /** The leader, if it would refuse the microphone to viewers. */
   readonly outdatedLeader: number | null = $derived.by(() => {
@@ -138,10 +145,10 @@ export class DemoState {
           label: name,
           server: status.server,
           isConnected: isOnline && isServed && !isAway,
-          status: isOnline ? '' : 'expired',
+          status: isOnline ? (this.#isLeftBehind ? 'last known' : '') : 'expired',
           isFailed: isAway,
           colour: toCssColour(status.colour),
-          hasLock: isHolder,
+          hasLock: isHolder && !this.#isLeftBehind,
           timeout: isOnline && isAway ? this.#cluster.sessionTimeout(session) : undefined,
           messages: [],
         },
@@ -164,14 +171,16 @@ export class DemoState {
   }
 
   absenceOf({ session, status }: DemoClient): Absence | null {
-    const { faults, present } = this.room;
-    const part = `session ${sessionIdToString(session)}`;
-    if (faults.some((fault) => fault.part === part && fault.isNotice !== true)) return 'cutOff';
+    const { present } = this.room;
+    if (present.isSessionCutOff(session)) return 'cutOff';
     if (status?.isAbandoned === true) return 'reloaded';
     const presence = present.members.find(({ sid }) => Number(sid) === status?.home)?.presence;
     // A page that has just loaded did not see the tab close.
     const isClosed = presence === 'closed' || presence === 'crashed' || presence === 'absent';
-    return isClosed ? 'tabClosed' : null;
+    if (isClosed) return 'tabClosed';
+    const isApart =
+      status !== null && present.leader !== null && !present.reachesQuorum(status.home);
+    return isApart ? 'cutOff' : null;
   }
 
   /** The lock's holder, if closing the leader's tab would end it too. `isInFrame` is true of the servers in this tab's frames. */

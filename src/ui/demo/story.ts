@@ -11,6 +11,7 @@ export type News =
   /** `former` was the leader before it. */
   | { readonly kind: 'election'; readonly former: number }
   | { readonly kind: 'quorumBack' }
+  | { readonly kind: 'healed' }
   | { readonly kind: 'colour' }
   /** The session of a holder expired while its tab, `home`, was cut off from the leader. */
   | { readonly kind: 'partition'; readonly name: string; readonly home: number }
@@ -19,8 +20,10 @@ export type News =
 export interface Scene {
   readonly snapshot: DemoSnapshot;
   readonly leader: { readonly sid: number; readonly epoch: bigint } | null;
-  /** Whether a majority of the voters is running. */
+  /** Whether a majority of the voters is running, and can reach each other. */
   readonly hasMajority: boolean;
+  /** Whether a fault cuts any peer link. */
+  readonly isSplit?: boolean;
   readonly holderAbsence: Absence | null;
   /** The first in the queue after the holder that is not absent too. */
   readonly successor: Contender | null;
@@ -51,6 +54,7 @@ export class NewsTracker {
     // What happened before a partition is old news once that heals.
     if (before.leader !== null && before.cutOffSids.length === 0 && scene.cutOffSids.length > 0)
       this.news = null;
+    if (before.isSplit === true && scene.isSplit !== true) this.news = { kind: 'healed' };
     if (leader !== null && hasMajority) {
       if (this.#lackedMajority) this.news = { kind: 'quorumBack' };
       else if (this.#leader !== null && leader.epoch > this.#leader.epoch)
@@ -61,10 +65,12 @@ export class NewsTracker {
     if (snapshot.colour !== before.snapshot.colour) this.news = { kind: 'colour' };
     if (former?.path === holder?.path) return;
     const absence = before.holderAbsence;
-    if (former !== undefined && absence !== null)
-      this.news = { kind: 'expiry', name: former.name, absence };
-    else if (former?.status && scene.cutOffSids.includes(former.status.home))
+    if (former?.status && scene.cutOffSids.includes(former.status.home))
       this.news = { kind: 'partition', name: former.name, home: former.status.home };
+    else if (former !== undefined && absence !== null)
+      this.news = { kind: 'expiry', name: former.name, absence };
+    // The tab that was cut off learns only now that the lock has moved.
+    else if (this.news?.kind === 'healed') return;
     // After an expiry the queue may be empty for a while, and the news then applies to the next holder too.
     else if (former !== undefined || this.news?.kind !== 'expiry') this.news = null;
   }
@@ -153,6 +159,11 @@ function describeWork(
       return {
         title: `The quorum is back, and ${name} still holds the lock.`,
         detail: `Server ${leader} was elected leader. No session expires without a leader.`,
+      };
+    case 'healed':
+      return {
+        title: `The network is healed, and ${name} holds the lock.`,
+        detail: `Every server can reach the leader, server ${leader}, again.`,
       };
     case 'colour':
       return {

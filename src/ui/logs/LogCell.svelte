@@ -53,7 +53,7 @@
   const countText = $derived(count.toLocaleString('en'));
   const text = $derived.by(() => {
     if (isNarrow) return '';
-    if (state === 'unknown') return '?';
+    if (state === 'unknown') return isCollapsed ? 'earlier' : '?';
     if (column.kind === 'unlabelled') return `${count} earlier`;
     if (zxid === null) return `… ${count < 10_000 ? countText : COMPACT.format(count)} more`;
     return label === null ? 'transaction' : (name ?? fitLabel(label, LABEL_WIDTH_EM, paths));
@@ -158,6 +158,10 @@
   :global(.stale) .logged {
     border-color: color-mix(in srgb, var(--color) 45%, var(--surface));
     color: var(--text-muted);
+  }
+
+  .earlier {
+    border-color: var(--color);
   }
 
   .snapshot {

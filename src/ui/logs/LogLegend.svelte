@@ -64,6 +64,10 @@
     border-style: dashed;
   }
 
+  .earlier {
+    border-width: 0.09375rem;
+  }
+
   .snapshot {
     background: repeating-linear-gradient(-45deg, currentcolor 0 1px, transparent 1px 3px);
   }

@@ -3,7 +3,6 @@
   import { counterOf, epochOf, type Zxid } from '../../core/wire/ids.ts';
   import {
     chooseColumns,
-    findCell,
     type GroupKind,
     type LogColumn,
     rangeOf,
@@ -17,7 +16,7 @@
   import { pageSize } from '../util/pageSize.svelte.ts';
   import { type EpochGroup, groupByEpoch } from './epochGroups.ts';
   import LogCell from './LogCell.svelte';
-  import { chooseRows, type LogRow } from './logRows.ts';
+  import { chooseRows, findRowCell, type LogRow } from './logRows.ts';
   import LogLegend from './LogLegend.svelte';
 
   interface Props {
@@ -65,6 +64,12 @@
     return gap !== undefined && gap.fromMs <= cluster.nowMs;
   });
 
+  const place = $derived.by(() => {
+    if (cluster.scene !== 'room') return '';
+    const isLastKnown = cluster.playhead.isLive && rows.every(({ isStale }) => isStale);
+    return isLastKnown ? 'last known' : 'in each tab’s IndexedDB';
+  });
+
   const newestEpoch = $derived(
     Math.max(0, ...logs.map(({ runs }) => epochOf(lastZxid(runs))).map(Number)),
   );
@@ -83,10 +88,14 @@
     return start?.record.sid ?? null;
   }
 
-  /** The labels of the current epoch may still arrive, so its unlabelled transactions keep their columns. */
+  /** The labels of the newest transactions may still arrive, so these keep their columns. */
   function kindOf(zxid: Zxid): GroupKind | null {
     const label = cluster.timeline.labels.find(zxid);
-    if (label === null) return Number(epochOf(zxid)) < newestEpoch ? 'unlabelled' : null;
+    if (label === null) {
+      const isOld =
+        Number(epochOf(zxid)) < newestEpoch || zxid < cluster.timeline.labels.reportedZxid;
+      return isOld ? 'unlabelled' : null;
+    }
     // The end of a session has a path if it deletes ephemeral znodes.
     const isSession = label.session !== null && label.path === null;
     const isFolded = isSession || cluster.nameWrite?.(label)?.isMinor === true;
@@ -129,7 +138,7 @@
       ...row,
       cells: columns.map((shown) => ({
         ...shown,
-        cell: row.log === null ? null : findCell(row.log, shown.column, logs),
+        cell: findRowCell(row, shown.column, logs),
       })),
     })),
   );
@@ -162,7 +171,7 @@
     const isCommitKnown = logs.some(({ committed, isServing }) => isServing || committed > 0n);
     const isPaused = !cluster.playhead.isLive && !cluster.playhead.isPlaying;
     const showsLogged = isCommitKnown && (isPaused || isStuck);
-    const unusual = (['logged', 'snapshot', 'removed'] as const).filter(
+    const unusual = (['logged', 'earlier', 'snapshot', 'removed'] as const).filter(
       (state) => states.has(state) && (state !== 'logged' || showsLogged),
     );
     return columns.some(({ last }) => isJoint(last)) ? [...unusual, 'joint' as const] : unusual;
@@ -194,6 +203,7 @@
   <div bind:clientWidth={width}></div>
   <header hidden={isBare && !isSampled}>
     <h2>Transaction logs</h2>
+    <p class="place small muted" data-testid="logs-place">{place}</p>
     {#if isSampled}
       <p class="small muted">Sampled under load: rows may lag behind</p>
     {:else if columns.length > 0}
@@ -203,7 +213,7 @@
           {showsSessions ? 'Fold sessions' : 'Unfold sessions'}
         </button>
       {/if}
-    {:else if cluster.isBeforeJoining}
+    {:else if cluster.isBeforeJoining || logs.some(({ end, isComplete }) => !isComplete && epochOf(end) > 1n)}
       <p class="small muted">Not known: this tab joined later</p>
     {:else}
       <p class="small muted">No transactions yet</p>
@@ -226,7 +236,7 @@
           <td></td>
           {#each groups as { epoch, columnCount, width: groupRem }, index (index)}
             {#if epoch === null}
-              <td></td>
+              <td colspan={columnCount}></td>
             {:else}
               {const leader = $derived(groupRem < FULL_EPOCH_LABEL_REM ? null : leaderOf(epoch))}
               <th scope="col" colspan={columnCount} style:color={epochColor(epoch)}>
@@ -241,7 +251,7 @@
         <th scope="col">zxid</th>
         {#each columns as { column, last, isNarrow }, index (index)}
           <th scope="col" class={['zxid', { joint: isJoint(last) }]}>
-            {#if column.kind === 'collapsed'}
+            {#if column.kind === 'collapsed' || epochOf(rangeOf(column)[0]) !== epochOf(last)}
               <span class="visually-hidden">Earlier transactions</span>
             {:else if isNarrow}
               <span class="visually-hidden">Sessions</span>
@@ -307,9 +317,13 @@
     align-items: center;
   }
 
-  h2 {
-    flex: 1;
+  h2,
+  .place {
     white-space: nowrap;
+  }
+
+  .place {
+    flex: 1;
   }
 
   header button {

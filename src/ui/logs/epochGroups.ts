@@ -4,7 +4,7 @@ import { epochOf } from '../../core/wire/ids.ts';
 import { type LogColumn, rangeOf } from '../../events/txns/logGrid.ts';
 
 export interface EpochGroup {
-  /** Null for a collapsed column that covers several epochs. */
+  /** Null for a collapsed column that covers several epochs, and for columns without a label. */
   readonly epoch: bigint | null;
   readonly columnCount: number;
   /** The index of its last column. */
@@ -33,5 +33,8 @@ export function groupByEpoch(
       padding: epoch === null ? 0 : Math.max(0, labelWidth - width),
     });
   }
-  return groups;
+  // A past epoch with only thin marks has nothing to label. The newest keeps its label, since writes will follow.
+  return groups.map((group) =>
+    group.padding > 0 && group !== groups.at(-1) ? { ...group, epoch: null, padding: 0 } : group,
+  );
 }

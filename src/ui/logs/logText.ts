@@ -8,6 +8,7 @@ import { textWidth } from '../util/textWidth.ts';
 export const STATE_TEXTS: Readonly<Record<CellState, string>> = {
   committed: 'committed',
   logged: 'on disk, not committed yet',
+  earlier: 'on disk from earlier, commit not known',
   snapshot: 'from a snapshot',
   removed: 'removed',
   unknown: 'not reported to this page',

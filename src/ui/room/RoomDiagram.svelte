@@ -118,7 +118,7 @@
   {actions}
   {cluster}
   {server}
-  members={room.members}
+  members={room.present.members}
   {sessions}
   {seatActionOf}
   {workers}

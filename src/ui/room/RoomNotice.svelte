@@ -22,7 +22,7 @@
 
   let webRtcRefusal: string | null = $state(null);
 
-  const trouble = $derived(room.isStoppedByFault ? undefined : room.message?.trouble);
+  const trouble = $derived(room.message?.trouble);
   const host = watchHost(() => trouble?.action === 'start');
   /** The user may be looking for data that is stored under another origin. */
   const isUnknownRoom = $derived(

@@ -30,7 +30,9 @@
       : [hints.menuItem, views.quizMenuItem, views.autoplayMenuItem, 'separator'],
   );
   const isDataDeleted = $derived(
-    room.health.kind === 'stopped' && room.health.deletedData === 'lost' && !room.isStoppedByFault,
+    room.health.kind === 'stopped' &&
+      room.health.deletedData === 'lost' &&
+      room.present.ownHalt === null,
   );
 
   $effect(() => showRoleIcon(server.sid, role));

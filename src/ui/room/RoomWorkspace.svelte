@@ -72,7 +72,8 @@
   const message: (HeadlineMessage & { why?: string }) | null = $derived.by(() => {
     const story = demo.state?.story ?? null;
     const { kind } = room.health;
-    const needsAdvice = kind === 'lostData' || (kind === 'stopped' && !room.isStoppedByFault);
+    const needsAdvice =
+      kind === 'lostData' || (kind === 'stopped' && room.present.ownHalt === null);
     if (cluster.playhead.isLive) return needsAdvice ? room.message : (story ?? room.message);
     const isPartlyKnown =
       cluster.isBeforeJoining && cluster.servers.some(({ presence }) => presence === 'absent');
@@ -80,6 +81,8 @@
       ? { title: 'This tab had not joined yet.', detail: 'It knows only a part of what happened.' }
       : null;
   });
+  /** A frozen server's last status still says that it serves. */
+  const status = $derived({ ...room.status, serving: room.present.isServing });
   /** A new room has nothing to show before its first leader. */
   const hasLogs = $derived(room.members.some(({ epoch }) => epoch !== null && epoch > 0n));
   /** The guide gives way to advice, to the past, and to the two quorums of a change. */
@@ -204,10 +207,11 @@
     bind:this={dataPanel}
     {server}
     clients={server.clients}
-    members={room.members}
+    members={room.present.members}
     {sessions}
-    isServing={room.health.kind === 'serving'}
-    isServerReadOnly={room.status.readOnly === true}
+    isServing={room.present.isServing}
+    isCutOff={(session) => !room.present.isCurrent || room.present.isSessionCutOff(session)}
+    isServerReadOnly={room.status.readOnly === true && room.present.ownHalt === null}
     mayEdit={server.right !== 'watch' || !room.viewersCannotEdit}
     hasStoredData={room.status.zxid > 0n}
     highlightedPaths={cluster.highlight.paths}
@@ -224,7 +228,7 @@
   {@render liveNote()}
   <StorageTab
     {server}
-    status={room.status}
+    {status}
     members={room.members}
     {isFirstVisit}
     {isActive}
@@ -235,7 +239,7 @@
   {@render liveNote()}
   <DemoTab
     {demo}
-    isServing={room.status.serving}
+    isServing={room.present.isCurrent}
     {place}
     polls={speaker && polls}
     bind:showsPolls
@@ -247,8 +251,8 @@
   {#if speaker !== null}
     <SpeakerPanel
       {speaker}
-      status={room.status}
-      members={room.members}
+      {status}
+      members={room.present.members}
       isInviting={room.isInvitingAudience}
       {holderWithLeader}
     />

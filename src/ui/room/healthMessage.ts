@@ -19,8 +19,14 @@ type Status = Pick<TabServerStatus, 'sid' | 'epoch' | 'servers' | 'readOnly'>;
 const NUMBER_WORDS = ['zero', 'one', 'two', 'three', 'four', 'five', 'six', 'seven'];
 export const spellNumber = (count: number): string => NUMBER_WORDS[count] ?? String(count);
 
-export function describeHealth(health: RoomHealth, status: Status): HealthMessage | null {
-  const message = describeProblem(health, status);
+/** `mayControl`: whether this tab's link may end faults. */
+export function describeHealth(
+  health: RoomHealth,
+  status: Status,
+  mayControl = true,
+): HealthMessage | null {
+  const message = describeProblem(health, status, mayControl);
+  if (health.kind === 'stopped') return message;
   // A server that has never had a leader keeps its greeting.
   if (message === null || status.readOnly !== true || status.epoch === 0n) return message;
   return {
@@ -30,14 +36,18 @@ export function describeHealth(health: RoomHealth, status: Status): HealthMessag
   };
 }
 
-function describeProblem(health: RoomHealth, status: Status): HealthMessage | null {
+function describeProblem(
+  health: RoomHealth,
+  status: Status,
+  mayControl: boolean,
+): HealthMessage | null {
   switch (health.kind) {
     case 'serving':
       return null;
     case 'electing':
-      return describeWait(health);
+      return health.isSplit === true ? describeSplit(status, mayControl) : describeWait(health);
     case 'lostQuorum':
-      return describeMissingQuorum(health, status);
+      return describeMissingQuorum(health, status, mayControl);
     case 'lostData':
       return {
         title: 'No quorum.',
@@ -50,13 +60,35 @@ function describeProblem(health: RoomHealth, status: Status): HealthMessage | nu
         },
       };
     case 'stopped':
-      return {
-        title: 'This server has stopped.',
-        detail: 'It does not vote or serve clients.',
-        tone: 'danger',
-        trouble: describeStop(health),
-      };
+      return describeStoppedServer(health, status, mayControl);
   }
+}
+
+const adviseHeal = (mayControl: boolean): string =>
+  mayControl ? 'Press Heal.' : 'Ask the host to press Heal.';
+
+const describeSplit = ({ servers: { length } }: Status, mayControl: boolean): HealthMessage => ({
+  title: 'No quorum.',
+  detail: `The network is split, and no side has a majority of the ${length} servers. ${adviseHeal(mayControl)}`,
+  why: explainQuorum(length),
+});
+
+function describeStoppedServer(
+  health: Health<'stopped'>,
+  status: Status,
+  mayControl: boolean,
+): HealthMessage | null {
+  const { halt, quorum, isDiskFull } = health;
+  const advice = quorum === undefined ? null : describeProblem(quorum, status, mayControl);
+  // The others take a while to notice these two, and the cluster's own headline follows that.
+  if (halt === 'frozen' || halt === 'poweredOff') return advice;
+  const stop = { title: 'This server has stopped.', tone: 'danger' } as const;
+  if (advice !== null) return { ...advice, ...stop, detail: `${advice.title} ${advice.detail}` };
+  const detail = 'It does not vote or serve clients.';
+  if (halt !== undefined) return { ...stop, detail };
+  return isDiskFull === true
+    ? { ...stop, detail: 'Its disk is full. Heal that fault, and then start it again.' }
+    : { ...stop, detail, trouble: describeStop(health) };
 }
 
 function describeWait({ waitsFor }: Health<'electing'>): HealthMessage | null {
@@ -100,7 +132,11 @@ function describeAway(sids: readonly Sid[], unused: readonly Sid[]): string {
   return used.length === 0 ? ofUnused : `${ofUsed} ${ofUnused}`;
 }
 
-function describeMissingQuorum(health: Health<'lostQuorum'>, status: Status): HealthMessage {
+function describeMissingQuorum(
+  health: Health<'lostQuorum'>,
+  status: Status,
+  mayControl: boolean,
+): HealthMessage {
   const { missingCount, remedy, nextVoters } = health;
   const { sid, epoch, servers, readOnly } = status;
   const goal =
@@ -111,7 +147,27 @@ function describeMissingQuorum(health: Health<'lostQuorum'>, status: Status): He
   const whyNewTab = `${why} If a new tab only observes, a frozen tab of its browser still holds the seat: switch to it or close it.`;
   const more = spellNumber(missingCount);
   switch (remedy.kind) {
+    case 'endHalt': {
+      const names = listServers(remedy.sids);
+      const own = remedy.areFrozen
+        ? `Resume ${names} to reach ${goal}.`
+        : `Bring ${names} back to reach ${goal}.`;
+      const advice = mayControl ? own : `Ask the host to bring ${names} back.`;
+      return { title: 'No quorum.', detail: `${describeShortage(health, status)} ${advice}`, why };
+    }
+    case 'heal': {
+      const cause =
+        remedy.cause === 'split'
+          ? 'The network is split.'
+          : 'A server with a full disk cannot vote.';
+      const rest = remedy.isEnough ? '' : ` Then more servers must come back to reach ${goal}.`;
+      return { title: 'No quorum.', detail: `${cause} ${adviseHeal(mayControl)}${rest}`, why };
+    }
     case 'openTab':
+      if (remedy.sids !== undefined) {
+        const detail = `${describeShortage(health, status)} Open ${listServers(remedy.sids)} to reach ${goal}.`;
+        return { title: 'No quorum.', detail, why: whyNewTab };
+      }
       // A server that has never had a leader has lost nothing, so it greets the user.
       return epoch === 0n
         ? {
@@ -134,6 +190,10 @@ function describeMissingQuorum(health: Health<'lostQuorum'>, status: Status): He
           detail: `A quorum needs ${goal}. Check that the other tabs are awake${remedy.hasRoomServer ? ', or reload this one' : ', and that the room server runs'}.`,
           why,
         };
+      }
+      if (remedy.tabCount !== undefined) {
+        const detail = `A quorum of ${goal} needs ${listServers(remedy.sids)} running again, and ${spellNumber(remedy.tabCount)} more opened.`;
+        return { title: 'No quorum.', detail, why };
       }
       return {
         title: 'No quorum.',

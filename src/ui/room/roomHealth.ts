@@ -3,14 +3,23 @@
 import type { Member, TabServerStatus } from '../../room/membership/admin.ts';
 import { majorityOf } from '../../events/membership.ts';
 import { SUSPECT_ZXID, type Sid } from '../../core/wire/ids.ts';
+import { cutsLink, type Halt } from '../../events/state/recordedFaults.ts';
+import type { ActiveFault } from '../../faults/faultState.ts';
+import { describePresent, isVoting, type Present } from './roomPresent.ts';
 
 type QuorumRemedy =
-  /** Another tab of this browser would become a voter. */
-  | { readonly kind: 'openTab' }
+  /** A fault has halted these voters, and their cards can start or resume them. */
+  | { readonly kind: 'endHalt'; readonly sids: readonly Sid[]; readonly areFrozen: boolean }
+  /** No server can restore the quorum while these faults last. `isEnough`: none has to be brought back afterwards. */
+  | { readonly kind: 'heal'; readonly cause: 'split' | 'fullDisk'; readonly isEnough: boolean }
+  /** Another tab of this browser would become a voter. `sids` is set if faults make some of the free seats useless. */
+  | { readonly kind: 'openTab'; readonly sids?: readonly Sid[] }
   /** The tabs of these voters are open, but their servers are stopped or frozen. */
   | {
       readonly kind: 'resume';
       readonly sids: readonly Sid[];
+      /** Set if new tabs are needed as well. */
+      readonly tabCount?: number;
       /** No other member answers, so the fault may be with this tab. */
       readonly hearsNobody: boolean;
       /** Without the room server, a reload may not bring the page back. */
@@ -38,6 +47,8 @@ type Absence =
   | { readonly kind: 'wiped' };
 
 export interface Circumstances {
+  /** Whether this tab's link may end faults. */
+  readonly mayControl?: boolean;
   readonly isClosed?: boolean;
   /** A clause that says why this site's room server cannot be used. */
   readonly roomServerProblem?: string | null;
@@ -58,6 +69,8 @@ export type RoomHealth =
   /** Enough voters are running. `waitsFor` is set if an election alone will not let this server in. */
   | {
       readonly kind: 'electing';
+      /** They cannot reach each other until the network is healed. */
+      readonly isSplit?: boolean;
       readonly waitsFor?: {
         readonly kind: 'grant' | 'link' | 'signalling';
         readonly sids: readonly Sid[];
@@ -77,6 +90,12 @@ export type RoomHealth =
   | {
       readonly kind: 'stopped';
       readonly reason: string;
+      /** The fault that halted it. A frozen server serves nobody, so it counts as stopped. */
+      readonly halt?: Halt;
+      /** A fault keeps its disk full, so starting it would not help. */
+      readonly isDiskFull?: boolean;
+      /** Set if a fault halted it and the others have no quorum either. */
+      readonly quorum?: RoomHealth;
       /** If this server's data was deleted: whether the voters of other browsers can still form a quorum. */
       readonly deletedData: 'recoverable' | 'lost' | null;
     };
@@ -84,59 +103,107 @@ export type RoomHealth =
 /** `mayVote`: whether this tab's link can take a voter's seat. */
 export function assessHealth(
   status: TabServerStatus,
-  members: readonly Member[],
+  present: Present,
   mayVote: boolean,
   circumstances: Circumstances = {},
 ): RoomHealth {
-  const voters = members.filter(({ kind }) => kind === 'participant');
-  const quorumCount = majorityOf(voters.length);
-  if (status.stopped !== null) {
-    const isDeleted = members.some(({ isSelf, disk }) => isSelf && disk === 'elsewhere');
-    const outlook = voters.filter(survivesDeletion).length >= quorumCount ? 'recoverable' : 'lost';
-    return { kind: 'stopped', reason: status.stopped, deletedData: isDeleted ? outlook : null };
-  }
-  if (status.serving) return { kind: 'serving' };
-  return assessQuorum(members, mayVote, circumstances);
+  const { members, voters, ownHalt: halt } = present;
+  if (status.stopped === null && halt === null)
+    return status.serving ? { kind: 'serving' } : assessQuorum(present, mayVote, circumstances);
+  const isDeleted = members.some(({ isSelf, disk }) => isSelf && disk === 'elsewhere');
+  const isRecoverable = voters.filter(survivesDeletion).length >= majorityOf(voters.length);
+  return {
+    kind: 'stopped',
+    reason: status.stopped ?? '',
+    deletedData: isDeleted ? (isRecoverable ? 'recoverable' : 'lost') : null,
+    ...(hasFullDisk(present, status.sid) && { isDiskFull: true }),
+    ...(halt !== null && { halt }),
+    ...(halt !== null &&
+      !present.hasQuorum && { quorum: assessQuorum(present, mayVote, circumstances) }),
+  };
 }
 
+const fillsDisk = (fault: ActiveFault): boolean => fault.kind === 'disk' && fault.state === 'full';
+
+const hasFullDisk = ({ faults }: Present, sid: Sid): boolean =>
+  faults.some((fault) => fillsDisk(fault) && fault.server === Number(sid));
+
+/** Tries the remedies from the least drastic: one server's fault, a new tab, Heal, and last another room. */
 function assessQuorum(
-  members: readonly Member[],
+  present: Present,
   mayVote: boolean,
   circumstances: Circumstances,
 ): RoomHealth {
-  const voters = members.filter(({ kind }) => kind === 'participant');
+  const { members, voters, faults, haltOf, findFewest } = present;
+  if (present.hasQuorum) return assessElection(members);
   const next = members.filter(({ isNextVoter }) => isNextVoter);
   const groups = next.length === 0 ? [voters] : [voters, next];
   /** How many more of the group a quorum would need if the `added` servers voted too. */
   const lack = (group: readonly Member[], added: readonly Member[]): number =>
     majorityOf(group.length) - group.filter((one) => isJoinable(one) || added.includes(one)).length;
   const suffice = (...added: Member[]): boolean => groups.every((group) => lack(group, added) <= 0);
-  if (suffice(...members.filter(isVoting))) return assessElection(members);
+  if (suffice(...members.filter(isVoting))) return { kind: 'electing', isSplit: true };
 
   const shortage = {
     upCount: voters.filter(isVoting).length,
-    nextVoters: next.length === 0 ? undefined : next.map(({ sid }) => sid),
+    nextVoters: next.length === 0 ? undefined : sidsOf(next),
   };
   const advise = (
     remedy: QuorumRemedy,
     missingCount = Math.max(...groups.map((group) => lack(group, []))),
   ): RoomHealth => ({ kind: 'lostQuorum', ...shortage, missingCount, remedy });
   const missing = [...new Set(groups.flat())].filter((one) => !isJoinable(one));
-  const stalled = missing.filter(isStalled);
-  const stored = missing.filter((one) => isAvailable(one) && one.disk === 'here');
-  const unused = missing.filter((one) => isAvailable(one) && one.disk === 'none');
+  // A server with a full disk stops as soon as it must store a new epoch, and one with an empty disk has no vote.
+  const usable = members.filter(
+    ({ sid, zxid }) =>
+      !hasFullDisk(present, sid) && haltOf(sid) !== 'wiped' && zxid !== SUSPECT_ZXID,
+  );
+  const [running, joinable] = [usable.filter(isVoting), usable.filter(isJoinable)];
+  const candidates = missing.filter((one) => usable.includes(one));
+  const halted = candidates.filter(({ sid }) => haltOf(sid) !== null);
+  const stalled = candidates.filter((one) => halted.includes(one) || isStalled(one));
+  const stored = candidates.filter((one) => isAvailable(one) && one.disk === 'here');
+  const unused = candidates.filter((one) => isAvailable(one) && one.disk === 'none');
   // In the order in which new tabs take them.
   const free = circumstances.isClosed === true ? stored : [...stored, ...unused];
-  const tabCount = 1 + free.findIndex((_one, index) => suffice(...free.slice(0, index + 1)));
-  if (mayVote && tabCount > 0) return advise({ kind: 'openTab' }, tabCount);
-  const isResumable = suffice(...stalled, ...members.filter(isVoting));
+  const isObstructed = faults.some((fault) => cutsLink(fault) || fillsDisk(fault));
+
+  const toRestart = findFewest(halted, running);
+  const toOpen = mayVote ? findFewest(free, joinable) : null;
+  if (toRestart !== null && (circumstances.mayControl === true || toOpen === null)) {
+    const areFrozen = toRestart.every(({ sid }) => haltOf(sid) === 'frozen');
+    return advise({ kind: 'endHalt', sids: sidsOf(toRestart), areFrozen });
+  }
+  if (toOpen !== null) {
+    if (isObstructed) return advise({ kind: 'openTab', sids: sidsOf(toOpen) }, toOpen.length);
+    const tabCount = 1 + free.findIndex((_one, index) => suffice(...free.slice(0, index + 1)));
+    return advise({ kind: 'openTab' }, tabCount);
+  }
   const inReach = [...stalled, ...stored, ...unused];
-  if (isResumable || suffice(...inReach)) {
-    const hearsNobody = members.every(({ isSelf, presence }) => isSelf || presence !== 'here');
-    const hasRoomServer = (circumstances.roomServerProblem ?? null) === null;
-    const sids = stalled.map(({ sid }) => sid);
-    if (sids.length > 0) return advise({ kind: 'resume', sids, hearsNobody, hasRoomServer });
-    return advise({ kind: mayVote ? 'admitNewcomers' : 'askHost' });
+  const needed = findFewest(stalled, running) ?? findFewest(inReach, joinable);
+  if (needed !== null) {
+    const sids = sidsOf(needed.filter((one) => stalled.includes(one)));
+    if (sids.length === 0) return advise({ kind: mayVote ? 'admitNewcomers' : 'askHost' });
+    const tabCount = needed.length - sids.length;
+    return advise({
+      kind: 'resume',
+      sids,
+      ...(tabCount > 0 && { tabCount }),
+      hearsNobody:
+        halted.length === 0 &&
+        members.every(({ isSelf, presence }) => isSelf || presence !== 'here'),
+      hasRoomServer: (circumstances.roomServerProblem ?? null) === null,
+    });
+  }
+  if (isObstructed) {
+    const healed = describePresent(
+      members,
+      faults.filter(({ kind }) => kind === 'process'),
+    );
+    const after = assessQuorum(healed, mayVote, { ...circumstances, mayControl: true });
+    if (after.kind !== 'lostQuorum') return after;
+    const cause = faults.some(cutsLink) ? 'split' : 'fullDisk';
+    return advise({ kind: 'heal', cause, isEnough: after.remedy.kind === 'endHalt' });
   }
 
   const short = groups.filter((group) => lack(group, inReach) > 0).flat();
@@ -207,8 +274,7 @@ export function listNeededGuests(members: readonly Member[]): readonly Sid[] {
     : guests.map(({ sid }) => sid);
 }
 
-const isVoting = ({ presence, state, zxid }: Member): boolean =>
-  presence === 'here' && state !== null && zxid !== SUSPECT_ZXID;
+const sidsOf = (members: readonly Member[]): readonly Sid[] => members.map(({ sid }) => sid);
 
 /** Whether it could form a quorum with a new tab. */
 const isJoinable = (member: Member): boolean => isVoting(member) && member.lacksSignalling !== true;

@@ -46,7 +46,8 @@ export class RoomState {
     return `Server ${this.server.sid}: ${label}`;
   });
   readonly health: RoomHealth = $derived.by(() =>
-    assessHealth(this.status, this.present.members, this.server.right !== 'watch', {
+    assessHealth(this.status, this.present, this.server.right !== 'watch', {
+      mayControl: this.server.right === 'control',
       isClosed: this.isClosed,
       roomServerProblem: this.#hasRoomServer ? this.roomServerProblem : null,
       isSharingOff: this.isSharingOff,
@@ -56,11 +57,7 @@ export class RoomState {
   );
   /** Null while the server is serving or an election is under way. */
   readonly message: HealthMessage | null = $derived.by(() =>
-    describeHealth(this.health, this.status),
-  );
-  /** The fault list then says what happened, and ending the fault restarts the server. */
-  readonly isStoppedByFault: boolean = $derived.by(() =>
-    this.faults.some(({ server, part }) => server === this.server.sid && part === 'life'),
+    describeHealth(this.health, this.status, this.server.right === 'control'),
   );
   newerData: TabServer['newerData'];
   readonly server: TabServer;

@@ -91,5 +91,6 @@ export const toSeatView = (member: Member): SeatView => ({
   kind: member.kind,
   disk: member.disk,
   presence: member.presence,
+  leader: member.leader,
   ...pickStatus(member),
 });

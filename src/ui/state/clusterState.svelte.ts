@@ -116,14 +116,14 @@ export class ClusterState {
   #present: (() => RoomPresent) | null = $state.raw(null);
   /** Leaves out the zxids, which change with every write and can wait for the next drawing. */
   readonly #presentKey: string = $derived.by(() => {
-    const { seats = [], faults } = this.#present?.() ?? {};
+    const { seats = [], faults, lastKnown = [] } = this.#present?.() ?? {};
     const roles = [...seats].map(([sid, { presence, state, serving }]) => [
       sid,
       presence,
       state,
       serving,
     ]);
-    return JSON.stringify([roles, faults]);
+    return JSON.stringify([roles, faults, [...lastKnown]]);
   });
   /** The number of events up to the shown moment. The values below are computed again only when it changes. */
   readonly #pastEventCount: number = $derived.by(() =>
@@ -153,7 +153,14 @@ export class ClusterState {
       server.isSelf && !this.playhead.hasPresent ? { ...server, isSelf: false } : server,
     ),
   );
-  readonly txnLogs: TxnLogs = $derived.by(() => this.#at((atMs) => this.timeline.logsAt(atMs)));
+  readonly txnLogs: TxnLogs = $derived.by(() =>
+    this.#at((atMs) => {
+      const logs = this.timeline.logsAt(atMs);
+      if (atMs === Infinity && this.#present !== null)
+        logs.confirm(untrack(this.#present), this.#nowMs());
+      return logs;
+    }),
+  );
   /** The explanations up to the shown moment, in order of time. Includes details if these are switched on. */
   readonly explanations: readonly Explanation[] = $derived.by(() =>
     this.#at((atMs) =>
@@ -290,7 +297,8 @@ export class ClusterState {
     if (this.focus?.hasTimeouts === false) return undefined;
     const timeout = this.picture.timeouts.ofSession(id);
     const hasLeader = this.servers.some(
-      ({ state, picture }) => state === 'LEADING' || (state === null && picture?.serving === true),
+      ({ state, picture, isLastKnown }) =>
+        !isLastKnown && (state === 'LEADING' || (state === null && picture?.serving === true)),
     );
     return timeout === null || !hasLeader ? undefined : this.timeline.localize(timeout);
   }

@@ -9,6 +9,7 @@
   import Undo2 from '@lucide/svelte/icons/undo-2';
   import Upload from '@lucide/svelte/icons/upload';
   import { untrack } from 'svelte';
+  import type { SessionId } from '../../core/wire/ids.ts';
   import type { TabClients } from '../../platform/browser/tabClients.ts';
   import type { TabServer } from '../../platform/browser/tabServer.ts';
   import type { Member } from '../../room/membership/admin.ts';
@@ -41,6 +42,8 @@
     members: readonly Member[];
     sessions: SessionSource;
     isServing: boolean;
+    /** Whether that session misses committed writes, although this tab's server may still be serving. */
+    isCutOff?: (session: SessionId) => boolean;
     /** The server has no leader, but answers reads. */
     isServerReadOnly?: boolean;
     /** False if the room refuses this tab's writes. */
@@ -58,6 +61,7 @@
     members,
     sessions,
     isServing,
+    isCutOff = () => false,
     isServerReadOnly = false,
     mayEdit = true,
     hasStoredData = false,
@@ -217,8 +221,8 @@
           <strong>Read-only.</strong> Without a leader, this data may be stale.
         </Notice>
       </div>
-    {:else if hasServed && !isServing}
-      <StaleNotice />
+    {:else if hasServed && (!isServing || isCutOff(client.sessionId))}
+      <StaleNotice {isServing} />
     {:else if !mayEdit}
       <p class="notice-row muted small">Viewers cannot edit in this room.</p>
     {/if}

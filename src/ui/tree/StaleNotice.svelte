@@ -1,7 +1,9 @@
-<!-- Says how old the data is. Mounted while this tab's server is not serving. -->
+<!-- Says how old the data is. Mounted while this tab does not get the committed writes. -->
 <script lang="ts">
   import Notice from '../design/Notice.svelte';
   import { agoText } from '../util/timeText.ts';
+
+  const { isServing }: { isServing: boolean } = $props();
 
   /** Also the delay before the notice appears, so that a normal election does not show it. */
   const TICK_MS = 1_000;
@@ -20,7 +22,9 @@
     <!-- Not a live region, which would be read out every second. -->
     <Notice role="note" data-testid="last-known">
       <strong>Last known data, from {agoText(ageMs)}.</strong>
-      This server is not serving clients, so it may be out of date.
+      {isServing
+        ? 'This tab cannot reach a quorum, so it may be out of date.'
+        : 'This server is not serving clients, so it may be out of date.'}
     </Notice>
   </div>
 {/if}

@@ -29,6 +29,8 @@ export interface Endpoint {
 export class RoomNetwork {
   /** The messages for which a real room server would have disconnected their sender. */
   overLimitCount = 0;
+  /** Whether new peer links carry the servers' events, which only pages need. */
+  carriesEvents = false;
   readonly #time: SimTime;
   readonly #random: SimRandom;
   readonly #handlers = new Map<Endpoint, RoomServerHandler>();
@@ -133,6 +135,7 @@ export class RoomNetwork {
     const ends = this.#links.get(id) ?? [];
     this.#links.set(id, ends);
     const link = new SimLink(tab, ends, handler);
+    link.carriesEvents = this.carriesEvents;
     ends.push(link);
     if (opens) this.#time.schedule(1, () => handler.signal('{"type":"offer"}'), tab.clock);
     return link;
@@ -145,6 +148,7 @@ const ICE_FAILURE_MS = 6_000;
 class SimLink implements PeerLink {
   readonly kind = 'webrtc';
   readonly begun = true;
+  carriesEvents = false;
   readonly movable = new Map<number, never>();
   readonly #tab: Endpoint;
   readonly #ends: readonly SimLink[];
@@ -190,8 +194,9 @@ class SimLink implements PeerLink {
     this.#send((other) => other.#handler.control(text));
   }
 
-  sendEvents(): boolean {
-    return false;
+  sendEvents(text: string): boolean {
+    if (this.carriesEvents) this.#send((other) => other.#handler.events(text));
+    return this.carriesEvents;
   }
 
   closeEvents(): void {}

@@ -20,6 +20,8 @@ import type { WaitReason } from '../../../src/room/membership/seats/seating.ts';
 import { newId } from '../../../src/room/membership/signalling/signalling.ts';
 import type { RoomSession } from '../../../src/room/session/roomSession.ts';
 import { assessHealth, type RoomHealth } from '../../../src/ui/room/roomHealth.ts';
+import { describePresent, type Present } from '../../../src/ui/room/roomPresent.ts';
+import { listActiveFaults } from '../../../src/room/control/faultText.ts';
 import type { BrowserDisk, SimBrowser } from './browser.ts';
 import type { SimRoom } from './room.ts';
 
@@ -116,6 +118,10 @@ export class SimTab {
     return this.#reloaded?.latest ?? this;
   }
 
+  get present(): Present {
+    return describePresent(this.seated.members(), listActiveFaults(this.seated.control.faults));
+  }
+
   /** What the page would say. Null until the tab has a seat. */
   get health(): RoomHealth | null {
     if (this.member === null) return null;
@@ -123,7 +129,8 @@ export class SimTab {
     const { mayVote, isClosed } = roster.view;
     const { isSharingOff } = this.#room;
     const facts = { isClosed, roomServerProblem, isSharingOff, wasShared: true };
-    return assessHealth(this.member.status(), this.member.members(), mayVote, facts);
+    const mayControl = this.link.secret?.right === 'control';
+    return assessHealth(this.member.status(), this.present, mayVote, { ...facts, mayControl });
   }
 
   /** The znodes that clients have created, read from the server's memory. */

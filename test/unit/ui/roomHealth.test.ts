@@ -3,6 +3,7 @@ import type { Member, TabServerStatus } from '../../../src/room/membership/admin
 import { describeStep } from '../../../src/ui/hints/hintSteps.ts';
 import { describeHealth } from '../../../src/ui/room/healthMessage.ts';
 import { assessHealth, listNeededGuests } from '../../../src/ui/room/roomHealth.ts';
+import { describePresent } from '../../../src/ui/room/roomPresent.ts';
 import { epoch, sid, zxid } from '../../../src/core/wire/ids.ts';
 
 const looking: TabServerStatus = {
@@ -39,7 +40,10 @@ const gone = { presence: 'absent', state: null, zxid: null } as const;
 const assess = (...voters: readonly Partial<Member>[]) =>
   assessHealth(
     looking,
-    voters.map((member, index) => voter(index + 1, member)),
+    describePresent(
+      voters.map((member, index) => voter(index + 1, member)),
+      [],
+    ),
     true,
   );
 
@@ -109,15 +113,24 @@ describe('without a leader', () => {
       detail: 'A quorum needs 2 of 3. Check that the other tabs are awake, or reload this one.',
     });
     const silent = [2, 3].map((each) => voter(each, { presence: 'silent' }));
-    const alone = assessHealth(looking, [voter(1, { isSelf: true }), ...silent], true, {
-      roomServerProblem: 'it does not answer',
-    });
+    const alone = assessHealth(
+      looking,
+      describePresent([voter(1, { isSelf: true }), ...silent], []),
+      true,
+      {
+        roomServerProblem: 'it does not answer',
+      },
+    );
     expect(describeHealth(alone, looking)?.detail).toMatch(/awake, and that the room server runs/);
   });
 
   it('a link that cannot vote is not offered another tab', () => {
     const free = { ...gone, disk: 'none' } as const;
-    const found = assessHealth(looking, [voter(1, {}), voter(2, free), voter(3, free)], false);
+    const found = assessHealth(
+      looking,
+      describePresent([voter(1, {}), voter(2, free), voter(3, free)], []),
+      false,
+    );
     expect(found).toMatchObject({ remedy: { kind: 'askHost' } });
     expect(describeHealth(found, looking)?.detail).toContain('Ask the person who invited you');
   });
@@ -152,7 +165,11 @@ describe('a server whose data was deleted', () => {
   const actionWith = (second: Partial<Member>, third: Partial<Member>) => {
     const self = voter(1, { isSelf: true, disk: 'elsewhere', state: null });
     const members = [self, voter(2, second), voter(3, third)];
-    const health = assessHealth({ ...looking, stopped: 'Failed.' }, members, true);
+    const health = assessHealth(
+      { ...looking, stopped: 'Failed.' },
+      describePresent(members, []),
+      true,
+    );
     return describeHealth(health, looking)?.trouble?.action;
   };
 

@@ -1,0 +1,117 @@
+/** Compares one tab's screen with the memory of the servers themselves. */
+
+import { zxid as toZxid } from '../../../../src/core/wire/ids.ts';
+import { findRowCell } from '../../../../src/ui/logs/logRows.ts';
+import type { Screen } from './simPage.ts';
+import type { WatchedRoom } from './watchedRoom.ts';
+
+export function findUntruths(room: WatchedRoom, viewer: number): string[] {
+  const screen = room.page(viewer).read();
+  return [checkHeadline, checkCards, checkLogs, checkConnections]
+    .flatMap((check) => [...check(screen, room, viewer)])
+    .map((untruth) => `tab ${viewer}: ${untruth}`);
+}
+
+const isFrozen = (room: WatchedRoom, sid: number) =>
+  room.page(sid).tab.server.host.condition.isFrozen;
+
+function* checkHeadline({ headline, health, present }: Screen, room: WatchedRoom, viewer: number) {
+  const leader = room.leader?.sid;
+  const named = /erver (\d+) (?:is the (?:new )?leader|took over)/.exec(headline)?.[1];
+  const isAboutOwnStop =
+    headline.startsWith('This server has stopped.') && !headline.includes('No quorum');
+  const isTrue = isAboutOwnStop ? room.peer(viewer) === null : named === leader?.toString();
+  if (!isTrue) yield `"${headline}", but the leader is ${leader}`;
+  const absent =
+    /Server (\d+) (?:is down|is not|is cut off|is frozen|does not follow|is catching)/.exec(
+      headline,
+    )?.[1];
+  if (room.peer(Number(absent))?.status().serving) yield `"${headline}", but it serves`;
+  const { isServing } = room.page(viewer).tab;
+  if ((health.kind === 'serving') !== isServing) yield `its standing is ${health.kind}`;
+  if (present.isCurrent !== isServing)
+    yield `its data is ${isServing ? 'called stale' : 'not marked'}`;
+}
+
+function* checkCards({ cards }: Screen, room: WatchedRoom, viewer: number) {
+  for (const { sid, role, line, timeout } of cards) {
+    const status = room.peer(sid)?.status();
+    if (role !== (status?.state ?? null)) yield `card ${sid} shows ${role}, not ${status?.state}`;
+    if (status?.serving !== true) continue;
+    const detail = isFrozen(room, viewer)
+      ? ' · last known'
+      : role === 'LEADING'
+        ? ''
+        : ' · in sync';
+    if (line !== `epoch ${status.epoch}${detail}`) yield `card ${sid} says "${line}"`;
+    if (timeout !== null) yield `card ${sid} waits for a leader that it has`;
+  }
+}
+
+function* checkLogs({ rows }: Screen, room: WatchedRoom, viewer: number) {
+  const logs = rows.flatMap(({ log }) => log ?? []);
+  const inMemory = (sid: number) => room.peer(sid)?.db.committedLog.map(({ zxid }) => zxid) ?? [];
+  const voters = [...room.pages.keys()].filter((sid) => sid <= room.room.link.servers);
+  const reported = new Set<bigint>(voters.flatMap(inMemory));
+  for (const row of rows) {
+    const peer = room.peer(row.sid ?? 0);
+    if (row.isStale !== (peer === null || isFrozen(room, viewer)))
+      yield `${row.name} has isStale ${row.isStale}`;
+    if (peer === null || row.isStale) continue;
+    const stateOf = (zxid: bigint) =>
+      findRowCell(row, { kind: 'txn', zxid: toZxid(zxid) }, logs)?.state ?? 'absent';
+    const { serving, loggedZxid } = peer.status();
+    const held = serving ? ['committed', 'snapshot'] : ['committed', 'snapshot', 'earlier'];
+    for (const { path, zxid } of room.writes) {
+      const hasIt = Boolean(peer.db.tree.getNode(path));
+      const allowed = hasIt
+        ? [
+            ...held,
+            reported.has(zxid) && inMemory(row.sid ?? 0).includes(toZxid(zxid)) ? '' : 'unknown',
+          ]
+        : ['absent', 'removed'];
+      if (!allowed.includes(stateOf(zxid))) yield `${row.name} shows ${path} as ${stateOf(zxid)}`;
+      const label = room.page(viewer).timeline.labels.find(toZxid(zxid));
+      if (reported.has(zxid) && label?.path !== path) yield `${path} has no label`;
+    }
+    const own = inMemory(row.sid ?? 0);
+    for (const zxid of [...reported, ...logs.flatMap(({ runs }) => runs.map(({ last }) => last))]) {
+      if (zxid < (own[0] ?? loggedZxid + 1n)) continue;
+      const allowed = own.includes(toZxid(zxid))
+        ? [...held, serving ? '' : 'logged']
+        : ['absent', 'removed'];
+      if (zxid !== loggedZxid || own.length > 0)
+        if (!allowed.includes(stateOf(zxid)))
+          yield `${row.name} shows 0x${zxid.toString(16)} as ${stateOf(zxid)}`;
+    }
+  }
+}
+
+function* checkConnections({ picture }: Screen, room: WatchedRoom, viewer: number) {
+  const leader = room.leader?.sid;
+  if (isFrozen(room, viewer) || !leader) return;
+  const serving = [...room.pages.keys()].filter((sid) => room.peer(sid)?.status().serving);
+  for (const opener of serving) {
+    for (const acceptor of serving.filter(
+      (sid) => sid !== opener && Math.min(sid, opener) <= room.room.link.servers,
+    )) {
+      const isElectionOpen = (from: number, to: number) =>
+        room
+          .peer(from)
+          ?.inside()
+          .election?.some(({ peer, isConnected }) => peer === to && isConnected);
+      // A cut link can leave a connection open at one end only.
+      if (isElectionOpen(opener, acceptor) !== isElectionOpen(acceptor, opener)) continue;
+      const real = [
+        opener > acceptor && isElectionOpen(opener, acceptor) && 'election',
+        acceptor === leader && 'quorum',
+      ];
+      const shown = picture
+        .connectionsBetween(opener, acceptor)
+        ?.filter((each) => each.opener === opener)
+        .map(({ port }) => port);
+      if (shown?.join() !== real.filter(Boolean).join())
+        yield `${opener} has opened "${shown?.join()}" to ${acceptor}`;
+    }
+  }
+}
