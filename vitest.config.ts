@@ -34,7 +34,7 @@ const SLOW_FILES = [
   'cli/monitoring/monitoringPorts',
   'simulate/exercises/exercises',
   'lab/incrementalRun',
-  'platform/node/{acceptance,directoryLock,renameFile}',
+  'platform/node/{acceptance,directoryLock,renameFile,soak}',
   'platform/node/tls/{clientPort,quorum}',
   'roomServer/streamRelay',
   'core/tree/manyNodes',

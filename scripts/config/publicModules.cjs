@@ -44,6 +44,7 @@ const PUBLIC_MODULES = {
     'dataDirectory',
     'epochFiles',
     'gzipReader',
+    'keptFolders',
     'memoryDisk',
     'snapshotBodyLoader',
     'snapshotFormat',

@@ -23,7 +23,10 @@ import { useNativeCrc32 } from '../core/tree/crc32.ts';
 import { sid } from '../core/wire/ids.ts';
 import { DirectoryInUseError, lockUntilExit } from '../platform/node/directoryLock.ts';
 import { DynamicConfigFiles } from '../platform/node/dynamicConfigFiles.ts';
+import { isDiskFull } from '../platform/node/errorCode.ts';
 import { FileDisk } from '../platform/node/fileDisk.ts';
+import { adviseOnSpace } from '../platform/node/keptSurvey.ts';
+import { DanglingLinkError } from '../platform/node/symbolicLinks.ts';
 import { nodeClock, nodeRandom } from '../platform/node/nodeClock.ts';
 import { OracleFile } from '../platform/node/oracleFile.ts';
 import { checkMisplacedSnapshots, checkSwappedDirectories } from './misplacedSnapshots.ts';
@@ -235,7 +238,13 @@ async function tryDisk(config: PeerConfig): Promise<Disk | null> {
         `Cannot start: another server uses ${error.folder} (${error.owner}); stop that one, or give each server a dataDir of its own`,
       );
     }
+    if (error instanceof DanglingLinkError)
+      return failStartup(EXIT.dataDirectory, `Cannot start: ${error.message}`);
     if (!isSystemError(error)) throw error;
+    if (isDiskFull(error)) {
+      const problem = `Storage error (full): ${error.message}. ${adviseOnSpace(folders)}`;
+      return failStartup(EXIT.dataDirectory, problem);
+    }
     return failStartup(
       EXIT.dataDirectory,
       `Cannot start: the data directory (${folders.join(', ')}) cannot be used: ${error.message}; make it writable, or set dataDir to one that is`,

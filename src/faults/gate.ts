@@ -59,7 +59,7 @@ export function gatedDisk(disk: Disk, gate: () => Gate): Disk {
       kept: {
         list: (done) => kept.list(read(done)),
         change: (change, done) => kept.change(change, written(done)),
-        hasRoom: (snapshotBytes, done) => kept.hasRoom(snapshotBytes, read(done)),
+        listInTheWay: (needed, done) => kept.listInTheWay(needed, read(done)),
       },
     }),
   };

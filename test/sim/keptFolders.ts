@@ -39,7 +39,7 @@ export class SimKeptFolders {
             modifiedMs: Infinity,
           })),
         ),
-      hasRoom: (_snapshotBytes, done) => answer(done, () => true),
+      listInTheWay: (_needed, done) => answer(done, () => []),
       change: (change, done) =>
         disk.flush((flushed) => (flushed.ok ? this.#change(disk, change, done) : done(flushed))),
     };

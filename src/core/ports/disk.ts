@@ -74,8 +74,13 @@ export interface KeptFolders {
   list(done: DiskCallback<readonly KeptFolder[]>): void;
   /** Completes once the change is durable. */
   change(change: KeptChange, done: DiskCallback<void>): void;
-  /** Whether there is space for a snapshot of this size, and for the log to grow. */
-  hasRoom(snapshotBytes: number, done: DiskCallback<boolean>): void;
+  /** The names of the folders whose removal frees space on a file system that lacks the needed room. */
+  listInTheWay(needed: NeededSpace, done: DiskCallback<readonly string[]>): void;
+}
+
+export interface NeededSpace {
+  readonly snapshotBytes: number;
+  readonly logBytes: number;
 }
 
 export interface KeptFolder {
@@ -87,6 +92,8 @@ export interface KeptFolder {
   readonly sizeBytes: number;
   /** A wall time. */
   readonly modifiedMs: number;
+  /** It is a symbolic link, or one leads into it. Its name is taken, but it must be neither changed nor removed. */
+  readonly isLinked?: boolean;
 }
 
 /** `name` is a file of the data directory. */

@@ -9,7 +9,13 @@
  * - During a truncation, the folder is complete, and what remains needs no second one.
  */
 
-import type { DiskCallback, KeptChange, KeptFolder, KeptFolders } from '../ports/disk.ts';
+import type {
+  DiskCallback,
+  KeptChange,
+  KeptFolder,
+  KeptFolders,
+  NeededSpace,
+} from '../ports/disk.ts';
 import { epochOf, type Zxid, zxidFromString, zxidToString } from '../wire/ids.ts';
 import { decodeUtf8, encodeUtf8 } from '../wire/utf8.ts';
 import { type DataDirectory, type DataFile, logsFrom, readDirectory } from './dataDirectory.ts';
@@ -65,10 +71,9 @@ export class HistoryKeeper {
     this.#interrupted = null;
   }
 
-  /** `snapshotBytes` is the size of the snapshot that has to fit. */
-  purge(snapshotBytes: number, done: () => void): void {
+  purge(needed: NeededSpace, done: () => void): void {
     if (this.#context.options.purgeIntervalHours === 0) return done();
-    purgeKeptFolders(this.#context, this.#kept, snapshotBytes, done);
+    purgeKeptFolders(this.#context, this.#kept, needed, done);
   }
 
   /**
@@ -114,7 +119,7 @@ export class HistoryKeeper {
       const message = `The old history cannot be kept before the leader's SNAP: ${reason}. The data is unchanged. Make room in dataDir and dataLogDir, check that they are writable, and start the server again`;
       done(failure(kind, name, message));
     };
-    this.purge(file.sizeBytes, () =>
+    this.purge({ snapshotBytes: file.sizeBytes, logBytes: 0 }, () =>
       this.#plan('SNAP', from, to, (planned) => {
         if (!planned.ok) return finish(planned);
         const { marker, directory } = planned.value;
@@ -244,7 +249,10 @@ export class HistoryKeeper {
       if (!listed.ok) return done(listed);
       if (oldest === undefined) return done(DONE);
       const last = listWithPrefix(listed.value, STANDALONE_PREFIX).at(-1);
-      const isOwn = last !== undefined && !files.some(({ name }) => last.files.includes(name));
+      const isOwn =
+        last !== undefined &&
+        last.isLinked !== true &&
+        !files.some(({ name }) => last.files.includes(name));
       const folder = isOwn ? last.name : nextFolderName(listed.value, oldest.zxid);
       const text =
         "The leader's snapshot has replaced the data that a standalone server wrote here.";
@@ -260,7 +268,12 @@ export class HistoryKeeper {
         const { folders, directory } = listed.value;
         const own = new Set([...directory.logs, ...directory.snapshots].map((file) => file.name));
         const folder = folders.find((each) => each.name === name);
-        if (folder === undefined || !folder.files.every((file) => own.has(file))) return done(DONE);
+        if (
+          folder === undefined ||
+          folder.isLinked === true ||
+          !folder.files.every((file) => own.has(file))
+        )
+          return done(DONE);
         this.#kept.change({ kind: 'remove', folder: folder.name }, (removed) => {
           if (!removed.ok) {
             const message = `Cannot remove the unfinished copy in ${describeFolder(folder)}: ${removed.error.message}`;

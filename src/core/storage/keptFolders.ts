@@ -1,7 +1,7 @@
 /** The names of the folders that hold old histories, and when `autopurge` removes them. */
 
 import { sizeText } from '../base/sizeText.ts';
-import type { KeptFolder, KeptFolders } from '../ports/disk.ts';
+import type { KeptFolder, KeptFolders, NeededSpace } from '../ports/disk.ts';
 import type { World } from '../ports/world.ts';
 import { epochOf, type Zxid } from '../wire/ids.ts';
 
@@ -9,6 +9,7 @@ import { epochOf, type Zxid } from '../wire/ids.ts';
 export const STANDALONE_PREFIX = 'replaced';
 const MEMBER_PREFIX = 'superseded';
 const RETENTION_MS = 7 * 24 * 3_600_000;
+const MAX_NAMED_COUNT = 3;
 
 type Ports = Pick<World, 'clock' | 'probe'>;
 
@@ -33,19 +34,47 @@ const numberOf = ({ name }: KeptFolder): number => Number(name.slice(name.indexO
 export const describeFolder = ({ paths, sizeBytes }: KeptFolder): string =>
   `${paths.join(' and ')} (${sizeText(sizeBytes)})`;
 
+const listRemovable = (folders: readonly KeptFolder[]): readonly KeptFolder[] =>
+  listWithPrefix(folders, MEMBER_PREFIX).filter(({ isLinked }) => isLinked !== true);
+
+/** Says what a user could remove from a full disk, in sentences without the last full stop. */
+export function describeRemovable(folders: readonly KeptFolder[]): string {
+  const standalone = listWithPrefix(folders, STANDALONE_PREFIX).filter(
+    ({ isLinked }) => isLinked !== true,
+  );
+  const removable = listRemovable(folders);
+  const sentences = [
+    'To free space, remove old snapshots and logs with autopurge.purgeInterval or zkCleanup.sh',
+  ];
+  if (removable.length > 0)
+    sentences.push(`You can also remove the old histories in ${describeSome(removable)}`);
+  if (standalone.length > 0)
+    sentences.push(
+      `A standalone server's old data, which you can move elsewhere, is in ${describeSome(standalone)}`,
+    );
+  return sentences.join('. ');
+}
+
+function describeSome(folders: readonly KeptFolder[]): string {
+  const named = folders.slice(0, MAX_NAMED_COUNT).map(describeFolder).join(', ');
+  const rest = folders.slice(MAX_NAMED_COUNT);
+  const restBytes = rest.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  return rest.length === 0 ? named : `${named} and ${rest.length} more (${sizeText(restBytes)})`;
+}
+
 /** The log analyser parses these messages in `src/inspect/logs`. */
 export function warnOfFolder({ probe }: Ports, folder: string, message: string): void {
   if (probe.watches('peer')) probe.emit({ topic: 'peer', type: 'warning', message, folder });
 }
 
 /**
- * Removes the folders that have expired, and then the oldest ones until a snapshot of
- * `snapshotBytes` fits. The server does not need them, so a failure is only a warning.
+ * Removes the folders that have expired, and then the oldest ones until there is the
+ * `needed` space. The server does not need them, so a failure is only a warning.
  */
 export function purgeKeptFolders(
   ports: Ports,
   kept: KeptFolders,
-  snapshotBytes: number,
+  needed: NeededSpace,
   done: () => void,
 ): void {
   const fail = (message: string): void => {
@@ -53,8 +82,7 @@ export function purgeKeptFolders(
     done();
   };
   const purge = (folders: readonly KeptFolder[]): void => {
-    const [oldest] = folders;
-    if (oldest === undefined) return done();
+    if (folders.length === 0) return done();
     const remove = (folder: KeptFolder, reason: string): void =>
       kept.change({ kind: 'remove', folder: folder.name }, (removed) => {
         const message = removed.ok
@@ -66,13 +94,14 @@ export function purgeKeptFolders(
     const nowMs = ports.clock.wallTime();
     const expired = folders.find(({ modifiedMs }) => nowMs - modifiedMs >= RETENTION_MS);
     if (expired !== undefined) return remove(expired, 'it is seven days old');
-    kept.hasRoom(snapshotBytes, (room) => {
-      if (!room.ok) fail(room.error.message);
-      else if (room.value) done();
-      else remove(oldest, 'the disk is full');
+    kept.listInTheWay(needed, (names) => {
+      if (!names.ok) return fail(names.error.message);
+      const oldest = folders.find(({ name }) => names.value.includes(name));
+      if (oldest === undefined) done();
+      else remove(oldest, 'the disk is nearly full');
     });
   };
   kept.list((listed) =>
-    listed.ok ? purge(listWithPrefix(listed.value, MEMBER_PREFIX)) : fail(listed.error.message),
+    listed.ok ? purge(listRemovable(listed.value)) : fail(listed.error.message),
   );
 }

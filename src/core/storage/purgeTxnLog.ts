@@ -69,8 +69,9 @@ function oldestRetained(
     const file = snapshots[index];
     if (file === undefined || foundCount === retainCount) return done({ ok: true, value: found });
     endsWithSeal(disk, file, (ended) => {
-      if (!ended.ok) return done(ended);
-      if (!ended.value) return look(index + 1, found, foundCount);
+      // A clean-up job may have removed it since the listing.
+      if (!ended.ok && ended.error.kind !== 'missing') return done(ended);
+      if (!ended.ok || !ended.value) return look(index + 1, found, foundCount);
       look(index + 1, file, foundCount + 1);
     });
   };

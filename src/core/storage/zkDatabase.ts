@@ -23,6 +23,7 @@ import { purgeTxnLog, type PurgeProgress } from './purgeTxnLog.ts';
 import { installSnapshot } from './snapshotInstallation.ts';
 import { SnapshotStreamLoader } from './snapshotStreamLoader.ts';
 import { SnapshotWriter, type WrittenSnapshot } from './snapshotWriter.ts';
+import { SpaceForecast } from './spaceForecast.ts';
 import {
   isDiskErrorKind,
   type StorageDone,
@@ -77,6 +78,8 @@ export class ZKDatabase {
   readonly #failed: (error: StorageError) => void;
   readonly #writer: TxnLogWriter;
   readonly #exclusive = new ExclusiveTasks();
+  readonly #forecast = new SpaceForecast();
+  #isRoomCheckQueued = false;
   #state: DatabaseState;
   #initialized = false;
   /** Set after a storage failure. Blocks all writes until the next {@link load}. */
@@ -251,6 +254,8 @@ export class ZKDatabase {
     const sizeBytes = this.#writer.append(entryBytes, zxid);
     this.#lastAppendedZxid = zxid;
     this.#unflushedCount++;
+    this.#forecast.logged(sizeBytes);
+    if (this.#forecast.isCheckDue) this.#keepRoom();
     const { probe } = this.#context;
     if (probe.watches('txn')) {
       probe.emit({ topic: 'txn', type: 'appended', zxid, sizeBytes });
@@ -289,6 +294,8 @@ export class ZKDatabase {
   /** Makes the next append start a new file. */
   rollLog(): void {
     this.#writer.roll();
+    this.#forecast.rolled();
+    this.#keepRoom();
   }
 
   /** Size of the current log file. */
@@ -355,10 +362,10 @@ export class ZKDatabase {
       this.flush((flushed) => {
         if (!flushed.ok) return finish(flushed);
         readProposals(this.#context, startZxid, lastApplied, sizeLimitBytes, (result) => {
-          if (result.ok || isDiskErrorKind(result.error.kind))
+          if (result.ok || (isDiskErrorKind(result.error.kind) && result.error.kind !== 'missing'))
             return finish(this.#failOnError(result));
-          // Corruption in old logs is not fatal: the learner can be sent a snapshot instead.
-          this.#emitFailed(result.error);
+          // An old log may be damaged, or a clean-up job has just removed it. The learner can be sent a snapshot instead.
+          if (result.error.kind !== 'missing') this.#emitFailed(result.error);
           finish({ ok: true, value: { kind: 'damaged' } });
         });
       });
@@ -419,7 +426,8 @@ export class ZKDatabase {
         this.#snapshotSizeBytes = received.sizeBytes;
         this.#setState(createDatabaseState(options, treeOptions, received), zxid);
         this.#emitInstalled(received, zxid, installed.value);
-        finish(SUCCESS);
+        this.#noteCompression();
+        this.#makeRoom(() => finish(SUCCESS));
       });
     });
   }
@@ -481,6 +489,8 @@ export class ZKDatabase {
 
   #snapshotTaken(written: WrittenSnapshot, zxid: Zxid, startMs: number): void {
     this.#snapshotSizeBytes = written.sizeBytes;
+    this.#noteCompression();
+    this.#keepRoom();
     if (zxid > this.#lastDurableZxid) this.#lastDurableZxid = zxid;
     const { clock, probe } = this.#context;
     const tookMs = clock.now() - startMs;
@@ -510,9 +520,31 @@ export class ZKDatabase {
   #purgeKeptFolders<T>(result: StorageResult<T>, done: StorageDone<T>): void {
     const { keeper } = this.#context;
     if (keeper === null) return done(result);
-    this.#exclusively(done, (finish) =>
-      keeper.purge(this.#snapshotSizeBytes, () => finish(result)),
-    );
+    this.#exclusively(done, (finish) => this.#makeRoom(() => finish(result)));
+  }
+
+  #noteCompression(): void {
+    if (this.#context.options.gzipSnapshots)
+      this.#forecast.compressed(this.#snapshotSizeBytes, this.tree);
+  }
+
+  /** Call it in an exclusive task, so that no folder is being filled. */
+  #makeRoom(done: () => void): void {
+    const { keeper } = this.#context;
+    if (keeper === null) return done();
+    keeper.purge(this.#forecast.estimate(this.#snapshotSizeBytes, this.tree), done);
+  }
+
+  /** Purges old histories before they fill the disk, which can happen long before the next periodic purge. */
+  #keepRoom(): void {
+    const { keeper, options } = this.#context;
+    if (keeper === null || options.purgeIntervalHours === 0 || this.#isRoomCheckQueued) return;
+    this.#isRoomCheckQueued = true;
+    this.#exclusive.run((release) => {
+      this.#isRoomCheckQueued = false;
+      if (this.#failure !== null) return release();
+      this.#makeRoom(release);
+    });
   }
 
   #purgeUntilContended(retainCount: number, done: StorageDone<PurgeProgress>): void {

@@ -665,9 +665,10 @@ const TABLE = {
   historyPurgedEarly: {
     kind: 'fullDisk',
     certainty: 'likely',
-    patterns: [/^Purged the old history in .*, because the disk is full$/],
-    title: '{servers} purged old histories early, because the disk was full.',
-    cause: 'There was no room for another snapshot, so autopurge removed superseded-<n> folders.',
+    patterns: [/^Purged the old history in .*, because the disk is (?:nearly )?full$/],
+    title: '{servers} purged old histories early, because the disk was nearly full.',
+    cause:
+      'There was no room for another snapshot and log, so autopurge removed superseded-<n> folders.',
     remedy: 'Free some space, or use a larger disk.',
   },
   historyNotRemoved: {

@@ -2,3 +2,6 @@
 
 export const errorCodeOf = (error: unknown): unknown =>
   typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;
+
+export const isDiskFull = (error: unknown): boolean =>
+  errorCodeOf(error) === 'ENOSPC' || errorCodeOf(error) === 'EDQUOT';

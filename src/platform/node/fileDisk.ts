@@ -18,10 +18,11 @@ import {
   openSync,
   read,
   readdirSync,
+  realpathSync,
   rmSync,
   writeSync,
 } from 'node:fs';
-import { type FileHandle, open, readdir, rm, stat } from 'node:fs/promises';
+import { type FileHandle, lstat, open, readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type {
   Disk,
@@ -33,13 +34,17 @@ import type {
 } from '../../core/ports/disk.ts';
 import { INITIALIZE_FILE } from '../../core/storage/dataDirectory.ts';
 import { setImmediate } from './realTimers.ts';
-import { KeptDirectories } from './keptDirectories.ts';
+import { errorCodeOf, isDiskFull } from './errorCode.ts';
+import { copyStart, KeptDirectories } from './keptDirectories.ts';
+import { adviseOnSpace, VERSION_FOLDER } from './keptSurvey.ts';
 import { renameFile } from './renameFile.ts';
+import { checkLinks, isLink } from './symbolicLinks.ts';
 import { syncFolder } from './syncFolder.ts';
 
 /** ZooKeeper extends a log when less preallocated space than this is left (`FilePadding`). */
 const PADDING_MARGIN_BYTES = 4096;
-const VERSION_FOLDER = 'version-2';
+/** Not named after its log, since ZooKeeper would take `log.1.tmp` for one. */
+const TRUNCATED_COPY = 'truncated.tmp';
 /**
  * Larger files are replaced concurrently with other operations. A smaller one takes about as long
  * as a flush.
@@ -97,21 +102,26 @@ export class FileDisk implements Disk {
   readonly #logFolder: string;
   readonly #kept: KeptDirectories;
   readonly #appended = new Map<string, Appended>();
+  /** The sizes of the logs that were closed, without their padding. */
+  readonly #finishedBytes = new Map<string, number>();
   readonly #operations: Operation[] = [];
   readonly #replacing = new Map<string, Replacing>();
   #working = false;
   /** The first I/O error. The state of the device is unknown from then on, so every later operation fails. */
   #broken: DiskError | null = null;
 
-  /** Creates missing folders. Throws if that is not allowed. */
+  /** Creates missing folders. Throws if that is not allowed, or if a symbolic link dangles. */
   constructor(options: FileDiskOptions) {
     this.#options = options;
     this.#dataFolder = join(options.dataDir, VERSION_FOLDER);
-    this.#logFolder = join(options.dataLogDir, VERSION_FOLDER);
+    const logFolder = join(options.dataLogDir, VERSION_FOLDER);
     mkdirSync(this.#dataFolder, { recursive: true });
-    mkdirSync(this.#logFolder, { recursive: true });
+    mkdirSync(logFolder, { recursive: true });
+    const isShared = realpathSync.native(logFolder) === realpathSync.native(this.#dataFolder);
+    this.#logFolder = isShared ? this.#dataFolder : logFolder;
     accessSync(this.#dataFolder, constants.R_OK | constants.W_OK);
     accessSync(this.#logFolder, constants.R_OK | constants.W_OK);
+    for (const folder of new Set([this.#dataFolder, this.#logFolder])) checkLinks(folder);
     this.#kept = new KeptDirectories(this.#dataFolder, this.#logFolder);
     this.#removeUnfinishedSnapshots();
   }
@@ -166,6 +176,7 @@ export class FileDisk implements Disk {
       this.#writePending();
       if (this.#options.forceSync) await this.#syncAppended();
       await this.#syncNewNames();
+      this.#closeFinished();
     });
   }
 
@@ -173,6 +184,7 @@ export class FileDisk implements Disk {
     this.#enqueue(name, done, async () => {
       this.#writePending();
       this.#closeFile(name);
+      if (isLink(this.#path(name))) return this.#truncateLinked(name, sizeBytes);
       const file = await open(this.#path(name), 'r+');
       try {
         if ((await file.stat()).size > sizeBytes) await file.truncate(sizeBytes);
@@ -206,8 +218,7 @@ export class FileDisk implements Disk {
 
   readonly kept: KeptFolders = {
     list: (done) => this.#enqueueKept(done, () => this.#kept.list()),
-    hasRoom: (snapshotBytes, done) =>
-      this.#enqueueKept(done, () => this.#kept.hasRoom(snapshotBytes)),
+    listInTheWay: (needed, done) => this.#enqueueKept(done, () => this.#kept.listInTheWay(needed)),
     change: (change, done) => {
       // The file must be complete and durable under its old name first.
       if ('name' in change) {
@@ -296,10 +307,32 @@ export class FileDisk implements Disk {
     try {
       return { ok: true, value: await run() };
     } catch (cause) {
-      const error = toDiskError(file, cause instanceof HarmlessFailure ? cause.cause : cause);
+      const error = this.#explain(file, cause instanceof HarmlessFailure ? cause.cause : cause);
       if (error.kind !== 'missing' && !(cause instanceof HarmlessFailure)) this.#broken = error;
       return { ok: false, error };
     }
+  }
+
+  #explain(file: string, cause: unknown): DiskError {
+    const error = toDiskError(file, cause);
+    if (error.kind !== 'full') return error;
+    const { dataDir, dataLogDir } = this.#options;
+    return { ...error, message: `${error.message}. ${adviseOnSpace([dataDir, dataLogDir])}` };
+  }
+
+  /** The target may be a backup or part of an old history, so a shortened copy takes the link's place. */
+  async #truncateLinked(name: string, sizeBytes: number): Promise<void> {
+    const path = this.#path(name);
+    if ((await stat(path)).size <= sizeBytes) return;
+    const copy = join(dirname(path), TRUNCATED_COPY);
+    await rm(copy, { force: true });
+    try {
+      await copyStart(path, copy, sizeBytes);
+      await renameFile(copy, path);
+    } finally {
+      await rm(copy, { force: true });
+    }
+    await this.#syncFolder(name);
   }
 
   #queueAppend(name: string, bytes: Uint8Array): void {
@@ -308,7 +341,7 @@ export class FileDisk implements Disk {
       this.#openForAppend(name).pending.push(bytes);
     } catch (cause) {
       // `append` has no callback, so the next operation reports its error.
-      this.#broken = toDiskError(name, cause);
+      this.#broken = this.#explain(name, cause);
     }
   }
 
@@ -334,7 +367,7 @@ export class FileDisk implements Disk {
     this.#writePending();
     const descriptor = openSync(this.#path(name), 'r');
     try {
-      const sizeBytes = this.#appended.get(name)?.sizeBytes ?? fstatSync(descriptor).size;
+      const sizeBytes = this.#writtenBytes(name) ?? fstatSync(descriptor).size;
       const bytes = new Uint8Array(Math.max(0, Math.min(length, sizeBytes - offset)));
       let filled = 0;
       while (filled < bytes.length) {
@@ -364,7 +397,7 @@ export class FileDisk implements Disk {
     } catch (error) {
       // Frees the space, which others may need on a full disk.
       await rm(temporary, { force: true });
-      const isHarmless = name.startsWith('snapshot.') && toDiskError(name, error).kind === 'full';
+      const isHarmless = name.startsWith('snapshot.') && isDiskFull(error);
       throw isHarmless ? new HarmlessFailure(name, { cause: error }) : error;
     }
     await this.#syncFolder(name);
@@ -374,11 +407,12 @@ export class FileDisk implements Disk {
     const known = this.#appended.get(name);
     if (known !== undefined) return known;
     const descriptor = openSync(this.#path(name), constants.O_RDWR | constants.O_CREAT, 0o644);
-    const sizeBytes = fstatSync(descriptor).size;
+    const allocatedBytes = fstatSync(descriptor).size;
+    const sizeBytes = Math.min(allocatedBytes, this.#writtenBytes(name) ?? Infinity);
     const file: Appended = {
       descriptor,
       sizeBytes,
-      allocatedBytes: sizeBytes,
+      allocatedBytes,
       pending: [],
       dirty: true,
       isNew: sizeBytes === 0,
@@ -437,7 +471,21 @@ export class FileDisk implements Disk {
     }
   }
 
+  /** Closes all logs but the newest. An open file keeps its space even after a clean-up job has deleted it. */
+  #closeFinished(): void {
+    for (const [name, { sizeBytes }] of this.#appended) {
+      if (this.#appended.size === 1) return;
+      this.#closeFile(name);
+      this.#finishedBytes.set(name, sizeBytes);
+    }
+  }
+
+  #writtenBytes(name: string): number | undefined {
+    return this.#appended.get(name)?.sizeBytes ?? this.#finishedBytes.get(name);
+  }
+
   #closeFile(name: string): void {
+    this.#finishedBytes.delete(name);
     const file = this.#appended.get(name);
     if (file === undefined) return;
     closeSync(file.descriptor);
@@ -451,18 +499,33 @@ export class FileDisk implements Disk {
   ): Promise<FileEntry[]> {
     const entries = await readdir(folder, { withFileTypes: true });
     const excluded = new Set([...replacing.keys()].flatMap((name) => [name, temporaryName(name)]));
-    const files = entries.filter((entry) => entry.isFile() && !excluded.has(entry.name));
-    return Promise.all(
-      files.map(async ({ name }) => ({
-        name,
-        sizeBytes: this.#appended.get(name)?.sizeBytes ?? (await stat(join(folder, name))).size,
-      })),
-    );
+    const files = entries
+      .filter((entry) => (entry.isFile() || entry.isSymbolicLink()) && !excluded.has(entry.name))
+      .map(async ({ name }) => {
+        const sizeBytes = this.#writtenBytes(name) ?? (await sizeOf(join(folder, name)));
+        return sizeBytes === null ? [] : { name, sizeBytes };
+      });
+    return (await Promise.all(files)).flat();
   }
 
   /** Syncs the folder that contains the file, which makes its directory entry durable. */
   #syncFolder(name: string): Promise<void> {
     return syncFolder(name.startsWith('log.') ? this.#logFolder : this.#dataFolder);
+  }
+}
+
+/**
+ * Null if it is no file, or a clean-up job has just removed it. A link that has begun to dangle keeps a size, so that a
+ * load fails on it instead of going on without it.
+ */
+async function sizeOf(path: string): Promise<number | null> {
+  try {
+    const stats = await stat(path);
+    return stats.isFile() ? stats.size : null;
+  } catch (error) {
+    if (isLink(path)) return (await lstat(path)).size;
+    if (errorCodeOf(error) === 'ENOENT') return null;
+    throw error;
   }
 }
 

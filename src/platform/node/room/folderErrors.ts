@@ -1,5 +1,7 @@
 /** Explains to the user why a folder cannot hold a server's data. */
 
+import { isDiskFull } from '../errorCode.ts';
+
 const REASONS: Readonly<Record<string, string>> = {
   EROFS: 'is read-only',
   EACCES: 'is not writable',
@@ -16,5 +18,9 @@ export function explainFolderError(folder: string, error: unknown): Error {
   if (!(error instanceof Error)) return new Error(String(error));
   if (!('code' in error)) return error;
   const reason = REASONS[String(error.code)] ?? 'cannot be used';
+  if (isDiskFull(error))
+    return new Error(
+      `${folder} ${reason} (${error.message}). Remove any superseded-<n> folders below it, or choose another folder.`,
+    );
   return new Error(`${folder} ${reason} (${error.message}). Choose another folder.`);
 }

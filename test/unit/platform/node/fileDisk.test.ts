@@ -156,3 +156,12 @@ test('a disk fails at once if it cannot create its folder', () => {
     });
   expect(make).toThrow();
 });
+
+test('a finished log is still listed without its padding', async () => {
+  const disk = open(16 * 1024);
+  for (const name of ['log.1', 'log.2']) disk.append(name, Uint8Array.of(1, 2, 3));
+  await flush(disk);
+  const entries = await new Promise((resolve) => disk.list(resolve));
+  expect(entries).toMatchObject({ value: [{ sizeBytes: 3 }, { sizeBytes: 3 }] });
+  await disk.close();
+});

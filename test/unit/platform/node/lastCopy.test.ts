@@ -1,18 +1,21 @@
 /** A server's files survive a leader's TRUNC or SNAP, and a full disk does not keep it from starting. */
 
 import {
+  linkSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   renameSync,
   rmSync,
   statSync,
+  symlinkSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { open, rename, statfs } from 'node:fs/promises';
+import { open, rename, stat as statFile, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { makePeerConfig } from '../../../../src/core/config/makePeerConfig.ts';
 import type { Disk } from '../../../../src/core/ports/disk.ts';
@@ -52,9 +55,9 @@ const probe = {
   emit: (event: ProbeEvent) => void (event.type === 'warning' && warnings.push(event.message)),
 };
 
-function openDisk(below = ''): FileDisk {
+function openDisk(below = '', preAllocSizeBytes = 8192): FileDisk {
   const [dataDir = '', dataLogDir = ''] = ['data', 'logs'].map((name) => join(root, name, below));
-  const disk = new FileDisk({ dataDir, dataLogDir, preAllocSizeBytes: 8192, forceSync: false });
+  const disk = new FileDisk({ dataDir, dataLogDir, preAllocSizeBytes, forceSync: false });
   onTestFinished(() => disk.close());
   return disk;
 }
@@ -265,6 +268,71 @@ it('a folder with moved files stays if the leader’s snapshot is deleted by han
   expect(list('data', 'superseded-1', 'version-2')).toEqual(['snapshot.100000002']);
 });
 
+/** Leaves a relative symbolic link in its place. */
+function moveAndLink(from: string, to: string): void {
+  renameSync(join(root, from), join(root, to));
+  symlinkSync(relative(dirname(from), to), join(root, from));
+}
+
+describe('linked logs and snapshots', () => {
+  async function writeLinked(logCount = 2) {
+    const written = await writeHistory(1, logCount);
+    mkdirSync(join(root, 'moved'));
+    for (const folder of ['data/version-2', 'logs/version-2'])
+      for (const name of list(folder)) moveAndLink(join(folder, name), join('moved', name));
+    return written;
+  }
+  const readTargets = () =>
+    list('moved').map((name) => readFileSync(join(root, 'moved', name), 'hex'));
+
+  it('are read as their targets', async () => {
+    const written = await writeLinked();
+    expect(zxidsIn(await load())).toEqual(written);
+  });
+
+  it.each(['log.100000003', 'snapshot.100000002'])(
+    'prevent a start if %s dangles',
+    async (name) => {
+      await writeLinked();
+      const opened = openDisk();
+      rmSync(join(root, 'moved', name));
+      expect(() => openDisk()).toThrow(`${name} is a symbolic link to`);
+      await expect(load(opened)).rejects.toThrow(name);
+    },
+  );
+
+  it.each([
+    ['SNAP', 0, (db: ZKDatabase) => install(db, 1, 2)],
+    ['TRUNC', 3, (db: ZKDatabase) => truncate(db, 1, 3)],
+  ])(
+    'keep their targets through a %s, and open in the old history',
+    async (_sync, leftCount, synchronize) => {
+      const written = await writeLinked();
+      const before = readTargets();
+      await synchronize(await load());
+      expect(zxidsIn(await load())).toHaveLength(leftCount);
+      expect(await loadKept('superseded-1')).toEqual(written);
+      expect(readTargets()).toEqual(before);
+    },
+  );
+
+  it('lose only their links in a purge', async () => {
+    await writeLinked(6);
+    const [db, before] = [await load(), readTargets()];
+    await call((done) => db.purge(3, done));
+    expect(list('data', 'version-2')).toHaveLength(3);
+    expect(readTargets()).toEqual(before);
+  });
+
+  it('include a dataLogDir that is dataDir under another name', async () => {
+    mkdirSync(join(root, 'data'));
+    symlinkSync('data', join(root, 'logs'));
+    const written = await writeHistory(1);
+    await install(await load(), 2);
+    expect(await loadKept('superseded-1')).toEqual(written);
+  });
+});
+
 describe('autopurge', () => {
   const DAY_MS = 24 * 3_600_000;
 
@@ -272,6 +340,7 @@ describe('autopurge', () => {
     for (const [name, days] of Object.entries(ageDays)) {
       for (const directory of ['data', 'logs']) {
         mkdirSync(join(root, directory, name, 'version-2'), { recursive: true });
+        writeFileSync(join(root, directory, name, 'version-2', 'data'), 'old');
         const time = new Date(Date.now() - days * DAY_MS);
         utimesSync(join(root, directory, name), time, time);
       }
@@ -305,9 +374,98 @@ describe('autopurge', () => {
     await purge();
     expect(list('data')).toEqual(['replaced-1', 'superseded-11', 'version-2']);
     expect(warnings).toEqual(
-      [9, 10].map((number) => expect.stringMatching(`superseded-${number} .*disk is full$`)),
+      [9, 10].map((number) => expect.stringMatching(`superseded-${number} .*disk is nearly full$`)),
     );
   });
+
+  const MIB = 1024 * 1024;
+
+  function leaveFree(sizeBytes: number): void {
+    vi.mocked(statfs).mockImplementation(async (path) =>
+      Object.assign(await real.statfs(path), { bsize: 1024, bavail: sizeBytes / 1024 }),
+    );
+  }
+
+  /** This waits for the checks of the space that are under way. */
+  const settle = (db: ZKDatabase) => call((done) => db.proposalsFromTxnLog(z(0, 0), -1, done));
+
+  it.each([
+    ['a log roll', (db: ZKDatabase) => db.rollLog()],
+    ['a snapshot', (db: ZKDatabase) => call((done) => db.takeSnapshot(done))],
+  ])('makes room at %s', async (_what, act) => {
+    const db = await load();
+    await settle(db);
+    makeFolders({ 'superseded-1': 2, 'superseded-2': 1 });
+    fillDiskUntilRemoved('superseded-1');
+    await act(db);
+    await settle(db);
+    expect(list('data')).toEqual(['superseded-2', 'version-2']);
+  });
+
+  it('makes room for what a log really holds while it grows, and not for its padding', async () => {
+    const db = await load(openDisk('', 64 * MIB));
+    makeFolders({ 'superseded-1': 1 });
+    leaveFree(5 * MIB);
+    const isKept: boolean[] = [];
+    for (let count = 1; count <= 6; count++) {
+      db.append(new Uint8Array(MIB), z(0, count));
+      await settle(db);
+      isKept.push(list('data').includes('superseded-1'));
+    }
+    expect(isKept).toEqual([true, true, true, true, false, false]);
+  });
+
+  it('leaves a folder whose removal frees nothing', async () => {
+    await writeHistory(1);
+    mkdirSync(join(root, 'data/superseded-1/version-2'), { recursive: true });
+    linkSync(
+      join(root, 'data/version-2/snapshot.0'),
+      join(root, 'data/superseded-1/version-2/snapshot.0'),
+    );
+    makeFolders({ 'superseded-2': 1 });
+    leaveFree(0);
+    await purge();
+    expect(list('data')).toEqual(['superseded-1', 'version-2']);
+  });
+
+  it('is named, with the folders that could go, when a full disk stops the server', async () => {
+    const db = await load(openDisk(), 0);
+    makeFolders({ 'superseded-1': 1, 'replaced-1': 1 });
+    vi.mocked(open).mockRejectedValueOnce(Object.assign(new Error('no space'), { code: 'ENOSPC' }));
+    await expect(call((done) => db.takeSnapshot(done))).rejects.toThrow(
+      /^no space.*autopurge.*remove the old histories in .*superseded-1 .*move elsewhere.*replaced-1/,
+    );
+  });
+
+  it('goes on if a clean-up job removes a file while it is listed', async () => {
+    const db = await load();
+    vi.mocked(statFile).mockRejectedValueOnce(Object.assign(new Error('gone'), { code: 'ENOENT' }));
+    expect(await call((done) => db.purge(3, done))).toEqual([]);
+  });
+
+  it('leaves a folder to whose files the data directory links', async () => {
+    const written = await writeHistory(1);
+    makeFolders({ 'superseded-1': 99 });
+    moveAndLink('logs/version-2/log.100000003', 'logs/superseded-1/version-2/log.100000003');
+    await purge();
+    expect(zxidsIn(await load())).toEqual(written);
+  });
+
+  it.each(['superseded-1', 'superseded-1/version-2'])(
+    'and a SNAP leave a linked %s alone',
+    async (folder) => {
+      const written = await writeHistory(1);
+      await install(await load(), 2);
+      for (const directory of ['data', 'logs'])
+        moveAndLink(join(directory, folder), `moved-${directory}`);
+      await install(await load(openDisk(), 0), 3);
+      expect(list('data')).toContain('superseded-2');
+      leaveFree(0);
+      await purge();
+      expect(list('data')).toEqual(['superseded-1', 'version-2']);
+      expect(await loadKept('superseded-1')).toEqual(written);
+    },
+  );
 
   it.each([
     [1, []],
