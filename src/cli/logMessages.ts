@@ -43,6 +43,10 @@ export function logMessagesFor(event: ProbeEvent, self: Sid): readonly LogMessag
     case 'room':
       return roomMessages(event);
     case 'session':
+      if (event.type === 'reattached' && !event.valid) {
+        const text = `A client cannot resume session ${sessionIdToString(event.sessionId)}, which has probably expired`;
+        return info('ZooKeeperServer', text);
+      }
       if (event.type !== 'expired') return [];
       return info(
         'SessionTrackerImpl',

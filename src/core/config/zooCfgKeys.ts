@@ -154,7 +154,7 @@ export const KEYS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ['maxBatchSize', GROUP_COMMIT],
   ['maxWriteQueuePollTime', GROUP_COMMIT],
   ['txnLogSizeLimitInKb', 'the log rolls over only when a snapshot is taken'],
-  ['fsync.warningthresholdms', 'every flush is reported as an event with its duration'],
+  ['fsync.warningthresholdms', 'the threshold is always one second'],
   ['closeSessionTxn.enabled', 'closeSession transactions always list their ephemeral nodes'],
   [
     'observerMaster.sizeLimit',

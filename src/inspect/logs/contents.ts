@@ -3,6 +3,7 @@
 import { errorMessage } from '../../core/base/errors.ts';
 import { joinChunks } from '../../core/storage/gzipReader.ts';
 import { chunksOf, gunzip, GzipError, isGzip } from './gunzip.ts';
+import { isLog } from '../data/directoryFiles.ts';
 import { openZip, ZIP_LIMITS, type ZippedFile } from '../data/zipArchive.ts';
 
 /** Maximum unpacked size of all files together. Reading that much takes a few minutes. */
@@ -49,7 +50,8 @@ export async function unpackInputFiles(
 ): Promise<readonly UnpackedInput[]> {
   let nestedBytes = 0;
   let totalBytes = sizeOf(files);
-  const maxNestedBytes = totalBytes + MAX_NESTED_GROWTH_BYTES;
+  const maxNestedBytes =
+    files.reduce((sum, { content }) => sum + content.size, 0) + MAX_NESTED_GROWTH_BYTES;
   const all: UnpackedInput[] = [];
   async function add(inputs: readonly InputFile[], depth: number): Promise<void> {
     if (totalBytes > MAX_READ_BYTES) throw tooLargeError();
@@ -66,20 +68,25 @@ export async function unpackInputFiles(
           `${path} exceeds the limit for zips within zips. Unpack the outer one first.`,
         );
       const entries = await entriesOf({ path, content });
-      totalBytes += sizeOf(entries) - content.size;
+      totalBytes += sizeOf(entries) - sizeOf([{ path, content }]);
       await add(entries, depth + 1);
     }
   }
   await add(files, 1);
   for (const input of all) {
-    if (input.isGzip) totalBytes += (await estimateGunzippedBytes(input.bytes)) - input.bytes.size;
+    if (input.isGzip && !mayBePadded(input))
+      totalBytes += (await estimateGunzippedBytes(input.bytes)) - input.bytes.size;
     if (totalBytes > MAX_READ_BYTES) throw tooLargeError();
   }
   return all;
 }
 
+/** A transaction log is mostly padding, so only reading it shows how much of it counts. */
+const mayBePadded = ({ path }: { readonly path: string }): boolean =>
+  isLog(path.replace(/\.gz$/i, ''));
+
 const sizeOf = (files: readonly InputFile[]): number =>
-  files.reduce((sum, { content }) => sum + content.size, 0);
+  files.reduce((sum, file) => sum + (mayBePadded(file) ? 0 : file.content.size), 0);
 
 export const tooLargeError = (): Error =>
   new Error(

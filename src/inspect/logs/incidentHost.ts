@@ -66,8 +66,8 @@ export class IncidentHost implements IncidentAnalyzer {
         doneBytes += bytes;
         progress(doneBytes, totalBytes);
       });
-      readBytes += read.sizeBytes;
       const isTransactionLog = read.parsed?.kind === 'data' && read.parsed.isLog;
+      if (!isTransactionLog) readBytes += read.sizeBytes;
       const problem = isTransactionLog ? await transactionLogs.add(content) : read.problem;
       scanned.push({ ...read, problem });
     }

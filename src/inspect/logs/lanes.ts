@@ -141,12 +141,25 @@ function laneOf(
  */
 function myidOf(part: LogPart, all: readonly LogPart[]): number | null {
   if (part.chosenMyid !== null) return part.chosenMyid;
+  if (part.source.myid === 0 && !Number.isNaN(standaloneStartMs(part)))
+    return findLaterMyid(part, all) ?? 0;
   if (part.source.myid !== null) return part.source.myid;
   const stem = stemOf(part);
   const piece = all.find(
     (other) => stemOf(other) === stem && (other.chosenMyid ?? other.source.myid) !== null,
   );
   return piece?.chosenMyid ?? piece?.source.myid ?? null;
+}
+
+/** A standalone server without a myid calls itself 0. A later file of its log may have the id that it was given. */
+function findLaterMyid(part: LogPart, all: readonly LogPart[]): number | undefined {
+  const later = all.filter(
+    (other) => stemOf(other) === stemOf(part) && other.source.firstMs >= part.source.lastMs,
+  );
+  const myids = new Set(
+    later.flatMap(({ source: { myid } }) => (myid === null || myid === 0 ? [] : myid)),
+  );
+  return myids.size === 1 ? [...myids][0] : undefined;
 }
 
 /** zkServer.sh saves the console output as `zookeeper.out`, or under the name of the log, in the log's folder. */

@@ -54,9 +54,9 @@ const MAX_JOINED_CHARACTERS = 256 * 1024;
  * origin.
  */
 const MAX_ORIGIN_COUNT = 200;
-/** Matches uncaught errors, which the JVM prints without a timestamp or a level. */
+/** Matches uncaught errors, which the JVM and Node print without a timestamp or a level. */
 const UNCAUGHT =
-  /^(?:Exception in thread "(.*?)" |Terminating due to |(?=java\.lang\.OutOfMemoryError))/;
+  /^(?:Exception in thread "(.*?)" |Terminating due to |FATAL ERROR: (?=.* out of memory)|(?=java\.lang\.OutOfMemoryError))/;
 
 const EXCEPTION = /^(?:Caused by: )?(?:[\w$]+\.)*[\w$]*(?:Exception|Error)(?::|$)/;
 /** The lines of one stack trace are logged within this time. */

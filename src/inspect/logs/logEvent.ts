@@ -34,7 +34,8 @@ export const SETTINGS = ['tickTime', 'initLimit', 'syncLimit'] as const;
 export type Setting = (typeof SETTINGS)[number];
 
 type StartEvent =
-  | { readonly type: 'started'; readonly isStandalone?: true }
+  /** `logsShutdown`: it is Tabkeeper, whose log ends with `shutDown` unless it still runs or was killed. */
+  | { readonly type: 'started'; readonly isStandalone?: true; readonly logsShutdown?: true }
   | { readonly type: 'version'; readonly version: string }
   | { readonly type: 'host'; readonly host: string }
   /** The server bound its election address. */
@@ -99,7 +100,14 @@ type SyncEvent =
       readonly learner: Sid | null;
       readonly zxid: Zxid;
     }
-  | { readonly type: 'syncReceived'; readonly sync: SyncKind; readonly zxid: Zxid | null }
+  /** `logsChanges`: Tabkeeper logs another line when the synchronization changes its files. */
+  | {
+      readonly type: 'syncReceived';
+      readonly sync: SyncKind;
+      readonly zxid: Zxid | null;
+      readonly logsChanges?: true;
+    }
+  | { readonly type: 'truncated' }
   | { readonly type: 'newLeader' }
   | { readonly type: 'upToDate' }
   | { readonly type: 'established'; readonly supporters: readonly Sid[]; readonly zxid: Zxid };

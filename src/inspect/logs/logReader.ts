@@ -70,6 +70,7 @@ const MAX_SEARCHED_ENTRIES = 20_000;
 const MYID =
   /\b(?:my[iI]d[=:] ?|[Mm]y id = +|SyncThread:|CommitProcessor:|RequestProcessor:|ProcessThread\(sid:)(\d{1,19})\b|^(\d{1,19}) is accepting connections now|^Have smaller server identifier, so dropping the connection: \(\d+, (\d{1,19})\)/;
 const SERVER_START = /^Starting (?:quorum peer|server$)/;
+const MEMBER_START = /^(?:Starting quorum peer|LOOKING$)/;
 /** Maximum number of GC pauses buffered between two entries. A file with more is a GC log. */
 const MAX_PENDING_PAUSES = 1_000;
 /** Threads log slightly out of order, but not by this much. */
@@ -201,6 +202,8 @@ class SourceReader {
   #firstMs = Infinity;
   #lastMs = -Infinity;
   #isZoned = false;
+  /** The id in the last line that started a member of an ensemble. */
+  #memberMyid: LoggedId | null = null;
   #entryCount = 0;
 
   constructor(from: string) {
@@ -319,6 +322,11 @@ class SourceReader {
   #noteMyid(entry: LogEntry): void {
     const isSearching = this.#entryCount <= MAX_SEARCHED_ENTRIES || this.#myids.size === 0;
     const named = isSearching ? findMyid(entry) : entry.myid;
+    if (named !== null && MEMBER_START.test(entry.message)) {
+      // A standalone server without a myid calls itself 0, and gets its id when it joins an ensemble.
+      if (this.#memberMyid === null && named !== 0) this.#myids.delete(0);
+      this.#memberMyid = named;
+    }
     if (named !== null) this.#myids.set(named, (this.#myids.get(named) ?? 0) + 1);
   }
 }

@@ -37,7 +37,13 @@ const LEARNER_CLOSED = /closing socket to learner (?<learner>\d+)/;
 /** Patterns by the first word of the message. Most lines start with none of these words, so they cost one look-up. */
 const PATTERNS: Readonly<Record<string, readonly Pattern[]>> = {
   Starting: [
-    { text: /^Starting quorum peer/, read: () => ({ type: 'started' }) },
+    {
+      text: /^Starting quorum peer/,
+      read: (_, { logger }) => ({
+        type: 'started',
+        ...(logger === 'tabkeeper' && { logsShutdown: true }),
+      }),
+    },
     { text: /^Starting server$/, read: () => ({ type: 'started', isStandalone: true }) },
   ],
   Server: [
@@ -201,6 +207,19 @@ const PATTERNS: Readonly<Record<string, readonly Pattern[]>> = {
       read: ({ to }) => ({ type: 'syncReceived', sync: 'TRUNC', zxid: zxidOf(to) }),
     },
   ],
+  // These two are Tabkeeper's own.
+  Receiving: [
+    {
+      text: /^Receiving (?<sync>TRUNC|SNAP) .* zxid (?<to>0x[0-9a-f]+)$/,
+      read: ({ sync, to }) => ({
+        type: 'syncReceived',
+        sync: sync === 'SNAP' ? 'SNAP' : 'TRUNC',
+        zxid: zxidOf(to),
+        logsChanges: true,
+      }),
+    },
+  ],
+  Truncated: [{ text: /^Truncated the log to zxid /, read: () => ({ type: 'truncated' }) }],
   Learner: [
     { text: /^Learner received NEWLEADER message/, read: () => ({ type: 'newLeader' }) },
     { text: /^Learner received UPTODATE message/, read: () => ({ type: 'upToDate' }) },
@@ -417,7 +436,7 @@ const EXHAUSTED: readonly Pattern[] = [
     read: ({ kind, message = '' }) => ({ type: 'diskFailed', isFull: kind === 'full', message }),
   },
   {
-    text: /OutOfMemoryError:? ?(?<message>.*)/,
+    text: /(?:OutOfMemoryError:? ?|(?=JavaScript heap out of memory))(?<message>.*)/,
     read: ({ message = '' }) => ({ type: 'outOfMemory', message }),
   },
 ];

@@ -256,6 +256,7 @@ class ServerReplay {
         return event.isFatal
           ? [{ topic: 'peer', type: 'stopped', cause: 'told', reason: event.reason }]
           : [logged('step', `Reported a failure: ${event.reason}.`)];
+      case 'truncated':
       case 'historyKept':
         return [logged('step', `Kept its old files in ${event.folders}.`)];
       case 'clientRefused':

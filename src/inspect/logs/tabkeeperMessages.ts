@@ -105,11 +105,6 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
     }),
   ],
   [/^Receiving DIFF .* zxid (0x\w+)$/, (zxid) => `Getting a diff from the leader ${zxid}`],
-  [/^Receiving SNAP .* zxid (0x\w+)$/, (zxid) => `Getting a snapshot from leader ${zxid}`],
-  [
-    /^Receiving TRUNC .* zxid (0x\w+)$/,
-    (zxid) => `Truncating log to get in sync with the leader ${zxid}`,
-  ],
   [
     /^Epoch (\d+) is established with servers? ([\d, ]+)$/,
     (epoch, supporters) =>
@@ -157,6 +152,10 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
     /^Stepping down: .*\(waiting for .* took more than /,
     () => 'Shutdown called. For the reason Timeout while waiting for epoch from quorum',
   ],
+  [
+    /^Stepping down: the zxid counter is exhausted/,
+    () => 'Shutdown called. For the reason zxid lower 32 bits have rolled over',
+  ],
   [/^Stepping down: (.*)/, (reason) => `Shutdown called. For the reason ${reason}`],
   [
     /^Session (0x\w+) expired after (\d+) ms /,
@@ -184,6 +183,14 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
   [
     /^Refused a client at (\S+): it has seen newer data/,
     (client) => `Refusing session request for client /${client} as it has seen zxid ahead of ours`,
+  ],
+  [
+    /^Flushing the transaction log took (\d+) ms/,
+    (tookMs) => `fsync-ing the write ahead log in SyncThread took ${tookMs}ms`,
+  ],
+  [
+    /^A client cannot resume session (0x\w+)/,
+    (id) => `Invalid session ${id} for client unknown, probably expired`,
   ],
   [/^quota of (.*)/, (rest) => `Quota exceeded: ${rest}`],
   [

@@ -2,31 +2,51 @@
 
 import { joinChunks } from '../../core/storage/gzipReader.ts';
 import type { NamedBytes } from '../data/dataFiles.ts';
-import { isLog, withoutPadding } from '../data/directoryFiles.ts';
-import { streamContent, type UnpackedInput } from './contents.ts';
+import { isLog, SMALLEST_LOG_BYTES, withoutPadding } from '../data/directoryFiles.ts';
+import { MAX_READ_BYTES, streamContent, type UnpackedInput } from './contents.ts';
 import { GzipError } from './gunzip.ts';
 
-/** The limit for one file, and for all of them without their preallocated padding. */
+/** The limit for all files together, without their preallocated padding. */
 const MAX_LOG_BYTES = 256 * 1024 ** 2;
 const TOO_LARGE = `It was not read, because the transaction logs exceed ${MAX_LOG_BYTES / 1024 ** 2} MiB. Leave out those of other days.`;
+
+/** A record has a checksum, a length, its payload and an end mark. */
+const [CHECKSUM_BYTES, LENGTH_BYTES, END_MARK_BYTES] = [8, 4, 1];
+
+/** Follows the records to one of length 0. A run of zeros proves nothing, since it may be a znode's data. */
+function reachesPadding(start: Uint8Array): boolean {
+  const view = new DataView(start.buffer, start.byteOffset, start.length);
+  for (let at = SMALLEST_LOG_BYTES + CHECKSUM_BYTES; at + LENGTH_BYTES <= start.length;) {
+    const payloadBytes = view.getUint32(at);
+    if (payloadBytes === 0) return true;
+    at += LENGTH_BYTES + payloadBytes + END_MARK_BYTES + CHECKSUM_BYTES;
+  }
+  return false;
+}
 
 export class TransactionLogs {
   readonly files: NamedBytes[] = [];
   #keptBytes = 0;
+  #readBytes = 0;
 
   /** Returns why the file could not be read in full, or null. */
   async add(content: UnpackedInput): Promise<string | null> {
     const path = content.path.replace(/\.gz$/i, '');
     if (!isLog(path)) return 'It was not read, because a transaction log must be named log.<zxid>.';
-    if (Math.max(content.bytes.size, this.#keptBytes) > MAX_LOG_BYTES) return TOO_LARGE;
+    if (this.#keptBytes > MAX_LOG_BYTES || this.#readBytes > MAX_READ_BYTES) return TOO_LARGE;
     const chunks: Uint8Array[] = [];
     let sizeBytes = 0;
+    let checkedBytes = 0;
     let problem: string | null = null;
     try {
       for await (const chunk of streamContent(content)) {
         sizeBytes += chunk.length;
-        if (sizeBytes > MAX_LOG_BYTES) return TOO_LARGE;
+        this.#readBytes += chunk.length;
         chunks.push(chunk);
+        if (sizeBytes < Math.min(2 * checkedBytes, MAX_LOG_BYTES)) continue;
+        checkedBytes = sizeBytes;
+        if (reachesPadding(joinChunks(chunks, sizeBytes))) break;
+        if (sizeBytes > MAX_LOG_BYTES) return TOO_LARGE;
       }
     } catch (error) {
       if (!(error instanceof GzipError)) throw error;

@@ -52,6 +52,8 @@ const TRUNCATED_COPY = 'truncated.tmp';
 const LARGE_FILE_BYTES = 1024 * 1024;
 /** A large file is synced whenever this much of it is unsynced. */
 const SYNC_STEP_BYTES = 8 * 1024 * 1024;
+/** ZooKeeper's default for `fsync.warningthresholdms`. */
+const SLOW_FLUSH_MS = 1_000;
 
 export interface FileDiskOptions {
   readonly dataDir: string;
@@ -63,6 +65,8 @@ export interface FileDiskOptions {
   readonly preAllocSizeBytes: number;
   /** If false, flushes do not wait for the device (`forceSync=no`), so a power cut may lose acknowledged writes. */
   readonly forceSync: boolean;
+  /** Gets a warning for each slow flush. */
+  readonly flushWasSlow?: (message: string) => void;
   readonly logCreated?: (name: string) => void;
 }
 
@@ -173,10 +177,14 @@ export class FileDisk implements Disk {
       // Socket writes were scheduled earlier for the end of this event loop turn, so messages that
       // other servers are waiting for go out before the flush.
       await endOfTurn();
+      const startMs = performance.now();
       this.#writePending();
       if (this.#options.forceSync) await this.#syncAppended();
       await this.#syncNewNames();
       this.#closeFinished();
+      const tookMs = Math.round(performance.now() - startMs);
+      if (tookMs > SLOW_FLUSH_MS)
+        this.#options.flushWasSlow?.(`Flushing the transaction log took ${tookMs} ms`);
     });
   }
 

@@ -4,8 +4,9 @@ import { describe, expect, test } from 'vitest';
 import { jsonReport } from '../../../src/cli/diagnoseReport.ts';
 import { LogProbe, logStart } from '../../../src/cli/serverLog.ts';
 import { isDistributed } from '../../../src/core/config/makePeerConfig.ts';
+import { CreateMode } from '../../../src/core/wire/createModes.ts';
 import { type Sid, sid as sidOf } from '../../../src/core/wire/ids.ts';
-import type { Finding } from '../../../src/inspect/logs/incident.ts';
+import type { CauseKind, Finding, IncidentInputFile } from '../../../src/inspect/logs/incident.ts';
 import { IncidentHost } from '../../../src/inspect/logs/incidentHost.ts';
 import { SimRandom } from '../../../src/platform/sim/simRandom.ts';
 import { SERVER_TOPICS } from '../../../src/platform/sim/simWorld.ts';
@@ -50,7 +51,7 @@ class LoggedEnsemble extends ScriptedEnsemble {
       };
       const config = this.configOf(sid);
       logStart(isDistributed(config) ? config : { ...config, sid: null }, output);
-      this.#probes.set(sid, new LogProbe(sid, () => {}, output));
+      this.#probes.set(sid, new LogProbe(isDistributed(config) ? sid : sidOf(0), () => {}, output));
       super.start(sid);
     }
   }
@@ -58,12 +59,13 @@ class LoggedEnsemble extends ScriptedEnsemble {
   analyse(
     sids: readonly number[] = [...this.logs.keys()].map(Number),
     edit = (text: string) => text,
+    others: readonly IncidentInputFile[] = [],
   ) {
     const files = sids.map((sid) => ({
       path: `zk${sid}.log`,
       content: new Blob([edit(`${this.logs.get(sidOf(sid))?.join('\n')}\n`)]),
     }));
-    return new IncidentHost().read(files, () => {});
+    return new IncidentHost().read([...files, ...others], () => {});
   }
 
   async finding(sids?: readonly number[]): Promise<Finding> {
@@ -292,6 +294,141 @@ test.each([
   ensemble.start(3);
   await ensemble.untilServing();
   expect((await ensemble.finding()).summary).toMatch(/^No trouble found: [^.]*\.$/);
+  const rotated = (ensemble.logs.get(sidOf(1)) ?? [])
+    .join('\n')
+    .split(/(?<=Stopped on request\n)/)
+    .map((text, at) => ({ path: `zk.log.${2 - at}`, content: new Blob([text]) }));
+  const { files } = await new IncidentHost().read(rotated, () => {});
+  expect(files.map(({ server }) => server)).toEqual([1, 1]);
+});
+
+test.each([
+  ['crash', 'cannotTell'],
+  ['stop', 'nothingWrong'],
+] as const)('a %s of two leaders in a row gives %s', async (how, outcome) => {
+  const ensemble = await healthy();
+  for (let round = 0; round < 2; round++) {
+    await ensemble[how](await ensemble.untilQuorum());
+    await ensemble.simulation.sleep(2_000);
+  }
+  expect((await ensemble.finding()).summary).toContain('end with no server serving');
+  await stopAll(ensemble);
+  expect((await ensemble.finding()).outcome).toBe(outcome);
+});
+
+test.each(MISTAKES)(
+  'after %s, writes are not called lost while their files are intact',
+  async (mistake) => {
+    const ensemble = new LoggedEnsemble(ensembleSizeFor(mistake));
+    await makeMistake(ensemble, mistake, { writeCount: 1, electionCount: 1 });
+    const kept = new SimKeptFolders(ensemble.machine(1).disk);
+    kept.failing = 'create';
+    ensemble.start(1);
+    await ensemble.simulation.sleep(10_000);
+    const before = await ensemble.finding([1]);
+    expect(alarmsIn(before)).toEqual([]);
+    expect(before.causes.map(({ text }) => text).join()).toContain(
+      'still in this server’s version-2',
+    );
+    kept.failing = null;
+    ensemble.crash(1);
+    ensemble.start(1);
+    await ensemble.untilServing();
+    const after = await ensemble.finding([1]);
+    expect(alarmsIn(after)).toEqual(['lostData']);
+    expect(after.causes.map(({ text }) => text).join()).not.toContain('still in');
+  },
+);
+
+describe('the logs of our own servers show', () => {
+  type Script = (
+    ensemble: LoggedEnsemble,
+    sleep: (durationMs: number) => Promise<unknown>,
+  ) => Promise<void>;
+  const pause =
+    (sid: number): Script =>
+    async (ensemble, sleep) => {
+      ensemble.machine(sid).freeze();
+      await sleep(30_000);
+      ensemble.machine(sid).thaw();
+    };
+  const cut =
+    (sid: number): Script =>
+    async (ensemble, sleep) => {
+      ensemble.partition(
+        [sid],
+        [1, 2, 3].filter((other) => other !== sid),
+      );
+      await sleep(30_000);
+      ensemble.heal();
+    };
+
+  test.each<[CauseKind, Script]>([
+    ['pause', pause(1)],
+    ['pause', pause(3)],
+    ['cutLink', cut(1)],
+    ['cutLink', cut(3)],
+    [
+      'overlappingRestarts',
+      async (ensemble, sleep) => {
+        for (const sid of [1, 2]) await ensemble.stop(sid);
+        await sleep(20_000);
+        ensemble.start(1, 2);
+      },
+    ],
+    [
+      'restartLoop',
+      async (ensemble, sleep) => {
+        for (let count = 0; count < 6; count++) {
+          ensemble.crash(1);
+          await sleep(5_000);
+          ensemble.start(1);
+          await sleep(10_000);
+        }
+      },
+    ],
+    ['stoppedServer', async (ensemble) => ensemble.crash(1)],
+    ['stoppedServer', async (ensemble) => ensemble.crash(3)],
+    [
+      'noQuorum',
+      async (ensemble, sleep) => {
+        ensemble.partition([1], [2]);
+        ensemble.crash(3);
+        await sleep(300_000);
+      },
+    ],
+  ])('the cause %s (%#)', async (kind, script) => {
+    const ensemble = await healthy();
+    const sleep = (durationMs: number) => ensemble.simulation.sleep(durationMs);
+    await sleep(60_000);
+    await script(ensemble, sleep);
+    await sleep(120_000);
+    const { causes, summary } = await ensemble.finding();
+    expect(
+      causes.map((cause) => cause.kind),
+      summary,
+    ).toContain(kind);
+  });
+});
+
+test('our own logs show an expired session, and the two owners of its lock', async () => {
+  const ensemble = await healthy();
+  const { simulation } = ensemble;
+  const [first, second] = [await ensemble.connect(1), await ensemble.connect(2, 40_000)];
+  await simulation.settle(first.create('/lock', new Uint8Array(0), CreateMode.EPHEMERAL));
+  first.disconnect();
+  await simulation.sleep(10_000);
+  await simulation.settle(second.create('/lock', new Uint8Array(0), CreateMode.EPHEMERAL));
+  await simulation.sleep(5_000);
+  await expect(simulation.settle(first.connect(ensemble.clientAddress(1)))).rejects.toThrow(
+    /expired/i,
+  );
+  const data = [...ensemble.machine(1).disk.durableFiles()].map(([path, bytes]) => ({
+    path,
+    content: new Blob([bytes.slice()]),
+  }));
+  const { finding } = await ensemble.analyse(undefined, undefined, data);
+  expect(finding.causes.map(({ kind }) => kind)).toEqual(['twoOwners', 'expiredSession']);
 });
 
 test('an all-clear mentions a truncation, and where the transactions went', async () => {

@@ -8,6 +8,7 @@ import { RefusalLog } from '../../../src/cli/refusalLog.ts';
 import { log } from '../../../src/cli/serverLog.ts';
 import type { ProbeEvent, StateCause } from '../../../src/core/ports/probe.ts';
 import { epoch, sid, zxid } from '../../../src/core/wire/ids.ts';
+import type { CauseKind, Finding } from '../../../src/inspect/logs/incident.ts';
 import { IncidentHost } from '../../../src/inspect/logs/incidentHost.ts';
 import { LogReader } from '../../../src/inspect/logs/logReader.ts';
 
@@ -187,14 +188,16 @@ function eventsIn(line: string) {
   return reader.end().flatMap(({ facts }) => facts.map(({ event }) => event));
 }
 
-/** The outcome for a server that is healthy apart from this line. */
-async function outcomeWith(line: string): Promise<string> {
+/** The finding for a server that is healthy apart from this line. */
+async function findingWith(line: string): Promise<Finding> {
   const start = ['Starting a standalone server', 'Serving clients'].map(
     (text) => `2026-03-04T03:00:00.000Z INFO [myid:1] tabkeeper: ${text}`,
   );
   const content = new Blob([[...start, line, ''].join('\n')]);
-  return (await new IncidentHost().read([{ path: 'zk.log', content }], () => {})).finding.outcome;
+  return (await new IncidentHost().read([{ path: 'zk.log', content }], () => {})).finding;
 }
+
+const outcomeWith = async (line: string) => (await findingWith(line)).outcome;
 
 test.each([...HARMLESS, ...OTHERS].map(toLine))(
   '%s is recognised, also with trailing spaces',
@@ -231,6 +234,66 @@ test.each(HARMLESS.map(toLine))('%s leaves an all-clear', async (line) => {
 test.each(OTHERS.map(toLine))('%s is not dropped as routine', async (line) => {
   expect(eventsIn(line)).toHaveLength(1);
   if (line.includes(' ERROR ')) expect(await outcomeWith(line)).not.toBe('nothingWrong');
+});
+
+const SLOW_FLUSH = ownWarning(render('platform/node/fileDisk.ts', 'Flushing the', '9000'));
+const cannotReach = (reason: string) =>
+  logMessagesFor(
+    { topic: 'election', type: 'notReached', peer: TWO, address: 'zk2:3888', reason },
+    ONE,
+  );
+const stepDown = (cause: StateCause) =>
+  logMessagesFor({ topic: 'peer', type: 'state', state: 'LOOKING', cause }, ONE);
+const saying = (words: string) => OTHERS.filter(({ text }) => text.includes(words));
+
+/** Null for a cause that takes several logs, and so is in `diagnoseScenarios.test.ts`. */
+const SIGNS: Record<Exclude<CauseKind, 'wrongJava'>, readonly LogMessage[] | null> = {
+  slowDisk: [SLOW_FLUSH],
+  fullDisk: saying('Storage error (full)'),
+  failedStart: saying('is a symbolic link'),
+  doubledId: saying('same myid'),
+  wrongMembers: [
+    ownError(`Invalid configuration: zoo.cfg: myid is 4, but there is no line server.4`),
+  ],
+  noClientPort: saying('No client port'),
+  tooManyConnections: saying('maxClientCnxns allows'),
+  largeNode: saying('it sent a frame of'),
+  cannotBind: saying('will keep trying'),
+  damagedData: saying('trees differ'),
+  zxidRollover: stepDown({ kind: 'counterExhausted', zxid: zxid(0x1ffffffffn) }),
+  unresolvedHost: cannotReach('getaddrinfo ENOTFOUND zk2'),
+  unreachablePeer: cannotReach('connect ETIMEDOUT'),
+  failedSync: saying('older than the accepted epoch'),
+  failedTls: saying('certificate has expired'),
+  failedAuthentication: saying('did not authenticate'),
+  clientAhead: saying('has seen newer data'),
+  wrongProtocol: saying('malformed request'),
+  quotaExceeded: saying('soft limit'),
+  slowClient: saying('does not read its replies'),
+  wrongSetting: saying('TTL nodes are disabled'),
+  roomProblem: saying('No connection to the room server'),
+  pause: null,
+  cutLink: null,
+  overlappingRestarts: null,
+  splitEnsemble: null,
+  expiredSession: null,
+  twoOwners: null,
+  lostData: null,
+  restartLoop: null,
+  stoppedServer: null,
+  noQuorum: null,
+};
+
+test.each(
+  Object.entries(SIGNS).flatMap(([kind, signs]) => (signs === null ? [] : { kind, signs })),
+)('the cause $kind is found in our own words', async ({ kind, signs }) => {
+  const { causes } = await findingWith(signs.map(toLine).join('\n'));
+  expect(causes.map((cause) => cause.kind)).toContain(kind);
+});
+
+test('Node’s last words are recognised when it runs out of memory', async () => {
+  const line = 'FATAL ERROR: Reached heap limit Allocation failed - JavaScript heap out of memory';
+  expect((await findingWith(line)).causes).toMatchObject([{ kind: 'pause' }]);
 });
 
 /** If this fails, add the new message above, and to `src/inspect/logs`. All warnings about a configuration share one form. */

@@ -131,7 +131,7 @@ export function findCauses(log: MergedLog): Finding {
   const lostData = diagnoseLostData(log);
   found.push(
     ...lostData,
-    ...diagnoseLostWrites(removals, lostData),
+    ...diagnoseLostWrites(removals, lostData, log),
     ...diagnoseLockConflicts(log),
     ...diagnoseExpiredSessions(log, [...ofServers(), ...unclear]),
   );
@@ -221,10 +221,14 @@ function findDoubt(
   if (unproven.length > 0) {
     return `Nothing in these files shows that ${formatLaneNames(unproven)} served clients.`;
   }
+  // Killed servers leave the same lines as stopped ones, unless they log their shutdown.
+  const isShutDown = log.lanes.every(
+    (lane) => log.entriesOf(lane).at(-1)?.event.type === 'shutDown',
+  );
   const down = outages.filter(
     (each) =>
       isLongOutage(each) ||
-      (each.end === 'endOfLog' && !maintenance.isLastToStop(each.lane, each.toMs)),
+      (each.end === 'endOfLog' && !(isShutDown && maintenance.isLastToStop(each.lane, each.toMs))),
   );
   if (down.length === 0) return null;
   const names = formatLaneNames([...new Set(down.map(({ lane }) => lane))]);

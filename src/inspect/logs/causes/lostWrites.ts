@@ -12,8 +12,10 @@ import {
 } from '../../../core/wire/ids.ts';
 import type { Cause } from '../incident.ts';
 import type { ServerLane } from '../lanes.ts';
+import type { LogEventType } from '../logEvent.ts';
 import { capitalized, createLineClue, formatLaneNames } from './clues.ts';
 import { computeTimeSpan, groupBy, sampleEvenly, splitIntoBursts } from './grouping.ts';
+import { causeFromTable } from './knownFailures.ts';
 import type { MergedLog, Occurrence, OccurrenceOf } from './mergedLog.ts';
 import { between, findLastAtOrBefore, firstBetween } from './timeSearch.ts';
 
@@ -21,6 +23,8 @@ import { between, findLastAtOrBefore, firstBetween } from './timeSearch.ts';
 const SAME_LOSS_MS = 10 * 60_000;
 /** A leader and its followers log one synchronization within this time. */
 const SAME_SYNC_MS = 1_000;
+/** Each shows that a synchronization has changed the server's history. */
+const CHANGES = ['historyKept', 'truncated', 'newLeader', 'upToDate'] as const;
 const NO_ZXID = asZxid(0n);
 
 interface Election extends Occurrence {
@@ -45,6 +49,8 @@ export interface Removal extends Occurrence {
   readonly election: Election | null;
   /** The line that names the folder with the old files. */
   readonly kept: OccurrenceOf<'historyKept'> | null;
+  /** The synchronization ended before it had changed the files, and no later one has. */
+  readonly isIntact?: true;
 }
 
 export function listRemovals(log: MergedLog): readonly Removal[] {
@@ -55,7 +61,7 @@ export function listRemovals(log: MergedLog): readonly Removal[] {
       // A file may contain the same lines twice.
       const entries = groupBy(log.entriesOf(lane), ({ atMs, fact }) => `${atMs} ${fact.text}`);
       for (const [entry] of entries) history.add(entry);
-      return history.removals;
+      return [...history.removals, ...(history.attempt === null ? [] : [history.attempt])];
     })
     .sort((one, other) => one.atMs - other.atMs);
 }
@@ -64,6 +70,7 @@ export function listRemovals(log: MergedLog): readonly Removal[] {
 export function diagnoseLostWrites(
   removals: readonly Removal[],
   known: readonly Cause[],
+  log: MergedLog,
 ): readonly Cause[] {
   const reported = known.filter(
     ({ kind, certainty, isRecovered }) =>
@@ -79,12 +86,28 @@ export function diagnoseLostWrites(
     );
     return isReported ? [] : { ...removal, committed };
   });
-  return splitIntoBursts(losses, SAME_LOSS_MS).map(causeOf);
+  const lost = losses.filter(({ isIntact }) => isIntact !== true);
+  const intact = losses.filter(({ isIntact }) => isIntact === true);
+  return [
+    ...splitIntoBursts(lost, SAME_LOSS_MS).map(causeOf),
+    ...intact.map((each) => warnOfLoss(each, log)),
+  ];
+}
+
+function warnOfLoss(attempt: Loss, log: MergedLog): Cause {
+  const { lane, committed } = attempt;
+  return {
+    ...causeFromTable('leaderBehind', [attempt], log),
+    title: `${lane.name} has committed writes that its leader lacks.`,
+    text: `The synchronization did not finish, so the writes up to zxid ${zxidToString(committed.zxid)} are still in this server’s version-2. The next synchronization will remove them.`,
+  };
 }
 
 /** What one server's log shows about the transactions that it must keep. */
 class ServerHistory {
   readonly removals: Removal[] = [];
+  /** The last synchronization that would have removed committed writes, had it finished. */
+  attempt: Removal | null = null;
   readonly #lane: ServerLane;
   readonly #log: MergedLog;
   readonly #elections: readonly Election[];
@@ -197,7 +220,10 @@ class ServerHistory {
     this.#note(entry, logged);
   }
 
-  #follow(entry: Occurrence, { sync, zxid }: OccurrenceOf<'syncReceived'>['event']): void {
+  #follow(
+    entry: Occurrence,
+    { sync, zxid, logsChanges }: OccurrenceOf<'syncReceived'>['event'],
+  ): void {
     const [committed, logged] = [this.#committed, this.#logged];
     // An observer may be ahead of the follower that it synchronizes with.
     const endsBefore = (last: Zxid): boolean =>
@@ -212,6 +238,10 @@ class ServerHistory {
       isTransaction(logged) &&
       (endsBefore(logged) || this.#findElectionWithout(logged, entry) !== null);
     if (isLoss || dropsTail || sync === 'TRUNC') {
+      if (sync !== 'DIFF' && this.#leftFilesIntact(entry, logsChanges === true)) {
+        if (isLoss) this.attempt = { ...entry, committed, election, kept: null, isIntact: true };
+        return;
+      }
       const nextMs = firstBetween(this.#log.of('upToDate', this.#lane), entry.atMs)?.atMs;
       const kept =
         firstBetween(this.#log.of('historyKept', this.#lane), entry.atMs, nextMs) ?? null;
@@ -220,8 +250,26 @@ class ServerHistory {
     this.#joined(entry);
   }
 
+  /** Whether the lines after a TRUNC or SNAP show that it failed before it changed anything. */
+  #leftFilesIntact(sync: Occurrence, logsChanges: boolean): boolean {
+    const next = <Type extends LogEventType>(type: Type): OccurrenceOf<Type> | undefined => {
+      const all = this.#log.of(type, this.#lane);
+      const sameMoment = between(all, sync.atMs, sync.atMs);
+      return (
+        sameMoment.find(({ fact }) => fact.line > sync.fact.line) ??
+        firstBetween(all, sync.atMs + 1)
+      );
+    };
+    const changedMs = Math.min(...CHANGES.map((type) => next(type)?.atMs ?? Infinity));
+    // An observer's vote has no real zxid.
+    const read = (this.#isObserver ? undefined : next('electionStarted')) ?? next('loaded');
+    if (read === undefined) return logsChanges && changedMs === Infinity;
+    return read.atMs < changedMs && read.event.zxid === this.#logged;
+  }
+
   /** From here on, the server has the history of that leader. */
   #joined({ atMs }: Occurrence): void {
+    this.attempt = null;
     this.#joinedMs = atMs;
     this.#committed = this.#logged = null;
   }

@@ -181,10 +181,28 @@ export function diagnoseRestartLoops(log: MergedLog, known: readonly Cause[]): r
   });
 }
 
+/**
+ * An idle server logs nothing, so a loss at the end of the logs may be part of a shutdown of all. That is ruled out if
+ * the server that noticed it would have logged its own shutdown.
+ */
+function isOutlived(lane: ServerLane, loss: Occurrence, log: MergedLog): boolean {
+  const hasReturned = (['started', 'state', 'upToDate'] as const).some(
+    (type) => firstBetween(log.of(type, lane), loss.atMs) !== undefined,
+  );
+  return (
+    !hasReturned &&
+    log.of('started', loss.lane).at(-1)?.event.logsShutdown === true &&
+    firstBetween(log.of('shutDown', loss.lane), loss.atMs) === undefined
+  );
+}
+
 /** Reports servers whose connections close when their log ends, while the other logs continue. */
 export function diagnoseStoppedServers(log: MergedLog, known: readonly Cause[]): readonly Cause[] {
   return log.lanes.flatMap((lane): readonly Cause[] => {
-    const noticed = firstLoss(lossesOf(lane, log), log.endOf(lane), log.endMs - SHUTDOWN_MS);
+    const losses = lossesOf(lane, log).filter(
+      (loss) => loss.atMs < log.endMs - SHUTDOWN_MS || isOutlived(lane, loss, log),
+    );
+    const noticed = firstLoss(losses, log.endOf(lane), Infinity);
     const own = known.filter(({ servers }) => servers.includes(lane.server));
     if (noticed === null || indexEffectPeriods(own, log).overlaps(noticed.atMs)) return [];
     const isBack = log

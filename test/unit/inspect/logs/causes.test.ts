@@ -267,11 +267,24 @@ test.each([
 });
 
 const MEBIBYTE = new Blob([new Uint8Array(1024 ** 2)]);
+/** A record whose data is all zeros, like padding. */
+const LARGE_RECORD = new Blob([
+  toBytes((writer) => writeLogRecord(writer, new Uint8Array(1024 ** 2))).slice(),
+]);
+
+test('the padding of transaction logs counts towards no limit', async () => {
+  const { content: written } = transactionLog([0, ALICE, lock('/lock')]);
+  const content = new Blob([written, ...Array.from({ length: 512 }, () => MEBIBYTE)]);
+  const padded = Array.from({ length: 9 }, (_, at) => ({ path: `${at}/log.100000009`, content }));
+  const log = file('zk1.log', serverLog(1, START[0] ?? []));
+  const { files } = await new IncidentHost().read([...padded, log], () => {});
+  expect(files.map(({ problem }) => problem)).toEqual(Array(10).fill(null));
+});
 
 test.each([
   [
     'log.1',
-    [logHeader().slice(), ...Array.from({ length: 256 }, () => MEBIBYTE)],
+    [logHeader().slice(), ...Array.from({ length: 256 }, () => LARGE_RECORD)],
     'exceed 256 MiB',
   ],
   ['log.1.gz', [gzipSync(logHeader()).subarray(0, -4)], 'cut short'],

@@ -199,7 +199,7 @@ describe('the all-clear', () => {
     expect(finding.outcome).toBe('nothingWrong');
   });
 
-  test('is given to an ensemble that is shut down, whose last server loses its quorum', async () => {
+  test('is not given if the last server loses its quorum, since a shutdown looks like two crashes', async () => {
     const finding = await after(
       [],
       [],
@@ -210,7 +210,7 @@ describe('the all-clear', () => {
         '03:10:01.600 INFO LOOKING',
       ],
     );
-    expect(finding.outcome).toBe('nothingWrong');
+    expect(finding).toMatchObject({ outcome: 'cannotTell', causes: [], unexplained: [] });
   });
 
   test('says so when logs are missing', async () => {

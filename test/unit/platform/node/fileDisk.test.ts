@@ -165,3 +165,22 @@ test('a finished log is still listed without its padding', async () => {
   expect(entries).toMatchObject({ value: [{ sizeBytes: 3 }, { sizeBytes: 3 }] });
   await disk.close();
 });
+
+test('a flush of more than a second is reported', async () => {
+  const flushWasSlow = vi.fn();
+  const disk = new FileDisk({
+    dataDir: folder,
+    dataLogDir: folder,
+    preAllocSizeBytes: 0,
+    forceSync: true,
+    flushWasSlow,
+  });
+  const now = vi.spyOn(performance, 'now');
+  onTestFinished(() => now.mockRestore());
+  for (const stepMs of [1, 2_000]) {
+    now.mockImplementation(() => now.mock.calls.length * stepMs);
+    await flush(disk);
+  }
+  expect(flushWasSlow.mock.calls).toEqual([[expect.stringMatching(/log took \d+000 ms$/)]]);
+  await disk.close();
+});

@@ -9,6 +9,8 @@ import { hasRoom } from '../../../../src/platform/node/freeSpace.ts';
 import { KeptDirectories } from '../../../../src/platform/node/keptDirectories.ts';
 import { deviceOf } from '../../../../src/platform/node/keptSurvey.ts';
 
+// An earlier test file may have loaded the sources without the spies.
+vi.hoisted(() => vi.resetModules());
 vi.mock('node:fs/promises', { spy: true });
 afterEach(() => void vi.mocked(statfs).mockReset());
 

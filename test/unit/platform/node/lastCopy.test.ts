@@ -32,6 +32,8 @@ import { nodeClock, nodeRandom } from '../../../../src/platform/node/nodeClock.t
 import { PipeNetwork } from '../../../../src/room/transport/pipeNetwork.ts';
 import { createsAfter, StorageWorld, z, zxidsIn } from '../../core/storage/storageWorld.ts';
 
+// An earlier test file may have loaded the sources without the spies.
+vi.hoisted(() => vi.resetModules());
 vi.mock('node:fs/promises', { spy: true });
 const real = await vi.importActual<{ rename: typeof rename; statfs: typeof statfs }>(
   'node:fs/promises',

@@ -17,6 +17,8 @@ import { logsFrom, readDirectory } from '../../../../src/core/storage/dataDirect
 import { Ensemble } from '../../../../src/testing/ensemble.ts';
 import { sampleSize } from '../../seed.ts';
 
+// An earlier test file may have loaded the sources without the spies.
+vi.hoisted(() => vi.resetModules());
 vi.mock('node:fs/promises', { spy: true });
 const real = await vi.importActual<{ statfs: typeof statfs }>('node:fs/promises');
 
@@ -58,6 +60,7 @@ it.runIf(existsSync(DESCRIPTORS))(
         bavail: DISK_BYTES - usedBytes(dirname(String(folder))),
       }),
     );
+    onTestFinished(() => void vi.mocked(statfs).mockReset());
     const settings = { snapCount: 10, purgeIntervalHours: 1, forceSnapshotSync: true };
     const ensemble = await Ensemble.start({ servers: 3, dataDir, settings });
     onTestFinished(() => ensemble.close());
