@@ -257,6 +257,7 @@ class ServerReplay {
           ? [{ topic: 'peer', type: 'stopped', cause: 'told', reason: event.reason }]
           : [logged('step', `Reported a failure: ${event.reason}.`)];
       case 'truncated':
+        return [];
       case 'historyKept':
         return [logged('step', `Kept its old files in ${event.folders}.`)];
       case 'clientRefused':

@@ -392,7 +392,7 @@ describe('autopurge', () => {
   const settle = (db: ZKDatabase) => call((done) => db.proposalsFromTxnLog(z(0, 0), -1, done));
 
   it.each([
-    ['a log roll', (db: ZKDatabase) => db.rollLog()],
+    ['a log roll', async (db: ZKDatabase) => db.rollLog()],
     ['a snapshot', (db: ZKDatabase) => call((done) => db.takeSnapshot(done))],
   ])('makes room at %s', async (_what, act) => {
     const db = await load();
