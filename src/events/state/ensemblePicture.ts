@@ -423,6 +423,7 @@ export class EnsemblePicture {
     const epoch = this.isOnlyElected(sid) ? null : (known?.epoch ?? null);
     if (known?.state) this.lastRoles.set(sid, { state: known.state, epoch });
     this.servers.delete(sid);
+    this.timeouts.forgetLearner(sid);
     this.#connections = withoutOpener(this.#connections, sid);
   }
 

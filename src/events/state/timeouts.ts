@@ -48,7 +48,7 @@ export class Timeouts {
     return this.#learners.get(sid)?.master ?? null;
   }
 
-  /** Call it if the learner has changed its leader unseen. */
+  /** Call it if the learner has ended, or has changed its leader unseen. */
   forgetLearner(sid: number): void {
     this.#learners.delete(sid);
   }

@@ -64,6 +64,7 @@ export class TxnLogs {
   #histories = new Map<Epoch, History & { readonly sinceMs: number }>();
 
   readonly #starts: EpochStarts;
+  #hasReports = false;
 
   constructor(starts = new EpochStarts()) {
     this.#starts = starts;
@@ -79,6 +80,7 @@ export class TxnLogs {
     const copy = new TxnLogs(this.#starts);
     copy.#logs = new Map(this.#logs);
     copy.#histories = new Map(this.#histories);
+    copy.#hasReports = this.#hasReports;
     return copy;
   }
 
@@ -125,6 +127,7 @@ export class TxnLogs {
         }
         return;
       case 'seat':
+        this.#hasReports = true;
         return this.#readSeat(Number(event.peer), event.seat, timeMs);
       default:
         return;
@@ -263,7 +266,9 @@ export class TxnLogs {
 
   #rememberHistory(epoch: Epoch, { runs, isComplete }: History, sinceMs: number): void {
     this.#histories.delete(epoch);
-    this.#histories.set(epoch, { runs, isComplete, sinceMs });
+    // A report can be ordered before older events, while its server's clock is unknown.
+    const before = this.#hasReports ? runs.filter(({ first }) => epochOf(first) < epoch) : runs;
+    this.#histories.set(epoch, { runs: before, isComplete, sinceMs });
     const [oldest] = this.#histories.keys();
     if (this.#histories.size > MAX_HISTORY_COUNT && oldest !== undefined) {
       this.#histories.delete(oldest);

@@ -4,7 +4,9 @@ import { sampleSize, TEST_SEED } from '../../seed.ts';
 import { findUntruths } from './findUntruths.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 
-const SEED_COUNT = sampleSize(8, 80);
+const SEED_COUNT = sampleSize(6, 80);
+/** 14: a report comes before its leader's older events. 30: a tab reloads while the viewer is frozen. 8: five voters. */
+const KEPT_SEEDS = [8, 14, 30];
 const STEP_COUNT = 8;
 
 /** Does one thing that a tab's menus or the browser offer. */
@@ -78,7 +80,7 @@ async function followAdvice(room: WatchedRoom, viewer: number): Promise<boolean>
   }
 }
 
-test.each(Array.from({ length: SEED_COUNT }, (_, index) => TEST_SEED + index))(
+test.each([...KEPT_SEEDS, ...Array.from({ length: SEED_COUNT }, (_, index) => TEST_SEED + index)])(
   'every tab shows the true room, and its advice restores the quorum (seed %i)',
   async (seed) => {
     const random = new SimRandom(seed, 'user');

@@ -1,0 +1,183 @@
+import { expect, test, vi } from 'vitest';
+import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
+import { zxid } from '../../../../src/core/wire/ids.ts';
+import { chooseColumns, findCell } from '../../../../src/events/txns/logGrid.ts';
+import { LinkPair } from '../../../../src/room/transport/linkPair.ts';
+import { PipeNetwork } from '../../../../src/room/transport/pipeNetwork.ts';
+import { markClientCounts } from '../../../../src/ui/cluster/roomClients.ts';
+import { findRowCell } from '../../../../src/ui/logs/logRows.ts';
+import { findUntruths } from './findUntruths.ts';
+import { WatchedRoom } from './watchedRoom.ts';
+
+/** Server 2 leads, and `/hello` is committed. */
+async function openRoom(tabCount = 3, isGuest = false) {
+  const room = new WatchedRoom(1);
+  for (let sid = 1; sid <= tabCount; sid++) await room.open(sid, { isGuest: isGuest && sid > 1 });
+  await room.write(1, 'hello');
+  await room.room.run(1_000);
+  expect([room.leader?.sid, room.writes.length]).toEqual([2, 1]);
+  return room;
+}
+
+const helloOf = (room: WatchedRoom) =>
+  ({ kind: 'txn', zxid: zxid(room.writes[0]?.zxid ?? 0n) }) as const;
+
+function readHello(room: WatchedRoom, viewer: number) {
+  const { rows } = room.page(viewer).read();
+  const logs = rows.flatMap(({ log }) => log ?? []);
+  return rows.map((row) => findRowCell(row, helloOf(room), logs)?.state);
+}
+
+async function headlineAfter(room: WatchedRoom, ...faults: string[]) {
+  for (const line of faults) expect(await room.fault(1, line)).toBeNull();
+  await room.settle();
+  return room.page(1).read().headline;
+}
+
+test('a reopened tab shows an earlier write as committed, now and at the moment of its own start', async () => {
+  const room = await openRoom();
+  room.close(2);
+  await room.settle();
+  await room.write(1, 'later');
+  room.close(3);
+  const { timeline } = await room.open(2);
+  await room.settle();
+  expect(readHello(room, 2)).toEqual(['committed', 'committed', 'unknown']);
+  const loaded = timeline.entries.find(
+    ({ record }) => record.sid === 2n && record.event.type === 'loaded',
+  );
+  const logs = [...timeline.logsAt(loaded?.atMs ?? 0).logs.values()];
+  expect(logs.map((log) => findCell(log, helloOf(room), logs)?.state)).toEqual([
+    'committed',
+    'committed',
+  ]);
+});
+
+test('a tab that returns alone does not call its stored writes uncommitted', async () => {
+  const room = await openRoom();
+  for (const sid of [1, 2, 3]) room.close(sid);
+  await room.open(1);
+  expect(readHello(room, 1)).toEqual(['earlier', 'unknown', 'unknown']);
+});
+
+test('the logs start with an unknown column once no server has the first epochs in memory', async () => {
+  const room = await openRoom(2);
+  for (const name of ['a', 'b', 'c']) {
+    for (const sid of [1, 2]) room.peer(sid)?.takeSnapshot(() => {});
+    await room.room.run(500);
+    for (const sid of [1, 2]) room.close(sid);
+    for (const sid of [1, 2]) await room.open(sid);
+    await room.write(1, name);
+  }
+  const logs = room
+    .page(1)
+    .read()
+    .rows.flatMap(({ log }) => log ?? []);
+  const [first] = chooseColumns(logs, { availableWidth: 100, widthOf: () => 1 });
+  expect(logs.map((log) => first && findCell(log, first, logs)?.state)).toEqual([
+    'unknown',
+    'unknown',
+  ]);
+});
+
+test('sessions do not crowd a write out of what a new tab learns', async () => {
+  const room = await openRoom(2);
+  const { clientWorld } = room.page(1).tab.seated;
+  for (let count = 0; count < 60; count++)
+    void new ZooKeeper(clientWorld, { addresses: ['tab-1'] }).exists('/');
+  await room.room.run(2_000);
+  const { timeline } = await room.open(3, { getsPast: false });
+  expect(timeline.labels.find(helloOf(room).zxid)?.path).toBe('/hello');
+});
+
+test('keep-alives carry the outline to a new tab, but not after each write', async () => {
+  const room = await openRoom(2);
+  const tick = vi.spyOn(LinkPair.prototype, 'tick');
+  const countOutlines = () =>
+    tick.mock.calls.filter(([text]) => text?.includes('"outline"')).length;
+  for (let count = 0; count < 10; count++) await room.write(1, `n${count}`);
+  const afterWrites = countOutlines();
+  await room.open(3);
+  const afterArrival = countOutlines();
+  tick.mockRestore();
+  expect(afterWrites).toBe(0);
+  expect(afterArrival).toBeGreaterThan(0);
+});
+
+test('an observer sees the clients of another observer', async () => {
+  const room = await openRoom(5);
+  const { clientWorld, parts } = room.page(5).tab.seated;
+  const network = new PipeNetwork(
+    0,
+    (header, handler) => parts.server.open({ ...header, isGuest: true }, handler),
+    parts.clock,
+  );
+  const client = new ZooKeeper({ ...clientWorld, network }, { addresses: ['tab-5'] });
+  await room.room.run(3_000);
+  const { members } = room.page(4).read().present;
+  expect(markClientCounts(members)).toMatchObject([{ server: 5, label: '1 client' }]);
+  expect(members.at(-1)?.sessions?.connected).toEqual([client.sessionId]);
+});
+
+test('a frozen leader’s tab follows the election, also if another tab reloads meanwhile', async () => {
+  const room = await openRoom();
+  await headlineAfter(room, 'freeze 2');
+  expect(findUntruths(room, 2)).toEqual([]);
+  room.close(1);
+  await room.open(1);
+  await room.settle();
+  expect(findUntruths(room, 2)).toEqual([]);
+});
+
+test('a follower is in sync after a snapshot from the start of an epoch', async () => {
+  const room = await openRoom();
+  await headlineAfter(room, 'wipe 2');
+  await headlineAfter(room, 'heal');
+  expect(room.page(1).read().cards[1]?.line).toBe('epoch 2 · in sync');
+});
+
+test('the advice is Heal if no server that returns could reach another', async () => {
+  const room = await openRoom();
+  await room.fault(1, 'partition 1 | 2 | 3');
+  for (const sid of [2, 3]) room.close(sid);
+  expect(await headlineAfter(room)).toBe(
+    'No quorum. The network is split. Press Heal. Then more servers must come back to reach 2 of 3.',
+  );
+});
+
+test('the advice names the server on this side of a partition', async () => {
+  const room = await openRoom();
+  await room.fault(1, 'partition 1 3 | 2');
+  for (const sid of [2, 3]) room.close(sid);
+  expect(await headlineAfter(room)).toContain('Open server 3 to reach 2 of 3.');
+});
+
+test('the advice for frozen guests is to resume one, not to leave the room', async () => {
+  expect(await headlineAfter(await openRoom(3, true), 'freeze 2 3')).toContain(
+    'Resume server 2 to reach 2 of 3.',
+  );
+});
+
+test('the advice passes over a server whose disk is empty or full', async () => {
+  expect(await headlineAfter(await openRoom(), 'wipe 2', 'crash 3')).toContain(
+    'Bring server 3 back',
+  );
+  expect(await headlineAfter(await openRoom(), 'crash 2 3', 'disk 2 full')).toContain(
+    'Bring server 3 back',
+  );
+});
+
+test('the headline answers Heal, until the next write', async () => {
+  const room = await openRoom();
+  await headlineAfter(room, 'partition 2 | 1 3');
+  expect(await headlineAfter(room, 'heal')).toContain('The network is healed.');
+  await room.write(1, 'next');
+  expect(await headlineAfter(room)).toContain('A majority saved the write to /next.');
+});
+
+test('the headline says why a higher id that joins later does not lead', async () => {
+  const room = new WatchedRoom(1);
+  for (const sid of [1, 2, 3]) await room.open(sid);
+  for (const page of room.pages.values())
+    expect(page.read().headline).toContain('a higher id does not replace a working leader');
+});
