@@ -8,6 +8,7 @@ import { activeFaultField } from '../faults/activeFaultField.ts';
 import { parseRecordedCommand } from '../faults/command.ts';
 import type { EnsembleCommand } from '../core/ports/command.ts';
 import type {
+  AcceptedEpoch,
   Ballot,
   ConfigView,
   ProbeEvent,
@@ -197,7 +198,11 @@ const TOPICS: { readonly [Topic in ProbeTopic]: Field<Events<Topic>> } = {
       learnerType: oneOf('participant', 'observer'),
       acceptedEpoch: epochField,
     },
-    epochProposed: { ...ofEpoch, supporters: sids },
+    epochProposed: {
+      ...ofEpoch,
+      supporters: sids,
+      acceptedEpochs: maybe(listOf(shape<AcceptedEpoch>({ sid: sidField, ...ofEpoch }))),
+    },
     epochAccepted: ofEpoch,
     epochAcked: { ...ofEpoch, supporters: sids },
     syncChosen: {

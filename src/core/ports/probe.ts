@@ -270,6 +270,12 @@ export interface SessionExpiry {
   readonly leftMs: number;
 }
 
+/** The last epoch that a server had accepted when it reported to a new leader. */
+export interface AcceptedEpoch {
+  readonly sid: Sid;
+  readonly epoch: Epoch;
+}
+
 /** Discovery, synchronisation, broadcast (`Leader`, `LearnerHandler`, `Learner`). */
 export type ZabEvent = { readonly topic: 'zab' } & (
   | {
@@ -278,7 +284,13 @@ export type ZabEvent = { readonly topic: 'zab' } & (
       readonly learnerType: 'participant' | 'observer';
       readonly acceptedEpoch: Epoch;
     }
-  | { readonly type: 'epochProposed'; readonly epoch: Epoch; readonly supporters: readonly Sid[] }
+  | {
+      readonly type: 'epochProposed';
+      readonly epoch: Epoch;
+      readonly supporters: readonly Sid[];
+      /** The reports from which `epoch` was computed. Absent in older versions and in text logs. */
+      readonly acceptedEpochs?: readonly AcceptedEpoch[];
+    }
   | { readonly type: 'epochAccepted'; readonly epoch: Epoch }
   | { readonly type: 'epochAcked'; readonly epoch: Epoch; readonly supporters: readonly Sid[] }
   | {

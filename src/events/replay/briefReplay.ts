@@ -15,6 +15,7 @@ export function briefReplay(replay: Replay): Replay {
     ...step,
     title,
     detail,
+    method: undefined,
     servers: step.servers.map((server) => ({ ...server, ballots: null })),
     evidence: { kind: 'note', heading: '', text: '' },
   });

@@ -3,21 +3,28 @@
 import type { Zxid } from '../../core/wire/ids.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
 import type { Entry } from '../timeline/causalOrder.ts';
-import { findElectionSpans, findJoinSpans, LATE_LEARNER_MS } from '../timeline/elections.ts';
+import {
+  findElectionSpans,
+  findJoinSpans,
+  LATE_LEARNER_MS,
+  startsLooking,
+} from '../timeline/elections.ts';
 import { serverList } from '../text/sentence.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import { formatTxnLabel } from '../txns/txnLabels.ts';
 import { zxidText } from '../text/zxidText.ts';
-import { findCause, findFaultKeys, findLossKeys, MIN_WAIT_MS, withWaitStep } from './faultSteps.ts';
+import { findCause, MIN_WAIT_MS } from './causes.ts';
+import { findFaultKeys, findLossKeys, withWaitStep } from './faultSteps.ts';
 import { withClient } from './clientSteps.ts';
 import { findOutages, type Outages } from './outages.ts';
 import type { Replay, ReplayStep, ReplaySubject } from './replay.ts';
 import { ReplayState } from './replayState.ts';
 import { findLeaderFoundKeys, findNoQuorumKeys, findWinKeys } from './resultSteps.ts';
+import { findConnectionKeys, findLoadKeys, selectStarts } from './startSteps.ts';
 import { buildSteps, type Excerpt, type KeyEvent, select, sidOf } from './stepBuilder.ts';
 import { durationText, note } from './stepText.ts';
 import { epochKey, joinedKey, reportKey, servingKey, syncKey } from './syncSteps.ts';
-import { findDroppedKeys, findFirstVoteKeys, findRoundKeys, findSwitchKeys } from './voteSteps.ts';
+import { findFirstVoteKeys, findRoundKeys, findSwitchKeys } from './voteSteps.ts';
 import { findWriteEvents, findWriteKeys } from './writeSteps.ts';
 
 export { durationText } from './stepText.ts';
@@ -83,9 +90,7 @@ function cutExcerpt(
 /** The times at which a server that has no majority might get one. */
 const findChanges = ({ entries }: Excerpt, faults: readonly KeyEvent[]): readonly number[] => [
   ...faults.map(({ entry }) => entry.atMs),
-  ...select(entries, 'state')
-    .filter(({ record }) => record.event.cause.kind === 'started')
-    .map(({ atMs }) => atMs),
+  ...selectStarts(entries).map(({ atMs }) => atMs),
 ];
 
 function replayElection(recording: Recording, nearMs: number): Replay | null {
@@ -95,7 +100,8 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
   if (span === undefined || first === undefined) return null;
   const { leader } = span;
   const endMs = span.untilMs ?? Infinity;
-  const fromMs = findCause(entries, outages, first).atMs;
+  const fault = findCause(entries, outages, first);
+  const fromMs = fault.atMs;
   const during = between(entries, fromMs, endMs);
   const decision = leader === null ? undefined : select(during, 'state', leader).at(-1);
   const decidedMs = decision?.record.event.state === 'LEADING' ? decision.atMs : endMs;
@@ -134,7 +140,8 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
     ...faults,
     ...findLossKeys(voting),
     ...findFirstVoteKeys(excerpt, voting),
-    ...findDroppedKeys(excerpt, voting),
+    ...findLoadKeys(excerpt, voting),
+    ...findConnectionKeys(excerpt, voting),
     ...findRoundKeys(excerpt, voting),
     ...findSwitchKeys(excerpt, voting),
     ...findNoQuorumKeys(excerpt, voting, [...findChanges(excerpt, faults), Infinity]),
@@ -151,19 +158,27 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
 
   const cause = decision?.record.event.cause;
   const won = steps.findLast(({ kind }) => kind === 'won');
-  const unreported = (cause !== undefined && 'supporters' in cause ? cause.supporters : [])
-    .map(Number)
-    .filter(
-      (sid) =>
-        sid !== leader &&
-        won?.servers.find((server) => server.sid === sid)?.votes.at(-1) !== leader &&
-        !select(during, 'voteChanged', sid).some(
-          ({ record }) => Number(record.event.vote.leader) === leader,
-        ) &&
-        !faults.some((fault) => fault.sid === sid),
-    );
+  const supporters =
+    cause !== undefined && 'supporters' in cause ? cause.supporters.map(Number) : [];
+  const unreported = supporters.filter(
+    (sid) =>
+      sid !== leader &&
+      won?.servers.find((server) => server.sid === sid)?.votes.at(-1) !== leader &&
+      !select(during, 'voteChanged', sid).some(
+        ({ record }) => Number(record.event.vote.leader) === leader,
+      ) &&
+      !faults.some((fault) => fault.sid === sid),
+  );
   const isLeaderReported =
     leader === null || (won !== undefined && steps.some(({ kind }) => kind === 'epoch'));
+  // Without a fault to count from, a voter whose events are missing may have been looking for much longer.
+  const isStartKnown =
+    fromMs < first.atMs ||
+    supporters.every((sid) =>
+      entries.some(
+        (entry) => entry.atMs < endMs && sidOf(entry) === sid && startsLooking(entry.record.event),
+      ),
+    );
   return {
     title:
       leader === null
@@ -172,14 +187,44 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
     summary:
       leader === null
         ? 'An unfinished election'
-        : first.atMs - fromMs < MIN_WAIT_MS
-          ? `${durationText(endMs - (steps[0]?.atMs ?? fromMs))} until a leader was serving`
-          : `${durationText(first.atMs - fromMs)} to notice, ${durationText(endMs - first.atMs)} to elect and sync`,
+        : isStartKnown
+          ? summarizeElection(
+              steps,
+              outages.get(fault)?.absence === 'silent' ? null : fromMs,
+              first.atMs,
+              endMs,
+            )
+          : 'A partly recorded election',
     voters: membership.allVoters,
     steps: withWaitStep(steps, excerpt, first),
     caveats: describeMissing(isLeaderReported ? unreported : [...unreported, leader]),
   };
 }
+
+/** `faultMs` is null if the recording shows only when a silence was noticed, and not when it began. */
+function summarizeElection(
+  steps: readonly ReplayStep[],
+  faultMs: number | null,
+  lookingMs: number,
+  endMs: number,
+): string {
+  if (faultMs !== null && lookingMs - faultMs < MIN_WAIT_MS)
+    return `${durationText(endMs - (steps[0]?.atMs ?? faultMs))} until a leader was serving`;
+  const took = durationText(endMs - lookingMs);
+  const election = hasWaited(steps, lookingMs)
+    ? `${took} without a leader`
+    : `${took} to elect and sync`;
+  return faultMs === null
+    ? election
+    : `${durationText(lookingMs - faultMs)} to notice, ${election}`;
+}
+
+/** Whether some of the time since `lookingMs` went by waiting for another server or for a repair. */
+const hasWaited = (steps: readonly ReplayStep[], lookingMs: number): boolean =>
+  steps.some(
+    ({ kind, atMs }) =>
+      atMs > lookingMs && (kind === 'noQuorum' || kind === 'fault' || kind === 'load'),
+  );
 
 function replayJoin(recording: Recording, sid: number, nearMs: number): Replay | null {
   const { entries, outages } = recording;
@@ -211,7 +256,8 @@ function replayJoin(recording: Recording, sid: number, nearMs: number): Replay |
     ...faults,
     ...findLossKeys(own),
     ...findFirstVoteKeys(excerpt, own),
-    ...findDroppedKeys(excerpt, own),
+    ...findLoadKeys(excerpt, own),
+    ...findConnectionKeys(excerpt, own),
     ...findNoQuorumKeys(excerpt, own, findChanges(excerpt, faults)),
     ...findLeaderFoundKeys(excerpt, own),
     ...select(own, 'sent')
@@ -222,11 +268,23 @@ function replayJoin(recording: Recording, sid: number, nearMs: number): Replay |
   ]);
   return {
     title: `How server ${sid} caught up`,
-    summary: `Server ${sid} joined in ${durationText(last.atMs - (steps[0]?.atMs ?? first.atMs))}`,
+    summary: hasWaited(steps, first.atMs)
+      ? `Server ${sid} was without a leader for ${durationText(last.atMs - first.atMs)}`
+      : `Server ${sid} joined in ${durationText(last.atMs - first.atMs)}`,
     voters: excerpt.membership.allVoters,
-    steps: withWaitStep(steps, excerpt, first),
+    steps: withWaitStep(keepSyncedInView(steps), excerpt, first),
     caveats: describeMissing(sync === undefined ? [leader] : []),
   };
+}
+
+/** The last step of a join shows what became of the transactions that were sent or dropped. */
+function keepSyncedInView(steps: readonly ReplayStep[]): readonly ReplayStep[] {
+  const synced = steps.findLast(({ kind }) => kind === 'sync')?.evidence;
+  return steps.map((step) =>
+    step.kind === 'joined' && step.evidence.kind === 'logs' && synced?.kind === 'logs'
+      ? { ...step, evidence: { ...step.evidence, zxids: synced.zxids } }
+      : step,
+  );
 }
 
 function replayWrite(recording: Recording, zxid: Zxid, byMs: number): Replay | null {
@@ -288,6 +346,8 @@ function shorten(steps: readonly ReplayStep[]): readonly ReplayStep[] {
     title: `${count} steps are left out`,
     detail: 'This is the state after them.',
     sids: [],
+    method: undefined,
+    dials: [],
     messages: [],
     evidence: note('To see everything', 'Close the replay and step through the timeline.'),
   });

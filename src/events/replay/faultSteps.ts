@@ -3,16 +3,11 @@
 import type { StateCause } from '../../core/ports/probe.ts';
 import type { Entry } from '../timeline/causalOrder.ts';
 import { idList } from '../text/sentence.ts';
-import type { Outage, Outages } from './outages.ts';
+import { MIN_WAIT_MS } from './causes.ts';
+import type { Outage } from './outages.ts';
 import type { Absence, ReplayStep, StepText } from './replay.ts';
 import { type Excerpt, type KeyEvent, select, sidOf, type StepContext } from './stepBuilder.ts';
 import { durationText, NOTES, plural } from './stepText.ts';
-
-/** No timeout of a room or the lab is longer, so an older fault is not the cause. */
-const MAX_NOTICE_MS = 30_000;
-
-/** A shorter time between a fault and its first effect is not worth a step. */
-export const MIN_WAIT_MS = 500;
 
 const TITLES = {
   closed: ['{Servers} closes', '{Servers} close'],
@@ -26,36 +21,6 @@ const TITLES = {
 
 const closesConnections = (absence: Absence | null): boolean =>
   absence === 'closed' || absence === 'crashed' || absence === 'stopped';
-
-const isRepair = ({ record: { event } }: Entry): boolean =>
-  event.type === 'deed' && (event.parsed?.verb === 'heal' || event.parsed?.verb === 'release');
-
-/** The fault that came last before a server started `looking` and concerns it, or else that event itself. */
-export function findCause(entries: readonly Entry[], outages: Outages, looking: Entry): Entry {
-  const { event } = looking.record;
-  if (event.type !== 'state') return looking;
-  const { cause } = event;
-  if (cause.kind !== 'leaderLost' && cause.kind !== 'steppedDown') return looking;
-  const sid = sidOf(looking);
-  const earlier = entries.filter(
-    ({ atMs }) => atMs < looking.atMs && atMs > looking.atMs - MAX_NOTICE_MS,
-  );
-  const roleMs = select(earlier, 'state', sid).at(-1)?.atMs ?? -Infinity;
-  const inRole = earlier.filter(({ atMs }) => atMs > roleMs);
-  const ofServer = inRole.findLast((entry) => {
-    const outage = outages.get(entry);
-    if (outage === undefined) return false;
-    return cause.kind === 'steppedDown' || [sid, Number(cause.leader)].includes(outage.sid);
-  });
-  const ofNetwork = inRole.filter((entry) => describeNetwork(entry) !== null);
-  const found =
-    ofServer ?? ofNetwork.findLast((entry) => !isRepair(entry)) ?? ofNetwork.at(-1) ?? looking;
-  // One command may stop several servers.
-  return (
-    inRole.find((entry) => outages.has(entry) && entry.record.timeMs === found.record.timeMs) ??
-    found
-  );
-}
 
 export function findFaultKeys({ entries, outages, sids }: Excerpt): readonly KeyEvent[] {
   return entries.flatMap((entry): KeyEvent | [] => {
@@ -226,6 +191,7 @@ export function withWaitStep(
   return steps.toSpliced(at + 1, 0, {
     ...last,
     kind: 'wait',
+    method: isLeader ? 'Leader.lead' : 'Learner.readPacket',
     title: `${durationText(looking.atMs - first.atMs)} pass before server ${sidOf(looking)} notices`,
     detail: isSilent
       ? 'Only a timeout can reveal silence.'

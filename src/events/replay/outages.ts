@@ -46,12 +46,21 @@ export function findOutages(entries: readonly Entry[]): Outages {
   const unconfirmed = new Map<number, Entry>();
   /** A tab is often silent for a moment. That counts only once a follower gives up on it. */
   const silences = new Map<number, Entry>();
+  /** The tabs that have seen each server return since it left. Its own events of that time may have gone with its tab. */
+  const witnesses = new Map<number, Set<bigint>>();
   for (const entry of entries) {
     const { event } = entry.record;
     if (event.type === 'deed' && event.faults && event.parsed && 'servers' in event.parsed) {
       const absence = COMMANDS[event.parsed.verb];
       const [sid] = event.parsed.servers;
+      if (sid !== undefined && event.parsed.verb === 'start' && down.delete(sid))
+        hasRun.delete(sid);
       if (absence === undefined || sid === undefined) continue;
+      if (witnesses.get(sid)?.size) {
+        down.delete(sid);
+        unconfirmed.delete(sid);
+      }
+      witnesses.delete(sid);
       // The room may have seen the server go just before it heard why.
       const report = unconfirmed.get(sid);
       if (report !== undefined || !down.has(sid)) outages.set(report ?? entry, { sid, absence });
@@ -63,7 +72,11 @@ export function findOutages(entries: readonly Entry[]): Outages {
       const sid = Number(event.peer);
       const command = event.type === 'presence' ? event.byHand : undefined;
       const absence = command === undefined ? reportedAbsence(event) : COMMANDS[command];
-      if (event.type === 'presence' && event.state === 'here') silences.delete(sid);
+      if (event.type === 'presence' && event.state === 'here') {
+        silences.delete(sid);
+        witnesses.get(sid)?.add(entry.record.sid);
+      } else if (event.type === 'presence' && witnesses.get(sid)?.has(entry.record.sid))
+        down.delete(sid);
       if (absence === undefined || down.has(sid)) continue;
       if (event.type === 'seat' && !hasRun.has(sid)) continue;
       if (absence === 'silent') {
@@ -72,7 +85,9 @@ export function findOutages(entries: readonly Entry[]): Outages {
       }
       outages.set(entry, { sid, absence });
       if (absence !== null && absence !== 'frozen') down.add(sid);
-      if (command === undefined) unconfirmed.set(sid, entry);
+      if (command !== undefined) continue;
+      unconfirmed.set(sid, entry);
+      witnesses.set(sid, new Set());
     } else if (event.topic !== 'room') {
       const sid = Number(entry.record.sid);
       const isStart =
@@ -87,6 +102,7 @@ export function findOutages(entries: readonly Entry[]): Outages {
         down.delete(sid);
         frozen.delete(sid);
         unconfirmed.delete(sid);
+        witnesses.delete(sid);
       }
       if (isStart) hasRun.delete(sid);
       if (isAlive) hasRun.add(sid);

@@ -29,8 +29,10 @@ export type StepKind =
   | 'fault'
   | 'wait'
   | 'lost'
+  | 'load'
   | 'vote'
   | 'dropped'
+  | 'kept'
   | 'round'
   | 'switch'
   | 'noQuorum'
@@ -57,6 +59,10 @@ export interface StepText {
   /** The servers that act. */
   readonly sids: readonly number[];
   readonly evidence: Evidence;
+  /** Where Apache ZooKeeper does this, such as `Leader.lead`. A fault has no method. */
+  readonly method?: string | undefined;
+  /** The election connections that the step is about. One from a lower id to a higher one is dropped. */
+  readonly dials?: readonly { readonly from: number; readonly to: number }[];
 }
 
 export interface ReplayStep extends StepText {
@@ -80,7 +86,21 @@ export type VoteField = 'peerEpoch' | 'zxid' | 'sid';
 /** What is shown below the servers. */
 export type Evidence =
   | { readonly kind: 'note'; readonly heading: string; readonly text: string }
-  | { readonly kind: 'logs'; readonly sids: readonly number[]; readonly zxids: readonly Zxid[] }
+  | {
+      readonly kind: 'logs';
+      readonly sids: readonly number[];
+      readonly zxids: readonly Zxid[];
+      /** Why the leader chose this way to synchronize. */
+      readonly reason?: { readonly heading: string; readonly text: string };
+    }
+  | {
+      readonly kind: 'facts';
+      readonly heading: string;
+      /** `isResult` marks what the following steps use. */
+      readonly columns: readonly { readonly name: string; readonly isResult?: boolean }[];
+      readonly rows: readonly (readonly string[])[];
+      readonly text: string;
+    }
   | {
       readonly kind: 'votes';
       readonly heading: string;
@@ -106,6 +126,8 @@ export interface ReplayServer {
   readonly absence: Absence | null;
   readonly isServing: boolean;
   readonly leader: number | null;
+  /** Its round (`logicalclock`), while it looks for a leader. */
+  readonly round: bigint | null;
   /** Whom it has voted for in its last election, ending with its current vote. Empty if it has no vote. */
   readonly votes: readonly number[];
   /** The candidate by voter. Null unless the server is in an election or has just ended one. */

@@ -11,7 +11,7 @@ import { type BallotBox, ballotBoxAfter, EMPTY_BOX } from '../state/ballotBox.ts
 import type { Outages } from './outages.ts';
 import type { Absence, ReplayServer } from './replay.ts';
 
-type Role = Omit<ReplayServer, 'sid' | 'votes' | 'ballots'>;
+type Role = Omit<ReplayServer, 'sid' | 'round' | 'votes' | 'ballots'>;
 
 const UNKNOWN: Role = { state: null, absence: 'unknown', isServing: false, leader: null };
 const ABSENCES: Readonly<Record<ServerView['presence'], Absence>> = {
@@ -27,6 +27,8 @@ export class ReplayState {
   readonly logs: TxnLogs;
   readonly #roles = new Map<number, Role>();
   readonly #boxes = new Map<number, BallotBox>();
+  /** Servers whose tab has come back since they left. */
+  readonly #returned = new Set<number>();
   readonly #outages: Outages;
 
   /** The state just before the event at `fromMs`. */
@@ -61,6 +63,7 @@ export class ReplayState {
     return {
       ...role,
       sid,
+      round: box?.round ?? null,
       votes: box?.votes ?? [],
       ballots: hasBallots ? box.ballots : null,
     };
@@ -74,7 +77,16 @@ export class ReplayState {
   #readRole(entry: Entry): void {
     const { event } = entry.record;
     const outage = this.#outages.get(entry);
-    if (outage !== undefined) return this.#update(outage.sid, { absence: outage.absence });
+    if (outage !== undefined) {
+      this.#returned.delete(outage.sid);
+      return this.#update(outage.sid, { absence: outage.absence });
+    }
+    if (event.type === 'presence' && event.state === 'here') this.#returned.add(Number(event.peer));
+    if (event.type === 'notificationReceived' && this.#returned.has(Number(event.peer))) {
+      // It runs again, but its own events are missing.
+      if (this.#roles.get(Number(event.peer))?.absence === 'closed')
+        this.#update(Number(event.peer), UNKNOWN);
+    }
     if (event.topic === 'room') return;
     const sid = Number(entry.record.sid);
     this.#boxes.set(sid, ballotBoxAfter(this.#boxes.get(sid) ?? EMPTY_BOX, entry.record));

@@ -10,6 +10,8 @@ import type { EnsemblePicture } from '../state/ensemblePicture.ts';
 import type { Membership } from '../membership.ts';
 import { findIndexAtTime, type MessageRow } from '../timeline/rows.ts';
 import type { Timeline } from '../timeline/timeline.ts';
+import { describeRule } from '../text/rules.ts';
+import type { TxnLogs } from '../txns/txnLogs.ts';
 import { CausalCut } from './causalCut.ts';
 import type { Outages } from './outages.ts';
 import type { ReplayServer, ReplayStep, StepKind, StepText } from './replay.ts';
@@ -40,7 +42,9 @@ export interface KeyEvent {
 export interface StepContext {
   readonly entries: readonly Entry[];
   readonly sids: readonly number[];
+  readonly logs: TxnLogs;
   server(sid: number): ReplayServer;
+  hasHappened(entry: Entry): boolean;
   /** Lets these events happen too, except those that would anticipate a later step. */
   include(entries: readonly Entry[]): void;
   /** Includes these ends of messages and draws the messages, one for each direction of a link. */
@@ -70,7 +74,7 @@ export const select = <Type extends ProbeEvent['type']>(
 /** Nothing that happened after a step of these kinds is shown before it. */
 const BARRIERS: ReadonlySet<StepKind> = new Set(['fault', 'noQuorum']);
 /** Steps of these kinds describe a state that any decision would end. */
-const BEFORE_DECISIONS: ReadonlySet<StepKind> = new Set(['lost', 'vote', 'round']);
+const BEFORE_DECISIONS: ReadonlySet<StepKind> = new Set(['lost', 'load', 'vote', 'round']);
 const DECISIONS: ReadonlySet<string> = new Set([
   'voteChanged',
   'roundAdopted',
@@ -126,6 +130,8 @@ export function buildSteps(excerpt: Excerpt, keys: readonly KeyEvent[]): readonl
     const text = first.describe({
       entries: group.map(({ entry }) => entry),
       sids: [...new Set(group.map(({ sid, entry }) => sid ?? sidOf(entry)))],
+      logs: state.logs,
+      hasHappened: ({ record }) => cut.has(record),
       server: (sid) => state.server(sid),
       include: (more) => more.forEach((entry) => include(entry, false)),
       draw(ends) {
@@ -153,6 +159,7 @@ export function buildSteps(excerpt: Excerpt, keys: readonly KeyEvent[]): readonl
     if (text === null) continue;
     for (const row of rows.values()) drawn.add(row);
     steps.push({
+      method: kind === 'fault' ? undefined : describeRule(first.entry.record.event, '').source,
       ...text,
       kind,
       atMs: first.entry.atMs,

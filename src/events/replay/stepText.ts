@@ -33,8 +33,8 @@ export const NOTES = {
     'Any two majorities share a server, so two sides of a split cannot both commit writes.',
   ),
   connection: note(
-    'One connection for each pair',
-    'A call from the lower id only asks the other server to call back.',
+    'One election connection for each pair',
+    'Both servers may connect at once, so only the connection that the higher id opened is kept.',
   ),
   round: note(
     'Rounds are not epochs',
@@ -46,7 +46,7 @@ export const NOTES = {
   ),
   epoch: note(
     'Why a new epoch',
-    'An epoch is one leader’s term. Once a majority accepts it, no earlier leader can commit new writes.',
+    'An epoch is one leader’s term. The new one is one more than any that this majority has accepted.',
   ),
   observer: note(
     'Observers do not vote',

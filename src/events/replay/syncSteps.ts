@@ -14,6 +14,7 @@ import {
   type StepContext,
 } from './stepBuilder.ts';
 import { NOTES, plural } from './stepText.ts';
+import { explainSync } from './syncEvidence.ts';
 
 const logsOf = (...sids: readonly number[]): Evidence => ({ kind: 'logs', sids, zxids: [] });
 
@@ -36,10 +37,26 @@ export const epochKey = (excerpt: Excerpt, entry: EntryOf<'epochProposed'>): Key
       title: `Server ${sidOf(entry)} proposes epoch ${entry.record.event.epoch}`,
       detail: 'A server that accepts this message (LEADERINFO) refuses any earlier leader.',
       sids,
-      evidence: NOTES.epoch,
+      evidence: explainEpoch(entry),
     };
   },
 });
+
+function explainEpoch({ record }: EntryOf<'epochProposed'>): Evidence {
+  const { epoch, acceptedEpochs } = record.event;
+  if (acceptedEpochs === undefined) return NOTES.epoch;
+  const accepted = acceptedEpochs.toSorted((one, other) => Number(one.sid - other.sid));
+  return {
+    kind: 'facts',
+    heading: 'One more than any epoch that this majority has accepted',
+    columns: [
+      ...accepted.map(({ sid }) => ({ name: `Server ${sid} accepted` })),
+      { name: 'New epoch', isResult: true },
+    ],
+    rows: [[...accepted.map((each) => String(each.epoch)), `${epoch - 1n} + 1 = ${epoch}`]],
+    text: 'An epoch is one leader’s term.',
+  };
+}
 
 /** A learner tells an established leader where its log ends. */
 export const reportKey = (entry: EntryOf<'sent'>): KeyEvent => ({
@@ -53,6 +70,7 @@ export const reportKey = (entry: EntryOf<'sent'>): KeyEvent => ({
       detail:
         zxid > 0n ? `Its last zxid is ${zxidText(zxid)}.` : 'It has no transactions to build on.',
       sids,
+      method: 'Learner.registerWithLeader',
       evidence: logsOf(Number(peer), ...sids),
     };
   },
@@ -65,10 +83,14 @@ export function syncKey(excerpt: Excerpt, entry: EntryOf<'syncChosen'>): KeyEven
     kind: 'sync',
     sid: Number(learner),
     variant: `${sync} ${proposalCount} ${learnerZxid}`,
-    describe({ sids, draw }) {
+    describe({ sids, draw, logs }) {
       const packets = sentAfter(excerpt, entry, PacketType.DIFF, PacketType.TRUNC, PacketType.SNAP);
       draw(packets.filter(({ record }) => sids.includes(Number(record.event.peer))));
-      return { ...describeSync(entry, sids), sids, evidence: logsOf(sidOf(entry), ...sids) };
+      return {
+        ...describeSync(entry, sids),
+        sids,
+        evidence: explainSync(excerpt.timeline, entry, sids, logs),
+      };
     },
   };
 }

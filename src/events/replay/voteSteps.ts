@@ -1,4 +1,4 @@
-/** The steps of the voting: first votes, dropped connections, new rounds and changed votes. Pure. */
+/** The steps of the voting: first votes, new rounds and changed votes. Pure. */
 
 import type { StateCause, VoteView } from '../../core/ports/probe.ts';
 import type { Entry } from '../timeline/causalOrder.ts';
@@ -104,14 +104,7 @@ function describeFirstVotes(
     };
   }
   return {
-    title:
-      cause?.kind === 'started'
-        ? plural(
-            sids,
-            '{Servers} starts and votes for itself',
-            '{Servers} start and vote for themselves',
-          )
-        : plural(sids, '{Servers} votes for itself', '{Servers} vote for themselves'),
+    title: plural(sids, '{Servers} votes for itself', '{Servers} vote for themselves'),
     detail: explainLooking(cause, sids),
     sids,
     evidence: {
@@ -124,24 +117,6 @@ function describeFirstVotes(
       decidedBy: null,
     },
   };
-}
-
-/** Only the first dropped connection is a step, since the rule is the same for every pair. */
-export function findDroppedKeys({ sids }: Excerpt, own: readonly Entry[]): readonly KeyEvent[] {
-  for (const entry of select(own, 'closed')) {
-    const { event } = entry.record;
-    if (event.topic !== 'connection' || event.cause !== 'lowerSid') continue;
-    const [low, high] = [sidOf(entry), Number(event.peer)];
-    if (!sids.includes(high)) continue;
-    const text = {
-      title: `Server ${low} dials server ${high} and hangs up`,
-      detail: `Only a connection opened by the higher id, server ${high}, is kept.`,
-      sids: [low, high],
-      evidence: NOTES.connection,
-    };
-    return [{ entry, kind: 'dropped', describe: () => text }];
-  }
-  return [];
 }
 
 /** The last notification that the server received from the one that changed its mind. */
@@ -233,7 +208,10 @@ function describeSwitch(
   const name = serverListTitle([sidOf(first)]);
   return {
     title,
-    detail: explainComparison(vote, oldVote, decidedBy),
+    detail:
+      decidedBy === 'sid'
+        ? explainTie(excerpt, changes, step)
+        : explainComparison(vote, oldVote, decidedBy),
     sids,
     evidence: {
       kind: 'votes',
@@ -253,8 +231,40 @@ function describeSwitch(
   };
 }
 
+/**
+ * Equal votes do not mean equal logs. A vote may have waited in a queue while its candidate went on writing, and the
+ * vote that it replaces may be for a third server.
+ */
+function explainTie(
+  { timeline }: Excerpt,
+  changes: readonly EntryOf<'voteChanged'>[],
+  step: StepContext,
+): string {
+  const rounds = select(timeline.explained, 'roundStarted');
+  const areLogsTied = changes.every(
+    ({
+      atMs,
+      record: {
+        sid,
+        event: { vote },
+      },
+    }) =>
+      [sid, vote.leader].every((each) => {
+        const own = rounds.findLast((round) => round.record.sid === each && round.atMs < atMs)
+          ?.record.event.vote;
+        return (
+          own?.zxid === vote.zxid &&
+          own.peerEpoch === vote.peerEpoch &&
+          !step.server(Number(each)).isServing
+        );
+      }),
+  );
+  return areLogsTied
+    ? 'The logs are tied, so the higher id wins.'
+    : 'The two votes are tied in epoch and zxid, so the higher id wins.';
+}
+
 function explainComparison(vote: VoteView, oldVote: VoteView, field: VoteField): string {
-  if (field === 'sid') return 'The logs are tied, so the higher id wins.';
   if (field === 'peerEpoch')
     return `Server ${vote.leader} has been in a later epoch, which counts first.`;
   return vote.zxid > oldVote.zxid

@@ -6,7 +6,7 @@ import type { Entry } from '../timeline/causalOrder.ts';
 import { formatTally } from '../membership.ts';
 import { serverList } from '../text/sentence.ts';
 import { zxidText } from '../text/zxidText.ts';
-import type { Evidence, StepKind } from './replay.ts';
+import type { Evidence } from './replay.ts';
 import {
   type EntryOf,
   type Excerpt,
@@ -19,6 +19,14 @@ import { plural } from './stepText.ts';
 
 /** A REQUEST and its PROPOSAL both start with the session's id and the client's number for the request. */
 const REQUEST_ID_BYTES = 12;
+
+const METHODS = {
+  forward: 'Learner.request',
+  propose: 'Leader.propose',
+  ack: 'SyncRequestProcessor.flush',
+  commit: 'Leader.tryToCommit',
+  apply: 'ZooKeeperServer.processTxn',
+} as const;
 
 const requestIdOf = ({ record }: EntryOf<'sent'>): string | undefined =>
   record.event.data?.subarray(0, REQUEST_ID_BYTES).join();
@@ -70,7 +78,7 @@ export function findWriteKeys(
   const { membership } = excerpt;
   const evidence: Evidence = { kind: 'logs', sids: excerpt.sids, zxids: [zxid] };
   const keys = <Each extends Entry>(
-    kind: StepKind,
+    kind: keyof typeof METHODS,
     entries: readonly Each[],
     describe: (step: StepContext, first: Each) => readonly [title: string, detail: string],
   ): readonly KeyEvent[] =>
@@ -81,7 +89,7 @@ export function findWriteKeys(
         kind,
         describe(step) {
           const [title, detail] = describe(step, entry);
-          return { title, detail, sids: step.sids, evidence };
+          return { title, detail, sids: step.sids, evidence, method: METHODS[kind] };
         },
       }));
   const commits = select(own, 'committed', leader);

@@ -66,6 +66,9 @@ function readBallots(explanations: readonly Explanation[]): ReadonlyMap<number, 
       if (own !== undefined) ballots.set(sid, { own, change: explanation });
     } else if (event.type === 'state' && event.state === 'LOOKING') {
       ballots.delete(sid);
+    } else if (event.type === 'upToDate' || event.type === 'established') {
+      // Its log grows from here on. If its next vote is reported late, this one must not stand in for it.
+      ballots.delete(sid);
     }
   }
   return ballots;

@@ -166,7 +166,8 @@ function voteChangeText(
     case 'zxid':
       return `Server ${self} switched its vote to server ${vote.leader}, which had a newer log (${zxidText(vote.zxid)} against ${zxidText(oldVote.zxid)}).`;
     case 'sid':
-      return `Server ${self} switched its vote to server ${vote.leader}. The logs were tied, so the higher id won.`;
+      // The logs themselves may differ, because a vote can arrive after its candidate has written more.
+      return `Server ${self} switched its vote to server ${vote.leader}. The two votes had the same epoch and zxid, so the higher id won.`;
     default:
       return unreachable(decidedBy);
   }

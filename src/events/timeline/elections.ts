@@ -1,10 +1,11 @@
 /**
- * Finds the elections in an event stream. Each lasts from the first LOOKING server until a leader is established. Also
- * finds the servers that joined a leader later. Pure.
+ * Finds the elections in an event stream. Each lasts from the first server that looks for a leader when none serves,
+ * until a leader is established. Also finds the servers that joined a leader later. Pure.
  */
 
+import type { EnsembleCommand } from '../../core/ports/command.ts';
 import type { ProbeEvent } from '../../core/ports/probe.ts';
-import type { Sid } from '../../core/wire/ids.ts';
+import { type Epoch, type Sid, sid as toSid } from '../../core/wire/ids.ts';
 import type { Entry } from './causalOrder.ts';
 
 export interface ElectionSpan {
@@ -15,36 +16,118 @@ export interface ElectionSpan {
 }
 
 /** `roundStarted` counts too, because it is all that a text log shows when a server steps down. */
-const startsLooking = (event: ProbeEvent): boolean =>
+export const startsLooking = (event: ProbeEvent): boolean =>
   event.type === 'roundStarted' ||
   (event.topic === 'peer' && event.type === 'state' && event.state === 'LOOKING');
+
+/** Servers notice the same fault within this time of each other. One that has looked for longer had another reason. */
+const NOTICE_SPREAD_MS = 3_000;
+/** A tab may record a fault this long after its first effect. */
+const NEWS_DELAY_MS = 500;
+
+/** The server that stops, freezes or returns with this event. */
+function findProcessChange({
+  record: { event, sid },
+}: Entry): readonly [Sid, 'down' | 'frozen' | 'back'] | null {
+  if (event.type === 'stopped') return [sid, 'down'];
+  if (event.type === 'presence') {
+    if (event.byHand === 'freeze') return [event.peer, 'frozen'];
+    if (event.state === 'here') return [event.peer, 'back'];
+    // A server that is silent to one tab may still serve the others.
+    const isDown =
+      event.byHand !== undefined || event.state === 'closed' || event.state === 'crashed';
+    return isDown ? [event.peer, 'down'] : null;
+  }
+  if (event.type !== 'deed' || !event.faults || !event.parsed || !('servers' in event.parsed))
+    return null;
+  const {
+    verb,
+    servers: [server],
+  } = event.parsed;
+  if (server === undefined || verb === 'start') return null;
+  return [toSid(server), verb === 'thaw' ? 'back' : verb === 'freeze' ? 'frozen' : 'down'];
+}
 
 /** Returns the elections in `explained`, which must be in chronological order. */
 export function findElectionSpans(explained: readonly Entry[]): readonly ElectionSpan[] {
   const spans: ElectionSpan[] = [];
+  const epochs = new Set<Epoch>();
+  for (const {
+    record: { event },
+  } of explained)
+    if (event.type === 'established') epochs.add(event.epoch);
   let fromMs: number | null = null;
+  let leader: Sid | null = null;
+  /** The leader may have served until then, so a server that looked earlier did not start the next election. */
+  let servedMs = -Infinity;
   /** Servers that are LOOKING or not yet in sync with their leader. While it is empty, there is no election. */
   const looking = new Set<Sid>();
-  /** A server that was cut off may still be LOOKING from before the last election. */
-  const hasLooked = new Set<Sid>();
-  for (const { record, atMs } of explained) {
-    const { event, sid } = record;
+  const lookedMs = new Map<Sid, number>();
+  const away = new Set<Sid>();
+
+  const hasQuorum = ({ why }: Entry): boolean => {
+    if (leader === null || why === null || away.has(leader)) return false;
+    const voters = why.membership.allVoters.map((voter) => toSid(voter));
+    return why.membership.isQuorum(
+      voters.filter((voter) => !looking.has(voter) && !away.has(voter)),
+    );
+  };
+  const findStart = (noticedMs: number): number => {
+    const earliestMs = Math.max(servedMs, noticedMs - NOTICE_SPREAD_MS);
+    const times = [...looking].flatMap((sid) => lookedMs.get(sid) ?? []);
+    return Math.min(noticedMs, ...times.filter((atMs) => atMs >= earliestMs));
+  };
+  const noteServing = (...sids: readonly Sid[]): void => {
+    for (const sid of sids) for (const set of [looking, away]) set.delete(sid);
+  };
+
+  for (const entry of explained) {
+    const {
+      atMs,
+      record: { event, sid },
+    } = entry;
+    const [subject, change] = findProcessChange(entry) ?? [sid, null];
     if (startsLooking(event)) {
-      if (looking.size === 0) fromMs = atMs;
+      if (event.type === 'state' || !looking.has(sid)) lookedMs.set(sid, atMs);
+      // The oldest stored event may be younger than the leader.
+      if (
+        lookedMs.size === 1 &&
+        event.type === 'state' &&
+        event.cause.kind === 'leaderLost' &&
+        fromMs === null
+      )
+        leader ??= event.cause.leader;
       looking.add(sid);
-      hasLooked.add(sid);
+      if (sid === leader) leader = null;
+      if (!hasQuorum(entry)) fromMs ??= findStart(atMs);
     } else if (event.type === 'established') {
       // If the leader was never seen LOOKING, its election started before the oldest stored event.
-      if (fromMs !== null && hasLooked.has(sid))
-        spans.push({ fromMs, untilMs: atMs, leader: Number(sid) });
-      looking.clear();
-      fromMs = null;
-    } else if (event.type === 'upToDate' || (event.type === 'serving' && event.serving)) {
-      looking.delete(sid);
-    } else if (event.type === 'stopped') {
-      looking.delete(sid);
-    } else if (event.type === 'presence' && event.state !== 'here') {
-      looking.delete(event.peer);
+      const ownMs = lookedMs.get(sid);
+      if (ownMs !== undefined && (fromMs !== null || looking.has(sid)))
+        spans.push({ fromMs: fromMs ?? findStart(ownMs), untilMs: atMs, leader: Number(sid) });
+      noteServing(sid, ...event.supporters);
+      [leader, servedMs, fromMs] = [sid, atMs, null];
+    } else if (event.type === 'upToDate') {
+      noteServing(sid);
+      // The leader's own events are gone if its tab closed before this one opened.
+      if (!epochs.has(event.epoch)) {
+        noteServing(event.leader);
+        [leader, servedMs, fromMs] = [event.leader, atMs, null];
+      } else if (event.leader === leader && hasQuorum(entry)) fromMs = null;
+    } else if (event.type === 'serving' && event.serving) noteServing(sid);
+    else if (event.type === 'committed' && sid === leader) servedMs = atMs;
+    else if (change === 'back') {
+      // A restarted server has no role yet, but one that was frozen keeps its own.
+      away.delete(subject);
+      const isThaw =
+        event.type === 'deed' || (event.type === 'presence' && event.byHand === 'thaw');
+      if (isThaw && hasQuorum(entry)) fromMs = null;
+    } else if (change !== null || (event.type === 'deed' && isLinkFault(event.parsed))) {
+      const isExact = entry.source === 'lab';
+      servedMs = Math.max(servedMs, isExact ? atMs : atMs - NEWS_DELAY_MS);
+      if (change !== null) away.add(subject);
+      if (change === 'down') looking.delete(subject);
+      if (change === 'down' && subject === leader) leader = null;
     }
     if (looking.size === 0) fromMs = null;
   }
@@ -52,11 +135,31 @@ export function findElectionSpans(explained: readonly Entry[]): readonly Electio
   return spans;
 }
 
+const isLinkFault = (command: EnsembleCommand | undefined): boolean =>
+  ['partition', 'hold', 'slow', 'break'].includes(command?.verb ?? '');
+
+/** The election of the latest leader. Null if that election is not recorded, even though earlier ones are. */
+export function findLastElection(explained: readonly Entry[]): ElectionSpan | null {
+  const at = explained.findLastIndex(({ record }) => record.event.type === 'established');
+  const end = explained[at];
+  if (end?.record.event.type !== 'established') return null;
+  const { epoch } = end.record.event;
+  if (
+    explained
+      .slice(at)
+      .some(({ record: { event } }) => event.type === 'upToDate' && event.epoch > epoch)
+  )
+    return null;
+  return findElectionSpans(explained).find(({ untilMs }) => untilMs === end.atMs) ?? null;
+}
+
 /** From a server's LOOKING state until it is in sync with a leader that was elected without it. */
 export interface JoinSpan {
   readonly sid: number;
   readonly fromMs: number;
   readonly untilMs: number;
+  /** Whether the server had followed or led before. */
+  readonly isReturn: boolean;
 }
 
 /** A server that took part in an election and catches up within this time of its end belongs to that election. */
@@ -65,22 +168,31 @@ export const LATE_LEARNER_MS = 1_000;
 /** Returns the completed joins in `explained`, in the order of their ends. */
 export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] {
   const spans: JoinSpan[] = [];
-  const lookingSinceMs = new Map<Sid, number>();
-  let establishedMs = -Infinity;
+  const searches = new Map<Sid, { fromMs: number; isReturn: boolean; isElector: boolean }>();
+  const establishedMs = new Map<Epoch, number>();
   for (const { record, atMs } of explained) {
     const { event, sid } = record;
-    const fromMs = lookingSinceMs.get(sid);
-    if (event.type === 'established') establishedMs = atMs;
-    else if (event.type === 'state' && event.state === 'LOOKING') lookingSinceMs.set(sid, atMs);
-    else if (fromMs === undefined) continue;
+    const search = searches.get(sid);
+    if (event.type === 'established') establishedMs.set(event.epoch, atMs);
+    else if (event.type === 'state' && event.state === 'LOOKING') {
+      searches.set(sid, {
+        fromMs: atMs,
+        isReturn: event.cause.kind !== 'started',
+        isElector: false,
+      });
+    } else if (search === undefined) continue;
+    else if (event.type === 'roundStarted') search.isReturn ||= event.vote.peerEpoch > 0n;
     else if (event.type === 'state') {
-      const isElector = event.cause.kind !== 'joined' && event.state !== 'OBSERVING';
-      if (isElector && establishedMs === -Infinity) lookingSinceMs.delete(sid);
+      search.isElector = event.cause.kind !== 'joined' && event.state !== 'OBSERVING';
     } else if (event.type === 'upToDate') {
-      lookingSinceMs.delete(sid);
-      if (fromMs > establishedMs || atMs > establishedMs + LATE_LEARNER_MS) {
-        spans.push({ sid: Number(sid), fromMs, untilMs: atMs });
-      }
+      searches.delete(sid);
+      const { fromMs, isReturn, isElector } = search;
+      const electedMs = establishedMs.get(event.epoch);
+      const isJoin =
+        electedMs === undefined
+          ? !isElector
+          : fromMs > electedMs || atMs > electedMs + LATE_LEARNER_MS;
+      if (isJoin) spans.push({ sid: Number(sid), fromMs, untilMs: atMs, isReturn });
     }
   }
   return spans;

@@ -1,6 +1,7 @@
 /** Pairs the send and receive events of each message. They come from two servers, in any order. Pure. */
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
+import { isRare } from '../thinning.ts';
 import type { MessageEnd, MessageKind } from './messages.ts';
 import type { MessageRow } from './rows.ts';
 
@@ -11,8 +12,9 @@ import type { MessageRow } from './rows.ts';
 const MAX_VOTE_FLIGHT_MS = 4_000;
 
 /**
- * A packet without a zxid, such as UPTODATE, can have the same key on a later connection. If it seems to have arrived
- * this long before it was sent, those are two packets. Clocks that differ by more are corrected from the other packets.
+ * A vote, or a packet with which a learner joins, can have the same key on a later connection. A reopened tab lacks
+ * its predecessor's end of the first one. If a message seems to have arrived this long before it was sent, those are
+ * two messages. Clocks that differ by more are corrected from the other packets.
  */
 const MAX_EARLY_MS = 1_000;
 
@@ -88,7 +90,8 @@ function closest(
   timeOf: (record: ProbeRecord) => number,
 ): number {
   const timeMs = timeOf(record);
-  const canRecur = record.event.topic === 'packet' && record.event.zxid < 0n;
+  const canRecur =
+    isRare(record.event) || (record.event.topic === 'packet' && record.event.zxid < 0n);
   let best = -1;
   let bestMs = kind === 'vote' ? MAX_VOTE_FLIGHT_MS : Infinity;
   for (const [index, row] of unpaired.entries()) {

@@ -35,7 +35,7 @@
   };
   const MAX_OLD_VOTE_COUNT = 2;
 
-  const { sid, state, absence, isServing, leader, votes, ballots } = $derived(server);
+  const { sid, state, absence, isServing, leader, round, votes, ballots } = $derived(server);
   const role = $derived(absence === null ? state : null);
   const choice = $derived(role === 'LOOKING' ? votes.at(-1) : leader);
   const line = $derived.by(() => {
@@ -84,21 +84,37 @@
       isFrozen={absence === 'frozen'}
       fallback={absence === null ? 'Running' : ABSENCES[absence].label}
     />{/snippet}
+  {#snippet roundText()}
+    {#if role === 'LOOKING' && round !== null}<span class="round muted" data-testid="round">
+        round {round}
+      </span>{/if}
+  {/snippet}
   <div class="title">
     <strong>Server {sid}</strong>
     {#if isCompact}{@render badge()}{:else if isSelf}<span class="tag accent">this tab</span>{/if}
   </div>
   <div class="body">
-    {#if !isCompact}<div>{@render badge()}</div>{/if}
-    <p class="muted" data-testid="vote">
-      {#if timeout !== undefined}{@render timeout()}{:else if role === 'LOOKING' && choice !== undefined}
-        votes for
-        {#each votes.slice(0, -1).slice(-MAX_OLD_VOTE_COUNT) as old, at (at)}<s>S{old}</s>{/each}
-        <b>{choice === sid ? 'itself' : votes.length > 2 ? `S${choice}` : `server ${choice}`}</b>
-      {:else}
-        {line}
-      {/if}
-    </p>
+    {#if !isCompact}<div class="role">{@render badge()}{@render roundText()}</div>{/if}
+    <div class="role">
+      <p class="muted" data-testid="vote">
+        {#if timeout !== undefined}{@render timeout()}{:else if role === 'LOOKING' && choice !== undefined}
+          votes for
+          {#each isCompact ? [] : votes.slice(0, -1).slice(-MAX_OLD_VOTE_COUNT) as old, at (at)}<s>
+              S{old}
+            </s>{/each}
+          <b>
+            {choice === sid
+              ? 'itself'
+              : isCompact || votes.length > 2
+                ? `S${choice}`
+                : `server ${choice}`}
+          </b>
+        {:else}
+          {line}
+        {/if}
+      </p>
+      {#if isCompact}{@render roundText()}{/if}
+    </div>
     {#if ballots !== null}
       <ul
         aria-label="Ballot box"
@@ -177,6 +193,20 @@
     display: grid;
     gap: 0.3125rem;
     padding: 0.5rem 0.6875rem 0;
+  }
+
+  .role {
+    display: flex;
+    align-items: center;
+    justify-content: space-between;
+  }
+
+  .round {
+    font-size: var(--text-sm);
+  }
+
+  .compact .role:has(.round) {
+    --text-sm: 0.6875rem;
   }
 
   p {

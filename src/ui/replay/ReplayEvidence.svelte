@@ -1,4 +1,4 @@
-<!-- What a step is based on: the votes that were compared, the logs, or the rule behind it. -->
+<!-- What a step is based on: the numbers or votes that decided it, the logs, or the rule behind it. -->
 <script lang="ts">
   import type { VoteField } from '../../events/replay/replay.ts';
   import Zxid from '../design/Zxid.svelte';
@@ -19,12 +19,31 @@
     { field: 'sid', name: 'Id', meaning: 'the candidate' },
   ];
 
-  const { evidence, servers, logs } = $derived(player.step);
+  const { evidence, servers, logs, method } = $derived(player.step);
 </script>
+
+{#snippet methodName()}
+  {#if method}<code
+      class="method muted"
+      translate="no"
+      title="Where Apache ZooKeeper does this"
+      data-testid="step-method"
+    >
+      {method}
+    </code>{/if}
+{/snippet}
 
 <div class={['evidence', { beside: isBeside }]} data-testid="replay-evidence">
   {#if evidence.kind === 'logs'}
+    <div class="reason">
+      <header>
+        <h2>{evidence.reason?.heading ?? 'Transaction logs'}</h2>
+        {@render methodName()}
+      </header>
+      {#if evidence.reason !== undefined}<p class="remark">{evidence.reason.text}</p>{/if}
+    </div>
     <TransactionLogs
+      isBare
       cluster={player.cluster}
       excerpt={{
         zxids: evidence.zxids,
@@ -42,9 +61,30 @@
   {:else}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls) -->
     <section class="scroll" tabindex="0" aria-label={evidence.heading}>
-      <h2>{evidence.heading}</h2>
+      <header>
+        <h2>{evidence.heading}</h2>
+        {@render methodName()}
+      </header>
       {#if evidence.kind === 'note'}
         <p>{evidence.text}</p>
+      {:else if evidence.kind === 'facts'}
+        <table class="facts">
+          <thead>
+            <tr>
+              {#each evidence.columns as { name }, at (at)}<th scope="col">{name}</th>{/each}
+            </tr>
+          </thead>
+          <tbody>
+            {#each evidence.rows as cells, row (row)}
+              <tr>
+                {#each cells as cell, at (at)}<td class={{ wins: evidence.columns[at]?.isResult }}>
+                    {cell}
+                  </td>{/each}
+              </tr>
+            {/each}
+          </tbody>
+        </table>
+        <p class="remark">{evidence.text}</p>
       {:else}
         {const deciding = $derived(FIELDS.findIndex(({ field }) => field === evidence.decidedBy))}
         <table>
@@ -115,6 +155,34 @@
     font-size: var(--text-prose);
   }
 
+  header {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 var(--space-3);
+    align-items: baseline;
+    justify-content: space-between;
+  }
+
+  .method {
+    padding: 0;
+    background: none;
+    font-size: var(--text-xs);
+  }
+
+  .facts {
+    width: auto;
+    border-collapse: separate;
+    border-spacing: 0.125rem 0;
+  }
+
+  p.remark {
+    max-width: none;
+    margin-top: var(--space-1);
+    font-size: var(--text-sm);
+    line-height: 1.3;
+  }
+
+  .reason,
   section {
     padding: 0.625rem 1.125rem 0;
     outline-offset: -2px;

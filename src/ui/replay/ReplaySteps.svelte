@@ -1,4 +1,4 @@
-<!-- The list of a replay's steps with their real times. Steps that have been shown keep their explanation. -->
+<!-- The list of a replay's steps with their real times. Past steps keep their explanation; the headline has the current one’s. -->
 <script lang="ts">
   import Check from '@lucide/svelte/icons/check';
   import { findProcessors } from '../../events/replay/stepProcessors.ts';
@@ -50,7 +50,7 @@
           </span>
           <span class="title">{step.title}</span>
           <span class="time mono muted" translate="no">{player.timeOf(step)}</span>
-          {#if index <= player.index}<span class="detail muted">{step.detail}</span>{/if}
+          {#if index < player.index}<span class="detail muted">{step.detail}</span>{/if}
           {#if index <= player.index && processors.length > 0}
             <span class="detail processors mono muted" translate="no" data-testid="step-processors">
               {processors.join(', ')}

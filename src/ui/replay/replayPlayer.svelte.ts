@@ -14,6 +14,8 @@ import { eachFrame } from '../util/eachFrame.ts';
 const MAX_FRAME_MS = 1_000;
 /** A replay that is opened at once is built again after this time, with the reports that were still on their way. */
 const LATE_REPORTS_MS = 1_000;
+/** A press of Next this soon after playback has moved on was meant for the step before. */
+const REACTION_MS = 2_000;
 
 export class ReplayPlayer {
   readonly cluster: ClusterState;
@@ -30,13 +32,19 @@ export class ReplayPlayer {
   readonly isAtEnd: boolean = $derived.by(() => this.index === this.replay.steps.length - 1);
   readonly stepMs: number = $derived.by(() => {
     const { title, detail, evidence } = this.step;
-    const note = evidence.kind === 'note' ? evidence.text : '';
+    const note =
+      evidence.kind === 'logs'
+        ? (evidence.reason?.text ?? '')
+        : 'text' in evidence
+          ? evidence.text
+          : '';
     return readingMs({ title, detail: `${detail} ${note}`, claims: [] });
   });
 
   /** Where the page was before the replay. Null is live. */
   readonly #origin: { readonly momentMs: number | null; readonly isPlaying: boolean };
   #shownMs: number | null = null;
+  #advancedMs = -Infinity;
 
   /** `previous` is a replay that this one replaces. */
   constructor(
@@ -92,11 +100,13 @@ export class ReplayPlayer {
   /** Pauses at that step. */
   show(index: number): void {
     this.isPlaying = false;
+    this.#advancedMs = -Infinity;
     this.index = Math.max(0, Math.min(index, this.replay.steps.length - 1));
   }
 
   next(): void {
-    if (this.isAtEnd) this.close();
+    if (this.isPlaying && performance.now() - this.#advancedMs < REACTION_MS) this.show(this.index);
+    else if (this.isAtEnd) this.close();
     else this.show(this.index + 1);
   }
 
@@ -116,6 +126,7 @@ export class ReplayPlayer {
   }
 
   #advance(): void {
+    this.#advancedMs = performance.now();
     if (!this.isAtEnd) this.index++;
     else if (this.request.isAutomatic) this.close();
     else this.isPlaying = false;

@@ -92,6 +92,10 @@ export class ClusterState {
     explained: () => (this.version >= 0 ? this.timeline.explained : []),
     shownMs: () => this.#at((atMs) => atMs),
     stateOf: (id) => this.servers.find(({ sid }) => sid === id)?.state ?? null,
+    leader: () =>
+      this.servers
+        .filter(({ sid, state }) => state === 'LEADING' && !this.picture.isOnlyElected(sid))
+        .sort((one, other) => Number((other.epoch ?? 0n) - (one.epoch ?? 0n)))[0]?.sid ?? null,
     lastWrite: () => this.picture.lastWrite,
     hasWriteBefore: (atMs) => this.timeline.pictureAt(atMs).lastWrite !== null,
   });

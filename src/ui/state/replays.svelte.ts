@@ -6,11 +6,7 @@ import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { Zxid } from '../../core/wire/ids.ts';
 import type { ServerState } from '../../core/wire/serverStates.ts';
 import { type Entry, MIN_EVENT_GAP_MS } from '../../events/timeline/causalOrder.ts';
-import {
-  findElectionSpans,
-  findJoinSpans,
-  type JoinSpan,
-} from '../../events/timeline/elections.ts';
+import { findJoinSpans, findLastElection, type JoinSpan } from '../../events/timeline/elections.ts';
 import type { ReplaySubject } from '../../events/replay/replay.ts';
 import { findIndexAtTime } from '../../events/timeline/rows.ts';
 
@@ -25,6 +21,8 @@ interface Source {
   explained(): readonly Entry[];
   shownMs(): number;
   stateOf(sid: number): ServerState | null;
+  /** The leader of the latest epoch, if there is one. */
+  leader(): number | null;
   /** The last write that was not just a session's start or end. */
   lastWrite(): Zxid | null;
   hasWriteBefore(atMs: number): boolean;
@@ -38,42 +36,58 @@ export class Replays {
   readonly #source: Source;
   /** The last events of the elections and joins that have been opened. */
   readonly #watched = new SvelteSet<ProbeRecord>();
-  readonly #established = $derived.by(() => {
-    const last = this.#findLast(['established']);
-    return last !== null && this.#source.stateOf(Number(last.record.sid)) === 'LEADING'
-      ? last
-      : null;
-  });
   readonly #synced = $derived.by(() => this.#findLast(['established', 'upToDate']));
+  /** Servers report separately, so an event may arrive after later ones. That changes this count or time. */
+  readonly #syncedKey = $derived.by(() => {
+    const atMs = this.#synced?.atMs ?? -Infinity;
+    return `${findIndexAtTime(this.#source.explained(), atMs)} ${atMs}`;
+  });
   readonly #finished = $derived.by(() => {
+    void this.#syncedKey;
     const end = this.#synced;
     const explained = untrack(() => this.#source.explained());
     const past = end === null ? [] : explained.slice(0, explained.lastIndexOf(end) + 1);
-    return { elections: findElectionSpans(past), joins: findJoinSpans(past) };
+    return { election: findLastElection(past), joins: findJoinSpans(past) };
+  });
+  /** A number, so that the subjects below stay the same objects while only later events arrive. */
+  readonly #unwatchedElectionMs = $derived.by(() => {
+    const { election } = this.#finished;
+    const isLeading = this.#source.stateOf(election?.leader ?? NaN) === 'LEADING';
+    return election !== null && isLeading && !this.#isWatched(election) ? election.fromMs : null;
   });
 
   /** The election of the shown moment's leader, until it has been watched. */
   readonly election = $derived.by(() => {
-    const span = this.#findUnwatched(this.#established, findElectionSpans);
-    return span && ({ kind: 'election', fromMs: span.fromMs } as const);
+    const fromMs = this.#unwatchedElectionMs;
+    return fromMs === null ? null : ({ kind: 'election', fromMs } as const);
   });
   /** The same for the last server that has joined since. */
   readonly join = $derived.by(() => {
-    if (this.#established === null) return null;
-    const span = this.#findUnwatched(this.#synced, findJoinSpans);
-    return this.#offerJoin(span);
+    const span = this.#finished.joins.at(-1);
+    const event = this.#synced?.record.event;
+    if (event?.type !== 'upToDate' || span === undefined || span.untilMs !== this.#synced?.atMs)
+      return null;
+    const isCurrent =
+      this.#source.stateOf(Number(event.leader)) === 'LEADING' &&
+      this.#source.stateOf(span.sid) !== 'LOOKING';
+    return isCurrent && !this.#isWatched(span) ? this.#offerJoin(span) : null;
   });
-  /** The later of the two, which is the join. One that came before the first write has nothing to show. */
+  /** The later of the two, which is the join. A new server that came before the first write has nothing to show. */
   readonly offer = $derived.by(() => {
     const { election, join } = this;
     if (election === null || join === null) return election ?? join;
-    return this.#source.hasWriteBefore(join.fromMs) ? join : election;
+    return this.#finished.joins.at(-1)?.isReturn || this.#source.hasWriteBefore(join.fromMs)
+      ? join
+      : election;
   });
 
   /** The last election, catch-up and write up to the shown moment, watched or not. */
   readonly lastElection = $derived.by(() => {
-    const span = this.#finished.elections.findLast(({ untilMs }) => untilMs !== null);
-    return span === undefined ? null : ({ kind: 'election', fromMs: span.fromMs } as const);
+    const { election } = this.#finished;
+    // A tab that is cut off learns of a new leader from the room's reports, but gets none of its events.
+    if (election === null || (this.#source.leader() ?? election.leader) !== election.leader)
+      return null;
+    return { kind: 'election', fromMs: election.fromMs } as const;
   });
   readonly lastJoin = $derived.by(() => this.#offerJoin(this.#finished.joins.at(-1) ?? null));
   readonly lastWrite = $derived.by(() => {
@@ -110,12 +124,9 @@ export class Replays {
     );
   }
 
-  #findUnwatched<Span extends { readonly untilMs: number | null }>(
-    end: Entry | null,
-    findSpans: (explained: readonly Entry[]) => readonly Span[],
-  ): Span | null {
-    if (end === null || this.#watched.has(end.record)) return null;
-    const spans = findSpans(untrack(() => this.#source.explained()));
-    return spans.find(({ untilMs }) => untilMs === end.atMs) ?? null;
+  #isWatched({ untilMs }: { readonly untilMs: number | null }): boolean {
+    const explained = this.#source.explained();
+    const end = explained[findIndexAtTime(explained, untilMs ?? Infinity)];
+    return end !== undefined && this.#watched.has(end.record);
   }
 }

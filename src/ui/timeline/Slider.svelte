@@ -86,8 +86,8 @@
         style:color
       ></i>
     {/each}
-    {#each captions as { mark: { at, color } }, index (index)}
-      <i class="stem" style:left={percentOf(at)} style:color></i>
+    {#each captions as { mark: { at, captionAt, color } }, index (index)}
+      <i class="stem" style:left={percentOf(captionAt ?? at)} style:color></i>
     {/each}
     <i class="knob" style:left={percentOf(value)}></i>
   </div>

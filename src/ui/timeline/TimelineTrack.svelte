@@ -94,6 +94,7 @@
       until: positionOf(untilMs ?? toMs),
       color: 'var(--looking)',
       caption: leader === null ? 'Election' : `Server ${leader} elected`,
+      captionAt: positionOf(untilMs ?? fromMs),
       title: 'Replay this election',
       testid: 'election',
       onclick: isDisabled ? undefined : () => cluster.replays.open({ kind: 'election', fromMs }),

@@ -7,6 +7,8 @@ export interface SliderMark {
   /** A CSS colour. */
   readonly color: string;
   readonly caption?: string | undefined;
+  /** Where the caption points, if not at the mark's start. */
+  readonly captionAt?: number | undefined;
   /** Gives the caption the mark's colour. */
   readonly isAlert?: boolean | undefined;
   /** A span in which the recording is incomplete. It is drawn faintly, and its `title` appears on hover. */
@@ -38,7 +40,7 @@ export function placeCaptions(
     if (mark.caption === undefined) continue;
     const width = measure(mark.caption);
     if (width > trackWidth) continue;
-    const left = [xOf(mark.at), xOf(mark.until ?? mark.at) - width]
+    const left = [xOf(mark.captionAt ?? mark.at), xOf(mark.until ?? mark.at) - width]
       .map((x) => Math.max(0, Math.min(x, trackWidth - width)))
       .find((x) =>
         placed.every((other) => x + width <= other.left || x >= other.left + other.width),

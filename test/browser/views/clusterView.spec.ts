@@ -195,7 +195,8 @@ test.describe('after the leader’s tab has closed', () => {
     const reason = page
       .getByTestId('reason')
       .filter({
-        hasText: /switched its vote to server \d\. The logs were tied, so the higher id won/,
+        hasText:
+          /switched its vote to server \d\. The two votes had the same epoch and zxid, so the higher id won/,
       })
       .last();
     await reason.locator('summary').click();

@@ -30,7 +30,7 @@ describe('the explanation', () => {
   it('of a better vote names the deciding number and the message that brought the vote', () => {
     const wins = of(1, 'switched its vote to server 3');
     expect(wins.sentence).toBe(
-      'Server 1 switched its vote to server 3. The logs were tied, so the higher id won.',
+      'Server 1 switched its vote to server 3. The two votes had the same epoch and zxid, so the higher id won.',
     );
     expect(wins.facts.map(({ label }) => label)).toEqual(['Old vote', 'New vote']);
     expect(wins.messages.map(({ event }) => event)).toMatchObject([

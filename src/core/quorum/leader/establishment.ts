@@ -64,6 +64,8 @@ export class Establishment {
   readonly #supporters: Set<Sid>;
   readonly #events: EstablishmentEvents;
   readonly #summary: StateSummary;
+  /** Kept only to report where the new epoch came from. */
+  readonly #acceptedEpochs = new Map<Sid, Epoch>();
   #phase: Phase;
 
   constructor(
@@ -180,6 +182,9 @@ export class Establishment {
   #recordEpoch(sid: Sid, acceptedEpoch: Epoch): void {
     const phase = this.#phase;
     if (phase.kind !== 'collectingEpochs') return;
+    // An observer's report matters only if it raises the epoch.
+    if (acceptedEpoch >= phase.epoch || (this.#isVoter(sid) && !phase.connecting.has(sid)))
+      this.#acceptedEpochs.set(sid, acceptedEpoch);
     if (acceptedEpoch >= phase.epoch) phase.epoch = asEpoch(acceptedEpoch + 1n);
     if (this.#isVoter(sid)) phase.connecting.add(sid);
     if (!phase.connecting.has(this.#peer.sid)) return;
@@ -195,6 +200,10 @@ export class Establishment {
         type: 'epochProposed',
         epoch,
         supporters: sorted(supporters),
+        acceptedEpochs: [...this.#acceptedEpochs].map(([sid, accepted]) => ({
+          sid,
+          epoch: accepted,
+        })),
       });
     }
     this.#peer.epochs.setAcceptedEpoch(

@@ -72,7 +72,9 @@ describe('in real tabs', () => {
   });
 
   it('the first tab waits for a second one', () => {
-    expect(kinds(election(tabs, 0))).toBe('vote noQuorum vote switch won epoch sync serving');
+    expect(kinds(election(tabs, 0))).toBe(
+      'load vote noQuorum load vote kept switch won epoch sync serving',
+    );
   });
 
   it('a silent leader is not called frozen, and followers that notice late share a step', () => {
@@ -98,7 +100,7 @@ describe('in real tabs', () => {
   });
 
   it('a reopened tab drops its own connection and gets a DIFF, and a new one gets a snapshot', () => {
-    expect(kinds(join(tabs, 1))).toBe('vote dropped found epoch sync joined');
+    expect(kinds(join(tabs, 1))).toBe('load vote dropped found epoch sync joined');
     expect(texts(join(tabs, 1))).toContain(
       'Server 3 brings server 2 up to date. It sends 1 missing transaction (DIFF).',
     );
@@ -144,7 +146,9 @@ describe('in the lab', () => {
 
   it('a newer log beats a higher id, in a later round', () => {
     const replay = election(run(['@300 crash 2', ...WRITE, '@500 crash 3', '@1600 start 2']));
-    expect(kinds(replay)).toBe('fault vote noQuorum vote round switch won epoch sync serving');
+    expect(kinds(replay)).toBe(
+      'fault vote noQuorum load vote kept round switch won epoch sync serving',
+    );
     expect(stepOf(replay, 'switch')?.evidence).toMatchObject({
       decidedBy: 'zxid',
       rows: [{ vote: { leader: 2n } }, { vote: { leader: 1n, zxid: CREATE.zxid } }],
@@ -210,6 +214,71 @@ describe('in the lab', () => {
     const [sync, joined] = join(timeline).steps.slice(-2);
     expect(sync?.detail).toMatch('(TRUNC)');
     expect([cellOf(sync, 3), cellOf(joined, 3)]).toEqual(['logged', 'removed']);
+  });
+});
+
+describe('the start-up', () => {
+  const returned = (sid: number): Replay =>
+    join(run([...WRITE, `@500 crash ${sid}`, '@900 client Bob 1', `@1500 start ${sid}`]));
+
+  it('shows what a server loaded, which is what its first vote carries', () => {
+    const replay = returned(2);
+    expect(stepOf(replay, 'load')?.evidence).toMatchObject({
+      rows: [['2', 'snapshot.0', '2 transactions', '0x100000002', '1']],
+    });
+    expect(stepOf(replay, 'vote')?.evidence).toMatchObject({
+      rows: [{ vote: { zxid: CREATE.zxid, peerEpoch: 1n } }],
+    });
+  });
+
+  it('drops the connection of a lower id, and keeps that of a higher one', () => {
+    expect(stepOf(returned(2), 'dropped')?.title).toBe(
+      'Server 2’s connection is dropped, and server 3 connects back',
+    );
+    expect(stepOf(returned(3), 'kept')?.title).toBe('Server 3 connects to servers 1 and 2');
+  });
+
+  it('gives each looking server its own round, and computes the epoch from the accepted ones', () => {
+    const replay = election(run(['@300 crash 3', '@900 crash 2', '@2000 start 3']));
+    expect(stepOf(replay, 'vote')?.servers.map(({ round }) => round)).toEqual([3n, null, 1n]);
+    expect(stepOf(replay, 'epoch')?.evidence).toMatchObject({ rows: [['2', '1', '2 + 1 = 3']] });
+  });
+
+  it('says why DIFF was chosen, and shows a missed session', () => {
+    expect(stepOf(returned(2), 'sync')?.evidence).toMatchObject({
+      zxids: [0x100000003n],
+      reason: {
+        text: 'Server 2 is at 0x100000002, and the leader still has everything from there to 0x100000003.',
+      },
+    });
+  });
+
+  it.each([
+    ['TRUNC', UNCOMMITTED, 'beyond the leader’s last commit, 0x100000001'],
+    ['SNAP', UNCOMMITTED.toSpliced(3, 0, '@2500 client Bob 1'), 'TRUNC cannot cross epochs'],
+  ])(
+    'says why %s removes the write of a cut-off leader, and keeps that write in view',
+    (sync, lines, text) => {
+      const [chosen, joined] = join(run(lines)).steps.slice(-2);
+      const zxids: unknown = expect.arrayContaining([CREATE.zxid]);
+      expect(chosen?.evidence).toMatchObject({ zxids, reason: { heading: `Why ${sync}` } });
+      expect(JSON.stringify(chosen?.evidence, ['reason', 'text'])).toContain(text);
+      expect(joined?.evidence).toMatchObject({ zxids });
+    },
+  );
+
+  it('does not call two logs tied because a vote was cast before its candidate’s last writes', () => {
+    const film = readTabFilm('survivor');
+    const records = film.records.map(({ event, ...record }) => ({
+      ...record,
+      event:
+        event.type === 'roundStarted' && record.sid === 3n
+          ? { ...event, vote: { ...event.vote, zxid: zxid(event.vote.zxid + 1n) } }
+          : event,
+    }));
+    expect(stepOf(election(deliver({ ...film, records }), 1), 'switch')?.detail).toMatch(
+      /^The two votes are tied/,
+    );
   });
 });
 

@@ -50,6 +50,7 @@ function checkStep(step: ReplayStep, { voters }: Replay): void {
     assert(isTrue, `${what}: “${title}. ${detail}” at ${step.atMs}`);
   const note = evidence.kind === 'note' ? evidence.text : '';
   check(`${title} ${detail} ${note}`.split(' ').length <= 45, 'too long to read');
+  check(Boolean(step.method) !== ['fault', 'gap'].includes(step.kind), 'method');
   const card = (id: number | undefined) => servers.find(({ sid }) => sid === id);
   const runsOf = (sid: number) => logs.logs.get(sid)?.runs ?? [];
   const object = numbersIn(title).at(-1);

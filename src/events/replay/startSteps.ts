@@ -1,0 +1,159 @@
+/** The steps of a server that starts: it loads its data, and opens its election connections. Pure. */
+
+import { isCounted } from '../state/ballotBox.ts';
+import { counted, serverList } from '../text/sentence.ts';
+import { zxidText } from '../text/zxidText.ts';
+import type { Entry } from '../timeline/causalOrder.ts';
+import type { StepText } from './replay.ts';
+import { type Excerpt, type KeyEvent, select, sidOf, type StepContext } from './stepBuilder.ts';
+import { NOTES, plural } from './stepText.ts';
+
+export const selectStarts = (entries: readonly Entry[]): readonly Entry[] =>
+  select(entries, 'state').filter(({ record }) => record.event.cause.kind === 'started');
+
+/** `own` are the events of the narrated servers. A text log does not say what was loaded, so it gets no such step. */
+export function findLoadKeys({ timeline }: Excerpt, own: readonly Entry[]): readonly KeyEvent[] {
+  const loads = selectStarts(own).flatMap((start) => {
+    const sid = sidOf(start);
+    const loaded = timeline.entries.findLast(
+      (entry) =>
+        entry.atMs < start.atMs &&
+        sidOf(entry) === sid &&
+        ['loaded', 'state'].includes(entry.record.event.type),
+    )?.record.event;
+    const vote = select(own, 'roundStarted', sid).find(({ atMs }) => atMs > start.atMs)?.record
+      .event.vote;
+    return loaded?.type === 'loaded'
+      ? { ...loaded, start, sid, vote: vote && isCounted(vote) ? vote : null }
+      : [];
+  });
+  return loads.map(({ start, snapshot, vote }) => ({
+    entry: start,
+    kind: 'load',
+    variant: `${snapshot === null} ${vote === null}`,
+    describe: ({ sids, entries }) => ({
+      title:
+        snapshot === null
+          ? plural(sids, '{Servers} starts with an empty disk', '{Servers} start with empty disks')
+          : plural(
+              sids,
+              '{Servers} starts and loads its data',
+              '{Servers} start and load their data',
+            ),
+      detail:
+        snapshot === null
+          ? 'There is no snapshot or log to load yet.'
+          : 'A server reads its newest snapshot, then replays the log after it.',
+      sids,
+      method: 'QuorumPeer.loadDataBase',
+      evidence: {
+        kind: 'facts',
+        heading: plural(sids, 'What it found on its disk', 'What they found on their disks'),
+        columns: [
+          { name: 'Server' },
+          { name: 'Snapshot' },
+          { name: 'From the log' },
+          { name: 'Last zxid', isResult: true },
+          ...(vote === null ? [] : [{ name: 'Epoch', isResult: true }]),
+        ],
+        rows: mergeEqualRows(
+          loads
+            .filter((each) => entries.includes(each.start))
+            .sort((one, other) => one.sid - other.sid)
+            .map((each) => [
+              String(each.sid),
+              each.snapshot ?? 'none',
+              counted(each.replayedCount, 'transaction'),
+              zxidText(each.vote?.zxid ?? each.zxid),
+              ...(each.vote === null ? [] : [String(each.vote.peerEpoch)]),
+            ]),
+        ),
+        text: vote === null ? '' : 'A server’s first vote carries this zxid and this epoch.',
+      },
+    }),
+  }));
+}
+
+/** Servers that found the same share a row. The first cell names them. */
+function mergeEqualRows(rows: readonly (readonly string[])[]): readonly (readonly string[])[] {
+  const merged = new Map<string, readonly string[]>();
+  for (const [name = '', ...cells] of rows) {
+    const others = merged.get(cells.join())?.[0];
+    merged.set(cells.join(), [others === undefined ? name : `${others}, ${name}`, ...cells]);
+  }
+  return [...merged.values()];
+}
+
+interface Dial {
+  readonly entry: Entry;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The election connections that a higher id has opened, and those that a lower id has dropped. */
+const findDials = ({ entries, sids }: Excerpt): readonly Dial[] =>
+  entries.flatMap((entry) => {
+    const { event } = entry.record;
+    if (event.topic !== 'connection' || event.port !== 'election') return [];
+    const [from, to] = [sidOf(entry), Number(event.peer)];
+    const isDial =
+      event.type === 'closed'
+        ? event.cause === 'lowerSid'
+        : event.direction === 'dialled' && from > to;
+    return isDial && sids.includes(from) && sids.includes(to) ? { entry, from, to } : [];
+  });
+
+/** One step at most, since the rule is the same for every pair. A connection that is simply kept is news only at a start. */
+export function findConnectionKeys(excerpt: Excerpt, own: readonly Entry[]): readonly KeyEvent[] {
+  const dials = findDials(excerpt);
+  const narrated = dials.filter(({ entry }) => own.includes(entry));
+  const starters = selectStarts(own).map(sidOf);
+  const first =
+    narrated.find(({ from, to }) => from < to) ??
+    narrated.find(({ from }) => starters.includes(from));
+  if (first === undefined) return [];
+  const kind = first.from < first.to ? 'dropped' : 'kept';
+  const later = dials.filter(({ entry }) => entry.atMs >= first.entry.atMs);
+  const describe = kind === 'dropped' ? describeDropped : describeKept;
+  return [{ entry: first.entry, kind, describe: (step) => describe(first, later, step) }];
+}
+
+function describeDropped(
+  { from: low, to: high }: Dial,
+  later: readonly Dial[],
+  step: StepContext,
+): StepText {
+  const back = later.find(({ from, to }) => from === high && to === low);
+  if (back !== undefined) step.include([back.entry]);
+  const isBack = back !== undefined && step.hasHappened(back.entry);
+  return {
+    title: isBack
+      ? `Server ${low}’s connection is dropped, and server ${high} connects back`
+      : `Server ${low}’s connection to server ${high} is dropped`,
+    detail: `Server ${low} has the lower id.`,
+    sids: [low, high],
+    method: isBack ? 'QuorumCnxManager.handleConnection' : 'QuorumCnxManager.startConnection',
+    dials: [{ from: low, to: high }, ...(isBack ? [{ from: high, to: low }] : [])],
+    evidence: NOTES.connection,
+  };
+}
+
+function describeKept({ from }: Dial, later: readonly Dial[], step: StepContext): StepText {
+  const firsts = later
+    .filter((dial) => dial.from === from && dial.to < from)
+    .filter(({ to }, at, all) => all.findIndex((other) => other.to === to) === at);
+  step.include(firsts.map(({ entry }) => entry));
+  const peers = firsts.filter(({ entry }) => step.hasHappened(entry)).map(({ to }) => to);
+  return {
+    title: `Server ${from} connects to ${serverList(peers)}`,
+    detail: plural(
+      peers,
+      'It has the higher id, so the connection is kept.',
+      'It has the higher id, so the connections are kept.',
+    ),
+    sids: [from],
+    method: 'QuorumCnxManager.startConnection',
+    dials: peers.map((to) => ({ from, to })),
+    evidence: NOTES.connection,
+  };
+}

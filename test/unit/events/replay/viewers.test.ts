@@ -1,0 +1,183 @@
+/** Whichever tab shows a replay, and whenever it opened, its cause, duration and winner are those of the real run. */
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
+import { sid as toSid } from '../../../../src/core/wire/ids.ts';
+import { Membership } from '../../../../src/events/membership.ts';
+import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
+import { isRare } from '../../../../src/events/thinning.ts';
+import {
+  findElectionSpans,
+  findJoinSpans,
+  findLastElection,
+} from '../../../../src/events/timeline/elections.ts';
+import type { Timeline } from '../../../../src/events/timeline/timeline.ts';
+import { sampleSize } from '../../seed.ts';
+import { recordRun } from '../labRun.ts';
+import { deliver } from './tabFilms.ts';
+
+const SERVERS = [1, 2, 3];
+/** Longer than the lab's timeouts, so that each election is due to the command just before it. */
+const INTERVAL_MS = 2_500;
+
+const record = (commands: readonly string[], seed = 7): readonly ProbeRecord[] =>
+  recordRun(
+    commands.map((command, at) => `@${(at + 1) * INTERVAL_MS} ${command}`),
+    { seed, untilMs: (commands.length + 3) * INTERVAL_MS },
+  );
+
+/** The run as the last tab of server `self` knows it. A crash closes a tab, whose events no later tab gets. */
+function view(
+  run: readonly ProbeRecord[],
+  self: number,
+  delaysMs: readonly number[] = [],
+): Timeline {
+  const timesOf = (verb: string, sid: bigint): readonly number[] =>
+    run
+      .filter(
+        ({ event }) => event.type === 'presence' && event.byHand === verb && event.peer === sid,
+      )
+      .map(({ timeMs }) => timeMs);
+  const lastMs = (verb: string, sid: bigint, byMs: number): number =>
+    timesOf(verb, sid).findLast((atMs) => atMs <= byMs) ?? -1;
+  const openedMs = lastMs('start', toSid(self), Infinity);
+  const lostMs = SERVERS.map((sid) => lastMs('crash', toSid(sid), openedMs));
+  const records = run
+    // Tabs of one machine share its wall clock.
+    .map((each) => ({ ...each, wallTimeMs: each.timeMs }))
+    .flatMap((each): readonly ProbeRecord[] => {
+      const { event, timeMs } = each;
+      if (event.type === 'deed')
+        return event.parsed && 'servers' in event.parsed
+          ? []
+          : [{ ...each, sid: toSid(self), event: { ...event, faults: [] } }];
+      if (event.type !== 'presence') return event.topic !== 'room' && isRare(event) ? [each] : [];
+      const state = event.byHand === 'start' ? 'here' : 'closed';
+      return SERVERS.map((sid) => toSid(sid))
+        .filter(
+          (sid) =>
+            sid !== event.peer && lastMs('start', sid, timeMs) > lastMs('crash', sid, timeMs),
+        )
+        .map((sid) => ({
+          ...each,
+          sid,
+          event: { topic: 'room', type: 'presence', peer: event.peer, state },
+        }));
+    })
+    .filter(
+      ({ sid, timeMs, event }) => event.type === 'deed' || timeMs > (lostMs[Number(sid) - 1] ?? -1),
+    );
+  return deliver({ self, membership: Membership.ofCount(3), records }, { delaysMs });
+}
+
+const lastReplay = (timeline: Timeline) =>
+  buildReplay(timeline, {
+    kind: 'election',
+    fromMs: findLastElection(timeline.explained)?.fromMs ?? NaN,
+  });
+
+function randomCommands(seed: number): readonly string[] {
+  const closed = new Set<number>();
+  let isSplit = false;
+  const choices = fc.sample(fc.tuple(fc.constantFrom(...SERVERS), fc.nat(2)), {
+    seed,
+    numRuns: 8,
+    unbiased: true,
+  });
+  const commands = choices.map(([sid, kind]) => {
+    if (kind === 0) {
+      isSplit = !isSplit;
+      return isSplit
+        ? `partition ${sid} | ${SERVERS.filter((other) => other !== sid).join(' ')}`
+        : 'heal';
+    }
+    if (closed.delete(sid)) return `start ${sid}`;
+    closed.add(sid);
+    return `crash ${sid}`;
+  });
+  return [...commands, ...[...closed].map((sid) => `start ${sid}`), 'heal'];
+}
+
+it.each(Array.from({ length: sampleSize(12, 200) }, (_, at) => at + 1))(
+  'every tab tells the elections of run %i truthfully',
+  (seed) => {
+    const commands = randomCommands(seed);
+    const run = record(commands, seed);
+    const established = run.findLast(({ event }) => event.type === 'established');
+    // A leader has really served while a follower answered it and no fault had happened since.
+    const servedMs = run
+      .filter(
+        ({ event, timeMs }) =>
+          event.type === 'pingCheck' && event.synced.length > 1 && timeMs % INTERVAL_MS > 2_000,
+      )
+      .map(({ timeMs }) => timeMs);
+    for (const self of SERVERS) {
+      const about = `server ${self} after ${commands.join(', ')}`;
+      const timeline = view(
+        run,
+        self,
+        SERVERS.map((sid) => (seed * sid * 137) % 400),
+      );
+      expect(findLastElection(timeline.explained)?.untilMs, about).toBeCloseTo(
+        established?.timeMs ?? NaN,
+        -1,
+      );
+      for (const { fromMs, untilMs } of findElectionSpans(timeline.explained)) {
+        const {
+          steps: [first],
+          summary,
+        } = buildReplay(timeline, { kind: 'election', fromMs });
+        if (/\d m?s/.test(summary))
+          expect(
+            servedMs.filter((atMs) => atMs > fromMs && atMs < (untilMs ?? Infinity)),
+            about,
+          ).toEqual([]);
+        if (first?.kind !== 'fault') continue;
+        const [verb, sid] = commands[Math.floor((fromMs + 5) / INTERVAL_MS) - 1]?.split(' ') ?? [];
+        expect(first.title, `${about}, at ${fromMs}`).toBe(
+          verb === 'crash' ? `Server ${sid} closes` : 'The network splits',
+        );
+      }
+    }
+  },
+);
+
+it.each(SERVERS)(
+  'tab %i blames the departure that ended the quorum, also a server’s second one',
+  (self) => {
+    const run = record(['crash 1', 'start 1', 'crash 2', 'crash 1', 'start 1', 'start 2']);
+    expect(lastReplay(view(run, self)).steps[0]?.title).toBe('Server 1 closes');
+  },
+);
+
+it('names no cause if the one that ended the quorum is not recorded', () => {
+  const run = record(['crash 2', 'partition 1 | 2 3', 'heal']).filter(
+    ({ event }) => event.type !== 'deed',
+  );
+  expect(lastReplay(view(run, 3)).steps.map(({ kind }) => kind)).not.toContain('fault');
+});
+
+it.each([1, 2])(
+  'in tab %i, a cut-off follower starts no election while the leader serves',
+  (self) => {
+    const commands = ['partition 1 | 2 3', 'crash 3', 'heal'];
+    expect(findElectionSpans(view(record(commands.slice(0, 1)), self).explained)).toHaveLength(1);
+    expect(lastReplay(view(record(commands), self)).steps[0]?.title).toBe('Server 3 closes');
+  },
+);
+
+it('an older election is not the last one when the leader’s events are missing', () => {
+  const run = record(['crash 3']).filter(({ sid }) => sid !== 2n);
+  const { explained } = view(run, 1);
+  expect(findLastElection(explained)).toBeNull();
+  expect(findJoinSpans(explained)).toEqual([]);
+});
+
+it.each(SERVERS)(
+  'tab %i knows that a reopened server has returned, without seeing any write',
+  (self) => {
+    const { explained } = view(record(['crash 3', 'start 3']), self);
+    expect(findJoinSpans(explained).at(-1)).toMatchObject({ sid: 3, isReturn: true });
+  },
+);
