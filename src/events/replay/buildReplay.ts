@@ -1,5 +1,6 @@
 /** Builds the narrated replay of an election, a join or a write from a timeline's events. Pure. */
 
+import type { VoteView } from '../../core/ports/probe.ts';
 import type { Zxid } from '../../core/wire/ids.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
 import type { Entry } from '../timeline/causalOrder.ts';
@@ -171,6 +172,8 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
   );
   const isLeaderReported =
     leader === null || (won !== undefined && steps.some(({ kind }) => kind === 'epoch'));
+  const hasGap =
+    cause !== undefined && 'vote' in cause && mayHideLeader(recording, first, cause.vote);
   // Without a fault to count from, a voter whose events are missing may have been looking for much longer.
   const isStartKnown =
     fromMs < first.atMs ||
@@ -187,7 +190,7 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
     summary:
       leader === null
         ? 'An unfinished election'
-        : isStartKnown
+        : isStartKnown && !hasGap
           ? summarizeElection(
               steps,
               outages.get(fault)?.absence === 'silent' ? null : fromMs,
@@ -197,8 +200,23 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
           : 'A partly recorded election',
     voters: membership.allVoters,
     steps: withWaitStep(steps, excerpt, first),
-    caveats: describeMissing(isLeaderReported ? unreported : [...unreported, leader]),
+    caveats: describeMissing(
+      isLeaderReported && !(hasGap && fault !== first)
+        ? unreported
+        : [...unreported, leader ?? []].flat(),
+    ),
   };
+}
+
+/** Whether the winner has been in an epoch that no event up to `first` knows. Its leader may have served since then. */
+function mayHideLeader({ entries, timeline }: Recording, first: Entry, winner: VoteView): boolean {
+  if (timeline.isLab) return false;
+  const own = select(entries, 'roundStarted', sidOf(first)).find(({ atMs }) => atMs >= first.atMs);
+  const isKnown = ({ atMs, record: { event } }: Entry): boolean =>
+    atMs < first.atMs &&
+    (event.type === 'established' || event.type === 'upToDate') &&
+    event.epoch >= winner.peerEpoch;
+  return winner.peerEpoch > (own?.record.event.vote.peerEpoch ?? 0n) && !entries.some(isKnown);
 }
 
 /** `faultMs` is null if the recording shows only when a silence was noticed, and not when it began. */

@@ -1,7 +1,6 @@
 /** Pairs the send and receive events of each message. They come from two servers, in any order. Pure. */
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
-import { isRare } from '../thinning.ts';
 import type { MessageEnd, MessageKind } from './messages.ts';
 import type { MessageRow } from './rows.ts';
 
@@ -12,9 +11,8 @@ import type { MessageRow } from './rows.ts';
 const MAX_VOTE_FLIGHT_MS = 4_000;
 
 /**
- * A vote, or a packet with which a learner joins, can have the same key on a later connection. A reopened tab lacks
- * its predecessor's end of the first one. If a message seems to have arrived this long before it was sent, those are
- * two messages. Clocks that differ by more are corrected from the other packets.
+ * A packet without a zxid, such as UPTODATE, can have the same key on a later connection. If it seems to have arrived
+ * this long before it was sent, those are two packets. Clocks that differ by more are corrected from the other packets.
  */
 const MAX_EARLY_MS = 1_000;
 
@@ -29,6 +27,19 @@ export interface PairingResult {
 export class MessagePairs {
   /** Messages of which only one end is known, by key. Identical messages share a key; the oldest comes first. */
   readonly #unpaired = new Map<string, MessageRow[]>();
+  /** The first recorded start of each server. */
+  readonly #starts = new Map<bigint, ProbeRecord>();
+
+  /** Call with every event. */
+  noteStart(record: ProbeRecord): void {
+    if (record.event.type === 'loaded' && !this.#starts.has(record.sid))
+      this.#starts.set(record.sid, record);
+  }
+
+  /** Forgets all messages, so that they can be paired again. */
+  clear(): void {
+    this.#unpaired.clear();
+  }
 
   /** Adds one end of a message and pairs it if possible. `timeOf` returns a record's time on the common clock. */
   join(
@@ -38,7 +49,15 @@ export class MessagePairs {
     timeOf: (record: ProbeRecord) => number,
   ): PairingResult {
     const unpaired = this.#unpaired.get(key);
-    const at = unpaired === undefined ? -1 : closest(unpaired, kind, end, record, timeOf);
+    // A reopened tab repeats the first messages of its predecessor, whose own events are gone. Pairing such a message
+    // with the old receipt would move all that the receiver did since then to after the reopening.
+    const isOfPredecessor = (sent: ProbeRecord, received: ProbeRecord): boolean => {
+      const start = this.#starts.get(sent.sid);
+      if (start?.event.type !== 'loaded' || start.event.snapshot === null) return false;
+      return sent.timeMs >= start.timeMs && timeOf(received) < timeOf(start) - MAX_EARLY_MS;
+    };
+    const at =
+      unpaired === undefined ? -1 : closest(unpaired, kind, end, record, timeOf, isOfPredecessor);
     const partner = unpaired?.[at];
     if (unpaired !== undefined && partner !== undefined) {
       const isUnique = kind !== 'vote';
@@ -88,17 +107,21 @@ function closest(
   end: 'sent' | 'received',
   record: ProbeRecord,
   timeOf: (record: ProbeRecord) => number,
+  isOfPredecessor: (sent: ProbeRecord, received: ProbeRecord) => boolean,
 ): number {
   const timeMs = timeOf(record);
-  const canRecur =
-    isRare(record.event) || (record.event.topic === 'packet' && record.event.zxid < 0n);
+  const canRecur = record.event.topic === 'packet' && record.event.zxid < 0n;
   let best = -1;
   let bestMs = kind === 'vote' ? MAX_VOTE_FLIGHT_MS : Infinity;
   for (const [index, row] of unpaired.entries()) {
     const other = row.sent ?? row.received;
     if (row[end] !== null || other === null) continue;
     const flightMs = end === 'sent' ? timeOf(other) - timeMs : timeMs - timeOf(other);
-    if (canRecur && flightMs < -MAX_EARLY_MS) continue;
+    if (
+      flightMs < -MAX_EARLY_MS &&
+      (canRecur || isOfPredecessor(row.sent ?? record, row.received ?? record))
+    )
+      continue;
     const distanceMs = Math.abs(flightMs);
     if (distanceMs >= bestMs) continue;
     best = index;

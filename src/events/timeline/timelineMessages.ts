@@ -16,7 +16,7 @@ const FEW_EVENTS_COUNT = 20_000;
 export class TimelineMessages {
   readonly clocks: ServerClocks;
   readonly #isLab: boolean;
-  #pairs = new MessagePairs();
+  readonly #pairs = new MessagePairs();
   /** The messages that `takeFresh` has not returned yet. */
   #fresh = new Set<MessageRow>();
   /** The largest change of a clock offset since `takeClockChange`. */
@@ -34,6 +34,7 @@ export class TimelineMessages {
 
   /** Call with every event before its time is used. */
   readClock(record: ProbeRecord): void {
+    this.#pairs.noteStart(record);
     if (!this.#isLab) this.#clockChangeMs = Math.max(this.#clockChangeMs, this.clocks.read(record));
   }
 
@@ -67,7 +68,7 @@ export class TimelineMessages {
    * because the user may have selected one.
    */
   updateClocks(entries: readonly Entry[]): void {
-    this.#pairs = new MessagePairs();
+    this.#pairs.clear();
     const taken = new Set<number>();
     const wereFresh = this.#fresh;
     this.#fresh = new Set();
