@@ -190,7 +190,7 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
     summary:
       leader === null
         ? 'An unfinished election'
-        : isStartKnown && !hasGap
+        : isStartKnown && !hasGap && startsLooking(first.record.event)
           ? summarizeElection(
               steps,
               outages.get(fault)?.absence === 'silent' ? null : fromMs,

@@ -60,6 +60,7 @@ export function findElectionSpans(explained: readonly Entry[]): readonly Electio
   let leader: Sid | null = null;
   /** The leader may have served until then, so a server that looked earlier did not start the next election. */
   let servedMs = -Infinity;
+  let faultMs = -Infinity;
   /** Servers that are LOOKING or not yet in sync with their leader. While it is empty, there is no election. */
   const looking = new Set<Sid>();
   const lookedMs = new Map<Sid, number>();
@@ -77,6 +78,11 @@ export function findElectionSpans(explained: readonly Entry[]): readonly Electio
     const times = [...looking].flatMap((sid) => lookedMs.get(sid) ?? []);
     return Math.min(noticedMs, ...times.filter((atMs) => atMs >= earliestMs));
   };
+  /** For a winner that was looking already before the last fault: its first event after that. */
+  const findNextMs = (sid: Sid): number | undefined =>
+    explained.find(
+      ({ atMs, record }) => atMs > faultMs && record.sid === sid && record.event.topic !== 'room',
+    )?.atMs;
   const noteServing = (...sids: readonly Sid[]): void => {
     for (const sid of sids) for (const set of [looking, away]) set.delete(sid);
   };
@@ -103,8 +109,10 @@ export function findElectionSpans(explained: readonly Entry[]): readonly Electio
     } else if (event.type === 'established') {
       // If the leader was never seen LOOKING, its election started before the oldest stored event.
       const ownMs = lookedMs.get(sid);
-      if (ownMs !== undefined && (fromMs !== null || looking.has(sid)))
-        spans.push({ fromMs: fromMs ?? findStart(ownMs), untilMs: atMs, leader: Number(sid) });
+      if (ownMs !== undefined && looking.has(sid))
+        fromMs ??= findStart(ownMs >= faultMs ? ownMs : (findNextMs(sid) ?? atMs));
+      if (ownMs !== undefined && fromMs !== null)
+        spans.push({ fromMs, untilMs: atMs, leader: Number(sid) });
       noteServing(sid, ...event.supporters);
       [leader, servedMs, fromMs] = [sid, atMs, null];
     } else if (event.type === 'upToDate') {
@@ -123,6 +131,7 @@ export function findElectionSpans(explained: readonly Entry[]): readonly Electio
         event.type === 'deed' || (event.type === 'presence' && event.byHand === 'thaw');
       if (isThaw && hasQuorum(entry)) fromMs = null;
     } else if (change !== null || (event.type === 'deed' && isLinkFault(event.parsed))) {
+      faultMs = atMs;
       const isExact = entry.source === 'lab';
       servedMs = Math.max(servedMs, isExact ? atMs : atMs - NEWS_DELAY_MS);
       if (change !== null) away.add(subject);

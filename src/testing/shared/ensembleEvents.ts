@@ -92,6 +92,7 @@ const NUMBER_FIELDS: Readonly<Record<NumberField<ServerEvent>, true>> = {
   observers: true,
   peer: true,
   peerEpoch: true,
+  sid: true,
   supporters: true,
   synced: true,
   voter: true,
