@@ -391,6 +391,7 @@ function notRecorded(timeline: Timeline, outages: Outages, subject: ReplaySubjec
     servers: voters.map((sid) => state.server(sid)),
     messages: [],
     cutLinks: [],
+    connections: new Map(),
     logs: state.logs,
   };
   return {

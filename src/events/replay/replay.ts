@@ -3,6 +3,7 @@
 import type { VoteView } from '../../core/ports/probe.ts';
 import type { Zxid } from '../../core/wire/ids.ts';
 import type { ServerState } from '../../core/wire/serverStates.ts';
+import type { OpenConnection } from '../../core/ports/serverOutline.ts';
 import type { MessageRow } from '../timeline/rows.ts';
 import type { TxnLogs } from '../txns/txnLogs.ts';
 
@@ -74,6 +75,8 @@ export interface ReplayStep extends StepText {
   readonly messages: readonly ReplayMessage[];
   /** Pairs of servers between which messages are known to be held, lower id first. */
   readonly cutLinks: readonly (readonly [number, number])[];
+  /** The open connections of each pair, by `low,high`. A pair is missing if they are not known. */
+  readonly connections: ReadonlyMap<string, readonly OpenConnection[]>;
   readonly logs: TxnLogs;
   /** The client that asked for the write, if it is known. */
   readonly client?: { readonly server: number; readonly hasReply: boolean };

@@ -4,12 +4,13 @@
  */
 
 import { type Entry, MIN_EVENT_GAP_MS } from '../timeline/causalOrder.ts';
+import type { EnsemblePicture } from '../state/ensemblePicture.ts';
 import { type ServerView, serverViews } from '../state/serverViews.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import type { TxnLogs } from '../txns/txnLogs.ts';
 import { type BallotBox, ballotBoxAfter, EMPTY_BOX } from '../state/ballotBox.ts';
 import type { Outages } from './outages.ts';
-import type { Absence, ReplayServer } from './replay.ts';
+import type { Absence, ReplayServer, ReplayStep } from './replay.ts';
 
 type Role = Omit<ReplayServer, 'sid' | 'round' | 'votes' | 'ballots'>;
 
@@ -30,6 +31,8 @@ export class ReplayState {
   /** Servers whose tab has come back since they left. */
   readonly #returned = new Set<number>();
   readonly #outages: Outages;
+  /** Read only for its connections. */
+  readonly #picture: EnsemblePicture;
 
   /** The state just before the event at `fromMs`. */
   constructor(timeline: Timeline, outages: Outages, fromMs: number) {
@@ -41,6 +44,7 @@ export class ReplayState {
 
     // The event that gave a server its role may be older than the recording.
     const picture = timeline.pictureAt(beforeMs);
+    this.#picture = picture;
     for (const { sid, state, presence, disk } of serverViews(picture, timeline)) {
       if (this.#roles.has(sid)) continue;
       const first = entries.find(
@@ -69,7 +73,24 @@ export class ReplayState {
     };
   }
 
+  connections(sids: readonly number[]): ReplayStep['connections'] {
+    const running = sids.filter((sid) =>
+      [null, 'frozen', 'silent'].includes(this.server(sid).absence),
+    );
+    return new Map(
+      running.flatMap((low) =>
+        running.flatMap((high) => {
+          const open = low < high ? this.#picture.connectionsBetween(low, high) : null;
+          return open === null ? [] : [[`${low},${high}`, open] as const];
+        }),
+      ),
+    );
+  }
+
   read(entry: Entry): void {
+    const { event } = entry.record;
+    if (event.topic !== 'room' || event.type === 'deed' || this.#outages.has(entry))
+      this.#picture.read(entry.record);
     this.#readRole(entry);
     this.logs.read(entry.record);
   }

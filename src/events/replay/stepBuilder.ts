@@ -170,6 +170,7 @@ export function buildSteps(excerpt: Excerpt, keys: readonly KeyEvent[]): readonl
           row.received !== null && (row.receivedMs ?? Infinity) <= untilMs && cut.has(row.received),
       })),
       cutLinks: findCutLinks(picture, excerpt.sids),
+      connections: state.connections(excerpt.sids),
       logs: state.logs.copy(),
     });
   }

@@ -13,7 +13,7 @@ export interface ChapterInfo {
   readonly description: string;
   /** The ids of the challenges that close the chapter. */
   readonly challenges: readonly string[];
-  /** A step's last picture draws only the messages and timeouts that its text mentions. */
+  /** A step's last picture draws only the messages and timeouts that its text mentions, and links are single lines. */
   readonly hidesLeftovers?: boolean;
 }
 

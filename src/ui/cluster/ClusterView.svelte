@@ -22,10 +22,12 @@
   import PartitionGesture from './PartitionGesture.svelte';
   import PausedMessages from './PausedMessages.svelte';
   import PeerLinks from './PeerLinks.svelte';
+  import { describeCarriers } from './peerLinks.ts';
   import SeatButton from './SeatButton.svelte';
   import ServerCard from './ServerCard.svelte';
   import ServerDetails from './ServerDetails.svelte';
   import ServerMenu from './ServerMenu.svelte';
+  import Strands from './Strands.svelte';
   import type * as View from './types.ts';
 
   interface Props {
@@ -196,19 +198,28 @@
         {/if}
       {/each}
     </ul>
+    <Strands {...diagram.strands} />
     <PeerLinks links={diagram.links} tags={diagram.linkTags} onselect={selectLink} />
     {#if isLive}
       <!-- A moving message is easily hit by accident, so a click on it counts as one on its link. -->
       <LiveMessages
         {cluster}
         servers={layout.servers}
+        links={diagram.links}
         {space}
         directionOf={diagram.directionOf}
         onselect={({ from, to }) => selectLink(from, to)}
         onnote={(text) => (countText = text)}
       />
     {:else}
-      <PausedMessages {cluster} {layout} {clients} {space} onselect={selectMessage} />
+      <PausedMessages
+        {cluster}
+        {layout}
+        {clients}
+        links={diagram.links}
+        space={{ ...space, obstacles: [...space.obstacles, ...diagram.strands.labels] }}
+        onselect={selectMessage}
+      />
     {/if}
     {#if controls !== null && targets.length > 1}
       <PartitionGesture
@@ -222,7 +233,14 @@
 {#if page.footer !== undefined}
   <div class="footer">
     <div class="row grow">{@render page.footer(askPartition)}</div>
-    <span class="count muted" data-testid="drawn">{note}</span>
+    <span class="count muted">
+      {#if cluster.scene === 'room' && !needsRoomForFaults && !cluster.isBeforeJoining}<span
+          data-testid="carriers"
+        >
+          {describeCarriers(cluster)}
+        </span>{/if}
+      <span data-testid="drawn">{note}</span>
+    </span>
     <Legend canInjectFaults={controls !== null} {isLive} />
   </div>
 {/if}
@@ -320,6 +338,8 @@
   }
 
   .count {
+    display: grid;
+    line-height: 1.3;
     max-width: max(50%, 100% - 16rem);
     font-size: var(--text-xs);
     font-variant-numeric: tabular-nums;

@@ -14,10 +14,12 @@
   const { canInjectFaults, isLive }: Props = $props();
 
   const LINES = [
-    ['solid var(--wire)', 'Connected'],
-    ['dotted var(--wire)', 'Not connected'],
-    ['dashed var(--wire)', 'Silent'],
-    ['dashed var(--danger)', 'Cut'],
+    ['1px solid var(--looking)', 'Election port'],
+    ['3px solid var(--text-muted)', 'Quorum port'],
+    ['2px solid var(--wire)', 'Connected'],
+    ['2px dotted var(--wire)', 'Not connected'],
+    ['2px dashed var(--wire)', 'Silent'],
+    ['2px dashed var(--danger)', 'Cut'],
   ];
   const KINDS: Readonly<Record<MessageKind, string>> = {
     vote: 'Vote',
@@ -42,7 +44,7 @@
   </p>
   <ul aria-label="Links">
     {#each LINES as [border, name] (name)}
-      <li><span style:border-top="2px {border}"></span>{name}</li>
+      <li><span style:border-top={border}></span>{name}</li>
     {/each}
   </ul>
   <ul aria-label="Messages">
@@ -52,8 +54,8 @@
   </ul>
   <LogLegend marks={['epochs', 'committed', 'logged', 'snapshot', 'removed', 'sessions']} />
   <p class="muted small">
-    Messages wait on a cut link until it heals. Broken connections lose theirs, and can be opened
-    again at once.
+    An arrow starts at the server that opened the connection. Messages wait on a cut link until it
+    heals. Broken connections lose theirs, and can be opened again at once.
   </p>
   {#if isLive}
     <p class="muted small">

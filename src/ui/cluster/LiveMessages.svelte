@@ -24,10 +24,12 @@
   import type { ServerBox } from './layout.ts';
   import MessagePill from './MessagePill.svelte';
   import { isOutdated } from './outdatedMessages.ts';
+  import { findMessageAside, type StrandedLink } from './strands.ts';
 
   interface Props {
     cluster: ClusterState;
     servers: readonly ServerBox[];
+    links: readonly StrandedLink[];
     space: Space;
     directionOf: DirectionOf;
     onselect: (row: MessageRow) => void;
@@ -35,7 +37,7 @@
     onnote: (text: string) => void;
   }
 
-  const { cluster, servers, space, directionOf, onselect, onnote }: Props = $props();
+  const { cluster, servers, links, space, directionOf, onselect, onnote }: Props = $props();
 
   /** More labels than this cannot be read while they move. */
   const MAX_LABEL_COUNT = 12;
@@ -102,7 +104,13 @@
     if (from === undefined || to === undefined) return null;
     const hasLabel = row.kind !== 'ping' && labelled.length < MAX_LABEL_COUNT;
     const isCut = row.receivedMs === null && directionOf(row.from, row.to) === 'held';
-    const route = { from, to, isCut, labels: hasLabel ? pillLabels(row) : [] };
+    const route = {
+      from,
+      to,
+      isCut,
+      aside: findMessageAside(row, links),
+      labels: hasLabel ? pillLabels(row) : [],
+    };
     // Without smooth motion a pill is not where its plan says, so it must not share a link with another label.
     const isSmooth = stepMs === null && !prefersReducedMotion.current;
     const others = isSmooth

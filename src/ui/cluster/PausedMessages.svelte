@@ -10,16 +10,18 @@
   import MessagePill from './MessagePill.svelte';
   import { pausedFlights } from './pausedFlights.ts';
   import type { ClientMark } from './types.ts';
+  import { findMessageAside, type StrandedLink } from './strands.ts';
 
   interface Props {
     cluster: ClusterState;
     layout: Layout;
     clients: readonly ClientMark[];
+    links: readonly StrandedLink[];
     space: Space;
     onselect: (row: MessageRow) => void;
   }
 
-  const { cluster, layout, clients, space, onselect }: Props = $props();
+  const { cluster, layout, clients, links, space, onselect }: Props = $props();
 
   /** With more messages than this, only the selected one has a label. */
   const MAX_LABEL_COUNT = 12;
@@ -34,9 +36,13 @@
       [from, to]: readonly (Box | undefined)[],
       labels: readonly string[],
       fraction: number,
+      aside = 0,
     ): Pill | null {
       if (from === undefined || to === undefined) return null;
-      const pill = placePill({ from, to, labels }, fraction, { area: space.area, obstacles });
+      const pill = placePill({ from, to, labels, aside }, fraction, {
+        area: space.area,
+        obstacles,
+      });
       if (pill !== null) obstacles.push(pill);
       return pill;
     }
@@ -54,7 +60,11 @@
         ? [`${counted(queuedCount, 'message')} waiting`, `${queuedCount} waiting`]
         : pillLabels(row);
       const ends = [serverBox(row.from), serverBox(row.to)];
-      return { row, isQueue, pill: place(ends, hasLabel ? labels : [], fraction) };
+      return {
+        row,
+        isQueue,
+        pill: place(ends, hasLabel ? labels : [], fraction, findMessageAside(row, links)),
+      };
     });
     const client = (focus === null ? clients : []).flatMap(({ id, server, messages }) =>
       messages.map((message) => {

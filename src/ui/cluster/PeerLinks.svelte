@@ -33,6 +33,10 @@
           'line',
           state,
           { faulty: fault !== null, slow: fault === 'slow', leader: link.hasLeader },
+          state === 'up' &&
+            fault === null &&
+            link.connections &&
+            (link.connections.length > 0 ? 'stranded' : 'idle'),
         ]}
         {style}
         aria-label="Link between servers {from.sid} and {to.sid}: {fault ?? state}"
@@ -81,6 +85,15 @@
 
   .leader {
     --thickness: 0.15rem;
+  }
+
+  .stranded {
+    --color: transparent;
+  }
+
+  .idle {
+    --color: var(--border);
+    --thickness: 0.1rem;
   }
 
   .missing {

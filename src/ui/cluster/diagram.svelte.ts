@@ -10,6 +10,12 @@ import type { Space } from './labelLayout.ts';
 import { layOut, type Layout, type LayoutInput } from './layout.ts';
 import { drawnLinks, placeLinkTags } from './peerLinks.ts';
 import { serverStatus } from './serverStatus.ts';
+import {
+  hasRoomForStrands,
+  layOutStrands,
+  placeStrandLabels,
+  requestPortLabels,
+} from './strands.ts';
 import type { AbsenceLabels, ClientMark, PeerLink, ShownFault } from './types.ts';
 
 interface DiagramInput {
@@ -101,7 +107,14 @@ export class Diagram {
     return layOut(untrack(() => this.#layoutInput));
   });
 
-  readonly links = $derived(drawnLinks(this.layout.servers, this.#context));
+  readonly links = $derived(
+    drawnLinks(
+      this.layout.servers,
+      this.#context,
+      !this.#input.cluster.hasPlainLinks &&
+        hasRoomForStrands(this.layout.servers, this.layout.area),
+    ),
+  );
 
   readonly #boxes: readonly Box[] = $derived([
     this.layout.corner,
@@ -115,5 +128,14 @@ export class Diagram {
   readonly space: Space = $derived({
     area: this.layout.area,
     obstacles: [...this.#boxes, ...this.linkTags.values()],
+  });
+
+  /** The links are new objects after every write, but their strands rarely change. */
+  readonly #strandsKey = $derived(JSON.stringify([this.links, this.space]));
+  readonly strands = $derived.by(() => {
+    void this.#strandsKey;
+    const [links, space] = untrack(() => [this.links, this.space] as const);
+    const strands = layOutStrands(links);
+    return { strands, labels: placeStrandLabels(requestPortLabels(strands), links, space) };
   });
 }

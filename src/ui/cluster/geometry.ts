@@ -54,17 +54,27 @@ export function crosses([from, to]: Segment, box: Box): boolean {
 
 /**
  * The path along which something of this size can travel from one box to the other without touching either. Null if
- * they are too close.
+ * they are too close. It runs `aside` to the right of the line between their centres.
  */
-export function pathBetween(from: Box, to: Box, size: Size = NO_SIZE): Segment | null {
-  const exitOf = (box: Box): number =>
+export function pathBetween(from: Box, to: Box, size: Size = NO_SIZE, aside = 0): Segment | null {
+  const [dx, dy] = [to.x - from.x, to.y - from.y];
+  const angle = angleOf([from, to]);
+  const shift = stepAside({ x: 0, y: 0 }, angle, aside);
+  const exitOf = (box: Box, way: number): number =>
     Math.min(
-      (box.width + size.width) / 2 / Math.abs(to.x - from.x),
-      (box.height + size.height) / 2 / Math.abs(to.y - from.y),
+      ((box.width + size.width) / 2 - way * Math.sign(dx) * shift.x) / Math.abs(dx),
+      ((box.height + size.height) / 2 - way * Math.sign(dy) * shift.y) / Math.abs(dy),
     );
-  const [start, end] = [exitOf(from), 1 - exitOf(to)];
-  return start < end ? [pointAt([from, to], start), pointAt([from, to], end)] : null;
+  const [start, end] = [exitOf(from, 1), 1 - exitOf(to, -1)];
+  const line: Segment = [stepAside(from, angle, aside), stepAside(to, angle, aside)];
+  return start < end ? [pointAt(line, start), pointAt(line, end)] : null;
 }
+
+/** Moves a point to the right of the direction `angle`. */
+export const stepAside = ({ x, y }: Point, angle: number, aside: number): Point => ({
+  x: x - Math.sin(angle) * aside,
+  y: y + Math.cos(angle) * aside,
+});
 
 export const pairsOf = <Item>(items: readonly Item[]): readonly (readonly [Item, Item])[] =>
   items.flatMap((first, index) => items.slice(index + 1).map((second) => [first, second] as const));

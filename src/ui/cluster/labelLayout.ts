@@ -19,6 +19,7 @@ import {
   pointAt,
   type Segment,
   type Size,
+  stepAside,
 } from './geometry.ts';
 
 export interface Route {
@@ -28,6 +29,8 @@ export interface Route {
   readonly labels: readonly string[];
   /** On a link that is cut, a flight ends before the middle. */
   readonly isCut?: boolean;
+  /** How far its strand is to the right of the link's middle. */
+  readonly aside?: number;
 }
 
 export interface Space {
@@ -74,9 +77,9 @@ const sizeOf = (label: string | null): Size =>
     ? DOT
     : { width: textWidth(label, FONT_SIZE) + LABEL_EXTRA_WIDTH, height: LABEL_HEIGHT };
 
-function pathOf({ from, to }: Route, label: string | null): Segment | null {
+function pathOf({ from, to, aside }: Route, label: string | null): Segment | null {
   const { width, height } = sizeOf(label);
-  const path = pathBetween(from, to, { width: width + 2 * GAP, height: height + 2 * GAP });
+  const path = pathBetween(from, to, { width: width + 2 * GAP, height: height + 2 * GAP }, aside);
   return path !== null && label !== null && distance(...path) < MIN_TRAVEL ? null : path;
 }
 
@@ -86,10 +89,10 @@ export function placePill(route: Route, fraction: number, { area, obstacles }: S
   for (const label of [...route.labels, null]) {
     const path = pathOf(route, label);
     if (path === null) continue;
-    const { x, y } = pointAt(path, fraction);
+    const point = pointAt(path, fraction);
     const size = sizeOf(label);
     for (const aside of SIDESTEPS) {
-      const box = boxAt({ x: x - Math.sin(angle) * aside, y: y + Math.cos(angle) * aside }, size);
+      const box = boxAt(stepAside(point, angle, aside), size);
       if (isInside(box, area) && !obstacles.some((other) => overlaps(box, other, GAP))) {
         return { ...box, label, angle };
       }

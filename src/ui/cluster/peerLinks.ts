@@ -7,6 +7,7 @@ import { type DirectionOf, hasFault } from './faults.ts';
 import { type Box, crosses, pairsOf, type Size } from './geometry.ts';
 import { type Pill, placePill } from './labelLayout.ts';
 import { MAX_CARD_COUNT, type ServerBox } from './layout.ts';
+import type { StrandedLink } from './strands.ts';
 import type { PeerLink, ShownFault } from './types.ts';
 
 export interface LinkContext {
@@ -18,7 +19,7 @@ export interface LinkContext {
   readonly links?: readonly PeerLink[] | undefined;
 }
 
-export interface DrawnLink {
+export interface DrawnLink extends StrandedLink {
   readonly from: ServerBox;
   readonly to: ServerBox;
   /** Null for a placeholder: there is no link, because a server is missing. */
@@ -53,9 +54,15 @@ function faultOf(a: number, b: number, { directionOf, faults }: LinkContext): st
 export function drawnLinks(
   boxes: readonly ServerBox[],
   context: LinkContext,
+  wantsStrands = false,
 ): readonly DrawnLink[] {
   const { picture, servers, links } = context;
   const polygon = boxes.filter(({ isOnPolygon }) => isOnPolygon);
+  const hasCards = boxes.length <= MAX_CARD_COUNT && polygon[0]?.shape === 'card';
+  const hasStrands =
+    wantsStrands &&
+    links === undefined &&
+    (hasCards || (polygon.length <= 3 && polygon[0]?.shape === 'chip'));
   const all = pairsOf(polygon.toSorted((a, b) => a.sid - b.sid)).flatMap(([from, to]) => {
     const ends = servers.filter(({ sid }) => sid === from.sid || sid === to.sid);
     const known = ends.every(hasProcess) ? picture.link(from.sid, to.sid) : null;
@@ -66,9 +73,10 @@ export function drawnLinks(
     if (state === null && !isExpected) return [];
     const fault = faultOf(from.sid, to.sid, context) ?? (state === 'down' ? 'down' : null);
     const hasLeader = ends.some((end) => end.state === 'LEADING');
-    return [{ from, to, state, fault, isRelayed: known?.relayed === true, hasLeader }];
+    const connections =
+      hasStrands && state !== null ? picture.connectionsBetween(from.sid, to.sid) : null;
+    return [{ from, to, state, fault, connections, isRelayed: known?.relayed === true, hasLeader }];
   });
-  const hasCards = boxes.length <= MAX_CARD_COUNT && polygon[0]?.shape === 'card';
   if (hasCards || polygon.length <= 3) return all;
   const showsFaults = all.filter(({ fault }) => fault !== null).length < polygon.length;
   return all.filter(({ hasLeader, fault }) => hasLeader || (showsFaults && fault !== null));
@@ -99,6 +107,28 @@ export function placeLinkTags<Link extends TaggedLink>(
     if (pill !== undefined) tags.set(link, pill);
   }
   return tags;
+}
+
+const CARRIERS = {
+  webrtc: 'WebRTC data channels',
+  broadcast: 'a BroadcastChannel',
+  relay: 'the room server’s relay',
+};
+
+/** Says what carries the links of a room. */
+export function describeCarriers({
+  picture,
+  servers,
+}: Pick<LinkContext, 'picture' | 'servers'>): string {
+  const used = pairsOf(servers.filter(isPresent)).map(([one, other]) => {
+    const link = picture.link(one.sid, other.sid);
+    if (link?.state !== 'up' && link?.state !== 'silent') return null;
+    return link.relayed === true ? 'relay' : link.via;
+  });
+  const names = Object.entries(CARRIERS).flatMap(([kind, name]) =>
+    used.some((each) => each === kind) ? name : [],
+  );
+  return names.length === 0 ? 'No WebRTC link to another tab' : `Carried by ${names.join(' and ')}`;
 }
 
 /** Says what carries a link. */

@@ -4,6 +4,7 @@
   import Dialog from '../design/Dialog.svelte';
   import LoadError from '../design/LoadError.svelte';
   import type { SessionSource } from '../state/roomSessions.ts';
+  import type { HistoryStart } from './historyState.svelte.ts';
 
   interface Props {
     server: Admin;
@@ -12,6 +13,7 @@
     sessions: SessionSource;
     /** The znode whose history is shown first. Null shows the whole log. */
     path: string | null;
+    opensAt?: HistoryStart | undefined;
     onclose: () => void;
   }
 

@@ -13,7 +13,7 @@
   import { preciseTimeOfDay } from '../util/timeText.ts';
   import ComparePanel from './ComparePanel.svelte';
   import HistoryBar from './HistoryBar.svelte';
-  import { HistoryState } from './historyState.svelte.ts';
+  import { type HistoryStart, HistoryState } from './historyState.svelte.ts';
   import { describeCommits, describeStart } from './historyText.ts';
   import PastTreeView from './PastTreeView.svelte';
   import TxnHeadline from './TxnHeadline.svelte';
@@ -25,9 +25,13 @@
     sessions: SessionSource;
     /** The znode to select first. */
     path: string | null;
+    opensAt?: HistoryStart | undefined;
   }
 
-  const { server, status, members, sessions, path }: Props = $props();
+  const { server, status, members, sessions, path, opensAt }: Props = $props();
+
+  // svelte-ignore state_referenced_locally (only the first tab)
+  let activeTab: string | undefined = $state(opensAt?.showsLog ? 'past-log' : undefined);
 
   // svelte-ignore state_referenced_locally (the page's server never changes)
   const log = new HistoryState(
@@ -40,7 +44,7 @@
 
   onMount(() => {
     if (path !== null) log.tree.pin(path);
-    void log.open();
+    void log.open(opensAt?.zxid);
     return () => log.close();
   });
 </script>
@@ -49,7 +53,7 @@
   <button class="small" onclick={() => server.directory.start()}>Start the server</button>
 {/snippet}
 
-{#snippet retry()}<button onclick={() => void log.open()}>Try again</button>{/snippet}
+{#snippet retry()}<button onclick={() => void log.open(opensAt?.zxid)}>Try again</button>{/snippet}
 
 {#snippet dataTab()}
   {#if history !== null && report !== null}
@@ -165,6 +169,7 @@
     <div class="panel">
       <TabStrip
         label="History"
+        bind:active={activeTab}
         tabs={[
           { id: 'past-data', label: 'Data', content: dataTab },
           { id: 'past-log', label: 'Log', content: logTab },

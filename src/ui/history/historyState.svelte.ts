@@ -15,6 +15,13 @@ import { PastTree } from './pastTree.svelte.ts';
 const STEP_STARTS: Readonly<Record<ReadingStep, number>> = { reading: 0, applying: 50 };
 const STEP_PERCENT = 50;
 
+/** Where the history opens, if not at its live end. */
+export interface HistoryStart {
+  readonly zxid: string;
+  /** Shows the transactions instead of the tree. */
+  readonly showsLog: boolean;
+}
+
 export class HistoryState {
   report: HistoryReport | null = $state.raw(null);
   history: Remote<TreeHistory> | null = $state.raw(null);
@@ -36,8 +43,8 @@ export class HistoryState {
     this.#makeWorker = makeWorker;
   }
 
-  /** Reads the whole log and then follows it. Closes the history that was open before. */
-  async open(): Promise<void> {
+  /** Reads the whole log and then follows it, or shows `zxid`. Closes the history that was open before. */
+  async open(zxid?: string): Promise<void> {
     this.close();
     const worker = new OwnWorker<HistoryWorker>(this.#makeWorker);
     this.#worker = worker;
@@ -51,7 +58,8 @@ export class HistoryState {
         return worker.answer(worker.remote.open(databaseName, proxy(report)), signal);
       });
       await this.#useHistory(worker, report);
-      this.isLive = true;
+      if (zxid === undefined) this.isLive = true;
+      else await this.seekZxid(zxid);
       await this.#followCommits();
       this.#cleanups = [
         pollDirectory(() => this.#refresh(worker), true),

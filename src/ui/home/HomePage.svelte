@@ -68,8 +68,8 @@
         <h1>A ZooKeeper cluster, running in your browser tabs</h1>
         <p class="lead muted">
           ZooKeeper keeps shared locks and settings safe when servers fail. Tabkeeper is an
-          independent implementation in which each tab is a server: open three, close the leader,
-          and watch the others take over.
+          independent implementation in which each tab is a server, with WebRTC as its network and
+          IndexedDB as its disk. Open three, close the leader, and watch the others take over.
         </p>
         <StartActions {onintent} {onopen} />
       </div>

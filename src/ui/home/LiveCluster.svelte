@@ -35,6 +35,8 @@
     lab.autoplay();
   }
 
+  $effect.pre(() => void (cluster.hasPlainLinks = true));
+
   $effect(() => {
     const sinceMs = commandMs;
     if (sinceMs === null || cluster.version < 0) return;

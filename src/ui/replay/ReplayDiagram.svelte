@@ -15,6 +15,15 @@
   import { type Pill, pillLabels, placePill } from '../cluster/labelLayout.ts';
   import MessagePill from '../cluster/MessagePill.svelte';
   import { placeLinkTags } from '../cluster/peerLinks.ts';
+  import {
+    findMessageAside,
+    hasRoomForStrands,
+    layOutStrands,
+    placeStrandLabels,
+    requestPortLabels,
+    type StrandedLink,
+  } from '../cluster/strands.ts';
+  import Strands from '../cluster/Strands.svelte';
   import { pageSize } from '../util/pageSize.svelte.ts';
   import ReplayCard from './ReplayCard.svelte';
   import { layOutReplay } from './replayLayout.ts';
@@ -53,28 +62,39 @@
       const box = layout.boxes[index];
       const spare =
         server.ballots === null ? BALLOTS_HEIGHT[layout.isCompact ? 'compact' : 'full'] : 0;
-      return box === undefined ? [] : { server, box: { ...box, height: box.height - spare } };
+      return box === undefined
+        ? []
+        : { server, box: { ...box, sid: server.sid, height: box.height - spare } };
     }),
   );
-  const routes = $derived(
-    step.kind === 'dropped'
-      ? [
-          {
-            ends: step.sids,
-            kind: 'vote' as const,
-            labels: ['Call me back'],
-            title: step.detail,
-            isDelivered: false,
-          },
-        ]
-      : step.messages.map(({ row, isDelivered }) => ({
-          ends: [row.from, row.to],
-          kind: row.kind,
-          labels: step.messages.length > MAX_LABEL_COUNT ? [] : pillLabels(row).slice(-1),
-          title: explainMessage(row),
-          isDelivered,
-        })),
+  const hasStrands = $derived(
+    !player.cluster.hasPlainLinks &&
+      hasRoomForStrands(layout.boxes, { ...layout.area, width: width / pageSize.rem }),
   );
+  const routes = $derived(
+    step.messages.map(({ row, isDelivered }) => ({
+      row,
+      ends: [row.from, row.to],
+      kind: row.kind,
+      labels: step.messages.length > MAX_LABEL_COUNT ? [] : pillLabels(row).slice(-1),
+      title: explainMessage(row),
+      isDelivered,
+    })),
+  );
+  const dialsOf = (ends: readonly number[]) =>
+    (step.dials ?? []).filter(({ from, to }) => ends.includes(from) && ends.includes(to));
+
+  /** The connections that a step is about are drawn even where other links are single lines. */
+  function connectionsOf(ends: readonly number[]): StrandedLink['connections'] {
+    const dials = dialsOf(ends);
+    if (dials.length > 0)
+      return dials.map(({ from, to }) => ({
+        port: from < to ? 'dropped' : 'election',
+        opener: from,
+      }));
+    return hasStrands ? (step.connections.get(ends.join()) ?? null) : null;
+  }
+
   const isCut = (ends: readonly number[]): boolean =>
     step.cutLinks.some((link) => link.every((sid) => ends.includes(sid)));
   const links = $derived(
@@ -83,7 +103,8 @@
       const isUsed = routes.some(({ ends }) => ends.every((sid) => sids.includes(sid)));
       const isExpected =
         serverCount <= MAX_MESH_COUNT && sids.some((sid) => replay.voters.includes(sid));
-      if (!isUsed && !isExpected && !isCut(sids)) return [];
+      const connections = connectionsOf(sids);
+      if (!isUsed && !isExpected && !connections?.length && !isCut(sids)) return [];
       const missing = one.server.absence !== null || other.server.absence !== null;
       return {
         key: sids.join(),
@@ -91,7 +112,14 @@
         to: other.box,
         fault: isCut(sids) ? 'cut' : null,
         isRelayed: false,
-        state: { used: isUsed, missing, cut: isCut(sids) },
+        connections,
+        state: {
+          used: isUsed && connections === null,
+          idle: connections?.length === 0,
+          stranded: Boolean(connections?.length),
+          missing,
+          cut: isCut(sids),
+        },
       };
     }),
   );
@@ -147,7 +175,8 @@
       const fraction = route.isDelivered ? 1 : isTwoWay || isCut(route.ends) ? 0.15 : 0.5;
       const { labels } = route;
       const space = { area: layout.area, obstacles };
-      const onLink = placePill({ from, to, labels }, fraction, space);
+      const aside = findMessageAside(route.row, links);
+      const onLink = placePill({ from, to, labels, aside }, fraction, space);
       // Between cards that are close together, a label fits only beside the link.
       const beside = placePill(
         { from: boxAt(from, POINT), to: boxAt(to, POINT), labels },
@@ -157,7 +186,31 @@
       const pill = onLink?.label || !beside?.label ? onLink : beside;
       if (pill === null) return [];
       obstacles.push(pill);
-      return { ...route, pill, start: pathBetween(from, to)?.[0] ?? from };
+      return { ...route, pill, start: pathBetween(from, to, POINT, aside)?.[0] ?? from };
+    });
+  });
+  const strands = $derived(layOutStrands(links));
+  const strandLabels = $derived.by(() => {
+    const ofDials = strands
+      .filter(({ opener, acceptor }) => dialsOf([opener, acceptor]).length > 0)
+      .map((strand) => {
+        const { kind, opener, acceptor } = strand;
+        const texts =
+          kind === 'dropped'
+            ? [`dropped: ${opener} < ${acceptor}`, 'dropped']
+            : [`kept: ${opener} > ${acceptor}`, 'kept'];
+        return { strands: [strand], texts };
+      });
+    const obstacles = [
+      ...cards.map(({ box }) => box),
+      ...tags,
+      ...pills.map(({ pill }) => pill),
+      client?.box ?? [],
+      clientPill?.pill ?? [],
+    ].flat();
+    return placeStrandLabels(ofDials.length > 0 ? ofDials : requestPortLabels(strands), links, {
+      area: layout.area,
+      obstacles,
     });
   });
 
@@ -190,6 +243,7 @@
             y2={client.home.y}
           />{/if}
       </svg>
+      <Strands {strands} labels={strandLabels} />
       {#each tags as tag, index (index)}<span
           class="tag danger"
           style={boxStyle(tag)}
@@ -262,6 +316,14 @@
 
   .used {
     stroke-width: 0.16;
+  }
+
+  .idle {
+    stroke: var(--border);
+  }
+
+  .stranded {
+    stroke: none;
   }
 
   .missing {

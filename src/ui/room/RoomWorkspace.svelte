@@ -17,6 +17,7 @@
   import type { HeadlineMessage } from '../explain/headlineMessage.ts';
   import type { Hints } from '../hints/hints.svelte.ts';
   import HistoryDialog from '../history/HistoryDialog.svelte';
+  import type { HistoryStart } from '../history/historyState.svelte.ts';
   import MessagesPanel from '../messages/MessagesPanel.svelte';
   import { autoplayElections } from '../replay/autoplay.svelte.ts';
   import { pacedDrawing } from '../scheduling/pacedDrawing.ts';
@@ -67,7 +68,10 @@
   let wantsPanel = $state(false);
   let visibilityState: DocumentVisibilityState | undefined = $state(document.visibilityState);
   /** The open history dialog, and the znode that it is about. */
-  let history: { readonly path: string | null } | null = $state.raw(null);
+  let history: {
+    readonly path: string | null;
+    readonly opensAt?: HistoryStart | undefined;
+  } | null = $state.raw(null);
 
   const message: (HeadlineMessage & { why?: string }) | null = $derived.by(() => {
     const story = demo.state?.story ?? null;
@@ -232,7 +236,7 @@
     members={room.members}
     {isFirstVisit}
     {isActive}
-    onhistory={() => (history = { path: null })}
+    onhistory={(opensAt) => (history = { path: null, opensAt })}
   />
 {/snippet}
 {#snippet demoTab()}
@@ -308,7 +312,7 @@
     status={room.status}
     members={room.members}
     {sessions}
-    path={history.path}
+    {...history}
     onclose={() => (history = null)}
   />
 {/if}

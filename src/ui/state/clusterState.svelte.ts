@@ -111,6 +111,8 @@ export class ClusterState {
   selectedRow: TimelineRow | null = $state.raw(null);
   /** Null draws everything. */
   focus: Focus | null = $state.raw(null);
+  /** Draws one line for each pair of servers instead of its connections, for readers who are new to ZooKeeper. */
+  hasPlainLinks = $state(false);
   /** Set while the demo runs. */
   nameWrite: ((label: TxnLabel) => WriteName | null) | null = $state.raw(null);
   highlight: Highlight = $state.raw({});

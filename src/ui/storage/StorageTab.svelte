@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { Admin, Member, TabServerStatus } from '../../room/membership/admin.ts';
   import LoadError from '../design/LoadError.svelte';
+  import type { HistoryStart } from '../history/historyState.svelte.ts';
   import PersistenceNote from './PersistenceNote.svelte';
 
   interface Props {
@@ -12,7 +13,7 @@
     isFirstVisit: boolean;
     isActive: boolean;
     /** Opens the `HistoryDialog`. */
-    onhistory: () => void;
+    onhistory: (start?: HistoryStart) => void;
   }
 
   const { server, status, members, isFirstVisit, isActive, onhistory }: Props = $props();

@@ -15,6 +15,7 @@
   import Menu from '../design/Menu.svelte';
   import type { MenuItem } from '../design/menuItems.ts';
   import Notice from '../design/Notice.svelte';
+  import type { HistoryStart } from '../history/historyState.svelte.ts';
   import WorkBar from '../scheduling/WorkBar.svelte';
   import { sizeText } from '../util/sizeText.ts';
   import RestoreDialog from './RestoreDialog.svelte';
@@ -28,7 +29,7 @@
     status: TabServerStatus;
     members: readonly Member[];
     isActive: boolean;
-    onhistory: () => void;
+    onhistory: (start?: HistoryStart) => void;
   }
 
   const { server, status, members, isActive, onhistory }: Props = $props();
@@ -82,7 +83,7 @@
 <div data-testid="storage-view">
   <div class="toolbar">
     <h2 class="grow">Files</h2>
-    <button onclick={onhistory} data-testid="open-history"><History />History</button>
+    <button onclick={() => onhistory()} data-testid="open-history"><History />History</button>
     <button disabled={isBusy} onclick={() => void storage.download()} data-testid="download-zip">
       <Download />Download
     </button>
@@ -107,12 +108,20 @@
 
     {#if files.length > 0}
       <ul aria-label="Files">
-        {#each files as { name, kind, description, sizeBytes, recordCount } (name)}
+        {#each files as { name, kind, description, sizeBytes, recordCount, zxid } (name)}
           {const Icon = $derived(ICONS[kind])}
           <li data-testid="stored-file" data-name={name} data-kind={kind}>
             <span class="glyph {kind}"><Icon /></span>
             <span class="grow">
-              <b class="mono" translate="no">{name}</b>
+              {#if zxid === null}<b class="mono" translate="no">{name}</b>{:else}
+                <button
+                  class="link mono"
+                  translate="no"
+                  title="Open in History"
+                  onclick={() => onhistory({ zxid, showsLog: kind !== 'snapshot' })}
+                >
+                  {name}
+                </button>{/if}
               <span class="muted small">{description}</span>
             </span>
             <span class="size muted small">
@@ -164,7 +173,19 @@
     list-style: none;
   }
 
+  li button {
+    justify-self: start;
+  }
+
+  /* The whole row is the button's target. */
+  li button::after {
+    position: absolute;
+    inset: 0;
+    content: '';
+  }
+
   li {
+    position: relative;
     display: flex;
     gap: var(--space-3);
     align-items: center;

@@ -8,6 +8,8 @@ export interface StoredFile {
   readonly sizeBytes: number;
   readonly recordCount: number;
   readonly description: string;
+  /** Where the file belongs in the history: a log's first transaction, a snapshot's last, or an epoch's first. */
+  readonly zxid: string | null;
 }
 
 const ZXID_DIGITS = 16;
@@ -21,6 +23,7 @@ export const describeFiles = (listing: StoredListing): readonly StoredFile[] =>
       ...file,
       kind: kindOf(file.name),
       description: describe(file.name, listing),
+      zxid: findZxid(file.name, listing),
     }))
     .sort((left, right) => (sortKey(left.name) < sortKey(right.name) ? 1 : -1));
 
@@ -31,6 +34,14 @@ function kindOf(name: string): StoredFile['kind'] {
   if (name.startsWith('acceptedEpoch') || name.startsWith('currentEpoch')) return 'epoch';
   const kind = DATA_FILE_NAME.exec(name)?.[1]?.toLowerCase();
   return kind === 'log' || kind === 'snapshot' ? kind : 'other';
+}
+
+function findZxid(name: string, listing: StoredListing): string | null {
+  const epoch = name === 'acceptedEpoch' || name === 'currentEpoch' ? listing[name] : null;
+  if (epoch !== null && /^\d+$/.test(String(epoch)))
+    return `0x${BigInt(epoch).toString(16)}00000001`;
+  const digits = DATA_FILE_NAME.exec(name)?.[2];
+  return digits === undefined ? null : `0x${digits}`;
 }
 
 function describe(name: string, { acceptedEpoch, currentEpoch }: StoredListing): string {

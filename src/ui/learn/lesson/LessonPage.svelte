@@ -111,6 +111,7 @@
   $effect.pre(() => {
     const isStill = !reader.isMoving && !reader.isRewound;
     const text = (reader.isShowingAnswer ? reader.answer?.explanation : reader.step?.text) ?? [];
+    cluster.hasPlainLinks = entry?.chapter.hidesLeftovers === true;
     cluster.focus =
       isStill && entry?.chapter.hidesLeftovers === true ? findFocus(text.join(' ')) : null;
   });

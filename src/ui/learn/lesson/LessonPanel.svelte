@@ -163,7 +163,7 @@
     {:else}
       <button
         class="primary"
-        disabled={reader.needsAnswer}
+        disabled={reader.needsAnswer || reader.isCorrecting}
         onclick={() => void move('next')}
         data-testid="lesson-next"
       >

@@ -33,6 +33,8 @@ export interface Score {
 
 /** A hidden tab has no frames. Its animation continues where it stopped. */
 const MAX_FRAME_MS = 250;
+/** The time in which a reader who has answered may still press the button that was there before. */
+const REACTION_MS = 1_500;
 
 export class LessonState {
   stepIndex = $state(0);
@@ -47,6 +49,7 @@ export class LessonState {
   /** The script that the lab has, or will have once `played` resolves. */
   #opened: { readonly script: Script; readonly played: Promise<PlayedScript> } | null = null;
   #requestCount = 0;
+  #reacting: ReturnType<typeof setTimeout> | undefined = $state.raw();
   /** Returns the next time to show. Null once the animation has ended or the reader has moved the timeline. */
   #advance: ((elapsedMs: number) => number | null) | null = $state.raw(null);
   /** The latest answer in each step. */
@@ -79,6 +82,15 @@ export class LessonState {
   /** Whether the picture has moved on from the question, to play the chosen answer. */
   get isShowingAnswer(): boolean {
     return this.answer !== null && this.answer.scene.length > 0;
+  }
+
+  /** A wrong answer has started its own scene. A click that was meant for "Run it and see" would skip that and its verdict. */
+  get isCorrecting(): boolean {
+    return (
+      this.isShowingAnswer &&
+      this.answer?.isRight === false &&
+      (this.#reacting !== undefined || this.isMoving)
+    );
   }
 
   get isOver(): boolean {
@@ -131,6 +143,8 @@ export class LessonState {
     const stepScene = this.#stepScenes[this.stepIndex];
     if (question === null || stepScene === undefined) return;
     this.answer = answer;
+    clearTimeout(this.#reacting);
+    this.#reacting = setTimeout(() => (this.#reacting = undefined), REACTION_MS);
     this.#answers.set(this.stepIndex, answer);
     if (this.#firstAnswers.every((first) => first.question !== question)) {
       this.#firstAnswers = [...this.#firstAnswers, { question, isRight: answer.isRight }];
