@@ -62,23 +62,22 @@ test.each<[StepName | null, MomentName, string | null]>([
     const { members, faults, snapshot } = readMoment(name);
     const hasDemo = snapshot !== null;
     const view = {
-      members,
-      faults,
+      present: describePresent(members, listActiveFaults(faults)),
       hasDemo,
       holderWithLeader,
-      mayInjectFaults: true,
+      right: 'control' as const,
+      mayEdit: true,
       isInFrame: () => false,
     };
     const props = {
       hint: { step, ...(step === null ? FINAL_HINT : describeStep(step, view)) },
       hints: { steps: listSteps(3, 'control') },
-      replays: { election: null },
+      replays: { election: null, comeback: null },
       room: {
-        status: { serving: true },
+        present: view.present,
         server: { shareUrl: 'http://here/#room' },
         frames: { stateOf: () => null },
       },
-      content: null,
     };
     const { host } = show(HintCard, { ...(props as unknown as ComponentProps<typeof HintCard>) });
     expect(textOf(host)).toMatchSnapshot();
@@ -101,7 +100,6 @@ test('the Demo tab of a page that opens without a quorum', () =>
 test.each<[MomentName, SuggestionPlace]>([
   ['succession', 'quiet'],
   ['return', 'quiet'],
-  ['done', 'guide'],
   ['done', 'panel'],
   ['crashed', 'panel'],
   ['cut', 'panel'],

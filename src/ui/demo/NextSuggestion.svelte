@@ -12,8 +12,7 @@
 
   const { demo, isQuiet = false, hasText = true }: Props = $props();
 
-  const { suggestion } = $derived(demo);
-  const step = $derived(demo.snapshot?.step ?? 0);
+  const { suggestion, step } = $derived(demo);
 
   /** The second click of a double click would hit the button that has taken the place of the first. */
   const once =
@@ -32,7 +31,7 @@
   </p>
 {:else}
   <div class={['row', { 'muted small': isQuiet }]}>
-    {#if isQuiet}After the guide:{/if}
+    {#if isQuiet}Or try:{/if}
     <button
       class={isQuiet ? 'link' : 'primary'}
       disabled={!demo.canFollow(suggestion)}

@@ -46,8 +46,12 @@ export class DemoState {
   readonly #tracker = new NewsTracker();
   /** Who created each znode of the lock's queue. */
   readonly #queuedNames = new SvelteMap<string, string>();
+  #firstStep = $state(0);
   #isBusy = $state(false);
   #settling: ReturnType<typeof setTimeout> | null = $state.raw(null);
+
+  /** The index of the next suggestion. */
+  readonly step: number = $derived.by(() => Math.max(this.snapshot?.step ?? 0, this.#firstStep));
 
   readonly #scene: Scene | null = $derived.by(() => {
     const { snapshot } = this;
@@ -103,7 +107,7 @@ export class DemoState {
     if (!scene.hasMajority && !isRestarting && faults.some(({ part }) => part === 'life'))
       return HEAL;
     return (
-      suggest(scene, { count: present.voters.length, running, isRestarting }) ??
+      suggest(scene, { count: present.voters.length, running, isRestarting }, this.step) ??
       (faults.length > 0 ? HEAL : null)
     );
   });
@@ -221,19 +225,26 @@ export class DemoState {
     const [{ action }, step] = [suggestion, this.snapshot?.step];
     if (action === null || step === undefined || !this.canFollow(suggestion)) return;
     if (suggestion === HEAL) return this.attempt(() => this.#carryOut(action));
+    const next = this.step + 1;
     this.#isBusy = true;
     await this.attempt(async () => {
       // First, because afterwards there may be no quorum to store it.
-      if (!(await this.director.moveStep(step, step + 1))) return;
+      if (!(await this.director.moveStep(step, next))) return;
       await this.#carryOut(action).catch(async (error: unknown) => {
-        await this.director.moveStep(step + 1, step);
+        await this.director.moveStep(next, step);
         throw error;
       });
     });
     this.#isBusy = false;
   }
 
+  /** Leaves out the first suggestion, because the guide has had the user do the same. */
+  skipLeaderCrash(): void {
+    this.#firstStep = 1;
+  }
+
   startOver(): Promise<void> {
+    this.#firstStep = 0;
     return this.attempt(() => this.director.moveStep(this.snapshot?.step ?? 0, 0));
   }
 

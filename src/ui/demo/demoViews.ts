@@ -3,4 +3,3 @@
 export { createDemo } from '../../room/demo/director.ts';
 export { default as DemoPanel } from './DemoPanel.svelte';
 export { DemoState } from './demoState.svelte.ts';
-export { default as NextSuggestion } from './NextSuggestion.svelte';

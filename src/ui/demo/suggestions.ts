@@ -24,8 +24,8 @@ export interface Suggestion {
   readonly action: SuggestedAction | null;
 }
 
-/** While the guide shows, the panel has one quiet line. After its last step, the guide's card has the suggestion. */
-export type SuggestionPlace = 'panel' | 'quiet' | 'guide';
+/** While the guide asks for something, the panel has only one quiet line. */
+export type SuggestionPlace = 'panel' | 'quiet';
 
 export interface Voters {
   readonly count: number;
@@ -45,6 +45,7 @@ export const HEAL: Suggestion = {
 export function suggest(
   { snapshot, leader, hasMajority, holderAbsence, successor }: Scene,
   voters: Voters,
+  step = snapshot.step,
 ): Suggestion | null {
   const [holder] = snapshot.queue;
   // While the holder is absent, the lock is about to move for another reason than the suggestion.
@@ -87,5 +88,5 @@ export function suggest(
           : null,
     },
   ];
-  return suggestions[snapshot.step] ?? null;
+  return suggestions[step] ?? null;
 }

@@ -20,8 +20,8 @@
     isCompact?: boolean;
     /** Shows only the first sentence of the description, on one line. */
     isBrief?: boolean;
-    /** Keeps replays in their menu, while something else guides the user. */
-    isGuided?: boolean;
+    /** The page counts down a timeout of its own, which keeps replays in their menu. */
+    hasCountdown?: boolean;
   }
 
   const {
@@ -30,7 +30,7 @@
     why,
     isCompact = false,
     isBrief = false,
-    isGuided = false,
+    hasCountdown = false,
   }: Props = $props();
 
   const { replays } = $derived(cluster);
@@ -99,7 +99,7 @@
       </button>
     {/if}
   </p>
-  {#if hasOffers}<ReplayOffers {replays} isMenuOnly={isGuided || isCountingDown} />{/if}
+  {#if hasOffers}<ReplayOffers {replays} isMenuOnly={hasCountdown || isCountingDown} />{/if}
 </div>
 
 {#if isLoaded}

@@ -1,8 +1,9 @@
 /** The hints for a newcomer: their order, their text, and when the room shows that they were followed. Pure. */
 
-import { majorityOf } from '../../events/membership.ts';
-import type { Member, RoomFault } from '../../room/membership/admin.ts';
+import { cutsLink } from '../../events/state/recordedFaults.ts';
+import type { Member } from '../../room/membership/admin.ts';
 import { mayDeleteData, type RoomRight } from '../../room/membership/invites/roomLink.ts';
+import type { Present } from '../state/present.ts';
 import { isSeatFree } from '../util/isSeatFree.ts';
 
 /** These names are stored in `tabkeeper.tour`. */
@@ -26,9 +27,9 @@ export interface HintText {
 }
 
 export interface RoomView {
-  readonly members: readonly Member[];
-  readonly faults: readonly RoomFault[];
-  readonly mayInjectFaults: boolean;
+  readonly present: Present;
+  readonly right: RoomRight;
+  readonly mayEdit: boolean;
   readonly hasDemo: boolean;
   /** The demo's lock holder, if closing the leader's tab would end it too. */
   readonly holderWithLeader: string | null;
@@ -37,7 +38,7 @@ export interface RoomView {
 }
 
 export const FINAL_HINT: HintText = {
-  title: 'That’s the basics',
+  title: 'You have finished the guide',
   text: 'ZooKeeper lets programs agree, even when machines fail. The lessons show why it works.',
   action: { kind: 'learn' },
 };
@@ -47,6 +48,19 @@ export const REPLAY_HINT: HintText = {
   text: 'Watch the election again, slowly: who voted for whom, and why.',
   action: { kind: 'replay' },
 };
+
+/** The steps that end by offering the replay of the server that came back. */
+export const RECAP_STEPS = ['return', 'heal'] as const;
+export type RecapStep = (typeof RECAP_STEPS)[number];
+
+export const describeRecap = (step: RecapStep, sid: number): HintText => ({
+  title: `Server ${sid} is back`,
+  text:
+    step === 'return'
+      ? 'See what it loaded from its disk, how it found the leader, and how it caught up.'
+      : 'See how it caught up, and what became of any write that only it had.',
+  action: { kind: 'replay' },
+});
 
 export const warnOfHolder = (name: string): string =>
   `Closing it also ends ${name}, who holds the lock, so the lock will move.`;
@@ -61,85 +75,96 @@ export function listSteps(voterCount: number, right: RoomRight): readonly StepNa
   ];
 }
 
-const isVoter = ({ kind }: Member): boolean => kind === 'participant';
-const isServing = ({ presence, serving }: Member): boolean => presence === 'here' && serving;
+/** A server that is cut off from the leader does not count, even before it has noticed. */
+const isInSync = ({ sid, presence, serving }: Member, { leader, reaches }: Present): boolean =>
+  presence === 'here' && serving && leader !== null && reaches(leader.sid, sid);
 /** A silent or cut-off server may still be running. */
 const isDown = ({ presence, state }: Member): boolean =>
   presence === 'here' ? state === null : presence !== 'silent' && presence !== 'cutOff';
 
-export const findLeader = (members: readonly Member[]): Member | undefined =>
-  members.find((member) => isServing(member) && member.state === 'LEADING');
-
 /** The voters that have been in the room and are not serving now. */
-const listMissing = (members: readonly Member[]): readonly Member[] =>
-  members.filter(
-    (member) =>
-      isVoter(member) && ['here', 'elsewhere'].includes(member.disk) && !isServing(member),
+const listMissing = (present: Present): readonly Member[] =>
+  present.voters.filter(
+    (voter) => ['here', 'elsewhere'].includes(voter.disk) && !isInSync(voter, present),
   );
 
-/** How many more servers must start before the room can lose one and keep its quorum. */
-function countNeeded(members: readonly Member[]): number {
-  const voters = members.filter(isVoter);
+/** Whether the room can lose its leader and elect another. */
+function hasSpare(present: Present): boolean {
+  const others = present.members.filter((one) => one !== present.leader && isInSync(one, present));
   // A single voter cannot be spared, so there an observer will do.
-  const servingCount = (voters.length === 1 ? members : voters).filter(isServing).length;
-  return Math.max(0, majorityOf(voters.length) + 1 - servingCount);
+  return present.voters.length === 1 ? others.length > 0 : present.canElect(others);
 }
 
-/** The servers that a fault cuts off from this one. */
-const listCutOff = (
-  from: Member,
-  members: readonly Member[],
-  faults: readonly RoomFault[],
-): readonly Member[] =>
-  members.filter(({ sid }) =>
-    faults.some(
-      ({ server, part, state }) =>
-        server === Number(sid) && part === `from ${from.sid}` && state === 'held',
-    ),
-  );
-
-const hasPartition = (faults: readonly RoomFault[]): boolean =>
-  faults.some(({ part, state }) => part.startsWith('from ') && state === 'held');
+export const hasPartition = ({ faults }: Present): boolean => faults.some(cutsLink);
 
 const isRejoining = ({ presence, state, serving }: Member): boolean =>
   presence === 'here' && state !== null && !serving;
 
 /** Whether a partition has had its effect: one side has a leader with a quorum, and the other has stopped serving. */
-function hasPartitionSettled(
-  leader: Member,
-  members: readonly Member[],
-  faults: readonly RoomFault[],
-): boolean {
-  const cutOff = listCutOff(leader, members, faults);
-  if (cutOff.length === 0 || cutOff.some(isServing)) return false;
-  const voters = members.filter(isVoter);
-  return voters.filter(isServing).length >= majorityOf(voters.length);
+function hasPartitionSettled(leader: Member, present: Present): boolean {
+  const { members, reaches, canElect } = present;
+  const cutOff = members.filter(({ sid }) => !reaches(leader.sid, sid));
+  if (cutOff.length === 0 || cutOff.some(({ presence, serving }) => presence === 'here' && serving))
+    return false;
+  return canElect(members.filter((one) => isInSync(one, present)));
 }
 
-/** The steps that the members show to be done. `previousLeader` is the leader at the last call. */
+/** The steps that the room shows to be done. `previousLeader` is the last leader before this call. */
 export function findDoneSteps(
-  members: readonly Member[],
+  present: Present,
   previousLeader: bigint | null,
   done: readonly string[],
-  faults: readonly RoomFault[] = [],
 ): readonly StepName[] {
-  const leader = findLeader(members);
-  if (leader === undefined) return [];
+  const { leader, members } = present;
+  if (leader === null) return [];
   const isLeaderReplaced = members.some((each) => each.sid === previousLeader && isDown(each));
-  const isEveryoneBack = done.includes('succession') && listMissing(members).length === 0;
-  const isHealed = done.includes('cutOff') && !hasPartition(faults) && !members.some(isRejoining);
+  const isEveryoneBack = done.includes('succession') && listMissing(present).length === 0;
+  const isHealed = done.includes('cutOff') && !hasPartition(present) && !members.some(isRejoining);
   return [
-    ...(countNeeded(members) === 0 ? (['company'] as const) : []),
+    ...(hasSpare(present) ? (['company'] as const) : []),
     ...(isLeaderReplaced ? (['succession'] as const) : []),
     ...(isEveryoneBack ? (['return'] as const) : []),
-    ...(hasPartitionSettled(leader, members, faults) ? (['cutOff'] as const) : []),
+    ...(hasPartitionSettled(leader, present) ? (['cutOff'] as const) : []),
     ...(isHealed ? (['heal'] as const) : []),
   ];
 }
 
+export const WAITING_HINT: HintText = {
+  title: 'The guide is waiting',
+  text: 'Its next step appears here when this server is part of a quorum.',
+};
+
+/** What the step asks for, or else what must happen first. */
 export function describeStep(step: StepName, room: RoomView): HintText {
-  const { members } = room;
-  const hasOneVoter = members.filter(isVoter).length === 1;
+  const { present, right, mayEdit } = room;
+  if (step === 'cutOff' && hasPartition(present))
+    return present.hasQuorum ? PARTITION_HINT : describeHeal(present);
+  if (step === 'heal') return describeHeal(present);
+  if (present.leader === null) return WAITING_HINT;
+  if ((step === 'replicated' || step === 'demo') && !present.isCurrent)
+    return (
+      describeObstacle(
+        present.members.find(({ isSelf }) => isSelf),
+        room,
+      ) ?? WAITING_HINT
+    );
+  if (step === 'replicated' && !mayEdit)
+    return {
+      title: 'Wait for a znode',
+      text: 'This link cannot write. When somebody creates a znode, every server gets a copy.',
+    };
+  const hint = describeRequest(step, room);
+  const needsSeat =
+    hint.action?.kind === 'reopen' ||
+    (hint.action?.kind === 'openTab' && present.voters.length > 1);
+  return needsSeat && right === 'watch'
+    ? { title: 'Wait for another voter', text: 'This link cannot start one, but the host can.' }
+    : hint;
+}
+
+function describeRequest(step: Exclude<StepName, 'heal'>, room: RoomView): HintText {
+  const { present } = room;
+  const hasOneVoter = present.voters.length === 1;
   switch (step) {
     case 'company':
       return hasOneVoter
@@ -162,53 +187,106 @@ export function describeStep(step: StepName, room: RoomView): HintText {
         action: { kind: 'demo' },
       };
     case 'succession':
-      return countNeeded(members) > 0 ? describeSpare(room) : describeClosingLeader(room);
+      return hasSpare(present) ? describeClosingLeader(room) : describeSpare(room);
     case 'return':
-      return describeOutOfReach(room) ?? describeReturn(listMissing(members)[0], room);
+      return (
+        describeOutOfReach(room) ??
+        describeReturn(
+          listMissing(present).find((one) => !isOutOfReach(one)),
+          room,
+        )
+      );
     case 'cutOff':
-      if (isLeaderPartitioned(room)) return PARTITION_HINT;
+      if (!hasSpare(present)) return describeRequest('company', room);
       return {
         title: 'Cut a server off',
         text: hasOneVoter
           ? 'Choose Partition… in the observer’s ⋯ menu. The leader keeps serving.'
           : 'Choose Partition… in any server’s ⋯ menu. Only the majority keeps serving.',
       };
-    case 'heal':
-      return hasPartition(room.faults)
-        ? {
-            title: 'Heal the network',
-            text: 'The minority has stopped serving. Press Heal below the diagram.',
-          }
-        : { title: 'The network is healed', text: 'Watch the logs catch up.' };
   }
 }
 
+function describeHeal(present: Present): HintText {
+  if (!hasPartition(present))
+    return { title: 'The network is healed', text: 'Watch the logs catch up.' };
+  return {
+    title: 'Heal the network',
+    text: present.hasQuorum
+      ? 'The minority cannot commit anything. Press Heal below the diagram.'
+      : 'No side has a majority. Press Heal below the diagram.',
+  };
+}
+
+/** How to bring back a server whose tab is still open. Null if nothing keeps it away. */
+function describeObstacle(
+  member: Member | undefined,
+  { present, right }: RoomView,
+): HintText | null {
+  if (member === undefined || ['absent', 'closed', 'crashed'].includes(member.presence))
+    return null;
+  const { sid, presence, state } = member;
+  const title = `Bring server ${sid} back`;
+  const ask = (problem: string, remedy: string): HintText => {
+    const otherwise =
+      member.isSelf && present.faults.some(({ server }) => server === Number(sid))
+        ? 'Press Heal this server below the diagram.'
+        : 'The host can change that.';
+    return { title, text: `${problem} ${right === 'control' ? remedy : otherwise}` };
+  };
+  const halt = present.haltOf(sid);
+  if (halt === 'frozen') return ask('It is frozen.', 'Press Resume on its card.');
+  if (halt !== null || (presence === 'here' && state === null))
+    return ask('It is not running.', 'Press Start on its card.');
+  if (!present.reaches(sid, present.leader?.sid ?? sid))
+    return ask('It is cut off.', 'Press Heal below the diagram.');
+  return presence === 'here'
+    ? null
+    : { title, text: 'It does not respond. Its tab may be asleep or offline.' };
+}
+
+const describeComing = ({ sid }: Member): HintText => ({
+  title: `Server ${sid} is coming back`,
+  text: 'That takes only a moment. The button above the diagram replays it.',
+});
+
 const LEADER_AND_LOCK = 'The leader is a server, and the lock belongs to a client.';
 
-const describeSpare = (room: RoomView): HintText =>
-  describeOutOfReach(room) ?? {
-    title: 'Start one more server',
-    text: 'Then the room can lose one and keep its quorum.',
-    // A new tab cannot take the seat of a server that is only halted.
-    action: room.members.some((member) => isVoter(member) && member.presence !== 'here')
-      ? { kind: 'openTab' }
-      : undefined,
-  };
+function describeSpare(room: RoomView): HintText {
+  const { present } = room;
+  const text = 'Then the room can lose one and keep its quorum.';
+  // A new tab cannot take the seat of a server that is only halted.
+  if (present.voters.some(isSeatFree))
+    return { title: 'Start one more server', text, action: { kind: 'openTab' } };
+  const missing = present.voters.find((one) => !isInSync(one, present) && !isOutOfReach(one));
+  if (missing !== undefined)
+    return (
+      describeObstacle(missing, room) ?? { title: `Wait for server ${missing.sid} to join`, text }
+    );
+  return (
+    describeOutOfReach(room) ?? {
+      title: 'The room cannot spare its leader',
+      text: hasPartition(present)
+        ? 'The others cannot reach each other until the network is healed.'
+        : 'That takes at least three voters.',
+    }
+  );
+}
+
+const isOutOfReach = ({ presence, disk }: Member): boolean =>
+  ['absent', 'closed', 'crashed'].includes(presence) && disk === 'elsewhere';
 
 /** Null unless all missing voters have their data in other browsers, so that a new tab could only observe. */
-function describeOutOfReach({ members, mayInjectFaults }: RoomView): HintText | null {
-  const missing = members.filter(
-    (one) => isVoter(one) && (one.presence !== 'here' || one.state === null),
-  );
+function describeOutOfReach({ present, right }: RoomView): HintText | null {
+  const missing = listMissing(present);
   const sid = missing[0]?.sid;
-  const isOutOfReach = ({ presence, disk }: Member): boolean =>
-    presence !== 'here' && disk === 'elsewhere';
   if (sid === undefined || !missing.every(isOutOfReach)) return null;
   return {
     title: `Bring server ${sid} back`,
-    text: mayInjectFaults
-      ? `Reopen it in the browser that has its data. If that is gone, add a server and choose Replace in server ${sid}’s ⋯ menu.`
-      : 'Reopen it in the browser that has its data. If that is gone, the host can replace it.',
+    text:
+      right === 'control'
+        ? `Reopen it in the browser that has its data. If that is gone, add a server and choose Replace in server ${sid}’s ⋯ menu.`
+        : 'Reopen it in the browser that has its data. If that is gone, the host can replace it.',
   };
 }
 
@@ -217,14 +295,9 @@ const PARTITION_HINT: HintText = {
   text: 'Their pings will time out. Only a majority can commit, or elect a leader.',
 };
 
-function isLeaderPartitioned({ members, faults }: RoomView): boolean {
-  const leader = findLeader(members);
-  return leader !== undefined && listCutOff(leader, members, faults).length > 0;
-}
-
 function describeClosingLeader(room: RoomView): HintText {
-  const { members, mayInjectFaults, isInFrame, hasDemo, holderWithLeader } = room;
-  const leader = findLeader(members);
+  const { present, right, isInFrame, hasDemo, holderWithLeader } = room;
+  const { leader, members } = present;
   const sid = Number(leader?.sid);
   const hint = (title: string, text: string, endsWorker: boolean): HintText => {
     if (endsWorker && holderWithLeader !== null)
@@ -238,10 +311,14 @@ function describeClosingLeader(room: RoomView): HintText {
   const canCloseTab = leader?.isSelf
     ? !members.some((member) => isInFrame(Number(member.sid)))
     : leader?.disk === 'here';
-  if (!canCloseTab && mayInjectFaults) {
+  if (!canCloseTab && right === 'control') {
     const text = `Choose Crash in server ${sid}’s ⋯ menu, and watch the election.`;
     return hint('Crash the leader', text, false);
   }
+  if (!canCloseTab && !leader?.isSelf)
+    return close(
+      `Server ${sid} runs elsewhere. Ask whoever has it to close it, and watch the election.`,
+    );
   return close(
     leader?.isSelf
       ? 'That is this tab. Close it, and continue in another one.'
@@ -249,22 +326,27 @@ function describeClosingLeader(room: RoomView): HintText {
   );
 }
 
-function describeReturn(missing: Member | undefined, { hasDemo }: RoomView): HintText {
+function describeReturn(missing: Member | undefined, room: RoomView): HintText {
   if (missing === undefined) {
     return { title: 'Bring a server back', text: 'Close one, reopen it and watch it catch up.' };
   }
-  const { presence } = missing;
-  if (presence === 'here' && missing.state !== null)
-    return {
-      title: `Server ${missing.sid} is coming back`,
-      text: 'That takes only a moment. The button above the diagram replays it.',
-    };
+  const { present, hasDemo, right, mayEdit } = room;
+  const { presence, state, sid } = missing;
+  const canStart =
+    presence === 'here' &&
+    state === null &&
+    right === 'control' &&
+    present.haltOf(sid) !== 'frozen';
+  if (!canStart && !isSeatFree(missing))
+    return describeObstacle(missing, room) ?? describeComing(missing);
   const verb = presence === 'here' ? 'start' : 'reopen';
   return {
     title: `Bring server ${missing.sid} back`,
     text: hasDemo
       ? `The workers keep writing without it. Now ${verb} it, and replay how it catches up.`
-      : `First create a znode that it will miss. Then ${verb} it, and replay how it catches up.`,
+      : present.isCurrent && mayEdit
+        ? `First create a znode that it will miss. Then ${verb} it, and replay how it catches up.`
+        : `Now ${verb} it, and replay how it catches up.`,
     action: isSeatFree(missing) ? { kind: 'reopen', sid: Number(missing.sid) } : undefined,
   };
 }

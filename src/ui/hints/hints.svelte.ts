@@ -12,14 +12,16 @@ import {
   describeStep,
   FINAL_HINT,
   findDoneSteps,
-  findLeader,
+  hasPartition,
   type HintText,
   listSteps,
+  RECAP_STEPS,
+  type RecapStep,
   type RoomView,
   type StepName,
 } from './hintSteps.ts';
 
-/** Holds `hidden`, or the room's id followed by the steps that are done, separated by spaces. */
+/** Holds `hidden`, or the room's id followed by the steps that are done, separated by spaces. `heal:replay` and `heal:seen` track a step's recap. */
 const KEY = 'tabkeeper.tour';
 const HIDDEN = 'hidden';
 
@@ -32,10 +34,18 @@ export class Hints {
   readonly steps: readonly StepName[];
   /** Null while hints are off, and until the room has had a leader. */
   readonly current: Hint | null = $derived.by(() => {
-    if (!this.#isOn || this.#view === null) return null;
-    const step = this.#step;
+    if (!this.isOn || this.#view === null) return null;
+    const step = this.step;
     return { step, ...(step === null ? FINAL_HINT : describeStep(step, this.#view)) };
   });
+
+  /** The step that has just brought a server back, until its replay is opened or skipped in any tab. */
+  readonly recap: RecapStep | null = $derived.by(
+    () =>
+      RECAP_STEPS.findLast(
+        (step) => this.#done.includes(`${step}:replay`) && !this.#done.includes(`${step}:seen`),
+      ) ?? null,
+  );
 
   readonly #server: TabServer;
   #isHidden = $state(false);
@@ -43,18 +53,18 @@ export class Hints {
   /** Observers and projectors get hints only on request, since their viewers follow a speaker. */
   #isRequested = $state(false);
   #done: readonly string[] = $state.raw([]);
-  /** The room when it last had a leader, so that the text does not flicker during an election. */
+  #lastLeader: bigint | null = null;
   #view: RoomView | null = $state.raw(null);
   /** The zxid at which the tree was last read. */
   #checkedZxid: bigint | null = null;
   #isCheckingTree = false;
 
-  readonly #isOn: boolean = $derived.by(() => {
+  readonly isOn: boolean = $derived.by(() => {
     const { sid, servers } = this.#server.status();
     const isForViewers = this.#isProjector || !servers.includes(sid);
     return !this.#isHidden && (this.#isRequested || !isForViewers);
   });
-  readonly #step: StepName | null = $derived.by(
+  readonly step: StepName | null = $derived.by(
     () => this.steps.find((step) => !this.#done.includes(step)) ?? null,
   );
 
@@ -67,8 +77,8 @@ export class Hints {
     return {
       label: 'Show hints',
       testid: 'show-hints',
-      isChecked: this.#isOn,
-      onselect: () => (this.#isOn ? this.hide() : this.#show()),
+      isChecked: this.isOn,
+      onselect: () => (this.isOn ? this.hide() : this.#show()),
     };
   }
 
@@ -86,22 +96,34 @@ export class Hints {
   }
 
   /** Call after each change of the room's members, faults or demo. */
-  update(room: Omit<RoomView, 'mayInjectFaults'>): void {
-    const { members, faults, hasDemo } = room;
+  update(room: Omit<RoomView, 'right'>): void {
+    const { present, hasDemo } = room;
     if (hasDemo) this.complete('demo');
-    const previousLeader = findLeader(this.#view?.members ?? [])?.sid ?? null;
-    for (const step of findDoneSteps(members, previousLeader, this.#done, faults))
-      this.complete(step);
-    if (findLeader(members) === undefined) return;
-    this.#view = { ...room, mayInjectFaults: this.#server.right === 'control' };
+    for (const step of findDoneSteps(present, this.#lastLeader, this.#done)) {
+      const hasRecap = RECAP_STEPS.some((each) => each === step);
+      this.#store(step, ...(hasRecap ? [`${step}:replay`] : []));
+    }
+    // The user has moved on. Only a new partition counts, since this tab may hear of a Heal later than another.
+    if (this.#view !== null && !hasPartition(this.#view.present) && hasPartition(present))
+      this.endRecap();
+    this.#lastLeader = present.leader?.sid ?? this.#lastLeader;
+    if (this.#lastLeader !== null) this.#view = { ...room, right: this.#server.right };
   }
 
   complete(step: StepName): void {
+    this.#store(step);
+  }
+
+  endRecap(): void {
+    if (this.recap !== null) this.#store(`${this.recap}:seen`);
+  }
+
+  #store(step: string, ...more: readonly string[]): void {
     if (this.#isHidden || this.#done.includes(step)) return;
     // Another tab may have stored progress that this one has not heard of yet.
     this.#load();
     if (localStorage.getItem(KEY) === HIDDEN) return;
-    this.#addDone([step]);
+    this.#addDone([step, ...more]);
     tryToKeep(KEY, [this.#server.room, ...this.#done].join(' '));
     void this.#checkTree();
   }
@@ -134,7 +156,7 @@ export class Hints {
 
   /** Reads the root after each write, so a znode counts whichever tab or client creates it. */
   async #checkTree(): Promise<void> {
-    if (!this.#isOn || this.#step !== 'replicated') return;
+    if (!this.isOn || this.step !== 'replicated') return;
     const { serving, zxid } = this.#server.status();
     if (!serving || this.#isCheckingTree || zxid === this.#checkedZxid) return;
     this.#isCheckingTree = true;

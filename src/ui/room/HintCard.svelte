@@ -2,38 +2,69 @@
 <script lang="ts">
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import X from '@lucide/svelte/icons/x';
-  import type { Snippet } from 'svelte';
   import IconButton from '../design/IconButton.svelte';
   import type { RoomState } from './roomState.svelte.ts';
   import { formatSeatLink } from './seatLink.ts';
   import type { Replays } from '../state/replays.svelte.ts';
   import { pageUrl } from '../util/pageUrl.ts';
   import type { Hint, Hints } from '../hints/hints.svelte.ts';
-  import { type HintAction, REPLAY_HINT } from '../hints/hintSteps.ts';
+  import {
+    describeRecap,
+    FINAL_HINT,
+    type HintAction,
+    REPLAY_HINT,
+    WAITING_HINT,
+  } from '../hints/hintSteps.ts';
 
   interface Props {
-    hint: Hint;
+    /** Null only keeps the card's place, so that the panel below does not move when a hint arrives. */
+    hint: Hint | null;
     hints: Hints;
     replays: Replays;
     room: RoomState;
     oncreate: () => void;
     ondemo: () => void;
-    /** Takes the place of the hint's text and button. */
-    content: Snippet | null;
+    /** The guide has finished, and leaves the filled button to the demo. */
+    isQuiet: boolean;
   }
 
-  const { hint: next, hints, replays, room, oncreate, ondemo, content }: Props = $props();
+  const { hint: next, hints, replays, room, oncreate, ondemo, isQuiet }: Props = $props();
 
   let isReplaySkipped = $state(false);
 
   /** Closing the leader is followed by watching what that did, but not in the tab that is coming back. */
   const asksToWatch = $derived(
-    next.step === 'return' && room.status.serving && replays.election !== null && !isReplaySkipped,
+    next?.step === 'return' &&
+      room.present.isCurrent &&
+      replays.election !== null &&
+      !isReplaySkipped,
   );
-  const hint: Hint = $derived(asksToWatch ? { step: 'succession', ...REPLAY_HINT } : next);
+  const recap = $derived(next !== null && replays.comeback !== null ? hints.recap : null);
+  const subject = $derived(recap === null ? replays.election : replays.comeback);
+  const hint: Hint = $derived.by(() => {
+    if (recap !== null)
+      return {
+        step: recap,
+        ...(subject?.kind === 'join' ? describeRecap(recap, subject.sid) : REPLAY_HINT),
+      };
+    if (asksToWatch) return { step: 'succession', ...REPLAY_HINT };
+    return (
+      next ?? {
+        step: hints.step,
+        ...(hints.step === null ? FINAL_HINT : WAITING_HINT),
+        action: undefined,
+      }
+    );
+  });
   const { step } = $derived(hint);
   const number = $derived(step === null ? hints.steps.length : hints.steps.indexOf(step) + 1);
-  const control = $derived(content === null ? hint.action && controlOf(hint.action) : undefined);
+  const control = $derived(hint.action && controlOf(hint.action));
+
+  function skip(): void {
+    if (recap !== null) hints.endRecap();
+    else if (asksToWatch) isReplaySkipped = true;
+    else if (step !== null) hints.complete(step);
+  }
 
   /** No label contains that of another button, which a program may look for by name. */
   function controlOf(
@@ -50,7 +81,7 @@
       case 'replay':
         return {
           label: 'Show me',
-          onclick: () => void (replays.election && replays.open(replays.election)),
+          onclick: () => void (subject && replays.open(subject)),
         };
       case 'reopen':
         return frames.stateOf(action.sid) === null
@@ -63,9 +94,9 @@
 </script>
 
 <section
-  class={{ acting: control !== undefined }}
+  class={{ acting: control !== undefined, waiting: next === null, quiet: isQuiet }}
   aria-label="Hint"
-  data-testid="hint"
+  data-testid={next === null ? 'hint-waiting' : 'hint'}
   data-step={step ?? 'done'}
 >
   <div class="progress">
@@ -75,23 +106,24 @@
     </span>
   </div>
   <div class="text" role="status">
-    {#if content === null}<strong>{hint.title}</strong> {hint.text}{:else}{@render content()}{/if}
+    <strong>{hint.title}</strong>
+    {hint.text}
   </div>
   {#if control !== undefined && 'href' in control}
-    <a class="button primary action" href={control.href} target="_blank" rel="noopener">
+    <a
+      class={['button action', { primary: !isQuiet }]}
+      href={control.href}
+      target="_blank"
+      rel="noopener"
+    >
       {control.label}
     </a>
   {:else if control !== undefined}
     <button class="primary action" onclick={control.onclick}>{control.label}</button>
   {/if}
   <span class="buttons">
-    {#if step !== null}
-      <IconButton
-        class="ghost small"
-        icon={ChevronRight}
-        label="Skip this step"
-        onclick={() => (asksToWatch ? (isReplaySkipped = true) : hints.complete(step))}
-      />
+    {#if step !== null && next !== null}
+      <IconButton class="ghost small" icon={ChevronRight} label="Skip this step" onclick={skip} />
     {/if}
     <IconButton class="ghost small" icon={X} label="Hide hints" onclick={() => hints.hide()} />
   </span>
@@ -109,7 +141,12 @@
     font-size: var(--text-sm);
   }
 
-  section + :global(.side .primary:not(.danger)) {
+  .waiting {
+    background: var(--surface-muted);
+    color: var(--text-muted);
+  }
+
+  section:not(.waiting, .quiet) + :global(.side .primary:not(.danger)) {
     border-color: var(--border);
     background: var(--surface);
     color: var(--accent);

@@ -90,18 +90,18 @@
   /** A new room has nothing to show before its first leader. */
   const hasLogs = $derived(room.members.some(({ epoch }) => epoch !== null && epoch > 0n));
   /** The guide gives way to advice, to the past, and to the two quorums of a change. */
-  const hint = $derived.by(() => {
-    // Its card keeps the demo's suggestions, one of which is to lose the quorum.
-    const hasSuggestion = hints.current?.step === null && Boolean(demo.state?.suggestion);
-    const hasAdvice = room.message !== null && !hasSuggestion;
-    return hasAdvice || room.isPastShown || cluster.nextVoters !== null ? null : hints.current;
-  });
+  const hint = $derived(
+    room.message !== null || room.isPastShown || cluster.nextVoters !== null ? null : hints.current,
+  );
+  const mayEdit = $derived(server.right !== 'watch' || !room.viewersCannotEdit);
   const { isOnProjector } = $derived(pageSize);
   const isInFrame = (sid: number): boolean => room.frames.stateOf(sid) === 'running';
   const holderWithLeader = $derived(demo.state?.findHolderWithLeader(isInFrame) ?? null);
   const place: SuggestionPlace = $derived.by(() => {
     if (hint === null || isOnProjector || server.right !== 'control') return 'panel';
-    return hint.step === null && demo.state?.suggestion ? 'guide' : 'quiet';
+    return hint.step === null && (hints.recap === null || cluster.replays.comeback === null)
+      ? 'panel'
+      : 'quiet';
   });
   const openQuestionId = $derived(speaker?.question?.outcome === null && speaker.question.id);
   const tabs: readonly Tab[] = $derived([
@@ -172,9 +172,21 @@
     room.hasPolls = speaker?.isOpen ?? false;
   });
   $effect(() => {
-    const { members, faults } = room;
-    const view = { members, faults, hasDemo: demo.exists, holderWithLeader, isInFrame };
+    const view = {
+      present: room.present,
+      mayEdit,
+      hasDemo: demo.exists,
+      holderWithLeader,
+      isInFrame,
+    };
     untrack(() => hints.update(view));
+  });
+  $effect(() => {
+    const { request } = cluster.replays;
+    if (request !== null && request.subject.kind !== 'write') untrack(() => hints.endRecap());
+  });
+  $effect(() => {
+    if (hints.step === null) demo.state?.skipLeaderCrash();
   });
   $effect(() => {
     if (room.isInvitingAudience && speaker !== null) untrack(showPolls);
@@ -216,7 +228,7 @@
     isServing={room.present.isServing}
     isCutOff={(session) => !room.present.isCurrent || room.present.isSessionCutOff(session)}
     isServerReadOnly={room.status.readOnly === true && room.present.ownHalt === null}
-    mayEdit={server.right !== 'watch' || !room.viewersCannotEdit}
+    {mayEdit}
     hasStoredData={room.status.zxid > 0n}
     highlightedPaths={cluster.highlight.paths}
     onhistory={(path) => (history = { path })}
@@ -262,11 +274,6 @@
     />
   {/if}
 {/snippet}
-{#snippet suggestion()}
-  {#if demo.views !== null && demo.state !== null}<demo.views.NextSuggestion
-      demo={demo.state}
-    />{/if}
-{/snippet}
 {#snippet why()}<p>{message?.why}</p>{/snippet}
 
 <Workspace {cluster} {tabs} {hasLogs} isMaximized={isOnProjector && !wantsPanel} bind:activeTab>
@@ -274,7 +281,9 @@
     <div data-testid="standing" data-standing={room.health.kind}>
       <Headline
         {cluster}
-        isGuided={demo.exists}
+        hasCountdown={demo.state?.marks.some(
+          ({ hasLock, timeout }) => hasLock && timeout !== undefined,
+        ) ?? false}
         {message}
         why={message?.why === undefined ? undefined : why}
       />
@@ -282,8 +291,8 @@
       {#if cluster.hasLoadFailed}<LoadError />{/if}
     </div>
   {/snippet}
-  {#snippet guide()}
-    {#if hint !== null}
+  {#snippet guide(isBeside: boolean)}
+    {#if hint !== null || (isBeside && hints.isOn && !room.isPastShown)}
       <HintCard
         {hint}
         {hints}
@@ -291,7 +300,7 @@
         replays={cluster.replays}
         oncreate={openCreateDialog}
         ondemo={startDemo}
-        content={place === 'guide' ? suggestion : null}
+        isQuiet={place === 'panel' && Boolean(demo.state?.suggestion) && hint?.step === null}
       />
     {/if}
   {/snippet}

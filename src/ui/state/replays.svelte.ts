@@ -81,6 +81,13 @@ export class Replays {
       : election;
   });
 
+  /** How a server came back, if that is the latest news and has not been watched: by a join, or else by an election. */
+  readonly comeback = $derived.by(() => {
+    const last = this.#finished.joins.at(-1);
+    if (last === undefined || last.untilMs !== this.#synced?.atMs) return this.election;
+    return last.isReturn ? this.join : null;
+  });
+
   /** The last election, catch-up and write up to the shown moment, watched or not. */
   readonly lastElection = $derived.by(() => {
     const { election } = this.#finished;

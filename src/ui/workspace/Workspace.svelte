@@ -25,7 +25,7 @@
     tabs?: readonly Tab[];
     activeTab?: string | undefined;
     /** A card above the side panel. Where that panel is small or hidden, it is below the headline. */
-    guide?: Snippet | undefined;
+    guide?: Snippet<[isBeside: boolean]> | undefined;
     /** A panel to the left of the cluster, such as a lesson's text. On a phone it joins the `tabs`, if there are any. */
     aside?: Snippet | undefined;
     /** The name of the `aside` as a tab. */
@@ -112,7 +112,7 @@
   <section class="panel cluster" aria-label="Cluster" data-testid="stage">
     {#if replay !== null}<replay.views.ReplayBanner player={replay.player} />{/if}
     {@render headline()}
-    {#if !isGuideBeside}<div class="guide">{@render guide?.()}</div>{/if}
+    {#if !isGuideBeside}<div class="guide">{@render guide?.(false)}</div>{/if}
     {#if loader.hasFailed}<LoadError />{/if}
     <div class={['diagram', { projected: isProjected }]}>
       {#if replay === null}{@render diagram()}{:else}<replay.views.ReplayDiagram
@@ -137,7 +137,7 @@
 
 {#snippet sidePanel()}
   <div class="column">
-    {#if isGuideBeside}{@render guide?.()}{/if}
+    {#if isGuideBeside}{@render guide?.(true)}{/if}
     <div class="panel side">
       {@render (hasAsidePanel ? asideContent : tabStrip)()}
       {#if replay !== null && hasStepList}

@@ -47,7 +47,11 @@ test('a newcomer is welcomed, then follows the guide through the demo, across ta
   const icon = first.locator('link[rel=icon]');
   const lookingIcon = (await icon.getAttribute('href')) ?? '';
 
+  const panelTop = async () => (await first.getByTestId('tab-data').boundingBox())?.y;
+  const top = await panelTop();
   const second = await openSeat(first, 2);
+  await expect(hint(first)).toBeVisible();
+  expect(await panelTop()).toBe(top);
   await expect(first).toHaveTitle(/^Server 1: (Follower|Leader) /);
   await expect(icon).not.toHaveAttribute('href', lookingIcon);
   await expect(hint(second)).toContainText('Step 1 of 7');
@@ -83,16 +87,23 @@ test('a newcomer is welcomed, then follows the guide through the demo, across ta
   await hint(page).getByRole('link', { name: 'Bring it back' }).click();
   const returned = await opened;
   expect((await serving(returned)).sid).toBe(former);
-  await expect(hint(returned)).toContainText('Cut a server off');
+  for (const tab of [page, returned])
+    await expect(hint(tab)).toContainText(`Server ${former} is back`);
+  await expect(returned.getByTestId('watch-join')).toBeVisible();
+  await hint(returned).getByRole('button', { name: 'Show me' }).click();
+  await expect(returned.getByTestId('why-now')).toContainText('starts and loads its data');
+  await returned.getByTestId('back-to-live').click();
+  for (const tab of [page, returned]) await expect(hint(tab)).toContainText('Cut a server off');
   await returned.evaluate(() => globalThis.tabkeeper?.fault('partition 1 | 2 3'));
   await page.bringToFront();
   await expect(hint(page)).toContainText('Heal the network');
-  const top = (await queue.boundingBox())?.y;
   await page.getByTestId('heal').click();
-  await expect(hint(other)).toHaveAttribute('data-step', 'done');
-  await expect(hint(page).getByTestId('suggestion')).toHaveText('Crash the leader’s server');
+  for (const tab of [page, other, returned])
+    await expect(hint(tab)).toContainText('Server 1 is back');
+  await hint(page).getByRole('button', { name: 'Skip this step' }).click();
+  await expect(hint(other)).toContainText('You have finished the guide');
+  await expect(page.getByTestId('suggestion')).toHaveText('Cut off the lock’s holder');
   await expect(page.locator('.primary:visible')).toHaveCount(1);
-  expect((await queue.boundingBox())?.y).toBe(top);
 });
 
 test('hints cover no server, can be skipped, hidden in every tab, and shown again', async ({

@@ -1,13 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { sid } from '../../../src/core/wire/ids.ts';
-import type { Member, RoomFault } from '../../../src/room/membership/admin.ts';
+import type { ActiveFault } from '../../../src/core/ports/command.ts';
+import type { Member } from '../../../src/room/membership/admin.ts';
 import {
   describeStep,
-  findDoneSteps,
+  findDoneSteps as findDoneIn,
   listSteps,
   type RoomView,
 } from '../../../src/ui/hints/hintSteps.ts';
 import { describeObserver } from '../../../src/ui/room/observerText.ts';
+import { describePresent } from '../../../src/ui/room/roomPresent.ts';
 
 const down = { state: null, serving: false } as const;
 const leader = { state: 'LEADING' } as const;
@@ -34,10 +36,20 @@ const room = (...members: readonly Partial<Member>[]): readonly Member[] =>
     ...member,
   }));
 
-const view = (members: readonly Member[], rest: Partial<RoomView> = {}): RoomView => ({
-  members,
-  faults: [],
-  mayInjectFaults: true,
+const findDoneSteps = (
+  members: readonly Member[],
+  previous: bigint | null,
+  done: readonly string[],
+  faults: readonly ActiveFault[] = [],
+) => findDoneIn(describePresent(members, faults), previous, done);
+
+const view = (
+  members: readonly Member[],
+  { faults = [], ...rest }: Partial<RoomView> & { faults?: readonly ActiveFault[] } = {},
+): RoomView => ({
+  present: describePresent(members, faults),
+  right: 'control',
+  mayEdit: true,
   hasDemo: false,
   holderWithLeader: null,
   isInFrame: () => false,
@@ -150,8 +162,7 @@ it('offers no new tab for a server that is only crashed', () => {
 });
 
 describe('with server 3 cut off, the step that asks for it', () => {
-  const cut = (server: number, from: number): RoomFault =>
-    ({ server, part: `from ${from}`, state: 'held' }) as RoomFault;
+  const cut = (server: number, from: number): ActiveFault => ({ kind: 'partition', server, from });
   const faults = [cut(1, 3), cut(2, 3), cut(3, 1), cut(3, 2)];
   const isDone = (...members: readonly Partial<Member>[]): boolean =>
     findDoneSteps(room(...members), null, [], faults).includes('cutOff');
@@ -169,7 +180,7 @@ describe('with server 3 cut off, the step that asks for it', () => {
   });
 
   it('is followed by healing, which is done when the server is back', () => {
-    const isHealed = (third: Partial<Member>, active: readonly RoomFault[], done = ['cutOff']) =>
+    const isHealed = (third: Partial<Member>, active: readonly ActiveFault[], done = ['cutOff']) =>
       findDoneSteps(room(follower, leader, third), null, done, active).includes('heal');
     expect(isHealed(follower, [], [])).toBe(false);
     expect(isHealed(follower, faults)).toBe(false);
@@ -180,6 +191,41 @@ describe('with server 3 cut off, the step that asks for it', () => {
   it('says what to watch in the meantime', () => {
     const { title } = describeStep('cutOff', view(room(follower, follower, leader), { faults }));
     expect(title).toBe('Watch both sides');
+  });
+});
+
+describe('a step that is impossible now names what must happen first', () => {
+  const all = room(follower, leader, follower);
+  const frozen = [{ kind: 'process', server: 1, state: 'frozen' }] as const;
+  const cut = [2, 3].map((from) => ({ kind: 'partition', server: 1, from }) as const);
+
+  it.each(['company', 'replicated', 'demo', 'succession', 'return'] as const)(
+    '%s, in a frozen or cut-off tab',
+    (step) => {
+      const title = 'Bring server 1 back';
+      expect(describeStep(step, view(all, { faults: frozen }))).toEqual({
+        title,
+        text: 'It is frozen. Press Resume on its card.',
+      });
+      expect(describeStep(step, view(all, { faults: cut }))).toEqual({
+        title,
+        text: 'It is cut off. Press Heal below the diagram.',
+      });
+    },
+  );
+
+  it('without a leader, a spare server or the right to do it', () => {
+    const short = room(follower, leader, closed);
+    expect(describeStep('succession', view(room(looking, closed, looking))).title).toBe(
+      'The guide is waiting',
+    );
+    expect(describeStep('cutOff', view(short)).action).toEqual({ kind: 'openTab' });
+    expect(describeStep('return', view(short, { right: 'watch' })).action).toBeUndefined();
+    expect(describeStep('replicated', view(all, { mayEdit: false })).action).toBeUndefined();
+    expect(
+      describeStep('return', view(room(follower, leader, down), { right: 'vote' })).text,
+    ).toContain('The host can');
+    expect(describeStep('return', view(room(down, leader, follower))).text).not.toContain('create');
   });
 });
 
