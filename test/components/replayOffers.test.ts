@@ -1,6 +1,7 @@
-/** Which replay the button beside the headline offers. */
+/** Which replay the button beside the headline offers, and how it plays. */
 
-import { expect, test } from 'vitest';
+import type { Component } from 'svelte';
+import { assert, expect, onTestFinished, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
 import { ZooKeeper } from '../../src/client/zooKeeper.ts';
 import { sid } from '../../src/core/wire/ids.ts';
@@ -8,8 +9,10 @@ import { Membership } from '../../src/events/membership.ts';
 import { SimEnsemble } from '../../src/platform/sim/ensemble.ts';
 import { SERVER_TOPICS } from '../../src/platform/sim/simWorld.ts';
 import ReplayOffers from '../../src/ui/explain/ReplayOffers.svelte';
+import { ReplayPlayer } from '../../src/ui/replay/replayPlayer.svelte.ts';
 import { ClusterState } from '../../src/ui/state/clusterState.svelte.ts';
-import { show } from './harness/shown.svelte.ts';
+import { recordRun } from '../unit/events/labRun.ts';
+import { drawn, show } from './harness/shown.svelte.ts';
 
 const STEP_MS = 2_000;
 
@@ -39,4 +42,49 @@ test.each([
 
   show(ReplayOffers, { replays, isMenuOnly: false });
   expect(page.getByRole('button', { name: /^Watch/ }).element()).toHaveTextContent(label);
+});
+
+/** Server 1's tab after server 2 has taken over at 1 s. `addLate` delivers the new leader's last events. */
+function openTab(): { cluster: ClusterState; addLate: () => void } {
+  const cluster = new ClusterState(1, Membership.ofCount(3), () => STEP_MS);
+  const run = recordRun(['@1000 stop 3'], { untilMs: STEP_MS })
+    .filter(({ event }) => event.topic !== 'room')
+    .map((record) => ({ ...record, wallTimeMs: record.timeMs }));
+  const end = run.findLastIndex(({ event }) => event.type === 'established');
+  const add = (isLate: boolean): void => {
+    const records = run.filter((record, at) => (at >= end && record.sid === 2n) === isLate);
+    cluster.addEvents({ sid: sid(0), records, missedCount: 0 });
+    cluster.version++;
+  };
+  add(false);
+  return { cluster, addLate: () => add(true) };
+}
+
+test('the last election is the present leader’s, also if its follower reports first', () => {
+  const { cluster, addLate } = openTab();
+  expect(cluster.replays.lastElection).toBeNull();
+  addLate();
+  expect(cluster.replays.lastElection?.fromMs).toBeGreaterThanOrEqual(1_000);
+});
+
+test('Next stays on a step that playback has only just shown', async () => {
+  const { cluster, addLate } = openTab();
+  addLate();
+  const subject = cluster.replays.lastElection;
+  assert(subject !== null);
+  await drawn();
+  vi.useFakeTimers({ toFake: ['requestAnimationFrame', 'cancelAnimationFrame', 'performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const players: ReplayPlayer[] = [];
+  const open = (): void =>
+    void players.push(new ReplayPlayer(cluster, { subject, isAutomatic: true }));
+  show(open as unknown as Component, {});
+  const [player] = players;
+  assert(player !== undefined);
+  await vi.advanceTimersByTimeAsync(player.stepMs + 200);
+  expect(player.index).toBe(1);
+  player.next();
+  expect([player.index, player.isPlaying]).toEqual([1, false]);
+  player.next();
+  expect(player.index).toBe(2);
 });

@@ -52,6 +52,8 @@ test('a lesson from an old link works by keyboard, and Back returns to the answe
   await page.keyboard.press('Tab');
   await page.keyboard.press('Enter');
   await expect(page.getByTestId('verdict')).toContainText('Not quite.');
+  // A click that was meant for "Run it and see" must not skip the correction.
+  await expect(page.getByTestId('lesson-next')).toBeDisabled();
   await stopped(page);
   await expectAccessible(page, '[data-testid=lesson]');
   await expect(page.getByTestId('lesson-next')).toHaveText('Next');

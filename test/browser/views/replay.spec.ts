@@ -1,7 +1,13 @@
 /** The narrated replay in a room of real tabs. */
 
 import type { Locator, Page } from '@playwright/test';
-import { leaderLeaves, openAtFollower, showViews, write } from '../harness/ensemble.ts';
+import {
+  leaderLeaves,
+  openAtFollower,
+  servesWithout,
+  showViews,
+  write,
+} from '../harness/ensemble.ts';
 import { leader as leaderCard } from '../harness/lab.ts';
 import { seated, serving } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
@@ -28,6 +34,13 @@ test('a room replays an election that it had in the background, a write and a re
   await expect(headline(page)).toContainText(`Server ${former} closed, and server`);
   await expect(page.locator('[data-testid=message][data-kind=vote]')).toHaveCount(0);
   const winner = await leaderCard(page).getAttribute('data-sid');
+  await expect(page.locator('[data-testid=strand][data-kind=quorum]')).toHaveAttribute(
+    'data-to',
+    `${winner}`,
+  );
+  await expect(page.getByTestId('carriers')).toContainText(
+    /^Carried by (WebRTC|a BroadcastChannel)/,
+  );
 
   await page.getByRole('button', { name: 'Watch the election' }).click();
   await step(page, 'fault').click();
@@ -117,6 +130,56 @@ test('a frozen leader and a partition show as the cause: live, in the replay and
   await expect(page.getByTestId('cut')).toHaveCount(2);
   const film = await page.evaluate(() => globalThis.tabkeeper?.film());
   expect(film?.match(/(?<="command":")\w+/g)).toEqual(['freeze', 'thaw', 'partition']);
+});
+
+test.describe('the recipe in docs/guide.md', () => {
+  async function expectSync(page: Page, sid: number, sync: string, path: string): Promise<void> {
+    await page.bringToFront();
+    await page.getByRole('button', { name: `Watch server ${sid} catch up` }).click();
+    await step(page, 'sync').click();
+    await expect(page.getByTestId('replay-evidence').getByRole('heading')).toHaveText(
+      `Why ${sync}`,
+    );
+    await expect(page.getByTestId('step-method')).toHaveText('LearnerHandler.syncFollower');
+    await expect(page.getByTestId('replay-logs')).toContainText(path);
+  }
+
+  test('for DIFF works, also in the reopened tab', async ({ context, appUrl }) => {
+    const { page, other } = await openAtFollower(context, appUrl);
+    await write(other, '/before', 'x');
+    const sid = await seated(other);
+    await other.close({ runBeforeUnload: true });
+    await write(page, '/missed', 'x');
+    const opened = context.waitForEvent('page');
+    await page.getByRole('link', { name: 'Reopen' }).click();
+    const reopened = await opened;
+    await serving(reopened);
+    await showViews(reopened);
+    for (const tab of [reopened, page]) await expectSync(tab, sid, 'DIFF', 'missed');
+  });
+
+  for (const sync of ['TRUNC', 'SNAP']) {
+    test(`for ${sync} works, on both sides of the partition`, async ({ context, appUrl }) => {
+      const { leader, page, other } = await openAtFollower(context, appUrl);
+      const sid = await seated(leader);
+      for (const tab of [other, leader]) await showViews(tab);
+      await write(page, '/before', 'x');
+      await leader.bringToFront();
+      await leaderCard(leader).getByTestId('server-menu').click();
+      await leader.getByRole('menuitem', { name: 'Partition…' }).click();
+      await leader.getByTestId('partition-confirm').click();
+      await expect(page.getByTestId('heal')).toBeVisible();
+      await leader.getByTestId('create').click();
+      await leader.getByTestId('create-path').fill('/lost');
+      await leader.getByTestId('create-confirm').click();
+      await servesWithout(page, sid);
+      if (sync === 'SNAP') await write(page, '/kept', 'x');
+      await page.getByTestId('heal').click();
+      await servesWithout(leader, sid);
+      await leader.keyboard.press('Escape');
+      for (const tab of [leader, page]) await expectSync(tab, sid, sync, 'lost');
+    });
+  }
 });
 
 test('projector mode gives the cluster the screen, and replays an election by itself', async ({

@@ -85,6 +85,17 @@ test.describe('in a room of three', () => {
     await selectAction(page, 'take-snapshot');
     await expect(page.getByTestId('storage-outcome')).toContainText(/Wrote snapshot\.[0-9a-f]{9}/);
     await expect(snapshots).toHaveCount(before + 1);
+
+    await write(page, '/later', 'x');
+    const log = files.and(page.locator('[data-kind="log"]')).last();
+    const first = (await log.getAttribute('data-name'))?.replace('log.', '0x') ?? 'none';
+    await log.click();
+    const shown = page
+      .getByTestId('history-view')
+      .locator('[aria-current=step]', { hasText: first });
+    await expect(shown).toBeInViewport();
+    await expect(page.getByTestId('history-follow')).toHaveAttribute('aria-pressed', 'false');
+    await page.keyboard.press('Escape');
   });
 
   test('the page says that the leader will undo a restore in an ensemble, and the server returns as a follower', async () => {

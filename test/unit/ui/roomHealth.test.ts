@@ -190,11 +190,15 @@ it.each([
   ['here', 'Start one more server'],
   ['elsewhere', 'Bring server 3 back'],
 ] as const)('the hint for a missing voter whose data is %s is "%s"', (disk, title) => {
-  const members = [voter(1, {}), voter(2, {}), voter(3, { ...gone, disk })];
+  const members = [
+    voter(1, { state: 'FOLLOWING', serving: true }),
+    voter(2, { state: 'LEADING', serving: true }),
+    voter(3, { ...gone, disk }),
+  ];
   const room = {
-    members,
-    faults: [],
-    mayInjectFaults: true,
+    present: describePresent(members, []),
+    right: 'control' as const,
+    mayEdit: true,
     hasDemo: false,
     holderWithLeader: null,
     isInFrame: () => false,

@@ -81,7 +81,7 @@
   hasMenu={!isEmbedded}
   aria-label="Lesson"
   data-testid="lesson"
-  data-is-moving={reader.isMoving}
+  data-is-moving={reader.isMoving || reader.isCorrecting}
 >
   {#snippet tools()}
     {#if isEmbedded}
