@@ -108,6 +108,19 @@ test('the Next button stops at every decision, up to the present', async () => {
   expect(cluster.playhead.isLive).toBe(true);
 });
 
+test('“elected” points at the end of its election', async () => {
+  await showRoom();
+  const { left = NaN, right = NaN } =
+    document.querySelector('.rail .span')?.getBoundingClientRect() ?? {};
+  const stems = [...document.querySelectorAll('.rail .stem')].map(
+    (stem) => stem.getBoundingClientRect().left,
+  );
+  expect([left, right].map((x) => stems.some((stem) => Math.abs(stem - x) < 2))).toEqual([
+    false,
+    true,
+  ]);
+});
+
 test('the past can be played and paused', async () => {
   const { cluster } = await showRoom();
   cluster.playhead.show(findElectionSpans(cluster.timeline.explained)[0]?.fromMs ?? NaN);
