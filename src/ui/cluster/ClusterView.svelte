@@ -340,7 +340,7 @@
   .count {
     display: grid;
     line-height: 1.3;
-    max-width: max(50%, 100% - 16rem);
+    max-width: max(50%, min(12.5rem, 100% - 9.5rem), 100% - 16rem);
     font-size: var(--text-xs);
     font-variant-numeric: tabular-nums;
     text-align: end;

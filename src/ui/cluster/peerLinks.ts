@@ -128,7 +128,7 @@ export function describeCarriers({
   const names = Object.entries(CARRIERS).flatMap(([kind, name]) =>
     used.some((each) => each === kind) ? name : [],
   );
-  return names.length === 0 ? 'No WebRTC link to another tab' : `Carried by ${names.join(' and ')}`;
+  return names.length === 0 ? 'Tabs connect over WebRTC' : `Carried by ${names.join(' and ')}`;
 }
 
 /** Says what carries a link. */

@@ -54,7 +54,7 @@ export interface LabelRequest {
 }
 
 const ASIDE = 0.35;
-const MIN_AREA_WIDTH = 30;
+const MIN_AREA: Size = { width: 30, height: 13 };
 /** An arrowhead and a bit of line. */
 const MIN_LENGTH = 1;
 const LABEL = { fontSize: 0.72, height: 1, gap: 0.2, fractions: [0.5, 0.3, 0.7, 0.15, 0.85] };
@@ -65,7 +65,8 @@ const findAside = (kind: StrandKind, from: number, to: number): number =>
 
 export const hasRoomForStrands = (boxes: readonly Box[], area: Size): boolean =>
   boxes.length <= MAX_CARD_COUNT &&
-  area.width >= MIN_AREA_WIDTH &&
+  area.width >= MIN_AREA.width &&
+  area.height >= MIN_AREA.height &&
   pairsOf(boxes).every((pair) => {
     const path = pathBetween(...pair);
     return path !== null && distance(...path) >= MIN_LENGTH;

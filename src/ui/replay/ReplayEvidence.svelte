@@ -35,15 +35,15 @@
 
 <div class={['evidence', { beside: isBeside }]} data-testid="replay-evidence">
   {#if evidence.kind === 'logs'}
-    <div class="reason">
-      <header>
-        <h2>{evidence.reason?.heading ?? 'Transaction logs'}</h2>
-        {@render methodName()}
-      </header>
-      {#if evidence.reason !== undefined}<p class="remark">{evidence.reason.text}</p>{/if}
-    </div>
+    {#if evidence.reason !== undefined}<div class="reason">
+        <header>
+          <h2>{evidence.reason.heading}</h2>
+          {@render methodName()}
+        </header>
+        <p class="remark">{evidence.reason.text}</p>
+      </div>{/if}
     <TransactionLogs
-      isBare
+      isBare={evidence.reason !== undefined}
       cluster={player.cluster}
       excerpt={{
         zxids: evidence.zxids,
@@ -58,6 +58,7 @@
           })),
       }}
     />
+    {#if evidence.reason === undefined}<div class="footnote">{@render methodName()}</div>{/if}
   {:else}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls) -->
     <section class="scroll" tabindex="0" aria-label={evidence.heading}>
@@ -169,6 +170,12 @@
     font-size: var(--text-xs);
   }
 
+  .footnote {
+    padding: 0 1.125rem var(--space-1);
+    line-height: 1;
+    text-align: end;
+  }
+
   .facts {
     width: auto;
     border-collapse: separate;
@@ -230,6 +237,13 @@
 
     .meaning {
       display: none;
+    }
+  }
+
+  @container (width < 26rem) {
+    .facts :is(th, td) {
+      padding-inline: 0.125rem;
+      font-size: var(--text-xs);
     }
   }
 </style>
