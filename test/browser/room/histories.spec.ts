@@ -68,13 +68,18 @@ test(
   },
 );
 
-for (const starter of ['release 365a8b7', 'this version']) {
+for (const [release, starter] of [
+  ['365a8b7', 'that release'],
+  ['365a8b7', 'this version'],
+  ['baacdfc', 'that release'],
+  ['baacdfc', 'this version'],
+] as const) {
   test(
-    `a room that ${starter} started stays one room while its members upgrade separately`,
+    `with release ${release}, a room that ${starter} started stays one room while its members upgrade separately`,
     DURABILITY,
     async ({ browser }) => {
       const server = await startRestartableServer();
-      // That release knows no access rights.
+      // Release 365a8b7 knows no access rights.
       const url = `${server.url}#room=mixed&servers=3&key=${'A'.repeat(22)}`;
       const deploy = async (folder?: string): Promise<void> => {
         await server.stop();
@@ -107,7 +112,7 @@ for (const starter of ['release 365a8b7', 'this version']) {
             ]);
           }
         }).toPass();
-      });
+      }, release);
       await server.stop();
     },
   );
