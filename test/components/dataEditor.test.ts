@@ -236,3 +236,25 @@ test('the editor shows the beginning of large data, and all of it on request', a
   await save.click();
   expect(saved.map((data) => decoder.decode(data))).toEqual(['short']);
 });
+
+test.each([
+  ['more text', '{"a":1} and more', false],
+  ['the old value', 'old', false],
+  ['text before a look at another znode', '{"a":1} and more', true],
+])('what is typed during a save stays as a draft: %s', async (_what, typed, looksAway) => {
+  const { change } = showZnode(znodeOf('old'));
+  let finish = (_isSaved: boolean): void => {};
+  change({ onsave: () => new Promise<boolean>((resolve) => (finish = resolve)) });
+  await field.fill('{"a":1}');
+  await save.click();
+  await field.fill(typed);
+  if (looksAway) change({ znode: { ...znodeOf('other'), path: '/other' } });
+  await expect.element(field).toHaveValue(looksAway ? 'other' : typed);
+  change({ znode: znodeOf('{"a":1}', 2n) });
+  finish(true);
+  await expect.element(save).toBeEnabled();
+  await expect.element(save).toHaveTextContent(/^Save$/);
+  await expect.element(field).toHaveValue(typed);
+  await page.getByRole('button', { name: 'Discard changes' }).click();
+  await expect.element(field).toHaveValue('{"a":1}');
+});

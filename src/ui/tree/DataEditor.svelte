@@ -5,7 +5,13 @@
     readonly base: SelectedZnode;
     readonly view: ContentView;
     readonly text: string;
-    readonly lastSaved: Uint8Array | null;
+    readonly lastSaved: Save | null;
+  }
+
+  /** What was sent, and what the field held at that moment. */
+  interface Save {
+    readonly bytes: Uint8Array;
+    readonly text: string;
   }
 </script>
 
@@ -75,7 +81,9 @@
   let draftPath: string | null = null;
   /** The draft of the previous view, converted to the new one. */
   let convertedDraft: string | null = null;
-  let lastSaved: Uint8Array | null = null;
+  let lastSaved: Save | null = null;
+  /** The text of the save that has just arrived. If the field differs from it, the user has typed on. */
+  let arrivedText: string | null = null;
 
   const data = $derived(base.data ?? new Uint8Array());
   const view = $derived(chosen?.path === base.path ? chosen.view : viewFor(data));
@@ -101,10 +109,12 @@
 
   // New data replaces the draft, unless the user is editing that znode. This editor's own save is not a conflict.
   $effect(() => {
-    const isOwnSave = lastSaved !== null && sameBytes(lastSaved, znode.data);
+    const isOwnSave = lastSaved !== null && sameBytes(lastSaved.bytes, znode.data);
     const isSameZnode = znode.path === untrack(() => base.path);
-    if (isDirty && isSameZnode && !isOwnSave && draftPath === znode.path) return;
+    const isOnScreen = isSameZnode && draftPath === znode.path;
+    if (isEditing() && isOnScreen && !isOwnSave) return;
     untrack(() => {
+      if (isOnScreen && isOwnSave) return adoptSave();
       if (!isSameZnode) putDraftAside();
       show(znode);
     });
@@ -116,20 +126,38 @@
     if (key === shownKey) return;
     shownKey = key;
     const converted = convertedDraft;
-    convertedDraft = conversionProblem = null;
+    const saved = arrivedText;
+    convertedDraft = conversionProblem = arrivedText = null;
     void readContent(view, data).then((result) => {
       if (key !== shownKey) return;
       // The draft can be valid in a view in which the stored data is not.
       content = converted === null || result.ok ? result : { ok: true, text: '' };
-      draft = converted ?? storedText();
+      if (saved === null || draft === saved) draft = converted ?? storedText();
       draftPath = base.path;
       drafts.delete(base.path);
       if (LONG_VALUE.test(draft)) onlongvalue?.();
     });
   });
 
+  /** During a save, the old value is an edit too: the user may have typed it back. */
+  function isEditing(): boolean {
+    return isDirty || (isSaving && lastSaved !== null);
+  }
+
+  /** Makes the saved version the base of whatever was typed during the save. */
+  function adoptSave(): void {
+    if (lastSaved === null || znode.stat.mzxid === base.stat.mzxid) return;
+    if (draft !== lastSaved.text) {
+      chosen = { path: base.path, view };
+      fullPath = base.path;
+    }
+    arrivedText = lastSaved.text;
+    lastSaved = null;
+    base = znode;
+  }
+
   function putDraftAside(): void {
-    if (isDirty && draftPath === base.path)
+    if (isEditing() && draftPath === base.path)
       drafts.set(base.path, { base, view, text: draft, lastSaved });
     draftPath = null;
   }
@@ -137,10 +165,12 @@
   function show(next: SelectedZnode): void {
     const { path } = next;
     const kept = drafts.get(path);
-    const isSaved = Boolean(kept?.lastSaved && sameBytes(kept.lastSaved, next.data));
+    const isSaved = Boolean(kept?.lastSaved && sameBytes(kept.lastSaved.bytes, next.data));
+    const isAllSaved = isSaved && kept?.text === kept?.lastSaved?.text;
     lastSaved = null;
-    if (kept?.base.stat.czxid !== next.stat.czxid || isSaved) return void (base = next);
-    base = kept.base;
+    if (kept?.base.stat.czxid !== next.stat.czxid || isAllSaved) return void (base = next);
+    base = isSaved ? next : kept.base;
+    if (!isSaved) lastSaved = kept.lastSaved;
     chosen = { path, view: kept.view };
     fullPath = path;
     convertedDraft = kept.text;
@@ -163,6 +193,7 @@
   }
 
   function discard(): void {
+    lastSaved = null;
     draft = storedText();
     base = znode;
   }
@@ -173,12 +204,13 @@
   }
 
   async function save(): Promise<void> {
-    const written = await writeContent(view, draft, data);
+    const text = draft;
+    const written = await writeContent(view, text, data);
     if (!written.ok) {
       content = written;
       return;
     }
-    lastSaved = written.bytes;
+    lastSaved = { bytes: written.bytes, text };
     isSaving = true;
     await onsave(written.bytes);
     isSaving = false;
