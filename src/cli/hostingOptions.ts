@@ -18,6 +18,8 @@ export interface HostingOptions {
   readonly origins: readonly string[];
   /** The address of a tunnel or proxy, with its final slash. */
   readonly publicUrl: string | null;
+  /** Whether to run `cloudflared` from the start. */
+  readonly startsTunnel: boolean;
   readonly behindProxy: boolean;
   /** Whether to print the operator's log. */
   readonly logs: boolean;
@@ -28,6 +30,7 @@ export interface HostingOptions {
 
 /** The option definitions for `parseArgs`. */
 export const HOSTING_FLAGS = {
+  tunnel: { type: 'boolean' },
   'public-url': { type: 'string' },
   stun: { type: 'string', multiple: true },
   turn: { type: 'string', multiple: true },
@@ -48,6 +51,7 @@ type LimitFlag = Extract<keyof typeof HOSTING_FLAGS, `max-${string}`>;
 
 export type HostingValues = Readonly<Partial<Record<LimitFlag, string>>> & {
   readonly 'public-url'?: string;
+  readonly tunnel?: boolean;
   readonly stun?: readonly string[];
   readonly turn?: readonly string[];
   readonly 'turn-secret-file'?: string;
@@ -86,6 +90,8 @@ const LIMITS: Readonly<Record<LimitFlag, Limit>> = {
 };
 
 export const HOSTING_USAGE = `Options for rooms on the internet (see docs/sharing.md):
+  --tunnel          run your cloudflared, so that anybody with its address
+                    reaches this server through Cloudflare
   --public-url <url>
                     the address of your tunnel or proxy; invite links use it
   --stun <address>  a STUN server for the tabs, such as stun:stun.example.org:3478
@@ -127,6 +133,10 @@ export function readHostingOptions(values: HostingValues): HostingOptions | stri
   if (publicText !== undefined && publicUrl === null) {
     return '--public-url takes an address such as https://rooms.example.org, without a password.';
   }
+  const { tunnel: startsTunnel = false } = values;
+  if (startsTunnel && publicUrl !== null) {
+    return '--tunnel gets its own address. Use either --tunnel or --public-url.';
+  }
   const limits = readLimits(values);
   if (typeof limits === 'string') return limits;
   return {
@@ -135,6 +145,7 @@ export function readHostingOptions(values: HostingValues): HostingOptions | stri
     turnSecretFile: secretFile,
     origins: values['allow-origin'] ?? [],
     publicUrl,
+    startsTunnel,
     behindProxy: values['behind-proxy'],
     logs: values.log,
     ...limits,

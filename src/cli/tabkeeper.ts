@@ -86,7 +86,7 @@ async function serveRooms(command: Extract<CliCommand, { kind: 'rooms' }>): Prom
     await import('./desktop.ts');
   const hosts = [LOOPBACK_ADDRESS, ...listLanAddresses().map(({ address }) => address)];
   const findPublicUrl = (port: number): string | null =>
-    hosting.publicUrl ?? findCodespaceUrl(process.env, port);
+    hosting.startsTunnel ? null : (hosting.publicUrl ?? findCodespaceUrl(process.env, port));
   const server = await startRoomServer({
     appFolder: APP_FOLDER,
     host: allInterfaces ? ALL_INTERFACES : LOOPBACK_ADDRESS,
@@ -103,6 +103,7 @@ async function serveRooms(command: Extract<CliCommand, { kind: 'rooms' }>): Prom
       listAddresses: listLanAddresses,
       isolation: findIsolation(process.env),
       report: console.log,
+      tunnelEnv: process.env,
       publicUrl: findPublicUrl,
     },
   });
@@ -117,6 +118,7 @@ async function serveRooms(command: Extract<CliCommand, { kind: 'rooms' }>): Prom
   const publicUrl = findPublicUrl(port);
   if (publicUrl !== null) console.log(publicUrlText(publicUrl, hosting.publicUrl === null));
   console.log('Ctrl+C stops it. Rooms live on in the tabs that are open.');
+  if (hosting.startsTunnel) await server.startTunnel();
   // Only `npm start` sets this.
   if (command.mayOpenBrowser && process.env['TABKEEPER_OPEN'] === '1')
     openBrowserIfInteractive(link(LOOPBACK_ADDRESS));

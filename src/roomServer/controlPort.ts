@@ -18,7 +18,7 @@ import { asBuffer, refuseUpgrade } from './webSocketRequest.ts';
 
 const LOOPBACK = '127.0.0.1';
 const MAX_COMMAND_BYTES = 4096;
-/** Node has no event for a change of network, so the status is polled while a dialog is open. */
+/** Node has no event for a change of network, so the status is polled while a page is connected. */
 const STATUS_INTERVAL_MS = 500;
 
 export interface ControlPort {
@@ -67,6 +67,7 @@ export async function openControlPort(
 function servePage(socket: WebSocket, sharing: Sharing, countDevices: () => number): void {
   let lastSent = '';
   const sendStatus = (): void => {
+    sharing.checkIfDue();
     const status = { ...sharing.status(), deviceCount: countDevices() };
     const text = JSON.stringify({ kind: 'status', status } satisfies SharingMessage);
     if (text !== lastSent) socket.send(text);

@@ -38,7 +38,7 @@ export interface RoomServerOptions extends ListenOptions {
   /** Receives only the log's refusals. Unused if there is a `log`. */
   readonly logRefusal?: (line: string) => void;
   /** Lets the app's page on this machine share the server (default: it cannot). */
-  readonly sharing?: Pick<SharingWorld, 'listAddresses' | 'isolation' | 'report'> & {
+  readonly sharing?: Pick<SharingWorld, 'listAddresses' | 'isolation' | 'report' | 'tunnelEnv'> & {
     /** The initial public address, which may depend on the port. */
     readonly publicUrl: (port: number) => string | null;
   };
@@ -57,6 +57,8 @@ const NO_UPGRADE =
 
 export interface RoomServer {
   readonly port: number;
+  /** Like **Share on the internet**. Its progress and any failure go to `sharing.report`. */
+  startTunnel(): Promise<void>;
   /** Makes the tabs reconnect, so that a proxy can route each to the server that now hosts its room. */
   sendAway(): Promise<void>;
   /** Asks the tabs to reconnect later, finishes the responses in flight, and releases the port. */
@@ -91,7 +93,8 @@ export async function startRoomServer(options: RoomServerOptions): Promise<RoomS
     }
     if (request.method === 'GET' && url === `/${SHARING_PATH}`) {
       const controlUrl = control?.urlFor(request) ?? null;
-      sendJson(response, { publicUrl: publicUrl(), controlUrl } satisfies SharingInfo);
+      const tunnel = sharing?.hasTunnel === true && { hasTunnel: true };
+      sendJson(response, { publicUrl: publicUrl(), controlUrl, ...tunnel } satisfies SharingInfo);
       return;
     }
     if (request.method === 'GET' && url === '/health') {
@@ -138,6 +141,10 @@ export async function startRoomServer(options: RoomServerOptions): Promise<RoomS
   }
   return {
     port,
+    startTunnel: async () => {
+      const problem = await sharing?.run({ kind: 'startTunnel' });
+      if (problem !== null) throw new Error(problem ?? 'This room server cannot be shared.');
+    },
     sendAway: () => relay.sendAway(),
     close: async () => {
       const left = waitAtMost(SOCKET_CLOSE_TIMEOUT_MS, relay.drain());
@@ -145,7 +152,9 @@ export async function startRoomServer(options: RoomServerOptions): Promise<RoomS
       await Promise.all([left, waitAtMost(RESPONSE_DRAIN_TIMEOUT_MS, responses.ended())]);
       relay.close();
       streams.close();
-      await Promise.all([control?.close(), sharing?.close(), main.close()]);
+      // The tunnel ends first, or it would publish whatever takes the port next.
+      await sharing?.close();
+      await Promise.all([control?.close(), main.close()]);
     },
   };
 }

@@ -1,4 +1,4 @@
-/** Where guests reach the room server: a listener on the LAN that opens and closes at run time, or a public address. */
+/** Where guests reach the room server: a listener on the LAN that opens and closes at run time, a public address, or its own tunnel. */
 
 import { errorMessage } from '../core/base/errors.ts';
 import { toPublicUrl } from '../room/membership/invites/folderUrl.ts';
@@ -7,8 +7,14 @@ import type {
   LanAddress,
   SharingCommand,
   SharingStatus,
+  TunnelStatus,
 } from '../room/membership/signalling/sharingMessages.ts';
 import type { Listener } from './listener.ts';
+import { PublicAddress } from './publicAddress.ts';
+import { QuickTunnel } from './quickTunnel.ts';
+
+/** A new tunnel's name takes a moment to appear in the DNS, and resolvers cache a failure. */
+const NEW_NAME_DELAY_MS = 5_000;
 
 export interface SharingWorld {
   readonly scheme: 'http' | 'https';
@@ -20,13 +26,16 @@ export interface SharingWorld {
   readonly isolation?: Isolation | undefined;
   readonly listen: (address: string) => Promise<Listener>;
   readonly check: (publicUrl: string) => Promise<string | null>;
+  /** The environment in which `cloudflared` is looked up and run (default: no tunnel can start). */
+  readonly tunnelEnv?: NodeJS.ProcessEnv;
   /** Prints a line in the terminal. */
   readonly report: (line: string) => void;
 }
 
 export class Sharing {
   readonly #world: SharingWorld;
-  #publicUrl: string | null;
+  #public: PublicAddress | null;
+  #tunnel: QuickTunnel | null = null;
   /** The address that the user has chosen. It needs no listener of its own if the server is always on the LAN. */
   #lan: { readonly address: string; readonly listener: Listener | null } | null = null;
   #isSetByPage = false;
@@ -36,11 +45,20 @@ export class Sharing {
 
   constructor(world: SharingWorld, publicUrl: string | null) {
     this.#world = world;
-    this.#publicUrl = publicUrl;
+    this.#public = publicUrl === null ? null : new PublicAddress(publicUrl, world.check);
   }
 
   get publicUrl(): string | null {
-    return this.#publicUrl;
+    return this.#public?.url ?? null;
+  }
+
+  get hasTunnel(): boolean {
+    return this.#tunnel !== null;
+  }
+
+  /** Called regularly while a page is there to show the result. */
+  checkIfDue(): void {
+    this.#public?.checkIfDue();
   }
 
   status(): Omit<SharingStatus, 'deviceCount'> {
@@ -52,7 +70,9 @@ export class Sharing {
       addresses,
       isolation: this.#world.isolation,
       lanUrl: address === undefined ? null : `${scheme}://${address}:${port}/`,
-      publicUrl: this.#publicUrl,
+      publicUrl: this.publicUrl,
+      check: this.#public?.result,
+      tunnel: this.#tunnel?.status,
       isAlwaysOnLan,
       isSetByPage: this.#isSetByPage,
     };
@@ -67,7 +87,11 @@ export class Sharing {
       case 'setPublicUrl':
         return this.#enqueue(() => this.#setPublicUrl(command.url));
       case 'checkPublicUrl':
-        return this.#publicUrl === null ? null : this.#world.check(this.#publicUrl);
+        return this.#public?.check() ?? null;
+      case 'startTunnel':
+        return this.#enqueue(() => this.#startTunnel());
+      case 'stopTunnel':
+        return this.#enqueue(() => this.#stopTunnel());
       case 'stop':
         return this.#enqueue(() => this.#stop());
     }
@@ -76,6 +100,7 @@ export class Sharing {
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#lastChange;
+    await this.#stopTunnel();
     await this.#lan?.listener?.close();
   }
 
@@ -95,6 +120,7 @@ export class Sharing {
     if (!addresses.includes(address)) throw new Error(`This computer has no address ${address}.`);
     if (address === this.#lan?.address) return;
     const listener = isAlwaysOnLan ? null : await listen(address);
+    if (this.#tunnel?.isRunning === false) await this.#stopTunnel();
     const previous = this.#lan;
     this.#lan = { address, listener };
     this.#isSetByPage = true;
@@ -102,19 +128,56 @@ export class Sharing {
     report(`Sharing on this network at ${this.status().lanUrl}`);
   }
 
-  #setPublicUrl(text: string): void {
+  async #startTunnel(): Promise<void> {
+    const { scheme, port, tunnelEnv, report } = this.#world;
+    if (tunnelEnv === undefined) throw new Error('This room server cannot run a tunnel.');
+    if (this.#tunnel?.isRunning === true) return;
+    await this.#stopTunnel();
+    report(
+      'Starting cloudflared. Anybody with its address will reach this room server through Cloudflare.',
+    );
+    this.#public = null;
+    this.#tunnel = new QuickTunnel(`${scheme}://127.0.0.1:${port}`, tunnelEnv, (status) =>
+      this.#tunnelChanged(status),
+    );
+  }
+
+  #tunnelChanged(status: TunnelStatus): void {
+    const { check, report } = this.#world;
+    if (status.state === 'connected') {
+      this.#public = new PublicAddress(status.url, check, NEW_NAME_DELAY_MS);
+      report(`Sharing on the internet at ${status.url} (Invite has the link to your room).`);
+    } else if (status.state === 'failed') {
+      this.#public = null;
+      report(status.problem);
+      if (status.installCommand !== undefined) report(`  ${status.installCommand}`);
+    }
+  }
+
+  async #stopTunnel(): Promise<void> {
+    if (this.#tunnel === null) return;
+    const { isRunning } = this.#tunnel;
+    await this.#tunnel.stop();
+    this.#tunnel = this.#public = null;
+    if (isRunning) this.#world.report('Stopped sharing on the internet.');
+  }
+
+  async #setPublicUrl(text: string): Promise<void> {
     const url = toPublicUrl(text);
     if (url === null) throw new Error('Enter an address such as https://rooms.example.org.');
-    this.#publicUrl = url;
+    // Entering the tunnel's own address must not end it.
+    if (url !== this.publicUrl) await this.#stopTunnel();
+    this.#public = new PublicAddress(url, this.#world.check);
     this.#isSetByPage = true;
     this.#world.report(`Invite links now use the public address ${url}`);
   }
 
   async #stop(): Promise<void> {
     const { report } = this.#world;
-    const [listener, publicUrl] = [this.#lan?.listener ?? null, this.#publicUrl];
+    await this.#stopTunnel();
+    const [listener, publicUrl] = [this.#lan?.listener ?? null, this.publicUrl];
     this.#lan = null;
-    this.#publicUrl = null;
+    this.#public = null;
     this.#isSetByPage = false;
     if (publicUrl !== null) report(`Invite links no longer use ${publicUrl}`);
     if (listener === null) return;

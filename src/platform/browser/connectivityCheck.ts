@@ -57,6 +57,16 @@ const NO_SOCKETS: Omit<PeerLinkHandler, 'up' | 'signal'> = {
   closed: () => {},
 };
 
+/** Privacy tools remove the constructor, or make it throw. */
+function canUseWebRtc(): boolean {
+  try {
+    new RTCPeerConnection().close();
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 /**
  * Starts the check. Both browsers must use the same `key`. `onChange` is called with each new state. Returns a function
  * that stops the check.
@@ -66,7 +76,7 @@ export function startConnectivityCheck(
   key: Uint8Array,
   onChange: (meeting: ConnectivityState) => void,
 ): () => void {
-  const hasWebRtc = typeof RTCPeerConnection === 'function';
+  const hasWebRtc = canUseWebRtc();
   const changed = (meeting: ConnectivityState): void =>
     onChange(!hasWebRtc && meeting === 'otherWithout' ? 'noWebRtc' : meeting);
   const random = new CryptoRandom();

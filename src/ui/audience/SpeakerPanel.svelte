@@ -78,7 +78,8 @@
     <AskForm onask={ask} oncancel={() => (isWriting = false)} />
   {:else if question === null}
     <EmptyState title="Ask your audience" actions={askButtons}>
-      {candidates.problem ?? 'The question appears on every phone, and the answers appear here.'}
+      {candidates.problem ??
+        'The question appears on every audience page, and the answers appear here.'}
     </EmptyState>
   {:else}
     <h2>{question.text}</h2>

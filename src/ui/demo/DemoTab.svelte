@@ -14,6 +14,7 @@
     /** Null if this tab's link does not allow polls. */
     polls: Snippet | null;
     showsPolls: boolean;
+    isRoomServerAway?: boolean;
     oninvite: () => void;
     onpath: (path: string) => void;
   }
@@ -24,6 +25,7 @@
     place,
     polls,
     showsPolls = $bindable(),
+    isRoomServerAway = false,
     oninvite,
     onpath,
   }: Props = $props();
@@ -35,7 +37,9 @@
 {#snippet footer(more?: Snippet)}
   <div class="row padded footer">
     {#if !showsPolls}
-      <button class="small" onclick={oninvite} data-testid="invite-phones">Invite phones</button>
+      <button class="small" onclick={oninvite} data-testid="invite-phones">
+        {isRoomServerAway ? 'Audience page…' : 'Invite phones'}
+      </button>
     {/if}
     {#if polls !== null}
       <button class="small" onclick={() => (showsPolls = !showsPolls)}>

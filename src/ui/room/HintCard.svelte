@@ -73,6 +73,7 @@
     const { frames, server } = room;
     switch (action.kind) {
       case 'openTab':
+        if (room.isOneWindow) return { label: 'Start a server', onclick: () => frames.openNext() };
         return { label: 'Open a tab', href: server.shareUrl };
       case 'create':
         return { label: 'Create one', onclick: oncreate };
@@ -84,7 +85,7 @@
           onclick: () => void (subject && replays.open(subject)),
         };
       case 'reopen':
-        return frames.stateOf(action.sid) === null
+        return frames.stateOf(action.sid) === null && !room.isOneWindow
           ? { label: 'Bring it back', href: formatSeatLink(server.shareUrl, action.sid) }
           : { label: 'Bring it back', onclick: () => frames.open(action.sid) };
       case 'learn':

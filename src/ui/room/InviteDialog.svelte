@@ -1,4 +1,10 @@
 <!-- Hands out the room's link for a chosen role, to copy or to scan. -->
+<script module lang="ts">
+  /** What outlasts the dialog, by the tab's server. */
+  const guestRoles = new WeakMap<object, InviteRole['id']>();
+  const warnedOfAddressBar = new WeakSet<object>();
+</script>
+
 <script lang="ts">
   import { onMount } from 'svelte';
   import { errorMessage } from '../../core/base/errors.ts';
@@ -10,7 +16,9 @@
   import { isProjector } from '../shell/theme.ts';
   import { copyText } from '../util/copyText.ts';
   import { docsUrl } from '../util/pageUrl.ts';
+  import { isTemporaryAddress } from './guestAddresses.ts';
   import { type InviteRole, listInviteRoles, moveLink } from './inviteRoles.ts';
+  import { isLocalHost } from './localNetwork.ts';
   import SharePanel from './SharePanel.svelte';
   import { SharingState } from './sharingState.svelte.ts';
 
@@ -52,14 +60,32 @@
   let chosen: InviteRole['id'] | null = $derived(role);
   let copied = $state.raw({ link: '', result: '' });
   let settings = $state.raw(readSettings());
+  let showsAddressBarWarning = $state(false);
   let settingsProblem: string | null = $state(null);
 
   const url = $derived(moveLink(server.shareUrl, sharing.guestUrl));
-  const roles = $derived(listInviteRoles(url, settings.viewersCannotEdit));
+  const roles = $derived(listInviteRoles(url, settings.viewersCannotEdit, !isRoomServerAway));
   const ownRole = $derived(roles.find(({ id }) => id === 'control') ?? roles[0]);
-  const hasAudience = $derived(isProjector() || sharing.status?.isSetByPage === true);
-  const roleId = $derived.by(() => chosen ?? (hasAudience ? 'watch' : ownRole?.id));
+  const hasAudience = $derived(
+    isProjector() || sharing.hasTunnel || sharing.status?.isSetByPage === true,
+  );
+  const roleId = $derived.by(
+    () => chosen ?? (hasAudience ? (guestRoles.get(server) ?? 'watch') : ownRole?.id),
+  );
   const link = $derived(roles.find(({ id }) => id === roleId)?.url ?? url);
+  const isPublic = $derived(
+    !isRoomServerAway && (sharing.publicUrl !== null || !isLocalHost(new URL(link).hostname)),
+  );
+
+  function choose(id: InviteRole['id']): void {
+    chosen = id;
+    if (id !== 'control') guestRoles.set(server, id);
+  }
+
+  /** Full control was chosen for a link that fewer people could open. */
+  function dropFullControl(): void {
+    if (chosen === 'control') choose('watch');
+  }
 
   function readSettings(): Settings {
     const { isDoorClosed, viewersCannotEdit, olderVoters } = server.roomControl;
@@ -72,7 +98,7 @@
   }
 
   function onshared(): void {
-    if (chosen !== 'audience') chosen = 'watch';
+    dropFullControl();
     if (server.right === 'control') void save(server.roomControl.setViewersCannotEdit(true));
   }
 
@@ -87,6 +113,12 @@
 
   const hasRoomServer = $derived(!isRoomServerAway);
   $effect(() => (hasRoomServer ? sharing.connect(server.shareUrl) : undefined));
+  $effect(() => {
+    if (sharing.guestUrl === null || server.right !== 'control' || warnedOfAddressBar.has(server))
+      return;
+    warnedOfAddressBar.add(server);
+    showsAddressBarWarning = true;
+  });
   onMount(() => server.onChange(() => (settings = readSettings())));
 </script>
 
@@ -100,7 +132,7 @@
             type="radio"
             name={uid}
             checked={each.id === roleId}
-            onchange={() => (chosen = each.id)}
+            onchange={() => choose(each.id)}
             data-testid="invite-{each.id}"
           />
           <strong>{each.label}</strong>
@@ -116,6 +148,7 @@
       {isRoomServerAway}
       {neededGuests}
       {onshared}
+      ontunnel={dropFullControl}
     />
   </div>
   {#if roleId === 'audience' && onstartpolls !== null}
@@ -138,15 +171,36 @@
       bind:this={field}
       class="grow mono"
       readonly
-      value={link}
+      value={sharing.isOpeningTunnel ? '' : link}
+      placeholder={sharing.isOpeningTunnel
+        ? 'The link appears when the tunnel is connected.'
+        : undefined}
       aria-label="Room link"
       translate="no"
       data-testid="room-link"
       onfocus={() => field.select()}
     />
     <strong class="small" role="status">{copied.link === link ? copied.result : ''}</strong>
-    <button onclick={copy}>Copy</button>
+    <button disabled={sharing.isOpeningTunnel} onclick={copy}>Copy</button>
   </div>
+  {#if isPublic && roleId === 'control'}
+    <Notice tone="danger" data-testid="control-warning">
+      Anybody who gets this public link has full control, and its keys cannot be revoked.
+    </Notice>
+  {/if}
+  {#if isPublic && sharing.status !== null && (roleId === 'server' || roleId === 'control')}
+    <Notice data-testid="seat-warning">
+      {isTemporaryAddress(sharing.status)
+        ? 'This address is temporary, and guests lose their servers’ data when it ends.'
+        : 'If this address changes, guests lose their servers’ data.'}
+      Keep a majority of the voters in this browser.
+    </Notice>
+  {/if}
+  {#if showsAddressBarWarning}
+    <p class="muted small" role="status" data-testid="address-bar-warning">
+      Showing your screen? The address bar has the room’s control key. Full screen hides it.
+    </p>
+  {/if}
 
   <div class="row settings small">
     {#if server.right === 'control'}

@@ -23,6 +23,8 @@
   const isWaiting = $derived(
     room.server.right === 'watch' && cause !== 'wiped' && !hasAskedToLeave,
   );
+  /** Replaces the advice to reopen the servers, which would not work. */
+  const addressChange = $derived(cause === 'wiped' ? null : room.addressChange);
   const hasData = $derived(room.status.zxid > 0n || room.server.storedSids.length > 1);
 
   const sharing = $derived(
@@ -54,7 +56,8 @@
   </Notice>
 {:else}
   <Notice tone="danger" data-testid="missing-servers">
-    {text}
+    {room.addressProblem ?? ''}
+    {addressChange ?? text}
     {#if error !== null}
       <strong>{error}</strong>
     {:else if hasData}
@@ -62,7 +65,7 @@
       missing from it.
     {/if}
     {#snippet actions()}
-      {#if cause === 'sharingStopped'}
+      {#if cause === 'sharingStopped' && addressChange === null}
         <button class="small primary" onclick={() => (room.isInviting = true)}>Share again…</button>
       {/if}
       {#if hasData}

@@ -57,6 +57,14 @@
       return { label: 'Reopen', isPrimary, testid: 'open-frame', onselect: () => frames.open(sid) };
     }
     if (frame !== null) return null;
+    if (room.isOneWindow) {
+      return {
+        label: 'Run it here',
+        isPrimary,
+        testid: 'open-frame',
+        onselect: () => frames.open(sid),
+      };
+    }
     const label = view.presence === 'absent' ? 'Open in a new tab' : 'Reopen';
     return { label, isPrimary, testid: 'open-tab', href: formatSeatLink(server.shareUrl, sid) };
   }
@@ -78,7 +86,7 @@
       return [{ label: 'Close', description, icon: X, testid: 'close-frame', onselect }];
     }
     if (!isSeatFree(view)) return [];
-    return frame === 'closed'
+    return frame === 'closed' && !room.isOneWindow
       ? [
           {
             label: 'Open in a new tab',
@@ -97,7 +105,11 @@
 {#snippet corner()}<PastCard onlive={() => cluster.playhead.live()} />{/snippet}
 
 {#snippet actions()}
-  {#if mayOpenSeats && room.faults.length === 0}
+  {#if mayOpenSeats && room.faults.length === 0 && room.isOneWindow}
+    <button class="ghost small" onclick={() => frames.openNext()} data-testid="add-server">
+      <Plus />Add a server
+    </button>
+  {:else if mayOpenSeats && room.faults.length === 0}
     <a
       class="button ghost small"
       href={server.shareUrl}

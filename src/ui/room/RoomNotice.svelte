@@ -4,7 +4,7 @@
   import { watchWebRtcRefusal } from '../../platform/browser/net/webRtcRefusal.ts';
   import Notice from '../design/Notice.svelte';
   import { watchHost } from '../util/hostState.svelte.ts';
-  import { FRONT_URL, NEW_ROOM_HASH } from '../util/pageUrl.ts';
+  import { docsUrl, FRONT_URL, NEW_ROOM_HASH } from '../util/pageUrl.ts';
   import MissingServersNotice from './MissingServersNotice.svelte';
   import NewerDataNotice from './NewerDataNotice.svelte';
   import { describeObserver } from './observerText.ts';
@@ -20,6 +20,7 @@
 
   const { room, signallingUrl, isFirstVisit }: Props = $props();
 
+  let dismissedChange: string | null = $state(null);
   let webRtcRefusal: string | null = $state(null);
 
   const trouble = $derived(room.message?.trouble);
@@ -79,6 +80,19 @@
       problem={room.roomServerProblem}
       ondismiss={() => (room.isRoomServerNoticeDismissed = true)}
     />
+  {:else if room.addressProblem !== null}
+    <Notice tone="danger" ondismiss={() => (room.addressProblem = null)} data-testid="address-dead">
+      <strong>Guests cannot join from the internet.</strong>
+      {room.addressProblem}
+      {#snippet actions()}
+        <button class="small" onclick={() => (room.isInviting = true)}>Share again…</button>
+      {/snippet}
+    </Notice>
+  {:else if room.addressChange !== null && room.addressChange !== dismissedChange}
+    <Notice ondismiss={() => (dismissedChange = room.addressChange)} data-testid="address-changed">
+      {room.addressChange}
+      <a href={docsUrl('troubleshooting#the-address-has-changed')} target="_blank">What to do</a>
+    </Notice>
   {:else if room.hasSharingEnded}
     <Notice ondismiss={() => (room.hasSharingEnded = false)} data-testid="sharing-ended">
       Sharing has ended, so other devices cannot join. You can share the room again from Invite.

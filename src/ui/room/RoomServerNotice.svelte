@@ -5,6 +5,7 @@
   import { NO_ANSWER_REASON, UNREACHABLE_REASON } from '../../room/transport/relayConnection.ts';
   import Notice from '../design/Notice.svelte';
   import { docsUrl } from '../util/pageUrl.ts';
+  import { isForeignFrame } from './foreignFrame.ts';
   import { isLocalHost, isLoopback } from './localNetwork.ts';
 
   interface Props {
@@ -32,8 +33,15 @@
   {#if isLanGuest && isUnreachable}
     <strong>The host has stopped sharing, or is out of reach.</strong>
     Check your Wi-Fi, or ask them to share the room again. This tab keeps trying.
+  {:else if isUnreachable && pageHost.endsWith('.trycloudflare.com')}
+    <strong>The host has stopped sharing, or is out of reach.</strong>
+    This tab keeps trying, but if they share the room again, you need their new link.
   {:else}
-    <strong>Only tabs of this browser can join.</strong>
+    <strong>
+      {isForeignFrame()
+        ? 'Only servers in this window can join.'
+        : 'Only tabs of this browser can join.'}
+    </strong>
     {#if url === null}
       {getSettingsProblem() ?? 'This site has no room server.'}
       <a href={docsUrl('sharing#without-a-server')} target="_blank">Host your own</a>

@@ -259,6 +259,7 @@
     {place}
     polls={speaker && polls}
     bind:showsPolls
+    isRoomServerAway={room.roomServerProblem !== null}
     oninvite={() => (room.isInviting = room.isInvitingPhones = true)}
     onpath={showZnode}
   />

@@ -3,11 +3,13 @@
   import type { Sid } from '../../core/wire/ids.ts';
   import type { SharingCommand } from '../../room/membership/signalling/sharingMessages.ts';
   import { docsUrl } from '../util/pageUrl.ts';
+  import { isForeignFrame } from './foreignFrame.ts';
   import { listServers } from './healthMessage.ts';
   import { isLoopback } from './localNetwork.ts';
   import QrCode from './QrCode.svelte';
   import SharedAddress from './SharedAddress.svelte';
   import type { SharingState } from './sharingState.svelte.ts';
+  import TunnelOffer from './TunnelOffer.svelte';
 
   interface Props {
     sharing: SharingState;
@@ -18,13 +20,24 @@
     neededGuests: readonly Sid[];
     /** Called when the user has shared the room. */
     onshared: () => void;
+    /** Called when the user has asked for a tunnel. */
+    ontunnel: () => void;
   }
 
-  const { sharing, link, isFullControl, isRoomServerAway, neededGuests, onshared }: Props =
-    $props();
+  const {
+    sharing,
+    link,
+    isFullControl,
+    isRoomServerAway,
+    neededGuests,
+    onshared,
+    ontunnel,
+  }: Props = $props();
 
   const STOPPED = {
     lan: 'Sharing has stopped. Devices with a direct connection stay until they reload; relayed ones are disconnected. Their servers keep their data.',
+    tunnel:
+      'The tunnel has ended, and its address is gone for good. Devices with a direct connection stay until they reload.',
     public:
       'Links no longer use the public address. Devices that joined there stay until they reload. Stop your tunnel to keep others out.',
   };
@@ -39,14 +52,21 @@
   const { status, guestUrl, check } = $derived(sharing);
   const isLocalOnly = $derived(guestUrl === null && isLoopback(new URL(link).hostname));
   const isPublic = $derived(status !== null && status.publicUrl !== null);
+  const hasTunnel = $derived(status?.tunnel?.state === 'connected');
   /** The page at a mistyped address could read the link's secrets. */
-  const isUnverified = $derived(isPublic && check?.problem !== null);
+  const isUnverified = $derived(isPublic && (check === null ? !hasTunnel : check.problem !== null));
 
   async function share(command: SharingCommand): Promise<void> {
     if (!(await sharing.change(command))) return;
     isEnteringAddress = false;
     stopText = '';
     onshared();
+  }
+
+  function startTunnel(): void {
+    stopText = '';
+    ontunnel();
+    void sharing.change({ kind: 'startTunnel' });
   }
 
   function submit(event: SubmitEvent): void {
@@ -67,22 +87,37 @@
   async function stop(): Promise<void> {
     isConfirmingStop = false;
     const closesLan = status?.isAlwaysOnLan === false && status.lanUrl !== null;
-    const text = `${closesLan ? STOPPED.lan : ''} ${isPublic ? STOPPED.public : ''}`;
+    const text = `${closesLan ? STOPPED.lan : ''} ${isPublic ? STOPPED[hasTunnel ? 'tunnel' : 'public'] : ''}`;
     if (await sharing.change({ kind: 'stop' })) stopText = text;
   }
 </script>
 
 <div class="share small" data-testid="share-panel">
   {#if isRoomServerAway}
-    <strong>This link works only in this browser.</strong>
+    <strong>
+      {isForeignFrame()
+        ? 'This room exists only inside this page.'
+        : 'This link works only in this browser.'}
+    </strong>
     <p class="muted">Other browsers and phones need a room server to find this tab.</p>
   {:else if sharing.isLoading}
     <p class="muted">Asking the room server…</p>
+  {:else if sharing.isOpeningTunnel}
+    <strong>Opening a tunnel</strong>
+    <progress aria-label="Opening a tunnel"></progress>
+    <p class="muted" role="status">
+      {status?.tunnel?.state === 'requesting'
+        ? 'Asking Cloudflare for an address…'
+        : 'Connecting to Cloudflare…'}
+    </p>
+    <button onclick={() => sharing.change({ kind: 'stopTunnel' })}>Cancel</button>
   {:else if isConfirmingStop && neededGuests.length > 0}
     <strong>The room may lose its quorum</strong>
     <p role="alert">
-      It has no majority without {listServers(neededGuests)}. Servers on other devices cannot
-      reconnect until you share again.
+      It has no majority without {listServers(neededGuests)}.
+      {hasTunnel
+        ? 'The next tunnel has another address, at which their browsers will not have their data.'
+        : 'Servers on other devices cannot reconnect until you share again.'}
     </p>
     <div class="row">
       <button
@@ -149,6 +184,11 @@
       <SharedAddress {sharing} {status} {guestUrl} onstop={askToStop} />
     {/if}
     {#if status !== null}
+      {#if !isPublic}<TunnelOffer
+          tunnel={status.tunnel}
+          isCompact={!isLocalOnly}
+          onstart={startTunnel}
+        />{/if}
       <button class="link" onclick={() => showForm(true)}>
         {isPublic ? 'Change the address…' : 'Use a public address…'}
       </button>

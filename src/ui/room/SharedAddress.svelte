@@ -29,7 +29,7 @@
   {#if isAddressLost}
     <p class="error">This computer has left that network.</p>
     <button class="link" onclick={() => moveTo(null)}>Share on the current network</button>
-  {:else if isPublic && sharing.check === null}
+  {:else if isPublic && sharing.check === null && deviceCount === 0}
     <p class="muted">Checking the address…</p>
   {:else if isPublic && sharing.check?.problem}
     <p class="error">{sharing.check.problem}</p>

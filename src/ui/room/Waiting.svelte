@@ -21,6 +21,7 @@
         A new server can join only after a majority has let it in, or it could undo their writes.
         Keep this tab open, and you will join as soon as they are back.
       </p>
+      <p>If you ran one of them at another address, this browser has its data only there.</p>
     {:else if wait.reason === 'noLeader'}
       <h1>This room has no leader right now</h1>
       <p>

@@ -22,13 +22,19 @@ export function moveLink(url: string, appUrl: string | null): string {
 }
 
 /** The roles that can be derived from this tab's link. */
-export function listInviteRoles(url: string, viewersCannotEdit: boolean): readonly InviteRole[] {
+export function listInviteRoles(
+  url: string,
+  viewersCannotEdit: boolean,
+  hasRoomServer = true,
+): readonly InviteRole[] {
   const parsed = parseRoomLink(url);
   const right = parsed.kind === 'room' ? getRoomRight(parsed.link) : 'watch';
   const control: InviteRole = {
     id: 'control',
     label: 'Full control',
-    description: 'Also injects faults and deletes. Give it only to a co-host.',
+    description: hasRoomServer
+      ? 'Also injects faults and deletes. Give it only to a co-host.'
+      : 'Also injects faults and deletes.',
     url,
   };
   const server: InviteRole = {
@@ -51,7 +57,9 @@ export function listInviteRoles(url: string, viewersCannotEdit: boolean): readon
   const audience: InviteRole = {
     id: 'audience',
     label: 'Audience',
-    description: 'A small page for phones, with the demo and polls.',
+    description: hasRoomServer
+      ? 'A small page for phones, with the demo and polls.'
+      : 'A small page with the demo and polls.',
     url: invitationUrl(url, toAudienceLink),
   };
   if (right === 'control') return [server, watch, audience, control];

@@ -5,6 +5,7 @@ import type { Member, RoomFault, TabServerStatus } from '../../room/membership/a
 import { listActiveFaults } from '../../room/control/faultText.ts';
 import { HALT_LABELS, ROLES } from '../design/roles.ts';
 import type { pacedDrawing } from '../scheduling/pacedDrawing.ts';
+import { isForeignFrame } from './foreignFrame.ts';
 import { describeHealth, type HealthMessage } from './healthMessage.ts';
 import { assessHealth, type RoomHealth } from './roomHealth.ts';
 import { ServerFrames } from './serverFrames.svelte.ts';
@@ -24,6 +25,14 @@ export class RoomState {
   isSharingOff = $state(false);
   /** The room was shared while this page was open, and the user has not dismissed the news that it no longer is. */
   hasSharingEnded = $state(false);
+  /** Why guests cannot reach the public address, until the user dismisses it. */
+  addressProblem: string | null = $state(null);
+  /** Says which voters are missing because the room's address has changed. */
+  addressChange: string | null = $state(null);
+  /** A new tab could not reach this room, so further servers must run in frames. */
+  readonly isOneWindow: boolean = $derived.by(
+    () => this.roomServerProblem !== null && isForeignFrame(),
+  );
   /** The Invite dialog is open. */
   isInviting = $state(false);
   /** It was opened for an audience's phones. */

@@ -57,6 +57,14 @@ export class ServerFrames {
     }
   }
 
+  /** Takes the first free seat, or else an observer's, as a new tab would. */
+  openNext(): void {
+    const members = this.#host.members();
+    const sids = members.filter(isSeatFree).map(({ sid }) => Number(sid));
+    const next = sids.find((sid) => this.#removers[sid] === undefined);
+    this.open(next ?? 1 + Math.max(...members.map(({ sid }) => Number(sid))));
+  }
+
   open(sid: number): void {
     if (this.#removers[sid] !== undefined) return;
     const frame = document.createElement('iframe');

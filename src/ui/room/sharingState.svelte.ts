@@ -21,17 +21,25 @@ export class SharingState {
   status: SharingStatus | null = $state.raw(null);
   /** Why the last change failed. */
   problem: string | null = $state(null);
+  #isChecking = $state(false);
   /** The result of checking the public address. Null until it is known. */
-  check: { readonly problem: string | null } | null = $state.raw(null);
+  readonly check = $derived.by(() => (this.#isChecking ? null : (this.status?.check ?? null)));
+  /** A tunnel is on its way, so there is no link to hand out yet. */
+  readonly isOpeningTunnel = $derived.by(() => {
+    const state = this.status?.tunnel?.state;
+    return state === 'requesting' || state === 'connecting';
+  });
+  publicUrl: string | null = $state(null);
+  hasTunnel = $state(false);
   /** The app's address for guests, or null if it is the page's own. */
   guestUrl: string | null = $state(null);
   #socket: WebSocket | null = null;
   readonly #awaitingResult: ((problem: string | null) => void)[] = [];
 
-  /** Returns a function that disconnects. */
-  connect(roomUrl: string): () => void {
+  /** Returns a function that disconnects. With `onlyIfPublic`, `status` stays null unless there is a public address or a tunnel. */
+  connect(roomUrl: string, { onlyIfPublic = false } = {}): () => void {
     const connection = new AbortController();
-    this.#load(roomUrl, connection.signal).catch((error: unknown) => {
+    this.#load(roomUrl, onlyIfPublic, connection.signal).catch((error: unknown) => {
       if (connection.signal.aborted) return;
       this.#ended(`The room server did not report its address (${errorMessage(error)}).`);
     });
@@ -45,19 +53,21 @@ export class SharingState {
   }
 
   async checkPublicUrl(): Promise<void> {
-    const { guestUrl } = this;
-    this.check = null;
-    const problem = await this.#send({ kind: 'checkPublicUrl' });
-    if (guestUrl === this.guestUrl) this.check = { problem };
+    this.#isChecking = true;
+    // The result is also in the status.
+    await this.#send({ kind: 'checkPublicUrl' });
+    this.#isChecking = false;
   }
 
-  async #load(roomUrl: string, signal: AbortSignal): Promise<void> {
+  async #load(roomUrl: string, onlyIfPublic: boolean, signal: AbortSignal): Promise<void> {
     const parsed = parseRoomLink(roomUrl);
     if (import.meta.env.MODE === 'site' || parsed.kind !== 'room') return this.#ended(null);
     const response = await fetch(SHARING_PATH, { signal });
     // Any other web server answers with something else.
     const info = readOrNull(sharingInfoField, tryParseJson(await response.text()));
-    this.guestUrl = info?.publicUrl ?? null;
+    this.guestUrl = this.publicUrl = info?.publicUrl ?? null;
+    this.hasTunnel = info?.hasTunnel === true;
+    if (onlyIfPublic && this.publicUrl === null && !this.hasTunnel) return this.#ended(null);
     // Behind a proxy that adds no headers, the server takes a guest for a local page.
     const isLocal = ['127.0.0.1', 'localhost'].includes(location.hostname);
     if (!isLocal || info === null || info.controlUrl === null) return this.#ended(null);
@@ -86,12 +96,12 @@ export class SharingState {
     const message = readOrNull(sharingMessageField, tryParseJson(text));
     if (message === null) return this.#ended('The room server has changed. Reload this page.');
     if (message.kind === 'result') return this.#awaitingResult.shift()?.(message.problem);
-    const { publicUrl, lanUrl } = message.status;
-    const needsCheck = publicUrl !== null && publicUrl !== this.status?.publicUrl;
+    const { publicUrl, lanUrl, tunnel } = message.status;
+    this.publicUrl = publicUrl;
+    this.hasTunnel = tunnel !== undefined;
     this.status = message.status;
     this.guestUrl = publicUrl ?? lanUrl;
     this.isLoading = false;
-    if (needsCheck) void this.checkPublicUrl();
   }
 
   #ended(problem: string | null): void {

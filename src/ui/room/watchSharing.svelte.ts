@@ -1,6 +1,8 @@
 /** Follows the room server's sharing while the Invite dialog is closed. Call it while a component initialises. */
 
 import { untrack } from 'svelte';
+import type { SharingStatus } from '../../room/membership/signalling/sharingMessages.ts';
+import { GuestAddresses } from './guestAddresses.ts';
 import type { RoomState } from './roomState.svelte.ts';
 import { SharingState } from './sharingState.svelte.ts';
 
@@ -8,27 +10,52 @@ export function watchSharing(room: RoomState, isNewRoom: boolean): void {
   const { server } = room;
   if (server.right !== 'control') return;
   const sharing = new SharingState();
+  const guests = new GuestAddresses(server.room);
   /** The room was just created, and the room server has yet to say whether it is shared. */
   let isUndecided = $state(isNewRoom);
-  let wasShared = $state(false);
-  // Sharing switches that setting on. Other rooms need no connection to the control port.
-  const isWatching = $derived(
-    room.roomServerProblem === null && (isUndecided || wasShared || room.viewersCannotEdit),
-  );
+  let wasShared = false;
+  let mayBeShared = $state(guests.hasSeats);
+  const hasRoomServer = $derived(room.roomServerProblem === null);
+  // Other rooms need the control port only if the command line has made the server public.
+  const needsStatus = $derived(isUndecided || mayBeShared);
+  const addressProblem = $derived(sharing.status && describeDeadAddress(sharing.status));
 
-  $effect(() => (isWatching ? sharing.connect(server.shareUrl) : undefined));
+  $effect(() => {
+    // Sharing switches that setting on, also from another tab.
+    if (room.isInviting || room.viewersCannotEdit) mayBeShared = true;
+  });
+  $effect(() =>
+    hasRoomServer ? sharing.connect(server.shareUrl, { onlyIfPublic: !needsStatus }) : undefined,
+  );
   $effect(() => {
     const { isLoading, status, guestUrl } = sharing;
     if (isLoading) return;
     untrack(() => {
+      const isNewTunnel =
+        status?.tunnel?.state === 'connected' && guests.noteTunnel(status.tunnel.url);
       // The setting is in force even if this browser cannot store it.
-      if (isUndecided && status?.isSetByPage === true)
+      if (isNewTunnel || (isUndecided && status?.isSetByPage === true))
         server.roomControl.setViewersCannotEdit(true).catch(reportError);
       isUndecided = false;
       if (status === null) return;
       const isShared = guestUrl !== null;
-      if (isShared !== wasShared) room.hasSharingEnded = !isShared;
+      // A tunnel that has failed gets a notice with the cause instead.
+      if (isShared !== wasShared) room.hasSharingEnded = !isShared && status.tunnel === undefined;
       wasShared = isShared;
+      mayBeShared ||= isShared;
     });
   });
+  $effect(() => {
+    room.addressProblem = addressProblem;
+  });
+  $effect(() => {
+    const { status } = sharing;
+    if (status !== null) guests.noteMembers(room.members, status);
+    room.addressChange = status && guests.explainEmptySeats(room.members, status);
+  });
+}
+
+function describeDeadAddress({ tunnel, check }: SharingStatus): string | null {
+  if (tunnel?.state === 'failed') return tunnel.problem;
+  return check?.hasWorked === true || tunnel !== undefined ? (check?.problem ?? null) : null;
 }

@@ -98,3 +98,26 @@ test('a mistake in tabkeeper.json is shown on the page', async ({ context, siteU
     await page.close();
   }
 });
+
+test('in another site’s frame, an empty seat’s button runs the server in the same window', async ({
+  page,
+  siteUrl,
+}) => {
+  await page.goto(`${siteUrl.replace('127.0.0.1', 'localhost')}THIRD-PARTY-NOTICES.txt`);
+  await page.setContent(`<iframe width="1200" height="680" src="${siteUrl}#new"></iframe>`);
+  const room = page.frameLocator('iframe');
+  await room.getByTestId('open-frame').first().click();
+  await expect(room.getByTestId('standing')).toHaveAttribute('data-standing', 'serving');
+  await expect(room.locator('a[href*="#room="]')).toHaveCount(0);
+  await expect(room.getByTestId('room-server-away')).toContainText('Only servers in this window');
+  await room.getByTestId('add-server').click();
+  await room.getByTestId('add-server').click();
+  const listStates = () =>
+    globalThis.tabkeeper
+      ?.members()
+      .map(({ state }) => String(state))
+      .sort();
+  await expect
+    .poll(() => room.locator('body').evaluate(listStates))
+    .toEqual(['FOLLOWING', 'FOLLOWING', 'LEADING', 'OBSERVING']);
+});

@@ -217,3 +217,23 @@ test('a visitor who cannot get a seat can join the audience', async ({ page, con
   await guest.getByTestId('join-audience').click();
   await expect(guest.getByTestId('audience-leader')).toContainText('Server 1');
 });
+
+test('a public address keeps the chosen role, and the room says when it has died', async ({
+  page,
+  urls,
+}) => {
+  const proxy = await startProxy(Number(new URL(urls.local).port));
+  await openInvite(page, urls.local);
+  await page.getByTestId('invite-server').check();
+  await press(page, 'Use a public address…');
+  await page.getByLabel('Public address').fill(proxy.url);
+  await press(page, 'Use this address');
+  await expect(page.getByRole('dialog')).toContainText('reaches this server');
+  await expect(page.getByTestId('invite-server')).toBeChecked();
+  await proxy.close();
+  // The next check is due within 20 s.
+  await expect(page.getByTestId('address-dead')).toContainText('cannot be reached', {
+    timeout: 40_000,
+  });
+  await expect(page.getByRole('dialog')).toContainText('cannot be reached');
+});

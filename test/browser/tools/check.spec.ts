@@ -28,25 +28,30 @@ test('the connection check shows that two browsers can connect directly @gate', 
   await phones.close();
 });
 
-test('the connection check reports on both sides that a browser has no WebRTC', async ({
-  context,
-  browser,
-  appUrl,
-}) => {
-  const url = `${appUrl}check#AAECAwQFBgcICQoLDA0ODw`;
-  const without = await browser.newContext();
-  await without.addInitScript(() => Reflect.deleteProperty(globalThis, 'RTCPeerConnection'));
-  const [page, phone] = [await context.newPage(), await without.newPage()];
-  await page.goto(url);
-  await phone.goto(url);
-  await expect(phone.getByTestId('answer')).toHaveText(
-    'Yes, through the room server. This browser has no WebRTC.',
-  );
-  await expect(page.getByTestId('answer')).toHaveText(
-    'Yes, through the room server. The other browser has no WebRTC.',
-  );
-  await without.close();
-});
+for (const [how, script] of [
+  ['has no', 'delete globalThis.RTCPeerConnection'],
+  ['blocks', 'RTCPeerConnection = function () { throw new Error("blocked"); }'],
+] as const) {
+  test(`the connection check reports on both sides that a browser ${how} WebRTC`, async ({
+    context,
+    browser,
+    appUrl,
+  }) => {
+    const url = `${appUrl}check#AAECAwQFBgcICQoLDA0ODw`;
+    const without = await browser.newContext();
+    await without.addInitScript(script);
+    const [page, phone] = [await context.newPage(), await without.newPage()];
+    await page.goto(url);
+    await phone.goto(url);
+    await expect(phone.getByTestId('answer')).toHaveText(
+      'Yes, through the room server. This browser has no WebRTC.',
+    );
+    await expect(page.getByTestId('answer')).toHaveText(
+      'Yes, through the room server. The other browser has no WebRTC.',
+    );
+    await without.close();
+  });
+}
 
 test('a page that cannot reach its room server says what works without one', async ({
   page,

@@ -62,3 +62,9 @@ it.each([
     ),
   ).toBe(isolation);
 });
+
+it('a tunnel starts only with --tunnel, which excludes --public-url', () => {
+  expect(readCommand([], undefined)).toMatchObject({ hosting: { startsTunnel: false } });
+  expect(readCommand(['--tunnel'], undefined)).toMatchObject({ hosting: { startsTunnel: true } });
+  expect(readCommand(['--tunnel', '--public-url', 'a.example'], undefined).kind).toBe('bad');
+});

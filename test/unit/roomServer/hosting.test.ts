@@ -359,6 +359,7 @@ describe('the options for hosts', () => {
 
   it('add no STUN or TURN server and keep the usual limits by default', () => {
     expect(hostingOf()).toEqual({
+      startsTunnel: false,
       publicUrl: null,
       stunUrls: [],
       turnUrls: [],

@@ -1,5 +1,6 @@
 /** How a page reaches other tabs: signalling through the room server, and peer links over WebRTC, BroadcastChannel or the relay. */
 
+import { errorMessage } from '../../../core/base/errors.ts';
 import type { Clock } from '../../../core/ports/clock.ts';
 import type { IceServer } from '../../../room/membership/signalling/iceServers.ts';
 import type { SessionWorld } from '../../../room/session/sessionWorld.ts';
@@ -78,7 +79,10 @@ function makeWebRtcLink(
     setWebRtcRefusal(null);
     return link;
   } catch (error) {
-    if (!(error instanceof DOMException)) throw error;
+    // Chromium's limit is an UnknownError. Privacy tools and policies throw anything else, and a new tab would not help.
+    if (!(error instanceof DOMException) || error.name !== 'UnknownError') {
+      return { refused: `this browser blocks WebRTC (${errorMessage(error)})` };
+    }
     setWebRtcRefusal(error.message);
     return {
       refused: `this browser opens no more WebRTC connections for this tab (${error.message}): close it and open the room’s link again`,

@@ -20,6 +20,8 @@ export interface SharingInfo {
   readonly publicUrl: string | null;
   /** The WebSocket URL of the control port, to which the room's relay name is appended. Null if the page is evidently remote. */
   readonly controlUrl: string | null;
+  /** Set from the moment that a tunnel is requested, before it has an address. */
+  readonly hasTunnel?: boolean | undefined;
 }
 
 export interface LanAddress {
@@ -31,6 +33,25 @@ export interface LanAddress {
 /** What hides the room server's addresses from other devices. */
 export type Isolation = 'wsl' | 'container';
 
+/** The tunnel that the room server runs itself. It first requests an address, and then connects. */
+export type TunnelStatus =
+  | { readonly state: 'requesting' }
+  | { readonly state: 'connecting' }
+  | { readonly state: 'connected'; readonly url: string }
+  | {
+      readonly state: 'failed';
+      readonly problem: string;
+      /** Set if the program is missing. */
+      readonly installCommand?: string | undefined;
+    };
+
+export interface AddressCheck {
+  /** Null if the address reaches this server. */
+  readonly problem: string | null;
+  /** Some addresses work for guests but never for the server itself, as inside a container. */
+  readonly hasWorked: boolean;
+}
+
 /** The control port sends this whenever it changes. */
 export interface SharingStatus {
   /** The likeliest first. */
@@ -38,6 +59,9 @@ export interface SharingStatus {
   readonly isolation?: Isolation | undefined;
   readonly lanUrl: string | null;
   readonly publicUrl: string | null;
+  /** The latest check of `publicUrl`. */
+  readonly check?: AddressCheck | undefined;
+  readonly tunnel?: TunnelStatus | undefined;
   /** With `--host`, the server listens on the network for as long as it runs. */
   readonly isAlwaysOnLan: boolean;
   /** Whether the address in use was set in the page rather than on the command line. */
@@ -51,6 +75,9 @@ export type SharingCommand =
   | { readonly kind: 'shareOnLan'; readonly address: string | null }
   | { readonly kind: 'setPublicUrl'; readonly url: string }
   | { readonly kind: 'checkPublicUrl' }
+  /** Answered at once. The status then shows the progress. */
+  | { readonly kind: 'startTunnel' }
+  | { readonly kind: 'stopTunnel' }
   | { readonly kind: 'stop' };
 
 export type SharingMessage =
@@ -61,12 +88,15 @@ export type SharingMessage =
 export const sharingInfoField = shape<SharingInfo>({
   publicUrl: nullable(anyText),
   controlUrl: nullable(anyText),
+  hasTunnel: maybe(flag),
 });
 
 export const sharingCommandField = variants<'kind', SharingCommand>('kind', {
   shareOnLan: { address: nullable(anyText) },
   setPublicUrl: { url: anyText },
   checkPublicUrl: {},
+  startTunnel: {},
+  stopTunnel: {},
   stop: {},
 });
 
@@ -77,6 +107,15 @@ export const sharingMessageField = variants<'kind', SharingMessage>('kind', {
       isolation: maybe(oneOf('wsl', 'container')),
       lanUrl: nullable(anyText),
       publicUrl: nullable(anyText),
+      check: maybe(shape<AddressCheck>({ problem: nullable(anyText), hasWorked: flag })),
+      tunnel: maybe(
+        variants<'state', TunnelStatus>('state', {
+          requesting: {},
+          connecting: {},
+          connected: { url: anyText },
+          failed: { problem: anyText, installCommand: maybe(anyText) },
+        }),
+      ),
       isAlwaysOnLan: flag,
       isSetByPage: flag,
       deviceCount: nonNegative,

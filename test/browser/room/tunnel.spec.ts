@@ -1,0 +1,157 @@
+/** Sharing on the internet, with the real command and a stand-in for `cloudflared`. */
+
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import type { Browser, Page } from '@playwright/test';
+import {
+  closeTab,
+  newLink,
+  openTab,
+  serving,
+  write,
+} from '../../../src/testing/playwright/tabs.ts';
+import { StandInTunnel } from '../../unit/roomServer/standInTunnel.ts';
+import { expect, test as base } from '../harness/servers.ts';
+
+type Serve = (...flags: string[]) => Promise<{ url: string; child: ChildProcess }>;
+
+const test = base.extend<{ standIn: StandInTunnel; serve: Serve }>({
+  standIn: async ({}, use) => {
+    const standIn = new StandInTunnel();
+    await use(standIn);
+    standIn.remove();
+  },
+  serve: async ({ standIn: { env } }, use) => {
+    const children: ChildProcess[] = [];
+    await use(async (...flags) => {
+      const child = spawn(process.execPath, ['dist/node/tabkeeper.js', '--port', '0', ...flags], {
+        env,
+      });
+      children.push(child);
+      const output = String(await once(child.stdout, 'data'));
+      return { url: /http:\S+/.exec(output)?.[0] ?? output, child };
+    });
+    for (const child of children) child.kill();
+  },
+});
+
+test.skip(process.platform === 'win32', 'The stand-in is a script with a shebang.');
+
+const press = (page: Page, name: string): Promise<void> =>
+  page.getByRole('button', { name, exact: true }).click();
+
+const photograph = (page: Page, name: string): Promise<Buffer> =>
+  page.screenshot({ path: test.info().outputPath(`${name}.png`) });
+
+async function readLink(page: Page): Promise<string> {
+  await expect(page.getByRole('button', { name: 'Stop sharing' })).toBeVisible();
+  return page.getByTestId('room-link').inputValue();
+}
+
+/** A privacy tool blocks this guest's WebRTC, so all its traffic takes the tunnel. */
+async function openGuest(browser: Browser, link: string): Promise<Page> {
+  const context = await browser.newContext();
+  await context.addInitScript('RTCPeerConnection = function () { throw new Error("blocked"); }');
+  const guest = await openTab(context, link);
+  await serving(guest);
+  return guest;
+}
+
+test('a guest watches a failover through the tunnel of a running room', async ({
+  context,
+  browser,
+  standIn,
+  serve,
+}) => {
+  const link = (await serve()).url + newLink(3);
+  const voters = [await openTab(context, link), await openTab(context, link)];
+  const states = await Promise.all(voters.map(async (tab) => (await serving(tab)).state));
+  const host = await openTab(context, link);
+  await serving(host);
+  await press(host, 'Invite');
+  const panel = host.getByTestId('share-panel');
+  await expect(panel).toContainText(
+    'Anybody with the address reaches this room server through Cloudflare',
+  );
+  await photograph(host, 'offer');
+  await host.getByTestId('invite-server').check();
+  await host.getByTestId('invite-control').check();
+  await press(host, 'Share on the internet');
+  await expect(host.getByTestId('install-command')).toBeVisible();
+  await photograph(host, 'missing');
+
+  standIn.install('slow');
+  await press(host, 'Try again');
+  await expect(panel).toContainText('Connecting to Cloudflare');
+  await expect(host.getByTestId('room-link')).toHaveValue('');
+  await expect(host.getByRole('button', { name: 'Copy' })).toBeDisabled();
+  await photograph(host, 'connecting');
+  standIn.connect();
+  const guest = await openGuest(browser, await readLink(host));
+  expect(guest.url()).toContain(standIn.last.url);
+  await expect(write(guest, '/guest', '')).rejects.toThrow('viewers cannot edit');
+  await expect(host.getByTestId('address-bar-warning')).toBeVisible();
+  await photograph(host, 'shared');
+
+  await closeTab(voters[states.indexOf('LEADING')] as Page);
+  await expect.poll(async () => Number((await serving(guest)).epoch)).toBeGreaterThan(1);
+  await write(host, '/after', '');
+  await expect(guest.getByRole('treeitem', { name: 'after' })).toBeVisible();
+  await expect(guest.getByTestId('standing')).toContainText(/leader/);
+  await press(host, 'Stop sharing');
+  await expect(panel).toContainText('The tunnel has ended');
+  await expect(guest.getByTestId('missing-servers')).toContainText('stopped sharing');
+});
+
+test('a chosen role stays, and a new address is named as the cause of empty seats', async ({
+  page,
+  browser,
+  standIn,
+  serve,
+}) => {
+  standIn.install('works');
+  await page.goto((await serve()).url + newLink(3));
+  await press(page, 'Invite');
+  await page.getByTestId('invite-server').check();
+  expect(standIn.runs).toEqual([]);
+  await press(page, 'Share on the internet');
+  await expect(page.getByTestId('seat-warning')).toContainText('This address is temporary');
+  await photograph(page, 'seats');
+  const link = await readLink(page);
+  await press(page, 'Close');
+  await openGuest(browser, link);
+  standIn.die();
+  await expect(page.getByTestId('address-dead')).toContainText('cloudflared stopped');
+  await press(page, 'Share again…');
+  await press(page, 'Try again');
+  expect(await readLink(page)).toBe(standIn.last.url + new URL(link).hash);
+  await expect(page.getByTestId('address-bar-warning')).toBeHidden();
+  await expect(page.getByTestId('address-changed')).toContainText(
+    `server 2 joined, ${new URL(link).origin}`,
+  );
+  await press(page, 'Close');
+  await photograph(page, 'changed');
+});
+
+test('--tunnel starts with viewers who cannot edit, and ends when the room server is killed', async ({
+  page,
+  standIn,
+  serve,
+}) => {
+  standIn.install('works');
+  const { url, child } = await serve('--tunnel');
+  await page.goto(url + newLink(1));
+  await expect.poll(() => standIn.runs).toHaveLength(1);
+  await press(page, 'Invite');
+  expect(await readLink(page)).toMatch(/&observer$/);
+  await expect(page.getByLabel('Viewers cannot edit')).toBeChecked();
+  await expect(page.getByTestId('control-warning')).toBeHidden();
+  await page.getByTestId('invite-control').check();
+  await expect(page.getByTestId('control-warning')).toContainText('cannot be revoked');
+  await photograph(page, 'control');
+
+  child.kill('SIGKILL');
+  const dial = () => once(connect(Number(new URL(standIn.last.url).port), '127.0.0.1'), 'connect');
+  await expect(() => expect(dial()).rejects.toThrow('ECONNREFUSED')).toPass();
+});
