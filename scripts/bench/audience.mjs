@@ -2,7 +2,7 @@
  * `npm run bench -- audience`: connects an audience of clients to three tabs. Measures how long a write
  * takes to reach all of them, the tabs' CPU use, and the recovery after the leader's tab closes, and a follower's.
  * Then the members join the demo, and it measures a change of colour, passing the microphone, and the sessions that a closed
- * tab costs.
+ * tab costs. Last, in a room of its own, it measures the traffic to a watch-only guest.
  *
  * The members share one page in a second browser, each with its own connection and session, because hundreds of
  * pages would overload one machine. Playwright does not drive that browser: it would have every WebSocket frame reported
@@ -13,6 +13,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { runnerImport } from 'vite';
 import { compareCheckouts, parseCount } from './comparison.mjs';
+import { measureGuestTraffic } from './guestTraffic.mjs';
 import {
   launchOptions,
   newRoomFragment,
@@ -213,9 +214,12 @@ await compareCheckouts({ title: `${memberCount} members`, others, runCount }, as
     PlainChromium.launch(executablePath, args),
   ]);
   try {
-    return await measureRoom(server.url, servers.context, audience);
+    const figures = await measureRoom(server.url, servers.context, audience).finally(() =>
+      Promise.all([servers.close(), audience.close()]),
+    );
+    const hasDemo = 'all have joined the demo, ms' in figures;
+    return hasDemo ? { ...figures, ...(await measureGuestTraffic(server.url)) } : figures;
   } finally {
-    await Promise.all([servers.close(), audience.close()]);
     server.stop();
     rmSync(folder, { recursive: true });
   }

@@ -18,6 +18,7 @@ import {
   type EncodedEvent,
   encodeEvents,
 } from './encodedEvents.ts';
+import { PACKING, packEvents, unpackEvents } from './packedEvents.ts';
 import type { FaultEvents } from '../control/faultEvents.ts';
 
 /** The number of past events kept for tabs that join later or have missed some. */
@@ -56,6 +57,8 @@ interface PeerStream {
   perSecondCount: number;
   /** The topics that the tab subscribes to, or null until it has subscribed. */
   wants: ReadonlySet<ProbeTopic> | null;
+  /** Versions up to 1.3.0 read only plain JSON. */
+  readsPacked: boolean;
   skippedCount: number;
   lastSent: number;
   lastHeard: number;
@@ -158,8 +161,9 @@ export class EventSharing implements RoomEvents {
     const listener = this.#stream(tab, sid);
     if (listener.closed) return;
     try {
-      if (this.#isFlood(listener, text.length)) throw new InvalidJsonError('rate limit exceeded');
-      this.#read(tab, listener, tryParseJson(text));
+      const json = unpackEvents(text);
+      if (this.#isFlood(listener, json.length)) throw new InvalidJsonError('rate limit exceeded');
+      this.#read(tab, listener, tryParseJson(json));
     } catch (error) {
       if (!(error instanceof InvalidJsonError)) throw error;
       listener.closed = true;
@@ -186,6 +190,7 @@ export class EventSharing implements RoomEvents {
     }
     const topics = want.filter(isTopic);
     listener.wants = new Set(topics);
+    listener.readsPacked = message['packing'] === PACKING;
     listener.perSecondCount = Math.min(most, MAX_PER_SECOND_COUNT);
     listener.thinning = new EventSampler(listener.perSecondCount);
     this.#watchOwn();
@@ -246,7 +251,13 @@ export class EventSharing implements RoomEvents {
     const listener = this.#stream(tab, sid);
     if (listener.closed) return;
     const most = this.#perSecondCount;
-    const subscription = { want: this.#wanted, most, after: listener.lastHeard, answer };
+    const subscription = {
+      want: this.#wanted,
+      most,
+      after: listener.lastHeard,
+      answer,
+      packing: PACKING,
+    };
     this.#world.send(
       tab,
       JSON.stringify({ ...subscription, ...(listener.lastHeard === 0 && this.#pastFaults()) }),
@@ -282,7 +293,7 @@ export class EventSharing implements RoomEvents {
     for (const { texts, last } of splitIntoMessages(events)) {
       const { skippedCount, lastSent } = listener;
       const message = `{"missed":${skippedCount},"after":${lastSent},"records":[${texts.join(',')}]}`;
-      if (!this.#world.send(tab, message)) return;
+      if (!this.#world.send(tab, listener.readsPacked ? packEvents(message) : message)) return;
       listener.skippedCount = 0;
       listener.lastSent = last;
     }
@@ -321,6 +332,7 @@ export class EventSharing implements RoomEvents {
       thinning: new EventSampler(MAX_PER_SECOND_COUNT),
       perSecondCount: 0,
       wants: null,
+      readsPacked: false,
       skippedCount: 0,
       lastSent: 0,
       lastHeard: 0,

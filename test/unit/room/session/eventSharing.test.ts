@@ -93,6 +93,37 @@ function two(): { pages: Pages; first: Page; second: Page } {
 }
 
 describe('tabs that share their events', () => {
+  it('pack events to less than half, but not for an older version', () => {
+    const { first, second } = two();
+    const sendTen = (): string => {
+      second.lost = [];
+      const times = { timeMs: 1_798_627_159_370.8, wallTimeMs: 1_798_627_159_370 };
+      const records = Array.from({ length: 10 }, () => ({
+        ...first.record(warning('')),
+        ...times,
+      }));
+      first.sharing.own(records, 0);
+      return second.lost.join('');
+    };
+    const packed = sendTen();
+    first.sharing.received(second.tab, second.sid, '{"want":[],"after":10,"answer":false}');
+    const plain = sendTen();
+    expect(JSON.parse(plain).records).toHaveLength(10);
+    expect(packed.length).toBeGreaterThan(0);
+    expect(packed.length).toBeLessThan(plain.length / 2);
+  });
+
+  it('unpack any text and time exactly', () => {
+    const { first, second } = two();
+    const text = '~\u0000\u0004\n,"sequence":0000000 $& 🦓';
+    const records = [1_798_627_199_999.9, 1_798_627_200_000, 3].map((timeMs) => ({
+      ...first.record(warning(text)),
+      timeMs,
+    }));
+    first.sharing.own(records, 0);
+    expect(second.heard.flatMap((batch) => batch.records)).toEqual(records);
+  });
+
   it('pass the earlier faults on to a new tab', () => {
     const pages = new Pages();
     const first = pages.add(1);
