@@ -85,6 +85,7 @@
   /** Full control was chosen for a link that fewer people could open. */
   function dropFullControl(): void {
     if (chosen === 'control') choose('watch');
+    chosen ??= guestRoles.get(server) ?? 'watch';
   }
 
   function readSettings(): Settings {

@@ -28,11 +28,15 @@ export function watchSharing(room: RoomState, isNewRoom: boolean): void {
     hasRoomServer ? sharing.connect(server.shareUrl, { onlyIfPublic: !needsStatus }) : undefined,
   );
   $effect(() => {
-    const { isLoading, status, guestUrl } = sharing;
+    const { isLoading, status, guestUrl, hasTunnel, publicUrl } = sharing;
     if (isLoading) return;
     untrack(() => {
+      // A co-host who comes through the tunnel must not undo the host's choice.
       const isNewTunnel =
-        status?.tunnel?.state === 'connected' && guests.noteTunnel(status.tunnel.url);
+        hasTunnel &&
+        publicUrl !== null &&
+        !location.href.startsWith(publicUrl) &&
+        guests.noteTunnel(publicUrl);
       // The setting is in force even if this browser cannot store it.
       if (isNewTunnel || (isUndecided && status?.isSetByPage === true))
         server.roomControl.setViewersCannotEdit(true).catch(reportError);
@@ -47,6 +51,11 @@ export function watchSharing(room: RoomState, isNewRoom: boolean): void {
   });
   $effect(() => {
     room.addressProblem = addressProblem;
+  });
+  // Once the user has dismissed a tunnel's failure, the room server forgets it, or every new tab would show it again.
+  $effect(() => {
+    if (room.addressProblem === null && untrack(() => sharing.status?.tunnel?.state) === 'failed')
+      void sharing.change({ kind: 'stopTunnel' });
   });
   $effect(() => {
     const { status } = sharing;

@@ -134,6 +134,20 @@ test('a chosen role stays, and a new address is named as the cause of empty seat
   await photograph(page, 'changed');
 });
 
+test('the room says why --tunnel has failed, until that is dismissed in any tab', async ({
+  context,
+  standIn,
+  serve,
+}) => {
+  standIn.install('fails');
+  const link = (await serve('--tunnel')).url + newLink(3);
+  const [first, second] = [await openTab(context, link), await openTab(context, link)];
+  for (const tab of [first, second])
+    await expect(tab.getByTestId('address-dead')).toContainText('no such host');
+  await second.getByTestId('address-dead').getByRole('button', { name: 'Dismiss' }).click();
+  await expect(first.getByTestId('address-dead')).toBeHidden();
+});
+
 test('--tunnel starts with viewers who cannot edit, and ends when the room server is killed', async ({
   page,
   standIn,
