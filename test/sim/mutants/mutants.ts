@@ -353,7 +353,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'a purge counts incomplete snapshots',
     file: 'core/storage/purgeTxnLog.ts',
-    from: 'if (!ended.value) return look(index + 1, found, foundCount);',
+    from: 'if (!ended.ok || !ended.value) return look(index + 1, found, foundCount);',
     to: '',
   },
   ...CLIENT_MUTANTS,
