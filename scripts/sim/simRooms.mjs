@@ -76,7 +76,10 @@ async function runDirectedTest(mutant) {
   const { startVitest } = await import('vitest/node');
   const options = {
     config: false,
-    include: ['test/unit/room/membership/seats/*.test.ts'],
+    include: [
+      'test/unit/room/membership/seats/*.test.ts',
+      'test/unit/room/control/wipeGuard.test.ts',
+    ],
     testNamePattern: mutant.test,
     testTimeout: 240_000,
     isolate: false,

@@ -130,7 +130,7 @@ export const ROOM_MUTANTS = [
   },
   {
     name: 'a voter is wiped although too few have answered',
-    scenario: 'runCommands',
+    test: 'refuses to wipe a voter that has lost its network',
     file: 'room/control/wipeGuard.ts',
     from: ', ...unheard]',
     to: ']',
