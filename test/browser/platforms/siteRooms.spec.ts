@@ -103,7 +103,7 @@ test('in another site’s frame, an empty seat’s button runs the server in the
   page,
   siteUrl,
 }) => {
-  await page.goto(`${siteUrl.replace('127.0.0.1', 'localhost')}THIRD-PARTY-NOTICES.txt`);
+  await page.goto(`${siteUrl.replace('127.0.0.1', 'localhost')}404.html`);
   await page.setContent(`<iframe width="1200" height="680" src="${siteUrl}#new"></iframe>`);
   const room = page.frameLocator('iframe');
   await room.getByTestId('open-frame').first().click();
