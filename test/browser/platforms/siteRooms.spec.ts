@@ -100,9 +100,14 @@ test('a mistake in tabkeeper.json is shown on the page', async ({ context, siteU
 });
 
 test('in another site’s frame, an empty seat’s button runs the server in the same window', async ({
-  page,
+  playwright,
+  launchOptions,
   siteUrl,
 }) => {
+  // Replaces Playwright's list of disabled features, which includes the storage partitioning that users have.
+  const args = [...(launchOptions.args ?? []), '--disable-features=Translate'];
+  const browser = await playwright.chromium.launch({ ...launchOptions, args });
+  const page = await browser.newPage();
   await page.goto(`${siteUrl.replace('127.0.0.1', 'localhost')}404.html`);
   await page.setContent(`<iframe width="1200" height="680" src="${siteUrl}#new"></iframe>`);
   const room = page.frameLocator('iframe');
@@ -120,4 +125,5 @@ test('in another site’s frame, an empty seat’s button runs the server in the
   await expect
     .poll(() => room.locator('body').evaluate(listStates))
     .toEqual(['FOLLOWING', 'FOLLOWING', 'LEADING', 'OBSERVING']);
+  await browser.close();
 });
