@@ -34,6 +34,7 @@ export const txnSummariesField = listOf(
 export const outlineField = shape<ServerOutline>({
   ranges: listOf(shape<ZxidRange>({ first: zxidField, last: zxidField }), MAX_RANGE_COUNT),
   committedZxid: maybe(zxidField),
+  snapshotZxid: maybe(zxidField),
   recentTxns: txnSummariesField,
   connections: listOf(
     shape<OpenConnection>({ port: oneOf('election', 'quorum'), opener: whole, acceptor: whole }),

@@ -31,6 +31,8 @@ export interface ServerOutline {
   readonly ranges: readonly ZxidRange[];
   /** The last zxid that it knows to be committed. Absent if it has not served since it started. */
   readonly committedZxid?: Zxid | undefined;
+  /** The zxid of the snapshot that it last received from a leader (SNAP), if it has since it started. */
+  readonly snapshotZxid?: Zxid | undefined;
   readonly recentTxns: readonly TxnSummary[];
   readonly connections: readonly OpenConnection[];
   /** When `connections` last changed, by the clock of the server's events. Later events outrank the list. */

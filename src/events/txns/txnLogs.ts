@@ -146,7 +146,9 @@ export class TxnLogs {
           isCut || loggedZxid < 0n
             ? this.#reload(this.#complete(known), isCut ? loggedZxid : NO_ZXID, nowMs)
             : this.#extend(known, loggedZxid, nowMs);
-        this.#setReported(server, log, seat);
+        const snapshot =
+          seat.outline === undefined ? log.snapshot : (seat.outline.snapshotZxid ?? NO_ZXID);
+        this.#setReported(server, { ...log, snapshot }, seat);
       }
       if (lastKnown.has(server)) this.#update(server, stop);
     }

@@ -18,6 +18,7 @@ export class OutlineTracker {
   readonly #connections = new Map<number, OpenConnection>();
   #connectionsAtMs: number;
   #committedZxid: Zxid | undefined;
+  #snapshotZxid: Zxid | undefined;
   #log: Pick<ServerOutline, 'ranges' | 'recentTxns'> = { ranges: [], recentTxns: [] };
   #logKey = '';
 
@@ -30,6 +31,7 @@ export class OutlineTracker {
 
   observe(event: ProbeEvent): void {
     if (event.topic === 'connection') this.#observeConnection(event);
+    if (event.type === 'snapshotInstalled') this.#snapshotZxid = event.zxid;
     // After this, the server applies the rest of its log, so its status no longer says what was committed.
     if (event.type === 'serving' && event.zxid !== undefined) {
       if (event.zxid > (this.#committedZxid ?? 0n)) this.#committedZxid = event.zxid;
@@ -50,6 +52,7 @@ export class OutlineTracker {
     return {
       ...this.#log,
       committedZxid: this.#committedZxid,
+      snapshotZxid: this.#snapshotZxid,
       connections: [...this.#connections.values()].slice(-MAX_CONNECTION_COUNT),
       connectionsAtMs: this.#connectionsAtMs,
     };

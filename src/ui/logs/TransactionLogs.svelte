@@ -205,7 +205,7 @@
     <h2>Transaction logs</h2>
     <p class="place small muted" data-testid="logs-place">{place}</p>
     {#if isSampled}
-      <p class="small muted">Sampled under load: rows may lag behind</p>
+      <p class="small muted">Some events were skipped: rows may lag behind</p>
     {:else if columns.length > 0}
       <LogLegend {marks} />
       {#if excerpt === undefined}

@@ -181,3 +181,11 @@ test('the headline says why a higher id that joins later does not lead', async (
   for (const page of room.pages.values())
     expect(page.read().headline).toContain('a higher id does not replace a working leader');
 });
+
+test('a reloaded tab shows which writes another server got in a snapshot', async () => {
+  const room = await openRoom(2);
+  await room.open(3);
+  room.close(1);
+  await room.open(1, { getsPast: false });
+  expect(readHello(room, 1)).toEqual(['committed', 'committed', 'snapshot']);
+});
