@@ -57,3 +57,17 @@ export function keepWriting() {
   };
   void next();
 }
+
+/** Sets `benchDrawnMs` to the end of the first frame in which a card shows a leader of the next epoch. */
+export function watchForNewLeader() {
+  const text = `epoch ${globalThis.tabkeeper.status().epoch + 1}`;
+  const observer = new MutationObserver(() => {
+    const cards = document.querySelectorAll('[data-testid=member][data-state=LEADING]');
+    if (![...cards].some((card) => card.textContent.includes(text))) return;
+    observer.disconnect();
+    const record = () => (globalThis.benchDrawnMs = performance.timeOrigin + performance.now());
+    requestAnimationFrame(() => setTimeout(record));
+  });
+  const everything = { subtree: true, childList: true, characterData: true, attributes: true };
+  observer.observe(document.querySelector('[data-testid=members]'), everything);
+}

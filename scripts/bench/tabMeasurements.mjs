@@ -1,6 +1,6 @@
 /** The parts of `bench tabs`. Each opens a new room in a new browser, and returns its figures by name. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { measureThroughput, writeSequentially } from './inPage.mjs';
+import { measureThroughput, watchForNewLeader, writeSequentially } from './inPage.mjs';
 import {
   closeLeader,
   launchOptions,
@@ -52,33 +52,43 @@ async function openInTurn(browser, url, tabCount) {
   return context;
 }
 
-/** Runs `measure` in a new browser. `countCpu` starts counting, and returns a function for the CPU seconds since then. */
+/** Starts counting, and returns a function for the browser's CPU seconds since then. */
+async function countCpuOf(browser) {
+  const session = await browser.newBrowserCDPSession();
+  const cpuSeconds = async () => {
+    const { processInfo } = await session.send('SystemInfo.getProcessInfo');
+    return new Map(processInfo.map(({ id, cpuTime }) => [id, cpuTime]));
+  };
+  const before = await cpuSeconds();
+  // By process, because the time of one that has exited is no longer reported.
+  return async () =>
+    [...(await cpuSeconds())].reduce((sum, [id, now]) => sum + now - (before.get(id) ?? 0), 0);
+}
+
+/** Waits until the start-up is over, and returns the browser's CPU use from then on in percent of one core. */
+async function measureSteadyCpu(browser) {
+  await sleep(BEFORE_IDLE_MS);
+  const cpu = await countCpuOf(browser);
+  await sleep(IDLE_MS);
+  return (100 * (await cpu())) / (IDLE_MS / 1000);
+}
+
+/** Runs `measure` in a new browser. */
 async function inNewBrowser(measure) {
   const { chromium } = await import('@playwright/test');
   const browser = await chromium.launch(await launchOptions());
   try {
-    const session = await browser.newBrowserCDPSession();
-    const cpuSeconds = async () => {
-      const { processInfo } = await session.send('SystemInfo.getProcessInfo');
-      return new Map(processInfo.map(({ id, cpuTime }) => [id, cpuTime]));
-    };
-    const countCpu = async () => {
-      const before = await cpuSeconds();
-      // By process, because the time of one that has exited is no longer reported.
-      return async () =>
-        [...(await cpuSeconds())].reduce((sum, [id, now]) => sum + now - (before.get(id) ?? 0), 0);
-    };
     // The browser's first page also pays for the browser's own start.
     await (await openInTurn(browser, 'about:blank', 1)).close();
-    return await measure(browser, countCpu);
+    return await measure(browser);
   } finally {
     await browser.close();
   }
 }
 
 export const measureStart = (appUrl, tabCount) =>
-  inNewBrowser(async (browser, countCpu) => {
-    const [startCpu, startMs] = [await countCpu(), performance.now()];
+  inNewBrowser(async (browser) => {
+    const [startCpu, startMs] = [await countCpuOf(browser), performance.now()];
     const context = await openInTurn(browser, newRoomUrl(appUrl, tabCount), tabCount);
     await waitUntilReady(context.pages());
     const figures = {
@@ -86,19 +96,15 @@ export const measureStart = (appUrl, tabCount) =>
       "the browser's CPU time until then, s": await startCpu(),
     };
     if (tabCount !== IDLE_TAB_COUNT) return figures;
-    await sleep(BEFORE_IDLE_MS);
-    const idleCpu = await countCpu();
-    await sleep(IDLE_MS);
-    const idleShare = (await idleCpu()) / (IDLE_MS / 1000);
-    return { ...figures, 'idle CPU, % of one core': 100 * idleShare };
+    return { ...figures, 'idle CPU, % of one core': await measureSteadyCpu(browser) };
   });
 
 /** A short cluster test: opens a room, writes, and stops the leader. Its tab stays open, so that its CPU time counts. */
 const measureTest = (appUrl, servers, ui) =>
-  inNewBrowser(async (browser, countCpu) => {
+  inNewBrowser(async (browser) => {
     const { TabEnsemble } = await import('../../dist/node/playwright.js');
     const context = await browser.newContext({ permissions: ['microphone'] });
-    const testCpu = await countCpu();
+    const testCpu = await countCpuOf(browser);
     const ensemble = await TabEnsemble.open(context, appUrl, { servers, ui });
     const zk = await ensemble.connect();
     for (let count = 0; count < TEST_WRITE_COUNT; count++) await zk.create(`/${count}`);
@@ -146,6 +152,31 @@ export const measureWrites = (appUrl, tabCount) =>
     };
   });
 
+async function startDemo(page) {
+  await page.getByRole('tab', { name: 'Demo' }).click();
+  await page.getByTestId('start-demo').click();
+}
+
+/** What somebody sees who closes the leader's tab of an idle room, and then reopens it and runs the demo. */
+export const measureViews = (appUrl, tabCount) =>
+  inRoom(appUrl, tabCount, async (leader, follower) => {
+    const context = follower.context();
+    await sleep(BEFORE_IDLE_MS);
+    await follower.evaluate(watchForNewLeader);
+    await leader.close({ runBeforeUnload: true });
+    const drawn = await follower.waitForFunction(
+      () => globalThis.benchDrawnMs - Number(localStorage.getItem('bench/closed')),
+      null,
+      { timeout: TIMEOUT_MS, polling: 500 },
+    );
+    await openTabs(context, follower.url(), 1);
+    await startDemo(follower);
+    return {
+      "closing the leader's tab until the new leader is drawn, ms": await drawn.jsonValue(),
+      "the demo's CPU, % of one core": await measureSteadyCpu(context.browser()),
+    };
+  });
+
 /** Samples the leader's tab after each `spendInterval`, and prints the samples as they come. */
 async function watchMemory(leader, minutes, spendInterval) {
   const samples = [];
@@ -182,8 +213,7 @@ export const measureMemory = (appUrl, tabCount) =>
 
 export const measureDemo = (appUrl, tabCount) =>
   inRoom(appUrl, tabCount, async (leader) => {
-    await leader.getByRole('tab', { name: 'Demo' }).click();
-    await leader.getByTestId('start-demo').click();
+    await startDemo(leader);
     const figures = await watchMemory(leader, DEMO_MINUTES, () => sleep(SAMPLE_MS));
     const jobs = leader.getByTestId('demo-jobs');
     console.log(await jobs.innerText());

@@ -10,17 +10,19 @@ import {
   measureMemory,
   measureStart,
   measureTests,
+  measureViews,
   measureWrites,
 } from './tabMeasurements.mjs';
 
 const PARTS = {
   start: { measure: measureStart, tabCounts: [3, 7] },
   writes: { measure: measureWrites, tabCounts: [3] },
+  views: { measure: measureViews, tabCounts: [3] },
   tests: { measure: measureTests, tabCounts: [3] },
   memory: { measure: measureMemory, tabCounts: [3] },
   demo: { measure: measureDemo, tabCounts: [3] },
 };
-const USAGE = `npm run bench -- tabs [runs] [--only start,writes,tests,memory,demo] [--tabs 3,7] [--against <built checkout>]`;
+const USAGE = `npm run bench -- tabs [runs] [--only start,writes,views,tests,memory,demo] [--tabs 3,7] [--against <built checkout>]`;
 
 const programOf = (checkout) => resolve(checkout, 'dist/node/tabkeeper.js');
 
@@ -29,7 +31,7 @@ function readCommandLine() {
     const { values, positionals } = parseArgs({
       allowPositionals: true,
       options: {
-        only: { type: 'string', default: 'start,writes,tests' },
+        only: { type: 'string', default: 'start,writes,views,tests' },
         tabs: { type: 'string' },
         against: { type: 'string', multiple: true, default: [] },
       },
