@@ -14,9 +14,30 @@ export function prefetchRoomCode(isReady: () => boolean): void {
     const timer = setTimeout(() => {
       hasStarted = true;
       // Nothing is missing yet. A part that fails to load later says so itself.
-      fetchAll().catch(() => (hasStarted = false));
+      fetchOnce().catch(() => (hasStarted = false));
     }, DELAY_MS);
     return () => clearTimeout(timer);
+  });
+}
+
+/**
+ * A browser's tabs share its cache, so one fetches while the others wait. Each then holds a lock that says so until it
+ * closes. A stored mark could outlive the cached files.
+ */
+async function fetchOnce(): Promise<void> {
+  // Pages on plain HTTP have no Web Locks.
+  if (!('locks' in navigator)) return fetchAll();
+  const { locks } = navigator;
+  // This module's address changes with each build.
+  const done = `tabkeeper fetched ${import.meta.url}`;
+  await locks.request(`tabkeeper fetching ${import.meta.url}`, async () => {
+    const { held = [] } = await locks.query();
+    if (!held.some(({ name }) => name === done)) await fetchAll();
+    await new Promise((granted, failed) => {
+      locks
+        .request(done, { mode: 'shared' }, (lock) => new Promise(() => granted(lock)))
+        .catch(failed);
+    });
   });
 }
 

@@ -112,7 +112,7 @@ test('an idle room fetches its code, and opens every part without its host', asy
   await host.start();
 });
 
-test('a tab fetches no code ahead while it is hidden or has no views', async ({
+test('a tab fetches no code ahead while it is hidden, has no views, or another tab has done so', async ({
   context,
   appUrl,
 }) => {
@@ -143,7 +143,15 @@ test('a tab fetches no code ahead while it is hidden or has no views', async ({
     Reflect.deleteProperty(document, 'visibilityState');
     document.dispatchEvent(new Event('visibilitychange'));
   });
-  await expect.poll(() => isFetching.has(hidden)).toBe(true);
+  const countDone = () =>
+    hidden.evaluate(
+      async () =>
+        (await navigator.locks.query()).held?.filter(({ name }) =>
+          name?.startsWith('tabkeeper fetched'),
+        ).length,
+    );
+  await expect.poll(countDone).toBe(2);
+  expect(isFetching.has(hidden)).toBe(false);
 });
 
 test('a part that fails to load advises no reload while the host is unreachable', async ({
