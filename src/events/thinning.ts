@@ -39,6 +39,12 @@ export function isRare(event: ProbeEvent): boolean {
   }
 }
 
+/** The only events of an idle ensemble. */
+export const isHeartbeat = (event: ProbeEvent): boolean =>
+  event.topic === 'packet'
+    ? event.packetType === PacketType.PING
+    : event.type === 'pingCheck' && event.recentTxns === undefined;
+
 /** An ACK with counter 0 acknowledges NEWLEADER, because a transaction's counter is never 0. */
 const isAckOfNewLeader = ({ packetType, zxid }: PacketEvent): boolean =>
   packetType === PacketType.ACK && counterOf(zxid) === 0n;

@@ -13,6 +13,7 @@ import type { World } from '../../core/ports/world.ts';
 import type { PeerOptions, PeerStatus, RunningPeer } from '../../core/quorum/runningPeer.ts';
 import { startMember } from '../../core/quorum/startMember.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
+import { isHeartbeat } from '../../events/thinning.ts';
 import type { ServerFaults } from '../../faults/serverFaults.ts';
 import type { ServerParts } from '../../faults/serverInstance.ts';
 import { roomConfig } from '../membership/roomConfig.ts';
@@ -73,6 +74,7 @@ export class HostedRun implements ServerParts {
   #config: PeerConfig;
   #peer: ReturnType<typeof startMember> | null = null;
   #isClosed = false;
+  #isPollDue = false;
   #lastStatus: OwnStatus | null = null;
 
   constructor(options: RunOptions, platform: RunPlatform, context: RunContext) {
@@ -119,7 +121,8 @@ export class HostedRun implements ServerParts {
     assert(sid !== null && verifier !== null, 'a seat is a member of its room');
     const { environment } = this.#platform;
     this.#peer = startMember(this.#config, { sid, verifier }, world, { environment });
-    this.#pollStatus();
+    this.reportStatus();
+    this.#pollSoon();
     return this.#peer;
   }
 
@@ -149,6 +152,7 @@ export class HostedRun implements ServerParts {
         this.reportStatus();
       });
     }
+    if (!isHeartbeat(event)) this.#pollSoon();
     if (event.topic === 'session') this.#census.observe(event);
     if (this.batches.watches(event.topic)) this.batches.emit(event);
     if (this.#platform.probe?.watches(event.topic) === true) this.#platform.probe.emit(event);
@@ -156,10 +160,18 @@ export class HostedRun implements ServerParts {
     this.#outline.observe(event);
   }
 
-  #pollStatus(): void {
-    if (this.#isClosed) return;
-    this.reportStatus();
-    this.#context.clock.after(STATUS_INTERVAL_MS, () => this.#pollStatus());
+  /** An idle server is not woken for this, since its host reports the status before each keep-alive. */
+  #pollSoon(): void {
+    if (this.#isPollDue || this.#isClosed) return;
+    this.#isPollDue = true;
+    this.#context.clock.after(STATUS_INTERVAL_MS, () => {
+      this.#isPollDue = false;
+      const before = this.#lastStatus;
+      this.reportStatus();
+      // A single server sends no packets that would reveal its writes.
+      const isAlone = before?.serving === true && before.outline?.connections.length === 0;
+      if (isAlone || this.#lastStatus !== before) this.#pollSoon();
+    });
   }
 
   /** Does nothing if the status is unchanged. */

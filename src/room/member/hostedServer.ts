@@ -49,7 +49,11 @@ export class HostedServer implements MemberServer {
   listen(handler: ServerHandler): void {
     this.#handler = handler;
     const tick = (): void => {
-      if (!this.host.condition.isFrozen) handler.tick();
+      if (!this.host.condition.isFrozen) {
+        this.run?.reportStatus();
+        this.run?.batches.flush();
+        handler.tick();
+      }
       this.#ticking = this.#clock.after(TICK_MS, tick);
     };
     this.#ticking = this.#clock.after(TICK_MS, tick);

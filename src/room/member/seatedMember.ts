@@ -230,6 +230,8 @@ export class SeatedMember {
 
   statusChanged(status: OwnStatus): void {
     const isUrgent = compareStatus(this.#status, status) === 'urgent';
+    // Losing and finding a leader are shown without the usual delay.
+    if (status.serving !== this.#status.serving) this.parts.clock.soon(() => this.#notify());
     this.#status = status;
     this.#platform.statusChanged?.();
     if (acceptsClients(status)) {
@@ -282,7 +284,11 @@ export class SeatedMember {
     this.#changePending = true;
     this.parts.clock.after(CHANGE_INTERVAL_MS, () => {
       this.#changePending = false;
-      for (const listener of this.#changeListeners) listener();
+      this.#notify();
     });
+  }
+
+  #notify(): void {
+    for (const listener of this.#changeListeners) listener();
   }
 }

@@ -5,7 +5,7 @@
 
 import type { Clock, Timer } from '../../core/ports/clock.ts';
 import type { Probe, ProbeEvent, ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
-import { isRare, EventSampler } from '../../events/thinning.ts';
+import { isHeartbeat, isRare, EventSampler } from '../../events/thinning.ts';
 import type { Sid } from '../../core/wire/ids.ts';
 
 /** Maximum delay of a batch. It is shorter than an animation frame, so that views do not visibly lag. */
@@ -15,6 +15,8 @@ const BATCH_MS = 15;
  * individually.
  */
 const FREQUENT_BATCH_MS = 100;
+/** Pings leave with the host's next keep-alive, which wakes the same threads. This limit is for a host that has stopped. */
+const HEARTBEAT_BATCH_MS = 600;
 /** Maximum queue length. Beyond it the oldest events are dropped and counted. */
 const MAX_BATCH_COUNT = 10_000;
 
@@ -71,7 +73,8 @@ export class BatchingProbe implements Probe {
       sequence: ++this.#sequence,
       event,
     });
-    this.#flushWithin(isRareRecord ? BATCH_MS : FREQUENT_BATCH_MS, nowMs);
+    const delayMs = isRareRecord ? BATCH_MS : FREQUENT_BATCH_MS;
+    this.#flushWithin(isHeartbeat(event) ? HEARTBEAT_BATCH_MS : delayMs, nowMs);
   }
 
   #flushWithin(delayMs: number, nowMs: number): void {

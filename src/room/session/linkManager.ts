@@ -53,6 +53,8 @@ interface Linked {
   readonly sid: number;
   readonly pair: LinkPair;
   sent: SentExtras;
+  /** An idle server repeats its keep-alive, which then need not be parsed again. */
+  last?: { readonly text: string; readonly report: ServerReport | null } | undefined;
   outline?: Extras['outline'];
   links?: Extras['links'];
   /** An observer's own, from its keep-alives. Replaced only when they change. */
@@ -247,11 +249,16 @@ export class LinkManager {
       this.#world.goodbye(tab);
       return;
     }
+    const linked = this.#links.get(tab);
+    if (linked === undefined) return;
+    linked.sent.heard();
+    if (text === linked.last?.text) return this.#world.reported(tab, linked.last.report);
     const message = tryParseJson(text);
     // A stopped server's keep-alives count too. Its last report may have arrived after the news of its stop.
     const report = text === 'null' ? null : readReport(message);
     if (report === undefined) return;
-    this.#keepExtras(tab, report, report === null ? {} : readExtras(message));
+    linked.last = { text, report };
+    this.#keepExtras(linked, report, report === null ? {} : readExtras(message));
     this.#world.reported(tab, report);
     for (const field of ['zxid', 'loggedZxid'] as const) {
       for (const [sid, zxid] of readObserverZxids(message, field))
@@ -259,10 +266,7 @@ export class LinkManager {
     }
   }
 
-  #keepExtras(tab: TabId, report: ServerReport | null, extras: Extras): void {
-    const linked = this.#links.get(tab);
-    if (linked === undefined) return;
-    linked.sent.heard();
+  #keepExtras(linked: Linked, report: ServerReport | null, extras: Extras): void {
     linked.links = extras.links ?? linked.links;
     linked.outline = report === null ? undefined : (extras.outline ?? linked.outline);
     const sessions = this.#isObserver(linked.sid) ? report?.sessions : undefined;

@@ -216,8 +216,10 @@ export class Roster {
   reported(tab: TabId, report: ServerReport | null): void {
     const member = this.#members.get(tab);
     if (member === undefined) return;
-    member.state = { ...member.state, report };
     member.heardMs = this.#clock.now();
+    // A repeated keep-alive brings the same object, and is no news for the page.
+    if (report === member.state.report) return this.wake();
+    member.state = { ...member.state, report };
     this.#changed(member);
   }
 
