@@ -3,6 +3,7 @@
 import { expect, test, vi } from 'vitest';
 import { zxid } from '../../src/core/wire/ids.ts';
 import type { ServerState } from '../../src/core/wire/serverStates.ts';
+import { frameBudget } from '../../src/ui/scheduling/frameBudget.ts';
 import { pacedDrawing } from '../../src/ui/scheduling/pacedDrawing.ts';
 
 const room = (last: bigint, state: ServerState) => [
@@ -30,4 +31,15 @@ test('a new zxid waits for the next redraw, and a new leader appears at once', a
   expect(draw).toHaveBeenCalledOnce();
   await vi.waitUntil(() => shown === said);
   expect(draw).toHaveBeenCalledTimes(2);
+});
+
+test('the loss of the leader appears at once, although drawing is held', () => {
+  const draw = vi.fn();
+  frameBudget.hold(1);
+  pacedDrawing(
+    () => [{ serving: true }],
+    () => [{ serving: false }],
+    draw,
+  )();
+  expect(draw).toHaveBeenCalledOnce();
 });

@@ -53,6 +53,7 @@
   let plannedFor: readonly ServerBox[] = [];
   let countedMs = -Infinity;
   let isDestroyed = false;
+  let cleanUp: ReturnType<typeof setTimeout> | undefined;
 
   function draw(): void {
     if (isDestroyed) return;
@@ -65,7 +66,12 @@
     const active = flights.advance(current, missedCount, nowMs, frameBudget.allowance);
     if (active.length > 0 || pills.size > 0) pills = plan(active);
     const { counts } = flights;
-    if (active.length > 0 || counts.allCount > 0) frameBudget.draw(draw);
+    clearTimeout(cleanUp);
+    if (active.some(({ stepMs }) => stepMs !== null || prefersReducedMotion.current))
+      frameBudget.draw(draw);
+    // An animated pill hides itself when it arrives, so removing it is not worth a frame of its own.
+    else if (active.length > 0 || counts.allCount > 0)
+      cleanUp = setTimeout(draw, COUNT_INTERVAL_MS);
     if (counts.allCount > 0 && nowMs - countedMs < COUNT_INTERVAL_MS) return;
     countedMs = counts.allCount > 0 ? nowMs : -Infinity;
     onnote(noteOf(counts));
@@ -134,15 +140,14 @@
       untrack(() => {
         const path = pills.get(flight)?.path;
         if (path === undefined || flight.stepMs !== null || prefersReducedMotion.current) return;
-        // If pills move in steps, all of them step together, so that nothing is painted in between.
+        // All pills step together, so that nothing is painted in between.
         const { flightStepMs: stepMs } = frameBudget.allowance;
-        const easing =
-          stepMs > 0 ? `steps(${Math.round(FLIGHT_MS / stepMs)}, jump-none)` : 'linear';
+        const easing = `steps(${Math.max(2, Math.round(FLIGHT_MS / stepMs))}, jump-none)`;
         const translate = path.map(({ x, y }) => `${x}rem ${y}rem`);
         const animation = element.animate({ translate }, { duration: FLIGHT_MS, easing });
         const delayMs = flight.startMs - performance.now();
         const startMs = Number(document.timeline.currentTime) + delayMs;
-        animation.startTime = stepMs > 0 ? Math.ceil(startMs / stepMs) * stepMs : startMs;
+        animation.startTime = Math.ceil(startMs / stepMs) * stepMs;
       });
 
   $effect(() => {

@@ -20,6 +20,7 @@
   import type { HistoryStart } from '../history/historyState.svelte.ts';
   import MessagesPanel from '../messages/MessagesPanel.svelte';
   import { autoplayElections } from '../replay/autoplay.svelte.ts';
+  import { frameBudget } from '../scheduling/frameBudget.ts';
   import { pacedDrawing } from '../scheduling/pacedDrawing.ts';
   import { ClusterState } from '../state/clusterState.svelte.ts';
   import { RoomSessions } from '../state/roomSessions.ts';
@@ -30,6 +31,7 @@
   import { pageSize } from '../util/pageSize.svelte.ts';
   import Workspace from '../workspace/Workspace.svelte';
   import HintCard from './HintCard.svelte';
+  import { holdDuringElection } from './holdDuringElection.ts';
   import { prefetchRoomCode } from './prefetchRoomCode.svelte.ts';
   import RoomDiagram from './RoomDiagram.svelte';
   import type { RoomState } from './roomState.svelte.ts';
@@ -147,12 +149,14 @@
 
   onMount(() => recordSeats(server, nowMs, (batch) => cluster.addEvents(batch)));
   prefetchRoomCode(() => room.status.serving && visibilityState === 'visible');
+  onMount(() => holdDuringElection(server, frameBudget));
   cluster.followRoom(() => room.present);
   onMount(() => {
     const read = (): void => sessions.owners.read(server.members());
     read();
     return server.onChange(read);
   });
+  $effect(() => void (cluster.listsPings = activeTab === 'messages'));
   $effect(() => cluster.setVisible(visibilityState === 'visible'));
   // svelte-ignore state_referenced_locally
   watchSharing(room, isNewRoom);

@@ -12,7 +12,7 @@ export interface Allowance {
   /** Maximum number of animated messages. Election messages have a separate limit of the same size. */
   readonly flightCount: number;
   /**
-   * Time between two steps of a moving message; 0: every frame. If equal to `beatMs`, nothing is drawn between beats.
+   * Time between two steps of a moving message. If equal to `beatMs`, nothing is drawn between beats.
    */
   readonly flightStepMs: number;
   /** The rate of per-write events to request from each server. */
@@ -21,11 +21,20 @@ export interface Allowance {
 
 /** From an idle machine to an overloaded one. */
 const LEVELS: readonly [Allowance, ...Allowance[]] = [
-  { beatMs: 100, flightCount: 40, flightStepMs: 0, eventsPerSecondCount: 2_000 },
+  { beatMs: 100, flightCount: 40, flightStepMs: 1000 / 30, eventsPerSecondCount: 2_000 },
   { beatMs: 125, flightCount: 20, flightStepMs: 50, eventsPerSecondCount: 1_000 },
   { beatMs: 200, flightCount: 10, flightStepMs: 200, eventsPerSecondCount: 400 },
   { beatMs: 400, flightCount: 5, flightStepMs: 400, eventsPerSecondCount: 200 },
 ];
+
+/** For writes that come too fast to follow. Drawing and passing on events would take half of the time that they need. */
+const UNDER_LOAD: Allowance = {
+  beatMs: 600,
+  flightCount: 5,
+  flightStepMs: 600,
+  eventsPerSecondCount: 0,
+};
+const LOAD_CHECK_MS = 500;
 
 /** A wait for a frame above this is late. It normally takes at most 17 ms at 60 frames a second, and 34 ms at 30. */
 const LATE_MS = 40;
@@ -115,13 +124,45 @@ export class FrameBudget {
   #lastBeatMs = -Infinity;
   #lastFrameMs = 0;
   #planned = false;
+  #load: 'none' | 'noted' | 'fading' = 'none';
+  /** While drawing is held: whether a beat is waiting. */
+  #hold: { isDue: boolean } | null = null;
 
   constructor(frames: Frames) {
     this.#frames = frames;
   }
 
   get allowance(): Allowance {
-    return this.#lateness.allowance;
+    return this.#load === 'none' ? this.#lateness.allowance : UNDER_LOAD;
+  }
+
+  get isHeld(): boolean {
+    return this.#hold !== null;
+  }
+
+  /** Draws nothing for this long. It replaces an earlier hold. */
+  hold(durationMs: number): void {
+    const hold = { isDue: this.#hold?.isDue ?? false };
+    this.#hold = hold;
+    this.#frames.after(durationMs, () => {
+      if (this.#hold !== hold) return;
+      this.#hold = null;
+      if (hold.isDue) this.#nextFrame();
+    });
+  }
+
+  /** Call it repeatedly while writes come too fast to follow. The allowance recovers within a second of the last call. */
+  noteLoad(): void {
+    const isNew = this.#load === 'none';
+    this.#load = 'noted';
+    if (!isNew) return;
+    this.#notify();
+    const check = (): void => {
+      this.#load = this.#load === 'noted' ? 'fading' : 'none';
+      if (this.#load === 'none') this.#notify();
+      else this.#frames.after(LOAD_CHECK_MS, check);
+    };
+    this.#frames.after(LOAD_CHECK_MS, check);
   }
 
   get isShort(): boolean {
@@ -153,6 +194,7 @@ export class FrameBudget {
     const askedMs = this.#frames.now();
     const idleMs = askedMs - this.#lastBeatMs;
     this.#frames.next(() => {
+      if (this.#hold !== null) return void (this.#hold.isDue = true);
       const cameMs = this.#frames.now();
       this.#frames.drawn(() =>
         this.#recordFrame({
@@ -170,7 +212,10 @@ export class FrameBudget {
     const before = this.allowance;
     this.#lastFrameMs = frame.waitedMs + frame.tookMs;
     this.#lateness.drew(frame);
-    if (this.allowance === before) return;
+    if (this.allowance !== before) this.#notify();
+  }
+
+  #notify(): void {
     for (const listener of this.#changed) listener(this.allowance);
   }
 

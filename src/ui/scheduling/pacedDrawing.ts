@@ -7,7 +7,8 @@ type Servers = readonly Partial<KnownStatus>[];
 
 /**
  * Returns a function that calls `draw` if `shown` and `current` differ. It does so at the next beat if they differ in
- * paced fields alone or the machine is busy, and otherwise at once.
+ * paced fields alone, the machine is busy or drawing is held, and otherwise at once. A server that starts or stops serving
+ * is always drawn at once.
  */
 export function pacedDrawing(
   shown: () => Servers,
@@ -20,7 +21,9 @@ export function pacedDrawing(
       before.length === now.length
         ? now.map((server, index) => compareStatus(before[index] ?? {}, server))
         : ['urgent'];
-    if (changes.includes('urgent') && !frameBudget.isShort) draw();
+    const isTurn = now.some(({ serving }, index) => serving !== before[index]?.serving);
+    const mayDraw = !frameBudget.isShort && !frameBudget.isHeld;
+    if (isTurn || (changes.includes('urgent') && mayDraw)) draw();
     else if (changes.some((change) => change !== 'same')) frameBudget.draw(draw);
   };
 }

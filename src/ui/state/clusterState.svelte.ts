@@ -19,9 +19,9 @@ import type { Timeout } from '../../events/state/timeouts.ts';
 import type { MessageKind } from '../../events/timeline/messages.ts';
 import type { TxnLabel } from '../../events/txns/txnLabels.ts';
 import type { TxnLogs } from '../../events/txns/txnLogs.ts';
-import type { ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
+import type { ProbeEvent, ProbeTopic } from '../../core/ports/probe.ts';
 import type { SessionId, Zxid } from '../../core/wire/ids.ts';
-import { PacketType } from '../../core/wire/quorumPackets.ts';
+import { isHeartbeat } from '../../events/thinning.ts';
 import { frameBudget } from '../scheduling/frameBudget.ts';
 import { findJoinMs } from './joinTime.ts';
 import { Playhead } from './playhead.svelte.ts';
@@ -72,6 +72,10 @@ const LIVE_MS = 2_000;
 const MISSED_MS = 1_000;
 /** Interval for updates of an invisible cluster. Screen readers and programs still read it. */
 const HIDDEN_INTERVAL_MS = 1_000;
+/** After this long with nothing but pings, only the timeline's end moves, and it is drawn at this interval. */
+const QUIET_MS = 5_000;
+/** A batch that lacks this many events stands for hundreds of writes a second. */
+const LOAD_MISSED_COUNT = 100;
 /** Enough for every event of writes at a human pace, also on the leader of a large room. */
 const MIN_EVENTS_PER_SECOND_COUNT = 200;
 /** The largest room in which each server sends events at the frame budget's full rate. */
@@ -81,8 +85,9 @@ const LIVE_CAPACITY_COUNT = 20_000;
 const EVERY_MESSAGE: readonly ProbeTopic[] = ['packet', 'txn'];
 const DETAILS: readonly ProbeTopic[] = ['txn', 'request'];
 
-const isPing = ({ event }: ProbeRecord): boolean =>
-  event.topic === 'packet' && event.packetType === PacketType.PING;
+/** Reports mostly repeat what the events of single writes have shown. `#presentKey` draws their urgent parts at once. */
+const canWait = (event: ProbeEvent): boolean =>
+  isHeartbeat(event) || event.type === 'pingCheck' || event.type === 'seat';
 
 export class ClusterState {
   /** Replaced when another run is opened. */
@@ -119,16 +124,16 @@ export class ClusterState {
   /** Set by the page's timeline. Other views move through time with it, and so respect its limits. */
   timeControls: { readonly seenMs: number; show(atMs: number): void } | null = $state.raw(null);
 
+  /** Set while a view shows each ping, so that an idle room is still drawn every second. */
+  listsPings = false;
+
   #present: (() => RoomPresent) | null = $state.raw(null);
   /** Leaves out the zxids, which change with every write and can wait for the next drawing. */
   readonly #presentKey: string = $derived.by(() => {
     const { seats = [], faults, lastKnown = [] } = this.#present?.() ?? {};
-    const roles = [...seats].map(([sid, { presence, state, serving }]) => [
-      sid,
-      presence,
-      state,
-      serving,
-    ]);
+    const roles = [...seats].map(([sid, { presence, state, serving, kind, disk, outline }]) =>
+      [sid, presence, state, serving, kind, disk, outline?.connectionsAtMs].join(),
+    );
     return JSON.stringify([roles, faults, [...lastKnown]]);
   });
   /** The number of events up to the shown moment. The values below are computed again only when it changes. */
@@ -179,6 +184,7 @@ export class ClusterState {
   #source: EventSource | null = null;
   #isVisible = true;
   #drawnMs = -Infinity;
+  #activeMs = -Infinity;
   #hiddenTimer: ReturnType<typeof setTimeout> | undefined;
   #missedShownMs = -Infinity;
   #missedTimer: ReturnType<typeof setTimeout> | undefined;
@@ -272,9 +278,16 @@ export class ClusterState {
     this.timeline.add(batch);
     // Each missing message is two missing events.
     if (this.everyMessage) this.#unreportedCount += Math.ceil(batch.missedCount / 2);
-    this.#drawSoon(
-      this.playhead.hasPresent && batch.records.length > 0 && batch.records.every(isPing),
-    );
+    const { records, missedCount } = batch;
+    const { hasPresent } = this.playhead;
+    if (hasPresent && missedCount >= LOAD_MISSED_COUNT) frameBudget.noteLoad();
+    const hasOnly = (fits: (event: ProbeEvent) => boolean): boolean =>
+      hasPresent && records.length > 0 && records.every(({ event }) => fits(event));
+    const nowMs = performance.now();
+    if (!hasOnly(isHeartbeat)) this.#activeMs = nowMs;
+    const isQuiet = !this.listsPings && nowMs - this.#activeMs >= QUIET_MS;
+    if (!isQuiet || (this.#isVisible && nowMs - this.#drawnMs >= QUIET_MS))
+      this.#drawSoon(hasOnly(canWait));
   }
 
   /**
@@ -360,7 +373,7 @@ export class ClusterState {
     this.#source?.watch(topics, Math.max(MIN_EVENTS_PER_SECOND_COUNT, allowedCount));
   }
 
-  /** Updates only once a second while the page is hidden, or the servers do nothing but ping. */
+  /** Updates only once a second while the page is hidden, or the servers do nothing but ping and report. */
   #drawSoon(isIdle = false): void {
     if (this.#isVisible && !isIdle) frameBudget.draw(this.#draw);
     else {

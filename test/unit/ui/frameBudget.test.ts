@@ -1,5 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { FrameBudget, Lateness } from '../../../src/ui/scheduling/frameBudget.ts';
+import type { Admin } from '../../../src/room/membership/admin.ts';
+import { holdDuringElection } from '../../../src/ui/room/holdDuringElection.ts';
 
 const IN_TIME_MS = 16;
 const LATE_MS = 100;
@@ -15,7 +17,7 @@ describe('the drawing budget', () => {
     frames(lateness, LATE_MS, 1);
     frames(lateness, IN_TIME_MS, 100);
     expect(lateness.isShort).toBe(false);
-    expect(lateness.allowance.flightStepMs).toBe(0);
+    expect(lateness.allowance).toBe(new Lateness().allowance);
   });
 
   it('shrinks with every few late frames, and never reaches zero', () => {
@@ -189,5 +191,55 @@ describe('drawings', () => {
       screen.nowMs += 1_000;
     }
     expect(screen.budget.allowance.beatMs).toBeGreaterThan(before.beatMs);
+  });
+});
+
+it('draws less and asks for fewer events only while writes are too fast to follow', () => {
+  const screen = new Screen();
+  const rates: number[] = [];
+  screen.budget.onChange(({ eventsPerSecondCount }) => rates.push(eventsPerSecondCount));
+  for (let count = 0; count < 10; count++) {
+    screen.budget.noteLoad();
+    screen.frameAfter(250);
+  }
+  expect(rates).toEqual([2_000, 0]);
+  for (const delayMs of [500, 500]) screen.frameAfter(delayMs);
+  expect(rates).toEqual([2_000, 0, 2_000]);
+});
+
+describe('after the leader is lost, drawings', () => {
+  function loseLeader() {
+    const screen = new Screen();
+    const status = { serving: true };
+    let changed = () => {};
+    const server = {
+      status: () => status,
+      onChange: (listener: () => void) => (changed = listener),
+    };
+    holdDuringElection(server as Admin, screen.budget);
+    const setServing = (serving: boolean) => {
+      status.serving = serving;
+      changed();
+    };
+    const drawing = screen.drawing(1);
+    screen.budget.draw(drawing);
+    setServing(false);
+    screen.frameAfter(100);
+    return { screen, drawing, setServing };
+  }
+
+  it('wait until the server serves again', () => {
+    const { screen, drawing, setServing } = loseLeader();
+    expect(drawing).not.toHaveBeenCalled();
+    setServing(true);
+    screen.frameAfter(60);
+    expect(drawing).toHaveBeenCalledOnce();
+  });
+
+  it('continue if the election takes more than 400 ms', () => {
+    const { screen, drawing, setServing } = loseLeader();
+    setServing(false);
+    screen.frameAfter(300);
+    expect(drawing).toHaveBeenCalledOnce();
   });
 });

@@ -7,7 +7,7 @@ import type { SimTab } from '../../../sim/rooms/tab.ts';
 import { SimPage } from './simPage.ts';
 
 /** Longer than `syncLimit` and the election after it. */
-export const SETTLE_MS = 18_000;
+const SETTLE_MS = 18_000;
 
 export class WatchedRoom {
   readonly room: SimRoom;
@@ -45,7 +45,7 @@ export class WatchedRoom {
 
   async open(sid: number, { isGuest = false, getsPast = true } = {}): Promise<SimPage> {
     this.steps.push(`open ${sid}`);
-    const browser = this.#browsers.get(sid) ?? (this.room.browsers[Number(isGuest)] as SimBrowser);
+    const browser = (this.#browsers.get(sid) ?? this.room.browsers[Number(isGuest)]) as SimBrowser;
     const tab = this.room.open(
       browser,
       { observer: sid > this.room.link.servers },
