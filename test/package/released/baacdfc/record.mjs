@@ -67,6 +67,8 @@ function recordRoomPage() {
     (name) => /\.(js|css)$/.test(name) && !/^(lab|challenge)Worker-/.test(name),
   );
   const files = new Set(['index.html', 'icon.svg', 'room-code.json', 'script-hashes.json']);
+  // Only the entry names the server's Worker.
+  files.add(`assets/${names.find((name) => name.startsWith('worker-'))}`);
   for (const file of files) {
     // The entry leads to the other pages.
     if (file === entry) continue;
