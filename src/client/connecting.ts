@@ -14,6 +14,7 @@ export async function waitForSession<Client extends ZooKeeper>(
   clock: Clock,
   limitMs: number,
   target: string,
+  explain = (): string => client.lossReason ?? 'no server answered',
 ): Promise<Client> {
   // A timer with a longer delay would fire at once.
   const limit = limitMs > MAX_INT ? null : clock.after(limitMs, () => void client.close());
@@ -25,7 +26,7 @@ export async function waitForSession<Client extends ZooKeeper>(
   } catch (error) {
     const isTimedOut = client.state === 'closed' && hasCode(error, ErrorCode.SessionExpired);
     if (!isTimedOut) throw error;
-    const meaning = `no session with ${target} within ${limitMs} ms: ${client.lossReason ?? 'no server answered'}`;
+    const meaning = `no session with ${target} within ${limitMs} ms: ${explain()}`;
     throw new KeeperError(ErrorCode.ConnectionLoss, null, meaning);
   } finally {
     limit?.cancel();

@@ -5,7 +5,7 @@ import { CreateMode, createModeFromFlags, isTTL } from '../core/wire/createModes
 import type { ACL } from '../core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../core/wire/errorCodes.ts';
 import { coerceToBigInt } from './arguments.ts';
-import { warnOfUnknownOptions } from './unknownOptions.ts';
+import { warnOfUnknownOptions, warnOnce } from './unknownOptions.ts';
 
 export interface CreateOptions {
   /** Default: a persistent node. */
@@ -39,6 +39,10 @@ const WITH_TTL: ReadonlyMap<CreateMode, CreateMode> = new Map([
 export function resolveCreateMode(path: string, options: CreateOptions): ResolvedCreateMode {
   const mode = modeOf(path, options);
   warnOfUnknownOptions('create', options, { mode: true, acl: true, ttlMs: true });
+  // A misspelt constant, such as `CreateMode.Ephemeral`, is undefined.
+  if ('mode' in options && options.mode === undefined) {
+    warnOnce(`mode is undefined, so the znode is persistent; CreateMode has ${listModes()}.`);
+  }
   const withTTL = wantsTTL(mode, options) ? WITH_TTL.get(mode) : undefined;
   if (withTTL === undefined) return { mode, ttl: null };
   return { mode: withTTL, ttl: ttlOf(path, options.ttlMs) };
@@ -60,9 +64,10 @@ function modeOf(path: string, options: unknown): CreateMode {
   if (typeof flags === 'string' && Object.hasOwn(CreateMode, flags)) {
     throw badOptions(path, `${flags} is not a valid mode as a string; use CreateMode.${flags}`);
   }
-  const names = Object.keys(CreateMode).join(', ');
-  throw badOptions(path, `${String(flags)} is not a valid mode; CreateMode has ${names}`);
+  throw badOptions(path, `${String(flags)} is not a valid mode; CreateMode has ${listModes()}`);
 }
+
+const listModes = (): string => Object.keys(CreateMode).join(', ');
 
 /** Whether a TTL was requested. `ttlMs: 0` together with an explicit non-TTL mode means no TTL. */
 const wantsTTL = (mode: CreateMode, { ttlMs, mode: given }: CreateOptions): boolean =>

@@ -13,10 +13,16 @@ export function warnOfUnknownOptions<Options extends object>(
   known: NoInfer<OptionNames<Options>>,
 ): void {
   for (const name of Object.keys(options)) {
-    if (name in known || warned.size >= MAX_WARNING_COUNT) continue;
-    const text = `Tabkeeper: ${owner} ignores the unknown option "${name}". Its options are ${Object.keys(known).join(', ')}.`;
-    // oxlint-disable-next-line no-console -- the only place that the user will see
-    if (!warned.has(text)) console.warn(text);
-    warned.add(text);
+    if (name in known) continue;
+    warnOnce(
+      `${owner} ignores the unknown option "${name}". Its options are ${Object.keys(known).join(', ')}.`,
+    );
   }
+}
+
+export function warnOnce(text: string): void {
+  if (warned.has(text) || warned.size >= MAX_WARNING_COUNT) return;
+  warned.add(text);
+  // oxlint-disable-next-line no-console -- the only place that the user will see
+  console.warn(`Tabkeeper: ${text}`);
 }

@@ -20,7 +20,8 @@ import { allocateQuorumVerifier, checkOptions, type EnsembleOptions } from './en
 import { EnsembleServers, serversByEnsemble } from './ensembleServers.ts';
 import { reachableFrom, statusOf } from './ensembleStatus.ts';
 import type { ServerStatus } from './serverStatus.ts';
-import type { WaitOptions } from './shared/waits.ts';
+import { isPlainObject } from './shared/arguments.ts';
+import { readTimeoutMsOrWarn, type WaitOptions } from './shared/waits.ts';
 
 export type { ProbeRecord, ProbeTopic, ServerRecord } from '../core/ports/probe.ts';
 export type { ServerState } from '../core/wire/serverStates.ts';
@@ -134,25 +135,30 @@ export class Ensemble {
   }
 
   /** Waits until there is a serving leader, and returns its id. */
-  async leader(): Promise<number> {
-    return this.#servers.waitForLeader();
+  async leader(options?: WaitOptions): Promise<number> {
+    return this.#servers.waitForLeader(readTimeoutMsOrWarn('leader', options));
   }
 
   /** Waits for a quorum, and returns the servers that follow the leader and can reach it, including observers. */
-  async followers(): Promise<readonly number[]> {
-    await this.waitForQuorum();
-    const leader = await this.leader();
+  async followers(options?: WaitOptions): Promise<readonly number[]> {
+    const timeoutMs = readTimeoutMsOrWarn('followers', options);
+    await this.#servers.waitForServing([], timeoutMs);
+    const leader = await this.#servers.waitForLeader(timeoutMs);
     return reachableFrom(this.#servers, leader).filter((server) => server !== leader);
   }
 
   /** {@link waitForServing} for all servers, as `tabkeeper/playwright` names it. */
-  async waitForQuorum(): Promise<void> {
-    await this.waitForServing();
+  async waitForQuorum(options?: WaitOptions): Promise<void> {
+    await this.#servers.waitForServing([], readTimeoutMsOrWarn('waitForQuorum', options));
   }
 
   /** Waits until these servers are serving under the same leader. Defaults to all running servers that can reach it. */
-  async waitForServing(...servers: readonly number[]): Promise<void> {
-    await this.#servers.waitForServing(servers);
+  async waitForServing(
+    ...args: readonly number[] | readonly [...number[], WaitOptions]
+  ): Promise<void> {
+    const options = isPlainObject(args.at(-1)) ? args.at(-1) : undefined;
+    const servers = (options === undefined ? args : args.slice(0, -1)) as readonly number[];
+    await this.#servers.waitForServing(servers, readTimeoutMsOrWarn('waitForServing', options));
   }
 
   /** The servers' events since the start or {@link clearEvents}: all, or those with this name that pass the filter. */

@@ -43,7 +43,7 @@ export class EnsembleServers {
   readonly sessions = new OpenSessions();
   readonly waiter: Waiter;
   readonly film: EnsembleFilm;
-  readonly events = new EnsembleEvents([]);
+  readonly events: EnsembleEvents;
   readonly failpoints = new ArmedFailpoints({
     apply: (server, target) => this.#setFailpoint(server, target),
     until: (wait, find) => this.waiter.until(wait, find),
@@ -61,6 +61,8 @@ export class EnsembleServers {
 
   constructor(options: EnsembleOptions, verifier: QuorumVerifier) {
     this.members = new EnsembleMembers(options, verifier);
+    const canGrow = options.settings?.reconfigEnabled === true;
+    this.events = new EnsembleEvents([], canGrow ? Infinity : this.members.nextId - 1);
     this.#options = {
       ...options,
       settings: { ...this.members.defaultSettings, ...options.settings },
@@ -93,13 +95,13 @@ export class EnsembleServers {
     return member?.clientAddress ?? config.clientAddress ?? '';
   }
 
-  waitForLeader(): Promise<number> {
-    return this.waiter.until({ what: 'a leader' }, () => findLeader(this));
+  waitForLeader(timeoutMs?: number): Promise<number> {
+    return this.waiter.until({ what: 'a leader', timeoutMs }, () => findLeader(this));
   }
 
-  async waitForServing(servers: readonly number[] = []): Promise<void> {
+  async waitForServing(servers: readonly number[] = [], timeoutMs?: number): Promise<void> {
     const wanted = servers.length > 0 ? `server ${servers.join(', ')}` : 'all servers';
-    const serving = await this.waiter.until({ what: `${wanted} to serve` }, () =>
+    const serving = await this.waiter.until({ what: `${wanted} to serve`, timeoutMs }, () =>
       findServing(this, servers),
     );
     await Promise.all(serving.map((server) => waitUntilListening(this.clientAddress(server))));

@@ -28,9 +28,10 @@ export interface ConnectToTabOptions extends TabClientOptions {
   readonly connectTimeoutMs?: number;
 }
 
-export class ZooKeeper extends Client {
-  readonly #network: TabNetwork;
+/** Shared with {@link connectToTab} without becoming a public member of the client. */
+const networks = new WeakMap<Client, TabNetwork>();
 
+export class ZooKeeper extends Client {
   /**
    * Starts connecting at once, and retries until the tab's server answers. `connected()` waits for that;
    * {@link connectToTab} adds a timeout. Throws if the window or the origin is missing.
@@ -48,7 +49,7 @@ export class ZooKeeper extends Client {
       { clock, network, random: new CryptoRandom() },
       { ...options, ...readOnlyOptions(options), addresses: [origin] },
     );
-    this.#network = network;
+    networks.set(this, network);
   }
 
   /**
@@ -59,7 +60,7 @@ export class ZooKeeper extends Client {
     try {
       await super.connected();
     } catch (error) {
-      const { refusal } = this.#network;
+      const refusal = networks.get(this)?.refusal ?? null;
       throw refusal === null ? error : new KeeperError(ErrorCode.NoAuth, null, refusal);
     }
   }
@@ -77,7 +78,15 @@ export async function connectToTab(
 ): Promise<ZooKeeper> {
   const client = new ZooKeeper(tab, options);
   const { connectTimeoutMs = DEFAULT_CONNECT_TIMEOUT_MS, origin } = options;
-  return waitForSession(client, new WorkerClock(), connectTimeoutMs, `the tab at ${origin}`);
+  const network = networks.get(client);
+  const explain = network?.describeWait.bind(network);
+  return waitForSession(
+    client,
+    new WorkerClock(),
+    connectTimeoutMs,
+    `the tab at ${origin}`,
+    explain,
+  );
 }
 
 /** Validates the arguments. `tab` is null for a detached iframe, or if the browser blocked `window.open`. */

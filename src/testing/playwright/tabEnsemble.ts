@@ -13,7 +13,7 @@ import { voterSids } from '../../room/membership/seats/seats.ts';
 import { checkOptionNames, wrongArgument } from '../shared/arguments.ts';
 import type { Failpoint, FailpointOptions } from '../shared/armedFailpoints.ts';
 import type { EnsembleEvent, EventFilter, EventName } from '../shared/ensembleEvents.ts';
-import type { WaitOptions } from '../shared/waits.ts';
+import { readTimeoutMsOrWarn, type WaitOptions } from '../shared/waits.ts';
 import { reportCalls } from './clientSteps.ts';
 import { blockWebRtc, newContextLike } from './contexts.ts';
 import { isFrozen, thaw } from './frozenTab.ts';
@@ -117,16 +117,18 @@ export class TabEnsemble extends TabFaults {
    * Waits until the tabs serve under one leader, which may be another member of the room, such as `tabkeeper join`. Servers
    * that a fault keeps from the quorum are skipped, but a fault with a duration of its own is waited out.
    */
-  async waitForQuorum(): Promise<void> {
+  async waitForQuorum(options?: WaitOptions): Promise<void> {
+    const wait = { what: 'a quorum', timeoutMs: readTimeoutMsOrWarn('waitForQuorum', options) };
     await reportStep('Wait for a quorum', () =>
-      waitForQuorum(this.#room, 'a quorum', (quorum, room) => !hasTimedOutage(room, quorum)),
+      waitForQuorum(this.#room, wait, (quorum, room) => !hasTimedOutage(room, quorum)),
     );
   }
 
   /** Waits for a leader that has a quorum, and returns its tab. Rejects if the leader is not one of these tabs. */
-  leader(): Promise<Page> {
+  leader(options?: WaitOptions): Promise<Page> {
+    const wait = { what: 'a leader', timeoutMs: readTimeoutMsOrWarn('leader', options) };
     return reportStep('Find the leader', async () => {
-      const { leader } = await waitForQuorum(this.#room, 'a leader');
+      const { leader } = await waitForQuorum(this.#room, wait);
       const tab = this.#room.find(leader);
       if (tab !== undefined) return tab;
       throw new Error(
@@ -136,9 +138,10 @@ export class TabEnsemble extends TabFaults {
   }
 
   /** The tabs that follow the leader and can reach it, including observers. Waits until there is a leader. */
-  followers(): Promise<readonly Page[]> {
+  followers(options?: WaitOptions): Promise<readonly Page[]> {
+    const wait = { what: 'a leader', timeoutMs: readTimeoutMsOrWarn('followers', options) };
     return reportStep('Find the followers', async () => {
-      const { leader, tabs } = await waitForQuorum(this.#room, 'a leader');
+      const { leader, tabs } = await waitForQuorum(this.#room, wait);
       return tabs.filter(({ sid }) => sid !== leader).map(({ sid }) => this.tab(sid));
     });
   }
@@ -219,8 +222,8 @@ export class TabEnsemble extends TabFaults {
   }
 
   /** Closes the leader's tab as a person would. Returns its sid. */
-  async closeLeader(): Promise<number> {
-    return await this.closeTab(await this.leader());
+  async closeLeader(options?: WaitOptions): Promise<number> {
+    return await this.closeTab(await this.leader(options));
   }
 
   /** Closes the server's tab as a person would. Returns its sid. */
@@ -237,7 +240,8 @@ export class TabEnsemble extends TabFaults {
    * Opens the room in a new tab and waits until it is serving. The tab takes over the seat and data of a server that
    * has left (default: any), or becomes an observer if all voters are present.
    */
-  reopen(server?: ServerRef): Promise<Page> {
+  reopen(server?: ServerRef, options?: WaitOptions): Promise<Page> {
+    const timeoutMs = readTimeoutMsOrWarn('reopen', options);
     return reportStep('Reopen a tab', async () => {
       if (server !== undefined && this.#room.find(this.id(server)) !== undefined) {
         throw new Error(`the tab of server ${this.id(server)} is open; use restart() instead`);
@@ -246,6 +250,7 @@ export class TabEnsemble extends TabFaults {
         await (server === undefined
           ? this.#room.addSeated('', this.#room.away[0])
           : this.restart(server)),
+        timeoutMs,
       );
     });
   }
@@ -389,13 +394,13 @@ export class TabEnsemble extends TabFaults {
     return isPage(server) && !roomsByOwner.has(server) ? server : this.tab(sid);
   }
 
-  async #waitUntilServing(tab: Page): Promise<Page> {
-    for await (const { tabs } of poll(this.#room)) {
+  async #waitUntilServing(tab: Page, timeoutMs?: number): Promise<Page> {
+    for await (const { tabs } of poll(this.#room, timeoutMs)) {
       if (!tabs.some(({ sid, serving }) => sid === this.id(tab) && serving)) continue;
       await waitForTransport(this.#room, this.#options.transport);
       return tab;
     }
-    throw await timeoutError(this.#room, { what: `server ${this.id(tab)} to serve` });
+    throw await timeoutError(this.#room, { what: `server ${this.id(tab)} to serve`, timeoutMs });
   }
 
   async #contextForNewServer(first: BrowserContext): Promise<BrowserContext> {

@@ -18,6 +18,7 @@ import {
 } from '../../room/membership/invites/roomLink.ts';
 import { highestSid } from '../../room/membership/seats/seats.ts';
 import { ErrorCode, hasCode, KeeperError } from '../../core/wire/errorCodes.ts';
+import { readTimeoutMsOrWarn, type WaitOptions } from '../shared/waits.ts';
 import { checkTab, checkVoterCount, PATIENCE_MS } from './tabOptions.ts';
 import { requireChromium } from './chromiumOnly.ts';
 
@@ -65,10 +66,16 @@ export async function waitInTab(tab: Page | Frame, wanted: Wanted = {}): Promise
   );
 }
 
+/** `tabs.map(serving)` passes an index and the array in place of options. The overloads without options allow that. */
+const findTimeoutMs = (owner: string, ...[options, array]: readonly unknown[]): number =>
+  readTimeoutMsOrWarn(owner, Array.isArray(array) ? {} : options) ?? PATIENCE_MS;
+
 /** Waits until the tab has taken a seat. Returns its sid. */
-export async function seated(page: Page): Promise<number> {
+export function seated(page: Page, options?: WaitOptions): Promise<number>;
+export function seated(page: Page): Promise<number>;
+export async function seated(page: Page, ...rest: readonly unknown[]): Promise<number> {
   checkTab(page);
-  await waitInTab(page);
+  await waitInTab(page, { timeoutMs: findTimeoutMs('seated', ...rest) });
   return (await status(page)).sid;
 }
 
@@ -82,16 +89,26 @@ export async function status(page: Page): Promise<AutomationStatus> {
 }
 
 /** Waits until the tab's server answers clients. */
-export async function serving(page: Page): Promise<AutomationStatus> {
+export function serving(page: Page, options?: WaitOptions): Promise<AutomationStatus>;
+export function serving(page: Page): Promise<AutomationStatus>;
+export async function serving(page: Page, ...rest: readonly unknown[]): Promise<AutomationStatus> {
   checkTab(page);
-  await waitInTab(page, { isServing: true });
+  await waitInTab(page, { isServing: true, timeoutMs: findTimeoutMs('serving', ...rest) });
   return status(page);
 }
 
 /** Waits until the tab serves under a leader other than `former`. */
-export async function servesWithout(page: Page, former: number): Promise<void> {
+export async function servesWithout(
+  page: Page,
+  former: number,
+  options?: WaitOptions,
+): Promise<void> {
   checkTab(page);
-  await waitInTab(page, { isServing: true, formerLeader: former });
+  await waitInTab(page, {
+    isServing: true,
+    formerLeader: former,
+    timeoutMs: findTimeoutMs('servesWithout', options),
+  });
 }
 
 /** Creates a znode through that tab's server. Returns its path. Rejects with a `KeeperError`, as a client does. */
@@ -151,7 +168,12 @@ function checkWanted(sid: number, name: string, names: object): void {
 }
 
 /** Waits until the tab shows that server as `presence`: `here`, `absent`, `closed`, `crashed`, `silent` or `cutOff`. */
-export async function sees(page: Page, sid: number, presence: string): Promise<void> {
+export async function sees(
+  page: Page,
+  sid: number,
+  presence: string,
+  options?: WaitOptions,
+): Promise<void> {
   checkTab(page);
   checkWanted(sid, presence, PRESENCES);
   await expect
@@ -160,13 +182,18 @@ export async function sees(page: Page, sid: number, presence: string): Promise<v
         const { members } = await readRoom(page, sid);
         return members.find((member) => member.sid === sid)?.presence ?? describeMissing(members);
       },
-      { timeout: PATIENCE_MS },
+      { timeout: findTimeoutMs('sees', options) },
     )
     .toBe(presence);
 }
 
 /** Waits until the tab's link to that server is up and of this kind: `webrtc`, `broadcast`, or `relay`. */
-export async function linked(page: Page, sid: number, via: string): Promise<void> {
+export async function linked(
+  page: Page,
+  sid: number,
+  via: string,
+  options?: WaitOptions,
+): Promise<void> {
   checkTab(page);
   checkWanted(sid, via, LINK_KINDS);
   await expect
@@ -179,7 +206,7 @@ export async function linked(page: Page, sid: number, via: string): Promise<void
         if (member.link?.state !== 'up') return null;
         return member.link.relayed === true ? 'relay' : member.link.via;
       },
-      { timeout: PATIENCE_MS },
+      { timeout: findTimeoutMs('linked', options) },
     )
     .toBe(via);
 }

@@ -8,6 +8,7 @@ import type { BrowserContext, Frame, Page } from '@playwright/test';
 import { recordFromJson } from '../../events/eventCodec.ts';
 import type { FailpointTarget } from '../../faults/failpoints.ts';
 import type { TestReport, TestSetup } from '../../platform/browser/testContract.ts';
+import { highestSid } from '../../room/membership/seats/seats.ts';
 import { ArmedFailpoints } from '../shared/armedFailpoints.ts';
 import { EnsembleEvents } from '../shared/ensembleEvents.ts';
 import type { Wait } from '../shared/waits.ts';
@@ -75,7 +76,11 @@ export class TestChannel {
     this.room = findRoomName(url) ?? '';
     this.#options = options;
     this.#timeoutError = timeoutError;
-    this.events = new EnsembleEvents(options.topics, (tab) => this.#sidsByTab.get(tab) ?? null);
+    this.events = new EnsembleEvents(
+      options.topics,
+      highestSid(options.servers),
+      (tab) => this.#sidsByTab.get(tab) ?? null,
+    );
     this.failpoints = new ArmedFailpoints({
       apply: (server, target) => this.#setFailpoint(server, target),
       until: (wait, find) => this.until(wait, find),

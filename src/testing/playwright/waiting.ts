@@ -56,14 +56,15 @@ export async function* poll(tabs: Tabs, timeoutMs = tabs.timeoutMs): AsyncGenera
 /** Waits until the tabs that can reach a leader serve under it, and `isReady` agrees. */
 export async function waitForQuorum(
   tabs: Tabs,
-  what: string,
+  goal: string | Wait,
   isReady: (quorum: Quorum, room: RoomState) => boolean = () => true,
 ): Promise<Quorum> {
-  for await (const room of poll(tabs)) {
+  const wait: Wait = typeof goal === 'string' ? { what: goal } : goal;
+  for await (const room of poll(tabs, wait.timeoutMs)) {
     const quorum = findQuorum(room);
     if (quorum !== null && isReady(quorum, room) && (await isServing(tabs, quorum))) return quorum;
   }
-  throw await timeoutError(tabs, { what });
+  throw await timeoutError(tabs, wait);
 }
 
 export async function timeoutError(tabs: Tabs, wait: Wait): Promise<Error> {

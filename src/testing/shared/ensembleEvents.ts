@@ -119,8 +119,13 @@ export class EnsembleEvents<Server = never> {
   /** Null once an event has been lost, so that no answer rests on a part of the list. */
   #list: EnsembleEvent[] | null = [];
 
-  constructor(topics: readonly ProbeTopic[], findServer: FindServer = () => null) {
-    this.#reader = new FilterReader(findServer);
+  /** `highestServer` is the highest id that a server of this ensemble can ever have. */
+  constructor(
+    topics: readonly ProbeTopic[],
+    highestServer = Infinity,
+    findServer: FindServer = () => null,
+  ) {
+    this.#reader = new FilterReader(findServer, highestServer);
     this.setTopics(topics);
   }
 

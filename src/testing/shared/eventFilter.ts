@@ -1,9 +1,10 @@
 /**
  * Checks a filter of fields against the codecs of the events, and matches events with it. A filter that no event can
- * pass is refused, because a test that expects no event would pass by accident.
+ * pass is refused or gets a warning, because a test that expects no event would pass by accident.
  */
 
 import { inspect } from 'node:util';
+import { warnOnce } from '../../client/unknownOptions.ts';
 import type { ProbeTopic } from '../../core/ports/probe.ts';
 import {
   epochField,
@@ -21,6 +22,7 @@ import { SaslStep } from '../../core/wire/quorumAuthPackets.ts';
 import { PacketType, packetTypeName } from '../../core/wire/quorumPackets.ts';
 import { listEventTypes } from '../../events/eventCodec.ts';
 import { ArgumentError, isPlainObject, wrongArgument } from './arguments.ts';
+import { explainImpossibleValue } from './impossibleValues.ts';
 
 type Row = readonly (readonly [name: string, codec: FieldParts])[];
 
@@ -51,8 +53,10 @@ export function listEventFields(topics: readonly ProbeTopic[]): ReadonlyMap<stri
 
 export class FilterReader {
   readonly #findServer: FindServer;
+  readonly #highestServer: number;
 
-  constructor(findServer: FindServer) {
+  constructor(findServer: FindServer, highestServer: number) {
+    this.#highestServer = highestServer;
     this.#findServer = findServer;
   }
 
@@ -80,7 +84,16 @@ export class FilterReader {
       }
       const objects = own.map(withoutAbsence).filter(({ rows }) => rows !== undefined);
       if (!isPlainObject(value) || objects.length === 0) {
-        return [[[name], this.#readValue(name, value, own)] as const];
+        const wanted = this.#readValue(name, value, own);
+        const reason = explainImpossibleValue(
+          name,
+          wanted,
+          own.map(withoutAbsence),
+          this.#highestServer,
+        );
+        if (reason !== null)
+          warnOnce(`no event can match ${name}: ${formatValue(wanted)} (${reason}).`);
+        return [[[name], wanted] as const];
       }
       const inner = this.#readFields(value, objects, name);
       return inner.map(([path, wanted]): Condition => [[name, ...path], wanted]);
@@ -190,7 +203,7 @@ const canBeAbsent = ({ present, absent }: FieldParts, value: unknown): boolean =
 const splitList = (text: string): readonly string[] =>
   text.startsWith('/') ? text.split(/,(?=\/)/) : (text.match(/[^,]+/g) ?? []);
 
-/** A number above 2^53 has lost digits, so it is none. An observer's empty vote has `Long.MIN_VALUE`, which is exact. */
+/** Rejects numbers above 2^53, which have lost precision. An observer's empty vote has `Long.MIN_VALUE`, which is exact. */
 function toInteger(value: unknown): bigint | undefined {
   if (typeof value === 'bigint') return value;
   if (typeof value === 'number')

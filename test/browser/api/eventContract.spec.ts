@@ -1,7 +1,14 @@
 /** Runs the contract of events and failpoints against `TabEnsemble`. The unit tests run it in Node and over HTTP. */
 
 import { expect } from '@playwright/test';
-import { test } from '../../../src/testing/playwright/fixtures.ts';
+import {
+  linked,
+  seated,
+  sees,
+  servesWithout,
+  serving,
+  test,
+} from '../../../src/testing/playwright/fixtures.ts';
 import { CASES, TOPICS } from '../../unit/testing/contract/cases.ts';
 
 test.use({ tabkeeperApp: 'dist/app' });
@@ -39,5 +46,28 @@ test('a server’s status includes the write that it has just acknowledged', asy
       const { mzxid } = await zk.setData('/', 'x');
       expect(BigInt((await ensemble.status(server)).zxid)).toBeGreaterThanOrEqual(mzxid);
     }
+  }
+});
+
+test('every wait takes a timeout', async ({ openEnsemble, page }) => {
+  const ensemble = await openEnsemble({ shared: true, autoHeal: false, ui: false, topics: TOPICS });
+  // The index that `map` passes must not become a timeout.
+  await Promise.all(ensemble.tabs.map(serving));
+  for (const server of [1, 2]) await ensemble.kill(server);
+  await ensemble.closeTab(3);
+  const [tab, briefly] = [ensemble.tab(1), { timeout: 123 }];
+  for (const wait of [
+    () => ensemble.leader(briefly),
+    () => ensemble.followers(briefly),
+    () => ensemble.waitForQuorum(briefly),
+    () => ensemble.closeLeader(briefly),
+    () => ensemble.reopen(3, briefly),
+    () => seated(page, briefly),
+    () => serving(tab, briefly),
+    () => servesWithout(tab, 3, briefly),
+    () => sees(tab, 4, 'here', briefly),
+    () => linked(tab, 2, 'relay', briefly),
+  ]) {
+    await expect(wait()).rejects.toThrow(/123 ?ms/);
   }
 });

@@ -34,12 +34,17 @@ const RETRY_INTERVAL_MS = 250;
 /** The tab's window: an iframe's `contentWindow`, the result of `window.open`, `window.opener` or `window.parent`. */
 export type TabWindow = Pick<Window, 'postMessage'>;
 
+/** The last answer that the tab has given to any connect request. */
+type TabAnswer =
+  | { readonly kind: 'none' | 'asking' | 'accepted' }
+  | { readonly kind: 'busy' | 'refused'; readonly reason: string };
+
 export class TabNetwork implements Network {
   readonly #tab: TabWindow;
   readonly #origin: string;
   readonly #clock: Pick<Clock, 'after'>;
   readonly #refused: () => void;
-  #refusal: string | null = null;
+  #answer: TabAnswer = { kind: 'none' };
   #nextConnection = 1;
 
   /** Only a page of `origin` receives the connect requests. `refused` is called if the tab refuses permanently. */
@@ -52,7 +57,22 @@ export class TabNetwork implements Network {
 
   /** Why the tab refused permanently, or null. */
   get refusal(): string | null {
-    return this.#refusal;
+    return this.#answer.kind === 'refused' ? this.#answer.reason : null;
+  }
+
+  /** What a client without a session is waiting for, and what to check. */
+  describeWait(): string {
+    switch (this.#answer.kind) {
+      case 'none':
+        return "the tab did not answer. Check that it has loaded a room's link, that origin is the tab's origin, and that its room server allows this page (--embed, or tabkeeperEmbedders in Playwright)";
+      case 'asking':
+        return 'the tab asked its user to allow this page, and got no answer. In a test, click the button with the test id guest-allow';
+      case 'accepted':
+        return 'the tab accepted this page, but its server did not open a session. Check that the server is running and the room has a quorum';
+      case 'busy':
+      case 'refused':
+        return this.#answer.reason;
+    }
   }
 
   listen(
@@ -71,11 +91,14 @@ export class TabNetwork implements Network {
       const message: GuestConnectRequest = { tabkeeper: 'connect', version: GUEST_VERSION };
       this.#tab.postMessage(message, this.#origin, [port]);
     };
-    const refused = (reason: string): void => {
-      this.#refusal = reason;
-      this.#refused();
+    const report = (answer: TabAnswer): void => {
+      if (this.refusal !== null) return;
+      // Every retry is acknowledged first, but a tab that has accepted this page does not ask its user again.
+      if (answer.kind === 'asking' && this.#answer.kind === 'accepted') return;
+      this.#answer = answer;
+      if (answer.kind === 'refused') this.#refused();
     };
-    socket.attach(new Dial(socket.pipeHandler, this.#clock, postRequest, refused));
+    socket.attach(new Dial(socket.pipeHandler, this.#clock, postRequest, report));
     return socket;
   }
 }
@@ -84,7 +107,7 @@ class Dial implements Pipe {
   readonly #handler: PipeHandler;
   readonly #clock: Pick<Clock, 'after'>;
   readonly #postRequest: (port: MessagePort) => void;
-  readonly #refused: (reason: string) => void;
+  readonly #report: (answer: TabAnswer) => void;
   #stage: 'requesting' | 'heard' | 'open' | 'ended' = 'requesting';
   #port: MessagePort | null = null;
   #timer: Timer | null = null;
@@ -95,12 +118,12 @@ class Dial implements Pipe {
     handler: PipeHandler,
     clock: Pick<Clock, 'after'>,
     postRequest: (port: MessagePort) => void,
-    refused: (reason: string) => void,
+    report: (answer: TabAnswer) => void,
   ) {
     this.#handler = handler;
     this.#clock = clock;
     this.#postRequest = postRequest;
-    this.#refused = refused;
+    this.#report = report;
     this.#sendRequest();
   }
 
@@ -139,17 +162,20 @@ class Dial implements Pipe {
       case HANDSHAKE_ACK:
         this.#timer?.cancel();
         this.#stage = 'heard';
+        this.#report({ kind: 'asking' });
         this.#port?.postMessage(HANDSHAKE_CONFIRM);
         return;
       case HANDSHAKE_ACCEPT:
         this.#stage = 'open';
+        this.#report({ kind: 'accepted' });
         for (const message of this.#early.splice(0)) this.send(message);
         return;
       case HANDSHAKE_REFUSE:
         this.#lost(reason);
-        this.#refused(reason);
+        this.#report({ kind: 'refused', reason });
         return;
       case HANDSHAKE_BUSY:
+        this.#report({ kind: 'busy', reason });
         this.#lost(reason);
         return;
       default:

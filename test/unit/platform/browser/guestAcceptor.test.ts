@@ -10,6 +10,7 @@ import {
   GUEST_VERSION,
   HANDSHAKE_ACK,
   HANDSHAKE_ACCEPT,
+  HANDSHAKE_BUSY,
 } from '../../../../src/platform/browser/guest/handshake.ts';
 import type { Pipe, PipeHandler, PipeMessage } from '../../../../src/room/transport/pipe.ts';
 import { PipeNetwork } from '../../../../src/room/transport/pipeNetwork.ts';
@@ -162,6 +163,28 @@ describe('the client in a page', () => {
     }, WITHIN);
     tab.questions[0]?.answer(false);
     await refused;
+  });
+
+  it.each([
+    [[], 'the tab did not answer'],
+    [[HANDSHAKE_ACK], 'the tab asked its user to allow this page'],
+    [[HANDSHAKE_ACK, HANDSHAKE_ACCEPT], 'its server did not open a session'],
+    [[HANDSHAKE_ACK, `${HANDSHAKE_BUSY}too many guests`], 'too many guests'],
+  ])('says what it was waiting for after the answers %j', async (answers, reason) => {
+    const postMessage = (
+      _data: unknown,
+      _origin: unknown,
+      [port]: readonly MessagePort[],
+    ): void => {
+      for (const answer of answers) port?.postMessage(answer);
+    };
+    const scripted = { postMessage } as Pick<Window, 'postMessage'>;
+    await expect(
+      connectToTab(scripted, { ...options, connectTimeoutMs: 600 }),
+    ).rejects.toMatchObject({
+      code: ErrorCode.ConnectionLoss,
+      message: expect.stringContaining(reason),
+    });
   });
 
   it('names the missing argument', async () => {

@@ -1,0 +1,93 @@
+/** A plausible mistake in a test gets a warning, and the call behaves as it did in earlier releases. */
+
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { Ensemble, type EnsembleOptions } from '../../../src/testing/ensemble.ts';
+
+let warnings: string[];
+beforeEach(() => {
+  warnings = [];
+  vi.spyOn(console, 'warn').mockImplementation((text: string) => void warnings.push(text));
+});
+afterEach(() => void vi.restoreAllMocks());
+
+async function start(options: EnsembleOptions = {}): Promise<Ensemble> {
+  const ensemble = await Ensemble.start({
+    servers: 3,
+    topics: ['txn', 'request', 'packet'],
+    ...options,
+  });
+  onTestFinished(() => ensemble.close());
+  return ensemble;
+}
+
+test('an undefined mode warns once, and a missing mode does not', async () => {
+  const zk = await (await start({ servers: 1 })).connect();
+  await zk.create('/plain', '', {});
+  expect(warnings).toEqual([]);
+  for (const path of ['/a', '/b']) {
+    const { stat } = await zk.create2(path, '', { mode: undefined } as never);
+    expect(stat.ephemeralOwner).toBe(0n);
+  }
+  expect(warnings).toEqual([expect.stringMatching(/mode is undefined.*EPHEMERAL/)]);
+});
+
+test('every wait takes a timeout', async () => {
+  const ensemble = await start();
+  for (const server of [1, 2]) await ensemble.kill(server);
+  for (const wait of ['leader', 'followers', 'waitForQuorum', 'waitForServing'] as const) {
+    await expect(ensemble[wait]({ timeout: 5 })).rejects.toThrow('timed out after 5 ms');
+  }
+  await expect(ensemble.waitForServing(3, { timeout: 5 })).rejects.toThrow(
+    'after 5 ms while waiting for server 3 to serve',
+  );
+});
+
+test('a wait warns about a timeout that it cannot use', async () => {
+  const ensemble = await start();
+  for (const options of [{ timeoutMs: 5 }, 5, { timeout: '5s' }]) {
+    expect(ensemble.servers).toContain(await ensemble.leader(options as never));
+    expect(warnings.splice(0)).toEqual([expect.stringMatching(/leader ignores .*timeout/)]);
+  }
+});
+
+test('a filter warns about a value that no event can have, and matches nothing', async () => {
+  const ensemble = await start();
+  await (await ensemble.connect()).create('/jobs');
+  for (const [name, filter, text] of [
+    ['txn.proposed', { paths: ['jobs'] }, "paths: ['jobs']"],
+    ['txn.applied', { path: '/jobs/' }, "path: '/jobs/'"],
+    ['peer.state', { server: 0 }, 'start at 1'],
+    ['peer.state', { 'cause.vote.leader': '4' }, 'above 3'],
+    ['zab.established', { epoch: 0x100000001 }, 'upper 32 bits'],
+    ['zab.established', { supporters: [3, 2] }, 'ascending'],
+    ['zab.pingCheck', { synced: [2, 2] }, 'only once'],
+    ['zab.syncChosen', { proposalCount: -1 }, 'never negative'],
+    ['request.replied', { errorCode: 101 }, 'no such code'],
+  ] as const) {
+    expect(ensemble.events(name, filter as never)).toEqual([]);
+    expect(warnings.splice(0)).toEqual([expect.stringContaining(text)]);
+  }
+});
+
+test.each([{ servers: 1 }, { servers: 3, observers: 1 }])(
+  'no value of a real event gets a warning: %o',
+  async (options) => {
+    const ensemble = await start(options);
+    const zk = await ensemble.connect();
+    await zk.exists('/a', true);
+    await zk.create('/a', '', { mode: 1 });
+    await expect(zk.create('/a')).rejects.toThrow('NodeExists');
+    await zk.close();
+    await ensemble.restart(await ensemble.leader());
+    await ensemble.waitForQuorum();
+    for (const event of ensemble.events())
+      expect(ensemble.events(event.name, event)).toContain(event);
+    expect(warnings).toEqual([]);
+  },
+);
+
+test('a filter can name a server that may be added later', async () => {
+  const ensemble = await start({ settings: { reconfigEnabled: true } });
+  expect(ensemble.events('peer.state', { server: 5 })).toEqual([]);
+  expect(warnings).toEqual([]);
+});
