@@ -1,7 +1,12 @@
 import { expect, test } from 'tabkeeper/playwright';
 
 test('data survives a restart of every server', async ({ openEnsemble }) => {
-  const ensemble = await openEnsemble({ servers: 3, separateContexts: true, autoHeal: false });
+  const ensemble = await openEnsemble({
+    servers: 3,
+    separateContexts: true,
+    autoHeal: false,
+    ui: false,
+  });
   const zk = await ensemble.connect();
   await zk.create('/config', 'v1');
 
