@@ -29,7 +29,7 @@ test.each(PAGES)('%s names functions and types with the files that define them',
 });
 
 /** All source text that could read a setting. */
-const sources = ['src', 'scripts', 'test']
+const sources = ['src', 'scripts', 'test', 'docs/examples']
   .flatMap((folder) =>
     readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)),
   )

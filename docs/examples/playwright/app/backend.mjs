@@ -18,9 +18,11 @@ async function handle({ method, url }) {
   return [200, 'saved'];
 }
 
-const server = createServer(async (request, response) => {
-  const [status, text] = await handle(request).catch((error) => [500, error.message]);
-  response.writeHead(status).end(text);
+const server = createServer((request, response) => {
+  handle(request).then(
+    ([status, text]) => response.writeHead(status).end(text),
+    (error) => response.writeHead(500).end(error.message),
+  );
 });
 server.listen(0, '127.0.0.1', () => console.log(`http://127.0.0.1:${server.address().port}`));
 
