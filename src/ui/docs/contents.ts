@@ -1,7 +1,10 @@
 /** The manual's table of contents, and the addresses of its pages. */
 
 export const SECTIONS = [
-  { title: 'Start here', pages: ['guide', 'sharing', 'demo', 'troubleshooting', 'upgrading'] },
+  {
+    title: 'Start here',
+    pages: ['guide', 'concepts', 'sharing', 'demo', 'troubleshooting', 'upgrading'],
+  },
   { title: 'Learn and teach', pages: ['lab', 'teaching', 'lessons', 'challenges'] },
   { title: 'Test your code', pages: ['testing-with-tabkeeper', 'simulate', 'faults', 'recipes'] },
   {

@@ -20,6 +20,14 @@ const MAX_HIT_COUNT = 20;
 const EXCERPT_WORDS = { before: 8, after: 22 };
 /** In shorter words, one wrong letter usually gives another word. */
 const MIN_FUZZY_LENGTH = 6;
+/** A hit must contain every word of the query, so the filler words of a question would hide its answer. */
+const STOP_WORDS: ReadonlySet<string> = new Set(
+  'a an and are can do does for how i in is it mean my of on or s the to what when where which why with'.split(
+    ' ',
+  ),
+);
+/** Ranks a term's definition above the many sections that use the term. */
+const DEFINITION_BOOST = 4;
 
 function splitIntoSections(page: string, pageTitle: string, html: string): readonly Section[] {
   let section: Section = { href: `#docs/${page}`, pageTitle, heading: '', text: '' };
@@ -54,6 +62,12 @@ function findExcerpt(text: string, terms: readonly string[]): SearchHit['excerpt
 /** MiniSearch's default would keep `key=value` and `<id>` as they are. */
 const tokenize = (text: string): string[] => text.match(/[\p{L}\p{N}]+/gu) ?? [];
 
+/** A query of only stop words is kept, because it may be the start of a word: `is` for `isro`. */
+function dropStopWords(query: string): string {
+  const words = tokenize(query.toLowerCase()).filter((word) => !STOP_WORDS.has(word));
+  return words.length === 0 ? query : words.join(' ');
+}
+
 export async function loadSearch(): Promise<(query: string) => readonly SearchHit[]> {
   const pages = await Promise.all(
     Array.from(PAGES, async ([name, { title, load }]) =>
@@ -67,6 +81,7 @@ export async function loadSearch(): Promise<(query: string) => readonly SearchHi
     tokenize,
     searchOptions: {
       boost: { pageTitle: 2, heading: 3 },
+      boostDocument: (id, term) => (id === `#docs/concepts#${term}` ? DEFINITION_BOOST : 1),
       combineWith: 'AND',
       prefix: true,
       fuzzy: (term) => (term.length >= MIN_FUZZY_LENGTH ? 1 : false),
@@ -75,7 +90,7 @@ export async function loadSearch(): Promise<(query: string) => readonly SearchHi
   index.addAll([...sections.values()]);
   return (query) =>
     index
-      .search(query)
+      .search(dropStopWords(query))
       .slice(0, MAX_HIT_COUNT)
       .flatMap(({ id, terms }) => {
         const section = sections.get(String(id));

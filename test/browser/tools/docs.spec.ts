@@ -41,3 +41,20 @@ test('a query without a match is shown as text, and Escape returns to the page',
   await page.keyboard.press('Escape');
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('The lab');
 });
+
+test('a question about a term finds its definition first', async ({ page, appUrl }) => {
+  await page.goto(`${appUrl}docs`);
+  const first = page.getByRole('region', { name: 'Search results' }).getByRole('link').first();
+  for (const [query, heading] of [
+    ['what is a znode', 'znode'],
+    ['What’s a session?', 'session'],
+    ['what is a watch', 'watch'],
+    ['quorum', 'quorum'],
+    ['what does the leader do', 'leader'],
+    ['what is an epoch', 'epoch'],
+    ['what does zxid mean', 'zxid'],
+  ] as const) {
+    await page.getByRole('searchbox').fill(query);
+    await expect(first).toHaveAttribute('href', `#docs/concepts#${heading}`);
+  }
+});
