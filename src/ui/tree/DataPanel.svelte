@@ -108,7 +108,9 @@
   const treePercent = $derived.by(() => {
     const isEmptyRoot = tree.znode?.path === '/' && tree.znode.stat.dataLength === 0;
     const size = hasShownLongValue || isExpanded ? 'long' : isEmptyRoot ? 'emptyRoot' : 'short';
-    return Math.max(MIN_TREE_PERCENT, 100 - (100 * EDITOR_REM[size] * pageSize.rem) / heightPixels);
+    // The panel has no height until it is shown. Without an estimate, the editor would then jump across it.
+    const pixels = heightPixels || innerHeight * (pageSize.isNarrow ? 1 / 3 : 2 / 3);
+    return Math.max(MIN_TREE_PERCENT, 100 - (100 * EDITOR_REM[size] * pageSize.rem) / pixels);
   });
 
   function open(name: DialogName): void {
