@@ -354,7 +354,14 @@ const describeMissing = (sids: readonly number[]): readonly string[] =>
     ? []
     : [`Some events of ${serverList(sids)} were not recorded here, so steps are missing.`];
 
-function shorten(steps: readonly ReplayStep[]): readonly ReplayStep[] {
+function shorten(all: readonly ReplayStep[]): readonly ReplayStep[] {
+  let steps = all;
+  // Servers that start one by one repeat these steps, which would crowd out those that occur only once.
+  for (const repeated of ['noQuorum', 'load']) {
+    if (steps.length <= MAX_STEP_COUNT) break;
+    const kept = [steps.find(({ kind }) => kind === repeated), steps.at(-1)];
+    steps = steps.filter((step) => step.kind !== repeated || kept.includes(step));
+  }
   const count = steps.length - MAX_STEP_COUNT + 1;
   const last = steps[OPENING_STEP_COUNT + count - 1];
   if (count <= 1 || last === undefined) return steps;

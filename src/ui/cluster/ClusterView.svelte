@@ -239,7 +239,7 @@
         >
           {describeCarriers(cluster)}
         </span>{/if}
-      <span data-testid="drawn">{note}</span>
+      <span class={{ usual: countText === '' }} data-testid="drawn">{note}</span>
     </span>
     <Legend canInjectFaults={controls !== null} {isLive} />
   </div>
@@ -340,9 +340,17 @@
   .count {
     display: grid;
     line-height: 1.3;
-    max-width: max(50%, min(12.5rem, 100% - 9.5rem), 100% - 16rem);
+    max-width: max(50%, 100% - 16rem);
     font-size: var(--text-xs);
     font-variant-numeric: tabular-nums;
     text-align: end;
+  }
+
+  /* A phone has room for one note. The legend also says that messages are slowed down. */
+  @container (width < 29rem) {
+    span + .usual,
+    .count > span:has(+ :not(.usual)) {
+      display: none;
+    }
   }
 </style>

@@ -112,7 +112,7 @@ export function placeLinkTags<Link extends TaggedLink>(
 const CARRIERS = {
   webrtc: 'WebRTC data channels',
   broadcast: 'a BroadcastChannel',
-  relay: 'the room server’s relay',
+  relay: 'the relay',
 };
 
 /** Says what carries the links of a room. */

@@ -67,7 +67,11 @@ describe('in real tabs', () => {
   });
 
   it('a machine that is ten times slower gives the same steps', () => {
-    const records = film.records.map((record) => ({ ...record, timeMs: 10 * record.timeMs }));
+    const records = film.records.map((record) => ({
+      ...record,
+      timeMs: 10 * record.timeMs,
+      wallTimeMs: 10 * record.wallTimeMs,
+    }));
     expect(texts(election(deliver({ ...film, records }), 1))).toEqual(texts(election(tabs, 1)));
   });
 
@@ -242,6 +246,14 @@ describe('the start-up', () => {
     const replay = election(run(['@300 crash 3', '@900 crash 2', '@2000 start 3']));
     expect(stepOf(replay, 'vote')?.servers.map(({ round }) => round)).toEqual([3n, null, 1n]);
     expect(stepOf(replay, 'epoch')?.evidence).toMatchObject({ rows: [['2', '1', '2 + 1 = 3']] });
+  });
+
+  it('leaves out repeated steps first when many servers start one by one', () => {
+    const starts = [1, 2, 3, 4, 5].map((sid) => `@${sid * 3_000} start ${sid}`);
+    const lines = ['@300 crash 1 2 3 4 5 6 7', '@400 partition 1 | 2 3 4 5 6 7', ...starts];
+    const replay = election(playRun(lines, { voterCount: 7, untilMs: 17_000 }));
+    expect(kinds(replay)).toMatch(/^load .*(kept|dropped) .*serving/);
+    expect(kinds(replay)).not.toContain('gap');
   });
 
   it('says why DIFF was chosen, and shows a missed session', () => {

@@ -124,6 +124,6 @@ it('names only what carries a working link', () => {
   };
   expect(after(2, 'broadcast')).toBe('Carried by a BroadcastChannel');
   expect(after(2, 'webrtc')).toBe('Carried by WebRTC data channels');
-  expect(after(3, null)).toBe('Carried by WebRTC data channels and the room server’s relay');
-  expect(after(2, 'webrtc', 'down')).toBe('Carried by the room server’s relay');
+  expect(after(3, null)).toBe('Carried by WebRTC data channels and the relay');
+  expect(after(2, 'webrtc', 'down')).toBe('Carried by the relay');
 });
