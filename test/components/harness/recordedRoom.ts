@@ -5,6 +5,7 @@
 
 import { commands } from 'vitest/browser';
 import type { CachedTree } from '../../../src/client/recipes/cache.ts';
+import type { ActiveFault } from '../../../src/core/ports/command.ts';
 import { readFilm } from '../../../src/events/film/film.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 import { type DemoSnapshot, readSnapshot } from '../../../src/room/demo/snapshot.ts';
@@ -18,6 +19,15 @@ interface Moment {
   readonly members: readonly Member[];
   readonly faults: readonly RoomFault[];
   readonly snapshot: DemoSnapshot | null;
+}
+
+/** The visit has only partitions, crashes and a cut-off client. */
+function toActive({ server, part }: RoomFault): ActiveFault {
+  const [kind, subject = ''] = part.split(' ');
+  if (kind === 'from') return { server, kind: 'partition', from: Number(subject) };
+  return kind === 'session'
+    ? { server, kind: 'cutOff', client: subject }
+    : { server, kind: 'process', state: 'crashed' };
 }
 
 export function readMoment(name: MomentName): Moment {
@@ -36,8 +46,9 @@ export function readMoment(name: MomentName): Moment {
       disk: member.presence === 'absent' ? 'none' : 'here',
       serving: member.state === 'LEADING' || member.state === 'FOLLOWING',
       clientCount: 0,
+      link: null,
     })) as Member[],
-    faults: faults as RoomFault[],
+    faults: (faults as RoomFault[]).map((fault) => ({ ...fault, active: toActive(fault) })),
     snapshot: readSnapshot(new Map(tree) as unknown as CachedTree),
   };
 }
