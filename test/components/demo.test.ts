@@ -1,21 +1,23 @@
 /** The demo's panel and a phone's page, on simulated servers. */
 
-import { describePresent } from '../../src/ui/room/roomPresent.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
 import { Op, type ZooKeeper } from '../../src/client/zooKeeper.ts';
 import { CreateMode } from '../../src/core/wire/createModes.ts';
+import { applyFault } from '../../src/faults/faultState.ts';
 import { createDemo } from '../../src/room/demo/director.ts';
 import type { WorkerStatus } from '../../src/room/demo/snapshot.ts';
 import type { Member } from '../../src/room/membership/admin.ts';
 import AudiencePage from '../../src/ui/audience/AudiencePage.svelte';
 import type { AudienceState } from '../../src/ui/audience/audienceState.svelte.ts';
+import { showFaults } from '../../src/ui/cluster/faults.ts';
 import type { DemoLoader } from '../../src/ui/demo/demoLoader.svelte.ts';
 import { type DemoRoom, DemoState } from '../../src/ui/demo/demoState.svelte.ts';
 import DemoTab from '../../src/ui/demo/DemoTab.svelte';
 import * as views from '../../src/ui/demo/demoViews.ts';
 import { openAcknowledgementStore } from '../../src/ui/demo/acknowledgementStore.ts';
 import { HEAL } from '../../src/ui/demo/suggestions.ts';
+import { describePresent } from '../../src/ui/room/roomPresent.ts';
 import { FakeStage } from './harness/fakeStage.ts';
 import { show } from './harness/shown.svelte.ts';
 import { liveServer, worldOf } from './harness/simulated.ts';
@@ -43,8 +45,8 @@ function showTab(demo: Partial<DemoLoader>, isServing = true): void {
   show(DemoTab, { ...props, demo: { error: null, ...demo } as DemoLoader });
 }
 
-/** Server 1 leads, server 3 is absent, and Alice runs beside server 1. */
-async function openPanel(alice: Partial<WorkerStatus> = {}, right = 'control') {
+/** Server 1 leads, server 3 is absent, and Alice runs beside server 1. With `cutOff`, server 3 leads the others without that one. */
+async function openPanel(alice: Partial<WorkerStatus> = {}, right = 'control', cutOff?: 1 | 2) {
   const live = await liveServer();
   await createDemo(live.client());
   const status = { home: 1, server: 1, colour: 'purple', allowsMicrophone: true };
@@ -53,7 +55,20 @@ async function openPanel(alice: Partial<WorkerStatus> = {}, right = 'control') {
     { sid: 1, presence: 'here', state: 'LEADING', serving: true, epoch: 1n, isSelf: true },
     { sid: 2, presence: 'here', state: 'FOLLOWING', serving: true, epoch: 1n },
     { sid: 3, presence: 'absent', state: null, serving: false, epoch: null },
-  ].map((member) => ({ kind: 'participant', ...member })) as unknown as Member[];
+  ].map((member) => ({ kind: 'participant', link: null, ...member })) as unknown as Member[];
+  const healthy = { servers: [1, 2, 3], active: [] };
+  const { active } = cutOff
+    ? applyFault(healthy, { verb: 'partition', groups: [[cutOff]] })
+    : healthy;
+  if (cutOff) {
+    Object.assign(members[0] as Member, { state: 'FOLLOWING' });
+    Object.assign(members[2] as Member, {
+      presence: 'here',
+      state: 'LEADING',
+      serving: true,
+      epoch: 1n,
+    });
+  }
   const clients = { clientWorld: worldOf(live) };
   const fault = vi.fn<(line: string) => Promise<string | null>>(() => Promise.resolve(null));
   const server = {
@@ -66,8 +81,8 @@ async function openPanel(alice: Partial<WorkerStatus> = {}, right = 'control') {
   };
   const room = {
     server,
-    present: describePresent(members, []),
-    faults: [],
+    present: describePresent(members, active),
+    faults: showFaults(active),
     viewersCannotEdit: true,
   };
   const state = new DemoState(room as unknown as DemoRoom, new FakeStage(3).cluster);
@@ -86,6 +101,24 @@ test('workers whose tabs were reloaded or are not back are shown as expiring', a
     .toHaveTextContent(/Alice.*running out.*Carol.*running out.*Bob.*watches Carol/);
   await expect.element(page.getByTestId('demo-online')).toHaveTextContent('3 online, 2 expiring');
   expect(state.story).toMatchObject({ detail: 'Bob gets it when that session expires.' });
+});
+
+test('a tab that is cut off shows no present holder, and suggests only Heal', async () => {
+  const { state } = await openPanel({}, 'control', 1);
+  await expect.element(page.getByTestId('demo-queue')).toHaveTextContent('last known holder');
+  expect(state.marks).toMatchObject([{ label: 'Alice', hasLock: false, status: 'last known' }]);
+  expect([state.story, state.suggestion]).toEqual([null, HEAL]);
+});
+
+test('while a partition cuts the holder off, the headline says what the others wait for', async () => {
+  const { live, state, status } = await openPanel({ home: 2, server: 2 }, 'control', 2);
+  await enter(live.client(), 'Bob', 'lock', status);
+  await expect
+    .poll(() => state.story)
+    .toEqual({
+      title: 'Alice is cut off, but still holds the lock.',
+      detail: 'Bob gets it when that session expires.',
+    });
 });
 
 test('a worker stays in the picture while the headline reports its expiry', async () => {

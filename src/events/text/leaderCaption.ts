@@ -85,7 +85,7 @@ export function leaderCaption(situation: Leading, moment: Moment, isPaused: bool
   );
   const detail =
     isRoom && late !== undefined
-      ? `${followersText(followers, moment)} Server ${late.sid} came later, and a higher id does not replace a working leader.`
+      ? `Server ${late.sid} came later, and ids count only in an election.`
       : followersText(followers, moment);
   return { title, detail, claims: [...claims, detail], ...explanation };
 }

@@ -179,7 +179,9 @@ test('the headline says why a higher id that joins later does not lead', async (
   const room = new WatchedRoom(1);
   for (const sid of [1, 2, 3]) await room.open(sid);
   for (const page of room.pages.values())
-    expect(page.read().headline).toContain('a higher id does not replace a working leader');
+    expect(page.read().headline).toContain(
+      'Server 3 came later, and ids count only in an election',
+    );
 });
 
 test('a reloaded tab shows which writes another server got in a snapshot', async () => {
