@@ -290,7 +290,7 @@ export class ClientCnxn {
     this.#options.readOnlyMode?.connected(isReadOnly);
     this.#link = { kind: 'connected', connection };
     this.#writable = true;
-    this.#options.hosts.connected();
+    this.#options.hosts.connected(this.#options.isBesideServer);
     this.#heartbeat.start((response.timeOut * 2) / 3);
     this.#primeConnection();
     this.#isReadOnly = isReadOnly;

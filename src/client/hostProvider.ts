@@ -20,6 +20,7 @@ export class HostProvider {
   readonly #maxPauseMs: number;
   #triedCount = 0;
   #everConnected = false;
+  #isPrompt = false;
 
   /** Throws if `addresses` is empty. */
   constructor(addresses: readonly Address[], random: Random, maxPauseMs: number) {
@@ -42,7 +43,9 @@ export class HostProvider {
     const firstRound = !this.#everConnected && this.#triedCount < this.#addresses.length;
     const address = this.#addresses[this.#triedCount % this.#addresses.length] ?? '';
     this.#triedCount++;
-    return { address, pauseMs: firstRound ? 0 : this.#pauseMs() };
+    const pauseMs = firstRound ? 0 : this.#isPrompt ? MIN_RECONNECT_PAUSE_MS : this.#pauseMs();
+    this.#isPrompt = false;
+    return { address, pauseMs };
   }
 
   get addresses(): readonly Address[] {
@@ -60,8 +63,12 @@ export class HostProvider {
     this.#triedCount = nextIndex;
   }
 
-  /** Records that a session was established, so that all later attempts are delayed. */
-  connected(): void {
+  /**
+   * Records that a session was established, so that all later attempts are delayed. `isPrompt` leaves the jitter out of the
+   * first of them: a tab's own server has few clients, and its election is often shorter than the pause.
+   */
+  connected(isPrompt = false): void {
+    this.#isPrompt = isPrompt;
     this.#everConnected = true;
   }
 

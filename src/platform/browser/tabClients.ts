@@ -12,8 +12,8 @@ import { openClient } from './openClient.ts';
  * This is within ZooKeeper's limits for a tick of 2 s. A hidden tab still pings, since its timers run in the Worker.
  */
 const SESSION_TIMEOUT_MS = 10_000;
-/** Shorter than an election, so that the next attempt is already waiting when the server serves again. */
-const RECONNECT_PAUSE_MS = 40;
+/** The pause can be short, because a failed attempt to reach the page's own server is cheap. */
+const RECONNECT_PAUSE_MS = 100;
 
 export interface TabClientsHost extends Pick<
   Admin,
