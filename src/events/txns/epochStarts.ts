@@ -12,9 +12,8 @@ const MAX_EPOCH_COUNT = 256;
 export class EpochStarts {
   readonly #lastBefore = new Map<Epoch, Zxid>();
 
-  get isEmpty(): boolean {
-    return this.#lastBefore.size === 0;
-  }
+  /** False outside a room, and in a room's film. */
+  hasReports = false;
 
   lastBefore(epoch: Epoch): Zxid | undefined {
     return this.#lastBefore.get(epoch);
@@ -22,6 +21,7 @@ export class EpochStarts {
 
   read({ event }: ProbeRecord): void {
     if (event.type !== 'seat' || event.seat?.outline === undefined) return;
+    this.hasReports = true;
     const { ranges, committedZxid } = event.seat.outline;
     for (const [index, { last }] of ranges.entries()) {
       // An epoch without transactions has no range, but a server that served in it reports its start as committed.

@@ -23,7 +23,7 @@ export type LogColumn =
 
 /**
  * `logged`: on disk, but not committed. `earlier`: on disk, and this page cannot tell whether it was committed.
- * `unknown`: older than anything known about this server's log.
+ * `unknown`: outside of what is known about this server's log.
  */
 export type CellState = 'committed' | 'logged' | 'earlier' | 'snapshot' | 'removed' | 'unknown';
 
@@ -188,7 +188,11 @@ export function findCell(
   }
   const runs = present.length > 0 ? present : sliceRuns(log.removed, from, to);
   const last = runs.at(-1);
-  if (last === undefined) return null;
+  if (last === undefined) {
+    const mayHaveIt =
+      log.mayBeLonger === true && logs.some((other) => isCommitted(other, to, logs));
+    return mayHaveIt ? { state: 'unknown', count: 0, writtenMs: Infinity } : null;
+  }
   const cell = { count: countTxns(runs), writtenMs: last.writtenMs };
   if (present.length === 0) return { ...cell, state: 'removed' };
   if (last.last <= log.snapshot) return { ...cell, state: 'snapshot' };

@@ -45,6 +45,8 @@ export interface ServerLog extends History {
   /** The transactions that it lost most recently, by TRUNC, SNAP or a disk failure. */
   readonly removed: Runs;
   readonly isServing: boolean;
+  /** It may have grown unseen, because this moment is before the page joined. */
+  readonly mayBeLonger?: boolean;
 }
 
 const UNKNOWN_LOG: ServerLog = {
@@ -64,7 +66,8 @@ export class TxnLogs {
   #histories = new Map<Epoch, History & { readonly sinceMs: number }>();
 
   readonly #starts: EpochStarts;
-  #hasReports = false;
+  /** The servers that have reported their last zxid. The writes before that report were not sent to this page. */
+  #reported = new Set<number>();
 
   constructor(starts = new EpochStarts()) {
     this.#starts = starts;
@@ -72,15 +75,20 @@ export class TxnLogs {
 
   /** By server id. Servers of which nothing is known are missing. */
   get logs(): ReadonlyMap<number, ServerLog> {
-    if (this.#starts.isEmpty) return this.#logs;
-    return new Map([...this.#logs].map(([server, log]) => [server, this.#complete(log)]));
+    if (!this.#starts.hasReports) return this.#logs;
+    return new Map(
+      [...this.#logs].map(([server, log]) => [
+        server,
+        { ...this.#complete(log), mayBeLonger: log.isServing && !this.#reported.has(server) },
+      ]),
+    );
   }
 
   copy(): TxnLogs {
     const copy = new TxnLogs(this.#starts);
     copy.#logs = new Map(this.#logs);
     copy.#histories = new Map(this.#histories);
-    copy.#hasReports = this.#hasReports;
+    copy.#reported = new Set(this.#reported);
     return copy;
   }
 
@@ -98,6 +106,8 @@ export class TxnLogs {
         // A server first votes for itself, with the last transaction on its disk.
         return set(event.vote.leader === sid ? this.#extend(log, event.vote.zxid, timeMs) : log);
       case 'syncChosen':
+        if (log.isServing && this.#starts.hasReports)
+          return set(commit(this.#extend(log, event.leaderZxid, timeMs), event.leaderZxid));
         // A leader that took over without an election has cast no vote that shows the end of its log.
         if (log.isServing || !isTxnZxid(event.leaderZxid)) return;
         return set(this.#extend(log, event.leaderZxid, timeMs));
@@ -127,7 +137,6 @@ export class TxnLogs {
         }
         return;
       case 'seat':
-        this.#hasReports = true;
         return this.#readSeat(Number(event.peer), event.seat, timeMs);
       default:
         return;
@@ -166,6 +175,7 @@ export class TxnLogs {
     const isServing = serving && presence !== 'closed' && presence !== 'crashed';
     const committed = (isServing ? seat.zxid : outline?.committedZxid) ?? null;
     const next = committed === null ? log : (isServing ? serve : commit)(log, committed);
+    this.#reported.add(server);
     this.#set(server, next, committed !== null);
   }
 
@@ -269,7 +279,9 @@ export class TxnLogs {
   #rememberHistory(epoch: Epoch, { runs, isComplete }: History, sinceMs: number): void {
     this.#histories.delete(epoch);
     // A report can be ordered before older events, while its server's clock is unknown.
-    const before = this.#hasReports ? runs.filter(({ first }) => epochOf(first) < epoch) : runs;
+    const before = this.#starts.hasReports
+      ? runs.filter(({ first }) => epochOf(first) < epoch)
+      : runs;
     this.#histories.set(epoch, { runs: before, isComplete, sinceMs });
     const [oldest] = this.#histories.keys();
     if (this.#histories.size > MAX_HISTORY_COUNT && oldest !== undefined) {

@@ -1,11 +1,13 @@
 import { expect, test, vi } from 'vitest';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
-import { zxid } from '../../../../src/core/wire/ids.ts';
+import { sid as sidOf, zxid } from '../../../../src/core/wire/ids.ts';
+import { Timeline } from '../../../../src/events/timeline/timeline.ts';
 import { chooseColumns, findCell } from '../../../../src/events/txns/logGrid.ts';
 import { LinkPair } from '../../../../src/room/transport/linkPair.ts';
 import { PipeNetwork } from '../../../../src/room/transport/pipeNetwork.ts';
 import { markClientCounts } from '../../../../src/ui/cluster/roomClients.ts';
 import { findRowCell } from '../../../../src/ui/logs/logRows.ts';
+import { Seats } from '../../../../src/ui/room/seats.ts';
 import { findUntruths } from './findUntruths.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 
@@ -190,4 +192,29 @@ test('a reloaded tab shows which writes another server got in a snapshot', async
   room.close(1);
   await room.open(1, { getsPast: false });
   expect(readHello(room, 1)).toEqual(['committed', 'committed', 'snapshot']);
+});
+
+test('at a moment before it joined, a tab shows no committed write as absent from a serving log', async () => {
+  const room = await openRoom();
+  room.close(3);
+  await room.write(1, 'missed');
+  const { timeline } = await room.open(3);
+  // The views of a real tab load later than its server, so its first reports come after the synchronization.
+  const late = new Timeline({ self: 3, membership: timeline.membership });
+  const records = timeline.entries
+    .map(({ record }) => record)
+    .filter(({ event }) => event.type !== 'seat');
+  for (const record of records) late.add({ sid: record.sid, records: [record], missedCount: 0 });
+  const { seated } = room.page(3).tab;
+  late.add(
+    new Seats(sidOf(3)).changes(seated.members(), seated.parts.events.nowMs + 60_000).batch ??
+      expect.fail(),
+  );
+  const sync = late.entries.findLast(({ record }) => record.event.type === 'syncChosen');
+  const { logs } = late.logsAt(sync?.atMs ?? 0);
+  const missed = { kind: 'txn', zxid: zxid(room.writes[1]?.zxid ?? 0n) } as const;
+  const states = [1, 2, 3].map(
+    (id) => findCell(logs.get(id) ?? expect.fail(), missed, [...logs.values()])?.state,
+  );
+  expect(states).toEqual(['unknown', 'committed', undefined]);
 });
