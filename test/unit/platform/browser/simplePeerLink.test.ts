@@ -43,9 +43,9 @@ it('a link asks the STUN and TURN servers that the room server names, and no oth
   );
   network.roomServer?.({ received: vi.fn(), connected: vi.fn(), away: vi.fn(), left: vi.fn() });
   const link = (): unknown => network.makeLink('webrtc', 'link', true, handler);
-  expect(link).toThrow('no more connections');
+  expect(link()).toEqual({ refused: 'this browser blocks WebRTC (no more connections)' });
   socket.onmessage({ data: 'ice [{"urls":["stun:stun.example.org"]}]' });
-  expect(link).toThrow('no more connections');
+  expect(link()).toEqual({ refused: 'this browser blocks WebRTC (no more connections)' });
   expect(asked).toEqual([
     { iceServers: [] },
     { iceServers: [{ urls: ['stun:stun.example.org'] }] },
