@@ -9,7 +9,7 @@ import type { Member } from '../../src/room/membership/admin.ts';
 import ClusterView from '../../src/ui/cluster/ClusterView.svelte';
 import FaultList from '../../src/ui/cluster/FaultList.svelte';
 import { epoch, sid, zxid } from '../../src/core/wire/ids.ts';
-import { frameBudget } from '../../src/ui/scheduling/frameBudget.ts';
+import { frameBudget, Lateness } from '../../src/ui/scheduling/frameBudget.ts';
 import { drawn, show } from './harness/shown.svelte.ts';
 import { electionOfThree } from './harness/simulated.ts';
 import { FakeStage } from './harness/fakeStage.ts';
@@ -447,7 +447,7 @@ describe('a message in flight', () => {
 
   test('moves from its sender to its receiver, and is gone after 0.6 s', async () => {
     // On a busy machine, messages would not be animated.
-    const idle = { beatMs: 100, flightCount: 40, flightStepMs: 0, eventsPerSecondCount: 2_000 };
+    const idle = new Lateness().allowance;
     vi.spyOn(frameBudget, 'allowance', 'get').mockReturnValue(idle);
     const animate = vi.spyOn(Element.prototype, 'animate');
     const clock = await voteOnItsWay();

@@ -20,6 +20,9 @@ import { describeRule } from './rules.ts';
 import { idList, voteText, type Weight } from './sentence.ts';
 import { zxidText } from './zxidText.ts';
 
+/** A tab takes longer than this to open, so a server that is heard this soon after a departure was there before it. */
+const SAME_MOMENT_MS = 500;
+
 export interface ExplanationFact {
   readonly label: string;
   readonly value: string;
@@ -103,7 +106,8 @@ export class Explainer {
     const narrated = narrate(record, membership);
     if (narrated === null) return null;
     const { weight } = narrated;
-    const sentence = narrated.text + (isPresence ? this.#remainingVoters(event, membership) : '');
+    const sentence =
+      narrated.text + (isPresence ? this.#remainingVoters(event, membership, record.timeMs) : '');
     const { facts, senders } = evidenceOf(record);
     const { rule, source } = describeRule(event, narrated.source);
     const sid = Number(record.sid);
@@ -149,12 +153,16 @@ export class Explainer {
   }
 
   /** Returns a sentence that counts the remaining voters after one has left, or an empty string for other changes. */
-  #remainingVoters({ peer, state }: Presence, membership: Membership): string {
+  #remainingVoters({ peer, state }: Presence, membership: Membership, timeMs: number): string {
     if (!membership.allVoters.includes(Number(peer)) || (state !== 'closed' && state !== 'crashed'))
       return '';
     const present = [...this.#presentMs]
       .filter(([sid, presentMs]) => presentMs > (this.#leftMs.get(sid) ?? -Infinity))
       .map(([sid]) => sid);
+    // A reopened tab reads the others' past after its own start. Who is present now says nothing about then.
+    const isLater = (sid: Sid): boolean =>
+      sid === peer || (this.#presentMs.get(sid) ?? 0) > timeMs + SAME_MOMENT_MS;
+    if (present.some(isLater)) return '';
     const left = formatTally(membership, present);
     const needed =
       membership.nextVoters === null ? membership.quorumSize : formatQuorum(membership);

@@ -210,3 +210,20 @@ describe('the explanation', () => {
     }
   });
 });
+
+it('does not count a reopened server among those that remained before it came back', () => {
+  const explainer = new Explainer();
+  const read = (by: number, timeMs: number, event: object) =>
+    explainer.read(
+      { sid: BigInt(by), timeMs, wallTimeMs: timeMs, sequence: 0, event } as never,
+      Membership.ofCount(3),
+    )?.sentence;
+  const started = { topic: 'peer', type: 'state', state: 'LOOKING', cause: { kind: 'started' } };
+  read(2, 30_000, started);
+  read(1, 0, started);
+  const closed = (peer: bigint) => ({ topic: 'room', type: 'presence', peer, state: 'closed' });
+  expect([read(1, 10_000, closed(2n)), read(1, 20_000, closed(3n))]).toEqual([
+    'Server 2 was closed.',
+    'Server 3 was closed.',
+  ]);
+});
