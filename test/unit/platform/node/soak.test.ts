@@ -9,18 +9,14 @@ import {
   rmSync,
   statSync,
 } from 'node:fs';
-import { statfs } from 'node:fs/promises';
+import promises from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { logsFrom, readDirectory } from '../../../../src/core/storage/dataDirectory.ts';
 import { Ensemble } from '../../../../src/testing/ensemble.ts';
 import { sampleSize } from '../../seed.ts';
-
-// An earlier test file may have loaded the sources without the spies.
-vi.hoisted(() => vi.resetModules());
-vi.mock('node:fs/promises', { spy: true });
-const real = await vi.importActual<{ statfs: typeof statfs }>('node:fs/promises');
 
 const DESCRIPTORS = '/proc/self/fd';
 const DISK_BYTES = 8 * 1024 * 1024;
@@ -54,13 +50,19 @@ it.runIf(existsSync(DESCRIPTORS))(
   async () => {
     const dataDir = realpathSync(mkdtempSync(join(tmpdir(), 'tabkeeper-soak-')));
     onTestFinished(() => rmSync(dataDir, { recursive: true, maxRetries: 3 }));
-    vi.mocked(statfs).mockImplementation(async (folder) =>
-      Object.assign(await real.statfs(folder), {
+    const { statfs } = promises;
+    // Not `vi.mock`, whose modules would stay loaded for later test files.
+    const spy = vi.spyOn(promises, 'statfs').mockImplementation(async (folder) =>
+      Object.assign(await statfs(folder), {
         bsize: 1,
         bavail: DISK_BYTES - usedBytes(dirname(String(folder))),
       }),
     );
-    onTestFinished(() => void vi.mocked(statfs).mockReset());
+    syncBuiltinESMExports();
+    onTestFinished(() => {
+      spy.mockRestore();
+      syncBuiltinESMExports();
+    });
     const settings = { snapCount: 10, purgeIntervalHours: 1, forceSnapshotSync: true };
     const ensemble = await Ensemble.start({ servers: 3, dataDir, settings });
     onTestFinished(() => ensemble.close());
