@@ -17,10 +17,12 @@ export function holdDuringElection(
   budget: FrameBudget,
 ): () => void {
   let wasServing = server.status().serving;
+  let hasServed = wasServing;
   return server.onChange(() => {
     const { serving } = server.status();
     if (wasServing && !serving) budget.hold(MAX_HOLD_MS);
-    else if (serving && !wasServing && budget.isHeld) budget.hold(RECONNECT_MS);
+    else if (serving && !wasServing && hasServed) budget.hold(RECONNECT_MS);
     wasServing = serving;
+    hasServed ||= serving;
   });
 }

@@ -125,8 +125,8 @@ export class FrameBudget {
   #lastFrameMs = 0;
   #planned = false;
   #load: 'none' | 'noted' | 'fading' = 'none';
-  /** While drawing is held: whether a beat is waiting. */
-  #hold: { isDue: boolean } | null = null;
+  /** Identifies the latest hold, while it lasts. */
+  #hold: symbol | null = null;
 
   constructor(frames: Frames) {
     this.#frames = frames;
@@ -140,14 +140,14 @@ export class FrameBudget {
     return this.#hold !== null;
   }
 
-  /** Draws nothing for this long. It replaces an earlier hold. */
+  /** Draws nothing for this long, and then without waiting for a beat. It replaces an earlier hold. */
   hold(durationMs: number): void {
-    const hold = { isDue: this.#hold?.isDue ?? false };
+    const hold = Symbol('hold');
     this.#hold = hold;
     this.#frames.after(durationMs, () => {
       if (this.#hold !== hold) return;
       this.#hold = null;
-      if (hold.isDue) this.#nextFrame();
+      if (this.#planned) this.#nextFrame();
     });
   }
 
@@ -194,7 +194,7 @@ export class FrameBudget {
     const askedMs = this.#frames.now();
     const idleMs = askedMs - this.#lastBeatMs;
     this.#frames.next(() => {
-      if (this.#hold !== null) return void (this.#hold.isDue = true);
+      if (this.#hold !== null) return;
       const cameMs = this.#frames.now();
       this.#frames.drawn(() =>
         this.#recordFrame({

@@ -7,8 +7,8 @@ type Servers = readonly Partial<KnownStatus>[];
 
 /**
  * Returns a function that calls `draw` if `shown` and `current` differ. It does so at the next beat if they differ in
- * paced fields alone, the machine is busy or drawing is held, and otherwise at once. A server that starts or stops serving
- * is always drawn at once.
+ * paced fields alone, the machine is busy or drawing is held, and otherwise at once. The first server is this tab's own, and
+ * the end of its serving is always drawn at once.
  */
 export function pacedDrawing(
   shown: () => Servers,
@@ -21,9 +21,9 @@ export function pacedDrawing(
       before.length === now.length
         ? now.map((server, index) => compareStatus(before[index] ?? {}, server))
         : ['urgent'];
-    const isTurn = now.some(({ serving }, index) => serving !== before[index]?.serving);
+    const hasLostLeader = before[0]?.serving === true && now[0]?.serving === false;
     const mayDraw = !frameBudget.isShort && !frameBudget.isHeld;
-    if (isTurn || (changes.includes('urgent') && mayDraw)) draw();
+    if (hasLostLeader || (changes.includes('urgent') && mayDraw)) draw();
     else if (changes.some((change) => change !== 'same')) frameBudget.draw(draw);
   };
 }
