@@ -222,7 +222,11 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     const hasNews = this.#election() === null || this.#messenger.hasOlderConfig(received);
     const isHelpful = notification.state === 'LOOKING' && hasNews;
     if (!this.#electorate.isCandidate(this.#peer.sid) && !isHelpful) return;
-    if (this.#election() !== null) return this.#sendProposal([to]);
+    if (this.#election() !== null) {
+      // A non-voter that has a leader answers every LOOKING voter, so a reply would start an endless exchange.
+      if (notification.state === 'LOOKING') this.#sendProposal([to]);
+      return;
+    }
     const vote = this.#peer.currentVote();
     const state = this.#peer.serverState();
     if (vote === null || state === 'LOOKING') {

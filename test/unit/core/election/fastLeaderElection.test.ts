@@ -799,6 +799,16 @@ describe('a non-voter that sends a notification during an election', () => {
     fixture.receive(4, { leader: sid(-(2n ** 63n)) });
     expect(fixture.channel.take()).toEqual([{ to: 4, state: 'LOOKING', leader: 3, round: 1 }]);
   });
+
+  it.each(['OBSERVING', 'FOLLOWING'] as const)(
+    'gets no reply to its own reply, if it is %s',
+    (state) => {
+      const fixture = new Fixture(2, verifierOf(4, [4])).look();
+      fixture.channel.take();
+      fixture.receive(4, { ...leading(3), state });
+      expect(fixture.channel.take()).toEqual([]);
+    },
+  );
 });
 
 describe('a malformed or legacy notification', () => {
