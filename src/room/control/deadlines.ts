@@ -11,6 +11,8 @@ export const LOST_CONTACT_MS = 10_000;
 export const SLEEPING_OBSERVER_MS = 2_000;
 /** Signalling loses messages while it reconnects, so an unanswered request is repeated this often. */
 export const REPEAT_MS = 3_000;
+/** A leader waits this long for newer reports before it refuses a change of the voters. It covers three keep-alives. */
+export const LATE_REPORT_MS = 1_500;
 /** Contact is checked this often. */
 const CHECK_INTERVAL_MS = 1_000;
 
@@ -25,7 +27,8 @@ export const MAX_ORDER_MS = MAX_TRANSIT_MS + MAX_STORE_MS;
 /** For the answer to a wipe, whose server first waits for the other members' answers. */
 export const MAX_WIPE_MS = MAX_ORDER_MS + MAX_TRANSIT_MS;
 /** For the answer to a change of the voters, which is stored before and after its requests. */
-export const MAX_RECONFIG_MS = MAX_TRANSIT_MS + MAX_STORE_MS + MAX_CHANGE_MS + MAX_STORE_MS;
+export const MAX_RECONFIG_MS =
+  MAX_TRANSIT_MS + LATE_REPORT_MS + MAX_STORE_MS + MAX_CHANGE_MS + MAX_STORE_MS;
 
 /** `overdue`: the maximum has passed, although the others were in contact. */
 export type WaitResult = 'done' | 'lostContact' | 'overdue';

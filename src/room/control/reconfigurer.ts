@@ -28,7 +28,13 @@ import {
   type Refusal,
   UNKNOWN_OUTCOME,
 } from '../membership/seats/voterChange.ts';
-import { LOST_CONTACT_MS, MAX_CHANGE_MS, MAX_STORE_MS, waitWhileInContact } from './deadlines.ts';
+import {
+  LATE_REPORT_MS,
+  LOST_CONTACT_MS,
+  MAX_CHANGE_MS,
+  MAX_STORE_MS,
+  waitWhileInContact,
+} from './deadlines.ts';
 
 /** A removed observer needs a moment to reconnect as a follower. */
 const FOLLOW_RETRY_MS = 200;
@@ -49,6 +55,7 @@ export interface ReconfigurerWorld extends Pick<World, 'clock' | 'network' | 'ra
 export async function reconfigureRoom(
   world: ReconfigurerWorld,
   request: ReconfigRequest,
+  mayWait = true,
 ): Promise<Refusal | null> {
   const { roster, servers } = world;
   if (roster.report?.state !== 'LEADING' || !roster.report.serving) return NO_LEADER;
@@ -56,8 +63,15 @@ export async function reconfigureRoom(
   if (![-1n, membershipVersion(current)].includes(request.curConfigId)) return BAD_VERSION;
   const target = findTarget(servers, current, request);
   if (target === null) return BAD_ARGUMENTS;
-  const { obstacle } = previewVoterChange(current.voters, target.voters, roster.occupiedSeats());
-  if (obstacle !== null) return obstacle;
+  const findObstacle = (): Refusal | null =>
+    previewVoterChange(current.voters, target.voters, roster.occupiedSeats()).obstacle;
+  const obstacle = findObstacle();
+  if (obstacle !== null) {
+    if (!mayWait) return obstacle;
+    // The sender may have heard before us that a server is in sync.
+    await roster.when(() => findObstacle() === null, LATE_REPORT_MS);
+    return reconfigureRoom(world, request, false);
+  }
   const newVoters = target.voters.filter((sid) => !current.voters.includes(sid));
   // That seat is about to go to another disk.
   if (newVoters.some((sid) => roster.grants.isPending(sid))) return NOT_STORED;

@@ -36,6 +36,33 @@ function fillDisk({ browser }: TestTab): () => void {
   return () => spy.mockRestore();
 }
 
+type ServingRoom = Awaited<ReturnType<typeof servingRoom>>;
+
+function promoteServer4({ clock }: ServingRoom['room'], { roster }: ServingRoom['leader']) {
+  const network = {
+    connect: vi.fn(() => ({ close: () => {}, send: () => {} })),
+  } as never as Network;
+  const answered = vi.fn();
+  void reconfigureRoom(
+    {
+      clock,
+      random: nodeRandom,
+      network,
+      roster,
+      servers: 3,
+      sid: 2,
+      superCredentials: 'super:test',
+    },
+    {
+      joiningServers: 'server.4=tab-4:2888:3888;2181',
+      leavingServers: null,
+      newMembers: null,
+      curConfigId: -1n,
+    },
+  ).then(answered);
+  return { network, answered };
+}
+
 describe('rule 2', () => {
   it('a founder whose record was deleted gives out no more seats', async () => {
     const room = new TestRoom(3, 1);
@@ -92,26 +119,34 @@ describe('rule 3', () => {
     async ({ stalledMs, isSent }) => {
       const { room, founder, leader, third } = await servingRoom(3, 4);
       const repairs = [founder, third].map(fillDisk);
-      const network = {
-        connect: vi.fn(() => ({ close: () => {}, send: () => {} })),
-      } as never as Network;
-      const ports = { clock: room.clock, random: nodeRandom, network };
-      const answered = vi.fn();
-      void reconfigureRoom(
-        { ...ports, roster: leader.roster, servers: 3, sid: 2, superCredentials: 'super:test' },
-        {
-          joiningServers: 'server.4=tab-4:2888:3888;2181',
-          leavingServers: null,
-          newMembers: null,
-          curConfigId: -1n,
-        },
-      ).then(answered);
+      const { network, answered } = promoteServer4(room, leader);
       await room.clock.run(stalledMs);
       expect(network.connect).not.toHaveBeenCalled();
       for (const repair of repairs) repair();
       await room.clock.run(3_000);
       expect(answered.mock.calls).toEqual(
         isSent ? [] : [[{ text: expect.stringContaining('Too few voters') }]],
+      );
+      expect(network.connect).toHaveBeenCalledTimes(isSent ? 1 : 0);
+    },
+  );
+
+  it.each([
+    { lateMs: 600, isSent: true },
+    { lateMs: 2_000, isSent: false },
+  ])(
+    'a promotion waits a moment for the report that the server is in sync: %j',
+    async ({ lateMs, isSent }) => {
+      const { room, leader } = await servingRoom(3);
+      const { roster } = await join(room);
+      roster.setReport({ ...FOLLOWING, state: 'OBSERVING', serving: false });
+      await room.clock.run(200);
+      const { network, answered } = promoteServer4(room, leader);
+      await room.clock.run(lateMs);
+      roster.setReport({ ...FOLLOWING, state: 'OBSERVING' });
+      await room.clock.run(1_000);
+      expect(answered.mock.calls).toEqual(
+        isSent ? [] : [[{ text: expect.stringContaining('must be running') }]],
       );
       expect(network.connect).toHaveBeenCalledTimes(isSent ? 1 : 0);
     },
