@@ -34,7 +34,12 @@ function setUp(behaviour?: Parameters<StandInTunnel['install']>[0]) {
     return sharing.status().tunnel;
   };
   const start = (state: string) => sharing.run(START).then(() => reach(state));
-  const dial = () => once(connect(Number(new URL(standIn.last.url).port), '127.0.0.1'), 'connect');
+  const dial = async () => {
+    const socket = connect(Number(new URL(standIn.last.url).port), '127.0.0.1');
+    await once(socket, 'connect');
+    // An open socket would be reset when the program ends.
+    socket.destroy();
+  };
   return { standIn, sharing, check, reach, start, dial };
 }
 
