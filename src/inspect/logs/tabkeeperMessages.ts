@@ -116,7 +116,7 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
   ],
   [/^In sync with server \d+ /, () => 'Learner received UPTODATE message'],
   [
-    /^Lost the leader, server \d+: server \d+ did not answer in \d+ tries: (.*)/,
+    /^Lost the leader, server \d+: server \d+ did not answer in \d+ (?:try|tries): (.*)/,
     (reason) => ({ message: 'Failed connect to the leader', exception: exceptionFor(reason) }),
   ],
   [

@@ -372,7 +372,7 @@ export class Connector {
 
   #limitWebRtc(attempt: NamedLink, limitMs: number): void {
     const giveUp = (): void =>
-      this.#failed(attempt, `WebRTC found no way within ${this.#timeoutMs / 1000} s`);
+      this.#failed(attempt, `WebRTC could not connect within ${this.#timeoutMs / 1000} s`);
     this.#state.limit(limitMs, () => {
       // On a busy machine, starting over would only repeat the work.
       if (this.#isStarting && this.#user.isBusy()) this.#limitWebRtc(attempt, WEBRTC_TIMEOUT_MS);

@@ -74,7 +74,8 @@ export function connectToLeader(
       const isLast =
         counts && (attempt >= MAX_ATTEMPTS || clock.now() + retryDelayMs >= deadlineMs);
       if (isLast || isUnreachable()) {
-        outcome.failed(`server ${leader.sid} did not answer in ${attempt} tries: ${reason}`);
+        const tries = attempt === 1 ? '1 try' : `${attempt} tries`;
+        outcome.failed(`server ${leader.sid} did not answer in ${tries}: ${reason}`);
       } else if (counts) clock.after(retryDelayMs, () => dial(attempt + 1, backoffMs));
       else clock.after(backoffMs, () => dial(attempt, backoffMs * 2));
     };

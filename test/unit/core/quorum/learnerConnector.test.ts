@@ -93,7 +93,7 @@ describe('a follower whose leader is not listening yet', () => {
     hasElectionConnection = false;
     simulation.time.runFor(1_000);
     expect(outcomes.map(({ outcome }) => outcome)).toEqual([
-      expect.stringMatching(/server 2 did not answer /),
+      expect.stringMatching(/server 2 did not answer in 1 try:/),
     ]);
   });
 });

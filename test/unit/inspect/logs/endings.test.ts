@@ -62,6 +62,10 @@ test.each([
     'WARN Learner: Lost the leader, server 3: server 3 did not answer in 5 tries: connect ECONNREFUSED 127.0.0.1:2888',
   ],
   [
+    'unreachablePeer',
+    'WARN Learner: Lost the leader, server 3: server 3 did not answer in 1 try: connect ECONNREFUSED 127.0.0.1:2888',
+  ],
+  [
     'failedSync',
     'WARN Leader: Stepping down: no quorum accepted the new epoch (waiting for the epochs of a quorum took more than 20000 ms)',
   ],

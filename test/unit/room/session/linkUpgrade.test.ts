@@ -88,7 +88,7 @@ describe('the links of server 3', () => {
     made[2]?.handler.up();
     time.runFor(1);
     expect(inUse()).toEqual(['webrtc', 'broadcast']);
-    expect(tab.reasons.at(-1)).toBe('WebRTC found no way within 12 s');
+    expect(tab.reasons.at(-1)).toBe('WebRTC could not connect within 12 s');
   });
 
   it('do not give up the first WebRTC attempt while keep-alives are late', () => {
