@@ -15,7 +15,7 @@ import type { Timeline } from '../timeline/timeline.ts';
 import { formatTxnLabel } from '../txns/txnLabels.ts';
 import { zxidText } from '../text/zxidText.ts';
 import { findCause, MIN_WAIT_MS } from './causes.ts';
-import { findFaultKeys, findLossKeys, withWaitStep } from './faultSteps.ts';
+import { findFaultKeys, findLossKeys, stepsDown, withWaitStep } from './faultSteps.ts';
 import { withClient } from './clientSteps.ts';
 import { findOutages, type Outages } from './outages.ts';
 import type { Replay, ReplayStep, ReplaySubject } from './replay.ts';
@@ -194,7 +194,7 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
           ? summarizeElection(
               steps,
               outages.get(fault)?.absence === 'silent' ? null : fromMs,
-              first.atMs,
+              first,
               endMs,
             )
           : 'A partly recorded election',
@@ -223,18 +223,21 @@ function mayHideLeader({ entries, timeline }: Recording, first: Entry, winner: V
 function summarizeElection(
   steps: readonly ReplayStep[],
   faultMs: number | null,
-  lookingMs: number,
+  looking: Entry,
   endMs: number,
 ): string {
+  const lookingMs = looking.atMs;
   if (faultMs !== null && lookingMs - faultMs < MIN_WAIT_MS)
     return `${durationText(endMs - (steps[0]?.atMs ?? faultMs))} until a leader was serving`;
   const took = durationText(endMs - lookingMs);
   const election = hasWaited(steps, lookingMs)
     ? `${took} without a leader`
     : `${took} to elect and sync`;
-  return faultMs === null
-    ? election
-    : `${durationText(lookingMs - faultMs)} to notice, ${election}`;
+  if (faultMs === null) return election;
+  const wait = durationText(lookingMs - faultMs);
+  return stepsDown(looking)
+    ? `${wait} to step down, ${election}`
+    : `${wait} to notice, ${election}`;
 }
 
 /** Whether some of the time since `lookingMs` went by waiting for another server or for a repair. */

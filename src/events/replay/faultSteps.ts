@@ -163,7 +163,7 @@ const LOSS_DETAILS: Readonly<Partial<Record<StateCause['kind'], string>>> = {
   reconfigured: 'The members of the ensemble have changed.',
 };
 
-/** Adds a step for the time between the opening faults and `looking`, the first event that shows their effect. */
+/** Adds a step for the time between the opening faults and `looking`, at which a server gives up its role. */
 export function withWaitStep(
   steps: readonly ReplayStep[],
   { entries }: Excerpt,
@@ -182,24 +182,40 @@ export function withWaitStep(
       absence === null && state !== 'LOOKING' && end?.record.event.state === 'LOOKING';
     return isWaiting ? [[sid, end.atMs - first.atMs] as const] : [];
   });
+  const own = sidOf(looking);
+  const opening = select(entries, 'deed').find(({ atMs }) => atMs === first.atMs);
+  const command = opening?.record.event.parsed;
+  const peers = command?.verb === 'break' ? command.between : first.sids;
+  // A cut elsewhere does not hide that a connection has closed.
+  const isHidden = last.cutLinks.some(
+    (link) => peers.length === 0 || link.every((end) => end === own || peers.includes(end)),
+  );
   const isSilent =
-    last.cutLinks.length > 0 ||
-    last.servers.some(
-      ({ sid, absence }) => first.sids.includes(sid) && !closesConnections(absence),
-    );
-  const isLeader = select([looking], 'state')[0]?.record.event.cause.kind === 'steppedDown';
+    isHidden ||
+    last.servers.some((each) => first.sids.includes(each.sid) && !closesConnections(each.absence));
+  const isLeader = stepsDown(looking);
+  const drop = select(entries, 'learnerDropped', own).findLast(
+    ({ atMs, record }) => atMs < looking.atMs && peers.includes(Number(record.event.learner)),
+  );
+  const wait = durationText(looking.atMs - first.atMs);
   return steps.toSpliced(at + 1, 0, {
     ...last,
     kind: 'wait',
     method: isLeader ? 'Leader.lead' : 'Learner.readPacket',
-    title: `${durationText(looking.atMs - first.atMs)} pass before server ${sidOf(looking)} notices`,
+    title: isLeader
+      ? `${wait} pass before server ${own} steps down`
+      : `${wait} pass before server ${own} notices`,
     detail: isSilent
       ? 'Only a timeout can reveal silence.'
-      : isLeader
-        ? 'A leader counts its followers only once per tick.'
+      : isLeader && drop !== undefined
+        ? `It lost server ${drop.record.event.learner} after ${durationText(drop.atMs - first.atMs)}, but counts its followers only once per tick.`
         : 'Until then it keeps its role.',
     sids: waits.map(([sid]) => sid),
     evidence: isSilent ? NOTES.timeout : last.evidence,
     waitsMs: new Map(isSilent ? waits : []),
   });
 }
+
+/** A follower gives up its role as soon as it notices a loss. A leader may have noticed long before it steps down. */
+export const stepsDown = ({ record: { event } }: Entry): boolean =>
+  event.type === 'state' && event.cause.kind === 'steppedDown';

@@ -80,7 +80,7 @@ export interface ReplayStep extends StepText {
   readonly logs: TxnLogs;
   /** The client that asked for the write, if it is known. */
   readonly client?: { readonly server: number; readonly hasReply: boolean };
-  /** In a `wait` step: how long each server took to notice the fault. */
+  /** In a `wait` step: how long each server kept its role after the fault. */
   readonly waitsMs?: ReadonlyMap<number, number>;
 }
 

@@ -112,28 +112,74 @@ export function findConnectionKeys(excerpt: Excerpt, own: readonly Entry[]): rea
     narrated.find(({ from, to }) => from < to) ??
     narrated.find(({ from }) => starters.includes(from));
   if (first === undefined) return [];
-  const kind = first.from < first.to ? 'dropped' : 'kept';
-  const later = dials.filter(({ entry }) => entry.atMs >= first.entry.atMs);
-  const describe = kind === 'dropped' ? describeDropped : describeKept;
-  return [{ entry: first.entry, kind, describe: (step) => describe(first, later, step) }];
+  if (first.from > first.to) {
+    const later = dials.filter(({ entry }) => entry.atMs >= first.entry.atMs);
+    return [
+      { entry: first.entry, kind: 'kept', describe: (step) => describeKept(first, later, step) },
+    ];
+  }
+  const kept = findKept(excerpt, first, own.at(-1)?.atMs ?? Infinity);
+  // The step waits for the second of its two connections, since votes may change between them.
+  const entry = kept !== undefined && kept.atMs > first.entry.atMs ? kept : first.entry;
+  return [{ entry, kind: 'dropped', describe: () => describeDropped(first, kept) }];
 }
 
-function describeDropped(
-  { from: low, to: high }: Dial,
-  later: readonly Dial[],
-  step: StepContext,
-): StepText {
-  const back = later.find(({ from, to }) => from === high && to === low);
-  if (back !== undefined) step.include([back.entry]);
-  const isBack = back !== undefined && step.hasHappened(back.entry);
+/**
+ * The opening of the connection that the pair uses instead of `dropped`. The higher id either connects back before
+ * `endMs` and the next fault, or has just connected by itself. Its events may be gone, so those of the lower id count too.
+ */
+function findKept({ entries, outages }: Excerpt, dropped: Dial, endMs: number): Entry | undefined {
+  const {
+    from: low,
+    to: high,
+    entry: { atMs: droppedMs },
+  } = dropped;
+  const faultTimes = entries
+    .filter((entry) => [low, high].some((sid) => outages.get(entry)?.sid === sid))
+    .map(({ atMs }) => atMs);
+  const fromMs = faultTimes.findLast((atMs) => atMs < droppedMs) ?? -Infinity;
+  const untilMs = Math.min(endMs, faultTimes.find((atMs) => atMs > droppedMs) ?? Infinity);
+  const near = entries.filter(({ atMs }) => atMs > fromMs && atMs < untilMs);
+  const findAt = (
+    sid: number,
+    peer: number,
+    direction: 'dialled' | 'accepted',
+  ): Entry | undefined => {
+    const openings = select(near, 'opened', sid).filter(
+      ({ record: { event } }) =>
+        event.topic === 'connection' &&
+        event.port === 'election' &&
+        event.direction === direction &&
+        Number(event.peer) === peer,
+    );
+    return (
+      openings.find(({ atMs }) => atMs > droppedMs) ??
+      openings.findLast((each) => !isClosed(each, near))
+    );
+  };
+  return findAt(high, low, 'dialled') ?? findAt(low, high, 'accepted');
+}
+
+const isClosed = ({ record: { sid, event: opened } }: Entry, entries: readonly Entry[]): boolean =>
+  select(entries, 'closed', Number(sid)).some(
+    ({ record: { event } }) =>
+      event.topic === 'connection' &&
+      opened.topic === 'connection' &&
+      event.connection === opened.connection,
+  );
+
+function describeDropped({ from: low, to: high, entry }: Dial, kept: Entry | undefined): StepText {
+  const isBack = kept !== undefined && kept.atMs > entry.atMs;
   return {
     title: isBack
       ? `Server ${low}’s connection is dropped, and server ${high} connects back`
-      : `Server ${low}’s connection to server ${high} is dropped`,
+      : kept === undefined
+        ? `Server ${low}’s connection to server ${high} is dropped`
+        : `Server ${low}’s connection is dropped, and server ${high}’s is kept`,
     detail: `Server ${low} has the lower id.`,
     sids: [low, high],
     method: isBack ? 'QuorumCnxManager.handleConnection' : 'QuorumCnxManager.startConnection',
-    dials: [{ from: low, to: high }, ...(isBack ? [{ from: high, to: low }] : [])],
+    dials: [{ from: low, to: high }, ...(kept === undefined ? [] : [{ from: high, to: low }])],
     evidence: NOTES.connection,
   };
 }

@@ -1,4 +1,4 @@
-<!-- The time that a server took to notice a fault, as a ring that drains once while the step is read. -->
+<!-- The time that a server kept its role after a fault, as a ring that drains once while the step is read. -->
 <script lang="ts">
   import { prefersReducedMotion } from 'svelte/motion';
   import TimeoutRing from '../design/TimeoutRing.svelte';
@@ -15,4 +15,4 @@
     prefersReducedMotion.current ? 0 : ((performance.now() - startMs) / stepMs) * waitMs;
 </script>
 
-<TimeoutRing endsAtMs={waitMs} timeoutMs={waitMs} {now} label="Time until it notices" />
+<TimeoutRing endsAtMs={waitMs} timeoutMs={waitMs} {now} label="Time until it gives up its role" />

@@ -4,11 +4,12 @@ import { describe, expect, it } from 'vitest';
 import { sid as toSid, zxid } from '../../../../src/core/wire/ids.ts';
 import { findElectionSpans, findJoinSpans } from '../../../../src/events/timeline/elections.ts';
 import { findCell } from '../../../../src/events/txns/logGrid.ts';
+import { Membership } from '../../../../src/events/membership.ts';
 import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
 import type { Replay, ReplayStep, StepKind } from '../../../../src/events/replay/replay.ts';
 import { findProcessors } from '../../../../src/events/replay/stepProcessors.ts';
 import type { Timeline } from '../../../../src/events/timeline/timeline.ts';
-import { playRun } from '../labRun.ts';
+import { playRun, recordRun } from '../labRun.ts';
 import { deliver, readTabFilm } from './tabFilms.ts';
 
 const WRITE = ['@400 client Alice 1', '@450 create Alice /a 1'];
@@ -221,6 +222,43 @@ describe('in the lab', () => {
   });
 });
 
+describe('a leader that loses its last follower', () => {
+  /** With a room's tick, the leader's next count is long enough away to get a step. */
+  const options = { settings: 'pace=real', untilMs: 32_000 };
+  const lastElection = (timeline: Timeline): Replay =>
+    buildReplay(timeline, { kind: 'election', fromMs: options.untilMs });
+
+  it.each([
+    ['crash 1', 'crash 2'],
+    ['partition 1 | 2 3', 'crash 2'],
+  ])('after “%s” and “%s” notices at once, and steps down at its next count', (first, last) => {
+    const replay = lastElection(playRun([`@500 ${first}`, `@15300 ${last}`], options));
+    expect(texts(replay)[1]).toMatch(
+      /^[\d.]+ m?s pass before server 3 steps down. It lost server 2 after [\d.]{1,3} ms, but counts its followers only once per tick.$/,
+    );
+    expect(replay.steps[1]?.waitsMs?.size).toBe(0);
+  });
+
+  it('is not said to need that time to notice in the summary either', () => {
+    const lines = ['@500 crash 1', '@15300 crash 2', '@20000 start 2'];
+    expect(lastElection(playRun(lines, options)).summary).toMatch(/s to step down, /);
+  });
+
+  it('waits for a timeout if that follower is frozen', () => {
+    expect(texts(lastElection(playRun(['@500 crash 1', '@15300 freeze 2'], options)))[1]).toMatch(
+      'server 3 steps down. Only a timeout can reveal silence.',
+    );
+  });
+
+  it('gets no reason for the wait if the disconnection is not recorded', () => {
+    const records = recordRun(['@500 crash 1', '@15300 crash 2'], options).filter(
+      ({ event }) => event.type !== 'learnerDropped',
+    );
+    const timeline = deliver({ self: 0, membership: Membership.ofCount(3), records });
+    expect(stepOf(lastElection(timeline), 'wait')?.detail).toBe('Until then it keeps its role.');
+  });
+});
+
 describe('the start-up', () => {
   const returned = (sid: number): Replay =>
     join(run([...WRITE, `@500 crash ${sid}`, '@900 client Bob 1', `@1500 start ${sid}`]));
@@ -240,6 +278,30 @@ describe('the start-up', () => {
       'Server 2’s connection is dropped, and server 3 connects back',
     );
     expect(stepOf(returned(3), 'kept')?.title).toBe('Server 3 connects to servers 1 and 2');
+  });
+
+  it.each([
+    [3, 1, 2, 'Server 1’s connection is dropped, and server 2’s is kept'],
+    [9, 2, 3, 'Server 2’s connection is dropped, and server 3 connects back'],
+  ])(
+    'draws the kept connection too if it came first, or after a changed vote (seed %i)',
+    (seed, low, high, title) => {
+      expect(stepOf(election(playRun([], { seed, untilMs: 500 })), 'dropped')).toMatchObject({
+        title,
+        dials: [
+          { from: low, to: high },
+          { from: high, to: low },
+        ],
+      });
+    },
+  );
+
+  it('knows of the connection back from the lower id, if the events of the higher one are gone', () => {
+    const film = readTabFilm('survivor');
+    const records = film.records.filter(
+      ({ sid, event }) => sid !== 3n || event.topic !== 'connection',
+    );
+    expect(stepOf(join(deliver({ ...film, records }), 1), 'dropped')?.dials).toHaveLength(2);
   });
 
   it('gives each looking server its own round, and computes the epoch from the accepted ones', () => {
