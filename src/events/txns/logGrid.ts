@@ -42,6 +42,8 @@ export interface ColumnOptions {
   readonly pinned?: readonly Zxid[];
   /** Null for a transaction that needs a column of its own. */
   readonly kindOf?: (zxid: Zxid) => GroupKind | null;
+  /** Gives each session transaction a column of its own. The last writes still come first. */
+  readonly showsSessions?: boolean;
 }
 
 /** Any number of transactions fit into one column, so the width alone does not limit the work. */
@@ -56,7 +58,13 @@ const MAX_SEARCH_COUNT = 300;
  */
 export function chooseColumns(
   logs: readonly ServerLog[],
-  { availableWidth, widthOf, pinned = [], kindOf = () => null }: ColumnOptions,
+  {
+    availableWidth,
+    widthOf,
+    pinned = [],
+    kindOf = () => null,
+    showsSessions = false,
+  }: ColumnOptions,
 ): readonly LogColumn[] {
   const all = logs.flatMap(({ runs, removed }) => [...runs, ...removed]);
   const [newest, ...ends] = logs
@@ -72,7 +80,8 @@ export function chooseColumns(
     if (!groups.has(zxid)) {
       const stateIn = (log: ServerLog) => findCell(log, { kind: 'txn', zxid }, logs)?.state;
       const kind = pinned.includes(zxid) ? null : kindOf(zxid);
-      groups.set(zxid, kind === null ? null : { kind, states: logs.map(stateIn).join() });
+      const isAlone = kind === null || (kind === 'sessions' && showsSessions);
+      groups.set(zxid, isAlone ? null : { kind, states: logs.map(stateIn).join() });
     }
     return groups.get(zxid) ?? null;
   }

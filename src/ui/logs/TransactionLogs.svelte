@@ -99,13 +99,13 @@
     // The end of a session has a path if it deletes ephemeral znodes.
     const isSession = label.session !== null && label.path === null;
     const isFolded = isSession || cluster.nameWrite?.(label)?.isMinor === true;
-    return isFolded && zxid !== decidingZxid && !showsSessions ? 'sessions' : null;
+    return isFolded && zxid !== decidingZxid ? 'sessions' : null;
   }
 
   /** Session transactions are thin marks, so that the user's writes stand out. */
   const isMinor = (column: LogColumn): boolean =>
     column.kind === 'txn'
-      ? kindOf(column.zxid) === 'sessions' && !highlighted.includes(column.zxid)
+      ? !showsSessions && kindOf(column.zxid) === 'sessions' && !highlighted.includes(column.zxid)
       : column.kind === 'sessions';
 
   const widthOf = (column: LogColumn): number =>
@@ -118,7 +118,7 @@
   const columns = $derived.by(() => {
     const availableWidth = width / pageSize.rem - NAME_REM;
     const pinned = change === null ? highlighted : [...highlighted, change];
-    const options = { availableWidth, widthOf, kindOf, pinned };
+    const options = { availableWidth, widthOf, kindOf, pinned, showsSessions };
     const first = chooseColumns(logs, options);
     const padding = groupsOf(first).reduce((sum, group) => sum + group.padding, 0);
     const chosen =

@@ -37,6 +37,13 @@ it('shows the last write even if many session transactions follow it', () => {
   expect(columns.map(describeColumn)).toContain(5);
 });
 
+it('keeps the last write in view when sessions are unfolded', () => {
+  const kindOf = (zxid: Zxid) => (zxid === nth(5) ? null : 'sessions');
+  const options = { availableWidth: 6, widthOf: () => 1, kindOf, showsSessions: true };
+  const columns = chooseColumns([logUpTo(20)], options);
+  expect(columns.map(describeColumn)).toEqual(['…', 5, '…', 18, 19, 20]);
+});
+
 it('shows every transaction if all fit', () => {
   expect(choose([logUpTo(4), logUpTo(2)], 4).map(describeColumn)).toEqual([1, 2, 3, 4]);
 });
