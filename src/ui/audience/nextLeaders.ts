@@ -22,6 +22,6 @@ export function nextLeaders(
   const problem =
     voters.length === 1
       ? 'This room has only one server that can lead. Open a room of three.'
-      : 'Open another tab first. Without the leader, too few servers would be left for an election.';
+      : 'Start another server first. Without the leader, too few servers would be left for an election.';
   return { sids, problem };
 }

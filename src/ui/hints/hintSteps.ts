@@ -315,7 +315,12 @@ function describeClosingLeader(room: RoomView): HintText {
     const text = `Choose Crash in server ${sid}’s ⋯ menu, and watch the election.`;
     return hint('Crash the leader', text, false);
   }
-  if (!canCloseTab && !leader?.isSelf)
+  if (!canCloseTab && leader?.isSelf) {
+    const text =
+      'Closing it would also close the other servers in this window. Ask the host to crash it, or skip this step.';
+    return hint('This server is the leader', text, false);
+  }
+  if (!canCloseTab)
     return close(
       `Server ${sid} runs elsewhere. Ask whoever has it to close it, and watch the election.`,
     );

@@ -16,16 +16,22 @@ export interface HealthMessage extends HeadlineMessage {
 type Health<Kind> = Extract<RoomHealth, { kind: Kind }>;
 type Status = Pick<TabServerStatus, 'sid' | 'epoch' | 'servers' | 'readOnly'>;
 
+interface Viewer {
+  readonly mayControl: boolean;
+  readonly isOneWindow: boolean;
+}
+
 const NUMBER_WORDS = ['zero', 'one', 'two', 'three', 'four', 'five', 'six', 'seven'];
 export const spellNumber = (count: number): string => NUMBER_WORDS[count] ?? String(count);
 
-/** `mayControl`: whether this tab's link may end faults. */
+/** `mayControl`: whether this tab's link may end faults. `isOneWindow`: a new tab could not reach the room. */
 export function describeHealth(
   health: RoomHealth,
   status: Status,
   mayControl = true,
+  isOneWindow = false,
 ): HealthMessage | null {
-  const message = describeProblem(health, status, mayControl);
+  const message = describeProblem(health, status, { mayControl, isOneWindow });
   if (health.kind === 'stopped') return message;
   // A server that has never had a leader keeps its greeting.
   if (message === null || status.readOnly !== true || status.epoch === 0n) return message;
@@ -36,18 +42,16 @@ export function describeHealth(
   };
 }
 
-function describeProblem(
-  health: RoomHealth,
-  status: Status,
-  mayControl: boolean,
-): HealthMessage | null {
+function describeProblem(health: RoomHealth, status: Status, viewer: Viewer): HealthMessage | null {
   switch (health.kind) {
     case 'serving':
       return null;
     case 'electing':
-      return health.isSplit === true ? describeSplit(status, mayControl) : describeWait(health);
+      return health.isSplit === true
+        ? describeSplit(status, viewer.mayControl)
+        : describeWait(health);
     case 'lostQuorum':
-      return describeMissingQuorum(health, status, mayControl);
+      return describeMissingQuorum(health, status, viewer);
     case 'lostData':
       return {
         title: 'No quorum.',
@@ -60,7 +64,7 @@ function describeProblem(
         },
       };
     case 'stopped':
-      return describeStoppedServer(health, status, mayControl);
+      return describeStoppedServer(health, status, viewer);
   }
 }
 
@@ -76,10 +80,10 @@ const describeSplit = ({ servers: { length } }: Status, mayControl: boolean): He
 function describeStoppedServer(
   health: Health<'stopped'>,
   status: Status,
-  mayControl: boolean,
+  viewer: Viewer,
 ): HealthMessage | null {
   const { halt, quorum, isDiskFull } = health;
-  const advice = quorum === undefined ? null : describeProblem(quorum, status, mayControl);
+  const advice = quorum === undefined ? null : describeProblem(quorum, status, viewer);
   // The others take a while to notice these two, and the cluster's own headline follows that.
   if (halt === 'frozen' || halt === 'poweredOff') return advice;
   const stop = { title: 'This server has stopped.', tone: 'danger' } as const;
@@ -135,7 +139,7 @@ function describeAway(sids: readonly Sid[], unused: readonly Sid[]): string {
 function describeMissingQuorum(
   health: Health<'lostQuorum'>,
   status: Status,
-  mayControl: boolean,
+  { mayControl, isOneWindow }: Viewer,
 ): HealthMessage {
   const { missingCount, remedy, nextVoters } = health;
   const { sid, epoch, servers, readOnly } = status;
@@ -144,8 +148,12 @@ function describeMissingQuorum(
       ? 'a majority of both the old and the new voters'
       : `${majorityOf(servers.length)} of ${servers.length}`;
   const why = explainQuorum(servers.length);
-  const whyNewTab = `${why} If a new tab only observes, a frozen tab of its browser still holds the seat: switch to it or close it.`;
+  const whyNewTab = isOneWindow
+    ? why
+    : `${why} If a new tab only observes, a frozen tab of its browser still holds the seat: switch to it or close it.`;
   const more = spellNumber(missingCount);
+  const open = (what: string): string => (isOneWindow ? `Run ${what} here` : `Open ${what}`);
+  const openMore = open(`${more} more`);
   switch (remedy.kind) {
     case 'endHalt': {
       const names = listServers(remedy.sids);
@@ -165,26 +173,26 @@ function describeMissingQuorum(
     }
     case 'openTab':
       if (remedy.sids !== undefined) {
-        const detail = `${describeShortage(health, status)} Open ${listServers(remedy.sids)} to reach ${goal}.`;
+        const detail = `${describeShortage(health, status)} ${open(listServers(remedy.sids))} to reach ${goal}.`;
         return { title: 'No quorum.', detail, why: whyNewTab };
       }
       // A server that has never had a leader has lost nothing, so it greets the user.
       return epoch === 0n
         ? {
             title: `This tab is server ${sid}.`,
-            detail: `Open ${more} more to reach a quorum: ${goal}.`,
+            detail: `${openMore} to reach a quorum: ${goal}.`,
             why,
           }
         : {
             title: 'No quorum.',
             detail:
               readOnly === true
-                ? `Open ${more} more to resume writes.`
-                : `${describeShortage(health, status)} Open ${more} more to resume reads and writes.`,
+                ? `${openMore} to resume writes.`
+                : `${describeShortage(health, status)} ${openMore} to resume reads and writes.`,
             why: whyNewTab,
           };
     case 'resume':
-      if (remedy.hearsNobody) {
+      if (remedy.hearsNobody && !isOneWindow) {
         return {
           title: 'This tab hears no other server.',
           detail: `A quorum needs ${goal}. Check that the other tabs are awake${remedy.hasRoomServer ? ', or reload this one' : ', and that the room server runs'}.`,

@@ -66,7 +66,7 @@ export class RoomState {
   );
   /** Null while the server is serving or an election is under way. */
   readonly message: HealthMessage | null = $derived.by(() =>
-    describeHealth(this.health, this.status, this.server.right === 'control'),
+    describeHealth(this.health, this.status, this.server.right === 'control', this.isOneWindow),
   );
   newerData: TabServer['newerData'];
   readonly server: TabServer;

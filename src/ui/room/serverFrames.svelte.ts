@@ -13,7 +13,7 @@ const JOIN_EVENT = 'tabkeeper-join';
 /** A frame that the host or the network blocks reports nothing. */
 const JOIN_TIMEOUT_MS = 30_000;
 const NO_RESPONSE =
-  'Its frame did not load. Check your connection, or open the server in a new tab.';
+  'Its frame did not load. Check your connection, and try again from the server’s card.';
 
 export const isServerFrame = (): boolean =>
   new URLSearchParams(location.search).has(FRAME_PARAMETER) && globalThis.frameElement !== null;

@@ -19,7 +19,7 @@ export function describeCommand({ verb, members: [first, second] }: MembershipCo
       return {
         title: `Make server ${first} an observer?`,
         effect:
-          'It will keep serving clients without a vote, and you can then close its tab. If it is the leader, another voter takes over.',
+          'It will keep serving clients without a vote, and you can then close it. If it is the leader, another voter takes over.',
       };
     case 'remove':
       return {

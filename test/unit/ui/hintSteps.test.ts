@@ -240,3 +240,13 @@ it('an observer is told why it has no vote, but only a reason that holds', () =>
   );
   expect(describeObserver(room(leader, { kind: 'observer' }), 'vote')).toBeNull();
 });
+
+it('never asks to close a tab that also runs the other servers', () => {
+  const framed = view(room(leader, follower, follower), {
+    right: 'vote',
+    isInFrame: (id) => id > 1,
+  });
+  expect(describeStep('succession', framed).text).toBe(
+    'Closing it would also close the other servers in this window. Ask the host to crash it, or skip this step.',
+  );
+});

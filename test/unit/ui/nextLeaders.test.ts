@@ -33,7 +33,7 @@ describe('the next-leader question', () => {
 
   it('is not asked when too few servers would be left for an election', () => {
     expect(nextLeaders(led, [member(1), member(2), member(3, 'closed')]).problem).toMatch(
-      /^Open another tab/,
+      /^Start another server/,
     );
     expect(nextLeaders({ ...led, leader: sidOf(1) }, [member(1)]).problem).toMatch(/one server/);
     expect(nextLeaders({ leader: null, serving: false }, [member(1)]).problem).not.toBeNull();

@@ -211,3 +211,13 @@ it('guests are needed only if the running voters of this browser are no majority
   expect(listNeededGuests([voter(1, {}), voter(2, {}), guest])).toEqual([]);
   expect(listNeededGuests([voter(1, {}), voter(2, gone), guest])).toEqual([sid(3)]);
 });
+
+it.each([0, 1])(
+  'a room in one window does not advise opening or closing tabs in epoch %i',
+  (at) => {
+    const status = { ...looking, epoch: epoch(at) };
+    const message = describeHealth(assess({}, gone, gone), status, true, true);
+    expect(message?.detail).toContain('Run one more here to');
+    expect(`${message?.detail} ${message?.why}`).not.toMatch(/open|tab/i);
+  },
+);
