@@ -129,6 +129,7 @@ const PUBLIC_MODULES = {
     'recordedFaults',
     'roleFacts',
     'serverHistory',
+    'serverPicture',
     'serverViews',
     'sessionEnd',
     'situation',

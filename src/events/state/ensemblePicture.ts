@@ -4,17 +4,11 @@
  */
 
 import type {
-  ElectionEvent,
   PacketEvent,
-  PeerEvent,
   ProbeRecord,
   RoomEvent,
   SeatView,
-  StorageEvent,
   TxnEvent,
-  VoteView,
-  ZabEvent,
-  ZabState,
 } from '../../core/ports/probe.ts';
 import type { ActiveFault } from '../../core/ports/command.ts';
 import { getLinkDelayMs } from '../../faults/faultState.ts';
@@ -23,10 +17,9 @@ import { PacketType } from '../../core/wire/quorumPackets.ts';
 import type { ServerState } from '../../core/wire/serverStates.ts';
 import { OpCode } from '../../core/wire/opCodes.ts';
 import { type Epoch, epochOf, type Zxid } from '../../core/wire/ids.ts';
-import { type BallotBox, ballotBoxAfter, EMPTY_BOX } from './ballotBox.ts';
+import { ballotBoxAfter } from './ballotBox.ts';
 import { Membership } from '../membership.ts';
 import { MembershipTracker } from './membershipTracker.ts';
-import { type RoleFacts, roleFactsAfter } from './roleFacts.ts';
 import {
   connectionsAfter,
   type ConnectionState,
@@ -35,47 +28,18 @@ import {
   withoutOpener,
 } from './peerConnections.ts';
 import { cutsLink, faultsAfter, findHalt } from './recordedFaults.ts';
+import {
+  endElection,
+  readElection,
+  readPeer,
+  readStorage,
+  readTxn,
+  readZab,
+  type ServerPicture,
+  unknownServer,
+} from './serverPicture.ts';
 import { Timeouts } from './timeouts.ts';
-
-export interface FinalizeWait {
-  readonly sinceMs: number;
-  readonly waitMs: number;
-}
-
-export interface ServerPicture {
-  /** Null unless the server is known to be running. */
-  state: ServerState | null;
-  zab: ZabState | null;
-  serving: boolean;
-  /** It has no leader and answers only reads. */
-  readOnly: boolean;
-  /** Its tree has not matched its leader's digest since it was last loaded. */
-  hasDiverged: boolean;
-  epoch: Epoch | null;
-  /** The last applied transaction. */
-  zxid: Zxid | null;
-  /** The last transaction on disk. */
-  loggedZxid: Zxid | null;
-  round: bigint;
-  /** The server's current vote, or null outside an election. */
-  vote: VoteView | null;
-  box: BallotBox;
-  finalizeWait: FinalizeWait | null;
-  /** Null if the start of its current role, or events since, were not seen. */
-  role: RoleFacts | null;
-  /** The server is silent or has no working link left, so this picture of it may be outdated. */
-  isOutOfReach: boolean;
-}
-
-/** The newest proposed transaction, and the servers that have saved it. A quorum of them commits it. */
-export interface WritePicture {
-  readonly zxid: Zxid;
-  readonly leader: number;
-  readonly savedBy: readonly number[];
-  /** The servers whose ACK the leader has received. Its own flush counts as one. */
-  readonly ackedBy: readonly number[];
-  readonly isCommitted: boolean;
-}
+import { writeAfter, writeAfterPacket, type WritePicture } from './writePicture.ts';
 
 export interface LinkPicture {
   readonly state: 'connecting' | 'up' | 'silent' | 'down';
@@ -90,23 +54,6 @@ export interface LastRole {
   readonly state: ServerState;
   readonly epoch: Epoch | null;
 }
-
-const unknown = (): ServerPicture => ({
-  state: null,
-  zab: null,
-  serving: false,
-  readOnly: false,
-  hasDiverged: false,
-  epoch: null,
-  zxid: null,
-  loggedZxid: null,
-  round: 0n,
-  vote: null,
-  box: EMPTY_BOX,
-  finalizeWait: null,
-  role: null,
-  isOutOfReach: false,
-});
 
 /** A slowed or held direction of a link in the lab. */
 interface Cable {
@@ -404,7 +351,7 @@ export class EnsemblePicture {
   #server(sid: number): ServerPicture {
     const known = this.servers.get(sid);
     if (known !== undefined) return known;
-    const server = unknown();
+    const server = unknownServer();
     this.servers.set(sid, server);
     this.gone.delete(sid);
     return server;
@@ -533,136 +480,3 @@ export function changesPicture({ event }: ProbeRecord): boolean {
 
 const linkKey = (one: number, other: number): string =>
   `${Math.min(one, other)}-${Math.max(one, other)}`;
-
-/** Counts the received votes that agree with the server's own vote. Observers' notifications do not count. */
-export function tally({ vote, box }: ServerPicture, voters: readonly number[]): number {
-  if (vote === null) return 0;
-  return voters.filter((voter) => box.ballots.get(voter) === Number(vote.leader)).length;
-}
-
-function endElection(server: ServerPicture): void {
-  server.vote = null;
-  server.finalizeWait = null;
-  server.box = EMPTY_BOX;
-}
-
-function readPeer(server: ServerPicture, event: PeerEvent): void {
-  server.role = roleFactsAfter(server.role, event);
-  switch (event.type) {
-    case 'state':
-      server.state = event.state;
-      endElection(server);
-      // An election that restarts with a new configuration does not end read-only mode.
-      if (event.cause.kind !== 'reconfigured') server.readOnly = false;
-      if (event.state === 'LOOKING') server.serving = false;
-      return;
-    case 'zabState':
-      server.zab = event.state;
-      return;
-    case 'serving':
-      server.serving = event.serving;
-      server.readOnly = event.readOnly === true;
-      return;
-    case 'membership':
-    case 'stopped':
-    case 'warning':
-    case 'logged':
-      return;
-  }
-}
-
-function readElection(
-  server: ServerPicture,
-  sid: number,
-  event: ElectionEvent,
-  timeMs: number,
-): void {
-  switch (event.type) {
-    case 'roundStarted':
-      server.state = 'LOOKING';
-      server.round = event.round;
-      server.vote = event.vote;
-      // A server first votes for itself, with the last transaction on its disk.
-      if (event.vote.leader === BigInt(sid)) server.zxid = server.loggedZxid = event.vote.zxid;
-      server.finalizeWait = null;
-      return;
-    case 'roundAdopted':
-      server.round = event.round;
-      server.finalizeWait = null;
-      return;
-    case 'voteChanged':
-      server.vote = event.vote;
-      server.finalizeWait = null;
-      return;
-    case 'quorumOfVotes':
-      server.finalizeWait = { sinceMs: timeMs, waitMs: event.finalizeWaitMs };
-      return;
-    case 'decided':
-      server.role = roleFactsAfter(server.role, event);
-      endElection(server);
-      return;
-    case 'notificationReceived':
-    case 'notificationSent':
-    case 'timedOut':
-    case 'notReached':
-    case 'ignored':
-      return;
-  }
-}
-
-function readZab(server: ServerPicture, event: ZabEvent): void {
-  server.role = roleFactsAfter(server.role, event);
-  if (event.type === 'established') server.epoch = event.epoch;
-  if (event.type === 'upToDate') {
-    server.epoch = event.epoch;
-    server.zxid = event.zxid;
-  }
-}
-
-function readTxn(server: ServerPicture, event: TxnEvent): void {
-  if (event.type === 'applied') server.zxid = event.zxid;
-  if (event.type === 'flushed') server.loggedZxid = event.zxid;
-}
-
-function writeAfter(write: WritePicture | null, sid: number, event: TxnEvent): WritePicture | null {
-  const { zxid } = event;
-  if (event.type === 'proposed') {
-    return { zxid, leader: sid, savedBy: [], ackedBy: [], isCommitted: false };
-  }
-  if (write === null || zxid < write.zxid) return write;
-  if (event.type === 'flushed' && !write.savedBy.includes(sid)) {
-    const ackedBy = sid === write.leader ? [...write.ackedBy, sid] : write.ackedBy;
-    return { ...write, savedBy: [...write.savedBy, sid], ackedBy };
-  }
-  return event.type === 'committed' ? { ...write, isCommitted: true } : write;
-}
-
-function writeAfterPacket(
-  write: WritePicture | null,
-  sid: number,
-  { type, packetType, zxid, peer }: PacketEvent,
-): WritePicture | null {
-  const isAck = type === 'received' && packetType === PacketType.ACK;
-  if (!isAck || write?.leader !== sid || zxid !== write.zxid) return write;
-  return { ...write, ackedBy: [...write.ackedBy, Number(peer)] };
-}
-
-function readStorage(server: ServerPicture, event: StorageEvent): void {
-  switch (event.type) {
-    case 'loaded':
-    case 'truncated':
-    case 'snapshotInstalled':
-      server.zxid = event.zxid;
-      server.loggedZxid = event.zxid;
-      if (event.type !== 'truncated') server.hasDiverged = false;
-      return;
-    case 'digestMismatch':
-      server.hasDiverged = true;
-      return;
-    case 'epochWritten':
-      if (event.file === 'currentEpoch') server.epoch = event.epoch;
-      return;
-    default:
-      return;
-  }
-}

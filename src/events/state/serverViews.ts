@@ -8,7 +8,8 @@ import type { Membership } from '../membership.ts';
 import type { Standing } from './membershipTracker.ts';
 import type { ServerState } from '../../core/wire/serverStates.ts';
 import { counterOf, type Epoch, type Zxid } from '../../core/wire/ids.ts';
-import type { EnsemblePicture, ServerPicture } from './ensemblePicture.ts';
+import type { EnsemblePicture } from './ensemblePicture.ts';
+import type { ServerPicture } from './serverPicture.ts';
 import { findHalt, type Halt } from './recordedFaults.ts';
 import type { ReportedTimeout } from './timeouts.ts';
 

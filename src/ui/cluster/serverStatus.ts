@@ -2,7 +2,8 @@
 
 import type { ServerState } from '../../core/wire/serverStates.ts';
 import { counterOf, epochOf, SUSPECT_ZXID, type Zxid } from '../../core/wire/ids.ts';
-import { type EnsemblePicture, tally } from '../../events/state/ensemblePicture.ts';
+import type { EnsemblePicture } from '../../events/state/ensemblePicture.ts';
+import { tally } from '../../events/state/serverPicture.ts';
 import { formatQuorum, formatTally, type Membership } from '../../events/membership.ts';
 import { votesForNobody } from '../../events/text/sentence.ts';
 import { isReadOnly, isServing, type ServerView } from '../../events/state/serverViews.ts';
