@@ -62,6 +62,18 @@ test('the headline and the list say so when nothing has happened yet', async () 
   expect(whyButton.query()).toBeNull();
 });
 
+test('the list names a server whose tab closed before this one opened', async () => {
+  const fake = await FakeStage.listening();
+  show(EventList, { cluster: fake.cluster });
+  const status = { state: null, serving: false, zxid: null, loggedZxid: null, epoch: null };
+  const seat = { ...status, kind: 'participant', presence: 'absent', disk: 'here' } as const;
+  await fake.addEvents([at(1, { topic: 'room', type: 'seat', peer: sid(3), seat })]);
+  const note = page.getByTestId('unrecorded');
+  await expect.element(note).toHaveTextContent('Earlier events of server 3 are missing.');
+  await page.getByTestId('whose').selectOptions('2');
+  await expect.element(note).not.toBeInTheDocument();
+});
+
 test('“Why?” marks the value that decided the election, and keeps the rule under “Details”', async () => {
   await showHeadline();
   await whyButton.click();

@@ -120,7 +120,10 @@ export function serverStatus(server: ServerView, context: StatusContext): Server
 
 function absenceOf({ sid, presence, disk }: ServerView, faults: readonly ShownFault[]): Absence {
   if (presence === 'here' && wasEnded(faults, sid, 'crashed')) return 'crashed';
-  return presence === 'absent' && disk === 'elsewhere' ? 'elsewhere' : presence;
+  if (presence !== 'absent') return presence;
+  // A tab that opened later has not seen the server leave, but its data shows that it has run.
+  if (disk === 'here') return 'closed';
+  return disk === 'elsewhere' ? 'elsewhere' : 'absent';
 }
 
 function absenceSummary(sid: number, absence: Absence, scene: Scene): string {

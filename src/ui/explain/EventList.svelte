@@ -4,12 +4,14 @@
   import { untrack } from 'svelte';
   import type { Explanation } from '../../events/text/reasons.ts';
   import { subjectOf } from '../../events/state/serverHistory.ts';
+  import { serverList } from '../../events/text/sentence.ts';
   import EmptyState from '../design/EmptyState.svelte';
   import type { ClusterState } from '../state/clusterState.svelte.ts';
   import { listKeys } from '../util/listKeys.ts';
   import { preciseTimeOfDay, virtualTimeText } from '../util/timeText.ts';
   import CommonQuestions from './CommonQuestions.svelte';
   import EventRow from './EventRow.svelte';
+  import { findUnrecordedServers } from './unrecordedServers.ts';
 
   interface Props {
     cluster: ClusterState;
@@ -44,6 +46,11 @@
     return [...older.toSorted((one, other) => one.id - other.id), ...newest];
   });
   const tabStopId = $derived((shown.find(({ id }) => id === focused?.id) ?? shown.at(-1))?.id);
+  const unrecorded = $derived(
+    findUnrecordedServers(cluster.timeline, cluster.picture).filter(
+      (sid) => filter === ALL || sid === Number(filter),
+    ),
+  );
 
   let log: HTMLElement;
   /** Zero while the list is hidden and cannot scroll. */
@@ -155,6 +162,12 @@
     <button class="newest small" onclick={scrollToNewest}><ArrowDown /> Newest</button>
   {/if}
 </div>
+{#if unrecorded.length > 0}
+  <p class="note muted small" data-testid="unrecorded">
+    Earlier events of {serverList(unrecorded)} are missing. A tab cannot get the events of tabs that closed
+    before it opened.
+  </p>
+{/if}
 {#if cluster.missedCount > 0}
   <p class="note muted small" data-testid="missed">
     Events not recorded: {cluster.missedCount.toLocaleString('en')}. The servers are not affected.

@@ -38,7 +38,7 @@
 
   const { server, frames } = $derived(room);
   const mayOpenSeats = $derived(server.right !== 'watch' && cluster.playhead.isLive);
-  /** Seats whose tab was closed are left out: their cards offer to reopen them. */
+  /** Seats whose tab this one saw close are left out: their cards offer to reopen them. */
   const unusedSids = $derived(
     room.members
       .filter((member) => isSeatFree(member) && member.presence === 'absent')
@@ -65,8 +65,12 @@
         onselect: () => frames.open(sid),
       };
     }
-    const label = view.presence === 'absent' ? 'Open in a new tab' : 'Reopen';
-    return { label, isPrimary, testid: 'open-tab', href: formatSeatLink(server.shareUrl, sid) };
+    const link = { isPrimary, testid: 'open-tab', href: formatSeatLink(server.shareUrl, sid) };
+    if (view.presence !== 'absent') return { ...link, label: 'Reopen' };
+    // Released programs find every absent server's link by "Open in a new tab", which this name contains.
+    return view.disk === 'here'
+      ? { ...link, label: 'Reopen', name: 'Reopen in a new tab' }
+      : { ...link, label: 'Open in a new tab' };
   }
 
   function menuItemsOf(view: ServerView): readonly MenuItem[] {
@@ -81,7 +85,9 @@
     const { sid } = view;
     const frame = frames.stateOf(sid);
     if (isInFrame(sid)) {
-      const description = 'Like closing its tab';
+      const description = room.isOneWindow
+        ? 'Its data stays in this browser'
+        : 'Like closing its tab';
       const onselect = (): void => frames.close(sid);
       return [{ label: 'Close', description, icon: X, testid: 'close-frame', onselect }];
     }

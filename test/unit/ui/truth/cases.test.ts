@@ -6,6 +6,7 @@ import { chooseColumns, findCell } from '../../../../src/events/txns/logGrid.ts'
 import { LinkPair } from '../../../../src/room/transport/linkPair.ts';
 import { PipeNetwork } from '../../../../src/room/transport/pipeNetwork.ts';
 import { markClientCounts } from '../../../../src/ui/cluster/roomClients.ts';
+import { findUnrecordedServers } from '../../../../src/ui/explain/unrecordedServers.ts';
 import { findRowCell } from '../../../../src/ui/logs/logRows.ts';
 import { Seats } from '../../../../src/ui/room/seats.ts';
 import { findUntruths } from './findUntruths.ts';
@@ -53,6 +54,36 @@ test('a reopened tab shows an earlier write as committed, now and at the moment 
     'committed',
     'committed',
   ]);
+});
+
+test('a reopened tab calls a closed server closed, as the tab that saw it close does', async () => {
+  const room = await openRoom();
+  for (const sid of [2, 3]) room.close(sid);
+  await room.settle();
+  await room.open(2);
+  await room.settle();
+  const labels = [1, 2].map((viewer) => room.page(viewer).read().cards[2]?.label);
+  expect(labels).toEqual(['Closed', 'Closed']);
+});
+
+test('a seat that nobody has used is empty', async () => {
+  expect((await openRoom(2)).page(2).read().cards[2]?.label).toBe('Empty seat');
+});
+
+test('only a tab that opened after another had closed lacks its events, also once that is back', async () => {
+  const room = await openRoom();
+  const lacking = (viewer: number) => {
+    const page = room.page(viewer);
+    return findUnrecordedServers(page.timeline, page.read().picture);
+  };
+  expect([1, 2, 3].flatMap(lacking)).toEqual([]);
+  for (const sid of [2, 3]) room.close(sid);
+  await room.settle();
+  for (const sid of [2, 3]) {
+    await room.open(sid);
+    await room.settle();
+    expect([1, 2].map(lacking)).toEqual([[], [2, 3]]);
+  }
 });
 
 test('a tab that returns alone does not call its stored writes uncommitted', async () => {

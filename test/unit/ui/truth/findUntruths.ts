@@ -33,10 +33,12 @@ function* checkHeadline({ headline, health, present }: Screen, room: WatchedRoom
     yield `its data is ${isServing ? 'called stale' : 'not marked'}`;
 }
 
-function* checkCards({ cards }: Screen, room: WatchedRoom, viewer: number) {
-  for (const { sid, role, line, timeout } of cards) {
+function* checkCards({ cards, present }: Screen, room: WatchedRoom, viewer: number) {
+  for (const { sid, role, label, line, timeout } of cards) {
     const status = room.peer(sid)?.status();
     if (role !== (status?.state ?? null)) yield `card ${sid} shows ${role}, not ${status?.state}`;
+    if (label === 'Empty seat' && present.seats.get(sid)?.disk === 'here')
+      yield `card ${sid} is an empty seat, but this browser has its data`;
     if (status?.serving !== true) continue;
     const detail = isFrozen(room, viewer)
       ? ' · last known'
