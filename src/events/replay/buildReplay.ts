@@ -174,14 +174,18 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
     leader === null || (won !== undefined && steps.some(({ kind }) => kind === 'epoch'));
   const hasGap =
     cause !== undefined && 'vote' in cause && mayHideLeader(recording, first, cause.vote);
-  // Without a fault to count from, a voter whose events are missing may have been looking for much longer.
+  const hasLookedBy = (sid: number, byMs: number): boolean =>
+    entries.some(
+      (entry) => entry.atMs < byMs && sidOf(entry) === sid && startsLooking(entry.record.event),
+    );
+  // Without a fault to count from, a voter whose events are missing may have been looking for much longer, or serving
+  // until it left.
   const isStartKnown =
     fromMs < first.atMs ||
-    supporters.every((sid) =>
-      entries.some(
-        (entry) => entry.atMs < endMs && sidOf(entry) === sid && startsLooking(entry.record.event),
-      ),
-    );
+    (supporters.every((sid) => hasLookedBy(sid, endMs)) &&
+      faults.every(
+        ({ sid, entry }) => sid === undefined || !isVoter(sid) || hasLookedBy(sid, entry.atMs),
+      ));
   return {
     title:
       leader === null

@@ -76,20 +76,38 @@ function next(queues: readonly Queue[]): Queue {
     best = queue;
     bestMs = entry.clockMs;
   }
+  // If other queues went on first, the deadlocked events would all be moved behind theirs.
+  const isOverdue = (queue: Queue): boolean =>
+    headMs(queue) < bestMs && waitsForItself(queue, queues);
+  if (queues.some(isOverdue)) return breakDeadlock(queues.filter(isOverdue));
   return best ?? breakDeadlock(queues);
+}
+
+const headMs = ({ entries, at }: Queue): number => entries[at]?.clockMs ?? Infinity;
+
+/** Whether the queue waits for a server that in turn waits for it, directly or through others. */
+function waitsForItself(queue: Queue, queues: readonly Queue[]): boolean {
+  const waiting = queues.flatMap(({ entries, at }) => entries[at] ?? []).filter(waits);
+  const own = queue.entries[queue.at];
+  let head = own;
+  for (let left = waiting.length; left > 0 && head?.row?.type === 'message'; left--) {
+    const { from } = head.row;
+    head = waiting.find(({ record }) => Number(record.sid) === from);
+    if (head === own) return true;
+  }
+  return false;
 }
 
 const waits = ({ row, end }: Entry): boolean =>
   end === 'received' && row?.type === 'message' && row.sent !== null && row.sentMs === null;
 
 /**
- * Called when every queue waits for another, which means that two identical messages were paired wrongly. Detaches the
+ * Called for queues that wait for each other, which means that two identical messages were paired wrongly. Detaches the
  * earliest receive event from its message, whose arrival then counts as unknown.
  */
 function breakDeadlock(queues: readonly Queue[]): Queue {
   const [first, ...others] = queues;
   if (first === undefined) throw new Error('No entries are left to order');
-  const headMs = ({ entries, at }: Queue): number => entries[at]?.clockMs ?? Infinity;
   const best = others.reduce((one, other) => (headMs(other) < headMs(one) ? other : one), first);
   const entry = best.entries[best.at];
   if (entry?.row?.type === 'message') entry.row.received = null;

@@ -9,6 +9,11 @@ import { type Entry, MIN_EVENT_GAP_MS } from './causalOrder.ts';
 
 /** A connection that broke longer than this before the news had another cause. */
 export const MAX_NEWS_DELAY_MS = 3_000;
+/**
+ * The limit if only a connection broke, and no events of the server show that it was silent afterwards. A leader also
+ * closes connections when it drops a follower or steps down.
+ */
+const MAX_UNCONFIRMED_DELAY_MS = 1_000;
 
 export const isDeparture = (event: ProbeEvent): boolean =>
   event.type === 'presence'
@@ -29,10 +34,19 @@ export function backdateDepartures(
 ): void {
   for (const entry of entries) entry.clockMs = clockMsOf(entry.record);
   const breaks = new Map<Sid, { readonly atMs: number; readonly reports: Entry[] }>();
+  const confirmed = new Set<Sid>();
   for (const entry of entries.toSorted((one, other) => one.clockMs - other.clockMs)) {
     const { sid, event } = entry.record;
-    if (event.topic !== 'room') breaks.delete(sid);
+    if (event.topic !== 'room') {
+      breaks.delete(sid);
+      confirmed.add(sid);
+    }
+    for (const [peer, { atMs }] of breaks) {
+      if (!confirmed.has(peer) && entry.clockMs - atMs > MAX_UNCONFIRMED_DELAY_MS)
+        breaks.delete(peer);
+    }
     const lost = findLostPeer(event);
+    if (lost !== undefined && event.type === 'link') confirmed.add(lost);
     if (lost !== undefined && !breaks.has(lost)) {
       breaks.set(lost, { atMs: entry.clockMs, reports: [] });
     }

@@ -11,8 +11,9 @@ import type { MessageRow } from './rows.ts';
 const MAX_VOTE_FLIGHT_MS = 4_000;
 
 /**
- * A packet without a zxid, such as UPTODATE, can have the same key on a later connection. If it seems to have arrived
- * this long before it was sent, those are two packets. Clocks that differ by more are corrected from the other packets.
+ * Votes are repeated, and a packet without a zxid, such as UPTODATE, can have the same key on a later connection. If such a
+ * message seems to have arrived this long before it was sent, those are two messages.
+ * Clocks that differ by more are corrected from the other packets.
  */
 const MAX_EARLY_MS = 1_000;
 
@@ -110,7 +111,7 @@ function closest(
   isOfPredecessor: (sent: ProbeRecord, received: ProbeRecord) => boolean,
 ): number {
   const timeMs = timeOf(record);
-  const canRecur = record.event.topic === 'packet' && record.event.zxid < 0n;
+  const canRecur = kind === 'vote' || (record.event.topic === 'packet' && record.event.zxid < 0n);
   let best = -1;
   let bestMs = kind === 'vote' ? MAX_VOTE_FLIGHT_MS : Infinity;
   for (const [index, row] of unpaired.entries()) {

@@ -49,10 +49,12 @@ function view(
     .flatMap((each): readonly ProbeRecord[] => {
       const { event, timeMs } = each;
       if (event.type === 'deed')
-        return event.parsed && 'servers' in event.parsed
+        return event.parsed?.verb === 'start' || event.parsed?.verb === 'crash'
           ? []
-          : [{ ...each, sid: toSid(self), event: { ...event, faults: [] } }];
+          : [{ ...each, sid: toSid(self), event: { ...event, faults: [], by: self } }];
       if (event.type !== 'presence') return event.topic !== 'room' && isRare(event) ? [each] : [];
+      // A frozen server's tab stays open, and the room knows of the fault from its command.
+      if (event.byHand === 'freeze' || event.byHand === 'thaw') return [];
       const state = event.byHand === 'start' ? 'here' : 'closed';
       return SERVERS.map((sid) => toSid(sid))
         .filter(
@@ -79,8 +81,9 @@ const lastReplay = (timeline: Timeline) =>
 
 function randomCommands(seed: number): readonly string[] {
   const closed = new Set<number>();
+  const frozen = new Set<number>();
   let isSplit = false;
-  const choices = fc.sample(fc.tuple(fc.constantFrom(...SERVERS), fc.nat(2)), {
+  const choices = fc.sample(fc.tuple(fc.constantFrom(...SERVERS), fc.nat(3)), {
     seed,
     numRuns: 8,
     unbiased: true,
@@ -93,13 +96,41 @@ function randomCommands(seed: number): readonly string[] {
         : 'heal';
     }
     if (closed.delete(sid)) return `start ${sid}`;
+    if (frozen.delete(sid)) return `thaw ${sid}`;
+    if (kind === 3) {
+      frozen.add(sid);
+      return `freeze ${sid}`;
+    }
     closed.add(sid);
     return `crash ${sid}`;
   });
-  return [...commands, ...[...closed].map((sid) => `start ${sid}`), 'heal'];
+  return [
+    ...commands,
+    ...[...frozen].map((sid) => `thaw ${sid}`),
+    ...[...closed].map((sid) => `start ${sid}`),
+    'heal',
+  ];
 }
 
-it.each(Array.from({ length: sampleSize(12, 200) }, (_, at) => at + 1))(
+/** The title of the last command. A server that resumes may instead notice any fault since it froze. */
+function listCauses(commands: readonly string[]): readonly string[] {
+  const from = commands.lastIndexOf(commands.at(-1)?.replace('thaw', 'freeze') ?? '');
+  return commands.slice(from).flatMap((command) => {
+    const [verb, sid] = command.split(' ');
+    if (verb === 'crash') return `Server ${sid} closes`;
+    if (verb === 'freeze') return `Server ${sid} freezes`;
+    return verb === 'partition' ? 'The network splits' : [];
+  });
+}
+
+/**
+ * Rare cases that always run. 43 and 135: a resumed server reads votes that are sent again later. 52: the tabs of a whole
+ * quorum have closed. 166: a leader drops a follower shortly before its tab closes.
+ */
+const RARE_SEEDS = [43, 52, 135, 166];
+const SEEDS = Array.from({ length: sampleSize(12, 200) }, (_, at) => at + 1);
+
+it.each([...new Set([...SEEDS, ...RARE_SEEDS])])(
   'every tab tells the elections of run %i truthfully',
   (seed) => {
     const commands = randomCommands(seed);
@@ -134,10 +165,8 @@ it.each(Array.from({ length: sampleSize(12, 200) }, (_, at) => at + 1))(
             about,
           ).toEqual([]);
         if (first?.kind !== 'fault') continue;
-        const [verb, sid] = commands[Math.floor((fromMs + 5) / INTERVAL_MS) - 1]?.split(' ') ?? [];
-        expect(first.title, `${about}, at ${fromMs}`).toBe(
-          verb === 'crash' ? `Server ${sid} closes` : 'The network splits',
-        );
+        const causes = listCauses(commands.slice(0, Math.floor((fromMs + 5) / INTERVAL_MS)));
+        expect(causes, `${about}, at ${fromMs}`).toContain(first.title);
       }
     }
   },
