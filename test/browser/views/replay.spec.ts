@@ -226,3 +226,26 @@ test('Room leads from the lab back to the last room', async ({ page, appUrl }) =
   await seated(page);
   expect(room()).toBe(before);
 });
+
+test('a reopened tab offers to reopen a server that closed before it, and says that its events are missing', async ({
+  context,
+  appUrl,
+}) => {
+  const { leader, page, other } = await openAtFollower(context, appUrl);
+  const card = (tab: Page, sid: number): Locator =>
+    tab.locator(`[data-testid=member][data-sid="${sid}"]`);
+  const former = await leaderLeaves(leader, [page, other]);
+  const closed = await seated(other);
+  await other.close({ runBeforeUnload: true });
+  await expect(card(page, closed)).toContainText('Closed');
+  const opened = context.waitForEvent('page');
+  await card(page, former).getByTestId('open-tab').click();
+  const reopened = await opened;
+  await serving(reopened);
+  await showViews(reopened);
+  await expect(card(reopened, closed)).toContainText('Closed');
+  const byReleasedName = card(reopened, closed).getByRole('link', { name: 'Open in a new tab' });
+  await expect(byReleasedName).toHaveText('Reopen');
+  await reopened.getByRole('tab', { name: 'Events' }).click();
+  await expect(reopened.getByTestId('unrecorded')).toContainText(String(closed));
+});
