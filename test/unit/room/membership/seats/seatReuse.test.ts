@@ -1,6 +1,7 @@
 /** The seats of absent observers go to newcomers once all have been used. */
 
 import { describe, expect, it, vi } from 'vitest';
+import { LATE_REPORT_MS } from '../../../../../src/room/control/deadlines.ts';
 import { listOutdatedDisks, mayReuse } from '../../../../../src/room/membership/seats/seatReuse.ts';
 import {
   readRoomRecord,
@@ -64,7 +65,13 @@ describe('an absent observer’s seat', () => {
     await close(fourth);
     await serve(room.open(room.addBrowser(), { secret: null }));
     await room.run(1_000);
-    expect((await leader().reconfigure([1, 2, 3, 4]))?.text).toContain('watch-only');
+    const answered = vi.fn<(text: string | undefined) => void>();
+    void leader()
+      .reconfigure([1, 2, 3, 4])
+      .then((refusal) => answered(refusal?.text));
+    // The leader waits for a late report before it refuses.
+    await room.run(LATE_REPORT_MS + 100);
+    expect(answered).toHaveBeenCalledWith(expect.stringContaining('watch-only'));
   });
 
   it('is waited for while there is no quorum', async () => {
