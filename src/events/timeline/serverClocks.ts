@@ -86,6 +86,8 @@ export class ServerClocks {
   #offsets = new ClockOffsets(REFERENCE);
   /** The first event of each of the viewer's periods. Empty if the viewer has no server. */
   readonly #ownFirsts: ProbeRecord[] = [];
+  /** The time of the last event of each of those periods. */
+  readonly #ownLastsMs: number[] = [];
   readonly #ownWall = new SteadyWallClock();
   readonly #latestPeriods = new Map<number, Period>();
   readonly #periods = new WeakMap<ProbeRecord, Period>();
@@ -131,13 +133,17 @@ export class ServerClocks {
 
   #readOwn(record: ProbeRecord): number {
     const first = this.#ownFirsts.at(-1);
-    if (first !== undefined && !hasLagChanged(first, record)) return 0;
+    if (first !== undefined && !hasLagChanged(first, record)) {
+      this.#ownLastsMs.push(Math.max(this.#ownLastsMs.pop() ?? -Infinity, record.timeMs));
+      return 0;
+    }
     const isAnyApart = [...this.#latestPeriods.values()].some(
       (each) => !lagsAlike(each.first, record),
     );
     // Until now there were no estimates, so the offsets include what those will add.
     if (first === undefined && isAnyApart) this.#offsets = new ClockOffsets(REFERENCE);
     this.#ownFirsts.push(record);
+    this.#ownLastsMs.push(record.timeMs);
     // Other servers' events may have arrived before this first sign of the viewer's waking.
     return this.#latestPeriods.size === 0 ? 0 : Infinity;
   }
@@ -180,11 +186,13 @@ export class ServerClocks {
       const endMs = firsts[index + 1]?.timeMs ?? Infinity;
       return wallTimeMs - lagMsOf(own) < endMs + MIN_SLEEP_MS / 2;
     });
-    // A tab of the same machine has slept as long as the viewer.
-    return Math.max(
-      byTime,
-      firsts.findLastIndex((own) => lagsAlike(own, first)),
-    );
+    // A tab of the same machine has slept as long as the viewer. One that had that lag before the viewer's sleep is
+    // on another machine, which once slept for about as long.
+    const byLag = firsts.findLastIndex((own, index) => {
+      const lastAwakeMs = this.#ownLastsMs[index - 1] ?? -Infinity;
+      return lagsAlike(own, first) && first.timeMs >= lastAwakeMs - MIN_SLEEP_MS;
+    });
+    return Math.max(byTime, byLag);
   }
 
   #addClock(sid: number): number {

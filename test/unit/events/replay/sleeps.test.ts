@@ -139,3 +139,12 @@ it('two sleeps with no event between them leave no message out of order', () => 
   expect(merged).not.toEqual([]);
   for (const each of merged) expect(summarize(play(each)).backwards).toEqual([]);
 });
+
+it('a machine that once slept as long as the viewer does later keeps its events in place', () => {
+  const timeline = play({
+    ...STEADY,
+    sleeps: [{ atMs: PAUSES.find((atMs) => atMs > 33_860) ?? NaN, forMs: 10_000, isAwake: [] }],
+    earlierSleepsMs: [0, 10_000, 0],
+  });
+  expect(summarize(timeline)).toEqual(summarize(play(STEADY)));
+});
