@@ -68,6 +68,10 @@ export class TxnLogs {
   readonly #starts: EpochStarts;
   /** The servers that have reported their last zxid. The writes before that report were not sent to this page. */
   #reported = new Set<number>();
+  /** The servers whose writes this page has followed. A report without an outline may be an old announcement. */
+  #followed = new Set<number>();
+  /** The servers whose own events say when they serve. An observer gets only reports from other observers. */
+  #withEvents = new Set<number>();
 
   constructor(starts = new EpochStarts()) {
     this.#starts = starts;
@@ -89,6 +93,8 @@ export class TxnLogs {
     copy.#logs = new Map(this.#logs);
     copy.#histories = new Map(this.#histories);
     copy.#reported = new Set(this.#reported);
+    copy.#followed = new Set(this.#followed);
+    copy.#withEvents = new Set(this.#withEvents);
     return copy;
   }
 
@@ -98,6 +104,7 @@ export class TxnLogs {
     const set = (next: ServerLog): void => this.#set(server, next, event.type === 'flushed');
     switch (event.type) {
       case 'flushed':
+        this.#followed.add(server);
         return set(this.#extend(log, event.zxid, timeMs));
       case 'committed':
       case 'applied':
@@ -111,7 +118,13 @@ export class TxnLogs {
         // A leader that took over without an election has cast no vote that shows the end of its log.
         if (log.isServing || !isTxnZxid(event.leaderZxid)) return;
         return set(this.#extend(log, event.leaderZxid, timeMs));
-      case 'loaded':
+      case 'loaded': {
+        const loaded = this.#reload(log, event.zxid, timeMs);
+        // A run that crashed before this page joined has left no word of what it committed.
+        const grewUnseen =
+          this.#starts.hasReports && !this.#followed.has(server) && loaded.end > log.end;
+        return set(grewUnseen ? { ...loaded, earlier: loaded.end } : loaded);
+      }
       case 'truncated':
         return set(this.#reload(log, event.zxid, timeMs));
       case 'snapshotInstalled':
@@ -122,6 +135,7 @@ export class TxnLogs {
       case 'upToDate':
         return set(serve(this.#extend(log, event.zxid, timeMs), event.zxid));
       case 'serving':
+        this.#withEvents.add(server);
         // A standalone server has no election, and everything on its disk counts as committed.
         if (!event.serving) return set(stop(commit(log, event.zxid ?? NO_ZXID)));
         return log.isServing ? undefined : set(serve(log, lastZxid(log.runs)));
@@ -159,7 +173,7 @@ export class TxnLogs {
           seat.outline === undefined ? log.snapshot : (seat.outline.snapshotZxid ?? NO_ZXID);
         this.#setReported(server, { ...log, snapshot }, seat);
       }
-      if (lastKnown.has(server)) this.#update(server, stop);
+      if (!serving || lastKnown.has(server)) this.#update(server, stop);
     }
   }
 
@@ -176,6 +190,7 @@ export class TxnLogs {
     const committed = (isServing ? seat.zxid : outline?.committedZxid) ?? null;
     const next = committed === null ? log : (isServing ? serve : commit)(log, committed);
     this.#reported.add(server);
+    if (outline !== undefined) this.#followed.add(server);
     this.#set(server, next, committed !== null);
   }
 
@@ -208,6 +223,7 @@ export class TxnLogs {
   /** A seat can lag behind its server's own events, so it must not bring back what the server has just removed. */
   #readSeat(server: number, seat: SeatView | null, timeMs: number): void {
     if (seat === null) return void this.#logs.delete(server);
+    if (!seat.serving && !this.#withEvents.has(server)) this.#update(server, stop);
     const known = this.#logs.get(server);
     const { loggedZxid, serving, presence } = seat;
     if (loggedZxid === null) return;

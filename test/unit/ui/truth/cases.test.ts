@@ -249,3 +249,13 @@ test('at a moment before it joined, a tab shows no committed write as absent fro
   );
   expect(states).toEqual(['unknown', 'committed', undefined]);
 });
+
+test('an observer’s history shows that another observer has stopped serving', async () => {
+  const room = await openRoom(5);
+  const isServing = () => room.page(5).timeline.logsAt(Infinity).logs.get(4)?.isServing;
+  await room.settle();
+  expect(isServing()).toBe(true);
+  await room.fault(3, 'crash 1 2');
+  await room.settle();
+  expect(isServing()).toBe(false);
+});

@@ -5,8 +5,11 @@ import { findUntruths } from './findUntruths.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 
 const SEED_COUNT = sampleSize(6, 80);
-/** 14: a report comes before its leader's older events. 30: a tab reloads while the viewer is frozen. 8: five voters. */
-const KEPT_SEEDS = [8, 14, 30];
+/**
+ * 14: a report comes before its leader's older events. 30: a tab reloads while the viewer is frozen. 8: five voters.
+ * 30122075: a server lost power before the viewer joined. 30122090 and 30122093: two observers lose their leader.
+ */
+const KEPT_SEEDS = [8, 14, 30, 30122075, 30122090, 30122093];
 const STEP_COUNT = 8;
 
 /** Does one thing that a tab's menus or the browser offer. */
