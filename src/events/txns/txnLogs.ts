@@ -120,7 +120,7 @@ export class TxnLogs {
         return set(this.#extend(log, event.leaderZxid, timeMs));
       case 'loaded': {
         const loaded = this.#reload(log, event.zxid, timeMs);
-        // A run that crashed before this page joined has left no word of what it committed.
+        // If the server crashed before this page joined, the page does not know what it had committed.
         const grewUnseen =
           this.#starts.hasReports && !this.#followed.has(server) && loaded.end > log.end;
         return set(grewUnseen ? { ...loaded, earlier: loaded.end } : loaded);

@@ -29,18 +29,12 @@
     target="_blank"
     rel="noopener"
     draggable="false"
-    aria-label={action.name}
     data-testid={action.testid}
   >
     {@render content()}
   </a>
 {:else}
-  <button
-    class={classes}
-    onclick={action.onselect}
-    aria-label={action.name}
-    data-testid={action.testid}
-  >
+  <button class={classes} onclick={action.onselect} data-testid={action.testid}>
     {@render content()}
   </button>
 {/if}

@@ -9,8 +9,6 @@ import type { MenuItem } from '../design/menuItems.ts';
 /** The button on a server that is not running: a link that opens a new tab, or a callback. */
 export type SeatAction = {
   readonly label: string;
-  /** A longer accessible name, which contains `label`. */
-  readonly name?: string;
   readonly isPrimary?: boolean;
   readonly testid?: string;
 } & ({ readonly href: string } | { readonly onselect: () => void });

@@ -65,12 +65,8 @@
         onselect: () => frames.open(sid),
       };
     }
-    const link = { isPrimary, testid: 'open-tab', href: formatSeatLink(server.shareUrl, sid) };
-    if (view.presence !== 'absent') return { ...link, label: 'Reopen' };
-    // Released programs find every absent server's link by "Open in a new tab", which this name contains.
-    return view.disk === 'here'
-      ? { ...link, label: 'Reopen', name: 'Reopen in a new tab' }
-      : { ...link, label: 'Open in a new tab' };
+    const label = view.presence === 'absent' ? 'Open in a new tab' : 'Reopen';
+    return { label, isPrimary, testid: 'open-tab', href: formatSeatLink(server.shareUrl, sid) };
   }
 
   function menuItemsOf(view: ServerView): readonly MenuItem[] {
