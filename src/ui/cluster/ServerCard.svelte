@@ -56,6 +56,13 @@
   const isActionWide = $derived(
     action !== null && (action.label.length > MAX_SHORT_LABEL_LENGTH || label.length > 9),
   );
+  /** A wide button replaces the badge, which would make a closed server look like an unused seat. */
+  const shownTag = $derived(
+    tag ??
+      (isActionWide && server.presence === 'absent' && server.disk === 'here'
+        ? status.label
+        : null),
+  );
   const chipLine = $derived.by(() => {
     if (!status.isRunning) return label;
     return (
@@ -104,10 +111,10 @@
         {server.sid}
       </span>
     </button>
-    {#if box.shape === 'card' && (server.isSelf || tag !== null)}<span
+    {#if box.shape === 'card' && (server.isSelf || shownTag !== null)}<span
         class={['tag', { accent: server.isSelf }]}
       >
-        {server.isSelf ? 'this tab' : tag}
+        {server.isSelf ? 'this tab' : shownTag}
       </span>{/if}
     {#if box.shape !== 'dot'}<span class="menu">{@render menu()}</span>{/if}
   </div>
