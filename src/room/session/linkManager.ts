@@ -72,7 +72,7 @@ export class LinkManager {
   #sid: number | null = null;
   readonly #stalls = new StallDetector();
   readonly #lateness = new KeepAliveGapTracker();
-  /** Simulates a frozen tab: no signals are sent or handled. */
+  /** No signals are sent or handled, because the tab has left or simulates a frozen one. */
   isMuted = false;
   /** Of our own server, for the next keep-alives. */
   outline: ServerOutline | undefined;
@@ -218,6 +218,8 @@ export class LinkManager {
 
   /** Notifies all other tabs that this page is closing, and closes every link. */
   sayGoodbye(): void {
+    // The goodbye ends each link. A signal that ends one could overtake it, and this tab would seem to be cut off.
+    this.isMuted = true;
     for (const { pair } of this.#links.values()) pair.sayGoodbye();
     for (const tab of [...this.#links.keys()]) this.#drop(tab, 'this tab closed');
   }

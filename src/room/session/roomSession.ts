@@ -291,9 +291,10 @@ export class RoomSession {
 
   /** Leaves the room. Call when the page closes. */
   leave(): void {
+    // First, because closing a WebRTC connection is slow and can drop the goodbye that was sent over it.
+    this.roster.sayGoodbye();
     this.links.sayGoodbye();
     this.clients.sayGoodbye();
-    this.roster.sayGoodbye();
     this.#signalling.close();
     this.sharedFaults.close();
     this.seating.leave();
