@@ -48,6 +48,7 @@ export function gatedDisk(disk: Disk, gate: () => Gate): Disk {
       done(error === null ? result : { ok: false, error });
     });
   return {
+    prefersLargeGroups: disk.prefersLargeGroups === true,
     list: (done) => disk.list(read(done)),
     read: (name, offset, length, done) => disk.read(name, offset, length, read(done)),
     append: (name, bytes) => disk.append(name, bytes),

@@ -38,6 +38,8 @@ import { watchWait } from './storageHealth.ts';
 const SLICE_RECORDS_COUNT = 4;
 
 export class IndexedDbDisk implements Disk {
+  /** A strict transaction costs as much CPU time as several writes. */
+  readonly prefersLargeGroups = true;
   readonly meta: DiskMeta;
   readonly #store: UseStore;
   readonly #owner: string;

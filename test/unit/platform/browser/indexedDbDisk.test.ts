@@ -9,6 +9,7 @@ import { browserDisks } from '../../../../src/platform/browser/disk/browserDisks
 import { IndexedDbDisk } from '../../../../src/platform/browser/disk/indexedDbDisk.ts';
 import { StoredDirectory } from '../../../../src/platform/browser/disk/storedDirectory.ts';
 import type { DiskResult } from '../../../../src/core/ports/disk.ts';
+import { gatedDisk } from '../../../../src/faults/gate.ts';
 import { diskAcceptance } from '../../../acceptance/disk.ts';
 
 const META = { diskId: 'a'.repeat(32), trustEmpty: true };
@@ -219,4 +220,9 @@ test.each([
   const next = { diskId: 'b'.repeat(32), history: 'c'.repeat(32), trustEmpty: false };
   await browserDisks('unit').create(count, next);
   expect(await readNewestDisk()).toEqual({ ...next, hasData: false });
+});
+
+it('asks its server for large groups of transactions, also under the wrapper for faults', async () => {
+  const disk = await IndexedDbDisk.open(newName(), META, 'owner');
+  expect(gatedDisk(disk, () => expect.fail()).prefersLargeGroups).toBe(true);
 });
