@@ -161,6 +161,8 @@ async function startDemo(page) {
 export const measureViews = (appUrl, tabCount) =>
   inRoom(appUrl, tabCount, async (leader, follower) => {
     const context = follower.context();
+    // Chromium gives a covered tab about one frame a second, even when it reports the tab as visible.
+    await follower.bringToFront();
     await sleep(BEFORE_IDLE_MS);
     await follower.evaluate(watchForNewLeader);
     await leader.close({ runBeforeUnload: true });

@@ -1,10 +1,11 @@
 /** A new leader is drawn immediately, and a new zxid with the next scheduled redraw. */
 
-import { expect, test, vi } from 'vitest';
-import { zxid } from '../../src/core/wire/ids.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { sid, zxid } from '../../src/core/wire/ids.ts';
 import type { ServerState } from '../../src/core/wire/serverStates.ts';
 import { frameBudget } from '../../src/ui/scheduling/frameBudget.ts';
 import { pacedDrawing } from '../../src/ui/scheduling/pacedDrawing.ts';
+import { FakeStage } from './harness/fakeStage.ts';
 
 const room = (last: bigint, state: ServerState) => [
   { state, zxid: zxid(last) },
@@ -35,11 +36,25 @@ test('a new zxid waits for the next redraw, and a new leader appears at once', a
 
 test('the loss of the leader appears at once, although drawing is held', () => {
   const draw = vi.fn();
-  frameBudget.hold(1);
+  frameBudget.hold();
+  onTestFinished(() => frameBudget.release());
   pacedDrawing(
     () => [{ serving: true }],
     () => [{ serving: false }],
     draw,
   )();
   expect(draw).toHaveBeenCalledOnce();
+});
+
+test('a hidden cluster, which draws by a timer, is held too', () => {
+  vi.useFakeTimers({ toFake: ['setTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { cluster } = new FakeStage(3);
+  cluster.setVisible(false);
+  frameBudget.hold();
+  cluster.addEvents({ sid: sid(1), records: [], missedCount: 0 });
+  vi.advanceTimersByTime(1_000);
+  expect(cluster.version).toBe(0);
+  frameBudget.release();
+  expect(cluster.version).toBe(1);
 });

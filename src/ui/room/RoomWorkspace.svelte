@@ -149,7 +149,7 @@
 
   onMount(() => recordSeats(server, nowMs, (batch) => cluster.addEvents(batch)));
   prefetchRoomCode(() => room.status.serving && visibilityState === 'visible');
-  onMount(() => holdDuringElection(server, frameBudget));
+  onMount(() => holdDuringElection(server, server.clients.clientWorld.clock, frameBudget));
   cluster.followRoom(() => room.present);
   onMount(() => {
     const read = (): void => sessions.owners.read(server.members());

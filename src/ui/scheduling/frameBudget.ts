@@ -27,15 +27,6 @@ const LEVELS: readonly [Allowance, ...Allowance[]] = [
   { beatMs: 400, flightCount: 5, flightStepMs: 400, eventsPerSecondCount: 200 },
 ];
 
-/** For writes that come too fast to follow. Drawing and passing on events would take half of the time that they need. */
-const UNDER_LOAD: Allowance = {
-  beatMs: 600,
-  flightCount: 5,
-  flightStepMs: 600,
-  eventsPerSecondCount: 0,
-};
-const LOAD_CHECK_MS = 500;
-
 /** A wait for a frame above this is late. It normally takes at most 17 ms at 60 frames a second, and 34 ms at 30. */
 const LATE_MS = 40;
 /**
@@ -124,45 +115,32 @@ export class FrameBudget {
   #lastBeatMs = -Infinity;
   #lastFrameMs = 0;
   #planned = false;
-  #load: 'none' | 'noted' | 'fading' = 'none';
-  /** Identifies the latest hold, while it lasts. */
-  #hold: symbol | null = null;
+  #isHeld = false;
 
   constructor(frames: Frames) {
     this.#frames = frames;
   }
 
   get allowance(): Allowance {
-    return this.#load === 'none' ? this.#lateness.allowance : UNDER_LOAD;
+    return this.#lateness.allowance;
   }
 
   get isHeld(): boolean {
-    return this.#hold !== null;
+    return this.#isHeld;
   }
 
-  /** Draws nothing for this long, and then without waiting for a beat. It replaces an earlier hold. */
-  hold(durationMs: number): void {
-    const hold = Symbol('hold');
-    this.#hold = hold;
-    this.#frames.after(durationMs, () => {
-      if (this.#hold !== hold) return;
-      this.#hold = null;
-      if (this.#planned) this.#nextFrame();
-    });
+  /** Draws nothing until {@link release}. */
+  hold(): void {
+    this.#isHeld = true;
   }
 
-  /** Call it repeatedly while writes come too fast to follow. The allowance recovers within a second of the last call. */
-  noteLoad(): void {
-    const isNew = this.#load === 'none';
-    this.#load = 'noted';
-    if (!isNew) return;
-    this.#notify();
-    const check = (): void => {
-      this.#load = this.#load === 'noted' ? 'fading' : 'none';
-      if (this.#load === 'none') this.#notify();
-      else this.#frames.after(LOAD_CHECK_MS, check);
-    };
-    this.#frames.after(LOAD_CHECK_MS, check);
+  /** Draws what was held in one update, without waiting for a beat or a frame. */
+  release(): void {
+    this.#isHeld = false;
+    const drawings = this.#takeDrawings();
+    if (drawings.length === 0) return;
+    this.#lastBeatMs = this.#frames.now();
+    this.#frames.draw(() => drawings.forEach((drawing) => drawing()));
   }
 
   get isShort(): boolean {
@@ -194,7 +172,7 @@ export class FrameBudget {
     const askedMs = this.#frames.now();
     const idleMs = askedMs - this.#lastBeatMs;
     this.#frames.next(() => {
-      if (this.#hold !== null) return;
+      if (this.#isHeld || !this.#planned) return;
       const cameMs = this.#frames.now();
       this.#frames.drawn(() =>
         this.#recordFrame({
@@ -212,17 +190,20 @@ export class FrameBudget {
     const before = this.allowance;
     this.#lastFrameMs = frame.waitedMs + frame.tookMs;
     this.#lateness.drew(frame);
-    if (this.allowance !== before) this.#notify();
-  }
-
-  #notify(): void {
+    if (this.allowance === before) return;
     for (const listener of this.#changed) listener(this.allowance);
   }
 
-  #work(): void {
+  #takeDrawings(): readonly (() => void)[] {
     const drawings = [...this.#drawings];
     this.#drawings = new Set();
     this.#planned = false;
+    return drawings;
+  }
+
+  #work(): void {
+    if (this.#isHeld) return;
+    const drawings = this.#takeDrawings();
     const startMs = this.#frames.now();
     for (const [index, drawing] of drawings.entries()) {
       // On a busy machine, a second layout and paint cost more than a long frame.

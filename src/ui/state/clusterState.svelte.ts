@@ -74,8 +74,6 @@ const MISSED_MS = 1_000;
 const HIDDEN_INTERVAL_MS = 1_000;
 /** After this long with nothing but pings, only the timeline's end moves, and it is drawn at this interval. */
 const QUIET_MS = 5_000;
-/** A batch that lacks this many events stands for hundreds of writes a second. */
-const LOAD_MISSED_COUNT = 100;
 /** Enough for every event of writes at a human pace, also on the leader of a large room. */
 const MIN_EVENTS_PER_SECOND_COUNT = 200;
 /** The largest room in which each server sends events at the frame budget's full rate. */
@@ -278,9 +276,8 @@ export class ClusterState {
     this.timeline.add(batch);
     // Each missing message is two missing events.
     if (this.everyMessage) this.#unreportedCount += Math.ceil(batch.missedCount / 2);
-    const { records, missedCount } = batch;
+    const { records } = batch;
     const { hasPresent } = this.playhead;
-    if (hasPresent && missedCount >= LOAD_MISSED_COUNT) frameBudget.noteLoad();
     const hasOnly = (fits: (event: ProbeEvent) => boolean): boolean =>
       hasPresent && records.length > 0 && records.every(({ event }) => fits(event));
     const nowMs = performance.now();
@@ -383,6 +380,8 @@ export class ClusterState {
   }
 
   readonly #draw = (): void => {
+    // Timers call this too, without the budget.
+    if (frameBudget.isHeld) return frameBudget.draw(this.#draw);
     clearTimeout(this.#hiddenTimer);
     this.#hiddenTimer = undefined;
     this.#drawnMs = performance.now();

@@ -1,7 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
 import { FrameBudget, Lateness } from '../../../src/ui/scheduling/frameBudget.ts';
-import type { Admin } from '../../../src/room/membership/admin.ts';
-import { holdDuringElection } from '../../../src/ui/room/holdDuringElection.ts';
 
 const IN_TIME_MS = 16;
 const LATE_MS = 100;
@@ -194,52 +192,42 @@ describe('drawings', () => {
   });
 });
 
-it('draws less and asks for fewer events only while writes are too fast to follow', () => {
-  const screen = new Screen();
-  const rates: number[] = [];
-  screen.budget.onChange(({ eventsPerSecondCount }) => rates.push(eventsPerSecondCount));
-  for (let count = 0; count < 10; count++) {
-    screen.budget.noteLoad();
-    screen.frameAfter(250);
-  }
-  expect(rates).toEqual([2_000, 0]);
-  for (const delayMs of [500, 500]) screen.frameAfter(delayMs);
-  expect(rates).toEqual([2_000, 0, 2_000]);
-});
-
-describe('after the leader is lost, drawings', () => {
-  function loseLeader() {
+describe('held drawings', () => {
+  it('skip their frames, and run together at the release without waiting for one', () => {
     const screen = new Screen();
-    const status = { serving: true };
-    let changed = () => {};
-    const server = {
-      status: () => status,
-      onChange: (listener: () => void) => (changed = listener),
-    };
-    holdDuringElection(server as Admin, screen.budget);
-    const setServing = (serving: boolean) => {
-      status.serving = serving;
-      changed();
-    };
-    const drawing = screen.drawing(1);
-    screen.budget.draw(drawing);
-    setServing(false);
+    const [planned, added] = [screen.drawing(10), screen.drawing(10)];
+    screen.budget.draw(planned);
+    screen.budget.hold();
+    screen.budget.draw(added);
     screen.frameAfter(100);
-    return { screen, drawing, setServing };
-  }
-
-  it('wait until the server serves again', () => {
-    const { screen, drawing, setServing } = loseLeader();
-    expect(drawing).not.toHaveBeenCalled();
-    setServing(true);
-    screen.frameAfter(60);
-    expect(drawing).toHaveBeenCalledOnce();
+    expect(planned).not.toHaveBeenCalled();
+    screen.budget.release();
+    expect(planned).toHaveBeenCalledOnce();
+    expect(added).toHaveBeenCalledOnce();
   });
 
-  it('continue if the election takes more than 400 ms', () => {
-    const { screen, drawing, setServing } = loseLeader();
-    setServing(false);
-    screen.frameAfter(300);
-    expect(drawing).toHaveBeenCalledOnce();
+  it('include those that an earlier frame had no time for', () => {
+    const screen = new Screen();
+    const postponed = screen.drawing(1);
+    screen.budget.draw(screen.drawing(10));
+    screen.budget.draw(postponed);
+    screen.frameAfter(10);
+    screen.budget.hold();
+    screen.frameAfter(16);
+    expect(postponed).not.toHaveBeenCalled();
+    screen.budget.release();
+    expect(postponed).toHaveBeenCalledOnce();
+  });
+
+  it('do not keep later ones from running', () => {
+    const screen = new Screen();
+    screen.budget.draw(screen.drawing(1));
+    screen.budget.hold();
+    screen.frameAfter(16);
+    screen.budget.release();
+    const later = screen.drawing(1);
+    screen.budget.draw(later);
+    screen.frameAfter(screen.budget.allowance.beatMs);
+    expect(later).toHaveBeenCalledOnce();
   });
 });
