@@ -5,6 +5,7 @@ import { sid, zxid } from '../../src/core/wire/ids.ts';
 import type { ServerState } from '../../src/core/wire/serverStates.ts';
 import { frameBudget } from '../../src/ui/scheduling/frameBudget.ts';
 import { pacedDrawing } from '../../src/ui/scheduling/pacedDrawing.ts';
+import { Throttle } from '../../src/ui/scheduling/throttle.ts';
 import { FakeStage } from './harness/fakeStage.ts';
 
 const room = (last: bigint, state: ServerState) => [
@@ -20,6 +21,7 @@ test('a new zxid waits for the next redraw, and a new leader appears at once', a
     () => shown,
     () => said,
     draw,
+    () => expect.fail('no leader was lost'),
   );
   changed();
   await new Promise(requestAnimationFrame);
@@ -34,16 +36,38 @@ test('a new zxid waits for the next redraw, and a new leader appears at once', a
   expect(draw).toHaveBeenCalledTimes(2);
 });
 
-test('the loss of the leader appears at once, although drawing is held', () => {
-  const draw = vi.fn();
+test.each([
+  [{ serving: true }, { serving: false }],
+  [{ state: 'FOLLOWING' }, { state: 'LOOKING' }],
+] as const)('the change from %o to %o appears although drawing is held', (shown, said) => {
+  const [draw, drawLoss] = [vi.fn(), vi.fn()];
   frameBudget.hold();
   onTestFinished(() => frameBudget.release());
   pacedDrawing(
-    () => [{ serving: true }],
-    () => [{ serving: false }],
+    () => [shown],
+    () => [said],
     draw,
+    drawLoss,
   )();
+  expect(drawLoss).toHaveBeenCalledOnce();
+  expect(draw).not.toHaveBeenCalled();
+  frameBudget.release();
   expect(draw).toHaveBeenCalledOnce();
+});
+
+test('a throttled view is held, and can be cancelled meanwhile', () => {
+  vi.useFakeTimers({ toFake: ['setTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const [kept, cancelled] = [vi.fn(), vi.fn()];
+  const throttles = [new Throttle(kept), new Throttle(cancelled)];
+  frameBudget.hold();
+  for (const throttle of throttles) throttle.request(0);
+  vi.advanceTimersByTime(1);
+  expect(kept).not.toHaveBeenCalled();
+  throttles[1]?.cancel();
+  frameBudget.release();
+  expect(kept).toHaveBeenCalledOnce();
+  expect(cancelled).not.toHaveBeenCalled();
 });
 
 test('a hidden cluster, which draws by a timer, is held too', () => {

@@ -57,6 +57,7 @@
 
   function draw(): void {
     if (isDestroyed) return;
+    if (frameBudget.isHeld) return frameBudget.draw(draw);
     nowMs = performance.now();
     const { rows, unreportedCount } = cluster.takeFresh();
     // Off screen, messages are neither drawn nor counted as left out.

@@ -9,10 +9,11 @@
   interface Props {
     status: TabServerStatus;
     present: Present;
+    role: Present['ownRole'];
     isPastShown: boolean;
   }
 
-  const { status, present, isPastShown }: Props = $props();
+  const { status, present, role, isPastShown }: Props = $props();
 
   const leader = $derived.by(() => {
     if (status.leader === null) return 'none';
@@ -25,7 +26,7 @@
   {#if isPastShown}<span class="muted">is now</span>{/if}
   <span role="status" data-testid="my-state" data-state={status.state}>
     <RoleBadge
-      state={present.ownRole}
+      state={role}
       isFrozen={present.ownHalt === 'frozen'}
       fallback={HALT_LABELS[present.ownHalt ?? 'stopped']}
     />

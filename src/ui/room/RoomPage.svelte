@@ -58,6 +58,7 @@
   {#snippet status()}<OwnServer
       present={room.present}
       status={room.status}
+      role={room.hasJustLostLeader ? room.status.state : role}
       isPastShown={room.isPastShown}
     />{/snippet}
   {#snippet actions()}

@@ -1,6 +1,6 @@
 /**
  * A follower's data channel to its new leader is opened by the main threads of both tabs. So when this tab's server loses
- * its leader, the animation and the panels wait for the election. The header, headline and cards show the loss at once.
+ * its leader, the diagram and the panels wait for the election. The header and the headline show the loss at once.
  */
 
 import type { Clock, Timer } from '../../core/ports/clock.ts';
@@ -11,7 +11,7 @@ import type { FrameBudget } from '../scheduling/frameBudget.ts';
 /** A longer election is drawn live. */
 const MAX_HOLD_MS = 400;
 /** The page's clients reconnect through the main thread too. */
-const RECONNECT_MS = 30;
+const RECONNECT_MS = 50;
 
 /**
  * Returns a function that stops it. `clock` must run in the Worker, since a hidden page's own timers would keep the

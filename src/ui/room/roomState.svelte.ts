@@ -48,6 +48,10 @@ export class RoomState {
   readonly present: Present = $derived.by(() =>
     describePresent(this.members, listActiveFaults(this.faults)),
   );
+  /** `status` says so already, while `members` and `present` wait for the election. */
+  readonly hasJustLostLeader: boolean = $derived.by(
+    () => this.present.isServing && !this.status.serving,
+  );
   /** This tab's server and its role: "Server 2: Follower". */
   readonly title: string = $derived.by(() => {
     const { ownRole, ownHalt } = this.present;
@@ -107,7 +111,15 @@ export class RoomState {
       () => [this.status, ...this.members],
       () => [this.server.status(), ...this.server.members()],
       this.#update,
+      () => this.#showLoss(),
     );
+  }
+
+  /** Drawing the members would delay the election, so they wait for its result, unless no election can succeed. */
+  #showLoss(): void {
+    const { hasQuorum } = describePresent(this.server.members(), this.present.faults);
+    this.status = this.server.status();
+    if (!hasQuorum || this.status.stopped !== null) this.#update();
   }
 
   readonly #update = (): void => {

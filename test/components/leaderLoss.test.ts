@@ -1,0 +1,68 @@
+/** What a follower's page draws at once when its leader is gone, while the other drawings are held. */
+
+import { expect, onTestFinished, test } from 'vitest';
+import { sid } from '../../src/core/wire/ids.ts';
+import type { TabServer } from '../../src/platform/browser/tabServer.ts';
+import { RoomState } from '../../src/ui/room/roomState.svelte.ts';
+import { frameBudget } from '../../src/ui/scheduling/frameBudget.ts';
+import { pacedDrawing } from '../../src/ui/scheduling/pacedDrawing.ts';
+
+/** Server 1 follows server 3. Then the tabs of `closed` close, and server 1 gets the status `own`. */
+function lose(closed: readonly number[], own: object = {}) {
+  let status = { sid: sid(1), state: 'FOLLOWING', serving: true, stopped: null };
+  let members = [1, 2, 3].map((number) => ({
+    sid: sid(number),
+    kind: 'participant',
+    isSelf: number === 1,
+    disk: 'here',
+    presence: 'here',
+    state: number === 3 ? 'LEADING' : ('FOLLOWING' as string | null),
+    serving: true,
+    link: null,
+  }));
+  let changed = () => {};
+  const server = {
+    sid: 1,
+    right: 'control',
+    shareUrl: location.href,
+    roomControl: { faults: [] },
+    status: () => status,
+    members: () => members,
+    onChange: (listener: () => void) => (changed = listener),
+  };
+  const room = new RoomState(server as unknown as TabServer, true);
+  room.pace(pacedDrawing);
+  room.listen();
+  frameBudget.hold();
+  onTestFinished(() => frameBudget.release());
+  status = { ...status, state: 'LOOKING', serving: false, ...own };
+  members = members.map((member) =>
+    closed.includes(Number(member.sid))
+      ? { ...member, presence: 'closed', state: null, serving: false }
+      : { ...member, state: 'LOOKING', serving: false },
+  );
+  changed();
+  return room;
+}
+
+test('the status and the standing show the loss at once, and the members wait', () => {
+  const room = lose([3]);
+  expect([room.status.state, room.health.kind]).toEqual(['LOOKING', 'electing']);
+  expect(room.hasJustLostLeader).toBe(true);
+  expect(room.members[2]?.presence).toBe('here');
+  frameBudget.release();
+  expect(room.hasJustLostLeader).toBe(false);
+  expect(room.members[2]?.presence).toBe('closed');
+});
+
+test('the loss of the quorum is drawn in full, since no election can succeed', () => {
+  const room = lose([2, 3]);
+  expect(room.health.kind).toBe('lostQuorum');
+  expect(room.hasJustLostLeader).toBe(false);
+});
+
+test('a server that has stopped is not said to have lost its leader', () => {
+  const room = lose([], { stopped: 'This server was told to stop.' });
+  expect(room.health.kind).toBe('stopped');
+  expect(room.hasJustLostLeader).toBe(false);
+});
