@@ -266,3 +266,16 @@ describe('a test ensemble', { timeout: LIMIT_MS }, () => {
     await expect(trying).rejects.toThrow('within 200 ms');
   });
 });
+
+it(
+  'regains its quorum when the server that restarts wins the election',
+  async () => {
+    const ensemble = await start({ servers: 3 });
+    await ensemble.kill(2);
+    await ensemble.kill(3);
+    await ensemble.restart(2);
+    await ensemble.waitForQuorum({ timeout: 10_000 });
+    expect([1, 2]).toContain(await ensemble.leader());
+  },
+  LIMIT_MS,
+);

@@ -4,6 +4,7 @@
  */
 
 import type { PeerConfig } from '../../config/peerConfig.ts';
+import { FINALIZE_WAIT_MS } from '../../election/fastLeaderElection.ts';
 import type { Timer } from '../../ports/clock.ts';
 import type { Address } from '../../ports/network.ts';
 import type { Sid } from '../../wire/ids.ts';
@@ -26,6 +27,11 @@ const INITIAL_BACKOFF_MS = 5;
  * election.
  */
 const UNREACHABLE_TIMEOUT_MS = 1_000;
+/**
+ * How much later than this server its leader may end the election. With `finalizeEarly` a follower can skip the
+ * finalize wait while the leader, which has just started, does not. One more notification restarts that wait.
+ */
+const LEADER_LAG_MS = 2 * FINALIZE_WAIT_MS;
 
 export interface ConnectorOutcome {
   connected(stream: QuorumStream): void;
@@ -63,6 +69,10 @@ export function connectToLeader(
 
   const isUnreachable = (): boolean =>
     clock.now() - startedMs >= UNREACHABLE_TIMEOUT_MS && !outcome.hasElectionConnection();
+  const mayStillElect = (): boolean =>
+    config.finalizeEarly &&
+    clock.now() - startedMs < LEADER_LAG_MS &&
+    outcome.hasElectionConnection();
   const dial = (attempt: number, backoffMs: number): void => {
     let isConnected = false;
     let isDone = false;
@@ -71,8 +81,8 @@ export function connectToLeader(
       isDone = true;
       checkTimer.cancel();
       const counts = backoffMs >= retryDelayMs;
-      const isLast =
-        counts && (attempt >= MAX_ATTEMPTS || clock.now() + retryDelayMs >= deadlineMs);
+      const isUsedUp = attempt >= MAX_ATTEMPTS && !mayStillElect();
+      const isLast = counts && (isUsedUp || clock.now() + retryDelayMs >= deadlineMs);
       if (isLast || isUnreachable()) {
         const tries = attempt === 1 ? '1 try' : `${attempt} tries`;
         outcome.failed(`server ${leader.sid} did not answer in ${tries}: ${reason}`);

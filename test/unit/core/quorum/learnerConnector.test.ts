@@ -28,6 +28,7 @@ const noopHandler: ConnectionHandler = {
 function dial(
   simulation: Simulation,
   hasElectionConnection = (): boolean => true,
+  config = LIMITS,
 ): { readonly outcome: string; readonly atMs: number }[] {
   const outcomes: { outcome: string; atMs: number }[] = [];
   const world = simulation.machine('tab-1', sid(1)).boot();
@@ -38,7 +39,7 @@ function dial(
   connectToLeader(
     scope,
     new SendBatch(),
-    LIMITS,
+    config,
     LEADER,
     { ...owner, closed: () => {} },
     {
@@ -80,6 +81,37 @@ describe('a follower whose leader is not listening yet', () => {
     expect(outcomes.map(({ outcome }) => outcome)).toEqual([
       expect.stringMatching(/server 2 did not answer in 5 tries/),
     ]);
+  });
+
+  describe('and whose retries are quick', () => {
+    const QUICK = { ...LIMITS, leaderConnectDelayDuringRetryMs: 5, finalizeEarly: true };
+
+    it('outlasts the finalize wait, which it may have skipped while its leader has not', () => {
+      const simulation = new Simulation(1);
+      const { clock, network } = simulation.machine('tab-2', sid(2)).boot();
+      const outcomes = dial(simulation, () => true, QUICK);
+      clock.after(210, () =>
+        network.listen(
+          'quorum',
+          LEADER.address,
+          () => noopHandler,
+          () => {},
+        ),
+      );
+      simulation.time.runFor(300);
+      expect(outcomes.map(({ outcome }) => outcome)).toEqual(['connected']);
+    });
+
+    it.each([
+      { hasElectionConnection: true, withinMs: 500 },
+      { hasElectionConnection: false, withinMs: 100 },
+    ])('still gives up: %o', ({ hasElectionConnection, withinMs }) => {
+      const simulation = new Simulation(1);
+      simulation.machine('tab-2', sid(2)).boot();
+      const outcomes = dial(simulation, () => hasElectionConnection, QUICK);
+      simulation.time.runFor(withinMs);
+      expect(outcomes).toMatchObject([{ outcome: expect.stringContaining('did not answer') }]);
+    });
   });
 
   it('gives up within a second of losing its election connection to the leader', () => {
