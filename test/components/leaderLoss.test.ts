@@ -9,14 +9,14 @@ import { pacedDrawing } from '../../src/ui/scheduling/pacedDrawing.ts';
 
 /** Server 1 follows server 3. Then the tabs of `closed` close, and server 1 gets the status `own`. */
 function lose(closed: readonly number[], own: object = {}) {
-  let status = { sid: sid(1), state: 'FOLLOWING', serving: true, stopped: null };
+  let status = { sid: sid(1), state: 'FOLLOWING', leader: null, serving: true, stopped: null };
   let members = [1, 2, 3].map((number) => ({
     sid: sid(number),
     kind: 'participant',
     isSelf: number === 1,
     disk: 'here',
     presence: 'here',
-    state: number === 3 ? 'LEADING' : ('FOLLOWING' as string | null),
+    state: number === 3 ? 'LEADING' : 'FOLLOWING',
     serving: true,
     link: null,
   }));
@@ -38,7 +38,7 @@ function lose(closed: readonly number[], own: object = {}) {
   status = { ...status, state: 'LOOKING', serving: false, ...own };
   members = members.map((member) =>
     closed.includes(Number(member.sid))
-      ? { ...member, presence: 'closed', state: null, serving: false }
+      ? { ...member, presence: 'closed', serving: false }
       : { ...member, state: 'LOOKING', serving: false },
   );
   changed();
@@ -48,21 +48,29 @@ function lose(closed: readonly number[], own: object = {}) {
 test('the status and the standing show the loss at once, and the members wait', () => {
   const room = lose([3]);
   expect([room.status.state, room.health.kind]).toEqual(['LOOKING', 'electing']);
-  expect(room.hasJustLostLeader).toBe(true);
+  expect([room.title, room.lossTitle]).toEqual([
+    'Server 1: Looking',
+    'Server 1 has lost its leader.',
+  ]);
   expect(room.members[2]?.presence).toBe('here');
   frameBudget.release();
-  expect(room.hasJustLostLeader).toBe(false);
+  expect(room.lossTitle).toBeNull();
   expect(room.members[2]?.presence).toBe('closed');
 });
 
 test('the loss of the quorum is drawn in full, since no election can succeed', () => {
   const room = lose([2, 3]);
   expect(room.health.kind).toBe('lostQuorum');
-  expect(room.hasJustLostLeader).toBe(false);
+  expect(room.lossTitle).toBeNull();
 });
 
 test('a server that has stopped is not said to have lost its leader', () => {
   const room = lose([], { stopped: 'This server was told to stop.' });
   expect(room.health.kind).toBe('stopped');
-  expect(room.hasJustLostLeader).toBe(false);
+  expect(room.lossTitle).toBeNull();
+});
+
+test('a page that hears of the loss after the votes names the winner', () => {
+  const room = lose([3], { state: 'LEADING', leader: sid(1) });
+  expect([room.title, room.lossTitle]).toEqual(['Server 1: Leader', 'Server 1 won the election.']);
 });

@@ -22,7 +22,7 @@
 
   const { views, hasFailed: hasLoadFailed } = $derived(viewsLoader);
 
-  const role = $derived(room.present.ownRole);
+  const role = $derived(room.ownRole);
   const hints = $derived(views === null ? null : new views.Hints(server));
   const menuItems: readonly MenuItem[] = $derived(
     views === null || hints === null
@@ -58,7 +58,7 @@
   {#snippet status()}<OwnServer
       present={room.present}
       status={room.status}
-      role={room.hasJustLostLeader ? room.status.state : role}
+      {role}
       isPastShown={room.isPastShown}
     />{/snippet}
   {#snippet actions()}

@@ -75,20 +75,14 @@
     readonly opensAt?: HistoryStart | undefined;
   } | null = $state.raw(null);
 
-  /** Stands in for the description of the cluster, which waits for the election. */
-  const loss: HeadlineMessage | null = $derived.by(() => {
-    if (!room.hasJustLostLeader) return null;
-    return room.present.ownRole === 'LEADING'
-      ? { title: `Server ${server.sid} has stepped down.` }
-      : { title: `Server ${server.sid} has lost its leader.` };
-  });
   const message: (HeadlineMessage & { why?: string }) | null = $derived.by(() => {
     const story = demo.state?.story ?? null;
     const { kind } = room.health;
     const needsAdvice =
       kind === 'lostData' || (kind === 'stopped' && room.present.ownHalt === null);
+    const loss = room.lossTitle === null ? null : { title: room.lossTitle };
     if (cluster.playhead.isLive)
-      return needsAdvice ? room.message : (story ?? room.message ?? loss);
+      return needsAdvice ? room.message : (loss ?? story ?? room.message);
     const isPartlyKnown =
       cluster.isBeforeJoining && cluster.servers.some(({ presence }) => presence === 'absent');
     return isPartlyKnown

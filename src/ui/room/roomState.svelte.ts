@@ -52,9 +52,26 @@ export class RoomState {
   readonly hasJustLostLeader: boolean = $derived.by(
     () => this.present.isServing && !this.status.serving,
   );
+  /** Null if this tab's server does not run. */
+  readonly ownRole: Present['ownRole'] = $derived.by(() =>
+    this.hasJustLostLeader ? this.status.state : this.present.ownRole,
+  );
+  /** Stands in for the description of the cluster while that waits for the election. */
+  readonly lossTitle: string | null = $derived.by(() => {
+    if (!this.hasJustLostLeader) return null;
+    const { sid, leader } = this.status;
+    const formerLeader = this.present.leader?.sid;
+    // A busy page hears of the loss only when the votes are in.
+    if (leader !== null && formerLeader !== undefined && leader !== formerLeader)
+      return `Server ${leader} won the election.`;
+    return this.present.ownRole === 'LEADING'
+      ? `Server ${sid} has stepped down.`
+      : `Server ${sid} has lost its leader.`;
+  });
   /** This tab's server and its role: "Server 2: Follower". */
   readonly title: string = $derived.by(() => {
-    const { ownRole, ownHalt } = this.present;
+    const { ownRole } = this;
+    const { ownHalt } = this.present;
     const label = ownRole === null ? HALT_LABELS[ownHalt ?? 'stopped'] : ROLES[ownRole].label;
     return `Server ${this.server.sid}: ${label}`;
   });
