@@ -20,6 +20,19 @@ export function warnOfUnknownOptions<Options extends object>(
   }
 }
 
+/** Warns if the first of `args` was passed but is undefined, as a misspelt constant is. */
+export function warnOfUndefinedConstant(
+  name: string,
+  constants: object,
+  fallback: string,
+  args: readonly unknown[],
+): void {
+  if (args.length === 0 || args[0] !== undefined) return;
+  warnOnce(
+    `${name} is undefined, so ${fallback} is used; the constants are ${Object.keys(constants).join(', ')}.`,
+  );
+}
+
 export function warnOnce(text: string): void {
   if (warned.has(text) || warned.size >= MAX_WARNING_COUNT) return;
   warned.add(text);

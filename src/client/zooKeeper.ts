@@ -71,6 +71,7 @@ import {
 } from './watchRegistry.ts';
 import type { ReadOnlyModeFactory } from './readOnlyMode.ts';
 import { buildSetWatchesRequests } from './setWatchesRequests.ts';
+import { warnOfUndefinedConstant } from './unknownOptions.ts';
 
 export type { CreateOptions } from './createOptions.ts';
 export type { NodeContent } from './arguments.ts';
@@ -349,9 +350,10 @@ export class ZooKeeper {
    */
   addWatch(
     path: string,
-    mode: AddWatchMode = AddWatchMode.PERSISTENT,
-    watch: true | Watcher = true,
+    ...rest: [mode?: AddWatchMode | undefined, watch?: true | Watcher | undefined]
   ): Promise<void> {
+    warnOfUndefinedConstant('mode', AddWatchMode, 'PERSISTENT', rest);
+    const [mode = AddWatchMode.PERSISTENT, watch = true] = rest;
     const kind = mode === AddWatchMode.PERSISTENT ? 'persistent' : 'persistentRecursive';
     return this.#submit(
       OpCode.addWatch,
@@ -374,9 +376,10 @@ export class ZooKeeper {
    */
   async removeWatches(
     path: string,
-    type: WatcherType = WatcherType.Any,
-    watch: true | Watcher | null = null,
+    ...rest: [type?: WatcherType | undefined, watch?: true | Watcher | null | undefined]
   ): Promise<void> {
+    warnOfUndefinedConstant('type', WatcherType, 'Any', rest);
+    const [type = WatcherType.Any, watch = null] = rest;
     checkConstant('type', WatcherType, type);
     const watcher = watch === true ? this.#defaultWatcher : watch;
     const serverPath = this.#chroot.toServer(path);

@@ -91,3 +91,16 @@ test('a filter can name a server that may be added later', async () => {
   expect(ensemble.events('peer.state', { server: 5 })).toEqual([]);
   expect(warnings).toEqual([]);
 });
+
+test('a misspelt constant of a watch warns, and an omitted one does not', async () => {
+  const zk = await (await start({ servers: 1 })).connect();
+  await zk.addWatch('/');
+  await zk.removeWatches('/');
+  expect(warnings).toEqual([]);
+  await zk.addWatch('/', undefined, () => {});
+  await zk.removeWatches('/', undefined);
+  expect(warnings).toEqual([
+    expect.stringMatching(/mode is undefined.*PERSISTENT_RECURSIVE/),
+    expect.stringMatching(/type is undefined.*Children/),
+  ]);
+});
