@@ -23,7 +23,7 @@ export function holdDuringElection(
   budget: Pick<FrameBudget, 'hold' | 'release'>,
 ): () => void {
   let wasServing = server.status().serving;
-  /** `onEvents` starts with the stored events, which are old news. */
+  /** `onEvents` first replays the stored events, which must not start a hold. */
   let isListening = false;
   /** Set while drawing is held. */
   let timer: Timer | null = null;

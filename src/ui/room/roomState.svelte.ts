@@ -48,7 +48,7 @@ export class RoomState {
   readonly present: Present = $derived.by(() =>
     describePresent(this.members, listActiveFaults(this.faults)),
   );
-  /** `status` says so already, while `members` and `present` wait for the election. */
+  /** True while `status` shows the loss, but `members` and `present` are held until the election ends. */
   readonly hasJustLostLeader: boolean = $derived.by(
     () => this.present.isServing && !this.status.serving,
   );
@@ -56,7 +56,7 @@ export class RoomState {
   readonly ownRole: Present['ownRole'] = $derived.by(() =>
     this.hasJustLostLeader ? this.status.state : this.present.ownRole,
   );
-  /** Stands in for the description of the cluster while that waits for the election. */
+  /** The headline to show while the cluster's description is held. */
   readonly lossTitle: string | null = $derived.by(() => {
     if (!this.hasJustLostLeader) return null;
     const { sid, leader } = this.status;
