@@ -14,6 +14,10 @@ export interface ServerHistory {
   command: PresenceVerb | null;
   /** Whether it has exited and not started again. */
   hasStopped: boolean;
+  /** How its tab or process ended, until it has a state again. A tab is back before its server runs. */
+  departure: 'closed' | 'crashed' | null;
+  /** The leader that has established its epoch with this server's support, since this server's last change of state. */
+  supported: number | null;
   /** Whether its data tree differs from the leader's. */
   hasDiverged: boolean;
   /** The event that best explains its current state. */
@@ -26,6 +30,8 @@ export const emptyHistory = (): ServerHistory => ({
   isSynced: false,
   command: null,
   hasStopped: false,
+  departure: null,
+  supported: null,
   hasDiverged: false,
   reason: null,
 });
@@ -40,6 +46,11 @@ export function readHistories(
     const history = histories.get(sid) ?? emptyHistory();
     histories.set(sid, history);
     if (update(history, explanation)) history.reason = explanation;
+    const { event } = explanation.record;
+    for (const supporter of event.type === 'established' ? event.supporters : []) {
+      const other = histories.get(Number(supporter));
+      if (other !== undefined) other.supported = sid;
+    }
   }
   return histories;
 }
@@ -57,6 +68,8 @@ function update(history: ServerHistory, { record: { event } }: Explanation): boo
       history.cause = event.cause;
       history.isSynced = false;
       history.hasStopped = false;
+      history.departure = null;
+      history.supported = null;
       if (event.cause.kind === 'started') history.leader = null;
       if ('vote' in event.cause) history.leader = Number(event.cause.vote.leader);
       if ('leader' in event.cause && event.cause.leader !== undefined)
@@ -75,6 +88,7 @@ function update(history: ServerHistory, { record: { event } }: Explanation): boo
     case 'presence':
       history.command = event.byHand ?? null;
       if (event.byHand === 'start') history.hasStopped = false;
+      if (event.state === 'closed' || event.state === 'crashed') history.departure = event.state;
       return event.state !== 'here';
     case 'loaded':
       history.hasStopped = false;

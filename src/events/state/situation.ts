@@ -39,6 +39,8 @@ export const ignoresMajority = ({ disabledRule }: Pick<Moment, 'disabledRule'>):
 /** `unreachable`: this page has lost contact with it. `unknown`: the recording says nothing about it. */
 export type Health = 'running' | 'starting' | 'frozen' | 'down' | 'unreachable' | 'unknown';
 
+export type End = 'poweredOff' | 'crashed' | 'closed' | 'stopped';
+
 export interface Voter extends ServerView {
   readonly health: Health;
   readonly history: ServerHistory;
@@ -121,6 +123,14 @@ function healthOf(server: ServerView, history: ServerHistory, { scene }: Moment)
       if (history.command === 'freeze') return 'frozen';
       return scene === 'logs' ? 'unknown' : 'unreachable';
   }
+}
+
+/** How a server that is down came to an end. */
+export function endOf({ halt, presence, history }: Voter): End {
+  if (halt === 'poweredOff' || history.command === 'powerOff') return 'poweredOff';
+  if (halt === 'crashed') return halt;
+  if (presence === 'closed' || presence === 'crashed') return presence;
+  return history.departure ?? 'stopped';
 }
 
 const isUp = ({ health }: Voter): boolean => health === 'running' || health === 'starting';
@@ -210,5 +220,12 @@ function classifyLeader(
   if (!isQuorum(reach)) return isolated;
   if (!leader.isSynced) return { kind: 'elected', leader };
   const supporters = reach.filter((voter) => !joining.includes(voter));
-  return isQuorum(supporters) ? { kind: 'leading', leader, followers, joining, missing } : isolated;
+  if (isQuorum(supporters)) return { kind: 'leading', leader, followers, joining, missing };
+  // A new leader's report arrives before its own events, and those before the events of the servers that joined it.
+  const isOnlyReported = leader.history.cause?.kind === 'elected' && !leader.history.isSynced;
+  const late = joining.filter(
+    ({ picture, history }) =>
+      isOnlyReported || (picture?.state === 'LOOKING' && history.supported === leader.sid),
+  );
+  return isQuorum([...supporters, ...late]) ? { kind: 'elected', leader } : isolated;
 }

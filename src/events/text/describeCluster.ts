@@ -4,12 +4,14 @@ import { compareCandidates, findElection } from './candidates.ts';
 import { type Caption, type CaptionText, leadsClaim, pastEvent } from './caption.ts';
 import { leaderCaption, reasonsOf, sidsOf } from './leaderCaption.ts';
 import { formatQuorum, formatTally } from '../membership.ts';
+import { END_VERBS } from './outcomeCaption.ts';
 import { handoverCaption, twoLeadersCaption, WHY_HANDOVER } from './reconfigCaption.ts';
 import { serverList, serverListTitle } from './sentence.ts';
 import { isReadOnly } from '../state/serverViews.ts';
 import {
   classify,
   describeVoters,
+  endOf,
   ignoresMajority,
   membershipOf,
   type Moment,
@@ -168,7 +170,7 @@ function leaderAwayCaption(
   followers: readonly Voter[],
   voters: readonly Voter[],
 ): Caption {
-  const { sid, health, history } = leader;
+  const { sid, health } = leader;
   const reasons = reasonsOf([leader]);
   const names = serverListTitle(sidsOf(followers));
   if (health === 'unknown' && leader.presence === 'silent') {
@@ -197,7 +199,7 @@ function leaderAwayCaption(
   const unaware =
     followers.length === 1 ? `${names} has not noticed yet.` : `${names} have not noticed yet.`;
   const partly = hasAnyLeft ? `${votingText(voters)} ${unaware}`.trim() : null;
-  if (health === 'down' && history.command !== 'powerOff' && leader.halt !== 'poweredOff') {
+  if (health === 'down' && endOf(leader) !== 'poweredOff') {
     const title = departureText(leader);
     return {
       ...present(title, partly ?? 'Its followers have not noticed yet.'),
@@ -219,12 +221,12 @@ function leaderAwayCaption(
 }
 
 /** Says in the past tense how a leader was lost. */
-function departureText({ sid, health, halt, presence, history }: Voter): string {
+function departureText(leader: Voter): string {
+  const { sid, health } = leader;
   if (health === 'frozen' || health === 'unreachable') return `Server ${sid} stopped responding.`;
   if (health !== 'down') return `Server ${sid} lost its followers.`;
-  if (history.command === 'powerOff' || halt === 'poweredOff') return `Server ${sid} lost power.`;
-  if (presence === 'crashed' || halt === 'crashed') return `Server ${sid} crashed.`;
-  return presence === 'closed' ? `Server ${sid} shut down.` : `Server ${sid} stopped.`;
+  const end = endOf(leader);
+  return `Server ${sid} ${end === 'closed' ? 'shut down' : END_VERBS[end]}.`;
 }
 
 function electingCaption(
@@ -237,12 +239,12 @@ function electingCaption(
   // Logs may leave out the very server that leads.
   const isCertain = voters.every(({ health }) => health !== 'unknown');
   const title = isCertain ? 'No leader.' : 'No leader is known.';
-  const former = voters.find(
-    ({ sid, health }) =>
-      health !== 'running' &&
-      health !== 'unknown' &&
-      voting.some(({ history }) => history.leader === sid),
-  );
+  // If its followers alone are no quorum, the election began when another server returned, and the departure is old news.
+  const former = voters.find(({ sid, health }) => {
+    const followers = voting.filter(({ history }) => history.leader === sid);
+    const isGone = health !== 'running' && health !== 'unknown';
+    return isGone && membershipOf(voting, moment).isQuorum(sidsOf(followers));
+  });
   const favourite = voting.find(({ picture }) => (picture?.finalizeWait?.waitMs ?? 0) > 0);
   const candidate =
     isPaused && !ignoresMajority(moment) ? favourite?.picture?.vote?.leader : undefined;

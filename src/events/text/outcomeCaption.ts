@@ -1,7 +1,7 @@
 /** In a room, the headline answers what the user just did: closed the leader, wrote, or brought a server back. Pure. */
 
 import { counterOf, epochOf } from '../../core/wire/ids.ts';
-import type { Leading, Moment, Voter } from '../state/situation.ts';
+import { type End, endOf, type Leading, type Moment, type Voter } from '../state/situation.ts';
 import { lastZxid } from '../txns/logRuns.ts';
 import type { Election } from './candidates.ts';
 import type { CaptionText } from './caption.ts';
@@ -11,6 +11,13 @@ import { serverListTitle } from './sentence.ts';
 /** An epoch with more transactions than this has a program writing, whose writes are too many to read about. */
 const MAX_NARRATED_COUNT = 50n;
 const MAX_PATH_LENGTH = 30;
+
+export const END_VERBS: Readonly<Record<End, string>> = {
+  poweredOff: 'lost power',
+  crashed: 'crashed',
+  closed: 'closed',
+  stopped: 'stopped',
+};
 
 export interface Outcome {
   readonly detail: string;
@@ -30,15 +37,9 @@ export function describeTakeover(
   const log = former && txns?.logs.get(former.sid);
   if (former?.health !== 'down' || log === undefined || winner.zxid < log.committed) return null;
   return {
-    title: `Server ${former.sid} ${describeEnd(former)}, and server ${leader.sid} took over.`,
+    title: `Server ${former.sid} ${END_VERBS[endOf(former)]}, and server ${leader.sid} took over.`,
     detail: 'The data is still there.',
   };
-}
-
-function describeEnd({ halt, presence }: Voter): string {
-  if (halt === 'poweredOff') return 'lost power';
-  if (halt === 'crashed' || presence === 'crashed') return 'crashed';
-  return presence === 'closed' ? 'closed' : 'stopped';
 }
 
 /** The last Heal, write or catch-up, whichever is latest. Null if none is news. */

@@ -259,3 +259,53 @@ test('an observer’s history shows that another observer has stopped serving', 
   await room.settle();
   expect(isServing()).toBe(false);
 });
+
+/** Every text of one page's headline while `act` runs and the room recovers. */
+async function collectHeadlines(room: WatchedRoom, viewer: number, act: () => unknown) {
+  const texts = new Set<string>();
+  const page = room.page(viewer);
+  const note = () => {
+    const { headline, summary } = page.read();
+    texts.add(headline).add(summary ?? headline);
+  };
+  page.tab.seated.onChange(note);
+  page.tab.seated.eventSharing.listen(note);
+  await act();
+  await room.room.run(3_000);
+  return [...texts].join('\n');
+}
+
+test('a leader whose tab closed is not said to have stopped while that tab reopens', async () => {
+  const room = await openRoom();
+  room.close(2);
+  await room.settle();
+  const page = room.page(1);
+  const before = page.read().headline;
+  expect(before).toContain('Server 2 closed, and server 3 took over.');
+  // A tab is back in the room before its Worker has started the server.
+  const { seated } = page.tab;
+  const members = seated.members().map((member) => ({ ...member, presence: 'here' as const }));
+  vi.spyOn(seated, 'members').mockReturnValue(members);
+  expect(page.read().headline).toBe(before);
+});
+
+test('an election is put down to the leader’s departure only if that began it', async () => {
+  const room = await openRoom();
+  expect(await collectHeadlines(room, 1, () => room.close(2))).toContain('Server 2 shut down.');
+  room.close(3);
+  await room.settle();
+  const atReturn = await collectHeadlines(room, 1, () => room.open(2));
+  expect(atReturn).toContain('The servers started an election.');
+  expect(atReturn).not.toContain('shut down');
+});
+
+test('a new leader has not lost its quorum just because its follower’s events arrive late', async () => {
+  const room = await openRoom();
+  for (const sid of [2, 3]) {
+    room.close(sid);
+    await room.settle();
+  }
+  const atReturn = await collectHeadlines(room, 1, () => room.open(2));
+  expect(atReturn).toContain('Server 1 won the election.');
+  expect(atReturn).not.toContain('lost its quorum');
+});

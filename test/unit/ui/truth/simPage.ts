@@ -50,7 +50,7 @@ export class SimPage {
     const servers = serverViews(picture, timeline);
     const scene = { scene: 'room', picture, servers } as const;
     const health = tab.health as RoomHealth;
-    const { title, detail } =
+    const caption =
       describeHealth(health, seated.status()) ??
       describeCluster(
         {
@@ -70,7 +70,9 @@ export class SimPage {
       present,
       picture,
       health,
-      headline: `${title} ${detail}`,
+      headline: `${caption.title} ${caption.detail}`,
+      /** What the headline says first, if the state may pass too quickly to read. */
+      summary: 'summary' in caption ? caption.summary?.title : undefined,
       cards: servers.map((server) => ({
         sid: server.sid,
         timeout: findLeaderTimeout(server, servers, picture, timeline),
