@@ -53,10 +53,13 @@ export function suggest(
   const colours = [...COLOURS.keys()];
   const colour = colours[(colours.indexOf(snapshot.colour ?? '') + 1) % colours.length] ?? '';
   const servers = voters.running.slice(0, voters.running.length - majorityOf(voters.count) + 1);
+  const isQuorumAtStake = voters.running.length === majorityOf(voters.count);
   const suggestions: readonly Suggestion[] = [
     {
       button: 'Crash the leader’s server',
-      text: `Does the lock move if the leader’s server is down for ${CRASH_MS / 1000} s?`,
+      text: isQuorumAtStake
+        ? `Without the leader’s server there is no quorum for ${CRASH_MS / 1000} s. Does the lock move?`
+        : `Does the lock move if the leader’s server is down for ${CRASH_MS / 1000} s?`,
       action: isReady
         ? { fault: { verb: 'crash', servers: [leader.sid] }, durationMs: CRASH_MS }
         : null,

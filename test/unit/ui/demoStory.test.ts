@@ -115,6 +115,13 @@ it('does not offer to crash the leader while the lock is about to move anyway', 
   expect(suggest(sceneOf(['Alice'], { holderAbsence: 'reloaded' }), voters)?.action).toBeNull();
 });
 
+it('says so if crashing the leader will cost the quorum', () => {
+  const textWith = (running: number[]) =>
+    suggest(sceneOf(['Alice']), { count: 3, running, isRestarting: false })?.text;
+  expect(textWith([1, 2])).toContain('no quorum for 10 s');
+  expect(textWith([1, 2, 3])).not.toContain('quorum');
+});
+
 it('cuts the only worker off just until its session has expired, and tells of its return', () => {
   const voters = { count: 1, running: [1], isRestarting: false };
   const actionWith = (...names: string[]) => suggest(sceneOf(names, {}, 1), voters)?.action;
