@@ -1,6 +1,6 @@
 /** Full-text search of the manual. The index is built in the browser from the pages, so their text is shipped only once. */
 
-import MiniSearch from 'minisearch';
+import MiniSearch, { type SearchResult } from 'minisearch';
 import { PAGES } from './pages.ts';
 
 /** A heading and the text up to the next one. */
@@ -68,6 +68,11 @@ function dropStopWords(query: string): string {
   return words.length === 0 ? query : words.join(' ');
 }
 
+const allowMistakes =
+  (count: number) =>
+  (term: string): number | false =>
+    term.length >= MIN_FUZZY_LENGTH && count;
+
 export async function loadSearch(): Promise<(query: string) => readonly SearchHit[]> {
   const pages = await Promise.all(
     Array.from(PAGES, async ([name, { title, load }]) =>
@@ -84,13 +89,17 @@ export async function loadSearch(): Promise<(query: string) => readonly SearchHi
       boostDocument: (id, term) => (id === `#docs/concepts#${term}` ? DEFINITION_BOOST : 1),
       combineWith: 'AND',
       prefix: true,
-      fuzzy: (term) => (term.length >= MIN_FUZZY_LENGTH ? 1 : false),
+      fuzzy: allowMistakes(1),
     },
   });
   index.addAll([...sections.values()]);
+  const find = (query: string): SearchResult[] => {
+    const results = index.search(query);
+    // Swapped letters, as in "qourum", count as two mistakes.
+    return results.length > 0 ? results : index.search(query, { fuzzy: allowMistakes(2) });
+  };
   return (query) =>
-    index
-      .search(dropStopWords(query))
+    find(dropStopWords(query))
       .slice(0, MAX_HIT_COUNT)
       .flatMap(({ id, terms }) => {
         const section = sections.get(String(id));

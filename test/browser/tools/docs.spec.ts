@@ -50,6 +50,7 @@ test('a question about a term finds its definition first', async ({ page, appUrl
     ['What’s a session?', 'session'],
     ['what is a watch', 'watch'],
     ['quorum', 'quorum'],
+    ['qourum', 'quorum'],
     ['what does the leader do', 'leader'],
     ['what is an epoch', 'epoch'],
     ['what does zxid mean', 'zxid'],
