@@ -74,3 +74,11 @@ test('a page that hears of the loss after the votes names the winner', () => {
   const room = lose([3], { state: 'LEADING', leader: sid(1) });
   expect([room.title, room.lossTitle]).toEqual(['Server 1: Leader', 'Server 1 won the election.']);
 });
+
+test('the loss comes before the demo’s story, which still names the old leader', () => {
+  const room = lose([3]);
+  const story = { title: 'Alice holds the lock, and server 3 is the leader.' };
+  expect(room.chooseMessage(story)?.title).toBe('Server 1 has lost its leader.');
+  frameBudget.release();
+  expect(room.chooseMessage(story)).toBe(story);
+});

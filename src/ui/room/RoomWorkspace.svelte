@@ -76,13 +76,7 @@
   } | null = $state.raw(null);
 
   const message: (HeadlineMessage & { why?: string }) | null = $derived.by(() => {
-    const story = demo.state?.story ?? null;
-    const { kind } = room.health;
-    const needsAdvice =
-      kind === 'lostData' || (kind === 'stopped' && room.present.ownHalt === null);
-    const loss = room.lossTitle === null ? null : { title: room.lossTitle };
-    if (cluster.playhead.isLive)
-      return needsAdvice ? room.message : (loss ?? story ?? room.message);
+    if (cluster.playhead.isLive) return room.chooseMessage(demo.state?.story ?? null);
     const isPartlyKnown =
       cluster.isBeforeJoining && cluster.servers.some(({ presence }) => presence === 'absent');
     return isPartlyKnown

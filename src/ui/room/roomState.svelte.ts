@@ -4,6 +4,7 @@ import type { TabServer } from '../../platform/browser/tabServer.ts';
 import type { Member, RoomFault, TabServerStatus } from '../../room/membership/admin.ts';
 import { listActiveFaults } from '../../room/control/faultText.ts';
 import { HALT_LABELS, ROLES } from '../design/roles.ts';
+import type { HeadlineMessage } from '../explain/headlineMessage.ts';
 import type { pacedDrawing } from '../scheduling/pacedDrawing.ts';
 import { isForeignFrame } from './foreignFrame.ts';
 import { describeHealth, type HealthMessage } from './healthMessage.ts';
@@ -120,6 +121,14 @@ export class RoomState {
       if (faults.length > 0 || this.faults.length > 0) this.faults = faults;
       this.#scheduleUpdate();
     });
+  }
+
+  /** What the live headline says in place of the cluster's description. `story` is the demo's, if that runs. */
+  chooseMessage(story: HeadlineMessage | null): HeadlineMessage | null {
+    const { kind } = this.health;
+    if (kind === 'lostData' || (kind === 'stopped' && this.present.ownHalt === null))
+      return this.message;
+    return this.lossTitle === null ? (story ?? this.message) : { title: this.lossTitle };
   }
 
   /** Lets `paced` throttle updates from now on. It is passed in because its code loads with the live views. */
