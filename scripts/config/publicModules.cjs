@@ -82,6 +82,7 @@ const PUBLIC_MODULES = {
     'requestFrame',
     'saslNetwork',
     'unknownOptions',
+    'waitOptions',
     'zooKeeper',
   ],
   'client/recipes': ['cache', 'lock', 'queue', 'recipes', 'retry', 'waiting'],

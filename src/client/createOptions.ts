@@ -40,13 +40,18 @@ export function resolveCreateMode(path: string, options: CreateOptions): Resolve
   const mode = modeOf(path, options);
   warnOfUnknownOptions('create', options, { mode: true, acl: true, ttlMs: true });
   // A misspelt constant, such as `CreateMode.Ephemeral`, is undefined.
-  if ('mode' in options && options.mode === undefined) {
-    warnOnce(`mode is undefined, so the znode is persistent; CreateMode has ${listModes()}.`);
-  }
+  if ('mode' in options && (options.mode ?? null) === null)
+    warnOnce(`mode is ${options.mode}, so the znode is persistent; CreateMode has ${listModes()}.`);
+  if ('acl' in options && (options.acl ?? null) === null) warnOfMissingAcl(options.acl);
   const withTTL = wantsTTL(mode, options) ? WITH_TTL.get(mode) : undefined;
   if (withTTL === undefined) return { mode, ttl: null };
   return { mode: withTTL, ttl: ttlOf(path, options.ttlMs) };
 }
+
+const warnOfMissingAcl = (acl: unknown): void =>
+  warnOnce(
+    `acl is ${String(acl)}, so anyone can change the znode; the constants are OPEN_ACL_UNSAFE, READ_ACL_UNSAFE, CREATOR_ALL_ACL.`,
+  );
 
 function modeOf(path: string, options: unknown): CreateMode {
   if (typeof options !== 'object' || options === null || Array.isArray(options)) {

@@ -57,6 +57,7 @@ import { Chroot } from './chroot.ts';
 import { ClientCnxn, type ReceivedEvent, type ClientState, type Session } from './clientCnxn.ts';
 import { checkedOps } from './checkedOps.ts';
 import { type ClientOptions, resolveClientOptions } from './clientOptions.ts';
+import { waitUntilConnected } from './connecting.ts';
 import type { CreateOptions } from './createOptions.ts';
 import { HostProvider } from './hostProvider.ts';
 import { callAll, type ErrorReporter, Listeners, reportAsUncaught } from './listeners.ts';
@@ -72,6 +73,7 @@ import {
 import type { ReadOnlyModeFactory } from './readOnlyMode.ts';
 import { buildSetWatchesRequests } from './setWatchesRequests.ts';
 import { warnOfUndefinedConstant } from './unknownOptions.ts';
+import { readTimeoutMsOrWarn } from './waitOptions.ts';
 
 export type { CreateOptions } from './createOptions.ts';
 export type { NodeContent } from './arguments.ts';
@@ -111,6 +113,7 @@ export interface ZooKeeperEvents {
 export const CHANGE_SERVERS = Symbol();
 
 export class ZooKeeper {
+  readonly #clock: World['clock'];
   readonly #cnxn: ClientCnxn;
   readonly #hosts: HostProvider;
   #pendingCount = 0;
@@ -127,6 +130,7 @@ export class ZooKeeper {
   constructor(world: Pick<World, 'clock' | 'network' | 'random'>, options: ZooKeeperOptions) {
     const { sessionTimeoutMs, juteMaxBufferBytes, session, ...rest } =
       resolveClientOptions(options);
+    this.#clock = world.clock;
     this.#reportError = options.reportError ?? reportAsUncaught;
     this.#stateListeners = new Listeners(this.#reportError);
     this.#readOnlyListeners = new Listeners(this.#reportError);
@@ -211,19 +215,12 @@ export class ZooKeeper {
     );
   }
 
-  /** Resolves when the session is open and connected. Rejects if that can no longer happen. */
-  connected(): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const checkState = (state: ClientState): void => {
-        if (state === 'connecting' || state === 'disconnected') return;
-        stop();
-        if (state === 'connected') return resolve();
-        if (state !== 'authFailed') return reject(keeperError(ErrorCode.SessionExpired));
-        reject(new KeeperError(ErrorCode.AuthFailed, null, this.lossReason ?? undefined));
-      };
-      const stop = this.on('state', checkState);
-      checkState(this.state);
-    });
+  /**
+   * Resolves when the session is open and connected. Rejects if that can no longer happen, or with `ConnectionLoss`
+   * after `timeout` milliseconds, in which case the client keeps trying.
+   */
+  connected(options?: { readonly timeout?: number }): Promise<void> {
+    return waitUntilConnected(this, this.#clock, readTimeoutMsOrWarn('connected', options));
   }
 
   /** Creates a node and returns its path. Sequential modes add a number to the end. */

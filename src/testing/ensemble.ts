@@ -3,6 +3,7 @@
  * ZooKeeper client can connect. Tests can kill, restart and partition the servers.
  */
 
+import { isPlainObject, readTimeoutMsOrWarn } from '../client/waitOptions.ts';
 import type { QuorumVerifier } from '../core/config/quorumVerifier.ts';
 import type { DirectedLink, DiskCondition } from '../core/ports/command.ts';
 import { sessionIdToString } from '../core/wire/ids.ts';
@@ -20,8 +21,7 @@ import { allocateQuorumVerifier, checkOptions, type EnsembleOptions } from './en
 import { EnsembleServers, serversByEnsemble } from './ensembleServers.ts';
 import { reachableFrom, statusOf } from './ensembleStatus.ts';
 import type { ServerStatus } from './serverStatus.ts';
-import { isPlainObject } from './shared/arguments.ts';
-import { readTimeoutMsOrWarn, type WaitOptions } from './shared/waits.ts';
+import type { WaitOptions } from './shared/waits.ts';
 
 export type { ProbeRecord, ProbeTopic, ServerRecord } from '../core/ports/probe.ts';
 export type { ServerState } from '../core/wire/serverStates.ts';

@@ -6,7 +6,7 @@ import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import { AddWatchMode } from '../../core/wire/watchTypes.ts';
 import type { Watcher, ZooKeeper } from '../zooKeeper.ts';
 import { childPath } from './parents.ts';
-import { type AbortOptions, nullOn, retry } from './retry.ts';
+import { type AbortOptions, nullOn, readSignal, retry } from './retry.ts';
 import { type Connect, keepSession } from './session.ts';
 import { Wakeup } from './waiting.ts';
 
@@ -24,8 +24,9 @@ export function watchTree(
   connect: Connect,
   path: string,
   onChange: (tree: CachedTree) => void | Promise<void>,
-  { signal }: AbortOptions = {},
+  options: AbortOptions = {},
 ): Promise<void> {
+  const signal = readSignal('watchTree', options);
   const tree = new Map<string, GetDataResponse>();
   let reported: CachedTree | null = null;
 

@@ -4,7 +4,7 @@ import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import type { ZooKeeper } from '../zooKeeper.ts';
 import { childPath, type ZnodeOptions } from './parents.ts';
 import { type Lease, leave, listContenders, type Queue, takeTurn } from './queue.ts';
-import { type AbortOptions, fieldOf, isInterruption, nullOn, retry } from './retry.ts';
+import { type AbortOptions, fieldOf, isInterruption, nullOn, readSignal, retry } from './retry.ts';
 import { type Connect, keepSession } from './session.ts';
 
 /** The options of {@link runForLeader}. */
@@ -30,8 +30,10 @@ export function runForLeader(
   connect: Connect,
   path: string,
   lead: (leadership: Leadership) => Promise<void>,
-  { id = '', acl, signal: stop }: ElectionOptions = {},
+  options: ElectionOptions = {},
 ): Promise<void> {
+  const { id = '', acl } = options;
+  const stop = readSignal('runForLeader', options);
   let currentPrefix = '';
   const onJoin = (prefix: string): void => void (currentPrefix = prefix);
   const queue: Queue = { path, kind: 'latch-', data: id, acl, signal: stop, onJoin };
@@ -87,8 +89,9 @@ const isCausedByAbort = (error: unknown, signal: AbortSignal): boolean =>
 export async function getLeader(
   zk: ZooKeeper,
   path: string,
-  { signal }: AbortOptions = {},
+  options: AbortOptions = {},
 ): Promise<string | null> {
+  const signal = readSignal('getLeader', options);
   const orNull = nullOn(ErrorCode.NoNode);
   for (;;) {
     const contenders = await listContenders(zk, { path, kind: 'latch-', signal }).catch(orNull);

@@ -3,7 +3,7 @@
 import { CreateMode } from '../../core/wire/createModes.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import { childPath, createWithParents, type ZnodeOptions } from './parents.ts';
-import { nullOn, retry } from './retry.ts';
+import { nullOn, readSignal, retry } from './retry.ts';
 import { type Connect, keepSession } from './session.ts';
 import { waitForDeletion } from './waiting.ts';
 
@@ -27,13 +27,14 @@ export async function joinGroup(
     throw new TypeError('a member\'s id must be a non-empty string without "/"');
   }
   const znode = childPath(path, id);
-  await keepSession(connect, options.signal, async (zk) => {
+  const signal = readSignal('joinGroup', options);
+  await keepSession(connect, signal, async (zk) => {
     const create = () => createWithParents(zk, znode, CreateMode.EPHEMERAL, options);
     for (;;) {
       // An existing znode is either this session's, after a lost reply, or that of an earlier process with this id,
       // which goes when that session expires. In both cases the next step is the same.
-      await retry(create, options).catch(nullOn(ErrorCode.NodeExists));
-      await waitForDeletion(zk, znode, options);
+      await retry(create, { signal }).catch(nullOn(ErrorCode.NodeExists));
+      await waitForDeletion(zk, znode, { signal });
     }
   });
 }

@@ -3,6 +3,7 @@
 import type { ZooKeeper } from '../zooKeeper.ts';
 import type { ZnodeOptions } from './parents.ts';
 import { type Lease, takeTurn } from './queue.ts';
+import { readSignal } from './retry.ts';
 
 /** The options of {@link withLock}. */
 export interface LockOptions extends ZnodeOptions {
@@ -20,5 +21,7 @@ export function withLock<T>(
   work: (lease: Lease) => T | Promise<T>,
   options: LockOptions = {},
 ): Promise<T> {
-  return takeTurn(zk, { ...options, path, kind: 'lock-' }, work);
+  const { data, acl } = { ...options };
+  const signal = readSignal('withLock', options);
+  return takeTurn(zk, { path, kind: 'lock-', data, acl, signal }, work);
 }

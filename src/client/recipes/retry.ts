@@ -1,10 +1,22 @@
 /** Repeats an operation that a lost connection interrupted, and classifies errors for the other recipes. */
 
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { warnOnce } from '../unknownOptions.ts';
 
 /** The options of a recipe that can be cancelled. */
 export interface AbortOptions {
   readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * The signal in a recipe's options. Warns about a limit in any other form, which would leave the recipe waiting for
+ * ever. Other fields get no warning, because a `Lease` is a valid set of options.
+ */
+export function readSignal(recipe: string, options: AbortOptions): AbortSignal | undefined {
+  const isLimit = (name: string): boolean => fieldOf(options, name) !== undefined;
+  if (typeof options === 'number' || ['timeout', 'timeoutMs', 'aborted'].some(isLimit))
+    warnOnce(`${recipe} ignores that limit. Pass { signal: AbortSignal.timeout(5000) } instead.`);
+  return options?.signal;
 }
 
 /**
@@ -13,8 +25,9 @@ export interface AbortOptions {
  */
 export async function retry<T>(
   operation: () => Promise<T>,
-  { signal }: AbortOptions = {},
+  options: AbortOptions = {},
 ): Promise<T> {
+  const signal = readSignal('retry', options);
   // No backoff is needed: the client holds a request back until it has tried to reconnect.
   for (;;) {
     signal?.throwIfAborted();

@@ -3,7 +3,7 @@
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import type { NodeContent } from '../arguments.ts';
 import type { ZooKeeper } from '../zooKeeper.ts';
-import { type AbortOptions, hasCode, retry } from './retry.ts';
+import { type AbortOptions, hasCode, readSignal, retry } from './retry.ts';
 
 /** A write was interrupted, and may or may not have been applied. Repeating it could apply it twice. */
 export class UnknownOutcomeError extends Error {
@@ -25,8 +25,9 @@ export async function update<T extends NodeContent>(
   zk: ZooKeeper,
   path: string,
   change: (data: Uint8Array | null) => T,
-  { signal }: AbortOptions = {},
+  options: AbortOptions = {},
 ): Promise<T> {
+  const signal = readSignal('update', options);
   for (;;) {
     const { data, stat } = await retry(() => zk.getData(path), { signal });
     const next = change(data);
@@ -69,5 +70,5 @@ export async function increment(
     if (!Number.isSafeInteger(sum)) throw new RangeError(`the counter ${path} would overflow`);
     return String(sum);
   };
-  return Number(await update(zk, path, add, options));
+  return Number(await update(zk, path, add, { signal: readSignal('increment', options) }));
 }

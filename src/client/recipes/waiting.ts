@@ -2,7 +2,7 @@
 
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import type { Watcher, ZooKeeper } from '../zooKeeper.ts';
-import { abortable, type AbortOptions, nullOn, retry } from './retry.ts';
+import { abortable, type AbortOptions, nullOn, readSignal, retry } from './retry.ts';
 
 /** Wakes a loop. A notification that arrives while the loop is busy is kept for its next `wait`. */
 export class Wakeup {
@@ -55,8 +55,9 @@ class SharedWatcher {
 export async function waitForDeletion(
   zk: ZooKeeper,
   path: string,
-  { signal }: AbortOptions = {},
+  options: AbortOptions = {},
 ): Promise<void> {
+  const signal = readSignal('waitForDeletion', options);
   const wakeup = new Wakeup();
   const stopListening = zk.on('state', wakeup.notify);
   const shared = SharedWatcher.of(zk);

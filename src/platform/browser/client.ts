@@ -56,9 +56,9 @@ export class ZooKeeper extends Client {
    * Resolves when the session is open and connected. Rejects if that can no longer happen, with `NoAuth` if the tab
    * refused.
    */
-  override async connected(): Promise<void> {
+  override async connected(options?: { readonly timeout?: number }): Promise<void> {
     try {
-      await super.connected();
+      await super.connected(options);
     } catch (error) {
       const refusal = networks.get(this)?.refusal ?? null;
       throw refusal === null ? error : new KeeperError(ErrorCode.NoAuth, null, refusal);

@@ -1,7 +1,7 @@
 /** Completes the options with which a Playwright worker launches Chromium. */
 
 import type { Browser, BrowserType, LaunchOptions } from '@playwright/test';
-import { isPlainObject } from '../shared/arguments.ts';
+import { isPlainObject } from '../../client/waitOptions.ts';
 import { findSystemChromium } from './systemChromium.ts';
 
 /**

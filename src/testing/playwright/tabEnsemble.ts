@@ -4,6 +4,7 @@
  */
 
 import type { BrowserContext, Page } from '@playwright/test';
+import { isPlainObject, readTimeoutMsOrWarn } from '../../client/waitOptions.ts';
 import type { FailpointStep } from '../../faults/failpoints.ts';
 import { completeGroups } from '../../faults/faultState.ts';
 import type { AutomationStatus } from '../../platform/browser/automationContract.ts';
@@ -13,7 +14,7 @@ import { voterSids } from '../../room/membership/seats/seats.ts';
 import { checkOptionNames, wrongArgument } from '../shared/arguments.ts';
 import type { Failpoint, FailpointOptions } from '../shared/armedFailpoints.ts';
 import type { EnsembleEvent, EventFilter, EventName } from '../shared/ensembleEvents.ts';
-import { readTimeoutMsOrWarn, type WaitOptions } from '../shared/waits.ts';
+import type { WaitOptions } from '../shared/waits.ts';
 import { reportCalls } from './clientSteps.ts';
 import { blockWebRtc, newContextLike } from './contexts.ts';
 import { isFrozen, thaw } from './frozenTab.ts';
@@ -240,8 +241,10 @@ export class TabEnsemble extends TabFaults {
    * Opens the room in a new tab and waits until it is serving. The tab takes over the seat and data of a server that
    * has left (default: any), or becomes an observer if all voters are present.
    */
-  reopen(server?: ServerRef, options?: WaitOptions): Promise<Page> {
-    const timeoutMs = readTimeoutMsOrWarn('reopen', options);
+  reopen(serverOrOptions?: ServerRef | WaitOptions, options?: WaitOptions): Promise<Page> {
+    const hasServer = !isPlainObject(serverOrOptions);
+    const server = hasServer ? (serverOrOptions as ServerRef | undefined) : undefined;
+    const timeoutMs = readTimeoutMsOrWarn('reopen', hasServer ? options : serverOrOptions);
     return reportStep('Reopen a tab', async () => {
       if (server !== undefined && this.#room.find(this.id(server)) !== undefined) {
         throw new Error(`the tab of server ${this.id(server)} is open; use restart() instead`);

@@ -5,6 +5,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { expect, type BrowserContext, type Frame, type Page } from '@playwright/test';
+import { readTimeoutMsOrWarn } from '../../client/waitOptions.ts';
 import type {
   AutomationMember,
   AutomationStatus,
@@ -18,7 +19,7 @@ import {
 } from '../../room/membership/invites/roomLink.ts';
 import { highestSid } from '../../room/membership/seats/seats.ts';
 import { ErrorCode, hasCode, KeeperError } from '../../core/wire/errorCodes.ts';
-import { readTimeoutMsOrWarn, type WaitOptions } from '../shared/waits.ts';
+import type { WaitOptions } from '../shared/waits.ts';
 import { checkTab, checkVoterCount, PATIENCE_MS } from './tabOptions.ts';
 import { requireChromium } from './chromiumOnly.ts';
 

@@ -5,12 +5,6 @@ import { inspect } from 'node:util';
 /** A mistake in a test's call. Over HTTP it is a bad request. */
 export class ArgumentError extends TypeError {}
 
-export const isPlainObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  // Jest runs a test in a realm with an `Object.prototype` of its own.
-  typeof value === 'object' &&
-  value !== null &&
-  Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) === null;
-
 export function wrongArgument(name: string, accepted: string, value: unknown): ArgumentError {
   const found =
     value instanceof Promise ? 'a promise (is an await missing?)' : inspect(value, { depth: -1 });

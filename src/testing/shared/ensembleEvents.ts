@@ -1,11 +1,12 @@
 /** The servers' events as tests see them, in Node and in tabs: the list so far, and waits that search it first. */
 
 import { types } from 'node:util';
+import { isPlainObject } from '../../client/waitOptions.ts';
 import type { ProbeEvent, ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
 import type { Epoch, SessionId, Sid, Zxid } from '../../core/wire/ids.ts';
 import { packetTypeName } from '../../core/wire/quorumPackets.ts';
 import { isTopic } from '../../events/eventCodec.ts';
-import { ArgumentError, isPlainObject } from './arguments.ts';
+import { ArgumentError } from './arguments.ts';
 import {
   type Condition,
   FilterReader,

@@ -4,6 +4,7 @@
  */
 
 import { inspect } from 'node:util';
+import { isPlainObject } from '../../client/waitOptions.ts';
 import { warnOnce } from '../../client/unknownOptions.ts';
 import type { ProbeTopic } from '../../core/ports/probe.ts';
 import {
@@ -21,7 +22,7 @@ import { longToHex } from '../../core/wire/ids.ts';
 import { SaslStep } from '../../core/wire/quorumAuthPackets.ts';
 import { PacketType, packetTypeName } from '../../core/wire/quorumPackets.ts';
 import { listEventTypes } from '../../events/eventCodec.ts';
-import { ArgumentError, isPlainObject, wrongArgument } from './arguments.ts';
+import { ArgumentError, wrongArgument } from './arguments.ts';
 import { explainImpossibleValue } from './impossibleValues.ts';
 
 type Row = readonly (readonly [name: string, codec: FieldParts])[];

@@ -1,7 +1,7 @@
 /** What the waits of both ensembles share: their options, and errors that point at the test's line. */
 
-import { warnOfUnknownOptions, warnOnce } from '../../client/unknownOptions.ts';
-import { checkOptionNames, isPlainObject, wrongArgument } from './arguments.ts';
+import { toDelayMs } from '../../client/waitOptions.ts';
+import { checkOptionNames, wrongArgument } from './arguments.ts';
 
 export interface WaitOptions {
   /** In milliseconds, or 0 for none (default: the ensemble's `timeoutMs`). */
@@ -30,24 +30,7 @@ export function readTimeoutMs(options: WaitOptions = {}): number | undefined {
   if (typeof timeout !== 'number' || !(timeout >= 0)) {
     throw wrongArgument('timeout', 'a number of milliseconds', timeout);
   }
-  return timeout === 0 ? MAX_TIMEOUT_MS : Math.min(timeout, MAX_TIMEOUT_MS);
-}
-
-/**
- * {@link readTimeoutMs} for the waits that had no options up to release 1.3.0. Programs could pass them anything, so a
- * mistake gets a warning and the default timeout instead of an error.
- */
-export function readTimeoutMsOrWarn(owner: string, options: unknown = {}): number | undefined {
-  if (!isPlainObject(options)) {
-    warnOnce(`${owner} ignores an argument that is not an object such as { timeout: 5000 }.`);
-    return undefined;
-  }
-  warnOfUnknownOptions(owner, options, { timeout: true });
-  const { timeout } = options;
-  if (typeof timeout === 'number' && timeout >= 0) return readTimeoutMs({ timeout });
-  if (timeout !== undefined)
-    warnOnce(`${owner} ignores a timeout that is not a number of milliseconds.`);
-  return undefined;
+  return toDelayMs(timeout);
 }
 
 /** Gives `error` the frames of `site`. An error that a timer has created would not lead to the test. */

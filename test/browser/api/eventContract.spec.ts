@@ -62,6 +62,7 @@ test('every wait takes a timeout', async ({ openEnsemble, page }) => {
     () => ensemble.waitForQuorum(briefly),
     () => ensemble.closeLeader(briefly),
     () => ensemble.reopen(3, briefly),
+    () => ensemble.closeTab(3).then(() => ensemble.reopen(briefly)),
     () => seated(page, briefly),
     () => serving(tab, briefly),
     () => servesWithout(tab, 3, briefly),

@@ -93,8 +93,8 @@ export const RECIPE_MUTANTS: readonly RecipeMutant[] = [
     ['an existing znode is an error', 'nullOn(ErrorCode.NodeExists)', 'nullOn()'],
     [
       'a member does not watch its znode',
-      'await waitForDeletion(zk, znode, options);',
-      "await waitForDeletion(zk, '/', options);",
+      'await waitForDeletion(zk, znode, { signal });',
+      "await waitForDeletion(zk, '/', { signal });",
     ],
   ]),
   ...mutantsOf('group', 'session', [

@@ -1,6 +1,7 @@
 /** A plausible mistake in a test gets a warning, and the call behaves as it did in earlier releases. */
 
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import * as recipes from '../../../src/client/recipes/recipes.ts';
 import { Ensemble, type EnsembleOptions } from '../../../src/testing/ensemble.ts';
 
 let warnings: string[];
@@ -103,4 +104,56 @@ test('a misspelt constant of a watch warns, and an omitted one does not', async 
     expect.stringMatching(/mode is undefined.*PERSISTENT_RECURSIVE/),
     expect.stringMatching(/type is undefined.*Children/),
   ]);
+});
+
+test('a null mode and an undefined ACL warn, and give a persistent znode that is open to all', async () => {
+  const zk = await (await start({ servers: 1 })).connect();
+  const { stat } = await zk.create2('/a', '', { mode: null, acl: undefined } as never);
+  expect(stat.ephemeralOwner).toBe(0n);
+  expect((await zk.getACL('/a')).acl).toMatchObject([{ perms: 31, id: { id: 'anyone' } }]);
+  expect(warnings).toEqual([
+    expect.stringMatching(/mode is null/),
+    expect.stringMatching(/acl is undefined.*CREATOR_ALL_ACL/),
+  ]);
+});
+
+test('connected() takes a timeout, after which the client keeps trying', async () => {
+  const ensemble = await start({ servers: 1 });
+  const zk = await ensemble.connect();
+  const isDisconnected = new Promise((resolve) => zk.on('state', resolve));
+  await ensemble.kill(1);
+  await isDisconnected;
+  await expect(zk.connected({ timeout: 5 })).rejects.toThrow(/ConnectionLoss.*within 5 ms/);
+  const waits = [0, Infinity].map((timeout) => zk.connected({ timeout }));
+  await ensemble.restart(1);
+  await Promise.all(waits);
+  expect(warnings).toEqual([]);
+  await zk.connected({ timeoutMs: 5 } as never);
+  expect(warnings).toEqual([expect.stringMatching(/connected ignores .*timeoutMs/)]);
+});
+
+test('a recipe warns about a limit that it ignores, and not about a signal or a lease', async () => {
+  const ensemble = await start({ servers: 1 });
+  const zk = await ensemble.connect();
+  await zk.create('/n');
+  const signal = AbortSignal.abort();
+  await recipes.withLock(zk, '/lock', (lease) => recipes.increment(zk, '/n', 1, lease), {});
+  expect(warnings).toEqual([]);
+  const connect = () => ensemble.connect();
+  const stopped = { signal, timeout: 5 } as never;
+  const calls = {
+    withLock: () => recipes.withLock(zk, '/lock', () => {}, { timeout: 5 } as never),
+    waitForDeletion: () => recipes.waitForDeletion(zk, '/gone', 5 as never),
+    retry: () => recipes.retry(async () => {}, signal as never),
+    update: () => recipes.update(zk, '/n', () => '1', { timeoutMs: 5 } as never),
+    increment: () => recipes.increment(zk, '/n', 1, { timeout: 5 } as never),
+    getLeader: () => recipes.getLeader(zk, '/election', { timeout: 5 } as never),
+    runForLeader: () => recipes.runForLeader(connect, '/election', async () => {}, stopped),
+    joinGroup: () => recipes.joinGroup(connect, '/group', 'a', stopped),
+    watchTree: () => recipes.watchTree(connect, '/n', () => {}, stopped),
+  };
+  for (const [name, call] of Object.entries(calls)) {
+    await call();
+    expect(warnings.splice(0)).toEqual([expect.stringMatching(`${name} .*AbortSignal.timeout`)]);
+  }
 });
