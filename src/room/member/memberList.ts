@@ -14,10 +14,15 @@ import { sid as sidOf } from '../../core/wire/ids.ts';
 import type { EventLog } from './eventLog.ts';
 import type { RoomSession } from '../session/roomSession.ts';
 
+/** The others notice a departure a little sooner or later than this tab, so their links count only after this long. */
+const LINK_REPORT_LAG_MS = 4_000;
+
 export class MemberList {
   readonly #sid: number;
   readonly #session: RoomSession;
   readonly #departed = new Map<number, Member['presence']>();
+  /** Since when others have reported a link to each voter that this tab takes for gone. */
+  #linkedSinceMs: ReadonlyMap<number, number> = new Map();
 
   constructor(sid: number, session: RoomSession, events: EventLog) {
     this.#sid = sid;
@@ -27,11 +32,7 @@ export class MemberList {
 
   /** Returns the voters and then the observers, each in sid order. */
   members(own: KnownStatus): readonly Member[] {
-    const here = new Map<number, RosterMember>();
-    for (const member of this.#session.roster.members.values()) {
-      const sid = seatSid(member.state.seat);
-      if (sid !== null && member.admitted) here.set(sid, member);
-    }
+    const here = this.#listPresent();
     const { voters, view } = this.#session.roster;
     const next = findNextVoters(view);
     const observers = [...new Set([...here.keys(), this.#sid, ...(next ?? [])])].filter(
@@ -42,6 +43,42 @@ export class MemberList {
       ...(sid === this.#sid ? this.#self(own) : this.#other(sid, here.get(sid) ?? null)),
       isNextVoter: next?.includes(sid),
     }));
+  }
+
+  /**
+   * Without the room server, this tab does not hear that another browser's voter has come back. If the others have links
+   * to it, it is cut off from this tab rather than gone. Returns whether the list has changed.
+   */
+  findUnmetVoters(nowMs: number): boolean {
+    const { roster, links } = this.#session;
+    const here = this.#listPresent();
+    const isLinked = (sid: number): boolean =>
+      [...here.values()].some(
+        ({ tab }) =>
+          links.linkTo(tab)?.state === 'up' &&
+          links.extrasOf(tab).links?.some(({ peer, state }) => peer === sid && state === 'up'),
+      );
+    const unmet = roster.voters.sids.filter(
+      (sid) =>
+        sid !== this.#sid &&
+        !here.has(sid) &&
+        this.#departed.get(sid) !== 'cutOff' &&
+        this.#session.diskOf(sid) !== 'here' &&
+        isLinked(sid),
+    );
+    this.#linkedSinceMs = new Map(unmet.map((sid) => [sid, this.#linkedSinceMs.get(sid) ?? nowMs]));
+    const found = [...this.#linkedSinceMs].filter(([, atMs]) => nowMs - atMs >= LINK_REPORT_LAG_MS);
+    for (const [sid] of found) this.#departed.set(sid, 'cutOff');
+    return found.length > 0;
+  }
+
+  #listPresent(): ReadonlyMap<number, RosterMember> {
+    const here = new Map<number, RosterMember>();
+    for (const member of this.#session.roster.members.values()) {
+      const sid = seatSid(member.state.seat);
+      if (sid !== null && member.admitted) here.set(sid, member);
+    }
+    return here;
   }
 
   #self(own: KnownStatus): Member {

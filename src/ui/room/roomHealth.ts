@@ -5,7 +5,7 @@ import { majorityOf } from '../../events/membership.ts';
 import { SUSPECT_ZXID, type Sid } from '../../core/wire/ids.ts';
 import { cutsLink, type Halt } from '../../events/state/recordedFaults.ts';
 import type { ActiveFault } from '../../faults/faultState.ts';
-import { describePresent, isVoting, type Present } from './roomPresent.ts';
+import { describePresent, isReachedOnlyBy, isVoting, type Present } from './roomPresent.ts';
 
 type QuorumRemedy =
   /** A fault has halted these voters, and their cards can start or resume them. */
@@ -242,7 +242,13 @@ function assessElection(members: readonly Member[]): RoomHealth {
   );
   const isShort = running.length - unlinked.length < majorityOf(voters.length);
   const needed = unlinked.filter(({ state }) => isShort || state === 'LEADING');
-  const sids = [...unseenLeaders, ...needed].map(({ sid }) => sid);
+  // A server joins a leader only after it has heard from a majority of the voters.
+  const unseen = voters.filter(
+    (one) =>
+      unseenLeaders.includes(one) ||
+      (isShort && running.some((other) => isReachedOnlyBy(one, other))),
+  );
+  const sids = sidsOf([...unseen, ...needed]);
   if (sids.length > 0) return { kind: 'electing', waitsFor: { kind: 'link', sids } };
   // A tab that does not vote can have links to voters that came at different times, and cannot meet each other.
   const cutOff = running.filter((one) => !isJoinable(one)).map(({ sid }) => sid);

@@ -18,6 +18,12 @@ export type { Present };
 export const isVoting = ({ presence, state, zxid }: Member): boolean =>
   presence === 'here' && state !== null && zxid !== SUSPECT_ZXID;
 
+/** Whether this tab is cut off from `member`, but hears from `other` that it has a working link to it. */
+export const isReachedOnlyBy = (member: Member, other: Member): boolean =>
+  member.presence === 'cutOff' &&
+  other.link?.state === 'up' &&
+  other.links?.some(({ peer, state }) => peer === Number(member.sid) && state === 'up') === true;
+
 /** The tab of such a server sends no keep-alives, so the others close their links to it. */
 const isMute = (halt: Halt | null): boolean => halt === 'frozen' || halt === 'poweredOff';
 
@@ -74,7 +80,11 @@ export function describePresent(
   const [leader = null] = serving
     .filter(({ state }) => state === 'LEADING')
     .filter((head) =>
-      isQuorum(members.filter((one) => isVoting(one) && reaches(head.sid, one.sid))),
+      isQuorum(
+        members.filter(
+          (one) => (isVoting(one) || isReachedOnlyBy(one, head)) && reaches(head.sid, one.sid),
+        ),
+      ),
     )
     .sort((one, other) => Number((other.epoch ?? 0n) - (one.epoch ?? 0n)));
   const inSync = leader === null ? [] : listInSync(leader);

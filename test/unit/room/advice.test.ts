@@ -141,6 +141,7 @@ it('the advice leads past a takeover that is not granted yet', async () => {
 it.each([
   ['a linked voter without signalling', 20103936],
   ['a leader without signalling', 20104611],
+  ['a leader that reopened without signalling', 804973539],
   ['a crashed tab that looks frozen', 504],
   ['a voter that fell asleep before its link came up', 20104164],
   ['an observer’s seat that the voters know with another disk', 20103708],

@@ -309,3 +309,35 @@ test('a new leader has not lost its quorum just because its follower’s events 
   expect(atReturn).toContain('Server 1 won the election.');
   expect(atReturn).not.toContain('lost its quorum');
 });
+
+/** A guest observes from another browser, which has lost the room server but keeps its peer links. */
+async function openRoomWithStrandedGuest() {
+  const room = await openRoom();
+  const guest = await room.open(4, { isGuest: true });
+  room.room.network.setConnection(guest.tab.browser, 'noSignalling');
+  room.close(1);
+  await room.settle();
+  expect(guest.read().cards[0]?.label).toBe('Closed');
+  await room.open(1);
+  await room.settle();
+  return { room, guest };
+}
+
+test('a guest that cannot meet a reopened server no longer calls it closed', async () => {
+  const { guest } = await openRoomWithStrandedGuest();
+  const { cards, headline } = guest.read();
+  expect(cards[0]?.label).toBe('Unreachable');
+  expect(headline).toMatch(/^Server 2 is the leader\./);
+  expect(headline).not.toContain('down');
+});
+
+test('a guest that reaches only the leader does not deny its quorum', async () => {
+  const { room, guest } = await openRoomWithStrandedGuest();
+  room.close(2);
+  await room.settle();
+  expect(room.leader?.sid).toBe(3);
+  expect(guest.read().headline).toContain('Connecting to server 1.');
+  room.close(1);
+  await room.settle();
+  expect(guest.read().headline).toContain('No quorum.');
+});
