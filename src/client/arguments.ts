@@ -94,6 +94,10 @@ const isAclEntry = (entry: Partial<ACL> | null): boolean =>
 
 export function checkedAcl(acl: readonly ACL[]): readonly ACL[] {
   if (isAcl(acl)) return acl;
+  // A misspelt constant, such as `Perms.Read`, is undefined.
+  const entries: readonly (Partial<ACL> | null)[] = Array.isArray(acl) ? acl : [];
+  if (entries.some((entry) => entry?.id !== undefined && entry.perms === undefined))
+    throw badArgument('perms', 'a number such as Perms.READ', undefined);
   throw badArgument('acl', 'a list of { perms: number, id: { scheme, id } }', acl);
 }
 

@@ -5,7 +5,7 @@ import { CreateMode, createModeFromFlags, isTTL } from '../core/wire/createModes
 import type { ACL } from '../core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../core/wire/errorCodes.ts';
 import { coerceToBigInt } from './arguments.ts';
-import { warnOfUnknownOptions, warnOnce } from './unknownOptions.ts';
+import { warnOfMissingAcl, warnOfUnknownOptions, warnOnce } from './unknownOptions.ts';
 
 export interface CreateOptions {
   /** Default: a persistent node. */
@@ -42,16 +42,11 @@ export function resolveCreateMode(path: string, options: CreateOptions): Resolve
   // A misspelt constant, such as `CreateMode.Ephemeral`, is undefined.
   if ('mode' in options && (options.mode ?? null) === null)
     warnOnce(`mode is ${options.mode}, so the znode is persistent; CreateMode has ${listModes()}.`);
-  if ('acl' in options && (options.acl ?? null) === null) warnOfMissingAcl(options.acl);
+  warnOfMissingAcl(options);
   const withTTL = wantsTTL(mode, options) ? WITH_TTL.get(mode) : undefined;
   if (withTTL === undefined) return { mode, ttl: null };
   return { mode: withTTL, ttl: ttlOf(path, options.ttlMs) };
 }
-
-const warnOfMissingAcl = (acl: unknown): void =>
-  warnOnce(
-    `acl is ${String(acl)}, so anyone can change the znode; the constants are OPEN_ACL_UNSAFE, READ_ACL_UNSAFE, CREATOR_ALL_ACL.`,
-  );
 
 function modeOf(path: string, options: unknown): CreateMode {
   if (typeof options !== 'object' || options === null || Array.isArray(options)) {

@@ -33,6 +33,15 @@ export function warnOfUndefinedConstant(
   );
 }
 
+/** Warns if `acl` was passed but is undefined, as a misspelt constant is. */
+export function warnOfMissingAcl(options: { readonly acl?: unknown }): void {
+  const given = { ...options };
+  if (!('acl' in given) || (given.acl ?? null) !== null) return;
+  warnOnce(
+    `acl is ${String(given.acl)}, so anyone can change the znode; the constants are OPEN_ACL_UNSAFE, READ_ACL_UNSAFE, CREATOR_ALL_ACL.`,
+  );
+}
+
 export function warnOnce(text: string): void {
   if (warned.has(text) || warned.size >= MAX_WARNING_COUNT) return;
   warned.add(text);

@@ -1,6 +1,7 @@
 /** A leader election that can be shared with Curator's `LeaderLatch`. */
 
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { warnOfMissingAcl } from '../unknownOptions.ts';
 import type { ZooKeeper } from '../zooKeeper.ts';
 import { childPath, type ZnodeOptions } from './parents.ts';
 import { type Lease, leave, listContenders, type Queue, takeTurn } from './queue.ts';
@@ -32,6 +33,7 @@ export function runForLeader(
   lead: (leadership: Leadership) => Promise<void>,
   options: ElectionOptions = {},
 ): Promise<void> {
+  warnOfMissingAcl(options);
   const { id = '', acl } = options;
   const stop = readSignal('runForLeader', options);
   let currentPrefix = '';

@@ -1,5 +1,6 @@
 /** A fair, exclusive lock that can be shared with Curator's `InterProcessMutex`. */
 
+import { warnOfMissingAcl } from '../unknownOptions.ts';
 import type { ZooKeeper } from '../zooKeeper.ts';
 import type { ZnodeOptions } from './parents.ts';
 import { type Lease, takeTurn } from './queue.ts';
@@ -21,6 +22,7 @@ export function withLock<T>(
   work: (lease: Lease) => T | Promise<T>,
   options: LockOptions = {},
 ): Promise<T> {
+  warnOfMissingAcl(options);
   const { data, acl } = { ...options };
   const signal = readSignal('withLock', options);
   return takeTurn(zk, { path, kind: 'lock-', data, acl, signal }, work);

@@ -157,3 +157,21 @@ test('a recipe warns about a limit that it ignores, and not about a signal or a 
     expect(warnings.splice(0)).toEqual([expect.stringMatching(`${name} .*AbortSignal.timeout`)]);
   }
 });
+
+test.each(['withLock', 'runForLeader', 'joinGroup'] as const)(
+  '%s warns about an undefined ACL',
+  async (name) => {
+    // Each warning is given once per copy of the module.
+    vi.resetModules();
+    const recipe = (await import('../../../src/client/recipes/recipes.ts'))[name];
+    const options = { acl: undefined, signal: AbortSignal.abort() };
+    await Promise.allSettled([recipe(null as never, '/a', 'id' as never, options)]);
+    expect(warnings).toEqual([expect.stringContaining('acl is undefined')]);
+  },
+);
+
+test('the error for a misspelt permission names it', async () => {
+  const zk = await (await start({ servers: 1 })).connect();
+  const acl = [{ perms: undefined, id: { scheme: 'world', id: 'anyone' } }];
+  await expect(zk.create('/a', '', { acl } as never)).rejects.toThrow(/perms must be .*Perms.READ/);
+});
