@@ -18,7 +18,7 @@ import { readConnectResponse, readReplyHeader } from '../core/wire/connectRecord
 import { ErrorCode } from '../core/wire/errorCodes.ts';
 import { JuteReader } from '../core/wire/jute.ts';
 import { OpCode } from '../core/wire/opCodes.ts';
-import { MAX_TOKEN_BYTES } from '../core/wire/quorumAuthPackets.ts';
+import { MAX_TOKEN_BYTES } from '../core/wire/saslTokens.ts';
 import { LENGTH_BYTES } from './frameReader.ts';
 import { requestFrame } from './requestFrame.ts';
 

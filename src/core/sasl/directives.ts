@@ -1,6 +1,6 @@
 /** The text format of DIGEST-MD5 tokens: a list of `name=value` directives (RFC 2831, section 7). */
 
-import { MAX_TOKEN_BYTES } from '../wire/quorumAuthPackets.ts';
+import { MAX_TOKEN_BYTES } from '../wire/saslTokens.ts';
 import { decodeUtf8 } from '../wire/utf8.ts';
 
 /** Authentication failed. The message never contains any part of a token. */

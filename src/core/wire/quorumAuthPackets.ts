@@ -2,6 +2,7 @@
 
 import type { ByteQueue } from '../base/byteQueue.ts';
 import { malformedRecordError, toBytes } from './jute.ts';
+import { MAX_TOKEN_BYTES } from './saslTokens.ts';
 
 /** The two halves of `QUORUM_AUTH_MAGIC_NUMBER`. No other message between servers starts with it. */
 export const MAGIC_HIGH = 0x5f243501;
@@ -10,8 +11,6 @@ const MAGIC_BYTES = 8;
 const STATUS_OFFSET = 8;
 const LENGTH_OFFSET = 12;
 export const AUTH_HEADER_BYTES = 16;
-/** RFC 2831 limits a DIGEST-MD5 response to this size, and a challenge to half of it. */
-export const MAX_TOKEN_BYTES = 4096;
 
 export const AuthStatus = { IN_PROGRESS: 0, SUCCESS: 1, ERROR: -1 } as const;
 
