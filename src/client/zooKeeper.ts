@@ -219,7 +219,7 @@ export class ZooKeeper {
    * Resolves when the session is open and connected. Rejects if that can no longer happen, or with `ConnectionLoss`
    * after `timeout` milliseconds, in which case the client keeps trying.
    */
-  connected(options?: { readonly timeout?: number }): Promise<void> {
+  connected(options: { readonly timeout?: number } = {}): Promise<void> {
     return waitUntilConnected(this, this.#clock, readTimeoutMsOrWarn('connected', options));
   }
 

@@ -56,7 +56,7 @@ export class ZooKeeper extends Client {
    * Resolves when the session is open and connected. Rejects if that can no longer happen, with `NoAuth` if the tab
    * refused.
    */
-  override async connected(options?: { readonly timeout?: number }): Promise<void> {
+  override async connected(options: { readonly timeout?: number } = {}): Promise<void> {
     try {
       await super.connected(options);
     } catch (error) {
