@@ -21,6 +21,7 @@ import { allocateQuorumVerifier, checkOptions, type EnsembleOptions } from './en
 import { EnsembleServers, serversByEnsemble } from './ensembleServers.ts';
 import { reachableFrom, statusOf } from './ensembleStatus.ts';
 import type { ServerStatus } from './serverStatus.ts';
+import { PortReservations } from './portReservations.ts';
 import type { WaitOptions } from './shared/waits.ts';
 
 export type { ProbeRecord, ProbeTopic, ServerRecord } from '../core/ports/probe.ts';
@@ -65,8 +66,8 @@ export class Ensemble {
   readonly #servers: EnsembleServers;
   readonly #clients = new Set<ZooKeeper>();
 
-  private constructor(options: EnsembleOptions, verifier: QuorumVerifier) {
-    this.#servers = new EnsembleServers(options, verifier);
+  private constructor(options: EnsembleOptions, verifier: QuorumVerifier, ports: PortReservations) {
+    this.#servers = new EnsembleServers(options, verifier, ports);
     serversByEnsemble.set(this, this.#servers);
   }
 
@@ -77,7 +78,7 @@ export class Ensemble {
     if (options.test !== undefined) saveFilmOnFailure(options.test, () => film);
     if (options.dataDir !== undefined) await waitForStaleLocks(options.dataDir);
     for (let attempt = 1; ; attempt++) {
-      const ensemble = new Ensemble(options, await allocateQuorumVerifier(options));
+      const ensemble = await Ensemble.#create(options);
       film = ensemble.#servers.film;
       try {
         ensemble.#servers.lockDirectories(ensemble.servers);
@@ -91,6 +92,16 @@ export class Ensemble {
         await ensemble.close();
         if (!portWasTaken || attempt === MAX_START_ATTEMPTS) throw error;
       }
+    }
+  }
+
+  static async #create(options: EnsembleOptions): Promise<Ensemble> {
+    const ports = new PortReservations();
+    try {
+      return new Ensemble(options, await allocateQuorumVerifier(options, ports), ports);
+    } catch (error) {
+      await ports.release();
+      throw error;
     }
   }
 
@@ -378,6 +389,7 @@ export class Ensemble {
     await Promise.all([disarmed, ...[...this.#clients].map((client) => client.close())]);
     await this.#servers.changeProcesses({ verb: 'crash', servers: this.servers });
     this.#servers.unlockDirectories();
+    await this.#servers.ports.release();
   }
 
   /** Same as {@link close}, for `await using ensemble = await Ensemble.start()`. */

@@ -15,6 +15,7 @@ import {
   type EnsembleOptions,
   type ServerSettings,
 } from './ensembleOptions.ts';
+import type { PortReservations } from './portReservations.ts';
 
 export class EnsembleMembers {
   readonly #settings: ServerSettings;
@@ -77,8 +78,8 @@ export class EnsembleMembers {
   }
 
   /** The configuration file of a joining server: the current members and itself, on free ports. */
-  async joinerConfig(server: number): Promise<QuorumVerifier> {
-    const line = await allocateServerLine(server);
+  async joinerConfig(server: number, ports: PortReservations): Promise<QuorumVerifier> {
+    const line = await allocateServerLine(server, ports);
     const config = parseQuorumVerifier(
       [...memberLines(this.#verifier.allMembers), line].join('\n'),
     );

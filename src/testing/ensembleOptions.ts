@@ -15,7 +15,7 @@ import type { RunningTest } from './ensembleFilm.ts';
 import type { ProbeTopic, ServerRecord } from '../core/ports/probe.ts';
 import { sid as sidOf } from '../core/wire/ids.ts';
 import { readJaas } from '../platform/node/readJaas.ts';
-import { freePorts } from './localPorts.ts';
+import type { PortReservations } from './portReservations.ts';
 
 const HOST = '127.0.0.1';
 /**
@@ -133,16 +133,15 @@ export function checkOptions(options: EnsembleOptions): void {
   }
 }
 
-export async function allocateQuorumVerifier({
-  servers = 1,
-  observers = 0,
-  clientPort = 0,
-}: EnsembleOptions): Promise<QuorumVerifier> {
+export async function allocateQuorumVerifier(
+  { servers = 1, observers = 0, clientPort = 0 }: EnsembleOptions,
+  reservations: PortReservations,
+): Promise<QuorumVerifier> {
   const count = servers + observers;
   const clientPorts = Array.from({ length: count }, (_, index) =>
     clientPort === 0 ? 0 : clientPort + index,
   );
-  const ports = await freePorts(HOST, 3 * count, clientPorts);
+  const ports = await reservations.reserve(HOST, 3 * count, clientPorts);
   const lines = Array.from({ length: count }, (_, index) => {
     const role = index < servers ? 'participant' : 'observer';
     return serverLine(index + 1, role, [ports[index], ...ports.slice(count + 2 * index)]);
@@ -151,8 +150,10 @@ export async function allocateQuorumVerifier({
 }
 
 /** A voter's `server.N` line with free ports. */
-export const allocateServerLine = async (server: number): Promise<string> =>
-  serverLine(server, 'participant', await freePorts(HOST, 3));
+export const allocateServerLine = async (
+  server: number,
+  reservations: PortReservations,
+): Promise<string> => serverLine(server, 'participant', await reservations.reserve(HOST, 3));
 
 const serverLine = (
   server: number,

@@ -29,6 +29,7 @@ import { EnsembleMembers } from './ensembleMembers.ts';
 import { buildTestPeerConfig, type EnsembleOptions } from './ensembleOptions.ts';
 import { describeServers, findLeader, findServing } from './ensembleStatus.ts';
 import { waitUntilListening } from './localPorts.ts';
+import type { PortReservations } from './portReservations.ts';
 import { OpenSessions } from './openSessions.ts';
 import { TestServer } from './testServer.ts';
 import { Waiter } from './waiter.ts';
@@ -40,6 +41,7 @@ export const serversByEnsemble = new WeakMap<object, EnsembleServers>();
 
 export class EnsembleServers {
   readonly members: EnsembleMembers;
+  readonly ports: PortReservations;
   readonly sessions = new OpenSessions();
   readonly waiter: Waiter;
   readonly film: EnsembleFilm;
@@ -59,7 +61,8 @@ export class EnsembleServers {
   /** The version of each server's active configuration, once it has been reconfigured. */
   readonly #versions = new Map<number, bigint>();
 
-  constructor(options: EnsembleOptions, verifier: QuorumVerifier) {
+  constructor(options: EnsembleOptions, verifier: QuorumVerifier, ports: PortReservations) {
+    this.ports = ports;
     this.members = new EnsembleMembers(options, verifier);
     const canGrow = options.settings?.reconfigEnabled === true;
     this.events = new EnsembleEvents([], canGrow ? Infinity : this.members.nextId - 1);
@@ -116,7 +119,7 @@ export class EnsembleServers {
 
   /** Starts a new server as a non-voting follower, so that it is in sync by the time it gets a vote. */
   async startJoiner(server: number): Promise<void> {
-    this.#create(server, await this.members.joinerConfig(server));
+    this.#create(server, await this.members.joinerConfig(server, this.ports));
     this.#faults = withProcessState({ ...this.#faults, servers: this.ids }, server, 'stopped');
     await this.restart(server);
   }

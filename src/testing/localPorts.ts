@@ -21,16 +21,23 @@ export async function freePorts(
   const servers: Server[] = [];
   try {
     while (servers.length < count) servers.push(await listen(host, wanted[servers.length] ?? 0));
-    return servers.map((server) => {
-      const address = server.address();
-      return address === null || typeof address === 'string' ? 0 : address.port;
-    });
+    return servers.map(portOf);
   } finally {
-    await Promise.all(servers.map((server) => new Promise((closed) => server.close(closed))));
+    await closeAll(servers);
   }
 }
 
-function listen(host: string, port: number): Promise<Server> {
+export function portOf(server: Server): number {
+  const address = server.address();
+  return address === null || typeof address === 'string' ? 0 : address.port;
+}
+
+export async function closeAll(servers: readonly Server[]): Promise<void> {
+  await Promise.all(servers.map((server) => new Promise((closed) => server.close(closed))));
+}
+
+/** Occupies a port, and refuses whoever connects to it. */
+export function listen(host: string, port: number): Promise<Server> {
   return new Promise((resolve, reject) => {
     // A client may already be connecting to a fixed port, and an open connection would block
     // `close`.
