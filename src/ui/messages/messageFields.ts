@@ -11,10 +11,10 @@ import {
   AUTH_HEADER_BYTES,
   AuthStatus,
   encodeAuthPacket,
-  MAX_TOKEN_BYTES,
   SaslStep,
   saslStepName,
 } from '../../core/wire/quorumAuthPackets.ts';
+import { MAX_TOKEN_BYTES } from '../../core/wire/saslTokens.ts';
 import { encodeQuorumPacket, PacketType, packetTypeName } from '../../core/wire/quorumPackets.ts';
 
 export interface MessageContent {

@@ -38,7 +38,10 @@ export const CLIENT_MEMBERS: ApiEntries = {
   getConfig: ['(watcher?)', 'Reads the ensemble’s configuration.'],
   reconfigure: ['(request)', 'Changes the ensemble’s members, if the servers allow it.'],
   on: ['(event, listener)', 'Listens to “state” or “watch”. Returns a function that stops it.'],
-  connected: ['({ timeout }?)', 'Resolves when the client is connected. Rejects if the session has ended.'],
+  connected: [
+    '({ timeout }?)',
+    'Resolves when the client is connected. Rejects if the session has ended.',
+  ],
   close: ['()', 'Closes the session, which deletes its ephemeral znodes.'],
   state: ['', 'The connection’s state, such as “connected”, “disconnected” or “expired”.'],
   readOnly: ['', 'Whether the client is connected to a read-only server.'],
