@@ -62,8 +62,9 @@ test.for(SHAPES)(
     const report = details.failed
       ? `TABKEEPER_DIFFERENTIAL_SEED=${seed} TABKEEPER_DIFFERENTIAL_PATH=${details.counterexamplePath}\n` +
         `${fc.stringify(details.counterexample?.[0])}\n${String(details.errorInstance)}`
-      : null;
-    expect(report).toBeNull();
+      : '';
+    // As the message, because a test that passes on its retry keeps only that, and a value would be cut short there.
+    expect(details.failed, report).toBe(false);
   },
 );
 
