@@ -36,7 +36,7 @@ export async function closeAll(servers: readonly Server[]): Promise<void> {
   await Promise.all(servers.map((server) => new Promise((closed) => server.close(closed))));
 }
 
-/** Occupies a port, and refuses whoever connects to it. */
+/** Listens on a port, and closes each incoming connection at once. */
 export function listen(host: string, port: number): Promise<Server> {
   return new Promise((resolve, reject) => {
     // A client may already be connecting to a fixed port, and an open connection would block
