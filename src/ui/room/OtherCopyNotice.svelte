@@ -5,7 +5,7 @@
   import type { TabServer } from '../../platform/browser/tabServer.ts';
   import Notice from '../design/Notice.svelte';
   import DownloadCopy from './DownloadCopy.svelte';
-  import { listServers } from './healthMessage.ts';
+  import { serverList } from '../../events/text/sentence.ts';
 
   interface Props {
     server: TabServer;
@@ -34,7 +34,7 @@
     <strong>This room was started twice.</strong>
     Other browsers have a separate copy with different data. Both are intact, and they do not merge.
   {:else}
-    <strong>The data of {listServers(divergedSids)} differs from the leader’s.</strong>
+    <strong>The data of {serverList(divergedSids)} differs from the leader’s.</strong>
     This happens when a browser profile or data folder is copied and both are written to. The copies do
     not merge.
     {#if !canJoin}To keep the leader’s, wipe the disk of each such server from its ⋯ menu.{/if}

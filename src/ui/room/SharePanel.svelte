@@ -4,7 +4,7 @@
   import type { SharingCommand } from '../../room/membership/signalling/sharingMessages.ts';
   import { docsUrl } from '../util/pageUrl.ts';
   import { isForeignFrame } from './foreignFrame.ts';
-  import { listServers } from './healthMessage.ts';
+  import { serverList } from '../../events/text/sentence.ts';
   import { isLoopback } from './localNetwork.ts';
   import QrCode from './QrCode.svelte';
   import SharedAddress from './SharedAddress.svelte';
@@ -114,7 +114,7 @@
   {:else if isConfirmingStop && neededGuests.length > 0}
     <strong>The room may lose its quorum</strong>
     <p role="alert">
-      It has no majority without {listServers(neededGuests)}.
+      It has no majority without {serverList(neededGuests)}.
       {hasTunnel
         ? 'The next tunnel has another address, at which their browsers will not have their data.'
         : 'Servers on other devices cannot reconnect until you share again.'}

@@ -16,7 +16,7 @@ import {
 import type { Member } from '../../room/membership/admin.ts';
 import type { SharingStatus } from '../../room/membership/signalling/sharingMessages.ts';
 import { mayKeepData, tryToKeep } from '../util/siteData.ts';
-import { listServers } from './healthMessage.ts';
+import { serverList } from '../../events/text/sentence.ts';
 
 type Addresses = Pick<SharingStatus, 'publicUrl' | 'lanUrl' | 'tunnel'>;
 type Seat = Pick<Member, 'sid' | 'kind' | 'disk' | 'presence'>;
@@ -105,7 +105,7 @@ export class GuestAddresses {
           !origins.includes(origin) && (isTemporary || origins.length > 0),
       );
     if (stranded.length === 0) return null;
-    const servers = listServers(stranded.map(({ sid }) => sid));
+    const servers = serverList(stranded.map(({ sid }) => sid));
     const old = [...new Set(stranded.map(({ origin }) => origin))].join(' and ');
     const cause = `The room no longer has the address at which ${servers} joined, ${old}. Browsers store data per address, so guests who open a new link come without their servers’ data.`;
     return stranded.every(({ isTemporary }) => isTemporary)

@@ -2,6 +2,7 @@
 
 import type { Sid } from '../../core/wire/ids.ts';
 import { majorityOf } from '../../events/membership.ts';
+import { idList, serverList } from '../../events/text/sentence.ts';
 import type { TabServerStatus } from '../../room/membership/admin.ts';
 import type { HeadlineMessage } from '../explain/headlineMessage.ts';
 import type { RoomHealth } from './roomHealth.ts';
@@ -97,7 +98,7 @@ function describeStoppedServer(
 
 function describeWait({ waitsFor }: Health<'electing'>): HealthMessage | null {
   if (waitsFor === undefined) return null;
-  const servers = listServers(waitsFor.sids);
+  const servers = serverList(waitsFor.sids);
   return {
     title: {
       grant: `Waiting for ${servers} to let this server in.`,
@@ -109,7 +110,7 @@ function describeWait({ waitsFor }: Health<'electing'>): HealthMessage | null {
 }
 
 function describeAbsence({ sids, cause }: Health<'lostData'>): string {
-  const servers = listServers(sids);
+  const servers = serverList(sids);
   switch (cause.kind) {
     case 'noRoomServer':
       return `This tab needs the room server to reach ${servers}, but ${cause.problem}. The room resumes when the host runs and shares it again, or the network is back.`;
@@ -130,8 +131,8 @@ function describeAbsence({ sids, cause }: Health<'lostData'>): string {
 
 function describeAway(sids: readonly Sid[], unused: readonly Sid[]): string {
   const used = sids.filter((sid) => !unused.includes(sid));
-  const ofUsed = `This browser does not have the data of ${listServers(used)}. The room resumes when enough servers are reopened in the browsers that have it.`;
-  const ofUnused = `Nobody is known to have run ${listServers(unused)}, but a new server needs a quorum or the browser that opened the room to let it in.`;
+  const ofUsed = `This browser does not have the data of ${serverList(used)}. The room resumes when enough servers are reopened in the browsers that have it.`;
+  const ofUnused = `Nobody is known to have run ${serverList(unused)}, but a new server needs a quorum or the browser that opened the room to let it in.`;
   if (unused.length === 0) return ofUsed;
   return used.length === 0 ? ofUnused : `${ofUsed} ${ofUnused}`;
 }
@@ -156,7 +157,7 @@ function describeMissingQuorum(
   const openMore = open(`${more} more`);
   switch (remedy.kind) {
     case 'endHalt': {
-      const names = listServers(remedy.sids);
+      const names = serverList(remedy.sids);
       const own = remedy.areFrozen
         ? `Resume ${names} to reach ${goal}.`
         : `Bring ${names} back to reach ${goal}.`;
@@ -173,7 +174,7 @@ function describeMissingQuorum(
     }
     case 'openTab':
       if (remedy.sids !== undefined) {
-        const detail = `${describeShortage(health, status)} ${open(listServers(remedy.sids))} to reach ${goal}.`;
+        const detail = `${describeShortage(health, status)} ${open(serverList(remedy.sids))} to reach ${goal}.`;
         return { title: 'No quorum.', detail, why: whyNewTab };
       }
       // A server that has never had a leader has lost nothing, so it greets the user.
@@ -200,7 +201,7 @@ function describeMissingQuorum(
         };
       }
       if (remedy.tabCount !== undefined) {
-        const detail = `A quorum of ${goal} needs ${listServers(remedy.sids)} running again, and ${spellNumber(remedy.tabCount)} more opened.`;
+        const detail = `A quorum of ${goal} needs ${serverList(remedy.sids)} running again, and ${spellNumber(remedy.tabCount)} more opened.`;
         return { title: 'No quorum.', detail, why };
       }
       return {
@@ -208,7 +209,7 @@ function describeMissingQuorum(
         detail:
           remedy.sids.length === 1
             ? `Server ${remedy.sids[0]} is stopped or frozen. Bring it back to reach ${goal}.`
-            : `Servers ${listIds(remedy.sids)} are stopped or frozen. Bring them back to reach ${goal}.`,
+            : `Servers ${idList(remedy.sids)} are stopped or frozen. Bring them back to reach ${goal}.`,
         why,
       };
     case 'admitNewcomers':
@@ -252,13 +253,7 @@ const describeShortage = (
 ): string =>
   nextVoters === undefined
     ? `${upCount} of ${servers.length} ${servers.length === 1 ? 'server' : 'servers'} can vote.`
-    : `An unfinished change needs a majority of both the old voters (${listIds(servers)}) and the new (${listIds(nextVoters)}).`;
+    : `An unfinished change needs a majority of both the old voters (${idList(servers)}) and the new (${idList(nextVoters)}).`;
 
 const explainQuorum = (voterCount: number): string =>
   `ZooKeeper elects a leader and serves clients only while a majority of its voting servers is up: here, ${majorityOf(voterCount)} of ${voterCount}. Such a majority is called a quorum. Any two quorums have a server in common, so they cannot make conflicting decisions.`;
-
-const listIds = (sids: readonly Sid[]): string =>
-  new Intl.ListFormat('en-GB').format(sids.map(String));
-
-export const listServers = (sids: readonly Sid[]): string =>
-  `${sids.length === 1 ? 'server' : 'servers'} ${listIds(sids)}`;

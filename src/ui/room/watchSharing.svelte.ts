@@ -1,12 +1,25 @@
 /** Follows the room server's sharing while the Invite dialog is closed. Call it while a component initialises. */
 
 import { untrack } from 'svelte';
+import type { TabServer } from '../../platform/browser/tabServer.ts';
+import type { Member } from '../../room/membership/admin.ts';
 import type { SharingStatus } from '../../room/membership/signalling/sharingMessages.ts';
 import { GuestAddresses } from './guestAddresses.ts';
-import type { RoomState } from './roomState.svelte.ts';
 import { SharingState } from './sharingState.svelte.ts';
 
-export function watchSharing(room: RoomState, isNewRoom: boolean): void {
+/** The part of a room's state that sharing reads and updates. */
+interface SharedRoom {
+  readonly server: TabServer;
+  readonly members: readonly Member[];
+  readonly roomServerProblem: string | null;
+  readonly isInviting: boolean;
+  readonly viewersCannotEdit: boolean;
+  hasSharingEnded: boolean;
+  addressProblem: string | null;
+  addressChange: string | null;
+}
+
+export function watchSharing(room: SharedRoom, isNewRoom: boolean): void {
   const { server } = room;
   if (server.right !== 'control') return;
   const sharing = new SharingState();
